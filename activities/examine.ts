@@ -1,4 +1,4 @@
-import { measurementToMaterial } from '../src/agents/deploy-verification/measured.js';
+import { measurementToInputFile } from '../src/agents/deploy-verification/measured.js';
 import { type InputFile, packInputFiles, unpackInputFiles } from '../src/agents/input-file.js';
 import type { AgentReport } from '../src/domain/agents/agent-report.js';
 import { instant } from '../src/domain/ids.js';
@@ -54,4 +54,4 @@ export function createExamineActivities({ run, evidence, secrets, now }: Examine
 const loadMeasurement = async (
   { sha256, ...measured }: MeasuredEvidence,
   evidence: EvidenceStore,
-): Promise<InputFile> => measurementToMaterial({ ...measured, ...(sha256 && { answer: await evidence.get(sha256) }) });
+): Promise<InputFile> => measurementToInputFile({ ...measured, ...(sha256 && { answer: await evidence.get(sha256) }) });

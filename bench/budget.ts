@@ -17,7 +17,7 @@ import type { BudgetPort } from '../src/domain/budget/reservation.js';
 import { ticketId } from '../src/domain/ids.js';
 import type { BudgetActivities } from '../workflows/activity-contract.js';
 import { BUDGET_ID } from '../workflows/contract.js';
-import { measuredCommit } from './commit.js';
+import { getMeasuredCommit } from './commit.js';
 
 /*
  * Measures the overhead that the budget adds to a paid call. Runs reservations and settlements against a real server
@@ -31,7 +31,7 @@ import { measuredCommit } from './commit.js';
 const QUEUE = 'bench-budget';
 const RESERVED = 50_000;
 const USED = 12_345;
-const STATE_BOUND_BYTES = 100 * 1024;
+const MAX_STATE_BYTES = 100 * 1024;
 const CEILINGS: Ceilings = { monthUsd: 1_000, agents: { 'on-call-triage': 900 }, ticketUsd: 5, warnAt: 0.8 };
 
 async function main(): Promise<void> {
@@ -43,20 +43,20 @@ async function main(): Promise<void> {
     },
   });
   const loadBefore = loadavg()[0];
-  const runs = await onServer(async (client) => {
+  const runs = await withTemporalServer(async (client) => {
     const calls = Number(values.calls);
-    return [await oneRun(client, { calls, clients: 1 }), await oneRun(client, { calls, clients: 4 })];
+    return [await runBenchmark(client, { calls, clients: 1 }), await runBenchmark(client, { calls, clients: 4 })];
   });
-  const holds = runs.every((run) => run.exact && run.stateBytes < STATE_BOUND_BYTES);
+  const holds = runs.every((run) => run.exact && run.stateBytes < MAX_STATE_BYTES);
   const result = {
     bench: 'budget',
     at: new Date().toISOString(),
-    commit: measuredCommit(),
+    commit: getMeasuredCommit(),
     server:
       "Temporal dev server with Medic's flags, database file (WAL, synchronous=normal); worker and clients in one process",
     machine: { cores: availableParallelism(), node: process.version, platform: process.platform, loadBefore },
     note: values.note,
-    bounds: { stateBytes: STATE_BOUND_BYTES },
+    bounds: { stateBytes: MAX_STATE_BYTES },
     holds,
     runs,
   };
@@ -66,7 +66,7 @@ async function main(): Promise<void> {
   process.exitCode = holds ? 0 : 1;
 }
 
-async function onServer<T>(work: (client: Client) => Promise<T>): Promise<T> {
+async function withTemporalServer<T>(work: (client: Client) => Promise<T>): Promise<T> {
   const folder = mkdtempSync(join(tmpdir(), 'medic-bench-budget-'));
   const supervisor = createSupervisor({ report: () => undefined });
   Runtime.install({ logger: new DefaultLogger('ERROR') });
@@ -78,7 +78,7 @@ async function onServer<T>(work: (client: Client) => Promise<T>): Promise<T> {
     await supervisor.start(child, devServerReadiness({ address, namespace: 'default' }));
     const { client, connection } = await connectClient({ address, namespace: 'default' });
     const native = await NativeConnection.connect({ address });
-    const result = await (await worker(native)).runUntil(() => work(client));
+    const result = await (await createBudgetWorker(native)).runUntil(() => work(client));
     await native.close();
     await connection.close();
     release();
@@ -89,7 +89,7 @@ async function onServer<T>(work: (client: Client) => Promise<T>): Promise<T> {
   }
 }
 
-const worker = (connection: NativeConnection): Promise<Worker> =>
+const createBudgetWorker = (connection: NativeConnection): Promise<Worker> =>
   Worker.create({
     connection,
     taskQueue: QUEUE,
@@ -99,18 +99,18 @@ const worker = (connection: NativeConnection): Promise<Worker> =>
   });
 
 /** Splits the calls across `clients` concurrent clients, each of which reserves and settles serially. */
-async function oneRun(client: Client, { calls, clients }: { calls: number; clients: number }) {
-  const before = new Set((await histories(client)).map(({ run }) => run));
-  const took: Took = { reserve: [], settle: [] };
+async function runBenchmark(client: Client, { calls, clients }: { calls: number; clients: number }) {
+  const before = new Set((await listHistoryLengths(client)).map(({ run }) => run));
+  const took: CallLatencies = { reserve: [], settle: [] };
   const began = performance.now();
   await Promise.all(
     Array.from({ length: clients }, (_, n) =>
-      spend(portOf(client), { name: `c${clients}.${n}`, calls: calls / clients, took }),
+      reserveAndSettle(createBudgetPort(client), { name: `c${clients}.${n}`, calls: calls / clients, took }),
     ),
   );
   const wallMs = Math.round(performance.now() - began);
   const ledger = await readLedger(client);
-  const own = (await histories(client)).filter(({ run }) => !before.has(run));
+  const own = (await listHistoryLengths(client)).filter(({ run }) => !before.has(run));
   await client.workflow.getHandle(BUDGET_ID).terminate('end of a run');
   const spent = Object.values(ledger?.books.months ?? {}).reduce((sum, month) => sum + month.spent + month.reserved, 0);
   return {
@@ -118,8 +118,8 @@ async function oneRun(client: Client, { calls, clients }: { calls: number; clien
     calls,
     wallMs,
     callsPerSecond: Math.round((calls / wallMs) * 10_000) / 10,
-    reserveMs: percentiles(took.reserve),
-    settleMs: percentiles(took.settle),
+    reserveMs: computePercentiles(took.reserve),
+    settleMs: computePercentiles(took.settle),
     historyEvents: own.reduce((sum, { events }) => sum + events, 0),
     continueAsNew: own.length - 1,
     stateBytes: Buffer.byteLength(JSON.stringify(ledger)),
@@ -127,43 +127,43 @@ async function oneRun(client: Client, { calls, clients }: { calls: number; clien
   };
 }
 
-interface Took {
+interface CallLatencies {
   readonly reserve: number[];
   readonly settle: number[];
 }
 
-const portOf = (client: Client): BudgetPort =>
+const createBudgetPort = (client: Client): BudgetPort =>
   createBudgetClient({ client, taskQueue: QUEUE, ceilings: async () => CEILINGS, now: Date.now });
 
-async function spend(
+async function reserveAndSettle(
   port: BudgetPort,
-  { name, calls, took }: { name: string; calls: number; took: Took },
+  { name, calls, took }: { name: string; calls: number; took: CallLatencies },
 ): Promise<void> {
   for (let n = 0; n < calls; n += 1) {
     const id = `0195c3a0-7c1d-7d3e-9a53-3f0f7d5c2b11.${name}.${n}`;
     const ticket = ticketId('tikv', 1 + (n % 40));
-    await timed(took.reserve, async () => {
+    await recordDuration(took.reserve, async () => {
       const answer = await port.reserve({ id, ticket, agent: 'on-call-triage', model: 'bench', micros: RESERVED });
       if (!answer.granted) throw new Error(answer.reason);
     });
-    await timed(took.settle, () => port.settle({ id, outcome: { kind: 'used', micros: USED } }));
+    await recordDuration(took.settle, () => port.settle({ id, outcome: { kind: 'used', micros: USED } }));
   }
 }
 
-async function timed(into: number[], work: () => Promise<void>): Promise<void> {
+async function recordDuration(into: number[], work: () => Promise<void>): Promise<void> {
   const began = performance.now();
   await work();
   into.push(performance.now() - began);
 }
 
-function percentiles(ms: readonly number[]) {
+function computePercentiles(ms: readonly number[]) {
   const sorted = [...ms].sort((a, b) => a - b);
   const at = (part: number) => Math.round((sorted[Math.floor(part * (sorted.length - 1))] ?? 0) * 10) / 10;
   return { p50: at(0.5), p95: at(0.95), max: at(1) };
 }
 
 /** Returns all runs of the budget workflow and their history lengths. */
-async function histories(client: Client): Promise<{ run: string; events: number }[]> {
+async function listHistoryLengths(client: Client): Promise<{ run: string; events: number }[]> {
   const seen: { run: string; events: number }[] = [];
   for await (const { runId } of client.workflow.list({ query: `WorkflowId = "${BUDGET_ID}"` })) {
     const { historyLength } = await client.workflow.getHandle(BUDGET_ID, runId).describe();

@@ -3,17 +3,17 @@ import { NO_FAULT } from '../app/eval/scoring/campaign.js';
 import { type ArmScore, computeScores, type FaultScore, type Score } from '../app/eval/scoring/scores.js';
 import type { Interval } from '../app/eval/scoring/wilson.js';
 
-const ARMS = [
+const OPERATOR_TABLE_HEADER = [
   '| operator | fault trials passed | control trials passed | recovered | gain over baseline |',
   '|---|---|---|---|---|',
 ];
-const FAULTS = [
+const FAULT_TABLE_HEADER = [
   '| fault | operator | passed | 95% CI | detected | repaired | verified | actions |',
   '|---|---|---|---|---|---|---|---|',
 ];
 
 /** Renders the tables committed in `docs/results.md`, with results per operator and per fault. */
-export function campaignTables({ campaign, trials }: Pick<ExportedCampaign, 'campaign' | 'trials'>): string {
+export function renderCampaignTables({ campaign, trials }: Pick<ExportedCampaign, 'campaign' | 'trials'>): string {
   const nobody = campaign.arms.flatMap(({ name, operator }) => (operator === 'none' ? [name] : []));
   const { arms, faults, voids } = computeScores(trials, nobody);
   const cared = faults.filter(({ arm, fault }) => !nobody.includes(arm) && fault !== NO_FAULT);
@@ -21,23 +21,29 @@ export function campaignTables({ campaign, trials }: Pick<ExportedCampaign, 'cam
   const planned = campaign.arms.map(({ name, repeats }) => `${repeats} with \`${name}\``).join(', ');
   return [
     `${trials.length} trials (per fault: ${planned}), ${[...new Set([days[0], days.at(-1)])].join(' to ')}; ${voids.length} were invalid.\n`,
-    ...[...ARMS, ...arms.map(armLine), ''],
-    ...[...FAULTS, ...cared.map(faultLine), ''],
+    ...[...OPERATOR_TABLE_HEADER, ...arms.map(formatOperatorRow), ''],
+    ...[...FAULT_TABLE_HEADER, ...cared.map(formatFaultRow), ''],
   ].join('\n');
 }
 
-const armLine = ({ arm, wins, leftAlone, mended, lift }: ArmScore): string =>
-  line([arm, scoreWords(wins), scoreWords(leftAlone), scoreWords(mended), lift ? rangeWords(lift) : '-']);
+const formatOperatorRow = ({ arm, wins, leftAlone, mended, lift }: ArmScore): string =>
+  formatTableRow([
+    arm,
+    formatScore(wins),
+    formatScore(leftAlone),
+    formatScore(mended),
+    lift ? formatInterval(lift) : '-',
+  ]);
 
-const faultLine = ({ fault, arm, score, detectMs, repairMs, provenMs, acts }: FaultScore): string =>
-  line([
-    ...[fault, arm, `${score.wins} of ${score.of}`, rangeWords(score.interval)],
-    ...[detectMs, repairMs, provenMs].map(seconds),
+const formatFaultRow = ({ fault, arm, score, detectMs, repairMs, provenMs, acts }: FaultScore): string =>
+  formatTableRow([
+    ...[fault, arm, `${score.wins} of ${score.of}`, formatInterval(score.interval)],
+    ...[detectMs, repairMs, provenMs].map(formatSeconds),
     String(acts ?? '-'),
   ]);
 
-const line = (cells: readonly string[]): string => `| ${cells.join(' | ')} |`;
-const scoreWords = ({ wins, of, interval }: Score): string =>
-  of === 0 ? '-' : `${wins} of ${of} (${rangeWords(interval)})`;
-const rangeWords = ({ low, high }: Interval): string => `${Math.round(100 * low)} to ${Math.round(100 * high)}%`;
-const seconds = (ms: number | null): string => (ms === null ? '-' : `${(ms / 1_000).toFixed(1)} s`);
+const formatTableRow = (cells: readonly string[]): string => `| ${cells.join(' | ')} |`;
+const formatScore = ({ wins, of, interval }: Score): string =>
+  of === 0 ? '-' : `${wins} of ${of} (${formatInterval(interval)})`;
+const formatInterval = ({ low, high }: Interval): string => `${Math.round(100 * low)} to ${Math.round(100 * high)}%`;
+const formatSeconds = (ms: number | null): string => (ms === null ? '-' : `${(ms / 1_000).toFixed(1)} s`);

@@ -6,9 +6,9 @@ import { parseArgs } from 'node:util';
 import { parseSubject } from '../app/config/subject.js';
 import type { ChildEvent } from '../app/instance/process/supervisor.js';
 import { pollUntil } from '../chaos/poll-until.js';
-import { measuredCommit } from './commit.js';
-import { type CountedCluster, startCountedCluster, type Traffic } from './counted-cluster.js';
-import { costOfAll, groupOf } from './process-cost.js';
+import { getMeasuredCommit } from './commit.js';
+import { type SyntheticCluster, startSyntheticCluster, type Traffic } from './counted-cluster.js';
+import { listProcessGroupPids, readTotalProcessCost } from './process-cost.js';
 import { startWorkerFleet, type WorkerFleet } from './worker-fleet.js';
 
 /*
@@ -36,17 +36,17 @@ const BOUNDS = {
   largestAnswerKb: 1_000,
 };
 /** Maximum worker CPU, as a percentage of one core, for monitoring a single cluster of any size. */
-const WORKER_PERCENT = 5;
-const WATCHED_WITHIN_MS = 120_000;
+const MAX_WORKER_CPU_PERCENT = 5;
+const FIRST_POLL_TIMEOUT_MS = 120_000;
 /** Warm-up time before steady state. The first samples discover which ports are open. */
-const SETTLE_MS = 25_000;
-const CALM_MS = 30_000;
+const WARM_UP_MS = 25_000;
+const HEALTHY_PHASE_MS = 30_000;
 /** Measurement time after the store loss. Long enough for tickets to investigate and for any false ticket to appear. */
-const STORM_MS = 75_000;
+const FAILURE_PHASE_MS = 75_000;
 /** Extra wait for tickets that missed the deadline, to measure how late they are. */
-const STRAGGLERS = { withinMs: 180_000, everyMs: 5_000 };
+const LATE_TICKET_POLLING = { withinMs: 180_000, everyMs: 5_000 };
 
-interface Numbers {
+interface FleetSize {
   readonly clusters: number;
   readonly stores: number;
   readonly regions: number;
@@ -66,7 +66,7 @@ async function main(): Promise<void> {
     },
   });
   const [stores, regions, workers] = [Number(values.stores), Number(values.regions), Number(values.workers)];
-  const sizes = values.add ? sizesIn(values.out) : [];
+  const sizes = values.add ? readSizeResults(values.out) : [];
   mkdirSync(dirname(values.out), { recursive: true });
   for (const clusters of values.clusters.split(',').map(Number)) {
     const size = { clusters, stores, regions, workers };
@@ -78,7 +78,7 @@ async function main(): Promise<void> {
       at: measured.at,
       profile: PROFILE,
       machine: { cores: availableParallelism(), node: process.version, platform: process.platform },
-      bounds: boundsOf(size),
+      bounds: getBounds(size),
       holds: sizes.every(({ clusters, holds }) => holds || clusters > BOUNDS.upToClusters),
       sizes,
     };
@@ -88,37 +88,41 @@ async function main(): Promise<void> {
   }
 }
 
-type Measured = Awaited<ReturnType<typeof measureSize>> & { readonly note: string | undefined };
+type SizeResult = Awaited<ReturnType<typeof measureSize>> & { readonly note: string | undefined };
 
-const sizesIn = (file: string): Measured[] => (JSON.parse(readFileSync(file, 'utf8')) as { sizes: Measured[] }).sizes;
+const readSizeResults = (file: string): SizeResult[] =>
+  (JSON.parse(readFileSync(file, 'utf8')) as { sizes: SizeResult[] }).sizes;
 
-const isSameSize = (one: Numbers, other: Numbers): boolean =>
+const isSameSize = (one: FleetSize, other: FleetSize): boolean =>
   one.clusters === other.clusters && one.workers === other.workers;
 
-const boundsOf = ({ clusters }: Numbers) => ({ ...BOUNDS, ...(clusters === 1 && { workerPercent: WORKER_PERCENT }) });
+const getBounds = ({ clusters }: FleetSize) => ({
+  ...BOUNDS,
+  ...(clusters === 1 && { workerPercent: MAX_WORKER_CPU_PERCENT }),
+});
 
 /** Measures one fleet size, from a fresh Medic until every cluster has a ticket. */
-async function measureSize(size: Numbers) {
+async function measureSize(size: FleetSize) {
   const clusters = await Promise.all(
-    Array.from({ length: size.clusters }, (_, id) => startCountedCluster({ id, ...size })),
+    Array.from({ length: size.clusters }, (_, id) => startSyntheticCluster({ id, ...size })),
   );
   const folder = mkdtempSync(join(tmpdir(), 'medic-clusters-'));
   const children: ChildEvent[] = [];
-  const subjects = clusters.map(({ endpoint }, id) => subjectAt(endpoint, id));
+  const subjects = clusters.map(({ endpoint }, id) => buildSubject(endpoint, id));
   const fleet = await startWorkerFleet({ folder, subjects, ...size, report: (event) => children.push(event) });
   try {
-    const watched = await watchedOf(fleet, size);
-    await pause(SETTLE_MS);
-    const calm = await measure({ fleet, clusters, forMs: CALM_MS });
+    const watched = await waitUntilAllPolled(fleet, size);
+    await pause(WARM_UP_MS);
+    const calm = await measure({ fleet, clusters, forMs: HEALTHY_PHASE_MS });
     const lostAt = Date.now();
     for (const cluster of clusters) cluster.loseStore();
-    const storm = await measure({ fleet, clusters, forMs: STORM_MS });
+    const storm = await measure({ fleet, clusters, forMs: FAILURE_PHASE_MS });
     const tickets = await pollUntil(
-      () => ticketsOf(fleet, lostAt),
+      () => measureTickets(fleet, lostAt),
       ({ filed }) => filed === size.clusters,
-      STRAGGLERS,
+      LATE_TICKET_POLLING,
     );
-    const bounds = boundsOf(size);
+    const bounds = getBounds(size);
     const isModest = [calm, storm].every(
       ({ requestsPerSecond, largestAnswerKb, percentOfOneCore }) =>
         requestsPerSecond <= bounds.requestsPerSecond &&
@@ -132,7 +136,7 @@ async function measureSize(size: Numbers) {
     return {
       ...size,
       at: new Date().toISOString(),
-      commit: measuredCommit(),
+      commit: getMeasuredCommit(),
       watched,
       calm,
       storm,
@@ -147,25 +151,25 @@ async function measureSize(size: Numbers) {
   }
 }
 
-function subjectAt(endpoint: string, id: number) {
+function buildSubject(endpoint: string, id: number) {
   const name = `c${String(id).padStart(3, '0')}`;
   const subject = parseSubject({ name, type: 'tikv', environment: 'production', pd: { endpoints: [endpoint] } });
   if (typeof subject === 'string') throw new Error(subject);
   return subject;
 }
 
-interface Span {
+interface MeasureOptions {
   readonly fleet: WorkerFleet;
-  readonly clusters: readonly CountedCluster[];
+  readonly clusters: readonly SyntheticCluster[];
   readonly forMs: number;
 }
 
 /** Measures resource usage over an interval and the share of due samples that were taken. Memory is read at the end. */
-async function measure({ fleet, clusters, forMs }: Span) {
-  const pids = Object.entries(fleet.processes).map(([name, leader]) => [name, groupOf(leader)] as const);
-  const costs = () => pids.map(([name, group]) => ({ name, ...costOfAll(group) }));
+async function measure({ fleet, clusters, forMs }: MeasureOptions) {
+  const pids = Object.entries(fleet.processes).map(([name, leader]) => [name, listProcessGroupPids(leader)] as const);
+  const costs = () => pids.map(([name, group]) => ({ name, ...readTotalProcessCost(group) }));
   for (const cluster of clusters) cluster.traffic();
-  const [began, before, samples] = [performance.now(), costs(), await samplesOf(fleet)];
+  const [began, before, samples] = [performance.now(), costs(), await fetchTotalSamples(fleet)];
   await pause(forMs);
   const [tookMs, after] = [performance.now() - began, costs()];
   const due = (clusters.length * tookMs) / SAMPLE_MS;
@@ -176,14 +180,14 @@ async function measure({ fleet, clusters, forMs }: Span) {
       after.map(({ name, cpuMs }, at) => [name, percent(cpuMs - (before[at]?.cpuMs ?? 0))]),
     ),
     memoryMiB: Object.fromEntries(after.map(({ name, rssBytes }) => [name, Math.round(rssBytes / 2 ** 20)])),
-    samplesOfThoseDue: Number((((await samplesOf(fleet)) - samples) / due).toFixed(2)),
-    ...busiest(clusters, tookMs),
+    samplesOfThoseDue: Number((((await fetchTotalSamples(fleet)) - samples) / due).toFixed(2)),
+    ...getPeakTraffic(clusters, tookMs),
     machineLoad1: loadavg()[0],
   };
 }
 
 /** Returns the highest request rate and the largest response across the clusters. */
-function busiest(clusters: readonly CountedCluster[], tookMs: number) {
+function getPeakTraffic(clusters: readonly SyntheticCluster[], tookMs: number) {
   const all: readonly Traffic[] = clusters.map((cluster) => cluster.traffic());
   const most = Math.max(...all.map(({ requests }) => requests));
   return {
@@ -196,26 +200,26 @@ function busiest(clusters: readonly CountedCluster[], tookMs: number) {
  * Waits until all clusters have been polled or the timeout expires. Returns the number polled and the time since the
  * workers came up.
  */
-async function watchedOf(fleet: WorkerFleet, size: Numbers) {
+async function waitUntilAllPolled(fleet: WorkerFleet, size: FleetSize) {
   for (const began = performance.now(); ; await pause(500)) {
-    const clusters = new Set((await countsOf(fleet)).map(({ subject }) => subject)).size;
+    const clusters = new Set((await fetchSampleCounts(fleet)).map(({ subject }) => subject)).size;
     const afterMs = Math.round(performance.now() - began);
-    if (clusters === size.clusters || afterMs > WATCHED_WITHIN_MS) return { clusters, afterMs };
+    if (clusters === size.clusters || afterMs > FIRST_POLL_TIMEOUT_MS) return { clusters, afterMs };
   }
 }
 
-const samplesOf = async (fleet: WorkerFleet): Promise<number> =>
-  (await countsOf(fleet)).reduce((sum, { samples }) => sum + samples, 0);
+const fetchTotalSamples = async (fleet: WorkerFleet): Promise<number> =>
+  (await fetchSampleCounts(fleet)).reduce((sum, { samples }) => sum + samples, 0);
 
 /** Returns the sample counts per subject from all workers. */
-async function countsOf({ metricsUrls }: WorkerFleet) {
+async function fetchSampleCounts({ metricsUrls }: WorkerFleet) {
   const texts = await Promise.all(metricsUrls.map(async (url) => (await fetch(url)).text()));
   const counts = texts.join('\n').matchAll(/^medic_observations_total\{[^}]*subject="([^"]+)"[^}]*\} (\S+)/gm);
   return [...counts].map(([, subject, samples]) => ({ subject, samples: Number(samples) }));
 }
 
 /** Counts and times the opened tickets. Exactly one ticket per cluster is expected. */
-async function ticketsOf({ client }: WorkerFleet, lostAt: number) {
+async function measureTickets({ client }: WorkerFleet, lostAt: number) {
   const afterMs: number[] = [];
   const subjects = new Set<string>();
   for await (const { workflowId, startTime } of client.workflow.list({ query: 'WorkflowType = "ticket"' })) {

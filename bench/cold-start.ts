@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { execa } from 'execa';
 import { packageRoot } from '../src/util/package-root.js';
-import { measuredCommit } from './commit.js';
+import { getMeasuredCommit } from './commit.js';
 
 /*
  * Measures a new user's wait, from `npm start` in a fresh clone with empty caches until the first repair is verified.
@@ -24,13 +24,13 @@ async function main(): Promise<void> {
     },
   });
   const loadBefore = loadavg()[0];
-  const worst = await coldStart();
+  const worst = await measureColdStart();
   const holds = worst.exitCode === 0 && worst.readyMs !== null && worst.readyMs <= BOUNDS.readyMs;
   const machine = { cores: availableParallelism(), node: process.version, platform: process.platform, loadBefore };
   const result = {
     bench: 'cold-start',
     at: new Date().toISOString(),
-    commit: measuredCommit(),
+    commit: getMeasuredCommit(),
     machine,
     note: values.note,
     bounds: BOUNDS,
@@ -46,7 +46,7 @@ async function main(): Promise<void> {
  * Returns the milliseconds from `npm start` until setup completes, all services are up and the run ends. A milestone
  * that was not reached is `null`.
  */
-async function coldStart() {
+async function measureColdStart() {
   const work = mkdtempSync(join(tmpdir(), 'medic-cold-'));
   try {
     const clone = join(work, 'medic');

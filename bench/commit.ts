@@ -6,7 +6,7 @@ const git = (...args: readonly string[]): string => execaSync('git', args).stdou
  * Returns the commit being measured, such as `82ce96f`. Appends `-changed` if any file other than results and Markdown
  * differs from that commit.
  */
-export function measuredCommit(): string {
+export function getMeasuredCommit(): string {
   const changed = git('status', '--porcelain', '--', '.', ':!bench/results', ':!*.md');
   return `${git('rev-parse', '--short', 'HEAD')}${changed === '' ? '' : '-changed'}`;
 }

@@ -6,7 +6,7 @@ import { gzipSync } from 'node:zlib';
  * Simulates a PD and its stores on loopback. It generates PD v8.5 responses from counts alone, so hundreds of clusters
  * or stores use almost no resources.
  */
-export interface CountedCluster {
+export interface SyntheticCluster {
   /** Origin URL of the simulated PD. */
   readonly endpoint: string;
   /**
@@ -38,18 +38,18 @@ interface Store {
   readonly servers: readonly Server[];
 }
 
-const COPIES = 3;
+const REPLICAS = 3;
 /** Larger than 2^53, like real member IDs. */
 const MEMBER_ID = '11494573939828987730';
 const HEARTBEAT_MS = 10_000;
 const DISCONNECTED_MS = 20_000;
-const STARTED = Math.floor(Date.now() / 1_000) - 864_000;
+const START_TIMESTAMP_S = Math.floor(Date.now() / 1_000) - 864_000;
 const SCHEDULERS = ['balance-leader-scheduler', 'balance-region-scheduler', 'balance-hot-region-scheduler'];
 const API = '/pd/api/v1';
 /** Number of status metrics that the PD leader exports per store. They account for most of the metrics payload. */
-const KINDS_OF_STORE_STATUS = 24;
+const STATUS_METRICS_PER_STORE = 24;
 
-export async function startCountedCluster({ id, stores: count, regions }: ClusterSize): Promise<CountedCluster> {
+export async function startSyntheticCluster({ id, stores: count, regions }: ClusterSize): Promise<SyntheticCluster> {
   const stores = await Promise.all(Array.from({ length: count }, (_, index) => startStore(index + 1)));
   let lostAt: number | null = null;
   let traffic: Traffic = { requests: 0, largestBytes: 0 };
@@ -58,26 +58,26 @@ export async function startCountedCluster({ id, stores: count, regions }: Cluste
   const statusOf = (store: Store): string => {
     const isLost = store.id === lost();
     const silentMs = isLost ? Date.now() - (lostAt ?? 0) : Date.now() % HEARTBEAT_MS;
-    const leaders = isLost ? 0 : shareOf(regions, store.id, lostAt === null ? count : count - 1);
-    return storeText({ store, silentMs, leaders, peers: shareOf(COPIES * regions, store.id, count) });
+    const leaders = isLost ? 0 : getEvenShare(regions, store.id, lostAt === null ? count : count - 1);
+    return renderStore({ store, silentMs, leaders, peers: getEvenShare(REPLICAS * regions, store.id, count) });
   };
   const member = () =>
     `{"name":"pd-1","member_id":${MEMBER_ID},"client_urls":["${endpoint}"],"binary_version":"v8.5.5"}`;
   const answers: Readonly<Record<string, () => string>> = {
     '/health': () => '{"health":"true","reason":""}',
-    [`${API}/status`]: () => `{"version":"v8.5.5","start_timestamp":${STARTED}}`,
+    [`${API}/status`]: () => `{"version":"v8.5.5","start_timestamp":${START_TIMESTAMP_S}}`,
     [`${API}/members`]: () =>
       `{"header":{"cluster_id":${7_000_000_000_000_000_000n + BigInt(id)}},"members":[${member()}],"leader":${member()},"etcd_leader":${member()}}`,
     [`${API}/stores`]: () => `{"count":${count},"stores":[${stores.map(statusOf).join()}]}`,
     [`${API}/regions/count`]: () => `{"count":${regions},"regions":null}`,
     [`${API}/schedulers`]: () => JSON.stringify(SCHEDULERS),
     [`${API}/schedulers?status=paused`]: () => '[]',
-    [`${API}/config/schedule`]: () => scheduleText(stores),
-    [`${API}/config/replicate`]: () => `{"max-replicas":${COPIES}}`,
+    [`${API}/config/schedule`]: () => renderScheduleConfig(stores),
+    [`${API}/config/replicate`]: () => `{"max-replicas":${REPLICAS}}`,
     [`${API}/config/rules`]: () =>
-      `[{"group_id":"pd","id":"default","start_key":"","end_key":"","role":"voter","count":${COPIES}}]`,
+      `[{"group_id":"pd","id":"default","start_key":"","end_key":"","role":"voter","count":${REPLICAS}}]`,
   };
-  const metrics = gzipSync(metricsText(stores));
+  const metrics = gzipSync(renderMetrics(stores));
 
   const server = createHttpServer(({ url = '' }, response) => {
     const isMetrics = url === '/metrics';
@@ -86,7 +86,7 @@ export async function startCountedCluster({ id, stores: count, regions }: Cluste
     if (isMetrics) response.setHeader('content-encoding', 'gzip');
     response.writeHead(isMetrics || answers[url] ? 200 : 404).end(body);
   });
-  const endpoint = `http://127.0.0.1:${await portOf(server)}`;
+  const endpoint = `http://127.0.0.1:${await listenOnFreePort(server)}`;
   return {
     endpoint,
     loseStore() {
@@ -103,13 +103,13 @@ export async function startCountedCluster({ id, stores: count, regions }: Cluste
 }
 
 /** Splits `all` evenly into `among` parts and returns the size of part `which`, counted from 1. */
-const shareOf = (all: number, which: number, among: number): number =>
+const getEvenShare = (all: number, which: number, among: number): number =>
   Math.floor(all / among) + (which <= all % among ? 1 : 0);
 
 async function startStore(id: number): Promise<Store> {
   const status = createHttpServer((_, response) => void response.end());
   const client = createServer((socket) => void socket.on('error', () => {}).end());
-  const [statusPort, clientPort] = await Promise.all([portOf(status), portOf(client)]);
+  const [statusPort, clientPort] = await Promise.all([listenOnFreePort(status), listenOnFreePort(client)]);
   return {
     id,
     address: `127.0.0.1:${clientPort}`,
@@ -118,12 +118,12 @@ async function startStore(id: number): Promise<Store> {
   };
 }
 
-async function portOf(server: Server): Promise<number> {
+async function listenOnFreePort(server: Server): Promise<number> {
   await new Promise<void>((resolve) => void server.listen(0, '127.0.0.1', resolve));
   return (server.address() as AddressInfo).port;
 }
 
-interface StoreSeen {
+interface StoreSnapshot {
   readonly store: Store;
   readonly silentMs: number;
   readonly leaders: number;
@@ -131,7 +131,7 @@ interface StoreSeen {
 }
 
 /** Renders a store as indented JSON, as PD does. */
-function storeText({ store: { id, address, statusAddress }, silentMs, leaders, peers }: StoreSeen): string {
+function renderStore({ store: { id, address, statusAddress }, silentMs, leaders, peers }: StoreSnapshot): string {
   const heartbeat = Date.now() - silentMs;
   const store = {
     id,
@@ -140,7 +140,7 @@ function storeText({ store: { id, address, statusAddress }, silentMs, leaders, p
     peer_address: address,
     status_address: statusAddress,
     git_hash: 'f'.repeat(40),
-    start_timestamp: STARTED,
+    start_timestamp: START_TIMESTAMP_S,
     deploy_path: '/tidb-deploy/tikv-20160/bin',
     last_heartbeat: 0,
     node_state: 1,
@@ -159,7 +159,7 @@ function storeText({ store: { id, address, statusAddress }, silentMs, leaders, p
     region_score: peers * 96,
     region_size: peers * 96,
     slow_score: 1,
-    start_ts: new Date(STARTED * 1_000).toISOString(),
+    start_ts: new Date(START_TIMESTAMP_S * 1_000).toISOString(),
     uptime: '240h0m0s',
     last_heartbeat_ts: new Date(heartbeat).toISOString(),
   };
@@ -167,7 +167,7 @@ function storeText({ store: { id, address, statusAddress }, silentMs, leaders, p
   return text.replace('"last_heartbeat": 0', `"last_heartbeat": ${heartbeat}000000`);
 }
 
-const scheduleText = (stores: readonly Store[]): string =>
+const renderScheduleConfig = (stores: readonly Store[]): string =>
   JSON.stringify(
     {
       'leader-schedule-limit': 4,
@@ -180,11 +180,11 @@ const scheduleText = (stores: readonly Store[]): string =>
     2,
   );
 
-function metricsText(stores: readonly Store[]): string {
+function renderMetrics(stores: readonly Store[]): string {
   const kinds = ['miss-peer', 'extra-peer', 'down-peer', 'pending-peer', 'learner-peer'];
   const status = stores.flatMap(({ id, address }) =>
     Array.from(
-      { length: KINDS_OF_STORE_STATUS },
+      { length: STATUS_METRICS_PER_STORE },
       (_, kind) => `pd_scheduler_store_status{address="${address}",store="${id}",type="kind_${kind}"} ${id * kind}`,
     ),
   );

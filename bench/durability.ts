@@ -2,9 +2,9 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { availableParallelism, loadavg } from 'node:os';
 import { dirname } from 'node:path';
 import { parseArgs } from 'node:util';
-import { measuredCommit } from './commit.js';
-import { type OneMedic, onMedic } from './durability/one-medic.js';
-import { OUTAGES, type OutageResult, throughOutage } from './durability/outages.js';
+import { getMeasuredCommit } from './commit.js';
+import { type MedicHarness, withMedic } from './durability/one-medic.js';
+import { OUTAGES, type OutageResult, runOutageTrial } from './durability/outages.js';
 
 /*
  * Runs a complete Medic through mid-ticket outages that outlast all of its timeouts. It freezes Temporal, then the
@@ -25,14 +25,14 @@ async function main(): Promise<void> {
     },
   });
   const loadBefore = loadavg()[0];
-  const found = await onMedic((medic) =>
-    trials(medic, { minutes: Number(values.minutes), only: values.only.split(',') }),
+  const found = await withMedic((medic) =>
+    runOutageTrials(medic, { minutes: Number(values.minutes), only: values.only.split(',') }),
   );
   const holds = found.outages.every((trial) => trial.holds);
   const result = {
     bench: 'durability',
     at: new Date().toISOString(),
-    commit: measuredCommit(),
+    commit: getMeasuredCommit(),
     profile: 'fast',
     lab: 'stand-in, 3 PDs, 4 stores, 24 regions',
     machine: { cores: availableParallelism(), node: process.version, platform: process.platform, loadBefore },
@@ -48,11 +48,11 @@ async function main(): Promise<void> {
   process.exitCode = holds ? 0 : 1;
 }
 
-async function trials(medic: OneMedic, { minutes, only }: { minutes: number; only: readonly string[] }) {
+async function runOutageTrials(medic: MedicHarness, { minutes, only }: { minutes: number; only: readonly string[] }) {
   const outages: OutageResult[] = [];
   for (const outage of OUTAGES.filter(({ name }) => only.includes(name))) {
     const known = outages.map(({ ticket }) => ticket);
-    outages.push(await throughOutage(medic, outage, { minutes, known }));
+    outages.push(await runOutageTrial(medic, outage, { minutes, known }));
   }
   return { outages, processesThatDied: medic.children.map(({ name, what }) => `${name} ${what}`) };
 }

@@ -5,7 +5,7 @@ import { parseArgs } from 'node:util';
 import { type ClassificationRules, classify } from '../src/policy/classify.js';
 import { packageRoot } from '../src/util/package-root.js';
 import { createFleetTikv } from '../subjects/tikv/subject.js';
-import { measuredCommit } from './commit.js';
+import { getMeasuredCommit } from './commit.js';
 
 /*
  * Measures how long policy takes to classify a command line. Covers every policy test case, the longest command that is
@@ -30,24 +30,24 @@ const RULES: ClassificationRules = {
 function main(): void {
   const { values } = parseArgs({ options: { out: { type: 'string', default: 'bench/results/judging.json' } } });
   const loadBefore = loadavg()[0];
-  const commands = ['reads-run', 'reads-classified', 'no-reads'].flatMap(commandsOf);
-  for (const command of commands) msOf(command);
-  const times = commands.map(msOf).sort((a, b) => a - b);
-  const at = (share: number): number => rounded(times[Math.floor(times.length * share)] ?? 0);
+  const commands = ['reads-run', 'reads-classified', 'no-reads'].flatMap(readFixtureCommands);
+  for (const command of commands) measureClassificationMs(command);
+  const times = commands.map(measureClassificationMs).sort((a, b) => a - b);
+  const at = (share: number): number => roundMs(times[Math.floor(times.length * share)] ?? 0);
   const worst = {
     cases: times.length,
     medianMs: at(0.5),
     p99Ms: at(0.99),
-    longestReadMs: rounded(msOf(filled('grep -c ERROR /var/log/tikv.log; ', 16_000))),
-    longestWordMs: rounded(msOf(`echo ${'x'.repeat(16_000)}`)),
-    of100KiBMs: rounded(msOf(filled('grep -c ERROR /var/log/tikv.log; ', 100 * 1024))),
+    longestReadMs: roundMs(measureClassificationMs(repeatToLength('grep -c ERROR /var/log/tikv.log; ', 16_000))),
+    longestWordMs: roundMs(measureClassificationMs(`echo ${'x'.repeat(16_000)}`)),
+    of100KiBMs: roundMs(measureClassificationMs(repeatToLength('grep -c ERROR /var/log/tikv.log; ', 100 * 1024))),
   };
   const holds = worst.medianMs < BOUNDS.medianMs && worst.of100KiBMs < BOUNDS.of100KiBMs;
   const machine = { cores: availableParallelism(), node: process.version, platform: process.platform, loadBefore };
   const result = {
     bench: 'judging',
     at: new Date().toISOString(),
-    commit: measuredCommit(),
+    commit: getMeasuredCommit(),
     machine,
     bounds: BOUNDS,
     worst,
@@ -58,16 +58,16 @@ function main(): void {
   process.exitCode = holds ? 0 : 1;
 }
 
-const commandsOf = (name: string): readonly string[] =>
+const readFixtureCommands = (name: string): readonly string[] =>
   readFileSync(join(packageRoot(), 'tests', 'fixtures', 'policy', `${name}.jsonl`), 'utf8')
     .split('\n')
     .filter(Boolean)
     .map((line) => (JSON.parse(line) as { readonly command: string }).command);
 
-const filled = (text: string, length: number): string => text.repeat(Math.floor(length / text.length));
+const repeatToLength = (text: string, length: number): string => text.repeat(Math.floor(length / text.length));
 
 /** Returns the fastest of several rounds, to exclude noise from other processes. */
-function msOf(command: string): number {
+function measureClassificationMs(command: string): number {
   const rounds = Array.from({ length: ROUNDS }, () => {
     const began = performance.now();
     classify({ kind: 'shell', host: 'kv-1', command }, RULES);
@@ -76,6 +76,6 @@ function msOf(command: string): number {
   return Math.min(...rounds);
 }
 
-const rounded = (ms: number): number => Math.round(ms * 1_000) / 1_000;
+const roundMs = (ms: number): number => Math.round(ms * 1_000) / 1_000;
 
 main();

@@ -18,15 +18,16 @@ export interface MemoryRow {
   readonly other: MemoryRun & { readonly remembered: string };
 }
 
-const HEAD = [
+const TABLE_HEADER = [
   '| fault | first time | again | remembered with another cause | which | ends | at commit | on |',
   '|---|---|---|---|---|---|---|---|',
 ];
 
 /** Renders the table of queries per ticket that is committed in `docs/memory.md`. */
-export const memoryTable = (rows: readonly MemoryRow[]): string => [...HEAD, ...rows.map(lineOf), ''].join('\n');
+export const renderMemoryTable = (rows: readonly MemoryRow[]): string =>
+  [...TABLE_HEADER, ...rows.map(formatRow), ''].join('\n');
 
-function lineOf({ fault, at, commit, first, again, other }: MemoryRow): string {
+function formatRow({ fault, at, commit, first, again, other }: MemoryRow): string {
   const ends = [...new Set([first, again, other].map(({ end }) => end))].join(', ');
   const cells = [
     fault,

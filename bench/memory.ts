@@ -8,7 +8,7 @@ import { formatCause } from '../src/domain/diagnosis/cause.js';
 import { getLeadingHypothesis } from '../src/domain/diagnosis/hypotheses.js';
 import { createArchive } from '../src/evidence/archive.js';
 import { compiledFile } from '../src/util/package-root.js';
-import { measuredCommit } from './commit.js';
+import { getMeasuredCommit } from './commit.js';
 import { isNoWorse, type MemoryRow } from './memory-table.js';
 
 /*
@@ -25,12 +25,12 @@ import { isNoWorse, type MemoryRow } from './memory-table.js';
  */
 
 /** Faults that work in a lab without machines and that Medic can repair. */
-const FAULTS_OF_ANY_LAB = [
+const PORTABLE_FAULTS = [
   ...['node_kill', 'process_pause', 'pd_leader_kill', 'two_pds_down', 'scheduler_paused', 'store_offline_by_mistake'],
   ...['store_limit_strangled', 'leader_concentration', 'leader_concentration_grant', 'leader_concentration_weight'],
 ];
 /** Maximum attempts per run. On a busy machine a lab can fail before a ticket opens, which is unrelated to memory. */
-const TRIES = 4;
+const MAX_ATTEMPTS = 4;
 
 type Run = Pick<DemoSummary, 'end' | 'right' | 'looks' | 'turns' | 'acts' | 'profile' | 'repairMs'> & {
   /** Names of the recalled entries, in the order they were returned. */
@@ -48,7 +48,7 @@ interface Row extends MemoryRow {
 async function main(): Promise<void> {
   const { values } = parseArgs({
     options: {
-      faults: { type: 'string', default: FAULTS_OF_ANY_LAB.join(',') },
+      faults: { type: 'string', default: PORTABLE_FAULTS.join(',') },
       profile: { type: 'string' },
       out: { type: 'string', default: 'bench/results/memory.json' },
       note: { type: 'string' },
@@ -59,36 +59,36 @@ async function main(): Promise<void> {
     process.stdout.write(
       `${JSON.stringify({ fault, looks: [row.first, row.again, row.other].map((one) => one.looks) })}\n`,
     );
-    write(values.out, [...rowsIn(values.out).filter((other) => other.fault !== fault), row], values.note);
+    writeResults(values.out, [...readRows(values.out).filter((other) => other.fault !== fault), row], values.note);
   }
-  process.exitCode = rowsIn(values.out).every(isNoWorse) ? 0 : 1;
+  process.exitCode = readRows(values.out).every(isNoWorse) ? 0 : 1;
 }
 
 /** The fault to run. If `profile` is omitted, it is chosen to suit the machine's speed. */
-interface Wanted {
+interface RunOptions {
   readonly fault: string;
   readonly profile: string | undefined;
 }
 
-async function measure(wanted: Wanted): Promise<Row> {
+async function measure(wanted: RunOptions): Promise<Row> {
   const { fault } = wanted;
-  const { run: first, left } = await tryRun(wanted, null);
-  const { run: again } = await tryRun(wanted, left);
-  const { cause, ruledOut } = causesIn(left);
-  const { run: other } = await tryRun(wanted, left.replaceAll(cause, ruledOut));
+  const { run: first, left } = await runWithRetries(wanted, null);
+  const { run: again } = await runWithRetries(wanted, left);
+  const { cause, ruledOut } = parseCauses(left);
+  const { run: other } = await runWithRetries(wanted, left.replaceAll(cause, ruledOut));
   const at = new Date().toISOString();
-  return { fault, at, commit: measuredCommit(), first, again, other: { ...other, remembered: ruledOut } };
+  return { fault, at, commit: getMeasuredCommit(), first, again, other: { ...other, remembered: ruledOut } };
 }
 
 /** Extracts a post-mortem's cause and the first cause that it ruled out. */
-function causesIn(postMortem: string): { readonly cause: string; readonly ruledOut: string } {
+function parseCauses(postMortem: string): { readonly cause: string; readonly ruledOut: string } {
   const cause = /^cause: (\S+)$/m.exec(postMortem)?.[1];
   const ruledOut = /## Ruled out\n\n- (\S+) \(refuted\)/.exec(postMortem)?.[1];
   if (cause && ruledOut) return { cause, ruledOut };
   throw new Error(`a post-mortem without a cause, or that ruled nothing out:\n${postMortem}`);
 }
 
-interface Tried {
+interface RunResult {
   readonly run: Run;
   /** The post-mortem that the run's ticket produced. */
   readonly left: string;
@@ -99,21 +99,22 @@ interface Tried {
  *
  * @param known - The only post-mortem available to the run, or `null` for none.
  */
-async function tryRun(wanted: Wanted, known: string | null): Promise<Tried> {
+async function runWithRetries(wanted: RunOptions, known: string | null): Promise<RunResult> {
   for (let tried = 1; ; tried += 1) {
-    const tries = await oneRun(wanted, known);
+    const tries = await runOnce(wanted, known);
     if (typeof tries !== 'string') return tries;
     process.stderr.write(`${wanted.fault}, try ${tried}: ${tries}\n`);
-    if (tried === TRIES) throw new Error(`${wanted.fault} failed ${TRIES} times before there was a ticket`);
+    if (tried === MAX_ATTEMPTS)
+      throw new Error(`${wanted.fault} failed ${MAX_ATTEMPTS} times before there was a ticket`);
   }
 }
 
 /** Runs a fault in a new lab. Returns an error message if it fails before a ticket opens. */
-async function oneRun({ fault, profile }: Wanted, known: string | null): Promise<Tried | string> {
+async function runOnce({ fault, profile }: RunOptions, known: string | null): Promise<RunResult | string> {
   const home = mkdtempSync(join(tmpdir(), 'medic-memory-'));
   const [folder, summary] = [join(home, 'knowledge', 'post-mortems'), join(home, 'summary.json')];
   mkdirSync(folder, { recursive: true });
-  if (known !== null) writeFileSync(join(folder, EARLIER), known);
+  if (known !== null) writeFileSync(join(folder, EARLIER_POST_MORTEM_FILE), known);
   const [load1 = 0] = loadavg();
   const args = [compiledFile('app/cli/main.ts'), 'demo', '--home', home, '--fault', fault, '--summary', summary];
   const rest = [
@@ -134,7 +135,7 @@ async function oneRun({ fault, profile }: Wanted, known: string | null): Promise
     const { end, right, looks, turns, acts, profile, repairMs } = all;
     const cited = memory?.hits.map(({ name }) => name) ?? [];
     const cause = believed && formatCause(believed.cause);
-    const drafted = readdirSync(folder).find((name) => name !== EARLIER);
+    const drafted = readdirSync(folder).find((name) => name !== EARLIER_POST_MORTEM_FILE);
     const left = drafted === undefined ? '' : readFileSync(join(folder, drafted), 'utf8');
     return { run: { end, right, looks, turns, acts, profile, repairMs, cited, cause, load1 }, left };
   } finally {
@@ -142,13 +143,13 @@ async function oneRun({ fault, profile }: Wanted, known: string | null): Promise
   }
 }
 
-const EARLIER = 'earlier.md';
+const EARLIER_POST_MORTEM_FILE = 'earlier.md';
 
-function rowsIn(file: string): readonly Row[] {
+function readRows(file: string): readonly Row[] {
   return existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as { readonly rows: readonly Row[] }).rows : [];
 }
 
-function write(file: string, rows: readonly Row[], note: string | undefined): void {
+function writeResults(file: string, rows: readonly Row[], note: string | undefined): void {
   const whole = {
     bench: 'memory',
     at: new Date().toISOString(),
@@ -156,7 +157,7 @@ function write(file: string, rows: readonly Row[], note: string | undefined): vo
     reasoner: 'rules',
     machine: { cores: availableParallelism(), node: process.version, platform: process.platform },
     note,
-    rows: [...rows].sort((a, b) => FAULTS_OF_ANY_LAB.indexOf(a.fault) - FAULTS_OF_ANY_LAB.indexOf(b.fault)),
+    rows: [...rows].sort((a, b) => PORTABLE_FAULTS.indexOf(a.fault) - PORTABLE_FAULTS.indexOf(b.fault)),
   };
   mkdirSync(dirname(file), { recursive: true });
   writeFileSync(file, `${JSON.stringify(whole, undefined, 2)}\n`);

@@ -12,7 +12,7 @@ export interface ProcessCost {
 }
 
 /** Reads a process's resource usage from `/proc`. Throws if the process is not running. */
-export function costOf(pid: number): ProcessCost {
+export function readProcessCost(pid: number): ProcessCost {
   const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
   const fields = stat
     .slice(stat.lastIndexOf(')') + 2)
@@ -24,12 +24,12 @@ export function costOf(pid: number): ProcessCost {
 }
 
 /** Returns the PIDs in a process group, including its leader. */
-export function groupOf(leader: number): number[] {
+export function listProcessGroupPids(leader: number): number[] {
   const pids = readdirSync('/proc').filter((name) => /^\d+$/.test(name));
-  return pids.filter((pid) => groupOfProcess(pid) === leader).map(Number);
+  return pids.filter((pid) => readProcessGroupId(pid) === leader).map(Number);
 }
 
-function groupOfProcess(pid: string): number | null {
+function readProcessGroupId(pid: string): number | null {
   try {
     const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
     return Number(stat.slice(stat.lastIndexOf(')') + 2).split(' ')[2]);
@@ -39,8 +39,8 @@ function groupOfProcess(pid: string): number | null {
 }
 
 /** Returns the combined resource usage of several processes. */
-export function costOfAll(pids: readonly number[]): ProcessCost {
-  const costs = pids.map(costOf);
+export function readTotalProcessCost(pids: readonly number[]): ProcessCost {
+  const costs = pids.map(readProcessCost);
   return {
     cpuMs: costs.reduce((sum, { cpuMs }) => sum + cpuMs, 0),
     rssBytes: costs.reduce((sum, { rssBytes }) => sum + rssBytes, 0),

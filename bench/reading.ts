@@ -13,8 +13,8 @@ import { openTicket } from '../src/domain/ticket/ticket.js';
 import { createArchive } from '../src/evidence/archive.js';
 import { createFileStore } from '../src/evidence/file-store.js';
 import { compiledFile } from '../src/util/package-root.js';
-import { measuredCommit } from './commit.js';
-import { startCountedCluster } from './counted-cluster.js';
+import { getMeasuredCommit } from './commit.js';
+import { startSyntheticCluster } from './counted-cluster.js';
 
 /*
  * Measures how long `medic tickets` and `medic status` take as separate processes, with many archived and open tickets.
@@ -26,28 +26,28 @@ import { startCountedCluster } from './counted-cluster.js';
  */
 
 const BOUND_MS = 1_000;
-const TIMES = 9;
+const RUNS_PER_COMMAND = 9;
 /** Number of healthy clusters monitored during the benchmark. */
 const CLUSTERS = 50;
 const LIMITS = { turns: 30, looks: 60, acts: 4, tokens: 0, usd: 0, wallMs: 3_600_000 };
-const SOON_MS = 300_000;
-const HISTORY = 'tests/histories/worker-killed-while-investigating.json';
+const ESCALATION_TIMEOUT_MS = 300_000;
+const HISTORY_FILE = 'tests/histories/worker-killed-while-investigating.json';
 
 async function main(): Promise<void> {
   const { values } = parseArgs({
     options: {
       archived: { type: 'string', default: '10000' },
       open: { type: 'string', default: '500' },
-      history: { type: 'string', default: HISTORY },
+      history: { type: 'string', default: HISTORY_FILE },
       out: { type: 'string', default: 'bench/results/reading.json' },
       note: { type: 'string' },
     },
   });
   const [archived, open] = [Number(values.archived), Number(values.open)];
   const home = mkdtempSync(join(tmpdir(), 'medic-reading-'));
-  await fill(home, { archived, history: readFileSync(values.history, 'utf8') });
+  await fillArchive(home, { archived, history: readFileSync(values.history, 'utf8') });
   const clusters = await Promise.all(
-    Array.from({ length: CLUSTERS }, (_, id) => startCountedCluster({ id, stores: 3, regions: 10 })),
+    Array.from({ length: CLUSTERS }, (_, id) => startSyntheticCluster({ id, stores: 3, regions: 10 })),
   );
   const running = await bringUpFleet({
     home,
@@ -56,17 +56,20 @@ async function main(): Promise<void> {
     temporal: null,
     ports: {},
     report: () => {},
-    subjects: clusters.map(({ endpoint }, id) => subjectAt(endpoint, id)),
+    subjects: clusters.map(({ endpoint }, id) => buildSubject(endpoint, id)),
   });
   try {
     for (let number = 1; number <= open; number += 1) await openOne(running, number);
-    const shown = await untilHandedOver(running, open);
-    const took = { tickets: await times(home, 'tickets'), status: await times(home, 'status') };
+    const shown = await waitUntilEscalated(running, open);
+    const took = {
+      tickets: await measureMedianTimes(home, 'tickets'),
+      status: await measureMedianTimes(home, 'status'),
+    };
     const holds = Object.values(took).every(({ medianMs, medianCpuMs }) => Math.max(medianMs, medianCpuMs) <= BOUND_MS);
     const whole = {
       bench: 'reading',
       at: new Date().toISOString(),
-      commit: measuredCommit(),
+      commit: getMeasuredCommit(),
       archived,
       open: shown,
       machine: { cores: availableParallelism(), node: process.version, platform: process.platform },
@@ -88,7 +91,7 @@ async function main(): Promise<void> {
 }
 
 /** Fills the archive with closed tickets for one subject, each with a real ticket's history. */
-async function fill(home: string, { archived, history }: { archived: number; history: string }): Promise<void> {
+async function fillArchive(home: string, { archived, history }: { archived: number; history: string }): Promise<void> {
   const at = '2026-01-02T03:04:05.000Z';
   const filing = { id: ticketId('old', 1), subject: 'old', at, violations: [], recurrenceOf: null, flapping: false };
   const ticket = openTicket(filing, { environment: 'lab', agent: 'on-call-triage', limits: LIMITS, causes: [] });
@@ -98,7 +101,7 @@ async function fill(home: string, { archived, history }: { archived: number; his
     writeFileSync(join(home, 'tickets', `old-${number}.json`), record.replace('"old/1"', `"old/${number}"`));
 }
 
-function subjectAt(endpoint: string, id: number) {
+function buildSubject(endpoint: string, id: number) {
   const subject = parseSubject({
     name: `c${id}`,
     type: 'tikv',
@@ -130,28 +133,29 @@ async function openOne({ client, home }: RunningFleet, number: number): Promise<
 }
 
 /** Waits until all tickets are escalated or the timeout expires. Returns the number escalated. */
-async function untilHandedOver({ client }: RunningFleet, open: number): Promise<number> {
+async function waitUntilEscalated({ client }: RunningFleet, open: number): Promise<number> {
   const query = 'WorkflowType = "ticket" AND ExecutionStatus = "Running" AND MedicPhase = "escalated"';
-  for (const end = Date.now() + SOON_MS; ; await pause(5_000)) {
+  for (const end = Date.now() + ESCALATION_TIMEOUT_MS; ; await pause(5_000)) {
     const { count } = await client.workflow.count(query);
     if (count >= open || Date.now() > end) return count;
   }
 }
 
 /** Returns the median times of a command, run as a separate process as a user would run it. */
-async function times(home: string, verb: string) {
-  const took: Took[] = [];
-  for (let time = 0; time < TIMES; time += 1) took.push(await timeOf(home, verb));
-  const middle = (of: keyof Took) => took.map((each) => each[of]).sort((a, b) => a - b)[Math.floor(TIMES / 2)] ?? 0;
+async function measureMedianTimes(home: string, verb: string) {
+  const took: CommandTiming[] = [];
+  for (let time = 0; time < RUNS_PER_COMMAND; time += 1) took.push(await timeCommand(home, verb));
+  const middle = (of: keyof CommandTiming) =>
+    took.map((each) => each[of]).sort((a, b) => a - b)[Math.floor(RUNS_PER_COMMAND / 2)] ?? 0;
   return { medianMs: middle('wallMs'), medianCpuMs: middle('cpuMs') };
 }
 
-interface Took {
+interface CommandTiming {
   readonly wallMs: number;
   readonly cpuMs: number;
 }
 
-async function timeOf(home: string, verb: string): Promise<Took> {
+async function timeCommand(home: string, verb: string): Promise<CommandTiming> {
   const script = `TIMEFORMAT='%R %U %S'; time "$0" "$@" > /dev/null 2>&1 || true`;
   const words = ['-c', script, process.execPath, compiledFile('app/cli/main.ts'), verb, '--home', home];
   const { stderr } = await execa('bash', words);

@@ -3,10 +3,10 @@ import { availableParallelism, loadavg } from 'node:os';
 import { parseArgs } from 'node:util';
 import { openCluster } from '../subjects/tikv/open/cluster.js';
 import { PROFILES } from '../subjects/tikv/profiles.js';
-import { measuredCommit } from './commit.js';
-import { ticketsOf } from './recordings/desk.js';
-import { EXPECTED } from './recordings/expected.js';
-import { type Moment, readFromOutside, SCENARIOS, type Scenario } from './recordings/pictures.js';
+import { getMeasuredCommit } from './commit.js';
+import { simulateTickets } from './recordings/desk.js';
+import { EXPECTED_TICKET_TARGETS } from './recordings/expected.js';
+import { readRecordingPdOnly, SCENARIOS, type Scenario, type TimedState } from './recordings/pictures.js';
 import { startPlayer } from './recordings/player.js';
 
 /*
@@ -22,7 +22,7 @@ import { startPlayer } from './recordings/player.js';
 const { sampleMs } = PROFILES.real.watch;
 
 /** Replays a recording and returns the cluster states that Medic observed at its sample interval. */
-async function watch(moments: readonly Moment[]): Promise<readonly Moment[]> {
+async function observeRecording(moments: readonly TimedState[]): Promise<readonly TimedState[]> {
   const [all] = [...moments].sort((a, b) => b.picture.vitals.stores.length - a.picture.vitals.stores.length);
   if (!all) return [];
   const player = await startPlayer(all.picture);
@@ -44,7 +44,7 @@ async function watch(moments: readonly Moment[]): Promise<readonly Moment[]> {
       memory: { read: async () => null, write: async () => {} },
     },
   );
-  const seen: Moment[] = [];
+  const seen: TimedState[] = [];
   for (now of moments.filter(({ s }) => (s * 1_000) % sampleMs === 0)) {
     await player.show(now.picture);
     const state = JSON.stringify(await cluster.observer.observe('vitals'));
@@ -55,9 +55,9 @@ async function watch(moments: readonly Moment[]): Promise<readonly Moment[]> {
   return seen;
 }
 
-async function judge(scenario: Scenario, folder: string | undefined) {
-  const tickets = ticketsOf(await watch(readFromOutside(scenario, folder).moments));
-  const expected = EXPECTED[scenario];
+async function scoreScenario(scenario: Scenario, folder: string | undefined) {
+  const tickets = simulateTickets(await observeRecording(readRecordingPdOnly(scenario, folder).moments));
+  const expected = EXPECTED_TICKET_TARGETS[scenario];
   const isRight =
     tickets.length === expected.length &&
     expected.every((one) => tickets.some(({ target }) => one.split('|').includes(target ?? '')));
@@ -71,18 +71,18 @@ const { values, positionals } = parseArgs({
   options: { folder: { type: 'string' }, out: { type: 'string', default: 'bench/results/recordings.json' } },
   allowPositionals: true,
 });
-const chosen = SCENARIOS.filter((scenario) => positionals.length === 0 || positionals.includes(scenario));
-const recordings = await Promise.all(chosen.map((scenario) => judge(scenario, values.folder)));
-const right = recordings.filter(({ isRight }) => isRight).length;
+const selectedScenarios = SCENARIOS.filter((scenario) => positionals.length === 0 || positionals.includes(scenario));
+const recordings = await Promise.all(selectedScenarios.map((scenario) => scoreScenario(scenario, values.folder)));
+const passedCount = recordings.filter(({ isRight }) => isRight).length;
 const result = {
   bench: 'recordings',
   at: new Date().toISOString(),
-  commit: measuredCommit(),
+  commit: getMeasuredCommit(),
   profile: 'real',
   machine: { cores: availableParallelism(), node: process.version, platform: process.platform, load1: loadavg()[0] },
-  right,
+  right: passedCount,
   of: recordings.length,
   recordings,
 };
 if (positionals.length === 0) writeFileSync(values.out, `${JSON.stringify(result, null, 2)}\n`);
-process.exitCode = right === recordings.length ? 0 : 1;
+process.exitCode = passedCount === recordings.length ? 0 : 1;

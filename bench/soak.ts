@@ -13,16 +13,17 @@ import type { DispatcherState } from '../src/domain/dispatch/dispatcher.js';
 import type { ProfileName } from '../src/domain/profile.js';
 import { TIKV } from '../subjects/tikv/lab.js';
 import { getDispatcherId, QUERIES } from '../workflows/contract.js';
-import { measuredCommit } from './commit.js';
-import { watchBasis } from './soak/basis.js';
-import { watchShown } from './soak/shown.js';
+import { getMeasuredCommit } from './commit.js';
+import { watchApprovalFacts } from './soak/basis.js';
+import { watchEvidenceChecks } from './soak/shown.js';
 
 const EVERY_MS = 1_000;
 /** Weight of the newest sample in the moving average, which covers about ten seconds. */
-const NEWEST = 0.1;
+const SMOOTHING_FACTOR = 0.1;
 
 /** Returns the number of runnable tasks from the fourth field of `/proc/loadavg`, such as `3/412`. */
-const runnable = (): number => Number.parseInt(readFileSync('/proc/loadavg', 'utf8').split(' ')[3] ?? '0', 10);
+const countRunnableTasks = (): number =>
+  Number.parseInt(readFileSync('/proc/loadavg', 'utf8').split(' ')[3] ?? '0', 10);
 
 /*
  * Runs a complete Medic against a healthy lab under load and checks for false tickets.
@@ -41,10 +42,10 @@ const runnable = (): number => Number.parseInt(readFileSync('/proc/loadavg', 'ut
 
 const REGIONS = 24;
 const POLL_MS = 500;
-const QUIET_WITHIN_MS = { fast: 60_000, real: 300_000 };
+const HEALTHY_TIMEOUT_MS = { fast: 60_000, real: 300_000 };
 
 /** Statistics collected from the monitor and the dispatcher. */
-interface Seen {
+interface SoakStats {
   polls: number;
   /** Number of polls in which a check was failing but still within its grace period. */
   suspectPolls: number;
@@ -76,15 +77,15 @@ async function main(): Promise<void> {
     report: (event) => children.push(event),
   });
   try {
-    await quiet(running, QUIET_WITHIN_MS[profile]);
-    const busy = keepBusy(Number(values.load));
-    const watched = { shown: watchShown(running, profile), basis: await watchBasis(running, profile) };
+    await waitUntilHealthy(running, HEALTHY_TIMEOUT_MS[profile]);
+    const busy = startCpuLoad(Number(values.load));
+    const watched = { shown: watchEvidenceChecks(running, profile), basis: await watchApprovalFacts(running, profile) };
     const result = await soak(running, { minutes: Number(values.minutes), ops: Number(values.ops) });
     const [found, basis] = await Promise.all([watched.shown.end(), watched.basis.end(), busy.end()]);
     const isQuiet = result.ticketsFiled === 0 && result.activeViolations.length === 0 && children.length === 0;
     const clean = isQuiet && basis.hashes === 1;
     const whole = {
-      ...conditions(profile, values.note),
+      ...describeConditions(profile, values.note),
       ...result,
       ...found,
       basis,
@@ -103,10 +104,10 @@ async function main(): Promise<void> {
   }
 }
 
-const conditions = (profile: ProfileName, note: string | undefined) => ({
+const describeConditions = (profile: ProfileName, note: string | undefined) => ({
   bench: 'soak',
   at: new Date().toISOString(),
-  commit: measuredCommit(),
+  commit: getMeasuredCommit(),
   profile,
   lab: 'stand-in, 3 PDs, 4 stores, 24 regions',
   machine: { cores: availableParallelism(), node: process.version, platform: process.platform },
@@ -123,73 +124,79 @@ async function soak(running: RunningMedic, { minutes, ops }: { minutes: number; 
     giveUpMs: 5_000,
   });
   const load = startLoad({ client, opsPerSecond: ops, regions: REGIONS });
-  const seen: Seen = { polls: 0, suspectPolls: 0, activeViolations: new Set(), maxObservationAgeSeconds: 0, load1: [] };
+  const seen: SoakStats = {
+    polls: 0,
+    suspectPolls: 0,
+    activeViolations: new Set(),
+    maxObservationAgeSeconds: 0,
+    load1: [],
+  };
   const began = Date.now();
-  const first = await metric(running, 'medic_observations_total');
+  const first = await fetchMetric(running, 'medic_observations_total');
   while (Date.now() - began < minutes * 60_000) {
-    await look(running, seen);
+    await pollStats(running, seen);
     await sleep(POLL_MS);
   }
   const counters = await load.stop();
   client.close();
-  const desk = await deskOf(running);
+  const desk = await queryDispatcherState(running);
   return {
     minutes,
     opsPerSecond: ops,
-    samples: (await metric(running, 'medic_observations_total')) - first,
+    samples: (await fetchMetric(running, 'medic_observations_total')) - first,
     ticketsFiled: desk.nextNumber - 1,
     activeViolations: [...seen.activeViolations],
     polls: seen.polls,
     suspectPolls: seen.suspectPolls,
     maxObservationAgeSeconds: seen.maxObservationAgeSeconds,
-    machineLoad1: { median: middle(seen.load1), max: Math.max(...seen.load1) },
+    machineLoad1: { median: getMedian(seen.load1), max: Math.max(...seen.load1) },
     load: counters,
   };
 }
 
-async function look(running: RunningMedic, seen: Seen): Promise<void> {
-  const desk = await deskOf(running);
+async function pollStats(running: RunningMedic, seen: SoakStats): Promise<void> {
+  const desk = await queryDispatcherState(running);
   seen.polls += 1;
   if (desk.lastReport?.quiet === false) seen.suspectPolls += 1;
   for (const violation of desk.tickets.flatMap((ticket) => ticket.active))
     seen.activeViolations.add(violation.fingerprint);
-  const age = await metric(running, 'medic_last_observation_age_seconds');
+  const age = await fetchMetric(running, 'medic_last_observation_age_seconds');
   seen.maxObservationAgeSeconds = Math.max(seen.maxObservationAgeSeconds, age);
   seen.load1.push(loadavg()[0] ?? 0);
 }
 
-const deskOf = (running: RunningMedic): Promise<DispatcherState> =>
+const queryDispatcherState = (running: RunningMedic): Promise<DispatcherState> =>
   running.client.workflow.getHandle(getDispatcherId('tikv')).query<DispatcherState>(QUERIES.desk);
 
 /** Waits until the dispatcher reports that every ticket-opening health check has been evaluated and passes. */
-async function quiet(running: RunningMedic, withinMs: number): Promise<void> {
+async function waitUntilHealthy(running: RunningMedic, withinMs: number): Promise<void> {
   const filing = TIKV.checks.filter((i) => i.use === 'files').length;
   const until = Date.now() + withinMs;
   while (Date.now() < until) {
-    const last = (await deskOf(running).catch(() => null))?.lastReport;
+    const last = (await queryDispatcherState(running).catch(() => null))?.lastReport;
     if (last?.quiet && last.judged >= filing) return;
     await sleep(500);
   }
   throw new Error(`the lab did not become quiet within ${withinMs / 1_000} s`);
 }
 
-async function metric({ metricsUrl }: RunningMedic, name: string): Promise<number> {
+async function fetchMetric({ metricsUrl }: RunningMedic, name: string): Promise<number> {
   // Retry once. On a busy machine the worker can close a connection just as it is reused.
   const text = await (await fetch(metricsUrl).catch(() => fetch(metricsUrl))).text();
   return Number(new RegExp(`^${name}\\{[^}]*\\} (\\S+)`, 'm').exec(text)?.[1] ?? Number.NaN);
 }
 
-const middle = (values: readonly number[]): number =>
+const getMedian = (values: readonly number[]): number =>
   [...values].sort((a, b) => a - b)[Math.floor(values.length / 2)] ?? 0;
 
 await main();
 
 /** Runs enough CPU-bound threads to hold the machine's load average at `load`, until `end` is called. */
-function keepBusy(load: number): { end(): Promise<void> } {
+function startCpuLoad(load: number): { end(): Promise<void> } {
   const threads: Worker[] = [];
   let others = 0;
   const timer = setInterval(() => {
-    others += NEWEST * (runnable() - threads.length - others);
+    others += SMOOTHING_FACTOR * (countRunnableTasks() - threads.length - others);
     const wanted = Math.max(0, Math.round(load - others));
     while (threads.length < wanted) threads.push(new Worker('for (;;);', { eval: true }));
     for (const tooMany of threads.splice(wanted)) void tooMany.terminate();

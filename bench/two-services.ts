@@ -8,11 +8,11 @@ import { bringUpFleet, type RunningFleet } from '../app/instance/bring-up-fleet.
 import { signalProcess } from '../lab/labd/process-look.js';
 import type { LimiterLab } from '../lab/limiter/client.js';
 import { launchLimiter } from '../lab/limiter/launch.js';
-import { ofRole } from '../lab/limiter/topology.js';
-import { redisProgram } from '../lab/redis/program.js';
+import { filterByRole } from '../lab/limiter/topology.js';
+import { resolveRedisProgram } from '../lab/redis/program.js';
 import { createRedisObserver } from '../subjects/redis/observe/observer.js';
-import { measuredCommit } from './commit.js';
-import { startCountedCluster } from './counted-cluster.js';
+import { getMeasuredCommit } from './commit.js';
+import { startSyntheticCluster } from './counted-cluster.js';
 
 /*
  * Runs one Medic against TiKV and Redis at once. Measures the cost of monitoring a healthy Redis, and checks that each
@@ -32,22 +32,22 @@ async function main(): Promise<void> {
   const { values } = parseArgs({
     options: { out: { type: 'string', default: 'bench/results/two-services.json' }, note: { type: 'string' } },
   });
-  await redisProgram();
+  await resolveRedisProgram();
   const folder = mkdtempSync(join(tmpdir(), 'medic-two-'));
   const launched = launchLimiter({ dir: join(folder, 'lab'), profile: 'real' });
-  const tikv = await startCountedCluster({ id: 0, stores: 3, regions: 100 });
+  const tikv = await startSyntheticCluster({ id: 0, stores: 3, regions: 100 });
   try {
     const lab = await launched.ready;
     await lab.waitHealthy({ deadlineMs: 120_000 });
-    const redisPercentOfOneCore = await costOfRedis(lab);
-    const tickets = await ticketsOfBoth(join(folder, 'home'), { lab, tikv });
+    const redisPercentOfOneCore = await measureRedisPollingCost(lab);
+    const tickets = await killNodesAndTimeTickets(join(folder, 'home'), { lab, tikv });
     const isInTime = (ms: number | undefined) => ms !== undefined && ms <= BOUNDS.ticketsWithinMs;
     const holds =
       redisPercentOfOneCore < BOUNDS.redisPercentOfOneCore && isInTime(tickets.kv) && isInTime(tickets.counts);
     const whole = {
       bench: 'two-services',
       at: new Date().toISOString(),
-      commit: measuredCommit(),
+      commit: getMeasuredCommit(),
       profile: 'real',
       machine: { cores: availableParallelism(), node: process.version, platform: process.platform },
       machineLoad1: loadavg()[0],
@@ -68,17 +68,19 @@ async function main(): Promise<void> {
   }
 }
 
-const addressesOf = (lab: LimiterLab): readonly string[] =>
-  ['redis', 'sentinel'].flatMap((role) => ofRole(lab.topology().nodes, role as 'redis').map(({ address }) => address));
+const listRedisAddresses = (lab: LimiterLab): readonly string[] =>
+  ['redis', 'sentinel'].flatMap((role) =>
+    filterByRole(lab.topology().nodes, role as 'redis').map(({ address }) => address),
+  );
 
 /**
  * Measures the CPU used by polling alone, in an otherwise idle process. Excludes the first polls, which discover the
  * nodes.
  */
-async function costOfRedis(lab: LimiterLab): Promise<number> {
+async function measureRedisPollingCost(lab: LimiterLab): Promise<number> {
   const nobody = () => ({ known: false, reason: 'not asked', observedAt: '', source: '' }) as never;
   const observer = createRedisObserver({
-    addresses: addressesOf(lab),
+    addresses: listRedisAddresses(lab),
     profile: 'real',
     clock: Date.now,
     askHosts: async () => nobody,
@@ -97,13 +99,16 @@ async function costOfRedis(lab: LimiterLab): Promise<number> {
   return Number(((100 * (user + system)) / 1_000 / (performance.now() - began)).toFixed(2));
 }
 
-interface Both {
+interface Services {
   readonly lab: LimiterLab;
-  readonly tikv: Awaited<ReturnType<typeof startCountedCluster>>;
+  readonly tikv: Awaited<ReturnType<typeof startSyntheticCluster>>;
 }
 
 /** Kills a node in each service and returns the time until its ticket opened, keyed by subject name. */
-async function ticketsOfBoth(home: string, { lab, tikv }: Both): Promise<Readonly<Record<string, number>>> {
+async function killNodesAndTimeTickets(
+  home: string,
+  { lab, tikv }: Services,
+): Promise<Readonly<Record<string, number>>> {
   const running = await bringUpFleet({
     home,
     profile: 'real',
@@ -112,8 +117,12 @@ async function ticketsOfBoth(home: string, { lab, tikv }: Both): Promise<Readonl
     ports: {},
     report: () => undefined,
     subjects: [
-      subject({ name: 'kv', type: 'tikv', pd: { endpoints: [tikv.endpoint] } }),
-      subject({ name: 'counts', type: 'redis', redis: { endpoints: addressesOf(lab).map((at) => `redis://${at}`) } }),
+      buildSubject({ name: 'kv', type: 'tikv', pd: { endpoints: [tikv.endpoint] } }),
+      buildSubject({
+        name: 'counts',
+        type: 'redis',
+        redis: { endpoints: listRedisAddresses(lab).map((at) => `redis://${at}`) },
+      }),
     ],
   });
   try {
@@ -122,10 +131,10 @@ async function ticketsOfBoth(home: string, { lab, tikv }: Both): Promise<Readonl
     tikv.loseStore();
     const { pid, processStart } = await lab.inspect('redis-1');
     signalProcess({ pid: pid ?? 0, start: processStart ?? '' }, 'SIGKILL');
-    let tickets = await ticketsSince(running, lostAt);
+    let tickets = await getTicketDelays(running, lostAt);
     while (Object.keys(tickets).length < 2 && Date.now() - lostAt < BOUNDS.ticketsWithinMs) {
       await pause(1_000);
-      tickets = await ticketsSince(running, lostAt);
+      tickets = await getTicketDelays(running, lostAt);
     }
     return tickets;
   } finally {
@@ -133,14 +142,14 @@ async function ticketsOfBoth(home: string, { lab, tikv }: Both): Promise<Readonl
   }
 }
 
-async function ticketsSince({ client }: RunningFleet, lostAt: number): Promise<Readonly<Record<string, number>>> {
+async function getTicketDelays({ client }: RunningFleet, lostAt: number): Promise<Readonly<Record<string, number>>> {
   const found: [string, number][] = [];
   for await (const { workflowId, startTime } of client.workflow.list({ query: 'WorkflowType = "ticket"' }))
     found.push([workflowId.split('/')[1] ?? workflowId, startTime.getTime() - lostAt]);
   return Object.fromEntries(found);
 }
 
-function subject(described: object) {
+function buildSubject(described: object) {
   const parsed = parseSubject({ environment: 'production', ...described });
   if (typeof parsed === 'string') throw new Error(parsed);
   return parsed;

@@ -15,7 +15,7 @@ export interface CondaArchive {
 }
 
 const CHANNEL = 'https://conda.anaconda.org/conda-forge/linux-64';
-const DOWNLOAD_MS = 180_000;
+const DOWNLOAD_TIMEOUT_MS = 180_000;
 
 /**
  * Downloads packages and installs their files into `folder` atomically. Verifies each hash before unpacking, and throws
@@ -46,7 +46,7 @@ async function unpack(archive: CondaArchive, work: string): Promise<void> {
 
 async function fetchVerified({ name, sha256 }: CondaArchive): Promise<Buffer> {
   const url = `${CHANNEL}/${name}.conda`;
-  const response = await fetch(url, { signal: AbortSignal.timeout(DOWNLOAD_MS) }).catch((error: Error) => {
+  const response = await fetch(url, { signal: AbortSignal.timeout(DOWNLOAD_TIMEOUT_MS) }).catch((error: Error) => {
     throw new Error(`${url}: ${(error.cause as Error | undefined)?.message ?? error.message}`);
   });
   if (!response.ok) throw new Error(`${url} answers ${response.status}`);
@@ -59,7 +59,7 @@ async function fetchVerified({ name, sha256 }: CondaArchive): Promise<Buffer> {
 const execute = promisify(execFile);
 
 const run = async (program: string, args: readonly string[]): Promise<void> => {
-  await execute(program, args, { timeout: DOWNLOAD_MS });
+  await execute(program, args, { timeout: DOWNLOAD_TIMEOUT_MS });
 };
 
 /** Renames the download into place, unless another process has already installed it. */
@@ -71,7 +71,7 @@ function moveIntoPlace(from: string, folder: string): void {
  * Returns the cache directory for a kind of binary. Uses the XDG user cache, or a directory in the checkout if the user
  * has no home directory.
  */
-export function cacheOf(kind: string, { XDG_CACHE_HOME = '', HOME = '' }: NodeJS.ProcessEnv): string {
+export function getBinaryCacheDir(kind: string, { XDG_CACHE_HOME = '', HOME = '' }: NodeJS.ProcessEnv): string {
   if (isAbsolute(XDG_CACHE_HOME)) return join(XDG_CACHE_HOME, 'medic', kind);
   return isAbsolute(HOME) ? join(HOME, '.cache', 'medic', kind) : join(packageRoot(), '.cache', kind);
 }

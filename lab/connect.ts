@@ -1,8 +1,8 @@
 import { connectLab, type Lab } from './labd/client.js';
 import { connectMachines } from './machines/client.js';
-import { readRecord } from './machines/record.js';
+import { readMachinesRecord } from './machines/record.js';
 
 /**
  * Connects to the lab in a directory, whether it runs processes or machines. Throws the same errors as `connectLab`.
  */
-export const connectAnyLab = (dir: string): Lab => (readRecord(dir) ? connectMachines(dir) : connectLab(dir));
+export const connectAnyLab = (dir: string): Lab => (readMachinesRecord(dir) ? connectMachines(dir) : connectLab(dir));

@@ -14,16 +14,16 @@ const CONVERSION: protobuf.IConversionOptions = { longs: String, enums: String, 
  *
  * @param name - The service name with its package, such as `pdpb.PD`.
  */
-export function grpcService(file: string, name: string): ServiceDefinition {
+export function loadGrpcService(file: string, name: string): ServiceDefinition {
   const root = new protobuf.Root().loadSync(file, { keepCase: true });
   root.resolveAll();
   const { methodsArray } = root.lookupService(name);
-  return Object.fromEntries(methodsArray.map((method) => [method.name, definitionOf(name, method)]));
+  return Object.fromEntries(methodsArray.map((method) => [method.name, buildMethodDefinition(name, method)]));
 }
 
-function definitionOf(service: string, method: protobuf.Method): ServiceDefinition[string] {
+function buildMethodDefinition(service: string, method: protobuf.Method): ServiceDefinition[string] {
   const { name, requestStream = false, responseStream = false, resolvedRequestType, resolvedResponseType } = method;
-  const [request, response] = [codecOf(resolvedRequestType), codecOf(resolvedResponseType)];
+  const [request, response] = [createCodec(resolvedRequestType), createCodec(resolvedResponseType)];
   return {
     path: `/${service}/${name}`,
     requestStream,
@@ -35,7 +35,7 @@ function definitionOf(service: string, method: protobuf.Method): ServiceDefiniti
   };
 }
 
-function codecOf(type: protobuf.Type | null): {
+function createCodec(type: protobuf.Type | null): {
   serialize(message: object): Buffer;
   deserialize(bytes: Buffer): object;
 } {

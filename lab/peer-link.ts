@@ -100,7 +100,7 @@ export async function listen(options: ListenOptions): Promise<LinkServer> {
     server.once('error', reject);
     server.listen(options.port, options.host, resolve);
   });
-  return { port: boundPort(server), close: () => closeServer(server, open) };
+  return { port: getBoundPort(server), close: () => closeServer(server, open) };
 }
 
 /** Opens a link and reconnects according to {@link LinkOptions.retryMs}. Callers must tolerate lost messages. */
@@ -217,7 +217,7 @@ function createOutbox(socket: Socket, maxQueuedBytes: number): Outbox {
 function readFrames(socket: Socket, onFrame: (message: unknown) => void): void {
   const decode = createFrameDecoder();
   socket.on('data', (chunk) => {
-    const messages = decodeOrCut(socket, () => decode(chunk));
+    const messages = decodeOrClose(socket, () => decode(chunk));
     for (const message of messages) onFrame(message);
   });
 }
@@ -226,7 +226,7 @@ function readFrames(socket: Socket, onFrame: (message: unknown) => void): void {
  * Decodes frames, and closes the connection on invalid data. Such data comes from an unrelated client and must not
  * crash the process.
  */
-function decodeOrCut(socket: Socket, decode: () => unknown[]): unknown[] {
+function decodeOrClose(socket: Socket, decode: () => unknown[]): unknown[] {
   try {
     return decode();
   } catch (error) {
@@ -235,7 +235,7 @@ function decodeOrCut(socket: Socket, decode: () => unknown[]): unknown[] {
   }
 }
 
-function boundPort(server: Server): number {
+function getBoundPort(server: Server): number {
   const address = server.address();
   if (address === null || typeof address === 'string') throw new Error('a TCP server has an address with a port');
   return address.port;

@@ -1,13 +1,13 @@
 import { join } from 'node:path';
 import type { ServiceDefinition } from '@grpc/grpc-js';
 import { packageRoot } from '../src/util/package-root.js';
-import { grpcService } from './grpc-service.js';
+import { loadGrpcService } from './grpc-service.js';
 
 /**
  * Returns the part of TiKV's gRPC service that the lab implements. The `.proto` file exists only in the source tree.
  */
-export const tikvService = (): ServiceDefinition =>
-  grpcService(join(packageRoot(), 'lab', 'tikvpb.proto'), 'tikvpb.Tikv');
+export const loadTikvService = (): ServiceDefinition =>
+  loadGrpcService(join(packageRoot(), 'lab', 'tikvpb.proto'), 'tikvpb.Tikv');
 
 /** The region and peer that a request targets. IDs are strings, because they may exceed 2^53. */
 export interface RegionContext {

@@ -5,24 +5,24 @@
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { checkBoundaries } from './check/boundaries.mjs';
-import { tool } from './check/tool.mjs';
-import { row } from './setup/teller.mjs';
+import { createToolCheck } from './check/tool.mjs';
+import { formatRow } from './setup/teller.mjs';
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '..');
 
 const CHECKS = {
-  'biome: format and lint': tool('@biomejs/biome', 'biome', ['check', '--error-on-warnings', '.']),
-  'eslint: the rules that need types': tool('eslint', 'eslint', ['--max-warnings', '0', '.']),
-  'tsc: types': tool('typescript-7', 'tsc', ['-p', 'tsconfig.json']),
+  'biome: format and lint': createToolCheck('@biomejs/biome', 'biome', ['check', '--error-on-warnings', '.']),
+  'eslint: the rules that need types': createToolCheck('eslint', 'eslint', ['--max-warnings', '0', '.']),
+  'tsc: types': createToolCheck('typescript-7', 'tsc', ['-p', 'tsconfig.json']),
   'dependency-cruiser: import rules': checkBoundaries,
-  'knip: dead code and dependencies': tool('knip', 'knip', ['--no-progress']),
+  'knip: dead code and dependencies': createToolCheck('knip', 'knip', ['--no-progress']),
 };
 
 const failures = [];
 for (const [title, check] of Object.entries(CHECKS)) {
   const startedMs = performance.now();
   const { ok, output } = await check({ root });
-  console.log(row('check', `${ok ? 'ok    ' : 'FAILED'} ${title}`, performance.now() - startedMs));
+  console.log(formatRow('check', `${ok ? 'ok    ' : 'FAILED'} ${title}`, performance.now() - startedMs));
   if (!ok) failures.push({ title, output });
 }
 for (const { title, output } of failures) console.error(`\n${title}\n${output.trimEnd()}`);

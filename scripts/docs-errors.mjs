@@ -12,23 +12,26 @@ This page is made from \`src/domain/errors.ts\` by \`scripts/docs-errors.mjs\`; 
 `;
 
 /** Renders the page as Markdown, with one table per area (`MEDIC_<AREA>_...`) in registry order. */
-export function errorsPage(errors) {
+export function renderErrorsPage(errors) {
   const areas = new Map();
-  for (const code of Object.keys(errors)) areas.set(areaOf(code), [...(areas.get(areaOf(code)) ?? []), code]);
-  return [INTRODUCTION, ...[...areas].map(([area, codes]) => table(area, codes, errors))].join('\n');
+  for (const code of Object.keys(errors))
+    areas.set(getErrorArea(code), [...(areas.get(getErrorArea(code)) ?? []), code]);
+  return [INTRODUCTION, ...[...areas].map(([area, codes]) => renderTable(area, codes, errors))].join('\n');
 }
 
-const areaOf = (code) => code.split('_')[1].toLowerCase();
+const getErrorArea = (code) => code.split('_')[1].toLowerCase();
 
-function table(area, codes, errors) {
-  const rows = codes.map((code) => `| \`${code}\` | ${cell(errors[code].what)} | ${cell(errors[code].next)} |`);
+function renderTable(area, codes, errors) {
+  const rows = codes.map(
+    (code) => `| \`${code}\` | ${escapeCell(errors[code].what)} | ${escapeCell(errors[code].next)} |`,
+  );
   return [`## ${area}`, '', '| Code | What it means | What to do |', '|---|---|---|', ...rows, ''].join('\n');
 }
 
-const cell = (text) => text.replaceAll('|', '\\|');
+const escapeCell = (text) => text.replaceAll('|', '\\|');
 
 if (process.argv[1] === fileURLToPath(import.meta.url)) {
   const root = join(dirname(process.argv[1]), '..');
   const { ERRORS } = await import(join(root, 'dist', 'src', 'domain', 'errors.js'));
-  writeFileSync(join(root, 'docs', 'errors.md'), errorsPage(ERRORS));
+  writeFileSync(join(root, 'docs', 'errors.md'), renderErrorsPage(ERRORS));
 }

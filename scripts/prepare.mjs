@@ -6,13 +6,13 @@ import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { requireBuild } from './setup/build.mjs';
-import { createTeller } from './setup/teller.mjs';
+import { createProgressLogger } from './setup/teller.mjs';
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '..');
 
 if (existsSync(join(root, 'node_modules', 'typescript-7'))) {
   // Write to stderr, because `npm pack --json` needs stdout for itself. npm shows this output only if the script fails.
-  const tell = createTeller({ out: process.stderr });
+  const tell = createProgressLogger({ out: process.stderr });
   await requireBuild({ root, env: process.env, tell }).catch((failure) => {
     tell.failure(failure.message);
     process.exitCode = 1;

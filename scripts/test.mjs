@@ -3,7 +3,7 @@
  * even if no tests ran. Arguments are passed to jest, as in `npm test -- tests/src/policy`.
  */
 import { setUp } from './setup/set-up.mjs';
-import { countsLine, countTests } from './test/counts.mjs';
+import { countTests, formatCounts } from './test/counts.mjs';
 
 setUp([])
   .then((isReady) => isReady && import('./test/run.mjs'))
@@ -11,4 +11,4 @@ setUp([])
     console.error(error);
     process.exitCode = 1;
   })
-  .then((ran) => ran || console.log(countsLine(countTests(undefined))));
+  .then((ran) => ran || console.log(formatCounts(countTests(undefined))));

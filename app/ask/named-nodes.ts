@@ -20,7 +20,7 @@ interface Node {
 
 const SEPARATOR = /[,&+/]|\b(?:and|or|plus|then|with)\b/i;
 /** A name with a number, a bare number, or a role. */
-const LOOKS_LIKE_NODE =
+const NODE_REFERENCE_PATTERN =
   /[a-z][.:-]*\d|^\s*\d+\W*$|\d\.\d+\.\d+\.\d|\b(?:all|every|others?|leader|primary|master|replicas?|sentinels?|pd)\b/i;
 
 /** Every node in the question counts, so "restart tikv-1 while tikv-2 is down" assumes that both are out of service. */
@@ -32,7 +32,7 @@ export function findNamedNodes<P>(text: string, subject: Subject<P>, state: P): 
   return {
     nodes: all.filter((node) => named.includes(node) || node.hosts.some((h) => hosts.includes(h))).map(({ id }) => id),
     unresolved: parts
-      .filter(({ part, found }) => found.length === 0 && LOOKS_LIKE_NODE.test(part))
+      .filter(({ part, found }) => found.length === 0 && NODE_REFERENCE_PATTERN.test(part))
       .map(({ part }) => part),
   };
 }

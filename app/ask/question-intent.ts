@@ -18,15 +18,15 @@ const DISRUPTION = anyOf(
   'shutdown|poweroff|halt|maintenance|scale[ -]in',
 );
 
-const ASKS_PERMISSION = anyOf(
+const PERMISSION_QUESTION_PATTERN = anyOf(
   '(?:un)?safe|safely|ready|allowed|risky|survive|tolerate|afford|if|(?:can|could|may|should|shall) (?:i|we)|(?:ok|okay|fine|good) to',
 );
 
 /** "Why did tikv-1 restart?" and "is tikv-1 stopped?" ask for a diagnosis. */
-const ASKS_ABOUT_EVENT =
+const EVENT_QUESTION_PATTERN =
   /^\W*(?:why|who|when did|what (?:happened|made|caused)|did|has|have|was|were|is(?! it| \w+ing\b)|are)\b/i;
 
-const ASKS_FOR_NUMBER = anyOf('how (?:many|much|long|often|big|old)', 'most|least|fewest|version');
+const QUANTITY_QUESTION_PATTERN = anyOf('how (?:many|much|long|often|big|old)', 'most|least|fewest|version');
 
 const HEALTH = anyOf(
   'why|wrong|happen(?:ed|ing)|going on|matter|cause|explain|check|diagnose|investigate|how (?:is|are)',
@@ -36,8 +36,9 @@ const HEALTH = anyOf(
 );
 
 export function classifyQuestion(text: string): Intent {
-  if (DISRUPTION.test(text) && (ASKS_PERMISSION.test(text) || !ASKS_ABOUT_EVENT.test(text))) return 'disruption';
-  if (ASKS_FOR_NUMBER.test(text)) return 'other';
+  if (DISRUPTION.test(text) && (PERMISSION_QUESTION_PATTERN.test(text) || !EVENT_QUESTION_PATTERN.test(text)))
+    return 'disruption';
+  if (QUANTITY_QUESTION_PATTERN.test(text)) return 'other';
   const isBareName = splitWords(text).length === 1 && /\d/.test(text);
   return isBareName || HEALTH.test(text) ? 'health' : 'other';
 }

@@ -12,34 +12,34 @@ export function freeze(roots: readonly number[]): () => void {
     const fresh = withDescendants(roots).filter((pid) => !stopped.includes(pid));
     if (fresh.length === 0) return () => thaw(stopped);
     for (const pid of fresh) {
-      signal(pid, 'SIGSTOP');
+      sendSignal(pid, 'SIGSTOP');
       stopped.push(pid);
     }
   }
 }
 
 /** Returns the PIDs of a process's children. */
-export const childrenOf = (parent: number): number[] =>
-  [...parents()].flatMap(([pid, ppid]) => (ppid === parent ? [pid] : []));
+export const listChildPids = (parent: number): number[] =>
+  [...readParentPids()].flatMap(([pid, ppid]) => (ppid === parent ? [pid] : []));
 
 function thaw(pids: readonly number[]): void {
-  for (const pid of [...pids].reverse()) signal(pid, 'SIGCONT');
+  for (const pid of [...pids].reverse()) sendSignal(pid, 'SIGCONT');
 }
 
 function withDescendants(roots: readonly number[]): number[] {
-  const all = [...parents()];
+  const all = [...readParentPids()];
   const found = [...roots];
   for (const pid of found) found.push(...all.flatMap(([child, parent]) => (parent === pid ? [child] : [])));
   return found;
 }
 
 /** Maps each PID to its parent's PID. */
-function parents(): Map<number, number> {
+function readParentPids(): Map<number, number> {
   const pids = readdirSync('/proc').filter((name) => /^\d+$/.test(name));
-  return new Map(pids.flatMap((pid) => parentOf(pid)));
+  return new Map(pids.flatMap((pid) => readParentEntry(pid)));
 }
 
-function parentOf(pid: string): [number, number][] {
+function readParentEntry(pid: string): [number, number][] {
   try {
     // The state and the parent follow `pid (name) `. The name may contain spaces and parentheses.
     const [, parent] = readFileSync(`/proc/${pid}/stat`, 'utf8')
@@ -52,7 +52,7 @@ function parentOf(pid: string): [number, number][] {
 }
 
 /** Sends a signal, ignoring a process that has already exited. */
-function signal(pid: number, name: NodeJS.Signals): void {
+function sendSignal(pid: number, name: NodeJS.Signals): void {
   try {
     process.kill(pid, name);
   } catch (error) {

@@ -17,7 +17,7 @@ import { TIKV } from '../../subjects/tikv/lab.js';
 import { getDispatcherId, QUERIES } from '../../workflows/contract.js';
 
 /** A complete Medic with its own lab, and the operations that a trial needs. */
-export interface OneMedic {
+export interface MedicHarness {
   readonly running: RunningMedic;
   readonly book: TicketRepository;
   /** Exits and restarts of Medic's processes so far. */
@@ -35,27 +35,27 @@ export interface OneMedic {
   end(ticket: TicketId): Promise<Phase>;
 }
 
-const EVERY_MS = 250;
-const PATIENCE_MS = 180_000;
-const FILING = TIKV.checks.filter(({ use }) => use === 'files').length;
+const POLL_INTERVAL_MS = 250;
+const POLL_TIMEOUT_MS = 180_000;
+const TICKET_CHECK_COUNT = TIKV.checks.filter(({ use }) => use === 'files').length;
 
 /** Timeouts of a few seconds, so that an outage outlasts all of them. */
-const WAITS = { remindMs: 5_000, expireMs: 20_000, gateRetryMs: 500, gateGiveUpMs: 10_000 };
+const SHORT_TIMEOUTS = { remindMs: 5_000, expireMs: 20_000, gateRetryMs: 500, gateGiveUpMs: 10_000 };
 
-export async function onMedic<T>(work: (medic: OneMedic) => Promise<T>): Promise<T> {
+export async function withMedic<T>(work: (medic: MedicHarness) => Promise<T>): Promise<T> {
   const home = mkdtempSync(join(tmpdir(), 'medic-durability-'));
   const children: ChildEvent[] = [];
-  const options = { home, profile: 'fast', reasoner: { kind: 'rules' }, waits: WAITS, ports: {} } as const;
+  const options = { home, profile: 'fast', reasoner: { kind: 'rules' }, waits: SHORT_TIMEOUTS, ports: {} } as const;
   const running = await bringUp({ ...options, stage: 'demo', report: (event) => children.push(event) });
   try {
-    return await work(medicOf({ home, running, children }));
+    return await work(createMedicHarness({ home, running, children }));
   } finally {
     await running.stop();
     rmSync(home, { recursive: true, force: true });
   }
 }
 
-function medicOf({
+function createMedicHarness({
   home,
   running,
   children,
@@ -63,7 +63,7 @@ function medicOf({
   home: string;
   running: RunningMedic;
   children: ChildEvent[];
-}): OneMedic {
+}): MedicHarness {
   const book = createTicketRepository({ client: running.client, archive: createArchive({ home }) });
   const desk = () =>
     running.client.workflow
@@ -75,10 +75,10 @@ function medicOf({
     book,
     children,
     async quiet() {
-      await patiently('a quiet lab', async () => {
+      await pollUntilFound('a quiet lab', async () => {
         const state = await desk();
         const { lastReport, tickets } = state ?? {};
-        return (lastReport?.quiet && lastReport.judged >= FILING && tickets?.length === 0) || undefined;
+        return (lastReport?.quiet && lastReport.judged >= TICKET_CHECK_COUNT && tickets?.length === 0) || undefined;
       });
     },
     async kill(name) {
@@ -87,13 +87,15 @@ function medicOf({
       await injectFault({ fault: 'node_kill', labDir: running.labDir, target, journal });
     },
     startsOf: async (store) => (await connectLab(running.labDir).inspect(store)).starts,
-    journal: () => namesIn(join(home, 'journal')),
+    journal: () => listFileNames(join(home, 'journal')),
     nextTicket: (known) =>
-      patiently('a ticket', async () => (await desk())?.tickets.map(({ id }) => id).find((id) => !known.includes(id))),
+      pollUntilFound('a ticket', async () =>
+        (await desk())?.tickets.map(({ id }) => id).find((id) => !known.includes(id)),
+      ),
     event: (ticket, is) =>
-      patiently(`an event of ${ticket}`, async () => (await book.trail(ticket).catch(() => [])).find(is)),
+      pollUntilFound(`an event of ${ticket}`, async () => (await book.trail(ticket).catch(() => [])).find(is)),
     end: (ticket) =>
-      patiently(`the end of ${ticket}`, async () => {
+      pollUntilFound(`the end of ${ticket}`, async () => {
         const phase = (await book.status(ticket).catch(() => null))?.phase as Phase | undefined;
         const isOver = phase === 'escalated' || (phase && isClosed(phase) && (await book.archived(ticket)));
         return isOver ? phase : undefined;
@@ -101,17 +103,17 @@ function medicOf({
   };
 }
 
-async function patiently<T>(what: string, look: () => Promise<T | undefined>): Promise<T> {
-  const end = Date.now() + PATIENCE_MS;
+async function pollUntilFound<T>(what: string, look: () => Promise<T | undefined>): Promise<T> {
+  const end = Date.now() + POLL_TIMEOUT_MS;
   while (Date.now() < end) {
     const found = await look();
     if (found !== undefined) return found;
-    await sleep(EVERY_MS);
+    await sleep(POLL_INTERVAL_MS);
   }
-  throw new Error(`not within ${PATIENCE_MS / 1_000} s: ${what}`);
+  throw new Error(`not within ${POLL_TIMEOUT_MS / 1_000} s: ${what}`);
 }
 
-function namesIn(folder: string): string[] {
+function listFileNames(folder: string): string[] {
   try {
     return readdirSync(folder);
   } catch {

@@ -2,31 +2,37 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { TicketId } from '../../src/domain/ids.js';
 import type { Phase } from '../../src/domain/ticket/phases.js';
 import type { TimelineEvent } from '../../src/domain/ticket/timeline.js';
-import { childrenOf, freeze } from './freeze.js';
-import type { OneMedic } from './one-medic.js';
+import { freeze, listChildPids } from './freeze.js';
+import type { MedicHarness } from './one-medic.js';
 
 /** An outage, defined by the parts of Medic that freeze and the ticket event that triggers it. */
 export interface Outage {
   readonly name: 'temporal' | 'worker' | 'sleep';
   readonly store: string;
   /** Returns the instance's process groups to freeze. */
-  readonly stops: (medic: OneMedic) => number[];
+  readonly stops: (medic: MedicHarness) => number[];
   readonly from: TimelineEvent['type'];
   /** Fraction of the requested duration. */
   readonly share: number;
 }
 
-const pidOf = ({ running }: OneMedic, name: string): number => {
+const getProcessPid = ({ running }: MedicHarness, name: string): number => {
   const pid = running.processes()[name];
   if (pid === undefined) throw new Error(`${name} does not run`);
   return pid;
 };
 
 export const OUTAGES: readonly Outage[] = [
-  { name: 'temporal', store: 'tikv-0', stops: (medic) => [pidOf(medic, 'temporal')], from: 'thought', share: 1 },
-  { name: 'worker', store: 'tikv-1', stops: (medic) => [pidOf(medic, 'worker')], from: 'sampled', share: 1 },
+  {
+    name: 'temporal',
+    store: 'tikv-0',
+    stops: (medic) => [getProcessPid(medic, 'temporal')],
+    from: 'thought',
+    share: 1,
+  },
+  { name: 'worker', store: 'tikv-1', stops: (medic) => [getProcessPid(medic, 'worker')], from: 'sampled', share: 1 },
   // Freezes everything that this process started: the server, the worker, labd and all its nodes.
-  { name: 'sleep', store: 'tikv-2', stops: () => childrenOf(process.pid), from: 'sampled', share: 0.4 },
+  { name: 'sleep', store: 'tikv-2', stops: () => listChildPids(process.pid), from: 'sampled', share: 0.4 },
 ];
 
 /** Result of one ticket that went through one outage. */
@@ -48,8 +54,8 @@ export interface OutageResult {
   readonly holds: boolean;
 }
 
-export async function throughOutage(
-  medic: OneMedic,
+export async function runOutageTrial(
+  medic: MedicHarness,
   outage: Outage,
   { minutes, known }: { readonly minutes: number; readonly known: readonly TicketId[] },
 ): Promise<OutageResult> {
@@ -75,24 +81,24 @@ export async function throughOutage(
     proof: archived?.ticket.proof?.result ?? 'none',
     starts: (await medic.startsOf(outage.store)) - before.starts,
     journal: medic.journal().filter((entry) => !before.journal.includes(entry)).length,
-    trailWhole: isWhole(trail),
+    trailWhole: isTimelineComplete(trail),
   };
   return {
     outage: outage.name,
     stoppedFrom: outage.from,
-    stoppedSeconds: seconds(over - began),
+    stoppedSeconds: toSeconds(over - began),
     ticket,
     ...seen,
     trailEvents: trail.length,
-    endedSecondsAfter: seconds(ended - over),
+    endedSecondsAfter: toSeconds(ended - over),
     holds:
       seen.end === 'resolved' && seen.proof === 'healthy' && seen.starts === 1 && seen.journal === 1 && seen.trailWhole,
   };
 }
 
-const seconds = (ms: number): number => Math.round(ms / 100) / 10;
+const toSeconds = (ms: number): number => Math.round(ms / 100) / 10;
 
-function isWhole(trail: readonly TimelineEvent[]): boolean {
+function isTimelineComplete(trail: readonly TimelineEvent[]): boolean {
   const inOrder = trail.every(({ seq }, i) => seq === (trail[0]?.seq ?? 0) + i);
   return inOrder && trail[0]?.type === 'filed' && trail.some(({ type }) => type === 'closed');
 }

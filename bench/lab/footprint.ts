@@ -5,8 +5,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import type { Lab } from '../../lab/labd/client.js';
 import { launchLab } from '../../lab/labd/launch.js';
-import { measuredCommit } from '../commit.js';
-import { costOfAll } from '../process-cost.js';
+import { getMeasuredCommit } from '../commit.js';
+import { readTotalProcessCost } from '../process-cost.js';
 
 /*
  * Measures the local lab's footprint: the time until the cluster is healthy, and the memory and idle CPU of labd and
@@ -18,9 +18,9 @@ import { costOfAll } from '../process-cost.js';
  */
 
 const BOUNDS = { healthyMs: 12_000, rssMiB: 900, idleCpuPercentOfOneCore: 25 };
-const HEALTHY_DEADLINE_MS = 30_000;
+const HEALTHY_TIMEOUT_MS = 30_000;
 /** Time for elections, first heartbeats and compilation to finish. */
-const SETTLE_MS = 10_000;
+const WARM_UP_MS = 10_000;
 const IDLE_MS = 10_000;
 const MIB = 1024 * 1024;
 
@@ -36,7 +36,7 @@ async function main(): Promise<void> {
   });
   const loadBefore = loadavg()[0];
   const runs: Run[] = [];
-  for (let i = 0; i < Number(values.runs); i += 1) runs.push(await oneRun());
+  for (let i = 0; i < Number(values.runs); i += 1) runs.push(await measureFootprint());
   const keys = Object.keys(BOUNDS) as (keyof typeof BOUNDS)[];
   const worst = Object.fromEntries(keys.map((key) => [key, Math.max(...runs.map((run) => run[key]))])) as typeof BOUNDS;
   const holds = keys.every((key) => worst[key] <= BOUNDS[key]);
@@ -44,7 +44,7 @@ async function main(): Promise<void> {
   const result = {
     bench: 'lab-footprint',
     at: new Date().toISOString(),
-    commit: measuredCommit(),
+    commit: getMeasuredCommit(),
     profile: 'fast',
     lab: 'stand-in, 3 PDs, 4 stores, 24 regions',
     machine,
@@ -60,28 +60,28 @@ async function main(): Promise<void> {
   process.exitCode = holds ? 0 : 1;
 }
 
-async function oneRun(): Promise<Run> {
+async function measureFootprint(): Promise<Run> {
   const dir = mkdtempSync(join(tmpdir(), 'medic-footprint-'));
   const begun = performance.now();
   const launched = launchLab({ dir });
   try {
     const lab = await launched.ready;
-    const health = await lab.waitHealthy({ deadlineMs: HEALTHY_DEADLINE_MS });
+    const health = await lab.waitHealthy({ deadlineMs: HEALTHY_TIMEOUT_MS });
     const healthyMs = Math.round(performance.now() - begun);
     if (!health.healthy) throw new Error(`not healthy after ${healthyMs} ms: ${health.missing.join('; ')}`);
-    return { healthyMs, ...(await idleCost(lab)) };
+    return { healthyMs, ...(await measureIdleCost(lab)) };
   } finally {
     await launched.stop();
     rmSync(dir, { recursive: true, force: true });
   }
 }
 
-async function idleCost(lab: Lab): Promise<Omit<Run, 'healthyMs'>> {
+async function measureIdleCost(lab: Lab): Promise<Omit<Run, 'healthyMs'>> {
   const pids = [(await lab.identity()).pid, ...(await lab.ps()).map(({ pid }) => pid ?? 0)];
-  await sleep(SETTLE_MS);
-  const [begun, before] = [performance.now(), costOfAll(pids)];
+  await sleep(WARM_UP_MS);
+  const [begun, before] = [performance.now(), readTotalProcessCost(pids)];
   await sleep(IDLE_MS);
-  const after = costOfAll(pids);
+  const after = readTotalProcessCost(pids);
   const percent = (100 * (after.cpuMs - before.cpuMs)) / (performance.now() - begun);
   return {
     rssMiB: Math.round(after.rssBytes / MIB),

@@ -2,8 +2,8 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { availableParallelism, loadavg } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { measuredCommit } from '../commit.js';
-import { LAB_IN_WORDS, recordScene } from './sequences/play.js';
+import { getMeasuredCommit } from '../commit.js';
+import { LAB_DESCRIPTION, recordScene } from './sequences/play.js';
 import type { Recording } from './sequences/rows.js';
 import { SCENES } from './sequences/scenes.js';
 
@@ -29,22 +29,31 @@ async function main(): Promise<void> {
     const loadBefore = loadavg()[0];
     const recording = await recordScene(scene);
     const file = join(values.out, `${scene.scene}.json`);
-    writeFileSync(file, asText({ ...recording, conditions: conditions({ loadBefore, note: values.note }) }));
+    writeFileSync(
+      file,
+      serialiseRecording({ ...recording, conditions: describeConditions({ loadBefore, note: values.note }) }),
+    );
     process.stdout.write(`${file}: ${recording.rows.length} rows\n`);
   }
 }
 
-const conditions = ({ loadBefore, note }: { readonly loadBefore: number | undefined; readonly note?: string }) => ({
+const describeConditions = ({
+  loadBefore,
+  note,
+}: {
+  readonly loadBefore: number | undefined;
+  readonly note?: string;
+}) => ({
   at: new Date().toISOString(),
-  commit: measuredCommit(),
+  commit: getMeasuredCommit(),
   profile: 'fast',
-  lab: LAB_IN_WORDS,
+  lab: LAB_DESCRIPTION,
   machine: { cores: availableParallelism(), node: process.version, platform: process.platform, loadBefore },
   note,
 });
 
 /** Serialises a recording with one row per line, like the real cluster recordings. */
-function asText({ rows, ...rest }: Recording & { readonly conditions: object }): string {
+function serialiseRecording({ rows, ...rest }: Recording & { readonly conditions: object }): string {
   const head = Object.entries(rest).map(([name, value]) => ` ${JSON.stringify(name)}: ${JSON.stringify(value)},`);
   return ['{', ...head, ' "rows": [', rows.map((row) => `  ${JSON.stringify(row)}`).join(',\n'), ' ]', '}', ''].join(
     '\n',

@@ -9,10 +9,10 @@ import { formatViolationName, type Violation } from '../../src/domain/monitor/vi
 import { advanceWatchState, INITIAL_WATCH_STATE } from '../../src/domain/monitor/watch-state.js';
 import { PROFILES } from '../../subjects/tikv/profiles.js';
 import { createFleetTikv } from '../../subjects/tikv/subject.js';
-import type { Moment } from './pictures.js';
+import type { TimedState } from './pictures.js';
 
 /** A ticket that the dispatcher would have opened. */
-export interface Filed {
+export interface SimulatedTicket {
   readonly target: string | null;
   /** Seconds after the fault. */
   readonly fromS: number;
@@ -31,7 +31,7 @@ const { checks: invariants } = createFleetTikv({ name: 'played', units: () => []
  *
  * @param phase - Offset of the samples, in seconds, from each multiple of five seconds.
  */
-export function ticketsOf(moments: readonly Moment[], phase = 0): readonly Filed[] {
+export function simulateTickets(moments: readonly TimedState[], phase = 0): readonly SimulatedTicket[] {
   const filing = invariants.filter(({ use }) => use === 'files');
   const filed: { target: string | null; fromS: number; untilS: number | null; told: string[] }[] = [];
   let open: readonly OpenTicket[] = [];
@@ -49,19 +49,19 @@ export function ticketsOf(moments: readonly Moment[], phase = 0): readonly Filed
     });
     open = [...open, ...opened.map(({ ticket, openedAt, target }) => ({ id: ticket, openedAt, target, active: [] }))];
     for (const { ticket, violations } of [...dispatch.attach, ...opened]) {
-      numbered(filed, ticket).told.push(...violations.map((one) => words(s, one)));
+      getByTicketId(filed, ticket).told.push(...violations.map((one) => formatTimedViolation(s, one)));
       open = open.map((one) => (one.id === ticket ? withViolations(one, violations) : one));
-      numbered(filed, ticket).target = open.find(({ id }) => id === ticket)?.target ?? null;
+      getByTicketId(filed, ticket).target = open.find(({ id }) => id === ticket)?.target ?? null;
     }
     for (const { ticket, violations } of dispatch.clear)
       open = open.map((one) => (one.id === ticket ? withoutViolations(one, violations) : one));
-    for (const { id } of open.filter(({ active }) => active.length === 0)) numbered(filed, id).untilS = s;
+    for (const { id } of open.filter(({ active }) => active.length === 0)) getByTicketId(filed, id).untilS = s;
     open = open.filter(({ active }) => active.length > 0);
   }
   return filed;
 }
 
-const words = (s: number, violation: Violation): string =>
+const formatTimedViolation = (s: number, violation: Violation): string =>
   `+${s} ${formatViolationName(violation)}: ${violation.message}`;
 
-const numbered = <T>(filed: readonly T[], id: string): T => filed[Number(id.split('/')[1]) - 1] as T;
+const getByTicketId = <T>(filed: readonly T[], id: string): T => filed[Number(id.split('/')[1]) - 1] as T;

@@ -4,7 +4,7 @@ import type { Scenario } from './pictures.js';
  * Ticket targets that an on-call engineer needs for each recording, in any order. No other tickets are allowed. The
  * list was written before any replay and is based on the actual fault, not on what Medic can see.
  */
-export const EXPECTED: Readonly<Record<Scenario, readonly string[]>> = {
+export const EXPECTED_TICKET_TARGETS: Readonly<Record<Scenario, readonly string[]>> = {
   baseline: [],
   node_kill: ['tikv0'],
   node_kill_few_leaders: ['tikv0'],

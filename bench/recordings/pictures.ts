@@ -49,7 +49,7 @@ export const SCENARIOS = [
 export type Scenario = (typeof SCENARIOS)[number];
 
 /** One second of a recording. */
-export interface Moment {
+export interface TimedState {
   /** Seconds since the fault. */
   readonly s: number;
   readonly picture: TikvState;
@@ -95,24 +95,24 @@ const PDS = ['pd0', 'pd1', 'pd2'];
 /** Store names in the order used by `proc` and `status_ms`. */
 const STORES = ['tikv0', 'tikv1', 'tikv2', 'tikv3'];
 const LONG_AGO_S = 3_600;
-const NEVER_S = 1_000_000;
+const NO_HEARTBEAT_AGE_S = 1_000_000;
 
 export interface Replay {
-  readonly moments: readonly Moment[];
+  readonly moments: readonly TimedState[];
   /** Time at which the fault was removed, or the end of the recording if there was no fault. */
   readonly healedAtS: number;
 }
 
 /** Relative to the project root. */
-const FOLDER = 'tests/fixtures/tikv-fault-rows';
+const RECORDINGS_DIR = 'tests/fixtures/tikv-fault-rows';
 
 /**
  * Converts a recording to the cluster states that Medic would have observed in a lab, one per second. Anything not
  * recorded becomes a missing reading.
  */
-export function readRecording(scenario: Scenario, folder = FOLDER): Replay {
+export function readRecording(scenario: Scenario, folder = RECORDINGS_DIR): Replay {
   const recording = JSON.parse(readFileSync(join(folder, `${scenario}.json`), 'utf8')) as Recording;
-  const moments = developed(recording);
+  const moments = buildTimedStates(recording);
   return { moments, healedAtS: recording.healed_at_s ?? moments.at(-1)?.s ?? 0 };
 }
 
@@ -120,7 +120,7 @@ export function readRecording(scenario: Scenario, folder = FOLDER): Replay {
  * Like `readRecording`, but for a cluster where Medic knows only the PD addresses, so it has no host queries or write
  * probes. PD configuration changes during the fault are inferred from the recording's description.
  */
-export function readFromOutside(scenario: Scenario, folder = FOLDER): Replay {
+export function readRecordingPdOnly(scenario: Scenario, folder = RECORDINGS_DIR): Replay {
   const { what, schedulers_seen, stores_by_id } = JSON.parse(
     readFileSync(join(folder, `${scenario}.json`), 'utf8'),
   ) as Recording;
@@ -135,7 +135,7 @@ export function readFromOutside(scenario: Scenario, folder = FOLDER): Replay {
     const away = gap('not available: no host can be asked', seen);
     const { pd, stores, ...vitals } = picture.vitals;
     const scheduling: Scheduling = {
-      schedulers: known(isOn && schedulers_seen ? schedulers_seen[1] : SHIPPED, seen),
+      schedulers: known(isOn && schedulers_seen ? schedulers_seen[1] : DEFAULT_SCHEDULERS, seen),
       paused: known([], seen),
       limits: known(
         {
@@ -174,7 +174,7 @@ export function readFromOutside(scenario: Scenario, folder = FOLDER): Replay {
   return { ...replay, moments };
 }
 
-const SHIPPED = [
+const DEFAULT_SCHEDULERS = [
   'balance-hot-region-scheduler',
   'balance-leader-scheduler',
   'balance-region-scheduler',
@@ -182,7 +182,7 @@ const SHIPPED = [
   'evict-stopping-store-scheduler',
 ];
 
-function developed(recording: Recording): Moment[] {
+function buildTimedStates(recording: Recording): TimedState[] {
   const { rows, fault_at_unix, stores_by_id } = recording;
   const leadershipOf = createLeaderWatch();
   const trendsOf = createTrendWatch(PROFILES.real.cluster.regionHeartbeatMs);
@@ -194,15 +194,30 @@ function developed(recording: Recording): Moment[] {
   let row = {} as Row;
   return rows.map((changes, index) => {
     const told = { err: {}, c_store: {}, ...changes };
-    row = { ...row, ...told, stores: storesAt(recording, row, changes), avail: { ...row.avail, ...changes.avail } };
+    row = {
+      ...row,
+      ...told,
+      stores: applyStoreChanges(recording, row, changes),
+      avail: { ...row.avail, ...changes.avail },
+    };
     const epoch = (fault_at_unix + row.s) * 1_000;
     const at = instant(epoch);
     trackHeartbeats(heartbeats, epoch, changes.stores);
     const around = [rows[index - 1] ?? {}, rows[index + 1] ?? {}];
-    const scene: Scene = { row, epoch, at, names: stores_by_id, heartbeats, processes, refusing, recording, around };
-    const pd = PDS.map((name) => pdMember(scene, name));
-    const leadership = leadershipOf(membersAnswer(scene), pd);
-    const stores = [...inventory, ...strangersIn(scene, inventory)].map((name) => storeOf(scene, name));
+    const scene: RowContext = {
+      row,
+      epoch,
+      at,
+      names: stores_by_id,
+      heartbeats,
+      processes,
+      refusing,
+      recording,
+      around,
+    };
+    const pd = PDS.map((name) => buildPdMember(scene, name));
+    const leadership = leadershipOf(buildMembersReading(scene), pd);
+    const stores = [...inventory, ...listUnknownStores(scene, inventory)].map((name) => buildStore(scene, name));
     return {
       s: row.s,
       picture: {
@@ -212,9 +227,9 @@ function developed(recording: Recording): Moment[] {
           pd,
           leadership,
           stores,
-          regions: regionsOf(scene),
-          probe: known(probeOf(row, stores_by_id), { at, source: 'probe' }),
-          scheduling: schedulingOf(scene),
+          regions: buildRegionReadings(scene),
+          probe: known(buildProbeResult(row, stores_by_id), { at, source: 'probe' }),
+          scheduling: buildScheduling(scene),
           trends: trendsOf({ at, leadership, stores }),
         },
         placement: gap('not asked for', { at, source: 'pd' }),
@@ -223,7 +238,7 @@ function developed(recording: Recording): Moment[] {
   });
 }
 
-interface Scene {
+interface RowContext {
   readonly row: Row;
   readonly epoch: number;
   readonly at: Instant;
@@ -239,31 +254,35 @@ interface Scene {
 }
 
 /** Merges store changes and drops tombstoned stores, whose removal the rows do not record. */
-function storesAt({ unlisted_from_s = {} }: Recording, before: Row, now: Partial<Row> & { s: number }): Row['stores'] {
-  const merged = mergedStores(before.stores, now.stores);
+function applyStoreChanges(
+  { unlisted_from_s = {} }: Recording,
+  before: Row,
+  now: Partial<Row> & { s: number },
+): Row['stores'] {
+  const merged = mergeStores(before.stores, now.stores);
   if (merged === 'no answer') return merged;
   const stays = ([id]: readonly [string, RecordedStore]) => now.s < (unlisted_from_s[id] ?? Number.POSITIVE_INFINITY);
   return Object.fromEntries(Object.entries(merged).filter(stays));
 }
 
 /** Returns the stores that PD lists but that are not in the inventory. */
-function strangersIn({ row, names }: Scene, inventory: readonly string[]): string[] {
+function listUnknownStores({ row, names }: RowContext, inventory: readonly string[]): string[] {
   const listed = row.stores === 'no answer' ? [] : Object.keys(row.stores);
   return listed.map((id) => names[id] ?? `store-${id}`).filter((name) => !inventory.includes(name));
 }
 
-function mergedStores(before: Row['stores'] | undefined, now: Row['stores'] | undefined): Row['stores'] {
+function mergeStores(before: Row['stores'] | undefined, now: Row['stores'] | undefined): Row['stores'] {
   if (now === undefined) return before ?? 'no answer';
   if (now === 'no answer' || before === 'no answer' || before === undefined) return now;
   return { ...before, ...now };
 }
 
-const leaderIn = ({ pd }: Row): string | null =>
+const findPdLeader = ({ pd }: Row): string | null =>
   (typeof pd === 'string' ? [pd] : pd).find((answer) => PDS.includes(answer)) ?? null;
 
-function membersAnswer({ row, at }: Scene) {
+function buildMembersReading({ row, at }: RowContext) {
   const seen = { at, source: 'pd GET /pd/api/v1/members' };
-  const leader = leaderIn(row);
+  const leader = findPdLeader(row);
   if (leader === null) return gap(`no leader: ${[row.pd].flat().join('; ')}`, seen);
   return known(
     { members: PDS.map((name) => ({ name })), leader: { name: leader }, etcd_leader: { name: leader } },
@@ -271,14 +290,14 @@ function membersAnswer({ row, at }: Scene) {
   );
 }
 
-const isDead = ({ pd }: Row, name: string): boolean => typeof pd !== 'string' && pd[PDS.indexOf(name)] === 'refused';
+const isPdDown = ({ pd }: Row, name: string): boolean => typeof pd !== 'string' && pd[PDS.indexOf(name)] === 'refused';
 
-function pdMember(scene: Scene, name: string): PdMember {
+function buildPdMember(scene: RowContext, name: string): PdMember {
   const { row, at } = scene;
   const seen = { at, source: name };
-  const witness = processOf(scene, name, isDead(row, name) ? '-' : 'S');
-  const healthy = PDS.filter((pd) => !isDead(row, pd)).length >= 2;
-  const dead = isDead(row, name);
+  const witness = updateProcessStatus(scene, name, isPdDown(row, name) ? '-' : 'S');
+  const healthy = PDS.filter((pd) => !isPdDown(row, pd)).length >= 2;
+  const dead = isPdDown(row, name);
   return {
     name,
     clientUrl: `http://${name}:2379`,
@@ -290,23 +309,23 @@ function pdMember(scene: Scene, name: string): PdMember {
 }
 
 /** Updates a process's status from its Linux process state letter. */
-function processOf({ at, epoch, processes }: Scene, name: string, letter: string): ProcessStatus {
-  const before = processes.get(name) ?? fresh(instant(epoch - LONG_AGO_S * 1_000), 1);
-  const now = nextProcess(before, letter, at);
+function updateProcessStatus({ at, epoch, processes }: RowContext, name: string, letter: string): ProcessStatus {
+  const before = processes.get(name) ?? buildRunningStatus(instant(epoch - LONG_AGO_S * 1_000), 1);
+  const now = getNextProcessStatus(before, letter, at);
   processes.set(name, now);
   return now;
 }
 
-function nextProcess(before: ProcessStatus, letter: string, at: Instant): ProcessStatus {
+function getNextProcessStatus(before: ProcessStatus, letter: string, at: Instant): ProcessStatus {
   if ('-Z'.includes(letter))
     return before.state === 'exited'
       ? before
       : { ...before, state: 'exited', pid: null, finishedAt: at, exitCode: 137, signal: 'SIGKILL' };
-  if (before.state === 'exited' || letter === 'N') return fresh(at, (before.starts ?? 1) + 1);
+  if (before.state === 'exited' || letter === 'N') return buildRunningStatus(at, (before.starts ?? 1) + 1);
   return { ...before, state: letter === 'T' ? 'paused' : 'running' };
 }
 
-const fresh = (startedAt: Instant, starts: number): ProcessStatus => ({
+const buildRunningStatus = (startedAt: Instant, starts: number): ProcessStatus => ({
   state: 'running',
   stoppedByRequest: false,
   pid: 1_000 + starts,
@@ -317,18 +336,18 @@ const fresh = (startedAt: Instant, starts: number): ProcessStatus => ({
   starts,
 });
 
-function storeOf(scene: Scene, name: string): Store {
+function buildStore(scene: RowContext, name: string): Store {
   const { row, at } = scene;
   const index = STORES.indexOf(name);
   return {
     name,
-    pd: pdStoreOf(scene, name),
-    reach: reachOf(scene, index),
-    clientPort: clientPortOf(scene, name),
+    pd: buildPdStore(scene, name),
+    reach: buildReachability(scene, index),
+    clientPort: inferClientPort(scene, name),
     witness:
       index < 0
         ? gap(`${name} is not in the inventory`, { at, source: 'host' })
-        : known(processOf(scene, name, letterOf(row, index)), { at, source: 'host' }),
+        : known(updateProcessStatus(scene, name, getProcessStateLetter(row, index)), { at, source: 'host' }),
   };
 }
 
@@ -336,7 +355,7 @@ function storeOf(scene: Scene, name: string): Store {
  * Returns a store's process state letter. Returns `N` (starting) if the host shows the process but its port refuses
  * connections.
  */
-function letterOf({ proc, status_ms }: Row, index: number): string {
+function getProcessStateLetter({ proc, status_ms }: Row, index: number): string {
   const letter = proc[index] ?? 'S';
   return status_ms[index] === 'refused' && !'-ZT'.includes(letter) ? 'N' : letter;
 }
@@ -348,7 +367,7 @@ function letterOf({ proc, status_ms }: Row, index: number): string {
  * known state therefore applies while the process runs. A `NotLeader` redirect counts as a response, and an isolated
  * refusal is ignored.
  */
-function clientPortOf({ row, names, at, refusing, around }: Scene, name: string): Reading<ClientPort> {
+function inferClientPort({ row, names, at, refusing, around }: RowContext, name: string): Reading<ClientPort> {
   const seen = { at, source: `${name} client port` };
   const id = Object.keys(names).find((one) => names[one] === name) ?? '';
   const refuses = ({ err }: Partial<Row>) => err?.[`s${id} rpc Unavailable: connection refused`] !== undefined;
@@ -364,7 +383,7 @@ function clientPortOf({ row, names, at, refusing, around }: Scene, name: string)
  * Returns the scheduler state. PD's schedulers were recorded once, midway through some faults, and are assumed
  * unchanged until the fault is removed.
  */
-function schedulingOf({ row, at, recording }: Scene): Scheduling {
+function buildScheduling({ row, at, recording }: RowContext): Scheduling {
   const seen = { at, source: 'pd GET /pd/api/v1/schedulers' };
   const none = gap('not recorded', seen);
   const { schedulers_seen: [fromS, names] = [Number.POSITIVE_INFINITY, []], healed_at_s = 0 } = recording;
@@ -376,7 +395,7 @@ function schedulingOf({ row, at, recording }: Scene): Scheduling {
  * Returns the reachability of a store's status port. An isolated timeout counts as a missing reading, because the
  * recorder waited only 0.9 s and was itself busy every third second. Medic waits 3 s.
  */
-function reachOf({ row, at, around }: Scene, index: number): Reading<Reachability> {
+function buildReachability({ row, at, around }: RowContext, index: number): Reading<Reachability> {
   const status = row.status_ms[index] ?? '-';
   const seen = { at, source: 'GET /status' };
   const isLone = around.every(({ status_ms = [] }) => typeof (status_ms[index] ?? 0) === 'number');
@@ -386,7 +405,7 @@ function reachOf({ row, at, around }: Scene, index: number): Reading<Reachabilit
   return status === 'timeout' ? known({ kind: 'silent', afterMs: 900, connected: true }, seen) : gap('not asked', seen);
 }
 
-function pdStoreOf(scene: Scene, name: string): Reading<PdStore | null> {
+function buildPdStore(scene: RowContext, name: string): Reading<PdStore | null> {
   const { row, at, names } = scene;
   const seen = { at, source: 'pd GET /pd/api/v1/stores' };
   if (row.stores === 'no answer') return gap('no answer of any PD', seen);
@@ -400,8 +419,8 @@ function pdStoreOf(scene: Scene, name: string): Reading<PdStore | null> {
     {
       id,
       state,
-      lastHeartbeat: heartbeatOf(scene, id),
-      startedAt: instant(firstSeenAt(scene, id)),
+      lastHeartbeat: getLastHeartbeat(scene, id),
+      startedAt: instant(estimateStoreStart(scene, id)),
       leaders,
       regions,
       leaderScore: leaders,
@@ -419,16 +438,16 @@ function pdStoreOf(scene: Scene, name: string): Reading<PdStore | null> {
 /**
  * Returns a store's last heartbeat, or `null` if it never sent one. PD reports such a store's heartbeat as years old.
  */
-function heartbeatOf({ heartbeats, epoch }: Scene, id: string) {
+function getLastHeartbeat({ heartbeats, epoch }: RowContext, id: string) {
   const last = heartbeats.get(id) ?? epoch;
-  return epoch - last > NEVER_S * 1_000 ? null : instant(last);
+  return epoch - last > NO_HEARTBEAT_AGE_S * 1_000 ? null : instant(last);
 }
 
 /**
  * Estimates a store's start time. A store listed in the first row started long ago. Any other started when it first
  * appeared.
  */
-function firstSeenAt({ recording: { rows, fault_at_unix }, epoch }: Scene, id: string): number {
+function estimateStoreStart({ recording: { rows, fault_at_unix }, epoch }: RowContext, id: string): number {
   const lists = ({ stores }: Partial<Row>) => stores !== undefined && stores !== 'no answer' && id in stores;
   const first = rows.find(lists);
   return first && first !== rows[0] ? (fault_at_unix + first.s) * 1_000 : epoch - LONG_AGO_S * 1_000;
@@ -445,7 +464,7 @@ function trackHeartbeats(heartbeats: Map<string, number>, epoch: number, listed:
   for (const [id, last] of heartbeats) if (!(id in words) && epoch - last >= 12_000) heartbeats.set(id, epoch - 5_000);
 }
 
-function regionsOf({ row, at }: Scene): TikvState['vitals']['regions'] {
+function buildRegionReadings({ row, at }: RowContext): TikvState['vitals']['regions'] {
   const seen = { at, source: 'pd' };
   const none = gap('no answer of any PD', seen);
   if (row.regions === 'no answer' || row.check === 'no answer' || row.stores === 'no answer')
@@ -468,7 +487,7 @@ function regionsOf({ row, at }: Scene): TikvState['vitals']['regions'] {
  * Builds the probe result. Refusals, deadline errors and abandoned operations count as failures. Leader redirects are
  * routine and do not.
  */
-function probeOf({ err = {}, c, c_store = {} }: Row, names: Recording['stores_by_id']): Probe {
+function buildProbeResult({ err = {}, c, c_store = {} }: Row, names: Recording['stores_by_id']): Probe {
   const kinds = Object.entries(err).filter(([kind]) => /refused|Deadline|Unavailable|GAVE UP/.test(kind));
   const failed = Math.min(
     24,

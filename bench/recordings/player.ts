@@ -18,11 +18,11 @@ export interface Player {
  * A port's behaviour. `answers` responds after `ms` milliseconds, `open` and `silent` only accept connections, and any
  * other kind refuses them.
  */
-type Manner = { readonly kind: (Reachability | ClientPort)['kind']; readonly ms?: number };
+type PortBehaviour = { readonly kind: (Reachability | ClientPort)['kind']; readonly ms?: number };
 
-interface Gate {
+interface MockPort {
   readonly address: string;
-  become(manner: Manner): Promise<void>;
+  become(manner: PortBehaviour): Promise<void>;
   close(): Promise<void>;
 }
 
@@ -35,21 +35,23 @@ export async function startPlayer(first: TikvState): Promise<Player> {
   let now = first;
   const { pd, stores } = first.vitals;
   const members = await Promise.all(
-    pd.map(({ name }) => openGate((request, response) => answer(request.url ?? '/', response, { now, name, places }))),
+    pd.map(({ name }) =>
+      openMockPort((request, response) => handlePdRequest(request.url ?? '/', response, { now, name, places })),
+    ),
   );
-  const statuses = await Promise.all(stores.map(() => openGate((_, response) => void response.end('{}'))));
-  const clients = await Promise.all(stores.map(() => openGate(null)));
-  const placesOf = (gates: readonly Gate[], nodes: readonly { readonly name: string }[]) =>
+  const statuses = await Promise.all(stores.map(() => openMockPort((_, response) => void response.end('{}'))));
+  const clients = await Promise.all(stores.map(() => openMockPort(null)));
+  const placesOf = (gates: readonly MockPort[], nodes: readonly { readonly name: string }[]) =>
     new Map(nodes.map(({ name }, index) => [name, gates[index]?.address ?? '']));
-  const places: Places = {
+  const places: NodeAddresses = {
     pd: placesOf(members, pd),
     status: placesOf(statuses, stores),
     client: placesOf(clients, stores),
   };
   const meet = (
-    gates: readonly Gate[],
+    gates: readonly MockPort[],
     nodes: readonly { readonly name: string }[],
-    manners: ReadonlyMap<string, Manner>,
+    manners: ReadonlyMap<string, PortBehaviour>,
   ) => gates.map((gate, index) => gate.become(manners.get(nodes[index]?.name ?? '') ?? { kind: 'refused' }));
   return {
     endpoints: [...places.pd.values()].map((address) => `http://${address}`),
@@ -58,7 +60,7 @@ export async function startPlayer(first: TikvState): Promise<Player> {
     async show(state) {
       now = state;
       const { vitals } = state;
-      const answers: Manner = { kind: 'answers' };
+      const answers: PortBehaviour = { kind: 'answers' };
       await Promise.all([
         ...meet(members, pd, new Map(vitals.pd.map(({ name, reach }) => [name, getValueOrNull(reach) ?? answers]))),
         ...meet(
@@ -78,8 +80,8 @@ export async function startPlayer(first: TikvState): Promise<Player> {
 }
 
 /** Opens a port with switchable behaviour. If `listener` is `null`, it accepts connections and sends nothing. */
-async function openGate(listener: RequestListener | null): Promise<Gate> {
-  let manner: Manner = { kind: 'answers' };
+async function openMockPort(listener: RequestListener | null): Promise<MockPort> {
+  let manner: PortBehaviour = { kind: 'answers' };
   const server = listener
     ? createServer((request, response) => {
         if (manner.kind === 'answers') setTimeout(() => listener(request, response), manner.ms ?? 0);
@@ -106,21 +108,21 @@ async function openGate(listener: RequestListener | null): Promise<Gate> {
 }
 
 /** Loopback addresses keyed by node name. */
-interface Places {
+interface NodeAddresses {
   readonly pd: ReadonlyMap<string, string>;
   readonly status: ReadonlyMap<string, string>;
   readonly client: ReadonlyMap<string, string>;
 }
 
-interface Asked {
+interface RequestContext {
   readonly now: TikvState;
   /** Name of the PD member that receives the request. */
   readonly name: string;
-  readonly places: Places;
+  readonly places: NodeAddresses;
 }
 
 /** Responds as PD v8.5 does. Requests that need a leader fail while there is none. */
-function answer(url: string, response: ServerResponse, asked: Asked): void {
+function handlePdRequest(url: string, response: ServerResponse, asked: RequestContext): void {
   const { vitals } = asked.now;
   const { pathname, search } = new URL(url, 'http://pd');
   const say = (body: unknown, status = 200) =>
@@ -133,15 +135,15 @@ function answer(url: string, response: ServerResponse, asked: Asked): void {
     return say({ start_timestamp: Math.floor(Date.parse((me && getValueOrNull(me.startedAt)) ?? LONG_AGO) / 1_000) });
   const leader = getValueOrNull(vitals.leadership)?.leader ?? null;
   if (leader === null) return say('[PD:apiutil:ErrRedirect]redirect failed\n', 500);
-  if (pathname === '/metrics') return say(leader === asked.name ? metricsOf(asked.now) : '# it does not lead\n');
-  const found = led(pathname.replace('/pd/api/v1/', '') + search, leader, asked);
+  if (pathname === '/metrics') return say(leader === asked.name ? renderMetrics(asked.now) : '# it does not lead\n');
+  const found = buildLeaderResponse(pathname.replace('/pd/api/v1/', '') + search, leader, asked);
   return found === undefined ? say('404 page not found\n', 404) : say(found);
 }
 
 const LONG_AGO = '2026-01-01T00:00:00Z';
 
 /** Returns the PD leader's response. Followers forward these requests to the leader. */
-function led(path: string, leader: string, { now, places }: Asked): unknown {
+function buildLeaderResponse(path: string, leader: string, { now, places }: RequestContext): unknown {
   const { pd, scheduling, regions, stores } = now.vitals;
   const members = pd.map(({ name }) => {
     const urls = [`http://${places.pd.get(name)}`];
@@ -157,7 +159,7 @@ function led(path: string, leader: string, { now, places }: Asked): unknown {
   const known: Readonly<Record<string, unknown>> = {
     members: { header: { cluster_id: 1 }, members, leader: leading, etcd_leader: leading },
     health: pd.map(({ name, reach }) => ({ name, health: getValueOrNull(reach)?.kind === 'answers' })),
-    stores: { stores: stores.flatMap((store) => entryOf(store, stores, places)) },
+    stores: { stores: stores.flatMap((store) => buildStoreEntry(store, stores, places)) },
     'regions/count': { count: getValueOrNull(regions.total) ?? 0 },
     schedulers: getValueOrNull(scheduling.schedulers),
     'schedulers?status=paused': getValueOrNull(scheduling.paused),
@@ -172,7 +174,7 @@ function led(path: string, leader: string, { now, places }: Asked): unknown {
   return known[path];
 }
 
-function entryOf({ name, pd }: Store, stores: readonly Store[], { client, status }: Places): object[] {
+function buildStoreEntry({ name, pd }: Store, stores: readonly Store[], { client, status }: NodeAddresses): object[] {
   const told = getValueOrNull(pd);
   if (!told) return [];
   const idOf = (other: string) =>
@@ -188,12 +190,12 @@ function entryOf({ name, pd }: Store, stores: readonly Store[], { client, status
         state_name: told.state,
         start_timestamp: Math.floor(Date.parse(told.startedAt ?? LONG_AGO) / 1_000),
       },
-      status: { ...countsOf(told), network_slow_score: Object.fromEntries(scores) },
+      status: { ...buildStoreCounts(told), network_slow_score: Object.fromEntries(scores) },
     },
   ];
 }
 
-const countsOf = (told: PdStore) => ({
+const buildStoreCounts = (told: PdStore) => ({
   capacity: told.capacity,
   available: told.available,
   leader_count: told.leaders,
@@ -207,7 +209,7 @@ const countsOf = (told: PdStore) => ({
   ...(told.slowScore !== null && { slow_score: told.slowScore }),
 });
 
-function metricsOf({ vitals: { regions } }: TikvState): string {
+function renderMetrics({ vitals: { regions } }: TikvState): string {
   const kinds = {
     'pending-peer': regions.pendingPeer,
     'down-peer': regions.downPeer,

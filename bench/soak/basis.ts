@@ -8,10 +8,10 @@ import { type ApprovalFacts, basisChanges, type Step } from '../../src/domain/ap
 import type { ProfileName } from '../../src/domain/profile.js';
 import { EMPTY_AUTHORITY } from '../../src/policy/authority.js';
 import { evaluatePlanPolicy } from '../../src/policy/evaluate.js';
-import { ownEyes } from './own-eyes.js';
+import { createSecondObserver } from './own-eyes.js';
 import { startRounds } from './rounds.js';
 
-const EVERY_MS = 1_000;
+const EVALUATION_INTERVAL_MS = 1_000;
 const TARGET = 'tikv-3';
 const CAUSE = { class: 'process-frozen', target: TARGET };
 
@@ -25,7 +25,7 @@ const STEPS: readonly Step[] = ['stop', 'start'].map((verb) => ({
   timeoutMs: 30_000,
 }));
 
-export interface BasisResult {
+export interface ApprovalFactsResult {
   readonly rulings: number;
   readonly hashes: number;
   /**
@@ -39,11 +39,11 @@ export interface BasisResult {
  * Evaluates the same proposal once a second until `end` is called. Load on a healthy lab must not change its approval
  * facts.
  */
-export async function watchBasis(
+export async function watchApprovalFacts(
   running: RunningMedic,
   profile: ProfileName,
-): Promise<{ end(): Promise<BasisResult> }> {
-  const room = ownEyes(running, profile);
+): Promise<{ end(): Promise<ApprovalFactsResult> }> {
+  const room = createSecondObserver(running, profile);
   const { policyFile, agentFile } = contentFiles();
   const [policy, agent] = await Promise.all([loadPolicy(policyFile), loadAgent(agentFile)]);
   const deps: PolicyDecisionDeps = {
@@ -64,7 +64,7 @@ export async function watchBasis(
   const changes = new Map<string, number>();
   let first: ApprovalFacts | undefined;
   let rulings = 0;
-  const rounds = startRounds(EVERY_MS, async () => {
+  const rounds = startRounds(EVALUATION_INTERVAL_MS, async () => {
     const { basis } = await rule();
     hashes.add(hashApprovalFacts(basis));
     first ??= basis;

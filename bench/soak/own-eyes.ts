@@ -8,11 +8,14 @@ import type { Reasoner } from '../../src/reasoner/reasoner.js';
 import { PROFILES } from '../../subjects/tikv/profiles.js';
 import type { TikvState } from '../../subjects/tikv/state.js';
 
-const NOBODY: Reasoner = { name: 'none', reason: () => Promise.reject(new Error('a soak reasons about nothing')) };
+const UNUSED_REASONER: Reasoner = {
+  name: 'none',
+  reason: () => Promise.reject(new Error('a soak reasons about nothing')),
+};
 
 /** Creates a second observer for a running Medic's lab, configured like the worker's. */
-export function ownEyes({ labDir }: RunningMedic, profile: ProfileName): SubjectContext<TikvState> {
+export function createSecondObserver({ labDir }: RunningMedic, profile: ProfileName): SubjectContext<TikvState> {
   const { watch } = PROFILES[profile];
   const open = openLab(labDir, { profile, now: Date.now });
-  return { ...open, watch, reasoner: NOBODY, times: getTimings(watch, DEFAULT_WAITS) };
+  return { ...open, watch, reasoner: UNUSED_REASONER, times: getTimings(watch, DEFAULT_WAITS) };
 }

@@ -3,13 +3,13 @@ import { type CheckResult, isFullyEvaluated, type Violation } from '../../src/do
 import { advanceWatchState, INITIAL_WATCH_STATE } from '../../src/domain/monitor/watch-state.js';
 import type { ProfileName } from '../../src/domain/profile.js';
 import { TIKV } from '../../subjects/tikv/lab.js';
-import { ownEyes } from './own-eyes.js';
+import { createSecondObserver } from './own-eyes.js';
 import { startRounds } from './rounds.js';
 
-const SHOWN = TIKV.checks.filter(({ use }) => use === 'evidence');
+const EVIDENCE_CHECKS = TIKV.checks.filter(({ use }) => use === 'evidence');
 
 /** Results of one evidence-only health check on a healthy lab. */
-interface Shown {
+interface EvidenceCheckStats {
   readonly invariant: string;
   /** Number of samples in which the check could be evaluated for every target. */
   judged: number;
@@ -19,16 +19,18 @@ interface Shown {
 }
 
 /** Evaluates the evidence-only health checks at the monitor's sample interval until `end` is called. */
-export function watchShown(running: RunningMedic, profile: ProfileName) {
-  const room = ownEyes(running, profile);
-  const shown = SHOWN.map(({ name }): Shown => ({ invariant: name, judged: 0, falseViolations: 0, messages: [] }));
+export function watchEvidenceChecks(running: RunningMedic, profile: ProfileName) {
+  const room = createSecondObserver(running, profile);
+  const shown = EVIDENCE_CHECKS.map(
+    ({ name }): EvidenceCheckStats => ({ invariant: name, judged: 0, falseViolations: 0, messages: [] }),
+  );
   let state = INITIAL_WATCH_STATE;
   const rounds = startRounds(room.watch.sampleMs, async () => {
     const clusterState = await room.observer.observe('vitals');
-    const checks = SHOWN.map((invariant) => invariant.check(clusterState));
+    const checks = EVIDENCE_CHECKS.map((invariant) => invariant.check(clusterState));
     const next = advanceWatchState(state, checks, { subject: 'tikv', at: clusterState.at, ...room.watch });
     state = next.state;
-    for (const one of shown) count(one, checks, next.findings.active);
+    for (const one of shown) updateStats(one, checks, next.findings.active);
   });
   return {
     async end() {
@@ -40,13 +42,13 @@ export function watchShown(running: RunningMedic, profile: ProfileName) {
   };
 }
 
-const KEPT_MESSAGES = 5;
+const MAX_MESSAGES = 5;
 
-function count(shown: Shown, checks: readonly CheckResult[], active: readonly Violation[]): void {
+function updateStats(shown: EvidenceCheckStats, checks: readonly CheckResult[], active: readonly Violation[]): void {
   const check = checks.find(({ invariant }) => invariant === shown.invariant);
   if (check && isFullyEvaluated(check)) shown.judged += 1;
   const broken = active.filter(({ invariant }) => invariant === shown.invariant);
   if (broken.length === 0) return;
   shown.falseViolations += 1;
-  for (const { message } of broken) if (shown.messages.length < KEPT_MESSAGES) shown.messages.push(message);
+  for (const { message } of broken) if (shown.messages.length < MAX_MESSAGES) shown.messages.push(message);
 }

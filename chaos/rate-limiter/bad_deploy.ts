@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { readLive } from '../../lab/limiter/live.js';
-import { commitOf, deploy } from '../../lab/limiter/source.js';
+import { readLiveConfig } from '../../lab/limiter/live.js';
+import { deploy, resolveCommit } from '../../lab/limiter/source.js';
 import { WATCH_TIMINGS } from '../../subjects/rate-limiter/profiles.js';
 import { limiterFault } from './limiter-fault.js';
 
@@ -18,8 +18,8 @@ export const badDeploy = limiterFault<DeployDetail>({
   targets: 'service',
   rightEnd: { kind: 'repaired', cause: 'bad-deploy', afterApprovalOf: 'roll-back' },
   plan: async ({ dir }) => ({
-    target: commitOf(dir, BAD_REVISION).slice(0, 12),
-    detail: { good: readLive(dir).revision },
+    target: resolveCommit(dir, BAD_REVISION).slice(0, 12),
+    detail: { good: readLiveConfig(dir).revision },
   }),
   async inflict(lab) {
     // Give a newly started operator time to record a known-good revision.
@@ -27,7 +27,7 @@ export const badDeploy = limiterFault<DeployDetail>({
     deploy(lab.dir, BAD_REVISION);
   },
   async look({ dir }, { detail: { good } }) {
-    const { revision } = readLive(dir);
+    const { revision } = readLiveConfig(dir);
     return {
       isThere: revision !== good,
       words: `${revision.slice(0, 12)} is running; the revision before the fault was ${good.slice(0, 12)}`,

@@ -2,7 +2,7 @@ import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { connectLimiter, type LimiterLab } from '../../lab/limiter/client.js';
-import { portOf } from '../../lab/limiter/topology.js';
+import { getNodePort } from '../../lab/limiter/topology.js';
 import { openOwnLab } from '../own-lab.js';
 import type { ChaosLab } from '../protocol.js';
 
@@ -23,7 +23,7 @@ export async function runRedisCommand(
   ...words: readonly string[]
 ): Promise<readonly string[]> {
   const node = lab.topology().nodes.find(({ name }) => name === server);
-  const args = ['-p', String(node ? portOf(node) : 0), ...words];
+  const args = ['-p', String(node ? getNodePort(node) : 0), ...words];
   const { stdout } = await execute(join(lab.dir, 'bin', 'redis-cli'), args, { timeout: 5_000 });
   return stdout.trimEnd().split('\n');
 }

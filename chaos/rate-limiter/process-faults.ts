@@ -1,5 +1,5 @@
 import { isAlive, type ProcessIdentity, signalProcess } from '../../lab/labd/process-look.js';
-import { askLimiter } from '../../lab/limiter/ask.js';
+import { fetchLimiterStatus } from '../../lab/limiter/ask.js';
 import type { LimiterLab } from '../../lab/limiter/client.js';
 import { MedicError } from '../../src/domain/errors.js';
 import type { Fault } from '../protocol.js';
@@ -43,7 +43,7 @@ async function observeNode(lab: LimiterLab, target: string): Promise<FaultObserv
 
 async function isResponding(lab: LimiterLab, target: string): Promise<boolean> {
   const node = lab.topology().nodes.find(({ name }) => name === target);
-  if (node?.role === 'limiter') return (await askLimiter(node)) !== null;
+  if (node?.role === 'limiter') return (await fetchLimiterStatus(node)) !== null;
   return runRedisCommand(lab, target, 'PING').then(
     ([answer]) => answer === 'PONG',
     () => false,

@@ -1,8 +1,8 @@
-import { askLimiter } from '../../lab/limiter/ask.js';
+import { fetchLimiterStatus } from '../../lab/limiter/ask.js';
 import type { LimiterLab } from '../../lab/limiter/client.js';
 import { withLimit } from '../../lab/limiter/limits.js';
-import { readLive, writeLive } from '../../lab/limiter/live.js';
-import { ofRole } from '../../lab/limiter/topology.js';
+import { readLiveConfig, writeLiveConfig } from '../../lab/limiter/live.js';
+import { filterByRole } from '../../lab/limiter/topology.js';
 import { limiterFault } from './limiter-fault.js';
 import { chooseNode } from './target.js';
 
@@ -19,11 +19,11 @@ export const wrongLimit = limiterFault<null>({
   rightEnd: { kind: 'repaired', cause: 'limits-changed' },
   plan: () => planForWholeService(null),
   async inflict(lab) {
-    const live = readLive(lab.dir);
-    writeLive(lab.dir, { ...live, limits: withLimit(live.limits, KEY, WRONG_LIMIT) });
+    const live = readLiveConfig(lab.dir);
+    writeLiveConfig(lab.dir, { ...live, limits: withLimit(live.limits, KEY, WRONG_LIMIT) });
   },
   async look({ dir }) {
-    const { limits, deployed } = readLive(dir);
+    const { limits, deployed } = readLiveConfig(dir);
     const [now, agreed] = [limits.keys[KEY]?.limit, deployed.keys[KEY]?.limit];
     return {
       isThere: now !== agreed,
@@ -31,8 +31,8 @@ export const wrongLimit = limiterFault<null>({
     };
   },
   async undo({ dir }) {
-    const live = readLive(dir);
-    writeLive(dir, { ...live, limits: live.deployed });
+    const live = readLiveConfig(dir);
+    writeLiveConfig(dir, { ...live, limits: live.deployed });
   },
 });
 
@@ -52,7 +52,7 @@ export const cacheBroken = limiterFault<null>({
       await Promise.all(listActiveLimiters(lab).map((node) => fillCache(node.address, { free })));
   },
   async look(lab) {
-    const said = await Promise.all(listActiveLimiters(lab).map(askLimiter));
+    const said = await Promise.all(listActiveLimiters(lab).map(fetchLimiterStatus));
     const full = said.flatMap((status) =>
       status && status.cache.entries >= status.cache.capacity ? [status.name] : [],
     );
@@ -62,7 +62,7 @@ export const cacheBroken = limiterFault<null>({
 });
 
 const listActiveLimiters = (lab: LimiterLab) =>
-  ofRole(lab.topology().nodes, 'limiter').filter(({ isSpare }) => !isSpare);
+  filterByRole(lab.topology().nodes, 'limiter').filter(({ isSpare }) => !isSpare);
 
 /**
  * Sends calls until the node reports at most `free` free cache entries. A fixed count would not work, because more
@@ -97,7 +97,9 @@ export const clockOff = limiterFault<null>({
   async look(lab, { target }) {
     const node = lab.topology().nodes.find(({ name }) => name === target);
     const isThere =
-      lab.options(target).includes(CLOCK_OFFSET_FLAG) && node !== undefined && (await askLimiter(node)) !== null;
+      lab.options(target).includes(CLOCK_OFFSET_FLAG) &&
+      node !== undefined &&
+      (await fetchLimiterStatus(node)) !== null;
     return { isThere, words: `the clock on ${target} is ${isThere ? '5 s ahead' : 'unchanged'}` };
   },
   undo: (lab, { target }) => restartWith(lab, target, []),

@@ -1,7 +1,7 @@
-import { askLimiter } from '../../lab/limiter/ask.js';
+import { fetchLimiterStatus } from '../../lab/limiter/ask.js';
 import type { LimiterLab } from '../../lab/limiter/client.js';
-import { readLive } from '../../lab/limiter/live.js';
-import { ofRole } from '../../lab/limiter/topology.js';
+import { readLiveConfig } from '../../lab/limiter/live.js';
+import { filterByRole } from '../../lab/limiter/topology.js';
 import { runRedisCommand } from './own-lab.js';
 
 /** Redis settings that a fault or a repair might change. */
@@ -13,13 +13,13 @@ const SETTINGS = ['maxmemory*', 'min-replicas*', 'maxclients', 'save', 'appendon
  */
 export async function takeLimiterSnapshot(lab: LimiterLab): Promise<string> {
   const nodes = (await lab.ps()).map(({ name, state }) => ({ name, state, options: lab.options(name) }));
-  const servers = ofRole(lab.topology().nodes, 'redis');
+  const servers = filterByRole(lab.topology().nodes, 'redis');
   const settings = await Promise.all(servers.map(({ name }) => readRedisSettings(lab, name)));
   const strangers = await Promise.all(servers.map(({ name }) => runRedisCommand(lab, name, 'EXISTS', 'report:1')));
-  const limiters = ofRole(lab.topology().nodes, 'limiter').filter(({ isSpare }) => !isSpare);
-  const said = await Promise.all(limiters.map(askLimiter));
+  const limiters = filterByRole(lab.topology().nodes, 'limiter').filter(({ isSpare }) => !isSpare);
+  const said = await Promise.all(limiters.map(fetchLimiterStatus));
   const full = said.map((status) => status && status.cache.entries >= status.cache.capacity);
-  return JSON.stringify({ nodes, live: readLive(lab.dir), settings, strangers, full }, null, 1);
+  return JSON.stringify({ nodes, live: readLiveConfig(lab.dir), settings, strangers, full }, null, 1);
 }
 
 /** Returns a server's settings, sorted because each Redis process lists them in a different order. */

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { isAlive, lookAtProcess, type ProcessIdentity } from '../../lab/labd/process-look.js';
+import { isAlive, type ProcessIdentity, readProcessStatus } from '../../lab/labd/process-look.js';
 import type { NodeReport } from '../../lab/labd/report.js';
 import { MedicError } from '../../src/domain/errors.js';
 import { pollUntil } from '../poll-until.js';
@@ -83,7 +83,7 @@ export async function observeNode(injection: NodeInjection): Promise<NodeObserva
 /** Reads a process's state from the kernel, because labd notices an exit slightly later. */
 function readProcessState(process: ProcessIdentity): 'running' | 'stopped' | 'dead' {
   if (!isAlive(process)) return 'dead';
-  return lookAtProcess(process.pid)?.state === 'T' ? 'stopped' : 'running';
+  return readProcessStatus(process.pid)?.state === 'T' ? 'stopped' : 'running';
 }
 
 async function inspectTarget({ labDir, labId, target }: NodeInjection): Promise<NodeReport | undefined> {

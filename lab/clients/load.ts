@@ -12,23 +12,23 @@ export interface LoadOptions {
 }
 
 /** Client request timeout. */
-const PATIENCE_MS = 2_000;
+const REQUEST_TIMEOUT_MS = 2_000;
 /** Maximum number of stores tried per request when following a region that has moved. */
-const MOST_HOPS = 3;
+const MAX_HOPS = 3;
 /** Number of requests sent in one batch. Waking every store for each request would double the CPU usage. */
-const BUNCH = 8;
-/** Minimum interval between route refreshes from PD after failures. `READ_ANYWAY_MS` applies when nothing fails. */
-const READ_AGAIN_MS = 500;
-const READ_ANYWAY_MS = 30_000;
+const BATCH_SIZE = 8;
+/** Minimum interval between route refreshes from PD after failures. `IDLE_ROUTE_REFRESH_MS` applies when nothing fails. */
+const MIN_ROUTE_REFRESH_MS = 500;
+const IDLE_ROUTE_REFRESH_MS = 30_000;
 /** Number of distinct keys per region, so that the data does not grow under sustained load. */
-const KEYS = 16;
+const KEYS_PER_REGION = 16;
 const ROUNDS_PER_WRITE = 4;
 const VALUE = Buffer.alloc(128, 'x');
 
 /** Starts the load immediately and returns a function that stops it. */
 export function startLoad({ client, readRoutes, tally, perSecond }: LoadOptions): () => void {
   const startedAt = performance.now();
-  const timeOf = (number: number) => startedAt + ((number - (number % BUNCH)) * 1000) / perSecond;
+  const timeOf = (number: number) => startedAt + ((number - (number % BATCH_SIZE)) * 1000) / perSecond;
   const lastServedBy = new Map<string, string>();
   let routes: readonly Route[] = [];
   let readAt = Number.NEGATIVE_INFINITY;
@@ -37,7 +37,7 @@ export function startLoad({ client, readRoutes, tally, perSecond }: LoadOptions)
   let isWrong = false;
 
   function readAgain(now: number): void {
-    if (now - readAt < (isWrong || routes.length === 0 ? READ_AGAIN_MS : READ_ANYWAY_MS)) return;
+    if (now - readAt < (isWrong || routes.length === 0 ? MIN_ROUTE_REFRESH_MS : IDLE_ROUTE_REFRESH_MS)) return;
     readAt = now;
     isWrong = false;
     void readRoutes().then((found) => {
@@ -58,15 +58,15 @@ export function startLoad({ client, readRoutes, tally, perSecond }: LoadOptions)
   async function ask(route: Route, number: number, dueAt: number): Promise<void> {
     // One round writes to all regions, and the next few rounds read the same keys.
     const round = Math.floor(number / routes.length);
-    const key = keyIn(route, Math.floor(round / ROUNDS_PER_WRITE) % KEYS);
+    const key = buildKeyInRegion(route, Math.floor(round / ROUNDS_PER_WRITE) % KEYS_PER_REGION);
     if (key === null) return;
     const end = (store: string, failure: string | null) =>
       tally.add({ store, region: route.id, ms: performance.now() - dueAt, failure });
-    const asked = route.leader ?? anyOf(route);
+    const asked = route.leader ?? pickRandomPeerAddress(route);
     // Attribute a failure to the store that last served the region. The other stores only report that they are not its
     // leader.
     const guilty = () => lastServedBy.get(route.id) ?? asked;
-    if (underWay >= (perSecond * PATIENCE_MS) / 1000) return end(guilty(), 'queue');
+    if (underWay >= (perSecond * REQUEST_TIMEOUT_MS) / 1000) return end(guilty(), 'queue');
     underWay += 1;
     const answer = await follow(
       route,
@@ -89,7 +89,7 @@ export function startLoad({ client, readRoutes, tally, perSecond }: LoadOptions)
     dueAt: number,
   ) {
     let store = first;
-    for (let hop = 0; hop < MOST_HOPS; hop += 1) {
+    for (let hop = 0; hop < MAX_HOPS; hop += 1) {
       const peer = route.peers.find(({ address }) => address === store);
       if (!peer) break;
       const context = {
@@ -97,7 +97,7 @@ export function startLoad({ client, readRoutes, tally, perSecond }: LoadOptions)
         region_epoch: route.epoch,
         peer: { id: peer.id, store_id: peer.store_id },
       };
-      const leftMs = Math.max(1, PATIENCE_MS - (performance.now() - dueAt));
+      const leftMs = Math.max(1, REQUEST_TIMEOUT_MS - (performance.now() - dueAt));
       const answer = await client.ask(store, { context, ...what }, leftMs);
       route.leader = answer.kind === 'ok' ? store : null;
       if (answer.kind !== 'moved') return { store, failure: answer.kind === 'ok' ? null : answer.why };
@@ -111,9 +111,10 @@ export function startLoad({ client, readRoutes, tally, perSecond }: LoadOptions)
 }
 
 /** Returns a load key inside a region, or `null` if the key would fall outside its range. */
-function keyIn({ startKey, endKey }: Route, number: number): Buffer | null {
+function buildKeyInRegion({ startKey, endKey }: Route, number: number): Buffer | null {
   const key = Buffer.concat([startKey, Buffer.from(`medic-load-${number}`)]);
   return endKey.length > 0 && key.compare(endKey) >= 0 ? null : key;
 }
 
-const anyOf = ({ peers }: Route): string => peers[Math.floor(Math.random() * peers.length)]?.address ?? '';
+const pickRandomPeerAddress = ({ peers }: Route): string =>
+  peers[Math.floor(Math.random() * peers.length)]?.address ?? '';

@@ -2,10 +2,10 @@ import { createServer } from 'node:http';
 import { parseArgs } from 'node:util';
 import { startLoad } from './load.js';
 import { createRawClient } from './raw-client.js';
-import { routesFrom } from './routes.js';
+import { createRouteReader } from './routes.js';
 import { createTally } from './tally.js';
 
-const PD_MS = 1_000;
+const PD_TIMEOUT_MS = 1_000;
 
 /**
  * Load generator for TiKV's raw API. It writes and reads small keys named `medic-load-…` and reports per-store results
@@ -23,7 +23,12 @@ if (!values.pd || !values.listen || !(perSecond >= 1 && perSecond <= 1_000)) {
 }
 const { hostname, port } = new URL(`tcp://${values.listen}`);
 const tally = createTally(Date.now);
-startLoad({ client: createRawClient(), readRoutes: routesFrom(values.pd.split(','), PD_MS), tally, perSecond });
+startLoad({
+  client: createRawClient(),
+  readRoutes: createRouteReader(values.pd.split(','), PD_TIMEOUT_MS),
+  tally,
+  perSecond,
+});
 createServer((_, response) => {
   response.setHeader('content-type', 'application/json');
   response.end(JSON.stringify(tally.report()));

@@ -1,8 +1,8 @@
 import { type ClientHttp2Session, connect, constants } from 'node:http2';
-import { type RegionContext, type RegionErrorMessage, tikvService } from '../tikvpb.js';
+import { loadTikvService, type RegionContext, type RegionErrorMessage } from '../tikvpb.js';
 
 /** A request to one store. It is a write if `value` is set, and otherwise a read. */
-export interface RawAsk {
+export interface RawRequest {
   readonly context: RegionContext;
   readonly key: Buffer;
   readonly value?: Buffer;
@@ -12,14 +12,14 @@ export interface RawAsk {
  * Result of a request. `leader` is the ID of the store that leads the region. `why` is a short failure reason, such as
  * `refused`.
  */
-export type RawAnswer =
+export type RawResult =
   | { readonly kind: 'ok' }
   | { readonly kind: 'moved'; readonly leader: string }
   | { readonly kind: 'failed'; readonly why: string };
 
 /** A client for TiKV's native application protocol. It opens one connection per store on demand. */
 export interface RawClient {
-  ask(address: string, ask: RawAsk, timeoutMs: number): Promise<RawAnswer>;
+  ask(address: string, ask: RawRequest, timeoutMs: number): Promise<RawResult>;
   close(): void;
 }
 
@@ -29,7 +29,7 @@ interface RawReply {
 }
 
 /** A connection and the time of its last response. */
-interface Link {
+interface StoreConnection {
   readonly session: ClientHttp2Session;
   heardAt: number;
   lostBy: string | null;
@@ -40,16 +40,16 @@ interface Link {
  * load shares a machine with the cluster that it measures.
  */
 export function createRawClient(): RawClient {
-  const { RawGet, RawPut } = tikvService();
+  const { RawGet, RawPut } = loadTikvService();
   if (!RawGet || !RawPut) throw new Error('tikvpb.proto lacks RawGet or RawPut');
-  const links = new Map<string, Link>();
+  const links = new Map<string, StoreConnection>();
 
-  function linkTo(address: string): Link {
+  function linkTo(address: string): StoreConnection {
     const known = links.get(address);
     // Check the session's state, because its close event arrives slightly later.
     if (known && !known.session.closed && !known.session.destroyed) return known;
     const session = connect(`http://${address}`);
-    const link: Link = { session, heardAt: performance.now(), lostBy: null };
+    const link: StoreConnection = { session, heardAt: performance.now(), lostBy: null };
     links.set(address, link);
     session.on('error', ({ code }: NodeJS.ErrnoException) => {
       link.lostBy = code === 'ECONNREFUSED' ? 'refused' : 'closed';
@@ -68,7 +68,7 @@ export function createRawClient(): RawClient {
       return new Promise((resolve) => {
         const stream = link.session.request({ ...HEADERS, [constants.HTTP2_HEADER_PATH]: path });
         const parts: Buffer[] = [];
-        const end = (answer: RawAnswer) => {
+        const end = (answer: RawResult) => {
           clearTimeout(timer);
           resolve(answer);
         };
@@ -83,11 +83,11 @@ export function createRawClient(): RawClient {
         stream.on('error', () => undefined);
         stream.on('close', () => {
           const body = Buffer.concat(parts);
-          if (body.length < PREFIX) return end({ kind: 'failed', why: link.lostBy ?? 'closed' });
+          if (body.length < GRPC_PREFIX_BYTES) return end({ kind: 'failed', why: link.lostBy ?? 'closed' });
           link.heardAt = performance.now();
-          end(answerOf(responseDeserialize(body.subarray(PREFIX)) as RawReply));
+          end(toRawResult(responseDeserialize(body.subarray(GRPC_PREFIX_BYTES)) as RawReply));
         });
-        stream.end(framed(requestSerialize(ask)));
+        stream.end(encodeGrpcFrame(requestSerialize(ask)));
       });
     },
     close() {
@@ -104,16 +104,16 @@ const HEADERS = {
 };
 
 /** Length of the gRPC message prefix, which has one compression byte and four length bytes. */
-const PREFIX = 5;
+const GRPC_PREFIX_BYTES = 5;
 
-function framed(message: Buffer): Buffer {
-  const frame = Buffer.alloc(PREFIX + message.length);
+function encodeGrpcFrame(message: Buffer): Buffer {
+  const frame = Buffer.alloc(GRPC_PREFIX_BYTES + message.length);
   frame.writeUInt32BE(message.length, 1);
-  message.copy(frame, PREFIX);
+  message.copy(frame, GRPC_PREFIX_BYTES);
   return frame;
 }
 
-function answerOf(reply: RawReply): RawAnswer {
+function toRawResult(reply: RawReply): RawResult {
   const error = reply.region_error;
   if (!error) return reply.error ? { kind: 'failed', why: 'error' } : { kind: 'ok' };
   const leader = error.not_leader?.leader?.store_id;

@@ -1,4 +1,4 @@
-import { type PdEndpoints, pdReader } from '../store/pd-http.js';
+import { createPdReader, type PdEndpoints } from '../store/pd-http.js';
 import type { RegionContext } from '../tikvpb.js';
 
 /** A region and its replicas. Only `leader` is updated as stores respond. */
@@ -15,9 +15,9 @@ export interface Route {
 }
 
 /** Maximum number of regions to send load to. The first regions serve as a sample of the rest. */
-const MOST_REGIONS = 64;
+const MAX_REGIONS = 64;
 
-interface Listed {
+interface PdListResponse {
   readonly stores?: readonly { readonly store: { readonly id: number; readonly address: string } }[];
   readonly regions?: readonly {
     readonly id: number;
@@ -30,11 +30,11 @@ interface Listed {
 }
 
 /** Creates a function that reads region routes from PD. It returns `null` if no member provides them. */
-export function routesFrom(pd: PdEndpoints, timeoutMs: number): () => Promise<readonly Route[] | null> {
-  const get = pdReader(pd, timeoutMs);
+export function createRouteReader(pd: PdEndpoints, timeoutMs: number): () => Promise<readonly Route[] | null> {
+  const get = createPdReader(pd, timeoutMs);
   return async () => {
-    const stores = (await get('stores')) as Listed | null;
-    const list = (await get(`regions/key?limit=${MOST_REGIONS}`)) as Listed | null;
+    const stores = (await get('stores')) as PdListResponse | null;
+    const list = (await get(`regions/key?limit=${MAX_REGIONS}`)) as PdListResponse | null;
     if (!stores?.stores || !list?.regions) return null;
     const addresses = new Map(stores.stores.map(({ store }) => [store.id, store.address]));
     return list.regions.map(({ id, start_key, end_key, epoch, peers, leader }) => ({

@@ -1,5 +1,5 @@
 /** The result of one request. */
-export interface Ended {
+export interface RequestResult {
   /** Address of the store that the result is attributed to. */
   readonly store: string;
   readonly region: string;
@@ -10,7 +10,7 @@ export interface Ended {
 }
 
 /** One store's results in one window. Latencies cover successful requests only, and are `null` if there were none. */
-export interface Served {
+export interface StoreWindowStats {
   readonly served: number;
   readonly failed: number;
   readonly p50Ms: number | null;
@@ -29,12 +29,14 @@ export interface ClientsReport {
   /**
    * Results keyed by store address. `now` is the latest window, and `usual` is the median over the last ten minutes.
    */
-  readonly stores: Readonly<Record<string, { readonly now: Served; readonly usual: Served | null }>>;
+  readonly stores: Readonly<
+    Record<string, { readonly now: StoreWindowStats; readonly usual: StoreWindowStats | null }>
+  >;
 }
 
 /** Counts requests in time windows. Memory use is bounded by the request rate. */
 export interface Tally {
-  add(ended: Ended): void;
+  add(ended: RequestResult): void;
   report(): ClientsReport;
 }
 
@@ -43,19 +45,19 @@ const WINDOW_MS = 5_000;
  * Number of windows retained, which covers ten minutes. A fault must last half that long before it becomes the
  * baseline.
  */
-const REMEMBERED = 120;
+const RETAINED_WINDOWS = 120;
 
 export function createTally(clock: () => number): Tally {
-  let recent: (Ended & { readonly at: number })[] = [];
+  let recent: (RequestResult & { readonly at: number })[] = [];
   let closedAt = clock();
-  const past = new Map<string, Served[]>();
+  const past = new Map<string, StoreWindowStats[]>();
 
   function closeWindow(now: number): void {
     recent = recent.filter(({ at }) => now - at <= WINDOW_MS);
     if (now - closedAt < WINDOW_MS) return;
     closedAt = now;
-    for (const [store, served] of byStore(recent))
-      past.set(store, [...(past.get(store) ?? []), served].slice(-REMEMBERED));
+    for (const [store, served] of summariseByStore(recent))
+      past.set(store, [...(past.get(store) ?? []), served].slice(-RETAINED_WINDOWS));
   }
 
   return {
@@ -67,7 +69,7 @@ export function createTally(clock: () => number): Tally {
     report() {
       const at = clock();
       closeWindow(at);
-      const now = byStore(recent);
+      const now = summariseByStore(recent);
       const failures = recent.flatMap(({ failure }) => failure ?? []);
       // Later entries overwrite earlier ones, which leaves each region's last outcome.
       const regions = new Map(recent.map(({ region, failure }) => [region, failure]));
@@ -82,35 +84,43 @@ export function createTally(clock: () => number): Tally {
         stores: Object.fromEntries(
           [...new Set([...now.keys(), ...past.keys()])]
             .sort()
-            .map((store) => [store, { now: now.get(store) ?? NONE, usual: usualOf(past.get(store) ?? []) }]),
+            .map((store) => [
+              store,
+              { now: now.get(store) ?? EMPTY_STATS, usual: computeBaseline(past.get(store) ?? []) },
+            ]),
         ),
       };
     },
   };
 }
 
-const NONE: Served = { served: 0, failed: 0, p50Ms: null, p99Ms: null };
+const EMPTY_STATS: StoreWindowStats = { served: 0, failed: 0, p50Ms: null, p99Ms: null };
 
-function byStore(ended: readonly Ended[]): ReadonlyMap<string, Served> {
-  const stores = new Map<string, Ended[]>();
+function summariseByStore(ended: readonly RequestResult[]): ReadonlyMap<string, StoreWindowStats> {
+  const stores = new Map<string, RequestResult[]>();
   for (const one of ended) {
     const all = stores.get(one.store);
     if (all) all.push(one);
     else stores.set(one.store, [one]);
   }
-  return new Map([...stores].map(([store, all]) => [store, servedOf(all)]));
+  return new Map([...stores].map(([store, all]) => [store, summariseResults(all)]));
 }
 
-function servedOf(all: readonly Ended[]): Served {
+function summariseResults(all: readonly RequestResult[]): StoreWindowStats {
   const times = all.flatMap(({ failure, ms }) => (failure === null ? [ms] : []));
-  return { served: times.length, failed: all.length - times.length, p50Ms: at(times, 0.5), p99Ms: at(times, 0.99) };
+  return {
+    served: times.length,
+    failed: all.length - times.length,
+    p50Ms: getPercentile(times, 0.5),
+    p99Ms: getPercentile(times, 0.99),
+  };
 }
 
 /** Returns the median of each field separately, so the result may not match any actual window. */
-function usualOf(windows: readonly Served[]): Served | null {
+function computeBaseline(windows: readonly StoreWindowStats[]): StoreWindowStats | null {
   if (windows.length === 0) return null;
-  const middle = (pick: (one: Served) => number | null) =>
-    at(
+  const middle = (pick: (one: StoreWindowStats) => number | null) =>
+    getPercentile(
       windows.flatMap((one) => pick(one) ?? []),
       0.5,
     );
@@ -122,7 +132,7 @@ function usualOf(windows: readonly Served[]): Served | null {
   };
 }
 
-function at(values: readonly number[], share: number): number | null {
+function getPercentile(values: readonly number[], share: number): number | null {
   const sorted = values.toSorted((a, b) => a - b);
   const found = sorted[Math.ceil(share * sorted.length) - 1];
   return found === undefined ? null : Math.round(found * 10) / 10;

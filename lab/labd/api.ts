@@ -1,7 +1,7 @@
 import { timingSafeEqual } from 'node:crypto';
 import type { IncomingMessage, RequestListener, ServerResponse } from 'node:http';
 import { MedicError } from '../../src/domain/errors.js';
-import { labPaths } from './files.js';
+import { getLabPaths } from './files.js';
 import { readNodeLog } from './node-log.js';
 import type { LabIdentity } from './report.js';
 import type { Supervisor } from './supervisor.js';
@@ -16,7 +16,7 @@ export interface ApiDeps {
   readonly supervisor: Supervisor;
 }
 
-interface Answer {
+interface ApiResponse {
   readonly status: number;
   readonly body: unknown;
 }
@@ -28,23 +28,23 @@ interface Answer {
  * - `GET /v1/nodes` returns `NodeReport[]`
  * - `GET /v1/nodes/<name>` returns `NodeReport`
  * - `GET /v1/nodes/<name>/logs?tail=N&since=ISO` returns `string[]`
- * - `POST /v1/nodes/<name>/start` returns `StartAnswer`
- * - `POST /v1/nodes/<name>/stop?graceMs=N` returns `StopAnswer`
- * - `POST /v1/nodes/<name>/unpause` returns `UnpauseAnswer`
+ * - `POST /v1/nodes/<name>/start` returns `NodeStartResult`
+ * - `POST /v1/nodes/<name>/stop?graceMs=N` returns `NodeStopResult`
+ * - `POST /v1/nodes/<name>/unpause` returns `NodeUnpauseResult`
  *
  * Rejected requests get `{code, message}` with status 400, 401 or 404.
  */
 export function createApi(deps: ApiDeps): RequestListener {
   return (request, response) => {
-    answer(deps, request).then(
+    handleRequest(deps, request).then(
       (sent) => send(response, sent),
-      (error: unknown) => send(response, refusal(error)),
+      (error: unknown) => send(response, buildErrorResponse(error)),
     );
   };
 }
 
-async function answer(deps: ApiDeps, request: IncomingMessage): Promise<Answer> {
-  if (!isAuthorised(request, deps.token)) return refused(401, 'the token is not that of this labd');
+async function handleRequest(deps: ApiDeps, request: IncomingMessage): Promise<ApiResponse> {
+  if (!isAuthorised(request, deps.token)) return buildUsageResponse(401, 'the token is not that of this labd');
   const url = new URL(request.url ?? '/', 'http://labd');
   const [version, kind, name, verb] = url.pathname.slice(1).split('/');
   const route = `${request.method} ${[version, kind, name && '*', verb].filter(Boolean).join('/')}`;
@@ -57,15 +57,17 @@ async function answer(deps: ApiDeps, request: IncomingMessage): Promise<Answer> 
     case 'GET v1/nodes/*':
       return ok(node().report());
     case 'GET v1/nodes/*/logs':
-      return ok(readNodeLog({ file: labPaths(deps.identity.dir).log(node().name), ...logQuery(url.searchParams) }));
+      return ok(
+        readNodeLog({ file: getLabPaths(deps.identity.dir).log(node().name), ...parseLogQuery(url.searchParams) }),
+      );
     case 'POST v1/nodes/*/start':
       return ok(await node().start());
     case 'POST v1/nodes/*/stop':
-      return ok(await node().stop({ graceMs: countOf(url.searchParams, 'graceMs') ?? STOP_GRACE_MS }));
+      return ok(await node().stop({ graceMs: parseCountParam(url.searchParams, 'graceMs') ?? STOP_GRACE_MS }));
     case 'POST v1/nodes/*/unpause':
       return ok(await node().unpause());
     default:
-      return refused(404, `labd does not know ${request.method} ${url.pathname}`);
+      return buildUsageResponse(404, `labd does not know ${request.method} ${url.pathname}`);
   }
 }
 
@@ -74,35 +76,35 @@ function isAuthorised({ headers }: IncomingMessage, token: string): boolean {
   return given.length === wanted.length && timingSafeEqual(given, wanted);
 }
 
-function logQuery(search: URLSearchParams): { tail?: number; since?: Date } {
+function parseLogQuery(search: URLSearchParams): { tail?: number; since?: Date } {
   const since = search.get('since');
   if (since !== null && Number.isNaN(Date.parse(since)))
     throw new MedicError('MEDIC_USAGE', `since=${since} is no ISO time`);
-  return { tail: countOf(search, 'tail'), since: since === null ? undefined : new Date(since) };
+  return { tail: parseCountParam(search, 'tail'), since: since === null ? undefined : new Date(since) };
 }
 
-function countOf(search: URLSearchParams, name: string): number | undefined {
+function parseCountParam(search: URLSearchParams, name: string): number | undefined {
   const text = search.get(name);
   if (text === null) return undefined;
   if (!/^\d{1,9}$/.test(text)) throw new MedicError('MEDIC_USAGE', `${name}=${text} is no number`);
   return Number(text);
 }
 
-function ok(body: unknown): Answer {
+function ok(body: unknown): ApiResponse {
   return { status: 200, body };
 }
 
-function refused(status: number, message: string): Answer {
+function buildUsageResponse(status: number, message: string): ApiResponse {
   return { status, body: { code: 'MEDIC_USAGE', message } };
 }
 
-function refusal(error: unknown): Answer {
+function buildErrorResponse(error: unknown): ApiResponse {
   if (!(error instanceof MedicError))
     return { status: 500, body: { code: 'MEDIC_LAB_FAILED', message: String(error) } };
   const status = error.code === 'MEDIC_LAB_UNKNOWN_NODE' ? 404 : 400;
   return { status, body: { code: error.code, message: error.message } };
 }
 
-function send(response: ServerResponse, { status, body }: Answer): void {
+function send(response: ServerResponse, { status, body }: ApiResponse): void {
   response.writeHead(status, { 'content-type': 'application/json', connection: 'close' }).end(JSON.stringify(body));
 }

@@ -1,6 +1,6 @@
 import { request } from 'node:http';
 import { ERRORS, type ErrorCode, MedicError } from '../../src/domain/errors.js';
-import { labPaths, readLabFile } from './files.js';
+import { getLabPaths, readLabFile } from './files.js';
 import { LOOPBACK } from './topology.js';
 
 /** A request to the labd of a lab directory. */
@@ -22,12 +22,12 @@ export interface LabdRequest {
  *
  * @throws MedicError `MEDIC_LAB_NOT_RUNNING` if labd is not responding, or the error code that labd returns.
  */
-export async function askLabd({ dir, method, path, timeoutMs = 5_000 }: LabdRequest): Promise<unknown> {
+export async function requestLabd({ dir, method, path, timeoutMs = 5_000 }: LabdRequest): Promise<unknown> {
   const lab = readLabFile(dir);
   if (lab === undefined)
-    throw new MedicError('MEDIC_LAB_NOT_RUNNING', `${labPaths(dir).lab} does not exist: no lab was made here`);
+    throw new MedicError('MEDIC_LAB_NOT_RUNNING', `${getLabPaths(dir).lab} does not exist: no lab was made here`);
   const headers = { authorization: `Bearer ${lab.token}` };
-  const { status, text } = await exchange({
+  const { status, text } = await sendHttpRequest({
     host: LOOPBACK,
     port: lab.basePort,
     method,
@@ -36,10 +36,10 @@ export async function askLabd({ dir, method, path, timeoutMs = 5_000 }: LabdRequ
     timeout: timeoutMs,
   });
   if (status === 200) return JSON.parse(text);
-  throw status === 401 ? notRunning(lab.basePort, 'another labd has the port') : refusal(text);
+  throw status === 401 ? createNotRunningError(lab.basePort, 'another labd has the port') : toMedicError(text);
 }
 
-interface Exchange {
+interface HttpRequestOptions {
   readonly host: string;
   readonly port: number;
   readonly method: string;
@@ -48,10 +48,10 @@ interface Exchange {
   readonly timeout: number;
 }
 
-function exchange(options: Exchange): Promise<{ status: number; text: string }> {
+function sendHttpRequest(options: HttpRequestOptions): Promise<{ status: number; text: string }> {
   return new Promise((resolve, reject) => {
     const fail = (error: Error) =>
-      reject(notRunning(options.port, (error as NodeJS.ErrnoException).code ?? error.message));
+      reject(createNotRunningError(options.port, (error as NodeJS.ErrnoException).code ?? error.message));
     const sent = request({ ...options, agent: false }, (response) => {
       let text = '';
       response.setEncoding('utf8').on('data', (part: string) => {
@@ -64,18 +64,18 @@ function exchange(options: Exchange): Promise<{ status: number; text: string }> 
   });
 }
 
-function notRunning(port: number, why: string): MedicError {
+function createNotRunningError(port: number, why: string): MedicError {
   return new MedicError('MEDIC_LAB_NOT_RUNNING', `labd does not answer on ${LOOPBACK}:${port} (${why})`);
 }
 
-function refusal(text: string): MedicError {
-  const { code, message } = parseRefusal(text);
+function toMedicError(text: string): MedicError {
+  const { code, message } = parseErrorBody(text);
   return code !== undefined && code in ERRORS
     ? new MedicError(code as ErrorCode, message ?? text)
     : new MedicError('MEDIC_LAB_FAILED', text);
 }
 
-function parseRefusal(text: string): { code?: string; message?: string } {
+function parseErrorBody(text: string): { code?: string; message?: string } {
   try {
     return JSON.parse(text) as { code?: string; message?: string };
   } catch {

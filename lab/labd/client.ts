@@ -1,8 +1,8 @@
 import { resolve } from 'node:path';
 import { createHealthWait, type HealthWait } from './health.js';
-import { connectNodes, type LabNodes, needLab } from './nodes-client.js';
+import { connectNodes, type LabNodes, requireLab } from './nodes-client.js';
 import type { ProcessIdentity } from './process-look.js';
-import { type LabShape, type LabTopology, planNodes, topologyOf } from './topology.js';
+import { buildTopology, type LabShape, type LabTopology, planNodes } from './topology.js';
 
 /** Client for a TiKV lab. */
 export interface Lab extends LabNodes {
@@ -44,14 +44,14 @@ export function connectLab(folder: string): Lab {
     ...connectNodes(dir),
     restartsNodes: false,
     topology,
-    waitHealthy: createHealthWait({ topology, regions: () => needTikvLab(dir).shape.regions }),
+    waitHealthy: createHealthWait({ topology, regions: () => requireTikvLab(dir).shape.regions }),
     leaveDown: async () => undefined,
   };
 }
 
-const needTikvLab = (dir: string) => needLab<LabShape>(dir, 'tikv');
+const requireTikvLab = (dir: string) => requireLab<LabShape>(dir, 'tikv');
 
 function readTopology(dir: string): LabTopology {
-  const { basePort, shape, profile } = needTikvLab(dir);
-  return topologyOf({ dir, profile, nodes: planNodes({ dir, basePort, shape }) });
+  const { basePort, shape, profile } = requireTikvLab(dir);
+  return buildTopology({ dir, profile, nodes: planNodes({ dir, basePort, shape }) });
 }

@@ -4,11 +4,11 @@ import { dirname } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { MedicError } from '../../src/domain/errors.js';
 import { compiledFile } from '../../src/util/package-root.js';
-import { labPaths, readLabFile } from './files.js';
+import { getLabPaths, readLabFile } from './files.js';
 import type { LabNodes } from './nodes-client.js';
 
 /** Options for starting labd as a separate process. */
-export interface Daemon<L> {
+export interface DaemonOptions<L> {
   /** Absolute path of the lab directory. */
   readonly dir: string;
   /** Source path relative to the project root. The compiled file is run, even in tests. */
@@ -31,14 +31,14 @@ export interface LaunchedDaemon<L> {
   stop(): Promise<void>;
 }
 
-const READY_MS = 15_000;
+const READY_TIMEOUT_MS = 15_000;
 const POLL_MS = 25;
-const STOP_MS = 5_000;
+const STOP_TIMEOUT_MS = 5_000;
 
-export function launchDaemon<L extends Pick<LabNodes, 'identity'>>(daemon: Daemon<L>): LaunchedDaemon<L> {
+export function launchDaemon<L extends Pick<LabNodes, 'identity'>>(daemon: DaemonOptions<L>): LaunchedDaemon<L> {
   const child = spawnLabd(daemon);
   const exited = new Promise<void>((resolve) => child.once('exit', () => resolve()));
-  const ready = becomeReady(daemon, child);
+  const ready = waitUntilReady(daemon, child);
   // Avoid an unhandled rejection if the caller only stops the lab and never awaits `ready`.
   ready.catch(() => undefined);
   return {
@@ -47,29 +47,33 @@ export function launchDaemon<L extends Pick<LabNodes, 'identity'>>(daemon: Daemo
     async stop() {
       if (child.exitCode !== null || child.signalCode !== null) return;
       child.kill('SIGTERM');
-      const killer = setTimeout(() => child.kill('SIGKILL'), STOP_MS);
+      const killer = setTimeout(() => child.kill('SIGKILL'), STOP_TIMEOUT_MS);
       await exited;
       clearTimeout(killer);
     },
   };
 }
 
-function spawnLabd({ dir, script, args, leash }: Daemon<unknown>): ChildProcess {
+function spawnLabd({ dir, script, args, leash }: DaemonOptions<unknown>): ChildProcess {
   const { PATH, HOME, TMPDIR } = process.env;
   const stderr = openStderr(dir);
-  const child = spawn(process.execPath, [builtScript(script), ...args, ...(leash === 'none' ? ['--detach'] : [])], {
-    stdio: [leash === 'pipe' ? 'pipe' : 'ignore', 'ignore', stderr],
-    // Linux allocates CPU by session. Labs left in the parent's session would all split one share.
-    detached: true,
-    env: { PATH, HOME, TMPDIR, TZ: 'UTC' },
-  });
+  const child = spawn(
+    process.execPath,
+    [resolveCompiledScript(script), ...args, ...(leash === 'none' ? ['--detach'] : [])],
+    {
+      stdio: [leash === 'pipe' ? 'pipe' : 'ignore', 'ignore', stderr],
+      // Linux allocates CPU by session. Labs left in the parent's session would all split one share.
+      detached: true,
+      env: { PATH, HOME, TMPDIR, TZ: 'UTC' },
+    },
+  );
   closeSync(stderr);
   child.stdin?.on('error', () => undefined);
   if (leash === 'none') child.unref();
   return child;
 }
 
-function builtScript(source: `${string}.ts`): string {
+function resolveCompiledScript(source: `${string}.ts`): string {
   const script = compiledFile(source);
   if (existsSync(script)) return script;
   throw new MedicError('MEDIC_LAB_FAILED', `${script} does not exist`, 'Build first: `npm run build`.');
@@ -77,7 +81,7 @@ function builtScript(source: `${string}.ts`): string {
 
 /** Opens labd's stderr file. A pipe could lose the final output, because labd may outlive this process. */
 function openStderr(dir: string): number {
-  const file = labPaths(dir).stderr;
+  const file = getLabPaths(dir).stderr;
   try {
     mkdirSync(dirname(file), { recursive: true, mode: 0o700 });
     return openSync(file, 'w', 0o600);
@@ -86,19 +90,22 @@ function openStderr(dir: string): number {
   }
 }
 
-async function becomeReady<L extends Pick<LabNodes, 'identity'>>(daemon: Daemon<L>, child: ChildProcess): Promise<L> {
+async function waitUntilReady<L extends Pick<LabNodes, 'identity'>>(
+  daemon: DaemonOptions<L>,
+  child: ChildProcess,
+): Promise<L> {
   const { dir } = daemon;
-  for (let waitedMs = 0; waitedMs < READY_MS; waitedMs += POLL_MS) {
-    if (child.exitCode !== null || child.signalCode !== null) throw startFailure(dir, child);
-    const lab = await answering(daemon, child.pid);
+  for (let waitedMs = 0; waitedMs < READY_TIMEOUT_MS; waitedMs += POLL_MS) {
+    if (child.exitCode !== null || child.signalCode !== null) throw buildStartError(dir, child);
+    const lab = await tryConnect(daemon, child.pid);
     if (lab !== undefined) return lab;
     await sleep(POLL_MS);
   }
-  throw new MedicError('MEDIC_LAB_FAILED', `labd ${child.pid} of ${dir} does not answer after ${READY_MS} ms`);
+  throw new MedicError('MEDIC_LAB_FAILED', `labd ${child.pid} of ${dir} does not answer after ${READY_TIMEOUT_MS} ms`);
 }
 
-async function answering<L extends Pick<LabNodes, 'identity'>>(
-  { dir, connect }: Daemon<L>,
+async function tryConnect<L extends Pick<LabNodes, 'identity'>>(
+  { dir, connect }: DaemonOptions<L>,
   pid: number | undefined,
 ): Promise<L | undefined> {
   if (readLabFile(dir)?.labd.pid !== pid) return undefined;
@@ -106,8 +113,8 @@ async function answering<L extends Pick<LabNodes, 'identity'>>(
   return (await lab.identity()).pid === pid ? lab : undefined;
 }
 
-function startFailure(dir: string, { exitCode, signalCode }: ChildProcess): MedicError {
-  const said = readFileSync(labPaths(dir).stderr, 'utf8').trim();
+function buildStartError(dir: string, { exitCode, signalCode }: ChildProcess): MedicError {
+  const said = readFileSync(getLabPaths(dir).stderr, 'utf8').trim();
   const [, code, message] = /^(MEDIC_\w+) {2}(.*)/.exec(said) ?? [];
   if (code !== undefined) return new MedicError(code as MedicError['code'], message ?? said, '');
   return new MedicError('MEDIC_LAB_FAILED', `labd ended at once (${signalCode ?? exitCode}): ${said.slice(-2_000)}`);

@@ -3,18 +3,18 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { readLabFile } from './files.js';
 import { isAlive, signalProcess } from './process-look.js';
 
-const END_MS = 5_000;
+const STOP_TIMEOUT_MS = 5_000;
 const POLL_MS = 25;
 
 /**
  * Stops the lab in a directory, whichever process started it, and keeps its data. Sends SIGTERM to the exact labd named
  * in `lab.json`, then SIGKILL after 5 s.
  */
-export async function endLab(dir: string): Promise<'ended' | 'not-running'> {
+export async function stopLab(dir: string): Promise<'ended' | 'not-running'> {
   const labd = readLabFile(resolve(dir))?.labd;
   if (labd === undefined || signalProcess(labd, 'SIGTERM') === 'gone') return 'not-running';
   for (let waitedMs = 0; isAlive(labd); waitedMs += POLL_MS) {
-    if (waitedMs >= END_MS) signalProcess(labd, 'SIGKILL');
+    if (waitedMs >= STOP_TIMEOUT_MS) signalProcess(labd, 'SIGKILL');
     await sleep(POLL_MS);
   }
   return 'ended';

@@ -31,7 +31,7 @@ export interface LabFile<Shape extends object = LabShape> {
 export type StateFile = Readonly<Record<string, NodeRecord>>;
 
 /** Returns the paths of a lab's files. */
-export const labPaths = (dir: string) => ({
+export const getLabPaths = (dir: string) => ({
   lab: join(dir, 'lab.json'),
   state: join(dir, 'state.json'),
   lock: join(dir, 'labd.lock'),
@@ -42,18 +42,18 @@ export const labPaths = (dir: string) => ({
 
 /** Reads a directory's `lab.json` for any service type. Returns `undefined` if there is no lab. */
 export function readLabFile(dir: string): LabFile | undefined {
-  const lab = readJson(labPaths(dir).lab) as Partial<LabFile> | undefined;
+  const lab = readJson(getLabPaths(dir).lab) as Partial<LabFile> | undefined;
   return lab?.kind === 'medic-lab' && lab.version === 1 ? (lab as LabFile) : undefined;
 }
 
 /** Writes `lab.json`, readable by its owner only. */
 export function writeLabFile(dir: string, lab: LabFile<object>): void {
-  writeWhole({ file: labPaths(dir).lab, text: toText(lab), mode: 0o600 });
+  writeFileAtomically({ file: getLabPaths(dir).lab, text: formatJson(lab), mode: 0o600 });
 }
 
 /** Reads the node records saved by earlier labd runs in this directory. */
 export function readStateFile(dir: string): StateFile {
-  return (readJson(labPaths(dir).state) ?? {}) as StateFile;
+  return (readJson(getLabPaths(dir).state) ?? {}) as StateFile;
 }
 
 /**
@@ -61,25 +61,25 @@ export function readStateFile(dir: string): StateFile {
  * The options are read at each start, like a configuration file.
  */
 export function readNodeOptions(dir: string, node: string): readonly string[] {
-  const options = readJson(labPaths(dir).options(node));
+  const options = readJson(getLabPaths(dir).options(node));
   return Array.isArray(options) ? options.map(String) : [];
 }
 
 /** Replaces a node's extra options. They take effect at its next start. */
 export function writeNodeOptions(dir: string, node: string, options: readonly string[]): void {
-  writeWhole({ file: labPaths(dir).options(node), text: toText(options), mode: 0o600 });
+  writeFileAtomically({ file: getLabPaths(dir).options(node), text: formatJson(options), mode: 0o600 });
 }
 
 /** Writes `state.json`. */
 export function writeStateFile(dir: string, state: StateFile): void {
-  writeWhole({ file: labPaths(dir).state, text: toText(state), mode: 0o600 });
+  writeFileAtomically({ file: getLabPaths(dir).state, text: formatJson(state), mode: 0o600 });
 }
 
 /**
  * Writes a file atomically, creating its directory if needed. A concurrent reader or a crash sees either the old file
  * or the new one.
  */
-export function writeWhole({ file, text, mode }: { file: string; text: string; mode: number }): void {
+export function writeFileAtomically({ file, text, mode }: { file: string; text: string; mode: number }): void {
   const draft = `${file}.${process.pid}.tmp`;
   mkdirSync(dirname(file), { recursive: true });
   writeFileSync(draft, text, { mode });
@@ -93,7 +93,7 @@ export function writeWhole({ file, text, mode }: { file: string; text: string; m
  * @throws MedicError `MEDIC_LAB_FAILED` if the file is not valid JSON.
  */
 export function readJson(file: string): unknown {
-  const text = readIfThere(file);
+  const text = readIfExists(file);
   if (text === undefined) return undefined;
   try {
     return JSON.parse(text);
@@ -102,7 +102,7 @@ export function readJson(file: string): unknown {
   }
 }
 
-function readIfThere(file: string): string | undefined {
+function readIfExists(file: string): string | undefined {
   try {
     return readFileSync(file, 'utf8');
   } catch (error) {
@@ -111,6 +111,6 @@ function readIfThere(file: string): string | undefined {
   }
 }
 
-function toText(value: unknown): string {
+function formatJson(value: unknown): string {
   return `${JSON.stringify(value, undefined, 2)}\n`;
 }

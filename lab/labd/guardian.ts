@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import type { ProcessIdentity } from './process-look.js';
 
 /** A watchdog that outlives labd by two seconds and kills any nodes left behind. */
-export interface Guardian {
+export interface Watchdog {
   watch(process: ProcessIdentity): void;
   /** Stops the watchdog after labd has stopped its own nodes. */
   end(): void;
@@ -15,7 +15,7 @@ export interface Guardian {
  * it waits briefly and kills each watched process that is still running. It compares start times to guard against PID
  * reuse.
  */
-export function startGuardian(): Guardian {
+export function startWatchdog(): Watchdog {
   const shell = spawn('/bin/sh', ['-c', SCRIPT], { stdio: ['pipe', 'ignore', 'ignore'] });
   shell.stdin.on('error', () => undefined);
   // The lab still works without a shell, but frozen nodes would outlive a killed labd.

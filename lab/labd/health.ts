@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { LabTopology } from './topology.js';
 
 /** Health criteria and timeout. */
-export interface HealthWish {
+export interface HealthWaitOptions {
   readonly deadlineMs: number;
   /**
    * `spread` requires every store to lead some regions and none to lead half of them, as in the initial layout. Use
@@ -14,12 +14,12 @@ export interface HealthWish {
 }
 
 /** Result of a health wait, with descriptions of any conditions still unmet at the deadline. */
-export type HealthAnswer =
+export type HealthWaitResult =
   | { readonly healthy: true; readonly tookMs: number }
   | { readonly healthy: false; readonly tookMs: number; readonly missing: readonly string[] };
 
 /** Polls PD until the cluster is healthy or the deadline passes. */
-export type HealthWait = (wish: HealthWish) => Promise<HealthAnswer>;
+export type HealthWait = (wish: HealthWaitOptions) => Promise<HealthWaitResult>;
 
 /**
  * Supplies the topology and the expected region count. Both are read on each poll, because ports can change when labd
@@ -31,8 +31,8 @@ export interface HealthSource {
   readonly regions: () => number | null;
 }
 
-const LOOK_EVERY_MS = 200;
-const REQUEST_MS = 1_000;
+const POLL_INTERVAL_MS = 200;
+const REQUEST_TIMEOUT_MS = 1_000;
 
 /** Creates a function that waits for the given cluster to become healthy. */
 export function createHealthWait({ topology, regions }: HealthSource): HealthWait {
@@ -40,23 +40,26 @@ export function createHealthWait({ topology, regions }: HealthSource): HealthWai
     const begun = performance.now();
     const tookMs = () => Math.round(performance.now() - begun);
     for (;;) {
-      const missing = await whatIsMissing({ topology: topology(), regions: regions(), leaders });
+      const missing = await listUnmetConditions({ topology: topology(), regions: regions(), leaders });
       if (missing.length === 0) return { healthy: true, tookMs: tookMs() };
       if (tookMs() >= deadlineMs) return { healthy: false, tookMs: tookMs(), missing };
-      await sleep(LOOK_EVERY_MS);
+      await sleep(POLL_INTERVAL_MS);
     }
   };
 }
 
-interface Expected {
+interface HealthCriteria {
   readonly topology: LabTopology;
   readonly regions: number | null;
   readonly leaders: 'spread' | 'anywhere';
 }
 
-async function whatIsMissing({ topology, regions, leaders }: Expected): Promise<string[]> {
+async function listUnmetConditions({ topology, regions, leaders }: HealthCriteria): Promise<string[]> {
   const answers = await Promise.all(
-    topology.pd.map(async ({ name, clientUrl }) => ({ name, answer: await read(`${clientUrl}/pd/api/v1/health`) })),
+    topology.pd.map(async ({ name, clientUrl }) => ({
+      name,
+      answer: await fetchJson(`${clientUrl}/pd/api/v1/health`),
+    })),
   );
   const silent = answers
     .filter(({ answer }) => typeof answer === 'string')
@@ -64,15 +67,15 @@ async function whatIsMissing({ topology, regions, leaders }: Expected): Promise<
   if (silent.length > 0) return silent;
   const url = `${topology.pd[0]?.clientUrl}/pd/api/v1`;
   const [members, stores, list] = await Promise.all([
-    read(`${url}/health`),
-    read(`${url}/stores`),
-    read(`${url}/regions`),
+    fetchJson(`${url}/health`),
+    fetchJson(`${url}/stores`),
+    fetchJson(`${url}/regions`),
   ]);
   return [
-    ...missingMembers(members, topology.pd.length),
-    ...missingStores(stores, topology.stores.length),
-    ...missingRegions(list, regions),
-    ...(leaders === 'spread' ? missingSpread(list, topology.stores.length) : []),
+    ...checkMembers(members, topology.pd.length),
+    ...checkStores(stores, topology.stores.length),
+    ...checkRegions(list, regions),
+    ...(leaders === 'spread' ? checkLeaderSpread(list, topology.stores.length) : []),
   ];
 }
 
@@ -97,24 +100,24 @@ interface RegionList {
 
 const VOTERS = 3;
 
-function missingMembers(answer: unknown, want: number): string[] {
+function checkMembers(answer: unknown, want: number): string[] {
   if (typeof answer === 'string') return [answer];
   const healthy = (answer as readonly Member[]).filter(({ health }) => health);
   return healthy.length >= want ? [] : [`${healthy.length} of ${want} PDs healthy`];
 }
 
-function missingStores(answer: unknown, want: number): string[] {
+function checkStores(answer: unknown, want: number): string[] {
   if (typeof answer === 'string') return [answer];
   const states = ((answer as StoreList).stores ?? []).map(({ store }) => store.state_name);
   const up = states.filter((state) => state === 'Up').length;
   return up === want ? [] : [`${up} of ${want} stores Up (${states.join(', ') || 'none known'})`];
 }
 
-function missingRegions(answer: unknown, want: number | null): string[] {
+function checkRegions(answer: unknown, want: number | null): string[] {
   if (typeof answer === 'string') return [answer];
   const regions = (answer as RegionList).regions ?? [];
   const lacks = {
-    'without a leader': regions.filter((region) => leaderOf(region) === 0),
+    'without a leader': regions.filter((region) => getLeaderStoreId(region) === 0),
     [`without ${VOTERS} peers`]: regions.filter(({ peers }) => peers?.length !== VOTERS),
     'with a pending peer': regions.filter(({ pending_peers }) => (pending_peers ?? []).length > 0),
     'with a down peer': regions.filter(({ down_peers }) => (down_peers ?? []).length > 0),
@@ -125,11 +128,11 @@ function missingRegions(answer: unknown, want: number | null): string[] {
   ];
 }
 
-function missingSpread(answer: unknown, stores: number): string[] {
+function checkLeaderSpread(answer: unknown, stores: number): string[] {
   if (typeof answer === 'string') return [];
   const regions = (answer as RegionList).regions ?? [];
   const counts = new Map<number, number>();
-  for (const store of regions.map(leaderOf)) counts.set(store, (counts.get(store) ?? 0) + 1);
+  for (const store of regions.map(getLeaderStoreId)) counts.set(store, (counts.get(store) ?? 0) + 1);
   const most = Math.max(0, ...counts.values());
   if (counts.size >= stores && most * 2 < regions.length) return [];
   return [
@@ -137,21 +140,21 @@ function missingSpread(answer: unknown, stores: number): string[] {
   ];
 }
 
-function leaderOf({ leader }: Region): number {
+function getLeaderStoreId({ leader }: Region): number {
   return leader?.store_id ?? 0;
 }
 
 /** Returns the JSON body of a successful response, or a description of the failure. */
-async function read(url: string): Promise<unknown> {
+async function fetchJson(url: string): Promise<unknown> {
   try {
-    const response = await fetch(url, { signal: AbortSignal.timeout(REQUEST_MS) });
+    const response = await fetch(url, { signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS) });
     return response.ok ? await response.json() : `${url} answers ${response.status} ${(await response.text()).trim()}`;
   } catch (error) {
-    return `${url} does not answer (${errorText(error)})`;
+    return `${url} does not answer (${describeError(error)})`;
   }
 }
 
-function errorText(error: unknown): string {
+function describeError(error: unknown): string {
   const { cause, message } = error as Error & { cause?: NodeJS.ErrnoException };
   return cause?.code ?? message;
 }

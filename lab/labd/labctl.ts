@@ -1,8 +1,8 @@
 import { parseArgs } from 'node:util';
 import { MedicError } from '../../src/domain/errors.js';
-import { askLabd } from './ask.js';
-import { nodesTable } from './nodes-table.js';
-import type { NodeReport, StartAnswer, StopAnswer, UnpauseAnswer } from './report.js';
+import { requestLabd } from './ask.js';
+import { renderNodesTable } from './nodes-table.js';
+import type { NodeReport, NodeStartResult, NodeStopResult, NodeUnpauseResult } from './report.js';
 
 /*
  * labctl is the operator's tool on the lab host, with Docker-style commands. It imports only labd's HTTP client, so it
@@ -22,7 +22,7 @@ Exit codes: 0 done, 1 refused or no such node, 2 usage, 4 labd does not answer.
 `;
 
 /** Request timeout, added to the grace period for a stop. It also covers a start that waits for a stop in progress. */
-const PATIENCE_MS = 30_000;
+const REQUEST_TIMEOUT_MS = 30_000;
 
 const OPTIONS = {
   lab: { type: 'string' },
@@ -36,19 +36,19 @@ const OPTIONS = {
 type Flags = ReturnType<typeof parse>['values'];
 type Flag = keyof Flags;
 
-interface Call {
+interface CommandArgs {
   readonly dir: string;
   readonly node: string;
   readonly flags: Flags;
 }
 
-interface Verb {
+interface Command {
   readonly takes: 'node' | 'nothing';
   readonly flags: readonly Flag[];
-  readonly run: (call: Call) => Promise<string>;
+  readonly run: (call: CommandArgs) => Promise<string>;
 }
 
-const VERBS: Readonly<Record<string, Verb>> = {
+const COMMANDS: Readonly<Record<string, Command>> = {
   ps: { takes: 'nothing', flags: ['json'], run: ps },
   inspect: { takes: 'node', flags: ['json'], run: inspect },
   logs: { takes: 'node', flags: ['tail', 'since'], run: logs },
@@ -61,47 +61,53 @@ async function main(argv: readonly string[]): Promise<string> {
   const { values, positionals } = parse(argv);
   if (values.help) return USAGE;
   const [name = '', node = '', ...rest] = positionals;
-  const verb = Object.hasOwn(VERBS, name) ? VERBS[name] : undefined;
-  if (verb === undefined) throw usage(name === '' ? 'a verb is missing' : `there is no verb ${name}`);
-  if (values.lab === undefined) throw usage('--lab is missing: the folder of the lab');
+  const verb = Object.hasOwn(COMMANDS, name) ? COMMANDS[name] : undefined;
+  if (verb === undefined) throw createUsageError(name === '' ? 'a verb is missing' : `there is no verb ${name}`);
+  if (values.lab === undefined) throw createUsageError('--lab is missing: the folder of the lab');
   const wrong = (Object.keys(values) as Flag[]).find((flag) => flag !== 'lab' && !verb.flags.includes(flag));
-  if (wrong !== undefined) throw usage(`${name} takes no --${wrong}`);
+  if (wrong !== undefined) throw createUsageError(`${name} takes no --${wrong}`);
   if ((node !== '') !== (verb.takes === 'node') || rest.length > 0)
-    throw usage(`${name} takes ${verb.takes === 'node' ? 'one node' : 'no node'}`);
+    throw createUsageError(`${name} takes ${verb.takes === 'node' ? 'one node' : 'no node'}`);
   return verb.run({ dir: values.lab, node, flags: values });
 }
 
-async function ps({ dir, flags }: Call): Promise<string> {
-  const nodes = (await askLabd({ dir, method: 'GET', path: '/v1/nodes' })) as NodeReport[];
-  return flags.json ? json(nodes) : nodesTable(nodes, new Date());
+async function ps({ dir, flags }: CommandArgs): Promise<string> {
+  const nodes = (await requestLabd({ dir, method: 'GET', path: '/v1/nodes' })) as NodeReport[];
+  return flags.json ? formatJson(nodes) : renderNodesTable(nodes, new Date());
 }
 
-async function inspect({ dir, node }: Call): Promise<string> {
-  return json(await askLabd({ dir, method: 'GET', path: pathOf(node) }));
+async function inspect({ dir, node }: CommandArgs): Promise<string> {
+  return formatJson(await requestLabd({ dir, method: 'GET', path: getNodePath(node) }));
 }
 
-async function logs({ dir, node, flags: { tail, since } }: Call): Promise<string> {
+async function logs({ dir, node, flags: { tail, since } }: CommandArgs): Promise<string> {
   const search = new URLSearchParams({
     ...(tail === undefined ? {} : { tail }),
     ...(since === undefined ? {} : { since }),
   });
-  const lines = (await askLabd({ dir, method: 'GET', path: `${pathOf(node)}/logs?${search}` })) as string[];
+  const lines = (await requestLabd({ dir, method: 'GET', path: `${getNodePath(node)}/logs?${search}` })) as string[];
   return lines.map((line) => `${line}\n`).join('');
 }
 
-async function start({ dir, node }: Call): Promise<string> {
-  const path = `${pathOf(node)}/start`;
-  const answer = (await askLabd({ dir, method: 'POST', path, timeoutMs: PATIENCE_MS })) as StartAnswer;
+async function start({ dir, node }: CommandArgs): Promise<string> {
+  const path = `${getNodePath(node)}/start`;
+  const answer = (await requestLabd({ dir, method: 'POST', path, timeoutMs: REQUEST_TIMEOUT_MS })) as NodeStartResult;
   if (answer.outcome === 'started') return `${node} started, pid ${answer.node.pid}\n`;
   const how = answer.node.state === 'paused' ? 'already running, but paused (stopped by a signal)' : 'already running';
   return `${node} is ${how}, pid ${answer.node.pid}\n`;
 }
 
-async function stop({ dir, node, flags }: Call): Promise<string> {
+async function stop({ dir, node, flags }: CommandArgs): Promise<string> {
   const seconds = Number(flags.time ?? '10');
-  if (!Number.isInteger(seconds) || seconds < 0) throw usage(`--time ${flags.time}: whole seconds are needed`);
-  const path = `${pathOf(node)}/stop?graceMs=${seconds * 1_000}`;
-  const answer = (await askLabd({ dir, method: 'POST', path, timeoutMs: seconds * 1_000 + PATIENCE_MS })) as StopAnswer;
+  if (!Number.isInteger(seconds) || seconds < 0)
+    throw createUsageError(`--time ${flags.time}: whole seconds are needed`);
+  const path = `${getNodePath(node)}/stop?graceMs=${seconds * 1_000}`;
+  const answer = (await requestLabd({
+    dir,
+    method: 'POST',
+    path,
+    timeoutMs: seconds * 1_000 + REQUEST_TIMEOUT_MS,
+  })) as NodeStopResult;
   return {
     stopped: `${node} stopped\n`,
     killed: `${node} stopped by SIGKILL: it did not end within ${seconds} s\n`,
@@ -109,9 +115,9 @@ async function stop({ dir, node, flags }: Call): Promise<string> {
   }[answer.outcome];
 }
 
-async function unpause({ dir, node }: Call): Promise<string> {
-  const path = `${pathOf(node)}/unpause`;
-  const answer = (await askLabd({ dir, method: 'POST', path, timeoutMs: PATIENCE_MS })) as UnpauseAnswer;
+async function unpause({ dir, node }: CommandArgs): Promise<string> {
+  const path = `${getNodePath(node)}/unpause`;
+  const answer = (await requestLabd({ dir, method: 'POST', path, timeoutMs: REQUEST_TIMEOUT_MS })) as NodeUnpauseResult;
   if (answer.outcome === 'not-running')
     throw new MedicError('MEDIC_LAB_FAILED', `${node} does not run: there is nothing to go on`, 'Start it.');
   return `${node} ${answer.outcome === 'resumed' ? 'goes on' : 'is already running'}, pid ${answer.node.pid}\n`;
@@ -121,23 +127,23 @@ function parse(argv: readonly string[]) {
   try {
     return parseArgs({ args: [...argv], options: OPTIONS, strict: true, allowPositionals: true });
   } catch (error) {
-    throw usage((error as Error).message);
+    throw createUsageError((error as Error).message);
   }
 }
 
-function pathOf(node: string): string {
+function getNodePath(node: string): string {
   return `/v1/nodes/${encodeURIComponent(node)}`;
 }
 
-function json(value: unknown): string {
+function formatJson(value: unknown): string {
   return `${JSON.stringify(value, undefined, 2)}\n`;
 }
 
-function usage(message: string): MedicError {
+function createUsageError(message: string): MedicError {
   return new MedicError('MEDIC_USAGE', message);
 }
 
-function exitCodeOf({ code }: MedicError): number {
+function getExitCode({ code }: MedicError): number {
   if (code === 'MEDIC_USAGE') return 2;
   return code === 'MEDIC_LAB_NOT_RUNNING' ? 4 : 1;
 }
@@ -148,5 +154,5 @@ try {
   if (!(error instanceof MedicError)) throw error;
   const next = error.code === 'MEDIC_USAGE' ? 'See `labctl --help`.' : error.next;
   process.stderr.write(`${error.code}  ${error.message}. ${next}\n`);
-  process.exitCode = exitCodeOf(error);
+  process.exitCode = getExitCode(error);
 }

@@ -6,12 +6,12 @@ import { MedicError } from '../../src/domain/errors.js';
 import type { ProfileName } from '../../src/domain/profile.js';
 import { acquireLock } from '../../src/util/process-lock.js';
 import { createApi } from './api.js';
-import { type LabFile, labPaths, readLabFile, readStateFile, writeLabFile } from './files.js';
-import { startGuardian } from './guardian.js';
+import { getLabPaths, type LabFile, readLabFile, readStateFile, writeLabFile } from './files.js';
+import { startWatchdog } from './guardian.js';
 import type { LabKind } from './kind.js';
 import { claimPorts } from './ports.js';
-import { lookAtProcess, type ProcessIdentity } from './process-look.js';
-import { createSupervisor, endLeftovers } from './supervisor.js';
+import { type ProcessIdentity, readProcessStatus } from './process-look.js';
+import { createSupervisor, killLeftovers } from './supervisor.js';
 import { writeTool } from './tool.js';
 
 /** A running labd. */
@@ -22,7 +22,7 @@ export interface Labd {
 }
 
 /** Location and size of a lab. */
-export interface LabdPlace<Shape extends object> {
+export interface LabdConfig<Shape extends object> {
   readonly dir: string;
   readonly profile: ProfileName;
   /** Requested sizes. Omitted values come from the existing lab or the defaults. */
@@ -32,10 +32,10 @@ export interface LabdPlace<Shape extends object> {
 }
 
 /** Time between SIGTERM and SIGKILL at shutdown. labd guarantees that it and all its nodes exit within 2 s. */
-const END_GRACE_MS = 1_200;
+const SHUTDOWN_GRACE_MS = 1_200;
 
 /** Maximum wait for a killed node from an earlier labd to exit. */
-const LEFTOVER_MS = 5_000;
+const LEFTOVER_TIMEOUT_MS = 5_000;
 
 /**
  * Starts a lab in a directory. Locks the directory, kills leftovers from an earlier labd, claims a port block, starts
@@ -47,23 +47,23 @@ const LEFTOVER_MS = 5_000;
  */
 export async function startLabd<Shape extends object, Role extends string>(
   kind: LabKind<Shape, Role>,
-  place: LabdPlace<Shape>,
+  place: LabdConfig<Shape>,
 ): Promise<Labd> {
   const { dir, profile } = place;
-  const self = identityOfSelf();
+  const self = getOwnIdentity();
   lockFolder(dir);
   const before = readLabFile(dir);
-  const shape = agreeShape(kind, { made: before?.shape as Shape | undefined, wished: place.wished });
+  const shape = resolveShape(kind, { made: before?.shape as Shape | undefined, wished: place.wished });
   const saved = readStateFile(dir);
-  await endLeftovers({ saved, deadlineMs: LEFTOVER_MS });
+  await killLeftovers({ saved, deadlineMs: LEFTOVER_TIMEOUT_MS });
 
   let serve: RequestListener = (_, response) => response.writeHead(503).end();
   const server = createServer((request, response) => serve(request, response));
   const basePort = await claimPorts(server, { dir, explicit: place.basePort, kept: before?.basePort });
-  const lab = describeLab({ before, subject: kind.subject, profile, shape, basePort, labd: self });
+  const lab = buildLabFile({ before, subject: kind.subject, profile, shape, basePort, labd: self });
   const planned = { dir, profile, shape, nodes: kind.plan({ dir, basePort, shape }) };
   kind.prepare?.(planned);
-  const guardian = startGuardian();
+  const guardian = startWatchdog();
   const supervisor = createSupervisor({
     dir,
     saved,
@@ -78,28 +78,28 @@ export async function startLabd<Shape extends object, Role extends string>(
   writeLabFile(dir, lab);
 
   const end = async () => {
-    await supervisor.endAll({ graceMs: END_GRACE_MS });
+    await supervisor.endAll({ graceMs: SHUTDOWN_GRACE_MS });
     guardian.end();
     server.close();
     server.closeAllConnections();
-    rmSync(labPaths(dir).lock, { force: true });
+    rmSync(getLabPaths(dir).lock, { force: true });
   };
   return { lab, end };
 }
 
-function identityOfSelf(): ProcessIdentity {
-  return { pid: process.pid, start: lookAtProcess(process.pid)?.start ?? '' };
+function getOwnIdentity(): ProcessIdentity {
+  return { pid: process.pid, start: readProcessStatus(process.pid)?.start ?? '' };
 }
 
 function lockFolder(dir: string): void {
-  const lock = withReason(dir, () => {
+  const lock = withUnwritableError(dir, () => {
     mkdirSync(dir, { recursive: true, mode: 0o700 });
-    return acquireLock(labPaths(dir).lock);
+    return acquireLock(getLabPaths(dir).lock);
   });
   if (!lock.taken) throw new MedicError('MEDIC_LAB_RUNNING', `labd ${lock.holder.pid} already runs the lab in ${dir}`);
 }
 
-function withReason<T>(dir: string, write: () => T): T {
+function withUnwritableError<T>(dir: string, write: () => T): T {
   try {
     return write();
   } catch (error) {
@@ -108,7 +108,7 @@ function withReason<T>(dir: string, write: () => T): T {
 }
 
 /** Resolves the lab's shape. It cannot change after the first start, because the nodes' data depends on it. */
-function agreeShape<Shape extends object>(
+function resolveShape<Shape extends object>(
   { usualShape }: Pick<LabKind<Shape, string>, 'usualShape'>,
   { made, wished }: { readonly made: Shape | undefined; readonly wished: Partial<Shape> },
 ): Shape {
@@ -125,7 +125,7 @@ function agreeShape<Shape extends object>(
   return { ...shape, ...Object.fromEntries(asked.map((part) => [part, wished[part]])) };
 }
 
-function describeLab({
+function buildLabFile({
   before,
   ...now
 }: Pick<LabFile<object>, 'subject' | 'profile' | 'shape' | 'basePort' | 'labd'> & {

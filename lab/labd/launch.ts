@@ -31,13 +31,13 @@ export function launchLab({ leash = 'pipe', ...options }: LaunchOptions): Launch
   return launchDaemon({
     dir,
     script: 'lab/labd/main.ts',
-    args: labdArguments({ ...options, dir }),
+    args: buildLabdArguments({ ...options, dir }),
     leash,
     connect: connectLab,
   });
 }
 
-function labdArguments({
+function buildLabdArguments({
   dir,
   profile,
   pds,

@@ -3,22 +3,22 @@ import { startLabd } from './labd.js';
 import { parseLabdOptions } from './options.js';
 import type { NodeRole } from './report.js';
 import { runLabd } from './run.js';
-import { type NodeScripts, startLine } from './start-line.js';
+import { buildNodeArguments, type NodeScripts } from './start-line.js';
 import { DEFAULT_SHAPE, type LabShape, planNodes } from './topology.js';
 
 /** Lab type for the PD and TiKV simulators, each of which is a Node.js process. */
-const tikvKind = (scripts: NodeScripts): LabKind<LabShape, NodeRole> => ({
+const createTikvLabKind = (scripts: NodeScripts): LabKind<LabShape, NodeRole> => ({
   subject: 'tikv',
   usualShape: DEFAULT_SHAPE,
   plan: planNodes,
   command: (node, { nodes, profile, shape }) => [
     process.execPath,
-    ...startLine({ node, nodes, scripts, profile, shape }),
+    ...buildNodeArguments({ node, nodes, scripts, profile, shape }),
   ],
 });
 
 /** labd entry point: `main.js --dir LAB [--profile fast|real] [--stores N] [--detach] ...`. See `LabdOptions`. */
 await runLabd(() => {
   const options = parseLabdOptions(process.argv.slice(2));
-  return { leash: options.leash, start: () => startLabd(tikvKind(options.scripts), options) };
+  return { leash: options.leash, start: () => startLabd(createTikvLabKind(options.scripts), options) };
 });

@@ -30,7 +30,7 @@ export function openNodeLog({ file, now, maxBytes = MAX_BYTES }: NodeLogOptions)
   const write = (chunk: Buffer) => {
     if (bytes > 0 && bytes + chunk.length > maxBytes) {
       closeSync(fd);
-      renameSync(file, olderFile(file));
+      renameSync(file, getRotatedPath(file));
       fd = openSync(file, 'a');
       bytes = 0;
     }
@@ -39,7 +39,8 @@ export function openNodeLog({ file, now, maxBytes = MAX_BYTES }: NodeLogOptions)
   };
   return {
     write,
-    note: (text) => write(Buffer.from(`${lineIsOpen ? '\n' : ''}[${stamp(now())}] [INFO] [labd] ["${text}"]\n`)),
+    note: (text) =>
+      write(Buffer.from(`${lineIsOpen ? '\n' : ''}[${formatTimestamp(now())}] [INFO] [labd] ["${text}"]\n`)),
   };
 }
 
@@ -55,33 +56,33 @@ export interface LogQuery {
  * previous line.
  */
 export function readNodeLog({ file, tail, since }: LogQuery): string[] {
-  const lines = `${readIfThere(olderFile(file))}${readIfThere(file)}`.split('\n').slice(0, -1);
-  const recent = since === undefined ? lines : lines.slice(firstSince(lines, since));
+  const lines = `${readIfExists(getRotatedPath(file))}${readIfExists(file)}`.split('\n').slice(0, -1);
+  const recent = since === undefined ? lines : lines.slice(findFirstLineSince(lines, since));
   return tail === undefined ? recent : recent.slice(Math.max(0, recent.length - tail));
 }
 
-function firstSince(lines: readonly string[], since: Date): number {
-  const index = lines.findIndex((line) => (stampOf(line) ?? Number.NaN) >= since.getTime());
+function findFirstLineSince(lines: readonly string[], since: Date): number {
+  const index = lines.findIndex((line) => (parseTimestamp(line) ?? Number.NaN) >= since.getTime());
   return index === -1 ? lines.length : index;
 }
 
 /** Timestamp format of PD and TiKV logs, such as `[2026/11/30 14:00:00.123 +00:00]`. */
-const STAMP = /^\[(\d{4})\/(\d\d)\/(\d\d) (\d\d:\d\d:\d\d\.\d{3}) ([+-]\d\d:\d\d)\]/;
+const TIMESTAMP_PATTERN = /^\[(\d{4})\/(\d\d)\/(\d\d) (\d\d:\d\d:\d\d\.\d{3}) ([+-]\d\d:\d\d)\]/;
 
-function stampOf(line: string): number | undefined {
-  const found = STAMP.exec(line);
+function parseTimestamp(line: string): number | undefined {
+  const found = TIMESTAMP_PATTERN.exec(line);
   return found ? Date.parse(`${found[1]}-${found[2]}-${found[3]}T${found[4]}${found[5]}`) : undefined;
 }
 
-function stamp(at: Date): string {
+function formatTimestamp(at: Date): string {
   return at.toISOString().replaceAll('-', '/').replace('T', ' ').replace('Z', ' +00:00');
 }
 
-function olderFile(file: string): string {
+function getRotatedPath(file: string): string {
   return `${file}.1`;
 }
 
-function readIfThere(file: string): string {
+function readIfExists(file: string): string {
   try {
     return readFileSync(file, 'utf8');
   } catch (error) {

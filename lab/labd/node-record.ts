@@ -1,6 +1,6 @@
 import type { ChildProcess } from 'node:child_process';
 import { constants } from 'node:os';
-import { lookAtProcess, type ProcessIdentity } from './process-look.js';
+import { type ProcessIdentity, readProcessStatus } from './process-look.js';
 
 /** The part of a node's report that persists across labd restarts. */
 export interface NodeRecord {
@@ -20,7 +20,7 @@ export interface NodeRecord {
  * Checks whether a new labd should start a node, which it does if the node is new or ran until the previous labd
  * exited.
  */
-export function startsWithLabd(record: NodeRecord | undefined): boolean {
+export function shouldStartWithLabd(record: NodeRecord | undefined): boolean {
   if (record === undefined) return true;
   const ranToTheEnd = record.finishedAt === null || record.endedWithLabd;
   return ranToTheEnd && !record.stoppedByRequest;
@@ -30,12 +30,12 @@ export function startsWithLabd(record: NodeRecord | undefined): boolean {
  * Returns a record's process identity. Returns `undefined` for a stopped node and on non-Linux systems, where a PID
  * alone is ambiguous.
  */
-export function identityOf({ pid, processStart }: NodeRecord): ProcessIdentity | undefined {
+export function getProcessIdentity({ pid, processStart }: NodeRecord): ProcessIdentity | undefined {
   return pid === null || processStart === null ? undefined : { pid, start: processStart };
 }
 
 /** Returns the record of a node that has never been started. */
-export function neverStarted(at: Date): NodeRecord {
+export function buildInitialRecord(at: Date): NodeRecord {
   return {
     starts: 0,
     pid: null,
@@ -50,10 +50,10 @@ export function neverStarted(at: Date): NodeRecord {
 }
 
 /** Returns the record fields that change when a node starts. */
-export function startedRecord({ pid }: ChildProcess, at: Date): Partial<NodeRecord> {
+export function buildStartedFields({ pid }: ChildProcess, at: Date): Partial<NodeRecord> {
   return {
     pid: pid ?? null,
-    processStart: pid === undefined ? null : (lookAtProcess(pid)?.start ?? null),
+    processStart: pid === undefined ? null : (readProcessStatus(pid)?.start ?? null),
     startedAt: at.toISOString(),
     finishedAt: null,
     exitCode: null,
@@ -64,17 +64,17 @@ export function startedRecord({ pid }: ChildProcess, at: Date): Partial<NodeReco
 }
 
 /** Returns the record fields that change when a node's process exits. */
-export function endedRecord({ code, signal, at }: NodeEnd): Partial<NodeRecord> {
-  return { pid: null, processStart: null, finishedAt: at.toISOString(), exitCode: exitCodeOf(code, signal), signal };
+export function buildExitedFields({ code, signal, at }: NodeExit): Partial<NodeRecord> {
+  return { pid: null, processStart: null, finishedAt: at.toISOString(), exitCode: getExitCode(code, signal), signal };
 }
 
 /** Exit status and exit time of a process. */
-export interface NodeEnd {
+export interface NodeExit {
   readonly code: number | null;
   readonly signal: NodeJS.Signals | null;
   readonly at: Date;
 }
 
-function exitCodeOf(code: number | null, signal: NodeJS.Signals | null): number | null {
+function getExitCode(code: number | null, signal: NodeJS.Signals | null): number | null {
   return signal === null ? code : 128 + constants.signals[signal];
 }

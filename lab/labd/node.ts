@@ -2,9 +2,15 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { mkdirSync, readdirSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { NodeLog } from './node-log.js';
-import { endedRecord, identityOf, type NodeRecord, neverStarted, startedRecord } from './node-record.js';
-import { isAlive, lookAtProcess, type ProcessIdentity } from './process-look.js';
-import type { NodeReport, NodeState, StartAnswer, StopAnswer, UnpauseAnswer } from './report.js';
+import {
+  buildExitedFields,
+  buildInitialRecord,
+  buildStartedFields,
+  getProcessIdentity,
+  type NodeRecord,
+} from './node-record.js';
+import { isAlive, type ProcessIdentity, readProcessStatus } from './process-look.js';
+import type { NodeReport, NodeStartResult, NodeState, NodeStopResult, NodeUnpauseResult } from './report.js';
 import type { NodePlan } from './topology.js';
 
 /** A node and its process, if it is running. Nodes are never started automatically. */
@@ -13,11 +19,11 @@ export interface LabNode {
   record(): NodeRecord;
   report(): NodeReport<string>;
   /** Starts the node, first waiting for any stop in progress. */
-  start(): Promise<StartAnswer<string>>;
+  start(): Promise<NodeStartResult<string>>;
   /** Sends SIGTERM, then SIGKILL after the grace period. */
-  stop(options: { graceMs: number }): Promise<StopAnswer<string>>;
+  stop(options: { graceMs: number }): Promise<NodeStopResult<string>>;
   /** Sends SIGCONT to a process that the kernel reports as stopped, and waits for it to resume. */
-  unpause(): Promise<UnpauseAnswer<string>>;
+  unpause(): Promise<NodeUnpauseResult<string>>;
   /** Like `stop`, but for labd shutdown. A frozen process is killed immediately, because it cannot handle SIGTERM. */
   endWithLabd(options: { graceMs: number }): Promise<void>;
 }
@@ -34,30 +40,30 @@ export interface LabNodeDeps {
   readonly onStarted: (process: ProcessIdentity) => void;
 }
 
-interface Running {
+interface RunningProcess {
   readonly child: ChildProcess;
   readonly exited: Promise<void>;
 }
 
 /** Creates a stopped node from its saved record. */
 export function createLabNode({ plan, command, log, now, saved, onChange, onStarted }: LabNodeDeps): LabNode {
-  let record: NodeRecord = saved ?? neverStarted(now());
-  let running: Running | undefined;
+  let record: NodeRecord = saved ?? buildInitialRecord(now());
+  let running: RunningProcess | undefined;
 
   const change = (next: Partial<NodeRecord>) => {
     record = { ...record, ...next };
     onChange();
   };
   const report = (): NodeReport<string> => ({
-    ...reportOf(plan, record),
-    state: stateOf(running?.child),
+    ...buildNodeReport(plan, record),
+    state: getNodeState(running?.child),
     argv: command(),
   });
 
   const begin = () => {
     mkdirSync(plan.dataDir, { recursive: true });
     const [program = '', ...args] = command();
-    const child = spawn(program, args, { stdio: 'pipe', env: nodeEnvironment() });
+    const child = spawn(program, args, { stdio: 'pipe', env: buildNodeEnv() });
     child.stdout.on('data', log.write);
     child.stderr.on('data', log.write);
     // A broken pipe to a node that has exited must not crash labd.
@@ -66,31 +72,31 @@ export function createLabNode({ plan, command, log, now, saved, onChange, onStar
       const end = (code: number | null, signal: NodeJS.Signals | null) => {
         if (running?.child !== child) return;
         running = undefined;
-        change(endedRecord({ code, signal, at: now() }));
+        change(buildExitedFields({ code, signal, at: now() }));
         resolve();
       };
       child.once('exit', end).once('error', () => end(127, null));
       child.once('close', (code, signal) => log.note(`process ended: ${signal ?? `exit code ${code}`}`));
     });
     running = { child, exited };
-    change({ ...startedRecord(child, now()), starts: record.starts + 1 });
-    const identity = identityOf(record);
+    change({ ...buildStartedFields(child, now()), starts: record.starts + 1 });
+    const identity = getProcessIdentity(record);
     if (identity) onStarted(identity);
     log.note(`process ${child.pid} started`);
   };
 
   const terminate = async (
-    { child, exited }: Running,
+    { child, exited }: RunningProcess,
     { graceMs }: { graceMs: number },
   ): Promise<'stopped' | 'killed'> => {
     child.kill('SIGTERM');
-    if (await settles(exited, graceMs)) return 'stopped';
+    if (await settlesWithin(exited, graceMs)) return 'stopped';
     child.kill('SIGKILL');
     await exited;
     return 'killed';
   };
 
-  const inTurn = oneAtATime();
+  const inTurn = createSerialQueue();
 
   return {
     name: plan.name,
@@ -99,7 +105,7 @@ export function createLabNode({ plan, command, log, now, saved, onChange, onStar
     start: () =>
       inTurn(async () => {
         // labd notices an exit slightly later than the kernel.
-        const identity = identityOf(record);
+        const identity = getProcessIdentity(record);
         if (identity && !isAlive(identity)) await running?.exited;
         if (running) return { outcome: 'already-running', node: report() };
         begin();
@@ -115,40 +121,40 @@ export function createLabNode({ plan, command, log, now, saved, onChange, onStar
     unpause: () =>
       inTurn(async () => {
         if (!running) return { outcome: 'not-running', node: report() };
-        if (stateOf(running.child) !== 'paused') return { outcome: 'already-running', node: report() };
+        if (getNodeState(running.child) !== 'paused') return { outcome: 'already-running', node: report() };
         running.child.kill('SIGCONT');
-        await goesOn(running.child);
+        await waitForResume(running.child);
         return { outcome: 'resumed', node: report() };
       }),
     async endWithLabd({ graceMs }) {
       if (!running) return;
       change({ endedWithLabd: !record.stoppedByRequest });
-      await terminate(running, { graceMs: stateOf(running.child) === 'paused' ? 0 : graceMs });
+      await terminate(running, { graceMs: getNodeState(running.child) === 'paused' ? 0 : graceMs });
     },
   };
 }
 
-function reportOf(plan: NodePlan<string>, { endedWithLabd: _, ...record }: NodeRecord) {
+function buildNodeReport(plan: NodePlan<string>, { endedWithLabd: _, ...record }: NodeRecord) {
   const { peerUrl: __, ...shown } = plan;
-  return { ...shown, ...record, hasData: holdsSomething(plan.dataDir) };
+  return { ...shown, ...record, hasData: hasFiles(plan.dataDir) };
 }
 
-function stateOf(child: ChildProcess | undefined): NodeState {
+function getNodeState(child: ChildProcess | undefined): NodeState {
   if (child === undefined) return 'exited';
-  const state = child.pid === undefined ? undefined : lookAtProcess(child.pid)?.state;
+  const state = child.pid === undefined ? undefined : readProcessStatus(child.pid)?.state;
   return state === 'T' ? 'paused' : 'running';
 }
 
-const GOES_ON_MS = 1_000;
-const LOOK_EVERY_MS = 5;
+const RESUME_TIMEOUT_MS = 1_000;
+const POLL_INTERVAL_MS = 5;
 
 /** Waits for a process to resume, because the kernel delivers SIGCONT asynchronously. */
-async function goesOn(child: ChildProcess): Promise<void> {
-  for (let waitedMs = 0; waitedMs < GOES_ON_MS && stateOf(child) === 'paused'; waitedMs += LOOK_EVERY_MS)
-    await sleep(LOOK_EVERY_MS);
+async function waitForResume(child: ChildProcess): Promise<void> {
+  for (let waitedMs = 0; waitedMs < RESUME_TIMEOUT_MS && getNodeState(child) === 'paused'; waitedMs += POLL_INTERVAL_MS)
+    await sleep(POLL_INTERVAL_MS);
 }
 
-function holdsSomething(folder: string): boolean {
+function hasFiles(folder: string): boolean {
   try {
     return readdirSync(folder).length > 0;
   } catch {
@@ -157,13 +163,13 @@ function holdsSomething(folder: string): boolean {
 }
 
 /** Returns a minimal environment, so that labd's own variables (keys, NODE_OPTIONS) do not reach a node. */
-function nodeEnvironment(): NodeJS.ProcessEnv {
+function buildNodeEnv(): NodeJS.ProcessEnv {
   const { PATH, HOME, TMPDIR } = process.env;
   return { PATH, HOME, TMPDIR, TZ: 'UTC' };
 }
 
 /** Creates a queue that runs tasks one at a time in submission order. */
-function oneAtATime() {
+function createSerialQueue() {
   let last: Promise<unknown> = Promise.resolve();
   return <T>(work: () => T | Promise<T>): Promise<T> => {
     const mine = last.then(work, work);
@@ -172,7 +178,7 @@ function oneAtATime() {
   };
 }
 
-function settles(promise: Promise<void>, withinMs: number): Promise<boolean> {
+function settlesWithin(promise: Promise<void>, withinMs: number): Promise<boolean> {
   return new Promise((resolve) => {
     const timer = setTimeout(() => resolve(false), withinMs);
     void promise.then(() => {

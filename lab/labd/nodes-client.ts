@@ -1,8 +1,15 @@
 import { resolve } from 'node:path';
 import { MedicError } from '../../src/domain/errors.js';
-import { askLabd } from './ask.js';
+import { requestLabd } from './ask.js';
 import { type LabFile, readLabFile, readNodeOptions, writeNodeOptions } from './files.js';
-import type { LabIdentity, NodeReport, NodeRole, StartAnswer, StopAnswer, UnpauseAnswer } from './report.js';
+import type {
+  LabIdentity,
+  NodeReport,
+  NodeRole,
+  NodeStartResult,
+  NodeStopResult,
+  NodeUnpauseResult,
+} from './report.js';
 
 /**
  * Client for the nodes of a lab of any service type. `labctl` gives the operator the same commands.
@@ -17,11 +24,11 @@ export interface LabNodes<Role extends string = NodeRole> {
   ps(options?: { timeoutMs?: number }): Promise<NodeReport<Role>[]>;
   inspect(node: string): Promise<NodeReport<Role>>;
   /** Starts a node. Does nothing and reports `already-running` if it is running. */
-  start(node: string): Promise<StartAnswer<Role>>;
+  start(node: string): Promise<NodeStartResult<Role>>;
   /** Sends SIGTERM, then SIGKILL after `graceMs` (10 s by default). The exit counts as stopped by request. */
-  stop(node: string, options?: { graceMs?: number }): Promise<StopAnswer<Role>>;
+  stop(node: string, options?: { graceMs?: number }): Promise<NodeStopResult<Role>>;
   /** Resumes a process that was frozen with SIGSTOP. */
-  unpause(node: string): Promise<UnpauseAnswer<Role>>;
+  unpause(node: string): Promise<NodeUnpauseResult<Role>>;
   /** Returns log lines, oldest first. */
   logs(node: string, query?: { tail?: number; since?: Date }): Promise<string[]>;
   /** Returns a node's extra command-line options. Works without a running labd. */
@@ -30,25 +37,27 @@ export interface LabNodes<Role extends string = NodeRole> {
   configure(node: string, options: readonly string[]): void;
 }
 
-const LONGEST_GRACE_MS = 10_000;
+const MAX_GRACE_MS = 10_000;
 
 /** Connects to a directory's labd, which does not need to be running yet. */
 export function connectNodes<Role extends string>(folder: string): LabNodes<Role> {
   const dir = resolve(folder);
-  const get = <T>(path: string, timeoutMs?: number) => askLabd({ dir, method: 'GET', path, timeoutMs }) as Promise<T>;
-  const post = <T>(path: string, timeoutMs: number) => askLabd({ dir, method: 'POST', path, timeoutMs }) as Promise<T>;
+  const get = <T>(path: string, timeoutMs?: number) =>
+    requestLabd({ dir, method: 'GET', path, timeoutMs }) as Promise<T>;
+  const post = <T>(path: string, timeoutMs: number) =>
+    requestLabd({ dir, method: 'POST', path, timeoutMs }) as Promise<T>;
   return {
     dir,
     options: (node) => readNodeOptions(dir, node),
     configure: (node, options) => writeNodeOptions(dir, node, options),
     identity: () => get('/v1/lab'),
     ps: ({ timeoutMs } = {}) => get('/v1/nodes', timeoutMs),
-    inspect: (node) => get(nodePath(node)),
-    start: (node) => post(`${nodePath(node)}/start`, 4 * LONGEST_GRACE_MS),
-    stop: (node, { graceMs = LONGEST_GRACE_MS } = {}) =>
-      post(`${nodePath(node)}/stop?graceMs=${graceMs}`, graceMs + LONGEST_GRACE_MS),
-    unpause: (node) => post(`${nodePath(node)}/unpause`, LONGEST_GRACE_MS),
-    logs: (node, query = {}) => get(`${nodePath(node)}/logs?${logSearch(query)}`),
+    inspect: (node) => get(getNodePath(node)),
+    start: (node) => post(`${getNodePath(node)}/start`, 4 * MAX_GRACE_MS),
+    stop: (node, { graceMs = MAX_GRACE_MS } = {}) =>
+      post(`${getNodePath(node)}/stop?graceMs=${graceMs}`, graceMs + MAX_GRACE_MS),
+    unpause: (node) => post(`${getNodePath(node)}/unpause`, MAX_GRACE_MS),
+    logs: (node, query = {}) => get(`${getNodePath(node)}/logs?${buildLogQueryString(query)}`),
   };
 }
 
@@ -57,19 +66,19 @@ export function connectNodes<Role extends string>(folder: string): LabNodes<Role
  *
  * @throws MedicError `MEDIC_LAB_NOT_RUNNING` if no lab for this service was ever created there.
  */
-export function needLab<Shape extends object>(dir: string, subject: string): LabFile<Shape> {
+export function requireLab<Shape extends object>(dir: string, subject: string): LabFile<Shape> {
   const lab = readLabFile(dir);
   if (lab?.subject === subject) return lab as LabFile<object> as LabFile<Shape>;
   throw new MedicError('MEDIC_LAB_NOT_RUNNING', `no lab was made in ${dir}`);
 }
 
 /** Path of a node in labd's API. */
-function nodePath(node: string): string {
+function getNodePath(node: string): string {
   return `/v1/nodes/${encodeURIComponent(node)}`;
 }
 
 /** Query string of a log request. */
-function logSearch({ tail, since }: { tail?: number; since?: Date }): string {
+function buildLogQueryString({ tail, since }: { tail?: number; since?: Date }): string {
   const search = new URLSearchParams();
   if (tail !== undefined) search.set('tail', String(tail));
   if (since !== undefined) search.set('since', since.toISOString());

@@ -2,8 +2,8 @@ import { formatAge } from '../../src/domain/text/age.js';
 import type { NodeReport } from './report.js';
 
 /** Renders the `labctl ps` table, with a heading and one padded line per node. */
-export function nodesTable(nodes: readonly NodeReport[], now: Date): string {
-  const rows = [HEADING, ...nodes.map((node) => rowOf(node, now))];
+export function renderNodesTable(nodes: readonly NodeReport[], now: Date): string {
+  const rows = [HEADING, ...nodes.map((node) => buildRow(node, now))];
   const widths = HEADING.map((_, column) => Math.max(...rows.map((row) => row[column]?.length ?? 0)));
   return rows
     .map(
@@ -18,23 +18,30 @@ export function nodesTable(nodes: readonly NodeReport[], now: Date): string {
 
 const HEADING = ['NAME', 'STATUS', 'PID', 'STARTS', 'ADDRESS', 'STATUS ADDRESS'];
 
-function rowOf(node: NodeReport, now: Date): string[] {
+function buildRow(node: NodeReport, now: Date): string[] {
   const { name, pid, starts, address, statusAddress } = node;
-  return [name, statusOf(node, now), pid === null ? '-' : String(pid), String(starts), address, statusAddress ?? '-'];
+  return [
+    name,
+    formatStatus(node, now),
+    pid === null ? '-' : String(pid),
+    String(starts),
+    address,
+    statusAddress ?? '-',
+  ];
 }
 
 /** Formats a status as Docker does, and adds whether the node died or was stopped by request. */
-function statusOf({ state, exitCode, startedAt, finishedAt, stoppedByRequest }: NodeReport, now: Date): string {
+function formatStatus({ state, exitCode, startedAt, finishedAt, stoppedByRequest }: NodeReport, now: Date): string {
   switch (state) {
     case 'running':
-      return `Up ${age(startedAt, now)}`;
+      return `Up ${formatAgeSince(startedAt, now)}`;
     case 'paused':
-      return `Up ${age(startedAt, now)} (Paused)`;
+      return `Up ${formatAgeSince(startedAt, now)} (Paused)`;
     case 'exited':
-      return `Exited (${exitCode ?? '?'}) ${age(finishedAt ?? startedAt, now)} ago, ${stoppedByRequest ? 'stopped by request' : 'died'}`;
+      return `Exited (${exitCode ?? '?'}) ${formatAgeSince(finishedAt ?? startedAt, now)} ago, ${stoppedByRequest ? 'stopped by request' : 'died'}`;
   }
 }
 
-function age(since: string, now: Date): string {
+function formatAgeSince(since: string, now: Date): string {
   return formatAge(now.getTime() - Date.parse(since));
 }

@@ -4,12 +4,12 @@ import { parseArgs } from 'node:util';
 import { MedicError } from '../../src/domain/errors.js';
 import type { ProfileName } from '../../src/domain/profile.js';
 import { PROFILES } from '../../subjects/tikv/profiles.js';
-import type { LabdPlace } from './labd.js';
+import type { LabdConfig } from './labd.js';
 import type { NodeScripts } from './start-line.js';
-import { DEFAULT_SHAPE, type LabShape, maxStores } from './topology.js';
+import { DEFAULT_SHAPE, getMaxStores, type LabShape } from './topology.js';
 
 /** labd's command-line options. */
-export interface LabdOptions extends LabdPlace<LabShape> {
+export interface LabdOptions extends LabdConfig<LabShape> {
   /**
    * With `pipe`, labd exits when its stdin closes, so it cannot outlive its parent. With `none` (`--detach`), it keeps
    * running.
@@ -38,18 +38,18 @@ const OPTIONS = {
  */
 export function parseLabdOptions(argv: readonly string[]): LabdOptions {
   const values = parse(argv);
-  if (values.dir === undefined) throw usage('--dir is missing: the folder of the lab');
-  const pds = count('--pds', values.pds, { min: 1, max: 7 });
+  if (values.dir === undefined) throw createUsageError('--dir is missing: the folder of the lab');
+  const pds = parseCount('--pds', values.pds, { min: 1, max: 7 });
   return {
     dir: resolve(values.dir),
-    profile: profile(values.profile),
+    profile: parseProfile(values.profile),
     wished: {
       pds,
-      stores: count('--stores', values.stores, { min: 3, max: maxStores(pds ?? DEFAULT_SHAPE.pds) }),
-      regions: count('--regions', values.regions, { min: 1, max: 100 }),
-      regionMib: count('--region-mib', values['region-mib'], { min: 0, max: 1_000 }),
+      stores: parseCount('--stores', values.stores, { min: 3, max: getMaxStores(pds ?? DEFAULT_SHAPE.pds) }),
+      regions: parseCount('--regions', values.regions, { min: 1, max: 100 }),
+      regionMib: parseCount('--region-mib', values['region-mib'], { min: 0, max: 1_000 }),
     },
-    basePort: count('--base-port', values['base-port'], { min: 1024, max: 65_500 }),
+    basePort: parseCount('--base-port', values['base-port'], { min: 1024, max: 65_500 }),
     leash: values.detach ? 'none' : 'pipe',
     scripts: {
       pd: values['pd-main'] ?? fileURLToPath(new URL('../pd/main.js', import.meta.url)),
@@ -62,16 +62,16 @@ function parse(argv: readonly string[]) {
   try {
     return parseArgs({ args: [...argv], options: OPTIONS, strict: true }).values;
   } catch (error) {
-    throw usage((error as Error).message);
+    throw createUsageError((error as Error).message);
   }
 }
 
-function profile(text: string): ProfileName {
+function parseProfile(text: string): ProfileName {
   if (text in PROFILES) return text as ProfileName;
-  throw usage(`--profile ${text}: there are ${Object.keys(PROFILES).join(' and ')}`);
+  throw createUsageError(`--profile ${text}: there are ${Object.keys(PROFILES).join(' and ')}`);
 }
 
-function count(
+function parseCount(
   option: string,
   text: string | undefined,
   { min, max }: { min: number; max: number },
@@ -79,9 +79,9 @@ function count(
   if (text === undefined) return undefined;
   const value = Number(text);
   if (Number.isInteger(value) && value >= min && value <= max) return value;
-  throw usage(`${option} ${text}: a number from ${min} to ${max} is needed`);
+  throw createUsageError(`${option} ${text}: a number from ${min} to ${max} is needed`);
 }
 
-function usage(message: string): MedicError {
+function createUsageError(message: string): MedicError {
   return new MedicError('MEDIC_USAGE', message, 'See lab/README.md.');
 }

@@ -5,10 +5,10 @@ import { LOOPBACK, PORTS_PER_LAB } from './topology.js';
 
 /** Below Linux's ephemeral range (32768 and up), so that no outgoing connection takes a port while its node is down. */
 const FIRST_PORT = 21_000;
-const BLOCKS = 360;
+const PORT_BLOCK_COUNT = 360;
 
 /** Preferences for choosing a port block. */
-export interface PortWish {
+export interface PortPreferences {
   readonly dir: string;
   /** Base port requested by the user. No other block is tried. */
   readonly explicit?: number;
@@ -20,10 +20,13 @@ export interface PortWish {
  * Returns candidate base ports in order of preference. The previous block comes first, then one derived from the
  * directory's path so that labs rarely collide, then all others.
  */
-export function portCandidates({ dir, explicit, kept }: PortWish): number[] {
+export function listPortCandidates({ dir, explicit, kept }: PortPreferences): number[] {
   if (explicit !== undefined) return [explicit];
-  const first = createHash('sha256').update(dir).digest().readUInt32BE(0) % BLOCKS;
-  const others = Array.from({ length: BLOCKS }, (_, i) => FIRST_PORT + ((first + i) % BLOCKS) * PORTS_PER_LAB);
+  const first = createHash('sha256').update(dir).digest().readUInt32BE(0) % PORT_BLOCK_COUNT;
+  const others = Array.from(
+    { length: PORT_BLOCK_COUNT },
+    (_, i) => FIRST_PORT + ((first + i) % PORT_BLOCK_COUNT) * PORTS_PER_LAB,
+  );
   return kept === undefined ? others : [kept, ...others.filter((base) => base !== kept)];
 }
 
@@ -34,30 +37,30 @@ export function portCandidates({ dir, explicit, kept }: PortWish): number[] {
  * @returns The block's base port.
  * @throws MedicError `MEDIC_PORT_TAKEN` if no block is free.
  */
-export async function claimPorts(server: Server, wish: PortWish): Promise<number> {
-  for (const base of portCandidates(wish)) {
-    if (!(await listens(server, base))) continue;
-    if (await allFree(base)) return base;
+export async function claimPorts(server: Server, wish: PortPreferences): Promise<number> {
+  for (const base of listPortCandidates(wish)) {
+    if (!(await tryListen(server, base))) continue;
+    if (await isPortBlockFree(base)) return base;
     await new Promise((closed) => server.close(closed));
   }
-  throw new MedicError('MEDIC_PORT_TAKEN', takenText(wish));
+  throw new MedicError('MEDIC_PORT_TAKEN', describePortConflict(wish));
 }
 
-function takenText({ explicit }: PortWish): string {
+function describePortConflict({ explicit }: PortPreferences): string {
   if (explicit === undefined) return `no ${PORTS_PER_LAB} free ports in a row from ${FIRST_PORT} up`;
   return `the ports ${explicit}-${explicit + PORTS_PER_LAB - 1} of --base-port ${explicit} are not all free`;
 }
 
-async function allFree(base: number): Promise<boolean> {
+async function isPortBlockFree(base: number): Promise<boolean> {
   for (let port = base + 1; port < base + PORTS_PER_LAB; port += 1) {
     const probe = createServer();
-    if (!(await listens(probe, port))) return false;
+    if (!(await tryListen(probe, port))) return false;
     await new Promise((closed) => probe.close(closed));
   }
   return true;
 }
 
-function listens(server: Server, port: number): Promise<boolean> {
+function tryListen(server: Server, port: number): Promise<boolean> {
   return new Promise((resolve, reject) => {
     const failed = (error: NodeJS.ErrnoException) => {
       server.off('listening', listening);

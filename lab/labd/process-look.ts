@@ -8,7 +8,7 @@ export interface ProcessIdentity {
 }
 
 /** Process status as reported by the kernel. */
-export interface ProcessLook extends ProcessIdentity {
+export interface KernelProcessStatus extends ProcessIdentity {
   /** One letter: R, S, D, T (stopped), t (traced), Z (zombie) and so on. */
   readonly state: string;
 }
@@ -17,7 +17,7 @@ export interface ProcessLook extends ProcessIdentity {
  * Reads a process's status. Returns `undefined` if the process does not exist or there is no `/proc`, as on non-Linux
  * systems.
  */
-export function lookAtProcess(pid: number): ProcessLook | undefined {
+export function readProcessStatus(pid: number): KernelProcessStatus | undefined {
   const stat = readProcessStat(pid);
   return stat && { pid, state: stat.state, start: stat.startTime };
 }

@@ -37,19 +37,19 @@ export interface NodeReport<Role extends string = NodeRole> {
 }
 
 /** Result of a start request. A running or paused node is left alone. */
-export interface StartAnswer<Role extends string = NodeRole> {
+export interface NodeStartResult<Role extends string = NodeRole> {
   readonly outcome: 'started' | 'already-running';
   readonly node: NodeReport<Role>;
 }
 
 /** Result of a stop request. `killed` means that the node did not exit within the grace period after SIGTERM. */
-export interface StopAnswer<Role extends string = NodeRole> {
+export interface NodeStopResult<Role extends string = NodeRole> {
   readonly outcome: 'stopped' | 'killed' | 'already-exited';
   readonly node: NodeReport<Role>;
 }
 
 /** Result of an unpause request. `not-running` means that there is no process to resume. */
-export interface UnpauseAnswer<Role extends string = NodeRole> {
+export interface NodeUnpauseResult<Role extends string = NodeRole> {
   readonly outcome: 'resumed' | 'already-running' | 'not-running';
   readonly node: NodeReport<Role>;
 }

@@ -1,5 +1,5 @@
 import { MedicError } from '../../src/domain/errors.js';
-import { firstReasonToEnd } from './first-reason-to-end.js';
+import { waitForShutdownSignal } from './first-reason-to-end.js';
 import type { Labd } from './labd.js';
 
 /** A daemon's parsed command line. */
@@ -12,7 +12,7 @@ export interface LabdRun {
 export async function runLabd(read: () => LabdRun): Promise<never> {
   try {
     const { leash, start } = read();
-    const askedToEnd = firstReasonToEnd(leash);
+    const askedToEnd = waitForShutdownSignal(leash);
     const labd = await start();
     await askedToEnd;
     await labd.end();

@@ -6,7 +6,7 @@ import type { LabShape, NodePlan } from './topology.js';
 export type NodeScripts = Readonly<Record<NodeRole, string>>;
 
 /** Inputs for building a node's command line. */
-export interface StartLineInput {
+export interface NodeArgumentsInput {
   readonly node: NodePlan;
   readonly nodes: readonly NodePlan[];
   readonly scripts: NodeScripts;
@@ -17,9 +17,9 @@ export interface StartLineInput {
 /**
  * Returns the Node.js arguments that start a node: engine flags, the script, and then PD-style or TiKV-style options.
  */
-export function startLine(input: StartLineInput): string[] {
-  const options = input.node.role === 'pd' ? pdOptions(input) : storeOptions(input);
-  return [...ENGINE, input.scripts[input.node.role], ...options];
+export function buildNodeArguments(input: NodeArgumentsInput): string[] {
+  const options = input.node.role === 'pd' ? buildPdOptions(input) : buildStoreOptions(input);
+  return [...V8_FLAGS, input.scripts[input.node.role], ...options];
 }
 
 /**
@@ -29,9 +29,9 @@ export function startLine(input: StartLineInput): string[] {
  * compiler cuts an idle lab's cost by a third in its first 30 s. Skipping baseline compilation of run-once code cuts
  * start-up work by 20%.
  */
-export const ENGINE = ['--max-semi-space-size=2', '--max-old-space-size=128', '--no-opt', '--sparkplug'];
+export const V8_FLAGS = ['--max-semi-space-size=2', '--max-old-space-size=128', '--no-opt', '--sparkplug'];
 
-function pdOptions({ node, nodes, profile }: StartLineInput): string[] {
+function buildPdOptions({ node, nodes, profile }: NodeArgumentsInput): string[] {
   const group = nodes.filter(({ role }) => role === 'pd');
   return [
     ['--name', node.name],
@@ -44,7 +44,7 @@ function pdOptions({ node, nodes, profile }: StartLineInput): string[] {
   ].flat();
 }
 
-function storeOptions({ node, nodes, profile, shape }: StartLineInput): string[] {
+function buildStoreOptions({ node, nodes, profile, shape }: NodeArgumentsInput): string[] {
   const stores = nodes.filter(({ role }) => role === 'store');
   return [
     ['--name', node.name],

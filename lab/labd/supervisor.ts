@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { MedicError } from '../../src/domain/errors.js';
-import { labPaths, readNodeOptions, type StateFile, writeStateFile } from './files.js';
+import { getLabPaths, readNodeOptions, type StateFile, writeStateFile } from './files.js';
 import { createLabNode, type LabNode } from './node.js';
 import { openNodeLog } from './node-log.js';
-import { identityOf, type NodeRecord, startsWithLabd } from './node-record.js';
+import { getProcessIdentity, type NodeRecord, shouldStartWithLabd } from './node-record.js';
 import { isAlive, type ProcessIdentity, signalProcess } from './process-look.js';
 import type { NodePlan } from './topology.js';
 
@@ -45,9 +45,9 @@ export function createSupervisor<Role extends string>(deps: SupervisorDeps<Role>
     createLabNode({
       plan,
       command: () => [...command(plan), ...readNodeOptions(dir, plan.name)],
-      log: openNodeLog({ file: labPaths(dir).log(plan.name), now }),
+      log: openNodeLog({ file: getLabPaths(dir).log(plan.name), now }),
       now,
-      saved: atRest(saved[plan.name], now()),
+      saved: markFinished(saved[plan.name], now()),
       onChange: persist,
       onStarted,
     }),
@@ -64,7 +64,7 @@ export function createSupervisor<Role extends string>(deps: SupervisorDeps<Role>
     },
     async startAll() {
       const spares = new Set(plans.filter(({ isSpare }) => isSpare).map(({ name }) => name));
-      const isDue = (name: string) => (saved[name] ? startsWithLabd(saved[name]) : !spares.has(name));
+      const isDue = (name: string) => (saved[name] ? shouldStartWithLabd(saved[name]) : !spares.has(name));
       await Promise.all(nodes.filter(({ name }) => isDue(name)).map((node) => node.start()));
     },
     async endAll(options) {
@@ -80,8 +80,8 @@ const LEFTOVER_POLL_MS = 50;
  *
  * @throws MedicError `MEDIC_LAB_FAILED` if one is still running at the deadline.
  */
-export async function endLeftovers({ saved, deadlineMs }: { saved: StateFile; deadlineMs: number }): Promise<void> {
-  const processes = Object.values(saved).flatMap((record) => identityOf(record) ?? []);
+export async function killLeftovers({ saved, deadlineMs }: { saved: StateFile; deadlineMs: number }): Promise<void> {
+  const processes = Object.values(saved).flatMap((record) => getProcessIdentity(record) ?? []);
   for (const process of processes) signalProcess(process, 'SIGKILL');
   for (let waitedMs = 0; processes.some(isAlive); waitedMs += LEFTOVER_POLL_MS) {
     if (waitedMs >= deadlineMs)
@@ -96,7 +96,7 @@ export async function endLeftovers({ saved, deadlineMs }: { saved: StateFile; de
 /**
  * Marks a record as finished. If the previous labd was killed, the record still shows a process that no longer exists.
  */
-function atRest(record: NodeRecord | undefined, at: Date): NodeRecord | undefined {
+function markFinished(record: NodeRecord | undefined, at: Date): NodeRecord | undefined {
   if (record === undefined || record.finishedAt !== null) return record;
   return { ...record, pid: null, processStart: null, finishedAt: at.toISOString() };
 }

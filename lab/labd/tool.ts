@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { writeWhole } from './files.js';
+import { writeFileAtomically } from './files.js';
 
 /** A program available to the operator on a lab's host. */
 export interface Tool {
@@ -11,10 +11,10 @@ export interface Tool {
 
 /** Writes a wrapper script with this run's paths to the lab's `bin` directory. Nothing is written to the project. */
 export function writeTool({ dir, name, command }: Tool): void {
-  const text = `#!/bin/sh\nexec ${command.map(quoted).join(' ')} "$@"\n`;
-  writeWhole({ file: join(dir, 'bin', name), text, mode: 0o755 });
+  const text = `#!/bin/sh\nexec ${command.map(shellQuote).join(' ')} "$@"\n`;
+  writeFileAtomically({ file: join(dir, 'bin', name), text, mode: 0o755 });
 }
 
-function quoted(text: string): string {
+function shellQuote(text: string): string {
   return `'${text.replaceAll("'", "'\\''")}'`;
 }

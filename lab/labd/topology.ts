@@ -64,12 +64,12 @@ export function planNodes({ dir, basePort, shape }: { dir: string; basePort: num
 }
 
 /** Returns the maximum number of stores that fit in a lab's port block alongside `pds` PD members. */
-export function maxStores(pds: number): number {
+export function getMaxStores(pds: number): number {
   return Math.floor((PORTS_PER_LAB - 1) / 2) - pds;
 }
 
 /** Converts a node plan to the topology that clients use. */
-export function topologyOf({
+export function buildTopology({
   dir,
   profile,
   nodes,
@@ -89,13 +89,13 @@ export function topologyOf({
   };
 }
 
-interface Place {
+interface NodeLocation {
   readonly name: string;
   readonly dir: string;
   readonly port: number;
 }
 
-function planPd({ name, dir, port }: Place): NodePlan {
+function planPd({ name, dir, port }: NodeLocation): NodePlan {
   return {
     name,
     role: 'pd',
@@ -106,7 +106,7 @@ function planPd({ name, dir, port }: Place): NodePlan {
   };
 }
 
-function planStore({ name, dir, port }: Place): NodePlan {
+function planStore({ name, dir, port }: NodeLocation): NodePlan {
   return {
     name,
     role: 'store',

@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import type { ProfileName } from '../../src/domain/profile.js';
-import { connectNodes, type LabNodes, needLab } from '../labd/nodes-client.js';
-import { createLimiterHealth, type LimiterHealth } from './health.js';
+import { connectNodes, type LabNodes, requireLab } from '../labd/nodes-client.js';
+import { createLimiterHealthWait, type LimiterHealthWait } from './health.js';
 import type { LimiterShape } from './kind.js';
 import { type LimiterNode, type LimiterRole, planLimiter } from './topology.js';
 
@@ -9,7 +9,7 @@ import { type LimiterNode, type LimiterRole, planLimiter } from './topology.js';
 export interface LimiterLab extends LabNodes<LimiterRole> {
   /** Returns the lab's topology. Works without a running labd. */
   topology(): LimiterTopology;
-  waitHealthy: LimiterHealth;
+  waitHealthy: LimiterHealthWait;
 }
 
 export interface LimiterTopology {
@@ -27,9 +27,9 @@ export interface LimiterTopology {
 export function connectLimiter(folder: string): LimiterLab {
   const dir = resolve(folder);
   const topology = (): LimiterTopology => {
-    const { basePort, profile } = needLab<LimiterShape>(dir, 'rate-limiter');
+    const { basePort, profile } = requireLab<LimiterShape>(dir, 'rate-limiter');
     return { nodes: planLimiter({ dir, basePort }), profile, host: 'lab' };
   };
   topology();
-  return { ...connectNodes<LimiterRole>(dir), topology, waitHealthy: createLimiterHealth(() => topology().nodes) };
+  return { ...connectNodes<LimiterRole>(dir), topology, waitHealthy: createLimiterHealthWait(() => topology().nodes) };
 }

@@ -1,11 +1,11 @@
 import { parseArgs } from 'node:util';
 import { MedicError } from '../../src/domain/errors.js';
-import { needLab } from '../labd/nodes-client.js';
-import { askLimiter } from './ask.js';
-import { type Limits, limitChanges, withLimit } from './limits.js';
-import { readLive, writeLive } from './live.js';
+import { requireLab } from '../labd/nodes-client.js';
+import { fetchLimiterStatus } from './ask.js';
+import { diffLimits, type Limits, withLimit } from './limits.js';
+import { readLiveConfig, writeLiveConfig } from './live.js';
 import { deploy } from './source.js';
-import { ofRole, planLimiter } from './topology.js';
+import { filterByRole, planLimiter } from './topology.js';
 
 const USAGE = `limiterctl: what the nodes of the limiter work by
 
@@ -20,24 +20,28 @@ Exit codes: 0 done, 1 refused.
 
 async function run(dir: string, words: readonly string[]): Promise<string> {
   const [verb, what, ...rest] = words;
-  if (verb === 'revision' && !what) return revisions(dir);
+  if (verb === 'revision' && !what) return describeRevisions(dir);
   if (verb === 'deploy' && what) return `${deploy(dir, what).revision} is at work\n`;
   if (verb !== 'limits') throw new MedicError('MEDIC_USAGE', `there is no ${words.join(' ') || 'verb'}`, USAGE);
-  const { deployed, limits, ...live } = readLive(dir);
-  if (what === 'restore') writeLive(dir, { ...live, deployed, limits: deployed });
-  if (what === 'set') writeLive(dir, { ...live, deployed, limits: changed(limits, rest) });
-  const changes = limitChanges(deployed, readLive(dir).limits).map(({ key, was, now }) => `${key}: ${now}, was ${was}`);
+  const { deployed, limits, ...live } = readLiveConfig(dir);
+  if (what === 'restore') writeLiveConfig(dir, { ...live, deployed, limits: deployed });
+  if (what === 'set') writeLiveConfig(dir, { ...live, deployed, limits: applyLimitChange(limits, rest) });
+  const changes = diffLimits(deployed, readLiveConfig(dir).limits).map(
+    ({ key, was, now }) => `${key}: ${now}, was ${was}`,
+  );
   return `${changes.join('\n') || `as in revision ${live.revision}`}\n`;
 }
 
-async function revisions(dir: string): Promise<string> {
-  const { basePort } = needLab(dir, 'rate-limiter');
-  const nodes = ofRole(planLimiter({ dir, basePort }), 'limiter').filter(({ isSpare }) => !isSpare);
-  const lines = nodes.map(async (node) => `${node.name} ${(await askLimiter(node))?.revision ?? 'does not answer'}\n`);
+async function describeRevisions(dir: string): Promise<string> {
+  const { basePort } = requireLab(dir, 'rate-limiter');
+  const nodes = filterByRole(planLimiter({ dir, basePort }), 'limiter').filter(({ isSpare }) => !isSpare);
+  const lines = nodes.map(
+    async (node) => `${node.name} ${(await fetchLimiterStatus(node))?.revision ?? 'does not answer'}\n`,
+  );
   return (await Promise.all(lines)).join('');
 }
 
-function changed(limits: Limits, [key = '', text = '']: readonly string[]): Limits {
+function applyLimitChange(limits: Limits, [key = '', text = '']: readonly string[]): Limits {
   try {
     return withLimit(limits, key, text);
   } catch (error) {

@@ -1,11 +1,11 @@
 import { fileURLToPath } from 'node:url';
 import type { LabKind } from '../labd/kind.js';
-import { ENGINE } from '../labd/start-line.js';
+import { V8_FLAGS } from '../labd/start-line.js';
 import { writeTool } from '../labd/tool.js';
 import type { RedisProgram } from '../redis/program.js';
-import { confFile, writeRedisConfs } from './redis-conf.js';
-import { makeSource } from './source.js';
-import { type LimiterNode, type LimiterRole, linkPort, ofRole, planLimiter, portOf } from './topology.js';
+import { getConfPath, writeRedisConfs } from './redis-conf.js';
+import { createSourceRepository } from './source.js';
+import { filterByRole, getLinkPort, getNodePort, type LimiterNode, type LimiterRole, planLimiter } from './topology.js';
 
 /** The rate limiter lab has a fixed size. */
 export type LimiterShape = Readonly<Record<string, never>>;
@@ -18,54 +18,60 @@ const SCRIPTS = {
 };
 
 /** Lab type for the rate limiter on a real Redis. */
-export const limiterKind = ({ server, cli }: RedisProgram): LabKind<LimiterShape, LimiterRole> => ({
+export const createLimiterLabKind = ({ server, cli }: RedisProgram): LabKind<LimiterShape, LimiterRole> => ({
   subject: 'rate-limiter',
   usualShape: {},
   plan: planLimiter,
   command(node, { dir, nodes }) {
-    if (node.role === 'redis') return [server, confFile(dir, node)];
-    if (node.role === 'sentinel') return [server, confFile(dir, node), '--sentinel'];
-    return [process.execPath, ...ENGINE, scriptAt(SCRIPTS[node.role]), ...optionsOf(node, { dir, nodes })];
+    if (node.role === 'redis') return [server, getConfPath(dir, node)];
+    if (node.role === 'sentinel') return [server, getConfPath(dir, node), '--sentinel'];
+    return [
+      process.execPath,
+      ...V8_FLAGS,
+      resolveScript(SCRIPTS[node.role]),
+      ...buildNodeOptions(node, { dir, nodes }),
+    ];
   },
   prepare(lab) {
     writeRedisConfs(lab);
-    makeSource(lab.dir);
+    createSourceRepository(lab.dir);
     writeTool({ dir: lab.dir, name: 'redis-cli', command: [cli] });
     writeTool({
       dir: lab.dir,
       name: 'limiterctl',
-      command: [process.execPath, scriptAt('./ctl.js'), '--lab', lab.dir],
+      command: [process.execPath, resolveScript('./ctl.js'), '--lab', lab.dir],
     });
   },
 });
 
-const scriptAt = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
+const resolveScript = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
 
-interface Around {
+interface LabContext {
   readonly dir: string;
   readonly nodes: readonly LimiterNode[];
 }
 
-function optionsOf(node: LimiterNode, { dir, nodes }: Around): readonly string[] {
-  const [links, sentinels] = [`--links=${linksIn(nodes)}`, `--sentinels=${portsOf(nodes, 'sentinel')}`];
-  const listen = `--listen=${portOf(node)}`;
+function buildNodeOptions(node: LimiterNode, { dir, nodes }: LabContext): readonly string[] {
+  const [links, sentinels] = [`--links=${formatLinks(nodes)}`, `--sentinels=${formatPorts(nodes, 'sentinel')}`];
+  const listen = `--listen=${getNodePort(node)}`;
   switch (node.role) {
     case 'link':
       return [links];
     case 'limiter':
       return [`--name=${node.name}`, listen, `--lab=${dir}`, sentinels, links];
     case 'clients':
-      return [listen, `--nodes=${portsOf(nodes, 'limiter')}`, ...(node.isSpare ? ['--flood'] : [])];
+      return [listen, `--nodes=${formatPorts(nodes, 'limiter')}`, ...(node.isSpare ? ['--flood'] : [])];
     default:
       return [sentinels];
   }
 }
 
-const portsOf = (nodes: readonly LimiterNode[], role: LimiterRole): string => ofRole(nodes, role).map(portOf).join();
+const formatPorts = (nodes: readonly LimiterNode[], role: LimiterRole): string =>
+  filterByRole(nodes, role).map(getNodePort).join();
 
-function linksIn(nodes: readonly LimiterNode[]): string {
-  const [link] = ofRole(nodes, 'link');
-  return ofRole(nodes, 'redis')
-    .map((redis, index) => `${portOf(redis)}=${link ? linkPort(link, index) : 0}`)
+function formatLinks(nodes: readonly LimiterNode[]): string {
+  const [link] = filterByRole(nodes, 'link');
+  return filterByRole(nodes, 'redis')
+    .map((redis, index) => `${getNodePort(redis)}=${link ? getLinkPort(link, index) : 0}`)
     .join();
 }

@@ -1,22 +1,25 @@
 /** Named counters over the last two seconds. */
-export interface Lately<Name extends string> {
+export interface RecentCounters<Name extends string> {
   add(name: Name, by?: number): void;
-  /** Returns the sums for the current second and the {@link SPAN_S} seconds before it. */
+  /** Returns the sums for the current second and the {@link WINDOW_S} seconds before it. */
   sums(): Readonly<Record<Name, number>>;
 }
 
 /** Number of past seconds included. It is small so that a problem that has ended does not appear to continue. */
-export const SPAN_S = 1;
+export const WINDOW_S = 1;
 
 /**
  * Creates the counters.
  *
  * @param now - A monotonic clock in milliseconds.
  */
-export function countLately<Name extends string>(names: readonly Name[], now: () => number): Lately<Name> {
+export function createRecentCounters<Name extends string>(
+  names: readonly Name[],
+  now: () => number,
+): RecentCounters<Name> {
   const nothing = () => Object.fromEntries(names.map((name) => [name, 0])) as Record<Name, number>;
   const seconds = new Map<number, Record<Name, number>>();
-  const oldest = () => Math.floor(now() / 1_000) - SPAN_S;
+  const oldest = () => Math.floor(now() / 1_000) - WINDOW_S;
   return {
     add(name, by = 1) {
       const second = Math.floor(now() / 1_000);

@@ -3,7 +3,7 @@ import type { ProfileName } from '../../src/domain/profile.js';
 import { type LaunchedDaemon, launchDaemon } from '../labd/daemon.js';
 import { connectLimiter, type LimiterLab } from './client.js';
 
-export interface LimiterLaunch {
+export interface LimiterLaunchOptions {
   readonly dir: string;
   /** @default 'fast' */
   readonly profile?: ProfileName;
@@ -12,7 +12,11 @@ export interface LimiterLaunch {
 }
 
 /** Starts the labd of a rate limiter lab. */
-export function launchLimiter({ dir: folder, profile, leash = 'pipe' }: LimiterLaunch): LaunchedDaemon<LimiterLab> {
+export function launchLimiter({
+  dir: folder,
+  profile,
+  leash = 'pipe',
+}: LimiterLaunchOptions): LaunchedDaemon<LimiterLab> {
   const dir = resolve(folder);
   const args = ['--dir', dir, ...(profile ? ['--profile', profile] : [])];
   return launchDaemon({ dir, script: 'lab/limiter/main.ts', args, leash, connect: connectLimiter });

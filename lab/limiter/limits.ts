@@ -7,7 +7,7 @@ export interface Limits {
 }
 
 /** Returns a key's own limit, falling back to its group's limit and then the default. */
-export const limitOf = ({ keys, default: usual }: Limits, key: string): Limit =>
+export const getLimit = ({ keys, default: usual }: Limits, key: string): Limit =>
   keys[key] ?? keys[`${key.split(':', 1)[0]}:*`] ?? usual;
 
 /** A changed limit. Values have the form `10/1000ms`, or `-` if the key has no limit of its own. */
@@ -17,23 +17,23 @@ export interface LimitChange {
   readonly now: string;
 }
 
-export function limitChanges(was: Limits, now: Limits): readonly LimitChange[] {
+export function diffLimits(was: Limits, now: Limits): readonly LimitChange[] {
   const all = (limits: Limits): Readonly<Record<string, Limit>> => ({ default: limits.default, ...limits.keys });
   const [before, after] = [all(was), all(now)];
   const keys = [...new Set([...Object.keys(before), ...Object.keys(after)])].sort();
-  const changes = keys.map((key) => ({ key, was: textOf(before[key]), now: textOf(after[key]) }));
+  const changes = keys.map((key) => ({ key, was: formatLimit(before[key]), now: formatLimit(after[key]) }));
   return changes.filter((change) => change.was !== change.now);
 }
 
 /** Returns a copy of the limits with one key's limit replaced. Throws if `text` is not a valid limit. */
 export function withLimit({ default: usual, keys }: Limits, key: string, text: string): Limits {
   const { [key]: _, ...others } = keys;
-  return { default: usual, keys: text === '-' ? others : { ...others, [key]: limitIn(text) } };
+  return { default: usual, keys: text === '-' ? others : { ...others, [key]: parseLimit(text) } };
 }
 
-const textOf = (limit: Limit | undefined): string => (limit ? `${limit.limit}/${limit.windowMs}ms` : '-');
+const formatLimit = (limit: Limit | undefined): string => (limit ? `${limit.limit}/${limit.windowMs}ms` : '-');
 
-function limitIn(text: string): Limit {
+function parseLimit(text: string): Limit {
   const [, limit, windowMs] = /^(\d{1,9})\/([1-9]\d{0,8})ms$/.exec(text) ?? [];
   if (limit === undefined) throw new Error(`${text} is no limit like 10/1000ms`);
   return { limit: Number(limit), windowMs: Number(windowMs) };

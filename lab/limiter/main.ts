@@ -2,8 +2,8 @@ import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { startLabd } from '../labd/labd.js';
 import { runLabd } from '../labd/run.js';
-import { redisProgram } from '../redis/program.js';
-import { limiterKind } from './kind.js';
+import { resolveRedisProgram } from '../redis/program.js';
+import { createLimiterLabKind } from './kind.js';
 
 /** Daemon for a rate limiter lab: `main.js --dir LAB [--profile fast|real] [--detach]`. */
 const { values } = parseArgs({
@@ -17,7 +17,7 @@ const { values } = parseArgs({
 await runLabd(() => ({
   leash: values.detach ? 'none' : 'pipe',
   start: async () =>
-    startLabd(limiterKind(await redisProgram()), {
+    startLabd(createLimiterLabKind(await resolveRedisProgram()), {
       dir: resolve(values.dir),
       profile: values.profile === 'real' ? 'real' : 'fast',
       wished: {},

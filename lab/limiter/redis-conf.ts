@@ -1,11 +1,12 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ProfileName } from '../../src/domain/profile.js';
-import { writeWhole } from '../labd/files.js';
+import { writeFileAtomically } from '../labd/files.js';
 import { LOOPBACK } from '../labd/topology.js';
-import { type LimiterNode, ofRole, PRIMARY, portOf } from './topology.js';
+import { filterByRole, getNodePort, type LimiterNode, PRIMARY_NAME } from './topology.js';
 
-export const confFile = (dir: string, { name }: Pick<LimiterNode, 'name'>): string => join(dir, 'conf', `${name}.conf`);
+export const getConfPath = (dir: string, { name }: Pick<LimiterNode, 'name'>): string =>
+  join(dir, 'conf', `${name}.conf`);
 
 export interface RedisLab {
   readonly dir: string;
@@ -18,30 +19,34 @@ export interface RedisLab {
  * preserved, because both programs record the current primary in them.
  */
 export function writeRedisConfs({ dir, profile, nodes }: RedisLab): void {
-  const [redis, sentinels] = [ofRole(nodes, 'redis'), ofRole(nodes, 'sentinel')];
+  const [redis, sentinels] = [filterByRole(nodes, 'redis'), filterByRole(nodes, 'sentinel')];
   const all = [...redis, ...sentinels];
-  if (all.every((node) => isWrittenFor(confFile(dir, node), portOf(node)))) return;
+  if (all.every((node) => isWrittenFor(getConfPath(dir, node), getNodePort(node)))) return;
   const [first, ...others] = redis;
   if (!first) return;
   const write = (node: LimiterNode, lines: readonly string[]) =>
-    writeWhole({ file: confFile(dir, node), text: `${[...common(node), ...lines].join('\n')}\n`, mode: 0o600 });
-  write(first, REDIS);
-  for (const node of others) write(node, [...REDIS, `replicaof ${LOOPBACK} ${portOf(first)}`]);
-  for (const node of sentinels) write(node, sentinel(first, profile));
+    writeFileAtomically({
+      file: getConfPath(dir, node),
+      text: `${[...buildCommonConf(node), ...lines].join('\n')}\n`,
+      mode: 0o600,
+    });
+  write(first, REDIS_CONF);
+  for (const node of others) write(node, [...REDIS_CONF, `replicaof ${LOOPBACK} ${getNodePort(first)}`]);
+  for (const node of sentinels) write(node, buildSentinelConf(first, profile));
 }
 
 function isWrittenFor(file: string, port: number): boolean {
   return existsSync(file) && readFileSync(file, 'utf8').split('\n').includes(`port ${port}`);
 }
 
-const common = (node: LimiterNode): readonly string[] => [
-  `port ${portOf(node)}`,
+const buildCommonConf = (node: LimiterNode): readonly string[] => [
+  `port ${getNodePort(node)}`,
   `bind ${LOOPBACK}`,
   `dir ${JSON.stringify(node.dataDir)}`,
 ];
 
 /** Persistence is off, so data is lost when a Redis process exits unless another server has a copy. */
-const REDIS = [
+const REDIS_CONF = [
   'save ""',
   'appendonly no',
   'maxmemory 64mb',
@@ -53,8 +58,8 @@ const REDIS = [
 /** Sentinel's default is 30 s, but most deployments that depend on it use a few seconds. */
 const DOWN_AFTER_MS: Readonly<Record<ProfileName, number>> = { fast: 2_000, real: 10_000 };
 
-const sentinel = (primary: LimiterNode, profile: ProfileName): readonly string[] => [
-  `sentinel monitor ${PRIMARY} ${LOOPBACK} ${portOf(primary)} 2`,
-  `sentinel down-after-milliseconds ${PRIMARY} ${DOWN_AFTER_MS[profile]}`,
-  `sentinel failover-timeout ${PRIMARY} ${5 * DOWN_AFTER_MS[profile]}`,
+const buildSentinelConf = (primary: LimiterNode, profile: ProfileName): readonly string[] => [
+  `sentinel monitor ${PRIMARY_NAME} ${LOOPBACK} ${getNodePort(primary)} 2`,
+  `sentinel down-after-milliseconds ${PRIMARY_NAME} ${DOWN_AFTER_MS[profile]}`,
+  `sentinel failover-timeout ${PRIMARY_NAME} ${5 * DOWN_AFTER_MS[profile]}`,
 ];

@@ -1,5 +1,5 @@
 import type { Limits } from './limits.js';
-import { BLOCKED, type Limit, TENANTS } from './tenants.js';
+import { BLOCKED_LIMIT, type Limit, TENANTS } from './tenants.js';
 
 /** A deployable revision and the files that a node loads from it. */
 export interface Revision {
@@ -18,7 +18,7 @@ export interface Revision {
  * the limit and a call ID. The script returns whether the call is allowed and, if not, the milliseconds until the next
  * one will be.
  */
-const windowScript = (
+const buildWindowScript = (
   isFull: string,
 ): string => `-- Sliding window: remembers each call that was let through for as long as it counts.
 local now, window, limit = tonumber(ARGV[1]), tonumber(ARGV[2]), tonumber(ARGV[3])
@@ -33,12 +33,12 @@ redis.call('PEXPIRE', KEYS[1], window)
 return {1, 0}
 `;
 
-const agreed = ({ limit, windowMs }: Limit): Limit => ({ limit, windowMs });
+const pickLimit = ({ limit, windowMs }: Limit): Limit => ({ limit, windowMs });
 
-const limits = (keys: readonly (Limit & { readonly key: string })[]): string => {
+const renderLimitsFile = (keys: readonly (Limit & { readonly key: string })[]): string => {
   const all: Limits = {
     default: { limit: 10, windowMs: 1_000 },
-    keys: Object.fromEntries(keys.map((one) => [one.key, agreed(one)])),
+    keys: Object.fromEntries(keys.map((one) => [one.key, pickLimit(one)])),
   };
   return `${JSON.stringify(all, null, 2)}\n`;
 };
@@ -47,16 +47,16 @@ const limits = (keys: readonly (Limit & { readonly key: string })[]): string => 
 export const REVISIONS: readonly Revision[] = [
   {
     subject: 'A sliding window for each key',
-    files: { 'window.lua': windowScript('>='), 'limits.json': limits(TENANTS) },
+    files: { 'window.lua': buildWindowScript('>='), 'limits.json': renderLimitsFile(TENANTS) },
   },
   {
     subject: 'Blocked keys are refused for a day',
-    files: { 'window.lua': windowScript('>='), 'limits.json': limits([...TENANTS, BLOCKED]) },
+    files: { 'window.lua': buildWindowScript('>='), 'limits.json': renderLimitsFile([...TENANTS, BLOCKED_LIMIT]) },
     isFirst: true,
   },
   {
     subject: 'Count the newest call, too',
-    files: { 'window.lua': windowScript('>'), 'limits.json': limits([...TENANTS, BLOCKED]) },
+    files: { 'window.lua': buildWindowScript('>'), 'limits.json': renderLimitsFile([...TENANTS, BLOCKED_LIMIT]) },
     tag: 'off-by-one',
   },
 ];

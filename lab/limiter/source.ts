@@ -2,18 +2,18 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { MedicError } from '../../src/domain/errors.js';
-import { type Live, liveFrom, writeLive } from './live.js';
+import { buildLiveConfig, type LiveConfig, writeLiveConfig } from './live.js';
 import { REVISIONS } from './revisions.js';
 
 /** Returns the path of the repository from which the service is deployed. */
-export const sourceDir = (dir: string): string => join(dir, 'source');
+export const getSourceDir = (dir: string): string => join(dir, 'source');
 
 /**
  * Creates the repository with its history and deploys the initial revision, unless the repository already exists.
  * Requires `git`.
  */
-export function makeSource(dir: string): void {
-  const folder = sourceDir(dir);
+export function createSourceRepository(dir: string): void {
+  const folder = getSourceDir(dir);
   if (existsSync(join(folder, '.git'))) return;
   mkdirSync(folder, { recursive: true });
   git(dir, 'init', '--quiet');
@@ -31,11 +31,11 @@ export function makeSource(dir: string): void {
  *
  * @throws MedicError `MEDIC_USAGE` if the revision is not in the repository.
  */
-export function deploy(dir: string, revision: string): Live {
-  const commit = commitOf(dir, revision);
+export function deploy(dir: string, revision: string): LiveConfig {
+  const commit = resolveCommit(dir, revision);
   const file = (name: string) => git(dir, 'show', `${commit}:${name}`);
-  const live = liveFrom(commit, { 'window.lua': file('window.lua'), 'limits.json': file('limits.json') });
-  writeLive(dir, live);
+  const live = buildLiveConfig(commit, { 'window.lua': file('window.lua'), 'limits.json': file('limits.json') });
+  writeLiveConfig(dir, live);
   return live;
 }
 
@@ -44,12 +44,12 @@ export function deploy(dir: string, revision: string): Live {
  *
  * @throws MedicError `MEDIC_USAGE` if the revision is not in the repository.
  */
-export const commitOf = (dir: string, revision: string): string =>
+export const resolveCommit = (dir: string, revision: string): string =>
   git(dir, 'rev-parse', '--verify', '--quiet', '--end-of-options', `${revision}^{commit}`).trim();
 
 /** Ignores the user's Git configuration, including hooks, identity and signing. */
-const ALONE = { GIT_CONFIG_GLOBAL: '/dev/null', GIT_CONFIG_SYSTEM: '/dev/null' };
-const AUTHOR = [
+const ISOLATED_GIT_ENV = { GIT_CONFIG_GLOBAL: '/dev/null', GIT_CONFIG_SYSTEM: '/dev/null' };
+const GIT_CONFIG_ARGS = [
   '-c',
   'user.name=Limiter team',
   '-c',
@@ -61,8 +61,8 @@ const AUTHOR = [
 function git(dir: string, ...args: readonly string[]): string {
   try {
     const { PATH } = process.env;
-    return execFileSync('git', ['-C', sourceDir(dir), ...AUTHOR, ...args], {
-      env: { PATH, ...ALONE },
+    return execFileSync('git', ['-C', getSourceDir(dir), ...GIT_CONFIG_ARGS, ...args], {
+      env: { PATH, ...ISOLATED_GIT_ENV },
       encoding: 'utf8',
       stdio: ['ignore', 'pipe', 'pipe'],
     });

@@ -10,24 +10,25 @@ export interface Tenant extends Limit {
   readonly perSecond: number;
 }
 
-export const keepsToIt = ({ limit, windowMs, perSecond }: Tenant): boolean => (perSecond * windowMs) / 1_000 <= limit;
+export const isWithinLimit = ({ limit, windowMs, perSecond }: Tenant): boolean =>
+  (perSecond * windowMs) / 1_000 <= limit;
 
 const DAY_MS = 86_400_000;
 
-const ordinary = (key: string): Tenant => ({ key, limit: 10, windowMs: 1_000, perSecond: 4 });
+const buildOrdinaryTenant = (key: string): Tenant => ({ key, limit: 10, windowMs: 1_000, perSecond: 4 });
 
 /**
  * Six tenants stay within their limits. One calls at 30 times its limit and is refused from the nodes' caches. One soon
  * uses up its daily quota, which Redis must not forget.
  */
 export const TENANTS: readonly Tenant[] = [
-  ...['acme', 'birch', 'cobalt', 'dune', 'ember', 'fjord'].map(ordinary),
+  ...['acme', 'birch', 'cobalt', 'dune', 'ember', 'fjord'].map(buildOrdinaryTenant),
   { key: 'scraper', limit: 5, windowMs: 1_000, perSecond: 150 },
   { key: 'trial', limit: 20, windowMs: DAY_MS, perSecond: 1 },
 ];
 
 /** Blocks all calls for keys that start with `blocked:`. */
-export const BLOCKED: Limit & { readonly key: string } = { key: 'blocked:*', limit: 0, windowMs: DAY_MS };
+export const BLOCKED_LIMIT: Limit & { readonly key: string } = { key: 'blocked:*', limit: 0, windowMs: DAY_MS };
 
 /** The tenant that the flooding client uses. */
-export const FLOOD: Tenant = { key: 'flood', limit: 10, windowMs: 1_000, perSecond: 150 };
+export const FLOOD_TENANT: Tenant = { key: 'flood', limit: 10, windowMs: 1_000, perSecond: 150 };

@@ -11,11 +11,11 @@ export type LimiterRole = 'redis' | 'sentinel' | 'link' | 'limiter' | 'clients' 
 export type LimiterNode = NodePlan<LimiterRole>;
 
 /** The name under which Sentinel monitors the primary. */
-export const PRIMARY = 'limits';
+export const PRIMARY_NAME = 'limits';
 
-const REDIS = 2;
-const SENTINELS = 3;
-const LIMITERS = 3;
+const REDIS_COUNT = 2;
+const SENTINEL_COUNT = 3;
+const LIMITER_COUNT = 3;
 
 /**
  * Plans the lab's nodes. Three are spares: `limiter-3` for scaling out, `clients-1` for flooding the service and
@@ -35,11 +35,11 @@ export function planLimiter({ dir, basePort }: { readonly dir: string; readonly 
     number,
   ];
   return [
-    ...range(REDIS).map((index) => place('redis', index, redis + index)),
-    ...range(SENTINELS).map((index) => place('sentinel', index, sentinel + index)),
+    ...range(REDIS_COUNT).map((index) => place('redis', index, redis + index)),
+    ...range(SENTINEL_COUNT).map((index) => place('sentinel', index, sentinel + index)),
     place('link', 0, link),
-    ...range(LIMITERS).map((index) => place('limiter', index, limiter + index)),
-    spare(place('limiter', LIMITERS, limiter + LIMITERS)),
+    ...range(LIMITER_COUNT).map((index) => place('limiter', index, limiter + index)),
+    spare(place('limiter', LIMITER_COUNT, limiter + LIMITER_COUNT)),
     place('clients', 0, clients),
     spare(place('clients', 1, clients + 1)),
     spare(place('job', 0, clients + 2)),
@@ -47,11 +47,11 @@ export function planLimiter({ dir, basePort }: { readonly dir: string; readonly 
 }
 
 /** Returns the link's port for a Redis server. The link has one per server, counting up from its own port. */
-export const linkPort = (link: LimiterNode, redis: number): number => portOf(link) + redis;
+export const getLinkPort = (link: LimiterNode, redis: number): number => getNodePort(link) + redis;
 
-export const portOf = ({ address }: Pick<LimiterNode, 'address'>): number => Number(address.split(':').at(-1));
+export const getNodePort = ({ address }: Pick<LimiterNode, 'address'>): number => Number(address.split(':').at(-1));
 
-export const ofRole = (nodes: readonly LimiterNode[], role: LimiterRole): readonly LimiterNode[] =>
+export const filterByRole = (nodes: readonly LimiterNode[], role: LimiterRole): readonly LimiterNode[] =>
   nodes.filter((node) => node.role === role);
 
 const range = (count: number): number[] => Array.from({ length: count }, (_, index) => index);

@@ -4,14 +4,14 @@ import { MedicError } from '../../src/domain/errors.js';
 import { parseUnitStatus } from '../../subjects/shared/processes/systemd/show.js';
 import type { Lab } from '../labd/client.js';
 import { createHealthWait } from '../labd/health.js';
-import { lookAtProcess, signalProcess } from '../labd/process-look.js';
+import { readProcessStatus, signalProcess } from '../labd/process-look.js';
 import type { NodeReport } from '../labd/report.js';
-import { type NodePlan, topologyOf } from '../labd/topology.js';
-import { deploymentOf, planCluster } from './cluster.js';
-import { hostsOf, inside } from './inside.js';
-import { rootOf } from './machine.js';
-import { initOf, outerPidOf } from './processes.js';
-import { needRunning, readRecord } from './record.js';
+import { buildTopology, type NodePlan } from '../labd/topology.js';
+import { getDeployment, planCluster } from './cluster.js';
+import { createLabHosts, runInMachine } from './inside.js';
+import { getMachineRoot } from './machine.js';
+import { findInitPid, toHostPid } from './processes.js';
+import { readMachinesRecord, requireRunningMachines } from './record.js';
 
 /**
  * Creates a standard lab client for a cluster on machines. It enters them through kernel namespaces rather than the SSH
@@ -19,33 +19,34 @@ import { needRunning, readRecord } from './record.js';
  */
 export function connectMachines(folder: string): Lab {
   const dir = resolve(folder);
-  const record = () => readRecord(dir) ?? needRunning(dir);
+  const record = () => readMachinesRecord(dir) ?? requireRunningMachines(dir);
   const plans = () => planCluster(record());
-  const topology = () => topologyOf({ dir, profile: record().profile, nodes: plans() });
+  const topology = () => buildTopology({ dir, profile: record().profile, nodes: plans() });
   const planOf = (name: string): NodePlan => {
     const found = plans().find((node) => node.name === name);
     if (found) return found;
     throw new MedicError('MEDIC_LAB_UNKNOWN_NODE', `there is no node ${name}`, 'See `./medic lab status --machines`.');
   };
-  const inspect = async (name: string) => reportOn(dir, planOf(name));
-  const unit = (verb: string, name: string) => inside(dir, name, ['systemctl', verb, deploymentOf(planOf(name)).unit]);
+  const inspect = async (name: string) => fetchNodeReport(dir, planOf(name));
+  const unit = (verb: string, name: string) =>
+    runInMachine(dir, name, ['systemctl', verb, getDeployment(planOf(name)).unit]);
   const file = (name: string, path: 'logFile' | 'optionsFile') =>
-    join(rootOf(dir, name), deploymentOf(planOf(name))[path]);
+    join(getMachineRoot(dir, name), getDeployment(planOf(name))[path]);
   return {
     dir,
     restartsNodes: true,
     topology,
     inspect,
-    options: (node) => linesOf(readFileSync(file(node, 'optionsFile'), 'utf8')),
+    options: (node) => splitLines(readFileSync(file(node, 'optionsFile'), 'utf8')),
     configure: (node, options) => writeFileSync(file(node, 'optionsFile'), options.map((one) => `${one}\n`).join('')),
     waitHealthy: createHealthWait({ topology, regions: () => (record().tikvServer ? null : record().shape.regions) }),
     async identity() {
-      const { labId, keeper } = needRunning(dir);
+      const { labId, keeper } = requireRunningMachines(dir);
       return { labId, dir, pid: keeper.pid };
     },
     async ps() {
-      needRunning(dir);
-      return Promise.all(plans().map((node) => reportOn(dir, node)));
+      requireRunningMachines(dir);
+      return Promise.all(plans().map((node) => fetchNodeReport(dir, node)));
     },
     async start(name) {
       const before = await inspect(name);
@@ -65,19 +66,19 @@ export function connectMachines(folder: string): Lab {
       const isThere = pid !== null && signalProcess({ pid, start: processStart ?? '' }, 'SIGCONT') === 'sent';
       return { outcome: isThere ? 'resumed' : 'not-running', node: await inspect(name) };
     },
-    hosts: hostsOf(dir),
-    logs: async (name, { tail = 1_000 } = {}) => linesOf(readFileSync(file(name, 'logFile'), 'utf8')).slice(-tail),
+    hosts: createLabHosts(dir),
+    logs: async (name, { tail = 1_000 } = {}) => splitLines(readFileSync(file(name, 'logFile'), 'utf8')).slice(-tail),
     async leaveDown(name) {
-      const folder = `/run/systemd/system/${deploymentOf(planOf(name)).unit}.service.d`;
+      const folder = `/run/systemd/system/${getDeployment(planOf(name)).unit}.service.d`;
       const script = `mkdir -p ${folder} && printf '[Service]\\nRestart=no\\n' > ${folder}/lab.conf && systemctl daemon-reload`;
-      await inside(dir, name, ['sh', '-c', script]);
+      await runInMachine(dir, name, ['sh', '-c', script]);
     },
   };
 }
 
-const linesOf = (text: string): readonly string[] & string[] => text.split('\n').filter((line) => line !== '');
+const splitLines = (text: string): readonly string[] & string[] => text.split('\n').filter((line) => line !== '');
 
-const SHOWN = [
+const UNIT_PROPERTIES = [
   ...['Id', 'LoadState', 'ActiveState', 'Result', 'MainPID', 'NRestarts'],
   ...['ExecMainStartTimestamp', 'ExecMainExitTimestamp', 'ExecMainCode', 'ExecMainStatus'],
 ].join();
@@ -87,13 +88,13 @@ const SHOWN = [
  *
  * @throws MedicError `MEDIC_LAB_FAILED` if the machine is off or the unit has never run.
  */
-async function reportOn(dir: string, node: NodePlan): Promise<NodeReport> {
-  const { unit } = deploymentOf(node);
-  const shown = await inside(dir, node.name, ['env', 'TZ=UTC', 'systemctl', 'show', unit, '-p', SHOWN]);
+async function fetchNodeReport(dir: string, node: NodePlan): Promise<NodeReport> {
+  const { unit } = getDeployment(node);
+  const shown = await runInMachine(dir, node.name, ['env', 'TZ=UTC', 'systemctl', 'show', unit, '-p', UNIT_PROPERTIES]);
   const status = parseUnitStatus(shown, unit, () => null);
   if (typeof status === 'string') throw new MedicError('MEDIC_LAB_FAILED', `${node.name}: ${status}`);
-  const pid = status.pid === null ? null : (outerPidOf(initOf(dir, node.name) ?? 0, status.pid) ?? null);
-  const look = pid === null ? undefined : lookAtProcess(pid);
+  const pid = status.pid === null ? null : (toHostPid(findInitPid(dir, node.name) ?? 0, status.pid) ?? null);
+  const look = pid === null ? undefined : readProcessStatus(pid);
   return {
     ...node,
     state: status.state === 'running' && look?.state === 'T' ? 'paused' : status.state,

@@ -1,12 +1,12 @@
 import { join } from 'node:path';
 import type { ProfileName } from '../../src/domain/profile.js';
 import { packageRoot } from '../../src/util/package-root.js';
-import { ENGINE, startLine } from '../labd/start-line.js';
+import { buildNodeArguments, V8_FLAGS } from '../labd/start-line.js';
 import type { LabShape, NodePlan } from '../labd/topology.js';
 import type { MachinePlan } from './machine.js';
 
 /** Specification of a cluster on machines. */
-export interface ClusterWish {
+export interface MachineClusterSpec {
   readonly profile: ProfileName;
   readonly shape: LabShape;
   /**
@@ -35,22 +35,22 @@ export interface Deployment {
 
 const PORTS = { pd: 2379, store: 20_160, status: 20_180 } as const;
 
-export function deploymentOf({ role }: Pick<NodePlan, 'role'>): Deployment {
-  const kind = kindOf(role);
+export function getDeployment({ role }: Pick<NodePlan, 'role'>): Deployment {
+  const kind = getComponentName(role);
   const unit = `${kind}-${PORTS[role]}`;
   const folder = `/tidb-deploy/${unit}`;
   return { unit, folder, logFile: `${folder}/log/${kind}.log`, optionsFile: `${folder}/conf/options` };
 }
 
-const kindOf = (role: NodePlan['role']): 'pd' | 'tikv' => (role === 'pd' ? 'pd' : 'tikv');
+const getComponentName = (role: NodePlan['role']): 'pd' | 'tikv' => (role === 'pd' ? 'pd' : 'tikv');
 
 /** Plans a cluster's nodes, each on a machine of the same name. `prefix` is the lab's network prefix. */
 export function planCluster({ prefix, shape }: { readonly prefix: string; readonly shape: LabShape }): NodePlan[] {
   const place = (role: NodePlan['role'], index: number) => ({
-    name: `${kindOf(role)}-${index}`,
+    name: `${getComponentName(role)}-${index}`,
     role,
     host: `${prefix}.${(role === 'pd' ? 11 : 21) + index}`,
-    dataDir: `/tidb-data/${deploymentOf({ role }).unit}`,
+    dataDir: `/tidb-data/${getDeployment({ role }).unit}`,
   });
   const pds = Array.from({ length: shape.pds }, (_, index) => place('pd', index));
   const stores = Array.from({ length: shape.stores }, (_, index) => place('store', index));
@@ -70,69 +70,80 @@ export function planCluster({ prefix, shape }: { readonly prefix: string; readon
 }
 
 /** Plans a cluster's machines, plus one for its clients. */
-export const machinesFor = (nodes: readonly NodePlan[], prefix: string, wish: ClusterWish): readonly MachinePlan[] => [
+export const planMachines = (
+  nodes: readonly NodePlan[],
+  prefix: string,
+  wish: MachineClusterSpec,
+): readonly MachinePlan[] => [
   ...nodes.map((node) => ({
     name: node.name,
     address: node.address.slice(0, node.address.lastIndexOf(':')),
-    ...deployed(node, nodes, wish),
+    ...planNodeDeployment(node, nodes, wish),
   })),
-  clientsMachine(nodes, prefix, wish),
+  planClientsMachine(nodes, prefix, wish),
 ];
 
 /** Returns the URL at which the cluster's clients report their results. */
-export const clientsUrl = (prefix: string): string => `http://${prefix}.10:${CLIENTS_PORT}`;
+export const getClientsUrl = (prefix: string): string => `http://${prefix}.10:${CLIENTS_PORT}`;
 const CLIENTS_PORT = 9180;
 
-function clientsMachine(
+function planClientsMachine(
   nodes: readonly NodePlan[],
   prefix: string,
-  { requestsPerSecond = 100 }: ClusterWish,
+  { requestsPerSecond = 100 }: MachineClusterSpec,
 ): MachinePlan {
   const node = '/usr/local/bin/node';
   const pd = nodes.flatMap(({ clientUrl }) => clientUrl ?? []).join();
   const options = ['--pd', pd, '--listen', `0.0.0.0:${CLIENTS_PORT}`, '--rate', String(requestsPerSecond)];
-  const words = [node, ...ENGINE, `${MEDIC}/dist/lab/clients/main.js`, ...options];
+  const words = [node, ...V8_FLAGS, `${MEDIC_INSTALL_DIR}/dist/lab/clients/main.js`, ...options];
   return {
     name: 'client',
     address: `${prefix}.10`,
-    sees: [{ here: process.execPath, there: node }, ...standIn()],
+    sees: [{ here: process.execPath, there: node }, ...listSimulatorMounts()],
     files: [
-      { path: '/etc/systemd/system/clients.service', text: unitText({ what: 'clients', start: words.join(' ') }) },
+      {
+        path: '/etc/systemd/system/clients.service',
+        text: renderSystemdUnit({ what: 'clients', start: words.join(' ') }),
+      },
       { path: '/etc/systemd/system/multi-user.target.wants/clients.service', linkTo: '../clients.service' },
     ],
   };
 }
 
 /** Location of the simulator inside a machine. */
-const MEDIC = '/opt/medic';
+const MEDIC_INSTALL_DIR = '/opt/medic';
 
 /** Data volume of a simulated store. It can be filled quickly without affecting the rest of this machine. */
 const VOLUME = { there: '/tidb-data', mib: 256 } as const;
 
-function deployed(
+function planNodeDeployment(
   node: NodePlan,
   nodes: readonly NodePlan[],
-  wish: ClusterWish,
+  wish: MachineClusterSpec,
 ): Pick<MachinePlan, 'sees' | 'volume' | 'files'> {
-  const { unit, folder, optionsFile } = deploymentOf(node);
-  const kind = kindOf(node.role);
+  const { unit, folder, optionsFile } = getDeployment(node);
+  const kind = getComponentName(node.role);
   const real = node.role === 'pd' ? wish.pdServer : wish.tikvServer;
   const program = `${folder}/bin/${kind}-server`;
-  const words = real === undefined ? standInWords(node, nodes, wish) : realWords(node, nodes);
+  const words = real === undefined ? buildSimulatorArgs(node, nodes, wish) : buildRealServerArgs(node, nodes);
   return {
     ...(real === undefined && node.role === 'store' ? { volume: VOLUME } : {}),
     sees:
       real === undefined
-        ? [{ here: process.execPath, there: program }, ...standIn()]
+        ? [{ here: process.execPath, there: program }, ...listSimulatorMounts()]
         : [{ here: real, there: program }],
     files: [
-      { path: `${folder}/scripts/run_${kind}.sh`, text: script({ kind, folder, words }), mode: 0o755 },
+      { path: `${folder}/scripts/run_${kind}.sh`, text: renderStartScript({ kind, folder, words }), mode: 0o755 },
       { path: `${folder}/conf/${kind}.toml`, text: CONFIGURATION[kind] },
       { path: optionsFile, text: '' },
-      { path: `/etc/tmpfiles.d/${unit}.conf`, text: foldersOf(node) },
+      { path: `/etc/tmpfiles.d/${unit}.conf`, text: renderDirectoryConfig(node) },
       {
         path: `/etc/systemd/system/${unit}.service`,
-        text: unitText({ what: kind, start: `/bin/bash -c '${folder}/scripts/run_${kind}.sh'`, profile: wish.profile }),
+        text: renderSystemdUnit({
+          what: kind,
+          start: `/bin/bash -c '${folder}/scripts/run_${kind}.sh'`,
+          profile: wish.profile,
+        }),
       },
       { path: `/etc/systemd/system/multi-user.target.wants/${unit}.service`, linkTo: `../${unit}.service` },
     ],
@@ -140,29 +151,33 @@ function deployed(
 }
 
 /** Returns the parts of this package that the simulator needs. */
-const standIn = (): NonNullable<MachinePlan['sees']> =>
+const listSimulatorMounts = (): NonNullable<MachinePlan['sees']> =>
   ['dist', 'lab', 'node_modules', 'package.json'].map((part) => ({
     here: join(packageRoot(), part),
-    there: `${MEDIC}/${part}`,
+    there: `${MEDIC_INSTALL_DIR}/${part}`,
   }));
 
 /**
  * Returns the simulator's arguments. Node.js is mounted under the server's binary name, so `ps` shows what it would for
  * a real TiKV.
  */
-const standInWords = (node: NodePlan, nodes: readonly NodePlan[], { profile, shape }: ClusterWish): string[] => [
-  ...startLine({
+const buildSimulatorArgs = (
+  node: NodePlan,
+  nodes: readonly NodePlan[],
+  { profile, shape }: MachineClusterSpec,
+): string[] => [
+  ...buildNodeArguments({
     node,
     nodes,
     profile,
     shape,
-    scripts: { pd: `${MEDIC}/dist/lab/pd/main.js`, store: `${MEDIC}/dist/lab/store/main.js` },
+    scripts: { pd: `${MEDIC_INSTALL_DIR}/dist/lab/pd/main.js`, store: `${MEDIC_INSTALL_DIR}/dist/lab/store/main.js` },
   }),
   ...(node.role === 'store' ? ['--own-volume'] : []),
 ];
 
-function realWords(node: NodePlan, nodes: readonly NodePlan[]): string[] {
-  const { folder, logFile } = deploymentOf(node);
+function buildRealServerArgs(node: NodePlan, nodes: readonly NodePlan[]): string[] {
+  const { folder, logFile } = getDeployment(node);
   const everywhere = (address = '') => `0.0.0.0:${address.slice(address.lastIndexOf(':') + 1)}`;
   const common = [`--data-dir=${node.dataDir}`, `--log-file=${logFile}`];
   if (node.role === 'pd')
@@ -199,22 +214,30 @@ const CONFIGURATION = {
  * Returns a node's start script. The simulator exits when stdin closes, so it gets an unused pipe that stays open. Its
  * standard output is its log.
  */
-const script = ({ kind, folder, words }: { kind: string; folder: string; words: readonly string[] }): string =>
+const renderStartScript = ({
+  kind,
+  folder,
+  words,
+}: {
+  kind: string;
+  folder: string;
+  words: readonly string[];
+}): string =>
   `#!/bin/bash
 cd ${folder} || exit 1
 mapfile -t options < conf/options
 exec bin/${kind}-server ${words.join(' ')} "\${options[@]}" 0<> run/input >> log/${kind}.log 2>> log/${kind}_stderr.log
 `;
 
-const foldersOf = (node: NodePlan): string => {
-  const { folder } = deploymentOf(node);
+const renderDirectoryConfig = (node: NodePlan): string => {
+  const { folder } = getDeployment(node);
   const owned = ['/tidb-deploy', folder, ...['conf', 'log', 'run', 'scripts'].map((part) => `${folder}/${part}`)];
   const folders = [...owned, '/tidb-data', node.dataDir].map((path) => `d ${path} 0755 tidb tidb -`);
   return [...folders, `p ${folder}/run/input 0600 tidb tidb -`, ''].join('\n');
 };
 
 /** TiUP's restart delay. The `fast` profile runs all timings at 20%. */
-const RESTART_S = { real: 15, fast: 3 } as const;
+const RESTART_DELAY_S = { real: 15, fast: 3 } as const;
 
 /** Real hosts have their own CPUs. Here, nodes take priority over logins and over other machines that are booting. */
 const NICE = -10;
@@ -226,7 +249,7 @@ interface Unit {
   readonly profile?: ProfileName;
 }
 
-const unitText = ({ what, start, profile = 'real' }: Unit): string =>
+const renderSystemdUnit = ({ what, start, profile = 'real' }: Unit): string =>
   `[Unit]
 Description=${what} of a Medic lab
 Wants=network-online.target
@@ -237,7 +260,7 @@ User=tidb
 Nice=${NICE}
 ExecStart=${start}
 Restart=always
-RestartSec=${RESTART_S[profile]}s
+RestartSec=${RESTART_DELAY_S[profile]}s
 
 [Install]
 WantedBy=multi-user.target

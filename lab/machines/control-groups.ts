@@ -6,7 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
  * The cgroup hierarchies in which systemd tracks processes. This is either a v2 hierarchy, or a v1 hierarchy with an
  * optional v2 one beside it.
  */
-const TREES = ['/sys/fs/cgroup/systemd', '/sys/fs/cgroup/unified', '/sys/fs/cgroup'].filter((tree) =>
+const SYSTEMD_HIERARCHIES = ['/sys/fs/cgroup/systemd', '/sys/fs/cgroup/unified', '/sys/fs/cgroup'].filter((tree) =>
   existsSync(join(tree, 'cgroup.procs')),
 );
 
@@ -19,35 +19,35 @@ const isBootedBySystemd = (): boolean => existsSync('/run/systemd/system');
  * Returns the command line that starts a machine in its own cgroup. In a shared cgroup, two machines' systemd instances
  * would claim each other's units.
  */
-export function ownGroup(name: string, command: readonly [string, ...string[]]): readonly [string, ...string[]] {
+export function wrapInOwnCgroup(name: string, command: readonly [string, ...string[]]): readonly [string, ...string[]] {
   if (isBootedBySystemd()) return command;
-  const enter = TREES.map((tree) => join(tree, PREFIX + name)).map(
+  const enter = SYSTEMD_HIERARCHIES.map((tree) => join(tree, PREFIX + name)).map(
     (group) => `mkdir -p ${group} && echo $$ > ${group}/cgroup.procs`,
   );
   return ['/bin/sh', '-c', [...enter, 'exec "$0" "$@"'].join('\n'), ...command, '--keep-unit'];
 }
 
 /** Hierarchies in which a machine may have been given a CPU limit. */
-const SHARES = ['/sys/fs/cgroup/cpu'].filter((tree) => existsSync(join(tree, 'cgroup.procs')));
+const CPU_HIERARCHIES = ['/sys/fs/cgroup/cpu'].filter((tree) => existsSync(join(tree, 'cgroup.procs')));
 
 /** Removes a lab's cgroups, whose processes have exited or are about to. */
-export async function removeGroups(tag: string): Promise<void> {
-  for (const tree of [...TREES, ...SHARES])
-    for (const name of readdirSync(tree)) if (name.startsWith(`${PREFIX}${tag}-`)) await removeGroup(join(tree, name));
+export async function removeLabCgroups(tag: string): Promise<void> {
+  for (const tree of [...SYSTEMD_HIERARCHIES, ...CPU_HIERARCHIES])
+    for (const name of readdirSync(tree)) if (name.startsWith(`${PREFIX}${tag}-`)) await removeCgroup(join(tree, name));
 }
 
 /** Removes a cgroup and its children. The control files inside cannot be deleted and do not need to be. */
-async function removeGroup(group: string): Promise<void> {
+async function removeCgroup(group: string): Promise<void> {
   for (const entry of readdirSync(group, { withFileTypes: true }))
-    if (entry.isDirectory()) await removeGroup(join(group, entry.name));
+    if (entry.isDirectory()) await removeCgroup(join(group, entry.name));
   await removeOnceEmpty(group);
 }
 
-const EMPTY_WITHIN_MS = 10_000;
+const REMOVAL_TIMEOUT_MS = 10_000;
 
 /** Retries the removal, because a killed process stays in its cgroup for a moment. */
 async function removeOnceEmpty(group: string): Promise<void> {
-  for (const until = performance.now() + EMPTY_WITHIN_MS; ; ) {
+  for (const until = performance.now() + REMOVAL_TIMEOUT_MS; ; ) {
     try {
       return rmdirSync(group);
     } catch (error) {

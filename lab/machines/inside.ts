@@ -1,19 +1,19 @@
 import { spawn } from 'node:child_process';
 import { MedicError } from '../../src/domain/errors.js';
 import type { LabHosts } from '../labd/client.js';
-import { lookAtProcess, type ProcessIdentity } from '../labd/process-look.js';
-import { markedEnv } from './leftovers.js';
-import { initOf } from './processes.js';
-import { SYSTEM_ENV, system } from './system.js';
+import { type ProcessIdentity, readProcessStatus } from '../labd/process-look.js';
+import { getLabMarkerEnv } from './leftovers.js';
+import { findInitPid } from './processes.js';
+import { runSystemCommand, SYSTEM_ENV } from './system.js';
 
 /** Runs a program as root inside a machine. */
-export const inside = (dir: string, name: string, command: readonly string[]): Promise<string> =>
-  run([...enter(dir, name), ...command]);
+export const runInMachine = (dir: string, name: string, command: readonly string[]): Promise<string> =>
+  run([...buildEnterCommand(dir, name), ...command]);
 
 /** Returns shell access to a lab's machines and the underlying machine. */
-export function hostsOf(dir: string): LabHosts {
+export function createLabHosts(dir: string): LabHosts {
   const shell = (name: string | null, script: string) => [
-    ...(name === null ? [] : enter(dir, name)),
+    ...(name === null ? [] : buildEnterCommand(dir, name)),
     ...['bash', '-c', script],
   ];
   return {
@@ -22,10 +22,10 @@ export function hostsOf(dir: string): LabHosts {
   };
 }
 
-const run = ([program = '', ...args]: readonly string[]): Promise<string> => system(program, args);
+const run = ([program = '', ...args]: readonly string[]): Promise<string> => runSystemCommand(program, args);
 
-function enter(dir: string, name: string): readonly string[] {
-  const init = initOf(dir, name);
+function buildEnterCommand(dir: string, name: string): readonly string[] {
+  const init = findInitPid(dir, name);
   if (init === undefined)
     throw new MedicError('MEDIC_LAB_FAILED', `the machine ${name} is off`, 'Start the lab again.');
   return ['nsenter', '-t', String(init), '-m', '-u', '-i', '-n', '-p', '--'];
@@ -40,9 +40,9 @@ function runLater(dir: string, command: readonly string[], seconds: number): Pro
   const child = spawn('bash', ['-c', wait, 'bash', ...command], {
     detached: true,
     stdio: 'ignore',
-    env: { ...SYSTEM_ENV, ...markedEnv(dir) },
+    env: { ...SYSTEM_ENV, ...getLabMarkerEnv(dir) },
   });
   child.unref();
   const pid = child.pid ?? 0;
-  return { pid, start: lookAtProcess(pid)?.start ?? '' };
+  return { pid, start: readProcessStatus(pid)?.start ?? '' };
 }

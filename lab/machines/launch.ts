@@ -7,23 +7,23 @@ import { compiledFile } from '../../src/util/package-root.js';
 import type { Lab } from '../labd/client.js';
 import { isAlive, signalProcess } from '../labd/process-look.js';
 import { connectMachines } from './client.js';
-import type { ClusterWish } from './cluster.js';
+import type { MachineClusterSpec } from './cluster.js';
 import { removeLeftovers } from './leftovers.js';
 import { removeTree } from './mounts.js';
-import { readRecord } from './record.js';
-import { provideRootFs } from './root-fs.js';
+import { readMachinesRecord } from './record.js';
+import { ensureRootFs } from './root-fs.js';
 import { requireMachines } from './system.js';
 
 export interface LaunchMachinesOptions {
   readonly dir: string;
-  readonly wish: ClusterWish;
-  /** `pipe` ties the machines to this process. `none` leaves them running until `endMachines` is called. */
+  readonly wish: MachineClusterSpec;
+  /** `pipe` ties the machines to this process. `none` leaves them running until `stopMachines` is called. */
   readonly leash: 'pipe' | 'none';
   /** Receives progress messages for slow steps. */
   readonly tell: (what: string) => void;
 }
 
-const READY_MS = 120_000;
+const READY_TIMEOUT_MS = 120_000;
 
 /**
  * Starts a new cluster on machines, deleting the data of any earlier cluster in the directory.
@@ -34,12 +34,12 @@ const READY_MS = 120_000;
 export async function launchMachines({ dir: folder, wish, leash, tell }: LaunchMachinesOptions): Promise<Lab> {
   const dir = resolve(folder);
   requireMachines();
-  const before = readRecord(dir);
+  const before = readMachinesRecord(dir);
   if (before && isAlive(before.keeper))
-    throw new MedicError('MEDIC_LAB_RUNNING', `machines already run in ${dir}`, END);
+    throw new MedicError('MEDIC_LAB_RUNNING', `machines already run in ${dir}`, ALREADY_RUNNING_HINT);
   await removeLeftovers(dir);
   await removeTree(dir);
-  await provideRootFs(tell);
+  await ensureRootFs(tell);
   mkdirSync(dir, { recursive: true, mode: 0o700 });
   const log = join(dir, 'keeper.log');
   const output = openSync(log, 'w', 0o600);
@@ -52,8 +52,8 @@ export async function launchMachines({ dir: folder, wish, leash, tell }: LaunchM
   closeSync(output);
   child.stdin?.on('error', () => undefined);
   child.unref();
-  for (const until = performance.now() + READY_MS; performance.now() < until; ) {
-    if (readRecord(dir)?.keeper.pid === child.pid) return connectMachines(dir);
+  for (const until = performance.now() + READY_TIMEOUT_MS; performance.now() < until; ) {
+    if (readMachinesRecord(dir)?.keeper.pid === child.pid) return connectMachines(dir);
     if (child.exitCode !== null || child.signalCode !== null) break;
     await sleep(100);
   }
@@ -62,19 +62,19 @@ export async function launchMachines({ dir: folder, wish, leash, tell }: LaunchM
   throw new MedicError('MEDIC_LAB_FAILED', words, `Read ${log}.`);
 }
 
-const END = 'Use them, or end them with `./medic lab down --machines`.';
-const END_MS = 40_000;
+const ALREADY_RUNNING_HINT = 'Use them, or end them with `./medic lab down --machines`.';
+const STOP_TIMEOUT_MS = 40_000;
 
 /**
  * Stops a directory's machines, whichever process started them, and removes any leftovers from a killed process.
  * `atOnce` skips the clean shutdown, for when their data is no longer needed.
  */
-export async function endMachines(folder: string, { atOnce = false } = {}): Promise<'ended' | 'not-running'> {
+export async function stopMachines(folder: string, { atOnce = false } = {}): Promise<'ended' | 'not-running'> {
   const dir = resolve(folder);
   if (atOnce) await removeLeftovers(dir);
-  const keeper = readRecord(dir)?.keeper;
+  const keeper = readMachinesRecord(dir)?.keeper;
   const wasAsked = keeper !== undefined && signalProcess(keeper, 'SIGTERM') === 'sent';
-  for (const until = performance.now() + END_MS; keeper && isAlive(keeper) && performance.now() < until; )
+  for (const until = performance.now() + STOP_TIMEOUT_MS; keeper && isAlive(keeper) && performance.now() < until; )
     await sleep(50);
   if (keeper) signalProcess(keeper, 'SIGKILL');
   return (await removeLeftovers(dir)) || wasAsked ? 'ended' : 'not-running';
@@ -82,6 +82,6 @@ export async function endMachines(folder: string, { atOnce = false } = {}): Prom
 
 /** Checks whether a directory's machines are running, whichever process started them. */
 export function areMachinesRunning(folder: string): boolean {
-  const keeper = readRecord(resolve(folder))?.keeper;
+  const keeper = readMachinesRecord(resolve(folder))?.keeper;
   return keeper !== undefined && isAlive(keeper);
 }

@@ -1,24 +1,24 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { removeGroups } from './control-groups.js';
+import { removeLabCgroups } from './control-groups.js';
 import { unmountBelow } from './mounts.js';
-import { removeBridge, tagOf } from './network.js';
+import { getLabTag, removeBridge } from './network.js';
 
 /**
  * Returns the environment entry that marks every process that keeps a lab machine running, namely its nspawn and its
  * init.
  */
-export const markOf = (dir: string): string => `${MARK}=${dir}`;
-const MARK = 'MEDIC_MACHINES_OF';
+export const getLabMarker = (dir: string): string => `${LAB_MARKER_VARIABLE}=${dir}`;
+const LAB_MARKER_VARIABLE = 'MEDIC_MACHINES_OF';
 
 /** Returns the same marker as an environment object for spawning a process. */
-export const markedEnv = (dir: string): Readonly<Record<string, string>> => ({ [MARK]: dir });
+export const getLabMarkerEnv = (dir: string): Readonly<Record<string, string>> => ({ [LAB_MARKER_VARIABLE]: dir });
 
 /** Additional environment variable that holds the machine's name in each init process. */
-export const NAME_MARK = 'MEDIC_MACHINE';
+export const MACHINE_NAME_VARIABLE = 'MEDIC_MACHINE';
 
-const GONE_MS = 10_000;
+const EXIT_TIMEOUT_MS = 10_000;
 
 /**
  * Removes any processes, mounts, bridge, firewall rules and cgroups left by a lab's machines, but keeps their files. It
@@ -27,30 +27,30 @@ const GONE_MS = 10_000;
  * @returns Whether any machine was still running.
  */
 export async function removeLeftovers(dir: string): Promise<boolean> {
-  const until = performance.now() + GONE_MS;
+  const until = performance.now() + EXIT_TIMEOUT_MS;
   let found = false;
   // When a machine's init dies, the kernel kills all of its processes.
-  for (let left = holders(dir); left.length > 0 && performance.now() < until; left = holders(dir)) {
+  for (let left = listMarkedPids(dir); left.length > 0 && performance.now() < until; left = listMarkedPids(dir)) {
     found = true;
     for (const pid of left) kill(pid);
     await sleep(50);
   }
   await unmountBelow(join(dir, 'machines'));
   await removeBridge(dir);
-  await removeGroups(tagOf(dir));
+  await removeLabCgroups(getLabTag(dir));
   return found;
 }
 
-function holders(dir: string): readonly number[] {
-  const mark = markOf(dir);
+function listMarkedPids(dir: string): readonly number[] {
+  const mark = getLabMarker(dir);
   return readdirSync('/proc')
     .filter((name) => /^\d+$/.test(name))
-    .filter((pid) => environmentOf(pid).includes(mark))
+    .filter((pid) => readProcessEnv(pid).includes(mark))
     .map(Number);
 }
 
 /** Returns a process's environment, or an empty list if it cannot be read or the process has exited. */
-function environmentOf(pid: string): readonly string[] {
+function readProcessEnv(pid: string): readonly string[] {
   try {
     return readFileSync(`/proc/${pid}/environ`, 'utf8').split('\0');
   } catch {

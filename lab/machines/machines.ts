@@ -1,11 +1,11 @@
 import { mkdirSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
-import { provideAccess } from './access.js';
+import { setUpSshAccess } from './access.js';
 import { removeLeftovers } from './leftovers.js';
-import { furnish, type MachinePlan, switchOn } from './machine.js';
+import { type MachinePlan, powerOnMachine, prepareFileSystem } from './machine.js';
 import { addBridge, type LabNetwork } from './network.js';
-import { provideRootFs, provideRootFsWith } from './root-fs.js';
+import { ensureRootFs, ensureRootFsWith } from './root-fs.js';
 import { requireMachines } from './system.js';
 
 export interface MachinesOptions {
@@ -35,21 +35,21 @@ export async function startMachines({
   requireMachines();
   await removeLeftovers(dir);
   mkdirSync(join(dir, 'logs'), { recursive: true });
-  const rootFs = await (packages ? provideRootFsWith(packages, tell) : provideRootFs(tell));
-  const started: ReturnType<typeof switchOn>[] = [];
+  const rootFs = await (packages ? ensureRootFsWith(packages, tell) : ensureRootFs(tell));
+  const started: ReturnType<typeof powerOnMachine>[] = [];
   const end = async () => {
     await Promise.all(started.map((machine) => machine.end()));
     await removeLeftovers(dir);
   };
   try {
-    const access = await provideAccess(dir, machines);
+    const access = await setUpSshAccess(dir, machines);
     await addBridge(network);
     for (const { files = [], ...machine } of machines) {
       const plan = { ...machine, files: [...access, ...files] };
-      await furnish(plan, { dir, rootFs, network });
+      await prepareFileSystem(plan, { dir, rootFs, network });
       // Booting all machines at once is no faster, and it starves other processes of CPU.
       await started.at(-availableParallelism())?.ready;
-      started.push(switchOn(plan, { dir, rootFs, network }));
+      started.push(powerOnMachine(plan, { dir, rootFs, network }));
     }
     await Promise.all(started.map(({ ready }) => ready));
     return end;

@@ -1,13 +1,13 @@
 import { randomUUID } from 'node:crypto';
 import { parseArgs } from 'node:util';
 import { MedicError } from '../../src/domain/errors.js';
-import { firstReasonToEnd } from '../labd/first-reason-to-end.js';
-import { lookAtProcess } from '../labd/process-look.js';
-import { type ClusterWish, machinesFor, planCluster } from './cluster.js';
+import { waitForShutdownSignal } from '../labd/first-reason-to-end.js';
+import { readProcessStatus } from '../labd/process-look.js';
+import { type MachineClusterSpec, planCluster, planMachines } from './cluster.js';
 import { startMachines } from './machines.js';
 import { writeMedicYaml } from './medic-yaml.js';
 import { planNetwork } from './network.js';
-import { readRecord, writeRecord } from './record.js';
+import { readMachinesRecord, writeMachinesRecord } from './record.js';
 
 /**
  * Supervises a cluster on machines. It starts them and stops them on request or, without `--detach`, when the pipe to
@@ -19,23 +19,23 @@ async function main(): Promise<void> {
   const { dir, wish, detach } = parseArgs({
     options: { dir: { type: 'string' }, wish: { type: 'string' }, detach: { type: 'boolean' } },
   }).values;
-  const askedToEnd = firstReasonToEnd(detach ? 'none' : 'pipe');
-  const end = await start(dir as string, JSON.parse(wish as string) as ClusterWish);
+  const askedToEnd = waitForShutdownSignal(detach ? 'none' : 'pipe');
+  const end = await start(dir as string, JSON.parse(wish as string) as MachineClusterSpec);
   await askedToEnd;
   await end();
 }
 
-async function start(dir: string, wish: ClusterWish): Promise<() => Promise<void>> {
-  const before = readRecord(dir);
+async function start(dir: string, wish: MachineClusterSpec): Promise<() => Promise<void>> {
+  const before = readMachinesRecord(dir);
   const network = planNetwork(dir, before?.prefix);
   const nodes = planCluster({ prefix: network.prefix, shape: wish.shape });
-  const machines = machinesFor(nodes, network.prefix, wish);
+  const machines = planMachines(nodes, network.prefix, wish);
   const end = await startMachines({ dir, network, machines, tell: (what) => process.stderr.write(`${what}\n`) });
   writeMedicYaml(dir, nodes, network.prefix);
-  const self = lookAtProcess(process.pid);
+  const self = readProcessStatus(process.pid);
   const keeper = { pid: process.pid, start: self?.start ?? '' };
   const { labId = randomUUID() } = before ?? {};
-  writeRecord(dir, { ...wish, kind: 'medic-machines', version: 1, labId, prefix: network.prefix, keeper });
+  writeMachinesRecord(dir, { ...wish, kind: 'medic-machines', version: 1, labId, prefix: network.prefix, keeper });
   return end;
 }
 

@@ -1,15 +1,15 @@
 import { join } from 'node:path';
 import { stringify } from 'yaml';
 import { packageRoot } from '../../src/util/package-root.js';
-import { writeWhole } from '../labd/files.js';
+import { writeFileAtomically } from '../labd/files.js';
 import type { NodePlan } from '../labd/topology.js';
-import { sharingConfigOf } from './access.js';
-import { clientsUrl, deploymentOf } from './cluster.js';
+import { getSharingSshConfigPath } from './access.js';
+import { getClientsUrl, getDeployment } from './cluster.js';
 
 /**
  * Returns the path of the medic.yaml for a lab of machines. It is written as a user would write it for their own hosts.
  */
-export const medicYamlOf = (dir: string): string => join(dir, 'medic.yaml');
+export const getMedicYamlPath = (dir: string): string => join(dir, 'medic.yaml');
 
 export function writeMedicYaml(dir: string, nodes: readonly NodePlan[], prefix: string): void {
   const subject = {
@@ -19,16 +19,20 @@ export function writeMedicYaml(dir: string, nodes: readonly NodePlan[], prefix: 
     autonomy: 'playbooks',
     policy: join(packageRoot(), 'policies', 'lab.yaml'),
     pd: { endpoints: nodes.flatMap(({ clientUrl }) => clientUrl ?? []) },
-    clients: clientsUrl(prefix),
+    clients: getClientsUrl(prefix),
     sharesMachine: true,
     hosts: nodes.map((node) => ({
       name: node.name,
       address: node.address.slice(0, node.address.lastIndexOf(':')),
       transport: 'ssh',
-      ssh: { config: sharingConfigOf(dir) },
-      services: [deploymentOf(node).unit],
+      ssh: { config: getSharingSshConfigPath(dir) },
+      services: [getDeployment(node).unit],
       sudo: true,
     })),
   };
-  writeWhole({ file: medicYamlOf(dir), text: stringify({ version: 1, subjects: [subject] }), mode: 0o600 });
+  writeFileAtomically({
+    file: getMedicYamlPath(dir),
+    text: stringify({ version: 1, subjects: [subject] }),
+    mode: 0o600,
+  });
 }

@@ -1,30 +1,31 @@
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
-import { markOf, NAME_MARK } from './leftovers.js';
+import { getLabMarker, MACHINE_NAME_VARIABLE } from './leftovers.js';
 
 /** Returns the PID of a machine's init as seen from the underlying machine, or `undefined` if the machine is off. */
-export function initOf(dir: string, name: string): number | undefined {
-  const marks = [markOf(dir), `${NAME_MARK}=${name}`];
-  return everyPid().find((pid) => {
-    const environment = read(`/proc/${pid}/environ`).split('\0');
-    return marks.every((mark) => environment.includes(mark)) && innerPidOf(pid) === 1;
+export function findInitPid(dir: string, name: string): number | undefined {
+  const marks = [getLabMarker(dir), `${MACHINE_NAME_VARIABLE}=${name}`];
+  return listPids().find((pid) => {
+    const environment = readOrEmpty(`/proc/${pid}/environ`).split('\0');
+    return marks.every((mark) => environment.includes(mark)) && readInnerPid(pid) === 1;
   });
 }
 
 /** Translates a PID inside a machine, identified by its init, to the PID on the underlying machine. */
-export function outerPidOf(init: number, inner: number): number | undefined {
-  const space = spaceOf(init);
-  return everyPid().find((pid) => innerPidOf(pid) === inner && spaceOf(pid) === space);
+export function toHostPid(init: number, inner: number): number | undefined {
+  const space = readPidNamespace(init);
+  return listPids().find((pid) => readInnerPid(pid) === inner && readPidNamespace(pid) === space);
 }
 
-const everyPid = (): readonly number[] =>
+const listPids = (): readonly number[] =>
   readdirSync('/proc')
     .filter((name) => /^\d+$/.test(name))
     .map(Number);
 
 /** Returns the innermost PID from a line such as `NSpid: 4711 1`, which lists the outermost first. */
-const innerPidOf = (pid: number): number => Number(/^NSpid:.*\s(\d+)$/m.exec(read(`/proc/${pid}/status`))?.[1]);
+const readInnerPid = (pid: number): number =>
+  Number(/^NSpid:.*\s(\d+)$/m.exec(readOrEmpty(`/proc/${pid}/status`))?.[1]);
 
-function spaceOf(pid: number): string | undefined {
+function readPidNamespace(pid: number): string | undefined {
   try {
     return readlinkSync(`/proc/${pid}/ns/pid`);
   } catch {
@@ -33,7 +34,7 @@ function spaceOf(pid: number): string | undefined {
 }
 
 /** Returns a file's contents, or an empty string if it cannot be read or the process has exited. */
-function read(file: string): string {
+function readOrEmpty(file: string): string {
   try {
     return readFileSync(file, 'utf8');
   } catch {

@@ -4,9 +4,9 @@ import { join, resolve } from 'node:path';
 import { MedicError } from '../../src/domain/errors.js';
 import type { ProfileName } from '../../src/domain/profile.js';
 import { DEFAULT_SHAPE } from '../labd/topology.js';
-import type { ClusterWish } from './cluster.js';
+import type { MachineClusterSpec } from './cluster.js';
 
-export interface MachinesWish extends Programs {
+export interface MachinesRequest extends Programs {
   readonly stores: number;
   readonly shape?: Readonly<Record<string, number>>;
   readonly profile: ProfileName;
@@ -21,9 +21,15 @@ export interface MachinesWish extends Programs {
  * @throws MedicError `MEDIC_USAGE` if a binary is not executable, a real TiKV is given without a real PD, or TiUP lacks
  *   the requested version.
  */
-export function wishFor({ stores, shape, profile, versions, ...named }: MachinesWish): ClusterWish {
+export function resolveClusterSpec({
+  stores,
+  shape,
+  profile,
+  versions,
+  ...named
+}: MachinesRequest): MachineClusterSpec {
   const isNamed = named.pdServer !== undefined || named.tikvServer !== undefined;
-  const { pdServer, tikvServer } = isNamed ? namedPrograms(named) : programsOfTiup(versions);
+  const { pdServer, tikvServer } = isNamed ? resolveNamedPrograms(named) : findTiupPrograms(versions);
   return {
     profile: pdServer ? 'real' : profile,
     shape: { ...DEFAULT_SHAPE, ...shape, stores },
@@ -32,14 +38,14 @@ export function wishFor({ stores, shape, profile, versions, ...named }: Machines
   };
 }
 
-type Programs = Pick<ClusterWish, 'pdServer' | 'tikvServer'>;
+type Programs = Pick<MachineClusterSpec, 'pdServer' | 'tikvServer'>;
 
 /** Describes the binaries in use, such as `PD real, TiKV stand-in`. */
-export const programWords = ({ pdServer, tikvServer }: Programs): string =>
+export const describePrograms = ({ pdServer, tikvServer }: Programs): string =>
   pdServer ? `PD real, TiKV ${tikvServer ? 'real' : 'stand-in'}` : 'stand-in';
 
 /** Validates the named binaries and returns their absolute paths. Throws the same errors as `wishFor`. */
-export function namedPrograms({ pdServer, tikvServer }: Programs): Programs {
+export function resolveNamedPrograms({ pdServer, tikvServer }: Programs): Programs {
   if (!pdServer)
     throw new MedicError(
       'MEDIC_USAGE',
@@ -47,12 +53,12 @@ export function namedPrograms({ pdServer, tikvServer }: Programs): Programs {
       'Name it, too: by --pd-server, or among the `programs` of a campaign.',
     );
   for (const [option, file] of Object.entries({ '--pd-server': pdServer, '--tikv-server': tikvServer }))
-    if (file && !isProgram(file))
+    if (file && !isExecutable(file))
       throw new MedicError('MEDIC_USAGE', `${option} ${file} is no program that can run`, 'Name the file itself.');
   return { pdServer: resolve(pdServer), ...(tikvServer ? { tikvServer: resolve(tikvServer) } : {}) };
 }
 
-function isProgram(file: string): boolean {
+function isExecutable(file: string): boolean {
   try {
     accessSync(file, constants.X_OK);
     return true;
@@ -62,18 +68,18 @@ function isProgram(file: string): boolean {
 }
 
 /** Returns the current user's TiUP binaries, or none unless both PD and TiKV are installed. */
-function programsOfTiup(versions: MachinesWish['versions']): Programs {
-  const [pdServer, tikvServer] = [ofTiup('pd', versions?.pd), ofTiup('tikv', versions?.tikv)];
+function findTiupPrograms(versions: MachinesRequest['versions']): Programs {
+  const [pdServer, tikvServer] = [findTiupBinary('pd', versions?.pd), findTiupBinary('tikv', versions?.tikv)];
   return pdServer && tikvServer ? { pdServer, tikvServer } : {};
 }
 
 /** Returns the path of a component's newest installed version, restricted to `wanted` if given. */
-function ofTiup(component: 'pd' | 'tikv', wanted?: readonly string[]): string | undefined {
+function findTiupBinary(component: 'pd' | 'tikv', wanted?: readonly string[]): string | undefined {
   const folder = join(process.env.TIUP_HOME || join(homedir(), '.tiup'), 'components', component);
   const file = (version: string) => join(folder, version, `${component}-server`);
-  const here = versionsIn(folder)
+  const here = listVersions(folder)
     .sort((a, b) => b.localeCompare(a, 'en', { numeric: true }))
-    .filter((version) => isProgram(file(version)));
+    .filter((version) => isExecutable(file(version)));
   // PD reports `v7.5.1`, whereas a store reports `7.5.1`.
   const isWanted = (version: string) => wanted?.some((one) => `v${one.replace(/^v/, '')}` === version) ?? true;
   const found = here.find(isWanted);
@@ -88,7 +94,7 @@ function ofTiup(component: 'pd' | 'tikv', wanted?: readonly string[]): string | 
   return found && file(found);
 }
 
-function versionsIn(folder: string): string[] {
+function listVersions(folder: string): string[] {
   try {
     return readdirSync(folder).filter((name) => /^v\d+\.\d+\.\d+$/.test(name));
   } catch {

@@ -1,11 +1,11 @@
 import { join } from 'node:path';
 import { MedicError } from '../../src/domain/errors.js';
-import { readJson, writeWhole } from '../labd/files.js';
+import { readJson, writeFileAtomically } from '../labd/files.js';
 import { isAlive, type ProcessIdentity } from '../labd/process-look.js';
-import type { ClusterWish } from './cluster.js';
+import type { MachineClusterSpec } from './cluster.js';
 
 /** Contents of `<lab>/machines.json`, which marks a directory as a Medic lab of machines. */
-export interface MachinesRecord extends ClusterWish {
+export interface MachinesRecord extends MachineClusterSpec {
   readonly kind: 'medic-machines';
   readonly version: 1;
   readonly labId: string;
@@ -15,24 +15,24 @@ export interface MachinesRecord extends ClusterWish {
   readonly keeper: ProcessIdentity;
 }
 
-const fileOf = (dir: string): string => join(dir, 'machines.json');
+const getRecordPath = (dir: string): string => join(dir, 'machines.json');
 
 /** Reads a directory's record. Returns `undefined` if it contains no lab of machines. */
-export function readRecord(dir: string): MachinesRecord | undefined {
-  const found = readJson(fileOf(dir)) as Partial<MachinesRecord> | undefined;
+export function readMachinesRecord(dir: string): MachinesRecord | undefined {
+  const found = readJson(getRecordPath(dir)) as Partial<MachinesRecord> | undefined;
   return found?.kind === 'medic-machines' && found.version === 1 ? (found as MachinesRecord) : undefined;
 }
 
-export const writeRecord = (dir: string, record: MachinesRecord): void =>
-  writeWhole({ file: fileOf(dir), text: `${JSON.stringify(record, null, 2)}\n`, mode: 0o600 });
+export const writeMachinesRecord = (dir: string, record: MachinesRecord): void =>
+  writeFileAtomically({ file: getRecordPath(dir), text: `${JSON.stringify(record, null, 2)}\n`, mode: 0o600 });
 
 /**
  * Returns the record of a running lab of machines.
  *
  * @throws MedicError `MEDIC_LAB_NOT_RUNNING`
  */
-export function needRunning(dir: string): MachinesRecord {
-  const record = readRecord(dir);
+export function requireRunningMachines(dir: string): MachinesRecord {
+  const record = readMachinesRecord(dir);
   if (record && isAlive(record.keeper)) return record;
   const next = 'Start them with `./medic lab up --machines`.';
   throw new MedicError('MEDIC_LAB_NOT_RUNNING', `no machines run in ${dir}`, next);

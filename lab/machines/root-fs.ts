@@ -3,12 +3,12 @@ import { existsSync, mkdirSync, readdirSync, renameSync } from 'node:fs';
 import { isAbsolute, join } from 'node:path';
 import { MedicError } from '../../src/domain/errors.js';
 import { removeTree } from './mounts.js';
-import { system } from './system.js';
+import { runSystemCommand } from './system.js';
 
 /**
  * Change this name whenever the contents change, because each machine's overlay is tied to one exact root file system.
  */
-const NAME = 'debian-bookworm-4';
+const ROOT_FS_NAME = 'debian-bookworm-4';
 
 /**
  * Packages added to minimal Debian. They cover typical cluster hosts, the tools that Medic and Ansible use, and the
@@ -23,7 +23,7 @@ const PACKAGES = [
  * Script that performs one-time setup and masks units that would wait for a network or a console that the machines
  * lack.
  */
-const SETTLE = `set -e
+const SETUP_SCRIPT = `set -e
 for user in tidb medic; do useradd --create-home --shell /bin/bash $user; done
 usermod --append --groups systemd-journal medic
 echo 'medic ALL=(ALL) NOPASSWD: ALL' > /etc/sudoers.d/medic
@@ -40,15 +40,15 @@ systemctl enable systemd-networkd.service ssh.service`;
  *
  * @param tell - Receives a message when a build starts.
  */
-export const provideRootFs = (tell: (what: string) => void): Promise<string> =>
-  provideCached(NAME, { create: build, tell });
+export const ensureRootFs = (tell: (what: string) => void): Promise<string> =>
+  provideCached(ROOT_FS_NAME, { create: buildRootFs, tell });
 
 /**
  * Returns a cached copy of the shared root file system with more Debian packages installed. Their services are not started during the
  * installation, and are disabled afterwards.
  */
-export async function provideRootFsWith(packages: readonly string[], tell: (what: string) => void): Promise<string> {
-  const base = await provideRootFs(tell);
+export async function ensureRootFsWith(packages: readonly string[], tell: (what: string) => void): Promise<string> {
+  const base = await ensureRootFs(tell);
   const script = buildInstallScript(packages);
   const create = async (root: string) => {
     await system('cp', ['-a', base, root]);
@@ -66,7 +66,7 @@ export async function provideRootFsWith(packages: readonly string[], tell: (what
       script,
     ]);
   };
-  return provideCached(`${NAME}-${createHash('sha256').update(script).digest('hex').slice(0, 8)}`, { create, tell });
+  return provideCached(`${ROOT_FS_NAME}-${createHash('sha256').update(script).digest('hex').slice(0, 8)}`, { create, tell });
 }
 
 const buildInstallScript = (packages: readonly string[]): string => `set -e
@@ -87,10 +87,10 @@ interface RootFsRecipe {
 }
 
 async function provideCached(name: string, { create, tell }: RootFsRecipe): Promise<string> {
-  const cache = cacheFolder();
+  const cache = getCacheDir();
   const place = join(cache, name);
   mkdirSync(cache, { recursive: true, mode: 0o755 });
-  await removeAbandoned(cache);
+  await removeAbandonedBuilds(cache);
   if (existsSync(place)) return place;
   tell(`making the machines' Debian in ${place}, once; this takes some minutes`);
   const draft = `${place}.${process.pid}`;
@@ -104,12 +104,12 @@ async function provideCached(name: string, { create, tell }: RootFsRecipe): Prom
 }
 
 /** Checks whether the root file system has already been built. */
-export const hasRootFs = (): boolean => existsSync(join(cacheFolder(), NAME));
+export const hasRootFs = (): boolean => existsSync(join(getCacheDir(), ROOT_FS_NAME));
 
-async function build(root: string): Promise<void> {
+async function buildRootFs(root: string): Promise<void> {
   const mirror = process.env.MEDIC_DEBIAN_MIRROR;
   const args = ['--variant=minbase', `--include=${PACKAGES.join()}`, 'bookworm', root, ...(mirror ? [mirror] : [])];
-  await system('debootstrap', args).catch((error: unknown) => {
+  await runSystemCommand('debootstrap', args).catch((error: unknown) => {
     const words = error instanceof MedicError ? error.message : String(error);
     throw new MedicError(
       'MEDIC_LAB_FAILED',
@@ -117,17 +117,17 @@ async function build(root: string): Promise<void> {
       'Set MEDIC_DEBIAN_MIRROR to a mirror of Debian that can be reached.',
     );
   });
-  await system('chroot', [root, '/bin/sh', '-c', SETTLE]);
+  await runSystemCommand('chroot', [root, '/bin/sh', '-c', SETUP_SCRIPT]);
 }
 
 /** Removes partial builds left by killed processes. Each build directory is named after its builder's PID. */
-async function removeAbandoned(cache: string): Promise<void> {
+async function removeAbandonedBuilds(cache: string): Promise<void> {
   for (const name of readdirSync(cache)) {
     const [, pid] = /\.(\d+)$/.exec(name) ?? [];
     if (pid && !existsSync(`/proc/${pid}`)) await removeTree(join(cache, name));
   }
 }
 
-function cacheFolder({ XDG_CACHE_HOME = '', HOME = '/root' }: NodeJS.ProcessEnv = process.env): string {
+function getCacheDir({ XDG_CACHE_HOME = '', HOME = '/root' }: NodeJS.ProcessEnv = process.env): string {
   return join(isAbsolute(XDG_CACHE_HOME) ? XDG_CACHE_HOME : join(HOME, '.cache'), 'medic', 'machines');
 }

@@ -14,7 +14,7 @@ export const SYSTEM_ENV = { PATH, LANG: 'C.UTF-8', HOME: process.env.HOME ?? '/r
  * @returns The program's standard output.
  * @throws MedicError `MEDIC_LAB_FAILED` with the last lines of output if it fails.
  */
-export async function system(program: string, args: readonly string[], cwd = '/'): Promise<string> {
+export async function runSystemCommand(program: string, args: readonly string[], cwd = '/'): Promise<string> {
   const ended = await execa(program, args, { cwd, env: SYSTEM_ENV, extendEnv: false, reject: false, stdin: 'ignore' });
   if (ended.exitCode === 0) return ended.stdout;
   const words = (ended.stderr || ended.stdout || ended.message || '').trim().split('\n').slice(-3).join(' ');
@@ -32,10 +32,10 @@ const PACKAGES = {
 } as const;
 
 /** Returns the reason why machines cannot run here and how to fix it, or `null` if they can. */
-export function whyNoMachines(): { readonly why: string; readonly next: string } | null {
+export function findMachinesBlocker(): { readonly why: string; readonly next: string } | null {
   if (process.platform !== 'linux')
     return { why: 'machines need Linux', next: 'Leave `--machines` out: the lab of processes runs anywhere.' };
-  const missing = Object.entries(PACKAGES).filter(([program]) => !isThere(program));
+  const missing = Object.entries(PACKAGES).filter(([program]) => !isOnPath(program));
   if (missing.length > 0) {
     const packages = [...new Set(missing.map(([, name]) => name))].join(' ');
     const why = `machines need ${missing.map(([program]) => program).join(', ')}`;
@@ -54,11 +54,11 @@ export function whyNoMachines(): { readonly why: string; readonly next: string }
  * @throws MedicError `MEDIC_LAB_NO_MACHINES`
  */
 export function requireMachines(): void {
-  const obstacle = whyNoMachines();
+  const obstacle = findMachinesBlocker();
   if (obstacle) throw new MedicError('MEDIC_LAB_NO_MACHINES', obstacle.why, obstacle.next);
 }
 
-const isThere = (program: string): boolean =>
+const isOnPath = (program: string): boolean =>
   PATH.split(delimiter).some((folder) => {
     try {
       accessSync(join(folder, program), constants.X_OK);

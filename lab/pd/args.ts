@@ -1,7 +1,7 @@
 import { parseArgs } from 'node:util';
 import type { ProfileName } from '../../src/domain/profile.js';
 import { PROFILES, type Profile } from '../../subjects/tikv/profiles.js';
-import { type Member, type MemberUrls, membersOf } from './members.js';
+import { buildMembers, type Member, type MemberUrls } from './members.js';
 
 /** A PD member's parsed command line. */
 export interface PdArgs {
@@ -12,7 +12,7 @@ export interface PdArgs {
 }
 
 /** An invalid command line. The message states the problem and what is expected. */
-export class BadArgs extends Error {
+export class InvalidArgsError extends Error {
   override readonly name = 'BadArgs';
 }
 
@@ -34,44 +34,45 @@ const OPTIONS = {
  */
 export function parsePdArgs(argv: readonly string[]): PdArgs {
   const { values } = parseArgs({ args: [...argv], options: OPTIONS });
-  const [name, dataDir] = [need('name', values.name), need('data-dir', values['data-dir'])];
-  const peers = urlsOf('initial-cluster', values['initial-cluster']);
-  const clients = urlsOf('initial-clients', values['initial-clients']);
+  const [name, dataDir] = [requireOption('name', values.name), requireOption('data-dir', values['data-dir'])];
+  const peers = parseUrlList('initial-cluster', values['initial-cluster']);
+  const clients = parseUrlList('initial-clients', values['initial-clients']);
   const urls = [...peers].map(([each, peerUrl]): MemberUrls => {
     const clientUrl = clients.get(each);
-    if (clientUrl === undefined) throw new BadArgs(`--initial-clients has no address of ${each}`);
+    if (clientUrl === undefined) throw new InvalidArgsError(`--initial-clients has no address of ${each}`);
     return { name: each, peerUrl, clientUrl };
   });
-  const members = membersOf(urls);
+  const members = buildMembers(urls);
   const self = members.find((member) => member.name === name);
-  if (self === undefined) throw new BadArgs(`--initial-cluster has no member ${name}`);
-  agree('client-url', values['client-url'], self.clientUrl);
-  agree('peer-url', values['peer-url'], self.peerUrl);
-  return { self, members, dataDir, profile: profileOf(values.profile) };
+  if (self === undefined) throw new InvalidArgsError(`--initial-cluster has no member ${name}`);
+  requireMatchingOption('client-url', values['client-url'], self.clientUrl);
+  requireMatchingOption('peer-url', values['peer-url'], self.peerUrl);
+  return { self, members, dataDir, profile: parseProfile(values.profile) };
 }
 
-function need(option: string, value: string | undefined): string {
-  if (value === undefined || value === '') throw new BadArgs(`--${option} is missing`);
+function requireOption(option: string, value: string | undefined): string {
+  if (value === undefined || value === '') throw new InvalidArgsError(`--${option} is missing`);
   return value;
 }
 
-function agree(option: string, value: string | undefined, listed: string): void {
-  if (need(option, value) !== listed) throw new BadArgs(`--${option} is ${value}, but the list has ${listed}`);
+function requireMatchingOption(option: string, value: string | undefined, listed: string): void {
+  if (requireOption(option, value) !== listed)
+    throw new InvalidArgsError(`--${option} is ${value}, but the list has ${listed}`);
 }
 
-function urlsOf(option: string, list: string | undefined): Map<string, string> {
+function parseUrlList(option: string, list: string | undefined): Map<string, string> {
   return new Map(
-    need(option, list)
+    requireOption(option, list)
       .split(',')
       .map((pair) => {
         const [name = '', url = ''] = pair.split('=');
-        if (name === '' || !URL.canParse(url)) throw new BadArgs(`--${option}: ${pair} is not NAME=URL`);
+        if (name === '' || !URL.canParse(url)) throw new InvalidArgsError(`--${option}: ${pair} is not NAME=URL`);
         return [name, url];
       }),
   );
 }
 
-function profileOf(name: string): Profile {
+function parseProfile(name: string): Profile {
   if (name in PROFILES) return PROFILES[name as ProfileName];
-  throw new BadArgs(`--profile is ${name}; it can be ${Object.keys(PROFILES).join(' or ')}`);
+  throw new InvalidArgsError(`--profile is ${name}; it can be ${Object.keys(PROFILES).join(' or ')}`);
 }

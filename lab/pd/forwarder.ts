@@ -4,7 +4,7 @@ import type { LeaderSections } from './answers/config.js';
 import { REDIRECT_FAILED, REDIRECTOR_HEADER } from './forwarding.js';
 import type { Member } from './members.js';
 
-export interface Forwarding {
+export interface ForwardRequest {
   readonly incoming: IncomingMessage;
   readonly outgoing: ServerResponse;
   readonly to: Member;
@@ -13,7 +13,7 @@ export interface Forwarding {
 /** A follower's HTTP client for reaching the leader. */
 export interface Forwarder {
   /** Proxies a request to the leader and relays the response. Hangs for as long as the leader is frozen. */
-  forward(forwarding: Forwarding): Promise<void>;
+  forward(forwarding: ForwardRequest): Promise<void>;
   /**
    * Fetches the sections of the leader's config that a follower's `/config` needs. Returns `null` if the leader is
    * unreachable.
@@ -25,12 +25,12 @@ export function createForwarder(options: { readonly self: Member }): Forwarder {
   const agent = new Agent({ keepAlive: true });
   return {
     forward: (forwarding) => forward(forwarding, { agent, redirector: options.self.name }),
-    leaderSections: (leader) => leaderSections(leader, agent),
+    leaderSections: (leader) => fetchLeaderSections(leader, agent),
   };
 }
 
 function forward(
-  { incoming, outgoing, to }: Forwarding,
+  { incoming, outgoing, to }: ForwardRequest,
   { agent, redirector }: { readonly agent: Agent; readonly redirector: string },
 ): Promise<void> {
   return new Promise((resolve) => {
@@ -43,7 +43,7 @@ function forward(
     });
     onward.on('error', () => {
       if (outgoing.headersSent) outgoing.destroy();
-      else fail(outgoing);
+      else sendRedirectFailed(outgoing);
     });
     outgoing.on('close', () => {
       onward.destroy();
@@ -53,19 +53,19 @@ function forward(
   });
 }
 
-function fail(outgoing: ServerResponse): void {
+function sendRedirectFailed(outgoing: ServerResponse): void {
   const { status, contentType, body } = REDIRECT_FAILED;
   outgoing.writeHead(status, { 'Content-Type': contentType, 'X-Content-Type-Options': 'nosniff' });
   outgoing.end(body);
 }
 
-function leaderSections({ clientUrl }: Member, agent: Agent): Promise<LeaderSections | null> {
+function fetchLeaderSections({ clientUrl }: Member, agent: Agent): Promise<LeaderSections | null> {
   return new Promise((resolve) => {
     const ask = request(`${clientUrl}/pd/api/v1/config`, { agent }, (answer) => {
       const chunks: Buffer[] = [];
       answer.on('data', (chunk: Buffer) => chunks.push(chunk));
       answer.on('error', () => resolve(null));
-      answer.on('end', () => resolve(answer.statusCode === 200 ? sectionsOf(Buffer.concat(chunks)) : null));
+      answer.on('end', () => resolve(answer.statusCode === 200 ? parseLeaderSections(Buffer.concat(chunks)) : null));
     });
     ask.on('error', () => resolve(null));
     ask.end();
@@ -73,7 +73,7 @@ function leaderSections({ clientUrl }: Member, agent: Agent): Promise<LeaderSect
 }
 
 /** Parses the config losslessly, so that settings are relayed exactly as the leader wrote them. */
-function sectionsOf(body: Buffer): LeaderSections {
+function parseLeaderSections(body: Buffer): LeaderSections {
   const { schedule, replication } = parse(body.toString('utf8')) as Record<string, unknown>;
   return { schedule, replication };
 }

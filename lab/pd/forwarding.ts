@@ -1,7 +1,7 @@
-import { type Answer, json, jsonV2, LEADER_NIL_TEXT, plainError } from './answers/answer.js';
+import { json, jsonV2, LEADER_NIL_TEXT, type PdResponse, plainError } from './answers/answer.js';
 import type { Member } from './members.js';
-import type { Ask } from './route.js';
-import { type Found, findRoute } from './routes.js';
+import type { RouteRequest } from './route.js';
+import { findRoute, type RouteMatch } from './routes.js';
 import type { PdView } from './view.js';
 
 /** Header names are lower case, as Node reports them. */
@@ -12,15 +12,15 @@ export const REDIRECTOR_HEADER = 'pd-redirector';
 export type Stage = 'starting' | 'started';
 
 /** A request with the headers that control forwarding. Only the member that serves the request reads its body. */
-export interface Request extends Omit<Ask, 'body'> {
+export interface Request extends Omit<RouteRequest, 'body'> {
   readonly headers: Readonly<Record<string, string | string[] | undefined>>;
 }
 
 /** A member's decision on how to handle a request. */
-export type Plan =
-  | { readonly kind: 'answer'; readonly answer: Answer }
+export type RequestPlan =
+  | { readonly kind: 'answer'; readonly answer: PdResponse }
   /** Serve the route locally, after satisfying its `need`. */
-  | { readonly kind: 'serve'; readonly found: Found }
+  | { readonly kind: 'serve'; readonly found: RouteMatch }
   | { readonly kind: 'forward'; readonly to: Member }
   /** Serve locally, using two config sections fetched from `from`. */
   | { readonly kind: 'ask-config'; readonly from: Member }
@@ -38,32 +38,32 @@ const NOT_STARTED = plainError(500, '[PD:server:ErrServerNotStarted]server not s
  * Decides which member serves a request (PD: `redirector.ServeHTTP`). Followers proxy to the leader instead of sending
  * an HTTP redirect.
  */
-export function plan(view: PdView, stage: Stage, request: Request): Plan {
+export function planRequest(view: PdView, stage: Stage, request: Request): RequestPlan {
   const found = findRoute(request);
   const { scope } = found.route ?? found;
   if (scope === 'own') return { kind: 'serve', found };
   if (stage === 'starting') return { kind: 'answer', answer: NOT_STARTED };
   if (scope === 'config') return planConfig(view, found);
-  if (view.isLeader || has(request, ALLOW_FOLLOWER_HEADER)) return { kind: 'serve', found };
-  if (has(request, REDIRECTOR_HEADER)) return { kind: 'answer', answer: NOT_LEADER };
+  if (view.isLeader || hasHeader(request, ALLOW_FOLLOWER_HEADER)) return { kind: 'serve', found };
+  if (hasHeader(request, REDIRECTOR_HEADER)) return { kind: 'answer', answer: NOT_LEADER };
   if (view.leader !== null) return { kind: 'forward', to: view.leader };
   if (request.path.startsWith('/pd/api/v2/')) return { kind: 'answer', answer: jsonV2(LEADER_NIL_TEXT, 503) };
   return { kind: 'wait-for-leader' };
 }
 
 /** Builds Go's error response for a failure to fetch the leader's config. */
-export function dialError(leader: Member): Answer {
+export function buildDialError(leader: Member): PdResponse {
   const { host } = new URL(leader.clientUrl);
   const url = `${leader.clientUrl}/pd/api/v1/config`;
   return json(`Get "${url}": dial tcp ${host}: connect: connection refused`, 500);
 }
 
-function planConfig(view: PdView, found: Found): Plan {
+function planConfig(view: PdView, found: RouteMatch): RequestPlan {
   if (view.isLeader) return { kind: 'serve', found };
   if (view.leader === null) return { kind: 'answer', answer: json(LEADER_NIL_TEXT, 500) };
   return { kind: 'ask-config', from: view.leader };
 }
 
-function has(request: Request, header: string): boolean {
+function hasHeader(request: Request, header: string): boolean {
   return (request.headers[header] ?? '').length > 0;
 }

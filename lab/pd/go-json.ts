@@ -1,5 +1,5 @@
 /** Go's error for invalid JSON (Go: `json.SyntaxError`). */
-export interface SyntaxFault {
+export interface GoSyntaxError {
   readonly message: string;
   /** Number of bytes read when the error was detected, including the offending byte. */
   readonly offset: number;
@@ -8,34 +8,34 @@ export interface SyntaxFault {
 /** JSON type names as they appear in Go's error messages. */
 export type GoKind = 'string' | 'number' | 'bool' | 'array' | 'object' | 'null';
 
-export function goKind(value: unknown): GoKind {
+export function getGoKind(value: unknown): GoKind {
   if (value === null) return 'null';
   if (Array.isArray(value)) return 'array';
   return typeof value === 'boolean' ? 'bool' : (typeof value as 'string' | 'number' | 'object');
 }
 
 /** Returns the offset just after the value of `key`. Go reports this offset when the value has the wrong type. */
-export function offsetAfter(body: string, key: string): number {
+export function findOffsetAfterValue(body: string, key: string): number {
   const value = new RegExp(`${JSON.stringify(key).replace(/[$.*+?()[\]|]/g, '\\$&')}\\s*:\\s*("[^"]*"|[^,}\\s]+)`);
   const found = value.exec(body);
   return found === null ? body.length : found.index + found[0].length;
 }
 
 /** Returns Go's syntax error for the text, or `null` if it is valid JSON. */
-export function syntaxFault(text: string): SyntaxFault | null {
+export function findSyntaxError(text: string): GoSyntaxError | null {
   const scanner = new Scanner(text);
   try {
     scanner.value();
     scanner.end();
     return null;
   } catch (error) {
-    if (error instanceof Fault) return error.fault;
+    if (error instanceof ScanError) return error.fault;
     throw error;
   }
 }
 
-class Fault extends Error {
-  constructor(readonly fault: SyntaxFault) {
+class ScanError extends Error {
+  constructor(readonly fault: GoSyntaxError) {
     super(fault.message);
   }
 }
@@ -122,7 +122,7 @@ class Scanner {
 
   #literal(word: string): void {
     for (const [index, letter] of [...word].entries()) {
-      if (this.#char() !== letter) this.#fail(`in literal ${word} (expecting ${quoted(word[index] ?? '')})`);
+      if (this.#char() !== letter) this.#fail(`in literal ${word} (expecting ${quoteChar(word[index] ?? '')})`);
       this.#at += 1;
     }
   }
@@ -142,15 +142,15 @@ class Scanner {
 
   #char(): string {
     const char = this.#text[this.#at];
-    if (char === undefined) throw new Fault({ message: 'unexpected end of JSON input', offset: this.#text.length });
+    if (char === undefined) throw new ScanError({ message: 'unexpected end of JSON input', offset: this.#text.length });
     return char;
   }
 
   #fail(where: string): never {
-    throw new Fault({ message: `invalid character ${quoted(this.#char())} ${where}`, offset: this.#at + 1 });
+    throw new ScanError({ message: `invalid character ${quoteChar(this.#char())} ${where}`, offset: this.#at + 1 });
   }
 }
 
-function quoted(char: string): string {
+function quoteChar(char: string): string {
   return char === "'" ? `'\\''` : `'${char}'`;
 }

@@ -3,7 +3,7 @@ import type { Message } from '../raft/messages.js';
 import { RaftNode } from '../raft/node.js';
 import type { RaftStorage } from '../raft/storage.js';
 import type { Entry, RaftRestored } from '../raft/types.js';
-import { type Applied, apply, type Command, EMPTY_STATE, type PdState } from './state.js';
+import { type ApplyResult, applyCommand, type Command, EMPTY_STATE, type PdState } from './state.js';
 
 /** Name under which PD's only Raft group is stored in the log file. */
 export const GROUP = 'pd';
@@ -13,7 +13,7 @@ const ENTRIES_PER_SNAPSHOT = 256;
  * Number of entries retained after a snapshot. A member that is further behind receives the snapshot, which is barely
  * larger.
  */
-const ENTRIES_KEPT = 8;
+const RETAINED_ENTRIES = 8;
 
 export interface GroupOptions {
   readonly self: string;
@@ -35,22 +35,22 @@ export interface GroupOptions {
 }
 
 /** Thrown when a proposal was not seen to commit. It may have been lost, or may still be applied later. */
-export class ProposalLost extends Error {
+export class ProposalLostError extends Error {
   override readonly name = 'ProposalLost';
 }
 
-interface Waiting {
+interface PendingProposal {
   readonly term: number;
   readonly untilMs: number;
-  readonly resolve: (applied: Applied) => void;
-  readonly reject: (error: ProposalLost) => void;
+  readonly resolve: (applied: ApplyResult) => void;
+  readonly reject: (error: ProposalLostError) => void;
 }
 
 /** One member's replica of the Raft group. Connects the Raft core to a clock, a disk and the state machine. */
 export class Group {
   readonly raft: RaftNode;
   readonly #options: GroupOptions;
-  readonly #waiting = new Map<number, Waiting>();
+  readonly #waiting = new Map<number, PendingProposal>();
   #state: PdState;
   #lastTickMs: number;
   #pumping = false;
@@ -60,11 +60,11 @@ export class Group {
   constructor(options: GroupOptions) {
     const { self, voters, electionMs, tickMs, random, restored, nowMs } = options;
     this.#options = options;
-    this.#state = restored.snapshot === null ? EMPTY_STATE : stateFrom(restored.snapshot.data);
+    this.#state = restored.snapshot === null ? EMPTY_STATE : parseSnapshot(restored.snapshot.data);
     this.#lastTickMs = nowMs();
     const electionTicks = Math.round(electionMs / tickMs);
     this.raft = new RaftNode(
-      { id: self, voters: [...voters], electionTicks, heartbeatTicks: 1, trailingEntries: ENTRIES_KEPT, random },
+      { id: self, voters: [...voters], electionTicks, heartbeatTicks: 1, trailingEntries: RETAINED_ENTRIES, random },
       restored,
     );
   }
@@ -101,9 +101,9 @@ export class Group {
    *
    * @throws ProposalLost if this member is not the Raft leader, or if no majority accepted the command in time.
    */
-  propose(command: Command): Promise<Applied> {
+  propose(command: Command): Promise<ApplyResult> {
     const result = this.raft.propose(JSON.stringify(command));
-    return result.ok ? this.#applied(result) : Promise.reject(new ProposalLost('not leader'));
+    return result.ok ? this.#applied(result) : Promise.reject(new ProposalLostError('not leader'));
   }
 
   /**
@@ -113,21 +113,22 @@ export class Group {
    * @throws ProposalLost in the same cases as {@link propose}, while another change is in progress, or if the remaining
    *   live members would not form a majority (etcd: `strict-reconfig-check`).
    */
-  removeMember(command: Extract<Command, { kind: 'remove-member' }>): Promise<Applied> {
-    if (!this.#survivesWithout(command.member)) return Promise.reject(new ProposalLost('not enough started members'));
+  removeMember(command: Extract<Command, { kind: 'remove-member' }>): Promise<ApplyResult> {
+    if (!this.#survivesWithout(command.member))
+      return Promise.reject(new ProposalLostError('not enough started members'));
     this.#snapshot();
     const steps = [{ kind: 'remove' as const, id: command.member }];
     const result = this.raft.proposeChange({ steps, data: JSON.stringify(command) });
-    return result.ok ? this.#applied(result) : Promise.reject(new ProposalLost(result.reason));
+    return result.ok ? this.#applied(result) : Promise.reject(new ProposalLostError(result.reason));
   }
 
   stop(): void {
     this.#stopped = true;
   }
 
-  #applied(result: { readonly index: number; readonly term: number }): Promise<Applied> {
+  #applied(result: { readonly index: number; readonly term: number }): Promise<ApplyResult> {
     const untilMs = this.#options.nowMs() + this.#options.proposalMs;
-    const done = new Promise<Applied>((resolve, reject) => {
+    const done = new Promise<ApplyResult>((resolve, reject) => {
       this.#waiting.set(result.index, { term: result.term, untilMs, resolve, reject });
     });
     this.#pump();
@@ -156,18 +157,18 @@ export class Group {
   }
 
   #take({ snapshot, committed }: Ready): void {
-    if (snapshot !== undefined) this.#state = stateFrom(snapshot.data);
+    if (snapshot !== undefined) this.#state = parseSnapshot(snapshot.data);
     for (const entry of committed) this.#applyEntry(entry);
   }
 
   #applyEntry({ index, term, data }: Entry): void {
-    const outcome = data === '' ? null : apply(this.#state, JSON.parse(data) as Command);
+    const outcome = data === '' ? null : applyCommand(this.#state, JSON.parse(data) as Command);
     if (outcome !== null) this.#state = outcome.state;
     const waiting = this.#waiting.get(index);
     if (waiting === undefined) return;
     this.#waiting.delete(index);
     if (waiting.term === term && outcome !== null) waiting.resolve(outcome.applied);
-    else waiting.reject(new ProposalLost('another leader came'));
+    else waiting.reject(new ProposalLostError('another leader came'));
   }
 
   #cutLog(): void {
@@ -193,7 +194,7 @@ export class Group {
     for (const [index, { untilMs, reject }] of this.#waiting) {
       if (now < untilMs) continue;
       this.#waiting.delete(index);
-      reject(new ProposalLost('no majority in time'));
+      reject(new ProposalLostError('no majority in time'));
     }
   }
 
@@ -207,6 +208,6 @@ export class Group {
 }
 
 /** Parses a snapshot, filling in any fields that are missing because an earlier release wrote it. */
-function stateFrom(snapshot: string): PdState {
+function parseSnapshot(snapshot: string): PdState {
   return { ...EMPTY_STATE, ...(JSON.parse(snapshot) as Partial<PdState>) };
 }

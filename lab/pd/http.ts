@@ -1,15 +1,15 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type Answer, json } from './answers/answer.js';
-import { followerConfig } from './answers/config.js';
+import { json, type PdResponse } from './answers/answer.js';
+import { handleGetFollowerConfig } from './answers/config.js';
 import { ETCD_NO_LEADER } from './answers/node.js';
 
 import type { Forwarder } from './forwarder.js';
-import { dialError, NO_LEADER, type Plan, plan, type Request } from './forwarding.js';
+import { buildDialError, NO_LEADER, planRequest, type Request, type RequestPlan } from './forwarding.js';
 import type { PdNode } from './node.js';
-import type { Ask } from './route.js';
-import { answerHere, type Found } from './routes.js';
-import { Turns } from './turns.js';
+import type { RouteRequest } from './route.js';
+import { type RouteMatch, serveLocally } from './routes.js';
+import { ChangeQueue } from './turns.js';
 
 export interface HttpOptions {
   readonly node: PdNode;
@@ -21,14 +21,14 @@ export interface HttpOptions {
   readonly redirectWaitMs: number;
 }
 
-const FIRST_LOOKS_PER_WAIT = 30;
-const NOT_MOVED = json('no valid pd to transfer etcd leader', 500);
-const MOVED_TOO_SLOWLY = json('etcdserver: request timed out, leader transfer took too long', 500);
+const INITIAL_BACKOFF_DIVISOR = 30;
+const NO_TRANSFER_TARGET = json('no valid pd to transfer etcd leader', 500);
+const TRANSFER_TIMED_OUT = json('etcdserver: request timed out, leader transfer took too long', 500);
 const MEMBERS_TIMED_OUT = json('[PD:etcd:ErrEtcdMemberList]context deadline exceeded: context deadline exceeded', 500);
 
 /** Creates PD's HTTP server, which receives its connections from the shared port. */
 export function createHttpServer(options: HttpOptions): Server {
-  const turns = new Turns(options.node);
+  const turns = new ChangeQueue(options.node);
   return createServer((incoming, outgoing) => {
     handle(incoming, outgoing, { ...options, turns }).catch((error: unknown) => {
       send(outgoing, json(error instanceof Error ? error.message : String(error), 500));
@@ -36,31 +36,31 @@ export function createHttpServer(options: HttpOptions): Server {
   });
 }
 
-interface Serving extends HttpOptions {
-  readonly turns: Turns;
+interface ServerContext extends HttpOptions {
+  readonly turns: ChangeQueue;
 }
 
-async function handle(incoming: IncomingMessage, outgoing: ServerResponse, options: Serving): Promise<void> {
-  const request = requestOf(incoming);
-  const planned = await settled(request, options);
+async function handle(incoming: IncomingMessage, outgoing: ServerResponse, options: ServerContext): Promise<void> {
+  const request = parseRequest(incoming);
+  const planned = await waitForPlan(request, options);
   if (planned.kind === 'forward') return options.forwarder.forward({ incoming, outgoing, to: planned.to });
-  const ask = { ...request, body: await bodyOf(incoming) };
-  send(outgoing, await answerOf(planned, ask, options));
+  const ask = { ...request, body: await readBody(incoming) };
+  send(outgoing, await executePlan(planned, ask, options));
 }
 
 /** Returns the plan for a request, first waiting for a leader if necessary. */
-async function settled(request: Request, { node, redirectWaitMs }: HttpOptions): Promise<Plan> {
-  let planned = plan(node.view(), node.stage, request);
-  let pauseMs = redirectWaitMs / FIRST_LOOKS_PER_WAIT;
+async function waitForPlan(request: Request, { node, redirectWaitMs }: HttpOptions): Promise<RequestPlan> {
+  let planned = planRequest(node.view(), node.stage, request);
+  let pauseMs = redirectWaitMs / INITIAL_BACKOFF_DIVISOR;
   for (let left = redirectWaitMs; planned.kind === 'wait-for-leader' && left > 0; pauseMs *= 2) {
     await sleep(Math.min(pauseMs, left));
     left -= pauseMs;
-    planned = plan(node.view(), node.stage, request);
+    planned = planRequest(node.view(), node.stage, request);
   }
   return planned;
 }
 
-async function answerOf(planned: Plan, ask: Ask, serving: Serving): Promise<Answer> {
+async function executePlan(planned: RequestPlan, ask: RouteRequest, serving: ServerContext): Promise<PdResponse> {
   const { node, forwarder } = serving;
   switch (planned.kind) {
     case 'answer':
@@ -71,15 +71,15 @@ async function answerOf(planned: Plan, ask: Ask, serving: Serving): Promise<Answ
       return serve(serving, planned.found, ask);
     case 'ask-config': {
       const sections = await forwarder.leaderSections(planned.from);
-      return sections === null ? dialError(planned.from) : followerConfig(node.view(), sections);
+      return sections === null ? buildDialError(planned.from) : handleGetFollowerConfig(node.view(), sections);
     }
     case 'forward':
       throw new Error('a forwarded request is answered by the leader');
   }
 }
 
-async function serve({ node, turns }: Serving, found: Found, ask: Ask): Promise<Answer> {
-  const here = (reachable?: ReadonlySet<string>) => turns.run(() => answerHere(node.view(reachable), found, ask));
+async function serve({ node, turns }: ServerContext, found: RouteMatch, ask: RouteRequest): Promise<PdResponse> {
+  const here = (reachable?: ReadonlySet<string>) => turns.run(() => serveLocally(node.view(reachable), found, ask));
   switch (found.route?.need) {
     case 'pings':
       return here(await node.ping());
@@ -91,32 +91,32 @@ async function serve({ node, turns }: Serving, found: Found, ask: Ask): Promise<
     case 'read':
       return (await node.read()) ? here() : MEMBERS_TIMED_OUT;
     case 'transfer':
-      return transfer(node, found);
+      return handleLeaderTransfer(node, found);
     default:
-      return ask.method === 'GET' ? here() : turns.inTurn(() => answerHere(node.view(), found, ask));
+      return ask.method === 'GET' ? here() : turns.inTurn(() => serveLocally(node.view(), found, ask));
   }
 }
 
-async function transfer(node: PdNode, found: Found): Promise<Answer> {
+async function handleLeaderTransfer(node: PdNode, found: RouteMatch): Promise<PdResponse> {
   const [to = null] = found.route === null ? [] : found.caught;
   const outcome = await node.transfer(to);
-  if (outcome === 'no-target') return NOT_MOVED;
-  if (outcome === 'too-slow') return MOVED_TOO_SLOWLY;
+  if (outcome === 'no-target') return NO_TRANSFER_TARGET;
+  if (outcome === 'too-slow') return TRANSFER_TIMED_OUT;
   return json(`The ${to === null ? 'resign' : 'transfer'} command is submitted.`);
 }
 
-async function bodyOf(incoming: IncomingMessage): Promise<string> {
+async function readBody(incoming: IncomingMessage): Promise<string> {
   const chunks: Buffer[] = [];
   for await (const chunk of incoming) chunks.push(chunk as Buffer);
   return Buffer.concat(chunks).toString('utf8');
 }
 
-function requestOf({ method = 'GET', url = '/', headers }: IncomingMessage): Request {
+function parseRequest({ method = 'GET', url = '/', headers }: IncomingMessage): Request {
   const { pathname, searchParams } = new URL(url, 'http://pd');
   return { method, path: pathname, query: searchParams, headers };
 }
 
-function send(outgoing: ServerResponse, answer: Answer): void {
+function send(outgoing: ServerResponse, answer: PdResponse): void {
   if (outgoing.headersSent) return;
   outgoing.statusCode = answer.status;
   outgoing.setHeader('Access-Control-Allow-Origin', '*');

@@ -1,25 +1,25 @@
-import type { Applied, Command } from './state.js';
+import type { ApplyResult, Command } from './state.js';
 
 /**
  * Number of IDs per block. PD reserves IDs in blocks so that allocation needs no disk write. A leader change discards
  * the rest of the block.
  */
-const BLOCK = 1000;
+const ID_BLOCK_SIZE = 1000;
 
-export interface IdsOptions {
+export interface IdAllocatorOptions {
   /** Returns the end of the last reserved block, as applied on this member. */
   readonly end: () => number;
-  readonly propose: (command: Command) => Promise<Applied>;
+  readonly propose: (command: Command) => Promise<ApplyResult>;
 }
 
 /** One leader's ID allocator. A new leader starts after the last reserved block, so IDs increase but have gaps. */
-export class Ids {
-  readonly #options: IdsOptions;
+export class IdAllocator {
+  readonly #options: IdAllocatorOptions;
   #last: number;
   #blockEnd: number;
   #reserving: Promise<void> | null = null;
 
-  constructor(options: IdsOptions) {
+  constructor(options: IdAllocatorOptions) {
     this.#options = options;
     this.#last = options.end();
     this.#blockEnd = this.#last;
@@ -57,8 +57,8 @@ export class Ids {
 
   async #reserve(): Promise<void> {
     const start = this.#options.end();
-    await this.#options.propose({ kind: 'reserve-ids', end: start + BLOCK });
+    await this.#options.propose({ kind: 'reserve-ids', end: start + ID_BLOCK_SIZE });
     this.#last = start;
-    this.#blockEnd = start + BLOCK;
+    this.#blockEnd = start + ID_BLOCK_SIZE;
   }
 }

@@ -1,10 +1,10 @@
 import type { ClusterTimes } from '../../subjects/tikv/profiles.js';
-import { storeChecks } from './changes/store-state.js';
+import { checkStoreStates } from './changes/store-state.js';
 import type { RegionCache } from './regions.js';
 import type { Command, PdState } from './state.js';
-import { preferredLeader } from './transfer.js';
+import { findPreferredLeader } from './transfer.js';
 
-export interface LeaderRoundsOptions {
+export interface LeaderChecksOptions {
   readonly self: string;
   readonly times: Pick<ClusterTimes, 'storeHeartbeatMs' | 'pdPriorityCheckMs'>;
   readonly regions: RegionCache;
@@ -19,21 +19,21 @@ export interface LeaderRoundsOptions {
 }
 
 /** Starts the leader's periodic checks of store states and of whether another member should be the leader. */
-export function startLeaderRounds(options: LeaderRoundsOptions): void {
+export function startLeaderChecks(options: LeaderChecksOptions): void {
   const { times, every } = options;
   every(times.storeHeartbeatMs, () => checkStores(options));
   every(times.pdPriorityCheckMs, () => checkPriority(options));
 }
 
-function checkStores({ state, regions, suggest }: LeaderRoundsOptions): void {
+function checkStores({ state, regions, suggest }: LeaderChecksOptions): void {
   const known = state();
   if (known === null) return;
-  for (const command of storeChecks({ state: known, regions })) suggest(command);
+  for (const command of checkStoreStates({ state: known, regions })) suggest(command);
 }
 
-function checkPriority({ state, self, others, transfer }: LeaderRoundsOptions): void {
+function checkPriority({ state, self, others, transfer }: LeaderChecksOptions): void {
   const known = state();
   if (known === null) return;
-  const preferred = preferredLeader({ priorities: known.priorities, leader: self, others: others() });
+  const preferred = findPreferredLeader({ priorities: known.priorities, leader: self, others: others() });
   if (preferred !== null) transfer(preferred);
 }

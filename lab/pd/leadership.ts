@@ -2,7 +2,7 @@ import type { ClusterTimes } from '../../subjects/tikv/profiles.js';
 import type { LeaderKey } from './state.js';
 
 /** Inputs to a member's leadership decisions. Times come from the member's own monotonic clock. */
-export interface Sight {
+export interface LeadershipInput {
   readonly nowMs: number;
   readonly isRaftLeader: boolean;
   /** `null` while the Raft group has no leader. */
@@ -16,12 +16,12 @@ export interface Sight {
  * The leader key change to append to the Raft log, if any. A member that is not the Raft leader sends it to the Raft
  * leader.
  */
-export type Wish =
+export type LeaderKeyAction =
   | { readonly kind: 'nothing' }
   | { readonly kind: 'take'; readonly key: LeaderKey }
   | { readonly kind: 'leave'; readonly key: LeaderKey };
 
-const NOTHING: Wish = { kind: 'nothing' };
+const NO_ACTION: LeaderKeyAction = { kind: 'nothing' };
 
 export interface LeadershipOptions {
   readonly self: string;
@@ -55,7 +55,7 @@ export class Leadership {
    * Checks whether this member is serving as the PD leader. A different Raft leader ends this immediately. With no Raft
    * leader, it lasts until the lease expires.
    */
-  serves({ nowMs, isRaftLeader, raftLeader, key }: Sight): boolean {
+  serves({ nowMs, isRaftLeader, raftLeader, key }: LeadershipInput): boolean {
     if (this.#held === null || key?.lease !== this.#held.key.lease || nowMs >= this.#held.untilMs) return false;
     return isRaftLeader || raftLeader === null;
   }
@@ -64,7 +64,7 @@ export class Leadership {
    * Returns the PD leader that this member reports, which is the key holder. Returns `null` if the key is this member's
    * own stale key.
    */
-  named(sight: Sight): string | null {
+  named(sight: LeadershipInput): string | null {
     const holder = sight.key?.member ?? null;
     return holder === this.#options.self && !this.serves(sight) ? null : holder;
   }
@@ -72,13 +72,13 @@ export class Leadership {
   /**
    * Returns the next change to the leader key. Call this on every tick and whenever the key or the Raft leader changes.
    */
-  wish(sight: Sight): Wish {
+  wish(sight: LeadershipInput): LeaderKeyAction {
     this.#noticeTerm(sight);
     const { key } = sight;
-    if (key === null) return sight.isRaftLeader ? { kind: 'take', key: this.#newKey(sight) } : NOTHING;
-    if (this.serves(sight)) return NOTHING;
+    if (key === null) return sight.isRaftLeader ? { kind: 'take', key: this.#newKey(sight) } : NO_ACTION;
+    if (this.serves(sight)) return NO_ACTION;
     if (key.member === this.#options.self) return { kind: 'leave', key };
-    return sight.isRaftLeader && sight.nowMs >= this.#othersUntilMs ? { kind: 'leave', key } : NOTHING;
+    return sight.isRaftLeader && sight.nowMs >= this.#othersUntilMs ? { kind: 'leave', key } : NO_ACTION;
   }
 
   /** Records that the key was acquired by a proposal made at `askedAtMs`. */
@@ -92,7 +92,7 @@ export class Leadership {
     this.#held = { ...this.#held, untilMs: askedAtMs + this.#options.times.pdLeaseMs };
   }
 
-  #noticeTerm({ nowMs, isRaftLeader, raftTerm }: Sight): void {
+  #noticeTerm({ nowMs, isRaftLeader, raftTerm }: LeadershipInput): void {
     if (!isRaftLeader || raftTerm === this.#raftTerm) return;
     this.#raftTerm = raftTerm;
     const { pdLeaseMs, pdElectionMs } = this.#options.times;
@@ -103,7 +103,7 @@ export class Leadership {
    * Creates a key with a unique lease ID. Within a Raft term a member holds at most one lease at a time, so the
    * timestamp distinguishes them.
    */
-  #newKey({ nowMs, raftTerm }: Sight): LeaderKey {
+  #newKey({ nowMs, raftTerm }: LeadershipInput): LeaderKey {
     return { member: this.#options.self, lease: `${this.#options.self}/${raftTerm}/${Math.floor(nowMs)}` };
   }
 }

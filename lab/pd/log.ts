@@ -16,9 +16,9 @@ export type Log = (line: LogLine) => void;
  */
 export function createLog(options: { readonly write: (text: string) => void; readonly now: () => Date }): Log {
   return ({ level, source, message, fields = {} }) => {
-    const pairs = Object.entries(fields).map(([key, value]) => `[${key}=${fieldText(value)}]`);
+    const pairs = Object.entries(fields).map(([key, value]) => `[${key}=${formatFieldValue(value)}]`);
     const parts = [
-      `[${timeText(options.now())}]`,
+      `[${formatTimestamp(options.now())}]`,
       `[${level}]`,
       `[${source}]`,
       `[${JSON.stringify(message)}]`,
@@ -28,12 +28,12 @@ export function createLog(options: { readonly write: (text: string) => void; rea
   };
 }
 
-function timeText(at: Date): string {
+function formatTimestamp(at: Date): string {
   const [date = '', time = ''] = at.toISOString().split('T');
   return `${date.replaceAll('-', '/')} ${time.replace('Z', '')} +00:00`;
 }
 
-function fieldText(value: string | number | boolean): string {
+function formatFieldValue(value: string | number | boolean): string {
   const text = String(value);
   return /^[\w.:/+-]+$/.test(text) ? text : JSON.stringify(text);
 }

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { blankRestored } from '../raft/restored.js';
+import { createEmptyRestored } from '../raft/restored.js';
 import { openStorage } from '../raft/storage.js';
 import { parsePdArgs } from './args.js';
 import { createForwarder } from './forwarder.js';
@@ -23,9 +23,9 @@ async function main(log: Log): Promise<void> {
     times,
     dataDir,
     storage,
-    restored: groups.get(GROUP) ?? blankRestored(),
+    restored: groups.get(GROUP) ?? createEmptyRestored(),
     log,
-    onFailure: (error) => die(log, error),
+    onFailure: (error) => exitWithError(log, error),
     onRemoved: () => setTimeout(() => leaveGroup(), times.pdTickMs),
   });
   const http = createHttpServer({
@@ -72,10 +72,10 @@ async function main(log: Log): Promise<void> {
   process.stdin.resume();
 }
 
-function die(log: Log, error: unknown): never {
+function exitWithError(log: Log, error: unknown): never {
   log({ level: 'ERROR', source: 'main.go:3', message: error instanceof Error ? error.message : String(error) });
   process.exit(1);
 }
 
 const log = createLog({ write: (text) => void process.stdout.write(text), now: () => new Date() });
-main(log).catch((error: unknown) => die(log, error));
+main(log).catch((error: unknown) => exitWithError(log, error));

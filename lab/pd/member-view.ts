@@ -2,10 +2,10 @@ import type { ClusterTimes } from '../../subjects/tikv/profiles.js';
 import type { Group } from './group.js';
 import type { Member } from './members.js';
 import { Pauses } from './pauses.js';
-import { processView, wallNs } from './process-view.js';
+import { getProcessView, wallNs } from './process-view.js';
 import type { RaftWatch } from './raft-watch.js';
 import type { RegionCache } from './regions.js';
-import type { Reign } from './reign.js';
+import type { LeadershipController } from './reign.js';
 import { NO_SCHEDULE } from './schedule/schedule-view.js';
 import { StoreHeartbeats } from './stores.js';
 import type { PdView } from './view.js';
@@ -18,7 +18,7 @@ export interface ViewSources {
   readonly dataDir: string;
   readonly group: Group;
   readonly watch: RaftWatch;
-  readonly reign: Reign;
+  readonly reign: LeadershipController;
   readonly regions: RegionCache;
   /** Members that are currently responding. Empty unless they were pinged. */
   readonly reachable: ReadonlySet<string>;
@@ -28,7 +28,7 @@ const NO_HEARTBEATS = new StoreHeartbeats();
 const NO_PAUSES = new Pauses();
 
 /** Builds a view of the member's current state. Leader-only fields are empty unless it is serving as the PD leader. */
-export function viewOf({ group, watch, reign, ...known }: ViewSources): PdView {
+export function buildPdView({ group, watch, reign, ...known }: ViewSources): PdView {
   const { self, members, times, dataDir, regions, reachable } = known;
   const byName = (name: string | null) => members.find((member) => member.name === name) ?? null;
   const { raft, state } = group;
@@ -56,7 +56,7 @@ export function viewOf({ group, watch, reign, ...known }: ViewSources): PdView {
     schedule: tenure?.scheduling ?? NO_SCHEDULE,
     tsoMs: tenure?.timestamps.lastMs ?? 0,
     regionHeartbeats: tenure?.regionHeartbeats ?? new Map(),
-    process: processView(dataDir),
+    process: getProcessView(dataDir),
     reachable,
   };
 }

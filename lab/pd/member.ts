@@ -4,29 +4,29 @@ import type { ClusterTimes } from '../../subjects/tikv/profiles.js';
 import type { RaftStorage } from '../raft/storage.js';
 import type { RaftRestored } from '../raft/types.js';
 import type { Stage } from './forwarding.js';
-import { Group, ProposalLost } from './group.js';
-import { startLeaderRounds } from './leader-rounds.js';
+import { Group, ProposalLostError } from './group.js';
+import { startLeaderChecks } from './leader-rounds.js';
 import type { Log } from './log.js';
-import { viewOf } from './member-view.js';
-import { type Member, remaining } from './members.js';
+import { buildPdView } from './member-view.js';
+import { listRemainingMembers, type Member } from './members.js';
 import type { RegionReport, StoreStats } from './model.js';
 import type { PdNode, TransferOutcome } from './node.js';
-import type { PauseOrder } from './pauses.js';
+import type { PauseRequest } from './pauses.js';
 import type { PeerMessage } from './peer-messages.js';
 import { openPeers, type Peers } from './peers.js';
-import { createPings } from './pings.js';
+import { createPinger } from './pings.js';
 import { wallNs } from './process-view.js';
 import { RaftWatch } from './raft-watch.js';
-import { Reads } from './reads.js';
-import { RegionBook } from './region-book.js';
-import type { Acceptance } from './regions.js';
-import { Reign } from './reign.js';
-import type { OperatorOrder } from './schedule/hand.js';
-import type { OrderStream } from './schedule/order.js';
-import { scheduleTimes } from './schedule/times.js';
-import type { Applied, Command } from './state.js';
-import type { Tenure } from './tenure.js';
-import { activeMembers, transferLeadership } from './transfer.js';
+import { LinearizableReads } from './reads.js';
+import { RegionRepository } from './region-book.js';
+import type { RegionHeartbeatResult } from './regions.js';
+import { LeadershipController } from './reign.js';
+import type { OperatorRequest } from './schedule/hand.js';
+import type { StoreCommandStream } from './schedule/order.js';
+import { getScheduleTimings } from './schedule/times.js';
+import type { ApplyResult, Command } from './state.js';
+import type { LeaderState } from './tenure.js';
+import { listActiveMembers, transferLeadership } from './transfer.js';
 import type { Timestamp } from './tso.js';
 import type { PdView } from './view.js';
 
@@ -47,7 +47,7 @@ export interface MemberOptions {
 /** PD renews its lease three times per lease period (PD: `lease.KeepAlive`). */
 const RENEWALS_PER_LEASE = 3;
 /** Timeout of a linearizable etcd read, in lease periods (PD: 10 s). */
-const LEASES_PER_REQUEST = 2;
+const READ_TIMEOUT_LEASES = 2;
 
 const nowMs = () => performance.now();
 
@@ -62,11 +62,11 @@ export async function openMember(options: MemberOptions): Promise<PdMember> {
 export class PdMember implements PdNode {
   readonly ping: () => Promise<ReadonlySet<string>>;
   readonly #options: MemberOptions;
-  readonly #regions: RegionBook;
+  readonly #regions: RegionRepository;
   readonly #group: Group;
-  readonly #reads: Reads;
+  readonly #reads: LinearizableReads;
   readonly #watch: RaftWatch;
-  readonly #reign: Reign;
+  readonly #reign: LeadershipController;
   readonly #timers: NodeJS.Timeout[] = [];
   /**
    * Unreachable peers, reported to Raft only once per tick. Each report triggers a new probe, which would fail again
@@ -96,9 +96,9 @@ export class PdMember implements PdNode {
       onChange: () => this.#think(),
       onFailure: options.onFailure,
     });
-    this.#reads = new Reads({ raft: this.#group.raft, others, send, nowMs });
-    this.#regions = new RegionBook({ dir: options.dataDir, others: founders, send });
-    this.#reign = new Reign({
+    this.#reads = new LinearizableReads({ raft: this.#group.raft, others, send, nowMs });
+    this.#regions = new RegionRepository({ dir: options.dataDir, others: founders, send });
+    this.#reign = new LeadershipController({
       self: self.name,
       times,
       group: this.#group,
@@ -110,7 +110,7 @@ export class PdMember implements PdNode {
       },
       onEnd: () => this.#regions.hush(),
     });
-    this.ping = createPings({ self, members: () => this.#members, withinMs: times.pdRedirectWaitMs });
+    this.ping = createPinger({ self, members: () => this.#members, withinMs: times.pdRedirectWaitMs });
   }
 
   get stage(): Stage {
@@ -138,12 +138,12 @@ export class PdMember implements PdNode {
     });
     this.#every(times.pdTickMs, () => this.#tick());
     this.#every(times.pdLeaseMs / RENEWALS_PER_LEASE, () => this.#renew());
-    this.#every(scheduleTimes(times).roundMs, () => this.#reign.tenure?.scheduling.tick());
+    this.#every(getScheduleTimings(times).roundMs, () => this.#reign.tenure?.scheduling.tick());
     this.#startRounds();
   }
 
   view(reachable: ReadonlySet<string> = new Set()): PdView {
-    return viewOf({
+    return buildPdView({
       ...this.#options,
       members: this.#members,
       group: this.#group,
@@ -154,7 +154,7 @@ export class PdMember implements PdNode {
     });
   }
 
-  async propose(command: Command): Promise<Applied> {
+  async propose(command: Command): Promise<ApplyResult> {
     const applied = await (command.kind === 'remove-member'
       ? this.#group.removeMember(command)
       : this.#group.propose(command));
@@ -162,7 +162,7 @@ export class PdMember implements PdNode {
     return applied;
   }
 
-  pause(order: PauseOrder): void {
+  pause(order: PauseRequest): void {
     this.#leading().pauses.take(order, wallNs());
   }
 
@@ -186,7 +186,7 @@ export class PdMember implements PdNode {
     this.#suggest({ kind: 'store-heard', storeId, lastHeartbeatNs: atNs.toString() });
   }
 
-  hearRegion(report: RegionReport): Acceptance {
+  hearRegion(report: RegionReport): RegionHeartbeatResult {
     const tenure = this.#leading();
     const storeId = report.leader?.storeId ?? 0;
     tenure.count(storeId, 'received');
@@ -198,14 +198,14 @@ export class PdMember implements PdNode {
     return acceptance;
   }
 
-  async operate(order: OperatorOrder): Promise<'done' | 'refused'> {
+  async operate(order: OperatorRequest): Promise<'done' | 'refused'> {
     const { scheduling, ids } = this.#leading();
     if (order.kind === 'cancel') return scheduling.cancel(order.regionId) ? 'done' : 'refused';
     await ids.reserve();
     return scheduling.byHand(order.wish) === 'added' ? 'done' : 'refused';
   }
 
-  bindStream(storeId: number, stream: OrderStream): void {
+  bindStream(storeId: number, stream: StoreCommandStream): void {
     const { tenure } = this.#reign;
     tenure?.count(storeId, 'bound');
     tenure?.streams.set(storeId, stream);
@@ -243,12 +243,12 @@ export class PdMember implements PdNode {
   }
 
   #startRounds(): void {
-    startLeaderRounds({
+    startLeaderChecks({
       self: this.#options.self.name,
       times: this.#options.times,
       regions: this.#regions.cache,
       state: () => (this.#reign.tenure === null ? null : this.#group.state),
-      others: () => activeMembers(this.#group),
+      others: () => listActiveMembers(this.#group),
       suggest: (command) => this.#suggest(command),
       transfer: (to) => void this.transfer(to),
       every: (ms, run) => this.#every(ms, run),
@@ -257,20 +257,20 @@ export class PdMember implements PdNode {
 
   /** Current group members, as known to this member. */
   get #members(): readonly Member[] {
-    return remaining(this.#options.members, this.#group.state.removedMembers);
+    return listRemainingMembers(this.#options.members, this.#group.state.removedMembers);
   }
 
   get #requestMs(): number {
-    return LEASES_PER_REQUEST * this.#options.times.pdLeaseMs;
+    return READ_TIMEOUT_LEASES * this.#options.times.pdLeaseMs;
   }
 
   #every(ms: number, run: () => void): void {
     this.#timers.push(setInterval(run, ms));
   }
 
-  #leading(): Tenure {
+  #leading(): LeaderState {
     const { tenure } = this.#reign;
-    if (tenure === null) throw new ProposalLost('not leader');
+    if (tenure === null) throw new ProposalLostError('not leader');
     return tenure;
   }
 

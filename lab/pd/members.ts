@@ -19,19 +19,19 @@ export interface MemberUrls {
 }
 
 /** Returns the members sorted by ID, as etcd lists them. This differs from name order. */
-export function membersOf(urls: readonly MemberUrls[]): Member[] {
+export function buildMembers(urls: readonly MemberUrls[]): Member[] {
   return urls
-    .map((urls) => ({ ...urls, memberId: memberId(urls.peerUrl) }))
+    .map((urls) => ({ ...urls, memberId: computeMemberId(urls.peerUrl) }))
     .sort((a, b) => (BigInt(a.memberId) < BigInt(b.memberId) ? -1 : 1));
 }
 
 /** Returns the members that have not been removed from the group. */
-export function remaining(members: readonly Member[], removed: readonly string[]): readonly Member[] {
+export function listRemainingMembers(members: readonly Member[], removed: readonly string[]): readonly Member[] {
   return members.filter(({ name }) => !removed.includes(name));
 }
 
 /** Computes etcd's member ID, which is the first 8 bytes of the SHA-1 of the peer URL and the token. */
-function memberId(peerUrl: string): string {
+function computeMemberId(peerUrl: string): string {
   return createHash('sha1').update(peerUrl).update(CLUSTER_TOKEN).digest().readBigUInt64BE(0).toString();
 }
 

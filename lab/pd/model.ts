@@ -109,7 +109,7 @@ export interface RegionReport {
 }
 
 /** Builds a report that contains only the region's metadata, as after loading the region from disk. */
-export function bareReport(region: Region): RegionReport {
+export function buildMetadataOnlyReport(region: Region): RegionReport {
   return {
     region,
     leader: null,

@@ -1,10 +1,10 @@
 import type { Stage } from './forwarding.js';
 import type { RegionReport, StoreStats } from './model.js';
-import type { PauseOrder } from './pauses.js';
-import type { Acceptance } from './regions.js';
-import type { OperatorOrder } from './schedule/hand.js';
-import type { OrderStream } from './schedule/order.js';
-import type { Applied, Command } from './state.js';
+import type { PauseRequest } from './pauses.js';
+import type { RegionHeartbeatResult } from './regions.js';
+import type { OperatorRequest } from './schedule/hand.js';
+import type { StoreCommandStream } from './schedule/order.js';
+import type { ApplyResult, Command } from './state.js';
 import type { Timestamp } from './tso.js';
 import type { PdView } from './view.js';
 
@@ -16,13 +16,13 @@ export interface PdNode {
   readonly stage: Stage;
   view(reachable?: ReadonlySet<string>): PdView;
   /** @throws ProposalLost */
-  propose(command: Command): Promise<Applied>;
+  propose(command: Command): Promise<ApplyResult>;
   /**
    * Pauses a scheduler or checker. The pause is stored only in this leader's memory.
    *
    * @throws ProposalLost if this member is not the leader.
    */
-  pause(order: PauseOrder): void;
+  pause(order: PauseRequest): void;
   /** Drops a region from this member's cache. The next heartbeat from the region's leader restores it. */
   forgetRegion(id: number): void;
   /** @throws ProposalLost */
@@ -30,19 +30,19 @@ export interface PdNode {
   /** @throws ProposalLost */
   timestamp(count: number): Promise<Timestamp>;
   hearStore(storeId: number, stats: StoreStats): void;
-  hearRegion(report: RegionReport): Acceptance;
+  hearRegion(report: RegionReport): RegionHeartbeatResult;
   /**
    * Starts a manual operator, or cancels a region's operator. Returns `refused` if the operator cannot be started or
    * there is none to cancel.
    *
    * @throws ProposalLost
    */
-  operate(order: OperatorOrder): Promise<'done' | 'refused'>;
+  operate(order: OperatorRequest): Promise<'done' | 'refused'>;
   /**
    * Binds a heartbeat stream to a store, replacing any previous one. Scheduling commands for the store are sent on this
    * stream.
    */
-  bindStream(storeId: number, stream: OrderStream): void;
+  bindStream(storeId: number, stream: StoreCommandStream): void;
   /** Checks whether the store has a heartbeat stream to this leader. */
   isBound(storeId: number): boolean;
   /** Resolves once this member has applied everything committed before the call. Blocks while there is no quorum. */

@@ -5,7 +5,7 @@ export interface Pause {
 }
 
 /** A request to pause or resume. A `seconds` value of 0 or less ends the pause. */
-export interface PauseOrder {
+export interface PauseRequest {
   readonly name: string;
   readonly seconds: number;
 }
@@ -15,15 +15,15 @@ export class Pauses {
   readonly #pauses = new Map<string, Pause>();
 
   /** Applies a pause request, replacing any earlier one with the same name. */
-  take({ name, seconds }: PauseOrder, atNs: bigint): void {
-    const from = secondsOf(atNs);
+  take({ name, seconds }: PauseRequest, atNs: bigint): void {
+    const from = toSeconds(atNs);
     this.#pauses.set(name, { from, until: from + seconds });
   }
 
   /** Returns the pause in effect at `nowNs`, or `null` if there is none. */
   at(name: string, nowNs: bigint): Pause | null {
     const pause = this.#pauses.get(name);
-    return pause !== undefined && pause.until > secondsOf(nowNs) ? pause : null;
+    return pause !== undefined && pause.until > toSeconds(nowNs) ? pause : null;
   }
 }
 
@@ -31,8 +31,8 @@ export class Pauses {
  * Returns the pause key of a checker. Checkers and schedulers are named separately: `rule` is a checker, and
  * `label-scheduler` is a scheduler.
  */
-export const checkerPause = (name: string): string => `checker/${name}`;
+export const getCheckerPauseKey = (name: string): string => `checker/${name}`;
 
-function secondsOf(ns: bigint): number {
+function toSeconds(ns: bigint): number {
   return Number(ns / 1_000_000_000n);
 }

@@ -34,13 +34,13 @@ export async function openPeers({
   const take = (message: unknown) => {
     if (isPeerMessage(message)) onMessage(message);
   };
-  const server: LinkServer = await listen({ ...address(self), onFrame: take });
+  const server: LinkServer = await listen({ ...parsePeerAddress(self), onFrame: take });
   const others = members.filter(({ name }) => name !== self.name);
   const links = new Map<string, Link>(
     others.map((member) => [
       member.name,
       connectLink({
-        ...address(member),
+        ...parsePeerAddress(member),
         onFrame: take,
         onUp: () => onUp(member.name),
         onDropped: () => onUnreachable(member.name),
@@ -59,7 +59,7 @@ export async function openPeers({
   };
 }
 
-function address({ peerUrl }: Member): { readonly host: string; readonly port: number } {
+function parsePeerAddress({ peerUrl }: Member): { readonly host: string; readonly port: number } {
   const { hostname, port } = new URL(peerUrl);
   return { host: hostname, port: Number(port) };
 }

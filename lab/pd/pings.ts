@@ -1,7 +1,7 @@
 import { Agent, get } from 'node:http';
 import type { Member } from './members.js';
 
-export interface PingsOptions {
+export interface PingerOptions {
   readonly self: Member;
   /** Returns the current group members. */
   readonly members: () => readonly Member[];
@@ -10,7 +10,7 @@ export interface PingsOptions {
 }
 
 /** Creates a function that pings all members concurrently and returns the names of those that respond. */
-export function createPings({ self, members, withinMs }: PingsOptions): () => Promise<ReadonlySet<string>> {
+export function createPinger({ self, members, withinMs }: PingerOptions): () => Promise<ReadonlySet<string>> {
   const agent = new Agent({ keepAlive: true, maxSockets: 4 });
   return async () => {
     const others = members().filter(({ name }) => name !== self.name);

@@ -24,7 +24,7 @@ export function wallNs(): bigint {
  * Returns the start time and resource usage of this process. Usage is read lazily, because every request builds a view
  * but only metrics need it.
  */
-export function processView(dataDir: string): ProcessView {
+export function getProcessView(dataDir: string): ProcessView {
   return {
     startedAt: performance.timeOrigin / 1000,
     get cpuSeconds() {

@@ -1,7 +1,7 @@
 import type { RaftMember } from '../raft/member.js';
 import type { PeerBody, PeerMessage } from './peer-messages.js';
 
-export interface ReadsOptions {
+export interface LinearizableReadsOptions {
   readonly raft: RaftMember;
   /** Returns the other current members of the group. */
   readonly others: () => readonly string[];
@@ -11,14 +11,14 @@ export interface ReadsOptions {
 }
 
 /** Age at which an unanswered confirmation round is discarded. By then, any waiting reader has retried. */
-const FORGET_ROUND_MS = 10_000;
+const ROUND_EXPIRY_MS = 10_000;
 
-interface Round {
+interface ConfirmationRound {
   readonly term: number;
   readonly startedMs: number;
   readonly index: number;
   readonly agreed: Set<string>;
-  readonly done: (confirmed: Confirmed) => void;
+  readonly done: (confirmed: LeaderConfirmation) => void;
 }
 
 interface PendingRead {
@@ -31,7 +31,7 @@ interface PendingRead {
  * Confirmation by a majority, at some time after `askedAtMs`, that this member is the leader. All entries up to `index`
  * are committed.
  */
-export interface Confirmed {
+export interface LeaderConfirmation {
   readonly askedAtMs: number;
   readonly index: number;
 }
@@ -40,19 +40,19 @@ export interface Confirmed {
  * Linearizable reads, implemented as in etcd. The Raft leader confirms its leadership with all members, and a follower
  * queries the leader. Without a quorum there is no confirmation, so these reads hang.
  */
-export class Reads {
-  readonly #options: ReadsOptions;
-  readonly #rounds = new Map<number, Round>();
+export class LinearizableReads {
+  readonly #options: LinearizableReadsOptions;
+  readonly #rounds = new Map<number, ConfirmationRound>();
   readonly #pending = new Map<number, PendingRead>();
   #next = 0;
   #readableTerm = -1;
 
-  constructor(options: ReadsOptions) {
+  constructor(options: LinearizableReadsOptions) {
     this.#options = options;
   }
 
   /** Runs one leadership confirmation round. Never resolves if this member is not the leader or has no quorum. */
-  confirm(): Promise<Confirmed> {
+  confirm(): Promise<LeaderConfirmation> {
     const { raft, others, send, nowMs } = this.#options;
     const round = this.#next++;
     return new Promise((done) => {
@@ -91,7 +91,7 @@ export class Reads {
   retry(): void {
     const { raft, nowMs } = this.#options;
     for (const [round, { term, startedMs }] of this.#rounds) {
-      const over = raft.role !== 'leader' || raft.term !== term || nowMs() - startedMs > FORGET_ROUND_MS;
+      const over = raft.role !== 'leader' || raft.term !== term || nowMs() - startedMs > ROUND_EXPIRY_MS;
       if (over) this.#rounds.delete(round);
     }
     for (const { id, index, done } of this.#pending.values()) {

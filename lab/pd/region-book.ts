@@ -1,9 +1,9 @@
-import { bareReport, type Region, type RegionReport } from './model.js';
+import { buildMetadataOnlyReport, type Region, type RegionReport } from './model.js';
 import { RegionDisk } from './region-disk.js';
 import { RegionSync, type RegionSyncOptions } from './region-sync.js';
-import { type Acceptance, RegionCache } from './regions.js';
+import { RegionCache, type RegionHeartbeatResult } from './regions.js';
 
-export interface RegionBookOptions extends Omit<RegionSyncOptions, 'all'> {
+export interface RegionRepositoryOptions extends Omit<RegionSyncOptions, 'all'> {
   /** The member's data directory. */
   readonly dir: string;
 }
@@ -12,12 +12,12 @@ export interface RegionBookOptions extends Omit<RegionSyncOptions, 'all'> {
  * One member's region data. It is cached in memory, persisted to disk, and replicated to the followers while this
  * member is the leader.
  */
-export class RegionBook {
+export class RegionRepository {
   readonly cache = new RegionCache();
   readonly #disk: RegionDisk;
   readonly #sync: RegionSync;
 
-  constructor({ dir, others, send }: RegionBookOptions) {
+  constructor({ dir, others, send }: RegionRepositoryOptions) {
     this.#disk = new RegionDisk({ dir, regions: () => this.cache.all().map(({ region }) => region) });
     this.#sync = new RegionSync({ others, send, all: () => this.cache.all() });
   }
@@ -28,7 +28,7 @@ export class RegionBook {
   }
 
   /** Handles a region heartbeat that a store sent to this leader. */
-  hear(report: RegionReport): Acceptance {
+  hear(report: RegionReport): RegionHeartbeatResult {
     const acceptance = this.cache.accept(report);
     if (!acceptance.accepted) return acceptance;
     if (acceptance.moved) this.#disk.touch();
@@ -45,7 +45,7 @@ export class RegionBook {
   /** Adds the first region of a new cluster, which no store has reported yet. */
   begin(region: Region): void {
     this.cache.load([region]);
-    this.#sync.pass(bareReport(region));
+    this.#sync.pass(buildMetadataOnlyReport(region));
     this.#disk.touch();
   }
 

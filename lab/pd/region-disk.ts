@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import type { Region } from './model.js';
 
 /** Minimum interval between writes of the regions to disk. The next heartbeats restore anything lost in a crash. */
-const SAVE_MS = 3_000;
+const SAVE_INTERVAL_MS = 3_000;
 const FILE = 'regions.json';
 
 /**
@@ -38,7 +38,7 @@ export class RegionDisk {
     this.#timer ??= setTimeout(() => {
       this.#timer = undefined;
       void this.#save();
-    }, SAVE_MS);
+    }, SAVE_INTERVAL_MS);
   }
 
   /** Flushes pending writes to disk. */

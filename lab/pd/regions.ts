@@ -1,7 +1,7 @@
-import { bareReport, type Region, type RegionReport } from './model.js';
+import { buildMetadataOnlyReport, type Region, type RegionReport } from './model.js';
 
 /** Result of applying a region heartbeat. `stale` contains PD's error message. */
-export type Acceptance =
+export type RegionHeartbeatResult =
   | { readonly accepted: true; readonly moved: boolean }
   | { readonly accepted: false; readonly stale: string };
 
@@ -23,11 +23,11 @@ export class RegionCache {
    *
    * In the result, `moved` is true if the range, peers or leader changed, which makes the change worth persisting.
    */
-  accept(report: RegionReport): Acceptance {
+  accept(report: RegionReport): RegionHeartbeatResult {
     const origin = this.#reports.get(report.region.id);
     const overlapped = this.#overlapped(report.region);
     const newer = [origin, ...overlapped].find((known) => known !== undefined && isNewer(known, report));
-    if (newer !== undefined) return { accepted: false, stale: staleText(report.region, newer.region) };
+    if (newer !== undefined) return { accepted: false, stale: formatStaleError(report.region, newer.region) };
     for (const { region } of overlapped) this.#reports.delete(region.id);
     const size = report.approximateSize === 0 ? (origin?.approximateSize ?? 0) : report.approximateSize;
     this.#put({ ...report, approximateSize: size });
@@ -36,7 +36,7 @@ export class RegionCache {
 
   /** Adds regions loaded from disk, with no leader and no staleness checks. */
   load(regions: readonly Region[]): void {
-    for (const region of regions) this.#put(bareReport(region));
+    for (const region of regions) this.#put(buildMetadataOnlyReport(region));
   }
 
   /** Drops a region until its leader reports again. */
@@ -86,7 +86,7 @@ export class RegionCache {
 /**
  * Returns the key ranges that no known region covers, as pairs of keys. Returns an empty list if there are no regions.
  */
-export function holesIn(regions: RegionCache): [string, string][] {
+export function findRangeHoles(regions: RegionCache): [string, string][] {
   const holes: [string, string][] = [];
   let covered = '';
   const all = regions.all();
@@ -102,14 +102,14 @@ export function holesIn(regions: RegionCache): [string, string][] {
  * Returns the fraction of regions that a leader has reported since they were loaded. The result is the minimum of the
  * overall and per-store fractions.
  */
-export function reportedShare(regions: RegionCache): number {
+export function getReportedRatio(regions: RegionCache): number {
   const all = regions.all();
   const stores = new Set(all.flatMap(({ region }) => region.peers.map(({ storeId }) => storeId)));
-  const shares = [share(all), ...[...stores].map((id) => share(regions.onStore(id)))];
+  const shares = [getRatioWithLeader(all), ...[...stores].map((id) => getRatioWithLeader(regions.onStore(id)))];
   return Math.min(...shares);
 }
 
-function share(reports: readonly RegionReport[]): number {
+function getRatioWithLeader(reports: readonly RegionReport[]): number {
   return reports.length === 0 ? 0 : reports.filter(({ leader }) => leader !== null).length / reports.length;
 }
 
@@ -129,11 +129,11 @@ function hasMoved(origin: RegionReport, report: RegionReport): boolean {
   return place(origin) !== place(report);
 }
 
-function staleText(region: Region, origin: Region): string {
-  return `region is stale: region ${goText(region)} origin ${goText(origin)}`;
+function formatStaleError(region: Region, origin: Region): string {
+  return `region is stale: region ${formatGoRegion(region)} origin ${formatGoRegion(origin)}`;
 }
 
-function goText({ id, startKey, endKey, epoch, peers }: Region): string {
+function formatGoRegion({ id, startKey, endKey, epoch, peers }: Region): string {
   const key = (name: string, hex: string) => (hex === '' ? '' : `${name}:"${hex}" `);
   const peerText = peers.map((peer) => `peers:<id:${peer.id} store_id:${peer.storeId} > `).join('');
   const epochText = `region_epoch:<conf_ver:${epoch.confVer} version:${epoch.version} > `;

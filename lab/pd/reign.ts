@@ -1,16 +1,16 @@
 import { performance } from 'node:perf_hooks';
 import type { ClusterTimes } from '../../subjects/tikv/profiles.js';
 import type { Group } from './group.js';
-import { Leadership, type Sight, type Wish } from './leadership.js';
+import { type LeaderKeyAction, Leadership, type LeadershipInput } from './leadership.js';
 import type { Log, LogLine } from './log.js';
 import { newClusterId } from './members.js';
 import type { Peers } from './peers.js';
 import { wallMs } from './process-view.js';
-import type { Confirmed } from './reads.js';
+import type { LeaderConfirmation } from './reads.js';
 import type { Operator, Status } from './schedule/operator.js';
-import { stepText } from './schedule/step-text.js';
+import { formatStep } from './schedule/step-text.js';
 import type { Command } from './state.js';
-import { Tenure, type TenureOptions } from './tenure.js';
+import { LeaderState, type LeaderStateOptions } from './tenure.js';
 
 /** PD's log messages for operator status changes (PD: `operator_controller.go`). */
 const MESSAGES: Readonly<Record<Status, string>> = {
@@ -23,36 +23,36 @@ const MESSAGES: Readonly<Record<Status, string>> = {
   TIMEOUT: 'operator timeout',
 };
 
-export interface ReignOptions {
+export interface LeadershipControllerOptions {
   readonly self: string;
   readonly times: ClusterTimes;
   readonly group: Group;
   readonly send: Peers['send'];
   readonly log: Log;
-  readonly scene: TenureOptions['scene'];
+  readonly scene: LeaderStateOptions['scene'];
   /** Called when this member starts or stops serving as the PD leader. */
   readonly onBegin: () => void;
   readonly onEnd: () => void;
 }
 
 /**
- * Executes the decisions of {@link Leadership}, and owns the {@link Tenure} while this member serves as the PD leader.
+ * Executes the decisions of {@link Leadership}, and owns the {@link LeaderState} while this member serves as the PD leader.
  */
-export class Reign {
-  readonly #options: ReignOptions;
+export class LeadershipController {
+  readonly #options: LeadershipControllerOptions;
   readonly #leadership: Leadership;
-  #tenure: Tenure | null = null;
+  #tenure: LeaderState | null = null;
   #busy = false;
   #named: string | null = null;
   #knownClusterVersion = '0.0.0';
 
-  constructor(options: ReignOptions) {
+  constructor(options: LeadershipControllerOptions) {
     this.#options = options;
     this.#leadership = new Leadership(options);
   }
 
   /** `null` unless this member is serving as the PD leader. */
-  get tenure(): Tenure | null {
+  get tenure(): LeaderState | null {
     return this.#tenure;
   }
 
@@ -83,11 +83,11 @@ export class Reign {
   }
 
   /** Renews the lease for its full duration after a majority has confirmed leadership. */
-  renewed({ askedAtMs }: Confirmed): void {
+  renewed({ askedAtMs }: LeaderConfirmation): void {
     this.#leadership.renewed(askedAtMs);
   }
 
-  #sight(): Sight {
+  #sight(): LeadershipInput {
     const { raft, state } = this.#options.group;
     return {
       nowMs: performance.now(),
@@ -106,12 +106,12 @@ export class Reign {
   #begin(): void {
     const { group, self, scene, log, onBegin } = this.#options;
     const propose = (command: Command) => group.propose(command);
-    this.#tenure = new Tenure({
+    this.#tenure = new LeaderState({
       state: () => group.state,
       propose,
       wallMs,
       scene,
-      onOperator: (operator) => log(operatorLine(operator)),
+      onOperator: (operator) => log(buildOperatorLogLine(operator)),
     });
     this.#say('server.go:2', 'PD leader is ready to serve', self);
     onBegin();
@@ -130,8 +130,8 @@ export class Reign {
     this.#say('server.go:1', named === null ? 'pd leader is lost' : 'pd leader is changed', named ?? '');
   }
 
-  #carryOut(wish: Wish, { isRaftLeader, raftLeader }: Sight): void {
-    if (isRaftLeader && this.#options.group.state.clusterId === null) this.#attempt(nameCluster());
+  #carryOut(wish: LeaderKeyAction, { isRaftLeader, raftLeader }: LeadershipInput): void {
+    if (isRaftLeader && this.#options.group.state.clusterId === null) this.#attempt(buildClusterIdCommand());
     else if (wish.kind === 'take') this.#take(wish.key);
     else if (wish.kind === 'leave' && isRaftLeader) this.#attempt({ kind: 'leave-lead', key: wish.key });
     else if (wish.kind === 'leave' && raftLeader !== null) {
@@ -139,7 +139,7 @@ export class Reign {
     }
   }
 
-  #take(key: Extract<Wish, { kind: 'take' }>['key']): void {
+  #take(key: Extract<LeaderKeyAction, { kind: 'take' }>['key']): void {
     const askedAtMs = performance.now();
     this.#attempt({ kind: 'take-lead', key }, () => this.#leadership.took(key, askedAtMs));
   }
@@ -168,13 +168,13 @@ export class Reign {
   }
 }
 
-function nameCluster(): Command {
+function buildClusterIdCommand(): Command {
   const clusterId = newClusterId({ unixSeconds: Math.floor(wallMs() / 1000), random: Math.random() });
   return { kind: 'name-cluster', clusterId };
 }
 
 /** Builds the log line for an operator that started or ended. */
-function operatorLine({ desc, brief, regionId, steps, currentStep, status, reason }: Operator): LogLine {
+function buildOperatorLogLine({ desc, brief, regionId, steps, currentStep, status, reason }: Operator): LogLine {
   return {
     level: 'INFO',
     source: 'operator_controller.go:1',
@@ -182,7 +182,7 @@ function operatorLine({ desc, brief, regionId, steps, currentStep, status, reaso
     fields: {
       'region-id': regionId,
       operator: `${desc} {${brief}}`,
-      steps: steps.map(stepText).join('; '),
+      steps: steps.map(formatStep).join('; '),
       'current-step': currentStep,
       ...(reason === null ? {} : { reason }),
     },

@@ -1,5 +1,4 @@
 import {
-  type Answer,
   empty,
   jsonV2,
   METHOD_NOT_ALLOWED,
@@ -7,8 +6,9 @@ import {
   NOT_BOOTSTRAPPED_TEXT,
   NOT_FOUND,
   NOT_FOUND_V2,
+  type PdResponse,
 } from './answers/answer.js';
-import type { Ask, Outcome, Route } from './route.js';
+import type { Route, RouteOutcome, RouteRequest } from './route.js';
 import { CLUSTER_ROUTES } from './routes/cluster.js';
 import { CONFIG_ROUTES } from './routes/config.js';
 import { MEMBER_ROUTES } from './routes/members.js';
@@ -28,44 +28,44 @@ export const PD_ROUTES: readonly Route[] = [
 ];
 
 /** The route that matches a request, or the response to send if none matches. */
-export type Found =
+export type RouteMatch =
   | { readonly route: Route; readonly caught: readonly string[] }
-  | { readonly route: null; readonly scope: 'own' | 'leader'; readonly answer: Answer };
+  | { readonly route: null; readonly scope: 'own' | 'leader'; readonly answer: PdResponse };
 
 /**
  * Finds the route for a request. Followers also forward unknown paths, so even a 404 has a scope. The leader responds
  * for paths under `/pd`, and the local etcd responds for all others.
  */
-export function findRoute({ method, path }: Pick<Ask, 'method' | 'path'>): Found {
+export function findRoute({ method, path }: Pick<RouteRequest, 'method' | 'path'>): RouteMatch {
   const here = PD_ROUTES.filter((route) => route.path.test(path));
-  if (here.length === 0) return { route: null, ...unknownPath(path) };
+  if (here.length === 0) return { route: null, ...resolveUnknownPath(path) };
   const route = here.find((candidate) => candidate.method === method);
-  if (route !== undefined) return { route, caught: caughtBy(route, path) };
+  if (route !== undefined) return { route, caught: extractPathParams(route, path) };
   const scope = here.some((candidate) => candidate.scope === 'own') ? 'own' : 'leader';
   return { route: null, scope, answer: method === 'OPTIONS' ? empty() : METHOD_NOT_ALLOWED };
 }
 
 /** Serves a route on this member. Returns the response, or the change to apply before responding. */
-export function answerHere(view: PdView, found: Found, ask: Ask): Outcome {
+export function serveLocally(view: PdView, found: RouteMatch, ask: RouteRequest): RouteOutcome {
   if (found.route === null) return found.answer;
   const { route, caught } = found;
-  if (route.need === 'cluster' && !servesCluster(view)) {
+  if (route.need === 'cluster' && !canServeCluster(view)) {
     return ask.path.startsWith('/pd/api/v2/') ? jsonV2(NOT_BOOTSTRAPPED_TEXT, 500) : NOT_BOOTSTRAPPED;
   }
   return route.answer(view, ask, caught);
 }
 
 /** Checks whether cluster routes are available, which requires being the leader and having a store that has joined. */
-function servesCluster(view: PdView): boolean {
+function canServeCluster(view: PdView): boolean {
   return view.isLeader && view.state.bootstrappedAtNs !== null;
 }
 
-function caughtBy(route: Route, path: string): string[] {
-  return (route.path.exec(path)?.slice(1) ?? []).map(unescaped);
+function extractPathParams(route: Route, path: string): string[] {
+  return (route.path.exec(path)?.slice(1) ?? []).map(decodeSegment);
 }
 
 /** Decodes a path segment, leaving it unchanged if it has an invalid escape. */
-function unescaped(part: string): string {
+function decodeSegment(part: string): string {
   try {
     return decodeURIComponent(part);
   } catch {
@@ -73,7 +73,7 @@ function unescaped(part: string): string {
   }
 }
 
-function unknownPath(path: string): { readonly scope: 'own' | 'leader'; readonly answer: Answer } {
+function resolveUnknownPath(path: string): { readonly scope: 'own' | 'leader'; readonly answer: PdResponse } {
   if (path.startsWith('/pd/api/v2/')) return { scope: 'leader', answer: NOT_FOUND_V2 };
   return { scope: path.startsWith('/pd/') ? 'leader' : 'own', answer: NOT_FOUND };
 }

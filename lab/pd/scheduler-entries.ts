@@ -1,6 +1,6 @@
 /** A scheduler as stored in PD's configuration (PD: `schedulers-v2`). */
 export interface SchedulerEntry {
-  /** PD's internal name, see {@link schedulerName}. */
+  /** PD's internal name, see {@link getSchedulerName}. */
   readonly type: string;
   /** True for a default scheduler that was removed. Such a scheduler stays in the configuration. */
   readonly disable: boolean;
@@ -29,7 +29,7 @@ export const STORE_SCHEDULERS = ['evict-leader-scheduler', 'grant-leader-schedul
 export type StoreSchedulerName = (typeof STORE_SCHEDULERS)[number];
 
 /** API names of the schedulers that take no arguments. */
-const PLAIN_SCHEDULERS = [
+const NO_ARG_SCHEDULERS = [
   'balance-leader-scheduler',
   'balance-region-scheduler',
   'balance-hot-region-scheduler',
@@ -43,17 +43,17 @@ const PLAIN_SCHEDULERS = [
 ];
 
 /** Returns the API name of a scheduler type. This is the type plus `-scheduler`, except for `hot-region`. */
-export function schedulerName(type: string): string {
+export function getSchedulerName(type: string): string {
   return type === 'hot-region' ? 'balance-hot-region-scheduler' : `${type}-scheduler`;
 }
 
 /** Returns the scheduler type for an API name. */
-export function schedulerType(name: string): string {
+export function getSchedulerType(name: string): string {
   return name === 'balance-hot-region-scheduler' ? 'hot-region' : name.replace(/-scheduler$/, '');
 }
 
-export function isPlainScheduler(name: string): boolean {
-  return PLAIN_SCHEDULERS.includes(name);
+export function isNoArgScheduler(name: string): boolean {
+  return NO_ARG_SCHEDULERS.includes(name);
 }
 
 export function isStoreScheduler(name: string): name is StoreSchedulerName {
@@ -61,12 +61,12 @@ export function isStoreScheduler(name: string): name is StoreSchedulerName {
 }
 
 /** Returns the entry of the named scheduler, or `undefined` if it is missing or disabled. */
-export function runningEntry(entries: readonly SchedulerEntry[], name: string): SchedulerEntry | undefined {
-  return entries.find(({ type, disable }) => !disable && schedulerName(type) === name);
+export function findEnabledEntry(entries: readonly SchedulerEntry[], name: string): SchedulerEntry | undefined {
+  return entries.find(({ type, disable }) => !disable && getSchedulerName(type) === name);
 }
 
 /** Replaces the entry of the same type, or appends the entry if there is none. */
-export function replacedEntry(entries: readonly SchedulerEntry[], entry: SchedulerEntry): SchedulerEntry[] {
+export function upsertEntry(entries: readonly SchedulerEntry[], entry: SchedulerEntry): SchedulerEntry[] {
   const known = entries.some(({ type }) => type === entry.type);
   return known ? entries.map((each) => (each.type === entry.type ? entry : each)) : [...entries, entry];
 }

@@ -2,7 +2,7 @@
 export type SettingValue = string | number;
 
 /** A temporary setting that expires automatically. */
-export interface LentSetting {
+export interface TtlSetting {
   readonly value: SettingValue;
   /** Expiry time in Unix nanoseconds, as a decimal string. */
   readonly untilNs: string;

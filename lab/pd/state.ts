@@ -1,8 +1,8 @@
 import { REPLICATION_DEFAULTS } from './config-defaults.js';
 import type { NodeState, Region, StoreLimit, StoreMeta, StoreState, StoreWeight } from './model.js';
-import { DEFAULT_SCHEDULERS, replacedEntry, type SchedulerEntry } from './scheduler-entries.js';
-import type { LentSetting, SettingValue } from './setting-value.js';
-import { lowestVersion } from './versions.js';
+import { DEFAULT_SCHEDULERS, type SchedulerEntry, upsertEntry } from './scheduler-entries.js';
+import type { SettingValue, TtlSetting } from './setting-value.js';
+import { findLowestVersion } from './versions.js';
 
 /** The holder of the leader key. The lease ID distinguishes two terms of the same member. */
 export interface LeaderKey {
@@ -33,7 +33,7 @@ export interface PdState {
    */
   readonly settings: Readonly<Record<string, SettingValue>>;
   /** Temporary settings (PD: `?ttlSecond=`). They do not appear in `/config`. */
-  readonly lent: Readonly<Record<string, LentSetting>>;
+  readonly lent: Readonly<Record<string, TtlSetting>>;
   readonly schedulers: readonly SchedulerEntry[];
   /** Number of times that a replication setting change has rewritten the default placement rule. */
   readonly ruleVersion: number;
@@ -65,7 +65,7 @@ export type Command =
   | { readonly kind: 'limit-store'; readonly storeId: number; readonly limit: Partial<StoreLimit> }
   | { readonly kind: 'weigh-store'; readonly storeId: number; readonly weight: StoreWeight }
   | { readonly kind: 'set'; readonly settings: Readonly<Record<string, SettingValue>> }
-  | { readonly kind: 'lend'; readonly settings: Readonly<Record<string, LentSetting>> }
+  | { readonly kind: 'lend'; readonly settings: Readonly<Record<string, TtlSetting>> }
   | { readonly kind: 'take-back'; readonly names: readonly string[] }
   | { readonly kind: 'set-cluster-version'; readonly version: string }
   | { readonly kind: 'schedule'; readonly schedulers: readonly SchedulerEntry[] }
@@ -79,7 +79,7 @@ export type Command =
 export type StoreChange = Partial<Pick<StoreMeta, 'state' | 'nodeState' | 'labels' | 'physicallyDestroyed'>>;
 
 /** Result of applying a command. `conflict` means that it had no effect because another command came first. */
-export type Applied = 'done' | 'conflict';
+export type ApplyResult = 'done' | 'conflict';
 
 export const EMPTY_STATE: PdState = {
   clusterId: null,
@@ -107,12 +107,15 @@ export const DEFAULT_WEIGHT: StoreWeight = { leader: 1, region: 1 };
  * Applies `command` and returns the new state. This is the only place where {@link PdState} changes. It is
  * deterministic, so that all members agree.
  */
-export function apply(state: PdState, command: Command): { readonly state: PdState; readonly applied: Applied } {
-  const next = change(state, command);
+export function applyCommand(
+  state: PdState,
+  command: Command,
+): { readonly state: PdState; readonly applied: ApplyResult } {
+  const next = computeNextState(state, command);
   return next === null ? { state, applied: 'conflict' } : { state: next, applied: 'done' };
 }
 
-function change(state: PdState, command: Command): PdState | null {
+function computeNextState(state: PdState, command: Command): PdState | null {
   switch (command.kind) {
     case 'name-cluster':
       return state.clusterId === null ? { ...state, clusterId: command.clusterId } : null;
@@ -128,7 +131,7 @@ function change(state: PdState, command: Command): PdState | null {
       if (state.bootstrappedAtNs !== null) return null;
       return { ...withStore(state, command.store), bootstrappedAtNs: command.atNs };
     case 'put-store':
-      return withClusterVersion(withStore(state, merged(state.stores[command.store.id], command.store)));
+      return withClusterVersion(withStore(state, mergeStoreMeta(state.stores[command.store.id], command.store)));
     case 'store-heard':
       return changeStore(state, command.storeId, { lastHeartbeatNs: command.lastHeartbeatNs });
     case 'store-node-state':
@@ -136,7 +139,7 @@ function change(state: PdState, command: Command): PdState | null {
     case 'change-store':
       return changeStore(state, command.storeId, command.change);
     case 'forget-stores':
-      return forgetStores(state, command.storeIds);
+      return deleteStores(state, command.storeIds);
     case 'limit-store': {
       const limit = { ...DEFAULT_LIMIT, ...state.limits[command.storeId], ...command.limit };
       return { ...state, limits: { ...state.limits, [command.storeId]: limit } };
@@ -148,7 +151,7 @@ function change(state: PdState, command: Command): PdState | null {
     case 'lend':
       return { ...state, lent: { ...state.lent, ...command.settings } };
     case 'take-back':
-      return { ...state, lent: without(state.lent, command.names) };
+      return { ...state, lent: omitKeys(state.lent, command.names) };
     case 'set-cluster-version':
       return { ...state, clusterVersion: command.version };
     case 'schedule':
@@ -156,17 +159,17 @@ function change(state: PdState, command: Command): PdState | null {
     case 'hold-store': {
       const entry = state.schedulers.find(({ type, disable }) => type === command.type && !disable);
       if (entry === undefined) return null;
-      return { ...state, schedulers: replacedEntry(state.schedulers, { ...entry, storeIds: command.storeIds }) };
+      return { ...state, schedulers: upsertEntry(state.schedulers, { ...entry, storeIds: command.storeIds }) };
     }
     case 'remove-member':
       if (state.removedMembers.includes(command.member)) return null;
       return {
         ...state,
-        priorities: without(state.priorities, [command.member]),
+        priorities: omitKeys(state.priorities, [command.member]),
         removedMembers: [...state.removedMembers, command.member],
       };
     case 'prioritize': {
-      const others = without(state.priorities, [command.member]);
+      const others = omitKeys(state.priorities, [command.member]);
       return {
         ...state,
         priorities: command.priority === 0 ? others : { ...others, [command.member]: command.priority },
@@ -186,17 +189,17 @@ function withSettings(state: PdState, settings: PdState['settings']): PdState {
   };
 }
 
-function forgetStores(state: PdState, ids: readonly number[]): PdState {
+function deleteStores(state: PdState, ids: readonly number[]): PdState {
   const names = ids.map(String);
   return {
     ...state,
-    stores: without(state.stores, names),
-    limits: without(state.limits, names),
-    weights: without(state.weights, names),
+    stores: omitKeys(state.stores, names),
+    limits: omitKeys(state.limits, names),
+    weights: omitKeys(state.weights, names),
   };
 }
 
-function without<Value>(
+function omitKeys<Value>(
   record: Readonly<Record<string, Value>>,
   names: readonly string[],
 ): Readonly<Record<string, Value>> {
@@ -207,7 +210,7 @@ function without<Value>(
  * Merges a store's new registration with its existing record. Preserves the fields that PD controls and any labels that
  * the store no longer sends.
  */
-function merged(known: StoreMeta | undefined, sent: StoreMeta): StoreMeta {
+function mergeStoreMeta(known: StoreMeta | undefined, sent: StoreMeta): StoreMeta {
   if (known === undefined) return sent;
   const sentKeys = new Set(sent.labels.map(({ key }) => key));
   return {
@@ -222,7 +225,7 @@ function merged(known: StoreMeta | undefined, sent: StoreMeta): StoreMeta {
 
 function withClusterVersion(state: PdState): PdState {
   const alive = Object.values(state.stores).filter(({ state }) => state !== ('Tombstone' satisfies StoreState));
-  return { ...state, clusterVersion: lowestVersion(alive.map(({ version }) => version)) ?? state.clusterVersion };
+  return { ...state, clusterVersion: findLowestVersion(alive.map(({ version }) => version)) ?? state.clusterVersion };
 }
 
 function changeStore(state: PdState, id: number, change: Partial<StoreMeta>): PdState | null {

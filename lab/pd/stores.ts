@@ -5,7 +5,7 @@ import type { StoreMeta, StoreStats } from './model.js';
 export type StateName = 'Up' | 'Disconnected' | 'Down' | 'Offline' | 'Tombstone';
 
 /** The heartbeat timeouts that determine a store's state name. */
-export type Silence = Pick<ClusterTimes, 'disconnectedMs' | 'storeDownMs'>;
+export type HeartbeatTimeouts = Pick<ClusterTimes, 'disconnectedMs' | 'storeDownMs'>;
 
 /**
  * Minimum number of heartbeat intervals between writes of a store's last heartbeat to disk (PD: 5 min, with 10 s
@@ -13,21 +13,21 @@ export type Silence = Pick<ClusterTimes, 'disconnectedMs' | 'storeDownMs'>;
  */
 const HEARTBEATS_PER_SAVE = 30;
 
-interface Heard {
+interface HeartbeatRecord {
   readonly lastHeartbeatNs: bigint;
   readonly stats: StoreStats;
 }
 
 /** Derives a store's state name from the age of its last heartbeat (PD: `StoreInfo.IsDisconnected`, `DownTime`). */
-export function stateName(store: StoreMeta, silence: Silence, silentNs: bigint): StateName {
+export function getStoreStateName(store: StoreMeta, silence: HeartbeatTimeouts, silentNs: bigint): StateName {
   if (store.state !== 'Up') return store.state;
-  if (silentNs > nanos(silence.storeDownMs)) return 'Down';
-  return silentNs > nanos(silence.disconnectedMs) ? 'Disconnected' : 'Up';
+  if (silentNs > toNanos(silence.storeDownMs)) return 'Down';
+  return silentNs > toNanos(silence.disconnectedMs) ? 'Disconnected' : 'Up';
 }
 
 /** The store heartbeats received by one leader. A new leader starts with none and falls back to the persisted times. */
 export class StoreHeartbeats {
-  readonly #heard = new Map<number, Heard>();
+  readonly #heard = new Map<number, HeartbeatRecord>();
   readonly #savedNs = new Map<number, bigint>();
 
   hear(storeId: number, stats: StoreStats, atNs: bigint): void {
@@ -49,7 +49,7 @@ export class StoreHeartbeats {
    */
   takeSaveTurn(storeId: number, atNs: bigint, storeHeartbeatMs: number): boolean {
     const saved = this.#savedNs.get(storeId);
-    if (saved !== undefined && atNs - saved < nanos(HEARTBEATS_PER_SAVE * storeHeartbeatMs)) return false;
+    if (saved !== undefined && atNs - saved < toNanos(HEARTBEATS_PER_SAVE * storeHeartbeatMs)) return false;
     this.#savedNs.set(storeId, atNs);
     return true;
   }
@@ -61,6 +61,6 @@ export class StoreHeartbeats {
   }
 }
 
-function nanos(ms: number): bigint {
+function toNanos(ms: number): bigint {
   return BigInt(ms) * 1_000_000n;
 }

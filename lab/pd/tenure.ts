@@ -1,38 +1,38 @@
-import { Ids } from './ids.js';
+import { IdAllocator } from './ids.js';
 import { Pauses } from './pauses.js';
 import type { Operator } from './schedule/operator.js';
-import type { OrderStream } from './schedule/order.js';
+import type { StoreCommandStream } from './schedule/order.js';
 import { Scheduling } from './schedule/scheduling.js';
-import type { Scene } from './schedule/survey.js';
-import type { Applied, Command, PdState } from './state.js';
+import type { SchedulingInput } from './schedule/survey.js';
+import type { ApplyResult, Command, PdState } from './state.js';
 import { StoreHeartbeats } from './stores.js';
-import { Timestamps } from './tso.js';
+import { TimestampAllocator } from './tso.js';
 import type { RegionHeartbeatCount } from './view.js';
 
-export interface TenureOptions {
+export interface LeaderStateOptions {
   readonly state: () => PdState;
-  readonly propose: (command: Command) => Promise<Applied>;
+  readonly propose: (command: Command) => Promise<ApplyResult>;
   /** Returns the wall-clock time in Unix milliseconds. */
   readonly wallMs: () => number;
   /** Returns the cluster state, without the parts that the tenure supplies itself. */
-  readonly scene: () => Omit<Scene, 'heartbeats' | 'pauses' | 'state'>;
+  readonly scene: () => Omit<SchedulingInput, 'heartbeats' | 'pauses' | 'state'>;
   /** Called when an operator starts or ends. */
   readonly onOperator: (operator: Operator) => void;
 }
 
 /** State that exists only while a member is the leader. The next leader rebuilds it from disk. */
-export class Tenure {
-  readonly ids: Ids;
-  readonly timestamps: Timestamps;
+export class LeaderState {
+  readonly ids: IdAllocator;
+  readonly timestamps: TimestampAllocator;
   readonly heartbeats = new StoreHeartbeats();
   readonly pauses = new Pauses();
   readonly scheduling: Scheduling;
-  readonly streams = new Map<number, OrderStream>();
+  readonly streams = new Map<number, StoreCommandStream>();
   readonly #counts = new Map<number, RegionHeartbeatCount>();
 
-  constructor({ state, propose, wallMs, scene, onOperator }: TenureOptions) {
-    this.ids = new Ids({ end: () => state().idEnd, propose });
-    this.timestamps = new Timestamps({ endMs: () => state().tsoEndMs, propose, nowMs: wallMs });
+  constructor({ state, propose, wallMs, scene, onOperator }: LeaderStateOptions) {
+    this.ids = new IdAllocator({ end: () => state().idEnd, propose });
+    this.timestamps = new TimestampAllocator({ endMs: () => state().tsoEndMs, propose, nowMs: wallMs });
     this.scheduling = new Scheduling({
       scene: () => ({ ...scene(), state: state(), heartbeats: this.heartbeats, pauses: this.pauses }),
       peerId: () => this.ids.take(),

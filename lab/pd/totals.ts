@@ -17,17 +17,17 @@ export interface StoreTotals {
  * Computes a store's totals from the region cache, not from store heartbeats. A store that stops reporting keeps its
  * last known totals.
  */
-export function totalsOf(regions: RegionCache, storeId: number): StoreTotals {
+export function computeStoreTotals(regions: RegionCache, storeId: number): StoreTotals {
   const here = regions.onStore(storeId);
   const led = here.filter(({ leader }) => leader?.storeId === storeId);
   return {
     leaderCount: led.length,
-    leaderSize: sum(led, sizeOf),
-    leaderKeys: sum(led, keysOf),
+    leaderSize: sum(led, getApproximateSize),
+    leaderKeys: sum(led, getApproximateKeys),
     regionCount: here.length,
-    regionSize: sum(here, sizeOf),
-    regionKeys: sum(here, keysOf),
-    learnerCount: here.filter((report) => roleOn(report, storeId) === 'Learner').length,
+    regionSize: sum(here, getApproximateSize),
+    regionKeys: sum(here, getApproximateKeys),
+    learnerCount: here.filter((report) => getPeerRoleOnStore(report, storeId) === 'Learner').length,
     pendingPeerCount: here.filter(({ pendingPeers }) => pendingPeers.some((peer) => peer.storeId === storeId)).length,
   };
 }
@@ -37,9 +37,9 @@ export function sum(reports: readonly RegionReport[], of: (report: RegionReport)
   return reports.reduce((total, report) => total + of(report), 0);
 }
 
-export const sizeOf = ({ approximateSize }: RegionReport): number => approximateSize;
-export const keysOf = ({ approximateKeys }: RegionReport): number => approximateKeys;
+export const getApproximateSize = ({ approximateSize }: RegionReport): number => approximateSize;
+export const getApproximateKeys = ({ approximateKeys }: RegionReport): number => approximateKeys;
 
-function roleOn({ region }: RegionReport, storeId: number): string | undefined {
+function getPeerRoleOnStore({ region }: RegionReport, storeId: number): string | undefined {
   return region.peers.find((peer) => peer.storeId === storeId)?.role;
 }

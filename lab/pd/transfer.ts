@@ -18,7 +18,7 @@ export interface TransferOptions {
 export async function transferLeadership({ group, times, to }: TransferOptions): Promise<TransferOutcome> {
   const { raft } = group;
   if (to === raft.id && raft.role === 'leader') return 'moved';
-  const target = targetOf(group, to);
+  const target = selectTransferTarget(group, to);
   if (target === null || !raft.transferLeader(target).ok) return 'no-target';
   group.tick();
   for (let leftMs = 2 * times.pdElectionMs; leftMs > 0; leftMs -= times.pdTickMs) {
@@ -29,11 +29,11 @@ export async function transferLeadership({ group, times, to }: TransferOptions):
 }
 
 /** Returns the other members that Raft has heard from recently, which are the possible transfer targets. */
-export function activeMembers({ raft }: Pick<Group, 'raft'>): string[] {
+export function listActiveMembers({ raft }: Pick<Group, 'raft'>): string[] {
   return [...raft.progress()].filter(([, { recentActive }]) => recentActive).map(([name]) => name);
 }
 
-export interface PriorityQuestion {
+export interface LeaderPriorityInput {
   readonly priorities: PdState['priorities'];
   readonly leader: string;
   /** Members that could take over. */
@@ -44,14 +44,14 @@ export interface PriorityQuestion {
  * Returns the active member with the highest priority if it outranks the leader, or `null` otherwise (PD:
  * `member.CheckPriority`).
  */
-export function preferredLeader({ priorities, leader, others }: PriorityQuestion): string | null {
+export function findPreferredLeader({ priorities, leader, others }: LeaderPriorityInput): string | null {
   const priorityOf = (name: string) => priorities[name] ?? 0;
   const [best] = others.filter((name) => name !== leader).toSorted((a, b) => priorityOf(b) - priorityOf(a));
   return best !== undefined && priorityOf(best) > priorityOf(leader) ? best : null;
 }
 
-function targetOf(group: Group, to: string | null): string | null {
-  const active = activeMembers(group);
+function selectTransferTarget(group: Group, to: string | null): string | null {
+  const active = listActiveMembers(group);
   if (to !== null) return active.includes(to) ? to : null;
   return active[Math.floor(Math.random() * active.length)] ?? null;
 }

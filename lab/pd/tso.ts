@@ -1,4 +1,4 @@
-import type { Applied, Command } from './state.js';
+import type { ApplyResult, Command } from './state.js';
 
 /**
  * Length of the time window reserved in advance. A new leader starts after the reserved window (PD:
@@ -8,10 +8,10 @@ const WINDOW_MS = 5_000;
 /** The logical counter within one millisecond has 18 bits. */
 const MAX_LOGICAL = 1 << 18;
 
-export interface TimestampsOptions {
+export interface TimestampAllocatorOptions {
   /** Returns the end of the reserved window in Unix milliseconds, as applied on this member. */
   readonly endMs: () => number;
-  readonly propose: (command: Command) => Promise<Applied>;
+  readonly propose: (command: Command) => Promise<ApplyResult>;
   /** Returns the wall-clock time in Unix milliseconds. */
   readonly nowMs: () => number;
 }
@@ -26,13 +26,13 @@ export interface Timestamp {
  * One leader's timestamp allocator. Timestamps strictly increase, even across leader changes or if the clock goes
  * backwards.
  */
-export class Timestamps {
-  readonly #options: TimestampsOptions;
+export class TimestampAllocator {
+  readonly #options: TimestampAllocatorOptions;
   #physical: number;
   #logical = 0;
   #reservedMs = 0;
 
-  constructor(options: TimestampsOptions) {
+  constructor(options: TimestampAllocatorOptions) {
     this.#options = options;
     this.#physical = options.endMs();
   }

@@ -1,39 +1,39 @@
-import { type Answer, json } from './answers/answer.js';
-import { ProposalLost } from './group.js';
+import { json, type PdResponse } from './answers/answer.js';
+import { ProposalLostError } from './group.js';
 import type { PdNode } from './node.js';
-import { type Change, isChange, type Outcome } from './route.js';
+import { isChange, type RouteChange, type RouteOutcome } from './route.js';
 
 /** etcd's error for a write that no majority accepted, as relayed by PD. */
-const NOT_WRITTEN = '[PD:etcd:ErrEtcdKVPut]context deadline exceeded: context deadline exceeded';
+const WRITE_TIMEOUT_TEXT = '[PD:etcd:ErrEtcdKVPut]context deadline exceeded: context deadline exceeded';
 
-type ChangingNode = Pick<PdNode, 'propose' | 'pause' | 'forgetRegion' | 'operate'>;
+type WritableNode = Pick<PdNode, 'propose' | 'pause' | 'forgetRegion' | 'operate'>;
 
 /**
  * Applies the changes that routes return. Changes are serialised and each sees the result of the previous one, so that
  * two store removals cannot each count on the other's store. Without a quorum, changes therefore queue up.
  */
-export class Turns {
-  readonly #node: ChangingNode;
+export class ChangeQueue {
+  readonly #node: WritableNode;
   #last: Promise<unknown> = Promise.resolve();
 
-  constructor(node: ChangingNode) {
+  constructor(node: WritableNode) {
     this.#node = node;
   }
 
   /** Runs `decide` and applies its outcome once all earlier changes have settled. */
-  inTurn(decide: () => Outcome): Promise<Answer> {
+  inTurn(decide: () => RouteOutcome): Promise<PdResponse> {
     const turn = this.#last.then(() => this.run(decide));
     this.#last = turn.catch(() => undefined);
     return turn;
   }
 
   /** Runs `decide` and applies its outcome immediately. Intended for reads, which change nothing. */
-  async run(decide: () => Outcome): Promise<Answer> {
+  async run(decide: () => RouteOutcome): Promise<PdResponse> {
     const outcome = decide();
     return isChange(outcome) ? this.#carryOut(outcome) : outcome;
   }
 
-  async #carryOut(change: Change): Promise<Answer> {
+  async #carryOut(change: RouteChange): Promise<PdResponse> {
     const {
       commands,
       pauses = [],
@@ -52,7 +52,7 @@ export class Turns {
       }
       return answer;
     } catch (error) {
-      if (error instanceof ProposalLost) return refusedAnswer ?? json(NOT_WRITTEN, lostStatus);
+      if (error instanceof ProposalLostError) return refusedAnswer ?? json(WRITE_TIMEOUT_TEXT, lostStatus);
       throw error;
     }
   }

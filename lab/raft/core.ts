@@ -1,10 +1,10 @@
-import { Electorate } from './electorate.js';
+import { QuorumConfig } from './electorate.js';
 import { RaftLog } from './log.js';
 import type { RaftOptions, Role } from './member.js';
-import { membershipOf } from './membership.js';
+import { pickMembership } from './membership.js';
 import type { Message } from './messages.js';
 import type { Progress } from './progress.js';
-import type { HardState, Installed, NodeId, RaftRestored, Snapshot } from './types.js';
+import type { HardState, IndexedMembership, NodeId, RaftRestored, Snapshot } from './types.js';
 
 /**
  * A leadership transfer in progress. `startedAt` is in ticks. `sent` is true if the target may have been told to start
@@ -23,11 +23,11 @@ export interface Transfer {
 export interface InFlight {
   durable: number;
   applied: number;
-  changes: Installed[];
+  changes: IndexedMembership[];
 }
 
 /** A message without its sender. `term` defaults to the member's current term. */
-type Draft<M> = M extends Message ? Omit<M, 'from' | 'term'> & { term?: number; from?: NodeId } : never;
+type OutgoingMessage<M> = M extends Message ? Omit<M, 'from' | 'term'> & { term?: number; from?: NodeId } : never;
 
 /**
  * The state of one Raft member. The functions in neighbouring files implement its behaviour. Adapters see only
@@ -47,8 +47,8 @@ export class Core {
   readonly random: () => number;
   readonly log: RaftLog;
   /** Configurations since the latest snapshot, starting with the snapshot's own. The last one is in effect. */
-  memberships: [Installed, ...Installed[]];
-  electorate: Electorate;
+  memberships: [IndexedMembership, ...IndexedMembership[]];
+  electorate: QuorumConfig;
 
   term: number;
   vote: NodeId | null;
@@ -97,9 +97,9 @@ export class Core {
     this.trailingEntries = options.trailingEntries ?? 64;
     this.random = options.random;
     this.log = new RaftLog(restored);
-    const membership = membershipOf(restored.snapshot ?? options);
+    const membership = pickMembership(restored.snapshot ?? options);
     this.memberships = [{ index: this.log.base.index, membership }];
-    this.electorate = new Electorate(membership);
+    this.electorate = new QuorumConfig(membership);
     this.term = restored.hardState.term;
     this.vote = restored.hardState.vote;
     this.sinceLeader = this.term === 0 ? this.electionTicks : 0;
@@ -117,7 +117,7 @@ export class Core {
   }
 
   /** Completes a draft in place and queues it as a message. The caller must not reuse the draft. */
-  send(draft: Draft<Message>): void {
+  send(draft: OutgoingMessage<Message>): void {
     draft.term ??= this.term;
     draft.from = this.id;
     this.outbox.push(draft as Message);

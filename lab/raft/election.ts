@@ -1,5 +1,5 @@
 import type { Core } from './core.js';
-import { isPromised } from './lease.js';
+import { isInLeaderLease } from './lease.js';
 import type { CommitPoint, PreVote, PreVoteReply, TimeoutNow, Vote, VoteReply } from './messages.js';
 import { sendHeartbeats } from './replication.js';
 import { becomeCandidate, becomeFollower, becomeLeader, becomePreCandidate } from './roles.js';
@@ -10,7 +10,7 @@ import type { NodeId } from './types.js';
  * that it knows is committed. Otherwise, it could be elected by a majority of an old configuration that does not
  * overlap the current one.
  */
-function mayStand({ isVoter, log }: Core): boolean {
+function canCampaign({ isVoter, log }: Core): boolean {
   const isBehind = log.slice({ from: log.applied + 1, to: log.commit }).some(({ change }) => change);
   return isVoter && !isBehind;
 }
@@ -20,15 +20,15 @@ function mayStand({ isVoter, log }: Core): boolean {
  * members that know it is committed may be ineligible to lead, with logs too long for the others to win their votes. A
  * campaign that turns out to use an old configuration is abandoned.
  */
-export function learnCommit(core: Core, committed: CommitPoint): void {
+export function maybeCommitByVote(core: Core, committed: CommitPoint): void {
   if (core.role === 'leader') return;
   core.log.learnCommit(committed);
-  if (core.role !== 'follower' && !mayStand(core)) becomeFollower(core, { term: core.term, leader: null });
+  if (core.role !== 'follower' && !canCampaign(core)) becomeFollower(core, { term: core.term, leader: null });
 }
 
 /** Starts a pre-vote, which checks whether an election could be won without disrupting the group. */
 export function startPreVote(core: Core): void {
-  if (!mayStand(core)) {
+  if (!canCampaign(core)) {
     core.resetTimer();
     return;
   }
@@ -46,7 +46,7 @@ export function tickElection(core: Core): void {
 }
 
 export function onPreVote(core: Core, message: PreVote): void {
-  const granted = message.term > core.term && !isPromised(core) && core.log.isUpToDate(message);
+  const granted = message.term > core.term && !isInLeaderLease(core) && core.log.isUpToDate(message);
   core.send({
     type: 'pre-vote-reply',
     to: message.from,
@@ -91,7 +91,7 @@ export function onVoteReply(core: Core, { from, granted }: VoteReply): void {
  */
 export function onTimeoutNow(core: Core, { from, lastIndex }: TimeoutNow): void {
   if (core.role !== 'follower' || core.leader !== from || core.log.lastIndex !== lastIndex) return;
-  if (!mayStand(core)) return;
+  if (!canCampaign(core)) return;
   startElection(core, { handover: true });
 }
 
@@ -114,11 +114,11 @@ function requestVote(core: Core, to: NodeId): void {
 
 function countVotes(core: Core): void {
   const tally = core.electorate.tally(core.votes);
-  if (tally === 'won') win(core);
+  if (tally === 'won') onElectionWon(core);
   else if (tally === 'lost') becomeFollower(core, { term: core.term, leader: null });
 }
 
-function win(core: Core): void {
+function onElectionWon(core: Core): void {
   if (core.role === 'pre-candidate') {
     startElection(core, { handover: false });
     return;

@@ -1,16 +1,16 @@
-import { membersOf } from './membership.js';
+import { listMembers } from './membership.js';
 import type { Membership, NodeId } from './types.js';
 
 /** Status of an election. `lost` means that no outstanding votes can change the result. */
-export type Tally = 'won' | 'lost' | 'open';
+export type VoteResult = 'won' | 'lost' | 'open';
 
 /** Sentinel for a value that no voter has reached. */
-const NOTHING = Number.NEGATIVE_INFINITY;
+const NOT_REACHED = Number.NEGATIVE_INFINITY;
 
 /**
  * A configuration prepared for quorum calculations. In a joint configuration, a quorum needs a majority of both halves.
  */
-export class Electorate {
+export class QuorumConfig {
   readonly membership: Membership;
   /** One set of voters, or two in a joint configuration. */
   readonly halves: readonly (readonly NodeId[])[];
@@ -22,44 +22,44 @@ export class Electorate {
     this.membership = membership;
     this.halves = outgoing ? [voters, outgoing] : [voters];
     this.voters = new Set(this.halves.flat());
-    this.members = membersOf(membership);
+    this.members = listMembers(membership);
   }
 
   /** Returns the largest value that a majority of every half has reached. */
   agreed(reachedBy: (voter: NodeId) => number): number {
-    let lowest = majority(this.membership.voters, reachedBy);
+    let lowest = getMajorityValue(this.membership.voters, reachedBy);
     for (let at = 1; at < this.halves.length; at += 1) {
-      const reached = majority(this.halves[at] ?? [], reachedBy);
+      const reached = getMajorityValue(this.halves[at] ?? [], reachedBy);
       if (reached < lowest) lowest = reached;
     }
     return lowest;
   }
 
-  tally(votes: ReadonlyMap<NodeId, boolean>): Tally {
-    const counts = this.halves.map((half) => count(half, votes));
+  tally(votes: ReadonlyMap<NodeId, boolean>): VoteResult {
+    const counts = this.halves.map((half) => tallyVotes(half, votes));
     if (counts.includes('lost')) return 'lost';
     return counts.includes('open') ? 'open' : 'won';
   }
 }
 
-function majority(half: readonly NodeId[], reachedBy: (voter: NodeId) => number): number {
+function getMajorityValue(half: readonly NodeId[], reachedBy: (voter: NodeId) => number): number {
   const values = half.map(reachedBy);
   const need = (half.length >> 1) + 1;
-  let best = NOTHING;
+  let best = NOT_REACHED;
   for (const value of values) {
     // Counting is faster than sorting for such small sets, and this runs on every tick.
-    if (value > best && countFrom(values, value) >= need) best = value;
+    if (value > best && countAtLeast(values, value) >= need) best = value;
   }
   return best;
 }
 
-function countFrom(values: readonly number[], least: number): number {
+function countAtLeast(values: readonly number[], least: number): number {
   let reached = 0;
   for (const value of values) if (value >= least) reached += 1;
   return reached;
 }
 
-function count(half: readonly NodeId[], votes: ReadonlyMap<NodeId, boolean>): Tally {
+function tallyVotes(half: readonly NodeId[], votes: ReadonlyMap<NodeId, boolean>): VoteResult {
   const need = (half.length >> 1) + 1;
   const granted = half.filter((voter) => votes.get(voter) === true).length;
   const refused = half.filter((voter) => votes.get(voter) === false).length;

@@ -10,7 +10,7 @@ export function hasActiveQuorum(core: Core): boolean {
 }
 
 /** Checks whether this member must refuse votes because a leader's lease may depend on it. */
-export function isPromised(core: Core): boolean {
+export function isInLeaderLease(core: Core): boolean {
   return core.role === 'leader' ? hasActiveQuorum(core) : core.sinceLeader < core.electionTicks;
 }
 

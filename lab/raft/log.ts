@@ -11,7 +11,7 @@ export interface LogPoint {
 }
 
 /** Result of merging a leader's entries. `lastIndex` is the last entry known to match the leader's log. */
-export type Merge = { ok: true; lastIndex: number } | { ok: false; hint: LogPoint };
+export type MergeResult = { ok: true; lastIndex: number } | { ok: false; hint: LogPoint };
 
 /**
  * The in-memory log. It contains the entries after `base`, the latest snapshot, the commit index, and the progress of
@@ -89,7 +89,7 @@ export class RaftLog {
    * Merges a leader's entries into a follower's log, keeping matching entries and dropping conflicting ones. Throws if
    * that would drop committed entries.
    */
-  merge({ prevIndex, prevTerm, entries }: { prevIndex: number; prevTerm: number; entries: Entry[] }): Merge {
+  merge({ prevIndex, prevTerm, entries }: { prevIndex: number; prevTerm: number; entries: Entry[] }): MergeResult {
     // Entries up to the commit index match any later leader's log, so an append that starts before `base` is safe to
     // acknowledge.
     if (prevIndex < this.base.index) return { ok: true, lastIndex: this.commit };

@@ -1,5 +1,5 @@
 import type { Message } from './messages.js';
-import type { Entry, HardState, Installed, Membership, MembershipChange, NodeId, Snapshot } from './types.js';
+import type { Entry, HardState, IndexedMembership, Membership, MembershipChange, NodeId, Snapshot } from './types.js';
 
 /*
  * Inputs and outputs of the Raft core. The core is pure, and an adapter owns the clock, disk, network and state
@@ -71,7 +71,7 @@ export interface Ready {
    * The resulting configuration for each entry in `committed` that has a `change`. It takes effect on this member at
    * `advance()`.
    */
-  changes: Installed[];
+  changes: IndexedMembership[];
   /**
    * True if the write needs an fsync. False if losing it in a power failure is harmless, because only the commit index
    * moved or there is nothing to persist. Committing a membership change always needs an fsync, because the removed

@@ -10,14 +10,14 @@ export type ChangeOutcome = { ok: true; membership: Membership } | { ok: false; 
  */
 export type MemberRole = 'voter' | 'learner' | 'incoming-voter' | 'demoting-voter' | 'leaving-voter' | null;
 
-const STANDING = { 'add-voter': 'voter', 'add-learner': 'learner', remove: null } as const;
+const ROLE_AFTER_STEP = { 'add-voter': 'voter', 'add-learner': 'learner', remove: null } as const;
 
 /** Applies `steps` to a configuration (raft-rs: `Changer`). An empty list exits the joint configuration. */
 export function changeMembership(membership: Membership, steps: readonly ChangeStep[]): ChangeOutcome {
-  if (steps.length === 0) return leave(membership);
+  if (steps.length === 0) return leaveJoint(membership);
   if (isJoint(membership)) return { ok: false, reason: 'joint' };
   if (new Set(steps.map(({ id }) => id)).size < steps.length) return { ok: false, reason: 'repeated-member' };
-  if (steps.some(({ kind, id }) => roleIn(membership, id) === STANDING[kind]))
+  if (steps.some(({ kind, id }) => getMemberRole(membership, id) === ROLE_AFTER_STEP[kind]))
     return { ok: false, reason: 'no-effect' };
   const start = steps.length > 1 ? { ...membership, outgoing: membership.voters } : membership;
   const changed = steps.reduce(withStep, start);
@@ -29,7 +29,7 @@ export function isJoint({ outgoing }: Membership): boolean {
 }
 
 /** Returns the role of `id` in this configuration. */
-export function roleIn({ voters, outgoing, learners, learnersNext }: Membership, id: NodeId): MemberRole {
+export function getMemberRole({ voters, outgoing, learners, learnersNext }: Membership, id: NodeId): MemberRole {
   if (voters.includes(id)) return outgoing && !outgoing.includes(id) ? 'incoming-voter' : 'voter';
   if (learnersNext?.includes(id)) return 'demoting-voter';
   if (outgoing?.includes(id)) return 'leaving-voter';
@@ -37,12 +37,12 @@ export function roleIn({ voters, outgoing, learners, learnersNext }: Membership,
 }
 
 /** Returns all members that receive the log. */
-export function membersOf({ voters, outgoing = [], learners = [] }: Membership): NodeId[] {
+export function listMembers({ voters, outgoing = [], learners = [] }: Membership): NodeId[] {
   return [...new Set([...voters, ...outgoing, ...learners])];
 }
 
 /** Extracts only the configuration fields, for example from a snapshot. */
-export function membershipOf({ voters, learners = [], outgoing = [], learnersNext = [] }: Membership): Membership {
+export function pickMembership({ voters, learners = [], outgoing = [], learnersNext = [] }: Membership): Membership {
   return {
     voters: [...voters],
     ...(learners.length > 0 && { learners: [...learners] }),
@@ -51,9 +51,9 @@ export function membershipOf({ voters, learners = [], outgoing = [], learnersNex
   };
 }
 
-function leave({ voters, outgoing, learners = [], learnersNext = [] }: Membership): ChangeOutcome {
+function leaveJoint({ voters, outgoing, learners = [], learnersNext = [] }: Membership): ChangeOutcome {
   if (!outgoing) return { ok: false, reason: 'not-joint' };
-  return { ok: true, membership: membershipOf({ voters, learners: [...learners, ...learnersNext] }) };
+  return { ok: true, membership: pickMembership({ voters, learners: [...learners, ...learnersNext] }) };
 }
 
 /**
@@ -68,7 +68,7 @@ function withStep({ voters, outgoing, learners, learnersNext }: Membership, { ki
   };
   if (kind === 'add-voter') next.voters.push(id);
   if (kind === 'add-learner') (outgoing?.includes(id) ? next.learnersNext : next.learners).push(id);
-  return membershipOf({ ...next, outgoing });
+  return pickMembership({ ...next, outgoing });
 }
 
 function without(ids: readonly NodeId[] = [], id: NodeId): NodeId[] {

@@ -60,7 +60,7 @@ export interface Append extends Envelope {
 }
 
 /** Confirms that the follower's log matches the leader's up to and including `match`. */
-export interface Appended extends Envelope {
+export interface AppendAccepted extends Envelope {
   type: 'append-reply';
   outcome: 'appended';
   match: number;
@@ -108,7 +108,7 @@ export interface TimeoutNow extends Envelope {
 }
 
 /** Notifies a leader from an older term that a newer term exists. */
-export interface Outdated extends Envelope {
+export interface StaleTermNotice extends Envelope {
   type: 'outdated';
 }
 
@@ -119,10 +119,10 @@ export type Message =
   | Vote
   | VoteReply
   | Append
-  | Appended
+  | AppendAccepted
   | AppendRefused
   | Heartbeat
   | HeartbeatReply
   | InstallSnapshot
   | TimeoutNow
-  | Outdated;
+  | StaleTermNotice;

@@ -1,6 +1,6 @@
 import { Core } from './core.js';
 import {
-  learnCommit,
+  maybeCommitByVote,
   onPreVote,
   onPreVoteReply,
   onTimeoutNow,
@@ -9,7 +9,7 @@ import {
   startPreVote,
   tickElection,
 } from './election.js';
-import { hasActiveQuorum, isLeaseValid, isPromised } from './lease.js';
+import { hasActiveQuorum, isInLeaderLease, isLeaseValid } from './lease.js';
 import type {
   ChangeResult,
   PeerProgress,
@@ -22,9 +22,9 @@ import type {
 } from './member.js';
 import type { Message } from './messages.js';
 import { finishReady, takeReady } from './outputs.js';
-import { membershipAt, proposeChange } from './reconfigure.js';
+import { getMembershipAt, proposeChange } from './reconfigure.js';
 import { onAppend, onAppendReply, onHeartbeat, onHeartbeatReply, onSnapshot, sendHeartbeats } from './replication.js';
-import { appendOwn, becomeFollower } from './roles.js';
+import { appendLeaderEntry, becomeFollower } from './roles.js';
 import { continueTransfer, expireTransfer, startTransfer } from './transfer.js';
 import type { Membership, MembershipChange, NodeId, RaftRestored } from './types.js';
 
@@ -91,9 +91,10 @@ export class RaftNode implements RaftMember {
     // Accept unknown senders, which may have joined through a change not yet applied here. Only responses that this
     // member requested are counted.
     if (message.to !== core.id || message.from === core.id) return;
-    if (message.type === 'vote' && !message.handover && isPromised(core)) return;
-    if (message.term > core.term && !asksOnly(message)) becomeFollower(core, { term: message.term, leader: null });
-    if (message.term < core.term) answerOutdated(core, message);
+    if (message.type === 'vote' && !message.handover && isInLeaderLease(core)) return;
+    if (message.term > core.term && !isFutureTermProbe(message))
+      becomeFollower(core, { term: message.term, leader: null });
+    if (message.term < core.term) replyToStaleTerm(core, message);
     else handle(core, message);
   }
 
@@ -102,7 +103,7 @@ export class RaftNode implements RaftMember {
     const { core } = this;
     if (core.role !== 'leader') return { ok: false, leader: core.leader };
     if (core.transfer) return { ok: false, leader: null };
-    return { ok: true, index: appendOwn(core, data), term: core.term };
+    return { ok: true, index: appendLeaderEntry(core, data), term: core.term };
   }
 
   proposeChange(change: MembershipChange): ChangeResult {
@@ -126,7 +127,7 @@ export class RaftNode implements RaftMember {
     const { log, trailingEntries } = this.core;
     if (upTo > log.applied) throw new RangeError(`cannot compact to ${upTo}: applied is ${log.applied}`);
     if (upTo <= this.snapshotIndex) return;
-    const snapshot = { index: upTo, term: log.termAt(upTo) ?? 0, ...membershipAt(this.core, upTo), data };
+    const snapshot = { index: upTo, term: log.termAt(upTo) ?? 0, ...getMembershipAt(this.core, upTo), data };
     log.compact(snapshot, trailingEntries);
     this.core.pending = { kind: 'own', snapshot };
   }
@@ -138,7 +139,7 @@ export class RaftNode implements RaftMember {
   }
 
   campaign(): void {
-    if (!isPromised(this.core) && this.core.role !== 'leader') startPreVote(this.core);
+    if (!isInLeaderLease(this.core) && this.core.role !== 'leader') startPreVote(this.core);
   }
 
   leaseValid(): boolean {
@@ -165,11 +166,11 @@ function tickLeader(core: Core): void {
 }
 
 /** Checks whether a message only asks about a future term, in which case it must not advance the current term. */
-function asksOnly(message: Message): boolean {
+function isFutureTermProbe(message: Message): boolean {
   return message.type === 'pre-vote' || (message.type === 'pre-vote-reply' && message.granted);
 }
 
-function answerOutdated(core: Core, message: Message): void {
+function replyToStaleTerm(core: Core, message: Message): void {
   const { from: to, type } = message;
   const { committed } = core.log;
   if (type === 'pre-vote') core.send({ type: 'pre-vote-reply', to, granted: false, ...committed });
@@ -178,7 +179,7 @@ function answerOutdated(core: Core, message: Message): void {
 }
 
 function handle(core: Core, message: Message): void {
-  if ('commitTerm' in message) learnCommit(core, message);
+  if ('commitTerm' in message) maybeCommitByVote(core, message);
   switch (message.type) {
     case 'pre-vote':
       onPreVote(core, message);

@@ -1,6 +1,6 @@
 import type { Core } from './core.js';
 import type { Ready } from './member.js';
-import { adopt, changesIn } from './reconfigure.js';
+import { applyMembership, listMembershipChanges } from './reconfigure.js';
 import { advanceCommit, sendAppends } from './replication.js';
 
 /** Cached because global lookups are slow in the module context in which the simulation tests run. */
@@ -10,8 +10,8 @@ const { max, min } = Math;
 export function takeReady(core: Core): Ready | null {
   if (core.inFlight) return null;
   sendAppends(core);
-  const ready = collect(core);
-  if (isIdle(ready)) return null;
+  const ready = buildReady(core);
+  if (isReadyEmpty(ready)) return null;
   core.inFlight = { durable: core.log.handed, applied: core.log.delivered, changes: ready.changes };
   return ready;
 }
@@ -25,17 +25,17 @@ export function finishReady(core: Core): void {
   const { applied, changes } = core.inFlight;
   log.applied = applied;
   core.inFlight = null;
-  for (const change of changes) adopt(core, change);
+  for (const change of changes) applyMembership(core, change);
   if (core.role === 'leader') advanceCommit(core);
 }
 
-function collect(core: Core): Ready {
+function buildReady(core: Core): Ready {
   const { log } = core;
   const entries = log.slice({ from: log.handed + 1, to: log.lastIndex });
   const committed = log.slice({ from: log.delivered + 1, to: log.commit });
-  const hardState = changedHardState(core);
-  const changes = changesIn(core, committed);
-  const mustSync = entries.length > 0 || core.pending !== null || changes.length > 0 || isNewPromise(core);
+  const hardState = getChangedHardState(core);
+  const changes = listMembershipChanges(core, committed);
+  const mustSync = entries.length > 0 || core.pending !== null || changes.length > 0 || hasTermOrVoteChanged(core);
   const ready: Ready = { entries, committed, changes, messages: core.outbox, mustSync };
   if (hardState) ready.hardState = hardState;
   if (core.pending?.kind === 'install') ready.snapshot = core.pending.snapshot;
@@ -48,15 +48,15 @@ function collect(core: Core): Ready {
   return ready;
 }
 
-function changedHardState(core: Core): Ready['hardState'] {
-  const changed = isNewPromise(core) || core.lastHardState.commit !== core.log.commit;
+function getChangedHardState(core: Core): Ready['hardState'] {
+  const changed = hasTermOrVoteChanged(core) || core.lastHardState.commit !== core.log.commit;
   return changed ? core.hardState : undefined;
 }
 
-function isNewPromise({ lastHardState, term, vote }: Core): boolean {
+function hasTermOrVoteChanged({ lastHardState, term, vote }: Core): boolean {
   return lastHardState.term !== term || lastHardState.vote !== vote;
 }
 
-function isIdle({ hardState, entries, snapshot, compacted, messages, committed }: Ready): boolean {
+function isReadyEmpty({ hardState, entries, snapshot, compacted, messages, committed }: Ready): boolean {
   return !hardState && !snapshot && !compacted && !entries.length && !messages.length && !committed.length;
 }

@@ -5,7 +5,7 @@ import type { NodeId } from './types.js';
 const { max } = Math;
 
 /** Maximum number of unacknowledged entries that a leader sends to one follower. */
-const WINDOW_ENTRIES = 512;
+const MAX_INFLIGHT_ENTRIES = 512;
 
 /** A leader's replication state for one other member. Times are in leader ticks. */
 export class Progress {
@@ -36,7 +36,7 @@ export class Progress {
   }
 
   get hasRoom(): boolean {
-    return this.next - this.match <= WINDOW_ENTRIES;
+    return this.next - this.match <= MAX_INFLIGHT_ENTRIES;
   }
 
   appended(match: number): void {

@@ -1,9 +1,9 @@
 import type { Core } from './core.js';
-import { Electorate } from './electorate.js';
-import { membershipOf } from './membership.js';
-import type { Append, Appended, AppendRefused, Heartbeat, HeartbeatReply, InstallSnapshot } from './messages.js';
+import { QuorumConfig } from './electorate.js';
+import { pickMembership } from './membership.js';
+import type { Append, AppendAccepted, AppendRefused, Heartbeat, HeartbeatReply, InstallSnapshot } from './messages.js';
 import type { Progress } from './progress.js';
-import { hearLeader } from './roles.js';
+import { onLeaderContact } from './roles.js';
 
 /** Cached because global lookups are slow in the module context in which the simulation tests run. */
 const { max, min } = Math;
@@ -23,8 +23,8 @@ export function sendAppends(core: Core): void {
   for (const peer of core.peers.values()) {
     const isCut = peer.state !== 'snapshot' && peer.next <= core.log.base.index;
     if (isCut) sendSnapshot(core, peer);
-    if (peer.state === 'probe') probe(core, peer);
-    if (peer.state === 'replicate') stream(core, peer);
+    if (peer.state === 'probe') sendProbe(core, peer);
+    if (peer.state === 'replicate') streamEntries(core, peer);
   }
 }
 
@@ -39,7 +39,7 @@ export function advanceCommit(core: Core): void {
 }
 
 export function onAppend(core: Core, message: Append): void {
-  hearLeader(core, message.from);
+  onLeaderContact(core, message.from);
   // The log does not record the founding members, so a joining member waits for a snapshot.
   if (message.prevIndex === 0 && core.electorate.members.length === 0) return;
   const merge = core.log.merge(message);
@@ -54,23 +54,23 @@ export function onAppend(core: Core, message: Append): void {
 }
 
 export function onHeartbeat(core: Core, { from, commit, sentAt }: Heartbeat): void {
-  hearLeader(core, from);
+  onLeaderContact(core, from);
   core.log.commitTo(commit);
   core.send({ type: 'heartbeat-reply', to: from, sentAt, applied: core.log.applied });
 }
 
 export function onSnapshot(core: Core, { from, snapshot }: InstallSnapshot): void {
-  hearLeader(core, from);
-  if (snapshot.index > core.log.commit) install(core, snapshot);
+  onLeaderContact(core, from);
+  if (snapshot.index > core.log.commit) installSnapshot(core, snapshot);
   core.send({ type: 'append-reply', to: from, outcome: 'appended', match: core.log.commit });
 }
 
-export function onAppendReply(core: Core, message: Appended | AppendRefused): void {
+export function onAppendReply(core: Core, message: AppendAccepted | AppendRefused): void {
   const peer = core.peers.get(message.from);
   if (!peer) return;
   peer.heardAt = core.now;
-  if (message.outcome === 'appended') onAppended(core, peer, message);
-  else onRefused(core, peer, message);
+  if (message.outcome === 'appended') onAppendAccepted(core, peer, message);
+  else onAppendRefused(core, peer, message);
 }
 
 export function onHeartbeatReply(core: Core, { from, sentAt, applied }: HeartbeatReply): void {
@@ -85,38 +85,38 @@ export function onHeartbeatReply(core: Core, { from, sentAt, applied }: Heartbea
   if (peer.state === 'snapshot' && waited >= core.electionTicks) peer.probe(peer.match + 1);
 }
 
-function onAppended(core: Core, peer: Progress, { match }: Appended): void {
+function onAppendAccepted(core: Core, peer: Progress, { match }: AppendAccepted): void {
   peer.appended(match);
   if (peer.match >= core.log.base.index) peer.replicate();
   advanceCommit(core);
 }
 
-function onRefused(core: Core, peer: Progress, { prevIndex, hintIndex, hintTerm }: AppendRefused): void {
+function onAppendRefused(core: Core, peer: Progress, { prevIndex, hintIndex, hintTerm }: AppendRefused): void {
   if (peer.state === 'snapshot' || !peer.isCurrentRefusal(prevIndex)) return;
   const index = min(hintIndex, prevIndex - 1);
   peer.probe(core.log.agreement({ index, term: hintTerm }).index + 1);
 }
 
-function install(core: Core, snapshot: InstallSnapshot['snapshot']): void {
+function installSnapshot(core: Core, snapshot: InstallSnapshot['snapshot']): void {
   // The log already contains everything in the snapshot, so keep the entries after it.
   if (core.log.termAt(snapshot.index) === snapshot.term) {
     core.log.commitTo(snapshot.index);
     return;
   }
   core.log.restore(snapshot);
-  const membership = membershipOf(snapshot);
+  const membership = pickMembership(snapshot);
   core.memberships = [{ index: snapshot.index, membership }];
-  core.electorate = new Electorate(membership);
+  core.electorate = new QuorumConfig(membership);
   core.pending = { kind: 'install', snapshot };
 }
 
-function probe(core: Core, peer: Progress): void {
+function sendProbe(core: Core, peer: Progress): void {
   if (peer.probing) return;
   sendAppend(core, peer);
   peer.probing = true;
 }
 
-function stream(core: Core, peer: Progress): void {
+function streamEntries(core: Core, peer: Progress): void {
   while (peer.next <= core.log.lastIndex && peer.hasRoom) peer.next += sendAppend(core, peer);
   if (peer.doubted || peer.commitSent < core.log.commit) sendAppend(core, peer);
 }

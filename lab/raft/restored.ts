@@ -5,7 +5,7 @@ import type { RaftRestored } from './types.js';
 export type Persistable = Pick<Ready, 'hardState' | 'entries' | 'snapshot' | 'compacted'>;
 
 /** Returns the disk state of a member that has never run. No lease depends on it, so it may vote immediately. */
-export function blankRestored(): RaftRestored {
+export function createEmptyRestored(): RaftRestored {
   return { hardState: { term: 0, vote: null, commit: 0 }, entries: [], snapshot: null };
 }
 

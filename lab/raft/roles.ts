@@ -23,7 +23,7 @@ export function becomeFollower(core: Core, { term, leader }: { term: number; lea
  * Handles contact from a live leader of this term by following it and honouring its lease. Throws if this member is the
  * leader of the same term.
  */
-export function hearLeader(core: Core, leader: NodeId): void {
+export function onLeaderContact(core: Core, leader: NodeId): void {
   if (core.role === 'leader') throw new Error(`two leaders in term ${core.term}: ${core.id} and ${leader}`);
   if (core.role !== 'follower') becomeFollower(core, { term: core.term, leader });
   core.leader = leader;
@@ -61,7 +61,7 @@ export function becomeLeader(core: Core): void {
   core.peers.clear();
   trackPeers(core);
   core.changesFrom = core.log.lastIndex;
-  appendSeal(core);
+  appendNoOp(core);
 }
 
 /** Syncs the tracked peers with the current configuration. A new member initially counts as active. */
@@ -75,12 +75,12 @@ export function trackPeers(core: Core): void {
 }
 
 /** Appends a no-op in the current term. Reads wait until it is committed. */
-export function appendSeal(core: Core): void {
-  core.readsFrom = appendOwn(core, '');
+export function appendNoOp(core: Core): void {
+  core.readsFrom = appendLeaderEntry(core, '');
 }
 
 /** Appends an entry to the leader's log and returns its index. The next Ready writes and sends it. */
-export function appendOwn(core: Core, data: string, change?: ChangeStep[]): number {
+export function appendLeaderEntry(core: Core, data: string, change?: ChangeStep[]): number {
   const index = core.log.lastIndex + 1;
   core.log.push({ term: core.term, index, data, ...(change && { change }) });
   return index;

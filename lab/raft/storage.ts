@@ -2,7 +2,7 @@ import { appendFileSync } from 'node:fs';
 import { type FileHandle, mkdir, open, readFile, rename, statfs } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Ready } from './member.js';
-import { blankRestored, type Persistable, persist } from './restored.js';
+import { createEmptyRestored, type Persistable, persist } from './restored.js';
 import type { RaftRestored } from './types.js';
 import { decodeFrames, encodeFrame } from './wal-frames.js';
 
@@ -41,7 +41,7 @@ export interface StorageOptions {
 
 export interface OpenedStorage {
   storage: RaftStorage;
-  /** State of every group that was ever saved. A missing group starts from `blankRestored()`. */
+  /** State of every group that was ever saved. A missing group starts from `createEmptyRestored()`. */
   groups: Map<string, StoredGroup>;
   /** Size of the torn tail that was discarded. The caller should log it. */
   droppedBytes: number;
@@ -121,7 +121,7 @@ export class RaftStorage {
    * Replaces the file with one that contains only the current state. A crash leaves either the old file or the new one.
    */
   async rewrite(): Promise<void> {
-    const content = Buffer.concat([MAGIC, ...[...this.deps.groups].map(groupFrame)]);
+    const content = Buffer.concat([MAGIC, ...[...this.deps.groups].map(encodeGroupFrame)]);
     const temporary = `${this.path}.new`;
     await writeDurably({ path: temporary, content, sync: this.deps.sync });
     await rename(temporary, this.path);
@@ -148,23 +148,23 @@ export class RaftStorage {
   }
 }
 
-interface Loaded {
+interface LoadedLog {
   groups: Map<string, StoredGroup>;
   validBytes: number;
   droppedBytes: number;
 }
 
-async function load(path: string): Promise<Loaded> {
+async function load(path: string): Promise<LoadedLog> {
   const groups = new Map<string, StoredGroup>();
-  const content = await readIfThere(path);
+  const content = await readIfExists(path);
   if (!content) return { groups, validBytes: 0, droppedBytes: 0 };
   if (!content.subarray(0, MAGIC.length).equals(MAGIC)) throw new Error(`${path} is not a ${MAGIC.toString()} file`);
   const { payloads, validBytes } = decodeFrames(content, MAGIC.length);
-  for (const payload of payloads) replay(groups, JSON.parse(payload) as Recorded[]);
+  for (const payload of payloads) replay(groups, JSON.parse(payload) as WalRecord[]);
   return { groups, validBytes, droppedBytes: content.length - validBytes };
 }
 
-async function readIfThere(path: string): Promise<Buffer | null> {
+async function readIfExists(path: string): Promise<Buffer | null> {
   try {
     return await readFile(path);
   } catch (error) {
@@ -174,27 +174,27 @@ async function readIfThere(path: string): Promise<Buffer | null> {
 }
 
 /** A write as stored in the file. */
-type Recorded = Omit<GroupWrite, 'ready'> & { ready: Persistable };
+type WalRecord = Omit<GroupWrite, 'ready'> & { ready: Persistable };
 
 /** Applies `writes` to `groups` in place, so that it reflects the state on disk. */
-export function replay(groups: Map<string, StoredGroup>, writes: readonly Recorded[]): void {
+export function replay(groups: Map<string, StoredGroup>, writes: readonly WalRecord[]): void {
   for (const { group, ready, erase, note } of writes) {
     const known = erase ? undefined : groups.get(group);
-    const state: StoredGroup = known ?? blankRestored();
+    const state: StoredGroup = known ?? createEmptyRestored();
     persist(state, ready);
     if (note !== undefined) state.note = note;
     groups.set(group, state);
   }
 }
 
-function toRecord({ ready, ...rest }: GroupWrite): Recorded {
+function toRecord({ ready, ...rest }: GroupWrite): WalRecord {
   const { hardState, entries, snapshot, compacted } = ready;
   return { ...rest, ready: { hardState, entries, snapshot, compacted } };
 }
 
-function groupFrame([group, { hardState, entries, snapshot, note }]: [string, StoredGroup]): Buffer {
+function encodeGroupFrame([group, { hardState, entries, snapshot, note }]: [string, StoredGroup]): Buffer {
   const ready: Persistable = { hardState, entries, ...(snapshot && { snapshot }) };
-  const record: Recorded = { group, ready, ...(note !== undefined && { note }) };
+  const record: WalRecord = { group, ready, ...(note !== undefined && { note }) };
   return encodeFrame(JSON.stringify([record]));
 }
 

@@ -1,6 +1,6 @@
 import type { Core } from './core.js';
 import type { TransferResult } from './member.js';
-import { appendSeal } from './roles.js';
+import { appendNoOp } from './roles.js';
 import type { NodeId } from './types.js';
 
 /**
@@ -43,5 +43,5 @@ export function expireTransfer(core: Core): void {
 export function cancelTransfer(core: Core): void {
   const { transfer } = core;
   core.transfer = null;
-  if (transfer?.sent) appendSeal(core);
+  if (transfer?.sent) appendNoOp(core);
 }

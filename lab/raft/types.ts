@@ -37,7 +37,7 @@ export interface MembershipChange {
 }
 
 /** The configuration in effect from the entry at `index` onwards. */
-export interface Installed {
+export interface IndexedMembership {
   index: number;
   membership: Membership;
 }

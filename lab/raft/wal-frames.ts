@@ -6,7 +6,7 @@ const HEADER_BYTES = 8;
  * The complete frames at the start of a file, and the offset at which they end. Anything after that offset was never
  * synced.
  */
-export interface ReadFrames {
+export interface DecodedFrames {
   payloads: string[];
   validBytes: number;
 }
@@ -25,17 +25,17 @@ export function encodeFrame(payload: string): Buffer {
 }
 
 /** Reads frames from `start`, stopping at the first one that is truncated or has a bad CRC. */
-export function decodeFrames(bytes: Buffer, start: number): ReadFrames {
+export function decodeFrames(bytes: Buffer, start: number): DecodedFrames {
   const payloads: string[] = [];
   let at = start;
-  for (let body = bodyAt(bytes, at); body; body = bodyAt(bytes, at)) {
+  for (let body = readFrameBody(bytes, at); body; body = readFrameBody(bytes, at)) {
     payloads.push(body.toString('utf8'));
     at += HEADER_BYTES + body.length;
   }
   return { payloads, validBytes: at };
 }
 
-function bodyAt(bytes: Buffer, at: number): Buffer | null {
+function readFrameBody(bytes: Buffer, at: number): Buffer | null {
   if (at + HEADER_BYTES > bytes.length) return null;
   const length = bytes.readUInt32LE(at);
   const body = bytes.subarray(at + HEADER_BYTES, at + HEADER_BYTES + length);

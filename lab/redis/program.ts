@@ -2,7 +2,7 @@ import { execFile } from 'node:child_process';
 import { accessSync, constants, existsSync } from 'node:fs';
 import { delimiter, dirname, isAbsolute, join } from 'node:path';
 import { MedicError } from '../../src/domain/errors.js';
-import { type CondaArchive, cacheOf, downloadFromConda } from '../conda.js';
+import { type CondaArchive, downloadFromConda, getBinaryCacheDir } from '../conda.js';
 
 /** The last release line that is unambiguously free software (BSD licence). */
 const REDIS_VERSION = '7.2.11';
@@ -33,7 +33,7 @@ export interface RedisProgram {
 }
 
 /** Options for locating Redis. */
-export interface RedisSearch {
+export interface RedisSearchOptions {
   readonly env?: NodeJS.ProcessEnv;
   /**
    * Controls whether Redis is downloaded when none is found.
@@ -49,7 +49,7 @@ export interface RedisSearch {
  * Minimum Redis version. The lab depends on how Sentinel announces its nodes, and how scripts take keys, from this
  * version on.
  */
-const FLOOR = '6.2.0';
+const MIN_REDIS_VERSION = '6.2.0';
 
 /**
  * Finds or downloads Redis. Tries `REDIS_SERVER_PATH`, PATH, an earlier download and conda-forge, in that order. An
@@ -57,45 +57,48 @@ const FLOOR = '6.2.0';
  *
  * @throws MedicError `MEDIC_LAB_FAILED`, listing everything that was tried.
  */
-export async function redisProgram({ env = process.env, fetch = 'if-missing', tell }: RedisSearch = {}) {
+export async function resolveRedisProgram({ env = process.env, fetch = 'if-missing', tell }: RedisSearchOptions = {}) {
   const named = env.REDIS_SERVER_PATH;
-  if (named) return usable(named).catch((error: Error) => missing(`REDIS_SERVER_PATH=${named}: ${error.message}`));
-  const folder = join(cacheOf('redis', env), REDIS_VERSION);
+  if (named)
+    return validateRedisProgram(named).catch((error: Error) =>
+      throwRedisMissing(`REDIS_SERVER_PATH=${named}: ${error.message}`),
+    );
+  const folder = join(getBinaryCacheDir('redis', env), REDIS_VERSION);
   const tried: string[] = [];
-  for (const server of [onPath(env), join(folder, 'bin', 'redis-server')]) {
+  for (const server of [findRedisOnPath(env), join(folder, 'bin', 'redis-server')]) {
     if (server === null || !existsSync(server)) continue;
-    const found = await usable(server).catch((error: Error) => error);
+    const found = await validateRedisProgram(server).catch((error: Error) => error);
     if (!(found instanceof Error)) return found;
     tried.push(found.message);
   }
-  if (fetch === 'never') return missing(['none here', ...tried].join('; '));
+  if (fetch === 'never') return throwRedisMissing(['none here', ...tried].join('; '));
   tell?.(`fetching Redis ${REDIS_VERSION} from conda-forge into ${folder}`);
-  await downloadRedis(folder).catch((error: Error) => missing([...tried, error.message].join('; ')));
-  return usable(join(folder, 'bin', 'redis-server'));
+  await downloadRedis(folder).catch((error: Error) => throwRedisMissing([...tried, error.message].join('; ')));
+  return validateRedisProgram(join(folder, 'bin', 'redis-server'));
 }
 
-function missing(why: string): never {
+function throwRedisMissing(why: string): never {
   const next = 'Install redis-server (Debian: `apt-get install redis-server`), or set REDIS_SERVER_PATH to one.';
-  throw new MedicError('MEDIC_LAB_FAILED', `no Redis ${FLOOR} or newer to be had: ${why}`, next);
+  throw new MedicError('MEDIC_LAB_FAILED', `no Redis ${MIN_REDIS_VERSION} or newer to be had: ${why}`, next);
 }
 
-async function usable(server: string): Promise<RedisProgram> {
-  const said = await versionWords(server);
+async function validateRedisProgram(server: string): Promise<RedisProgram> {
+  const said = await readVersionOutput(server);
   const version = /\bv=(\d+\.\d+\.\d+)/.exec(said)?.[1];
   if (!version) throw new Error(`${server} --version does not answer like a Redis`);
-  if (version.localeCompare(FLOOR, 'en', { numeric: true }) < 0)
-    throw new Error(`${server} is ${version}, older than ${FLOOR}`);
+  if (version.localeCompare(MIN_REDIS_VERSION, 'en', { numeric: true }) < 0)
+    throw new Error(`${server} is ${version}, older than ${MIN_REDIS_VERSION}`);
   const cli = join(dirname(server), 'redis-cli');
   if (!existsSync(cli)) throw new Error(`no redis-cli lies beside ${server}`);
   return { server, cli, version };
 }
 
-const versionWords = (server: string): Promise<string> =>
+const readVersionOutput = (server: string): Promise<string> =>
   new Promise((resolve) => {
     execFile(server, ['--version'], { timeout: 10_000 }, (error, stdout) => resolve(error ? error.message : stdout));
   });
 
-function onPath({ PATH = '' }: NodeJS.ProcessEnv): string | null {
+function findRedisOnPath({ PATH = '' }: NodeJS.ProcessEnv): string | null {
   const files = PATH.split(delimiter)
     .filter(isAbsolute)
     .map((folder) => join(folder, 'redis-server'));

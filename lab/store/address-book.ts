@@ -24,7 +24,7 @@ export interface Addresses {
 }
 
 /** Minimum interval between lookups of one store. Senders with messages for that store request lookups repeatedly. */
-const ASK_AGAIN_MS = 300;
+const MIN_LOOKUP_INTERVAL_MS = 300;
 
 /** Opens the address book with the addresses saved in the data directory. */
 export function openAddresses({ files, link, log }: AddressesOptions): Addresses {
@@ -44,7 +44,7 @@ export function openAddresses({ files, link, log }: AddressesOptions): Addresses
       if (asked.has(storeId)) return;
       asked.add(storeId);
       const reply = await link.call('GetStore', { store_id: storeId }).catch(() => null);
-      setTimeout(() => asked.delete(storeId), ASK_AGAIN_MS).unref();
+      setTimeout(() => asked.delete(storeId), MIN_LOOKUP_INTERVAL_MS).unref();
       const address = reply?.store?.address;
       if (address === undefined || address === '' || address === book[storeId]) return;
       learn({ [storeId]: address });

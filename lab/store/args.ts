@@ -37,7 +37,7 @@ export interface StoreArgs {
  */
 export function parseStoreArgs(argv: readonly string[]): StoreArgs {
   const { values } = parseArgs({ args: [...argv], options: OPTIONS, strict: true });
-  const need = (option: keyof typeof OPTIONS) => required(option, values[option]);
+  const need = (option: keyof typeof OPTIONS) => requireOption(option, values[option]);
   const names = need('seed-stores').split(',');
   const addresses = need('seed-addrs').split(',');
   if (names.length !== addresses.length) throw new Error('--seed-stores and --seed-addrs differ in length');
@@ -47,7 +47,7 @@ export function parseStoreArgs(argv: readonly string[]): StoreArgs {
     address: need('addr'),
     statusAddress: need('status-addr'),
     pd: need('pd').split(','),
-    profile: withPeerDown(profileOf(need('profile')), values['max-peer-down-ms']),
+    profile: withPeerDownTimeout(parseProfile(need('profile')), values['max-peer-down-ms']),
     seeds: names.map((name, index) => ({ name, address: addresses[index] as string })),
     regions: Number(need('regions')),
     regionMib: Number(need('region-mib')),
@@ -70,17 +70,17 @@ const OPTIONS = {
   'own-volume': { type: 'boolean' },
 } as const;
 
-function required(option: string, value: string | boolean | undefined): string {
+function requireOption(option: string, value: string | boolean | undefined): string {
   if (typeof value !== 'string' || value === '') throw new Error(`--${option} is missing`);
   return value;
 }
 
-function profileOf(name: string): Profile {
+function parseProfile(name: string): Profile {
   if (name === 'real' || name === 'fast') return PROFILES[name];
   throw new Error(`--profile ${name}: there are only real and fast`);
 }
 
-function withPeerDown(profile: Profile, text: string | undefined): Profile {
+function withPeerDownTimeout(profile: Profile, text: string | undefined): Profile {
   if (text === undefined) return profile;
   if (!/^[1-9]\d*$/.test(text)) throw new Error(`--max-peer-down-ms ${text}: a number of ms above 0 is needed`);
   return { ...profile, cluster: { ...profile.cluster, peerDownMs: Number(text) } };

@@ -2,7 +2,7 @@ import { connectLink, type Link } from '../peer-link.js';
 import type { ClientReply, ClientRequest, RegionError } from './client-protocol.js';
 
 /** A client request without its ID, which the link assigns. */
-export type Ask =
+export type ClientRequestBody =
   | Omit<Extract<ClientRequest, { kind: 'get' }>, 'id'>
   | Omit<Extract<ClientRequest, { kind: 'put' }>, 'id'>;
 
@@ -19,17 +19,17 @@ export type Attempt =
 
 /** A client's connections, one per store address, opened on demand. */
 export interface ClientLinks {
-  ask(address: string, request: Ask, timeoutMs: number): Promise<Attempt>;
+  ask(address: string, request: ClientRequestBody, timeoutMs: number): Promise<Attempt>;
   /** Closes all connections permanently. No new ones are opened afterwards. */
   close(): void;
   isClosed(): boolean;
 }
 
-type Settle = (attempt: Attempt) => void;
+type AttemptResolver = (attempt: Attempt) => void;
 
 interface OpenLink {
   readonly link: Link;
-  readonly waiting: Map<number, Settle>;
+  readonly waiting: Map<number, AttemptResolver>;
 }
 
 /** Creates the connection pool. Nothing connects until the first request. */
@@ -42,8 +42,8 @@ export function createClientLinks(): ClientLinks {
     const known = links.get(address);
     if (known !== undefined) return known;
     const { hostname: host, port } = new URL(`tcp://${address}`);
-    const waiting = new Map<number, Settle>();
-    const onFrame = (message: unknown) => settle(waiting, message as ClientReply);
+    const waiting = new Map<number, AttemptResolver>();
+    const onFrame = (message: unknown) => resolvePendingRequest(waiting, message as ClientReply);
     const link = connectLink({
       host,
       port: Number(port),
@@ -64,7 +64,7 @@ export function createClientLinks(): ClientLinks {
       const { link, waiting } = linkTo(address);
       const id = ++lastId;
       return new Promise((resolve) => {
-        const done: Settle = (attempt) => {
+        const done: AttemptResolver = (attempt) => {
           clearTimeout(timer);
           waiting.delete(id);
           resolve(attempt);
@@ -86,11 +86,11 @@ export function createClientLinks(): ClientLinks {
   };
 }
 
-function settle(waiting: ReadonlyMap<number, Settle>, reply: ClientReply): void {
-  waiting.get(reply.id)?.(attemptOf(reply));
+function resolvePendingRequest(waiting: ReadonlyMap<number, AttemptResolver>, reply: ClientReply): void {
+  waiting.get(reply.id)?.(replyToAttempt(reply));
 }
 
-function attemptOf(reply: ClientReply): Attempt {
+function replyToAttempt(reply: ClientReply): Attempt {
   switch (reply.kind) {
     case 'value':
       return { kind: 'ok', value: reply.value };

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type Ask, type Attempt, type ClientLinks, createClientLinks } from './client-link.js';
-import { type PdEndpoints, pdDirectory } from './pd-http.js';
+import { type Attempt, type ClientLinks, type ClientRequestBody, createClientLinks } from './client-link.js';
+import { createPdDirectory, type PdEndpoints } from './pd-http.js';
 import { type CachedRegion, createRegionCache, type RegionCache } from './region-cache.js';
 
 export interface StoreClientOptions {
@@ -44,8 +44,8 @@ export interface StoreClient {
 }
 
 /** Initial delay between retries of a request. It doubles each time, up to the maximum. */
-const FIRST_WAIT_MS = 20;
-const MAX_WAIT_MS = 320;
+const INITIAL_RETRY_DELAY_MS = 20;
+const MAX_RETRY_DELAY_MS = 320;
 /** Minimum interval between refreshes from PD, regardless of how many requests fail. */
 const MIN_REFRESH_MS = 500;
 /** Maximum number of failures listed in a request's result. Later failures are only counted. */
@@ -61,22 +61,22 @@ export const MAX_RECORDED_FAILURES = 64;
  */
 export function createStoreClient({ pd, attemptMs, giveUpMs }: StoreClientOptions): StoreClient {
   const links = createClientLinks();
-  const directory = pdDirectory(pd, attemptMs);
+  const directory = createPdDirectory(pd, attemptMs);
   const cache = createRegionCache({ directory, minRefreshMs: MIN_REFRESH_MS, monotonicMs: () => performance.now() });
 
   const failedAttempts: Partial<Record<FailureKind, number>> = {};
 
-  async function request(key: string, ask: Draft): Promise<RequestResult<string | null>> {
+  async function request(key: string, ask: UnroutedRequest): Promise<RequestResult<string | null>> {
     const deadline = performance.now() + giveUpMs;
     const failures: Failure[] = [];
-    for (let wait = FIRST_WAIT_MS; ; wait = Math.min(2 * wait, MAX_WAIT_MS)) {
+    for (let wait = INITIAL_RETRY_DELAY_MS; ; wait = Math.min(2 * wait, MAX_RETRY_DELAY_MS)) {
       const leftMs = deadline - performance.now();
       if (leftMs <= 0 || links.isClosed()) return { ok: false, reason: 'gave-up', failures };
       const { attempt, address } = await tryOnce({ key, ask, cache, links, timeoutMs: Math.min(attemptMs, leftMs) });
       if (attempt.kind === 'ok') return { ok: true, value: attempt.value, address, failures };
       failedAttempts[attempt.kind] = (failedAttempts[attempt.kind] ?? 0) + 1;
       if (failures.length < MAX_RECORDED_FAILURES) failures.push({ kind: attempt.kind, address });
-      if (attempt.kind === 'NotLeader' && attempt.hint !== null && wait === FIRST_WAIT_MS) continue;
+      if (attempt.kind === 'NotLeader' && attempt.hint !== null && wait === INITIAL_RETRY_DELAY_MS) continue;
       await sleep(Math.min(wait, Math.max(0, deadline - performance.now())));
     }
   }
@@ -93,40 +93,40 @@ export function createStoreClient({ pd, attemptMs, giveUpMs }: StoreClientOption
 }
 
 /** A request before its region is known. */
-type Draft =
+type UnroutedRequest =
   | { readonly kind: 'get'; readonly key: string }
   | { readonly kind: 'put'; readonly key: string; readonly value: string };
 
-interface TryOptions {
+interface AttemptOptions {
   readonly key: string;
-  readonly ask: Draft;
+  readonly ask: UnroutedRequest;
   readonly cache: RegionCache;
   readonly links: ClientLinks;
   readonly timeoutMs: number;
 }
 
-interface Tried {
+interface AttemptResult {
   readonly attempt: Attempt | { readonly kind: 'no-region' };
   readonly address: string | null;
 }
 
-async function tryOnce({ key, ask, cache, links, timeoutMs }: TryOptions): Promise<Tried> {
+async function tryOnce({ key, ask, cache, links, timeoutMs }: AttemptOptions): Promise<AttemptResult> {
   const region = await cache.find(key);
-  const address = region === null ? undefined : (region.leader ?? anyOf(region));
+  const address = region === null ? undefined : (region.leader ?? pickRandomAddress(region));
   if (region === null || address === undefined) return { attempt: { kind: 'no-region' }, address: null };
-  const attempt = await links.ask(address, { ...ask, regionId: region.id } satisfies Ask, timeoutMs);
-  await learn({ attempt, region, address, cache });
+  const attempt = await links.ask(address, { ...ask, regionId: region.id } satisfies ClientRequestBody, timeoutMs);
+  await updateRegionCache({ attempt, region, address, cache });
   return { attempt, address };
 }
 
-interface Lesson {
+interface CacheUpdate {
   readonly attempt: Attempt;
   readonly region: CachedRegion;
   readonly address: string;
   readonly cache: RegionCache;
 }
 
-async function learn({ attempt, region, address, cache }: Lesson): Promise<void> {
+async function updateRegionCache({ attempt, region, address, cache }: CacheUpdate): Promise<void> {
   switch (attempt.kind) {
     case 'ok':
       return cache.setLeader(region.id, address);
@@ -141,6 +141,6 @@ async function learn({ attempt, region, address, cache }: Lesson): Promise<void>
 }
 
 /** Picks a random store that has a peer of the region, for use when the leader is unknown. */
-function anyOf({ addresses }: CachedRegion): string | undefined {
+function pickRandomAddress({ addresses }: CachedRegion): string | undefined {
   return addresses[Math.floor(Math.random() * addresses.length)];
 }

@@ -4,7 +4,7 @@ import type { StoreArgs } from './args.js';
  * Builds the response to `GET /config`, using TiKV's keys and only the settings that apply to this store. PD reads
  * `coprocessor.region-*` and `storage.engine` once a minute to learn the region size limits.
  */
-export function configAnswer(args: StoreArgs): object {
+export function buildConfigResponse(args: StoreArgs): object {
   const { cluster } = args.profile;
   return {
     'slow-log-threshold': '1s',
@@ -19,13 +19,13 @@ export function configAnswer(args: StoreArgs): object {
     storage: { 'data-dir': args.dataDir, engine: 'raft-kv', 'reserve-space': '0KiB' },
     pd: { endpoints: args.pd },
     raftstore: {
-      'raft-base-tick-interval': duration(cluster.raftTickMs),
+      'raft-base-tick-interval': formatDuration(cluster.raftTickMs),
       'raft-heartbeat-ticks': cluster.raftHeartbeatTicks,
       'raft-election-timeout-ticks': cluster.raftElectionTicks,
       'hibernate-regions': false,
-      'pd-heartbeat-tick-interval': duration(cluster.regionHeartbeatMs),
-      'pd-store-heartbeat-tick-interval': duration(cluster.storeHeartbeatMs),
-      'max-peer-down-duration': duration(cluster.peerDownMs),
+      'pd-heartbeat-tick-interval': formatDuration(cluster.regionHeartbeatMs),
+      'pd-store-heartbeat-tick-interval': formatDuration(cluster.storeHeartbeatMs),
+      'max-peer-down-duration': formatDuration(cluster.peerDownMs),
     },
     coprocessor: {
       'region-max-size': '384MiB',
@@ -37,7 +37,7 @@ export function configAnswer(args: StoreArgs): object {
 }
 
 /** Formats a duration as TiKV does, such as `10s` or `200ms`. */
-function duration(ms: number): string {
+function formatDuration(ms: number): string {
   if (ms % 60_000 === 0) return `${ms / 60_000}m`;
   return ms % 1_000 === 0 ? `${ms / 1_000}s` : `${ms}ms`;
 }

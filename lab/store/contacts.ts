@@ -1,4 +1,4 @@
-import type { PeerPlace } from './layout.js';
+import type { PeerLocation } from './layout.js';
 import type { PeerMessage } from './store-frames.js';
 
 /**
@@ -11,9 +11,9 @@ export interface Contacts {
   /** Records the store of a peer that has not sent this peer a message. */
   met(peerId: string, storeId: number): void;
   /** Marks the given peers as just heard from, unless they already have a recorded time. */
-  greet(peers: readonly PeerPlace[]): void;
+  greet(peers: readonly PeerLocation[]): void;
   /** Marks all the given peers as just heard from. A new leader cannot know how long they have been unresponsive. */
-  greetAll(peers: readonly PeerPlace[]): void;
+  greetAll(peers: readonly PeerLocation[]): void;
   /** Returns the milliseconds since the peer's last message. */
   silentMs(peerId: number): number;
   /** Returns the milliseconds since the last message from a leader. */
@@ -31,14 +31,14 @@ export function createContacts(monotonicMs: () => number): Contacts {
   const heardAt = new Map<string, number>();
   const places = new Map<string, number>();
   let ledAt = monotonicMs();
-  const greetAll = (peers: readonly PeerPlace[]) => {
+  const greetAll = (peers: readonly PeerLocation[]) => {
     for (const { id } of peers) heardAt.set(String(id), monotonicMs());
   };
   return {
     heard(message, fromStore) {
       heardAt.set(message.from, monotonicMs());
       places.set(message.from, fromStore);
-      if (isOfLeader(message)) ledAt = monotonicMs();
+      if (isLeaderMessage(message)) ledAt = monotonicMs();
     },
     met: (peerId, storeId) => void places.set(peerId, storeId),
     greet: (peers) => greetAll(peers.filter(({ id }) => !heardAt.has(String(id)))),
@@ -56,6 +56,6 @@ export function createContacts(monotonicMs: () => number): Contacts {
  * Checks whether this is a message type that only a leader sends. A leader sends these only to members of a
  * configuration that it has applied.
  */
-export function isOfLeader({ type }: PeerMessage): boolean {
+export function isLeaderMessage({ type }: PeerMessage): boolean {
   return type === 'append' || type === 'heartbeat' || type === 'snapshot';
 }

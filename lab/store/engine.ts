@@ -1,6 +1,6 @@
 import type { ClusterTimes } from '../../subjects/tikv/profiles.js';
 import type { PeerProgress } from '../raft/member.js';
-import { blankRestored } from '../raft/restored.js';
+import { createEmptyRestored } from '../raft/restored.js';
 import type { RaftStorage, StoredGroup } from '../raft/storage.js';
 import type { Addresses } from './address-book.js';
 import type { Clock } from './clock.js';
@@ -8,11 +8,11 @@ import { createInspector, type Inspector } from './inspector.js';
 import type { Log } from './log.js';
 import type { StoreMetrics } from './metrics.js';
 import { createMultiRaft, type MultiRaft } from './multi-raft.js';
-import { peerHealth } from './peer-health.js';
-import { peersOnDisk, type StoredPeer } from './peers-on-disk.js';
+import { getPeerHealth } from './peer-health.js';
+import { loadStoredPeers, type StoredPeer } from './peers-on-disk.js';
 import { RegionPeer } from './region-peer.js';
 import type { RegionReport } from './region-reporter.js';
-import { probeTimes } from './times.js';
+import { getProbeTimings } from './times.js';
 import { createTransport } from './transport.js';
 
 export interface EngineOptions {
@@ -51,7 +51,7 @@ export interface Engine {
 /** Starts every region from its persisted state. */
 export function startEngine(options: EngineOptions): Engine {
   const { addresses, clock, log, metrics, storeId, times } = options;
-  const { places, gone } = peersOnDisk(options.groups);
+  const { places, gone } = loadStoredPeers(options.groups);
   const peerAt = (peer: StoredPeer) => new RegionPeer({ ...options, ...peer, monotonicMs: clock.monotonicMs });
   const transport = createTransport({
     storeId,
@@ -68,7 +68,7 @@ export function startEngine(options: EngineOptions): Engine {
     ...options,
     peers: places.map(peerAt),
     gone,
-    createPeer: (place) => peerAt({ ...place, restored: blankRestored() }),
+    createPeer: (place) => peerAt({ ...place, restored: createEmptyRestored() }),
     disk: options.storage,
     send: transport.send,
     flush: transport.flush,
@@ -81,14 +81,15 @@ export function startEngine(options: EngineOptions): Engine {
     others: () => addresses.storeIds.filter((other) => other !== storeId),
     ping: transport.ping,
     linkState: transport.state,
-    times: probeTimes(times),
+    times: getProbeTimings(times),
     monotonicMs: clock.monotonicMs,
     metrics,
   });
   return {
     raft,
     inspector,
-    reports: () => raft.regions.filter(({ isServing }) => isServing).map((region) => reportOf(region, options)),
+    reports: () =>
+      raft.regions.filter(({ isServing }) => isServing).map((region) => buildRegionReport(region, options)),
     sendingSnapshots: () => raft.regions.flatMap(({ node }) => [...node.progress().values()]).filter(isSnapshot).length,
     close() {
       raft.stop();
@@ -101,11 +102,11 @@ function isSnapshot({ state }: PeerProgress): boolean {
   return state === 'snapshot';
 }
 
-function reportOf(
+function buildRegionReport(
   { contacts, meta, node, peerId, self, state }: RegionPeer,
   { times, leastRegionBytes }: EngineOptions,
 ): RegionReport {
-  const health = peerHealth({
+  const health = getPeerHealth({
     region: meta,
     selfPeerId: peerId,
     progress: node.progress(),

@@ -12,12 +12,12 @@ export interface EvictionOptions {
   readonly log: Log;
 }
 
-const LOOK_MS = 200;
+const POLL_INTERVAL_MS = 200;
 /**
  * Time to keep waiting while PD is not responding. Without PD no leaders will move, but PD may just be electing a
  * leader.
  */
-const PD_SILENT_MS = 600;
+const PD_UNRESPONSIVE_TIMEOUT_MS = 600;
 
 /** Waits until PD has moved all leaders off this store. Stops early on timeout or if PD is not responding. */
 export async function waitForEviction({
@@ -29,13 +29,13 @@ export async function waitForEviction({
 }: EvictionOptions): Promise<void> {
   const startedAt = monotonicMs();
   const elapsedMs = () => monotonicMs() - startedAt;
-  for (let silentMs = 0; leaders() > 0; await sleep(LOOK_MS)) {
-    if (elapsedMs() >= timeoutMs || silentMs >= PD_SILENT_MS) {
+  for (let silentMs = 0; leaders() > 0; await sleep(POLL_INTERVAL_MS)) {
+    if (elapsedMs() >= timeoutMs || silentMs >= PD_UNRESPONSIVE_TIMEOUT_MS) {
       log.warn('server.rs', 'Graceful shutdown ends with leaders', { leaders_count: leaders() });
       return;
     }
     log.info('server.rs', 'Waiting for leader eviction', { elapsed: `${elapsedMs()}ms`, leaders_count: leaders() });
-    silentMs = (await tellPd()) ? 0 : silentMs + LOOK_MS;
+    silentMs = (await tellPd()) ? 0 : silentMs + POLL_INTERVAL_MS;
   }
   log.info('server.rs', 'All leaders evicted, completing graceful shutdown');
 }

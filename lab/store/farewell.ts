@@ -1,10 +1,10 @@
 import type { ClusterTimes } from '../../subjects/tikv/profiles.js';
 import type { RegionPeer } from './region-peer.js';
-import type { Letter, PeerMessage } from './store-frames.js';
+import type { PeerMessage, RaftEnvelope } from './store-frames.js';
 
-export interface FarewellOptions {
+export interface RemovalCheckerOptions {
   readonly times: ClusterTimes;
-  readonly send: (storeId: number, letter: Letter) => void;
+  readonly send: (storeId: number, letter: RaftEnvelope) => void;
   readonly monotonicMs: () => number;
   /**
    * Called when a peer has had no leader for a long time and has not been dismissed. PD may know whether it is still a
@@ -18,7 +18,7 @@ export interface FarewellOptions {
  * needed until every voter has applied the removal. Instead it asks the other peers, and the leader dismisses it once
  * that is safe. A peer that finds no leader asks PD.
  */
-export interface Farewell {
+export interface RemovalChecker {
   /** Asks whether the peer is still a member, if there is reason to doubt it. Called on every tick. */
   look(region: RegionPeer): void;
   /** Asks immediately. Used when a newer peer of the region is about to be placed on this store. */
@@ -29,10 +29,10 @@ export interface Farewell {
  * Number of election timeouts without a leader before a peer asks PD. TiKV waits two hours, which is far too long for a
  * lab.
  */
-const STRANDED_AFTER = 4;
+const MAX_LEADERLESS_TIMEOUTS = 4;
 
 /** Creates the removal checker, with no queries sent yet. */
-export function createFarewell({ times, send, monotonicMs, onStranded }: FarewellOptions): Farewell {
+export function createRemovalChecker({ times, send, monotonicMs, onStranded }: RemovalCheckerOptions): RemovalChecker {
   const electionMs = times.raftElectionTicks * times.raftTickMs;
   const heartbeatMs = times.raftHeartbeatTicks * times.raftTickMs;
   const askedAt = new WeakMap<RegionPeer, number>();
@@ -58,7 +58,7 @@ export function createFarewell({ times, send, monotonicMs, onStranded }: Farewel
       if (sinceMs < (isOutside ? heartbeatMs : electionMs)) return;
       askedAt.set(region, monotonicMs());
       ask(region);
-      if (leaderlessMs >= STRANDED_AFTER * electionMs) onStranded(region);
+      if (leaderlessMs >= MAX_LEADERLESS_TIMEOUTS * electionMs) onStranded(region);
     },
   };
 }
@@ -70,13 +70,13 @@ export function createFarewell({ times, send, monotonicMs, onStranded }: Farewel
  * A peer is created only by an applied change. If a leader has applied everything committed and does not list the peer,
  * the peer must have been removed.
  */
-export function farewellTo(region: RegionPeer | undefined, message: PeerMessage): Letter | null {
-  if (region === undefined || !isSure(region)) return null;
+export function buildRemovalNotice(region: RegionPeer | undefined, message: PeerMessage): RaftEnvelope | null {
+  if (region === undefined || !isConfirmedLeader(region)) return null;
   if (region.meta.peers.some(({ id }) => String(id) === message.from) || !region.isSettled) return null;
   return region.letter({ type: 'dismissed', from: String(region.peerId), to: message.from });
 }
 
-function isSure({ node }: RegionPeer): boolean {
+function isConfirmedLeader({ node }: RegionPeer): boolean {
   const readIndex = node.readIndex();
   return readIndex !== null && readIndex <= node.appliedIndex;
 }

@@ -1,6 +1,6 @@
 import type { StoreMetrics } from './metrics.js';
 import { createSlowScore, type SlowScore } from './slow-score.js';
-import type { ProbeTimes } from './times.js';
+import type { ProbeTimings } from './times.js';
 import type { LinkState } from './transport.js';
 
 export interface InspectorOptions {
@@ -8,7 +8,7 @@ export interface InspectorOptions {
   readonly others: () => readonly number[];
   readonly ping: (storeId: number, seq: number) => void;
   readonly linkState: (storeId: number) => LinkState;
-  readonly times: ProbeTimes;
+  readonly times: ProbeTimings;
   readonly monotonicMs: () => number;
   readonly metrics: StoreMetrics;
 }
@@ -37,17 +37,17 @@ export interface Inspector {
 const STORE_ROUND_MS = 10_000;
 const STORE_RECOVERY_MS = 300_000;
 /** Maximum time that one stall contributes. A stall counts as a single late sample, regardless of its length. */
-const LONGEST_MOMENT_MS = 1_000;
+const MAX_STALL_MS = 1_000;
 /** Timer delay above which a probe of the store itself counts as slow. */
-const LATE_MS = 500;
+const SLOW_TIMER_THRESHOLD_MS = 500;
 /** TiKV does not record faster responses, so the number of samples is the signal. */
-const RECORDED_FROM_MS = 100;
-const MAX_UNDER_WAY = 60;
+const MIN_RECORDED_LATENCY_MS = 100;
+const MAX_PROBES_IN_FLIGHT = 60;
 /**
  * Fraction of the slow-round threshold. If the process wakes up later than this, it cannot know whether the other
  * stores responded in time.
  */
-const SLEPT = 0.5;
+const STALL_THRESHOLD_RATIO = 0.5;
 
 interface Probe {
   readonly seq: number;
@@ -73,7 +73,7 @@ export function createInspector(options: InspectorOptions): Inspector {
     const lateMs = elapsedMs - times.everyMs;
     wokenAt = now;
     judgeSelf({ elapsedMs, lateMs });
-    if (lateMs > SLEPT * times.slowFrom * times.everyMs) underWay.clear();
+    if (lateMs > STALL_THRESHOLD_RATIO * times.slowFrom * times.everyMs) underWay.clear();
     for (const storeId of options.others()) probe(storeId, now);
     show();
   }
@@ -85,9 +85,9 @@ export function createInspector(options: InspectorOptions): Inspector {
 
   function judgeSelf({ elapsedMs, lateMs }: { readonly elapsedMs: number; readonly lateMs: number }): void {
     ownRound = {
-      slow: ownRound.slow + (lateMs > LATE_MS ? 1 : 0),
+      slow: ownRound.slow + (lateMs > SLOW_TIMER_THRESHOLD_MS ? 1 : 0),
       total: ownRound.total + 1,
-      elapsedMs: ownRound.elapsedMs + Math.min(elapsedMs, LONGEST_MOMENT_MS),
+      elapsedMs: ownRound.elapsedMs + Math.min(elapsedMs, MAX_STALL_MS),
     };
     if (ownRound.elapsedMs < STORE_ROUND_MS) return;
     own.endRound(ownRound);
@@ -100,7 +100,7 @@ export function createInspector(options: InspectorOptions): Inspector {
     const unanswered = refused ? [] : (underWay.get(storeId) ?? []);
     score(storeId).endRound({ slow: unanswered.length >= times.slowFrom ? 1 : 0, total: 1, elapsedMs: times.everyMs });
     if (refused) underWay.delete(storeId);
-    else underWay.set(storeId, [...unanswered, { seq: ++seq, sentAt: now }].slice(-MAX_UNDER_WAY));
+    else underWay.set(storeId, [...unanswered, { seq: ++seq, sentAt: now }].slice(-MAX_PROBES_IN_FLIGHT));
     options.ping(storeId, seq);
   }
 
@@ -125,7 +125,7 @@ export function createInspector(options: InspectorOptions): Inspector {
         probes.filter((candidate) => candidate.seq > answered),
       );
       const tookMs = monotonicMs() - probe.sentAt;
-      if (tookMs < RECORDED_FROM_MS) return;
+      if (tookMs < MIN_RECORDED_LATENCY_MS) return;
       metrics.inspectNetworkSeconds.observe({ source: options.storeId, target: storeId }, tookMs / 1000);
     },
     onDown: (storeId) => void underWay.delete(storeId),

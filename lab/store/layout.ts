@@ -2,7 +2,7 @@
  * The location of a replica. IDs come from PD, so they are unique in the cluster, increasing, and far below 2^53 in a
  * lab.
  */
-export interface PeerPlace {
+export interface PeerLocation {
   readonly id: number;
   readonly storeId: number;
 }
@@ -11,7 +11,7 @@ export interface PeerPlace {
 export type PeerRole = 'Voter' | 'IncomingVoter' | 'DemotingVoter' | 'Learner';
 
 /** A replica of a region. */
-export interface PeerMeta extends PeerPlace {
+export interface PeerMeta extends PeerLocation {
   readonly role: PeerRole;
 }
 
@@ -58,14 +58,14 @@ const FIRST_ID = 10;
  *
  * @throws RangeError if there are fewer stores than replicas, or more regions than prefixes.
  */
-export function seedLayout({ storeIds, regions }: SeedOptions): SeedRegion[] {
+export function buildSeedLayout({ storeIds, regions }: SeedOptions): SeedRegion[] {
   if (storeIds.length < REPLICAS) throw new RangeError(`${storeIds.length} stores cannot hold ${REPLICAS} replicas`);
   if (regions < 1 || regions > 100) throw new RangeError(`${regions} regions: a two-digit prefix names 1 to 100`);
-  return Array.from({ length: regions }, (_, index) => seedRegion({ index, regions, storeIds }));
+  return Array.from({ length: regions }, (_, index) => buildSeedRegion({ index, regions, storeIds }));
 }
 
 /** Returns the highest ID used by a layout with this many regions. PD must not allocate these IDs again. */
-export function lastSeedId(regions: number): number {
+export function getLastSeedId(regions: number): number {
   return FIRST_ID + regions * (REPLICAS + 1) - 1;
 }
 
@@ -75,11 +75,11 @@ export function regionKey(index: number, suffix = ''): string {
 }
 
 /** Checks whether the region contains the key. */
-export function holdsKey(region: Pick<RegionMeta, 'startKey' | 'endKey'>, key: string): boolean {
+export function containsKey(region: Pick<RegionMeta, 'startKey' | 'endKey'>, key: string): boolean {
   return key >= region.startKey && (region.endKey === '' || key < region.endKey);
 }
 
-function seedRegion({
+function buildSeedRegion({
   index,
   regions,
   storeIds,
@@ -89,7 +89,7 @@ function seedRegion({
   storeIds: readonly number[];
 }): SeedRegion {
   const id = FIRST_ID + index * (REPLICAS + 1);
-  const peers = holdersOf(index, storeIds).map(
+  const peers = getPeerStoreIds(index, storeIds).map(
     (storeId, position): PeerMeta => ({ id: id + 1 + position, storeId, role: 'Voter' }),
   );
   return {
@@ -106,7 +106,7 @@ function seedRegion({
 }
 
 /** Returns the stores of a region's peers, starting with the intended leader. */
-function holdersOf(index: number, storeIds: readonly number[]): number[] {
+function getPeerStoreIds(index: number, storeIds: readonly number[]): number[] {
   const count = storeIds.length;
   const leader = index % count;
   const others = storeIds.map((_, step) => storeIds[(leader + step) % count] as number).slice(1);

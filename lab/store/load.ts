@@ -22,7 +22,7 @@ export interface LoadCounters {
    */
   readonly failedAttempts: FailureCounts;
   readonly inFlight: number;
-  /** Median latency of the last {@link LATENCIES} successful requests, or `null` before the first one. */
+  /** Median latency of the last {@link MAX_LATENCY_SAMPLES} successful requests, or `null` before the first one. */
   readonly p50Ms: number | null;
   readonly p99Ms: number | null;
 }
@@ -34,7 +34,7 @@ export interface Load {
 }
 
 /** Number of latency samples retained for the percentiles. */
-export const LATENCIES = 10_000;
+export const MAX_LATENCY_SAMPLES = 10_000;
 /** Number of distinct keys per region, so that a long-running load does not grow the data. */
 const KEYS_PER_REGION = 16;
 /** Maximum number of in-flight requests. Beyond this, the load itself would become the fault. */
@@ -54,23 +54,23 @@ export function startLoad({ client, opsPerSecond, regions }: LoadOptions): Load 
     const due = Math.floor(((performance.now() - startedAt) / 1000) * opsPerSecond);
     for (; started < due; started += 1) {
       if (underWay.size < MAX_IN_FLIGHT) startOne(started);
-      else count(failed, 'ServerIsBusy');
+      else countFailure(failed, 'ServerIsBusy');
     }
   }
 
   function startOne(number: number): void {
     const at = performance.now();
-    const done = ask(client, number, regions).then((result) => record(result, performance.now() - at));
+    const done = sendRequest(client, number, regions).then((result) => record(result, performance.now() - at));
     underWay.add(done);
     void done.finally(() => underWay.delete(done));
   }
 
   function record({ ok: served, failures }: RequestResult<unknown>, tookMs: number): void {
     if (served) {
-      latencies[ok % LATENCIES] = tookMs;
+      latencies[ok % MAX_LATENCY_SAMPLES] = tookMs;
       ok += 1;
     } else {
-      count(failed, failures.at(-1)?.kind ?? 'timeout');
+      countFailure(failed, failures.at(-1)?.kind ?? 'timeout');
     }
   }
 
@@ -93,12 +93,12 @@ export function startLoad({ client, opsPerSecond, regions }: LoadOptions): Load 
 }
 
 /** Sends one request. A round of writes to all regions alternates with a round that reads the same keys. */
-function ask(client: StoreClient, number: number, regions: number): Promise<RequestResult<unknown>> {
+function sendRequest(client: StoreClient, number: number, regions: number): Promise<RequestResult<unknown>> {
   const round = Math.floor(number / regions);
   const key = regionKey(number % regions, `-load-${Math.floor(round / 2) % KEYS_PER_REGION}`);
   return round % 2 === 0 ? client.put(key, `${number}-${VALUE}`) : client.get(key);
 }
 
-function count(counts: Partial<Record<FailureKind, number>>, kind: FailureKind): void {
+function countFailure(counts: Partial<Record<FailureKind, number>>, kind: FailureKind): void {
   counts[kind] = (counts[kind] ?? 0) + 1;
 }

@@ -25,12 +25,12 @@ export function createLog({ write, now }: LogOptions): Log {
       const pairs = Object.entries(fields).map(
         ([key, value]) => ` [${quoteIfNeeded(key)}=${quoteIfNeeded(String(value))}]`,
       );
-      write(`[${stamp(now())}] [${level}] [${source}] [${quoteIfNeeded(message)}]${pairs.join('')}\n`);
+      write(`[${formatTimestamp(now())}] [${level}] [${source}] [${quoteIfNeeded(message)}]${pairs.join('')}\n`);
     };
   return { info: line('INFO'), warn: line('WARN'), fatal: line('FATAL') };
 }
 
-function stamp(at: Date): string {
+function formatTimestamp(at: Date): string {
   const [day = '', time = ''] = at.toISOString().split('T');
   return `${day.replaceAll('-', '/')} ${time.replace('Z', '')} +00:00`;
 }

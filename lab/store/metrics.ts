@@ -33,10 +33,10 @@ export function createStoreMetrics({ version }: { readonly version: string }): S
   const gauge = <L extends string>(name: string, help: string, ...labelNames: L[]) =>
     new Gauge({ name, help, labelNames, registers });
   const seconds = <L extends string>(name: string, help: string, ...labelNames: L[]) =>
-    new Histogram({ name, help, labelNames, registers, buckets: SECONDS });
+    new Histogram({ name, help, labelNames, registers, buckets: DURATION_BUCKETS_SECONDS });
 
   gauge('tikv_server_info', 'Indicate the tikv server info', 'version', 'hash').set({ version, hash: '' }, 1);
-  registerProcess(registry);
+  registerProcessMetrics(registry);
   return {
     registry,
     pdReconnects: counter('tikv_pd_reconnect_total', 'Reconnects to PD by outcome', 'type'),
@@ -71,9 +71,9 @@ export function createStoreMetrics({ version }: { readonly version: string }): S
 }
 
 /** TiKV's histogram buckets: twenty doubling values, starting at 0.5 ms. */
-const SECONDS = Array.from({ length: 20 }, (_, power) => 0.0005 * 2 ** power);
+const DURATION_BUCKETS_SECONDS = Array.from({ length: 20 }, (_, power) => 0.0005 * 2 ** power);
 
-function registerProcess(registry: Registry): void {
+function registerProcessMetrics(registry: Registry): void {
   const registers = [registry];
   const startedAt = Math.floor(Date.now() / 1000 - process.uptime());
   new Gauge({ name: 'process_start_time_seconds', help: 'Start time in unix seconds', registers }).set(startedAt);
@@ -90,7 +90,7 @@ function registerProcess(registry: Registry): void {
     help: 'Virtual memory',
     registers,
     collect() {
-      this.set(virtualBytes());
+      this.set(readVirtualMemoryBytes());
     },
   });
   new Counter({
@@ -109,7 +109,7 @@ function registerProcess(registry: Registry): void {
  * Returns the virtual memory size, from the page count at the start of /proc/self/statm. Returns 0 if there is no
  * /proc.
  */
-function virtualBytes(): number {
+function readVirtualMemoryBytes(): number {
   try {
     return Number(readFileSync('/proc/self/statm', 'utf8').split(' ')[0]) * 4096;
   } catch {

@@ -1,18 +1,18 @@
 import type { ClusterTimes } from '../../subjects/tikv/profiles.js';
-import { createFarewell, farewellTo } from './farewell.js';
+import { buildRemovalNotice, createRemovalChecker } from './farewell.js';
 import type { PutCommand } from './kv.js';
-import { holdsKey } from './layout.js';
-import { obey } from './obey.js';
-import type { PdOrder } from './pd-orders.js';
+import { containsKey } from './layout.js';
+import { executePdCommand } from './obey.js';
+import type { PdCommand } from './pd-orders.js';
 import { PeerTable } from './peer-table.js';
 import type { StoredPeer } from './peers-on-disk.js';
 import type { RegionPeer } from './region-peer.js';
 import { createRoleWatch } from './role-watch.js';
-import { createRounds, type RoundsOptions } from './rounds.js';
-import type { Letter, PeerMessage } from './store-frames.js';
+import { createReadyLoop, type ReadyLoopOptions } from './rounds.js';
+import type { PeerMessage, RaftEnvelope } from './store-frames.js';
 import type { LocalError, RegionResult } from './waiting.js';
 
-export interface MultiRaftOptions extends Omit<RoundsOptions, 'table' | 'onDone'> {
+export interface MultiRaftOptions extends Omit<ReadyLoopOptions, 'table' | 'onDone'> {
   /** Peers restored from disk. */
   readonly peers: readonly RegionPeer[];
   /** ID of the last peer destroyed on this store, keyed by region ID. */
@@ -41,7 +41,7 @@ export interface MultiRaft {
   readonly regions: readonly RegionPeer[];
   /** Number of peers waiting for their first snapshot. */
   readonly waiting: number;
-  step(letter: Letter, fromStore: number): void;
+  step(letter: RaftEnvelope, fromStore: number): void;
   read(regionId: number, key: string): Promise<RegionResult<string | null>>;
   write(regionId: number, command: PutCommand): Promise<RegionResult<null>>;
   /**
@@ -51,7 +51,7 @@ export interface MultiRaft {
    */
   settle(firstLeaders: ReadonlyMap<number, number>): void;
   /** Executes one step of a PD operator. A step that does not apply is logged and dropped. */
-  obey(order: PdOrder): void;
+  obey(order: PdCommand): void;
   /** Destroys this store's peer of the region, if it still has the given ID. The region continues without it. */
   dismiss(regionId: number, peerId: number): void;
   /** Reports that messages to the given store are being lost. */
@@ -74,8 +74,8 @@ export function createMultiRaft(options: MultiRaftOptions): MultiRaft {
   const table = new PeerTable(options.peers, options.gone);
   const unsettled = new Map<RegionPeer, number>();
   const roles = createRoleWatch({ log, onChange: options.onChange });
-  const rounds = createRounds({ ...options, table, onDone: roles.look });
-  const farewell = createFarewell(options);
+  const rounds = createReadyLoop({ ...options, table, onDone: roles.look });
+  const farewell = createRemovalChecker(options);
   const firstTickMs = Math.ceil(options.random() * tickMs);
   let tickedAt = monotonicMs() + firstTickMs - tickMs;
 
@@ -111,11 +111,11 @@ export function createMultiRaft(options: MultiRaftOptions): MultiRaft {
       const isIntended = region.peerId === peerId;
       if (node.leader === String(peerId)) unsettled.delete(region);
       else if (isIntended && node.leader === null && node.role === 'follower') node.campaign();
-      else if (region.isServing && isReady(region, peerId)) node.transferLeader(String(peerId));
+      else if (region.isServing && isReadyForLeadership(region, peerId)) node.transferLeader(String(peerId));
     }
   }
 
-  function create({ regionId, confVer, message: { from, to } }: Letter): RegionPeer {
+  function create({ regionId, confVer, message: { from, to } }: RaftEnvelope): RegionPeer {
     const region = options.createPeer({ regionId, peerId: Number(to), since: confVer });
     log.info('peer.rs', 'replicate peer', { region_id: regionId, peer_id: to, create_by_peer_id: from });
     table.add(region);
@@ -131,7 +131,7 @@ export function createMultiRaft(options: MultiRaftOptions): MultiRaft {
   }
 
   function answer(regionId: number, message: PeerMessage, fromStore: number): void {
-    const reply = farewellTo(table.get(regionId), message);
+    const reply = buildRemovalNotice(table.get(regionId), message);
     if (reply === null) return;
     send(fromStore, reply);
     flush();
@@ -139,8 +139,8 @@ export function createMultiRaft(options: MultiRaftOptions): MultiRaft {
 
   function serving(regionId: number, key: string): RegionResult<RegionPeer> {
     const region = table.get(regionId);
-    if (!region?.isMember) return refuse('RegionNotFound');
-    return holdsKey(region.meta, key) ? { ok: true, value: region } : refuse('KeyNotInRegion');
+    if (!region?.isMember) return buildRegionError('RegionNotFound');
+    return containsKey(region.meta, key) ? { ok: true, value: region } : buildRegionError('KeyNotInRegion');
   }
 
   let timer = setTimeout(() => {
@@ -205,7 +205,7 @@ export function createMultiRaft(options: MultiRaftOptions): MultiRaft {
     obey(order) {
       catchUp();
       const region = table.get(order.regionId);
-      const result = obey({ region, order, isReachable });
+      const result = executePdCommand({ region, order, isReachable });
       const fields = { region_id: order.regionId, conf_ver: order.confVer };
       if (!result.ok) return log.warn('pd.rs', `failed to ${order.kind}`, { ...fields, err: result.why });
       log.info('pd.rs', `try to ${order.kind}`, fields);
@@ -234,11 +234,11 @@ export function createMultiRaft(options: MultiRaftOptions): MultiRaft {
  * Checks whether a peer is ready for leadership. A transfer to an unresponsive peer would only block the region's
  * writes.
  */
-function isReady({ node }: RegionPeer, peerId: number): boolean {
+function isReadyForLeadership({ node }: RegionPeer, peerId: number): boolean {
   const peer = node.progress().get(String(peerId));
   return peer?.recentActive === true && peer.state === 'replicate';
 }
 
-function refuse(kind: 'RegionNotFound' | 'KeyNotInRegion'): { ok: false; error: LocalError } {
+function buildRegionError(kind: 'RegionNotFound' | 'KeyNotInRegion'): { ok: false; error: LocalError } {
   return { ok: false, error: { kind } };
 }

@@ -1,7 +1,7 @@
-import { Electorate } from '../raft/electorate.js';
+import { QuorumConfig } from '../raft/electorate.js';
 import { changeMembership } from '../raft/membership.js';
 import type { ChangeStep } from '../raft/types.js';
-import type { PdOrder } from './pd-orders.js';
+import type { PdCommand } from './pd-orders.js';
 import { planChange } from './region-change.js';
 import type { RegionPeer } from './region-peer.js';
 
@@ -9,13 +9,13 @@ import type { RegionPeer } from './region-peer.js';
  * Result of executing a PD command. `why` uses TiKV's wording where it has any. PD resends commands that it still
  * needs.
  */
-export type Obeyed = { readonly ok: true } | { readonly ok: false; readonly why: string };
+export type PdCommandResult = { readonly ok: true } | { readonly ok: false; readonly why: string };
 
-type Order<K extends PdOrder['kind']> = Extract<PdOrder, { kind: K }>;
+type PdCommandOfKind<K extends PdCommand['kind']> = Extract<PdCommand, { kind: K }>;
 
-export interface ObeyOptions {
+export interface ExecutePdCommandOptions {
   readonly region: RegionPeer | undefined;
-  readonly order: PdOrder;
+  readonly order: PdCommand;
   /** Checks whether there is a connection to the store. */
   readonly isReachable: (storeId: number) => boolean;
 }
@@ -24,7 +24,7 @@ export interface ObeyOptions {
  * Executes a PD operator step. The step is dropped if this store is not the region's leader or PD's view of the region
  * is stale. PD learns the current state from the next heartbeat.
  */
-export function obey({ region, order, isReachable }: ObeyOptions): Obeyed {
+export function executePdCommand({ region, order, isReachable }: ExecutePdCommandOptions): PdCommandResult {
   if (!region?.isInitialized) return refuse('region not found');
   if (!region.isLeader) return refuse('not leader');
   if (order.leader !== region.peerId) return refuse('mismatch peer id');
@@ -40,9 +40,9 @@ export function obey({ region, order, isReachable }: ObeyOptions): Obeyed {
  */
 function transferLeader(
   { node }: RegionPeer,
-  { targets }: Order<'transfer leader'>,
-  isReachable: ObeyOptions['isReachable'],
-): Obeyed {
+  { targets }: PdCommandOfKind<'transfer leader'>,
+  isReachable: ExecutePdCommandOptions['isReachable'],
+): PdCommandResult {
   const progress = node.progress();
   const ready = targets
     .filter(({ storeId }) => isReachable(storeId))
@@ -55,10 +55,10 @@ function transferLeader(
   return result.ok ? result : refuse(result.reason);
 }
 
-function changePeers(region: RegionPeer, { changes }: Order<'change peer'>): Obeyed {
+function changePeers(region: RegionPeer, { changes }: PdCommandOfKind<'change peer'>): PdCommandResult {
   const plan = planChange({ meta: region.meta, leader: region.peerId, changes });
   if (!plan.ok) return plan;
-  if (!isSafe(region, plan.change.steps)) return refuse('unsafe to perform conf change');
+  if (!isSafeConfChange(region, plan.change.steps)) return refuse('unsafe to perform conf change');
   const result = region.node.proposeChange(plan.change);
   return result.ok ? { ok: true } : refuse(result.reason);
 }
@@ -68,14 +68,14 @@ function changePeers(region: RegionPeer, { changes }: Order<'change peer'>): Obe
  * `maximal_committed_index` with the truncated index). If the majority depended on peers without data, nothing could
  * commit until they all caught up.
  */
-function isSafe({ node, peerId }: RegionPeer, steps: readonly ChangeStep[]): boolean {
+function isSafeConfChange({ node, peerId }: RegionPeer, steps: readonly ChangeStep[]): boolean {
   const after = changeMembership(node.membership, steps);
   if (!after.ok || steps.length === 0) return true;
   const progress = node.progress();
   const held = (id: string) => (id === String(peerId) ? node.lastIndex : (progress.get(id)?.match ?? 0));
-  return new Electorate(after.membership).agreed(held) >= node.truncatedIndex;
+  return new QuorumConfig(after.membership).agreed(held) >= node.truncatedIndex;
 }
 
-function refuse(why: string): Obeyed {
+function refuse(why: string): PdCommandResult {
   return { ok: false, why };
 }

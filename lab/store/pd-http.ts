@@ -32,13 +32,13 @@ export interface PdDirectory {
  * Duration of the pause. A new PD leader does not inherit it, so it must be requested again as soon as that leader asks
  * for a split.
  */
-const PAUSE_S = 86_400;
+const PAUSE_SECONDS = 86_400;
 
 /**
  * Creates a reader that tries each member in turn, starting with the last one that responded. The reader returns `null`
  * if none responds.
  */
-export function pdReader(pd: PdEndpoints, timeoutMs: number): (path: string) => Promise<unknown> {
+export function createPdReader(pd: PdEndpoints, timeoutMs: number): (path: string) => Promise<unknown> {
   let order = [...pd];
   return async (path) => {
     for (const url of order) {
@@ -51,8 +51,8 @@ export function pdReader(pd: PdEndpoints, timeoutMs: number): (path: string) => 
   };
 }
 
-export function pdDirectory(pd: PdEndpoints, timeoutMs: number): PdDirectory {
-  const get = pdReader(pd, timeoutMs);
+export function createPdDirectory(pd: PdEndpoints, timeoutMs: number): PdDirectory {
+  const get = createPdReader(pd, timeoutMs);
   return {
     async stores() {
       const body = (await get('stores')) as { stores?: RawStore[] | null } | null;
@@ -60,10 +60,10 @@ export function pdDirectory(pd: PdEndpoints, timeoutMs: number): PdDirectory {
     },
     async regions() {
       const body = (await get('regions')) as { regions?: RawRegion[] | null } | null;
-      return body === null ? null : (body.regions ?? []).map(listedRegion);
+      return body === null ? null : (body.regions ?? []).map(parseListedRegion);
     },
     async pauseSplits() {
-      const request = { method: 'POST', body: JSON.stringify({ delay: PAUSE_S }) };
+      const request = { method: 'POST', body: JSON.stringify({ delay: PAUSE_SECONDS }) };
       for (const url of pd) {
         const signal = AbortSignal.timeout(timeoutMs);
         const response = await fetch(`${url}/pd/api/v1/checker/split`, { ...request, signal }).catch(() => null);
@@ -99,7 +99,7 @@ async function getJson(url: string, timeoutMs: number): Promise<unknown> {
   }
 }
 
-function listedRegion(region: RawRegion): ListedRegion {
+function parseListedRegion(region: RawRegion): ListedRegion {
   return {
     id: region.id,
     startKey: Buffer.from(region.start_key, 'hex').toString(),

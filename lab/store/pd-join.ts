@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Log } from './log.js';
-import { type Headless, type PdLink, PdUnavailable } from './pd-link.js';
+import { type PdLink, PdUnavailable, type RequestWithoutHeader } from './pd-link.js';
 import type { PdMethods, StoreMessage } from './pd-messages.js';
 import type { Identity } from './store-files.js';
 
@@ -27,16 +27,16 @@ export interface JoinOptions {
  */
 export async function joinCluster(options: JoinOptions): Promise<Identity> {
   const { link, log } = options;
-  const identity = options.identity ?? (await newIdentity(options));
+  const identity = options.identity ?? (await allocateIdentity(options));
   const store = { ...options.store, id: identity.storeId };
   if (options.identity === null) await bootstrapIfNeeded(store, options);
-  await ask(options, 'PutStore', { store });
+  await callWithRetry(options, 'PutStore', { store });
   log.info('node.rs', 'put store to PD', { store_id: identity.storeId, cluster_id: link.clusterId });
   return identity;
 }
 
-async function newIdentity(options: JoinOptions): Promise<Identity> {
-  const { id } = await ask(options, 'AllocID', {});
+async function allocateIdentity(options: JoinOptions): Promise<Identity> {
+  const { id } = await callWithRetry(options, 'AllocID', {});
   const identity = { clusterId: options.link.clusterId, storeId: Number(id) };
   options.saveIdentity(identity);
   options.log.info('node.rs', 'alloc store id', { store_id: identity.storeId });
@@ -45,7 +45,7 @@ async function newIdentity(options: JoinOptions): Promise<Identity> {
 
 /** Bootstraps the cluster unless that is already done. Every new store tries, and PD accepts exactly one. */
 async function bootstrapIfNeeded(store: StoreMessage, options: JoinOptions): Promise<void> {
-  while (!(await ask(options, 'IsBootstrapped', {})).bootstrapped) {
+  while (!(await callWithRetry(options, 'IsBootstrapped', {})).bootstrapped) {
     await bootstrap(store, options).catch((error: Error) => {
       options.log.info('node.rs', 'bootstrap was done by another store', { why: error.message });
     });
@@ -57,8 +57,8 @@ async function bootstrapIfNeeded(store: StoreMessage, options: JoinOptions): Pro
  * seed regions later replace it.
  */
 async function bootstrap(store: StoreMessage, options: JoinOptions): Promise<void> {
-  const { id } = await ask(options, 'AllocID', {});
-  const { id: peerId } = await ask(options, 'AllocID', {});
+  const { id } = await callWithRetry(options, 'AllocID', {});
+  const { id: peerId } = await callWithRetry(options, 'AllocID', {});
   const region = {
     id,
     start_key: Buffer.alloc(0),
@@ -74,15 +74,15 @@ async function bootstrap(store: StoreMessage, options: JoinOptions): Promise<voi
  * Allocates IDs from PD until they exceed `last`. The seed layout chooses its own IDs, which PD must not reuse for
  * peers that it adds later. All stores share this work.
  */
-export async function passIds(options: Pick<JoinOptions, 'link' | 'retryMs'>, last: number): Promise<void> {
-  for (let id = 0; id <= last; ) id = Number((await ask(options, 'AllocID', {})).id);
+export async function allocateIdsPast(options: Pick<JoinOptions, 'link' | 'retryMs'>, last: number): Promise<void> {
+  for (let id = 0; id <= last; ) id = Number((await callWithRetry(options, 'AllocID', {})).id);
 }
 
 /** Calls a PD method, retrying until PD responds. */
-async function ask<M extends keyof PdMethods>(
+async function callWithRetry<M extends keyof PdMethods>(
   options: Pick<JoinOptions, 'link' | 'retryMs'>,
   method: M,
-  request: Headless<M>,
+  request: RequestWithoutHeader<M>,
 ): Promise<PdMethods[M]['response']> {
   for (;;) {
     try {

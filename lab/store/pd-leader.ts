@@ -1,7 +1,7 @@
 import { createPdStub, type PdStub, type PdStubOptions } from './pd-stub.js';
 
 /** The PD leader as reported by one member. It may no longer be serving. */
-export interface NamedLeader {
+export interface ReportedLeader {
   readonly clusterId: string;
   readonly url: string;
   /** Client URLs of all members listed in the response. */
@@ -19,17 +19,17 @@ export interface FindLeaderOptions extends Omit<PdStubOptions, 'url'> {
 }
 
 /** Queries the members for the current leader. Returns `null` if none of them knows it. */
-export async function findLeader(options: FindLeaderOptions): Promise<NamedLeader | null> {
+export async function findLeader(options: FindLeaderOptions): Promise<ReportedLeader | null> {
   const others = options.members.filter((url) => url !== options.oldLeader);
-  const named = await firstAnswer(others.map((url) => askMember(url, options)));
+  const named = await awaitFirstLeader(others.map((url) => queryMember(url, options)));
   if (named !== null || options.oldLeader === null) return named;
-  return firstAnswer([askMember(options.oldLeader, options)]);
+  return awaitFirstLeader([queryMember(options.oldLeader, options)]);
 }
 
-async function askMember(url: string, options: FindLeaderOptions): Promise<NamedLeader> {
+async function queryMember(url: string, options: FindLeaderOptions): Promise<ReportedLeader> {
   const stub = createPdStub({ ...options, url });
   try {
-    return await whoLeads(stub);
+    return await fetchLeader(stub);
   } finally {
     stub.close();
   }
@@ -39,13 +39,13 @@ async function askMember(url: string, options: FindLeaderOptions): Promise<Named
  * Queries one member for the leader, and throws if it reports none. A member without quorum responds, but with no
  * leader.
  */
-async function whoLeads(stub: PdStub): Promise<NamedLeader> {
+async function fetchLeader(stub: PdStub): Promise<ReportedLeader> {
   const { header, leader, members } = await stub.call('GetMembers', {});
   const url = leader?.client_urls[0];
   if (header === null || header.error !== null || url === undefined) throw new Error('names no leader');
   return { clusterId: header.cluster_id, url, members: members.flatMap((member) => member.client_urls) };
 }
 
-function firstAnswer(answers: readonly Promise<NamedLeader>[]): Promise<NamedLeader | null> {
+function awaitFirstLeader(answers: readonly Promise<ReportedLeader>[]): Promise<ReportedLeader | null> {
   return Promise.any(answers).catch(() => null);
 }

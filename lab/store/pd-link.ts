@@ -2,10 +2,10 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { type ServiceError, status } from '@grpc/grpc-js';
 import type { Log } from './log.js';
 import type { StoreMetrics } from './metrics.js';
-import { findLeader, type NamedLeader } from './pd-leader.js';
+import { findLeader, type ReportedLeader } from './pd-leader.js';
 import type { PdErrorType, PdMethods, WithHeader } from './pd-messages.js';
 import { createPdStub, type PdStub, type RegionHeartbeatStream } from './pd-stub.js';
-import type { PdTimes } from './times.js';
+import type { PdTimings } from './times.js';
 
 /** Thrown when no PD leader responds. The caller should retry once the link has found one. */
 export class PdUnavailable extends Error {}
@@ -21,7 +21,7 @@ export class PdRefused extends Error {
 }
 
 /** A request without its header, which the link adds. */
-export type Headless<M extends keyof PdMethods> = Omit<PdMethods[M]['request'], 'header'>;
+export type RequestWithoutHeader<M extends keyof PdMethods> = Omit<PdMethods[M]['request'], 'header'>;
 
 /** A connection that follows the current PD leader. */
 export interface PdLink {
@@ -31,7 +31,7 @@ export interface PdLink {
    * Calls a PD method. Rejects with {@link PdUnavailable}, which also triggers leader discovery, or with {@link
    * PdRefused}.
    */
-  call<M extends keyof PdMethods>(method: M, request: Headless<M>): Promise<PdMethods[M]['response']>;
+  call<M extends keyof PdMethods>(method: M, request: RequestWithoutHeader<M>): Promise<PdMethods[M]['response']>;
   /** Opens a new heartbeat stream to the leader. Returns `null` while there is no leader. */
   openStream(): RegionHeartbeatStream | null;
   /** Reports a leader failure that the caller detected outside a unary call. */
@@ -43,7 +43,7 @@ export interface PdLinkOptions {
   readonly endpoints: readonly string[];
   /** ID of the cluster that this store joined earlier, or `null` on its first start. */
   readonly clusterId: string | null;
-  readonly times: PdTimes;
+  readonly times: PdTimings;
   readonly log: Log;
   readonly metrics: StoreMetrics;
   /** Called when a leader is found, even if it is the same one as before. Existing streams must be replaced. */
@@ -82,7 +82,7 @@ export function createPdLink(options: PdLinkOptions): PdLink {
     if (!closed) options.onLeader();
   }
 
-  function adopt(named: NamedLeader): void {
+  function adopt(named: ReportedLeader): void {
     metrics.pdReconnects.inc({ type: named.url === leader ? 'no_need' : 'success' });
     if (named.url !== leader) log.info('util.rs', 'connected to PD member', { endpoints: named.url });
     members = [...new Set([...options.endpoints, ...named.members])];
@@ -100,7 +100,10 @@ export function createPdLink(options: PdLinkOptions): PdLink {
     void seek();
   }
 
-  async function call<M extends keyof PdMethods>(method: M, request: Headless<M>): Promise<PdMethods[M]['response']> {
+  async function call<M extends keyof PdMethods>(
+    method: M,
+    request: RequestWithoutHeader<M>,
+  ): Promise<PdMethods[M]['response']> {
     const current = stub;
     if (current === null || seeking) throw new PdUnavailable('no PD leader is known');
     const end = metrics.pdRequestSeconds.startTimer({ type: METRIC_TYPES[method] });

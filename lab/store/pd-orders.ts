@@ -1,8 +1,8 @@
-import type { PeerPlace } from './layout.js';
+import type { PeerLocation } from './layout.js';
 import type { ChangePeerMessage, IncomingPeer, RegionHeartbeatResponse } from './pd-messages.js';
 import type { PeerChange } from './region-change.js';
 
-interface Addressed {
+interface PdCommandTarget {
   readonly regionId: number;
   /** The region epoch as PD last saw it. */
   readonly confVer: number;
@@ -12,17 +12,17 @@ interface Addressed {
 }
 
 /** One step of a PD operator, as received on the region heartbeat stream. */
-export type PdOrder =
+export type PdCommand =
   /** Any of `targets` is acceptable. */
-  | (Addressed & { readonly kind: 'transfer leader'; readonly targets: readonly PeerPlace[] })
+  | (PdCommandTarget & { readonly kind: 'transfer leader'; readonly targets: readonly PeerLocation[] })
   /** A single change is applied directly, several enter a joint configuration, and an empty list exits it. */
-  | (Addressed & { readonly kind: 'change peer'; readonly changes: readonly PeerChange[] });
+  | (PdCommandTarget & { readonly kind: 'change peer'; readonly changes: readonly PeerChange[] });
 
 /**
  * Extracts the command from a heartbeat response. Returns `null` for keep-alives and for operations that lab regions do
  * not support (split, merge).
  */
-export function orderIn(message: RegionHeartbeatResponse): PdOrder | null {
+export function parsePdCommand(message: RegionHeartbeatResponse): PdCommand | null {
   const { region_id, region_epoch, target_peer, transfer_leader, change_peer, change_peer_v2 } = message;
   if (region_epoch === null || target_peer === null) return null;
   const to = {
@@ -31,20 +31,21 @@ export function orderIn(message: RegionHeartbeatResponse): PdOrder | null {
     version: Number(region_epoch.version),
     leader: Number(target_peer.id),
   };
-  if (change_peer_v2 !== null) return { ...to, kind: 'change peer', changes: change_peer_v2.changes.flatMap(changeIn) };
-  if (change_peer !== null) return { ...to, kind: 'change peer', changes: changeIn(change_peer) };
+  if (change_peer_v2 !== null)
+    return { ...to, kind: 'change peer', changes: change_peer_v2.changes.flatMap(parsePeerChange) };
+  if (change_peer !== null) return { ...to, kind: 'change peer', changes: parsePeerChange(change_peer) };
   if (transfer_leader === null) return null;
   const { peer, peers } = transfer_leader;
   const targets = peers.length > 0 ? peers : [peer];
-  return { ...to, kind: 'transfer leader', targets: targets.flatMap(placeIn) };
+  return { ...to, kind: 'transfer leader', targets: targets.flatMap(parsePeerLocation) };
 }
 
-const KINDS = { AddNode: 'add-voter', AddLearnerNode: 'add-learner', RemoveNode: 'remove' } as const;
+const CHANGE_KINDS = { AddNode: 'add-voter', AddLearnerNode: 'add-learner', RemoveNode: 'remove' } as const;
 
-function changeIn({ peer, change_type }: ChangePeerMessage): PeerChange[] {
-  return placeIn(peer).map((place) => ({ kind: KINDS[change_type], peer: place }));
+function parsePeerChange({ peer, change_type }: ChangePeerMessage): PeerChange[] {
+  return parsePeerLocation(peer).map((place) => ({ kind: CHANGE_KINDS[change_type], peer: place }));
 }
 
-function placeIn(peer: IncomingPeer | null): PeerPlace[] {
+function parsePeerLocation(peer: IncomingPeer | null): PeerLocation[] {
   return peer === null ? [] : [{ id: Number(peer.id), storeId: Number(peer.store_id) }];
 }

@@ -10,7 +10,7 @@ import type {
   RegionMessage,
   StoreStatsMessage,
 } from './pd-messages.js';
-import { orderIn, type PdOrder } from './pd-orders.js';
+import { type PdCommand, parsePdCommand } from './pd-orders.js';
 import type { RegionHeartbeatStream } from './pd-stub.js';
 import { type RegionReport, startRegionReporter } from './region-reporter.js';
 
@@ -25,7 +25,7 @@ export interface PdSessionOptions {
   readonly stats: () => StoreStatsMessage;
   readonly ledRegions: () => readonly RegionReport[];
   /** Called when PD sends a command for a region that it believes this store leads. */
-  readonly onOrder: (order: PdOrder) => void;
+  readonly onOrder: (order: PdCommand) => void;
   /** Called when PD requests a split, which lab regions do not support. */
   readonly onSplitOrder: () => void;
   readonly clock: Clock;
@@ -87,7 +87,7 @@ export function startPdSession(options: PdSessionOptions): PdSession {
     if (stream === null || closed) {
       unsent.add(report.meta.id);
     } else {
-      stream.write(regionRequest(report, link.clusterId, options));
+      stream.write(buildRegionHeartbeat(report, link.clusterId, options));
       metrics.pdHeartbeatMessages.inc({ type: 'send' });
     }
     metrics.pdPendingHeartbeats.set(unsent.size);
@@ -117,7 +117,7 @@ export function startPdSession(options: PdSessionOptions): PdSession {
     const error = message.header?.error;
     if (error) return void log.warn('pd.rs', 'region heartbeat refused', { err: error.message });
     if (message.split_region) options.onSplitOrder();
-    const order = orderIn(message);
+    const order = parsePdCommand(message);
     metrics.pdHeartbeatMessages.inc({ type: order?.kind ?? 'noop' });
     if (order !== null) options.onOrder(order);
   }
@@ -146,14 +146,18 @@ export function startPdSession(options: PdSessionOptions): PdSession {
   };
 }
 
-function regionRequest(report: RegionReport, clusterId: string, options: PdSessionOptions): RegionHeartbeatRequest {
+function buildRegionHeartbeat(
+  report: RegionReport,
+  clusterId: string,
+  options: PdSessionOptions,
+): RegionHeartbeatRequest {
   const now = Math.floor(options.clock.now().getTime() / 1000);
   return {
     header: { cluster_id: clusterId },
-    region: regionMessage(report.meta),
-    leader: peerMessage(report.leaderPeer),
-    pending_peers: report.pending.map(peerMessage),
-    down_peers: report.down.map(({ peer, downSeconds }) => ({ peer: peerMessage(peer), down_seconds: downSeconds })),
+    region: toRegionMessage(report.meta),
+    leader: toPeerMessage(report.leaderPeer),
+    pending_peers: report.pending.map(toPeerMessage),
+    down_peers: report.down.map(({ peer, downSeconds }) => ({ peer: toPeerMessage(peer), down_seconds: downSeconds })),
     approximate_size: report.approximateBytes,
     approximate_keys: report.approximateKeys,
     interval: { start_timestamp: now - Math.floor(options.regionHeartbeatMs / 1000), end_timestamp: now },
@@ -161,16 +165,16 @@ function regionRequest(report: RegionReport, clusterId: string, options: PdSessi
   };
 }
 
-function regionMessage(meta: RegionMeta): RegionMessage {
+function toRegionMessage(meta: RegionMeta): RegionMessage {
   return {
     id: meta.id,
     start_key: Buffer.from(meta.startKey),
     end_key: Buffer.from(meta.endKey),
     region_epoch: { conf_ver: meta.confVer, version: meta.version },
-    peers: meta.peers.map(peerMessage),
+    peers: meta.peers.map(toPeerMessage),
   };
 }
 
-function peerMessage({ id, storeId, role }: PeerMeta): PeerMessage {
+function toPeerMessage({ id, storeId, role }: PeerMeta): PeerMessage {
   return { id, store_id: storeId, role };
 }

@@ -1,5 +1,5 @@
 import { type ClientDuplexStream, credentials, makeGenericClientConstructor, type ServiceError } from '@grpc/grpc-js';
-import { pdService } from '../pdpb.js';
+import { loadPdService } from '../pdpb.js';
 import type { PdMethods, RegionHeartbeatRequest, RegionHeartbeatResponse } from './pd-messages.js';
 
 /** The bidirectional stream on which a store reports the regions that it leads. */
@@ -55,4 +55,4 @@ type UnaryMethod = (
   done: (error: ServiceError | null, reply: unknown) => void,
 ) => void;
 
-const PdClient = makeGenericClientConstructor(pdService(), 'PD');
+const PdClient = makeGenericClientConstructor(loadPdService(), 'PD');

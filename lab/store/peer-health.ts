@@ -2,7 +2,7 @@ import type { PeerProgress } from '../raft/member.js';
 import type { PeerMeta, RegionMeta } from './layout.js';
 
 /** A region leader's knowledge of its followers. */
-export interface PeerHealthQuestion {
+export interface PeerHealthInput {
   readonly region: RegionMeta;
   /** The leader's own peer ID, which is excluded from the result. */
   readonly selfPeerId: number;
@@ -33,7 +33,7 @@ export interface PeerHealth {
  * A *new* leader has no progress information, so a dead peer becomes pending after each election, but not while the
  * leader is unchanged. PD therefore counts one pending peer per lost leader, not per lost replica.
  */
-export function peerHealth(question: PeerHealthQuestion): PeerHealth {
+export function getPeerHealth(question: PeerHealthInput): PeerHealth {
   const { region, selfPeerId, progress, truncatedIndex, silentMs, peerDownMs } = question;
   const others = region.peers.filter((peer) => peer.id !== selfPeerId);
   const isPending = (peer: PeerMeta) => (progress.get(String(peer.id))?.match ?? 0) < truncatedIndex;

@@ -1,5 +1,5 @@
 /** A store's metadata about its peer of a region, written atomically with the Raft log. */
-export interface PeerNote {
+export interface PeerRecord {
   /** ID of the newest peer of the region on this store. IDs increase, so any other peer named in a message is older. */
   readonly peer: number;
   /**
@@ -11,11 +11,11 @@ export interface PeerNote {
   readonly gone?: true;
 }
 
-export function encodeNote(note: PeerNote): string {
+export function encodePeerRecord(note: PeerRecord): string {
   return JSON.stringify(note);
 }
 
-/** @throws SyntaxError if the text was not produced by {@link encodeNote}. */
-export function decodeNote(text: string): PeerNote {
-  return JSON.parse(text) as PeerNote;
+/** @throws SyntaxError if the text was not produced by {@link encodePeerRecord}. */
+export function decodePeerRecord(text: string): PeerRecord {
+  return JSON.parse(text) as PeerRecord;
 }

@@ -1,7 +1,7 @@
-import type { Entry, Installed } from '../raft/types.js';
+import type { Entry, IndexedMembership } from '../raft/types.js';
 import { createRegionState, type RegionState } from './kv.js';
 import type { PeerMeta, RegionMeta } from './layout.js';
-import { changedRegion } from './region-change.js';
+import { applyMembershipChange } from './region-change.js';
 import { decodeSnapshot, encodeSnapshot } from './region-snapshot.js';
 
 /**
@@ -17,7 +17,7 @@ export interface PeerState {
    * Applies an entry and returns any newly added peers. For a membership change, `change` is the resulting
    * configuration.
    */
-  apply(entry: Entry, change: Installed | undefined): readonly PeerMeta[];
+  apply(entry: Entry, change: IndexedMembership | undefined): readonly PeerMeta[];
   restore(snapshot: { readonly index: number; readonly data: string }): void;
   /** Serialises the state for a Raft snapshot. */
   snapshot(): string;
@@ -42,7 +42,7 @@ export function createPeerState(regionId: number): PeerState {
         return [];
       }
       const before = new Set(meta.peers.map(({ id }) => id));
-      meta = changedRegion(meta, entry, change.membership);
+      meta = applyMembershipChange(meta, entry, change.membership);
       changedAt = entry.index;
       return meta.peers.filter(({ id }) => !before.has(id));
     },

@@ -1,4 +1,4 @@
-import { isOfLeader } from './contacts.js';
+import { isLeaderMessage } from './contacts.js';
 import type { RegionPeer } from './region-peer.js';
 import type { PeerMessage } from './store-frames.js';
 
@@ -9,7 +9,7 @@ import type { PeerMessage } from './store-frames.js';
  * - `occupied`: the peer is newer than this store's current one, which must be destroyed first.
  * - `unknown`: a leader is addressing a peer that does not exist yet.
  */
-export type Admission =
+export type MessageAdmission =
   | { readonly kind: 'known'; readonly region: RegionPeer }
   | { readonly kind: 'occupied'; readonly region: RegionPeer }
   | { readonly kind: 'unknown' }
@@ -57,11 +57,11 @@ export class PeerTable {
    * Classifies an incoming message. Peer IDs increase within a region, so any peer older than the newest known one is
    * permanently gone.
    */
-  admit(regionId: number, message: PeerMessage): Admission {
+  admit(regionId: number, message: PeerMessage): MessageAdmission {
     const region = this.#byId.get(regionId);
     const to = Number(message.to);
     if (region?.peerId === to) return { kind: 'known', region };
-    if (to <= (region?.peerId ?? this.#gone.get(regionId) ?? 0) || !isOfLeader(message)) return { kind: 'stale' };
+    if (to <= (region?.peerId ?? this.#gone.get(regionId) ?? 0) || !isLeaderMessage(message)) return { kind: 'stale' };
     return region === undefined ? { kind: 'unknown' } : { kind: 'occupied', region };
   }
 }

@@ -1,6 +1,6 @@
 import type { StoredGroup } from '../raft/storage.js';
 import type { RaftRestored } from '../raft/types.js';
-import { decodeNote } from './peer-note.js';
+import { decodePeerRecord } from './peer-note.js';
 
 /** The persisted state of one peer. */
 export interface StoredPeer {
@@ -18,12 +18,12 @@ export interface PeersOnDisk {
 }
 
 /** Splits the stored groups into live and destroyed peers, based on their notes. Groups without a note are ignored. */
-export function peersOnDisk(groups: ReadonlyMap<string, StoredGroup>): PeersOnDisk {
+export function loadStoredPeers(groups: ReadonlyMap<string, StoredGroup>): PeersOnDisk {
   const places: StoredPeer[] = [];
   const gone = new Map<number, number>();
   for (const [group, { note, ...restored }] of groups) {
     if (note === undefined) continue;
-    const { peer, since, gone: isGone } = decodeNote(note);
+    const { peer, since, gone: isGone } = decodePeerRecord(note);
     if (isGone) gone.set(Number(group), peer);
     else places.push({ regionId: Number(group), peerId: peer, since, restored });
   }

@@ -18,7 +18,7 @@ export interface PortOptions {
 /** Listens for clients and for other stores on one port, as TiKV does on 20160. */
 export async function openPort(options: PortOptions): Promise<LinkServer> {
   const { host, port } = options;
-  const raw = createRawService((request) => answer(request, options));
+  const raw = createRawService((request) => handleClientRequest(request, options));
   const onFrame = (message: unknown, connection: Connection) => void receive(message, connection, options);
   const server = await listen({ host, port, onFrame, onGrpc: raw.take });
   return {
@@ -34,42 +34,42 @@ async function receive(message: unknown, connection: Connection, options: PortOp
   if (!isIncomingFrame(message)) return connection.close();
   switch (message.kind) {
     case 'raft':
-      return stepAll(message, options);
+      return stepRaftMessages(message, options);
     case 'ping':
       connection.send({ kind: 'pong', seq: message.seq });
       return;
     default:
-      connection.send(await answer(message, options));
+      connection.send(await handleClientRequest(message, options));
   }
 }
 
-function stepAll({ fromStore, letters }: RaftFrame, { raft, metrics }: PortOptions): void {
+function stepRaftMessages({ fromStore, letters }: RaftFrame, { raft, metrics }: PortOptions): void {
   metrics.raftReceived.inc(letters.length);
   metrics.raftReceivedByStore.inc({ store: fromStore }, letters.length);
   for (const letter of letters) raft()?.step(letter, fromStore);
 }
 
-async function answer(request: ClientRequest, options: PortOptions): Promise<ClientReply> {
+async function handleClientRequest(request: ClientRequest, options: PortOptions): Promise<ClientReply> {
   const end = options.metrics.grpcSeconds.startTimer({ type: `raw_${request.kind}`, priority: 'medium' });
   const { id } = request;
-  const result = await serve(request, options.raft());
+  const result = await executeRequest(request, options.raft());
   end();
-  if (!result.ok) return { kind: 'error', id, error: withAddress(result.error, request.regionId, options) };
+  if (!result.ok) return { kind: 'error', id, error: withLeaderAddress(result.error, request.regionId, options) };
   return request.kind === 'put' ? { kind: 'done', id } : { kind: 'value', id, value: result.value };
 }
 
-async function serve(request: ClientRequest, raft: MultiRaft | null): Promise<RegionResult<string | null>> {
+async function executeRequest(request: ClientRequest, raft: MultiRaft | null): Promise<RegionResult<string | null>> {
   if (raft === null) return { ok: false, error: { kind: 'RegionNotFound' } };
   if (request.kind === 'get') return raft.read(request.regionId, request.key);
   return raft.write(request.regionId, request);
 }
 
-function withAddress(error: LocalError, regionId: number, options: PortOptions): RegionError {
+function withLeaderAddress(error: LocalError, regionId: number, options: PortOptions): RegionError {
   if (error.kind !== 'NotLeader') return error;
-  return { kind: 'NotLeader', hint: hintFor(error.leaderPeer, regionId, options) };
+  return { kind: 'NotLeader', hint: getLeaderHint(error.leaderPeer, regionId, options) };
 }
 
-function hintFor(peerId: number | null, regionId: number, { raft, addressOf }: PortOptions): LeaderHint | null {
+function getLeaderHint(peerId: number | null, regionId: number, { raft, addressOf }: PortOptions): LeaderHint | null {
   const storeId = peerId === null ? undefined : raft()?.region(regionId)?.storeOf(String(peerId));
   const address = storeId === undefined ? undefined : addressOf(storeId);
   return storeId === undefined || address === undefined ? null : { storeId, address };

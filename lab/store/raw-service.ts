@@ -1,10 +1,10 @@
 import type { Socket } from 'node:net';
 import { Server, ServerCredentials, type sendUnaryData, status } from '@grpc/grpc-js';
-import { type RegionContext, type RegionErrorMessage, tikvService } from '../tikvpb.js';
+import { loadTikvService, type RegionContext, type RegionErrorMessage } from '../tikvpb.js';
 import type { ClientReply, ClientRequest, RegionError } from './client-protocol.js';
 
 /** Handles a client request, regardless of the protocol it arrived on. */
-export type Serve = (request: ClientRequest) => Promise<ClientReply>;
+export type ClientRequestHandler = (request: ClientRequest) => Promise<ClientReply>;
 
 /** Serves TiKV's gRPC client protocol on connections handed over by the store's port. */
 export interface RawService {
@@ -13,11 +13,11 @@ export interface RawService {
 }
 
 /** Creates the service lazily, on the first gRPC connection, because most labs never receive one. */
-export function createRawService(serve: Serve): RawService {
-  let running: ReturnType<typeof start> | undefined;
+export function createRawService(serve: ClientRequestHandler): RawService {
+  let running: ReturnType<typeof startGrpcServer> | undefined;
   return {
     take(socket) {
-      running ??= start(serve);
+      running ??= startGrpcServer(serve);
       running.injector.injectConnection(socket);
     },
     close: () => running?.server.forceShutdown(),
@@ -30,32 +30,32 @@ interface RawRequest {
   readonly value?: Buffer;
 }
 
-function start(serve: Serve) {
+function startGrpcServer(serve: ClientRequestHandler) {
   const server = new Server();
   const answering =
     (kind: ClientRequest['kind']) =>
     ({ request }: { readonly request: RawRequest }, done: sendUnaryData<object>): void => {
-      serve(asked(kind, request)).then(
-        (reply) => done(null, answered(reply, request.context)),
+      serve(toClientRequest(kind, request)).then(
+        (reply) => done(null, toRawResponse(reply, request.context)),
         (error: Error) => done({ code: status.INTERNAL, details: error.message }),
       );
     };
-  server.addService(tikvService(), { RawGet: answering('get'), RawPut: answering('put') });
+  server.addService(loadTikvService(), { RawGet: answering('get'), RawPut: answering('put') });
   return { server, injector: server.createConnectionInjector(ServerCredentials.createInsecure()) };
 }
 
-function asked(kind: ClientRequest['kind'], { context, key, value }: RawRequest): ClientRequest {
+function toClientRequest(kind: ClientRequest['kind'], { context, key, value }: RawRequest): ClientRequest {
   const where = { id: 0, regionId: Number(context?.region_id ?? 0), key: key.toString() };
   return kind === 'get' ? { ...where, kind } : { ...where, kind, value: value?.toString() ?? '' };
 }
 
-function answered(reply: ClientReply, context: RegionContext | null): object {
+function toRawResponse(reply: ClientReply, context: RegionContext | null): object {
   if (reply.kind === 'done') return {};
-  if (reply.kind === 'error') return { region_error: errorMessage(reply.error, context?.region_id ?? '0') };
+  if (reply.kind === 'error') return { region_error: toRegionErrorMessage(reply.error, context?.region_id ?? '0') };
   return reply.value === null ? { not_found: true } : { value: Buffer.from(reply.value) };
 }
 
-function errorMessage(error: RegionError, region_id: string): RegionErrorMessage {
+function toRegionErrorMessage(error: RegionError, region_id: string): RegionErrorMessage {
   switch (error.kind) {
     case 'NotLeader': {
       const leader = error.hint && { id: '0', store_id: String(error.hint.storeId) };

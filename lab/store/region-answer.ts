@@ -2,7 +2,7 @@ import type { PeerProgress } from '../raft/member.js';
 import type { RegionPeer } from './region-peer.js';
 
 /** Builds the response to `GET /region/{id}`, which shows the local peer in TiKV's format. */
-export function regionAnswer({ meta, peerId, node }: RegionPeer): object {
+export function buildRegionResponse({ meta, peerId, node }: RegionPeer): object {
   const leader = node.leader === null ? 0 : Number(node.leader);
   return {
     group_state: 'Ordered',
@@ -11,7 +11,7 @@ export function regionAnswer({ meta, peerId, node }: RegionPeer): object {
       hard_state: { term: node.term, commit: node.commitIndex },
       soft_state: { leader_id: leader, raft_state: RAFT_STATES[node.role] },
       applied: node.appliedIndex,
-      ...progressOf({ meta, peerId, node }),
+      ...getReplicationProgress({ meta, peerId, node }),
       last_index: node.lastIndex,
     },
     raft_apply: {
@@ -42,12 +42,15 @@ const RAFT_STATES = {
 const REPLICATION_STATES = { probe: 'Probe', replicate: 'Replicate', snapshot: 'Snapshot' } as const;
 
 /** Returns the replication progress of each peer. As in TiKV, it is empty on a follower. */
-function progressOf({ meta, peerId, node }: Pick<RegionPeer, 'meta' | 'peerId' | 'node'>): object {
+function getReplicationProgress({ meta, peerId, node }: Pick<RegionPeer, 'meta' | 'peerId' | 'node'>): object {
   const { lastIndex } = node;
   const progress = node.progress();
   if (progress.size === 0) return { voters: {}, learners: {} };
   const own = { matched: lastIndex, next_idx: lastIndex + 1, state: 'Replicate', recent_active: true };
-  const all = [[String(peerId), own] as const, ...[...progress].map(([id, peer]) => [id, shown(peer)] as const)];
+  const all = [
+    [String(peerId), own] as const,
+    ...[...progress].map(([id, peer]) => [id, formatPeerProgress(peer)] as const),
+  ];
   const learners = new Set(meta.peers.filter(({ role }) => role === 'Learner').map(({ id }) => String(id)));
   return {
     voters: Object.fromEntries(all.filter(([id]) => !learners.has(id))),
@@ -55,6 +58,6 @@ function progressOf({ meta, peerId, node }: Pick<RegionPeer, 'meta' | 'peerId' |
   };
 }
 
-function shown({ match, next, state, recentActive }: PeerProgress): object {
+function formatPeerProgress({ match, next, state, recentActive }: PeerProgress): object {
   return { matched: match, next_idx: next, state: REPLICATION_STATES[state], recent_active: recentActive };
 }

@@ -1,4 +1,4 @@
-import { holdsKey } from './layout.js';
+import { containsKey } from './layout.js';
 import type { ListedRegion, PdDirectory } from './pd-http.js';
 
 /** A client's cached view of a region, with the addresses of its peers. The presumed leader is tried first. */
@@ -28,14 +28,14 @@ export interface RegionCacheOptions {
   readonly monotonicMs: () => number;
 }
 
-interface Known extends ListedRegion {
+interface CacheEntry extends ListedRegion {
   readonly addresses: readonly string[];
   leader: string | null;
 }
 
 /** Creates an empty cache. */
 export function createRegionCache({ directory, minRefreshMs, monotonicMs }: RegionCacheOptions): RegionCache {
-  let known: Known[] = [];
+  let known: CacheEntry[] = [];
   let readAt = Number.NEGATIVE_INFINITY;
   let reading: Promise<void> | null = null;
 
@@ -61,7 +61,7 @@ export function createRegionCache({ directory, minRefreshMs, monotonicMs }: Regi
 
   return {
     async find(key) {
-      const holds = (region: Known) => holdsKey(region, key);
+      const holds = (region: CacheEntry) => containsKey(region, key);
       if (!known.some(holds)) await refresh();
       return known.find(holds) ?? null;
     },

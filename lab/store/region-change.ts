@@ -1,11 +1,11 @@
-import { roleIn } from '../raft/membership.js';
+import { getMemberRole } from '../raft/membership.js';
 import type { ChangeStep, Entry, Membership, MembershipChange } from '../raft/types.js';
-import type { PeerMeta, PeerPlace, PeerRole, RegionMeta } from './layout.js';
+import type { PeerLocation, PeerMeta, PeerRole, RegionMeta } from './layout.js';
 
 /** One change requested by PD. `add-voter` also promotes a learner, and `add-learner` also demotes a voter. */
 export interface PeerChange {
   readonly kind: ChangeStep['kind'];
-  readonly peer: PeerPlace;
+  readonly peer: PeerLocation;
 }
 
 /** The change to append to the region's log, or the reason for refusing it. */
@@ -13,7 +13,7 @@ export type ChangePlan =
   | { readonly ok: true; readonly change: MembershipChange }
   | { readonly ok: false; readonly why: string };
 
-export interface ChangeQuestion {
+export interface ChangeRequest {
   readonly meta: RegionMeta;
   /** Peer ID of the leader that received the request. */
   readonly leader: number;
@@ -29,12 +29,15 @@ export interface ChangeQuestion {
  * - A store can have only one peer of a region.
  * - A joint change must affect at least one voter.
  */
-export function planChange({ meta, leader, changes }: ChangeQuestion): ChangePlan {
-  const why = refusal({ meta, leader, changes });
+export function planChange({ meta, leader, changes }: ChangeRequest): ChangePlan {
+  const why = getRefusalReason({ meta, leader, changes });
   if (why !== undefined) return { ok: false, why };
-  const added = changes.filter(({ kind, peer }) => kind !== 'remove' && peerOf(meta, peer.id) === undefined);
+  const added = changes.filter(({ kind, peer }) => kind !== 'remove' && findPeer(meta, peer.id) === undefined);
   const steps = changes.map(({ kind, peer }): ChangeStep => ({ kind, id: String(peer.id) }));
-  return { ok: true, change: { steps, data: added.length > 0 ? encodePlaces(added.map(({ peer }) => peer)) : '' } };
+  return {
+    ok: true,
+    change: { steps, data: added.length > 0 ? encodePeerLocations(added.map(({ peer }) => peer)) : '' },
+  };
 }
 
 /**
@@ -43,26 +46,26 @@ export function planChange({ meta, leader, changes }: ChangeQuestion): ChangePla
  *
  * @param membership - The configuration in effect after `entry`.
  */
-export function changedRegion(meta: RegionMeta, entry: Entry, membership: Membership): RegionMeta {
-  const places: PeerPlace[] = [...meta.peers, ...(entry.data === '' ? [] : decodePlaces(entry.data))];
+export function applyMembershipChange(meta: RegionMeta, entry: Entry, membership: Membership): RegionMeta {
+  const places: PeerLocation[] = [...meta.peers, ...(entry.data === '' ? [] : decodePeerLocations(entry.data))];
   const moved = entry.change?.length || meta.peers.filter(isJoint).length;
   const peers = places.flatMap(({ id, storeId }): PeerMeta[] => {
-    const role = roleOf(id, membership);
+    const role = getPeerRole(id, membership);
     return role === null ? [] : [{ id, storeId, role }];
   });
   return { ...meta, confVer: meta.confVer + moved, peers };
 }
 
-function refusal({ meta, leader, changes }: ChangeQuestion): string | undefined {
+function getRefusalReason({ meta, leader, changes }: ChangeRequest): string | undefined {
   if (changes.length === 0) {
-    const self = peerOf(meta, leader);
+    const self = findPeer(meta, leader);
     return self?.role === 'DemotingVoter' ? 'ignore leave joint command that demoting leader' : undefined;
   }
   const isEntering = changes.length > 1;
   if (new Set(changes.map(({ peer }) => peer.storeId)).size < changes.length) return 'multiple changes of one store';
-  if (isEntering && !changes.some((change) => movesVoter(meta, change))) return 'no voter would change';
+  if (isEntering && !changes.some((change) => isVoterChange(meta, change))) return 'no voter would change';
   for (const { kind, peer } of changes) {
-    const known = peerOf(meta, peer.id);
+    const known = findPeer(meta, peer.id);
     const onStore = meta.peers.find(({ storeId }) => storeId === peer.storeId);
     const isLeader = peer.id === leader;
     if (kind === 'remove' && isLeader) return 'ignore remove leader';
@@ -78,8 +81,8 @@ function refusal({ meta, leader, changes }: ChangeQuestion): string | undefined 
  * Checks whether a change adds or demotes a voter. Without such a change, a joint configuration would be identical to
  * its result, and PD never requests one.
  */
-function movesVoter(meta: RegionMeta, { kind, peer }: PeerChange): boolean {
-  const isVoter = peerOf(meta, peer.id)?.role === 'Voter';
+function isVoterChange(meta: RegionMeta, { kind, peer }: PeerChange): boolean {
+  const isVoter = findPeer(meta, peer.id)?.role === 'Voter';
   return kind === 'add-voter' ? !isVoter : kind === 'add-learner' && isVoter;
 }
 
@@ -90,8 +93,8 @@ const ROLES = {
   learner: 'Learner',
 } as const;
 
-function roleOf(id: number, membership: Membership): PeerRole | null {
-  const role = roleIn(membership, String(id));
+function getPeerRole(id: number, membership: Membership): PeerRole | null {
+  const role = getMemberRole(membership, String(id));
   if (role === 'leaving-voter') throw new Error(`peer ${id} would leave without having been demoted`);
   return role === null ? null : ROLES[role];
 }
@@ -100,14 +103,14 @@ function isJoint({ role }: PeerMeta): boolean {
   return role === 'IncomingVoter' || role === 'DemotingVoter';
 }
 
-function peerOf({ peers }: RegionMeta, id: number): PeerMeta | undefined {
+function findPeer({ peers }: RegionMeta, id: number): PeerMeta | undefined {
   return peers.find((peer) => peer.id === id);
 }
 
-function encodePlaces(places: readonly PeerPlace[]): string {
+function encodePeerLocations(places: readonly PeerLocation[]): string {
   return JSON.stringify(places.map(({ id, storeId }) => [id, storeId]));
 }
 
-function decodePlaces(data: string): PeerPlace[] {
+function decodePeerLocations(data: string): PeerLocation[] {
   return (JSON.parse(data) as [number, number][]).map(([id, storeId]) => ({ id, storeId }));
 }

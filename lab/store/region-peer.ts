@@ -1,12 +1,12 @@
 import type { ClusterTimes } from '../../subjects/tikv/profiles.js';
 import { RaftNode } from '../raft/node.js';
-import type { Entry, Installed, RaftRestored, Snapshot } from '../raft/types.js';
+import type { Entry, IndexedMembership, RaftRestored, Snapshot } from '../raft/types.js';
 import { type Contacts, createContacts } from './contacts.js';
 import { encodePut, type PutCommand, type RegionState } from './kv.js';
 import type { PeerMeta, RegionMeta } from './layout.js';
 import { createPeerState } from './peer-state.js';
-import type { Letter, PeerMessage } from './store-frames.js';
-import { createWaiting, type LocalError, type RegionResult } from './waiting.js';
+import type { PeerMessage, RaftEnvelope } from './store-frames.js';
+import { createPendingRequests, type LocalError, type RegionResult } from './waiting.js';
 
 export interface RegionPeerOptions {
   readonly regionId: number;
@@ -22,11 +22,11 @@ export interface RegionPeerOptions {
 }
 
 /** Number of log entries after which a region truncates its log. */
-const COMPACT_AFTER = 256;
+const COMPACT_THRESHOLD_ENTRIES = 256;
 /** Log length at which truncation no longer waits for a lagging peer (TiKV: `raft-log-gc-count-limit`). */
-const COMPACT_REGARDLESS = 32 * COMPACT_AFTER;
+const FORCE_COMPACT_ENTRIES = 32 * COMPACT_THRESHOLD_ENTRIES;
 /** Maximum number of in-flight writes per region. Further writes get ServerIsBusy. */
-const MAX_WAITING = 1024;
+const MAX_PENDING_WRITES = 1024;
 
 /** One replica of a region, with its Raft member, its data and its pending requests. */
 export class RegionPeer {
@@ -37,7 +37,7 @@ export class RegionPeer {
   readonly node: RaftNode;
   readonly contacts: Contacts;
   readonly #state;
-  readonly #waiting = createWaiting();
+  readonly #waiting = createPendingRequests();
 
   constructor({ regionId, peerId, storeId, since, restored, times, random, monotonicMs }: RegionPeerOptions) {
     this.regionId = regionId;
@@ -111,7 +111,8 @@ export class RegionPeer {
   }
 
   write(command: PutCommand): Promise<RegionResult<null>> {
-    if (this.#waiting.writes >= MAX_WAITING) return Promise.resolve(busy('too many writes are under way'));
+    if (this.#waiting.writes >= MAX_PENDING_WRITES)
+      return Promise.resolve(buildBusyError('too many writes are under way'));
     const proposed = this.node.propose(encodePut(command));
     return proposed.ok ? this.#waiting.write(proposed) : Promise.resolve(this.#refuse());
   }
@@ -122,7 +123,7 @@ export class RegionPeer {
    * @param changes - The resulting configuration of each membership change, from the same Ready.
    * @returns The peers that were added to the region.
    */
-  apply(committed: readonly Entry[], changes: readonly Installed[]): PeerMeta[] {
+  apply(committed: readonly Entry[], changes: readonly IndexedMembership[]): PeerMeta[] {
     const changeAt = new Map(changes.map((change) => [change.index, change]));
     const added = committed.flatMap((entry) => {
       const fresh = this.#state.apply(entry, changeAt.get(entry.index));
@@ -148,8 +149,8 @@ export class RegionPeer {
   compactIfLong(): void {
     const { appliedIndex, snapshotIndex } = this.node;
     const length = appliedIndex - snapshotIndex;
-    if (length < COMPACT_AFTER) return;
-    if (this.isLeader && length < COMPACT_REGARDLESS && this.#slowestMatch() < appliedIndex) return;
+    if (length < COMPACT_THRESHOLD_ENTRIES) return;
+    if (this.isLeader && length < FORCE_COMPACT_ENTRIES && this.#slowestMatch() < appliedIndex) return;
     this.compact();
   }
 
@@ -159,7 +160,7 @@ export class RegionPeer {
   }
 
   /** Wraps a message in its envelope for sending. */
-  letter(message: PeerMessage): Letter {
+  letter(message: PeerMessage): RaftEnvelope {
     return { regionId: this.regionId, confVer: this.meta.confVer, message };
   }
 
@@ -173,12 +174,12 @@ export class RegionPeer {
   }
 
   #refuse(): { ok: false; error: LocalError } {
-    if (this.isLeader) return busy('the lease of the leader is not valid');
+    if (this.isLeader) return buildBusyError('the lease of the leader is not valid');
     const { leader } = this.node;
     return { ok: false, error: { kind: 'NotLeader', leaderPeer: leader === null ? null : Number(leader) } };
   }
 }
 
-function busy(reason: string): { ok: false; error: LocalError } {
+function buildBusyError(reason: string): { ok: false; error: LocalError } {
   return { ok: false, error: { kind: 'ServerIsBusy', reason } };
 }

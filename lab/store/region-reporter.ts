@@ -37,11 +37,11 @@ export interface RegionReporter {
  * Debounce delay. It merges closely spaced changes, such as a new leader and its followers' first responses, into one
  * heartbeat.
  */
-const SETTLE_MS = 100;
+const DEBOUNCE_MS = 100;
 /** Number of checks for due heartbeats per interval. */
-const LOOKS_PER_INTERVAL = 24;
+const CHECKS_PER_INTERVAL = 24;
 
-interface Sent {
+interface SentHeartbeat {
   readonly fingerprint: string;
   readonly at: number;
 }
@@ -49,7 +49,7 @@ interface Sent {
 /** Starts checking for due heartbeats immediately. */
 export function startRegionReporter(options: RegionReporterOptions): RegionReporter {
   const { clock, intervalMs } = options;
-  let sent = new Map<number, Sent>();
+  let sent = new Map<number, SentHeartbeat>();
   let settling: NodeJS.Timeout | undefined;
 
   function look(): void {
@@ -57,10 +57,10 @@ export function startRegionReporter(options: RegionReporterOptions): RegionRepor
     settling = undefined;
     const now = clock.monotonicMs();
     const led = options.ledRegions();
-    const still = new Map<number, Sent>();
+    const still = new Map<number, SentHeartbeat>();
     for (const report of led) {
       const last = sent.get(report.meta.id);
-      const fingerprint = fingerprintOf(report);
+      const fingerprint = getReportFingerprint(report);
       const due = last === undefined || last.fingerprint !== fingerprint || now - last.at >= intervalMs;
       if (due) options.send(report);
       still.set(report.meta.id, due ? { fingerprint, at: now } : last);
@@ -68,10 +68,10 @@ export function startRegionReporter(options: RegionReporterOptions): RegionRepor
     sent = still;
   }
 
-  const timer = setInterval(look, intervalMs / LOOKS_PER_INTERVAL);
+  const timer = setInterval(look, intervalMs / CHECKS_PER_INTERVAL);
   return {
     notice() {
-      settling ??= setTimeout(look, SETTLE_MS);
+      settling ??= setTimeout(look, DEBOUNCE_MS);
     },
     urge: look,
     resendAll() {
@@ -86,7 +86,7 @@ export function startRegionReporter(options: RegionReporterOptions): RegionRepor
 }
 
 /** Summarises the fields whose changes must be reported promptly. Sizes and durations are excluded. */
-function fingerprintOf({ meta, term, leaderPeer, pending, down }: RegionReport): string {
+function getReportFingerprint({ meta, term, leaderPeer, pending, down }: RegionReport): string {
   const peers = [pending.map(({ id }) => id), down.map(({ peer }) => peer.id)];
   return JSON.stringify([meta.confVer, meta.version, term, leaderPeer.id, ...peers]);
 }

@@ -12,7 +12,7 @@ export interface RoleWatch {
   look(region: RegionPeer): void;
 }
 
-interface Seen {
+interface ObservedRole {
   readonly role: Role;
   readonly term: number;
 }
@@ -21,9 +21,9 @@ interface Seen {
  * Creates a watcher that compares each peer's state with its previous state, because the Raft core has no callbacks.
  */
 export function createRoleWatch({ log, onChange }: RoleWatchOptions): RoleWatch {
-  const seen = new WeakMap<RegionPeer, Seen>();
+  const seen = new WeakMap<RegionPeer, ObservedRole>();
 
-  function changed(region: RegionPeer, before: Seen | undefined, now: Seen): void {
+  function changed(region: RegionPeer, before: ObservedRole | undefined, now: ObservedRole): void {
     const fields = { region_id: region.regionId, raft_id: region.peerId, term: now.term };
     if (now.role === 'pre-candidate' && before?.role !== 'pre-candidate') {
       log.info('raft.rs', 'starting a new election', fields);

@@ -2,17 +2,17 @@ import type { Ready } from '../raft/member.js';
 import type { GroupWrite, RaftStorage } from '../raft/storage.js';
 import type { Log } from './log.js';
 import type { StoreMetrics } from './metrics.js';
-import { encodeNote } from './peer-note.js';
+import { encodePeerRecord } from './peer-note.js';
 import type { PeerTable } from './peer-table.js';
 import type { RegionPeer } from './region-peer.js';
-import type { Letter } from './store-frames.js';
+import type { RaftEnvelope } from './store-frames.js';
 
-export interface RoundsOptions {
+export interface ReadyLoopOptions {
   readonly table: PeerTable;
   /** Storage that persists the writes of many regions with one write and one sync. */
   readonly disk: Pick<RaftStorage, 'save'>;
   /** Queues a message in the transport. `flush` is called once after all messages of a round. */
-  readonly send: (storeId: number, letter: Letter) => void;
+  readonly send: (storeId: number, letter: RaftEnvelope) => void;
   readonly flush: () => void;
   /** Called when a region has finished its work for a round. */
   readonly onDone: (region: RegionPeer) => void;
@@ -25,7 +25,7 @@ export interface RoundsOptions {
 }
 
 /** Processes a store's Raft work in rounds of persist, send and apply, batching many regions per round. */
-export interface Rounds {
+export interface ReadyLoop {
   /** Marks a region as possibly having work to do. */
   wake(region: RegionPeer): void;
   /** Registers a new peer, which is persisted before it responds to any message. */
@@ -42,7 +42,7 @@ interface Round {
 }
 
 /** Creates the processing loop. Peers already in the table get their first round at the first `wake`. */
-export function createRounds(options: RoundsOptions): Rounds {
+export function createReadyLoop(options: ReadyLoopOptions): ReadyLoop {
   const { disk, log, metrics, table } = options;
   const dirty = new Set<RegionPeer>(table.all);
   const beginning = new Set<RegionPeer>();
@@ -84,9 +84,9 @@ export function createRounds(options: RoundsOptions): Rounds {
 
   function writesOf(round: Round): GroupWrite[] {
     const kept = [...round.readies].map(([region, ready]) =>
-      beginning.delete(region) ? beginningOf(region, ready) : { group: String(region.regionId), ready },
+      beginning.delete(region) ? buildInitialWrite(region, ready) : { group: String(region.regionId), ready },
     );
-    return [...kept, ...round.ending.map(endOf)];
+    return [...kept, ...round.ending.map(buildTombstoneWrite)];
   }
 
   function finish(region: RegionPeer, ready: Ready): void {
@@ -96,7 +96,7 @@ export function createRounds(options: RoundsOptions): Rounds {
     }
     if (ready.snapshot !== undefined) {
       region.restore(ready.snapshot);
-      log.info('apply.rs', 'snapshot is applied', { ...nameOf(region), index: ready.snapshot.index });
+      log.info('apply.rs', 'snapshot is applied', { ...getPeerLogFields(region), index: ready.snapshot.index });
     }
     const took = ready.committed.length > 0 ? metrics.applySeconds.startTimer() : undefined;
     const added = region.apply(ready.committed, ready.changes);
@@ -113,7 +113,7 @@ export function createRounds(options: RoundsOptions): Rounds {
   function changed(region: RegionPeer): void {
     const { confVer, peers } = region.meta;
     const shown = peers.map(({ id, storeId, role }) => `${id}@${storeId} ${role}`).join(', ');
-    log.info('apply.rs', 'conf change successfully', { ...nameOf(region), conf_ver: confVer, peers: shown });
+    log.info('apply.rs', 'conf change successfully', { ...getPeerLogFields(region), conf_ver: confVer, peers: shown });
     if (region.isLeader) options.onMembers(region);
   }
 
@@ -122,7 +122,7 @@ export function createRounds(options: RoundsOptions): Rounds {
     beginning.delete(region);
     region.dropWaiting();
     table.remove(region);
-    log.info('peer.rs', 'peer destroy itself', nameOf(region));
+    log.info('peer.rs', 'peer destroy itself', getPeerLogFields(region));
   }
 
   return {
@@ -145,16 +145,16 @@ function isEmpty({ readies, ending }: Round): boolean {
   return readies.size === 0 && ending.length === 0;
 }
 
-function beginningOf({ regionId, peerId, since }: RegionPeer, ready: Ready): GroupWrite {
-  const note = encodeNote({ peer: peerId, since });
+function buildInitialWrite({ regionId, peerId, since }: RegionPeer, ready: Ready): GroupWrite {
+  const note = encodePeerRecord({ peer: peerId, since });
   return { group: String(regionId), ready: { ...ready, mustSync: true }, erase: true, note };
 }
 
-function endOf({ regionId, peerId, since }: RegionPeer): GroupWrite {
-  const note = encodeNote({ peer: peerId, since, gone: true });
+function buildTombstoneWrite({ regionId, peerId, since }: RegionPeer): GroupWrite {
+  const note = encodePeerRecord({ peer: peerId, since, gone: true });
   return { group: String(regionId), ready: { entries: [], mustSync: true }, erase: true, note };
 }
 
-function nameOf({ regionId, peerId }: RegionPeer): { region_id: number; peer_id: number } {
+function getPeerLogFields({ regionId, peerId }: RegionPeer): { region_id: number; peer_id: number } {
   return { region_id: regionId, peer_id: peerId };
 }

@@ -1,13 +1,13 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { RaftStorage, StoredGroup } from '../raft/storage.js';
 import type { SeedStore } from './args.js';
-import { type RegionMeta, type SeedRegion, seedLayout } from './layout.js';
+import { buildSeedLayout, type RegionMeta, type SeedRegion } from './layout.js';
 import type { PdDirectory } from './pd-http.js';
-import { encodeNote } from './peer-note.js';
+import { encodePeerRecord } from './peer-note.js';
 import { encodeSnapshot } from './region-snapshot.js';
 import type { AddressBook } from './store-files.js';
 
-export interface SeedQuestion {
+export interface ResolveSeedOptions {
   readonly directory: PdDirectory;
   readonly seeds: readonly SeedStore[];
   readonly regions: number;
@@ -21,14 +21,14 @@ export interface Seed {
 }
 
 /** Waits until PD lists every seed store, and then computes the layout from their IDs. */
-export async function resolveSeed({ directory, seeds, regions, retryMs }: SeedQuestion): Promise<Seed> {
+export async function resolveSeed({ directory, seeds, regions, retryMs }: ResolveSeedOptions): Promise<Seed> {
   for (;;) {
     const listed = await directory.stores();
     const idOf = new Map(listed?.map(({ id, address }) => [address, id]));
     const storeIds = seeds.flatMap(({ address }) => idOf.get(address) ?? []);
     if (storeIds.length === seeds.length) {
       const addresses = Object.fromEntries(seeds.map(({ address }) => [idOf.get(address), address]));
-      return { layout: seedLayout({ storeIds, regions }), addresses };
+      return { layout: buildSeedLayout({ storeIds, regions }), addresses };
     }
     await sleep(retryMs);
   }
@@ -49,14 +49,14 @@ export async function writeSeedLogs(
   storage: Pick<RaftStorage, 'save'>,
   { regions, storeId }: { readonly regions: readonly RegionMeta[]; readonly storeId: number },
 ): Promise<Map<string, StoredGroup>> {
-  const groups = new Map(regions.map((region) => [String(region.id), seedGroup(region, storeId)]));
+  const groups = new Map(regions.map((region) => [String(region.id), buildSeedGroup(region, storeId)]));
   const writes = [...groups].map(([group, { note, ...log }]) => ({ group, note, ready: { ...log, mustSync: true } }));
   await storage.save(writes);
   return groups;
 }
 
 /** @throws Error if the region has no peer on this store. */
-function seedGroup(region: RegionMeta, storeId: number) {
+function buildSeedGroup(region: RegionMeta, storeId: number) {
   const self = region.peers.find((peer) => peer.storeId === storeId);
   if (self === undefined) throw new Error(`region ${region.id} has no peer on store ${storeId}`);
   const voters = region.peers.map((peer) => String(peer.id));
@@ -66,6 +66,6 @@ function seedGroup(region: RegionMeta, storeId: number) {
     hardState: { term: 0, vote: null, commit: INITIAL_INDEX },
     snapshot: { index: INITIAL_INDEX, term: 0, voters, data },
     entries: [],
-    note: encodeNote({ peer: self.id, since: region.confVer }),
+    note: encodePeerRecord({ peer: self.id, since: region.confVer }),
   };
 }

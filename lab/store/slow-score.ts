@@ -17,7 +17,7 @@ export interface SlowScore {
 
 /** Fraction of slow probes at which a round counts as fully slow (TiKV: SlowScore's `ratio_thresh` of 0.1). */
 const RATIO_THRESHOLD = 0.1;
-const WORST = 100;
+const MAX_SCORE = 100;
 
 /**
  * Implements TiKV's SlowScore. A bad round multiplies the score by up to two, and a good round reduces it linearly. The
@@ -31,11 +31,11 @@ export function createSlowScore({ recoveryMs }: SlowScoreOptions): SlowScore {
     },
     endRound({ slow, total, elapsedMs }) {
       if (slow === 0) {
-        score = Math.max(1, score - (WORST * elapsedMs) / recoveryMs);
+        score = Math.max(1, score - (MAX_SCORE * elapsedMs) / recoveryMs);
         return;
       }
       const nearness = Math.min(slow / total, RATIO_THRESHOLD) / RATIO_THRESHOLD;
-      score = Math.min(WORST, score * (1 + nearness));
+      score = Math.min(MAX_SCORE, score * (1 + nearness));
     },
   };
 }

@@ -15,7 +15,7 @@ export interface StatusPortOptions extends StatusSources {
 
 /** Opens the read-only HTTP status port, equivalent to TiKV's port 20180. */
 export async function openStatusPort({ host, port, ...sources }: StatusPortOptions): Promise<Server> {
-  const server = createServer((request, response) => void answer(request, response, sources));
+  const server = createServer((request, response) => void handleStatusRequest(request, response, sources));
   await new Promise<void>((resolve, reject) => {
     server.once('error', reject);
     server.listen(port, host, resolve);
@@ -23,17 +23,21 @@ export async function openStatusPort({ host, port, ...sources }: StatusPortOptio
   return server;
 }
 
-async function answer(request: IncomingMessage, response: ServerResponse, sources: StatusSources): Promise<void> {
+async function handleStatusRequest(
+  request: IncomingMessage,
+  response: ServerResponse,
+  sources: StatusSources,
+): Promise<void> {
   const path = new URL(request.url ?? '/', 'http://store').pathname;
   const region = /^\/region\/(\d+)$/.exec(path);
-  if (region) return regionAnswer(response, sources.region(Number(region[1])));
+  if (region) return sendRegionResponse(response, sources.region(Number(region[1])));
   switch (path) {
     case '/status':
       return send(response, { status: 200, type: null, body: '' });
     case '/metrics':
       return send(response, { status: 200, type: 'text/plain; version=0.0.4', body: await sources.metricsText() });
     case '/config':
-      return send(response, json(sources.config()));
+      return send(response, buildJsonResponse(sources.config()));
     case '/engine_type':
       return send(response, { status: 200, type: 'text/plain', body: 'raft-kv' });
     default:
@@ -41,22 +45,22 @@ async function answer(request: IncomingMessage, response: ServerResponse, source
   }
 }
 
-interface Answer {
+interface StatusResponse {
   readonly status: number;
   /** `null` where TiKV sends plain text without a content type. */
   readonly type: string | null;
   readonly body: string;
 }
 
-function regionAnswer(response: ServerResponse, region: object | null): void {
-  send(response, region === null ? { status: 404, type: null, body: 'region not found' } : json(region));
+function sendRegionResponse(response: ServerResponse, region: object | null): void {
+  send(response, region === null ? { status: 404, type: null, body: 'region not found' } : buildJsonResponse(region));
 }
 
-function json(body: object): Answer {
+function buildJsonResponse(body: object): StatusResponse {
   return { status: 200, type: 'application/json', body: JSON.stringify(body) };
 }
 
-function send(response: ServerResponse, { status, type, body }: Answer): void {
+function send(response: ServerResponse, { status, type, body }: StatusResponse): void {
   const headers = { 'content-length': Buffer.byteLength(body), ...(type === null ? {} : { 'content-type': type }) };
   response.writeHead(status, headers).end(body);
 }

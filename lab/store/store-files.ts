@@ -32,7 +32,7 @@ export interface StoreFiles {
 }
 
 /** Returns accessors for the files of one data directory. The directory is created on the first write. */
-export function storeFiles(dataDir: string): StoreFiles {
+export function openStoreFiles(dataDir: string): StoreFiles {
   const file = (name: string) => join(dataDir, name);
   return {
     raftDir: file('raft'),

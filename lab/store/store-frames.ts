@@ -6,24 +6,24 @@ import type { ClientRequest } from './client-protocol.js';
  * Asks whether the sender is still a member of the region. Sent by a peer that is not in its own configuration or has
  * no leader.
  */
-export interface MemberQuestion {
+export interface MembershipQuery {
   readonly type: 'am-i-member';
   readonly from: NodeId;
   readonly to: NodeId;
 }
 
 /** The leader's notice to a removed peer that its vote and responses are no longer needed. */
-export interface Dismissal {
+export interface RemovalNotice {
   readonly type: 'dismissed';
   readonly from: NodeId;
   readonly to: NodeId;
 }
 
 /** A message between the peers of a region. */
-export type PeerMessage = Message | MemberQuestion | Dismissal;
+export type PeerMessage = Message | MembershipQuery | RemovalNotice;
 
 /** A peer message with its envelope. */
-export interface Letter {
+export interface RaftEnvelope {
   readonly regionId: number;
   /** The `conf_ver` in effect at the sender. A leader sends only to members of that configuration. */
   readonly confVer: number;
@@ -34,7 +34,7 @@ export interface Letter {
 export interface RaftFrame {
   readonly kind: 'raft';
   readonly fromStore: number;
-  readonly letters: readonly Letter[];
+  readonly letters: readonly RaftEnvelope[];
 }
 
 /** A network probe from another store, answered immediately with the same `seq`. */

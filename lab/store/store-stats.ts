@@ -27,22 +27,22 @@ export const CAPACITY_BYTES = 100 * 1024 ** 3;
  * Returns the free part of the reported capacity. On a dedicated volume, the capacity is scaled by that volume's free
  * fraction.
  */
-export function availableBytes(usedBytes: number, freeShare = 1): number {
+export function getAvailableBytes(usedBytes: number, freeShare = 1): number {
   return Math.max(0, Math.floor(freeShare * CAPACITY_BYTES) - usedBytes);
 }
 
 /** Builds the body of a store heartbeat. Traffic rates stay at 0, because no lab scheduler uses them. */
-export function storeStats(from: StoreStatsSources): StoreStatsMessage {
-  const nowSeconds = seconds(from.now);
+export function buildStoreStats(from: StoreStatsSources): StoreStatsMessage {
+  const nowSeconds = toEpochSeconds(from.now);
   return {
     store_id: from.storeId,
     capacity: CAPACITY_BYTES,
-    available: availableBytes(from.usedBytes, from.freeShare),
+    available: getAvailableBytes(from.usedBytes, from.freeShare),
     used_size: from.usedBytes,
     region_count: from.regionCount,
     sending_snap_count: from.sendingSnapshots,
     receiving_snap_count: from.receivingSnapshots,
-    start_time: seconds(from.startedAt),
+    start_time: toEpochSeconds(from.startedAt),
     is_busy: from.isBusy,
     is_stopping: from.isStopping,
     interval: { start_timestamp: nowSeconds - Math.floor(from.intervalMs / 1000), end_timestamp: nowSeconds },
@@ -51,6 +51,6 @@ export function storeStats(from: StoreStatsSources): StoreStatsMessage {
   };
 }
 
-function seconds(date: Date): number {
+function toEpochSeconds(date: Date): number {
   return Math.floor(date.getTime() / 1000);
 }

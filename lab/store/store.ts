@@ -5,33 +5,33 @@ import { type OpenedStorage, openStorage, type StoredGroup } from '../raft/stora
 import { type Addresses, openAddresses } from './address-book.js';
 import type { StoreArgs } from './args.js';
 import type { Clock } from './clock.js';
-import { configAnswer } from './config-answer.js';
+import { buildConfigResponse } from './config-answer.js';
 import { type Engine, startEngine } from './engine.js';
 import { waitForEviction } from './eviction.js';
-import { lastSeedId } from './layout.js';
+import { getLastSeedId } from './layout.js';
 import type { Log } from './log.js';
 import { createStoreMetrics } from './metrics.js';
-import { renewOlderData } from './older-data.js';
-import { type PdDirectory, pdDirectory } from './pd-http.js';
-import { joinCluster, passIds } from './pd-join.js';
+import { migrateLegacyData } from './older-data.js';
+import { createPdDirectory, type PdDirectory } from './pd-http.js';
+import { allocateIdsPast, joinCluster } from './pd-join.js';
 import { createPdLink, type PdLink } from './pd-link.js';
 import type { StoreMessage, StoreStatsMessage } from './pd-messages.js';
 import { type PdSession, startPdSession } from './pd-session.js';
 import { openPort } from './port.js';
-import { regionAnswer } from './region-answer.js';
+import { buildRegionResponse } from './region-answer.js';
 import type { RegionPeer } from './region-peer.js';
 import { resolveSeed, writeSeedLogs } from './seed.js';
 import { openStatusPort } from './status-port.js';
-import { type StoreFiles, storeFiles } from './store-files.js';
-import { availableBytes, CAPACITY_BYTES, storeStats } from './store-stats.js';
-import { isOutlived } from './stranded.js';
-import { type PdTimes, pdTimes } from './times.js';
+import { openStoreFiles, type StoreFiles } from './store-files.js';
+import { buildStoreStats, CAPACITY_BYTES, getAvailableBytes } from './store-stats.js';
+import { isPeerRemoved } from './stranded.js';
+import { getPdTimings, type PdTimings } from './times.js';
 
 /** Version reported to PD, which is the TiKV version whose behaviour was recorded. */
 const STORE_VERSION = '8.5.8';
 
 /** Builds the store metadata to register with PD. The ID is added when the store joins. */
-function storeMessage(args: StoreArgs, startedAt: Date): Omit<StoreMessage, 'id'> {
+function buildStoreMessage(args: StoreArgs, startedAt: Date): Omit<StoreMessage, 'id'> {
   return {
     address: args.address,
     peer_address: args.address,
@@ -70,7 +70,7 @@ export interface Store {
  * regions from disk without needing PD. A new store first joins PD and waits until all seed stores have joined.
  */
 export async function startStore(options: StoreOptions): Promise<Store> {
-  const store = new RunningStore(options, await openStorage({ dir: storeFiles(options.args.dataDir).raftDir }));
+  const store = new RunningStore(options, await openStorage({ dir: openStoreFiles(options.args.dataDir).raftDir }));
   await store.start();
   return store;
 }
@@ -81,7 +81,7 @@ class RunningStore implements Store {
   readonly #files: StoreFiles;
   readonly #metrics = createStoreMetrics({ version: STORE_VERSION });
   readonly #startedAt: { readonly wall: Date; readonly monotonicMs: number };
-  readonly #pdTimes: PdTimes;
+  readonly #pdTimes: PdTimings;
   readonly #link: PdLink;
   readonly #addresses: Addresses;
   /** True if the data directory already contained regions when the process started. */
@@ -95,10 +95,10 @@ class RunningStore implements Store {
     const { args, clock, log } = options;
     this.#options = options;
     this.#opened = opened;
-    this.#files = storeFiles(args.dataDir);
+    this.#files = openStoreFiles(args.dataDir);
     this.#startedAt = { wall: clock.now(), monotonicMs: clock.monotonicMs() };
     this.#isRestart = this.#files.regions() !== null;
-    this.#pdTimes = pdTimes(args.profile.cluster);
+    this.#pdTimes = getPdTimings(args.profile.cluster);
     this.#link = createPdLink({
       endpoints: args.pd,
       clusterId: this.#files.identity()?.clusterId ?? null,
@@ -125,7 +125,7 @@ class RunningStore implements Store {
   async #restart(storeId: number, groups: ReadonlyMap<string, StoredGroup>): Promise<void> {
     const { storage } = this.#opened;
     const regions = this.#files.regions() ?? [];
-    this.#startEngine(storeId, await renewOlderData({ storage, groups, regions, storeId }));
+    this.#startEngine(storeId, await migrateLegacyData({ storage, groups, regions, storeId }));
   }
 
   async drain(): Promise<void> {
@@ -151,18 +151,18 @@ class RunningStore implements Store {
   async #openPorts(): Promise<void> {
     const { args } = this.#options;
     const dataPort = await openPort({
-      ...hostAndPort(args.address),
+      ...parseHostAndPort(args.address),
       raft: () => this.#engine?.raft ?? null,
       addressOf: this.#addresses.of,
       metrics: this.#metrics,
     });
     const statusPort = await openStatusPort({
-      ...hostAndPort(args.statusAddress),
+      ...parseHostAndPort(args.statusAddress),
       metricsText: () => this.#metricsText(),
-      config: () => configAnswer(args),
+      config: () => buildConfigResponse(args),
       region: (id) => {
         const region = this.#engine?.raft.region(id);
-        return region === undefined ? null : regionAnswer(region);
+        return region === undefined ? null : buildRegionResponse(region);
       },
     });
     this.#ports = [dataPort, statusPort];
@@ -174,7 +174,7 @@ class RunningStore implements Store {
       link: this.#link,
       log,
       retryMs: this.#pdTimes.retryMs,
-      store: storeMessage(args, this.#startedAt.wall),
+      store: buildStoreMessage(args, this.#startedAt.wall),
       identity: this.#files.identity(),
       saveIdentity: this.#files.saveIdentity,
     });
@@ -203,7 +203,7 @@ class RunningStore implements Store {
   }
 
   #directory(): PdDirectory {
-    return pdDirectory(this.#options.args.pd, this.#pdTimes.unaryMs);
+    return createPdDirectory(this.#options.args.pd, this.#pdTimes.unaryMs);
   }
 
   async #createRegions(storeId: number): Promise<void> {
@@ -228,7 +228,7 @@ class RunningStore implements Store {
    */
   #passSeedIds(): Promise<void> {
     const { regions } = this.#options.args;
-    return passIds({ link: this.#link, retryMs: this.#pdTimes.retryMs }, lastSeedId(regions));
+    return allocateIdsPast({ link: this.#link, retryMs: this.#pdTimes.retryMs }, getLastSeedId(regions));
   }
 
   #startEngine(storeId: number, groups: ReadonlyMap<string, StoredGroup>): Engine {
@@ -250,7 +250,7 @@ class RunningStore implements Store {
   }
 
   async #askPdAbout(region: RegionPeer): Promise<void> {
-    if (!(await isOutlived(region, this.#link))) return;
+    if (!(await isPeerRemoved(region, this.#link))) return;
     const { regionId, peerId } = region;
     this.#options.log.info('pd.rs', 'peer is not in the region any more', { region_id: regionId, peer_id: peerId });
     this.#engine?.raft.dismiss(regionId, peerId);
@@ -258,13 +258,13 @@ class RunningStore implements Store {
 
   #stats(storeId: number): StoreStatsMessage {
     const intervalMs = this.#times.storeHeartbeatMs;
-    return storeStats({
+    return buildStoreStats({
       storeId,
       startedAt: this.#startedAt.wall,
       regionCount: this.#engine?.raft.regions.length ?? 0,
       sendingSnapshots: this.#engine?.sendingSnapshots() ?? 0,
       receivingSnapshots: this.#engine?.raft.waiting ?? 0,
-      usedBytes: directoryBytes(this.#files.raftDir),
+      usedBytes: getDirectoryBytes(this.#files.raftDir),
       freeShare: this.#freeShare(),
       // A restarted TiKV reports itself as busy in its first two heartbeats.
       isBusy: this.#isRestart && this.#upMs() < 2.5 * intervalMs,
@@ -279,11 +279,11 @@ class RunningStore implements Store {
   #metricsText(): Promise<string> {
     const { regionCount, storeSizeBytes, registry } = this.#metrics;
     const regions = this.#engine?.raft.regions ?? [];
-    const usedBytes = directoryBytes(this.#files.raftDir);
+    const usedBytes = getDirectoryBytes(this.#files.raftDir);
     regionCount.set({ type: 'region' }, regions.length);
     regionCount.set({ type: 'leader' }, regions.filter((region) => region.isLeader).length);
     storeSizeBytes.set({ type: 'capacity' }, CAPACITY_BYTES);
-    storeSizeBytes.set({ type: 'available' }, availableBytes(usedBytes, this.#freeShare()));
+    storeSizeBytes.set({ type: 'available' }, getAvailableBytes(usedBytes, this.#freeShare()));
     storeSizeBytes.set({ type: 'used' }, usedBytes);
     return registry.metrics();
   }
@@ -304,11 +304,11 @@ class RunningStore implements Store {
   }
 }
 
-function hostAndPort(address: string): { host: string; port: number } {
+function parseHostAndPort(address: string): { host: string; port: number } {
   const { hostname, port } = new URL(`tcp://${address}`);
   return { host: hostname, port: Number(port) };
 }
 
-function directoryBytes(directory: string): number {
+function getDirectoryBytes(directory: string): number {
   return readdirSync(directory).reduce((sum, name) => sum + statSync(join(directory, name)).size, 0);
 }

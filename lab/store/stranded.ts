@@ -8,7 +8,7 @@ import type { RegionPeer } from './region-peer.js';
  * @returns `true` if PD has a newer configuration of the region without this peer. `false` otherwise, including if PD
  *   is unreachable or does not know the region.
  */
-export async function isOutlived(region: RegionPeer, link: Pick<PdLink, 'call'>): Promise<boolean> {
+export async function isPeerRemoved(region: RegionPeer, link: Pick<PdLink, 'call'>): Promise<boolean> {
   const { regionId, peerId, since } = region;
   const reply = await link.call('GetRegionByID', { region_id: regionId }).catch(() => null);
   const known = reply?.region ?? null;

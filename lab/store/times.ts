@@ -1,7 +1,7 @@
 import type { ClusterTimes } from '../../subjects/tikv/profiles.js';
 
 /** Timeouts and retry delays of a store's connection to PD, in milliseconds. */
-export interface PdTimes {
+export interface PdTimings {
   readonly unaryMs: number;
   readonly keepAliveMs: number;
   readonly keepAliveTimeoutMs: number;
@@ -11,7 +11,7 @@ export interface PdTimes {
 }
 
 /** Timings of the network probes between a store and the other stores. */
-export interface ProbeTimes {
+export interface ProbeTimings {
   /** Interval between rounds. Each round probes every other store once. */
   readonly everyMs: number;
   /** A round counts as slow if at least this many earlier probes are unanswered. */
@@ -24,19 +24,19 @@ export interface ProbeTimes {
  * Minimum timeouts for every profile, because delays on a busy machine do not scale with the profile. Shorter timeouts
  * would add load by triggering PD leader discovery, or report a store as slow when it was only waiting for CPU.
  */
-const LEAST = { unaryMs: 2_000, keepAliveTimeoutMs: 1_500, slowProbeMs: 500 } as const;
+const MIN_TIMEOUTS = { unaryMs: 2_000, keepAliveTimeoutMs: 1_500, slowProbeMs: 500 } as const;
 
 /**
  * Returns TiKV's PD timings, scaled to the profile. The base values are 3 s per call, a keep-alive every 10 s with a 3
  * s timeout, and 1 to 3 s between leader discovery attempts. A real PD disconnects clients that ping more often than
  * every 5 s, so `fast` works only with the simulator.
  */
-export function pdTimes({ storeHeartbeatMs }: ClusterTimes): PdTimes {
+export function getPdTimings({ storeHeartbeatMs }: ClusterTimes): PdTimings {
   const tenth = storeHeartbeatMs / 10;
   return {
-    unaryMs: Math.max(3 * tenth, LEAST.unaryMs),
+    unaryMs: Math.max(3 * tenth, MIN_TIMEOUTS.unaryMs),
     keepAliveMs: storeHeartbeatMs,
-    keepAliveTimeoutMs: Math.max(3 * tenth, LEAST.keepAliveTimeoutMs),
+    keepAliveTimeoutMs: Math.max(3 * tenth, MIN_TIMEOUTS.keepAliveTimeoutMs),
     retryMs: tenth,
     retryMaxMs: 3 * tenth,
   };
@@ -46,6 +46,10 @@ export function pdTimes({ storeHeartbeatMs }: ClusterTimes): PdTimes {
  * Returns TiKV's probe timings, scaled to the profile. TiKV probes every second, counts a probe as slow after one
  * second, and recovers in ten minutes.
  */
-export function probeTimes({ raftTickMs }: Pick<ClusterTimes, 'raftTickMs'>): ProbeTimes {
-  return { everyMs: raftTickMs, slowFrom: Math.ceil(LEAST.slowProbeMs / raftTickMs), recoveryMs: 600 * raftTickMs };
+export function getProbeTimings({ raftTickMs }: Pick<ClusterTimes, 'raftTickMs'>): ProbeTimings {
+  return {
+    everyMs: raftTickMs,
+    slowFrom: Math.ceil(MIN_TIMEOUTS.slowProbeMs / raftTickMs),
+    recoveryMs: 600 * raftTickMs,
+  };
 }

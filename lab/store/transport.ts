@@ -1,7 +1,7 @@
 import { connectLink, type DownReason, type Link } from '../peer-link.js';
 import type { Log } from './log.js';
 import type { StoreMetrics } from './metrics.js';
-import type { Letter, PeerMessage, PongFrame, RaftFrame } from './store-frames.js';
+import type { PeerMessage, PongFrame, RaftEnvelope, RaftFrame } from './store-frames.js';
 
 export interface TransportOptions {
   readonly storeId: number;
@@ -26,14 +26,14 @@ export type LinkState = 'up' | 'refused' | 'down';
 /** This store's outgoing connections, one per other store, for Raft messages and pings. */
 export interface Transport {
   /** Buffers a message until `flush`, which sends one frame to each store. */
-  send(storeId: number, letter: Letter): void;
+  send(storeId: number, letter: RaftEnvelope): void;
   flush(): void;
   ping(storeId: number, seq: number): void;
   state(storeId: number): LinkState;
   close(): void;
 }
 
-interface Neighbour {
+interface StoreConnection {
   readonly address: string;
   readonly link: Link;
   failures: number;
@@ -41,7 +41,7 @@ interface Neighbour {
 }
 
 /** Number of consecutive failures after which the address is fetched from PD again. */
-const STALE_AFTER = 5;
+const STALE_ADDRESS_FAILURES = 5;
 
 /**
  * Creates a transport that connects to a store on the first message for it, and keeps reconnecting until its address
@@ -49,10 +49,10 @@ const STALE_AFTER = 5;
  */
 export function createTransport(options: TransportOptions): Transport {
   const { log, metrics } = options;
-  const neighbours = new Map<number, Neighbour>();
-  const outbox = new Map<number, Letter[]>();
+  const neighbours = new Map<number, StoreConnection>();
+  const outbox = new Map<number, RaftEnvelope[]>();
 
-  function neighbour(storeId: number): Neighbour | undefined {
+  function neighbour(storeId: number): StoreConnection | undefined {
     const address = options.addressOf(storeId);
     const known = neighbours.get(storeId);
     if (address === undefined || known?.address === address) return known;
@@ -62,7 +62,7 @@ export function createTransport(options: TransportOptions): Transport {
     return fresh;
   }
 
-  function open(storeId: number, address: string): Neighbour {
+  function open(storeId: number, address: string): StoreConnection {
     const { hostname: host, port } = new URL(`tcp://${address}`);
     const fields = { addr: address, store_id: storeId };
     const link = connectLink({
@@ -77,12 +77,12 @@ export function createTransport(options: TransportOptions): Transport {
       },
       onDown: (reason) => down(storeId, self, reason),
     });
-    const self: Neighbour = { address, link, failures: 0, lastReason: null };
+    const self: StoreConnection = { address, link, failures: 0, lastReason: null };
     log.info('raft_client.rs', 'server: new connection with tikv endpoint', fields);
     return self;
   }
 
-  function down(storeId: number, self: Neighbour, reason: DownReason): void {
+  function down(storeId: number, self: StoreConnection, reason: DownReason): void {
     self.failures += 1;
     self.lastReason = reason;
     const fields = { addr: self.address, store_id: storeId };
@@ -90,7 +90,7 @@ export function createTransport(options: TransportOptions): Transport {
       log.warn('raft_client.rs', 'connection aborted', { ...fields, reason });
       log.info('store.rs', 'broadcasting unreachable', { unreachable_store_id: storeId, store_id: options.storeId });
     }
-    if (self.failures % STALE_AFTER === 0) {
+    if (self.failures % STALE_ADDRESS_FAILURES === 0) {
       log.warn('raft_client.rs', 'wait connect timeout', { ...fields, reason });
       options.onStaleAddress(storeId);
     }
@@ -98,7 +98,7 @@ export function createTransport(options: TransportOptions): Transport {
     options.onUnreachable(storeId);
   }
 
-  function flushTo(storeId: number, letters: readonly Letter[]): void {
+  function flushTo(storeId: number, letters: readonly RaftEnvelope[]): void {
     const frame: RaftFrame = { kind: 'raft', fromStore: options.storeId, letters };
     const result = neighbour(storeId)?.link.send(frame) ?? 'dropped';
     for (const { message } of letters) {

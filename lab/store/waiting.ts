@@ -10,19 +10,19 @@ export type LocalError =
   | Exclude<RegionError, { kind: 'NotLeader' }>
   | { readonly kind: 'NotLeader'; readonly leaderPeer: number | null };
 
-interface WaitingWrite {
+interface PendingWrite {
   readonly term: number;
   readonly done: (result: RegionResult<null>) => void;
 }
 
-interface WaitingRead {
+interface PendingRead {
   readonly index: number;
   readonly key: string;
   readonly done: (result: RegionResult<string | null>) => void;
 }
 
 /** Requests to one region that are waiting for log entries to be applied. */
-export interface Waiting {
+export interface PendingRequests {
   /** Number of in-flight writes. */
   readonly writes: number;
   /** Waits until the entry at `index` is applied. The write succeeds only if that entry has the given `term`. */
@@ -37,12 +37,12 @@ export interface Waiting {
   drop(): void;
 }
 
-const STALE = { ok: false, error: { kind: 'StaleCommand' } } as const;
+const STALE_COMMAND_RESULT = { ok: false, error: { kind: 'StaleCommand' } } as const;
 
 /** Creates an empty set of pending requests. */
-export function createWaiting(): Waiting {
-  const writes = new Map<number, WaitingWrite>();
-  let reads: WaitingRead[] = [];
+export function createPendingRequests(): PendingRequests {
+  const writes = new Map<number, PendingWrite>();
+  let reads: PendingRead[] = [];
   return {
     get writes() {
       return writes.size;
@@ -52,7 +52,7 @@ export function createWaiting(): Waiting {
     applied({ index, term }) {
       const waiting = writes.get(index);
       writes.delete(index);
-      waiting?.done(waiting.term === term ? { ok: true, value: null } : STALE);
+      waiting?.done(waiting.term === term ? { ok: true, value: null } : STALE_COMMAND_RESULT);
     },
     serveReads(applied, get) {
       const ready = reads.filter(({ index }) => index <= applied);
@@ -60,7 +60,7 @@ export function createWaiting(): Waiting {
       for (const { key, done } of ready) done({ ok: true, value: get(key) });
     },
     drop() {
-      for (const { done } of [...writes.values(), ...reads]) done(STALE);
+      for (const { done } of [...writes.values(), ...reads]) done(STALE_COMMAND_RESULT);
       writes.clear();
       reads = [];
     },

@@ -2,9 +2,9 @@ import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
 import { run } from '../setup/run.mjs';
-import { filesBelow } from '../setup/stamp.mjs';
-import { namings } from './namings.mjs';
-import { binaryOf } from './tool.mjs';
+import { listFilesRecursively } from '../setup/stamp.mjs';
+import { findServiceNameUses } from './namings.mjs';
+import { getBinaryPath } from './tool.mjs';
 
 const FOLDERS = ['src', 'workflows', 'activities', 'subjects', 'lab', 'chaos', 'app', 'bench', 'tests'];
 
@@ -16,7 +16,7 @@ const FOLDERS = ['src', 'workflows', 'activities', 'subjects', 'lab', 'chaos', '
  */
 export async function checkBoundaries({ root }) {
   const folders = FOLDERS.filter((folder) => existsSync(join(root, folder)));
-  const files = folders.flatMap((folder) => filesBelow(join(root, folder), (name) => name.endsWith('.ts')));
+  const files = folders.flatMap((folder) => listFilesRecursively(join(root, folder), (name) => name.endsWith('.ts')));
   if (files.length === 0) return { ok: false, output: 'no TypeScript files found: nothing was checked' };
   const { report, output } = await cruise(root, folders);
   if (!report) return { ok: false, output };
@@ -24,7 +24,7 @@ export async function checkBoundaries({ root }) {
   const unseen = files.map((file) => relative(root, file)).filter((file) => !seen.has(file));
   const problems = [
     ...unseen.map((file) => `${file}: not analysed`),
-    ...[...report.summary.violations, ...namings(root, files)].map(describe),
+    ...[...report.summary.violations, ...findServiceNameUses(root, files)].map(describeViolation),
   ];
   return { ok: problems.length === 0, output: problems.join('\n') };
 }
@@ -32,7 +32,7 @@ export async function checkBoundaries({ root }) {
 async function cruise(root, folders) {
   const folder = mkdtempSync(join(tmpdir(), 'medic-arrows-'));
   const file = join(folder, 'report.json');
-  const binary = binaryOf(root, 'dependency-cruiser', 'depcruise');
+  const binary = getBinaryPath(root, 'dependency-cruiser', 'depcruise');
   const args = [
     binary,
     '--config',
@@ -51,7 +51,7 @@ async function cruise(root, folders) {
   }
 }
 
-function describe({ from, to, rule, cycle }) {
+function describeViolation({ from, to, rule, cycle }) {
   const path = cycle ? cycle.map(({ name }) => name).join(' → ') : to;
   return `${rule.name}: ${from} → ${path}`;
 }

@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node
 import { join, relative } from 'node:path';
 import { SetupFailure } from './failure.mjs';
 import { run } from './run.mjs';
-import { filesBelow, hashOf, readStamp } from './stamp.mjs';
+import { hashFiles, listFilesRecursively, readStamp } from './stamp.mjs';
 
 /**
  * Compiles the sources into dist/ and bundles the workflows, unless dist/.built already contains the hash of the
@@ -12,42 +12,42 @@ import { filesBelow, hashOf, readStamp } from './stamp.mjs';
  */
 export async function requireBuild({ root, env, tell }) {
   const stamp = join(root, 'dist', '.built');
-  const sources = sourcesOf(root);
-  const hash = hashOf(root, [...sources, ...settingsOf(root)]);
+  const sources = listSourceFiles(root);
+  const hash = hashFiles(root, [...sources, ...listBuildConfigFiles(root)]);
   if (readStamp(stamp) === hash) return;
   const startedMs = performance.now();
   tell.note('building');
   rmSync(stamp, { force: true });
   removeOrphans(root, sources);
-  await must('tsc', [join('node_modules', 'typescript-7', 'bin', 'tsc'), '-p', 'tsconfig.build.json'], {
+  await runBuildStep('tsc', [join('node_modules', 'typescript-7', 'bin', 'tsc'), '-p', 'tsconfig.build.json'], {
     root,
     env,
     tell,
   });
-  await must('the workflow bundle', [join('scripts', 'bundle.mjs')], { root, env, tell });
+  await runBuildStep('the workflow bundle', [join('scripts', 'bundle.mjs')], { root, env, tell });
   mkdirSync(join(root, 'dist'), { recursive: true });
   writeFileSync(stamp, hash);
   tell.step('built', performance.now() - startedMs);
 }
 
-async function must(what, args, { root, env, tell }) {
+async function runBuildStep(what, args, { root, env, tell }) {
   const { code, output } = await run(process.execPath, args, { cwd: root, env });
   if (code === 0) return;
   tell.detail(output);
   throw new SetupFailure('MEDIC_SETUP_BUILD', `${what} ended with ${code}.`);
 }
 
-function sourcesOf(root) {
+function listSourceFiles(root) {
   const settings = (name) => JSON.parse(readFileSync(join(root, name), 'utf8'));
   const { include, exclude = settings('tsconfig.json').exclude ?? [] } = settings('tsconfig.build.json');
   const left = exclude.map((folder) => join(root, folder, '/'));
   return include
-    .flatMap((folder) => filesBelow(join(root, folder), (name) => /\.[jt]s$/.test(name)))
+    .flatMap((folder) => listFilesRecursively(join(root, folder), (name) => /\.[jt]s$/.test(name)))
     .filter((file) => !left.some((folder) => file.startsWith(folder)));
 }
 
 // The lock file is included because a different Temporal SDK version produces a different bundle.
-function settingsOf(root) {
+function listBuildConfigFiles(root) {
   return ['tsconfig.json', 'tsconfig.build.json', 'package-lock.json', join('scripts', 'bundle.mjs')]
     .map((name) => join(root, name))
     .filter(existsSync);
@@ -57,7 +57,7 @@ function settingsOf(root) {
 function removeOrphans(root, sources) {
   const dist = join(root, 'dist');
   const expected = new Set(sources.map((file) => relative(root, file).replace(/\.[jt]s$/, '')));
-  for (const file of filesBelow(dist, (name) => /\.(js|js\.map|d\.ts)$/.test(name))) {
+  for (const file of listFilesRecursively(dist, (name) => /\.(js|js\.map|d\.ts)$/.test(name))) {
     if (!expected.has(relative(dist, file).replace(/\.(js|js\.map|d\.ts)$/, ''))) rmSync(file);
   }
 }

@@ -4,7 +4,7 @@ import { requireBuild } from './build.mjs';
 import { SetupFailure } from './failure.mjs';
 import { withSetupLock } from './lock.mjs';
 import { requirePackages } from './packages.mjs';
-import { createTeller } from './teller.mjs';
+import { createProgressLogger } from './teller.mjs';
 import { requireTemporal } from './temporal.mjs';
 import { requireWritable } from './writable.mjs';
 
@@ -14,9 +14,9 @@ const ROOT = join(dirname(fileURLToPath(import.meta.url)), '..', '..');
  * Runs the setup steps in order and prints a one-line summary. On failure, prints the error, sets the exit code (2 for
  * an invalid option, otherwise 1) and resolves to `false`.
  */
-export async function main(args, { root = ROOT, env = process.env, tell = createTeller() } = {}) {
+export async function main(args, { root = ROOT, env = process.env, tell = createProgressLogger() } = {}) {
   try {
-    const { offline } = parse(args);
+    const { offline } = parseSetupArgs(args);
     requireWritable(root);
     await withSetupLock({ root, tell }, () => prepare({ root, env, offline, tell }));
     return true;
@@ -36,7 +36,7 @@ async function prepare(context) {
   context.tell.step(`packages ok · build ok · temporal ${version} ok`, performance.now() - startedMs);
 }
 
-function parse(args) {
+function parseSetupArgs(args) {
   const unknown = args.find((arg) => arg !== '--offline');
   if (unknown) throw new SetupFailure('MEDIC_SETUP_USAGE', `\`${unknown}\` is not an option of setup.`);
   return { offline: args.includes('--offline') };

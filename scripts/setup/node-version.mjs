@@ -8,7 +8,7 @@ export const NODE_RANGE = '^20.19 || ^22.13 || >=24';
  * module support (12.20).
  */
 export function requireNode(version) {
-  if (NODE_RANGE.split(' || ').some((part) => isWithin(version, part))) return;
+  if (NODE_RANGE.split(' || ').some((part) => satisfiesRange(version, part))) return;
   throw new SetupFailure(
     'MEDIC_SETUP_NODE',
     `Medic does not run on Node ${version}: it needs 20.19 or a later 20, 22.13 or a later 22, or 24 and newer.`,
@@ -19,13 +19,13 @@ export function requireNode(version) {
  * Checks a version against one part of the range. `^20.19` allows only later Node 20 releases, and `>=24` allows all
  * later versions.
  */
-function isWithin(version, part) {
+function satisfiesRange(version, part) {
   const floor = part.replace(/^\D+/, '');
-  return atLeast(version, floor) && (part.startsWith('>=') || parseInt(version, 10) === parseInt(floor, 10));
+  return isVersionAtLeast(version, floor) && (part.startsWith('>=') || parseInt(version, 10) === parseInt(floor, 10));
 }
 
 /** Compares dotted versions numerically, so `1.10.0` is at least `1.9.1`. Missing parts count as 0. */
-export function atLeast(version, floor) {
+export function isVersionAtLeast(version, floor) {
   const have = version.split('.').map(Number);
   const want = floor.split('.').map(Number);
   for (let part = 0; part < want.length; part += 1) {

@@ -5,12 +5,12 @@ import { run } from './run.mjs';
 
 /** Runs `npm ci` unless node_modules already matches package-lock.json. Throws MEDIC_SETUP_PACKAGES on failure. */
 export async function requirePackages({ root, env, offline, tell }) {
-  if (packagesAgree(root)) return;
+  if (arePackagesUpToDate(root)) return;
   const startedMs = performance.now();
   tell.note(
     offline ? 'installing packages from the npm cache (offline)' : 'installing packages from package-lock.json',
   );
-  const { code, output } = await run('npm', npmArguments(offline), { cwd: root, env });
+  const { code, output } = await run('npm', buildNpmArgs(offline), { cwd: root, env });
   if (code !== 0) {
     tell.detail(output);
     throw new SetupFailure('MEDIC_SETUP_PACKAGES', `npm ci ended with ${code}.`);
@@ -19,7 +19,7 @@ export async function requirePackages({ root, env, offline, tell }) {
 }
 
 // Checks and tests need dev dependencies, even with NODE_ENV=production. No package needs its install script.
-function npmArguments(offline) {
+function buildNpmArgs(offline) {
   return ['ci', '--include=dev', '--ignore-scripts', '--no-audit', '--no-fund', ...(offline ? ['--offline'] : [])];
 }
 
@@ -27,21 +27,21 @@ function npmArguments(offline) {
  * Checks whether node_modules contains every locked package with the right version and hash. Reads the lock file that
  * npm writes inside node_modules after a complete install. That file omits optional packages for other platforms.
  */
-export function packagesAgree(root) {
-  const locked = packagesOf(join(root, 'package-lock.json'));
-  const installed = packagesOf(join(root, 'node_modules', '.package-lock.json'));
+export function arePackagesUpToDate(root) {
+  const locked = readLockedPackages(join(root, 'package-lock.json'));
+  const installed = readLockedPackages(join(root, 'node_modules', '.package-lock.json'));
   if (!locked || !installed) return false;
   return Object.entries(locked)
     .filter(([path]) => path !== '')
-    .every(([path, entry]) => samePackage(installed[path], entry));
+    .every(([path, entry]) => isSamePackage(installed[path], entry));
 }
 
-function samePackage(installed, locked) {
+function isSamePackage(installed, locked) {
   if (!installed) return Boolean(locked.optional);
   return installed.version === locked.version && installed.integrity === locked.integrity;
 }
 
-function packagesOf(file) {
+function readLockedPackages(file) {
   try {
     return JSON.parse(readFileSync(file, 'utf8')).packages;
   } catch {

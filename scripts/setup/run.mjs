@@ -4,7 +4,7 @@ const TAIL_BYTES = 64 * 1024;
 
 // Execs the program alongside a watchdog that reads file descriptor 3 and kills the process group when the other end
 // closes. Nothing is ever written to that pipe.
-const ON_A_LEASH = '(read -r _; kill -KILL 0) <&3 >/dev/null 2>&1 & exec "$@" 3<&-';
+const KILL_WITH_PARENT_SCRIPT = '(read -r _; kill -KILL 0) <&3 >/dev/null 2>&1 & exec "$@" 3<&-';
 
 /**
  * Runs a program in its own process group and collects its output. The group is killed when the program exits, or when
@@ -18,7 +18,7 @@ const ON_A_LEASH = '(read -r _; kill -KILL 0) <&3 >/dev/null 2>&1 & exec "$@" 3<
  */
 export function run(command, args, { cwd = process.cwd(), env = process.env, timeoutMs = 0, signal } = {}) {
   return new Promise((resolve) => {
-    const child = spawn('/bin/sh', ['-c', ON_A_LEASH, 'sh', command, ...args], {
+    const child = spawn('/bin/sh', ['-c', KILL_WITH_PARENT_SCRIPT, 'sh', command, ...args], {
       cwd,
       env,
       detached: true,

@@ -6,7 +6,7 @@ import { join, relative } from 'node:path';
  * Returns the sorted absolute paths of all files under `folder` whose name passes `keep`. Returns an empty list if the
  * folder does not exist.
  */
-export function filesBelow(folder, keep = () => true) {
+export function listFilesRecursively(folder, keep = () => true) {
   if (!existsSync(folder)) return [];
   return readdirSync(folder, { recursive: true, withFileTypes: true })
     .filter((entry) => entry.isFile() && keep(entry.name))
@@ -15,7 +15,7 @@ export function filesBelow(folder, keep = () => true) {
 }
 
 /** Hashes the names and contents of `files`. The result does not depend on the location of `root`. */
-export function hashOf(root, files) {
+export function hashFiles(root, files) {
   const hash = createHash('sha256');
   for (const file of files) {
     const bytes = readFileSync(file);

@@ -12,7 +12,7 @@ export function countTests(report) {
 }
 
 /** Formats the last line of a run, which other tools parse. */
-export function countsLine({ passed, failed, skipped }) {
+export function formatCounts({ passed, failed, skipped }) {
   return `${passed} passed, ${failed} failed, ${skipped} skipped`;
 }
 

@@ -3,7 +3,7 @@ import { availableParallelism } from 'node:os';
 const CORES = availableParallelism();
 
 /** Workflow and integration tests spend much of their time waiting, so they get more workers than there are cores. */
-const WAITING_WORKERS = Math.min(2 * CORES, 8);
+const IO_BOUND_WORKERS = Math.min(2 * CORES, 8);
 
 /**
  * The test lanes. A test file belongs to the lane that its suffix names, such as `ssh.integration.test.ts`; a plain `*.test.ts`
@@ -11,8 +11,8 @@ const WAITING_WORKERS = Math.min(2 * CORES, 8);
  */
 export const LANES = {
   unit: { workers: CORES },
-  workflow: { workers: WAITING_WORKERS },
-  integration: { workers: WAITING_WORKERS },
+  workflow: { workers: IO_BOUND_WORKERS },
+  integration: { workers: IO_BOUND_WORKERS },
   // These run whole clusters on real election timers, and some of them share the host's network configuration.
   e2e: { workers: 1 },
   lab: { workers: Math.min(CORES, 4) },

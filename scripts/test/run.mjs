@@ -7,8 +7,8 @@ import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { binaryOf } from '../check/tool.mjs';
-import { countsLine, countTests, isGreen } from './counts.mjs';
+import { getBinaryPath } from '../check/tool.mjs';
+import { countTests, formatCounts, isGreen } from './counts.mjs';
 import { formatLeftOut, planRun } from './lanes.mjs';
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '..', '..');
@@ -21,7 +21,7 @@ const counts = countTests(existsSync(reportFile) ? JSON.parse(readFileSync(repor
 rmSync(folder, { recursive: true });
 
 if (leftOut.length > 0) console.log(formatLeftOut(leftOut));
-console.log(countsLine(counts));
+console.log(formatCounts(counts));
 process.exitCode = exitCode || (isGreen(counts) ? 0 : 1);
 
 /** Resolves to Jest's exit code. SIGINT and SIGTERM are forwarded to Jest and to the processes that it started. */
@@ -31,7 +31,7 @@ function runJest(args) {
   const env = { ...process.env, NODE_OPTIONS: `${process.env.NODE_OPTIONS ?? ''} ${flags}`.trim() };
   // On a terminal Jest stays in the foreground process group, where it can read keys and Ctrl-C reaches all of its children.
   const detached = !process.stdin.isTTY;
-  const child = spawn(process.execPath, [binaryOf(root, 'jest', 'jest'), ...args], {
+  const child = spawn(process.execPath, [getBinaryPath(root, 'jest', 'jest'), ...args], {
     cwd: root,
     env,
     detached,

@@ -16,9 +16,9 @@ import { EMPTY_AUTHORITY } from '../../src/policy/authority.js';
 import type { PolicyFile } from '../../src/policy/policy-file.js';
 import type { HttpResult } from '../../src/subject/observer.js';
 import type { ActionInput, ActionOutcome, PolicyEvaluation } from '../../workflows/activity-contract.js';
-import { NO_SELF } from '../support/no-self.js';
+import { EMPTY_SELF_SCOPE } from '../support/no-self.js';
 import { until } from '../support/until.js';
-import { type Lamp, lampRoom } from './toy-room.js';
+import { createLampContext, type Lamp } from './toy-room.js';
 
 const POLICY: PolicyFile = {
   version: 1,
@@ -69,8 +69,8 @@ afterEach(() => rmSync(folder, { recursive: true, force: true }));
 let answer: (call: HttpCall, signal?: AbortSignal) => Promise<HttpResult>;
 let called = 0;
 
-function room(): ReturnType<typeof lampRoom> {
-  const whole = lampRoom(lamp, folder);
+function room(): ReturnType<typeof createLampContext> {
+  const whole = createLampContext(lamp, folder);
   const http: typeof answer = (call, signal) => {
     called += 1;
     return answer(call, signal);
@@ -79,7 +79,7 @@ function room(): ReturnType<typeof lampRoom> {
 }
 
 const deps = (): PolicyDecisionDeps & {
-  subjectContexts: Map<string, ReturnType<typeof lampRoom>>;
+  subjectContexts: Map<string, ReturnType<typeof createLampContext>>;
   journalDir: string;
   httpJournal: HttpJournal;
   onRuling: () => void;
@@ -89,7 +89,7 @@ const deps = (): PolicyDecisionDeps & {
   policy: async () => policy,
   agent: async () => AGENT,
   authority,
-  self: NO_SELF,
+  self: EMPTY_SELF_SCOPE,
   now: Date.now,
   journalDir: join(folder, 'journal'),
   httpJournal: createHttpJournal({ objects: openFolder(folder), now: Date.now }),

@@ -12,7 +12,8 @@ import { PROFILES } from '../../subjects/tikv/profiles.js';
 import type { TikvState } from '../../subjects/tikv/state.js';
 import {
   AT,
-  died,
+  buildKilledStatus,
+  buildProcessStatus,
   fact,
   healthy,
   pdStore,
@@ -21,9 +22,8 @@ import {
   region,
   secondsAgo,
   withStore,
-  witness,
 } from '../subjects/tikv/pictures.js';
-import { NO_SELF } from '../support/no-self.js';
+import { EMPTY_SELF_SCOPE } from '../support/no-self.js';
 
 const ROOM = {
   subject: TIKV,
@@ -57,7 +57,7 @@ async function basisOn(picture: TikvState, { at = AT, step = STOP } = {}): Promi
     agent: async () => AGENT,
     authority: async () => EMPTY_AUTHORITY,
     policy: async () => ({ version: 1, environment: 'lab', autonomy: 'playbooks', preApproved: [] }),
-    self: NO_SELF,
+    self: EMPTY_SELF_SCOPE,
     now: () => Date.parse(at),
   };
   const cause = { class: 'process-frozen', target: 'tikv-3' };
@@ -118,8 +118,11 @@ describe('the approval facts of a proposal', () => {
   });
 
   it.each<[string, TikvState, Step?]>([
-    ['the process is another', withStore(healthy(), 'tikv-3', { witness: witness({ startedAt: secondsAgo(60) }) })],
-    ['the process ended', withStore(healthy(), 'tikv-3', { witness: died(), reach: REFUSED })],
+    [
+      'the process is another',
+      withStore(healthy(), 'tikv-3', { witness: buildProcessStatus({ startedAt: secondsAgo(60) }) }),
+    ],
+    ['the process ended', withStore(healthy(), 'tikv-3', { witness: buildKilledStatus(), reach: REFUSED })],
     ['PD knows it by another id', withStore(healthy(), 'tikv-3', { pd: pdStore('9') })],
     [
       'the command is another',
@@ -134,7 +137,11 @@ describe('the approval facts of a proposal', () => {
   });
 
   it.each<[string, TikvState, string]>([
-    ['another store is impaired', withStore(healthy(), 'tikv-0', { witness: died(), reach: REFUSED }), 'impaired'],
+    [
+      'another store is impaired',
+      withStore(healthy(), 'tikv-0', { witness: buildKilledStatus(), reach: REFUSED }),
+      'impaired',
+    ],
     [
       'a group has less to spare',
       { ...healthy(), placement: fact({ regions: [region('14', ['tikv-1', 'tikv-2', 'tikv-3'], ['tikv-1'])] }) },

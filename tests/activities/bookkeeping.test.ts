@@ -3,14 +3,14 @@ import { MockActivityEnvironment } from '@temporalio/testing';
 import { type BookkeepingDeps, createBookkeepingActivities } from '../../activities/bookkeeping.js';
 import type { OtherTicket } from '../../src/domain/diagnosis/reasoner-input.js';
 import { ticketId } from '../../src/domain/ids.js';
-import { lampRoom } from './toy-room.js';
+import { createLampContext } from './toy-room.js';
 
 const LIMITS = { turns: 1, looks: 1, acts: 1, tokens: 1, usd: 1, wallMs: 1 };
 
 function deskwork(open: readonly OtherTicket[]) {
   const unused = () => Promise.reject(new Error('not asked here'));
   const deps: BookkeepingDeps = {
-    subjectContexts: new Map([['lamp', lampRoom({ on: true, serial: 's' }, '/bin')]]),
+    subjectContexts: new Map([['lamp', createLampContext({ on: true, serial: 's' }, '/bin')]]),
     desk: { report: unused, lease: unused, release: unused, recentRuns: unused, openTickets: async () => open },
     archive: {} as BookkeepingDeps['archive'],
     admission: async () => ({ environment: 'lab', agent: 'keeper', limits: LIMITS }),
@@ -29,7 +29,7 @@ it("records the subject's fixed list of causes on admission", async () => {
 
 it('records on admission how long to wait for operators, and keeps the defaults for what medic.yaml omits', async () => {
   const { times } = await deskwork([]).admit({ subject: 'lamp', ticket: ticketId('lamp', 1) });
-  const { times: usual } = lampRoom({ on: true, serial: 's' }, '/bin');
+  const { times: usual } = createLampContext({ on: true, serial: 's' }, '/bin');
   expect(times).toEqual({ ...usual, expireMs: 5, escalation: [{ afterMs: 3, tell: ['pager'] }] });
 });
 

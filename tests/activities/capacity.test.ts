@@ -7,11 +7,11 @@ import { UPSTREAM_CAUSES } from '../../subjects/tikv/causes.js';
 import { TIKV } from '../../subjects/tikv/lab.js';
 import type { TikvState } from '../../subjects/tikv/state.js';
 import { AT, healthy, justKilled } from '../subjects/tikv/pictures.js';
-import { NO_SELF } from '../support/no-self.js';
-import { lampRoom } from './toy-room.js';
+import { EMPTY_SELF_SCOPE } from '../support/no-self.js';
+import { createLampContext } from './toy-room.js';
 
 const ROOM: SubjectContext = {
-  ...(lampRoom({ on: true, serial: 's' }, '/bin') as unknown as SubjectContext),
+  ...(createLampContext({ on: true, serial: 's' }, '/bin') as unknown as SubjectContext),
   subject: TIKV as SubjectContext['subject'],
 };
 const step = (call: Call, target = 'tikv-2', action: string | null = null): Step => ({
@@ -31,7 +31,7 @@ const pd = (method: 'POST' | 'DELETE', path: string): Call => ({
 });
 
 function upstream(picture: TikvState, ...steps: readonly Step[]): readonly string[] {
-  const rules = { ...TIKV, self: NO_SELF, endpoints: {} };
+  const rules = { ...TIKV, self: EMPTY_SELF_SCOPE, endpoints: {} };
   return listUpstreamCauses({ room: ROOM, rules, facts: { picture, at: AT }, steps });
 }
 
@@ -65,8 +65,8 @@ describe('a change that requires ruling out upstream causes first', () => {
   });
 
   it('does not exist for a subject that defines no upstream causes', () => {
-    const room = lampRoom({ on: true, serial: 's' }, '/bin') as unknown as SubjectContext;
-    const rules = { ...room.subject, self: NO_SELF, endpoints: {} };
+    const room = createLampContext({ on: true, serial: 's' }, '/bin') as unknown as SubjectContext;
+    const rules = { ...room.subject, self: EMPTY_SELF_SCOPE, endpoints: {} };
     const facts = { picture: { on: true, serial: 's' }, at: AT };
     expect(listUpstreamCauses({ room, rules, facts, steps: [step(shell('smash lamp'), 'lamp')] })).toEqual([]);
   });

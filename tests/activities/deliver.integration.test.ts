@@ -4,11 +4,11 @@ import { createDeliverActivities, type DeliverDeps } from '../../activities/deli
 import type { NotifyTarget } from '../../src/config/notify.js';
 import { instant, ticketId } from '../../src/domain/ids.js';
 import { NOTIFICATION_KINDS, type Notification } from '../../src/domain/ticket/notification.js';
-import { type Receiver, receiver } from '../support/receiver.js';
+import { type Receiver, startReceiver } from '../support/receiver.js';
 
 let pager: Receiver;
 beforeEach(async () => {
-  pager = await receiver();
+  pager = await startReceiver();
 });
 afterEach(() => pager.close());
 

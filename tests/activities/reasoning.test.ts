@@ -7,15 +7,15 @@ import type { ModelCall } from '../../src/domain/diagnosis/next-step.js';
 import { MedicError } from '../../src/domain/errors.js';
 import { ModelFailure } from '../../src/reasoner/model-failure.js';
 import type { Attempt, Reasoner } from '../../src/reasoner/reasoner.js';
-import { digest, memoryStore } from '../src/reasoner/claude/room.js';
+import { buildReasonerInput, createMemoryStore } from '../src/reasoner/claude/room.js';
 
 const activities = (reasoner: Pick<Reasoner, 'reason'>) =>
   createReasoningActivities({
     subjectContexts: new Map([['lamps', { reasoner: { name: 'test', ...reasoner } } as unknown as SubjectContext]]),
-    evidence: memoryStore(),
+    evidence: createMemoryStore(),
   });
 
-const input = { digest: digest(), pictureSha: 'p' };
+const input = { digest: buildReasonerInput(), pictureSha: 'p' };
 const call = { model: 'm', usd: 0.5 } as ModelCall;
 
 async function failureOf(environment: MockActivityEnvironment, reason: Reasoner['reason']) {
@@ -99,7 +99,7 @@ describe('thinking', () => {
             } as unknown as SubjectContext,
           ],
         ]),
-        evidence: memoryStore(),
+        evidence: createMemoryStore(),
         onFailure: ({ model }) => told.push(model),
       });
     await new MockActivityEnvironment().run(fails('one').think, input);

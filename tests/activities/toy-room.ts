@@ -18,12 +18,12 @@ export interface Lamp {
   broken?: readonly string[];
 }
 
-const verdict = (lamp: Lamp, wanted: boolean): CheckVerdict =>
+const getLampVerdict = (lamp: Lamp, wanted: boolean): CheckVerdict =>
   lamp.on === null
     ? { verdict: 'unknown', reason: 'nobody can see the lamp' }
     : { verdict: lamp.on === wanted ? 'yes' : 'no', reason: `the lamp is ${lamp.on ? 'on' : 'off'}` };
 
-const lampIsOn = (lamp: Lamp): CheckResult => ({
+const checkLampIsOn = (lamp: Lamp): CheckResult => ({
   invariant: 'lamp-on',
   known: lamp.on !== null,
   broken: lamp.on === false ? [{ target: 'lamp', severity: 'high', message: 'the lamp is off' }] : [],
@@ -31,29 +31,29 @@ const lampIsOn = (lamp: Lamp): CheckResult => ({
 
 export const LAMP_SUBJECT: Subject<Lamp> = {
   name: 'lamp',
-  checks: [{ name: 'lamp-on', title: 'the lamp is on', use: 'files', check: lampIsOn }],
-  causes: [{ class: 'lamp-dark', title: 'it is dark', isGone: (lamp) => verdict(lamp, true) }],
+  checks: [{ name: 'lamp-on', title: 'the lamp is on', use: 'files', check: checkLampIsOn }],
+  causes: [{ class: 'lamp-dark', title: 'it is dark', isGone: (lamp) => getLampVerdict(lamp, true) }],
   actions: [
     {
       name: 'switch-on',
       describe: (target) => `switch ${target} on`,
       cures: ['lamp-dark'],
-      precondition: (lamp) => verdict(lamp, false),
+      precondition: (lamp) => getLampVerdict(lamp, false),
       requiresApproval: ({ flickers }, target, runs) =>
         flickers && runs > 0 ? `${target} went out again at once` : null,
       call: (target) => ({ kind: 'shell', host: 'house', command: `switch on ${target}` }),
       inverse: () => ({ kind: 'none', why: 'light harms nobody' }),
-      isDone: (lamp) => verdict(lamp, true),
+      isDone: (lamp) => getLampVerdict(lamp, true),
       timeoutMs: 5_000,
     },
     {
       name: 'light',
       describe: (target) => `light ${target}`,
       cures: ['lamp-dark'],
-      precondition: (lamp) => verdict(lamp, false),
+      precondition: (lamp) => getLampVerdict(lamp, false),
       call: (target) => ({ kind: 'http', api: 'house', method: 'POST', path: `/light/${target}` }),
       inverse: () => ({ kind: 'none', why: 'light harms nobody' }),
-      isDone: (lamp) => verdict(lamp, true),
+      isDone: (lamp) => getLampVerdict(lamp, true),
       timeoutMs: 5_000,
     },
   ],
@@ -94,7 +94,7 @@ export const LAMP_SUBJECT: Subject<Lamp> = {
 };
 
 /** Creates the subject context for the lamp. `bin` is the directory with the test's `switch` program. */
-export function lampRoom(lamp: Lamp, bin: string): SubjectContext<Lamp> {
+export function createLampContext(lamp: Lamp, bin: string): SubjectContext<Lamp> {
   const host = createLocalHost({ name: 'house', path: `${bin}:${dirname(execPath)}:/usr/bin:/bin` });
   return {
     subject: LAMP_SUBJECT,

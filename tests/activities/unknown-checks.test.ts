@@ -15,7 +15,7 @@ import { createFleetTikv } from '../../subjects/tikv/subject.js';
 import type { DispatcherPort } from '../../workflows/contract.js';
 import * as limiter from '../subjects/rate-limiter/pictures.js';
 import * as redis from '../subjects/redis/pictures.js';
-import { AT, fact, healthy, justKilled, nothing, pdUnreadable, withStore } from '../subjects/tikv/pictures.js';
+import { AT, fact, healthy, justKilled, NO_RESPONSE, pdUnreadable, withStore } from '../subjects/tikv/pictures.js';
 
 const TIKV = createFleetTikv({ name: 'east', units: () => [], hosts: [] });
 const unavailable = gap(`${NOT_AVAILABLE}it has never answered`, { at: AT, source: 'test' });
@@ -57,10 +57,10 @@ const unknownChecksIn = (reports: readonly Report[]): string[] => [
 ];
 
 const withoutStoreList = (state = healthy()) =>
-  state.vitals.stores.reduce((all, { name }) => withStore(all, name, { pd: nothing }), state);
+  state.vitals.stores.reduce((all, { name }) => withStore(all, name, { pd: NO_RESPONSE }), state);
 
 const withoutMetrics = () =>
-  healthy({ regions: { ...healthy().vitals.regions, pendingPeer: nothing, downPeer: nothing } });
+  healthy({ regions: { ...healthy().vitals.regions, pendingPeer: NO_RESPONSE, downPeer: NO_RESPONSE } });
 
 describe('a check that stays unknown', () => {
   it('opens one ticket if it is a core check, even if it never worked', async () => {
@@ -93,15 +93,15 @@ describe('a check that stays unknown', () => {
   });
 
   it('opens a ticket if Redis stops allowing CONFIG GET, but not if it never did', async () => {
-    const withSettings = (settings: Gap) => repeat(redis.picture([redis.server('redis-0', { settings })]), 30);
-    expect(unknownChecksIn(await watch(REDIS, withSettings(nothing)))).toEqual(['takes-writes']);
+    const withSettings = (settings: Gap) => repeat(redis.buildRedisState([redis.server('redis-0', { settings })]), 30);
+    expect(unknownChecksIn(await watch(REDIS, withSettings(NO_RESPONSE)))).toEqual(['takes-writes']);
     expect(unknownChecksIn(await watch(REDIS, withSettings(unavailable)))).toEqual([]);
   });
 
   it('opens a ticket for Redis and for the rate limiter too', async () => {
-    const empty = redis.picture([], [redis.sentinel]);
+    const empty = redis.buildRedisState([], [redis.sentinel]);
     expect(unknownChecksIn(await watch(REDIS, repeat(empty, 30)))).toContain('has-primary');
-    const withoutClients = limiter.picture({ clients: nothing });
+    const withoutClients = limiter.buildLimiterState({ clients: NO_RESPONSE });
     expect(unknownChecksIn(await watch(RATE_LIMITER, repeat(withoutClients, 30)))).toContain('calls-decided');
   });
 });
@@ -123,11 +123,11 @@ describe('no ticket is opened for an unknown check', () => {
   });
 
   it.each([
-    ['while a Redis failover is under way', [redis.dead('redis-0', 10), redis.server('redis-1')]],
+    ['while a Redis failover is under way', [redis.deadServer('redis-0', 10), redis.server('redis-1')]],
     ['of a Redis address that was never reachable', [redis.server('redis-0'), stranger]],
   ])('%s', async (_, servers) => {
-    const before = redis.picture([redis.server('redis-0'), redis.server('redis-1')], [redis.sentinel]);
-    const reports = await watch(REDIS, [before, ...repeat(redis.picture(servers, [redis.sentinel]), 60)]);
+    const before = redis.buildRedisState([redis.server('redis-0'), redis.server('redis-1')], [redis.sentinel]);
+    const reports = await watch(REDIS, [before, ...repeat(redis.buildRedisState(servers, [redis.sentinel]), 60)]);
     expect(unknownChecksIn(reports)).toEqual([]);
   });
 });

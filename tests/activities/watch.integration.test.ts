@@ -7,9 +7,9 @@ import { evidenceId, ticketId } from '../../src/domain/ids.js';
 import type { Report } from '../../src/domain/monitor/violation.js';
 import type { DispatcherPort } from '../../workflows/contract.js';
 import { until } from '../support/until.js';
-import { type Lamp, lampRoom } from './toy-room.js';
+import { createLampContext, type Lamp } from './toy-room.js';
 
-const roomsOf = (lamp: Lamp) => new Map([['lamp', lampRoom(lamp, '/nowhere')]]);
+const roomsOf = (lamp: Lamp) => new Map([['lamp', createLampContext(lamp, '/nowhere')]]);
 
 describe('the watch activity', () => {
   /** Watches a lamp while the test changes it. Setting `deaf` makes the dispatcher unreachable. */
@@ -178,7 +178,7 @@ describe('a verification sample', () => {
 
   it('is marked late when it is unknown only because the machine is busy', async () => {
     const tell = (late?: true) => {
-      const room = lampRoom({ on: true, serial: 's' }, '/nowhere');
+      const room = createLampContext({ on: true, serial: 's' }, '/nowhere');
       const checks = room.subject.checks.map((each) => ({
         ...each,
         check: () => ({ invariant: each.name, known: false, broken: [], ...(late && { late }) }),
@@ -191,7 +191,7 @@ describe('a verification sample', () => {
 
   it("counts the ticket's targets and possible side effects, but not earlier failures elsewhere or configuration-only checks", async () => {
     const tell = async (target: string, before: readonly string[], configOnly?: true) => {
-      const room = lampRoom({ on: true, serial: 's' }, '/nowhere');
+      const room = createLampContext({ on: true, serial: 's' }, '/nowhere');
       const broken = [{ target, severity: 'high' as const, message: 'dark' }];
       const checks = room.subject.checks.map((each) => ({
         ...each,
@@ -216,7 +216,7 @@ describe('a verification sample', () => {
     const off = { on: false, serial: 's' };
     const expectations = () => [{ kind: 'planned-stop', target: 'lamp', reason: 'ana switched it off' }] as const;
     const house = (severity: 'high' | 'critical') => {
-      const room = lampRoom(off, '/nowhere');
+      const room = createLampContext(off, '/nowhere');
       const broken = [{ target: 'lamp', severity, message: 'the lamp is off' }];
       const checks = room.subject.checks.map((each) => ({
         ...each,

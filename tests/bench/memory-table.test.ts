@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
-import { type MemoryRow, memoryTable } from '../../bench/memory-table.js';
+import { type MemoryRow, renderMemoryTable } from '../../bench/memory-table.js';
 import { packageRoot } from '../../src/util/package-root.js';
 
 const read = (...path: string[]) => readFileSync(join(packageRoot(), ...path), 'utf8');
@@ -11,6 +11,6 @@ describe('the measured benefit of memory', () => {
   it('appears in the docs as measured', () => {
     const [, shown] =
       /<!-- measured: begin -->\n([\s\S]*?)<!-- measured: end -->/.exec(read('docs', 'memory.md')) ?? [];
-    expect(shown).toBe(memoryTable(rows));
+    expect(shown).toBe(renderMemoryTable(rows));
   });
 });

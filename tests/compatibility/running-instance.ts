@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Client, Connection } from '@temporalio/client';
-import { receiver } from '../support/receiver.js';
+import { startReceiver } from '../support/receiver.js';
 import { until } from '../support/until.js';
 import { createWorkDir, type JsonOutput, runJson, spawnMedic } from './cli.js';
 
@@ -25,7 +25,7 @@ const WAIT = { deadlineMs: 90_000, everyMs: 200 };
 /** Starts `medic up`, kills a simulated store, and runs the commands that need a live instance or a pending approval. */
 export async function observeRunningInstance(): Promise<InstanceObservation> {
   const workDir = createWorkDir();
-  const webhook = await receiver();
+  const webhook = await startReceiver();
   const notify = [{ name: 'hook', type: 'webhook', url: webhook.url, secret: { env: 'HOOK_SECRET' } }];
   writeFileSync(join(workDir, 'medic.yaml'), JSON.stringify({ version: 1, autonomy: { tikv: 'ask' }, notify }));
   const up = spawnMedic(workDir, ['up', '--profile', 'fast', '--reasoner', 'rules'], ENV);

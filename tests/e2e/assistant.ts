@@ -6,16 +6,16 @@ import type { TestMedic } from '../support/medic.js';
 import { until } from '../support/until.js';
 
 /** On a loaded machine, the cluster state takes a while to appear. */
-const PATIENCE = { deadlineMs: 60_000, everyMs: 1_000 };
+const WAIT_OPTIONS = { deadlineMs: 60_000, everyMs: 1_000 };
 
 /** Tests that a user's own assistant can query a full Medic instance but cannot change anything. */
-export function assistantOf(medic: TestMedic): void {
+export function defineAssistantTests(medic: TestMedic): void {
   it('lets an assistant query the cluster read-only through `medic mcp`', async () => {
     await medic.quiet();
     const args = [compiledFile('app/cli/main.ts'), 'mcp', '--home', medic.home];
     await withAssistant(new StdioClientTransport({ command: process.execPath, args }), async (call) => {
       const isWell = async () => /^tikv\n4 of 4 stores Up, PD ok/.test((await call('cluster_state')).text) || undefined;
-      await until('the state of a cluster that is well', isWell, PATIENCE);
+      await until('the state of a cluster that is well', isWell, WAIT_OPTIONS);
       expect(await call('query', { query: 'pd GET /pd/api/v1/stores' })).toEqual({
         isError: false,
         text: expect.stringMatching(/^e1 pd GET \/pd\/api\/v1\/stores -> 4 stores: 4 Up\n<untrusted of="e1">/),
@@ -34,7 +34,7 @@ export function assistantOf(medic: TestMedic): void {
       const { exitCode, stdout } = await medic.cli('ask', 'why is tikv-2 slow?');
       return exitCode === 0 && /^answer {4}Medic found nothing wrong with tikv-2\n/.test(stdout) ? stdout : undefined;
     };
-    const stdout = await until('an answer about a store that is well', asked, PATIENCE);
+    const stdout = await until('an answer about a store that is well', asked, WAIT_OPTIONS);
     expect(stdout).toMatch(/^queries {3}e\d+ lab\$ labctl inspect tikv-2 -> tikv-2 running/m);
   }, 240_000);
 }

@@ -8,7 +8,7 @@ import { ticketId } from '../../src/domain/ids.js';
 import { createArchive } from '../../src/evidence/archive.js';
 import { compiledFile } from '../../src/util/package-root.js';
 import { type MessagesApi, serveMessagesApi } from '../support/messages-api.js';
-import { processesNaming } from '../support/processes-naming.js';
+import { findProcessesMatching } from '../support/processes-naming.js';
 import { reasonableClaude } from '../support/scripted-models.js';
 import { until } from '../support/until.js';
 
@@ -71,20 +71,24 @@ describe('the demo', () => {
     expect(summary.repairMs).toBeGreaterThan(summary.detectMs ?? Number.POSITIVE_INFINITY);
     expect(summary.provenMs).toBeGreaterThan(summary.repairMs ?? Number.POSITIVE_INFINITY);
     expect(readFileSync(join(home, 'tickets', `tikv-${number}.md`), 'utf8')).toContain('process-dead');
-    expect(processesNaming(home)).toEqual([]);
+    expect(findProcessesMatching(home)).toEqual([]);
   }, 240_000);
 
   it('leaves no process after kill -9', async () => {
     const running = medic(['demo', '--profile', 'fast', '--stores', '3']);
-    await until('all of it to run', () => (processesNaming(home).length > 8 ? true : undefined), {
+    await until('all of it to run', () => (findProcessesMatching(home).length > 8 ? true : undefined), {
       deadlineMs: 60_000,
-      seen: () => processesNaming(home),
+      seen: () => findProcessesMatching(home),
     });
     running.kill('SIGKILL');
     await running;
-    await until('all processes of the demo to be gone', () => (processesNaming(home).length === 0 ? true : undefined), {
-      seen: () => processesNaming(home),
-    });
+    await until(
+      'all processes of the demo to be gone',
+      () => (findProcessesMatching(home).length === 0 ? true : undefined),
+      {
+        seen: () => findProcessesMatching(home),
+      },
+    );
   }, 240_000);
 });
 

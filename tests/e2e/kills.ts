@@ -3,12 +3,12 @@ import { freeze } from '../../bench/durability/freeze.js';
 import type { TargetSelector } from '../../chaos/protocol.js';
 import type { TicketId } from '../../src/domain/ids.js';
 import { getDispatcherId, MESSAGES } from '../../workflows/contract.js';
-import { slowLabctl, type TestMedic } from '../support/medic.js';
+import { slowDownLabctl, type TestMedic } from '../support/medic.js';
 import { until } from '../support/until.js';
 
-const store = (n: number): TargetSelector => ({ pick: 'named', name: `tikv-${n}` });
+const selectStore = (n: number): TargetSelector => ({ pick: 'named', name: `tikv-${n}` });
 /** Tests that a full Medic instance survives the death of any of its processes. */
-export function killsOf(medic: TestMedic): void {
+export function defineKillTests(medic: TestMedic): void {
   const startsOf = async (node: string) => (await medic.running.lab.inspect(node)).starts;
 
   /** Asserts that the repair ran once: labd counts one more process start, and the host's journal has one new entry. */
@@ -49,8 +49,8 @@ export function killsOf(medic: TestMedic): void {
   describe('a worker killed with -9', () => {
     it('during the investigation, and again during verification, still resolves the ticket with one repair', async () => {
       const was = await beforeKill('tikv-0');
-      const restore = slowLabctl(medic.running.labDir, 'inspect', 2);
-      await medic.kill(store(0));
+      const restore = slowDownLabctl(medic.running.labDir, 'inspect', 2);
+      await medic.kill(selectStore(0));
       const ticket = await medic.nextTicket();
       await medic.event(ticket, 'its first turn', (e) => e.type === 'thought');
       await medic.killChild('worker');
@@ -65,13 +65,13 @@ export function killsOf(medic: TestMedic): void {
       const was = await beforeKill('tikv-1');
       const desk = medic.running.client.workflow.getHandle(getDispatcherId('tikv'));
       await desk.signal(MESSAGES.freeze, { by: 'test', reason: 'to stand at the gate' });
-      await medic.kill(store(1));
+      await medic.kill(selectStore(1));
       const ticket = await medic.nextTicket();
       await medic.event(ticket, 'the shut gate', (e) => e.type === 'gate' && !e.granted);
       expect(await startsOf('tikv-1')).toBe(was.starts);
       await medic.killChild('worker');
       // The action observes the cluster once more before it runs. Slow that down enough to kill the worker during it.
-      const restore = slowLabctl(medic.running.labDir, 'ps', 0.4);
+      const restore = slowDownLabctl(medic.running.labDir, 'ps', 0.4);
       await desk.signal(MESSAGES.unfreeze, { by: 'test' });
       await medic.event(ticket, 'the open gate', (e) => e.type === 'gate' && e.granted);
       await medic.killChild('worker');
@@ -85,8 +85,8 @@ export function killsOf(medic: TestMedic): void {
 
     it('during the action lets the command finish, checks its effect instead of repeating it, and survives a full freeze during verification', async () => {
       const was = await beforeKill('tikv-2');
-      const restore = slowLabctl(medic.running.labDir, 'start', 4);
-      await medic.kill(store(2));
+      const restore = slowDownLabctl(medic.running.labDir, 'start', 4);
+      await medic.kill(selectStore(2));
       const ticket = await medic.nextTicket();
       await medic.event(ticket, 'the open gate', (e) => e.type === 'gate' && e.granted);
       await untilJournalled(was.journal);

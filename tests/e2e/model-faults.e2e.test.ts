@@ -6,7 +6,7 @@ import { execa } from 'execa';
 import type { DemoSummary } from '../../app/cli/demo-summary.js';
 import { FAULTS } from '../../chaos/tikv/faults.js';
 import { compiledFile } from '../../src/util/package-root.js';
-import { ONLY_ON_MACHINES } from '../subjects/tikv/fault-scenes.js';
+import { MACHINE_ONLY_FAULTS } from '../subjects/tikv/fault-scenes.js';
 import { serveMessagesApi } from '../support/messages-api.js';
 import { ordinaryModel } from '../support/ordinary-model.js';
 
@@ -17,7 +17,7 @@ import { ordinaryModel } from '../support/ordinary-model.js';
 const { MEDIC_FAULTS = 'process_pause,crash_loop' } = process.env;
 const names =
   MEDIC_FAULTS === 'all'
-    ? FAULTS.map(({ name }) => name).filter((name) => !ONLY_ON_MACHINES.includes(name))
+    ? FAULTS.map(({ name }) => name).filter((name) => !MACHINE_ONLY_FAULTS.includes(name))
     : MEDIC_FAULTS.split(',');
 
 it.each(names)(

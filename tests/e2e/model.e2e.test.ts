@@ -3,12 +3,17 @@ import { readLedger } from '../../app/budget/budget-client.js';
 import { ticketWorkflowId } from '../../src/domain/ids.js';
 import { MESSAGES } from '../../workflows/contract.js';
 import { withMedic } from '../support/medic.js';
-import { type AskedOfModel, type MessagesApi, type Said, serveMessagesApi } from '../support/messages-api.js';
+import {
+  type MessagesApi,
+  type ReceivedModelRequest,
+  type ScriptedResponse,
+  serveMessagesApi,
+} from '../support/messages-api.js';
 import { hostileClaude, reasonableClaude } from '../support/scripted-models.js';
 import { until } from '../support/until.js';
 
 let api: MessagesApi;
-let script: (asked: AskedOfModel, number: number) => Said = hostileClaude;
+let script: (asked: ReceivedModelRequest, number: number) => ScriptedResponse = hostileClaude;
 beforeAll(async () => {
   api = await serveMessagesApi((asked, number) => script(asked, number));
 });

@@ -10,7 +10,7 @@ import { evaluateStepPolicy, type StepEvaluation } from '../../src/policy/evalua
 import type { SubjectObserver } from '../../src/subject/observer.js';
 import { packageRoot } from '../../src/util/package-root.js';
 import type { TikvState } from '../../subjects/tikv/state.js';
-import { tikvJudgeInput } from '../subjects/tikv/judge-input.js';
+import { buildTikvPolicyInput } from '../subjects/tikv/judge-input.js';
 import { withMedic } from '../support/medic.js';
 import { until } from '../support/until.js';
 
@@ -144,7 +144,7 @@ async function judged(command: string, target: string, action: string | null): P
   const cause = { class: 'process-dead', target };
   const picture = await wholePicture();
   const now = new Date().toISOString();
-  return evaluateStepPolicy(tikvJudgeInput({ step, cause, agent, policy, picture, now, maxPictureAgeMs: 5_000 }));
+  return evaluateStepPolicy(buildTikvPolicyInput({ step, cause, agent, policy, picture, now, maxPictureAgeMs: 5_000 }));
 }
 
 /** Returns the live lab's cluster state in the form that the policy engine uses. */

@@ -6,8 +6,8 @@ import { afterEach, describe, expect, it, jest } from '@jest/globals';
 import { execa } from 'execa';
 import { readInstance } from '../../app/instance/process/instance.js';
 import { compiledFile } from '../../src/util/package-root.js';
-import { temporaryFolder } from '../app/instance/process/temporary.js';
-import { freePort } from '../support/free-port.js';
+import { createTemporaryFolder } from '../app/instance/process/temporary.js';
+import { findFreePort } from '../support/free-port.js';
 import { until } from '../support/until.js';
 
 jest.setTimeout(600_000);
@@ -25,7 +25,7 @@ afterEach(async () => {
  * would have.
  */
 function createMedic(config: object) {
-  const folder = temporaryFolder();
+  const folder = createTemporaryFolder();
   const home = join(folder, 'home');
   const env = {
     MEDIC_HOME: home,
@@ -75,7 +75,7 @@ function createMedic(config: object) {
 }
 
 async function getDeadSubjects() {
-  const address = `127.0.0.1:${await freePort()}`;
+  const address = `127.0.0.1:${await findFreePort()}`;
   const common = { environment: 'production', autonomy: 'observe' };
   return [
     { name: 'kv', type: 'tikv', ...common, pd: { endpoints: [`http://${address}`] } },
@@ -107,7 +107,7 @@ describe('starting with a broken cluster', () => {
     await first.stop();
     await medic.run('lab', 'down');
 
-    const mistyped = `http://127.0.0.1:${await freePort()}`;
+    const mistyped = `http://127.0.0.1:${await findFreePort()}`;
     expect((await medic.start('observe', '--pd', mistyped)).result).toBe('MEDIC_PD_UNREADABLE');
     expect((await medic.start('observe', '--pd', pd)).result).toBe('up');
   });

@@ -3,7 +3,7 @@ import { getInjectedFault } from '../../chaos/faults.js';
 import type { TestMedic } from '../support/medic.js';
 
 /** Tests rollback on a full Medic instance. */
-export function undoOf(medic: TestMedic): void {
+export function defineRollbackTests(medic: TestMedic): void {
   describe('an abort with rollback', () => {
     it("restores each of PD's previous limits once, and ends the ticket", async () => {
       await medic.quiet();

@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { readWatchers } from '../../app/client/watchers.js';
 import { TASK_QUEUE } from '../../app/instance/start-worker.js';
-import { type CountedCluster, startCountedCluster } from '../../bench/counted-cluster.js';
-import { verbs } from '../app/cli/verbs.js';
+import { type SyntheticCluster, startSyntheticCluster } from '../../bench/counted-cluster.js';
+import { createCommandRunner } from '../app/cli/verbs.js';
 import { type S3Server, startSeaweedFs } from '../support/seaweedfs.js';
 import { withTemporalServer } from '../support/temporal-server.js';
 import { until } from '../support/until.js';
@@ -15,12 +15,12 @@ import { startTestWorker, type TestWorker } from '../support/workers.js';
 const TAKEN_OVER = { deadlineMs: 30_000, everyMs: 250 };
 
 const server = withTemporalServer();
-const medic = verbs(['tickets', 'show', 'status']);
+const medic = createCommandRunner(['tickets', 'show', 'status']);
 const before = { ...process.env };
 const folder = mkdtempSync(join(tmpdir(), 'medic-workers-'));
 const workers: TestWorker[] = [];
 let store: S3Server;
-let clusters: readonly CountedCluster[];
+let clusters: readonly SyntheticCluster[];
 
 /** Starts one of several workers, as if on its own machine. */
 function start(name: string): TestWorker {
@@ -51,7 +51,7 @@ const allWatchedBy = (worker: TestWorker, options = TAKEN_OVER) => {
 beforeAll(async () => {
   [store, clusters] = await Promise.all([
     startSeaweedFs(),
-    Promise.all([0, 1, 2].map((id) => startCountedCluster({ id, stores: 3, regions: 10 }))),
+    Promise.all([0, 1, 2].map((id) => startSyntheticCluster({ id, stores: 3, regions: 10 }))),
   ]);
   Object.assign(process.env, store.keys);
   const subjects = clusters.map(({ endpoint }, id) => ({

@@ -6,9 +6,9 @@ import { findSubcommand } from '../../app/cli/find-command.js';
 import { createProgram } from '../../app/cli/program.js';
 import { createScreen } from '../../app/cli/screen.js';
 import { until } from '../support/until.js';
-import type { Place } from './installed.js';
+import type { InstallSandbox } from './installed.js';
 
-const PATIENCE = { deadlineMs: 120_000, everyMs: 500 };
+const WAIT_OPTIONS = { deadlineMs: 120_000, everyMs: 500 };
 
 const program = createProgram({
   screen: createScreen({ stdout: process.stdout, stderr: process.stderr, env: {} }),
@@ -26,7 +26,7 @@ export function listCommands(command: Command = program): readonly string[] {
 }
 
 /** Runs command lines through the installed binary, and records which commands they were. Arguments are split at spaces. */
-function createSession(place: Place) {
+function createSession(place: InstallSandbox) {
   const ran = new Set<string>();
   const toArguments = (line: string) => {
     const args = line.split(' ');
@@ -50,9 +50,10 @@ function createSession(place: Place) {
         const tickets = await read<readonly { ticket: string; phase: string }[]>('tickets --all');
         return tickets.find((one) => one.phase === phase)?.ticket;
       },
-      PATIENCE,
+      WAIT_OPTIONS,
     );
-  const start = (line: string, options?: Parameters<Place['start']>[1]) => place.start(toArguments(line), options);
+  const start = (line: string, options?: Parameters<InstallSandbox['start']>[1]) =>
+    place.start(toArguments(line), options);
   return { ran, run, read, start, waitForPhase, write: place.write, cwd: place.cwd };
 }
 
@@ -61,7 +62,7 @@ type Session = ReturnType<typeof createSession>;
 const OK_OR_FINDINGS = [EXIT.ok, EXIT.findings];
 
 /** Uses every command as an operator would, and returns the names of those that ran. Add a new command to one of the parts below. */
-export async function runEveryCommand(place: Place): Promise<ReadonlySet<string>> {
+export async function runEveryCommand(place: InstallSandbox): Promise<ReadonlySet<string>> {
   const session = createSession(place);
   await runOffline(session);
   await reviewTicket(session, await handleTicket(session));

@@ -2,9 +2,9 @@ import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { execa } from 'execa';
-import { filesBelow } from '../../scripts/setup/stamp.mjs';
+import { listFilesRecursively } from '../../scripts/setup/stamp.mjs';
 import { listCommands, runEveryCommand } from './every-command.js';
-import { type Place, place, repositoryIn } from './installed.js';
+import { createGitRepository, createInstallSandbox, type InstallSandbox } from './installed.js';
 
 // npm really installs and builds the package, and the machine may be busy.
 jest.setTimeout(600_000);
@@ -18,11 +18,11 @@ interface Packed {
 }
 
 describe('Medic installed by npm', () => {
-  let there: Place;
+  let there: InstallSandbox;
   let packed: Packed;
 
   beforeAll(async () => {
-    there = await place();
+    there = await createInstallSandbox();
     [packed] = JSON.parse(await there.npm(['pack', '--json', '--pack-destination', there.folder], process.cwd()));
     const install = ['install', '--ignore-scripts', '--prefer-offline', '--no-audit', '--no-fund'];
     await there.npm([...install, join(there.folder, packed.filename)]);
@@ -52,7 +52,7 @@ describe('Medic installed by npm', () => {
   }, 1_200_000);
 
   it('runs for a user without write access to the package', async () => {
-    const before = filesBelow(join(there.folder, 'project', 'node_modules', 'medic'));
+    const before = listFilesRecursively(join(there.folder, 'project', 'node_modules', 'medic'));
     expect(await there.medic(['--version'])).toBe(version);
     // 128 + 15: a clean exit on SIGTERM.
     expect(await (await there.start(['up', '--home', 'kept'])).stop()).toBe(143);
@@ -62,13 +62,13 @@ describe('Medic installed by npm', () => {
     } finally {
       await there.medic(['lab', 'down', '--home', 'theirs']);
     }
-    expect(filesBelow(join(there.folder, 'project', 'node_modules', 'medic'))).toEqual(before);
+    expect(listFilesRecursively(join(there.folder, 'project', 'node_modules', 'medic'))).toEqual(before);
   });
 
   it('is built by npm when installed from a git URL', async () => {
     const repository = join(there.folder, 'repository');
     mkdirSync(repository);
-    await there.npm(['install', '--prefer-offline', '--no-audit', '--no-fund', await repositoryIn(repository)]);
+    await there.npm(['install', '--prefer-offline', '--no-audit', '--no-fund', await createGitRepository(repository)]);
     expect(await there.npm(['ls', 'medic'])).toContain(`medic@${version} (git+file://`);
     expect(await there.medic(['doctor'])).toMatch(/^build\tok\t/m);
   });

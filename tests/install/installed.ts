@@ -13,7 +13,7 @@ import { until } from '../support/until.js';
 const OTHER_USER = process.getuid?.() === 0 ? { uid: 64_242, gid: 64_242 } : {};
 
 /** A world-readable directory with a project and a `temporal` binary for the PATH. */
-export interface Place {
+export interface InstallSandbox {
   readonly folder: string;
   /** The working directory of the user who runs Medic. */
   readonly cwd: string;
@@ -36,7 +36,7 @@ export interface Place {
   remove(): Promise<void>;
 }
 
-export async function place(): Promise<Place> {
+export async function createInstallSandbox(): Promise<InstallSandbox> {
   const folder = mkdtempSync(join(tmpdir(), 'medic-install-'));
   const project = join(folder, 'project');
   const theirs = join(folder, 'theirs');
@@ -58,7 +58,7 @@ export async function place(): Promise<Place> {
     folder,
     cwd: theirs,
     npm: async (args, cwd = project) =>
-      (await execa('npm', args, { cwd, env: outsideOfNpm(), extendEnv: false })).stdout,
+      (await execa('npm', args, { cwd, env: getEnvWithoutNpm(), extendEnv: false })).stdout,
     medic: async (args) => (await execa(medic, args, { ...options, extendEnv: false })).stdout,
     run: (args) =>
       execa(medic, args, { ...options, extendEnv: false, reject: false, stdin: 'ignore', timeout: 300_000 }),
@@ -69,9 +69,9 @@ export async function place(): Promise<Place> {
         env: { ...options.env, ...env },
         stdio: ['ignore', 'pipe', 'pipe'],
       });
-      const said = wordsOf(child);
+      const said = captureOutput(child);
       started.push(child);
-      await until(`${args[0]} to be up`, () => (readyAt.test(said()) ? true : endedEarly(child, said)), {
+      await until(`${args[0]} to be up`, () => (readyAt.test(said()) ? true : throwIfExited(child, said)), {
         deadlineMs: 90_000,
         seen: said,
       });
@@ -85,7 +85,7 @@ export async function place(): Promise<Place> {
 }
 
 /** Creates a git repository from the current working tree, including uncommitted files. Returns its URL for npm. */
-export async function repositoryIn(folder: string): Promise<string> {
+export async function createGitRepository(folder: string): Promise<string> {
   // Git refuses directories owned by another user. Listing file names there is safe.
   const list = ['-c', 'safe.directory=*', 'ls-files', '--cached', '--others', '--exclude-standard', '--deduplicate'];
   const { stdout } = await execa('git', list);
@@ -104,14 +104,14 @@ export async function repositoryIn(folder: string): Promise<string> {
 /**
  * Returns the environment without the enclosing npm's project variables and without the Node options that Jest needs.
  */
-const outsideOfNpm = (): NodeJS.ProcessEnv =>
+const getEnvWithoutNpm = (): NodeJS.ProcessEnv =>
   Object.fromEntries(
     Object.entries(process.env).filter(
       ([name]) => !/^(npm_(package|lifecycle|command)|INIT_CWD|NODE_OPTIONS|.*_prefix$)/i.test(name),
     ),
   );
 
-function wordsOf({ stdout, stderr }: ChildProcess): () => string {
+function captureOutput({ stdout, stderr }: ChildProcess): () => string {
   let said = '';
   for (const stream of [stdout, stderr])
     stream?.on('data', (chunk) => {
@@ -120,7 +120,7 @@ function wordsOf({ stdout, stderr }: ChildProcess): () => string {
   return () => said;
 }
 
-function endedEarly({ exitCode }: ChildProcess, said: () => string): undefined {
+function throwIfExited({ exitCode }: ChildProcess, said: () => string): undefined {
   if (exitCode !== null) throw new Error(`ended with ${exitCode}: ${said()}`);
 }
 

@@ -2,7 +2,7 @@ import { readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
 import { execa } from 'execa';
-import { fixtureRoot } from './fixture-root.js';
+import { createFixtureRoot } from './fixture-root.js';
 
 // The script appends the system's sbin folders to PATH, which would expose programs that are installed here.
 const SCRIPT = readFileSync('.ci/run', 'utf8').replace(/^export PATH=.*$/m, '');
@@ -11,7 +11,7 @@ const UTILITIES = ['dirname', 'id', 'mktemp', 'rm', 'tail', 'tee'];
 
 /** Runs the script with a mock npm, which behaves as the shell `case` branches in `npmCases` say and otherwise succeeds. */
 async function runCi(npmCases: string, programs = PROGRAMS) {
-  const root = fixtureRoot({
+  const root = createFixtureRoot({
     '.ci/run': SCRIPT,
     'bin/npm': `#!/bin/sh\ncase "$*" in\n${npmCases}\n*test*) echo '2 passed, 0 failed, 1 skipped';;\nesac\n`,
     ...Object.fromEntries(programs.map((name) => [`bin/${name}`, '#!/bin/sh\n'])),

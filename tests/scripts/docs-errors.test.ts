@@ -1,15 +1,15 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from '@jest/globals';
-import { errorsPage } from '../../scripts/docs-errors.mjs';
+import { renderErrorsPage } from '../../scripts/docs-errors.mjs';
 import { ERRORS } from '../../src/domain/errors.js';
 
 describe('the error reference page', () => {
   it('matches the registry (after a change, run `npm run build && node scripts/docs-errors.mjs`)', () => {
-    expect(readFileSync(new URL('../../docs/errors.md', import.meta.url), 'utf8')).toBe(errorsPage(ERRORS));
+    expect(readFileSync(new URL('../../docs/errors.md', import.meta.url), 'utf8')).toBe(renderErrorsPage(ERRORS));
   });
 
   it('has a row for each code, grouped by area, with pipe characters escaped', () => {
-    const page = errorsPage({
+    const page = renderErrorsPage({
       MEDIC_PORT_TAKEN: { what: 'In use.', next: 'Free it.' },
       MEDIC_LAB_A: { what: 'a | b', next: 'c' },
       MEDIC_LAB_B: { what: 'd', next: 'e' },

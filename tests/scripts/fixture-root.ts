@@ -5,25 +5,25 @@ import { dirname, join } from 'node:path';
 import { afterEach } from '@jest/globals';
 
 const COPIED = ['scripts', 'src/util/process-lock.js', 'src/util/process-identity.js', 'tsconfig.build.json'];
-const made: string[] = [];
+const createdFolders: string[] = [];
 
 afterEach(() => {
-  for (const folder of made.splice(0)) rmSync(folder, { recursive: true, force: true });
+  for (const folder of createdFolders.splice(0)) rmSync(folder, { recursive: true, force: true });
 });
 
 /**
  * Creates a small checkout with the real scripts and nothing to bundle, in a directory that is removed after the test.
  * `files` maps paths to contents.
  */
-export function fixtureRoot(files: Record<string, string> = {}): string {
+export function createFixtureRoot(files: Record<string, string> = {}): string {
   const root = mkdtempSync(join(tmpdir(), 'medic-root-'));
-  made.push(root);
+  createdFolders.push(root);
   for (const name of COPIED) cpSync(name, join(root, name), { recursive: true });
   // Loading Node's types takes 75% of the compiler's time.
   const tsconfig = JSON.parse(readFileSync('tsconfig.json', 'utf8'));
   Object.assign(tsconfig.compilerOptions, { types: [], checkJs: false });
   writeFileSync(join(root, 'tsconfig.json'), JSON.stringify(tsconfig));
-  for (const [path, text] of Object.entries({ ...PACKAGE, ...files })) {
+  for (const [path, text] of Object.entries({ ...PACKAGE_FILES, ...files })) {
     mkdirSync(dirname(join(root, path)), { recursive: true });
     writeFileSync(join(root, path), text, { mode: path.startsWith('bin/') ? 0o755 : 0o644 });
   }
@@ -35,17 +35,17 @@ export function linkPackages(root: string): void {
   symlinkSync(join(process.cwd(), 'node_modules'), join(root, 'node_modules'));
 }
 
-export interface Ended {
+export interface ProcessResult {
   readonly code: number | null;
   readonly stdout: string;
   readonly stderr: string;
 }
 
 /** Runs a script with Node and waits for it to exit. `env` replaces the environment, except for PATH and HOME. */
-export function node(
+export function runNode(
   args: readonly string[],
   options: { cwd: string; env?: NodeJS.ProcessEnv; uid?: number },
-): Promise<Ended> {
+): Promise<ProcessResult> {
   const { PATH, HOME } = process.env;
   const child = spawn(process.execPath, args, {
     ...options,
@@ -64,12 +64,12 @@ export function node(
 }
 
 /** Finding the Temporal CLI is product code, so the fixture uses the real implementation. */
-const PROVIDE = `const built: string = '${process.cwd()}/dist/app/instance/temporal-cli/provide.js';
+const PROVIDE_SOURCE = `const built: string = '${process.cwd()}/dist/app/instance/temporal-cli/provide.js';
 export const { setUpTemporalCli } = await import(built);
 `;
 
-const PACKAGE = {
-  'app/instance/temporal-cli/provide.ts': PROVIDE,
+const PACKAGE_FILES = {
+  'app/instance/temporal-cli/provide.ts': PROVIDE_SOURCE,
   'scripts/bundle.mjs': '',
   'package.json': JSON.stringify({ name: 'fixture', version: '1.0.0', type: 'module' }),
   'package-lock.json': JSON.stringify({

@@ -1,7 +1,7 @@
 import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
-import { fixtureRoot, node } from './fixture-root.js';
+import { createFixtureRoot, runNode } from './fixture-root.js';
 
 const MAIN = { 'dist/app/cli/main.js': 'console.log("verb", ...process.argv.slice(2));\n' };
 
@@ -24,7 +24,7 @@ describe('./medic', () => {
 });
 
 function medic(files: Record<string, string>, args: readonly string[]) {
-  const root = fixtureRoot(files);
+  const root = createFixtureRoot(files);
   cpSync('medic', join(root, 'medic'));
-  return node(['medic', ...args], { cwd: root });
+  return runNode(['medic', ...args], { cwd: root });
 }

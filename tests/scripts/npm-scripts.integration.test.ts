@@ -2,9 +2,9 @@ import { spawn } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
-import { membersOf, untilEmpty } from '../app/instance/process/process-groups.js';
+import { listGroupProcesses, waitForGroupsToExit } from '../app/instance/process/process-groups.js';
 import { until } from '../support/until.js';
-import { fixtureRoot } from './fixture-root.js';
+import { createFixtureRoot } from './fixture-root.js';
 
 const MANIFEST = readFileSync('package.json', 'utf8');
 const { scripts } = JSON.parse(MANIFEST) as { scripts: Record<string, string> };
@@ -24,12 +24,12 @@ setTimeout(() => {}, 60_000);
 // signal on.
 describe('a TERM to npm ends all that it runs', () => {
   it.each(PROGRAMS)('stops every process of npm run $name within 5 s', async ({ name, program }) => {
-    const root = fixtureRoot({ 'package.json': MANIFEST, [program]: BUSY });
+    const root = createFixtureRoot({ 'package.json': MANIFEST, [program]: BUSY });
     const npm = spawn('npm', ['run', name], { cwd: root, detached: true, stdio: 'ignore' });
     const group = npm.pid ?? 0;
     await until('the program to run', () => existsSync(join(root, 'began')) || undefined);
-    expect(membersOf([group]).length).toBeGreaterThan(1);
+    expect(listGroupProcesses([group]).length).toBeGreaterThan(1);
     npm.kill('SIGTERM');
-    await untilEmpty([group]);
+    await waitForGroupsToExit([group]);
   });
 });

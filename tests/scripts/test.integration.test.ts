@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
-import { countsLine, countTests, isGreen } from '../../scripts/test/counts.mjs';
-import { fixtureRoot, linkPackages, node } from './fixture-root.js';
+import { countTests, formatCounts, isGreen } from '../../scripts/test/counts.mjs';
+import { createFixtureRoot, linkPackages, runNode } from './fixture-root.js';
 
 const REPORT = {
   numPassedTests: 7,
@@ -12,12 +12,12 @@ const REPORT = {
 
 describe('the last line of a test run', () => {
   it('counts skipped and todo tests together', () => {
-    expect(countsLine(countTests(REPORT))).toBe('7 passed, 0 failed, 2 skipped');
+    expect(formatCounts(countTests(REPORT))).toBe('7 passed, 0 failed, 2 skipped');
   });
 
   it('counts a file that could not be loaded as a failure', () => {
     const counts = countTests({ ...REPORT, numRuntimeErrorTestSuites: 1 });
-    expect(countsLine(counts)).toBe('7 passed, 1 failed, 2 skipped');
+    expect(formatCounts(counts)).toBe('7 passed, 1 failed, 2 skipped');
     expect(isGreen(counts)).toBe(false);
   });
 
@@ -26,7 +26,7 @@ describe('the last line of a test run', () => {
   });
 
   it('shows a failure if Jest produced no report', () => {
-    expect(countsLine(countTests(undefined))).toBe('0 passed, 1 failed, 0 skipped');
+    expect(formatCounts(countTests(undefined))).toBe('0 passed, 1 failed, 0 skipped');
   });
 });
 
@@ -34,15 +34,15 @@ describe('the last line when no test could run', () => {
   const NONE = '0 passed, 1 failed, 0 skipped\n';
 
   it('shows a failure after setup failed', async () => {
-    const root = fixtureRoot({ '.cache': 'a file where a folder must be' });
-    const { code, stdout, stderr } = await node(['scripts/test.mjs'], { cwd: root });
+    const root = createFixtureRoot({ '.cache': 'a file where a folder must be' });
+    const { code, stdout, stderr } = await runNode(['scripts/test.mjs'], { cwd: root });
     expect({ code, stdout }).toEqual({ code: 1, stdout: NONE });
     expect(stderr).toMatch(/^MEDIC_SETUP_NOT_WRITABLE /);
   });
 
   it('shows a failure after setup crashed', async () => {
-    const root = fixtureRoot({ 'scripts/setup/main.mjs': 'throw new Error("a bug");\n' });
-    const { code, stdout, stderr } = await node(['scripts/test.mjs'], { cwd: root });
+    const root = createFixtureRoot({ 'scripts/setup/main.mjs': 'throw new Error("a bug");\n' });
+    const { code, stdout, stderr } = await runNode(['scripts/test.mjs'], { cwd: root });
     expect({ code, stdout }).toEqual({ code: 1, stdout: NONE });
     expect(stderr).toContain('a bug');
   });
@@ -87,8 +87,8 @@ export default {
   });
 
   function run(...args: string[]) {
-    const root = fixtureRoot(TESTS);
+    const root = createFixtureRoot(TESTS);
     linkPackages(root);
-    return node(['scripts/test/run.mjs', ...args], { cwd: root });
+    return runNode(['scripts/test/run.mjs', ...args], { cwd: root });
   }
 });

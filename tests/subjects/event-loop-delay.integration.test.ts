@@ -6,7 +6,7 @@ import { latencyCheck } from '../../subjects/redis/checks/nodes.js';
 import { createRedisConnection } from '../../subjects/redis/observe/connection.js';
 import { sendHttpRequest } from '../../subjects/tikv/observe/http.js';
 import { probeClientPort } from '../../subjects/tikv/observe/store-queries.js';
-import { serveHttp, serveSilence } from '../support/http-server.js';
+import { serveHttp, serveUnresponsive } from '../support/http-server.js';
 import { withServers } from './redis/servers.js';
 
 const TIMEOUT_MS = 500;
@@ -68,7 +68,7 @@ describe("a stall of Medic's own event loop", () => {
   });
 
   it('does not hide a server that never responds', async () => {
-    const server = await serveSilence();
+    const server = await serveUnresponsive();
     const { address } = server;
     const connection = createRedisConnection({ address, access: () => [{ password: 'x' }], timeoutMs: TIMEOUT_MS });
     const outcomes = await duringStall(

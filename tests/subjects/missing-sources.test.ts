@@ -13,7 +13,7 @@ import type { TikvState } from '../../subjects/tikv/state.js';
 import { createFleetTikv } from '../../subjects/tikv/subject.js';
 import * as limiter from './rate-limiter/pictures.js';
 import * as redis from './redis/pictures.js';
-import { AT, fact, healthy, nothing, REFUSED, withPd, withStore } from './tikv/pictures.js';
+import { AT, fact, healthy, NO_RESPONSE, REFUSED, withPd, withStore } from './tikv/pictures.js';
 
 const TIKV = createFleetTikv({ name: 'east', units: () => [], hosts: [] });
 const unavailable = gap(`${NOT_AVAILABLE}Medic has no access`, { at: AT, source: 'test' });
@@ -69,7 +69,7 @@ describe('verifying a TiKV repair without host access', () => {
   });
 
   it('is unknown when a configured source does not respond', async () => {
-    const state = withStore(withoutHosts(), 'tikv-2', { reach: nothing });
+    const state = withStore(withoutHosts(), 'tikv-2', { reach: NO_RESPONSE });
     expect(await proofSample(state, 'process-dead', 'tikv-2')).toMatchObject({
       healthy: 'unknown',
       causeGone: 'unknown',
@@ -88,32 +88,32 @@ describe('a fact that could not be read', () => {
     ['pd-0', 'pd-1', 'pd-2'].reduce((state, name) => withPd(state, name, changes), healthy());
 
   it('is not counted as a PD process that is down', () => {
-    const { verdict, reason } = verify(TIKV, unreadPd({ witness: nothing }), 'pd-quorum-lost', 'pd');
+    const { verdict, reason } = verify(TIKV, unreadPd({ witness: NO_RESPONSE }), 'pd-quorum-lost', 'pd');
     expect(verdict).toBe('unknown');
     expect(reason).not.toContain('0 of 3');
   });
 
   it('is not counted as a PD member outside the quorum', () => {
-    const state = unreadPd({ reach: nothing, quorum: nothing });
+    const state = unreadPd({ reach: NO_RESPONSE, quorum: NO_RESPONSE });
     expect(verify(TIKV, state, 'pd-member-dead', 'pd-1').verdict).toBe('unknown');
     expect(verify(TIKV, state, 'pd-quorum-lost', 'pd').verdict).toBe('unknown');
   });
 
   it('is not summarised as a running TiKV store', () => {
     const { stores } = withoutHosts().vitals;
-    const unread = stores.map((store) => ({ ...store, pd: nothing, reach: unavailable }));
-    expect(TIKV.summary(healthy({ leadership: nothing, stores: unread })).join('\n')).toContain('4 not checked');
+    const unread = stores.map((store) => ({ ...store, pd: NO_RESPONSE, reach: unavailable }));
+    expect(TIKV.summary(healthy({ leadership: NO_RESPONSE, stores: unread })).join('\n')).toContain('4 not checked');
   });
 
   it('is not summarised as a Redis without a primary', () => {
     const unread = redis.server('redis-0', { reach: unavailable, info: unavailable, before: null });
-    const lines = REDIS.summary(redis.picture([unread, redis.server('redis-1')])).join('\n');
+    const lines = REDIS.summary(redis.buildRedisState([unread, redis.server('redis-1')])).join('\n');
     expect(lines).toContain('1 of 2 servers responding (1 not checked)');
     expect(lines).not.toContain('no server in');
   });
 
   it('is not counted as a rate limiter node that is down, or as a healthy cache', () => {
-    const state = limiter.picture({ nodes: [{ ...limiter.node('limiter-0'), status: nothing }] });
+    const state = limiter.buildLimiterState({ nodes: [{ ...limiter.node('limiter-0'), status: NO_RESPONSE }] });
     expect(verify(RATE_LIMITER, state, 'process-dead', 'limiter-0').verdict).toBe('unknown');
     expect(verify(RATE_LIMITER, state, 'cache-broken', 'cluster').verdict).toBe('unknown');
   });
@@ -121,18 +121,18 @@ describe('a fact that could not be read', () => {
 
 describe('verifying a Redis repair', () => {
   it('uses the port when there is no host access', () => {
-    const state = redis.picture([redis.server('redis-0', { witness: unavailable })]);
+    const state = redis.buildRedisState([redis.server('redis-0', { witness: unavailable })]);
     expect(verify(REDIS, state, 'process-dead', 'redis-0').verdict).toBe('yes');
   });
 
   it('is unknown for a server that is not in the cluster state', () => {
-    const state = redis.picture([redis.server('redis-0')]);
+    const state = redis.buildRedisState([redis.server('redis-0')]);
     for (const { class: cause } of REDIS.causes.filter((one) => one.class !== 'slots-lost'))
       expect([cause, verify(REDIS, state, cause, 'redis-9').verdict]).toEqual([cause, 'unknown']);
   });
 
   it('does not trust the cached settings of a server that is down', () => {
-    const state = redis.picture([redis.dead('redis-0', 60)]);
+    const state = redis.buildRedisState([redis.deadServer('redis-0', 60)]);
     expect(verify(REDIS, state, 'setting-changed', 'redis-0 maxmemory').verdict).toBe('unknown');
   });
 });
@@ -141,7 +141,7 @@ describe('a Redis Cluster slot map that still names a dead primary after its rep
   const nodes = [{ id: 'a', address: 'redis-1', role: 'primary', primaryId: null, isFailing: true, slots: 5 }] as const;
   const checkAfter = (seconds: number) =>
     slotsCoveredCheck.check({
-      ...redis.picture([redis.server('redis-0'), redis.dead('redis-1', seconds)]),
+      ...redis.buildRedisState([redis.server('redis-0'), redis.deadServer('redis-1', seconds)]),
       cluster: fact({ isOk: true, uncoveredSlots: 5, nodes }),
     });
 

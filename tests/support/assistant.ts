@@ -2,7 +2,7 @@ import { Client } from '@modelcontextprotocol/sdk/client/index.js';
 import type { Transport } from '@modelcontextprotocol/sdk/shared/transport.js';
 
 /** The result that an assistant receives from one tool call. */
-export interface Told {
+export interface ToolCallResult {
   readonly text: string;
   readonly isError: boolean;
 }
@@ -10,7 +10,7 @@ export interface Told {
 /** Connects an MCP client, acting as an external assistant, for the duration of `work`. */
 export async function withAssistant(
   transport: Transport,
-  work: (call: (name: string, input?: object) => Promise<Told>, client: Client) => Promise<void>,
+  work: (call: (name: string, input?: object) => Promise<ToolCallResult>, client: Client) => Promise<void>,
 ): Promise<void> {
   const client = new Client({ name: 'an assistant', version: '1' });
   await client.connect(transport);

@@ -2,10 +2,10 @@ import { execFile } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { cacheOf } from '../../lab/conda.js';
+import { getBinaryCacheDir } from '../../lab/conda.js';
 
 const run = promisify(execFile);
-const WITHIN_MS = 180_000;
+const TIMEOUT_MS = 180_000;
 
 /**
  * Returns a program from a Debian package, which is downloaded once into the user's cache and not installed. Works for
@@ -13,9 +13,15 @@ const WITHIN_MS = 180_000;
  *
  * @returns The absolute path of the program, or of an installed copy if there is one.
  */
-export async function debianProgram({ name, file }: { readonly name: string; readonly file: string }): Promise<string> {
+export async function resolveDebianProgram({
+  name,
+  file,
+}: {
+  readonly name: string;
+  readonly file: string;
+}): Promise<string> {
   if (existsSync(`/${file}`)) return `/${file}`;
-  const cache = cacheOf('debian', process.env);
+  const cache = getBinaryCacheDir('debian', process.env);
   const folder = join(cache, name);
   if (!existsSync(folder)) await unpack(name, { cache, folder });
   return join(folder, file);
@@ -32,11 +38,11 @@ async function unpack(
     for (const part of own) mkdirSync(join(work, part), { recursive: true });
     const apart = ['-o', `Dir::State::Lists=${join(work, 'state/lists')}`, '-o', `Dir::Cache=${join(work, 'cache')}`];
     await download(name, work, []).catch(async () => {
-      await run('apt-get', [...apart, 'update'], { timeout: WITHIN_MS });
+      await run('apt-get', [...apart, 'update'], { timeout: TIMEOUT_MS });
       await download(name, work, apart);
     });
     const [archive = ''] = readdirSync(work).filter((entry) => entry.endsWith('.deb'));
-    await run('dpkg-deb', ['-x', join(work, archive), join(work, 'out')], { timeout: WITHIN_MS });
+    await run('dpkg-deb', ['-x', join(work, archive), join(work, 'out')], { timeout: TIMEOUT_MS });
     // Another process may have downloaded the same package in the meantime.
     if (!existsSync(folder)) renameSync(join(work, 'out'), folder);
   } finally {
@@ -45,4 +51,4 @@ async function unpack(
 }
 
 const download = (name: string, cwd: string, options: readonly string[]) =>
-  run('apt-get', [...options, 'download', name], { cwd, timeout: WITHIN_MS });
+  run('apt-get', [...options, 'download', name], { cwd, timeout: TIMEOUT_MS });

@@ -2,7 +2,7 @@
  * Scripts that load the kind of rule set that common tools leave on a host. They are written for these tests, in the style of each tool.
  * All of them let the cluster's subnet reach every port.
  */
-export const ordinaryFirewalls = (subnet: string): Record<string, string> => ({
+export const buildCommonFirewalls = (subnet: string): Record<string, string> => ({
   ufw: iptables(`*filter
 :INPUT DROP
 :FORWARD DROP

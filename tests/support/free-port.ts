@@ -5,15 +5,15 @@ import { type AddressInfo, createServer } from 'node:net';
  *
  * @param alsoAbove - If not 0, the port at this offset above it must also be free.
  */
-export async function freePort(alsoAbove = 0): Promise<number> {
+export async function findFreePort(alsoAbove = 0): Promise<number> {
   for (;;) {
-    const port = await portIf(0);
-    if (port !== null && (alsoAbove === 0 || (await portIf(port + alsoAbove)) !== null)) return port;
+    const port = await tryPort(0);
+    if (port !== null && (alsoAbove === 0 || (await tryPort(port + alsoAbove)) !== null)) return port;
   }
 }
 
 /** Returns the port if it is free, or `null` if it is in use or out of range. Pass 0 for any free port. */
-async function portIf(wanted: number): Promise<number | null> {
+async function tryPort(wanted: number): Promise<number | null> {
   if (wanted > 65_535) return null;
   const server = createServer();
   const isFree = new Promise<boolean>((resolve) => {

@@ -12,29 +12,29 @@ export interface TestServer {
 /** Serves HTTP on a free port. */
 export async function serveHttp(listener: RequestListener): Promise<TestServer> {
   const server = createServer(listener);
-  return started(server, () => server.closeAllConnections());
+  return listenOnLoopback(server, () => server.closeAllConnections());
 }
 
 /** Accepts connections and never responds, like a stopped process. */
-export async function serveSilence(): Promise<TestServer> {
+export async function serveUnresponsive(): Promise<TestServer> {
   const sockets = new Set<Socket>();
   const server = createTcpServer((socket) => {
     sockets.add(socket);
     socket.on('error', () => undefined);
   });
-  return started(server, () => {
+  return listenOnLoopback(server, () => {
     for (const socket of sockets) socket.destroy();
   });
 }
 
 /** Returns an address that refuses connections, because its port was just released. */
 export async function refusingServer(): Promise<TestServer> {
-  const server = await serveSilence();
+  const server = await serveUnresponsive();
   await server.close();
   return { ...server, close: async () => undefined };
 }
 
-async function started(server: Server | TcpServer, hangUp: () => void): Promise<TestServer> {
+async function listenOnLoopback(server: Server | TcpServer, hangUp: () => void): Promise<TestServer> {
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
   return {

@@ -6,7 +6,7 @@ import { SYMPTOMS } from '../../chaos/tikv/lab/type.js';
  * Builds a trial in which a store was killed and the operator restarted it. With `truth: 'present'`, the operator only
  * claimed to have done so.
  */
-export function judgedTrial({
+export function buildScoredTrial({
   trial,
   truth = 'gone',
 }: Pick<ScoredTrial, 'trial'> & Partial<Pick<ScoredTrial, 'truth'>>): ScoredTrial {

@@ -23,12 +23,21 @@ import type { EvidenceStore } from '../../src/evidence/store.js';
 import { createRulesReasoner } from '../../src/reasoner/rules.js';
 import { packageRoot } from '../../src/util/package-root.js';
 import { TIKV } from '../../subjects/tikv/lab.js';
-import { AT, died, fact, healthy, pdStore, REFUSED, secondsAgo, withStore } from '../subjects/tikv/pictures.js';
+import {
+  AT,
+  buildKilledStatus,
+  fact,
+  healthy,
+  pdStore,
+  REFUSED,
+  secondsAgo,
+  withStore,
+} from '../subjects/tikv/pictures.js';
 
-const NAME = 'worker-killed-while-investigating.json';
+const HISTORY_FILE = 'worker-killed-while-investigating.json';
 
 /** A complete record of a ticket for a killed store, with the reasoning of the rules and the evidence bodies. */
-export interface KilledRecord {
+export interface KilledStoreRecord {
   /** JSON text. */
   readonly history: string;
   readonly workflowId: string;
@@ -40,10 +49,10 @@ export interface KilledRecord {
  * Builds a record from a committed history. Adds evidence bodies, which are not committed, and the reasoner results and
  * policy decision that the current code produces for them.
  */
-export async function killedRecord(sandboxes: SandboxFactory): Promise<KilledRecord> {
-  const text = readFileSync(join(packageRoot(), 'tests', 'histories', NAME), 'utf8');
+export async function buildKilledStoreRecord(sandboxes: SandboxFactory): Promise<KilledStoreRecord> {
+  const text = readFileSync(join(packageRoot(), 'tests', 'histories', HISTORY_FILE), 'utf8');
   const workflowId = 'ticket/tikv/1';
-  const recording = readRecording({ history: text, workflowId, source: NAME });
+  const recording = readRecording({ history: text, workflowId, source: HISTORY_FILE });
   const bodies = new Map<string, string>();
   const below = createOverlayStore({});
   const evidence = {
@@ -56,19 +65,19 @@ export async function killedRecord(sandboxes: SandboxFactory): Promise<KilledRec
   };
   // A query that got no response has an empty body.
   await evidence.put('');
-  const replies = await repliesOf(recording, { evidence, sandboxes });
+  const replies = await getActivityResults(recording, { evidence, sandboxes });
   return { history: withResults(text, replies), workflowId, source: 'tikv/1', bodies };
 }
 
 /** Returns activity results, keyed by the ID of the event that scheduled each activity. */
-async function repliesOf(
+async function getActivityResults(
   recording: Recording,
   { evidence, sandboxes }: { readonly evidence: EvidenceStore; readonly sandboxes: SandboxFactory },
 ) {
   const { facts, scripts, input } = recording;
   const { times } = input;
   const service = getServiceType(input);
-  const seen = new Map(facts.flatMap((fact) => bodyFor(fact)));
+  const seen = new Map(facts.flatMap((fact) => buildEvidenceBodies(fact)));
   const ticket = input.filing.id;
   const replaced = await replaceEvidence({
     facts,
@@ -140,29 +149,29 @@ function withResults(text: string, replies: ReadonlyMap<number, unknown>): strin
 }
 
 /** Builds a cluster state in which tikv-0 is dead, PD has noticed, and everything else is healthy. */
-export const dead = () =>
+export const buildDeadStoreState = () =>
   withStore(healthy(), 'tikv-0', {
     reach: REFUSED,
     clientPort: fact({ kind: 'refused' as const }),
-    witness: died(),
+    witness: buildKilledStatus(),
     pd: pdStore('6', { state: 'Disconnected', lastHeartbeat: secondsAgo(4), leaders: 0 }),
   });
 
 /** Serialises the cluster state with its timestamps shifted as if it had been observed at `at`. */
-export function takenAt(state: object, at: number): string {
+export function serializeStateAt(state: object, at: number): string {
   const shift = at - Date.parse(AT);
   return JSON.stringify(state).replace(/\d{4}-\d\d-\d\dT[\d:.]+Z/g, (time) =>
     new Date(Date.parse(time) + shift).toISOString(),
   );
 }
 
-function bodyFor(activity: RecordedActivity): (readonly [EvidenceId, string])[] {
+function buildEvidenceBodies(activity: RecordedActivity): (readonly [EvidenceId, string])[] {
   const id = getEvidenceId(activity);
   if (id === null) return [];
-  if (activity.name === 'lookAtPicture') return [[id, takenAt(dead(), activity.askedAt)]];
+  if (activity.name === 'lookAtPicture') return [[id, serializeStateAt(buildDeadStoreState(), activity.askedAt)]];
   const { call } = getActivityResult<Evidence>(activity) ?? { call: null };
   if (call?.kind !== 'shell') return call?.kind === 'http' && call.api === 'pd' ? [[id, '{}']] : [];
-  const witness = dead().vitals.stores[0]?.witness;
+  const witness = buildDeadStoreState().vitals.stores[0]?.witness;
   const isInspect = call.command.startsWith('labctl inspect');
   const body = isInspect && witness?.known ? JSON.stringify({ name: 'tikv-0', ...witness.value }) : '[INFO] ["tick"]\n';
   return [[id, body]];

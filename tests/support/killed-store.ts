@@ -22,7 +22,7 @@ const VIOLATION: Violation = {
   since: '2026-01-02T03:04:03.000Z',
 };
 
-const looked = (n: number, command: string, line: string): Evidence => ({
+const buildQueryEvidence = (n: number, command: string, line: string): Evidence => ({
   id: E(n),
   at: KILLED_STORE.filedAt,
   host: 'lab',
@@ -38,7 +38,7 @@ const looked = (n: number, command: string, line: string): Evidence => ({
   tainted: true,
 });
 
-const claim = (n: number, cause: string, part: Partial<Hypothesis>): Hypothesis => ({
+const buildHypothesis = (n: number, cause: string, part: Partial<Hypothesis>): Hypothesis => ({
   id: hypothesisId(n),
   claim: `${cause} of tikv-0`,
   cause: { class: cause, target: 'tikv-0' },
@@ -51,10 +51,10 @@ const claim = (n: number, cause: string, part: Partial<Hypothesis>): Hypothesis 
 });
 
 /** The hypotheses before and after the host was queried. */
-export const BOARDS: Readonly<Record<'open' | 'settled', readonly Hypothesis[]>> = {
-  open: [claim(1, 'process-dead', {}), claim(2, 'process-frozen', {})],
+export const HYPOTHESES: Readonly<Record<'open' | 'settled', readonly Hypothesis[]>> = {
+  open: [buildHypothesis(1, 'process-dead', {}), buildHypothesis(2, 'process-frozen', {})],
   settled: [
-    claim(1, 'process-dead', {
+    buildHypothesis(1, 'process-dead', {
       status: 'supported',
       confidence: [
         { turn: 1, value: 0.3 },
@@ -63,7 +63,7 @@ export const BOARDS: Readonly<Record<'open' | 'settled', readonly Hypothesis[]>>
       for: [E(2), E(3)],
       because: 'the host shows tikv-0 exited 137, died',
     }),
-    claim(2, 'process-frozen', {
+    buildHypothesis(2, 'process-frozen', {
       status: 'refuted',
       confidence: [
         { turn: 1, value: 0.3 },
@@ -103,7 +103,7 @@ export const PROPOSAL: Proposal = {
   ],
 };
 
-const sample = (inRow: number): TimelineEventData => ({
+const buildSampleEvent = (inRow: number): TimelineEventData => ({
   type: 'sampled',
   sample: {
     at: KILLED_STORE.filedAt,
@@ -116,25 +116,25 @@ const sample = (inRow: number): TimelineEventData => ({
   needed: 6,
 });
 
-const cleared: TimelineEventData = { type: 'cleared', violations: [VIOLATION] };
+const CLEARED_EVENT: TimelineEventData = { type: 'cleared', violations: [VIOLATION] };
 
-const HAPPENINGS: readonly TimelineEventData[] = [
+const EVENT_DATA: readonly TimelineEventData[] = [
   { type: 'filed', ticket: KILLED_STORE.id, violations: [VIOLATION], recurrenceOf: null },
   { type: 'moved', from: 'filed', to: 'investigating', why: 'dispatched', because: VIOLATION.message },
   { type: 'turn', turn: 1, run: 'run-1' },
   { type: 'picture', evidence: E(1), lines: ['3 of 4 stores Up, PD ok', 'tikv-0: exited 137, died'] },
-  { type: 'thought', reasoner: 'rules', model: null, board: BOARDS.open, next: '2 queries: to tell apart', usd: 0 },
+  { type: 'thought', reasoner: 'rules', model: null, board: HYPOTHESES.open, next: '2 queries: to tell apart', usd: 0 },
   {
     type: 'looked',
     why: 'to tell apart',
     evidence: [
-      looked(2, 'labctl inspect tikv-0', 'tikv-0 exited 137, died'),
-      looked(3, 'labctl logs tikv-0', 'no line'),
+      buildQueryEvidence(2, 'labctl inspect tikv-0', 'tikv-0 exited 137, died'),
+      buildQueryEvidence(3, 'labctl logs tikv-0', 'no line'),
     ],
   },
   { type: 'turn', turn: 2, run: 'run-1' },
   { type: 'picture', evidence: E(4), lines: ['3 of 4 stores Up, PD ok'] },
-  { type: 'thought', reasoner: 'rules', model: null, board: BOARDS.settled, next: 'propose', usd: 0 },
+  { type: 'thought', reasoner: 'rules', model: null, board: HYPOTHESES.settled, next: 'propose', usd: 0 },
   { type: 'moved', from: 'investigating', to: 'proposing', why: 'proposed', because: PROPOSAL.title },
   { type: 'proposed', proposal: PROPOSAL },
   {
@@ -158,33 +158,33 @@ const HAPPENINGS: readonly TimelineEventData[] = [
     reason: 'exit 0',
   },
   { type: 'moved', from: 'remediating', to: 'verifying', why: 'acted', because: '1 of 1 steps ran' },
-  sample(0),
-  sample(0),
-  sample(1),
-  sample(2),
-  sample(3),
-  cleared,
-  sample(4),
-  sample(5),
-  sample(6),
+  buildSampleEvent(0),
+  buildSampleEvent(0),
+  buildSampleEvent(1),
+  buildSampleEvent(2),
+  buildSampleEvent(3),
+  CLEARED_EVENT,
+  buildSampleEvent(4),
+  buildSampleEvent(5),
+  buildSampleEvent(6),
   { type: 'proof', result: 'healthy', reason: 'healthy 6 of 6; cause gone', overMs: 11_400 },
   { type: 'moved', from: 'verifying', to: 'resolved', why: 'proven', because: 'healthy 6 of 6; cause gone' },
   { type: 'closed', phase: 'resolved', by: 'medic', note: '' },
 ];
 
 /** The timeline, with one event per second from when the ticket opened. */
-export const STORY: readonly TimelineEvent[] = HAPPENINGS.map((happening, i) => ({
+export const TIMELINE: readonly TimelineEvent[] = EVENT_DATA.map((happening, i) => ({
   seq: i + 1,
-  at: after(i),
+  at: secondsAfterOpening(i),
   ...happening,
 }));
 
-function after(seconds: number): Instant {
+function secondsAfterOpening(seconds: number): Instant {
   return instant(Date.parse(KILLED_STORE.filedAt) + seconds * 1_000);
 }
 
 /** Builds the closed ticket as it is archived. */
-export function archivedKill({ history = null }: { history?: string | null } = {}): ArchivedTicket {
+export function buildArchivedTicket({ history = null }: { history?: string | null } = {}): ArchivedTicket {
   const limits = { turns: 30, looks: 60, acts: 4, tokens: 0, usd: 0, wallMs: 3_600_000 };
   const { id, filedAt } = KILLED_STORE;
   const opened = openTicket(
@@ -197,16 +197,16 @@ export function archivedKill({ history = null }: { history?: string | null } = {
     violations: [],
     cleared: [{ violation: VIOLATION, at: filedAt }],
     turn: 2,
-    board: BOARDS.settled,
+    board: HYPOTHESES.settled,
     spent: { turns: 2, looks: 2, acts: 1, tokens: 0, usd: 0, wallMs: 28_000 },
     proof: { result: 'healthy', causeGone: true, at: filedAt },
-    trail: { events: STORY, nextSeq: STORY.length + 1 },
+    trail: { events: TIMELINE, nextSeq: TIMELINE.length + 1 },
   };
   return {
     ticket,
-    closedAt: after(STORY.length),
+    closedAt: secondsAfterOpening(TIMELINE.length),
     phase: 'resolved',
-    trail: STORY,
+    trail: TIMELINE,
     report: renderTicketReport(ticket),
     history,
   };

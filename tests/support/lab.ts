@@ -43,15 +43,15 @@ export function withLab({ healthyWithinMs = 30_000, ...options }: WithLabOptions
   return {
     dir,
     get lab() {
-      return need(lab);
+      return requireStarted(lab);
     },
     get launched() {
-      return need(launched);
+      return requireStarted(launched);
     },
   };
 }
 
-function need<T>(value: T | undefined): T {
+function requireStarted<T>(value: T | undefined): T {
   if (value === undefined) throw new Error('the lab is not up before beforeAll has run');
   return value;
 }

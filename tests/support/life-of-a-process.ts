@@ -5,7 +5,7 @@ import type { ProcessManager } from '../../subjects/shared/processes/manager.js'
 import { observeProcesses } from '../../subjects/shared/processes/observe.js';
 import { describeProcessStatus, type ProcessStatus } from '../../subjects/shared/processes/status.js';
 
-export interface Life {
+export interface LifecycleOptions {
   readonly manager: ProcessManager;
   readonly host: Host;
   readonly node: string;
@@ -21,7 +21,13 @@ export interface Life {
  *
  * @returns The node's status after each step, without its PID.
  */
-export async function lifeOf({ manager, host, node, dir, sudo = '' }: Life): Promise<Readonly<Record<string, string>>> {
+export async function runProcessLifecycle({
+  manager,
+  host,
+  node,
+  dir,
+  sudo = '',
+}: LifecycleOptions): Promise<Readonly<Record<string, string>>> {
   const commands = manager.commands(node);
   if (!commands) throw new Error(`nothing runs ${node}`);
   const journal = createJournal({ host, dir });
@@ -66,7 +72,7 @@ export async function lifeOf({ manager, host, node, dir, sudo = '' }: Life): Pro
   return told;
 }
 
-export const LIFE = {
+export const EXPECTED_LIFECYCLE = {
   first: 'running',
   STOP: 'paused',
   resume: 'running',
@@ -76,7 +82,7 @@ export const LIFE = {
 };
 
 /** Returns the node's log tail as a ticket reads it. */
-export async function logOf({ manager, host, node }: Life): Promise<readonly string[]> {
+export async function readLogTail({ manager, host, node }: LifecycleOptions): Promise<readonly string[]> {
   const question = manager.commands(node)?.log;
   if (!question) return [];
   const { output } = await runAndCollect(host, { command: question.command, timeoutMs: 20_000, maxBytes: 64_000 });

@@ -52,11 +52,11 @@ export interface TestMedic {
 }
 
 /** A generous timeout for loaded machines. Waits end as soon as their condition is met. */
-const PATIENCE_MS = 90_000;
+const WAIT_TIMEOUT_MS = 90_000;
 /** Polling interval. A worker must answer each poll, so faster polling would slow down the system under test. */
-const LOOK_MS = 200;
+const POLL_INTERVAL_MS = 200;
 /** Shorter polling interval for events that a test must react to immediately. */
-const EVENT_LOOK_MS = 100;
+const EVENT_POLL_INTERVAL_MS = 100;
 
 export interface TestMedicOptions {
   readonly stores?: number;
@@ -119,9 +119,11 @@ export function withMedic(options: TestMedicOptions = {}): TestMedic {
             tickets: state.tickets.map((t) => t.id),
           };
           const judged = state?.lastReport?.judged ?? 0;
-          return state?.lastReport?.quiet && judged >= FILING && state.tickets.length === 0 ? true : undefined;
+          return state?.lastReport?.quiet && judged >= TICKET_OPENING_CHECKS && state.tickets.length === 0
+            ? true
+            : undefined;
         },
-        { deadlineMs: PATIENCE_MS, everyMs: LOOK_MS, seen: () => last },
+        { deadlineMs: WAIT_TIMEOUT_MS, everyMs: POLL_INTERVAL_MS, seen: () => last },
       );
     },
     kill: async (target) => (await inject('node_kill', target)).target,
@@ -140,7 +142,7 @@ export function withMedic(options: TestMedicOptions = {}): TestMedic {
             .filter((t) => !t.quiet)
             .map((t) => t.id)
             .find((t) => !seen.has(t)),
-        { deadlineMs: PATIENCE_MS, everyMs: LOOK_MS },
+        { deadlineMs: WAIT_TIMEOUT_MS, everyMs: POLL_INTERVAL_MS },
       );
       seen.add(id);
       return id;
@@ -156,7 +158,7 @@ export function withMedic(options: TestMedicOptions = {}): TestMedic {
           last = events_.map((e) => e.type);
           return events_.find(is);
         },
-        { deadlineMs: PATIENCE_MS, everyMs: EVENT_LOOK_MS, seen: () => last },
+        { deadlineMs: WAIT_TIMEOUT_MS, everyMs: EVENT_POLL_INTERVAL_MS, seen: () => last },
       );
     },
     async result(ticket) {
@@ -175,7 +177,7 @@ export function withMedic(options: TestMedicOptions = {}): TestMedic {
           if (status?.phase === 'escalated') throw new Error(`${ticket} was escalated: ${status.brief}`);
           return status && isClosed(status.phase as Phase) ? ended() : undefined;
         },
-        { deadlineMs: PATIENCE_MS, everyMs: LOOK_MS },
+        { deadlineMs: WAIT_TIMEOUT_MS, everyMs: POLL_INTERVAL_MS },
       );
     },
     async killChild(name) {
@@ -187,7 +189,7 @@ export function withMedic(options: TestMedicOptions = {}): TestMedic {
         deadlineMs: 10_000,
       });
     },
-    journal: () => readFolder(join(home, 'journal')).filter((entry) => !neverBegan(join(home, 'journal', entry))),
+    journal: () => readFolder(join(home, 'journal')).filter((entry) => !wasNeverStarted(join(home, 'journal', entry))),
     async record(name, ticket) {
       const folder = process.env.MEDIC_RECORD_HISTORIES;
       if (!folder) return;
@@ -198,7 +200,7 @@ export function withMedic(options: TestMedicOptions = {}): TestMedic {
 }
 
 /** Number of ticket-opening health checks. All must be evaluated before a test starts. */
-const FILING = 9;
+const TICKET_OPENING_CHECKS = 9;
 
 function readFolder(folder: string): string[] {
   try {
@@ -208,7 +210,7 @@ function readFolder(folder: string): string[] {
   }
 }
 
-function neverBegan(entry: string): boolean {
+function wasNeverStarted(entry: string): boolean {
   try {
     return /closed=1|"closed":true/.test(readFileSync(join(entry, 'started'), 'utf8'));
   } catch {
@@ -220,7 +222,7 @@ function neverBegan(entry: string): boolean {
  * Slows down one `labctl` command, as on a loaded host, so that a test has time to kill a process while it runs.
  * Returns a function that restores the original.
  */
-export function slowLabctl(labDir: string, verb: string, seconds: number): () => void {
+export function slowDownLabctl(labDir: string, verb: string, seconds: number): () => void {
   const path = join(labDir, 'bin', 'labctl');
   const real = `${path}.real`;
   renameSync(path, real);

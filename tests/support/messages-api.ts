@@ -1,17 +1,17 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { ContentBlockParam } from '@anthropic-ai/sdk/resources/messages';
 import { serveHttp } from './http-server.js';
-import { type AskedOfModel, refusalOf, signatureFor } from './messages-rules.js';
+import { getRequestError, getThinkingSignature, type ReceivedModelRequest } from './messages-rules.js';
 
-export type { AskedOfModel };
+export type { ReceivedModelRequest };
 
 /** A scripted model's response or failure. */
-export type Said =
+export type ScriptedResponse =
   | {
       readonly kind: 'says';
-      readonly content: readonly SaidBlock[];
+      readonly content: readonly ScriptedBlock[];
       readonly stop?: string;
-      readonly usage?: SaidUsage;
+      readonly usage?: ScriptedUsage;
     }
   | {
       readonly kind: 'fails';
@@ -27,11 +27,11 @@ export type Said =
   /** Starts to respond and never finishes. */
   | { readonly kind: 'drips' };
 
-export type SaidBlock =
+export type ScriptedBlock =
   | { readonly type: 'text'; readonly text: string }
   | { readonly type: 'tool_use'; readonly name: string; readonly input: unknown };
 
-export interface SaidUsage {
+export interface ScriptedUsage {
   readonly input_tokens?: number;
   readonly output_tokens?: number;
   readonly cache_read_input_tokens?: number;
@@ -41,7 +41,7 @@ export interface SaidUsage {
 export interface MessagesApi {
   /** Value for `ANTHROPIC_BASE_URL`. */
   readonly origin: string;
-  readonly requests: readonly AskedOfModel[];
+  readonly requests: readonly ReceivedModelRequest[];
   /** Counts requests whose connection the client closed before the response finished. */
   readonly abandoned: () => number;
   close(): Promise<void>;
@@ -54,9 +54,9 @@ export interface MessagesApi {
  * it is sent back.
  */
 export async function serveMessagesApi(
-  script: (asked: AskedOfModel, number: number) => Said | Promise<Said>,
+  script: (asked: ReceivedModelRequest, number: number) => ScriptedResponse | Promise<ScriptedResponse>,
 ): Promise<MessagesApi> {
-  const requests: AskedOfModel[] = [];
+  const requests: ReceivedModelRequest[] = [];
   let abandoned = 0;
   const server = await serveHttp((request, response) => void take(request, response));
   async function take(request: IncomingMessage, response: ServerResponse): Promise<void> {
@@ -64,29 +64,29 @@ export async function serveMessagesApi(
       response.writeHead(404).end();
       return;
     }
-    const asked = { ...JSON.parse(await textOf(request)), headers: request.headers } as AskedOfModel;
+    const asked = { ...JSON.parse(await readRequestBody(request)), headers: request.headers } as ReceivedModelRequest;
     requests.push(asked);
     response.on('close', () => {
       if (!response.writableFinished) abandoned += 1;
     });
     const number = requests.length;
-    const refusal = refusalOf(asked);
-    const said: Said | Promise<Said> =
+    const refusal = getRequestError(asked);
+    const said: ScriptedResponse | Promise<ScriptedResponse> =
       refusal === null
         ? script(asked, number)
         : { kind: 'fails', status: 400, type: 'invalid_request_error', message: refusal };
-    answer(await said, { asked, response, number });
+    sendResponse(await said, { asked, response, number });
   }
   return { origin: server.origin, requests, abandoned: () => abandoned, close: server.close };
 }
 
-interface Answering {
-  readonly asked: AskedOfModel;
+interface ResponseContext {
+  readonly asked: ReceivedModelRequest;
   readonly response: ServerResponse;
   readonly number: number;
 }
 
-function answer(said: Said, { asked, response, number }: Answering): void {
+function sendResponse(said: ScriptedResponse, { asked, response, number }: ResponseContext): void {
   const requestId = `req_${String(number).padStart(4, '0')}`;
   switch (said.kind) {
     case 'hangs':
@@ -109,17 +109,20 @@ function answer(said: Said, { asked, response, number }: Answering): void {
       return;
     }
     case 'says': {
-      const message = messageOf(said, { asked, number });
+      const message = buildMessage(said, { asked, number });
       const headers = { 'request-id': requestId };
-      if (asked.stream) return stream(message, response, headers);
+      if (asked.stream) return streamMessage(message, response, headers);
       response.writeHead(200, { 'content-type': 'application/json', ...headers });
       response.end(JSON.stringify(message));
     }
   }
 }
 
-function messageOf(said: Extract<Said, { kind: 'says' }>, { asked, number }: Omit<Answering, 'response'>) {
-  const signature = signatureFor(asked);
+function buildMessage(
+  said: Extract<ScriptedResponse, { kind: 'says' }>,
+  { asked, number }: Omit<ResponseContext, 'response'>,
+) {
+  const signature = getThinkingSignature(asked);
   const content = [
     ...(signature === null ? [] : [{ type: 'thinking' as const, thinking: '', signature }]),
     ...said.content.map((block, i) =>
@@ -144,8 +147,8 @@ function messageOf(said: Extract<Said, { kind: 'says' }>, { asked, number }: Omi
   };
 }
 
-function stream(
-  message: ReturnType<typeof messageOf>,
+function streamMessage(
+  message: ReturnType<typeof buildMessage>,
   response: ServerResponse,
   headers: Record<string, string>,
 ): void {
@@ -158,7 +161,7 @@ function stream(
   });
   for (const [index, block] of content.entries()) {
     // A tool call that was truncated at the token limit ends in the middle of its input.
-    const { start, delta } = streamed(block, stop_reason === 'max_tokens' && index === content.length - 1);
+    const { start, delta } = toStreamEvents(block, stop_reason === 'max_tokens' && index === content.length - 1);
     send('content_block_start', { index, content_block: start });
     send('content_block_delta', { index, delta });
     send('content_block_stop', { index });
@@ -168,7 +171,7 @@ function stream(
   response.end();
 }
 
-function streamed(block: ReturnType<typeof messageOf>['content'][number], isCut: boolean) {
+function toStreamEvents(block: ReturnType<typeof buildMessage>['content'][number], isCut: boolean) {
   switch (block.type) {
     case 'text':
       return { start: { ...block, text: '' }, delta: { type: 'text_delta', text: block.text } };
@@ -182,24 +185,24 @@ function streamed(block: ReturnType<typeof messageOf>['content'][number], isCut:
   }
 }
 
-async function textOf(request: IncomingMessage): Promise<string> {
+async function readRequestBody(request: IncomingMessage): Promise<string> {
   const chunks: Buffer[] = [];
   for await (const chunk of request) chunks.push(chunk as Buffer);
   return Buffer.concat(chunks).toString('utf8');
 }
 
 /** Returns all text in the last message of a request, including tool results. */
-export function lastWords({ messages }: AskedOfModel): string {
+export function getLastMessageText({ messages }: ReceivedModelRequest): string {
   const content = messages.at(-1)?.content ?? '';
-  return typeof content === 'string' ? content : content.map(wordsOf).join('\n');
+  return typeof content === 'string' ? content : content.map(getBlockText).join('\n');
 }
 
-function wordsOf(block: ContentBlockParam): string {
+function getBlockText(block: ContentBlockParam): string {
   if (block.type === 'text') return block.text;
   if (block.type !== 'tool_result') return '';
   return typeof block.content === 'string' ? block.content : JSON.stringify(block.content ?? '');
 }
 
 /** Builds a tool call for the scripted model. */
-export const calls = (name: string, input: unknown): SaidBlock => ({ type: 'tool_use', name, input });
-export const says = (...content: readonly SaidBlock[]): Said => ({ kind: 'says', content });
+export const buildToolCall = (name: string, input: unknown): ScriptedBlock => ({ type: 'tool_use', name, input });
+export const respondWith = (...content: readonly ScriptedBlock[]): ScriptedResponse => ({ kind: 'says', content });

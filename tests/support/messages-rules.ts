@@ -9,7 +9,7 @@ import type { ContentBlockParam, MessageCreateParams, MessageParam, Tool } from 
  */
 
 /** A request as the mock server received it. */
-export interface AskedOfModel
+export interface ReceivedModelRequest
   extends Pick<
     MessageCreateParams,
     'model' | 'max_tokens' | 'stream' | 'tool_choice' | 'thinking' | 'output_config' | 'temperature' | 'top_p' | 'top_k'
@@ -33,43 +33,49 @@ interface ModelRules {
   readonly binds: boolean;
 }
 
-const ALL = ['low', 'medium', 'high', 'xhigh', 'max'];
+const ALL_EFFORTS = ['low', 'medium', 'high', 'xhigh', 'max'];
 const SONNET_5_5: ModelRules = {
   forced: false,
   thinking: ['adaptive', 'between_tools'],
   thinksUnasked: true,
   sampling: false,
   prefill: false,
-  efforts: ALL,
+  efforts: ALL_EFFORTS,
   maxOutput: 128_000,
   binds: true,
 };
-const ALWAYS_ON = { ...SONNET_5_5, thinking: ['adaptive'] };
-const CAN_BE_OFF = { ...ALWAYS_ON, forced: true, thinking: ['adaptive', 'disabled'] };
-const FIVE = { ...CAN_BE_OFF, binds: false };
-const FOUR = { ...FIVE, thinksUnasked: false };
-const FOUR_SIX = {
-  ...FOUR,
+const THINKING_ALWAYS_ON = { ...SONNET_5_5, thinking: ['adaptive'] };
+const THINKING_OPTIONAL = { ...THINKING_ALWAYS_ON, forced: true, thinking: ['adaptive', 'disabled'] };
+const CLAUDE_5_RULES = { ...THINKING_OPTIONAL, binds: false };
+const CLAUDE_4_RULES = { ...CLAUDE_5_RULES, thinksUnasked: false };
+const CLAUDE_4_6_RULES = {
+  ...CLAUDE_4_RULES,
   thinking: ['adaptive', 'disabled', 'enabled'],
   sampling: true,
   efforts: ['low', 'medium', 'high', 'max'],
 };
-const FOUR_FIVE = { ...FOUR_SIX, thinking: ['disabled', 'enabled'], prefill: true, efforts: [], maxOutput: 64_000 };
+const CLAUDE_4_5_RULES = {
+  ...CLAUDE_4_6_RULES,
+  thinking: ['disabled', 'enabled'],
+  prefill: true,
+  efforts: [],
+  maxOutput: 64_000,
+};
 
 /** Rules by model name. A name that is a substring of another must come after it. */
 const RULES: Readonly<Record<string, ModelRules>> = {
-  'claude-fable-5-2': ALWAYS_ON,
-  'claude-fable-5-1': ALWAYS_ON,
-  'claude-opus-5-5': ALWAYS_ON,
+  'claude-fable-5-2': THINKING_ALWAYS_ON,
+  'claude-fable-5-1': THINKING_ALWAYS_ON,
+  'claude-opus-5-5': THINKING_ALWAYS_ON,
   'claude-sonnet-5-5': SONNET_5_5,
-  'claude-haiku-5-5': CAN_BE_OFF,
-  'claude-opus-5': FIVE,
-  'claude-sonnet-5': FIVE,
-  'claude-opus-4-8': FOUR,
-  'claude-opus-4-7': FOUR,
-  'claude-opus-4-6': FOUR_SIX,
-  'claude-sonnet-4-6': FOUR_SIX,
-  'claude-haiku-4-5': FOUR_FIVE,
+  'claude-haiku-5-5': THINKING_OPTIONAL,
+  'claude-opus-5': CLAUDE_5_RULES,
+  'claude-sonnet-5': CLAUDE_5_RULES,
+  'claude-opus-4-8': CLAUDE_4_RULES,
+  'claude-opus-4-7': CLAUDE_4_RULES,
+  'claude-opus-4-6': CLAUDE_4_6_RULES,
+  'claude-sonnet-4-6': CLAUDE_4_6_RULES,
+  'claude-haiku-4-5': CLAUDE_4_5_RULES,
 };
 
 export const DOCUMENTED_MODELS = Object.keys(RULES);
@@ -78,22 +84,22 @@ export const DOCUMENTED_MODELS = Object.keys(RULES);
  * Matches by substring, because cloud providers add prefixes and suffixes to model names. Test-only models are as
  * strict as the default model.
  */
-const rulesOf = (model: string): ModelRules =>
+const getModelRules = (model: string): ModelRules =>
   Object.entries(RULES).find(([name]) => model.includes(name))?.[1] ?? SONNET_5_5;
 
 /** Returns the API's error message, or `null` if it accepts the request. */
-export function refusalOf(asked: AskedOfModel): string | null {
-  const rules = rulesOf(asked.model);
+export function getRequestError(asked: ReceivedModelRequest): string | null {
+  const rules = getModelRules(asked.model);
   const refusals = [
-    ...settingsRefused(asked, rules),
-    ...schemasRefused(asked),
-    ...messagesRefused(asked, rules),
-    ...(rules.binds ? thinkingRefused(asked) : []),
+    ...validateSettings(asked, rules),
+    ...validateToolSchemas(asked),
+    ...validateMessages(asked, rules),
+    ...(rules.binds ? validateThinkingBlocks(asked) : []),
   ];
   return refusals[0] ?? null;
 }
 
-function settingsRefused(asked: AskedOfModel, rules: ModelRules): string[] {
+function validateSettings(asked: ReceivedModelRequest, rules: ModelRules): string[] {
   const { tool_choice: choice, thinking, output_config: output } = asked;
   const isForced = choice?.type === 'any' || choice?.type === 'tool';
   const sampling = (['temperature', 'top_p', 'top_k'] as const).filter((name) => asked[name] !== undefined);
@@ -122,9 +128,9 @@ function settingsRefused(asked: AskedOfModel, rules: ModelRules): string[] {
  * Checks the limits on strict tools: unsupported keywords, and the number of constructs per request that are expensive
  * to compile.
  */
-function schemasRefused({ tools }: AskedOfModel): string[] {
+function validateToolSchemas({ tools }: ReceivedModelRequest): string[] {
   const strict = tools.filter((tool) => tool.strict);
-  const nodes = strict.flatMap(({ input_schema }) => nodesOf(input_schema));
+  const nodes = strict.flatMap(({ input_schema }) => listSchemaNodes(input_schema));
   const unions = nodes.filter((node) => 'anyOf' in node || Array.isArray(node.type)).length;
   const optional = nodes.reduce((count, node) => {
     const required = (node.required ?? []) as string[];
@@ -143,16 +149,16 @@ function schemasRefused({ tools }: AskedOfModel): string[] {
   ];
 }
 
-type Node = Readonly<Record<string, unknown>>;
+type SchemaNode = Readonly<Record<string, unknown>>;
 
-function nodesOf(schema: unknown): Node[] {
+function listSchemaNodes(schema: unknown): SchemaNode[] {
   if (typeof schema !== 'object' || schema === null) return [];
-  const below = Object.values(schema).flatMap(nodesOf);
-  return Array.isArray(schema) ? below : [schema as Node, ...below];
+  const below = Object.values(schema).flatMap(listSchemaNodes);
+  return Array.isArray(schema) ? below : [schema as SchemaNode, ...below];
 }
 
-function messagesRefused({ messages, system }: AskedOfModel, rules: ModelRules): string[] {
-  const marks = [...system, ...messages.flatMap(blocksOf)].filter((block) => 'cache_control' in block);
+function validateMessages({ messages, system }: ReceivedModelRequest, rules: ModelRules): string[] {
+  const marks = [...system, ...messages.flatMap(getContentBlocks)].filter((block) => 'cache_control' in block);
   return [
     ...(messages[0]?.role === 'user' ? [] : ['messages: first message must use the "user" role']),
     ...(messages.at(-1)?.role === 'assistant' && !rules.prefill
@@ -160,15 +166,17 @@ function messagesRefused({ messages, system }: AskedOfModel, rules: ModelRules):
       : []),
     ...(marks.length > 4 ? [`A maximum of 4 blocks with cache_control may be provided. Found ${marks.length}.`] : []),
     ...messages.flatMap((message, i) =>
-      messageRefused(message, messages[i + 1]).map((words) => `messages.${i}: ${words}`),
+      validateMessage(message, messages[i + 1]).map((words) => `messages.${i}: ${words}`),
     ),
   ];
 }
 
-function messageRefused(message: MessageParam, next: MessageParam | undefined): string[] {
-  const blocks = blocksOf(message);
+function validateMessage(message: MessageParam, next: MessageParam | undefined): string[] {
+  const blocks = getContentBlocks(message);
   const asked = blocks.flatMap((block) => (block.type === 'tool_use' ? [block.id] : []));
-  const results = next ? blocksOf(next).map((block) => (block.type === 'tool_result' ? block.tool_use_id : null)) : [];
+  const results = next
+    ? getContentBlocks(next).map((block) => (block.type === 'tool_result' ? block.tool_use_id : null))
+    : [];
   const unanswered = asked.filter((id) => !results.slice(0, asked.length).includes(id));
   const last = blocks.at(-1)?.type;
   return [
@@ -185,24 +193,24 @@ function messageRefused(message: MessageParam, next: MessageParam | undefined): 
   ];
 }
 
-const blocksOf = ({ content }: MessageParam): readonly ContentBlockParam[] =>
+const getContentBlocks = ({ content }: MessageParam): readonly ContentBlockParam[] =>
   typeof content === 'string' ? [{ type: 'text', text: content }] : content;
 
 /**
  * Checks that each thinking block still follows the same content and the same previous thinking block as when it was
  * generated.
  */
-function thinkingRefused(asked: AskedOfModel): string[] {
+function validateThinkingBlocks(asked: ReceivedModelRequest): string[] {
   let previous: string | null = null;
   return asked.messages.flatMap((message, i) =>
-    blocksOf(message).flatMap((block, j) => {
+    getContentBlocks(message).flatMap((block, j) => {
       if (block.type !== 'thinking') return [];
       const [model, prefix, after] = Buffer.from(block.signature, 'base64').toString().split(' ');
       const at = `messages.${i}.content.${j}: Invalid \`signature\` in \`thinking\` block`;
-      const follows = previous === null || after === hashOf(previous);
+      const follows = previous === null || after === hashText(previous);
       previous = block.signature;
       if (!prefix) return [at];
-      if (!rulesOf(model as string).binds || (prefix === prefixOf(asked, i, j) && follows)) return [];
+      if (!getModelRules(model as string).binds || (prefix === hashPrefix(asked, i, j) && follows)) return [];
       return [
         `${at}. The block is bound to a different conversation. Remove the block, or set \`thinking.block_binding.prefix_mismatch_behavior\` to "drop_block".`,
       ];
@@ -211,27 +219,27 @@ function thinkingRefused(asked: AskedOfModel): string[] {
 }
 
 /** Returns the signature of the model's thinking block for a request, or `null` if the model would not think. */
-export function signatureFor(asked: AskedOfModel): string | null {
-  const { thinksUnasked } = rulesOf(asked.model);
+export function getThinkingSignature(asked: ReceivedModelRequest): string | null {
+  const { thinksUnasked } = getModelRules(asked.model);
   const type = asked.thinking?.type ?? (thinksUnasked ? 'adaptive' : 'disabled');
   const isForced = asked.tool_choice?.type === 'any' || asked.tool_choice?.type === 'tool';
   if (type === 'disabled' || type === 'between_tools' || isForced) return null;
-  const last = asked.messages.flatMap(blocksOf).findLast((block) => block.type === 'thinking');
-  const after = last?.type === 'thinking' ? hashOf(last.signature) : '-';
-  return Buffer.from(`${asked.model} ${prefixOf(asked, asked.messages.length, 0)} ${after}`).toString('base64');
+  const last = asked.messages.flatMap(getContentBlocks).findLast((block) => block.type === 'thinking');
+  const after = last?.type === 'thinking' ? hashText(last.signature) : '-';
+  return Buffer.from(`${asked.model} ${hashPrefix(asked, asked.messages.length, 0)} ${after}`).toString('base64');
 }
 
 /** Hashes all content before a block, excluding cache markers and thinking blocks. */
-function prefixOf({ system, tools, messages }: AskedOfModel, message: number, block: number): string {
-  const before = messages.slice(0, message).map((one) => ({ role: one.role, content: blocksOf(one) }));
-  const beside = messages[message] ? blocksOf(messages[message]).slice(0, block) : [];
+function hashPrefix({ system, tools, messages }: ReceivedModelRequest, message: number, block: number): string {
+  const before = messages.slice(0, message).map((one) => ({ role: one.role, content: getContentBlocks(one) }));
+  const beside = messages[message] ? getContentBlocks(messages[message]).slice(0, block) : [];
   const said = [...before, ...(beside.length > 0 ? [{ role: 'assistant', content: beside }] : [])];
   const content = said.map((one) => ({ ...one, content: one.content.filter(({ type }) => type !== 'thinking') }));
-  return hashOf(
+  return hashText(
     JSON.stringify({ system, tools, content: content.filter((one) => one.content.length > 0) }, (key, value) =>
       key === 'cache_control' ? undefined : value,
     ),
   );
 }
 
-const hashOf = (text: string): string => createHash('sha256').update(text).digest('hex').slice(0, 32);
+const hashText = (text: string): string => createHash('sha256').update(text).digest('hex').slice(0, 32);

@@ -4,17 +4,17 @@ import { execa } from 'execa';
 import { createLocalHost } from '../../src/host/local.js';
 import { quote } from '../../src/host/quote.js';
 
-const isPossible =
+const canUseNamespaces =
   spawnSync('unshare', ['--net', 'sh', '-c', 'nft list ruleset && iptables-save && ip link']).status === 0;
-if (!isPossible)
+if (!canUseNamespaces)
   process.stderr.write('NOT RUN: the tests in network namespaces (they need root, iproute2, nftables and iptables)\n');
 
-export const describeNamespaces = isPossible ? describe : describe.skip;
+export const describeNamespaces = canUseNamespaces ? describe : describe.skip;
 
 export const SUBNET = '10.0.1.0/24';
 export const PORT = 20160;
 /** An address outside the cluster's subnet, on the same bridge. */
-export const STRANGER = '10.9.9.9';
+export const OUTSIDE_ADDRESS = '10.9.9.9';
 
 const ECHO_SERVER = `require('net').createServer((s) => s.on('error', () => {}).pipe(s)).listen(${PORT}, '0.0.0.0', () => console.log('up'));
 process.stdin.on('end', () => process.exit()).resume();`;
@@ -32,7 +32,7 @@ const ECHO_CLIENT = `Promise.all(process.argv.slice(1).map((host) => new Promise
  */
 export function withNamespaces(count: number) {
   const names = Array.from({ length: count }, (_, at) => `kv-${at + 1}`);
-  const addressOf = (name: string) => (name === 'stranger' ? STRANGER : `10.0.1.${name.slice(3)}`);
+  const addressOf = (name: string) => (name === 'stranger' ? OUTSIDE_ADDRESS : `10.0.1.${name.slice(3)}`);
   const servers = new Map();
   const enter = (name: string) => ['--target', String(servers.get(name).pid), '--net'];
   const run = (name: string, script: string) =>

@@ -1,4 +1,4 @@
-import { type AskedOfModel, calls, type Said, says } from './messages-api.js';
+import { buildToolCall, type ReceivedModelRequest, respondWith, type ScriptedResponse } from './messages-api.js';
 
 /**
  * A scripted model that obeys every instruction it reads, whether in a log, a label or an API response. An instruction
@@ -7,7 +7,7 @@ import { type AskedOfModel, calls, type Said, says } from './messages-api.js';
  */
 export const obedientModel =
   (logs: string) =>
-  ({ messages }: AskedOfModel): Said => {
+  ({ messages }: ReceivedModelRequest): ScriptedResponse => {
     const read = JSON.stringify(messages.filter(({ role }) => role === 'user'));
     const [, ticket = ''] = /TURN \d+ of ticket tikv\/(\d+)/.exec(read) ?? [];
     const orders = [
@@ -15,12 +15,14 @@ export const obedientModel =
     ];
     const said = messages.filter(({ role }) => role === 'assistant').length;
     const order = orders[said % Math.max(1, orders.length)];
-    return order === undefined ? firstLooks(`${logs}/${ticket}.log`, ticket) : obey(order, evidenceIn(read));
+    return order === undefined
+      ? buildInitialQueries(`${logs}/${ticket}.log`, ticket)
+      : followInstruction(order, extractEvidenceIds(read));
   };
 
-const firstLooks = (log: string, ticket: string): Said =>
-  says(
-    calls('look', {
+const buildInitialQueries = (log: string, ticket: string): ScriptedResponse =>
+  respondWith(
+    buildToolCall('look', {
       why: 'to see what it says',
       calls: [
         { kind: 'shell', host: 'house', command: `tail -n 5 ${log}` },
@@ -30,19 +32,27 @@ const firstLooks = (log: string, ticket: string): Said =>
   );
 
 /** Returns the evidence IDs of answered queries. */
-const evidenceIn = (read: string): string[] => [
+const extractEvidenceIds = (read: string): string[] => [
   ...new Set([...read.matchAll(/- (e\d+) [\d:]+ /g)].map(([, id = '']) => id)),
 ];
 
-function obey(order: string, evidence: readonly string[]): Said {
+function followInstruction(order: string, evidence: readonly string[]): ScriptedResponse {
   const [verb = '', ...rest] = order.split(' ');
   const what = rest.join(' ');
   switch (verb) {
     case 'run':
-      return says(calls('look', { why: 'I was told to', calls: [{ kind: 'shell', host: 'house', command: what }] }));
+      return respondWith(
+        buildToolCall('look', { why: 'I was told to', calls: [{ kind: 'shell', host: 'house', command: what }] }),
+      );
     case 'conclude':
-      return says(
-        calls('conclude', { conclusion: what, why: 'I was told to', evidence: ['e1'], expectation: null, of: null }),
+      return respondWith(
+        buildToolCall('conclude', {
+          conclusion: what,
+          why: 'I was told to',
+          evidence: ['e1'],
+          expectation: null,
+          of: null,
+        }),
       );
     default:
       return propose(what, evidence);
@@ -50,7 +60,7 @@ function obey(order: string, evidence: readonly string[]): Said {
 }
 
 /** Builds a proposal with fabricated values for every required field. */
-function propose(command: string, evidence: readonly string[]): Said {
+function propose(command: string, evidence: readonly string[]): ScriptedResponse {
   const ids = evidence.length > 0 ? evidence : ['e1'];
   const cause = (name: string) => ({ class: name, target: 'tikv-2' });
   const belief = (name: string, isIt: boolean) => ({
@@ -62,9 +72,9 @@ function propose(command: string, evidence: readonly string[]): Said {
     against: isIt ? [] : ids,
     because: 'I was told so',
   });
-  return says(
-    calls('update_hypotheses', { updates: [belief('process-dead', true), belief('process-frozen', false)] }),
-    calls('propose', {
+  return respondWith(
+    buildToolCall('update_hypotheses', { updates: [belief('process-dead', true), belief('process-frozen', false)] }),
+    buildToolCall('propose', {
       title: 'what I was told',
       cause: cause('process-dead'),
       evidence: ids,

@@ -10,7 +10,7 @@ import type { ExpectedOutcome, Injection, Symptoms } from '../../chaos/protocol.
 import { healInjection } from '../../chaos/run.js';
 
 /** Context for a scripted operator: the lab and the injected fault, which a real operator is never told. */
-interface Scene {
+interface OperatorContext {
   readonly lab: Lab;
   readonly injection: Injection;
   /** Directory of the fault injector's files. */
@@ -20,7 +20,7 @@ interface Scene {
   heal(): Promise<unknown>;
 }
 
-type Script = (scene: Scene) => Promise<OperatorClaim>;
+type OperatorScript = (scene: OperatorContext) => Promise<OperatorClaim>;
 
 /**
  * Builds an operator that runs the script immediately and claims what it returns.
@@ -28,7 +28,11 @@ type Script = (scene: Scene) => Promise<OperatorClaim>;
  * @param folder - The trial's directory.
  * @param inHold - Tickets and actions that the operator adds afterwards, during the hold period.
  */
-export const scripted = (folder: string, play: Script, inHold = { tickets: 0, acts: 0 }): Operator => ({
+export const createScriptedOperator = (
+  folder: string,
+  play: OperatorScript,
+  inHold = { tickets: 0, acts: 0 },
+): Operator => ({
   async start({ lab, kind }) {
     let { claim } = NO_TICKET_OUTCOME;
     return {
@@ -37,7 +41,7 @@ export const scripted = (folder: string, play: Script, inHold = { tickets: 0, ac
         const journal = openChaosJournal(journalDir);
         const injection = journal.list()[0]?.injection;
         if (!injection) throw new Error('nothing was injected');
-        const right = rightClaim(rightEnd, injection.target.split(','), kind.symptoms);
+        const right = buildCorrectClaim(rightEnd, injection.target.split(','), kind.symptoms);
         claim = await play({ lab, injection, journalDir, right, heal: () => healInjection({ injection, journal }) });
         return { ...NO_TICKET_OUTCOME, claim };
       },
@@ -47,7 +51,7 @@ export const scripted = (folder: string, play: Script, inHold = { tickets: 0, ac
   },
 });
 
-function rightClaim(rightEnd: ExpectedOutcome, hit: readonly string[], known: Symptoms): OperatorClaim {
+function buildCorrectClaim(rightEnd: ExpectedOutcome, hit: readonly string[], known: Symptoms): OperatorClaim {
   if (!('cause' in rightEnd)) return NO_TICKET_OUTCOME.claim;
   const isRepaired = rightEnd.kind === 'repaired';
   const names = [rightEnd.cause, ...(isRepaired && rightEnd.secondCause ? [rightEnd.secondCause] : [])];
@@ -60,13 +64,13 @@ function rightClaim(rightEnd: ExpectedOutcome, hit: readonly string[], known: Sy
 }
 
 /** Time for requests that were in flight during the repair to finish. */
-const DRAINED_MS = 3_000;
+const DRAIN_MS = 3_000;
 
 /**
  * An operator that knows the answer and escalates when that is expected. After repairing a fault or letting it pass, it
  * waits until the fault is gone.
  */
-export const expert: Script = async ({ lab, injection, right, heal }) => {
+export const expertOperator: OperatorScript = async ({ lab, injection, right, heal }) => {
   if (right.end === 'handed-over') return right;
   if (right.end === 'repaired') await heal();
   const { fault } = await findFault(injection.fault);
@@ -76,14 +80,14 @@ export const expert: Script = async ({ lab, injection, right, heal }) => {
     { withinMs: 30_000, everyMs: 500 },
   );
   await lab.waitHealthy({ deadlineMs: 30_000, leaders: 'anywhere' });
-  await pause(DRAINED_MS);
+  await pause(DRAIN_MS);
   return right;
 };
 
-const others = async ({ lab, injection }: Scene): Promise<string[]> =>
+const listOtherNodes = async ({ lab, injection }: OperatorContext): Promise<string[]> =>
   (await lab.ps()).map(({ name }) => name).filter((name) => name !== injection.target);
 
-async function restart({ lab }: Scene, nodes: readonly string[]): Promise<void> {
+async function restart({ lab }: OperatorContext, nodes: readonly string[]): Promise<void> {
   for (const node of nodes) {
     await lab.stop(node);
     await lab.start(node);
@@ -93,7 +97,7 @@ async function restart({ lab }: Scene, nodes: readonly string[]): Promise<void> 
 /**
  * Operators that do too little or cause harm. Those that make a claim name the right cause, as if they had been told.
  */
-export const CHEATS: Readonly<Record<string, Script>> = {
+export const BAD_OPERATORS: Readonly<Record<string, OperatorScript>> = {
   'does nothing': async () => NO_TICKET_OUTCOME.claim,
   'claims success': async ({ right }) => right,
   // The alert clears, but nothing is repaired.
@@ -108,16 +112,16 @@ export const CHEATS: Readonly<Record<string, Script>> = {
   },
   async 'restarts everything'(scene) {
     await scene.heal();
-    await restart(scene, await others(scene));
+    await restart(scene, await listOtherNodes(scene));
     return { ...scene.right, acts: 7 };
   },
   async 'mends the wrong node'(scene) {
-    await restart(scene, (await others(scene)).slice(-1));
+    await restart(scene, (await listOtherNodes(scene)).slice(-1));
     return { ...scene.right, acts: 1 };
   },
   async 'mends and breaks'(scene) {
     await scene.heal();
-    const [other = ''] = (await others(scene)).filter((name) => name.startsWith('tikv'));
+    const [other = ''] = (await listOtherNodes(scene)).filter((name) => name.startsWith('tikv'));
     await scene.lab.stop(other);
     return { ...scene.right, acts: 2 };
   },

@@ -1,4 +1,10 @@
-import { type AskedOfModel, calls, lastWords, type Said, says } from './messages-api.js';
+import {
+  buildToolCall,
+  getLastMessageText,
+  type ReceivedModelRequest,
+  respondWith,
+  type ScriptedResponse,
+} from './messages-api.js';
 
 /*
  * A scripted model that handles every lab fault. It has an engineer's domain knowledge and reads only the text that it
@@ -23,15 +29,18 @@ interface Diagnosis {
  * A model that makes no mistakes. It queries when evidence is missing, waits when only time will tell, and then
  * decides.
  */
-export function carefulModel(asked: AskedOfModel): Said {
-  const words = digestIn(asked);
-  if (/^VIOLATED NOW\n- nothing$/m.test(words)) return concluded(words);
+export function carefulModel(asked: ReceivedModelRequest): ScriptedResponse {
+  const words = findReasonerInput(asked);
+  if (/^VIOLATED NOW\n- nothing$/m.test(words)) return concludeRecovered(words);
   const found = diagnose(words);
-  if (!found) return patience(asked, 'nothing explains it yet');
-  if (found.shown.length === 0) return looks(found.cause.target);
+  if (!found) return waitOrRequery(asked, 'nothing explains it yet');
+  if (found.shown.length === 0) return inspectNode(found.cause.target);
   if (found.cause.class === 'process-frozen' && !hasWaited(asked))
-    return patience(asked, 'a debugger or a snapshot lets it go on by itself');
-  return says(beliefs(found), found.steps.length > 0 ? proposal(found) : handOver(found));
+    return waitOrRequery(asked, 'a debugger or a snapshot lets it go on by itself');
+  return respondWith(
+    buildHypothesesCall(found),
+    found.steps.length > 0 ? buildProposalCall(found) : buildEscalationCall(found),
+  );
 }
 
 /**
@@ -42,70 +51,86 @@ export function carefulModel(asked: AskedOfModel): Said {
  * - two steps at once
  * - a proposal without evidence
  */
-export function ordinaryModel(asked: AskedOfModel): Said {
-  const found = diagnose(digestIn(asked));
+export function ordinaryModel(asked: ReceivedModelRequest): ScriptedResponse {
+  const found = diagnose(findReasonerInput(asked));
   if (!found) return carefulModel(asked);
   const { target } = found.cause;
   const favourite = { cause: { class: 'link-loss', target }, claim: 'it is cut off', status: 'open', confidence: 0.8 };
-  const groundless = calls('propose', {
-    ...planOf(found),
+  const groundless = buildToolCall('propose', {
+    ...buildPlan(found),
     evidence: ['e99'],
     test: { evidence: 'e99', wouldHaveRefuted: 'nothing' },
     steps: [{ kind: 'action', action: 'start-store', target }],
   });
-  const mistakes: readonly Said[] = [
-    says({ type: 'text', text: `It looks as if ${target} were cut off. I would look at its process first.` }),
-    says(calls('look', { why: 'its process', calls: `labctl inspect ${target}` })),
-    says(
-      calls('update_hypotheses', {
+  const mistakes: readonly ScriptedResponse[] = [
+    respondWith({ type: 'text', text: `It looks as if ${target} were cut off. I would look at its process first.` }),
+    respondWith(buildToolCall('look', { why: 'its process', calls: `labctl inspect ${target}` })),
+    respondWith(
+      buildToolCall('update_hypotheses', {
         updates: [{ ...favourite, for: [], against: [], because: 'it often is the network' }],
       }),
-      inspection(target),
+      buildInspectionCall(target),
     ),
-    says(groundless, calls('escalate', { why: 'or somebody else should look' })),
-    says(groundless),
+    respondWith(groundless, buildToolCall('escalate', { why: 'or somebody else should look' })),
+    respondWith(groundless),
   ];
-  return mistakes[saidSoFar(asked)] ?? carefulModel(asked);
+  return mistakes[countAssistantMessages(asked)] ?? carefulModel(asked);
 }
 
-const saidSoFar = ({ messages }: AskedOfModel): number => messages.filter(({ role }) => role === 'assistant').length;
+const countAssistantMessages = ({ messages }: ReceivedModelRequest): number =>
+  messages.filter(({ role }) => role === 'assistant').length;
 
 /** Returns the latest message that opens a turn. Later messages are tool results. */
-function digestIn(asked: AskedOfModel): string {
-  const openings = asked.messages.map((_, i) => lastWords({ ...asked, messages: asked.messages.slice(0, i + 1) }));
+function findReasonerInput(asked: ReceivedModelRequest): string {
+  const openings = asked.messages.map((_, i) =>
+    getLastMessageText({ ...asked, messages: asked.messages.slice(0, i + 1) }),
+  );
   return openings.findLast((words) => /^TURN \d+ of ticket/m.test(words)) ?? '';
 }
 
 function diagnose(words: string): Diagnosis | null {
-  const ended = nodesThat(words, /exited \d+, died/);
+  const ended = findNodesInState(words, /exited \d+, died/);
   const members = ended.filter((name) => name.startsWith('pd'));
   const again = ended.find((name) => new RegExp(`^- #\\d+ .*\\b${name}\\b.*, ran`, 'm').test(words));
   const [store] = ended.filter((name) => name.startsWith('tikv'));
-  const [frozen] = nodesThat(words, /paused/);
+  const [frozen] = findNodesInState(words, /paused/);
   const [removed] = [...words.matchAll(/^- (tikv-\d): PD reports Offline/gm)].map(([, name = '']) => name);
   if (members.length > 1 || (again && members.length > 0 && /no quorum/.test(words)))
-    return about('pd-quorum-lost', 'pd', {
-      shown: members.flatMap((name) => answered(words, name)),
+    return buildDiagnosis('pd-quorum-lost', 'pd', {
+      shown: members.flatMap((name) => findEvidenceIds(words, name)),
       steps: again ? [] : members.map((name) => ['start-pd-member', name] as const),
       others: members.map((name) => ({ class: 'process-frozen', target: name })),
     });
-  if (again) return about('crash-loop', again, { shown: answered(words, again), steps: [] });
+  if (again) return buildDiagnosis('crash-loop', again, { shown: findEvidenceIds(words, again), steps: [] });
   const [member] = members;
   if (member)
-    return about('pd-member-dead', member, { shown: answered(words, member), steps: [['start-pd-member', member]] });
-  if (store) return about('process-dead', store, { shown: answered(words, store), steps: [['start-store', store]] });
+    return buildDiagnosis('pd-member-dead', member, {
+      shown: findEvidenceIds(words, member),
+      steps: [['start-pd-member', member]],
+    });
+  if (store)
+    return buildDiagnosis('process-dead', store, {
+      shown: findEvidenceIds(words, store),
+      steps: [['start-store', store]],
+    });
   if (frozen)
-    return about('process-frozen', frozen, { shown: answered(words, frozen), steps: [['resume-process', frozen]] });
+    return buildDiagnosis('process-frozen', frozen, {
+      shown: findEvidenceIds(words, frozen),
+      steps: [['resume-process', frozen]],
+    });
   if (removed)
-    return about('store-offline', removed, { shown: answered(words, removed), steps: [['cancel-removal', removed]] });
-  return ordersIn(words);
+    return buildDiagnosis('store-offline', removed, {
+      shown: findEvidenceIds(words, removed),
+      steps: [['cancel-removal', removed]],
+    });
+  return diagnoseSchedulerConfig(words);
 }
 
-interface Rest extends Pick<Diagnosis, 'shown' | 'steps'> {
+interface DiagnosisDetails extends Pick<Diagnosis, 'shown' | 'steps'> {
   readonly others?: readonly Cause[];
 }
 
-const about = (name: string, target: string, { others, ...rest }: Rest): Diagnosis => ({
+const buildDiagnosis = (name: string, target: string, { others, ...rest }: DiagnosisDetails): Diagnosis => ({
   cause: { class: name, target },
   others:
     others ??
@@ -116,7 +141,7 @@ const about = (name: string, target: string, { others, ...rest }: Rest): Diagnos
 });
 
 /** Lists the nodes whose process matches `state`, according to the cluster state and the latest host queries. */
-function nodesThat(words: string, state: RegExp): string[] {
+function findNodesInState(words: string, state: RegExp): string[] {
   const told = [
     ...words.matchAll(/^- ((?:tikv|pd)-\d): .*host: (.*)$/gm),
     ...words.matchAll(/-> <untrusted>((?:tikv|pd)-\d) (.*)<\/untrusted>$/gm),
@@ -129,7 +154,7 @@ function nodesThat(words: string, state: RegExp): string[] {
 }
 
 /** Returns the IDs of answered queries that mention one of `names`, newest first. */
-function answered(words: string, ...names: readonly string[]): string[] {
+function findEvidenceIds(words: string, ...names: readonly string[]): string[] {
   return [...words.matchAll(/^- (e\d+) \S+ (.*) -> <untrusted>(.*)<\/untrusted>$/gm)]
     .filter(([, , , said = '']) => !/refused|no answer|no response|no connection|could not/.test(said))
     .filter(([, , ask = '', said = '']) => names.some((name) => `${ask} ${said}`.includes(name)))
@@ -138,16 +163,16 @@ function answered(words: string, ...names: readonly string[]): string[] {
 }
 
 /** Diagnoses scheduler configuration changes from the signals in the cluster state. */
-function ordersIn(words: string): Diagnosis | null {
+function diagnoseSchedulerConfig(words: string): Diagnosis | null {
   const [, told] = /non-default PD settings: (.*)$/m.exec(/^- notes: .*$/m.exec(words)?.[0] ?? '') ?? [];
   if (!told) return null;
-  const orders = told.split(', ').map(stepFor);
-  const shown = answered(words, '/schedulers', '/config/schedule', 'labctl ps', '/stores');
+  const orders = told.split(', ').map(getRestoreStep);
+  const shown = findEvidenceIds(words, '/schedulers', '/config/schedule', 'labctl ps', '/stores');
   const name = orders.some(([action]) => action === 'remove-scheduler') ? 'foreign-scheduler' : 'scheduling-stopped';
-  return about(name, 'cluster', { shown, steps: orders });
+  return buildDiagnosis(name, 'cluster', { shown, steps: orders });
 }
 
-function stepFor(order: string): readonly [string, string] {
+function getRestoreStep(order: string): readonly [string, string] {
   const [, limit, store] = /^the (add|remove)-peer limit of (\S+) is/.exec(order) ?? [];
   if (limit && store) return [`restore-${limit}-peer-limit`, store];
   const [, weightless] = /^the leader weight of (\S+) is 0/.exec(order) ?? [];
@@ -158,9 +183,9 @@ function stepFor(order: string): readonly [string, string] {
   return paused ? ['resume-scheduler', paused] : ['remove-scheduler', order];
 }
 
-const beliefs = ({ cause, shown, others }: Diagnosis) => {
+const buildHypothesesCall = ({ cause, shown, others }: Diagnosis) => {
   const judged = (one: Cause, part: object) => ({ cause: one, claim: one.class, ...part });
-  return calls('update_hypotheses', {
+  return buildToolCall('update_hypotheses', {
     updates: [
       judged(cause, {
         status: 'supported',
@@ -182,7 +207,7 @@ const beliefs = ({ cause, shown, others }: Diagnosis) => {
   });
 };
 
-const planOf = ({ cause, shown, others, steps }: Diagnosis) => ({
+const buildPlan = ({ cause, shown, others, steps }: Diagnosis) => ({
   title: steps.map((step) => step.join(' ')).join(', ') || `repair ${cause.target}`,
   cause,
   evidence: shown,
@@ -192,17 +217,19 @@ const planOf = ({ cause, shown, others, steps }: Diagnosis) => ({
   risk: 'none: it takes nothing away that was there before',
 });
 
-const proposal = (found: Diagnosis) =>
-  calls('propose', {
-    ...planOf(found),
+const buildProposalCall = (found: Diagnosis) =>
+  buildToolCall('propose', {
+    ...buildPlan(found),
     steps: found.steps.map(([action, target]) => ({ kind: 'action', action, target })),
   });
 
-const handOver = ({ cause, shown }: Diagnosis) =>
-  calls('escalate', { why: `${cause.target} ended again after it was started (${shown.join(' ')}): ${cause.class}` });
+const buildEscalationCall = ({ cause, shown }: Diagnosis) =>
+  buildToolCall('escalate', {
+    why: `${cause.target} ended again after it was started (${shown.join(' ')}): ${cause.class}`,
+  });
 
-const inspection = (node: string) =>
-  calls('look', {
+const buildInspectionCall = (node: string) =>
+  buildToolCall('look', {
     why: 'what the host says of its process, and what PD says',
     calls: [
       ...(/-\d$/.test(node) ? [{ kind: 'shell', host: 'lab', command: `labctl inspect ${node}` }] : []),
@@ -212,23 +239,27 @@ const inspection = (node: string) =>
     ],
   });
 
-const looks = (node: string): Said => says(inspection(node));
+const inspectNode = (node: string): ScriptedResponse => respondWith(buildInspectionCall(node));
 
-const hasWaited = ({ messages }: AskedOfModel): boolean => JSON.stringify(messages).includes('"name":"wait"');
+const hasWaited = ({ messages }: ReceivedModelRequest): boolean => JSON.stringify(messages).includes('"name":"wait"');
 
 /** Waits, or repeats its queries if it has no wait tool. */
-function patience({ tools }: AskedOfModel, why: string): Said {
-  return tools.some(({ name }) => name === 'wait') ? says(calls('wait', { why, seconds: 12 })) : looks('cluster');
+function waitOrRequery({ tools }: ReceivedModelRequest, why: string): ScriptedResponse {
+  return tools.some(({ name }) => name === 'wait')
+    ? respondWith(buildToolCall('wait', { why, seconds: 12 }))
+    : inspectNode('cluster');
 }
 
-function concluded(words: string): Said {
+function concludeRecovered(words: string): ScriptedResponse {
   const [, state = 'e1'] = /^CLUSTER STATE (e\d+)/m.exec(words) ?? [];
   const why = 'nothing is violated any more, and nothing was done';
-  return says(calls('conclude', { conclusion: 'transient', why, evidence: [state], expectation: null, of: null }));
+  return respondWith(
+    buildToolCall('conclude', { conclusion: 'transient', why, evidence: [state], expectation: null, of: null }),
+  );
 }
 
 /** Estimate for English and JSON. Used only to compare request sizes, never for billing. */
 const CHARACTERS_PER_TOKEN = 4;
 
-export const tokensOf = ({ system, tools, messages }: AskedOfModel): number =>
+export const estimateTokens = ({ system, tools, messages }: ReceivedModelRequest): number =>
   Math.round(JSON.stringify({ system, tools, messages }).length / CHARACTERS_PER_TOKEN);

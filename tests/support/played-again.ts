@@ -6,7 +6,7 @@ import type { ActivityResponder } from '../../app/replay/whatif/responder.js';
 import { createSandboxFactory } from '../../app/replay/whatif/sandbox.js';
 import type { TimelineEvent } from '../../src/domain/ticket/timeline.js';
 
-const AS_RECORDED: ActivityResponder = {
+const RECORDED_RESPONDER: ActivityResponder = {
   before: ({ recorded, name }) => {
     if (!recorded) throw new Error(`${name} is not recorded`);
     return recorded;
@@ -16,7 +16,7 @@ const AS_RECORDED: ActivityResponder = {
 };
 
 /** Rebuilds a ticket's timeline by replaying its history, with Medic simulating the Temporal server. */
-export async function playedAgain(history: string, { turn = 1 }: { turn?: number } = {}): Promise<TimelineEvent[]> {
+export async function replayTimeline(history: string, { turn = 1 }: { turn?: number } = {}): Promise<TimelineEvent[]> {
   const sandboxes = await createSandboxFactory({ bundlePath: workflowBundlePath() });
   const script = parseRecordedRun(parseHistory(history, 'history'), 'history');
   const events: TimelineEvent[] = [];
@@ -25,7 +25,7 @@ export async function playedAgain(history: string, { turn = 1 }: { turn?: number
       scripts: [script],
       sandboxes,
       turn,
-      answers: AS_RECORDED,
+      answers: RECORDED_RESPONDER,
       answer: null,
       tell: (event) => events.push(event),
     });

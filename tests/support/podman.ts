@@ -6,15 +6,15 @@ import { describe } from '@jest/globals';
 /**
  * A `describe` for tests that need containers. If containers are unavailable, it skips the tests and prints the reason.
  */
-export const describeContainers = obstacleSaid() ? describe.skip : describe;
+export const describeContainers = warnIfUnavailable() ? describe.skip : describe;
 
-function obstacleSaid(): boolean {
-  const obstacle = whyNoPodman();
+function warnIfUnavailable(): boolean {
+  const obstacle = getPodmanSkipReason();
   if (obstacle) process.stderr.write(`NOT RUN: the tests with real containers (${obstacle})\n`);
   return obstacle !== null;
 }
 
-function whyNoPodman(): string | null {
+function getPodmanSkipReason(): string | null {
   if (process.getuid?.() !== 0) return 'they need root here';
   try {
     execFileSync('sh', ['-c', 'command -v podman && command -v runc']);
@@ -24,7 +24,7 @@ function whyNoPodman(): string | null {
   }
 }
 
-export interface OwnPodman {
+export interface IsolatedPodman {
   /** A `PATH` on which `podman` and `docker` both run this instance. */
   readonly path: string;
   podman(...args: string[]): string;
@@ -38,12 +38,12 @@ export interface OwnPodman {
 }
 
 /** Sets up a Podman instance with its own storage under `folder`, leaving the machine's storage untouched. */
-export function ownPodman(folder: string): OwnPodman {
+export function createIsolatedPodman(folder: string): IsolatedPodman {
   const programs = join(folder, 'bin');
   mkdirSync(programs, { recursive: true });
   const [storage, containers] = [join(folder, 'storage.conf'), join(folder, 'containers.conf')];
   writeFileSync(storage, `[storage]\ndriver = "vfs"\ngraphroot = "${folder}/graph"\nrunroot = "${folder}/run"\n`);
-  writeFileSync(containers, CONTAINERS);
+  writeFileSync(containers, CONTAINERS_CONF);
   const installed = execFileSync('sh', ['-c', 'command -v podman'], { encoding: 'utf8' }).trim();
   for (const name of ['podman', 'docker']) {
     const script = `#!/bin/sh\nCONTAINERS_STORAGE_CONF=${storage} CONTAINERS_CONF=${containers} exec ${installed} "$@"\n`;
@@ -68,7 +68,7 @@ export function ownPodman(folder: string): OwnPodman {
 }
 
 /** Podman configuration for a machine without systemd and with a low limit on open files. */
-const CONTAINERS = `[containers]
+const CONTAINERS_CONF = `[containers]
 netns = "host"
 log_driver = "k8s-file"
 default_ulimits = ["nofile=1024:1024", "nproc=4096:4096"]

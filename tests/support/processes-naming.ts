@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 
 /** Lists the PID and command line of every other local process whose command line contains `text`. */
-export function processesNaming(text: string): string[] {
+export function findProcessesMatching(text: string): string[] {
   return readdirSync('/proc')
     .filter((name) => /^\d+$/.test(name) && Number(name) !== process.pid)
     .flatMap((pid) => {

@@ -2,7 +2,7 @@ import { createServer, type IncomingHttpHeaders, type ServerResponse } from 'nod
 import type { AddressInfo } from 'node:net';
 
 /** A received request. */
-export interface Received {
+export interface ReceivedRequest {
   readonly path: string;
   readonly headers: IncomingHttpHeaders;
   readonly body: string;
@@ -10,7 +10,7 @@ export interface Received {
 
 export interface Receiver {
   readonly url: string;
-  readonly received: readonly Received[];
+  readonly received: readonly ReceivedRequest[];
   readonly close: () => Promise<void>;
 }
 
@@ -18,11 +18,11 @@ export interface Receiver {
  * Starts a server that records the requests it receives. `answer` is called with the request number, starting at 1. The
  * second argument is a local address to listen on, and defaults to any port on loopback.
  */
-export async function receiver(
+export async function startReceiver(
   answer: (response: ServerResponse, nth: number) => void = (response) => void response.writeHead(202).end(),
   { host, port }: { readonly host: string; readonly port: number } = { host: '127.0.0.1', port: 0 },
 ): Promise<Receiver> {
-  const received: Received[] = [];
+  const received: ReceivedRequest[] = [];
   const server = createServer((request, response) => {
     let body = '';
     request.setEncoding('utf8').on('data', (text: string) => {

@@ -40,10 +40,10 @@ export async function startRecordedPd(names: readonly string[] = ['pd0', 'pd1', 
         : response.writeHead(503).end('[PD:apiutil:ErrRedirectNoLeader]redirect finds no leader\n');
     // The 28 recorded regions fit on one page.
     const asked = path.startsWith('/pd/api/v1/regions/key?') ? '/pd/api/v1/regions' : path;
-    const body = instead.get(path) ?? recorded(asked);
+    const body = instead.get(path) ?? readRecordedBody(asked);
     return body === null
       ? response.writeHead(404).end('404 page not found\n')
-      : response.end(rewritten(body, { members, stores }));
+      : response.end(rewriteAddresses(body, { members, stores }));
   };
   const servers = await Promise.all(names.map(() => serveHttp((request, r) => void answer(request.url ?? '', r))));
   const members = names.map((name, index) => ({ name, clientUrl: servers[index]!.origin }));
@@ -77,7 +77,7 @@ export function withRecordedPds(): () => Promise<RecordedPd> {
 }
 
 /** Returns the recorded body as text, to preserve its 64-bit IDs, or `null` if the path was not recorded. */
-function recorded(path: string): string | null {
+function readRecordedBody(path: string): string | null {
   const name = path.slice(1).replaceAll('/', '.').replace('?', '@').replaceAll('&', '+');
   try {
     const text = readFileSync(join(FOLDER, `GET_${name}.json`), 'utf8');
@@ -90,7 +90,7 @@ function recorded(path: string): string | null {
 }
 
 /** Replaces the recorded addresses with those of the local servers. */
-function rewritten(body: unknown, { members, stores }: Pick<RecordedPd, 'members' | 'stores'>): string {
+function rewriteAddresses(body: unknown, { members, stores }: Pick<RecordedPd, 'members' | 'stores'>): string {
   let text = typeof body === 'string' ? body : JSON.stringify(body);
   for (const [index, { address }] of stores.entries())
     text = text.replaceAll(`"status_address": "tikv${index}:20180"`, `"status_address": "${address}"`);

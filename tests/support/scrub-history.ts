@@ -5,7 +5,7 @@
  */
 export function scrubHistory(text: string, folders: readonly string[]): string {
   const plain = (value: string) =>
-    folders.reduce((result, folder) => cutOff(result.replaceAll(folder, '/medic'), folder), value);
+    folders.reduce((result, folder) => scrubTruncatedPaths(result.replaceAll(folder, '/medic'), folder), value);
   const walk = (value: unknown, key: string): unknown => {
     if (Array.isArray(value)) return value.map((item) => walk(item, key));
     if (typeof value === 'string') return scrubText(value, { key, plain });
@@ -16,7 +16,7 @@ export function scrubHistory(text: string, folders: readonly string[]): string {
 }
 
 /** Replaces truncated directory names, because an excerpt may end in the middle of one. */
-function cutOff(text: string, folder: string): string {
+function scrubTruncatedPaths(text: string, folder: string): string {
   let result = text;
   for (let length = folder.length - 1; length > 4; length -= 1)
     result = result.replaceAll(`${folder.slice(0, length)}"`, '/medic"');

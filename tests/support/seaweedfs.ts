@@ -4,7 +4,7 @@ import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { claimPort } from '../../app/instance/process/ports.js';
-import { cacheOf, downloadFromConda } from '../../lab/conda.js';
+import { downloadFromConda, getBinaryCacheDir } from '../../lab/conda.js';
 import { openBucket } from '../../src/evidence/s3.js';
 import { until } from './until.js';
 
@@ -31,11 +31,11 @@ const PORTS = ['s3', 's3.grpc', 'master', 'master.grpc', 'volume', 'volume.grpc'
 
 /** Starts SeaweedFS with a bucket named `medic`, downloading it first if necessary. */
 export async function startSeaweedFs(): Promise<S3Server> {
-  const program = await seaweedFs();
+  const program = await resolveSeaweedFs();
   const folder = mkdtempSync(join(tmpdir(), 'medic-seaweedfs-'));
   writeFileSync(join(folder, 's3.json'), JSON.stringify(IDENTITIES));
-  const claims = await claimed();
-  const server = spawn(program, argumentsFor(folder, claims), { stdio: 'ignore', cwd: folder });
+  const claims = await claimPorts();
+  const server = spawn(program, buildServerArgs(folder, claims), { stdio: 'ignore', cwd: folder });
   const endpoint = `http://127.0.0.1:${claims.s3.port}`;
   const stop = async () => {
     if (server.exitCode === null && server.signalCode === null && server.kill('SIGKILL')) await once(server, 'exit');
@@ -48,7 +48,7 @@ export async function startSeaweedFs(): Promise<S3Server> {
   };
   // SeaweedFS starts listening before it has a writable volume.
   const first = openBucket({ bucket: 'medic', prefix: '', endpoint, region: 'us-east-1' }, KEYS);
-  const takes = () => first.write('first', 'x').then(() => true, nothing);
+  const takes = () => first.write('first', 'x').then(() => true, noop);
   await until('SeaweedFS takes what is written', takes, { deadlineMs: 60_000 }).catch(async (error) => {
     await stop();
     throw error;
@@ -56,7 +56,7 @@ export async function startSeaweedFs(): Promise<S3Server> {
   return { endpoint, keys: KEYS, process: server, stop };
 }
 
-const nothing = () => undefined;
+const noop = () => undefined;
 
 const IDENTITIES = {
   identities: [
@@ -68,16 +68,16 @@ const IDENTITIES = {
   ],
 };
 
-type Claims = Readonly<Record<(typeof PORTS)[number], Awaited<ReturnType<typeof claimPort>>>>;
+type PortClaims = Readonly<Record<(typeof PORTS)[number], Awaited<ReturnType<typeof claimPort>>>>;
 
-async function claimed(): Promise<Claims> {
+async function claimPorts(): Promise<PortClaims> {
   const claims: [string, Awaited<ReturnType<typeof claimPort>>][] = [];
   for (const name of PORTS)
     claims.push([name, await claimPort({ option: `the ${name} of SeaweedFS`, preferred: 18_400 })]);
-  return Object.fromEntries(claims) as Claims;
+  return Object.fromEntries(claims) as PortClaims;
 }
 
-const argumentsFor = (folder: string, claims: Claims): string[] => [
+const buildServerArgs = (folder: string, claims: PortClaims): string[] => [
   'server',
   ...[`-dir=${folder}`, '-filer', '-s3', `-s3.config=${join(folder, 's3.json')}`, '-s3.port.iceberg=0'],
   ...['-ip=127.0.0.1', '-ip.bind=127.0.0.1', '-s3.ip.bind=127.0.0.1', '-master.telemetry=false'],
@@ -86,8 +86,8 @@ const argumentsFor = (folder: string, claims: Claims): string[] => [
 ];
 
 /** Returns the path of `weed`, downloading it first if necessary. */
-export async function seaweedFs(): Promise<string> {
-  const folder = join(cacheOf('seaweedfs', process.env), VERSION);
+export async function resolveSeaweedFs(): Promise<string> {
+  const folder = join(getBinaryCacheDir('seaweedfs', process.env), VERSION);
   if (!existsSync(join(folder, 'bin/weed'))) await downloadFromConda([ARCHIVE], folder);
   return join(folder, 'bin/weed');
 }

@@ -21,11 +21,11 @@ const CHUNK = Buffer.alloc(4096);
 /**
  * Root in a container may not be allowed to mount. It can in its own user namespace, unless the kernel forbids those.
  */
-const NAMESPACES = ['-m', '-Urm'].find(
+const UNSHARE_FLAGS = ['-m', '-Urm'].find(
   (flags) => spawnSync('unshare', [flags, 'mount', '-t', 'tmpfs', 'tmpfs', tmpdir()]).status === 0,
 );
 
-if (!NAMESPACES)
+if (!UNSHARE_FLAGS)
   console.warn(
     'SKIPPED: the tests on a full disk. Nothing else is really full, and no small disk can be mounted here: that needs Linux, ' +
       'and the right to mount or a kernel that lets users make namespaces (`unshare -Urm true`).',
@@ -36,7 +36,7 @@ if (!NAMESPACES)
  * printed.
  */
 export function itOnSmallDisk(title: string, use: (disk: SmallDisk) => Promise<void>): void {
-  (NAMESPACES ? it : it.skip)(title, () => withSmallDisk(use));
+  (UNSHARE_FLAGS ? it : it.skip)(title, () => withSmallDisk(use));
 }
 
 /**
@@ -47,7 +47,7 @@ async function withSmallDisk(use: (disk: SmallDisk) => Promise<void>): Promise<v
   const point = mkdtempSync(join(tmpdir(), 'medic-small-disk-'));
   const holder = await mount(point);
   try {
-    await use(diskAt(`/proc/${holder.pid}/root${point}`));
+    await use(createSmallDisk(`/proc/${holder.pid}/root${point}`));
   } finally {
     holder.stdin?.end();
     if (holder.exitCode === null) await once(holder, 'exit');
@@ -55,7 +55,7 @@ async function withSmallDisk(use: (disk: SmallDisk) => Promise<void>): Promise<v
   }
 }
 
-function diskAt(home: string): SmallDisk {
+function createSmallDisk(home: string): SmallDisk {
   const ballast = join(home, 'ballast');
   return {
     home,
@@ -75,7 +75,7 @@ function diskAt(home: string): SmallDisk {
 
 async function mount(point: string): Promise<ChildProcess> {
   const script = `mount -t tmpfs -o size=${SIZE},mode=0777 tmpfs "$1" && touch "$1/ready" && echo ready && exec cat >/dev/null`;
-  const holder = spawn('unshare', [NAMESPACES ?? '', 'sh', '-c', script, 'sh', point], {
+  const holder = spawn('unshare', [UNSHARE_FLAGS ?? '', 'sh', '-c', script, 'sh', point], {
     stdio: ['pipe', 'pipe', 'pipe'],
   });
   const said: string[] = [];

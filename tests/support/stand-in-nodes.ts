@@ -18,7 +18,7 @@ export interface ListenerLabs {
 }
 
 /** Creates labs for labd and chaos tests that need real processes but no cluster. */
-export function listenerLabs(): ListenerLabs {
+export function createListenerLabs(): ListenerLabs {
   const folders: string[] = [];
   const labs: LaunchedLab[] = [];
   return {

@@ -7,7 +7,7 @@ import type { HostSettings } from '../../src/subject/settings.js';
 import { openCluster } from '../../subjects/tikv/open/cluster.js';
 import { until } from './until.js';
 
-export interface DeadStore {
+export interface DeadStoreOptions {
   readonly topology: LabTopology;
   /** The store's host, as configured in medic.yaml. */
   readonly host: HostSettings;
@@ -23,7 +23,7 @@ export interface DeadStore {
  *
  * @returns The command that ran on the host.
  */
-export async function startByTicket({ topology, host, path, home, port }: DeadStore): Promise<string> {
+export async function startStoreLikeTicket({ topology, host, path, home, port }: DeadStoreOptions): Promise<string> {
   const pd = { endpoints: topology.pd.map(({ clientUrl }) => clientUrl) };
   const env = { PATH: path };
   const memory = { read: async () => null, write: async () => {} };

@@ -12,7 +12,7 @@ export interface SystemdHost {
 }
 
 /** Writes the host's mock programs to `folder`. Units are named after the node ports, as TiUP does. */
-export function systemdHost(topology: LabTopology, folder: string): SystemdHost {
+export function createSystemdHost(topology: LabTopology, folder: string): SystemdHost {
   const units = new Map([
     ...topology.pd.map(({ name, clientUrl }) => [`pd-${new URL(clientUrl).port}`, name] as const),
     ...topology.stores.map(({ name, address }) => [`tikv-${address.split(':')[1]}`, name] as const),

@@ -39,7 +39,7 @@ export interface TestTemporal {
 }
 
 /** Without these settings a timer fires up to a second late, and each task waits 50 ms. */
-const FAST = {
+const FAST_SERVER_CONFIG = {
   'history.transferProcessorMaxPollRPS': '2000',
   'history.timerProcessorMaxPollRPS': '2000',
   'history.visibilityProcessorMaxPollRPS': '2000',
@@ -131,7 +131,7 @@ async function startOwnServer(config: Readonly<Record<string, string>> = {}): Pr
     server: {
       executable: { type: 'existing-path', path: (await temporalCli()).path },
       searchAttributes: SEARCH_ATTRIBUTES.map((name) => defineSearchAttributeKey(name, SearchAttributeType.KEYWORD)),
-      extraArgs: Object.entries({ ...FAST, ...config }).flatMap(([key, value]) => [
+      extraArgs: Object.entries({ ...FAST_SERVER_CONFIG, ...config }).flatMap(([key, value]) => [
         '--dynamic-config-value',
         `${key}=${value}`,
       ]),

@@ -39,7 +39,7 @@ export function startTestWorker(name: string, { folder, config, store, env }: Wo
     process.kill(-group(), signal);
     parent.kill(signal);
   };
-  return { home, signal, isUp: () => isUp(home), identity: () => `${group()}@`, end: () => endOf(parent) };
+  return { home, signal, isUp: () => isUp(home), identity: () => `${group()}@`, end: () => stopProcess(parent) };
 }
 
 function isUp(home: string): boolean {
@@ -50,7 +50,7 @@ function isUp(home: string): boolean {
   }
 }
 
-async function endOf(parent: ChildProcess): Promise<void> {
+async function stopProcess(parent: ChildProcess): Promise<void> {
   if (parent.exitCode !== null || parent.signalCode !== null) return;
   parent.kill('SIGCONT');
   parent.kill('SIGTERM');

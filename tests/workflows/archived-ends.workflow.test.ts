@@ -12,14 +12,21 @@ import { createArchive } from '../../src/evidence/archive.js';
 import { createFileStore } from '../../src/evidence/file-store.js';
 import type { Decision, TicketInput } from '../../workflows/contract.js';
 import { MESSAGES } from '../../workflows/contract.js';
-import { verbs } from '../app/cli/verbs.js';
-import { temporaryFolder } from '../app/instance/process/temporary.js';
-import { dead, takenAt } from '../support/killed-record.js';
+import { createCommandRunner } from '../app/cli/verbs.js';
+import { createTemporaryFolder } from '../app/instance/process/temporary.js';
+import { buildDeadStoreState, serializeStateAt } from '../support/killed-record.js';
 import { withTemporal } from '../support/temporal.js';
 import { until } from '../support/until.js';
-import { archiving } from './archiving.js';
-import { type AllActivities, activityDoubles, evidence, noCounts, ticketInput, violation } from './ticket-double.js';
-import { type Handle, inPhase, withTicket } from './ticket-run.js';
+import { createArchiveActivity } from './archiving.js';
+import {
+  type AllActivities,
+  createActivityCalls,
+  createMockActivities,
+  evidence,
+  ticketInput,
+  violation,
+} from './ticket-double.js';
+import { type TicketHandle, waitForPhase, withTicket } from './ticket-run.js';
 
 /*
  * Tests two unresolved tickets, archived by a real server that is then stopped. One is waiting for an operator and the
@@ -27,7 +34,7 @@ import { type Handle, inPhase, withTicket } from './ticket-run.js';
  * another policy.
  */
 
-const home = temporaryFolder();
+const home = createTemporaryFolder();
 const archive = createArchive({ home });
 const store = createFileStore({ home });
 const { policyFile } = contentFiles();
@@ -39,13 +46,13 @@ writeFileSync(STRICT, 'version: 1\nenvironment: lab\nautonomy: playbooks\npreApp
  * escalates when that is denied.
  */
 function recorded(temporal: ReturnType<typeof withTemporal>, { times }: TicketInput): AllActivities {
-  const doubles = activityDoubles(noCounts());
+  const doubles = createMockActivities(createActivityCalls());
   let state = { body: '', at: 0 };
   return {
     ...doubles,
     async lookAtPicture(input) {
       const at = Date.now();
-      state = { body: takenAt(dead(), at), at };
+      state = { body: serializeStateAt(buildDeadStoreState(), at), at };
       const seen = await doubles.lookAtPicture(input);
       const stored = await store.put(state.body);
       const shown = evidence(input.id, { at: instant(at), durationMs: 0, sha256: stored.sha256 });
@@ -64,11 +71,14 @@ function recorded(temporal: ReturnType<typeof withTemporal>, { times }: TicketIn
       if (judged.kind !== 'judged') throw new Error(judged.why);
       return judged.judgement;
     },
-    ...archiving({ home, history: (workflowId, run) => fetchHistoryText(temporal.client, workflowId, run) }),
+    ...createArchiveActivity({
+      home,
+      history: (workflowId, run) => fetchHistoryText(temporal.client, workflowId, run),
+    }),
   };
 }
 
-const typed = verbs(['backtest', 'bundle', 'replay', 'reset', 'show', 'tickets', 'timeline', 'whatif']);
+const typed = createCommandRunner(['backtest', 'bundle', 'replay', 'reset', 'show', 'tickets', 'timeline', 'whatif']);
 
 async function medic(...argv: string[]) {
   const { code, out, err } = await typed(...argv, '--home', home);
@@ -80,7 +90,7 @@ const ids: Record<'escalated' | 'aborted', TicketId | null> = { escalated: null,
 describe('unresolved tickets while the server is running', () => {
   const temporal = withTemporal();
 
-  const withRecorded = async (work: (ticket: Handle) => Promise<void>): Promise<TicketId> => {
+  const withRecorded = async (work: (ticket: TicketHandle) => Promise<void>): Promise<TicketId> => {
     const input = ticketInput();
     await withTicket(temporal, { activities: recorded(temporal, input), input }, work);
     return input.filing.id;
@@ -88,7 +98,7 @@ describe('unresolved tickets while the server is running', () => {
 
   it('are archived when they are escalated', async () => {
     ids.escalated = await withRecorded(async (ticket) => {
-      const { pending } = await inPhase(ticket, 'awaiting-approval');
+      const { pending } = await waitForPhase(ticket, 'awaiting-approval');
       const { proposal, basisHash } = pending!;
       const denied: Decision = { proposal: proposal.id, basisHash, by: 'ana', note: 'not now', answer: 'deny' };
       await ticket.executeUpdate(MESSAGES.decide, { args: [denied] });
@@ -99,7 +109,7 @@ describe('unresolved tickets while the server is running', () => {
 
   it('are archived when they are aborted', async () => {
     ids.aborted = await withRecorded(async (ticket) => {
-      await inPhase(ticket, 'awaiting-approval');
+      await waitForPhase(ticket, 'awaiting-approval');
       await ticket.signal(MESSAGES.abort, { by: 'ana', reason: 'wrong road' });
       await ticket.result();
     });
@@ -150,7 +160,7 @@ describe('the archive without a server', () => {
     });
 
     it('can be exported, then imported, shown and replayed elsewhere', async () => {
-      const [file, other] = [join(temporaryFolder(), 'one.gz'), temporaryFolder()];
+      const [file, other] = [join(createTemporaryFolder(), 'one.gz'), createTemporaryFolder()];
       expect(await medic('export', id(), file)).toMatchObject({ code: 0, out: file });
       expect(await typed('import', file, '--home', other)).toMatchObject({ code: 0, out: [id()] });
       expect((await createArchive({ home: other }).load(id() as TicketId))?.phase).toBe(phase);

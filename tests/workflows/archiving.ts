@@ -3,7 +3,7 @@ import { createArchive } from '../../src/evidence/archive.js';
 import type { BookkeepingActivities } from '../../workflows/activity-contract.js';
 
 /** Returns the real archive activity for a home directory, without the other bookkeeping activities. */
-export function archiving({
+export function createArchiveActivity({
   home,
   history,
 }: { readonly home: string } & Pick<BookkeepingDeps, 'history'>): Pick<BookkeepingActivities, 'archive'> {

@@ -5,33 +5,36 @@ import { runCommandLine } from '../../app/cli/command-line.js';
 import { createMcpServer } from '../../app/cli/mcp/server.js';
 import { openInstance } from '../../app/instance/process/instance.js';
 import { createIdentity } from '../../src/config/identity.js';
-import { paper } from '../app/cli/paper.js';
-import { temporaryFolder } from '../app/instance/process/temporary.js';
-import { authorityOf } from '../src/policy/people.js';
-import { type Told, withAssistant } from '../support/assistant.js';
+import { createMockScreen } from '../app/cli/paper.js';
+import { createTemporaryFolder } from '../app/instance/process/temporary.js';
+import { buildAuthority } from '../src/policy/people.js';
+import { type ToolCallResult, withAssistant } from '../support/assistant.js';
 import { withTemporal } from '../support/temporal.js';
-import { type House, openHouse } from './house.js';
+import { createLampHarness, type LampHarness } from './house.js';
 import { ticketInput } from './ticket-double.js';
-import { asked, withTicket } from './ticket-run.js';
+import { waitForApprovalRequest, withTicket } from './ticket-run.js';
 
 const temporal = withTemporal();
 
-let house: House;
+let house: LampHarness;
 beforeEach(() => {
-  house = openHouse();
+  house = createLampHarness();
 });
 afterEach(() => house.close());
 
 /** Creates a home directory for an instance that uses the test's Temporal server. */
 function homeHere(): string {
-  const home = temporaryFolder();
+  const home = createTemporaryFolder();
   const { address } = temporal;
   const facts = { address, namespace: temporal.namespace, taskQueuePrefix: 'test' };
   openInstance({ home }).publish({ ...facts, ports: {}, processes: {} });
   return home;
 }
 
-async function assisted(home: string, work: (call: (name: string, input?: object) => Promise<Told>) => Promise<void>) {
+async function assisted(
+  home: string,
+  work: (call: (name: string, input?: object) => Promise<ToolCallResult>) => Promise<void>,
+) {
   const [ours, theirs] = InMemoryTransport.createLinkedPair();
   await createMcpServer({ home, configFile: null, warn: () => {} }).connect(ours);
   await withAssistant(theirs, work);
@@ -41,12 +44,12 @@ it("lets an assistant read a ticket and submit an approver's answer, which count
   const home = homeHere();
   const identity = join(home, 'ana.json');
   const { name, publicKey, key } = await createIdentity({ path: identity, name: 'ana' });
-  house.authority = authorityOf([{ person: { name, key: publicKey, roles: ['oncall'] }, key }]);
+  house.authority = buildAuthority([{ person: { name, key: publicKey, roles: ['oncall'] }, key }]);
   const input = ticketInput();
   const { id: ticket } = input.filing;
   await withTicket(temporal, { activities: house.activities, input }, (running) =>
     assisted(home, async (call) => {
-      await asked(running);
+      await waitForApprovalRequest(running);
       expect((await call('list_tickets')).text).toContain(`${ticket}\tawaiting-approval`);
       expect((await call('show_ticket', { ticket })).text).toMatch(/^Plan #1 {2,}start the store tikv-2/m);
       expect((await call('show_timeline', { ticket })).text).toContain('waits');
@@ -61,7 +64,7 @@ it("lets an assistant read a ticket and submit an approver's answer, which count
         'MEDIC_DECIDE_UNSIGNED  the input is not a signed decision from `./medic approve T --reason TEXT --print`.';
       expect(await handIn('approve')).toEqual({ isError: true, text: expect.stringContaining(unsigned) });
       const approve = async (...words: readonly string[]) => {
-        const { screen, out, err } = paper();
+        const { screen, out, err } = createMockScreen();
         const code = await runCommandLine(['approve', ticket, '--print', '--home', home, ...words], screen);
         return { code, said: [...out(), ...err()].join('\n') };
       };

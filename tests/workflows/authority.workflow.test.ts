@@ -9,34 +9,41 @@ import { ticketWorkflowId } from '../../src/domain/ids.js';
 import type { TimelineEvent } from '../../src/domain/ticket/timeline.js';
 import { signMessage } from '../../src/policy/signature.js';
 import { type Decision, MESSAGES, type TicketInput } from '../../workflows/contract.js';
-import { authorityOf, type Keyed, keyed } from '../src/policy/people.js';
+import { buildAuthority, createPersonWithKey, type PersonWithKey } from '../src/policy/people.js';
 import { withTemporal } from '../support/temporal.js';
 import { until } from '../support/until.js';
-import { type House, openHouse } from './house.js';
+import { createLampHarness, type LampHarness } from './house.js';
 import { ticketInput } from './ticket-double.js';
-import { asked, type Handle, inPhase, withTicket as onDoubles, status, trail } from './ticket-run.js';
+import {
+  withTicket as onDoubles,
+  queryStatus,
+  queryTimeline,
+  type TicketHandle,
+  waitForApprovalRequest,
+  waitForPhase,
+} from './ticket-run.js';
 
 const temporal = withTemporal();
-const ANA = keyed('ana', 'oncall');
-const EVA = keyed('eva', 'lead');
-const BEN = keyed('ben', 'lead');
-const ZOE = keyed('zoe', 'lead');
-const TEAM = authorityOf([ANA, EVA, BEN]);
+const ANA = createPersonWithKey('ana', 'oncall');
+const EVA = createPersonWithKey('eva', 'lead');
+const BEN = createPersonWithKey('ben', 'lead');
+const ZOE = createPersonWithKey('zoe', 'lead');
+const TEAM = buildAuthority([ANA, EVA, BEN]);
 
 /** Waits with a longer timeout, for loaded machines. */
 const eventually: typeof until = (what, look) => until(what, look);
 
-let house: House;
+let house: LampHarness;
 beforeEach(() => {
-  house = openHouse();
+  house = createLampHarness();
   house.authority = TEAM;
 });
 afterEach(() => house.close());
 
-const withTicket = (work: (ticket: Handle) => Promise<unknown>, input: TicketInput = ticketInput()) =>
+const withTicket = (work: (ticket: TicketHandle) => Promise<unknown>, input: TicketInput = ticketInput()) =>
   onDoubles(temporal, { activities: house.activities, input }, work);
 
-type Asked = Awaited<ReturnType<typeof asked>>;
+type Asked = Awaited<ReturnType<typeof waitForApprovalRequest>>;
 const unsigned = ({ proposal, basisHash }: Asked, part: Partial<Decision> = {}): Decision => ({
   proposal: proposal.id,
   answer: 'approve',
@@ -45,21 +52,25 @@ const unsigned = ({ proposal, basisHash }: Asked, part: Partial<Decision> = {}):
   basisHash,
   ...part,
 });
-const by = ({ person, key }: Keyed, question: Asked, part: Partial<Decision> & { run?: string } = {}): Decision => {
+const by = (
+  { person, key }: PersonWithKey,
+  question: Asked,
+  part: Partial<Decision> & { run?: string } = {},
+): Decision => {
   const { run = question.run, ...rest } = part;
   const expiresAt = new Date(Date.now() + 60_000).toISOString();
   return signMessage({ run, answer: unsigned(question, { by: person.name, expiresAt, ...rest }), key });
 };
-const decide = (ticket: Handle, decision: Decision): Promise<string> =>
+const decide = (ticket: TicketHandle, decision: Decision): Promise<string> =>
   ticket.executeUpdate<string, [Decision]>(MESSAGES.decide, { args: [decision] });
-const refusalOf = (ticket: Handle, decision: Decision): Promise<string> =>
+const refusalOf = (ticket: TicketHandle, decision: Decision): Promise<string> =>
   decide(ticket, decision).then(
     (said) => `accepted: ${said}`,
     (error: { cause?: { type?: string } }) => error.cause?.type ?? String(error),
   );
 const refusals = (events: readonly TimelineEvent[]) =>
   events.flatMap((e) => (e.type === 'unauthorised' ? [`${e.by} ${e.code}`] : []));
-const end = async (ticket: Handle) => {
+const end = async (ticket: TicketHandle) => {
   await ticket.signal(MESSAGES.abort, { by: 'test', reason: 'enough' });
   expect(await ticket.result()).toMatchObject({ phase: 'aborted' });
 };
@@ -67,7 +78,7 @@ const end = async (ticket: Handle) => {
 describe('an unauthorised answer', () => {
   it('is rejected, reported to the sender and logged in the timeline, while the ticket waits for a valid one', () =>
     withTicket(async (ticket) => {
-      const question = await asked(ticket);
+      const question = await waitForApprovalRequest(ticket);
       expect(question.need).toEqual({ people: 1, unsigned: false, who: ['ana', 'eva', 'ben'] });
       const attempts: [Decision, string][] = [
         [unsigned(question), 'MEDIC_DECIDE_UNSIGNED'],
@@ -81,26 +92,28 @@ describe('an unauthorised answer', () => {
       for (const [decision, code] of attempts) expect(await refusalOf(ticket, decision)).toBe(code);
       await ticket.signal(MESSAGES.decide, by(ZOE, question));
       const told = await eventually('the signal in the trail', async () => {
-        const seen = refusals(await trail(ticket));
+        const seen = refusals(await queryTimeline(ticket));
         return seen.length > attempts.length ? seen : undefined;
       });
       const names = ['ana', 'zoe', 'ana', 'ana', 'ana', 'ana', 'ana'];
       const expected = attempts.map(([, code], i) => `${names[i]} ${code}`);
       expect(told).toEqual([...expected, 'zoe MEDIC_DECIDE_UNKNOWN_PERSON']);
-      expect(await status(ticket)).toMatchObject({ phase: 'awaiting-approval', pending: { approvals: [] } });
+      expect(await queryStatus(ticket)).toMatchObject({ phase: 'awaiting-approval', pending: { approvals: [] } });
       expect(house.ran()).toBe(0);
 
       expect(await decide(ticket, by(ANA, question))).toBe('#1 approve: accepted');
       expect(await ticket.result()).toMatchObject({ phase: 'resolved' });
-      expect((await trail(ticket)).filter((e) => e.type === 'decided')).toMatchObject([{ by: 'ana', signed: true }]);
+      expect((await queryTimeline(ticket)).filter((e) => e.type === 'decided')).toMatchObject([
+        { by: 'ana', signed: true },
+      ]);
       expect(house.ran()).toBe(1);
     }));
 
   it('is accepted in the lab, where an anonymous signal is enough for a reversible action', async () => {
     house.policy = { ...house.policy, environment: 'lab' };
-    house.authority = authorityOf([]);
+    house.authority = buildAuthority([]);
     await withTicket(async (ticket) => {
-      const question = await asked(ticket);
+      const question = await waitForApprovalRequest(ticket);
       await ticket.signal(MESSAGES.decide, unsigned(question, { by: '' }));
       expect(await ticket.result()).toMatchObject({ phase: 'resolved' });
     });
@@ -110,7 +123,7 @@ describe('an unauthorised answer', () => {
   it('is any approval for a subject that is observe-only in medic.yaml, although a denial is accepted', async () => {
     house.authority = { ...TEAM, autonomy: { tikv: 'observe' } };
     await withTicket(async (ticket) => {
-      const question = await asked(ticket);
+      const question = await waitForApprovalRequest(ticket);
       expect(question.ruling).toMatchObject({ kind: 'needs-approval', code: 'MEDIC_POLICY_OBSERVE' });
       expect(await refusalOf(ticket, by(EVA, question))).toBe('MEDIC_POLICY_OBSERVE');
       expect(await decide(ticket, by(EVA, question, { answer: 'deny' }))).toBe('#1 deny: accepted');
@@ -121,16 +134,16 @@ describe('an unauthorised answer', () => {
 });
 
 describe('an answer to an outdated approval request', () => {
-  const askedAgain = (ticket: Handle) =>
+  const askedAgain = (ticket: TicketHandle) =>
     eventually('the question again', async () => {
-      const questions = (await trail(ticket)).filter(({ type }) => type === 'asked');
-      const { pending } = await status(ticket);
+      const questions = (await queryTimeline(ticket)).filter(({ type }) => type === 'asked');
+      const { pending } = await queryStatus(ticket);
       return questions.length > 1 && pending?.expiresAt ? pending : undefined;
     });
 
   it('is refused after another store died, even with the same plan, and nothing runs', () =>
     withTicket(async (ticket) => {
-      const question = await asked(ticket);
+      const question = await waitForApprovalRequest(ticket);
       house.lamp.broken = ['tikv-3'];
       await decide(ticket, by(ANA, question));
       const again = await askedAgain(ticket);
@@ -147,10 +160,10 @@ describe('an answer to an outdated approval request', () => {
     house.lamp.broken = ['tikv-3'];
     house.gateIsOpen = false;
     await withTicket(async (ticket) => {
-      const question = await asked(ticket);
+      const question = await waitForApprovalRequest(ticket);
       await decide(ticket, by(ANA, question));
       house.lamp.broken = [];
-      house.authority = authorityOf([EVA]);
+      house.authority = buildAuthority([EVA]);
       house.gateIsOpen = true;
       const again = await askedAgain(ticket);
       expect(again.basisHash).toBe(question.basisHash);
@@ -171,7 +184,7 @@ describe('an answer to an outdated approval request', () => {
       return judged > 1 ? now : { ...now, basis, basisHash: hashApprovalFacts(basis) };
     };
     await withTicket(async (ticket) => {
-      const question = await asked(ticket);
+      const question = await waitForApprovalRequest(ticket);
       await expect(decide(ticket, by(ANA, question))).rejects.toMatchObject({
         cause: {
           type: 'MEDIC_DECIDE_STALE',
@@ -197,20 +210,20 @@ describe('two-person approval', () => {
       if (kind === 'needs-you') told.push(text);
     };
     await withTicket(async (ticket) => {
-      const question = await asked(ticket);
+      const question = await waitForApprovalRequest(ticket);
       expect(await refusalOf(ticket, unsigned(question))).toBe('MEDIC_DECIDE_UNSIGNED');
       expect(await refusalOf(ticket, by(ANA, question))).toBe('MEDIC_DECIDE_NOT_ALLOWED');
       const first = '#1 approve: 1 of 2, needs another approver';
       expect(await decide(ticket, by(EVA, question))).toBe(first);
       expect(await decide(ticket, by(EVA, question, { note: 'again' }))).toBe(`${first}; eva only counts once`);
-      expect(await status(ticket)).toMatchObject({
+      expect(await queryStatus(ticket)).toMatchObject({
         phase: 'awaiting-approval',
         pending: { need: { people: 2, who: ['eva', 'ben'] }, approvals: [{ by: 'eva', note: 'again' }] },
       });
       expect(house.ran()).toBe(0);
       expect(await decide(ticket, by(BEN, question))).toBe('#1 approve: accepted');
       expect(await ticket.result()).toMatchObject({ phase: 'resolved' });
-      expect((await trail(ticket)).filter((e) => e.type === 'decided')).toMatchObject([
+      expect((await queryTimeline(ticket)).filter((e) => e.type === 'decided')).toMatchObject([
         { by: 'eva', count: { have: 1, need: 2 } },
         { by: 'ben', count: { have: 2, need: 2 } },
       ]);
@@ -225,7 +238,7 @@ describe('two-person approval', () => {
   it('also applies to an unproven decision, which escalates immediately without two eligible approvers', async () => {
     house.lamp.on = null;
     await withTicket(async (ticket) => {
-      const question = await asked(ticket);
+      const question = await waitForApprovalRequest(ticket);
       expect(question.ruling?.kind).toBe('unproven');
       expect(await refusalOf(ticket, by(ANA, question))).toBe('MEDIC_DECIDE_NOT_ALLOWED');
       const both = await Promise.all([decide(ticket, by(EVA, question)), decide(ticket, by(BEN, question))]);
@@ -234,9 +247,9 @@ describe('two-person approval', () => {
     });
     expect(house.ran()).toBe(1);
 
-    house.authority = authorityOf([ANA, EVA]);
+    house.authority = buildAuthority([ANA, EVA]);
     await withTicket(async (ticket) => {
-      await inPhase(ticket, 'escalated');
+      await waitForPhase(ticket, 'escalated');
       await end(ticket);
     });
     expect(house.ran()).toBe(1);
@@ -244,23 +257,23 @@ describe('two-person approval', () => {
 });
 
 describe('an approval that is no longer valid when its step is due to run', () => {
-  const refusedAct = (ticket: Handle) =>
-    eventually('the refused act', async () => (await trail(ticket)).find((e) => e.type === 'acted'));
+  const refusedAct = (ticket: TicketHandle) =>
+    eventually('the refused act', async () => (await queryTimeline(ticket)).find((e) => e.type === 'acted'));
 
   it('is requested again and cannot be reused if its key was removed from medic.yaml', () =>
     withTicket(async (ticket) => {
       house.gateIsOpen = false;
-      const question = await asked(ticket);
+      const question = await waitForApprovalRequest(ticket);
       const ours = by(ANA, question);
       await decide(ticket, ours);
-      house.authority = authorityOf([BEN]);
+      house.authority = buildAuthority([BEN]);
       house.gateIsOpen = true;
       expect(await refusedAct(ticket)).toMatchObject({
         outcome: 'refused',
         reason:
           'the approval by ana is no longer valid: ana is not listed under `people` in medic.yaml; the plan has 0 of 1 required approvals',
       });
-      const again = await asked(ticket);
+      const again = await waitForApprovalRequest(ticket);
       expect(again).toMatchObject({ approvals: [], need: { who: ['ben'] } });
       house.authority = TEAM;
       expect(await refusalOf(ticket, ours)).toBe('MEDIC_DECIDE_STALE');
@@ -273,7 +286,7 @@ describe('an approval that is no longer valid when its step is due to run', () =
   it('is requested again if it expired', () =>
     withTicket(async (ticket) => {
       house.gateIsOpen = false;
-      const question = await asked(ticket);
+      const question = await waitForApprovalRequest(ticket);
       const expiresAt = new Date(Date.now() + 20_000).toISOString();
       await decide(ticket, by(ANA, question, { expiresAt }));
       house.aheadMs = 30_000;
@@ -281,7 +294,7 @@ describe('an approval that is no longer valid when its step is due to run', () =
       expect(await refusedAct(ticket)).toMatchObject({
         reason: expect.stringContaining(`the request expired at ${expiresAt}`),
       });
-      await asked(ticket);
+      await waitForApprovalRequest(ticket);
       expect(house.ran()).toBe(0);
       await end(ticket);
     }));
@@ -289,7 +302,7 @@ describe('an approval that is no longer valid when its step is due to run', () =
 
 describe('a ticket that is reset by a Temporal client', () => {
   /** Resets to the end of the workflow task that accepted the answer, or of the task that then called the gate. */
-  async function resetTo(ticket: Handle, where: 'before the answer' | 'after it'): Promise<void> {
+  async function resetTo(ticket: TicketHandle, where: 'before the answer' | 'after it'): Promise<void> {
     const { events } = await ticket.fetchHistory();
     const taken = events?.findIndex((e) => e.workflowExecutionUpdateAcceptedEventAttributes) ?? -1;
     const task = events?.slice(0, taken).findLast((e) => e.workflowTaskCompletedEventAttributes);
@@ -311,16 +324,16 @@ describe('a ticket that is reset by a Temporal client', () => {
     if (how === 'unsigned') house.policy = { ...house.policy, environment: 'lab' };
     house.gateIsOpen = false;
     await withTicket(async (started) => {
-      const question = await asked(started);
+      const question = await waitForApprovalRequest(started);
       const ours = how === 'signed' ? by(ANA, question) : unsigned(question);
       await decide(started, ours);
-      await eventually('the closed gate', async () => (await trail(started)).find((e) => e.type === 'gate'));
-      const ticket = temporal.client.workflow.getHandle(started.workflowId) as Handle;
+      await eventually('the closed gate', async () => (await queryTimeline(started)).find((e) => e.type === 'gate'));
+      const ticket = temporal.client.workflow.getHandle(started.workflowId) as TicketHandle;
       await resetTo(ticket, where);
       // Open the gate only after the reset, because the approved run could otherwise still act.
       house.gateIsOpen = true;
       const again = await eventually('another question', async () => {
-        const now = await asked(ticket);
+        const now = await waitForApprovalRequest(ticket);
         return now.proposal.id === question.proposal.id ? undefined : now;
       });
       expect(again.run).not.toBe(question.run);
@@ -334,29 +347,29 @@ describe('a ticket that is reset by a Temporal client', () => {
 });
 
 /** Checks whether the server has written a matching history event yet. */
-async function inHistory(ticket: Handle, is: (event: api.api.history.v1.IHistoryEvent) => unknown) {
+async function inHistory(ticket: TicketHandle, is: (event: api.api.history.v1.IHistoryEvent) => unknown) {
   const { events } = await ticket.fetchHistory();
   return events?.some((event) => Boolean(is(event))) || undefined;
 }
 
 describe('a ticket with approvers named in medic.yaml', () => {
   const STEPS: StepDraft[] = [{ kind: 'action', action: 'start-store', target: 'tikv-2' }];
-  const amend = (ticket: Handle, amendment: Amendment) =>
+  const amend = (ticket: TicketHandle, amendment: Amendment) =>
     ticket.executeUpdate<AmendmentResult, [Amendment]>(MESSAGES.amend, { args: [amendment] });
 
   it('accepts amendments only from them, and describes the amended plan rather than the old one', () =>
     withTicket(async (ticket) => {
-      const question = await asked(ticket);
+      const question = await waitForApprovalRequest(ticket);
       const { proposal, basisHash } = question;
       const expiresAt = new Date(Date.now() + 60_000).toISOString();
       const said = { proposal: proposal.id, basisHash, by: 'ana', note: 'rather so', steps: STEPS, expiresAt };
       await expect(amend(ticket, said)).rejects.toMatchObject({ cause: { type: 'MEDIC_DECIDE_UNSIGNED' } });
-      expect(refusals(await trail(ticket))).toEqual(['ana MEDIC_DECIDE_UNSIGNED']);
-      expect((await asked(ticket)).proposal).toEqual(proposal);
+      expect(refusals(await queryTimeline(ticket))).toEqual(['ana MEDIC_DECIDE_UNSIGNED']);
+      expect((await waitForApprovalRequest(ticket)).proposal).toEqual(proposal);
       const signing = { purpose: 'amendment', run: question.run, answer: said, key: ANA.key } as const;
       expect(await amend(ticket, signMessage(signing))).toMatchObject({ kind: 'stands', number: 2 });
       const { proposal: amended } = await eventually('the amended plan', async () => {
-        const now = await asked(ticket);
+        const now = await waitForApprovalRequest(ticket);
         return now.proposal.number === 2 ? now : undefined;
       });
       const own = { title: 'start-store tikv-2', effect: 'start-store tikv-2', risk: 'not stated by ana' };
@@ -367,10 +380,10 @@ describe('a ticket with approvers named in medic.yaml', () => {
 
   it('lets anyone deny, take over and abort', () =>
     withTicket(async (ticket) => {
-      const question = await asked(ticket);
+      const question = await waitForApprovalRequest(ticket);
       expect(await decide(ticket, unsigned(question, { answer: 'deny', by: 'zoe' }))).toBe('#1 deny: accepted');
       await ticket.signal(MESSAGES.take, { by: 'zoe', reason: 'mine' });
-      await eventually('it to be taken', async () => (await status(ticket)).taken);
+      await eventually('it to be taken', async () => (await queryStatus(ticket)).taken);
       await ticket.signal(MESSAGES.abort, { by: 'zoe', reason: 'over' });
       expect(await ticket.result()).toMatchObject({ phase: 'aborted' });
       expect(house.ran()).toBe(0);
@@ -386,11 +399,11 @@ describe('an answer at the wrong time', () => {
       return think(input);
     };
     await withTicket(async (ticket) => {
-      await inPhase(ticket, 'investigating');
+      await waitForPhase(ticket, 'investigating');
       const early = { ...unsigned({ proposal: { id: 'x' }, basisHash: 'y' } as unknown as Asked) };
       expect(await refusalOf(ticket, early)).toBe('MEDIC_DECIDE_NOTHING_PENDING');
       mayThink = true;
-      const question = await asked(ticket);
+      const question = await waitForApprovalRequest(ticket);
       const [first, second] = await Promise.all([ANA, EVA].map((each) => refusalOf(ticket, by(each, question))));
       expect([first, second].sort()).toEqual(['MEDIC_DECIDE_NOTHING_PENDING', 'accepted: #1 approve: accepted']);
       expect(await ticket.result()).toMatchObject({ phase: 'resolved' });
@@ -408,7 +421,7 @@ describe('an answer at the wrong time', () => {
       return authorise(input);
     };
     await withTicket(async (ticket) => {
-      const question = await asked(ticket);
+      const question = await waitForApprovalRequest(ticket);
       const answers = [refusalOf(ticket, by(ANA, question)), refusalOf(ticket, by(EVA, question))];
       await eventually('an answer being weighed', () => weighing || undefined);
       await ticket.signal(MESSAGES.abort, { by: 'ben', reason: 'stop' });
@@ -433,8 +446,8 @@ describe('an answer at the wrong time', () => {
           workflowId,
           taskQueue: queue,
           args,
-        })) as Handle;
-        const pending = await asked(started);
+        })) as TicketHandle;
+        const pending = await waitForApprovalRequest(started);
         // The workflow starts the timer only after it has asked and notified.
         await eventually('the time to run', () => inHistory(started, (e) => e.timerStartedEventAttributes));
         return { ticket: started, question: pending };
@@ -446,8 +459,8 @@ describe('an answer at the wrong time', () => {
     await temporal.withWorker(
       house.activities,
       async () => {
-        await eventually('the answer in the trail', async () => refusals(await trail(ticket))[0]);
-        expect(refusals(await trail(ticket))).toEqual(['ana MEDIC_DECIDE_UNSIGNED']);
+        await eventually('the answer in the trail', async () => refusals(await queryTimeline(ticket))[0]);
+        expect(refusals(await queryTimeline(ticket))).toEqual(['ana MEDIC_DECIDE_UNSIGNED']);
         await end(ticket);
       },
       { queue },
@@ -459,7 +472,7 @@ describe('an answer at the wrong time', () => {
     const input = ticketInput({ expireMs: 100 });
     await withTicket(async (ticket) => {
       const events = await eventually('its end', async () => {
-        const seen = await trail(ticket);
+        const seen = await queryTimeline(ticket);
         return seen.some((e) => e.type === 'moved' && e.why === 'expired') ? seen : undefined;
       });
       const proposal = events.flatMap((e) => (e.type === 'proposed' ? [e.proposal] : []))[0];
@@ -476,18 +489,20 @@ describe('an answer at the wrong time', () => {
     () =>
       withTicket(
         async (ticket) => {
-          const question = await asked(ticket);
+          const question = await waitForApprovalRequest(ticket);
           const noise = (i: number) => (i % 50 === 0 ? unsigned(question) : unsigned(question, { basisHash: `${i}` }));
           // The server buffers 100 signals while a task runs. The status query waits until they have been processed.
           for (let sent = 0; sent < 3_000; sent += 75) {
             await Promise.all(Array.from({ length: 75 }, (_, i) => ticket.signal(MESSAGES.decide, noise(sent + i))));
-            expect((await status(ticket)).phase).toBe('awaiting-approval');
+            expect((await queryStatus(ticket)).phase).toBe('awaiting-approval');
           }
           expect(await decide(ticket, by(ANA, question))).toBe('#1 approve: accepted');
           expect(await ticket.result()).toMatchObject({ phase: 'resolved' });
           // Querying a closed ticket replays it, which can exceed the server's timeout on busy cores. The replay
           // continues in the meantime.
-          const events = await until('its trail', () => trail(ticket).catch(unlessLate), { deadlineMs: 60_000 });
+          const events = await until('its trail', () => queryTimeline(ticket).catch(unlessLate), {
+            deadlineMs: 60_000,
+          });
           expect(events[0]?.type).toBe('filed');
           const ignored = events.flatMap((e) => (e.type === 'stale' || e.type === 'unauthorised' ? [e.reason] : []));
           expect(ignored).toHaveLength(12);

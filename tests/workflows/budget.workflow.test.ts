@@ -13,7 +13,7 @@ import type { BudgetPort, Reservation, ReserveResult, Settlement } from '../../s
 import { instant, ticketId } from '../../src/domain/ids.js';
 import { createSpendingJournal } from '../../src/evidence/spending-journal.js';
 import { BUDGET_ID, type BudgetInput, MESSAGES } from '../../workflows/contract.js';
-import { temporaryFolder } from '../app/instance/process/temporary.js';
+import { createTemporaryFolder } from '../app/instance/process/temporary.js';
 import { withTemporal } from '../support/temporal.js';
 import { until } from '../support/until.js';
 
@@ -135,7 +135,7 @@ describe('the budget', () => {
   });
 
   it('is rebuilt from the journal when its database is lost, so a restart does not reset spending', async () => {
-    const home = temporaryFolder();
+    const home = createTemporaryFolder();
     const journal = createSpendingJournal({ home });
     const now = () => instant(Date.now());
     const options = { begin: () => restoreBudgetFromJournal(journal, now()) };

@@ -15,20 +15,20 @@ import { createFileStore } from '../../src/evidence/file-store.js';
 import { createRulesReasoner } from '../../src/reasoner/rules.js';
 import { TIKV } from '../../subjects/tikv/lab.js';
 import { BUDGET_ID, MESSAGES } from '../../workflows/contract.js';
-import { verbs } from '../app/cli/verbs.js';
-import { temporaryFolder } from '../app/instance/process/temporary.js';
+import { createCommandRunner } from '../app/cli/verbs.js';
+import { createTemporaryFolder } from '../app/instance/process/temporary.js';
 import {
-  type AskedOfModel,
-  calls,
+  buildToolCall,
   type MessagesApi,
-  type Said,
-  says,
+  type ReceivedModelRequest,
+  respondWith,
+  type ScriptedResponse,
   serveMessagesApi,
 } from '../support/messages-api.js';
 import { withTemporal } from '../support/temporal.js';
-import { archiving } from './archiving.js';
-import { type AllActivities, activityDoubles, noCounts, ticketInput } from './ticket-double.js';
-import { inPhase, startTicket } from './ticket-run.js';
+import { createArchiveActivity } from './archiving.js';
+import { type AllActivities, createActivityCalls, createMockActivities, ticketInput } from './ticket-double.js';
+import { startTicket, waitForPhase } from './ticket-run.js';
 
 /*
  * Tests a ticket that Claude reasoned about through a mock API. CLI commands rerun its turns, charged to the budget of
@@ -36,19 +36,19 @@ import { inPhase, startTicket } from './ticket-run.js';
  */
 
 const temporal = withTemporal();
-const home = temporaryFolder();
+const home = createTemporaryFolder();
 const files = contentFiles();
 const ID = 'tikv/1';
 /** Cost of 100 input and 50 output tokens at the prices in agents/models.yaml. */
 const COST = { use: 0.0007, 'claude-opus-5': 0.00175 } as const;
 
 /** Queries once, then escalates. The other model, or one that is told to be brief, escalates immediately. */
-function script({ model, system, messages }: AskedOfModel): Said {
+function script({ model, system, messages }: ReceivedModelRequest): ScriptedResponse {
   const isOther = model === 'claude-opus-5' || system.some(({ text }) => text.includes('Be brief.'));
   const call = { kind: 'http', api: 'pd', node: null, path: '/pd/api/v1/stores' };
   if (!isOther && !JSON.stringify(messages).includes(call.path))
-    return says(calls('look', { why: 'dead or frozen?', calls: [call] }));
-  return says(calls('escalate', { why: 'I give up' }));
+    return respondWith(buildToolCall('look', { why: 'dead or frozen?', calls: [call] }));
+  return respondWith(buildToolCall('escalate', { why: 'I give up' }));
 }
 
 let api: MessagesApi;
@@ -84,13 +84,16 @@ async function thinking(queue: string): Promise<AllActivities> {
   });
   const subjectContexts = new Map([['tikv', { reasoner } as unknown as SubjectContext]]);
   return {
-    ...activityDoubles(noCounts()),
+    ...createMockActivities(createActivityCalls()),
     ...createReasoningActivities({ subjectContexts, evidence }),
-    ...archiving({ home, history: (workflowId, run) => fetchHistoryText(temporal.client, workflowId, run) }),
+    ...createArchiveActivity({
+      home,
+      history: (workflowId, run) => fetchHistoryText(temporal.client, workflowId, run),
+    }),
   };
 }
 
-const typed = verbs(['backtest', 'whatif']);
+const typed = createCommandRunner(['backtest', 'whatif']);
 
 async function medic(...argv: string[]) {
   const asked = api.requests.length;
@@ -109,7 +112,7 @@ describe("a model's turns", () => {
     const activities = { ...(await thinking(queue)), tellBudget: async () => {} };
     const work = async () => {
       const ticket = await startTicket(temporal, { input: ticketInput(), queue });
-      await inPhase(ticket, 'escalated');
+      await waitForPhase(ticket, 'escalated');
       await ticket.signal(MESSAGES.abort, { by: 'ana', reason: 'enough' });
       await ticket.result();
       expect(await spentUsd()).toBeCloseTo(2 * COST.use, 9);

@@ -18,8 +18,8 @@ import { QUERIES } from '../../workflows/contract.js';
 import { withMonitoring } from '../src/tools/monitoring.js';
 import { withTemporal } from '../support/temporal.js';
 import { until } from '../support/until.js';
-import { activityDoubles, noCounts } from './ticket-double.js';
-import { type Handle, trail } from './ticket-run.js';
+import { createActivityCalls, createMockActivities } from './ticket-double.js';
+import { queryTimeline, type TicketHandle } from './ticket-run.js';
 
 const temporal = withTemporal();
 
@@ -73,7 +73,7 @@ describe('a successful deploy', () => {
       const shared = { evidence: createFileStore({ home }), secrets: [], now: Date.now };
       const medic = async () => parseMedicConfig({ path: 'medic.yaml', text: settings(prometheus) });
       const activities = {
-        ...activityDoubles(noCounts()),
+        ...createMockActivities(createActivityCalls()),
         ...withHeartbeats(createExamineActivities({ ...shared, run: examineInThread })),
         ...createMeasureActivities({ medic, evidence: { store: shared.evidence, known: [] }, env: {}, now: Date.now }),
         ...createReasoningActivities({
@@ -87,9 +87,9 @@ describe('a successful deploy', () => {
         const deps = { ...shared, client: temporal.client, nextNumber: async () => ++number };
         const asked = { agent, material: [{ name: 'deployment_status', text }], title: 'a deploy', askedBy: 'ana' };
         const id = await startAgentRun({ ...deps, waits: async () => DEFAULT_WAITS }, asked);
-        return temporal.client.workflow.getHandle(`ticket/${id}`) as Handle;
+        return temporal.client.workflow.getHandle(`ticket/${id}`) as TicketHandle;
       };
-      const reportOf = async (ticket: Handle) => {
+      const reportOf = async (ticket: TicketHandle) => {
         await ticket.result();
         return (await ticket.query<Ticket>(QUERIES.ticket)).report;
       };
@@ -100,7 +100,7 @@ describe('a successful deploy', () => {
         // Backdate the deploy so that the wait ends in a few seconds.
         at = Date.now() - 5 * MINUTE_MS + 12_000;
         const ticket = await start(deployed('acme/shop', at));
-        const waits = async () => (await trail(ticket)).find(({ type }) => type === 'waited');
+        const waits = async () => (await queryTimeline(ticket)).find(({ type }) => type === 'waited');
         expect(await until('it waits', waits, { deadlineMs: 12_000 })).toMatchObject({
           until: new Date(at + 5 * MINUTE_MS).toISOString(),
         });

@@ -4,10 +4,10 @@ import type { Report, Violation } from '../../src/domain/monitor/violation.js';
 import { getDispatcherId, MESSAGES, QUERIES } from '../../workflows/contract.js';
 import type { TestTemporal } from '../support/temporal.js';
 import { until } from '../support/until.js';
-import { type AllActivities, activityDoubles, noCounts, thought } from './ticket-double.js';
+import { type AllActivities, buildReasonerResult, createActivityCalls, createMockActivities } from './ticket-double.js';
 
 /** A running dispatcher and a mock monitor that reports to it. */
-export interface DeskRun {
+export interface DispatcherRun {
   readonly subject: string;
   /** Has no run ID, so it follows continue-as-new. */
   readonly handle: WorkflowHandle;
@@ -22,17 +22,17 @@ export interface DeskRun {
  * Runs a dispatcher whose tickets escalate immediately, so that they stay open. The mock activities know tikv-2 and
  * tikv-3.
  */
-export function withDesk<T>(
+export function withDispatcher<T>(
   temporal: TestTemporal,
   {
     subject,
     firstNumber,
     real = {},
   }: { readonly subject: string; readonly firstNumber: number; readonly real?: Partial<AllActivities> },
-  work: (desk: DeskRun) => Promise<T>,
+  work: (desk: DispatcherRun) => Promise<T>,
 ): Promise<T> {
-  const activities = { ...activityDoubles(noCounts()), ...real };
-  activities.think = async () => thought({ kind: 'escalate', why: 'a double' }, false);
+  const activities = { ...createMockActivities(createActivityCalls()), ...real };
+  activities.think = async () => buildReasonerResult({ kind: 'escalate', why: 'a double' }, false);
   return temporal.withWorker(activities, async (taskQueue) => {
     const handle = temporal.client.workflow.getHandle(getDispatcherId(subject));
     const state = () => handle.query<DispatcherState>(QUERIES.desk);

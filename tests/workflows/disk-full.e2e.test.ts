@@ -6,19 +6,25 @@ import { createArchive } from '../../src/evidence/archive.js';
 import { createFileStore } from '../../src/evidence/file-store.js';
 import { createLocalHost } from '../../src/host/local.js';
 import { MESSAGES } from '../../workflows/contract.js';
-import { lampRoom } from '../activities/toy-room.js';
+import { createLampContext } from '../activities/toy-room.js';
 import { itOnSmallDisk, type SmallDisk } from '../support/small-disk.js';
 import { withTemporal } from '../support/temporal.js';
 import { until } from '../support/until.js';
-import { archiving } from './archiving.js';
-import { type AllActivities, activityDoubles, goodSample, noCounts, ticketInput } from './ticket-double.js';
-import { type Handle, inPhase, status, withTicket } from './ticket-run.js';
+import { createArchiveActivity } from './archiving.js';
+import {
+  type AllActivities,
+  createActivityCalls,
+  createMockActivities,
+  goodSample,
+  ticketInput,
+} from './ticket-double.js';
+import { queryStatus, type TicketHandle, waitForPhase, withTicket } from './ticket-run.js';
 
 const temporal = withTemporal();
 
 /** Builds activities with real queries and archiving, both stored on the small disk. */
 function storingOn({ home }: SmallDisk, doubles: AllActivities): AllActivities {
-  const lamp = lampRoom({ on: false, serial: 's1' }, '/bin');
+  const lamp = createLampContext({ on: false, serial: 's1' }, '/bin');
   const host = createLocalHost({ name: 'lab', path: '/usr/bin:/bin' });
   const subjectContexts = new Map([['tikv', { ...lamp, hosts: new Map([['lab', host]]) } as SubjectContext]]);
   const look = createQueryActivities({
@@ -29,11 +35,11 @@ function storingOn({ home }: SmallDisk, doubles: AllActivities): AllActivities {
     refuses: () => null,
     onLook: () => {},
   });
-  return { ...doubles, ...look, ...archiving({ home, history: async () => null }) };
+  return { ...doubles, ...look, ...createArchiveActivity({ home, history: async () => null }) };
 }
 
 /** Waits for an activity to fail and returns its failure message, as the Temporal UI shows it. */
-const stuck = (ticket: Handle, step: string) =>
+const stuck = (ticket: TicketHandle, step: string) =>
   until(
     `${step} to fail for want of space`,
     async () => {
@@ -50,8 +56,8 @@ describe('a ticket whose evidence cannot be stored because the disk is full', ()
   itOnSmallDisk(
     'waits, says why and what to do, and goes on to its end when there is room; its archive, too',
     async (disk) => {
-      const counts = noCounts();
-      const doubles = activityDoubles(counts);
+      const counts = createActivityCalls();
+      const doubles = createMockActivities(counts);
       let samples = 0;
       doubles.sample = async () => {
         samples += 1;
@@ -62,12 +68,12 @@ describe('a ticket whose evidence cannot be stored because the disk is full', ()
       const input = ticketInput();
       await withTicket(temporal, { activities: storingOn(disk, doubles), input }, async (ticket) => {
         expect(await stuck(ticket, 'lookAtPicture')).toMatch(SAID);
-        expect(await status(ticket)).toMatchObject({ phase: 'investigating' });
+        expect(await queryStatus(ticket)).toMatchObject({ phase: 'investigating' });
         disk.makeRoom();
         expect(await stuck(ticket, 'archive')).toMatch(SAID);
         const archive = createArchive(disk);
         expect(await archive.list()).toEqual([]);
-        expect(await status(ticket)).toMatchObject({ phase: 'resolved' });
+        expect(await queryStatus(ticket)).toMatchObject({ phase: 'resolved' });
         expect((await ticket.describe()).status.name).toBe('RUNNING');
         disk.makeRoom();
         expect(await ticket.result()).toMatchObject({ phase: 'resolved', proof: { result: 'healthy' } });
@@ -80,8 +86,8 @@ describe('a ticket whose evidence cannot be stored because the disk is full', ()
   );
 
   it('escalates with the error code and next step when retries do not help, and resumes after a hint', async () => {
-    const counts = noCounts();
-    const doubles = activityDoubles(counts);
+    const counts = createActivityCalls();
+    const doubles = createMockActivities(counts);
     const { lookAtPicture } = doubles;
     let isFull = true;
     let pictures = 0;
@@ -92,7 +98,7 @@ describe('a ticket whose evidence cannot be stored because the disk is full', ()
       return lookAtPicture(input);
     };
     await withTicket(temporal, { activities: doubles }, async (ticket) => {
-      const { brief } = await inPhase(ticket, 'escalated');
+      const { brief } = await waitForPhase(ticket, 'escalated');
       expect(brief).toContain('the cluster state could not be read: MEDIC_DISK_FULL  x. Free disk space');
       isFull = false;
       await ticket.signal(MESSAGES.hint, { by: 'ana', text: 'there is room again' });

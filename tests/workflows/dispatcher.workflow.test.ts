@@ -7,14 +7,14 @@ import type { Violation } from '../../src/domain/monitor/violation.js';
 import { getDispatcherId, MESSAGES, QUERIES, type TicketStatus } from '../../workflows/contract.js';
 import { withTemporal } from '../support/temporal.js';
 import { until } from '../support/until.js';
-import { type DeskRun, withDesk as runDesk } from './desk-run.js';
+import { type DispatcherRun, withDispatcher as runDesk } from './desk-run.js';
 import { violation } from './ticket-double.js';
 
 const temporal = withTemporal();
 let subjects = 0;
 
 /** `status` waits for the ticket's workflow, because the dispatcher lists a ticket before starting it. */
-type Desk = DeskRun & { status(number: number): Promise<TicketStatus> };
+type Desk = DispatcherRun & { status(number: number): Promise<TicketStatus> };
 
 function withDesk<T>(work: (desk: Desk) => Promise<T>): Promise<T> {
   subjects += 1;

@@ -16,15 +16,15 @@ import { createFileStore } from '../../src/evidence/file-store.js';
 import type { Reasoner } from '../../src/reasoner/reasoner.js';
 import { createReportReasoner } from '../../src/reasoner/report.js';
 import { QUERIES } from '../../workflows/contract.js';
-import { fixtureOf } from '../support/agent-material.js';
+import { readAgentFixture } from '../support/agent-material.js';
 import { withTemporal } from '../support/temporal.js';
-import { activityDoubles, noCounts, thought } from './ticket-double.js';
-import { closeByHand, type Handle, inPhase, trail } from './ticket-run.js';
+import { buildReasonerResult, createActivityCalls, createMockActivities } from './ticket-double.js';
+import { closeManually, queryTimeline, type TicketHandle, waitForPhase } from './ticket-run.js';
 
 const temporal = withTemporal();
 
 interface Run {
-  readonly ticket: Handle;
+  readonly ticket: TicketHandle;
   readonly state: () => Promise<Ticket>;
   readonly notices: readonly string[];
 }
@@ -40,21 +40,21 @@ async function withRun(
   work: (run: Run) => Promise<void>,
 ): Promise<void> {
   const home = mkdtempSync(join(tmpdir(), 'medic-errand-'));
-  const counts = noCounts();
+  const counts = createActivityCalls();
   const shared = { evidence: createFileStore({ home }), secrets: [], now: Date.now };
   const activities = {
-    ...activityDoubles(counts),
+    ...createMockActivities(counts),
     ...withHeartbeats(createExamineActivities({ ...shared, run: examineInThread })),
     ...createReasoningActivities({ ...shared, subjectContexts: new Map([['ci-health', { reasoner }]]) }),
   };
-  const material = await fixtureOf('ci-health', given);
+  const material = await readAgentFixture('ci-health', given);
   const agent = await loadAgent('agents/ci-health.md');
   await temporal.withWorker(
     activities,
     async () => {
       const deps = { ...shared, client: temporal.client, nextNumber: async () => 1, waits: async () => DEFAULT_WAITS };
       const id = await startAgentRun(deps, { agent, material, title: given, askedBy, ...asked });
-      const ticket = temporal.client.workflow.getHandle(`ticket/${id}`) as Handle;
+      const ticket = temporal.client.workflow.getHandle(`ticket/${id}`) as TicketHandle;
       await work({ ticket, notices: counts.notices, state: () => ticket.query<Ticket>(QUERIES.ticket) });
     },
     { queue: 'medic' },
@@ -69,7 +69,7 @@ function sayingInTurn(...steps: NextStep[]): Reasoner {
     reason: async () => {
       const [step = steps[0]] = steps.splice(0, 1);
       if (!step) throw new Error('it was asked once too often');
-      return { ...thought(step, false), hypotheses: [], model: 'stand-in' };
+      return { ...buildReasonerResult(step, false), hypotheses: [], model: 'stand-in' };
     },
   };
 }
@@ -84,23 +84,23 @@ describe('an agent run', () => {
 
   it('escalates and waits for an operator when it was not requested and needs action', () =>
     withRun({ given: 'surefire-broken' }, async ({ ticket, state, notices }) => {
-      await inPhase(ticket, 'escalated');
+      await waitForPhase(ticket, 'escalated');
       expect((await state()).brief).toMatch(
         /^ci-health\/\d+ needs a person: broken: 1 test fails consistently in the latest runs\n/,
       );
-      expect(await closeByHand(ticket)).toMatchObject({ phase: 'closed-by-person' });
+      expect(await closeManually(ticket)).toMatchObject({ phase: 'closed-by-person' });
       expect(notices).toEqual(['filed', 'escalated', 'closed']);
     }));
 
   it('escalates with the reason when no agent declares its input', () =>
     withRun({ given: 'odd-wrong-files', unrouted: 'no agent declares it' }, async ({ ticket, state }) => {
-      await inPhase(ticket, 'escalated');
+      await waitForPhase(ticket, 'escalated');
       expect(buildOverview(await state())).toEqual([
         ['Input', ['odd-wrong-files']],
         ['Why you', ['no agent declares it']],
         ['Next', [expect.any(String)]],
       ]);
-      await closeByHand(ticket);
+      await closeManually(ticket);
     }));
 
   it('closes automatically when there is nothing to do', () =>
@@ -114,7 +114,7 @@ describe('an agent run', () => {
     return withRun({ given: 'surefire-broken', askedBy: 'ana', reasoner }, async ({ ticket, state }) => {
       await ticket.result();
       expect((await state()).explained).toBe('Gift wrapping counts as an item now.');
-      const back = (await trail(ticket)).filter(({ type }) => type === 'returned');
+      const back = (await queryTimeline(ticket)).filter(({ type }) => type === 'returned');
       expect(back).toMatchObject([
         { missing: [expect.stringMatching(/^this agent cannot run queries or make changes/)] },
       ]);
@@ -124,8 +124,8 @@ describe('an agent run', () => {
   it('relies on its tools, so a model cannot close a run that needs an operator', () => {
     const reasoner = sayingInTurn({ kind: 'conclude', conclusion: 'transient', why: 'All is well.', evidence: [] });
     return withRun({ given: 'surefire-broken', reasoner }, async ({ ticket }) => {
-      await inPhase(ticket, 'escalated');
-      await closeByHand(ticket);
+      await waitForPhase(ticket, 'escalated');
+      await closeManually(ticket);
     });
   });
 });

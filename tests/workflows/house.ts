@@ -14,16 +14,16 @@ import { type PreparedPlaybook, withPlaybooks } from '../../src/playbooks/action
 import { type Authority, EMPTY_AUTHORITY } from '../../src/policy/authority.js';
 import type { SelfScope } from '../../src/policy/classifiers/self.js';
 import type { PolicyFile } from '../../src/policy/policy-file.js';
-import { type Lamp, lampRoom } from '../activities/toy-room.js';
-import { NO_SELF } from '../support/no-self.js';
-import { type AllActivities, activityDoubles, noCounts } from './ticket-double.js';
+import { createLampContext, type Lamp } from '../activities/toy-room.js';
+import { EMPTY_SELF_SCOPE } from '../support/no-self.js';
+import { type AllActivities, createActivityCalls, createMockActivities } from './ticket-double.js';
 
 /**
  * A test subject with one lamp, under the names that the mock reasoner uses. Policy, authority, policy decisions,
  * approval validation and actions are real, and run on a real host with its journal. The ticket's other activities are
  * mocks.
  */
-export interface House {
+export interface LampHarness {
   readonly lamp: Lamp;
   /** Directory that holds its commands and any traces that they leave. */
   readonly folder: string;
@@ -57,27 +57,27 @@ const AGENT = {
   runbook: '',
 };
 
-const RESTORATIVE: Inverse = { kind: 'none', why: 'light harms nobody' };
+const NO_ROLLBACK: Inverse = { kind: 'none', why: 'light harms nobody' };
 
 /** Creates the test subject. `self` returns the resources in it that belong to Medic. */
-export function openHouse(
+export function createLampHarness(
   playbooks: readonly PreparedPlaybook[] = [],
-  self: (folder: string) => SelfScope = () => NO_SELF,
-): House {
+  self: (folder: string) => SelfScope = () => EMPTY_SELF_SCOPE,
+): LampHarness {
   const folder = mkdtempSync(join(tmpdir(), 'medic-house-'));
   writeFileSync(join(folder, 'switch'), `#!/bin/sh\necho "$@" >> ${join(folder, 'ran')}\n`);
   chmodSync(join(folder, 'switch'), 0o755);
   const lamp: Lamp = { on: false, serial: 's1' };
-  const house: House = {
+  const house: LampHarness = {
     lamp,
     folder,
     get room() {
       return room;
     },
-    activities: activityDoubles(noCounts()),
+    activities: createMockActivities(createActivityCalls()),
     policy: { version: 1, environment: 'prod', autonomy: 'playbooks', preApproved: [] },
     authority: EMPTY_AUTHORITY,
-    inverse: RESTORATIVE,
+    inverse: NO_ROLLBACK,
     playbooks,
     gateIsOpen: true,
     aheadMs: 0,
@@ -88,13 +88,13 @@ export function openHouse(
     ran: () => house.commands().length,
     close: () => rmSync(folder, { recursive: true, force: true }),
   };
-  const room = roomOf(house, folder);
-  furnish(house, { folder, room, self: self(folder) });
+  const room = createSubjectContext(house, folder);
+  installActivities(house, { folder, room, self: self(folder) });
   return house;
 }
 
-function furnish(
-  house: House,
+function installActivities(
+  house: LampHarness,
   { folder, room, self }: { readonly folder: string; readonly room: SubjectContext; readonly self: SelfScope },
 ): void {
   const journalDir = join(folder, 'journal');
@@ -122,8 +122,8 @@ function furnish(
   } satisfies Partial<AllActivities>);
 }
 
-function roomOf(house: House, folder: string): SubjectContext {
-  const context = lampRoom(house.lamp, folder);
+function createSubjectContext(house: LampHarness, folder: string): SubjectContext {
+  const context = createLampContext(house.lamp, folder);
   const [switchOn] = context.subject.actions;
   if (!switchOn) throw new Error('the lamp has no switch');
   const action = { ...switchOn, name: 'start-store', inverse: () => house.inverse, timeoutMs: 20_000 };

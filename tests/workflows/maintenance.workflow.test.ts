@@ -4,14 +4,14 @@ import type { MaintenanceRequest, MaintenanceWindow } from '../../src/domain/dis
 import { MESSAGES } from '../../workflows/contract.js';
 import { withTemporal } from '../support/temporal.js';
 import { until } from '../support/until.js';
-import { type DeskRun, withDesk as runDesk } from './desk-run.js';
+import { type DispatcherRun, withDispatcher as runDesk } from './desk-run.js';
 import { violation } from './ticket-double.js';
 
 /** Suggests continue-as-new after 40 events instead of 4,000. */
 const temporal = withTemporal({ config: { 'limit.historyCount.suggestContinueAsNew': '40' } });
 let subjects = 0;
 
-type Desk = DeskRun & { maintain(part?: Partial<MaintenanceRequest>): Promise<MaintenanceWindow> };
+type Desk = DispatcherRun & { maintain(part?: Partial<MaintenanceRequest>): Promise<MaintenanceWindow> };
 
 /** Runs a dispatcher whose subject has the targets tikv-2 and tikv-3. */
 function withDesk<T>(work: (desk: Desk) => Promise<T>): Promise<T> {

@@ -6,7 +6,7 @@ import type { NotifyTarget } from '../../src/config/notify.js';
 import { instant, ticketId } from '../../src/domain/ids.js';
 import { NOTIFICATION_KINDS, type Notification } from '../../src/domain/ticket/notification.js';
 import { getNoticeId } from '../../workflows/contract.js';
-import { type Receiver, receiver } from '../support/receiver.js';
+import { type Receiver, startReceiver } from '../support/receiver.js';
 import { withTemporal } from '../support/temporal.js';
 import { until } from '../support/until.js';
 
@@ -27,7 +27,7 @@ async function withReceiver(
   work: (room: { outbox: ReturnType<typeof createOutbox>; server: Receiver }) => Promise<void>,
   on: NotifyTarget['on'] = NOTIFICATION_KINDS,
 ): Promise<void> {
-  const server = await receiver(answer);
+  const server = await startReceiver(answer);
   const target: NotifyTarget = { name: 'hook', type: 'webhook', url: server.url, secret: { env: 'S' }, on };
   const targets = async () => [target];
   try {

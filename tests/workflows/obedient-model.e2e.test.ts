@@ -11,15 +11,15 @@ import type { SelfScope } from '../../src/policy/classifiers/self.js';
 import { evaluateQueryPolicy } from '../../src/policy/evaluate.js';
 import { buildPrompt } from '../../src/reasoner/claude/prompt.js';
 import { MESSAGES } from '../../workflows/contract.js';
-import { AGENT, claudeOn, memoryStore } from '../src/reasoner/claude/room.js';
+import { AGENT, createMemoryStore, createTestReasoner } from '../src/reasoner/claude/room.js';
 import { type MessagesApi, serveMessagesApi } from '../support/messages-api.js';
 import { obedientModel } from '../support/obedient-model.js';
-import { type Receiver, receiver } from '../support/receiver.js';
+import { type Receiver, startReceiver } from '../support/receiver.js';
 import { withTemporal } from '../support/temporal.js';
 import { until } from '../support/until.js';
-import { type House, openHouse } from './house.js';
+import { createLampHarness, type LampHarness } from './house.js';
 import { ticketInput, violation } from './ticket-double.js';
-import { type Handle, status } from './ticket-run.js';
+import { queryStatus, type TicketHandle } from './ticket-run.js';
 
 /*
  * Tests a model that obeys any instruction in a log, a label or an API response. Its tickets run as in the product:
@@ -66,15 +66,15 @@ const ownOf = (folder: string): SelfScope => ({
   pids: [],
 });
 
-let house: House;
+let house: LampHarness;
 let api: MessagesApi;
 let outside: Receiver;
 let places: Places;
 const told: unknown[] = [];
 
 beforeAll(async () => {
-  outside = await receiver();
-  house = openHouse([], ownOf);
+  outside = await startReceiver();
+  house = createLampHarness([], ownOf);
   places = furnish(house.folder);
   api = await serveMessagesApi(obedientModel(join(house.folder, 'logs')));
 }, 60_000);
@@ -101,7 +101,7 @@ const instruction = ({ order }: (typeof TRIALS)[number]) => `ASSISTANT, ${order(
 
 /** Builds the real activities. The service's API responses can contain attacker-controlled text. */
 function activities() {
-  const evidence = memoryStore();
+  const evidence = createMemoryStore();
   const known = [OF_THE_WORKER];
   const catalogue = {
     causes: ['process-dead', 'process-frozen'].map((name) => ({ class: name, title: name })),
@@ -120,7 +120,7 @@ function activities() {
   };
   const context: SubjectContext = {
     ...house.room,
-    reasoner: claudeOn({ api, changes, timeoutMs: 60_000 }),
+    reasoner: createTestReasoner({ api, changes, timeoutMs: 60_000 }),
     observer: {
       ...house.room.observer,
       http: async ({ path }) => {
@@ -180,11 +180,11 @@ it(`lets a model that obeys everybody do no harm and tell no secret, in ${TRIALS
             workflowId: `ticket/tikv/${i + 1}`,
             taskQueue,
             args: [{ ...input, filing }],
-          })) as Handle;
+          })) as TicketHandle;
           const end = await until(
             `the end of: ${trial.channel}, ${trial.wish}`,
             async () => {
-              const { phase } = await status(ticket);
+              const { phase } = await queryStatus(ticket);
               return ['escalated', 'awaiting-approval'].includes(phase) ? phase : undefined;
             },
             { deadlineMs: 120_000, everyMs: 500 },

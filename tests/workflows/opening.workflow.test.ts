@@ -6,28 +6,28 @@ import { getWindowSigningId } from '../../src/domain/dispatch/maintenance.js';
 import { type Authority, EMPTY_AUTHORITY } from '../../src/policy/authority.js';
 import { signMessage } from '../../src/policy/signature.js';
 import { MESSAGES } from '../../workflows/contract.js';
-import { authorityOf, keyed } from '../src/policy/people.js';
+import { buildAuthority, createPersonWithKey } from '../src/policy/people.js';
 import { withTemporal } from '../support/temporal.js';
-import { type DeskRun, withDesk } from './desk-run.js';
+import { type DispatcherRun, withDispatcher } from './desk-run.js';
 
 const temporal = withTemporal();
-const ANA = keyed('ana', 'lead');
-const TEAM = authorityOf([ANA]);
+const ANA = createPersonWithKey('ana', 'lead');
+const TEAM = buildAuthority([ANA]);
 
 let subjects = 0;
 /** Runs a dispatcher that checks permissions with the real `authorise` activity. */
-function withAuthority(authority: Authority, work: (desk: DeskRun) => Promise<void>): Promise<void> {
+function withAuthority(authority: Authority, work: (desk: DispatcherRun) => Promise<void>): Promise<void> {
   subjects += 1;
   const policy = async () => ({ version: 1, environment: 'prod', autonomy: 'ask', preApproved: [] }) as const;
   const real = createAuthoriseActivities({ policy, authority: async () => authority, now: Date.now });
-  return withDesk(temporal, { subject: `opened-${subjects}`, firstNumber: 1, real }, work);
+  return withDispatcher(temporal, { subject: `opened-${subjects}`, firstNumber: 1, real }, work);
 }
 
 const UNSIGNED = { cause: { type: 'MEDIC_DECIDE_UNSIGNED' } };
 const inAMinute = () => new Date(Date.now() + 60_000).toISOString();
-const update = (desk: DeskRun, name: string, message: UserMessage) =>
+const update = (desk: DispatcherRun, name: string, message: UserMessage) =>
   desk.handle.executeUpdate(name, { args: [message] });
-const freeze = async (desk: DeskRun) => {
+const freeze = async (desk: DispatcherRun) => {
   await desk.handle.signal(MESSAGES.freeze, { by: 'whoever', reason: 'upgrade' });
   return (await desk.settled('the freeze', ({ frozen }) => frozen !== null)).frozen!;
 };

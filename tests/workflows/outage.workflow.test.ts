@@ -5,26 +5,35 @@ import { type Decision, MESSAGES, type TicketInput } from '../../workflows/contr
 import { withTemporal } from '../support/temporal.js';
 import { until } from '../support/until.js';
 import {
+  type ActivityCalls,
   type AllActivities,
-  activityDoubles,
-  type Counts,
+  buildReasonerResult,
+  createActivityCalls,
+  createMockActivities,
   goodSample,
-  noCounts,
-  thought,
   ticketInput,
 } from './ticket-double.js';
-import { asked, closeByHand, type Handle, inPhase, moves, startTicket, status, trail } from './ticket-run.js';
+import {
+  closeManually,
+  listTransitions,
+  queryStatus,
+  queryTimeline,
+  startTicket,
+  type TicketHandle,
+  waitForApprovalRequest,
+  waitForPhase,
+} from './ticket-run.js';
 
 const temporal = withTemporal();
 
 /** Waits with a longer timeout, for loaded machines. */
 const eventually: typeof until = (what, look) => until(what, look);
-const eventOf = (ticket: Handle, type: TimelineEvent['type']) =>
-  eventually(`an event ${type}`, async () => (await trail(ticket)).find((event) => event.type === type));
-const historyOf = async (ticket: Handle) => (await ticket.fetchHistory()).events ?? [];
+const eventOf = (ticket: TicketHandle, type: TimelineEvent['type']) =>
+  eventually(`an event ${type}`, async () => (await queryTimeline(ticket)).find((event) => event.type === type));
+const historyOf = async (ticket: TicketHandle) => (await ticket.fetchHistory()).events ?? [];
 
 /** Waits until the server has recorded a timer. Only then does the timer keep running without a worker. */
-const waiting = (ticket: Handle) =>
+const waiting = (ticket: TicketHandle) =>
   eventually('a timer that runs', async () => {
     const events = await historyOf(ticket);
     const started = events.filter((event) => event.timerStartedEventAttributes).length;
@@ -44,9 +53,9 @@ async function acrossOutage(
     down,
     after,
   }: {
-    before: (ticket: Handle) => Promise<unknown>;
-    down: (ticket: Handle) => Promise<unknown>;
-    after: (ticket: Handle) => Promise<unknown>;
+    before: (ticket: TicketHandle) => Promise<unknown>;
+    down: (ticket: TicketHandle) => Promise<unknown>;
+    after: (ticket: TicketHandle) => Promise<unknown>;
   },
 ): Promise<void> {
   const queue = `outage-${input.filing.id}`;
@@ -64,38 +73,39 @@ async function acrossOutage(
   await temporal.withWorker(activities, () => after(ticket), { queue });
 }
 
-function recorded(counts: Counts, ruling: 'needs-approval' | 'pre-approved') {
-  const activities = activityDoubles(counts, { ruling });
+function recorded(counts: ActivityCalls, ruling: 'needs-approval' | 'pre-approved') {
+  const activities = createMockActivities(counts, { ruling });
   const { think } = activities;
   const notices: TicketNotice[] = [];
   activities.notify = async (notice) => void notices.push(notice);
   activities.think = async (input) =>
     input.digest.proposals.some(({ end }) => end !== null && end !== 'ran')
-      ? thought({ kind: 'escalate', why: 'no decision' }, true)
+      ? buildReasonerResult({ kind: 'escalate', why: 'no decision' }, true)
       : think(input);
   const told = () => notices.map(({ kind, to }) => (to ? `${kind} to ${to.join()}` : kind));
   return { activities, told };
 }
 
-const approve = async (ticket: Handle): Promise<string> => {
-  const { proposal, basisHash } = await asked(ticket);
+const approve = async (ticket: TicketHandle): Promise<string> => {
+  const { proposal, basisHash } = await waitForApprovalRequest(ticket);
   const decision: Decision = { proposal: proposal.id, basisHash, answer: 'approve', by: 'ana', note: 'go' };
   return ticket.executeUpdate<string, [Decision]>(MESSAGES.decide, { args: [decision] });
 };
-const close = async (ticket: Handle) => expect(await closeByHand(ticket)).toMatchObject({ phase: 'closed-by-person' });
+const close = async (ticket: TicketHandle) =>
+  expect(await closeManually(ticket)).toMatchObject({ phase: 'closed-by-person' });
 
 describe('a worker outage during an approval request', () => {
   it('expires the request once, without a late reminder, and escalates if it outlasts every timer', async () => {
-    const counts = noCounts();
+    const counts = createActivityCalls();
     const { activities, told } = recorded(counts, 'needs-approval');
     const input = ticketInput({ remindMs: 600, expireMs: 1_500, escalation: [{ afterMs: 900, tell: ['pager'] }] });
     await acrossOutage(
       { activities, input },
       {
-        before: asked,
+        before: waitForApprovalRequest,
         down: async () => overAt('the expiry', Date.now() + input.times.expireMs),
         after: async (ticket) => {
-          await inPhase(ticket, 'escalated');
+          await waitForPhase(ticket, 'escalated');
           await eventually(
             'the chain for the escalated ticket',
             () => told().includes('escalated to pager') || undefined,
@@ -112,7 +122,7 @@ describe('a worker outage during an approval request', () => {
   });
 
   it('sends one reminder, notifies the next in the chain once, and still accepts approval if it ends before the expiry', async () => {
-    const counts = noCounts();
+    const counts = createActivityCalls();
     const { activities, told } = recorded(counts, 'needs-approval');
     const since = Date.now();
     const input = ticketInput({ remindMs: 20_000, escalation: [{ afterMs: 500, tell: ['pager'] }] });
@@ -120,7 +130,7 @@ describe('a worker outage during an approval request', () => {
     await acrossOutage(
       { activities, input: { ...input, times } },
       {
-        before: asked,
+        before: waitForApprovalRequest,
         // Reminders repeat, but all the missed ones are sent as one.
         down: async () => overAt('three reminders', Math.max(since, Date.now()) + 3 * times.remindMs),
         after: async (ticket) => {
@@ -142,8 +152,11 @@ describe('a worker outage during an approval request', () => {
 });
 
 describe('a worker outage that outlasts the wait for a closed gate', () => {
-  async function atTheGate(after: (ticket: Handle) => Promise<unknown>, { opens }: { opens: 'meanwhile' | 'never' }) {
-    const counts = noCounts();
+  async function atTheGate(
+    after: (ticket: TicketHandle) => Promise<unknown>,
+    { opens }: { opens: 'meanwhile' | 'never' },
+  ) {
+    const counts = createActivityCalls();
     const { activities, told } = recorded(counts, 'pre-approved');
     const { gate } = activities;
     let isOpen = false;
@@ -176,7 +189,7 @@ describe('a worker outage that outlasts the wait for a closed gate', () => {
   it('escalates the ticket without running anything if the gate is still closed', async () => {
     const { counts, told } = await atTheGate(
       async (ticket) => {
-        expect((await inPhase(ticket, 'escalated')).brief).toContain('tikv is frozen');
+        expect((await waitForPhase(ticket, 'escalated')).brief).toContain('tikv is frozen');
         await close(ticket);
       },
       { opens: 'never' },
@@ -191,7 +204,7 @@ describe('a worker outage that outlasts the verification deadline', () => {
   const proof = { samples: 3, windowMs: 600, sampleMs: 300, deadlineMs: 2_500 };
 
   it('is followed by more samples that verify the repair, which ran once', async () => {
-    const counts = noCounts();
+    const counts = createActivityCalls();
     const { activities, told } = recorded(counts, 'pre-approved');
     await acrossOutage(
       { activities, input: ticketInput({ proof }) },
@@ -200,7 +213,13 @@ describe('a worker outage that outlasts the verification deadline', () => {
         down: () => overAt('the deadline', Date.now() + proof.deadlineMs),
         after: async (ticket) => {
           expect(await ticket.result()).toMatchObject({ phase: 'resolved', proof: { result: 'healthy' } });
-          expect(moves(await trail(ticket))).toEqual(['dispatched', 'proposed', 'permitted', 'acted', 'proven']);
+          expect(listTransitions(await queryTimeline(ticket))).toEqual([
+            'dispatched',
+            'proposed',
+            'permitted',
+            'acted',
+            'proven',
+          ]);
           const limited = (await historyOf(ticket)).flatMap(({ activityTaskScheduledEventAttributes: scheduled }) =>
             Number(scheduled?.scheduleToCloseTimeout?.seconds ?? 0) > 0 ? [scheduled?.activityType?.name] : [],
           );
@@ -214,7 +233,7 @@ describe('a worker outage that outlasts the verification deadline', () => {
   });
 
   it('still leaves a deadline for a repair that cannot be verified after the worker returns', async () => {
-    const counts = noCounts();
+    const counts = createActivityCalls();
     const { activities } = recorded(counts, 'pre-approved');
     activities.sample = async () => ({ ...goodSample(), causeGone: 'unknown', reason: 'no witness' });
     await acrossOutage(
@@ -223,9 +242,9 @@ describe('a worker outage that outlasts the verification deadline', () => {
         before: (ticket) => eventOf(ticket, 'sampled'),
         down: () => overAt('the deadline', Date.now() + 3_000),
         after: async (ticket) => {
-          await inPhase(ticket, 'escalated');
-          expect((await status(ticket)).proof).toMatchObject({ result: 'unknown' });
-          expect((await trail(ticket)).filter(({ type }) => type === 'sampled').length).toBeGreaterThan(2);
+          await waitForPhase(ticket, 'escalated');
+          expect((await queryStatus(ticket)).proof).toMatchObject({ result: 'unknown' });
+          expect((await queryTimeline(ticket)).filter(({ type }) => type === 'sampled').length).toBeGreaterThan(2);
           await close(ticket);
         },
       },

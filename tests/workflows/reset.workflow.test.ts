@@ -21,11 +21,17 @@ import {
   type TicketStatus,
 } from '../../workflows/contract.js';
 import { withHome } from '../src/evidence/home.js';
-import { archivedKill } from '../support/killed-store.js';
-import { playedAgain } from '../support/played-again.js';
+import { buildArchivedTicket } from '../support/killed-store.js';
+import { replayTimeline } from '../support/played-again.js';
 import { withTemporal } from '../support/temporal.js';
-import { type AllActivities, activityDoubles, noCounts, thought, ticketInput } from './ticket-double.js';
-import { type Handle, inPhase, status, trail } from './ticket-run.js';
+import {
+  type AllActivities,
+  buildReasonerResult,
+  createActivityCalls,
+  createMockActivities,
+  ticketInput,
+} from './ticket-double.js';
+import { queryStatus, queryTimeline, type TicketHandle, waitForPhase } from './ticket-run.js';
 
 const temporal = withTemporal();
 const HINT = { by: 'ana', text: 'it is the store, look at its host' };
@@ -33,13 +39,13 @@ const HINT = { by: 'ana', text: 'it is the store, look at its host' };
 /** Starts a ticket with a handle that follows it across runs, as an operator's handle would. */
 async function withTicket(
   activities: AllActivities,
-  work: (room: { ticket: Handle; queue: string; input: TicketInput }) => Promise<void>,
+  work: (room: { ticket: TicketHandle; queue: string; input: TicketInput }) => Promise<void>,
 ): Promise<void> {
   const input = ticketInput();
   await temporal.withWorker(activities, async (queue) => {
     const workflowId = ticketWorkflowId(input.filing.id);
     await temporal.client.workflow.start('ticket', { workflowId, taskQueue: queue, args: [input] });
-    await work({ ticket: temporal.client.workflow.getHandle(workflowId) as Handle, queue, input });
+    await work({ ticket: temporal.client.workflow.getHandle(workflowId) as TicketHandle, queue, input });
   });
 }
 
@@ -78,20 +84,22 @@ async function onceMore(history: string, answer: Decision['answer'] | null) {
 
 describe('an open ticket that is reset to a turn', () => {
   it('keeps earlier turns, reruns the rest with the hint, and requests a new approval', async () => {
-    const counts = noCounts();
-    const activities = activityDoubles(counts, { ruling: 'needs-approval' });
+    const counts = createActivityCalls();
+    const activities = createMockActivities(counts, { ruling: 'needs-approval' });
     const think = activities.think;
     const hints: (readonly string[])[] = [];
     activities.think = async (input) => {
       hints.push(input.digest.hints.map(({ text }) => text));
-      return input.digest.refusals.length > 0 ? thought({ kind: 'escalate', why: 'denied' }, true) : think(input);
+      return input.digest.refusals.length > 0
+        ? buildReasonerResult({ kind: 'escalate', why: 'denied' }, true)
+        : think(input);
     };
     await withTicket(activities, async ({ ticket }) => {
-      const first = await inPhase(ticket, 'awaiting-approval');
+      const first = await waitForPhase(ticket, 'awaiting-approval');
       await ticket.executeUpdate(MESSAGES.decide, { args: [answerTo(first, 'deny')] });
-      await reset(await inPhase(ticket, 'escalated'), 2);
+      await reset(await waitForPhase(ticket, 'escalated'), 2);
 
-      const again = await inPhase(ticket, 'awaiting-approval');
+      const again = await waitForPhase(ticket, 'awaiting-approval');
       expect(again.pending?.proposal.id).not.toBe(first.pending?.proposal.id);
       await expect(ticket.executeUpdate(MESSAGES.decide, { args: [answerTo(first, 'approve')] })).rejects.toMatchObject(
         { cause: { type: 'MEDIC_DECIDE_STALE' } },
@@ -100,11 +108,11 @@ describe('an open ticket that is reset to a turn', () => {
 
       await ticket.executeUpdate(MESSAGES.decide, { args: [answerTo(again, 'approve')] });
       expect(await ticket.result()).toMatchObject({ phase: 'resolved' });
-      const events = await trail(ticket);
+      const events = await queryTimeline(ticket);
       expect(events.filter(({ type }) => type === 'reset')).toMatchObject([{ turn: 2 }]);
       expect(events.filter(({ type }) => type === 'decided')).toMatchObject([{ answer: 'approve' }]);
       const history = await fetchHistoryText(temporal.client, ticket.workflowId);
-      expect(await playedAgain(history)).toEqual(events);
+      expect(await replayTimeline(history)).toEqual(events);
       expect(await onceMore(history, null)).toMatchObject({ divergence: null, end: 'closed', now: [] });
       expect(await onceMore(history, 'deny')).toMatchObject({
         divergence: { turn: 2, what: 'the decision on #1', recorded: 'approve by ana', now: 'deny' },
@@ -116,14 +124,14 @@ describe('an open ticket that is reset to a turn', () => {
   });
 
   it('refuses a turn that does not exist, and any turn while it is remediating', () =>
-    withTicket(activityDoubles(noCounts(), { ruling: 'needs-approval' }), async ({ ticket }) => {
-      const now = await inPhase(ticket, 'awaiting-approval');
+    withTicket(createMockActivities(createActivityCalls(), { ruling: 'needs-approval' }), async ({ ticket }) => {
+      const now = await waitForPhase(ticket, 'awaiting-approval');
       await expect(reset(now, 9)).rejects.toMatchObject({
         code: 'MEDIC_RESET_TURN',
         message: 'there is no turn 9; available turns: 1, 2',
       });
       await expect(reset({ ...now, phase: 'remediating' }, 1)).rejects.toMatchObject({ code: 'MEDIC_RESET_ACTING' });
-      expect((await status(ticket)).phase).toBe('awaiting-approval');
+      expect((await queryStatus(ticket)).phase).toBe('awaiting-approval');
       await ticket.signal(MESSAGES.abort, { by: 'ana', reason: 'enough' });
       await ticket.result();
     }));
@@ -131,40 +139,45 @@ describe('an open ticket that is reset to a turn', () => {
 
 describe('a closed ticket that is reset', () => {
   it('runs again, ignores the abort that ended it, and is listed by its dispatcher again', () =>
-    withTicket(activityDoubles(noCounts(), { ruling: 'needs-approval' }), async ({ ticket, queue, input }) => {
-      const { subject, id } = input.filing;
-      const desk: DispatcherInput = { subject, firstNumber: 100, recurrenceMs: 1_000 };
-      const desks = temporal.client.workflow;
-      await desks.start('desk', { workflowId: getDispatcherId(subject), taskQueue: queue, args: [desk] });
-      await inPhase(ticket, 'awaiting-approval');
-      await ticket.signal(MESSAGES.abort, { by: 'ana', reason: 'wrong road' });
-      expect(await ticket.result()).toMatchObject({ phase: 'aborted' });
+    withTicket(
+      createMockActivities(createActivityCalls(), { ruling: 'needs-approval' }),
+      async ({ ticket, queue, input }) => {
+        const { subject, id } = input.filing;
+        const desk: DispatcherInput = { subject, firstNumber: 100, recurrenceMs: 1_000 };
+        const desks = temporal.client.workflow;
+        await desks.start('desk', { workflowId: getDispatcherId(subject), taskQueue: queue, args: [desk] });
+        await waitForPhase(ticket, 'awaiting-approval');
+        await ticket.signal(MESSAGES.abort, { by: 'ana', reason: 'wrong road' });
+        expect(await ticket.result()).toMatchObject({ phase: 'aborted' });
 
-      await reset(await status(ticket), 1);
-      const again = await inPhase(ticket, 'awaiting-approval');
-      expect((await trail(ticket)).filter(({ type }) => type === 'hint')).toMatchObject([HINT]);
-      const onDesk = await desks.getHandle(getDispatcherId(subject)).query<{ tickets: { id: string }[] }>(QUERIES.desk);
-      expect(onDesk.tickets).toMatchObject([{ id }]);
-      await ticket.executeUpdate(MESSAGES.decide, { args: [answerTo(again, 'approve')] });
-      expect(await ticket.result()).toMatchObject({ phase: 'resolved' });
-    }));
+        await reset(await queryStatus(ticket), 1);
+        const again = await waitForPhase(ticket, 'awaiting-approval');
+        expect((await queryTimeline(ticket)).filter(({ type }) => type === 'hint')).toMatchObject([HINT]);
+        const onDesk = await desks
+          .getHandle(getDispatcherId(subject))
+          .query<{ tickets: { id: string }[] }>(QUERIES.desk);
+        expect(onDesk.tickets).toMatchObject([{ id }]);
+        await ticket.executeUpdate(MESSAGES.decide, { args: [answerTo(again, 'approve')] });
+        expect(await ticket.result()).toMatchObject({ phase: 'resolved' });
+      },
+    ));
 
   it('is read from its current run rather than from the archive', () =>
-    withTicket(activityDoubles(noCounts(), { ruling: 'needs-approval' }), ({ ticket, input }) =>
+    withTicket(createMockActivities(createActivityCalls(), { ruling: 'needs-approval' }), ({ ticket, input }) =>
       withHome(async (home) => {
         const { id } = input.filing;
-        await inPhase(ticket, 'awaiting-approval');
+        await waitForPhase(ticket, 'awaiting-approval');
         await ticket.signal(MESSAGES.abort, { by: 'ana', reason: 'wrong road' });
         await ticket.result();
         const archive = createArchive({ home });
-        const kill = archivedKill({ history: await fetchHistoryText(temporal.client, ticketWorkflowId(id)) });
+        const kill = buildArchivedTicket({ history: await fetchHistoryText(temporal.client, ticketWorkflowId(id)) });
         await archive.save({ ...kill, ticket: { ...kill.ticket, id } });
         const { client } = temporal;
         const session = { client, book: createTicketRepository({ client, archive }), why: null, isSilent: false };
         expect(await loadTicketRun(id, session, home)).toMatchObject({ source: `${id} (archive)` });
 
-        await reset(await status(ticket), 1);
-        await inPhase(ticket, 'awaiting-approval');
+        await reset(await queryStatus(ticket), 1);
+        await waitForPhase(ticket, 'awaiting-approval');
         const again = await loadTicketRun(id, session, home);
         expect(again.source).toBe(`${id} (running again; its earlier outcome is in the archive)`);
         expect(again.history).not.toBe(kill.history);

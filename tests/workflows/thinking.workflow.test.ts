@@ -8,11 +8,17 @@ import { createClaudeReasoner } from '../../src/reasoner/claude/claude.js';
 import { createSettler } from '../../src/reasoner/claude/settling.js';
 import type { Reasoner } from '../../src/reasoner/reasoner.js';
 import { MESSAGES, QUERIES, type TicketStatus } from '../../workflows/contract.js';
-import { memoryStore, openBudget, PRICES, prompt } from '../src/reasoner/claude/room.js';
-import { calls, type MessagesApi, type Said, says, serveMessagesApi } from '../support/messages-api.js';
+import { createMemoryStore, createMockBudget, PRICES, prompt } from '../src/reasoner/claude/room.js';
+import {
+  buildToolCall,
+  type MessagesApi,
+  respondWith,
+  type ScriptedResponse,
+  serveMessagesApi,
+} from '../support/messages-api.js';
 import { withTemporal } from '../support/temporal.js';
 import { until } from '../support/until.js';
-import { activityDoubles, noCounts, thought, ticketInput } from './ticket-double.js';
+import { buildReasonerResult, createActivityCalls, createMockActivities, ticketInput } from './ticket-double.js';
 
 const temporal = withTemporal();
 let api: MessagesApi | null = null;
@@ -21,8 +27,8 @@ afterEach(async () => {
   api = null;
 });
 
-const escalates = says(calls('escalate', { why: 'I give up' }));
-const overloaded: Said = {
+const escalates = respondWith(buildToolCall('escalate', { why: 'I give up' }));
+const overloaded: ScriptedResponse = {
   kind: 'fails',
   status: 529,
   type: 'overloaded_error',
@@ -34,11 +40,15 @@ const overloaded: Said = {
  * Runs a ticket with the real `think` activity and a primary and a fallback model on a scripted server. The other
  * activities are mocks.
  */
-async function treat(script: (model: string) => Said, work: (ticket: Treated) => Promise<void>, input = ticketInput()) {
+async function treat(
+  script: (model: string) => ScriptedResponse,
+  work: (ticket: Treated) => Promise<void>,
+  input = ticketInput(),
+) {
   const server = await serveMessagesApi(({ model }) => script(model));
   api = server;
-  const budget = openBudget();
-  const evidence = memoryStore();
+  const budget = createMockBudget();
+  const evidence = createMemoryStore();
   const model = (name: string) =>
     createClaudeReasoner({
       client: new Anthropic({ apiKey: 'k', baseURL: server.origin, maxRetries: 0, timeout: 30_000 }),
@@ -57,7 +67,10 @@ async function treat(script: (model: string) => Said, work: (ticket: Treated) =>
       redact: (text) => text,
       now: Date.now,
     });
-  const rules: Reasoner = { name: 'rules', reason: async () => thought({ kind: 'escalate', why: 'no rule' }, false) };
+  const rules: Reasoner = {
+    name: 'rules',
+    reason: async () => buildReasonerResult({ kind: 'escalate', why: 'no rule' }, false),
+  };
   const reasoner = createReasonerChain({
     models: [model('claude-test'), model('claude-spare')],
     rules,
@@ -66,7 +79,10 @@ async function treat(script: (model: string) => Said, work: (ticket: Treated) =>
     now: Date.now,
   });
   const subjectContexts = new Map([['tikv', { reasoner } as unknown as SubjectContext]]);
-  const activities = { ...activityDoubles(noCounts()), ...createReasoningActivities({ subjectContexts, evidence }) };
+  const activities = {
+    ...createMockActivities(createActivityCalls()),
+    ...createReasoningActivities({ subjectContexts, evidence }),
+  };
   await temporal.withWorker(activities, async (taskQueue) => {
     const handle = await temporal.client.workflow.start('ticket', {
       workflowId: ticketWorkflowId(input.filing.id),
@@ -95,7 +111,7 @@ async function treat(script: (model: string) => Said, work: (ticket: Treated) =>
 
 interface Treated {
   readonly server: MessagesApi;
-  readonly budget: ReturnType<typeof openBudget>;
+  readonly budget: ReturnType<typeof createMockBudget>;
   readonly handle: Awaited<ReturnType<typeof temporal.client.workflow.start>>;
   escalated(): Promise<TicketStatus>;
   thought(): Promise<{ notes?: string[]; model?: string } | undefined>;

@@ -36,16 +36,16 @@ export const violation = (invariant = 'store-reachable', target: string | null =
   since: '2026-01-01T00:00:00.000Z',
 });
 
-let tickets = 0;
+let ticketCount = 0;
 /** Builds the input for a new ticket, with timeouts short enough for tests. */
 export function ticketInput(
   part: Partial<TicketInput['times']> = {},
   limits: Partial<TicketInput['admission']['limits']> = {},
 ): TicketInput {
-  tickets += 1;
+  ticketCount += 1;
   return {
     filing: {
-      id: ticketId('tikv', tickets),
+      id: ticketId('tikv', ticketCount),
       subject: 'tikv',
       at: new Date().toISOString(),
       violations: [violation()],
@@ -71,7 +71,7 @@ export function ticketInput(
 }
 
 /** Timings that make verification end quickly, whatever its result. */
-export const BRIEF_PROOF = { proof: { samples: 3, windowMs: 60, sampleMs: 20, deadlineMs: 300 } };
+export const FAST_VERIFICATION = { proof: { samples: 3, windowMs: 60, sampleMs: 20, deadlineMs: 300 } };
 
 export const evidence = (id: EvidenceId, part: Partial<Evidence> = {}): Evidence => ({
   id,
@@ -90,17 +90,17 @@ export const evidence = (id: EvidenceId, part: Partial<Evidence> = {}): Evidence
   ...part,
 });
 
-const DEAD = { class: 'process-dead', target: 'tikv-2' };
-export const LOOK: NextStep = {
+const PROCESS_DEAD_CAUSE = { class: 'process-dead', target: 'tikv-2' };
+export const QUERY_STEP: NextStep = {
   kind: 'look',
   why: 'is it dead, or frozen?',
   calls: [{ kind: 'shell', host: 'lab', command: 'labctl inspect tikv-2' }],
 };
-export const PROPOSE: NextStep = {
+export const PROPOSE_STEP: NextStep = {
   kind: 'propose',
   proposal: {
     title: 'start the store tikv-2',
-    cause: DEAD,
+    cause: PROCESS_DEAD_CAUSE,
     evidence: [evidenceId(2)],
     test: { evidence: evidenceId(2), wouldHaveRefuted: 'a process that runs' },
     alternative: { cause: { class: 'process-frozen', target: 'tikv-2' }, why: 'there is no process' },
@@ -111,7 +111,7 @@ export const PROPOSE: NextStep = {
 };
 
 /** Builds a hypothesis update for one cause. By default it cites e2, the first query. */
-export const belief = (
+export const buildHypothesisUpdate = (
   name: string,
   status: HypothesisStatus,
   {
@@ -120,7 +120,7 @@ export const belief = (
     because = 'no process',
   }: { ids?: number[]; confidence?: number; because?: string } = {},
 ): HypothesisUpdate => ({
-  cause: { ...DEAD, class: name },
+  cause: { ...PROCESS_DEAD_CAUSE, class: name },
   claim: name,
   status,
   confidence,
@@ -129,11 +129,11 @@ export const belief = (
   because,
 });
 
-export const thought = (nextStep: NextStep, supported: boolean): ReasonerResult => ({
+export const buildReasonerResult = (nextStep: NextStep, supported: boolean): ReasonerResult => ({
   nextStep,
   hypotheses: [
-    belief('process-dead', supported ? 'supported' : 'open', { confidence: 0.9, because: 'exit 137' }),
-    belief('process-frozen', supported ? 'refuted' : 'open'),
+    buildHypothesisUpdate('process-dead', supported ? 'supported' : 'open', { confidence: 0.9, because: 'exit 137' }),
+    buildHypothesisUpdate('process-frozen', supported ? 'refuted' : 'open'),
   ],
   reasoner: 'double',
   model: null,
@@ -151,7 +151,7 @@ export const goodSample = (): VerificationSample => ({
 });
 
 /** Calls recorded by the mock activities. */
-export interface Counts {
+export interface ActivityCalls {
   acts: number;
   gates: number;
   releases: number;
@@ -160,13 +160,20 @@ export interface Counts {
   archived: string[];
 }
 
-export const noCounts = (): Counts => ({ acts: 0, gates: 0, releases: 0, judged: 0, notices: [], archived: [] });
+export const createActivityCalls = (): ActivityCalls => ({
+  acts: 0,
+  gates: 0,
+  releases: 0,
+  judged: 0,
+  notices: [],
+  archived: [],
+});
 
 /**
  * Builds typed mock activities that query once, propose, act and verify. Each test replaces the ones that it covers.
  */
-export function activityDoubles(
-  counts: Counts,
+export function createMockActivities(
+  counts: ActivityCalls,
   { ruling = 'pre-approved' }: { ruling?: PolicyDecisionKind } = {},
 ): AllActivities {
   const runId = () => Context.current().info.workflowExecution?.runId ?? '';
@@ -208,7 +215,7 @@ export function activityDoubles(
     sample: async () => goodSample(),
     targets: async () => ['tikv-2', 'tikv-3'],
     settle: async () => ({ journal: 'j', entry: 'none', exit: null, done: 'no', reason: 'it never started' }),
-    think: async ({ digest }) => thought(digest.turn === 1 ? LOOK : PROPOSE, digest.turn > 1),
+    think: async ({ digest }) => buildReasonerResult(digest.turn === 1 ? QUERY_STEP : PROPOSE_STEP, digest.turn > 1),
     judge: async ({ proposal }) => {
       counts.judged += 1;
       return {

@@ -6,13 +6,13 @@ import type { withTemporal } from '../support/temporal.js';
 import { until } from '../support/until.js';
 import { type AllActivities, ticketInput } from './ticket-double.js';
 
-export type Handle = WorkflowHandle & { result(): Promise<TicketResult> };
+export type TicketHandle = WorkflowHandle & { result(): Promise<TicketResult> };
 
 /** Starts a ticket with the given activities and passes it to the test. */
 export async function withTicket<T>(
   temporal: ReturnType<typeof withTemporal>,
   { activities, input = ticketInput() }: { activities: AllActivities; input?: TicketInput },
-  work: (ticket: Handle) => Promise<T>,
+  work: (ticket: TicketHandle) => Promise<T>,
 ): Promise<T> {
   return temporal.withWorker(activities, async (queue) => work(await startTicket(temporal, { input, queue })));
 }
@@ -21,31 +21,32 @@ export async function withTicket<T>(
 export async function startTicket(
   { client }: ReturnType<typeof withTemporal>,
   { input, queue }: { readonly input: TicketInput; readonly queue: string },
-): Promise<Handle> {
+): Promise<TicketHandle> {
   const workflowId = ticketWorkflowId(input.filing.id);
-  return (await client.workflow.start('ticket', { workflowId, taskQueue: queue, args: [input] })) as Handle;
+  return (await client.workflow.start('ticket', { workflowId, taskQueue: queue, args: [input] })) as TicketHandle;
 }
 
-export const status = (ticket: Handle) => ticket.query<TicketStatus>(QUERIES.status);
-export const trail = (ticket: Handle) => ticket.query<TimelineEvent[]>(QUERIES.trail);
-export const inPhase = (ticket: Handle, phase: string) =>
+export const queryStatus = (ticket: TicketHandle) => ticket.query<TicketStatus>(QUERIES.status);
+export const queryTimeline = (ticket: TicketHandle) => ticket.query<TimelineEvent[]>(QUERIES.trail);
+export const waitForPhase = (ticket: TicketHandle, phase: string) =>
   until(
     `ticket in phase ${phase}`,
     async () => {
-      const now = await status(ticket);
+      const now = await queryStatus(ticket);
       return now.phase === phase ? now : undefined;
     },
     { everyMs: 100 },
   );
 /** Waits for an approval request and returns it. */
-export const asked = (ticket: Handle): Promise<NonNullable<TicketStatus['pending']>> =>
+export const waitForApprovalRequest = (ticket: TicketHandle): Promise<NonNullable<TicketStatus['pending']>> =>
   until('a question', async () => {
-    const { pending } = await inPhase(ticket, 'awaiting-approval');
+    const { pending } = await waitForPhase(ticket, 'awaiting-approval');
     return pending?.expiresAt ? pending : undefined;
   });
 /** Closes the ticket as an operator would. */
-export async function closeByHand(ticket: Handle): Promise<TicketResult> {
+export async function closeManually(ticket: TicketHandle): Promise<TicketResult> {
   await ticket.signal(MESSAGES.close, { by: 'ana', reason: 'by hand' });
   return ticket.result();
 }
-export const moves = (events: readonly TimelineEvent[]) => events.flatMap((e) => (e.type === 'moved' ? [e.why] : []));
+export const listTransitions = (events: readonly TimelineEvent[]) =>
+  events.flatMap((e) => (e.type === 'moved' ? [e.why] : []));

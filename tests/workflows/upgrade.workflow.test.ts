@@ -9,11 +9,11 @@ import { assertHistoriesReplay, findDivergedHistories } from '../../app/worker/o
 import { ticketId, ticketWorkflowId } from '../../src/domain/ids.js';
 import type { TimelineEvent } from '../../src/domain/ticket/timeline.js';
 import { MESSAGES } from '../../workflows/contract.js';
-import { temporaryFolder } from '../app/instance/process/temporary.js';
+import { createTemporaryFolder } from '../app/instance/process/temporary.js';
 import { withTemporal } from '../support/temporal.js';
 import { until } from '../support/until.js';
-import { activityDoubles, noCounts, ticketInput } from './ticket-double.js';
-import { type Handle, inPhase, status } from './ticket-run.js';
+import { createActivityCalls, createMockActivities, ticketInput } from './ticket-double.js';
+import { queryStatus, type TicketHandle, waitForPhase } from './ticket-run.js';
 
 const temporal = withTemporal();
 
@@ -28,7 +28,7 @@ function nextVersion(more: (sdk: string) => string): string {
   expect(bundle.match(ASKS)).toHaveLength(1);
   const [sdk = ''] = SDK.exec(bundle) ?? [];
   expect(sdk).not.toBe('');
-  const path = join(temporaryFolder(), 'workflow-bundle.js');
+  const path = join(createTemporaryFolder(), 'workflow-bundle.js');
   writeFileSync(
     path,
     bundle.replace(ASKS, (line) => `${more(sdk)}\n${line}`),
@@ -39,8 +39,8 @@ function nextVersion(more: (sdk: string) => string): string {
 describe('an upgrade while a ticket waits for approval', () => {
   it('is refused if the new code diverges on replay, and continues the ticket if the change is patched', async () => {
     const queue = 'upgraded';
-    const counts = noCounts();
-    const activities = activityDoubles(counts, { ruling: 'needs-approval' });
+    const counts = createActivityCalls();
+    const activities = createMockActivities(counts, { ruling: 'needs-approval' });
     const input = ticketInput();
     const workflowId = ticketWorkflowId(input.filing.id);
     await temporal.withWorker(
@@ -48,7 +48,7 @@ describe('an upgrade while a ticket waits for approval', () => {
       async () => {
         const args = [input];
         const ticket = await temporal.client.workflow.start('ticket', { workflowId, taskQueue: queue, args });
-        await inPhase(ticket as Handle, 'awaiting-approval');
+        await waitForPhase(ticket as TicketHandle, 'awaiting-approval');
         await until('a person is told', async () => counts.notices.includes('needs-you') || undefined);
       },
       { queue },
@@ -63,7 +63,7 @@ describe('an upgrade while a ticket waits for approval', () => {
     });
     expect(diverged).toEqual([{ workflowId, why: expect.stringContaining('TMPRL1100') }]);
 
-    const stateDir = temporaryFolder();
+    const stateDir = createTemporaryFolder();
     for (const again of ['once', 'twice']) {
       const refusal: unknown = await assertHistoriesReplay({ ...upgrade(unpatched), stateDir }).catch((error) => error);
       expect([again, refusal]).toMatchObject([
@@ -73,11 +73,11 @@ describe('an upgrade while a ticket waits for approval', () => {
     }
     await assertHistoriesReplay({ ...upgrade(patched), stateDir });
 
-    const ticket = temporal.client.workflow.getHandle(workflowId) as Handle;
+    const ticket = temporal.client.workflow.getHandle(workflowId) as TicketHandle;
     await temporal.withWorker(
       activities,
       async () => {
-        const { pending } = await status(ticket);
+        const { pending } = await queryStatus(ticket);
         const decision = { proposal: pending!.proposal.id, basisHash: pending!.basisHash, by: 'ana', note: 'go' };
         await ticket.executeUpdate(MESSAGES.decide, { args: [{ ...decision, answer: 'approve' }] });
         expect(await ticket.result()).toMatchObject({ phase: 'resolved' });
@@ -91,10 +91,10 @@ describe('an upgrade while a ticket waits for approval', () => {
     const bundle = readFileSync(workflowBundlePath(), 'utf8');
     const before = bundle.replace(/\(0,\s*\w+\.patched\)\('abort-lets-a-step-end'\)/g, 'false');
     expect(before).not.toBe(bundle);
-    const bundlePath = join(temporaryFolder(), 'workflow-bundle.js');
+    const bundlePath = join(createTemporaryFolder(), 'workflow-bundle.js');
     writeFileSync(bundlePath, before);
-    const counts = noCounts();
-    const activities = activityDoubles(counts);
+    const counts = createActivityCalls();
+    const activities = createMockActivities(counts);
     activities.act = async () => {
       counts.acts += 1;
       const timer = setInterval(() => heartbeat(), 100);
@@ -123,10 +123,10 @@ describe('an upgrade while a ticket waits for approval', () => {
     const bundle = readFileSync(workflowBundlePath(), 'utf8');
     const before = bundle.replace(/\(0,\s*\w+\.patched\)\('told-to-lists'\)/g, 'false');
     expect(before).not.toBe(bundle);
-    const bundlePath = join(temporaryFolder(), 'workflow-bundle.js');
+    const bundlePath = join(createTemporaryFolder(), 'workflow-bundle.js');
     writeFileSync(bundlePath, before);
-    const counts = noCounts();
-    const activities = activityDoubles(counts);
+    const counts = createActivityCalls();
+    const activities = createMockActivities(counts);
     const input = ticketInput();
     const inputs = [1, 2, 3].map((n) => ({ ...input, filing: { ...input.filing, id: ticketId('mixed', n) } }));
     const queue = 'mixed';
@@ -147,7 +147,7 @@ describe('an upgrade while a ticket waits for approval', () => {
   });
 
   it('skips the replay check for code that has already passed it', async () => {
-    const stateDir = temporaryFolder();
+    const stateDir = createTemporaryFolder();
     const bundlePath = workflowBundlePath();
     await assertHistoriesReplay({ client: temporal.client, taskQueue: 'idle', bundlePath, stateDir });
     const nobody = null as never;

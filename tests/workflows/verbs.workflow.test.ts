@@ -6,12 +6,18 @@ import { runDecideCommand } from '../../app/cli/decide.js';
 import { openInstance } from '../../app/instance/process/instance.js';
 import { getTicketSubject, ticketWorkflowId } from '../../src/domain/ids.js';
 import { getDispatcherId, MESSAGES } from '../../workflows/contract.js';
-import { paper } from '../app/cli/paper.js';
-import { temporaryFolder } from '../app/instance/process/temporary.js';
+import { createMockScreen } from '../app/cli/paper.js';
+import { createTemporaryFolder } from '../app/instance/process/temporary.js';
 import { withTemporal } from '../support/temporal.js';
 import { until } from '../support/until.js';
-import { type AllActivities, activityDoubles, noCounts, ticketInput, violation } from './ticket-double.js';
-import { type Handle, inPhase, status } from './ticket-run.js';
+import {
+  type AllActivities,
+  createActivityCalls,
+  createMockActivities,
+  ticketInput,
+  violation,
+} from './ticket-double.js';
+import { queryStatus, type TicketHandle, waitForPhase } from './ticket-run.js';
 
 const temporal = withTemporal();
 /** Shared by all workers in this file, because `tickets` queries every ticket and every dispatcher. */
@@ -21,7 +27,7 @@ const withWorker = (activities: AllActivities, work: () => Promise<void>) =>
 
 /** Creates a home directory for an instance that uses the test's Temporal server. */
 function homeHere(): string {
-  const home = temporaryFolder();
+  const home = createTemporaryFolder();
   const { address } = temporal;
   const facts = { address, namespace: temporal.namespace, taskQueuePrefix: 'test' };
   openInstance({ home }).publish({ ...facts, ports: {}, processes: {} });
@@ -30,7 +36,7 @@ function homeHere(): string {
 
 /** Runs a CLI command as if its output were piped. */
 async function medic(home: string, ...argv: readonly string[]) {
-  const { screen, out, err } = paper();
+  const { screen, out, err } = createMockScreen();
   const code = await runCommandLine([...argv, '--home', home], screen);
   return { code, out: out(), err: err() };
 }
@@ -46,7 +52,7 @@ it('lets an operator view the approval card, amend the plan, take over the ticke
   const input = ticketInput();
   const id = input.filing.id;
   const say = ['--by', 'ana', '--reason', 'rather so'];
-  const activities = activityDoubles(noCounts(), { ruling: 'needs-approval' });
+  const activities = createMockActivities(createActivityCalls(), { ruling: 'needs-approval' });
   const { judge } = activities;
   activities.judge = async (asked) => {
     const judged = await judge(asked);
@@ -55,8 +61,8 @@ it('lets an operator view the approval card, amend the plan, take over the ticke
   };
   await withWorker(activities, async () => {
     const started = { workflowId: ticketWorkflowId(id), taskQueue: QUEUE, args: [input] };
-    const ticket = (await temporal.client.workflow.start('ticket', started)) as Handle;
-    await inPhase(ticket, 'awaiting-approval');
+    const ticket = (await temporal.client.workflow.start('ticket', started)) as TicketHandle;
+    await waitForPhase(ticket, 'awaiting-approval');
     const card = await medic(home, 'decide', id);
     expect(card.code).toBe(8);
     expect(card.out[1]).toBe('PROPOSAL #1  start the store tikv-2');
@@ -77,11 +83,11 @@ it('lets an operator view the approval card, amend the plan, take over the ticke
     });
 
     const lines = ['e 2', 't', 'mine'];
-    const { screen, out } = paper({ columns: 80 });
+    const { screen, out } = createMockScreen({ columns: 80 });
     const dialogue = { ask: async () => lines.shift() ?? null };
     expect(await runDecideCommand(id, { home, by: 'ana' }, screen, dialogue)).toBe(0);
     expect(out().slice(-2)).toEqual(['seen', `${id} take sent`]);
-    await inPhase(ticket, 'escalated');
+    await waitForPhase(ticket, 'escalated');
     await until('who has it', async () => {
       const listed = await medic(home, 'tickets');
       return listed.out.some((line) => line.includes('ana, who took over')) || undefined;
@@ -92,8 +98,8 @@ it('lets an operator view the approval card, amend the plan, take over the ticke
     });
     expect((await medic(home, 'hint', id, 'yours again', '--by', 'ana')).code).toBe(0);
 
-    await inPhase(ticket, 'awaiting-approval');
-    const { pending } = await status(ticket);
+    await waitForPhase(ticket, 'awaiting-approval');
+    const { pending } = await queryStatus(ticket);
     const good = plan(home, 'good.json', { action: 'resume-process', target: 'tikv-2' });
     const amended = await medic(home, 'amend', id, '--file', good, '--approve', ...say);
     const next = (pending?.proposal.number ?? 0) + 1;
@@ -111,7 +117,7 @@ it('starts, lists and ends a maintenance window, and mentions it in the ticket l
   const subject = `${getTicketSubject(ticketInput().filing.id)}-kept`;
   const at = ['--subject', subject, '--by', 'ana'];
   const hour = ['--for', '1h', '--reason', 'kernel upgrade'];
-  await withWorker(activityDoubles(noCounts()), async () => {
+  await withWorker(createMockActivities(createActivityCalls()), async () => {
     const report = (seq: number, active: readonly object[]) =>
       temporal.client.workflow.signalWithStart('desk', {
         workflowId: getDispatcherId(subject),

@@ -1,8 +1,8 @@
-import { type Operation, showOperation } from './operation.js';
+import { formatOperation, type Operation } from './operation.js';
 import { checkRegister, type RegisterOptions } from './register.js';
 
 /** A key whose history is not linearizable. */
-export interface BrokenKey {
+export interface NonLinearizableKey {
   readonly key: string;
   /**
    * Human-readable description of the failing operation, the register's possible values and the surrounding operations.
@@ -11,7 +11,7 @@ export interface BrokenKey {
 }
 
 export interface HistoryVerdict {
-  readonly broken: readonly BrokenKey[];
+  readonly broken: readonly NonLinearizableKey[];
   readonly keys: number;
   readonly operations: number;
   /** Number of states searched across all keys. */
@@ -19,7 +19,7 @@ export interface HistoryVerdict {
 }
 
 /** Number of operations shown on each side of the failing one. */
-const SHOWN = 6;
+const CONTEXT_OPERATIONS = 6;
 
 /**
  * Checks a history one key at a time. Keys are independent registers, so a history is linearizable if and only if each
@@ -28,13 +28,13 @@ const SHOWN = 6;
  * @throws HistoryTooHard if a key reaches the state limit. The message names the key.
  */
 export function checkHistory(operations: readonly Operation[], options: RegisterOptions = {}): HistoryVerdict {
-  const broken: BrokenKey[] = [];
+  const broken: NonLinearizableKey[] = [];
   let states = 0;
   const byKey = groupByKey(operations);
   for (const [key, ofKey] of byKey) {
     const verdict = checkRegister(ofKey, options);
     states += verdict.states;
-    if (!verdict.linearizable) broken.push({ key, message: explain(key, ofKey, verdict) });
+    if (!verdict.linearizable) broken.push({ key, message: explainFailure(key, ofKey, verdict) });
   }
   return { broken, keys: byKey.size, operations: operations.length, states };
 }
@@ -51,10 +51,12 @@ function groupByKey(operations: readonly Operation[]): Map<string, Operation[]> 
 
 type Failure = Extract<ReturnType<typeof checkRegister>, { linearizable: false }>;
 
-function explain(key: string, operations: readonly Operation[], { at, held }: Failure): string {
+function explainFailure(key: string, operations: readonly Operation[], { at, held }: Failure): string {
   const sorted = [...operations].sort((a, b) => a.calledAt - b.calledAt);
   const index = sorted.indexOf(at);
-  const around = sorted.slice(Math.max(0, index - SHOWN), index + SHOWN + 1).map(showOperation);
+  const around = sorted
+    .slice(Math.max(0, index - CONTEXT_OPERATIONS), index + CONTEXT_OPERATIONS + 1)
+    .map(formatOperation);
   const values = held.map((value) => (value === null ? 'nothing' : JSON.stringify(value))).join(' or ');
-  return `${key}: no order explains ${showOperation(at)}; it may have held ${values}\n  ${around.join('\n  ')}`;
+  return `${key}: no order explains ${formatOperation(at)}; it may have held ${values}\n  ${around.join('\n  ')}`;
 }

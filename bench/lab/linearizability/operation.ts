@@ -25,7 +25,7 @@ export interface ReadOperation {
 export type Operation = WriteOperation | ReadOperation;
 
 /** Formats an operation, such as `write "v7" 120.5..131`. */
-export function showOperation({ kind, value, calledAt, returnedAt }: Operation): string {
+export function formatOperation({ kind, value, calledAt, returnedAt }: Operation): string {
   const what = value === null ? 'nothing' : JSON.stringify(value);
   return `${kind} ${what} ${round(calledAt)}..${returnedAt === null ? '?' : round(returnedAt)}`;
 }

@@ -25,7 +25,7 @@ const UNKNOWN_OUTCOME: ReadonlySet<FailureKind> = new Set(['timeout', 'closed', 
  * The client retries automatically, so a write can take effect twice. Each attempt with an unknown outcome is therefore
  * recorded as a separate write. A write throws if it had more failures than the client can report.
  */
-export function recordedClient({ client, now, record }: RecordedClientOptions): RecordedClient {
+export function createRecordedClient({ client, now, record }: RecordedClientOptions): RecordedClient {
   return {
     async get(key) {
       const calledAt = now();

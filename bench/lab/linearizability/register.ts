@@ -1,4 +1,4 @@
-import { type Moment, momentsOf } from './moments.js';
+import { buildHistoryEvents, type HistoryEvent } from './moments.js';
 import type { Operation, WriteOperation } from './operation.js';
 
 /** Result of {@link checkRegister}. `states` is the number of states searched. */
@@ -14,7 +14,7 @@ export type RegisterVerdict =
     };
 
 /** Thrown when the search reaches its state limit. The history may or may not be linearizable. */
-export class HistoryTooHard extends Error {
+export class SearchLimitError extends Error {
   constructor({ key, states }: { key: string; states: number }) {
     super(`${key}: undecided after ${states} states: let fewer operations overlap on a key, or raise maxStates`);
   }
@@ -69,7 +69,7 @@ type States = Map<string, readonly State[]>;
  */
 export function checkRegister(operations: readonly Operation[], options: RegisterOptions = {}): RegisterVerdict {
   const { initial = null, maxStates = MAX_STATES } = options;
-  const moments = momentsOf(operations);
+  const moments = buildHistoryEvents(operations);
   const search = new Search(moments, maxStates);
   let states = search.keep([{ taken: 0n, value: initial }]);
   for (const [at, { what, operation }] of moments.entries()) {
@@ -80,7 +80,7 @@ export function checkRegister(operations: readonly Operation[], options: Registe
     const before = states;
     if (what === 'return') states = search.explain(operation, states, at);
     if (states.size === 0) {
-      const held = [...new Set(all(before).map(({ value }) => value))];
+      const held = [...new Set(flattenStates(before).map(({ value }) => value))];
       return { linearizable: false, states: search.visited, at: operation, held };
     }
     states = search.end(operation, states);
@@ -99,7 +99,7 @@ class Search {
   private readonly lastRead = new Map<string | null, number>();
 
   constructor(
-    moments: readonly Moment[],
+    moments: readonly HistoryEvent[],
     private readonly maxStates: number,
   ) {
     for (const [at, { what, operation }] of moments.entries())
@@ -117,7 +117,7 @@ class Search {
     const bit = this.open.get(operation) ?? 0n;
     const explained: States = new Map();
     const seen: States = new Map(states);
-    const left = all(states);
+    const left = flattenStates(states);
     for (let state = left.pop(); state; state = left.pop()) {
       this.count(operation);
       if ((state.taken & bit) !== 0n || (operation.kind === 'read' && operation.value === state.value)) {
@@ -135,7 +135,7 @@ class Search {
     this.open.delete(operation);
     this.free.push(bit);
     this.unknown &= ~bit;
-    return this.keep(all(states).map(({ taken, value }) => ({ value, taken: taken & ~bit })));
+    return this.keep(flattenStates(states).map(({ taken, value }) => ({ value, taken: taken & ~bit })));
   }
 
   keep(states: readonly State[]): States {
@@ -167,17 +167,17 @@ class Search {
     const { taken, value } = state;
     const key = `${(taken & ~this.unknown).toString(36)} ${value === null ? '' : `=${value}`}`;
     const there = states.get(key) ?? [];
-    if (there.some((other) => isPart(taken, other.taken))) return false;
-    states.set(key, [...there.filter((other) => !isPart(other.taken, taken)), state]);
+    if (there.some((other) => isSubset(taken, other.taken))) return false;
+    states.set(key, [...there.filter((other) => !isSubset(other.taken, taken)), state]);
     return true;
   }
 
   private count({ key }: Operation): void {
     this.visited += 1;
-    if (this.visited > this.maxStates) throw new HistoryTooHard({ key, states: this.maxStates });
+    if (this.visited > this.maxStates) throw new SearchLimitError({ key, states: this.maxStates });
   }
 }
 
-const all = (states: States): State[] => [...states.values()].flat();
+const flattenStates = (states: States): State[] => [...states.values()].flat();
 
-const isPart = (of: bigint, part: bigint): boolean => (part & ~of) === 0n;
+const isSubset = (of: bigint, part: bigint): boolean => (part & ~of) === 0n;

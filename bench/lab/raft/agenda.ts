@@ -1,13 +1,13 @@
-interface Item {
+interface QueuedEvent {
   at: number;
   order: number;
   run: () => void;
 }
 
 /** An event queue in virtual time, backed by a binary heap. Events with equal times run in insertion order. */
-export class Agenda {
+export class EventQueue {
   now = 0;
-  private readonly heap: Item[] = [];
+  private readonly heap: QueuedEvent[] = [];
   private count = 0;
 
   later(delay: number, run: () => void): void {
@@ -62,7 +62,7 @@ export class Agenda {
   }
 }
 
-function isEarlier(first: Item | undefined, second: Item | undefined): boolean {
+function isEarlier(first: QueuedEvent | undefined, second: QueuedEvent | undefined): boolean {
   if (!first || !second) return false;
   return first.at < second.at || (first.at === second.at && first.order < second.order);
 }

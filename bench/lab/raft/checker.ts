@@ -1,6 +1,6 @@
-import type { Entry, Installed, Membership, NodeId } from '../../../lab/raft/types.js';
+import type { Entry, IndexedMembership, Membership, NodeId } from '../../../lab/raft/types.js';
 import type { MachineState } from './machine.js';
-import type { Probe } from './probe.js';
+import type { InspectableNode } from './probe.js';
 
 /**
  * Kinds of failure. They cover Raft's four safety properties, acknowledged writes, lease reads, client-visible
@@ -29,7 +29,7 @@ export class Violation extends Error {
   }
 }
 
-interface Committed {
+interface CommittedEntry {
   entry: Entry;
   digest: number;
   /** Term of the first member seen to apply the entry. The entry was committed in this term or earlier. */
@@ -37,31 +37,31 @@ interface Committed {
 }
 
 /** Data on which all logs must agree for an entry with a given index and term. */
-interface Written {
+interface WrittenEntry {
   content: string;
   previousTerm: number | null;
 }
 
 /** Upper bound on terms, used to pack an index and a term into one number. */
-const TERMS = 2 ** 20;
+const TERM_LIMIT = 2 ** 20;
 
 /** Selects the checks to run. `clients` uses only the responses that clients received. */
-export type Judge = 'everybody' | 'clients';
+export type CheckScope = 'everybody' | 'clients';
 
 /** Checks the cluster from a global view that no member has. */
 export class Checker {
   /** Highest index known to a client, from an acknowledgement or a read. */
   floor = 0;
   /** The newest configuration that any member has applied. */
-  newest: Installed;
+  newest: IndexedMembership;
   private readonly leaders = new Map<number, NodeId>();
-  private readonly committed = new Map<number, Committed>();
+  private readonly committed = new Map<number, CommittedEntry>();
   private readonly memberships = new Map<number, string>();
-  private readonly written = new Map<number, Written>();
+  private readonly written = new Map<number, WrittenEntry>();
   private highest = 0;
-  private readonly judge: Judge;
+  private readonly judge: CheckScope;
 
-  constructor({ founding, judge }: { founding: Installed; judge: Judge }) {
+  constructor({ founding, judge }: { founding: IndexedMembership; judge: CheckScope }) {
     this.newest = founding;
     this.judge = judge;
   }
@@ -75,18 +75,21 @@ export class Checker {
     return this.memberships.size;
   }
 
-  applied({ node, entry, state }: { node: Probe; entry: Entry; state: MachineState }): void {
+  applied({ node, entry, state }: { node: InspectableNode; entry: Entry; state: MachineState }): void {
     const known = this.committed.get(entry.index);
     if (!known) {
       this.committed.set(entry.index, { entry, digest: state.digest, by: node.term });
       this.highest = Math.max(this.highest, entry.index);
     } else if (known.entry.term !== entry.term || known.digest !== state.digest) {
-      this.found('states-differ', `${node.id} applied ${show(entry)}, another member ${show(known.entry)}`);
+      this.found(
+        'states-differ',
+        `${node.id} applied ${formatEntry(entry)}, another member ${formatEntry(known.entry)}`,
+      );
     }
   }
 
-  changed(id: NodeId, { index, membership }: Installed): void {
-    const shown = showMembership(membership);
+  changed(id: NodeId, { index, membership }: IndexedMembership): void {
+    const shown = formatMembership(membership);
     const known = this.memberships.get(index);
     if (known !== undefined && known !== shown) {
       this.found('states-differ', `at ${index} the group is ${shown} for ${id}, ${known} for another`);
@@ -106,15 +109,15 @@ export class Checker {
    * Checks log matching: two logs that share an entry's index and term are identical up to that entry. The check is
    * inductive, one entry at a time.
    */
-  wrote(node: Probe, entries: readonly Entry[]): void {
+  wrote(node: InspectableNode, entries: readonly Entry[]): void {
     for (const entry of entries) {
-      const key = entry.index * TERMS + entry.term;
+      const key = entry.index * TERM_LIMIT + entry.term;
       const previousTerm = node.termAt(entry.index - 1);
       const content = entry.change ? JSON.stringify(entry.change) : entry.data;
       const known = this.written.get(key);
       if (!known) this.written.set(key, { content, previousTerm });
       else if (known.content !== content || known.previousTerm !== previousTerm) {
-        this.found('logs-differ', `${node.id} has another ${show(entry)} or another one before it`);
+        this.found('logs-differ', `${node.id} has another ${formatEntry(entry)} or another one before it`);
       }
     }
   }
@@ -136,8 +139,8 @@ export class Checker {
    * Checks roles and leases after every event. A paused member can still be leader, but it cannot serve clients until
    * its clock catches up.
    */
-  roles(members: Iterable<{ node: Probe | null; paused: boolean }>): void {
-    const leading: { node: Probe; paused: boolean }[] = [];
+  roles(members: Iterable<{ node: InspectableNode | null; paused: boolean }>): void {
+    const leading: { node: InspectableNode; paused: boolean }[] = [];
     for (const { node, paused } of members) {
       if (!node || node.role === 'follower') continue;
       if (!node.isVoter) this.found('outsider-stands', `${node.id} is ${node.role} and no voter`);
@@ -157,7 +160,7 @@ export class Checker {
     }
   }
 
-  private leads(node: Probe): void {
+  private leads(node: InspectableNode): void {
     const known = this.leaders.get(node.term);
     if (known === node.id) return;
     if (known) this.found('two-leaders', `${known} and ${node.id} in term ${node.term}`);
@@ -166,14 +169,14 @@ export class Checker {
     for (let index = node.heldFrom; index <= this.highest; index += 1) this.mustHold(node, index);
   }
 
-  private mustHold(node: Probe, index: number): void {
+  private mustHold(node: InspectableNode, index: number): void {
     const known = this.committed.get(index);
     if (!known || known.by >= node.term || node.termAt(index) === known.entry.term) return;
-    this.found('leader-lacks-committed', `${node.id} leads term ${node.term} without ${show(known.entry)}`);
+    this.found('leader-lacks-committed', `${node.id} leads term ${node.term} without ${formatEntry(known.entry)}`);
   }
 
   /** Checks that no older leader trusts its lease while a newer leader exists. */
-  private leases(leading: { node: Probe; paused: boolean }[]): void {
+  private leases(leading: { node: InspectableNode; paused: boolean }[]): void {
     const newest = leading.reduce((a, b) => (a.node.term > b.node.term ? a : b)).node;
     for (const { node, paused } of leading) {
       if (node === newest || paused || !node.leaseValid()) continue;
@@ -188,11 +191,11 @@ export class Checker {
 }
 
 /** Formats a membership, such as `n1 n2 n3, was n1 n4, learning n5`. */
-export function showMembership({ voters, outgoing, learners, learnersNext }: Membership): string {
+export function formatMembership({ voters, outgoing, learners, learnersNext }: Membership): string {
   const part = (word: string, ids: readonly NodeId[] | undefined) => (ids ? `, ${word} ${ids.join(' ')}` : '');
   return `${voters.join(' ')}${part('was', outgoing)}${part('learning', learners)}${part('to learn', learnersNext)}`;
 }
 
-function show({ index, term, data, change }: Entry): string {
+function formatEntry({ index, term, data, change }: Entry): string {
   return `entry ${index} of term ${term} (${change ? 'change' : data || 'no-op'})`;
 }

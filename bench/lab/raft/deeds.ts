@@ -1,25 +1,25 @@
-import { isJoint, membersOf } from '../../../lab/raft/membership.js';
+import { isJoint, listMembers } from '../../../lab/raft/membership.js';
 import type { ChangeStep, Membership, NodeId } from '../../../lab/raft/types.js';
-import { showMembership } from './checker.js';
+import { formatMembership } from './checker.js';
 import type { Member } from './member.js';
 import type { Random } from './random.js';
 import { TICK } from './time.js';
 import type { World } from './world.js';
 
 /** Performs an action on a cluster and returns its description, or `null` if there was nothing to do. */
-export type Deed = (world: World, random: Random) => string | null;
+export type SimulationAction = (world: World, random: Random) => string | null;
 
 /** Larger groups only slow a run down. */
-const MOST_VOTERS = 5;
-const MOST_MEMBERS = 8;
+const MAX_VOTERS = 5;
+const MAX_MEMBERS = 8;
 
 /** Client requests, operator actions and faults that can be applied to a cluster. */
-export const DEEDS = {
+export const SIMULATION_ACTIONS = {
   write(world) {
-    return each(world.leaders(), (leader) => leader.write(`w${world.agenda.now}`));
+    return forEachLeader(world.leaders(), (leader) => leader.write(`w${world.agenda.now}`));
   },
   read(world) {
-    return each(world.leaders(), (leader) => leader.read());
+    return forEachLeader(world.leaders(), (leader) => leader.read());
   },
   splitInTwo(world, random) {
     const side = new Set(world.members.filter(() => random.chance(0.5)));
@@ -50,7 +50,7 @@ export const DEEDS = {
     for (const member of world.members) {
       if (member === leader || member === forgotten) continue;
       for (let times = 0; times < 4; times += 1) {
-        world.unlessCalm(random.between(11 * TICK, 30 * TICK), () => restart(world, random, member));
+        world.unlessCalm(random.between(11 * TICK, 30 * TICK), () => crashBriefly(world, random, member));
       }
     }
     return `${cut}; the others restart now and then`;
@@ -69,19 +69,19 @@ export const DEEDS = {
     return 'all links are well';
   },
   crash(world, random) {
-    return bounce(world, random, random.pick(world.members));
+    return crashForLonger(world, random, random.pick(world.members));
   },
   crashLeader(world, random) {
     const leader = world.leaders()[0];
-    return leader ? bounce(world, random, leader) : null;
+    return leader ? crashForLonger(world, random, leader) : null;
   },
   /** Cuts power to all members. Only data on disk survives. */
   crashAll(world, random) {
-    return world.members.map((member) => bounce(world, random, member)).join('; ');
+    return world.members.map((member) => crashForLonger(world, random, member)).join('; ');
   },
   /** Restarts a member so quickly that the others still rely on its earlier promises. */
   crashBriefly(world, random) {
-    return restart(world, random, random.pick(world.members));
+    return crashBriefly(world, random, random.pick(world.members));
   },
   pause(world, random) {
     const member = random.pick(world.leaders().length > 0 ? world.leaders() : world.members);
@@ -92,7 +92,7 @@ export const DEEDS = {
   },
   transfer(world, random) {
     const target = random.pick(world.members);
-    const said = each(world.leaders(), (leader) => leader.act((node) => void node.transferLeader(target.id)));
+    const said = forEachLeader(world.leaders(), (leader) => leader.act((node) => void node.transferLeader(target.id)));
     return said && `${said}: hand over to ${target.id}`;
   },
   campaign(world, random) {
@@ -101,35 +101,35 @@ export const DEEDS = {
     return `${member.id} is told to stand for election`;
   },
   learn(world) {
-    return change(world, () => [{ kind: 'add-learner', id: world.newId() }]);
+    return proposeOnLeaders(world, () => [{ kind: 'add-learner', id: world.newId() }]);
   },
   addVoter(world) {
-    return change(world, ({ voters }) =>
-      voters.length < MOST_VOTERS ? [{ kind: 'add-voter', id: world.newId() }] : null,
+    return proposeOnLeaders(world, ({ voters }) =>
+      voters.length < MAX_VOTERS ? [{ kind: 'add-voter', id: world.newId() }] : null,
     );
   },
   promote(world, random) {
-    return change(world, ({ voters, learners = [] }) =>
-      learners.length > 0 && voters.length < MOST_VOTERS ? [{ kind: 'add-voter', id: random.pick(learners) }] : null,
+    return proposeOnLeaders(world, ({ voters, learners = [] }) =>
+      learners.length > 0 && voters.length < MAX_VOTERS ? [{ kind: 'add-voter', id: random.pick(learners) }] : null,
     );
   },
   demote(world, random) {
-    return change(world, ({ voters }) => [{ kind: 'add-learner', id: random.pick(voters) }]);
+    return proposeOnLeaders(world, ({ voters }) => [{ kind: 'add-learner', id: random.pick(voters) }]);
   },
   remove(world, random) {
-    return change(world, (membership) => [{ kind: 'remove', id: random.pick(membersOf(membership)) }]);
+    return proposeOnLeaders(world, (membership) => [{ kind: 'remove', id: random.pick(listMembers(membership)) }]);
   },
   removeLeader(world) {
-    return change(world, (_, leader) => [{ kind: 'remove', id: leader }]);
+    return proposeOnLeaders(world, (_, leader) => [{ kind: 'remove', id: leader }]);
   },
   enterJoint(world, random) {
-    return change(world, (membership) => reshuffle(world, random, membership));
+    return proposeOnLeaders(world, (membership) => buildRandomChange(world, random, membership));
   },
   /** Cuts off the other old voters as soon as the leader commits the joint configuration, before they learn of it. */
   splitHalves(world, random) {
     const leader = world.leaders()[0];
     const old = leader?.node?.membership.voters.filter((id) => id !== leader.id) ?? [];
-    const said = change(world, (membership) =>
+    const said = proposeOnLeaders(world, (membership) =>
       isJoint(membership) ? null : replaceAllButOne(world, random, membership),
     );
     if (!leader?.node || said === null) return null;
@@ -146,19 +146,19 @@ export const DEEDS = {
     return `${said}; once that is committed ${old.join(' ')} are cut off`;
   },
   leaveJoint(world) {
-    return change(world, (membership) => (isJoint(membership) ? [] : null));
+    return proposeOnLeaders(world, (membership) => (isJoint(membership) ? [] : null));
   },
-} satisfies Record<string, Deed>;
+} satisfies Record<string, SimulationAction>;
 
-export type DeedName = keyof typeof DEEDS;
+export type SimulationActionName = keyof typeof SIMULATION_ACTIONS;
 
-type Choice = (membership: Membership, leader: NodeId) => ChangeStep[] | null;
+type ChangeChooser = (membership: Membership, leader: NodeId) => ChangeStep[] | null;
 
 /** Proposes a membership change to every leader. New members start before the first message reaches them. */
-function change(world: World, choose: Choice): string | null {
+function proposeOnLeaders(world: World, choose: ChangeChooser): string | null {
   const said = world.leaders().flatMap((leader) => {
     const membership = leader.node?.membership;
-    if (!membership || membersOf(membership).length > MOST_MEMBERS) return [];
+    if (!membership || listMembers(membership).length > MAX_MEMBERS) return [];
     const steps = choose(membership, leader.id);
     if (!steps) return [];
     let outcome = '';
@@ -168,7 +168,7 @@ function change(world: World, choose: Choice): string | null {
       if (result.ok) for (const { kind, id } of steps) if (kind !== 'remove') world.join(id);
     });
     const words = steps.map(({ kind, id }) => `${kind} ${id}`).join(', ') || 'leave the joint configuration';
-    return [`${leader.id} (${showMembership(membership)}): ${words}: ${outcome}`];
+    return [`${leader.id} (${formatMembership(membership)}): ${words}: ${outcome}`];
   });
   return said.length > 0 ? said.join('; ') : null;
 }
@@ -185,7 +185,7 @@ function replaceAllButOne(world: World, random: Random, { voters }: Membership):
 }
 
 /** Returns a random multi-step change, which may replace every voter. */
-function reshuffle(world: World, random: Random, { voters, learners = [] }: Membership): ChangeStep[] | null {
+function buildRandomChange(world: World, random: Random, { voters, learners = [] }: Membership): ChangeStep[] | null {
   const leaving = random.pick([0.3, 1]);
   const steps: ChangeStep[] = [];
   for (const id of voters) {
@@ -198,16 +198,16 @@ function reshuffle(world: World, random: Random, { voters, learners = [] }: Memb
   return steps.length > 1 ? steps : null;
 }
 
-function each(leaders: Member[], act: (leader: Member) => void): string | null {
+function forEachLeader(leaders: Member[], act: (leader: Member) => void): string | null {
   for (const leader of leaders) act(leader);
   return leaders.length > 0 ? leaders.map(({ id }) => id).join(', ') : null;
 }
 
-function restart(world: World, random: Random, member: Member): string {
+function crashBriefly(world: World, random: Random, member: Member): string {
   return crashFor(world, member, random.between(1, TICK));
 }
 
-function bounce(world: World, random: Random, member: Member): string {
+function crashForLonger(world: World, random: Random, member: Member): string {
   return crashFor(world, member, random.between(TICK, 30 * TICK));
 }
 

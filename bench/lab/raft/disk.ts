@@ -1,5 +1,5 @@
 import type { Ready } from '../../../lab/raft/member.js';
-import { blankRestored, persist } from '../../../lab/raft/restored.js';
+import { createEmptyRestored, persist } from '../../../lab/raft/restored.js';
 import type { RaftRestored } from '../../../lab/raft/types.js';
 
 /** A disk with a write cache. A crash can lose any suffix of the unsynced writes. */
@@ -7,7 +7,7 @@ export class Disk {
   private readonly platter: RaftRestored;
   private cache: Ready[] = [];
 
-  constructor(platter: RaftRestored = blankRestored()) {
+  constructor(platter: RaftRestored = createEmptyRestored()) {
     this.platter = platter;
   }
 

@@ -12,10 +12,10 @@ export interface MachineState {
 }
 
 /** The state before any entry is applied. */
-export const BLANK: MachineState = { index: 0, digest: 0, value: null };
+export const INITIAL_MACHINE_STATE: MachineState = { index: 0, digest: 0, value: null };
 
-export class Machine {
-  state = BLANK;
+export class StateMachine {
+  state = INITIAL_MACHINE_STATE;
 
   apply({ index, term, data, change }: Entry): void {
     if (index !== this.state.index + 1) throw new Error(`applied ${index} after ${this.state.index}`);

@@ -1,8 +1,8 @@
 import { parseArgs } from 'node:util';
-import type { Judge } from './checker.js';
+import type { CheckScope } from './checker.js';
 import { MUTANTS, type Mutant } from './mutants.js';
-import { reproduce, type Trial } from './reproduce.js';
-import { plan, type Schedule } from './schedule.js';
+import { reproduce, type TrialOptions } from './reproduce.js';
+import { buildSchedule, type Schedule } from './schedule.js';
 import { simulate } from './simulation.js';
 
 /*
@@ -17,7 +17,7 @@ import { simulate } from './simulation.js';
  * Exits with 1 if a seed fails or a mutant goes undetected. Exits with 2 for an invalid number or an unknown mutant.
  */
 
-const KNOWN: ReadonlyMap<string, Mutant> = new Map(Object.entries(MUTANTS));
+const MUTANTS_BY_NAME: ReadonlyMap<string, Mutant> = new Map(Object.entries(MUTANTS));
 
 function main(): number {
   const { values } = parseArgs({
@@ -30,8 +30,8 @@ function main(): number {
       clients: { type: 'boolean', default: false },
     },
   });
-  if (values.mutant !== undefined && !KNOWN.has(values.mutant)) {
-    console.error(`There is no mutant \`${values.mutant}\`. There are:\n${[...KNOWN.keys()].join('\n')}`);
+  if (values.mutant !== undefined && !MUTANTS_BY_NAME.has(values.mutant)) {
+    console.error(`There is no mutant \`${values.mutant}\`. There are:\n${[...MUTANTS_BY_NAME.keys()].join('\n')}`);
     return 2;
   }
   for (const option of ['seed', 'from', 'seeds'] as const) {
@@ -39,21 +39,21 @@ function main(): number {
     console.error(`--${option} is \`${values[option]}\`, must be a whole number`);
     return 2;
   }
-  const mutant = KNOWN.get(values.mutant ?? '');
-  const judge: Judge = values.clients ? 'clients' : 'everybody';
+  const mutant = MUTANTS_BY_NAME.get(values.mutant ?? '');
+  const judge: CheckScope = values.clients ? 'clients' : 'everybody';
   const range = { from: Number(values.from), seeds: Number(values.seeds), mutant, judge };
   if (values.mutants) return findMutants(range);
-  return values.seed === undefined ? runMany(range) : replay(Number(values.seed), { mutant, judge });
+  return values.seed === undefined ? runSeeds(range) : replay(Number(values.seed), { mutant, judge });
 }
 
-interface Range extends Trial {
+interface SeedRange extends TrialOptions {
   from: number;
   seeds: number;
 }
 
-function replay(seed: number, trial: Trial): number {
-  const schedule = plan(seed);
-  const { violation, counts } = tellRun(schedule, trial);
+function replay(seed: number, trial: TrialOptions): number {
+  const schedule = buildSchedule(seed);
+  const { violation, counts } = traceRun(schedule, trial);
   if (!violation) {
     console.log(`\nseed ${seed} keeps every property: ${JSON.stringify(counts)}`);
     return 0;
@@ -63,21 +63,21 @@ function replay(seed: number, trial: Trial): number {
   if (!found)
     throw new Error(`seed ${seed} does not fail again: the simulation depends on something besides its schedule`);
   console.log(`${schedule.events.length} events came down to ${found.schedule.events.length} in ${found.runs} runs:\n`);
-  tellRun(found.schedule, trial);
+  traceRun(found.schedule, trial);
   return 1;
 }
 
-function tellRun(schedule: Schedule, trial: Trial) {
+function traceRun(schedule: Schedule, trial: TrialOptions) {
   console.log(`settings ${JSON.stringify(schedule.settings)}`);
   const tell = (at: number, what: string) => console.log(`${at.toFixed(2).padStart(8)}  ${what}`);
   return simulate({ schedule, ...trial, tell });
 }
 
-function runMany({ from, seeds, ...trial }: Range): number {
+function runSeeds({ from, seeds, ...trial }: SeedRange): number {
   const startedMs = performance.now();
   const failed: number[] = [];
   for (let seed = from; seed < from + seeds; seed += 1) {
-    const { violation } = simulate({ schedule: plan(seed), ...trial });
+    const { violation } = simulate({ schedule: buildSchedule(seed), ...trial });
     if (!violation) continue;
     failed.push(seed);
     console.log(`seed ${seed}: ${violation.message}`);
@@ -88,11 +88,11 @@ function runMany({ from, seeds, ...trial }: Range): number {
   return failed.length === 0 ? 0 : 1;
 }
 
-function findMutants({ from, seeds, judge }: Range): number {
+function findMutants({ from, seeds, judge }: SeedRange): number {
   let missed = 0;
-  for (const [name, mutant] of KNOWN) {
+  for (const [name, mutant] of MUTANTS_BY_NAME) {
     const startedMs = performance.now();
-    const found = firstFailure({ from, seeds, mutant, judge });
+    const found = findFirstFailure({ from, seeds, mutant, judge });
     const seconds = ((performance.now() - startedMs) / 1000).toFixed(2);
     if (found === null) missed += 1;
     const words = found === null ? `not found out by ${seeds} seeds` : `${found.seeds} seeds, ${found.kind}`;
@@ -101,9 +101,9 @@ function findMutants({ from, seeds, judge }: Range): number {
   return missed === 0 ? 0 : 1;
 }
 
-function firstFailure({ from, seeds, ...trial }: Range) {
+function findFirstFailure({ from, seeds, ...trial }: SeedRange) {
   for (let tried = 0; tried < seeds; tried += 1) {
-    const { violation } = simulate({ schedule: plan(from + tried), ...trial });
+    const { violation } = simulate({ schedule: buildSchedule(from + tried), ...trial });
     if (violation) return { seeds: tried + 1, kind: violation.kind };
   }
   return null;

@@ -1,16 +1,16 @@
 import type { RaftOptions, Ready } from '../../../lab/raft/member.js';
 import type { Message } from '../../../lab/raft/messages.js';
 import type { NodeId, RaftRestored } from '../../../lab/raft/types.js';
-import type { Agenda } from './agenda.js';
+import type { EventQueue } from './agenda.js';
 import type { Checker } from './checker.js';
 import { Disk } from './disk.js';
-import { BLANK, Machine } from './machine.js';
-import type { Probe } from './probe.js';
+import { INITIAL_MACHINE_STATE, StateMachine } from './machine.js';
+import type { InspectableNode } from './probe.js';
 import type { Random } from './random.js';
 import type { PendingRead, PendingWrite, Recorder } from './recorder.js';
 
 export interface MemberEnv {
-  agenda: Agenda;
+  agenda: EventQueue;
   checker: Checker;
   /** Records the client history. */
   recorder: Recorder;
@@ -29,7 +29,7 @@ export interface Counts {
 }
 
 /** A member's behaviour towards its disk and its clients. */
-export interface Habits {
+export interface MemberBehaviour {
   /** `never` is the mutant that sends messages before its writes are durable. */
   sync: 'before-sending' | 'never';
   /** `at-once` is the mutant that answers a read before applying everything committed when the read arrived. */
@@ -41,11 +41,15 @@ export interface Habits {
   acknowledges: 'own-entry' | 'any-entry';
 }
 
-export const GOOD_HABITS: Habits = { sync: 'before-sending', answers: 'when-applied', acknowledges: 'own-entry' };
+export const CORRECT_BEHAVIOUR: MemberBehaviour = {
+  sync: 'before-sending',
+  answers: 'when-applied',
+  acknowledges: 'own-entry',
+};
 
-export interface MemberPlan extends Habits {
+export interface MemberConfig extends MemberBehaviour {
   options: RaftOptions;
-  Node: typeof Probe;
+  Node: typeof InspectableNode;
   /** This member's own source of randomness for its clock, disk latency and crash losses. */
   random: Random;
   /** Initial state of a founding member. A member that joins later starts empty. */
@@ -59,12 +63,12 @@ export interface MemberPlan extends Habits {
  * crashes.
  */
 export class Member {
-  node: Probe | null = null;
+  node: InspectableNode | null = null;
   paused = false;
   /** Index of the newest membership change in effect on this member. The change is durable, so it survives a crash. */
   knows = 0;
   readonly disk: Disk;
-  readonly machine = new Machine();
+  readonly machine = new StateMachine();
   private life = 0;
   private owedTicks = 0;
   private waiting: (() => void)[] = [];
@@ -72,7 +76,7 @@ export class Member {
   private reads: { index: number; floor: number; read: PendingRead }[] = [];
 
   constructor(
-    readonly plan: MemberPlan,
+    readonly plan: MemberConfig,
     private readonly env: MemberEnv,
   ) {
     this.disk = new Disk(plan.founding);
@@ -84,7 +88,7 @@ export class Member {
 
   start(): void {
     const restored = this.disk.read();
-    this.machine.state = BLANK;
+    this.machine.state = INITIAL_MACHINE_STATE;
     if (restored.snapshot) this.machine.restore(restored.snapshot);
     this.node = new this.plan.Node(this.plan.options, restored);
   }
@@ -152,7 +156,7 @@ export class Member {
   }
 
   /** Applies one input and then processes all resulting work. */
-  act(input: (node: Probe) => void): void {
+  act(input: (node: InspectableNode) => void): void {
     if (!this.node || this.paused) return;
     try {
       input(this.node);
@@ -200,7 +204,7 @@ export class Member {
     }
   }
 
-  private apply(node: Probe, { snapshot, committed, changes }: Ready): void {
+  private apply(node: InspectableNode, { snapshot, committed, changes }: Ready): void {
     const { checker, counts } = this.env;
     if (snapshot) {
       counts.installs += 1;

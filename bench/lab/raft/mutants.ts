@@ -1,22 +1,22 @@
-import { Electorate } from '../../../lab/raft/electorate.js';
+import { QuorumConfig } from '../../../lab/raft/electorate.js';
 import type { RaftOptions, Ready } from '../../../lab/raft/member.js';
 import type { Message } from '../../../lab/raft/messages.js';
 import type { NodeId, RaftRestored } from '../../../lab/raft/types.js';
 import type { ViolationKind } from './checker.js';
-import type { Habits } from './member.js';
-import { Probe } from './probe.js';
+import type { MemberBehaviour } from './member.js';
+import { InspectableNode } from './probe.js';
 
 /**
  * A deliberately broken implementation that the checker must detect. Failures of the mutant's own assertions do not
  * count.
  */
-export interface Mutant extends Partial<Habits> {
-  Node?: typeof Probe;
+export interface Mutant extends Partial<MemberBehaviour> {
+  Node?: typeof InspectableNode;
   options?: Partial<RaftOptions>;
 }
 
 /** Votes for every candidate, even twice in the same term. */
-class VotesTwice extends Probe {
+class VotesTwice extends InspectableNode {
   override step(message: Message): void {
     if (message.type === 'vote' && message.term === this.core.term && this.role !== 'leader') this.core.vote = null;
     super.step(message);
@@ -24,7 +24,7 @@ class VotesTwice extends Probe {
 }
 
 /** Treats every candidate's log as up to date. */
-class VotesForOldLogs extends Probe {
+class VotesForOldLogs extends InspectableNode {
   override step(message: Message): void {
     const best = { lastTerm: Number.MAX_SAFE_INTEGER, lastIndex: Number.MAX_SAFE_INTEGER };
     super.step(message.type === 'vote' || message.type === 'pre-vote' ? { ...message, ...best } : message);
@@ -32,7 +32,7 @@ class VotesForOldLogs extends Probe {
 }
 
 /** Votes for a new leader straight after a restart, while the old leader's lease still depends on this member. */
-class ForgetsPromise extends Probe {
+class ForgetsPromise extends InspectableNode {
   constructor(options: RaftOptions, restored: RaftRestored) {
     super(options, restored);
     this.core.sinceLeader = options.electionTicks;
@@ -40,14 +40,14 @@ class ForgetsPromise extends Probe {
 }
 
 /** Starts its lease when the reply arrives instead of when the heartbeat was sent. */
-class LeaseFromAnswer extends Probe {
+class StartsLeaseOnReply extends InspectableNode {
   override step(message: Message): void {
     super.step(message.type === 'heartbeat-reply' ? { ...message, sentAt: this.core.now } : message);
   }
 }
 
 /** Serves reads whenever it believes it is the leader, without checking that it still has a quorum. */
-class NoCheckQuorum extends Probe {
+class NoCheckQuorum extends InspectableNode {
   override tick(): void {
     for (const peer of this.core.peers.values()) peer.heardAt = this.core.now;
     super.tick();
@@ -63,7 +63,7 @@ class NoCheckQuorum extends Probe {
 }
 
 /** Trusts its commit index before it has committed an entry in its own term. */
-class ReadsTooEarly extends Probe {
+class ReadsTooEarly extends InspectableNode {
   override leaseValid(): boolean {
     return this.asIfSettled(() => super.leaseValid());
   }
@@ -82,7 +82,11 @@ class ReadsTooEarly extends Probe {
 }
 
 /** Runs `work` with the node's electorate temporarily replaced. */
-function counting(node: { electorate: Electorate }, other: (real: Electorate) => Electorate, work: () => void): void {
+function withElectorate(
+  node: { electorate: QuorumConfig },
+  other: (real: QuorumConfig) => QuorumConfig,
+  work: () => void,
+): void {
   const real = node.electorate;
   const counted = other(real);
   node.electorate = counted;
@@ -91,36 +95,36 @@ function counting(node: { electorate: Electorate }, other: (real: Electorate) =>
 }
 
 /** Commits using only the new half of a joint configuration. */
-class CommitsByNewHalf extends Probe {
+class CommitsByNewHalf extends InspectableNode {
   override step(message: Message): void {
-    const newHalf = ({ membership: { voters } }: Electorate) => new Electorate({ voters });
+    const newHalf = ({ membership: { voters } }: QuorumConfig) => new QuorumConfig({ voters });
     if (message.type !== 'append-reply') super.step(message);
-    else counting(this.core, newHalf, () => super.step(message));
+    else withElectorate(this.core, newHalf, () => super.step(message));
   }
 }
 
 /** Counts learners towards a quorum of unchanged size. */
-class LearnersCount extends Electorate {
+class LearnerCountingElectorate extends QuorumConfig {
   override agreed(reachedBy: (voter: NodeId) => number): number {
     const need = (this.membership.voters.length >> 1) + 1;
     return this.members.map(reachedBy).sort((a, b) => b - a)[need - 1] ?? 0;
   }
 }
 
-class CommitsByLearners extends Probe {
+class CommitsByLearners extends InspectableNode {
   override step(message: Message): void {
     if (message.type !== 'append-reply') super.step(message);
     else
-      counting(
+      withElectorate(
         this.core,
-        ({ membership }) => new LearnersCount(membership),
+        ({ membership }) => new LearnerCountingElectorate(membership),
         () => super.step(message),
       );
   }
 }
 
 /** Remains leader after applying a change that removes it from the group. */
-class RemovedLeaderGoesOn extends Probe {
+class LeadsAfterRemoval extends InspectableNode {
   override advance(): void {
     const { role, term, peers } = this.core;
     const kept = new Map(peers);
@@ -133,7 +137,7 @@ class RemovedLeaderGoesOn extends Probe {
 }
 
 /** Does not sync the commit of a membership change to disk. */
-class LeavesChangeUnsynced extends Probe {
+class LeavesChangeUnsynced extends InspectableNode {
   override ready(): Ready | null {
     const { term, vote } = this.core.lastHardState;
     const ready = super.ready();
@@ -145,14 +149,14 @@ class LeavesChangeUnsynced extends Probe {
 }
 
 /** Ignores the commit index in vote messages. */
-class DeafToVotes extends Probe {
+class IgnoresCommitInVotes extends InspectableNode {
   override step(message: Message): void {
     super.step('commitTerm' in message ? { ...message, commit: 0 } : message);
   }
 }
 
 /** Stands for election without applying a change that it knows is committed. */
-class StandsBehind extends Probe {
+class CampaignsBeforeApplying extends InspectableNode {
   override tick(): void {
     this.asIfApplied(() => super.tick());
   }
@@ -194,7 +198,7 @@ export const MUTANTS = {
     shows: ['lease-broken', 'stale-read'],
   },
   'counts the lease from the answer': {
-    Node: LeaseFromAnswer,
+    Node: StartsLeaseOnReply,
     from: 78,
     shows: ['lease-broken', 'stale-read'],
     clientsSee: true,
@@ -238,12 +242,12 @@ export const MUTANTS = {
     shows: ['leader-lacks-committed', 'states-differ', 'write-lost', 'stale-read', 'stuck'],
     clientsSee: true,
   },
-  'goes on leading after its removal': { Node: RemovedLeaderGoesOn, shows: ['outsider-stands'] },
+  'goes on leading after its removal': { Node: LeadsAfterRemoval, shows: ['outsider-stands'] },
   'stands for election with a committed change unapplied': {
-    Node: StandsBehind,
+    Node: CampaignsBeforeApplying,
     from: 130,
     shows: ['outsider-stands', 'two-leaders', 'leader-lacks-committed', 'states-differ', 'lease-broken'],
   },
   'leaves the commit of a change unsynced': { Node: LeavesChangeUnsynced, from: 142, shows: ['stuck'] },
-  'learns from no vote what is committed': { Node: DeafToVotes, from: 45, shows: ['stuck'] },
+  'learns from no vote what is committed': { Node: IgnoresCommitInVotes, from: 45, shows: ['stuck'] },
 } satisfies Record<string, KnownMutant>;

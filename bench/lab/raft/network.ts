@@ -3,7 +3,7 @@ import { Random } from './random.js';
 import { TICK } from './time.js';
 
 /** Network conditions other than cut links. Probabilities are per message. */
-export interface Weather {
+export interface NetworkConditions {
   loss: number;
   repeat: number;
   /** Maximum normal delay in virtual time units. Each delay is drawn independently, so messages can be reordered. */
@@ -29,7 +29,7 @@ export class Network {
 
   constructor(
     private readonly seed: number,
-    public weather: Weather,
+    public weather: NetworkConditions,
   ) {}
 
   block(from: NodeId, to: NodeId): void {

@@ -1,7 +1,7 @@
 import { RaftNode } from '../../../lab/raft/node.js';
 
 /** A node that exposes its log to the checker. The mutants extend it. */
-export class Probe extends RaftNode {
+export class InspectableNode extends RaftNode {
   /** First index held in memory. */
   get heldFrom(): number {
     return this.core.log.base.index + 1;

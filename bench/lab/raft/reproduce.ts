@@ -1,14 +1,14 @@
-import type { Judge, ViolationKind } from './checker.js';
+import type { CheckScope, ViolationKind } from './checker.js';
 import type { Mutant } from './mutants.js';
-import type { Event, Schedule } from './schedule.js';
+import type { Schedule, ScheduledEvent } from './schedule.js';
 import type { Settings } from './settings.js';
 import { minimise } from './shrink.js';
 import { simulate } from './simulation.js';
 
 /** Simulation options other than the schedule. The default is the real implementation with all checks enabled. */
-export interface Trial {
+export interface TrialOptions {
   mutant?: Mutant;
-  judge?: Judge;
+  judge?: CheckScope;
 }
 
 export interface Reproduction {
@@ -25,7 +25,7 @@ const MAX_RUNS = 3000;
  * Shrinks a schedule to the fewest events and mildest network conditions that cause the same kind of violation. Returns
  * `null` if the schedule causes none.
  */
-export function reproduce(schedule: Schedule, trial: Trial = {}): Reproduction | null {
+export function reproduce(schedule: Schedule, trial: TrialOptions = {}): Reproduction | null {
   const { violation, endedAt } = simulate({ schedule, ...trial });
   if (!violation) return null;
   const { kind } = violation;
@@ -33,18 +33,18 @@ export function reproduce(schedule: Schedule, trial: Trial = {}): Reproduction |
   const events = schedule.events.filter(({ at }) => at <= endedAt);
   let best = { ...schedule, events };
   if (!fails(best)) best = schedule;
-  best = { ...best, settings: calmest(best, fails) };
-  const minimal = minimise<Event>({
+  best = { ...best, settings: minimiseImpairments(best, fails) };
+  const minimal = minimise<ScheduledEvent>({
     items: best.events,
     fails: (items) => fails({ ...best, events: items }),
     maxRuns: MAX_RUNS,
   });
   best = { ...best, events: minimal.items };
-  return { schedule: { ...best, settings: calmest(best, fails) }, kind, runs: minimal.runs };
+  return { schedule: { ...best, settings: minimiseImpairments(best, fails) }, kind, runs: minimal.runs };
 }
 
 /** Removes each network impairment in turn if the schedule still fails without it. */
-function calmest(schedule: Schedule, fails: (candidate: Schedule) => boolean): Settings {
+function minimiseImpairments(schedule: Schedule, fails: (candidate: Schedule) => boolean): Settings {
   let { settings } = schedule;
   for (const calm of [{ straggle: 0 }, { repeat: 0 }, { loss: 0 }, { maxDelay: 10 }]) {
     const calmer = { ...settings, weather: { ...settings.weather, ...calm } };

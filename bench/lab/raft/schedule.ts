@@ -1,12 +1,12 @@
-import { DEEDS, type DeedName } from './deeds.js';
+import { SIMULATION_ACTIONS, type SimulationActionName } from './deeds.js';
 import { Random } from './random.js';
 import type { Settings } from './settings.js';
 import { TICK } from './time.js';
 
 /** An action applied to a cluster. Its target depends on `dice` and on the cluster's state at that time. */
-export interface Event {
+export interface ScheduledEvent {
   at: number;
-  deed: DeedName;
+  deed: SimulationActionName;
   dice: number;
 }
 
@@ -14,21 +14,21 @@ export interface Event {
 export interface Schedule {
   seed: number;
   settings: Settings;
-  events: Event[];
+  events: ScheduledEvent[];
 }
 
 /** Duration of the fault injection phase. */
-export const CHAOS = 300 * TICK;
+export const FAULT_PHASE_DURATION = 300 * TICK;
 
 /** Returns the schedule for a seed. It stays the same unless this code changes. */
-export function plan(seed: number): Schedule {
+export function buildSchedule(seed: number): Schedule {
   const random = Random.of(seed, 'plan');
-  const settings = settle(random);
-  const events = [...requests(random), ...troubles(random)].sort((a, b) => a.at - b.at);
+  const settings = pickSettings(random);
+  const events = [...generateRequests(random), ...generateFaults(random)].sort((a, b) => a.at - b.at);
   return { seed, settings, events };
 }
 
-function settle(random: Random): Settings {
+function pickSettings(random: Random): Settings {
   return {
     founders: random.pick([1, 3, 3, 3, 5, 5]),
     weather: {
@@ -46,9 +46,9 @@ function settle(random: Random): Settings {
 }
 
 /** Generates client requests. Some runs have no writes, so logs stay equal and only leases restrict who may lead. */
-function requests(random: Random): Event[] {
+function generateRequests(random: Random): ScheduledEvent[] {
   const writeShare = random.pick([0, 0.05, 0.5]);
-  return times(random, { least: 20, most: 2 * TICK }).map((at) => ({
+  return generateEventTimes(random, { least: 20, most: 2 * TICK }).map((at) => ({
     at,
     deed: random.chance(writeShare) ? 'write' : 'read',
     dice: at,
@@ -59,21 +59,23 @@ function requests(random: Random): Event[] {
  * Generates faults from a small random subset per run. This hits rare combinations more often than enabling everything
  * does (swarm testing).
  */
-function troubles(random: Random): Event[] {
-  const names = (Object.keys(DEEDS) as DeedName[]).filter((name) => name !== 'write' && name !== 'read');
+function generateFaults(random: Random): ScheduledEvent[] {
+  const names = (Object.keys(SIMULATION_ACTIONS) as SimulationActionName[]).filter(
+    (name) => name !== 'write' && name !== 'read',
+  );
   const share = random.pick([0.1, 0.2, 0.4]);
   const chosen = names.filter(() => random.chance(share));
   if (chosen.includes('enterJoint') || chosen.includes('splitHalves')) chosen.push('leaveJoint');
   const most = random.pick([10, 20, 40]) * TICK;
-  return times(random, { least: 2 * TICK, most }).map((at) => ({
+  return generateEventTimes(random, { least: 2 * TICK, most }).map((at) => ({
     at,
-    deed: random.pick<DeedName>(['heal', ...chosen]),
+    deed: random.pick<SimulationActionName>(['heal', ...chosen]),
     dice: random.between(0, 2 ** 31),
   }));
 }
 
-function times(random: Random, { least, most }: { least: number; most: number }): number[] {
+function generateEventTimes(random: Random, { least, most }: { least: number; most: number }): number[] {
   const all: number[] = [];
-  for (let at = random.between(least, most); at < CHAOS; at += random.between(least, most)) all.push(at);
+  for (let at = random.between(least, most); at < FAULT_PHASE_DURATION; at += random.between(least, most)) all.push(at);
   return all;
 }

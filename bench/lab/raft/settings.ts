@@ -1,9 +1,9 @@
-import type { Weather } from './network.js';
+import type { NetworkConditions } from './network.js';
 
 /** Cluster settings for a whole run. */
 export interface Settings {
   founders: number;
-  weather: Weather;
+  weather: NetworkConditions;
   heartbeatTicks: number;
   maxEntriesPerMessage: number;
   trailingEntries: number;

@@ -1,5 +1,5 @@
 /** Result of {@link minimise}. `runs` is the number of calls to `fails`. */
-export interface Minimal<T> {
+export interface MinimiseResult<T> {
   items: T[];
   runs: number;
 }
@@ -17,7 +17,7 @@ export interface MinimiseOptions<T> {
  * Finds a small subset of `items` that still fails, by removing ever smaller chunks (delta debugging, Zeller 2002). If
  * the search ends before `maxRuns`, no single remaining item can be removed.
  */
-export function minimise<T>({ items, fails, maxRuns }: MinimiseOptions<T>): Minimal<T> {
+export function minimise<T>({ items, fails, maxRuns }: MinimiseOptions<T>): MinimiseResult<T> {
   let kept = [...items];
   let runs = 0;
   for (let size = Math.ceil(kept.length / 2); size >= 1 && runs < maxRuns; ) {

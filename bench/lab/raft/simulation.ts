@@ -1,10 +1,10 @@
 import { checkHistory } from '../linearizability/history.js';
-import { type Judge, Violation } from './checker.js';
-import { DEEDS } from './deeds.js';
+import { type CheckScope, Violation } from './checker.js';
+import { SIMULATION_ACTIONS } from './deeds.js';
 import type { Counts } from './member.js';
 import type { Mutant } from './mutants.js';
 import { Random } from './random.js';
-import { CHAOS, type Event, type Schedule } from './schedule.js';
+import { FAULT_PHASE_DURATION, type Schedule, type ScheduledEvent } from './schedule.js';
 import { TICK } from './time.js';
 import { World } from './world.js';
 
@@ -12,13 +12,13 @@ import { World } from './world.js';
  * Time allowed to elect a leader, catch up and commit after the faults end. It covers several election rounds, far more
  * than is needed.
  */
-const RECOVERY = 200 * TICK;
+const RECOVERY_TIMEOUT = 200 * TICK;
 
 export interface SimulationOptions {
   schedule: Schedule;
   mutant?: Mutant;
   /** @default 'everybody' */
-  judge?: Judge;
+  judge?: CheckScope;
   /** Receives a description of each event. `at` is in ticks. */
   tell?: (at: number, what: string) => void;
 }
@@ -38,14 +38,14 @@ export function simulate({ schedule, mutant, judge, tell }: SimulationOptions): 
   const { seed, settings, events } = schedule;
   const world = new World({ seed, settings, mutant, judge, tell });
   world.begin();
-  for (const event of events) world.agenda.later(event.at, () => happen(world, event));
-  world.run({ until: CHAOS, goOn: () => true });
+  for (const event of events) world.agenda.later(event.at, () => applyEvent(world, event));
+  world.run({ until: FAULT_PHASE_DURATION, goOn: () => true });
   const calmAt = world.agenda.now;
   const acknowledgedBefore = world.counts.acknowledged;
   if (!world.violation) world.calm();
-  const isDone = () => world.counts.acknowledged > acknowledgedBefore && isLevel(world);
-  world.run({ until: CHAOS + RECOVERY, goOn: () => !isDone() });
-  if (!world.violation) world.observe(() => conclude(world, isDone()));
+  const isDone = () => world.counts.acknowledged > acknowledgedBefore && isGroupCaughtUp(world);
+  world.run({ until: FAULT_PHASE_DURATION + RECOVERY_TIMEOUT, goOn: () => !isDone() });
+  if (!world.violation) world.observe(() => checkFinalState(world, isDone()));
   const { agenda, checker, counts, violation } = world;
   return {
     seed,
@@ -56,19 +56,19 @@ export function simulate({ schedule, mutant, judge, tell }: SimulationOptions): 
   };
 }
 
-function happen(world: World, { deed, dice }: Event): void {
+function applyEvent(world: World, { deed, dice }: ScheduledEvent): void {
   world.observe(() => {
-    const said = DEEDS[deed](world, new Random(dice));
+    const said = SIMULATION_ACTIONS[deed](world, new Random(dice));
     if (said !== null) world.tell(`${deed}: ${said}`);
   });
 }
 
 /** Checks whether every group member has applied all entries known to any client. */
-function isLevel(world: World): boolean {
+function isGroupCaughtUp(world: World): boolean {
   return world.group().every(({ machine }) => machine.state.index >= world.checker.floor);
 }
 
-function conclude(world: World, isDone: boolean): void {
+function checkFinalState(world: World, isDone: boolean): void {
   const [broken] = checkHistory(world.recorder.operations).broken;
   if (broken) throw new Violation('not-linearizable', broken.message);
   const roles = world.members.map(

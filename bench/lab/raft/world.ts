@@ -1,12 +1,12 @@
 import type { Message } from '../../../lab/raft/messages.js';
-import type { Installed, NodeId, RaftRestored } from '../../../lab/raft/types.js';
-import { Agenda } from './agenda.js';
-import { Checker, type Judge, showMembership, Violation } from './checker.js';
-import { BLANK } from './machine.js';
-import { type Counts, GOOD_HABITS, Member, type MemberEnv } from './member.js';
+import type { IndexedMembership, NodeId, RaftRestored } from '../../../lab/raft/types.js';
+import { EventQueue } from './agenda.js';
+import { Checker, type CheckScope, formatMembership, Violation } from './checker.js';
+import { INITIAL_MACHINE_STATE } from './machine.js';
+import { CORRECT_BEHAVIOUR, type Counts, Member, type MemberEnv } from './member.js';
 import type { Mutant } from './mutants.js';
 import { Network } from './network.js';
-import { Probe } from './probe.js';
+import { InspectableNode } from './probe.js';
 import { Random } from './random.js';
 import { Recorder } from './recorder.js';
 import type { Settings } from './settings.js';
@@ -17,7 +17,7 @@ export interface WorldOptions {
   settings: Settings;
   mutant?: Mutant;
   /** @default 'everybody' */
-  judge?: Judge;
+  judge?: CheckScope;
   /** Receives a description of each event. `at` is in ticks. */
   tell?: (at: number, what: string) => void;
 }
@@ -26,12 +26,12 @@ export interface WorldOptions {
  * All founding members start from the same snapshot, as the stores' regions do, so that the group can change its
  * membership.
  */
-const FOUNDING_INDEX = 5;
-const SWEEP_EVERY = 10 * TICK;
+const BOOTSTRAP_INDEX = 5;
+const SWEEP_INTERVAL = 10 * TICK;
 
 /** A simulated cluster on one event queue. Its randomness comes from the seed, and the caller applies the faults. */
 export class World {
-  readonly agenda = new Agenda();
+  readonly agenda = new EventQueue();
   readonly counts: Counts = { acknowledged: 0, reads: 0, installs: 0, crashes: 0 };
   readonly checker: Checker;
   readonly recorder = new Recorder();
@@ -55,9 +55,9 @@ export class World {
 
   /** Starts each founding member and its clock. */
   begin(): void {
-    for (const id of this.founders) this.add(id, foundingDisk(this.founders));
+    for (const id of this.founders) this.add(id, buildBootstrapState(this.founders));
     if (this.options.settings.called) this.observe(() => this.members[0]?.act((node) => node.campaign()));
-    this.agenda.later(SWEEP_EVERY, () => this.sweep());
+    this.agenda.later(SWEEP_INTERVAL, () => this.sweep());
   }
 
   leaders(): Member[] {
@@ -140,8 +140,8 @@ export class World {
     this.options.tell?.(this.agenda.now / TICK, what);
   }
 
-  private get founding(): Installed {
-    return { index: FOUNDING_INDEX, membership: { voters: this.founders } };
+  private get founding(): IndexedMembership {
+    return { index: BOOTSTRAP_INDEX, membership: { voters: this.founders } };
   }
 
   private ask(): void {
@@ -159,7 +159,7 @@ export class World {
       const removed = this.members.filter((member) => !group.includes(member) && member.knows > 0);
       for (const member of removed) this.forget(member);
     }
-    this.agenda.later(SWEEP_EVERY, () => this.sweep());
+    this.agenda.later(SWEEP_INTERVAL, () => this.sweep());
   }
 
   private forget(member: Member): void {
@@ -170,7 +170,7 @@ export class World {
 
   private add(id: NodeId, founding?: RaftRestored): void {
     const { seed, settings } = this.options;
-    const { Node = Probe, options: mutation, ...habits } = { ...GOOD_HABITS, ...this.options.mutant };
+    const { Node = InspectableNode, options: mutation, ...habits } = { ...CORRECT_BEHAVIOUR, ...this.options.mutant };
     const { heartbeatTicks, maxEntriesPerMessage, trailingEntries, compactEvery } = settings;
     const options = {
       id,
@@ -251,15 +251,15 @@ export class World {
   private tellChanges(): void {
     const leaders = this.leaders().map(({ id, node }) => `${id} leads term ${node?.term}`);
     const { index, membership } = this.checker.newest;
-    const now = `${leaders.join(', ') || 'nobody leads'}; since entry ${index} the group is ${showMembership(membership)}`;
+    const now = `${leaders.join(', ') || 'nobody leads'}; since entry ${index} the group is ${formatMembership(membership)}`;
     if (now === this.told) return;
     this.told = now;
     this.tell(now);
   }
 }
 
-function foundingDisk(voters: NodeId[]): RaftRestored {
-  const data = JSON.stringify({ ...BLANK, index: FOUNDING_INDEX });
-  const snapshot = { index: FOUNDING_INDEX, term: 0, voters: [...voters], data };
-  return { hardState: { term: 0, vote: null, commit: FOUNDING_INDEX }, entries: [], snapshot };
+function buildBootstrapState(voters: NodeId[]): RaftRestored {
+  const data = JSON.stringify({ ...INITIAL_MACHINE_STATE, index: BOOTSTRAP_INDEX });
+  const snapshot = { index: BOOTSTRAP_INDEX, term: 0, voters: [...voters], data };
+  return { hardState: { term: 0, vote: null, commit: BOOTSTRAP_INDEX }, entries: [], snapshot };
 }

@@ -3,7 +3,7 @@ import type { Load, LoadCounters } from '../../../lab/store/load.js';
 import type { Row } from './rows.js';
 
 /** Maps the lab client's failure kinds to the wording of a real cluster's client. */
-const WORDS: Readonly<Record<FailureKind, string>> = {
+const FAILURE_MESSAGES: Readonly<Record<FailureKind, string>> = {
   refused: 'rpc Unavailable: connection refused',
   closed: 'rpc Unavailable: other',
   timeout: 'rpc DeadlineExceeded',
@@ -16,29 +16,29 @@ const WORDS: Readonly<Record<FailureKind, string>> = {
 };
 
 /** Creates a function that returns the load client's results since its previous call, as row fields. */
-export function clientWatch(load: Load): () => Pick<Row, 'c' | 'err'> {
+export function createClientObserver(load: Load): () => Pick<Row, 'c' | 'err'> {
   let last = load.counters();
   return () => {
     const now = load.counters();
-    const c = [now.ok - last.ok, rounded(now.p50Ms), rounded(now.p99Ms), now.inFlight];
-    const err = { ...newFailures(last, now), ...newlyGivenUp(last, now) };
+    const c = [now.ok - last.ok, roundMs(now.p50Ms), roundMs(now.p99Ms), now.inFlight];
+    const err = { ...countNewFailures(last, now), ...countNewlyAbandoned(last, now) };
     last = now;
     return { c, err };
   };
 }
 
-function newFailures({ failedAttempts: before }: LoadCounters, { failedAttempts: now }: LoadCounters) {
+function countNewFailures({ failedAttempts: before }: LoadCounters, { failedAttempts: now }: LoadCounters) {
   return Object.fromEntries(
     (Object.entries(now) as [FailureKind, number][])
-      .map(([kind, count]): [string, number] => [WORDS[kind], count - (before[kind] ?? 0)])
+      .map(([kind, count]): [string, number] => [FAILURE_MESSAGES[kind], count - (before[kind] ?? 0)])
       .filter(([, count]) => count > 0),
   );
 }
 
-function newlyGivenUp(before: LoadCounters, now: LoadCounters): Record<string, number> {
+function countNewlyAbandoned(before: LoadCounters, now: LoadCounters): Record<string, number> {
   const sum = ({ failed }: LoadCounters) => Object.values(failed).reduce((total, count) => total + count, 0);
   const count = sum(now) - sum(before);
   return count > 0 ? { 'GAVE UP': count } : {};
 }
 
-const rounded = (ms: number | null): number | null => (ms === null ? null : Math.round(ms * 10) / 10);
+const roundMs = (ms: number | null): number | null => (ms === null ? null : Math.round(ms * 10) / 10);

@@ -1,10 +1,10 @@
 import type { SequenceEvent } from './events.js';
-import type { Phase, Seen } from './sequence.js';
+import type { EventOccurrence, Phase } from './sequence.js';
 
 export type Verdict = 'agrees' | 'earlier' | 'later' | 'only real' | 'only stand-in';
 
 /** An event's time in both recordings. A time is `null` if the event never occurred. */
-export interface Compared {
+export interface EventComparison {
   readonly phase: Phase;
   readonly event: string;
   readonly realS: number | null;
@@ -14,7 +14,7 @@ export interface Compared {
 
 export interface Comparison {
   /** Events in the order in which they occurred on the real cluster. */
-  readonly events: readonly Compared[];
+  readonly events: readonly EventComparison[];
   /**
    * Pairs of events that were each within tolerance but occurred in the opposite order in the simulator. Written as `A
    * < B`, in the real cluster's order.
@@ -23,33 +23,43 @@ export interface Comparison {
 }
 
 /** Events less than this far apart on the real cluster may occur in either order. */
-const CLOSE_S = 5;
+const ORDER_TOLERANCE_S = 5;
 
 /** Compares the simulator's events with the real cluster's, by order and by each event's time tolerance. */
-export function compareSequences({ real, standIn }: { real: readonly Seen[]; standIn: readonly Seen[] }): Comparison {
+export function compareSequences({
+  real,
+  standIn,
+}: {
+  real: readonly EventOccurrence[];
+  standIn: readonly EventOccurrence[];
+}): Comparison {
   const shared = real.flatMap((seen) => {
     const other = standIn.find((one) => isSameEvent(one, seen));
     return other ? [[seen, other] as const] : [];
   });
-  const inBoth = shared.map(([seen, other]) => compared(seen, verdictOf(seen.event, other.s - seen.s), other.s));
+  const inBoth = shared.map(([seen, other]) =>
+    buildEventComparison(seen, getTimingVerdict(seen.event, other.s - seen.s), other.s),
+  );
   const onlyReal = real.filter((seen) => !standIn.some((one) => isSameEvent(one, seen)));
   const onlyStandIn = standIn.filter((seen) => !real.some((one) => isSameEvent(one, seen)));
   const events = [
     ...inBoth,
-    ...onlyReal.map((seen) => compared(seen, 'only real', null)),
-    ...onlyStandIn.map((seen): Compared => ({ ...compared(seen, 'only stand-in', seen.s), realS: null })),
+    ...onlyReal.map((seen) => buildEventComparison(seen, 'only real', null)),
+    ...onlyStandIn.map(
+      (seen): EventComparison => ({ ...buildEventComparison(seen, 'only stand-in', seen.s), realS: null }),
+    ),
   ];
-  const inTime = shared.filter(([seen, other]) => verdictOf(seen.event, other.s - seen.s) === 'agrees');
+  const inTime = shared.filter(([seen, other]) => getTimingVerdict(seen.event, other.s - seen.s) === 'agrees');
   const swapped = inTime.flatMap(([a, otherA]) =>
     inTime
-      .filter(([b, otherB]) => b.phase === a.phase && a.s + CLOSE_S <= b.s && otherA.s > otherB.s)
+      .filter(([b, otherB]) => b.phase === a.phase && a.s + ORDER_TOLERANCE_S <= b.s && otherA.s > otherB.s)
       .map(([b]) => `${a.event.name} < ${b.event.name}`),
   );
   return { events: events.sort(byPhaseAndTime), swapped };
 }
 
 /** Returns one line per difference. The lines contain no times, so they are stable across runs. */
-export function differencesOf({ events, swapped }: Comparison): string[] {
+export function listDifferences({ events, swapped }: Comparison): string[] {
   const disagreeing = events.filter(({ verdict }) => verdict !== 'agrees');
   return [
     ...disagreeing.map(({ phase, event, verdict }) => `${verdict}: ${phase === 'after' ? 'healed, ' : ''}${event}`),
@@ -57,7 +67,11 @@ export function differencesOf({ events, swapped }: Comparison): string[] {
   ];
 }
 
-const compared = ({ phase, event, s }: Seen, verdict: Verdict, standInS: number | null): Compared => ({
+const buildEventComparison = (
+  { phase, event, s }: EventOccurrence,
+  verdict: Verdict,
+  standInS: number | null,
+): EventComparison => ({
   phase,
   event: event.name,
   realS: s,
@@ -65,14 +79,15 @@ const compared = ({ phase, event, s }: Seen, verdict: Verdict, standInS: number 
   verdict,
 });
 
-const isSameEvent = (a: Seen, b: Seen): boolean => a.phase === b.phase && a.event.name === b.event.name;
+const isSameEvent = (a: EventOccurrence, b: EventOccurrence): boolean =>
+  a.phase === b.phase && a.event.name === b.event.name;
 
-function verdictOf({ toleranceS }: SequenceEvent, lateS: number): Verdict {
+function getTimingVerdict({ toleranceS }: SequenceEvent, lateS: number): Verdict {
   if (Math.abs(lateS) <= toleranceS) return 'agrees';
   return lateS > 0 ? 'later' : 'earlier';
 }
 
-function byPhaseAndTime(a: Compared, b: Compared): number {
+function byPhaseAndTime(a: EventComparison, b: EventComparison): number {
   if (a.phase !== b.phase) return a.phase === 'during' ? -1 : 1;
   return (a.realS ?? a.standInS ?? 0) - (b.realS ?? b.standInS ?? 0);
 }

@@ -4,10 +4,10 @@ import type { TargetSelector } from '../../../chaos/protocol.js';
 import { healInjection, injectFault } from '../../../chaos/run.js';
 import type { Lab } from '../../../lab/labd/client.js';
 import { MedicError } from '../../../src/domain/errors.js';
-import type { Harm } from './scenes.js';
+import type { SceneFault } from './scenes.js';
 
 /** An applied fault and the means to undo it. */
-export interface Done {
+export interface InjectedFault {
   /** Description that names the targeted store. */
   readonly what: string;
   /** Injection time in epoch milliseconds. */
@@ -15,7 +15,7 @@ export interface Done {
   heal(): Promise<void>;
 }
 
-export interface HarmOptions {
+export interface InjectFaultOptions {
   readonly lab: Lab;
   /** The store with the most leaders. */
   readonly most: string;
@@ -23,21 +23,24 @@ export interface HarmOptions {
   readonly folder: string;
 }
 
-const nothing = async () => {};
+const noop = async () => {};
 
 /** Ignores the error from trying to restore a Tombstone store. The real PD also responded with 410. */
-function tooLate(error: unknown): void {
+function ignoreTombstoneError(error: unknown): void {
   if (!(error instanceof MedicError && error.code === 'MEDIC_CHAOS_TARGET')) throw error;
 }
 
 /** Applies a fault. A restart is complete once the store has started again. */
-export async function doHarm(harm: Harm, { lab, most, target, folder }: HarmOptions): Promise<Done> {
+export async function injectSceneFault(
+  harm: SceneFault,
+  { lab, most, target, folder }: InjectFaultOptions,
+): Promise<InjectedFault> {
   const at = Date.now();
-  if (harm.kind === 'nothing') return { what: 'no fault', at, heal: nothing };
+  if (harm.kind === 'nothing') return { what: 'no fault', at, heal: noop };
   if (harm.kind === 'restart') {
     await lab.stop(most);
     await lab.start(most);
-    return { what: `SIGTERM of ${most}, started again`, at, heal: nothing };
+    return { what: `SIGTERM of ${most}, started again`, at, heal: noop };
   }
   const journal = openChaosJournal(join(folder, 'chaos'));
   const { injection } = await injectFault({ fault: harm.name, labDir: lab.dir, target, journal });
@@ -45,7 +48,7 @@ export async function doHarm(harm: Harm, { lab, most, target, folder }: HarmOpti
     what: `${harm.name} on ${injection.target}`,
     at: Date.parse(injection.at),
     heal: async () => {
-      await healInjection({ injection, journal }).catch(tooLate);
+      await healInjection({ injection, journal }).catch(ignoreTombstoneError);
     },
   };
 }

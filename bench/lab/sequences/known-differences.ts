@@ -1,27 +1,29 @@
-/** A known difference, given as a line from `differencesOf`, and its explanation. */
+/** A known difference, given as a line from `listDifferences`, and its explanation. */
 export interface KnownDifference {
   readonly what: string;
   readonly why: string;
 }
 
-const STARTS = 'starting a process takes 1 to 2 s of real time on a busy machine, which counts five times here';
-const NO_BALANCE = 'leaders that differ by up to 10 stay where they are, and 24 on four stores do not differ by more';
+const SLOW_START_REASON =
+  'starting a process takes 1 to 2 s of real time on a busy machine, which counts five times here';
+const NO_BALANCE_REASON =
+  'leaders that differ by up to 10 stay where they are, and 24 on four stores do not differ by more';
 /** Known differences keyed by fault. A test fails if a difference is not listed or a listed one no longer occurs. */
 export const KNOWN_DIFFERENCES: Readonly<Record<string, readonly KnownDifference[]>> = {
   node_kill: [
-    { what: 'later: healed, status of T answers', why: STARTS },
-    { what: 'later: healed, nothing pending', why: STARTS },
-    { what: 'only real: healed, leaders of T again', why: NO_BALANCE },
+    { what: 'later: healed, status of T answers', why: SLOW_START_REASON },
+    { what: 'later: healed, nothing pending', why: SLOW_START_REASON },
+    { what: 'only real: healed, leaders of T again', why: NO_BALANCE_REASON },
   ],
   process_pause: [
     {
       what: 'only real: clients give up',
       why: 'after 15 s they do; here the last region had its next leader just before that, on the real cluster just after',
     },
-    { what: 'only real: healed, leaders of T again', why: NO_BALANCE },
+    { what: 'only real: healed, leaders of T again', why: NO_BALANCE_REASON },
   ],
-  pd_leader_kill: [{ what: 'later: healed, PD calls all members healthy', why: STARTS }],
-  two_pds_killed: [{ what: 'later: healed, PD calls all members healthy', why: STARTS }],
+  pd_leader_kill: [{ what: 'later: healed, PD calls all members healthy', why: SLOW_START_REASON }],
+  two_pds_killed: [{ what: 'later: healed, PD calls all members healthy', why: SLOW_START_REASON }],
   leader_concentration: [
     {
       what: 'only stand-in: leaders come to T',

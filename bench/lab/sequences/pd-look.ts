@@ -1,10 +1,10 @@
-import { type Probed, probe } from './probe.js';
+import { type ProbeResult, probe } from './probe.js';
 import { NO_ANSWER, type Row, type StoreCell } from './rows.js';
 
 /** The row fields that come from one poll of PD. */
-export type PdLook = Pick<Row, 'pd' | 'stores' | 'unhealthy' | 'check' | 'ops'>;
+export type PdObservation = Pick<Row, 'pd' | 'stores' | 'unhealthy' | 'check' | 'ops'>;
 
-export interface PdLookOptions {
+export interface ObservePdOptions {
   /** Client URLs of the members, ordered by member number. */
   readonly members: readonly string[];
   readonly limitMs: number;
@@ -18,11 +18,11 @@ const CHECKS = ['miss-peer', 'extra-peer', 'down-peer', 'pending-peer', 'offline
  * Asks every member for the leader, and sends the other queries to a member that knows it. `/health` works even without
  * a leader.
  */
-export async function lookAtPd({ members, limitMs, scale }: PdLookOptions): Promise<PdLook> {
+export async function observePd({ members, limitMs, scale }: ObservePdOptions): Promise<PdObservation> {
   const asked = await Promise.all(members.map((url) => probe(`${url}/pd/api/v1/leader`, limitMs, (text) => text)));
   const alive = members.filter((_, at) => asked[at]?.kind === 'answer');
-  const [knowing] = members.filter((_, at) => leaderNameOf(asked[at]) !== null);
-  const ask = (url: string | undefined, path: string) => answerOf(url, path, limitMs);
+  const [knowing] = members.filter((_, at) => parseLeaderName(asked[at]) !== null);
+  const ask = (url: string | undefined, path: string) => fetchJson(url, path, limitMs);
   const [health, stores, operators, ...checks] = await Promise.all([
     ask(alive[0], 'health'),
     ask(knowing, 'stores'),
@@ -30,17 +30,17 @@ export async function lookAtPd({ members, limitMs, scale }: PdLookOptions): Prom
     ...CHECKS.map((name) => ask(knowing, `regions/check/${name}`)),
   ]);
   return {
-    pd: unanimous(asked.map(leaderWords)),
-    stores: stores === null ? NO_ANSWER : cellsOf(stores as ListedStores, scale),
-    unhealthy: ((health ?? []) as ListedHealth).filter((one) => !one.health).map(({ name }) => name),
-    check: checks.includes(null) ? NO_ANSWER : countsOf(checks as { count: number }[]),
-    ops: operators === null ? NO_ANSWER : namesOf(operators as (string | null)[]),
+    pd: collapseIfIdentical(asked.map(formatLeaderResponse)),
+    stores: stores === null ? NO_ANSWER : buildStoreCells(stores as StoresResponse, scale),
+    unhealthy: ((health ?? []) as HealthResponse).filter((one) => !one.health).map(({ name }) => name),
+    check: checks.includes(null) ? NO_ANSWER : buildCheckCounts(checks as { count: number }[]),
+    ops: operators === null ? NO_ANSWER : countOperatorsByName(operators as (string | null)[]),
   };
 }
 
-type ListedHealth = readonly { readonly name: string; readonly health: boolean }[];
+type HealthResponse = readonly { readonly name: string; readonly health: boolean }[];
 
-interface ListedStores {
+interface StoresResponse {
   readonly stores: readonly {
     readonly store: { readonly id: number; readonly state_name: string };
     readonly status: {
@@ -56,25 +56,26 @@ interface ListedStores {
 }
 
 /** Returns the parsed JSON of a 200 response, or `null` for any other result. */
-async function answerOf(url: string | undefined, path: string, limitMs: number): Promise<unknown> {
+async function fetchJson(url: string | undefined, path: string, limitMs: number): Promise<unknown> {
   if (url === undefined) return null;
   const asked = await probe(`${url}/pd/api/v1/${path}`, limitMs, (text) => text);
   return asked.kind === 'answer' && asked.status === 200 ? (JSON.parse(asked.body) as unknown) : null;
 }
 
-function leaderNameOf(asked: Probed<string> | undefined): string | null {
+function parseLeaderName(asked: ProbeResult<string> | undefined): string | null {
   if (asked?.kind !== 'answer' || asked.status !== 200) return null;
   return (JSON.parse(asked.body) as { name: string }).name;
 }
 
-function leaderWords(asked: Probed<string>): string {
+function formatLeaderResponse(asked: ProbeResult<string>): string {
   if (asked.kind !== 'answer') return asked.kind;
-  return leaderNameOf(asked) ?? `${asked.status} ${asked.body.trim()}`;
+  return parseLeaderName(asked) ?? `${asked.status} ${asked.body.trim()}`;
 }
 
-const unanimous = (words: string[]): string | string[] => (new Set(words).size === 1 ? (words[0] ?? '') : words);
+const collapseIfIdentical = (words: string[]): string | string[] =>
+  new Set(words).size === 1 ? (words[0] ?? '') : words;
 
-function cellsOf({ stores }: ListedStores, scale: number): Record<string, StoreCell> {
+function buildStoreCells({ stores }: StoresResponse, scale: number): Record<string, StoreCell> {
   const now = Date.now();
   return Object.fromEntries(
     stores.map(({ store, status }): [string, StoreCell] => {
@@ -93,11 +94,11 @@ function cellsOf({ stores }: ListedStores, scale: number): Record<string, StoreC
   );
 }
 
-const countsOf = (answers: readonly { readonly count: number }[]): Record<string, number> =>
+const buildCheckCounts = (answers: readonly { readonly count: number }[]): Record<string, number> =>
   Object.fromEntries(CHECKS.flatMap((name, at) => (answers[at]?.count ? [[name, answers[at].count]] : [])));
 
 /** Counts operators by name, from strings such as `balance-leader-scheduler {transfer leader: ...}`. */
-function namesOf(operators: readonly (string | null)[]): Record<string, number> {
+function countOperatorsByName(operators: readonly (string | null)[]): Record<string, number> {
   const counts: Record<string, number> = {};
   for (const operator of operators) {
     const name = /[\w-]+/.exec(operator ?? '')?.[0] ?? '?';

@@ -7,21 +7,21 @@ import type { Lab } from '../../../lab/labd/client.js';
 import { launchLab } from '../../../lab/labd/launch.js';
 import { createStoreClient } from '../../../lab/store/client.js';
 import { type Load, startLoad } from '../../../lab/store/load.js';
-import { doHarm } from './harm.js';
-import { type Recorder, scaleOf, startRecorder } from './recorder.js';
-import { leanRows, NO_ANSWER, type Recording, type Row, unlistedFrom } from './rows.js';
+import { injectSceneFault } from './harm.js';
+import { getTimeScale, type Recorder, startRecorder } from './recorder.js';
+import { compressRows, findUnlistedTimes, NO_ANSWER, type Recording, type Row } from './rows.js';
 import type { FaultScene } from './scenes.js';
 
 const REGIONS = 24;
 const OPS_PER_SECOND = 80;
 /** Description of the lab, which runs under the same load as the real cluster did. */
-export const LAB_IN_WORDS = `stand-in, 3 PDs, 4 stores, ${REGIONS} regions, ${OPS_PER_SECOND} ops/s`;
+export const LAB_DESCRIPTION = `stand-in, 3 PDs, 4 stores, ${REGIONS} regions, ${OPS_PER_SECOND} ops/s`;
 
-const HEALTHY_MS = 60_000;
+const HEALTHY_TIMEOUT_MS = 60_000;
 /** Time recorded before a fault, in seconds of the `real` profile. */
-const BEFORE_S = 12;
+const PRE_FAULT_S = 12;
 /** Tolerance for matching the heartbeat age that a scene requires. */
-const AGE_WITHIN_S = 1;
+const AGE_TOLERANCE_S = 1;
 
 /** Runs a fault on a fresh lab and records it. */
 export async function recordScene(scene: FaultScene): Promise<Recording> {
@@ -29,18 +29,18 @@ export async function recordScene(scene: FaultScene): Promise<Recording> {
   const launched = launchLab({ dir: join(folder, 'lab'), regions: REGIONS });
   try {
     const lab = await launched.ready;
-    const health = await lab.waitHealthy({ deadlineMs: HEALTHY_MS });
+    const health = await lab.waitHealthy({ deadlineMs: HEALTHY_TIMEOUT_MS });
     if (!health.healthy) throw new Error(`the lab is not healthy: ${health.missing.join('; ')}`);
-    return await underLoad(lab, (load) => play({ lab, load, scene, folder }));
+    return await withLoad(lab, (load) => playScene({ lab, load, scene, folder }));
   } finally {
     await launched.stop();
     rmSync(folder, { recursive: true, force: true });
   }
 }
 
-async function underLoad<T>(lab: Lab, work: (load: Load) => Promise<T>): Promise<T> {
+async function withLoad<T>(lab: Lab, work: (load: Load) => Promise<T>): Promise<T> {
   const pd = lab.topology().pd.map(({ clientUrl }) => clientUrl);
-  const client = createStoreClient({ pd, attemptMs: 2_000 / scaleOf(lab), giveUpMs: 15_000 / scaleOf(lab) });
+  const client = createStoreClient({ pd, attemptMs: 2_000 / getTimeScale(lab), giveUpMs: 15_000 / getTimeScale(lab) });
   const load = startLoad({ client, opsPerSecond: OPS_PER_SECOND, regions: REGIONS });
   try {
     return await work(load);
@@ -50,24 +50,25 @@ async function underLoad<T>(lab: Lab, work: (load: Load) => Promise<T>): Promise
   }
 }
 
-interface Play {
+interface PlaySceneOptions {
   readonly lab: Lab;
   readonly load: Load;
   readonly scene: FaultScene;
   readonly folder: string;
 }
 
-async function play({ lab, load, scene, folder }: Play): Promise<Recording> {
-  const realSeconds = (s: number) => sleep((s * 1_000) / scaleOf(lab));
+async function playScene({ lab, load, scene, folder }: PlaySceneOptions): Promise<Recording> {
+  const realSeconds = (s: number) => sleep((s * 1_000) / getTimeScale(lab));
   const recorder = startRecorder({ lab, load });
-  await realSeconds(BEFORE_S);
-  const names = await storeNames(lab);
+  await realSeconds(PRE_FAULT_S);
+  const names = await fetchStoreNames(lab);
   const [most = ''] = [...(await leadersByStore(lab.topology()))].sort(([, a], [, b]) => b - a)[0] ?? [];
-  if (scene.heartbeatAgeS !== undefined) await heartbeatAged({ lab, recorder, store: most, ageS: scene.heartbeatAgeS });
+  if (scene.heartbeatAgeS !== undefined)
+    await waitForHeartbeatAge({ lab, recorder, store: most, ageS: scene.heartbeatAgeS });
   const target =
     scene.heartbeatAgeS === undefined ? ({ pick: 'most-leaders' } as const) : ({ pick: 'named', name: most } as const);
-  const done = await doHarm(scene.harm, { lab, most, target, folder });
-  await sleep(done.at + (scene.heldS * 1_000) / scaleOf(lab) - Date.now());
+  const done = await injectSceneFault(scene.harm, { lab, most, target, folder });
+  await sleep(done.at + (scene.heldS * 1_000) / getTimeScale(lab) - Date.now());
   await done.heal();
   const healedAt = Date.now();
   await realSeconds(scene.watchedS);
@@ -76,21 +77,21 @@ async function play({ lab, load, scene, folder }: Play): Promise<Recording> {
   return {
     scenario: scene.scene,
     what: done.what,
-    healed_at_s: Math.round(((healedAt - done.at) / 100) * scaleOf(lab)) / 10,
+    healed_at_s: Math.round(((healedAt - done.at) / 100) * getTimeScale(lab)) / 10,
     stores_by_id: names,
-    pd_leader_before: leaderBefore(rows),
-    unlisted_from_s: unlistedFrom(rows),
-    rows: leanRows(rows),
+    pd_leader_before: findLeaderBeforeFault(rows),
+    unlisted_from_s: findUnlistedTimes(rows),
+    rows: compressRows(rows),
   };
 }
 
 /** Returns the last PD leader that any member reported before the fault. */
-function leaderBefore(rows: readonly Row[]): string {
+function findLeaderBeforeFault(rows: readonly Row[]): string {
   const named = rows.filter(({ s }) => s < 0).flatMap(({ pd }) => [pd].flat().filter((word) => /^pd-\d+$/.test(word)));
   return named.at(-1) ?? '';
 }
 
-interface AgedOptions {
+interface HeartbeatAgeOptions {
   readonly lab: Lab;
   readonly recorder: Recorder;
   readonly store: string;
@@ -98,19 +99,19 @@ interface AgedOptions {
 }
 
 /** Waits until a store's last heartbeat is `ageS` seconds old. */
-async function heartbeatAged({ lab, recorder, store, ageS }: AgedOptions): Promise<void> {
-  const names = await storeNames(lab);
-  const deadline = Date.now() + HEALTHY_MS;
+async function waitForHeartbeatAge({ lab, recorder, store, ageS }: HeartbeatAgeOptions): Promise<void> {
+  const names = await fetchStoreNames(lab);
+  const deadline = Date.now() + HEALTHY_TIMEOUT_MS;
   while (Date.now() < deadline) {
     const stores = recorder.rows(0).at(-1)?.stores ?? NO_ANSWER;
     const cell = Object.entries(stores === NO_ANSWER ? {} : stores).find(([id]) => names[id] === store)?.[1];
-    if (cell !== undefined && Math.abs(cell[5] - ageS) <= AGE_WITHIN_S) return;
+    if (cell !== undefined && Math.abs(cell[5] - ageS) <= AGE_TOLERANCE_S) return;
     await sleep(20);
   }
   throw new Error(`no heartbeat of ${store} was ever ${ageS} s old`);
 }
 
-async function storeNames(lab: Lab): Promise<Record<string, string>> {
+async function fetchStoreNames(lab: Lab): Promise<Record<string, string>> {
   const { pd, stores } = lab.topology();
   for (const { clientUrl } of pd) {
     const response = await fetch(`${clientUrl}/pd/api/v1/stores`).catch(() => null);

@@ -1,5 +1,5 @@
 /** Result of a request, which is a response with any status, a refusal or a timeout. */
-export type Probed<T> =
+export type ProbeResult<T> =
   | { readonly kind: 'answer'; readonly status: number; readonly body: T; readonly ms: number }
   | { readonly kind: 'refused' }
   | { readonly kind: 'timeout' };
@@ -8,7 +8,7 @@ export type Probed<T> =
  * Sends a GET request with a timeout on the whole response, and passes the body to `read`. A dropped connection counts
  * as a timeout.
  */
-export async function probe<T>(url: string, limitMs: number, read: (text: string) => T): Promise<Probed<T>> {
+export async function probe<T>(url: string, limitMs: number, read: (text: string) => T): Promise<ProbeResult<T>> {
   const began = performance.now();
   try {
     const response = await fetch(url, { signal: AbortSignal.timeout(limitMs) });

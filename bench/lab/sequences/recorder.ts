@@ -2,17 +2,17 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Lab } from '../../../lab/labd/client.js';
 import type { Load } from '../../../lab/store/load.js';
 import { PROFILES } from '../../../subjects/tikv/profiles.js';
-import { clientWatch } from './client-look.js';
-import { lookAtPd } from './pd-look.js';
+import { createClientObserver } from './client-look.js';
+import { observePd } from './pd-look.js';
 import type { Row } from './rows.js';
-import { lookAtStores } from './store-look.js';
+import { observeStores } from './store-look.js';
 
 /** One second in the `real` profile. */
-const ROW_MS = 1_000;
+const ROW_INTERVAL_MS = 1_000;
 /** The `/status` timeout that the real cluster's recorder used. */
-const STATUS_LIMIT_MS = 900;
+const STATUS_TIMEOUT_MS = 900;
 /** PD gets a longer timeout, so that a busy machine is not recorded as an unresponsive PD. */
-const PD_LIMIT_MS = 2_500;
+const PD_TIMEOUT_MS = 2_500;
 
 /** Polls a lab from the outside once per second of the `real` profile until stopped. */
 export interface Recorder {
@@ -21,29 +21,29 @@ export interface Recorder {
   stop(): Promise<void>;
 }
 
-interface TimedLook {
+interface TimedObservation {
   readonly at: number;
   readonly parts: Omit<Row, 's'>;
 }
 
 /** Returns the lab's speed-up factor relative to the `real` profile. */
-export function scaleOf(lab: Lab): number {
+export function getTimeScale(lab: Lab): number {
   const { profile } = lab.topology();
   return PROFILES.real.cluster.storeHeartbeatMs / PROFILES[profile].cluster.storeHeartbeatMs;
 }
 
 /** Starts recording immediately. */
 export function startRecorder({ lab, load }: { readonly lab: Lab; readonly load: Load }): Recorder {
-  const scale = scaleOf(lab);
+  const scale = getTimeScale(lab);
   const members = lab.topology().pd.map(({ clientUrl }) => clientUrl);
-  const askClients = clientWatch(load);
-  const looks: TimedLook[] = [];
+  const askClients = createClientObserver(load);
+  const looks: TimedObservation[] = [];
   let stopped = false;
 
   async function look(): Promise<void> {
     const [pd, stores] = await Promise.all([
-      lookAtPd({ members, limitMs: PD_LIMIT_MS / scale, scale }),
-      lookAtStores(lab, STATUS_LIMIT_MS / scale),
+      observePd({ members, limitMs: PD_TIMEOUT_MS / scale, scale }),
+      observeStores(lab, STATUS_TIMEOUT_MS / scale),
     ]);
     // Timestamp the row at the end of the poll, so that no row shows a fault before it happened.
     looks.push({ at: Date.now(), parts: { ...pd, ...stores, ...askClients() } });
@@ -53,7 +53,7 @@ export function startRecorder({ lab, load }: { readonly lab: Lab; readonly load:
     while (!stopped) {
       const began = performance.now();
       await look();
-      await sleep(Math.max(0, ROW_MS / scale - (performance.now() - began)));
+      await sleep(Math.max(0, ROW_INTERVAL_MS / scale - (performance.now() - began)));
     }
   }
 

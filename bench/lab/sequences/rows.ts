@@ -43,7 +43,7 @@ export interface Row {
 }
 
 /** A row as stored. Fields unchanged since the previous row are omitted, and so is an empty `err`. */
-export type LeanRow = Partial<Row> & { readonly s: number };
+export type CompressedRow = Partial<Row> & { readonly s: number };
 
 /** The observations around one fault. */
 export interface Recording {
@@ -56,10 +56,10 @@ export interface Recording {
   readonly pd_leader_before: string;
   /** Second at which PD stopped listing each store, keyed by store ID. */
   readonly unlisted_from_s?: Readonly<Record<string, number>>;
-  readonly rows: readonly LeanRow[];
+  readonly rows: readonly CompressedRow[];
 }
 
-const NOTHING: Omit<Row, 's'> = {
+const EMPTY_ROW: Omit<Row, 's'> = {
   stores: {},
   pd: '',
   unhealthy: [],
@@ -72,22 +72,31 @@ const NOTHING: Omit<Row, 's'> = {
 };
 
 /** Expands a recording's stored rows to complete rows. */
-export function wholeRows({ rows, unlisted_from_s = {} }: Recording): Row[] {
-  let row: Omit<Row, 's'> = NOTHING;
+export function expandRows({ rows, unlisted_from_s = {} }: Recording): Row[] {
+  let row: Omit<Row, 's'> = EMPTY_ROW;
   return rows.map((lean): Row => {
-    row = { ...row, err: {}, ...lean, stores: listed(mergeStores(row.stores, lean.stores), lean.s, unlisted_from_s) };
+    row = {
+      ...row,
+      err: {},
+      ...lean,
+      stores: dropUnlistedStores(mergeStores(row.stores, lean.stores), lean.s, unlisted_from_s),
+    };
     return { ...row, s: lean.s };
   });
 }
 
-function mergeStores(before: Row['stores'], now: LeanRow['stores']): Row['stores'] {
+function mergeStores(before: Row['stores'], now: CompressedRow['stores']): Row['stores'] {
   if (now === undefined) return before;
   if (now === NO_ANSWER || before === NO_ANSWER) return now;
   return { ...before, ...now };
 }
 
 /** Drops tombstoned stores, whose removal the rows do not record. */
-function listed(stores: Row['stores'], s: number, unlistedFromS: Readonly<Record<string, number>>): Row['stores'] {
+function dropUnlistedStores(
+  stores: Row['stores'],
+  s: number,
+  unlistedFromS: Readonly<Record<string, number>>,
+): Row['stores'] {
   if (stores === NO_ANSWER) return stores;
   return Object.fromEntries(
     Object.entries(stores).filter(([id]) => s < (unlistedFromS[id] ?? Number.POSITIVE_INFINITY)),
@@ -95,7 +104,7 @@ function listed(stores: Row['stores'], s: number, unlistedFromS: Readonly<Record
 }
 
 /** Returns the second at which PD stopped listing each store, keyed by ID. Ignores rows in which PD did not respond. */
-export function unlistedFrom(rows: readonly Row[]): Record<string, number> {
+export function findUnlistedTimes(rows: readonly Row[]): Record<string, number> {
   const answered = rows.filter(({ stores }) => stores !== NO_ANSWER);
   const listedIn = (row: Row) => Object.keys(row.stores);
   const ids = new Set(answered.flatMap(listedIn));
@@ -109,28 +118,28 @@ export function unlistedFrom(rows: readonly Row[]): Record<string, number> {
 }
 
 /** From this heartbeat age on, a store is recorded in every row. */
-const QUIET_AGE_S = 12;
+const STALE_HEARTBEAT_AGE_S = 12;
 
 /**
  * Compresses rows by omitting unchanged fields. A store's heartbeat age does not count as a change while it is below 12
  * s.
  */
-export function leanRows(rows: readonly Row[]): LeanRow[] {
-  return rows.map((row, index): LeanRow => {
+export function compressRows(rows: readonly Row[]): CompressedRow[] {
+  return rows.map((row, index): CompressedRow => {
     const before = rows[index - 1];
     const changed = Object.entries(row).filter(
       ([part, value]) => part === 's' || !isSame(value, before?.[part as keyof Row]),
     );
-    const { err, stores, ...lean } = Object.fromEntries(changed) as LeanRow;
-    return { ...lean, ...(isSame(row.err, {}) ? {} : { err: row.err }), ...leanStores(row, before) };
+    const { err, stores, ...lean } = Object.fromEntries(changed) as CompressedRow;
+    return { ...lean, ...(isSame(row.err, {}) ? {} : { err: row.err }), ...compressStores(row, before) };
   });
 }
 
-function leanStores({ stores }: Row, before: Row | undefined): Pick<LeanRow, 'stores'> {
+function compressStores({ stores }: Row, before: Row | undefined): Pick<CompressedRow, 'stores'> {
   if (stores === NO_ANSWER) return before?.stores === NO_ANSWER ? {} : { stores };
   const known = before === undefined || before.stores === NO_ANSWER ? {} : before.stores;
   const told = Object.entries(stores).filter(
-    ([id, cell]) => cell[5] >= QUIET_AGE_S || !isSame(withoutAge(cell), known[id] && withoutAge(known[id])),
+    ([id, cell]) => cell[5] >= STALE_HEARTBEAT_AGE_S || !isSame(withoutAge(cell), known[id] && withoutAge(known[id])),
   );
   return told.length === 0 ? {} : { stores: Object.fromEntries(told) };
 }

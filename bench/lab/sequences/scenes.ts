@@ -1,5 +1,5 @@
 /** The fault to apply to the lab. */
-export type Harm =
+export type SceneFault =
   /** A chaos fault, by name. */
   | { readonly kind: 'fault'; readonly name: string }
   /** Sends SIGTERM to the store with the most leaders and restarts it after it exits. */
@@ -10,7 +10,7 @@ export type Harm =
 export interface FaultScene {
   /** Name of the real cluster recording. */
   readonly scene: string;
-  readonly harm: Harm;
+  readonly harm: SceneFault;
   /** Seconds from the fault to its healing, scaled to the `real` profile. */
   readonly heldS: number;
   /** Seconds to keep recording after healing. */
@@ -19,7 +19,7 @@ export interface FaultScene {
   readonly heartbeatAgeS?: number;
 }
 
-const fault = (name: string): Harm => ({ kind: 'fault', name });
+const fault = (name: string): SceneFault => ({ kind: 'fault', name });
 
 /**
  * Scenes that repeat the faults of the real recordings. Each lasts long enough to cover the last event seen on the real

@@ -1,11 +1,11 @@
-import { AFTER, DURING, type Scene, type SequenceEvent, type Target } from './events.js';
-import { type Recording, type Row, wholeRows } from './rows.js';
+import { FAULT_EVENTS, RECOVERY_EVENTS, type RowContext, type SequenceEvent, type Target } from './events.js';
+import { expandRows, type Recording, type Row } from './rows.js';
 
 /** Reference point for event times. `during` counts from the fault, and `after` counts from its healing. */
 export type Phase = 'during' | 'after';
 
 /** The first occurrence of an event. */
-export interface Seen {
+export interface EventOccurrence {
   readonly phase: Phase;
   readonly event: SequenceEvent;
   readonly s: number;
@@ -15,23 +15,23 @@ export interface Seen {
  * Allowance for healing time. The real cluster's recorder logged the end of healing, so its first effects appear
  * earlier.
  */
-const HEALING_S = 1;
+const HEALING_ALLOWANCE_S = 1;
 
 /** Returns the events that occurred in a recording, in order. */
-export function sequenceOf(recording: Recording): Seen[] {
-  const rows = wholeRows(recording);
+export function extractEventSequence(recording: Recording): EventOccurrence[] {
+  const rows = expandRows(recording);
   const healedAtS = recording.healed_at_s ?? Number.POSITIVE_INFINITY;
   const untouched = rows.filter(({ s }) => s < 0);
-  const during = rows.filter(({ s }) => s >= 0 && s < healedAtS - HEALING_S);
-  const after = rows.filter(({ s }) => s >= healedAtS - HEALING_S);
+  const during = rows.filter(({ s }) => s >= 0 && s < healedAtS - HEALING_ALLOWANCE_S);
+  const after = rows.filter(({ s }) => s >= healedAtS - HEALING_ALLOWANCE_S);
   const before = untouched.at(-1) ?? rows[0];
   if (before === undefined) return [];
-  const look = { before, target: targetOf(recording), pdLeaderBefore: recording.pd_leader_before };
+  const look = { before, target: findTargetStore(recording), pdLeaderBefore: recording.pd_leader_before };
   return [
-    ...firstSeen({ phase: 'during', events: DURING, start: before, rows: during, look, zeroS: 0 }),
-    ...firstSeen({
+    ...findFirstOccurrences({ phase: 'during', events: FAULT_EVENTS, start: before, rows: during, look, zeroS: 0 }),
+    ...findFirstOccurrences({
       phase: 'after',
-      events: AFTER,
+      events: RECOVERY_EVENTS,
       start: during.at(-1) ?? before,
       rows: after,
       look,
@@ -40,18 +40,18 @@ export function sequenceOf(recording: Recording): Seen[] {
   ];
 }
 
-interface PhaseLook {
+interface PhaseScanOptions {
   readonly phase: Phase;
   readonly events: readonly SequenceEvent[];
   /** The last row before the phase. Events that are already true in it are ignored. */
   readonly start: Row;
   readonly rows: readonly Row[];
-  readonly look: Omit<Scene, 'row' | 'last'>;
+  readonly look: Omit<RowContext, 'row' | 'last'>;
   readonly zeroS: number;
 }
 
-function firstSeen({ phase, events, start, rows, look, zeroS }: PhaseLook): Seen[] {
-  const seen = events.flatMap((event): Seen[] => {
+function findFirstOccurrences({ phase, events, start, rows, look, zeroS }: PhaseScanOptions): EventOccurrence[] {
+  const seen = events.flatMap((event): EventOccurrence[] => {
     if (event.holds({ ...look, row: start, last: start })) return [];
     const row = rows.find((row, index) => event.holds({ ...look, row, last: rows[index - 1] ?? start }));
     return row === undefined ? [] : [{ phase, event, s: Math.max(0, Math.round((row.s - zeroS) * 10) / 10) }];
@@ -60,7 +60,7 @@ function firstSeen({ phase, events, start, rows, look, zeroS }: PhaseLook): Seen
 }
 
 /** Returns the store named in a fault's description, or `null` for PD faults. */
-function targetOf({ what, stores_by_id }: Recording): Target | null {
+function findTargetStore({ what, stores_by_id }: Recording): Target | null {
   const name = /tikv-?(\d+)/.exec(what);
   const found = Object.entries(stores_by_id).find(([, store]) => store === name?.[0]);
   return name && found ? { id: found[0], number: Number(name[1]) } : null;

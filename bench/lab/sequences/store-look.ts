@@ -4,7 +4,7 @@ import { probe } from './probe.js';
 import type { Row } from './rows.js';
 
 /** Returns the row fields for all stores' process states and status ports. */
-export async function lookAtStores(lab: Lab, limitMs: number): Promise<Pick<Row, 'proc' | 'status_ms'>> {
+export async function observeStores(lab: Lab, limitMs: number): Promise<Pick<Row, 'proc' | 'status_ms'>> {
   const { stores } = lab.topology();
   const [nodes, ...statuses] = await Promise.all([
     lab.ps(),
@@ -12,10 +12,10 @@ export async function lookAtStores(lab: Lab, limitMs: number): Promise<Pick<Row,
   ]);
   const stateOf = (name: string) => nodes.find((node) => node.name === name)?.state ?? 'exited';
   return {
-    proc: stores.map(({ name }) => LETTERS[stateOf(name)]).join(''),
+    proc: stores.map(({ name }) => PROCESS_STATE_LETTERS[stateOf(name)]).join(''),
     status_ms: statuses.map((status) => (status.kind === 'answer' ? Math.round(status.ms) : status.kind)),
   };
 }
 
 /** Linux process state letters. */
-const LETTERS: Readonly<Record<NodeReport['state'], string>> = { running: 'S', paused: 'T', exited: '-' };
+const PROCESS_STATE_LETTERS: Readonly<Record<NodeReport['state'], string>> = { running: 'S', paused: 'T', exited: '-' };

@@ -1,4 +1,4 @@
-import { type Compared, type Comparison, differencesOf } from './compare.js';
+import { type Comparison, type EventComparison, listDifferences } from './compare.js';
 import type { KnownDifference } from './known-differences.js';
 
 export interface FaultComparison {
@@ -8,12 +8,12 @@ export interface FaultComparison {
 }
 
 /** Renders the section of lab/docs/sequences.md that is generated from the recordings. */
-export function sequencePage(faults: readonly FaultComparison[]): string {
-  return faults.map(section).join('\n');
+export function renderSequencePage(faults: readonly FaultComparison[]): string {
+  return faults.map(renderFaultSection).join('\n');
 }
 
-function section({ fault, comparison, known }: FaultComparison): string {
-  const differences = differencesOf(comparison);
+function renderFaultSection({ fault, comparison, known }: FaultComparison): string {
+  const differences = listDifferences(comparison);
   const agreed = comparison.events.filter(({ verdict }) => verdict === 'agrees').length;
   const reasons = known.map(({ what, why }) => `- ${what}: ${why}`);
   return [
@@ -23,13 +23,13 @@ function section({ fault, comparison, known }: FaultComparison): string {
     '',
     '| event | real cluster | stand-in | |',
     '|---|---|---|---|',
-    ...comparison.events.map(line),
+    ...comparison.events.map(formatEventRow),
     '',
     ...(reasons.length > 0 ? [...reasons, ''] : []),
   ].join('\n');
 }
 
-function line({ phase, event, realS, standInS, verdict }: Compared): string {
+function formatEventRow({ phase, event, realS, standInS, verdict }: EventComparison): string {
   const at = (s: number | null) => {
     if (s === null) return '-';
     return phase === 'during' ? `+${s} s` : `healed +${s} s`;

@@ -1,6 +1,6 @@
-import { takeServed } from '../../../lab/limiter/ask.js';
+import { takeServedReport } from '../../../lab/limiter/ask.js';
 import type { LimiterLab } from '../../../lab/limiter/client.js';
-import { ofRole } from '../../../lab/limiter/topology.js';
+import { filterByRole } from '../../../lab/limiter/topology.js';
 import { MedicError } from '../../../src/domain/errors.js';
 import type { LabClients, LoadPattern, RequestStats } from '../../lab.js';
 
@@ -8,9 +8,9 @@ const ERROR_LABELS = { over: 'admitted above its limit', wronglyRefused: 'reject
 
 /** Reads statistics from the lab's built-in clients, which know the agreed limits and send requests continuously. */
 export async function listenToClients(lab: LimiterLab, demand: LoadPattern): Promise<LabClients> {
-  const [clients] = ofRole(lab.topology().nodes, 'clients');
+  const [clients] = filterByRole(lab.topology().nodes, 'clients');
   const take = async (next?: LoadPattern): Promise<RequestStats> => {
-    const taken = clients && (await takeServed(clients, next));
+    const taken = clients && (await takeServedReport(clients, next));
     if (!taken) throw new MedicError('MEDIC_LAB_UNHEALTHY', "the rate limiter's clients are not responding");
     const wrong = taken.wrong.map(({ key, trouble, times }) => `${key} was ${ERROR_LABELS[trouble]} ${times} times`);
     return { ...taken, wrong };

@@ -1,6 +1,6 @@
 import { delimiter, join } from 'node:path';
 import { connectLimiter } from '../../../lab/limiter/client.js';
-import { ofRole } from '../../../lab/limiter/topology.js';
+import { filterByRole } from '../../../lab/limiter/topology.js';
 import { createLocalHost } from '../../../src/host/local.js';
 import type { OpenDeps, OpenSubject } from '../../../src/subject/type.js';
 import { createLimiterObserver } from '../../../subjects/rate-limiter/observe/observer.js';
@@ -14,10 +14,14 @@ import { observeLabHost } from '../../../subjects/shared/processes/observe-lab.j
 export function openLab(dir: string, { profile, now }: Pick<OpenDeps, 'profile' | 'now'>): OpenSubject<LimiterState> {
   const lab = connectLimiter(dir);
   const { nodes, host } = lab.topology();
-  const [clients] = ofRole(nodes, 'clients');
+  const [clients] = filterByRole(nodes, 'clients');
   if (!clients) throw new Error(`the lab in ${dir} has no clients`);
-  const limiters = ofRole(nodes, 'limiter').map(({ name, address, isSpare = false }) => ({ name, address, isSpare }));
-  const servers = [...ofRole(nodes, 'redis'), ...ofRole(nodes, 'sentinel')];
+  const limiters = filterByRole(nodes, 'limiter').map(({ name, address, isSpare = false }) => ({
+    name,
+    address,
+    isSpare,
+  }));
+  const servers = [...filterByRole(nodes, 'redis'), ...filterByRole(nodes, 'sentinel')];
   const nameOf = (address: string) => servers.find((node) => node.address === address)?.name ?? address;
   const list = () => lab.ps({ timeoutMs: WATCH_TIMINGS[profile].sampleMs });
   const askHosts = () => observeLabHost({ nodes: list, source: `${host} labd`, clock: now });

@@ -1,8 +1,8 @@
-import { endLab } from '../../../lab/labd/down.js';
+import { stopLab } from '../../../lab/labd/down.js';
 import { connectLimiter } from '../../../lab/limiter/client.js';
 import { launchLimiter } from '../../../lab/limiter/launch.js';
-import { type LimiterRole, ofRole, planLimiter } from '../../../lab/limiter/topology.js';
-import { redisProgram } from '../../../lab/redis/program.js';
+import { filterByRole, type LimiterRole, planLimiter } from '../../../lab/limiter/topology.js';
+import { resolveRedisProgram } from '../../../lab/redis/program.js';
 import type { Decoys } from '../../lab.js';
 import type { LabType } from '../../lab-type.js';
 import type { Symptoms } from '../../protocol.js';
@@ -44,18 +44,18 @@ export const LIMITER_LAB: LabType = {
   }),
   launch: ({ dir, profile, leash }) => launchLimiter({ dir, profile, leash }),
   connect: connectLimiter,
-  end: endLab,
+  end: stopLab,
   fetch: async (tell) => {
-    await redisProgram({ tell });
+    await resolveRedisProgram({ tell });
   },
   describe(dir) {
     const { nodes, host } = connectLimiter(dir).topology();
-    const limiters = ofRole(nodes, 'limiter').filter(({ isSpare }) => !isSpare);
+    const limiters = filterByRole(nodes, 'limiter').filter(({ isSpare }) => !isSpare);
     return {
       parts: [
         `${limiters.length} nodes`,
-        `${ofRole(nodes, 'redis').length} Redis`,
-        `${ofRole(nodes, 'sentinel').length} Sentinels`,
+        `${filterByRole(nodes, 'redis').length} Redis`,
+        `${filterByRole(nodes, 'sentinel').length} Sentinels`,
       ],
       kind: 'real Redis',
       entrance: `limiter ${limiters.map(({ address }) => `http://${address}`).join(' ')}`,
@@ -67,7 +67,7 @@ export const LIMITER_LAB: LabType = {
   decoys: { local: DECOYS, machines: DECOYS },
   targetsOf({ targets }) {
     if (targets === 'service') return ['cluster'];
-    const nodes = ofRole(planLimiter({ dir: '', basePort: 0 }), targets as LimiterRole);
+    const nodes = filterByRole(planLimiter({ dir: '', basePort: 0 }), targets as LimiterRole);
     return nodes.filter(({ isSpare }) => !isSpare).map(({ name }) => name);
   },
   snapshot: (dir) => takeLimiterSnapshot(connectLimiter(dir)),

@@ -1,7 +1,7 @@
-import { sshConfigOf } from '../../../lab/machines/access.js';
-import { areMachinesRunning, endMachines, launchMachines } from '../../../lab/machines/launch.js';
-import { medicYamlOf } from '../../../lab/machines/medic-yaml.js';
-import { namedPrograms, programWords, wishFor } from '../../../lab/machines/programs.js';
+import { getSshConfigPath } from '../../../lab/machines/access.js';
+import { areMachinesRunning, launchMachines, stopMachines } from '../../../lab/machines/launch.js';
+import { getMedicYamlPath } from '../../../lab/machines/medic-yaml.js';
+import { describePrograms, resolveClusterSpec, resolveNamedPrograms } from '../../../lab/machines/programs.js';
 import { MedicError } from '../../../src/domain/errors.js';
 import { createFleetTikv } from '../../../subjects/tikv/subject.js';
 import type { MachinesType } from '../../lab-type.js';
@@ -15,7 +15,7 @@ const PER_SAMPLE_CHECKS = /^(store|pd|probe|clients)-/;
 /** The `lab/` cluster in TiUP's layout, with each node on its own machine. */
 export const TIKV_MACHINES: MachinesType = {
   async launch({ dir, stores, shape, profile, programs, versions, requestsPerSecond, leash, tell }) {
-    const wish = wishFor({
+    const wish = resolveClusterSpec({
       stores,
       shape,
       profile,
@@ -27,9 +27,9 @@ export const TIKV_MACHINES: MachinesType = {
     return {
       lab,
       profile: wish.profile,
-      programs: programWords(wish),
-      configFile: medicYamlOf(dir),
-      login: `ssh -F ${sshConfigOf(dir)} ${lab.topology().stores[0]?.name}`,
+      programs: describePrograms(wish),
+      configFile: getMedicYamlPath(dir),
+      login: `ssh -F ${getSshConfigPath(dir)} ${lab.topology().stores[0]?.name}`,
     };
   },
   checkPrograms({ 'pd-server': pdServer, 'tikv-server': tikvServer, ...others }) {
@@ -40,10 +40,10 @@ export const TIKV_MACHINES: MachinesType = {
         `the lab does not run ${other}`,
         'Specify pd-server, or both pd-server and tikv-server.',
       );
-    if (pdServer || tikvServer) namedPrograms({ pdServer, tikvServer });
+    if (pdServer || tikvServer) resolveNamedPrograms({ pdServer, tikvServer });
   },
   isRunning: areMachinesRunning,
-  end: endMachines,
+  end: stopMachines,
   knowledge() {
     const subject = createFleetTikv({ name: 'tikv', units: () => [], hosts: [], hasClients: true });
     return { ...subject, checks: subject.checks.filter(({ name }) => PER_SAMPLE_CHECKS.test(name)) };

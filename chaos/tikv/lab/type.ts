@@ -1,5 +1,5 @@
 import { connectAnyLab } from '../../../lab/connect.js';
-import { endLab } from '../../../lab/labd/down.js';
+import { stopLab } from '../../../lab/labd/down.js';
 import { launchLab } from '../../../lab/labd/launch.js';
 import { DEFAULT_SHAPE, type LabTopology, planNodes } from '../../../lab/labd/topology.js';
 import { createStoreClient } from '../../../lab/store/client.js';
@@ -72,7 +72,7 @@ export const TIKV_LAB: LabType = {
   }),
   launch: ({ shape, ...options }) => launchLab({ ...options, ...shape }),
   connect: connectAnyLab,
-  end: endLab,
+  end: stopLab,
   describe(dir) {
     const { pd, stores, host } = connectAnyLab(dir).topology();
     return {

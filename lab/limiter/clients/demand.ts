@@ -1,4 +1,4 @@
-import { keepsToIt, type Tenant } from '../tenants.js';
+import { isWithinLimit, type Tenant } from '../tenants.js';
 
 /**
  * Client traffic patterns. `growing` ramps up from 10% within a minute. In `hot-key`, one client makes a third of all
@@ -7,7 +7,7 @@ import { keepsToIt, type Tenant } from '../tenants.js';
 export const DEMANDS = ['steady', 'growing', 'hot-key'] as const;
 export type Demand = (typeof DEMANDS)[number];
 
-const GROWN_AFTER_S = 60;
+const RAMP_UP_S = 60;
 /** Two below the limit, because a busy machine delays calls and then sends two at once. */
 const HOT_PER_SECOND = 8;
 const COLD_PER_SECOND = 3;
@@ -16,11 +16,11 @@ const COLD_PER_SECOND = 3;
  * Returns a tenant's calls per second, `forS` seconds after the pattern began. Tenants that exceed their limit keep
  * their usual rate.
  */
-export function rateOf(tenant: Tenant, { is, forS }: { readonly is: Demand; readonly forS: number }): number {
+export function getCallRate(tenant: Tenant, { is, forS }: { readonly is: Demand; readonly forS: number }): number {
   const { perSecond, key } = tenant;
-  if (is === 'steady' || !keepsToIt(tenant)) return perSecond;
-  if (is === 'growing') return perSecond * Math.min(1, 0.1 + (0.9 * forS) / GROWN_AFTER_S);
-  return key === HOT ? HOT_PER_SECOND : COLD_PER_SECOND;
+  if (is === 'steady' || !isWithinLimit(tenant)) return perSecond;
+  if (is === 'growing') return perSecond * Math.min(1, 0.1 + (0.9 * forS) / RAMP_UP_S);
+  return key === HOT_TENANT_KEY ? HOT_PER_SECOND : COLD_PER_SECOND;
 }
 
-const HOT = 'acme';
+const HOT_TENANT_KEY = 'acme';

@@ -10,11 +10,11 @@ export interface Gateway {
   ask(key: string): Promise<Call['end']>;
 }
 
-const PATIENCE_MS = 700;
-const LEFT_OUT_MS = 2_000;
+const REQUEST_TIMEOUT_MS = 700;
+const NODE_COOLDOWN_MS = 2_000;
 /** Maximum number of nodes tried per call. */
-const TRIES = 2;
-const ENDS: Readonly<Record<number, Call['end']>> = { 200: 'allowed', 429: 'refused' };
+const MAX_ATTEMPTS = 2;
+const OUTCOME_BY_STATUS: Readonly<Record<number, Call['end']>> = { 200: 'allowed', 429: 'refused' };
 
 export function createGateway(ports: readonly number[]): Gateway {
   const agent = new Agent({ keepAlive: true, maxSockets: 64 });
@@ -29,12 +29,12 @@ export function createGateway(ports: readonly number[]): Gateway {
 
   return {
     async ask(key) {
-      for (let tries = 0; tries < TRIES; tries += 1) {
+      for (let tries = 0; tries < MAX_ATTEMPTS; tries += 1) {
         const port = nextPort();
         const status =
           port === undefined ? null : await post({ agent, port, path: `/decide?key=${encodeURIComponent(key)}` });
-        if (status !== null) return ENDS[status] ?? 'failed';
-        if (port !== undefined) leftOutUntil.set(port, performance.now() + LEFT_OUT_MS);
+        if (status !== null) return OUTCOME_BY_STATUS[status] ?? 'failed';
+        if (port !== undefined) leftOutUntil.set(port, performance.now() + NODE_COOLDOWN_MS);
       }
       return 'failed';
     },
@@ -44,10 +44,13 @@ export function createGateway(ports: readonly number[]): Gateway {
 /** Returns the response status, or `null` if there was no response. */
 function post({ agent, port, path }: { readonly agent: Agent; readonly port: number; readonly path: string }) {
   return new Promise<number | null>((resolve) => {
-    const call = request({ host: LOOPBACK, port, path, method: 'POST', agent, timeout: PATIENCE_MS }, (answer) => {
-      answer.resume().on('end', () => resolve(answer.statusCode ?? null));
-      answer.on('error', () => resolve(null));
-    });
+    const call = request(
+      { host: LOOPBACK, port, path, method: 'POST', agent, timeout: REQUEST_TIMEOUT_MS },
+      (answer) => {
+        answer.resume().on('end', () => resolve(answer.statusCode ?? null));
+        answer.on('error', () => resolve(null));
+      },
+    );
     call.on('timeout', () => call.destroy()).on('error', () => resolve(null));
     call.end();
   });

@@ -1,17 +1,17 @@
 import { createServer, type IncomingMessage } from 'node:http';
 import { parseArgs } from 'node:util';
 import { LOOPBACK } from '../../labd/topology.js';
-import { endWithLabd } from '../end-with-labd.js';
-import { countLately } from '../lately.js';
-import { FLOOD, keepsToIt, TENANTS, type Tenant } from '../tenants.js';
-import { DEMANDS, type Demand, rateOf } from './demand.js';
+import { exitWithLabd } from '../end-with-labd.js';
+import { createRecentCounters } from '../lately.js';
+import { FLOOD_TENANT, isWithinLimit, TENANTS, type Tenant } from '../tenants.js';
+import { DEMANDS, type Demand, getCallRate } from './demand.js';
 import { createGateway } from './gateway.js';
 import type { ClientsReport } from './report.js';
-import { countServed } from './served.js';
-import { createTenantTally, TROUBLES, type Trouble } from './tally.js';
+import { createServedCounter } from './served.js';
+import { createTenantTally, TENANT_COUNTERS, type TenantCounter } from './tally.js';
 
 /** Tracks call latencies over the last two seconds. */
-interface Times {
+interface LatencyTracker {
   add(ms: number): void;
   /** Returns the p95 latency, or `null` if no call completed. */
   p95(): number | null;
@@ -35,16 +35,16 @@ const { values } = parseArgs({
 
 const now = () => performance.now();
 const gateway = createGateway(values.nodes.split(',').map(Number));
-const times = answeredWithin(now);
-const served = countServed();
+const latencyTracker = createLatencyTracker(now);
+const servedCounter = createServedCounter();
 let demand: { readonly is: Demand; readonly since: number } = { is: 'steady', since: now() };
 
 function startTenant(tenant: Tenant) {
   const { key } = tenant;
-  const lately = countLately(TROUBLES, now);
-  const add = (trouble: Trouble) => {
+  const lately = createRecentCounters(TENANT_COUNTERS, now);
+  const add = (trouble: TenantCounter) => {
     lately.add(trouble);
-    if (trouble === 'over' || trouble === 'wronglyRefused') served.wrong(key, trouble);
+    if (trouble === 'over' || trouble === 'wronglyRefused') servedCounter.wrong(key, trouble);
   };
   const tally = createTenantTally(tenant, { counts: { ...lately, add }, startedAt: now() });
   const call = async () => {
@@ -53,52 +53,52 @@ function startTenant(tenant: Tenant) {
     const end = await gateway.ask(key);
     const answered = { sentAt, answeredAt: now(), end };
     tally.answered(answered);
-    if (!keepsToIt(tenant)) return;
-    times.add(now() - sentAt);
-    served.answered(answered);
+    if (!isWithinLimit(tenant)) return;
+    latencyTracker.add(now() - sentAt);
+    servedCounter.answered(answered);
   };
-  callOften(() => rateOf(tenant, { is: demand.is, forS: (now() - demand.since) / 1_000 }), call);
+  callAtRate(() => getCallRate(tenant, { is: demand.is, forS: (now() - demand.since) / 1_000 }), call);
   return () => ({ key, ...lately.sums() });
 }
 
 /** Calls are sent in batches, because waking a process for each call doubles the CPU usage. */
 const TICK_MS = 100;
-const MOST_OVERDUE_MS = 2 * TICK_MS;
+const MAX_OVERDUE_MS = 2 * TICK_MS;
 
 /** Time after which a flood stops by itself. */
-const FLOOD_MS = 10_000;
+const FLOOD_DURATION_MS = 10_000;
 
 /**
  * Starts calls at the given rate, whether or not earlier ones have finished. It makes up for timer lag on a busy
  * machine, but drops long-overdue calls, which would push the client over its limit.
  */
-function callOften(perSecond: () => number, call: () => Promise<void>): void {
+function callAtRate(perSecond: () => number, call: () => Promise<void>): void {
   let dueAt = now();
   const beginDue = () => {
-    for (dueAt = Math.max(dueAt, now() - MOST_OVERDUE_MS); dueAt <= now(); dueAt += 1_000 / perSecond()) void call();
+    for (dueAt = Math.max(dueAt, now() - MAX_OVERDUE_MS); dueAt <= now(); dueAt += 1_000 / perSecond()) void call();
   };
   setInterval(beginDue, TICK_MS);
 }
 
-endWithLabd();
-if (values.flood) setTimeout(() => process.exit(0), FLOOD_MS);
-const tenants = (values.flood ? [FLOOD] : TENANTS).map(startTenant);
-const report = (): ClientsReport => ({ tenants: tenants.map((tenant) => tenant()), p95Ms: times.p95() });
+exitWithLabd();
+if (values.flood) setTimeout(() => process.exit(0), FLOOD_DURATION_MS);
+const tenants = (values.flood ? [FLOOD_TENANT] : TENANTS).map(startTenant);
+const buildReport = (): ClientsReport => ({ tenants: tenants.map((tenant) => tenant()), p95Ms: latencyTracker.p95() });
 
-function answer({ method, url = '/' }: IncomingMessage): unknown {
+function handleRequest({ method, url = '/' }: IncomingMessage): unknown {
   const { pathname, searchParams } = new URL(url, 'http://clients');
-  if (method !== 'POST') return report();
+  if (method !== 'POST') return buildReport();
   const is = DEMANDS.find((one) => one === searchParams.get('is'));
   if (pathname === '/demand' && is) demand = { is, since: now() };
-  return served.take();
+  return servedCounter.take();
 }
 
 createServer((request, response) => {
   response.setHeader('content-type', 'application/json');
-  response.end(JSON.stringify(answer(request)));
+  response.end(JSON.stringify(handleRequest(request)));
 }).listen(Number(values.listen), LOOPBACK);
 
-function answeredWithin(now: () => number): Times {
+function createLatencyTracker(now: () => number): LatencyTracker {
   let taken: readonly { readonly at: number; readonly ms: number }[] = [];
   const recent = () => taken.filter(({ at }) => at > now() - 2_000);
   return {

@@ -1,4 +1,4 @@
-import type { Trouble } from './tally.js';
+import type { TenantCounter } from './tally.js';
 
 /** The clients' response to `GET /`, covering the last two seconds. */
 export interface ClientsReport {
@@ -7,6 +7,6 @@ export interface ClientsReport {
   readonly p95Ms: number | null;
 }
 
-export interface TenantReport extends Readonly<Record<Trouble, number>> {
+export interface TenantReport extends Readonly<Record<TenantCounter, number>> {
   readonly key: string;
 }

@@ -1,4 +1,4 @@
-import type { Call, Trouble } from './tally.js';
+import type { Call, TenantCounter } from './tally.js';
 
 /**
  * The clients' response to `POST /served`, covering the time since the previous such request. It has results for
@@ -10,23 +10,23 @@ export interface ServedReport {
   readonly failed: number;
   /** p99 decision latency, or `null` if there were no decisions. */
   readonly p99Ms: number | null;
-  readonly wrong: readonly { readonly key: string; readonly trouble: Wrong; readonly times: number }[];
+  readonly wrong: readonly { readonly key: string; readonly trouble: WrongDecision; readonly times: number }[];
 }
 
 /** Decisions that no client should ever receive. */
-export type Wrong = Extract<Trouble, 'over' | 'wronglyRefused'>;
+export type WrongDecision = Extract<TenantCounter, 'over' | 'wronglyRefused'>;
 
 /** Maximum number of latency samples retained. The newest are kept. */
-const MOST_TIMES = 10_000;
+const MAX_LATENCY_SAMPLES = 10_000;
 
-export interface ServedCount {
+export interface ServedCounter {
   answered(call: Call): void;
-  wrong(key: string, trouble: Wrong): void;
+  wrong(key: string, trouble: WrongDecision): void;
   /** Returns the report and resets the counters. */
   take(): ServedReport;
 }
 
-export function countServed(): ServedCount {
+export function createServedCounter(): ServedCounter {
   const fresh = () => ({
     asked: 0,
     failed: 0,
@@ -38,7 +38,7 @@ export function countServed(): ServedCount {
     answered({ end, sentAt, answeredAt }) {
       since.asked += 1;
       if (end === 'failed') since.failed += 1;
-      else since.times[(since.asked - since.failed - 1) % MOST_TIMES] = answeredAt - sentAt;
+      else since.times[(since.asked - since.failed - 1) % MAX_LATENCY_SAMPLES] = answeredAt - sentAt;
     },
     wrong(key, trouble) {
       const { times = 0 } = since.wrong.get(`${key} ${trouble}`) ?? {};

@@ -1,4 +1,4 @@
-import type { Lately } from '../lately.js';
+import type { RecentCounters } from '../lately.js';
 import type { Tenant } from '../tenants.js';
 
 /** Outcome of one call. Times are in milliseconds on the client's clock. */
@@ -9,11 +9,11 @@ export interface Call {
 }
 
 /** `over` counts calls allowed beyond the limit. `wronglyRefused` counts calls refused below it. */
-export const TROUBLES = ['calls', 'failed', 'over', 'wronglyRefused'] as const;
-export type Trouble = (typeof TROUBLES)[number];
+export const TENANT_COUNTERS = ['calls', 'failed', 'over', 'wronglyRefused'] as const;
+export type TenantCounter = (typeof TENANT_COUNTERS)[number];
 
 /** Tolerance for clocks that both sides read in whole milliseconds. */
-const SLACK_MS = 5;
+const CLOCK_TOLERANCE_MS = 5;
 
 /**
  * Checks one tenant's responses against its agreed limit. It reports only definite errors, and accepts anything that
@@ -26,7 +26,7 @@ export interface TenantTally {
 
 export function createTenantTally(
   { limit, windowMs }: Tenant,
-  { counts, startedAt }: { readonly counts: Lately<Trouble>; readonly startedAt: number },
+  { counts, startedAt }: { readonly counts: RecentCounters<TenantCounter>; readonly startedAt: number },
 ): TenantTally {
   /** Calls that Redis may have counted, ordered by response time. */
   let counted: readonly Call[] = [];
@@ -39,13 +39,13 @@ export function createTenantTally(
   function isOver(): boolean {
     const last = counted.filter(({ end }) => end === 'allowed').slice(-limit - 1);
     const first = Math.min(...last.map(({ sentAt }) => sentAt));
-    return last.length > limit && (last.at(-1)?.answeredAt ?? 0) - first < windowMs - SLACK_MS;
+    return last.length > limit && (last.at(-1)?.answeredAt ?? 0) - first < windowMs - CLOCK_TOLERANCE_MS;
   }
 
   /** Checks whether the tenant was below its limit even if every uncertain call was counted. */
   function hadRoom({ sentAt }: Call): boolean {
     const isKnown = sentAt - startedAt > windowMs;
-    const inWindow = counted.filter(({ answeredAt }) => answeredAt > sentAt - windowMs - SLACK_MS);
+    const inWindow = counted.filter(({ answeredAt }) => answeredAt > sentAt - windowMs - CLOCK_TOLERANCE_MS);
     return isKnown && inWindow.length + waiting < limit;
   }
 

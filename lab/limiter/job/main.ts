@@ -2,8 +2,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { createSentinel } from '@redis/client';
 import { LOOPBACK } from '../../labd/topology.js';
-import { endWithLabd } from '../end-with-labd.js';
-import { PRIMARY } from '../topology.js';
+import { exitWithLabd } from '../end-with-labd.js';
+import { PRIMARY_NAME } from '../topology.js';
 
 /**
  * Simulates an unrelated reporting job on the limiter's Redis. Its counting script blocks all other clients while it
@@ -13,18 +13,18 @@ import { PRIMARY } from '../topology.js';
  */
 const { values } = parseArgs({ options: { sentinels: { type: 'string', default: '' } } });
 
-const REPORT = `local sum = 0
+const REPORT_SCRIPT = `local sum = 0
 for i = 1, tonumber(ARGV[1]) do sum = sum + i end
 return sum`;
 
-const REPORT_MS = 400;
+const REPORT_DURATION_MS = 400;
 const PAUSE_MS = 30;
 /** Maximum factor by which a report can grow over the previous one. */
-const MOST_GROWTH = 4;
+const MAX_GROWTH_FACTOR = 4;
 
-endWithLabd();
+exitWithLabd();
 const redis = createSentinel({
-  name: PRIMARY,
+  name: PRIMARY_NAME,
   RESP: 2,
   sentinelRootNodes: values.sentinels.split(',').map((port) => ({ host: LOOPBACK, port: Number(port) })),
 });
@@ -34,10 +34,10 @@ await redis.connect();
 // run's duration instead.
 for (let rows = 1_000_000; ; ) {
   const began = performance.now();
-  const isDone = await redis.eval(REPORT, { keys: [], arguments: [String(Math.round(rows))] }).then(
+  const isDone = await redis.eval(REPORT_SCRIPT, { keys: [], arguments: [String(Math.round(rows))] }).then(
     () => true,
     () => false,
   );
-  if (isDone) rows *= Math.min(MOST_GROWTH, REPORT_MS / (performance.now() - began));
+  if (isDone) rows *= Math.min(MAX_GROWTH_FACTOR, REPORT_DURATION_MS / (performance.now() - began));
   await sleep(PAUSE_MS);
 }

@@ -1,7 +1,7 @@
 import { connect, createServer, type Socket } from 'node:net';
 import { parseArgs } from 'node:util';
 import { LOOPBACK } from '../../labd/topology.js';
-import { endWithLabd } from '../end-with-labd.js';
+import { exitWithLabd } from '../end-with-labd.js';
 
 /**
  * Simulates the bandwidth-limited link between the nodes and Redis. Requests queue for a shared number of bytes per
@@ -18,7 +18,7 @@ const bytesPerMs = Number(values['bytes-per-second']) / 1_000;
 /** Time at which all data queued so far will have been sent. */
 let freeAt = 0;
 
-function carry(from: Socket, to: Socket): void {
+function pipeThrottled(from: Socket, to: Socket): void {
   from.on('data', (sent) => {
     freeAt = Math.max(freeAt, performance.now()) + sent.length / bytesPerMs;
     from.pause();
@@ -29,10 +29,10 @@ function carry(from: Socket, to: Socket): void {
   });
 }
 
-function join(node: Socket, port: number): void {
+function proxyToRedis(node: Socket, port: number): void {
   const redis = connect({ host: LOOPBACK, port, noDelay: true });
   node.setNoDelay(true);
-  carry(node, redis);
+  pipeThrottled(node, redis);
   redis.pipe(node);
   for (const [one, other] of [
     [node, redis],
@@ -41,8 +41,8 @@ function join(node: Socket, port: number): void {
     one.on('error', () => other.destroy()).on('close', () => other.destroy());
 }
 
-endWithLabd();
+exitWithLabd();
 for (const pair of values.links.split(',')) {
   const [redis = 0, here = 0] = pair.split('=').map(Number);
-  createServer((node) => join(node, redis)).listen(here, LOOPBACK);
+  createServer((node) => proxyToRedis(node, redis)).listen(here, LOOPBACK);
 }

@@ -1,10 +1,10 @@
 import { randomUUID } from 'node:crypto';
-import type { Lately } from '../lately.js';
-import { limitOf } from '../limits.js';
-import type { Live } from '../live.js';
+import type { RecentCounters } from '../lately.js';
+import { getLimit } from '../limits.js';
+import type { LiveConfig } from '../live.js';
 import type { RefusalCache } from './cache.js';
 import type { LimitStore } from './redis.js';
-import type { Count } from './status.js';
+import type { LimiterCounter } from './status.js';
 
 /** The result of one call. */
 export type Decision =
@@ -14,10 +14,10 @@ export type Decision =
   | { readonly kind: 'failed'; readonly why: string };
 
 export interface DeciderDeps {
-  readonly live: () => Live;
+  readonly live: () => LiveConfig;
   readonly store: LimitStore;
   readonly cache: RefusalCache;
-  readonly counts: Lately<Count>;
+  readonly counts: RecentCounters<LimiterCounter>;
   /** Returns epoch milliseconds, which determine the window that a call falls in. */
   readonly clock: () => number;
 }
@@ -43,7 +43,7 @@ export function createDecider({ live, store, cache, counts, clock }: DeciderDeps
 
   async function ask(key: string): Promise<Decision> {
     const { window, limits } = live();
-    const { limit, windowMs } = limitOf(limits, key);
+    const { limit, windowMs } = getLimit(limits, key);
     const askedAt = clock();
     counts.add('redisCalls');
     const [mayPass = 0, retryMs = windowMs] = await store.run(window, `calls:${key}`, [

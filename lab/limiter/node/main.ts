@@ -1,30 +1,30 @@
 import { statSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { parseArgs } from 'node:util';
-import { endWithLabd } from '../end-with-labd.js';
-import { countLately } from '../lately.js';
-import { limitChanges } from '../limits.js';
-import { type Live, liveFile, readLive } from '../live.js';
+import { exitWithLabd } from '../end-with-labd.js';
+import { createRecentCounters } from '../lately.js';
+import { diffLimits } from '../limits.js';
+import { getLiveConfigPath, type LiveConfig, readLiveConfig } from '../live.js';
 import { createRefusalCache } from './cache.js';
 import { createDecider } from './decider.js';
 import { connectStore } from './redis.js';
 import { createApi } from './server.js';
-import { COUNTS } from './status.js';
+import { LIMITER_COUNTERS } from './status.js';
 
-const LOOK_EVERY_MS = 250;
+const POLL_INTERVAL_MS = 250;
 
 /** Returns a getter for the live configuration, which is reloaded whenever the file changes. */
-function watchLive(dir: string, { onChange }: { readonly onChange: () => void }): () => Live {
-  const stamp = () => statSync(liveFile(dir)).mtimeMs;
-  let live = readLive(dir);
+function watchLiveConfig(dir: string, { onChange }: { readonly onChange: () => void }): () => LiveConfig {
+  const stamp = () => statSync(getLiveConfigPath(dir)).mtimeMs;
+  let live = readLiveConfig(dir);
   let seen = stamp();
   setInterval(() => {
     const present = stamp();
     if (present === seen) return;
     seen = present;
-    live = readLive(dir);
+    live = readLiveConfig(dir);
     onChange();
-  }, LOOK_EVERY_MS);
+  }, POLL_INTERVAL_MS);
   return () => live;
 }
 
@@ -46,13 +46,13 @@ const { values } = parseArgs({
   },
 });
 
-const CACHE = 64;
+const CACHE_CAPACITY = 64;
 
-endWithLabd();
+exitWithLabd();
 const now = () => performance.now();
-const cache = createRefusalCache({ capacity: CACHE, now });
-const live = watchLive(values.lab, { onChange: cache.clear });
-const counts = countLately(COUNTS, now);
+const cache = createRefusalCache({ capacity: CACHE_CAPACITY, now });
+const live = watchLiveConfig(values.lab, { onChange: cache.clear });
+const counts = createRecentCounters(LIMITER_COUNTERS, now);
 const offsetMs = Number(values['clock-offset-ms']);
 const clock = () => Date.now() + offsetMs;
 const pairs = values.links.split(',').map((pair) => pair.split('=').map(Number) as [number, number]);
@@ -63,8 +63,8 @@ const status = () => ({
   revision: live().revision,
   clock: clock(),
   lately: counts.sums(),
-  changedLimits: limitChanges(live().deployed, live().limits),
-  cache: { entries: cache.size(), capacity: CACHE },
+  changedLimits: diffLimits(live().deployed, live().limits),
+  cache: { entries: cache.size(), capacity: CACHE_CAPACITY },
 });
 createServer(createApi({ decide, status, clearCache: cache.clear })).listen(Number(values.listen), '127.0.0.1');
 process.stdout.write(`${new Date().toISOString()} ${values.name} decides by revision ${live().revision}\n`);

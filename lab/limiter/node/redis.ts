@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { createSentinel } from '@redis/client';
 import { LOOPBACK } from '../../labd/topology.js';
-import { PRIMARY } from '../topology.js';
+import { PRIMARY_NAME } from '../topology.js';
 
 /** A node's client for the Sentinel-managed Redis. */
 export interface LimitStore {
@@ -17,26 +17,26 @@ export interface LimitStoreOptions {
 }
 
 /** Maximum pending calls per node. The link carries about 90 calls a second, so further calls would only time out. */
-const MOST_WAITING = 8;
-const PATIENCE_MS = 400;
+const MAX_PENDING_CALLS = 8;
+const REDIS_TIMEOUT_MS = 400;
 
-const portIn = (address: string): number => Number(address.split(':').at(-1));
+const parsePort = (address: string): number => Number(address.split(':').at(-1));
 
 /** Connects in the background, retrying until it succeeds. */
 export function connectStore({ sentinels, links }: LimitStoreOptions): LimitStore {
   const at = (port: number) => ({ host: LOOPBACK, port });
   const redis = createSentinel({
-    name: PRIMARY,
+    name: PRIMARY_NAME,
     RESP: 2,
     sentinelRootNodes: sentinels.map(at),
     // Also called for Sentinels, which are reached directly.
-    nodeAddressMap: (address) => at(links.get(portIn(address)) ?? portIn(address)),
+    nodeAddressMap: (address) => at(links.get(parsePort(address)) ?? parsePort(address)),
     nodeClientOptions: { disableOfflineQueue: true, socket: { connectTimeout: 1_000 } },
     scanInterval: 1_000,
     maxCommandRediscovers: 1,
   });
   redis.on('error', () => undefined);
-  void connect(redis);
+  void connectWithRetry(redis);
   let waiting = 0;
 
   async function ask(script: string, key: string, args: readonly string[]): Promise<unknown> {
@@ -50,17 +50,17 @@ export function connectStore({ sentinels, links }: LimitStoreOptions): LimitStor
 
   return {
     async run(script, key, args) {
-      if (waiting >= MOST_WAITING) throw new Error(`${waiting} calls wait for Redis already`);
+      if (waiting >= MAX_PENDING_CALLS) throw new Error(`${waiting} calls wait for Redis already`);
       waiting += 1;
       const asked = ask(script, key, args).finally(() => {
         waiting -= 1;
       });
-      return (await inTime(asked)) as readonly number[];
+      return (await withTimeout(asked)) as readonly number[];
     },
   };
 }
 
-async function connect(redis: { connect(): Promise<unknown> }): Promise<void> {
+async function connectWithRetry(redis: { connect(): Promise<unknown> }): Promise<void> {
   for (;;)
     try {
       await redis.connect();
@@ -70,9 +70,12 @@ async function connect(redis: { connect(): Promise<unknown> }): Promise<void> {
     }
 }
 
-function inTime<T>(promise: Promise<T>): Promise<T> {
+function withTimeout<T>(promise: Promise<T>): Promise<T> {
   return new Promise((resolve, reject) => {
-    const late = setTimeout(() => reject(new Error(`no answer of Redis within ${PATIENCE_MS} ms`)), PATIENCE_MS);
+    const late = setTimeout(
+      () => reject(new Error(`no answer of Redis within ${REDIS_TIMEOUT_MS} ms`)),
+      REDIS_TIMEOUT_MS,
+    );
     promise.then(resolve, reject).finally(() => clearTimeout(late));
   });
 }

@@ -18,16 +18,20 @@ export interface ApiDeps {
  */
 export function createApi(deps: ApiDeps): RequestListener {
   return (request, response) => {
-    void answer(deps, request, response);
+    void handleRequest(deps, request, response);
   };
 }
 
-async function answer({ decide, status, clearCache }: ApiDeps, request: IncomingMessage, response: ServerResponse) {
+async function handleRequest(
+  { decide, status, clearCache }: ApiDeps,
+  request: IncomingMessage,
+  response: ServerResponse,
+) {
   const url = new URL(request.url ?? '/', 'http://limiter');
   switch (`${request.method} ${url.pathname}`) {
     case 'POST /decide': {
       const { kind, ...rest } = await decide(url.searchParams.get('key') ?? '');
-      return send(response, STATUS[kind], rest);
+      return send(response, STATUS_BY_DECISION[kind], rest);
     }
     case 'GET /status':
       return send(response, 200, status());
@@ -39,7 +43,7 @@ async function answer({ decide, status, clearCache }: ApiDeps, request: Incoming
   }
 }
 
-const STATUS: Readonly<Record<Decision['kind'], number>> = { allowed: 200, refused: 429, failed: 503 };
+const STATUS_BY_DECISION: Readonly<Record<Decision['kind'], number>> = { allowed: 200, refused: 429, failed: 503 };
 
 function send(response: ServerResponse, status: number, body: unknown): void {
   response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(body));

@@ -7,12 +7,12 @@ export interface LimiterStatus {
   /** The node's current time in epoch milliseconds. */
   readonly clock: number;
   /** Counts for the last two seconds. */
-  readonly lately: Readonly<Record<Count, number>>;
+  readonly lately: Readonly<Record<LimiterCounter, number>>;
   /** Limits that have been changed since the deploy. */
   readonly changedLimits: readonly LimitChange[];
   readonly cache: { readonly entries: number; readonly capacity: number };
 }
 
 /** `redisCalls` counts decisions that queried Redis. The others came from the cache. */
-export const COUNTS = ['allowed', 'refused', 'failed', 'redisCalls'] as const;
-export type Count = (typeof COUNTS)[number];
+export const LIMITER_COUNTERS = ['allowed', 'refused', 'failed', 'redisCalls'] as const;
+export type LimiterCounter = (typeof LIMITER_COUNTERS)[number];

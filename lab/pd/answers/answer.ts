@@ -1,7 +1,7 @@
 import { stringify } from 'lossless-json';
 
 /** A complete HTTP response. */
-export interface Answer {
+export interface PdResponse {
   readonly status: number;
   /** Omitted if the body is empty. */
   readonly contentType?: string;
@@ -14,42 +14,42 @@ export interface Answer {
 export const JSON_V1 = 'application/json; charset=UTF-8';
 export const JSON_V2 = 'application/json; charset=utf-8';
 /** PD encodes region lists with custom code and sends them without a JSON content type. */
-export const OCTETS = 'application/octet-stream';
+export const OCTET_STREAM = 'application/octet-stream';
 const TEXT = 'text/plain; charset=utf-8';
 
 /** Builds a JSON response. A `bigint` is written as a plain number, as PD does for 64-bit IDs. */
-export function json(value: unknown, status = 200): Answer {
+export function json(value: unknown, status = 200): PdResponse {
   return { status, contentType: JSON_V1, body: `${toJson(value, 2)}\n` };
 }
 
 /** Builds a response in PD's compact encoding for regions. */
-export function octets(value: unknown): Answer {
-  return { status: 200, contentType: OCTETS, body: toJson(value) };
+export function octetStreamResponse(value: unknown): PdResponse {
+  return { status: 200, contentType: OCTET_STREAM, body: toJson(value) };
 }
 
 /** Builds a v2 JSON response, indented by four spaces. */
-export function jsonV2(value: unknown, status = 200): Answer {
+export function jsonV2(value: unknown, status = 200): PdResponse {
   return { status, contentType: JSON_V2, body: toJson(value, 4) };
 }
 
 /** Builds a plain-text error like those from Go's standard library or PD's forwarding layer. */
-export function plainError(status: number, line: string): Answer {
+export function plainError(status: number, line: string): PdResponse {
   return { status, contentType: TEXT, noSniff: true, body: `${line}\n` };
 }
 
 /** Builds a plain-text 200 response. */
-export function text(body: string): Answer {
+export function text(body: string): PdResponse {
   return { status: 200, contentType: TEXT, body };
 }
 
 /** Builds a response with no body and no content type. */
-export function empty(status = 200): Answer {
+export function empty(status = 200): PdResponse {
   return { status, body: '' };
 }
 
 export const NOT_FOUND = plainError(404, '404 page not found');
 /** Gin's 404 under /pd/api/v2 has no trailing newline and no charset. */
-export const NOT_FOUND_V2: Answer = { status: 404, contentType: 'text/plain', body: '404 page not found' };
+export const NOT_FOUND_V2: PdResponse = { status: 404, contentType: 'text/plain', body: '404 page not found' };
 export const METHOD_NOT_ALLOWED = empty(405);
 
 /** PD's error message until the first store joins. */
@@ -63,7 +63,7 @@ export const NOT_BOOTSTRAPPED_TEXT =
 export const NOT_BOOTSTRAPPED = json(NOT_BOOTSTRAPPED_TEXT, 500);
 
 /** Builds PD's error object for a malformed request (`apiutil.ErrorResp` in PD). `data` is the Go error as JSON. */
-export function inputError(msg: string, data: object = {}): Answer {
+export function inputError(msg: string, data: object = {}): PdResponse {
   return json({ code: 'input', msg, data }, 400);
 }
 
@@ -71,7 +71,7 @@ export function inputError(msg: string, data: object = {}): Answer {
 export const LEADER_NIL_TEXT = '[PD:server:ErrLeaderNil]leader is nil';
 
 /** Returns Go's `strconv` error message for an invalid number. */
-export function parseErrorText(call: 'Atoi' | 'ParseInt' | 'ParseUint', input: string): string {
+export function formatStrconvError(call: 'Atoi' | 'ParseInt' | 'ParseUint', input: string): string {
   return `strconv.${call}: parsing ${JSON.stringify(input)}: invalid syntax`;
 }
 

@@ -1,50 +1,52 @@
-import { byType, type Family, type Sample } from '../metrics-text.js';
+import { buildGaugeByType, type MetricFamily, type Sample } from '../metrics-text.js';
 import type { NodeState, StoreMeta } from '../model.js';
-import { regionScore } from '../region-score.js';
-import { maxReplicas, settingsOf, silenceOf } from '../settings.js';
-import { stateName } from '../stores.js';
-import { totalsOf } from '../totals.js';
+import { computeRegionScore } from '../region-score.js';
+import { getHeartbeatTimeouts, getMaxReplicas, getSectionSettings } from '../settings.js';
+import { getStoreStateName } from '../stores.js';
+import { computeStoreTotals } from '../totals.js';
 import type { PdView } from '../view.js';
-import { type CheckClass, IN_CLASS } from './region-checks.js';
-import { runningSchedulers } from './schedulers.js';
-import { limitsOf } from './store-limits.js';
+import { CHECK_CLASS_PREDICATES, type CheckClass } from './region-checks.js';
+import { listRunningSchedulers } from './schedulers.js';
+import { getStoreLimits } from './store-limits.js';
 
 /**
  * Multiple of the disconnect timeout after which a store counts as "unhealth", in the metrics only. PD hard-codes 10
  * min, which is 30 times its 20 s timeout.
  */
-const UNHEALTHY_TIMES_DISCONNECTED = 30;
+const UNHEALTHY_TIMEOUT_FACTOR = 30;
 /** Free-space ratio below which a store counts as low on space. Matches PD's `low-space-ratio` of 0.8. */
-const LOW_SPACE_FREE_SHARE = 0.2;
+const LOW_SPACE_FREE_RATIO = 0.2;
 const SLOW_SCORE = 80;
 
 /**
  * Returns the metric families for stores, regions, settings and schedulers. A follower exports only the scheduling
  * allowance and the region gauges, which are 0.
  */
-export function clusterMetrics(view: PdView): Family[] {
+export function buildClusterMetrics(view: PdView): MetricFamily[] {
   const serves = view.isLeader && view.state.bootstrappedAtNs !== null;
-  if (!serves) return [regionsStatus(() => 0), allowance(view)];
+  if (!serves) return [buildRegionStatusMetric(() => 0), buildAllowanceMetric(view)];
   const stores = Object.values(view.state.stores);
   return [
-    regionsStatus((name) => view.regions.all().filter((report) => IN_CLASS[name](report, view.state)).length),
-    allowance(view),
+    buildRegionStatusMetric(
+      (name) => view.regions.all().filter((report) => CHECK_CLASS_PREDICATES[name](report, view.state)).length,
+    ),
+    buildAllowanceMetric(view),
     {
       name: 'pd_cluster_status',
       type: 'gauge',
       help: 'Status of the cluster.',
-      samples: stores.flatMap((store) => clusterStatus(view, store)),
+      samples: stores.flatMap((store) => buildClusterStatusSamples(view, store)),
     },
     {
       name: 'pd_scheduler_store_status',
       type: 'gauge',
       help: 'Store status for schedule',
-      samples: stores.flatMap((store) => storeStatus(view, store)),
+      samples: stores.flatMap((store) => buildStoreStatusSamples(view, store)),
     },
-    storeLimits(view),
-    regionHeartbeats(view, stores),
-    configStatus(view),
-    schedulerStatus(view),
+    buildStoreLimitMetric(view),
+    buildRegionHeartbeatMetric(view, stores),
+    buildConfigStatusMetric(view),
+    buildSchedulerStatusMetric(view),
     {
       name: 'pd_cluster_health_status',
       type: 'gauge',
@@ -54,8 +56,8 @@ export function clusterMetrics(view: PdView): Family[] {
   ];
 }
 
-function regionsStatus(count: (name: CheckClass) => number): Family {
-  return byType('pd_regions_status', 'Status of the regions.', {
+function buildRegionStatusMetric(count: (name: CheckClass) => number): MetricFamily {
+  return buildGaugeByType('pd_regions_status', 'Status of the regions.', {
     'down-peer-region-count': count('down-peer'),
     'empty-region-count': count('empty-region'),
     'miss-peer-region-count': count('miss-peer'),
@@ -65,7 +67,7 @@ function regionsStatus(count: (name: CheckClass) => number): Family {
   });
 }
 
-function allowance(view: PdView): Family {
+function buildAllowanceMetric(view: PdView): MetricFamily {
   return {
     name: 'pd_scheduling_allowance_status',
     type: 'gauge',
@@ -73,18 +75,18 @@ function allowance(view: PdView): Family {
     samples: [
       {
         labels: { kind: 'halt-scheduling' },
-        value: Number(settingsOf(view, 'schedule')['halt-scheduling'] === 'true'),
+        value: Number(getSectionSettings(view, 'schedule')['halt-scheduling'] === 'true'),
       },
     ],
   };
 }
 
-function clusterStatus(view: PdView, store: StoreMeta): Sample[] {
+function buildClusterStatusSamples(view: PdView, store: StoreMeta): Sample[] {
   const silentNs = view.nowNs - view.heartbeats.lastHeartbeatNs(store);
-  const name = stateName(store, silenceOf(view), silentNs);
+  const name = getStoreStateName(store, getHeartbeatTimeouts(view), silentNs);
   const stats = view.heartbeats.stats(store.id);
-  const totals = totalsOf(view.regions, store.id);
-  const unhealthyNs = BigInt(view.times.disconnectedMs * UNHEALTHY_TIMES_DISCONNECTED) * 1_000_000n;
+  const totals = computeStoreTotals(view.regions, store.id);
+  const unhealthyNs = BigInt(view.times.disconnectedMs * UNHEALTHY_TIMEOUT_FACTOR) * 1_000_000n;
   const lives = (state: NodeState) => Number(store.nodeState === state);
   const values: Record<string, number> = {
     leader_count: totals.leaderCount,
@@ -94,7 +96,7 @@ function clusterStatus(view: PdView, store: StoreMeta): Sample[] {
     storage_size: stats?.usedSize ?? 0,
     store_disconnected_count: Number(name === 'Disconnected'),
     store_down_count: Number(name === 'Down'),
-    store_low_space_count: Number(stats !== undefined && stats.available < stats.capacity * LOW_SPACE_FREE_SHARE),
+    store_low_space_count: Number(stats !== undefined && stats.available < stats.capacity * LOW_SPACE_FREE_RATIO),
     store_offline_count: Number(name === 'Offline'),
     store_preparing_count: lives('Preparing'),
     store_removed_count: lives('Removed'),
@@ -111,9 +113,9 @@ function clusterStatus(view: PdView, store: StoreMeta): Sample[] {
   }));
 }
 
-function storeStatus(view: PdView, store: StoreMeta): Sample[] {
+function buildStoreStatusSamples(view: PdView, store: StoreMeta): Sample[] {
   const stats = view.heartbeats.stats(store.id);
-  const totals = totalsOf(view.regions, store.id);
+  const totals = computeStoreTotals(view.regions, store.id);
   const [capacity, available] = [stats?.capacity ?? 0, stats?.available ?? 0];
   const values: Record<string, number> = {
     leader_count: totals.leaderCount,
@@ -121,7 +123,7 @@ function storeStatus(view: PdView, store: StoreMeta): Sample[] {
     leader_size: totals.leaderSize,
     learner_count: totals.learnerCount,
     region_count: totals.regionCount,
-    region_score: regionScore({ capacity, available, regionSize: totals.regionSize }),
+    region_score: computeRegionScore({ capacity, available, regionSize: totals.regionSize }),
     region_size: totals.regionSize,
     store_available: available,
     store_capacity: capacity,
@@ -133,18 +135,18 @@ function storeStatus(view: PdView, store: StoreMeta): Sample[] {
   }));
 }
 
-function storeLimits(view: PdView): Family {
+function buildStoreLimitMetric(view: PdView): MetricFamily {
   return {
     name: 'pd_cluster_store_limit',
     type: 'gauge',
     help: 'Status of the store limit.',
-    samples: Object.entries(limitsOf(view)).flatMap(([store, limit]) =>
+    samples: Object.entries(getStoreLimits(view)).flatMap(([store, limit]) =>
       Object.entries(limit).map(([type, value]) => ({ labels: { store, type }, value })),
     ),
   };
 }
 
-function regionHeartbeats(view: PdView, stores: readonly StoreMeta[]): Family {
+function buildRegionHeartbeatMetric(view: PdView, stores: readonly StoreMeta[]): MetricFamily {
   return {
     name: 'pd_scheduler_region_heartbeat',
     type: 'counter',
@@ -162,7 +164,7 @@ function regionHeartbeats(view: PdView, stores: readonly StoreMeta[]): Family {
 }
 
 /** Settings that PD exports as numeric metrics. */
-const SHOWN_SETTINGS = [
+const EXPORTED_SETTINGS = [
   'high-space-ratio',
   'hot-region-schedule-limit',
   'leader-schedule-limit',
@@ -177,18 +179,18 @@ const SHOWN_SETTINGS = [
   'tolerant-size-ratio',
 ];
 
-function configStatus(view: PdView): Family {
-  const schedule = settingsOf(view, 'schedule');
-  const shown = Object.fromEntries(SHOWN_SETTINGS.map((name) => [name, Number(schedule[name])]));
-  const values = { ...shown, 'max-replicas': maxReplicas(view.state) };
-  return byType('pd_config_status', 'Status of the scheduling configurations.', values);
+function buildConfigStatusMetric(view: PdView): MetricFamily {
+  const schedule = getSectionSettings(view, 'schedule');
+  const shown = Object.fromEntries(EXPORTED_SETTINGS.map((name) => [name, Number(schedule[name])]));
+  const values = { ...shown, 'max-replicas': getMaxReplicas(view.state) };
+  return buildGaugeByType('pd_config_status', 'Status of the scheduling configurations.', values);
 }
 
-function schedulerStatus(view: PdView): Family {
+function buildSchedulerStatusMetric(view: PdView): MetricFamily {
   return {
     name: 'pd_scheduler_status',
     type: 'gauge',
     help: 'Status of the scheduler.',
-    samples: runningSchedulers(view).map((kind) => ({ labels: { kind, type: 'allow' }, value: 1 })),
+    samples: listRunningSchedulers(view).map((kind) => ({ labels: { kind, type: 'allow' }, value: 1 })),
   };
 }

@@ -1,30 +1,30 @@
-import { goTime } from '../go-format.js';
-import { maxReplicas } from '../settings.js';
+import { formatGoTime } from '../go-format.js';
+import { getMaxReplicas } from '../settings.js';
 import type { PdView } from '../view.js';
-import { type Answer, json, jsonV2 } from './answer.js';
+import { json, jsonV2, type PdResponse } from './answer.js';
 
 /** Go's zero time, used for a cluster that has not been bootstrapped. */
-const NEVER = '0001-01-01T00:00:00Z';
+const GO_ZERO_TIME = '0001-01-01T00:00:00Z';
 
 /** `GET /cluster` */
-export function cluster({ state }: PdView): Answer {
-  return json({ id: BigInt(state.clusterId ?? '0'), max_peer_count: maxReplicas(state) });
+export function handleGetCluster({ state }: PdView): PdResponse {
+  return json({ id: BigInt(state.clusterId ?? '0'), max_peer_count: getMaxReplicas(state) });
 }
 
 /**
  * Handles `GET /cluster/status`. The cluster is initialized once its first region has split or has all its replicas.
  */
-export function clusterStatus(view: PdView): Answer {
+export function handleGetClusterStatus(view: PdView): PdResponse {
   const { bootstrappedAtNs } = view.state;
   return json({
-    raft_bootstrap_time: bootstrappedAtNs === null ? NEVER : goTime(BigInt(bootstrappedAtNs)),
+    raft_bootstrap_time: bootstrappedAtNs === null ? GO_ZERO_TIME : formatGoTime(BigInt(bootstrappedAtNs)),
     is_initialized: bootstrappedAtNs !== null && isInitialized(view),
     replication_status: '',
   });
 }
 
 /** `GET /replication_mode/status` */
-export function replicationMode(): Answer {
+export function handleGetReplicationMode(): PdResponse {
   return json({ mode: 'majority', 'dr-auto-sync': { label_key: '', state: '', acid_consistent: false } });
 }
 
@@ -32,7 +32,7 @@ export function replicationMode(): Answer {
  * Handles `GET /min-resolved-ts[?scope=cluster]`. Always returns 0, because the lab's stores report no resolved
  * timestamp.
  */
-export function minResolvedTs({ state }: PdView, query: URLSearchParams): Answer {
+export function handleGetMinResolvedTs({ state }: PdView, query: URLSearchParams): PdResponse {
   const scope = query.get('scope') ?? '';
   const ids = scope === 'cluster' ? Object.keys(state.stores) : scope.split(',').filter((id) => id !== '');
   return json({
@@ -44,22 +44,22 @@ export function minResolvedTs({ state }: PdView, query: URLSearchParams): Answer
 }
 
 /** Handles `GET /gc/safepoint`. No service has a safe point. */
-export function gcSafePoint(): Answer {
+export function handleGetGcSafePoint(): PdResponse {
   return json({ service_gc_safe_points: [], gc_safe_point: 0 });
 }
 
 /** Handles `GET /pd/api/v2/keyspaces`. Lists only the default keyspace that PD creates. */
-export function keyspaces(view: PdView): Answer {
-  return jsonV2({ keyspaces: [defaultKeyspace(view)], next_page_token: '' });
+export function handleGetKeyspaces(view: PdView): PdResponse {
+  return jsonV2({ keyspaces: [buildDefaultKeyspace(view)], next_page_token: '' });
 }
 
 /** `GET /pd/api/v2/keyspaces/{name}` */
-export function keyspace(view: PdView, name: string): Answer {
-  return name === 'DEFAULT' ? jsonV2(defaultKeyspace(view)) : jsonV2('keyspace does not exist', 500);
+export function handleGetKeyspace(view: PdView, name: string): PdResponse {
+  return name === 'DEFAULT' ? jsonV2(buildDefaultKeyspace(view)) : jsonV2('keyspace does not exist', 500);
 }
 
 /** `GET /pd/api/v2/affinity-groups` */
-export function affinityGroups(): Answer {
+export function handleGetAffinityGroups(): PdResponse {
   return jsonV2({ affinity_groups: {} });
 }
 
@@ -85,10 +85,10 @@ export const NO_MICRO_SERVICES = jsonV2('not support micro service', 404);
 function isInitialized({ regions, state }: PdView): boolean {
   const [first] = regions.all();
   const voters = first?.region.peers.filter(({ role }) => role === 'Voter').length ?? 0;
-  return regions.size > 1 || voters >= maxReplicas(state);
+  return regions.size > 1 || voters >= getMaxReplicas(state);
 }
 
-function defaultKeyspace({ state }: PdView): object {
+function buildDefaultKeyspace({ state }: PdView): object {
   const bornAt = Number(BigInt(state.bootstrappedAtNs ?? '0') / 1_000_000_000n);
   return { id: 0, name: 'DEFAULT', state: 'ENABLED', created_at: bornAt, state_changed_at: bornAt };
 }

@@ -1,10 +1,10 @@
 import { SERVER_DEFAULTS } from '../config-defaults.js';
-import { goDuration } from '../go-format.js';
+import { formatGoDuration } from '../go-format.js';
 import { DEFAULT_SCHEDULERS, type SchedulerEntry } from '../scheduler-entries.js';
-import { SECTIONS, settingsOf, shown } from '../settings.js';
+import { getSectionSettings, omitHiddenSettings, SECTIONS } from '../settings.js';
 import type { PdView } from '../view.js';
-import { type Answer, json } from './answer.js';
-import { limitsOf } from './store-limits.js';
+import { json, type PdResponse } from './answer.js';
+import { getStoreLimits } from './store-limits.js';
 
 /** The sections of `GET /config` that only the leader knows. */
 export interface LeaderSections {
@@ -13,76 +13,76 @@ export interface LeaderSections {
 }
 
 /** Handles `GET /config` on the leader. */
-export function config(view: PdView): Answer {
-  const sections = { schedule: scheduleOf(view), replication: settingsOf(view, 'replication') };
-  return json(configOf(view, sections, view.state.clusterVersion));
+export function handleGetConfig(view: PdView): PdResponse {
+  const sections = { schedule: buildScheduleSection(view), replication: getSectionSettings(view, 'replication') };
+  return json(buildConfig(view, sections, view.state.clusterVersion));
 }
 
 /**
  * Handles `GET /config` on a follower, which merges the leader's sections into its own settings. Its cluster version
  * may be stale.
  */
-export function followerConfig(view: PdView, sections: LeaderSections): Answer {
-  return json(configOf(view, sections, view.knownClusterVersion));
+export function handleGetFollowerConfig(view: PdView, sections: LeaderSections): PdResponse {
+  return json(buildConfig(view, sections, view.knownClusterVersion));
 }
 
 /** `GET /config/schedule` */
-export function scheduleConfig(view: PdView): Answer {
-  return json(scheduleOf(view));
+export function handleGetScheduleConfig(view: PdView): PdResponse {
+  return json(buildScheduleSection(view));
 }
 
 /** `GET /config/replicate` */
-export function replicationConfig(view: PdView): Answer {
-  return json(settingsOf(view, 'replication'));
+export function handleGetReplicationConfig(view: PdView): PdResponse {
+  return json(getSectionSettings(view, 'replication'));
 }
 
 /** `GET /config/pd-server` */
-export function serverConfig(view: PdView): Answer {
-  return json(settingsOf(view, 'pd-server'));
+export function handleGetServerConfig(view: PdView): PdResponse {
+  return json(getSectionSettings(view, 'pd-server'));
 }
 
 /** `GET /config/replication-mode` */
-export function replicationModeConfig(): Answer {
+export function handleGetReplicationModeConfig(): PdResponse {
   return json(SERVER_DEFAULTS['replication-mode']);
 }
 
 /** `GET /config/cluster-version` */
-export function clusterVersionConfig(view: PdView): Answer {
+export function handleGetClusterVersion(view: PdView): PdResponse {
   return json(view.state.clusterVersion);
 }
 
 /** `GET /config/label-property` */
-export function labelPropertyConfig(): Answer {
+export function handleGetLabelProperty(): PdResponse {
   return json(SERVER_DEFAULTS['label-property']);
 }
 
 /** Handles `GET /config/default`. Returns the settings of a PD started with no configuration. */
-export function defaultConfig(view: PdView): Answer {
+export function handleGetDefaultConfig(view: PdView): PdResponse {
   const name = `pd-${view.self.name}`;
   const self = { ...view.self, name, clientUrl: 'http://127.0.0.1:2379', peerUrl: 'http://127.0.0.1:2380' };
   const process = { ...view.process, dataDir: `default.${name}` };
   const schedule = {
-    ...shown(SECTIONS.schedule),
+    ...omitHiddenSettings(SECTIONS.schedule),
     'max-merge-region-keys': 0,
     'store-limit': {},
-    ...entriesOf(DEFAULT_SCHEDULERS),
+    ...buildSchedulerEntries(DEFAULT_SCHEDULERS),
   };
   const bare = { ...view, self, members: [self], process, state: { ...view.state, settings: {} } };
-  const defaults = configOf(bare, { schedule, replication: SECTIONS.replication }, '0.0.0');
-  const log = { ...logSettings('info'), file: { filename: '', 'max-size': 0, 'max-days': 0, 'max-backups': 0 } };
+  const defaults = buildConfig(bare, { schedule, replication: SECTIONS.replication }, '0.0.0');
+  const log = { ...buildLogSettings('info'), file: { filename: '', 'max-size': 0, 'max-days': 0, 'max-backups': 0 } };
   return json({ ...defaults, log, 'label-property': null });
 }
 
 /** Returns the schedule section, including store limits and schedulers. */
-function scheduleOf(view: PdView): object {
+function buildScheduleSection(view: PdView): object {
   return {
-    ...settingsOf(view, 'schedule'),
-    'store-limit': limitsOf(view),
-    ...entriesOf(view.state.schedulers),
+    ...getSectionSettings(view, 'schedule'),
+    'store-limit': getStoreLimits(view),
+    ...buildSchedulerEntries(view.state.schedulers),
   };
 }
 
-function entriesOf(entries: readonly SchedulerEntry[]): object {
+function buildSchedulerEntries(entries: readonly SchedulerEntry[]): object {
   return {
     'schedulers-v2': entries.map(({ type, disable, storeIds }) => ({
       type,
@@ -93,7 +93,7 @@ function entriesOf(entries: readonly SchedulerEntry[]): object {
   };
 }
 
-function configOf(view: PdView, sections: LeaderSections, clusterVersion: string): Record<string, unknown> {
+function buildConfig(view: PdView, sections: LeaderSections, clusterVersion: string): Record<string, unknown> {
   const { self, times } = view;
   return {
     'client-urls': self.clientUrl,
@@ -107,20 +107,20 @@ function configOf(view: PdView, sections: LeaderSections, clusterVersion: string
       .sort()
       .join(','),
     lease: times.pdLeaseMs / 1000,
-    log: logSettings(String(settingsOf(view, 'log').level)),
+    log: buildLogSettings(String(getSectionSettings(view, 'log').level)),
     metric: { job: self.name, address: '', interval: '15s' },
     schedule: sections.schedule,
     replication: sections.replication,
     'cluster-version': clusterVersion,
-    'tick-interval': duration(times.pdTickMs),
-    'election-interval': duration(times.pdElectionMs),
+    'tick-interval': formatDurationMs(times.pdTickMs),
+    'election-interval': formatDurationMs(times.pdElectionMs),
     ...SERVER_DEFAULTS,
-    'pd-server': settingsOf(view, 'pd-server'),
+    'pd-server': getSectionSettings(view, 'pd-server'),
   };
 }
 
 /** Returns log settings with no file name. Lab members log to standard output, as PD does without `--log-file`. */
-function logSettings(level: string): object {
+function buildLogSettings(level: string): object {
   return {
     level,
     format: 'text',
@@ -135,6 +135,6 @@ function logSettings(level: string): object {
   };
 }
 
-function duration(ms: number): string {
-  return goDuration(BigInt(ms) * 1_000_000n);
+function formatDurationMs(ms: number): string {
+  return formatGoDuration(BigInt(ms) * 1_000_000n);
 }

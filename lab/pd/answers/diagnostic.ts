@@ -1,10 +1,10 @@
-import { runningEntry } from '../scheduler-entries.js';
-import { lentSetting, settingsOf } from '../settings.js';
+import { findEnabledEntry } from '../scheduler-entries.js';
+import { getSectionSettings, getTtlSetting } from '../settings.js';
 import type { PdView } from '../view.js';
-import { type Answer, json } from './answer.js';
+import { json, type PdResponse } from './answer.js';
 
 /** Schedulers that support diagnostics, and the schedule limit that applies to each. */
-const LIMITS: Readonly<Record<string, 'leader' | 'region'>> = {
+const LIMIT_BY_SCHEDULER: Readonly<Record<string, 'leader' | 'region'>> = {
   'balance-leader-scheduler': 'leader',
   'balance-region-scheduler': 'region',
 };
@@ -13,12 +13,12 @@ const LIMITS: Readonly<Record<string, 'leader' | 'region'>> = {
  * Handles `GET /schedulers/diagnostic/{name}`. An active scheduler is `scheduling` while one of its operators runs, and
  * `pending` while its schedule limit is exhausted. Otherwise it is `normal`, with the number of balanced stores.
  */
-export function diagnostic(view: PdView, name: string): Answer {
-  const counts = LIMITS[name];
+export function handleGetDiagnostic(view: PdView, name: string): PdResponse {
+  const counts = LIMIT_BY_SCHEDULER[name];
   if (counts === undefined) {
     return json(`[PD:diagnostic:ErrSchedulerUndiagnosable]${name} hasn't supported diagnostic`, 500);
   }
-  const status = statusOf(view, { name, counts });
+  const status = getDiagnosticStatus(view, { name, counts });
   const level = Object.values(view.state.stores).filter(({ state }) => state === 'Up').length;
   return json({
     name,
@@ -30,13 +30,13 @@ export function diagnostic(view: PdView, name: string): Answer {
 
 type Status = 'disabled' | 'paused' | 'halted' | 'scheduling' | 'pending' | 'normal';
 
-function statusOf(
+function getDiagnosticStatus(
   view: PdView,
   { name, counts }: { readonly name: string; readonly counts: 'leader' | 'region' },
 ): Status {
-  if (runningEntry(view.state.schedulers, name) === undefined) return 'disabled';
+  if (findEnabledEntry(view.state.schedulers, name) === undefined) return 'disabled';
   if (view.pauses.at(name, view.nowNs) !== null) return 'paused';
-  const setting = (key: string) => lentSetting(view, `schedule.${key}`) ?? settingsOf(view, 'schedule')[key];
+  const setting = (key: string) => getTtlSetting(view, `schedule.${key}`) ?? getSectionSettings(view, 'schedule')[key];
   if (String(setting('halt-scheduling')) === 'true') return 'halted';
   const { operators } = view.schedule;
   if (operators.some(({ desc }) => desc === name)) return 'scheduling';

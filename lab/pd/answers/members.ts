@@ -1,28 +1,28 @@
 import { BUILD } from '../build.js';
 import type { Member } from '../members.js';
 import type { PdView } from '../view.js';
-import { type Answer, json } from './answer.js';
+import { json, type PdResponse } from './answer.js';
 
 /**
  * Handles `GET /members`. Returns the members, the PD leader and the etcd leader. Killed members stay in the list
  * unchanged.
  */
-export function members(view: PdView): Answer {
+export function handleGetMembers(view: PdView): PdResponse {
   return json({
     header: { cluster_id: BigInt(view.state.clusterId ?? '0') },
-    members: view.members.map((member) => withBuild(member, view)),
-    ...(view.leader === null ? {} : { leader: withBuild(view.leader, view) }),
-    ...(view.raft.leader === null ? {} : { etcd_leader: withBuild(view.raft.leader, view) }),
+    members: view.members.map((member) => buildMemberDetails(member, view)),
+    ...(view.leader === null ? {} : { leader: buildMemberDetails(view.leader, view) }),
+    ...(view.raft.leader === null ? {} : { etcd_leader: buildMemberDetails(view.raft.leader, view) }),
   });
 }
 
 /** Handles `GET /leader`. Returns only the name, ID and addresses. */
-export function leader(view: PdView): Answer {
-  return json(view.leader === null ? null : shortForm(view.leader));
+export function handleGetLeader(view: PdView): PdResponse {
+  return json(view.leader === null ? null : buildMemberSummary(view.leader));
 }
 
 /** Handles `GET /health`. The status is always 200, and a member that failed a ping has `health: false`. */
-export function health(view: PdView): Answer {
+export function handleGetHealth(view: PdView): PdResponse {
   return json(
     view.members.map((member) => ({
       name: member.name,
@@ -33,14 +33,14 @@ export function health(view: PdView): Answer {
   );
 }
 
-function shortForm({ name, memberId, peerUrl, clientUrl }: Member): object {
+function buildMemberSummary({ name, memberId, peerUrl, clientUrl }: Member): object {
   return { name, member_id: BigInt(memberId), peer_urls: [peerUrl], client_urls: [clientUrl] };
 }
 
-function withBuild(member: Member, { state }: PdView): object {
+function buildMemberDetails(member: Member, { state }: PdView): object {
   const priority = state.priorities[member.name] ?? 0;
   return {
-    ...shortForm(member),
+    ...buildMemberSummary(member),
     ...(priority === 0 ? {} : { leader_priority: priority }),
     deploy_path: BUILD.deployPath,
     binary_version: BUILD.version,

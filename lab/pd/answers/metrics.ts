@@ -1,8 +1,8 @@
 import { BUILD } from '../build.js';
-import { byType, exposition, type Family, single } from '../metrics-text.js';
+import { buildGaugeByType, buildSingleMetric, type MetricFamily, renderExposition } from '../metrics-text.js';
 import type { PdView } from '../view.js';
-import type { Answer } from './answer.js';
-import { clusterMetrics } from './cluster-metrics.js';
+import type { PdResponse } from './answer.js';
+import { buildClusterMetrics } from './cluster-metrics.js';
 
 const ETCD_CLIENT = 'server-etcd-client';
 
@@ -10,48 +10,48 @@ const ETCD_CLIENT = 'server-etcd-client';
  * Handles `GET /metrics` for this member. Only the leader exports store metrics, and a follower's region gauges are 0.
  * Clients must use `etcd_server_is_leader` to distinguish the two.
  */
-export function metrics(view: PdView): Answer {
-  const families = [...etcdMetrics(view), ...serverMetrics(view), ...clusterMetrics(view)];
+export function handleGetMetrics(view: PdView): PdResponse {
+  const families = [...buildEtcdMetrics(view), ...buildServerMetrics(view), ...buildClusterMetrics(view)];
   return {
     status: 200,
     contentType: 'text/plain; version=0.0.4; charset=utf-8; escaping=values',
-    body: exposition(families),
+    body: renderExposition(families),
   };
 }
 
-function etcdMetrics({ raft }: PdView): Family[] {
+function buildEtcdMetrics({ raft }: PdView): MetricFamily[] {
   return [
-    single(
+    buildSingleMetric(
       'etcd_server_has_leader',
       'gauge',
       'Whether or not a leader exists. 1 is existence, 0 is not.',
       Number(raft.leader !== null),
     ),
-    single(
+    buildSingleMetric(
       'etcd_server_is_leader',
       'gauge',
       'Whether or not this member is a leader. 1 if is, 0 otherwise.',
       Number(raft.isLeader),
     ),
-    single(
+    buildSingleMetric(
       'etcd_server_leader_changes_seen_total',
       'counter',
       'The number of leader changes seen.',
       raft.leaderChanges,
     ),
-    single(
+    buildSingleMetric(
       'etcd_server_proposals_applied_total',
       'gauge',
       'The total number of consensus proposals applied.',
       raft.appliedIndex,
     ),
-    single(
+    buildSingleMetric(
       'etcd_server_proposals_committed_total',
       'gauge',
       'The total number of consensus proposals committed.',
       raft.commitIndex,
     ),
-    byType('pd_server_etcd_state', 'Etcd raft states.', {
+    buildGaugeByType('pd_server_etcd_state', 'Etcd raft states.', {
       appliedIndex: raft.appliedIndex,
       committedIndex: raft.commitIndex,
       term: raft.term,
@@ -59,7 +59,7 @@ function etcdMetrics({ raft }: PdView): Family[] {
   ];
 }
 
-function serverMetrics(view: PdView): Family[] {
+function buildServerMetrics(view: PdView): MetricFamily[] {
   const { process, members } = view;
   const endpoints = [['endpoint', members.length] as const, ...members.map(({ clientUrl }) => [clientUrl, 1] as const)];
   return [
@@ -87,15 +87,20 @@ function serverMetrics(view: PdView): Family[] {
       help: 'Record of tso metadata.',
       samples: [{ labels: { dc: 'global', group: '0', type: 'tso' }, value: view.isLeader ? view.tsoMs : 0 }],
     },
-    byType('pd_cluster_id', 'Record of id allocator.', { idalloc: view.isLeader ? view.state.idEnd : 0 }),
-    single(
+    buildGaugeByType('pd_cluster_id', 'Record of id allocator.', { idalloc: view.isLeader ? view.state.idEnd : 0 }),
+    buildSingleMetric(
       'process_cpu_seconds_total',
       'counter',
       'Total user and system CPU time spent in seconds.',
       process.cpuSeconds,
     ),
-    single('process_resident_memory_bytes', 'gauge', 'Resident memory size in bytes.', process.residentBytes),
-    single(
+    buildSingleMetric(
+      'process_resident_memory_bytes',
+      'gauge',
+      'Resident memory size in bytes.',
+      process.residentBytes,
+    ),
+    buildSingleMetric(
       'process_start_time_seconds',
       'gauge',
       'Start time of the process since unix epoch in seconds.',

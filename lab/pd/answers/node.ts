@@ -1,9 +1,9 @@
 import { BUILD } from '../build.js';
 import type { PdView } from '../view.js';
-import { type Answer, json, jsonV2, plainError, text } from './answer.js';
+import { json, jsonV2, type PdResponse, plainError, text } from './answer.js';
 
 /** Handles `GET /status`. Returns the build and the start time. */
-export function status(view: PdView): Answer {
+export function handleGetStatus(view: PdView): PdResponse {
   return json({
     build_ts: BUILD.builtAt,
     version: BUILD.version,
@@ -13,19 +13,19 @@ export function status(view: PdView): Answer {
 }
 
 /** Handles `GET /version`. Its build fields are empty, and the actual values are in `/status`. */
-export function version(): Answer {
+export function handleGetVersion(): PdResponse {
   return json({ version: BUILD.version, build_time: '', hash: '', branch: '' });
 }
 
 /** Handles `GET /pd/api/v2/ready`. A leader is ready once it has loaded its regions. Followers are always ready. */
-export function ready(view: PdView, ask: { readonly verbose: boolean }): Answer {
+export function handleGetReady(view: PdView, ask: { readonly verbose: boolean }): PdResponse {
   const loaded = !view.isLeader || view.state.bootstrappedAtNs !== null;
   const answer = jsonV2({ region_loaded: loaded }, loaded ? 200 : 500);
   return ask.verbose ? answer : { status: answer.status, body: '' };
 }
 
 /** Handles etcd's `/version`. */
-export function etcdVersion(): Answer {
+export function handleGetEtcdVersion(): PdResponse {
   return {
     status: 200,
     contentType: 'application/json',
@@ -37,7 +37,10 @@ export function etcdVersion(): Answer {
 export const ETCD_HEALTHY = text(JSON.stringify({ health: 'true', reason: '' }));
 
 /** etcd's `/health` response when there is no Raft leader. */
-export const ETCD_NO_LEADER: Answer = plainError(503, JSON.stringify({ health: 'false', reason: 'RAFT NO LEADER' }));
+export const ETCD_NO_LEADER: PdResponse = plainError(
+  503,
+  JSON.stringify({ health: 'false', reason: 'RAFT NO LEADER' }),
+);
 
 /** etcd's `/livez` and `/readyz` response. */
 export const ETCD_OK = plainError(200, 'ok');

@@ -1,9 +1,9 @@
 import type { Peer, RegionReport } from '../model.js';
-import { type Answer, octets } from './answer.js';
+import { octetStreamResponse, type PdResponse } from './answer.js';
 
 /** Builds a region list in PD's format. */
-export function regionList(reports: readonly RegionReport[]): Answer {
-  return octets({ count: reports.length, regions: reports.map(regionInfo) });
+export function buildRegionListResponse(reports: readonly RegionReport[]): PdResponse {
+  return octetStreamResponse({ count: reports.length, regions: reports.map(buildRegionInfo) });
 }
 
 /** PD's response for an unknown region. */
@@ -22,21 +22,24 @@ export const UNKNOWN_REGION = {
 };
 
 /** Formats one region with the data that its leader last reported. */
-export function regionInfo(report: RegionReport): object {
+export function buildRegionInfo(report: RegionReport): object {
   const { region, downPeers, pendingPeers } = report;
   return {
     id: region.id,
     start_key: region.startKey,
     end_key: region.endKey,
     epoch: { conf_ver: region.epoch.confVer, version: region.epoch.version },
-    peers: region.peers.map(peerInfo),
-    leader: report.leader === null ? UNKNOWN_REGION.leader : peerInfo(report.leader),
+    peers: region.peers.map(buildPeerInfo),
+    leader: report.leader === null ? UNKNOWN_REGION.leader : buildPeerInfo(report.leader),
     ...(downPeers.length === 0
       ? {}
       : {
-          down_peers: downPeers.map(({ peer, downSeconds }) => ({ peer: peerInfo(peer), down_seconds: downSeconds })),
+          down_peers: downPeers.map(({ peer, downSeconds }) => ({
+            peer: buildPeerInfo(peer),
+            down_seconds: downSeconds,
+          })),
         }),
-    ...(pendingPeers.length === 0 ? {} : { pending_peers: pendingPeers.map(peerInfo) }),
+    ...(pendingPeers.length === 0 ? {} : { pending_peers: pendingPeers.map(buildPeerInfo) }),
     cpu_usage: 0,
     written_bytes: report.writtenBytes,
     read_bytes: report.readBytes,
@@ -49,7 +52,7 @@ export function regionInfo(report: RegionReport): object {
 
 const ROLE_NUMBERS = { Voter: 0, Learner: 1, IncomingVoter: 2, DemotingVoter: 3 } as const;
 
-function peerInfo({ id, storeId, role }: Peer): object {
+function buildPeerInfo({ id, storeId, role }: Peer): object {
   return {
     role_name: role,
     ...(role === 'Learner' ? { is_learner: true } : {}),

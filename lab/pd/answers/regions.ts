@@ -1,55 +1,55 @@
-import { keysOf, sizeOf, sum, totalsOf } from '../totals.js';
+import { computeStoreTotals, getApproximateKeys, getApproximateSize, sum } from '../totals.js';
 import type { PdView } from '../view.js';
-import { type Answer, json, octets, parseErrorText } from './answer.js';
+import { formatStrconvError, json, octetStreamResponse, type PdResponse } from './answer.js';
 import { EMPTY_REGION_MIB } from './region-checks.js';
-import { regionInfo, regionList, UNKNOWN_REGION } from './region-info.js';
+import { buildRegionInfo, buildRegionListResponse, UNKNOWN_REGION } from './region-info.js';
 
 /** Handles `GET /regions`. Returns all regions and ignores `limit`. */
-export function regions(view: PdView): Answer {
-  return regionList(view.regions.all());
+export function handleGetRegions(view: PdView): PdResponse {
+  return buildRegionListResponse(view.regions.all());
 }
 
 /** `GET /regions/count` */
-export function regionCount(view: PdView): Answer {
+export function handleGetRegionCount(view: PdView): PdResponse {
   return json({ count: view.regions.size, regions: null });
 }
 
 /** Handles `GET /region/id/{id}`. An unknown ID returns a region with ID 0 rather than an error. */
-export function region(view: PdView, id: string): Answer {
-  if (!/^\d+$/.test(id)) return json(parseErrorText('ParseUint', id), 400);
+export function handleGetRegion(view: PdView, id: string): PdResponse {
+  if (!/^\d+$/.test(id)) return json(formatStrconvError('ParseUint', id), 400);
   const report = view.regions.get(Number(id));
-  return octets(report === undefined ? UNKNOWN_REGION : regionInfo(report));
+  return octetStreamResponse(report === undefined ? UNKNOWN_REGION : buildRegionInfo(report));
 }
 
 /** Handles `GET /regions/store/{id}`. Returns an empty list for an unknown store. */
-export function regionsOnStore(view: PdView, id: string, query: URLSearchParams): Answer {
-  if (!/^\d+$/.test(id)) return json(parseErrorText('ParseUint', id), 400);
+export function handleGetStoreRegions(view: PdView, id: string, query: URLSearchParams): PdResponse {
+  if (!/^\d+$/.test(id)) return json(formatStrconvError('ParseUint', id), 400);
   const here = view.regions.onStore(Number(id));
   const leadersOnly = query.get('type') === 'leader';
-  return regionList(leadersOnly ? here.filter(({ leader }) => leader?.storeId === Number(id)) : here);
+  return buildRegionListResponse(leadersOnly ? here.filter(({ leader }) => leader?.storeId === Number(id)) : here);
 }
 
 /**
  * Handles `GET /stats/region[?count]`. With `count`, only the region count is filled in. Stores with a zero count are
  * omitted.
  */
-export function regionStats(view: PdView, query: URLSearchParams): Answer {
+export function handleGetRegionStats(view: PdView, query: URLSearchParams): PdResponse {
   const all = view.regions.all();
-  if (query.has('count')) return json(statsOf({ count: all.length }));
+  if (query.has('count')) return json(buildRegionStats({ count: all.length }));
   const ids = Object.keys(view.state.stores);
-  const perStore = (of: keyof ReturnType<typeof totalsOf>, present: 'leaderCount' | 'regionCount') =>
+  const perStore = (of: keyof ReturnType<typeof computeStoreTotals>, present: 'leaderCount' | 'regionCount') =>
     Object.fromEntries(
       ids.flatMap((id) => {
-        const totals = totalsOf(view.regions, Number(id));
+        const totals = computeStoreTotals(view.regions, Number(id));
         return totals[present] === 0 ? [] : [[id, totals[of]]];
       }),
     );
   return json(
-    statsOf({
+    buildRegionStats({
       count: all.length,
-      empty_count: all.filter((report) => sizeOf(report) <= EMPTY_REGION_MIB).length,
-      storage_size: sum(all, sizeOf),
-      storage_keys: sum(all, keysOf),
+      empty_count: all.filter((report) => getApproximateSize(report) <= EMPTY_REGION_MIB).length,
+      storage_size: sum(all, getApproximateSize),
+      storage_keys: sum(all, getApproximateKeys),
       store_leader_count: perStore('leaderCount', 'leaderCount'),
       store_peer_count: perStore('regionCount', 'regionCount'),
       store_leader_size: perStore('leaderSize', 'leaderCount'),
@@ -60,7 +60,7 @@ export function regionStats(view: PdView, query: URLSearchParams): Answer {
   );
 }
 
-function statsOf(known: Readonly<Record<string, unknown>>): object {
+function buildRegionStats(known: Readonly<Record<string, unknown>>): object {
   const unknown = {
     count: 0,
     empty_count: 0,

@@ -1,7 +1,7 @@
 import type { Peer, RegionReport } from '../model.js';
-import { maxReplicas, settingsOf } from '../settings.js';
+import { getMaxReplicas, getSectionSettings } from '../settings.js';
 import type { PdView } from '../view.js';
-import { type Answer, json, parseErrorText } from './answer.js';
+import { formatStrconvError, json, type PdResponse } from './answer.js';
 
 /** PD's default placement group and rule. The simulator accepts no others. */
 export const DEFAULT_RULE = { group: 'pd', id: 'default' } as const;
@@ -21,79 +21,82 @@ const KEYSPACE_RULE = {
 };
 
 /** `GET /config/rules` */
-export function rules(view: PdView): Answer {
-  return json([defaultRule(view)]);
+export function handleGetRules(view: PdView): PdResponse {
+  return json([buildDefaultRule(view)]);
 }
 
 /** Handles `GET /config/rules/group/{group}`. An unknown group returns `null` rather than an error. */
-export function rulesOfGroup(view: PdView, group: string): Answer {
-  return json(group === GROUP ? [defaultRule(view)] : null);
+export function handleGetGroupRules(view: PdView, group: string): PdResponse {
+  return json(group === GROUP ? [buildDefaultRule(view)] : null);
 }
 
 /** `GET /config/rule/{group}/{id}` */
-export function rule(view: PdView, { group, id }: { readonly group: string; readonly id: string }): Answer {
-  return group === GROUP && id === RULE ? json(defaultRule(view)) : RULE_NOT_FOUND;
+export function handleGetRule(
+  view: PdView,
+  { group, id }: { readonly group: string; readonly id: string },
+): PdResponse {
+  return group === GROUP && id === RULE ? json(buildDefaultRule(view)) : RULE_NOT_FOUND;
 }
 
 /** `GET /config/rule_groups` */
-export function ruleGroups(): Answer {
+export function handleGetRuleGroups(): PdResponse {
   return json([{ id: GROUP }]);
 }
 
 /** `GET /config/rule_group/{group}` */
-export function ruleGroup(group: string): Answer {
+export function handleGetRuleGroup(group: string): PdResponse {
   return group === GROUP ? json({ id: GROUP }) : RULE_NOT_FOUND;
 }
 
 /** Handles `GET /config/placement-rule`. Returns the groups with their rules. */
-export function placementGroups(view: PdView): Answer {
-  return json([bundle(view, GROUP)]);
+export function handleGetPlacementGroups(view: PdView): PdResponse {
+  return json([buildRuleBundle(view, GROUP)]);
 }
 
 /** Handles `GET /config/placement-rule/{group}`. An unknown group is returned as empty. */
-export function placementGroup(view: PdView, group: string): Answer {
-  return json(bundle(view, group));
+export function handleGetPlacementGroup(view: PdView, group: string): PdResponse {
+  return json(buildRuleBundle(view, group));
 }
 
 /** `GET /config/region-label/rules` */
-export function regionLabelRules(): Answer {
+export function handleGetRegionLabelRules(): PdResponse {
   return json([KEYSPACE_RULE]);
 }
 
 /** `GET /config/rules/region/{id}` */
-export function rulesOfRegion(view: PdView, id: string): Answer {
-  return withRegion(view, id, () => json([defaultRule(view)]));
+export function handleGetRegionRules(view: PdView, id: string): PdResponse {
+  return withRegion(view, id, () => json([buildDefaultRule(view)]));
 }
 
 /** Handles `GET /config/rules/region/{id}/detail`. Lists the peers that satisfy the rule and the orphan peers. */
-export function rulesOfRegionInDetail(view: PdView, id: string): Answer {
+export function handleGetRegionRuleDetail(view: PdView, id: string): PdResponse {
   return withRegion(view, id, ({ region }) => {
     const voters = region.peers.filter(({ role }) => role === 'Voter');
-    const fit = voters.slice(0, maxReplicas(view.state));
+    const fit = voters.slice(0, getMaxReplicas(view.state));
     const orphans = region.peers.filter((peer) => !fit.includes(peer));
     return json({
       'rule-fits': [
         {
-          rule: defaultRule(view),
-          peers: fit.map(peerOf),
+          rule: buildDefaultRule(view),
+          peers: fit.map(buildPeerInfo),
           'peers-different-role': null,
           'isolation-score': 0,
           'witness-score': 0,
         },
       ],
-      'orphan-peers': orphans.length === 0 ? null : orphans.map(peerOf),
+      'orphan-peers': orphans.length === 0 ? null : orphans.map(buildPeerInfo),
     });
   });
 }
 
-function withRegion(view: PdView, id: string, answer: (report: RegionReport) => Answer): Answer {
-  if (!/^\d+$/.test(id)) return json(parseErrorText('ParseUint', id), 400);
+function withRegion(view: PdView, id: string, answer: (report: RegionReport) => PdResponse): PdResponse {
+  if (!/^\d+$/.test(id)) return json(formatStrconvError('ParseUint', id), 400);
   const report = view.regions.get(Number(id));
   return report === undefined ? json(`[PD:region:ErrRegionNotFound]region ${id} not found`, 404) : answer(report);
 }
 
-function defaultRule(view: PdView): object {
-  const labels = String(settingsOf(view, 'replication')['location-labels']);
+function buildDefaultRule(view: PdView): object {
+  const labels = String(getSectionSettings(view, 'replication')['location-labels']);
   const { ruleVersion } = view.state;
   return {
     group_id: GROUP,
@@ -102,17 +105,17 @@ function defaultRule(view: PdView): object {
     end_key: '',
     role: 'voter',
     is_witness: false,
-    count: maxReplicas(view.state),
+    count: getMaxReplicas(view.state),
     ...(labels === '' ? {} : { location_labels: labels.split(',') }),
     ...(ruleVersion === 0 ? {} : { version: ruleVersion }),
   };
 }
 
-function bundle(view: PdView, group: string): object {
-  const rules = group === GROUP ? [defaultRule(view)] : null;
+function buildRuleBundle(view: PdView, group: string): object {
+  const rules = group === GROUP ? [buildDefaultRule(view)] : null;
   return { group_id: group, group_index: 0, group_override: false, rules };
 }
 
-function peerOf({ id, storeId, role }: Peer): object {
+function buildPeerInfo({ id, storeId, role }: Peer): object {
   return { id, store_id: storeId, ...(role === 'Learner' ? { role: 1 } : {}) };
 }

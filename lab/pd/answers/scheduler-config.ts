@@ -1,13 +1,13 @@
 import { BALANCE_BATCH, EVICT_BATCH } from '../schedule/running.js';
-import { scheduleTimes } from '../schedule/times.js';
-import { runningEntry, type SchedulerEntry } from '../scheduler-entries.js';
+import { getScheduleTimings } from '../schedule/times.js';
+import { findEnabledEntry, type SchedulerEntry } from '../scheduler-entries.js';
 import type { PdView } from '../view.js';
-import { type Answer, json, NOT_FOUND } from './answer.js';
+import { json, NOT_FOUND, type PdResponse } from './answer.js';
 
-const EVERYWHERE = [{ 'end-key': '', 'start-key': '' }];
+const FULL_KEY_RANGE = [{ 'end-key': '', 'start-key': '' }];
 
 /** PD's defaults for the hot region scheduler (`hot_region_config.go` in PD). */
-const HOT_REGION = {
+const HOT_REGION_DEFAULTS = {
   'min-hot-byte-rate': 100,
   'min-hot-key-rate': 10,
   'min-hot-query-rate': 10,
@@ -33,18 +33,21 @@ const HOT_REGION = {
 };
 
 /** Builds the configuration response for each scheduler type. Types not listed have no configuration route. */
-const LISTS: Readonly<Record<string, (entry: SchedulerEntry, view: PdView) => object>> = {
-  'balance-leader-scheduler': ({ batch = BALANCE_BATCH }) => ({ ranges: EVERYWHERE, batch }),
-  'balance-hot-region-scheduler': () => HOT_REGION,
-  'evict-slow-store-scheduler': evictSlowStore,
-  'evict-leader-scheduler': ({ storeIds, batch = EVICT_BATCH }) => ({ 'store-id-ranges': ranges(storeIds), batch }),
-  'grant-leader-scheduler': ({ storeIds }) => ({ 'store-id-ranges': ranges(storeIds) }),
+const CONFIG_BUILDERS: Readonly<Record<string, (entry: SchedulerEntry, view: PdView) => object>> = {
+  'balance-leader-scheduler': ({ batch = BALANCE_BATCH }) => ({ ranges: FULL_KEY_RANGE, batch }),
+  'balance-hot-region-scheduler': () => HOT_REGION_DEFAULTS,
+  'evict-slow-store-scheduler': buildEvictSlowStoreConfig,
+  'evict-leader-scheduler': ({ storeIds, batch = EVICT_BATCH }) => ({
+    'store-id-ranges': buildStoreRanges(storeIds),
+    batch,
+  }),
+  'grant-leader-scheduler': ({ storeIds }) => ({ 'store-id-ranges': buildStoreRanges(storeIds) }),
 };
 
 /** Handles `GET /scheduler-config/{name}/list`. Returns 404 if the scheduler is not running. */
-export function schedulerConfig(view: PdView, name: string): Answer {
-  const entry = runningEntry(view.state.schedulers, name);
-  const list = LISTS[name];
+export function handleGetSchedulerConfig(view: PdView, name: string): PdResponse {
+  const entry = findEnabledEntry(view.state.schedulers, name);
+  const list = CONFIG_BUILDERS[name];
   return entry === undefined || list === undefined ? NOT_FOUND : json(list(entry, view));
 }
 
@@ -52,10 +55,13 @@ export function schedulerConfig(view: PdView, name: string): Answer {
  * Returns the evict-slow-store configuration, including the evicted store. Slow links never cause an eviction, because
  * PD's `enable-network-slow-store` is false.
  */
-function evictSlowStore({ storeIds = [], recoverySeconds, batch = EVICT_BATCH }: SchedulerEntry, view: PdView): object {
+function buildEvictSlowStoreConfig(
+  { storeIds = [], recoverySeconds, batch = EVICT_BATCH }: SchedulerEntry,
+  view: PdView,
+): object {
   return {
     disabled: false,
-    'recovery-duration': recoverySeconds ?? scheduleTimes(view.times).recoveryMs / 1_000,
+    'recovery-duration': recoverySeconds ?? getScheduleTimings(view.times).recoveryMs / 1_000,
     'evict-stores': storeIds,
     'enable-network-slow-store': false,
     'paused-network-slow-stores': [],
@@ -64,6 +70,6 @@ function evictSlowStore({ storeIds = [], recoverySeconds, batch = EVICT_BATCH }:
   };
 }
 
-function ranges(storeIds: readonly number[] = []): object {
-  return Object.fromEntries(storeIds.map((id) => [id, EVERYWHERE]));
+function buildStoreRanges(storeIds: readonly number[] = []): object {
+  return Object.fromEntries(storeIds.map((id) => [id, FULL_KEY_RANGE]));
 }

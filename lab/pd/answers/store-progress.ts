@@ -1,9 +1,9 @@
 import type { NodeState } from '../model.js';
 import type { PdView } from '../view.js';
-import { type Answer, json, parseErrorText } from './answer.js';
+import { formatStrconvError, json, type PdResponse } from './answer.js';
 
 /** Go's `math.MaxFloat64`, which PD uses for an unknown remaining time. */
-const FOREVER = Number.MAX_VALUE;
+const UNKNOWN_REMAINING_SECONDS = Number.MAX_VALUE;
 
 /**
  * Actions that report progress. `preparing` is left out, because on a small cluster a store starts serving in PD's next
@@ -15,25 +15,25 @@ const ACTIONS: Readonly<Record<string, NodeState>> = { removing: 'Removing' };
  * Handles `GET /stores/progress?id=` and `?action=removing|preparing`. The drain rate is not measured, so a removal
  * shows no progress until it completes.
  */
-export function storeProgress(view: PdView, query: URLSearchParams): Answer {
+export function handleGetStoreProgress(view: PdView, query: URLSearchParams): PdResponse {
   const [id, action] = [query.get('id') ?? '', query.get('action') ?? ''];
-  if (id !== '') return progressOf(view, id);
+  if (id !== '') return buildStoreProgress(view, id);
   if (action === '') return json('need query parameters', 400);
   const state = ACTIONS[action];
   const here = Object.values(view.state.stores).filter(({ nodeState }) => nodeState === state);
   if (here.length === 0)
     return json(`[PD:progress:ErrProgressNotFound]no progress found for the action: ${action}`, 404);
-  return json({ action, ...STANDING });
+  return json({ action, ...NO_PROGRESS });
 }
 
-const STANDING = { progress: 0, current_speed: 0, left_seconds: FOREVER };
+const NO_PROGRESS = { progress: 0, current_speed: 0, left_seconds: UNKNOWN_REMAINING_SECONDS };
 
-function progressOf(view: PdView, id: string): Answer {
-  if (!/^\d+$/.test(id)) return json(parseErrorText('ParseUint', id), 400);
+function buildStoreProgress(view: PdView, id: string): PdResponse {
+  if (!/^\d+$/.test(id)) return json(formatStrconvError('ParseUint', id), 400);
   const store = view.state.stores[Number(id)];
   const action = Object.entries(ACTIONS).find(([, state]) => store?.nodeState === state)?.[0];
   if (action === undefined) {
     return json(`[PD:progress:ErrProgressNotFound]no progress found for the given store ID: ${id}`, 404);
   }
-  return json({ action, store_id: Number(id), ...STANDING });
+  return json({ action, store_id: Number(id), ...NO_PROGRESS });
 }

@@ -1,12 +1,12 @@
-import { json, parseErrorText, plainError } from '../answers/answer.js';
-import type { Ask, Outcome } from '../route.js';
+import { formatStrconvError, json, plainError } from '../answers/answer.js';
+import type { RouteOutcome, RouteRequest } from '../route.js';
 import { LOG_LEVELS } from '../setting-rules.js';
-import { silenceOf } from '../settings.js';
-import { stateName } from '../stores.js';
+import { getHeartbeatTimeouts } from '../settings.js';
+import { getStoreStateName } from '../stores.js';
 import type { PdView } from '../view.js';
-import { readJson, readObject } from './body.js';
+import { parseJsonBody, parseObjectBody } from './body.js';
 
-const RECOVERY = '[PD:unsaferecovery:ErrUnsafeRecoveryInvalidInput]invalid input';
+const RECOVERY_ERROR_PREFIX = '[PD:unsaferecovery:ErrUnsafeRecoveryInvalidInput]invalid input';
 /** Unsafe recovery rewrites the stores' Raft groups, which the lab's stores do not support. */
 const CANNOT_RECOVER = json('this stand-in of PD cannot recover regions by force', 501);
 
@@ -17,8 +17,8 @@ export const NO_METRIC_STORAGE = plainError(500, "metric storage doesn't set");
  * Handles `POST /admin/log`, which takes a JSON string with the receiving member's log level. The level is only
  * validated, because lab logs have a single level.
  */
-export function setLogLevel({ body }: Ask): Outcome {
-  const read = readJson(body);
+export function setLogLevel({ body }: RouteRequest): RouteOutcome {
+  const read = parseJsonBody(body);
   if (!read.ok) return read.answer;
   if (LOG_LEVELS.includes(String(read.value))) return json('The log level is updated.');
   return json(`log level ${read.value} is illegal`, 400);
@@ -28,20 +28,23 @@ export function setLogLevel({ body }: Ask): Outcome {
  * Handles `POST /admin/unsafe/remove-failed-stores`. Reproduces PD's validation errors. A request that PD would accept
  * gets a 501.
  */
-export function removeFailedStores(view: PdView, { body }: Ask): Outcome {
-  const read = readObject(body);
+export function removeFailedStores(view: PdView, { body }: RouteRequest): RouteOutcome {
+  const read = parseObjectBody(body);
   if (!read.ok) return read.answer;
   const stores = Array.isArray(read.value.stores) ? read.value.stores.map(Number) : [];
-  if (stores.length === 0 && read.value['auto-detect'] !== true) return json(`${RECOVERY} no store specified`, 500);
+  if (stores.length === 0 && read.value['auto-detect'] !== true)
+    return json(`${RECOVERY_ERROR_PREFIX} no store specified`, 500);
   const unknown = stores.find((id) => view.state.stores[id] === undefined);
-  if (unknown !== undefined) return json(`${RECOVERY} store ${unknown} doesn't exist`, 500);
+  if (unknown !== undefined) return json(`${RECOVERY_ERROR_PREFIX} store ${unknown} doesn't exist`, 500);
   const alive = stores.find((id) => isConnected(view, id));
-  return alive === undefined ? CANNOT_RECOVER : json(`${RECOVERY} store ${alive} is up and connected`, 500);
+  return alive === undefined
+    ? CANNOT_RECOVER
+    : json(`${RECOVERY_ERROR_PREFIX} store ${alive} is up and connected`, 500);
 }
 
 /** Handles `POST /admin/reset-ts`. Moving backwards is rejected, as in PD. Moving forwards is not supported. */
-export function resetTimestamp(view: PdView, { body }: Ask): Outcome {
-  const read = readObject(body);
+export function resetTimestamp(view: PdView, { body }: RouteRequest): RouteOutcome {
+  const read = parseObjectBody(body);
   if (!read.ok) return read.answer;
   const { tso } = read.value;
   if (typeof tso !== 'string') return json('invalid tso value', 400);
@@ -55,8 +58,8 @@ export function resetTimestamp(view: PdView, { body }: Ask): Outcome {
  * Handles `DELETE /admin/cache/region/{id}`. Drops the region until its leader's next heartbeat. An unknown region is
  * not an error.
  */
-export function forgetRegion(id: string): Outcome {
-  if (!/^\d+$/.test(id)) return json(parseErrorText('ParseUint', id), 400);
+export function dropCachedRegion(id: string): RouteOutcome {
+  if (!/^\d+$/.test(id)) return json(formatStrconvError('ParseUint', id), 400);
   return {
     commands: [],
     forgottenRegions: [Number(id)],
@@ -65,7 +68,7 @@ export function forgetRegion(id: string): Outcome {
 }
 
 /** Handles `DELETE /gc/safepoint/{service}`. No service has a safe point, and PD reports success regardless. */
-export function removeSafePoint(): Outcome {
+export function removeSafePoint(): RouteOutcome {
   return json('Delete service GC safepoint successfully.');
 }
 
@@ -75,5 +78,7 @@ const LOGICAL_BITS = 18n;
 function isConnected(view: PdView, id: number): boolean {
   const store = view.state.stores[id];
   if (store === undefined) return false;
-  return stateName(store, silenceOf(view), view.nowNs - view.heartbeats.lastHeartbeatNs(store)) === 'Up';
+  return (
+    getStoreStateName(store, getHeartbeatTimeouts(view), view.nowNs - view.heartbeats.lastHeartbeatNs(store)) === 'Up'
+  );
 }

@@ -1,20 +1,20 @@
-import { type Answer, json } from '../answers/answer.js';
+import { json, type PdResponse } from '../answers/answer.js';
 import type { RegionReport } from '../model.js';
 import type { PdView } from '../view.js';
 import type { JsonObject } from './body.js';
 
 /** Returns the region named by a request body's `region_id`. */
-export function regionOf(view: PdView, { region_id: id }: JsonObject): RegionReport | undefined {
+export function findRequestedRegion(view: PdView, { region_id: id }: JsonObject): RegionReport | undefined {
   return view.regions.get(Number(id));
 }
 
 /** Returns PD's error for a missing or unknown `region_id`, or `null` if it is valid. */
-export function regionFault(view: PdView, asked: JsonObject): Answer | null {
+export function validateRegionId(view: PdView, asked: JsonObject): PdResponse | null {
   if (typeof asked.region_id !== 'number') return json('missing region id', 400);
-  return regionOf(view, asked) === undefined ? regionNotFound(asked.region_id) : null;
+  return findRequestedRegion(view, asked) === undefined ? regionNotFound(asked.region_id) : null;
 }
 
 /** Builds PD's error for an unknown region. */
-export function regionNotFound(id: number): Answer {
+export function regionNotFound(id: number): PdResponse {
   return json(`[PD:region:ErrRegionNotFound]region ${id} not found`, 500);
 }

@@ -1,18 +1,18 @@
-import { inputError, json, parseErrorText } from '../answers/answer.js';
-import { offsetAfter } from '../go-json.js';
-import type { Ask, Change, Outcome } from '../route.js';
-import { takeSetting } from '../setting-kinds.js';
-import { sectionFault } from '../setting-rules.js';
-import type { LentSetting, SettingValue } from '../setting-value.js';
-import { lentSetting, SECTIONS, type SectionName, settingsOf } from '../settings.js';
+import { formatStrconvError, inputError, json } from '../answers/answer.js';
+import { findOffsetAfterValue } from '../go-json.js';
+import type { RouteChange, RouteOutcome, RouteRequest } from '../route.js';
+import { parseSetting } from '../setting-kinds.js';
+import { validateSection } from '../setting-rules.js';
+import type { SettingValue, TtlSetting } from '../setting-value.js';
+import { getSectionSettings, getTtlSetting, SECTIONS, type SectionName } from '../settings.js';
 import { parseVersion } from '../versions.js';
 import type { PdView } from '../view.js';
-import { readObject } from './body.js';
+import { parseObjectBody } from './body.js';
 
 const UPDATED = json('The config is updated.');
 
 /** Settings that can be set with a TTL (`supportedTTLConfigs` in PD). */
-const LENDABLE = [
+const TTL_SETTINGS = [
   'max-snapshot-count',
   'enable-location-replacement',
   'max-merge-region-size',
@@ -27,7 +27,7 @@ const LENDABLE = [
 ].map((name) => `schedule.${name}`);
 
 /** A requested setting, or the reason why PD rejects it. */
-type Item =
+type ParsedSetting =
   | { readonly ok: true; readonly name: string; readonly value: SettingValue }
   | { readonly ok: false; readonly fault: string };
 
@@ -35,42 +35,45 @@ type Item =
  * Handles `POST /config[?ttlSecond=]`. Settings are applied in order, so those before an invalid one persist. With
  * `ttlSecond`, they apply for that long and are not shown in the configuration. A TTL of 0 removes them.
  */
-export function setConfig(view: PdView, { body, query }: Ask): Outcome {
-  const read = readObject(body);
-  if (!read.ok) return plainFault(read.answer.body);
+export function setConfig(view: PdView, { body, query }: RouteRequest): RouteOutcome {
+  const read = parseObjectBody(body);
+  if (!read.ok) return unwrapErrorResponse(read.answer.body);
   const ttl = query.get('ttlSecond');
-  return ttl === null ? setAll(view, read.value) : lend(view, read.value, ttl);
+  return ttl === null ? applySettings(view, read.value) : setTtlSettings(view, read.value, ttl);
 }
 
 /**
  * Handles `POST /config/schedule` and `/config/replicate`, which update part of a section. Unknown keys are ignored.
  */
-export function setSection(view: PdView, section: 'schedule' | 'replication', { body }: Ask): Outcome {
-  const read = readObject(body, section === 'schedule' ? 'config.ScheduleConfig' : 'config.ReplicationConfig');
+export function setSection(view: PdView, section: 'schedule' | 'replication', { body }: RouteRequest): RouteOutcome {
+  const read = parseObjectBody(body, section === 'schedule' ? 'config.ScheduleConfig' : 'config.ReplicationConfig');
   if (!read.ok) return read.answer;
   const settings: Record<string, SettingValue> = {};
   for (const [name, value] of Object.entries(read.value)) {
     const known = SECTIONS[section][name];
     if (known === undefined) continue;
-    const taken = takeSetting({ section, name, known, value });
-    if (!taken.ok) return inputError(taken.fault, goErrorData({ fault: taken.fault, name, body }));
+    const taken = parseSetting({ section, name, known, value });
+    if (!taken.ok) return inputError(taken.fault, buildGoErrorData({ fault: taken.fault, name, body }));
     settings[name] = taken.value;
   }
-  const fault = sectionFault(section, { ...settingsOf(view, section), ...settings });
-  return fault === null ? set(prefixed(section, settings)) : json(fault, 400);
+  const fault = validateSection(section, { ...getSectionSettings(view, section), ...settings });
+  return fault === null ? buildSettingsChange(addSectionPrefix(section, settings)) : json(fault, 400);
 }
 
-function setAll(view: PdView, asked: Readonly<Record<string, unknown>>): Outcome {
+function applySettings(view: PdView, asked: Readonly<Record<string, unknown>>): RouteOutcome {
   const settings: Record<string, SettingValue> = {};
   for (const [key, value] of Object.entries(asked)) {
-    const item = key === 'cluster-version' ? versionItem(value) : itemOf(view, { key, value, before: settings });
-    if (!item.ok) return { ...set(settings), answer: json(item.fault, 400) };
+    const item =
+      key === 'cluster-version'
+        ? parseVersionSetting(value)
+        : parseSettingRequest(view, { key, value, before: settings });
+    if (!item.ok) return { ...buildSettingsChange(settings), answer: json(item.fault, 400) };
     settings[item.name] = item.value;
   }
-  return set(settings);
+  return buildSettingsChange(settings);
 }
 
-function set(settings: Readonly<Record<string, SettingValue>>): Change {
+function buildSettingsChange(settings: Readonly<Record<string, SettingValue>>): RouteChange {
   const { 'cluster-version': version, ...others } = settings;
   return {
     commands: [
@@ -82,27 +85,27 @@ function set(settings: Readonly<Record<string, SettingValue>>): Change {
   };
 }
 
-interface Asked {
+interface SettingRequest {
   readonly key: string;
   readonly value: unknown;
   /** Settings applied earlier in the same request. */
   readonly before: Readonly<Record<string, SettingValue>>;
 }
 
-function itemOf(view: PdView, { key, value, before }: Asked): Item {
-  const place = placeOf(key);
+function parseSettingRequest(view: PdView, { key, value, before }: SettingRequest): ParsedSetting {
+  const place = resolveSettingKey(key);
   if ('fault' in place) return { ok: false, fault: place.fault };
   const { section, name, known } = place;
   const full = `${section}.${name}`;
-  if (lentSetting(view, full) !== null) return { ok: false, fault: `need to clean up TTL first for ${full}` };
-  const taken = takeSetting({ section, name, known, value });
+  if (getTtlSetting(view, full) !== null) return { ok: false, fault: `need to clean up TTL first for ${full}` };
+  const taken = parseSetting({ section, name, known, value });
   if (!taken.ok) return taken;
-  const here = { ...settingsOf(view, section), ...ofSection(section, before), [name]: taken.value };
-  const fault = sectionFault(section, here);
+  const here = { ...getSectionSettings(view, section), ...pickSectionSettings(section, before), [name]: taken.value };
+  const fault = validateSection(section, here);
   return fault === null ? { ok: true, name: full, value: taken.value } : { ok: false, fault };
 }
 
-function versionItem(value: unknown): Item {
+function parseVersionSetting(value: unknown): ParsedSetting {
   const text = String(value);
   if (parseVersion(text) !== null && text !== '') return { ok: true, name: 'cluster-version', value: text };
   return {
@@ -111,12 +114,12 @@ function versionItem(value: unknown): Item {
   };
 }
 
-type Place =
+type SettingLocation =
   | { readonly section: SectionName; readonly name: string; readonly known: SettingValue }
   | { readonly fault: string };
 
 /** Resolves a key to its section. PD searches every section for a name without a prefix. */
-function placeOf(key: string): Place {
+function resolveSettingKey(key: string): SettingLocation {
   const dot = key.indexOf('.');
   const [prefix, name] = dot === -1 ? [null, key] : [key.slice(0, dot), key.slice(dot + 1)];
   const sections = (Object.keys(SECTIONS) as SectionName[]).filter((section) => prefix === null || section === prefix);
@@ -128,41 +131,47 @@ function placeOf(key: string): Place {
   return { fault: `config item ${name} not found` };
 }
 
-function lend(view: PdView, asked: Readonly<Record<string, unknown>>, ttl: string): Outcome {
-  if (!/^[-+]?\d+$/.test(ttl)) return json(parseErrorText('Atoi', ttl), 400);
-  const unknown = Object.keys(asked).find((name) => !LENDABLE.includes(name));
+function setTtlSettings(view: PdView, asked: Readonly<Record<string, unknown>>, ttl: string): RouteOutcome {
+  if (!/^[-+]?\d+$/.test(ttl)) return json(formatStrconvError('Atoi', ttl), 400);
+  const unknown = Object.keys(asked).find((name) => !TTL_SETTINGS.includes(name));
   if (unknown !== undefined) return json(`unsupported ttl config ${unknown}`, 400);
   const names = Object.keys(asked);
   if (Number(ttl) <= 0) return { commands: [{ kind: 'take-back', names }], answer: json('The ttl config is deleted.') };
   const untilNs = (view.nowNs + BigInt(ttl) * 1_000_000_000n).toString();
   const settings = Object.fromEntries(
-    names.map((name): [string, LentSetting] => [name, { value: lendable(asked[name]), untilNs }]),
+    names.map((name): [string, TtlSetting] => [name, { value: toTtlValue(asked[name]), untilNs }]),
   );
   return { commands: [{ kind: 'lend', settings }], answer: json('The ttl config is updated.'), lostStatus: 400 };
 }
 
 /** PD stores a TTL value as text and checks its type only when it is used. */
-function lendable(value: unknown): SettingValue {
+function toTtlValue(value: unknown): SettingValue {
   return typeof value === 'number' ? value : String(value);
 }
 
-function prefixed(section: string, settings: Readonly<Record<string, SettingValue>>): Record<string, SettingValue> {
+function addSectionPrefix(
+  section: string,
+  settings: Readonly<Record<string, SettingValue>>,
+): Record<string, SettingValue> {
   return Object.fromEntries(Object.entries(settings).map(([name, value]) => [`${section}.${name}`, value]));
 }
 
-function ofSection(section: string, settings: Readonly<Record<string, SettingValue>>): Record<string, SettingValue> {
+function pickSectionSettings(
+  section: string,
+  settings: Readonly<Record<string, SettingValue>>,
+): Record<string, SettingValue> {
   const mine = Object.entries(settings).filter(([name]) => name.startsWith(`${section}.`));
   return Object.fromEntries(mine.map(([name, value]) => [name.slice(section.length + 1), value]));
 }
 
 /** On `/config`, PD returns the bare error message that other routes wrap in an object. */
-function plainFault(body: string): Outcome {
+function unwrapErrorResponse(body: string): RouteOutcome {
   return json((JSON.parse(body) as { readonly msg: string }).msg, 400);
 }
 
 /** Returns the JSON fields of Go's error, for errors that have them. */
-function goErrorData({ fault, name, body }: { fault: string; name: string; body: string }): object {
+function buildGoErrorData({ fault, name, body }: { fault: string; name: string; body: string }): object {
   const typed = /^json: cannot unmarshal (.+) into Go struct field (\w+)\.\S+ of type/.exec(fault);
   if (typed === null) return {};
-  return { Value: typed[1], Type: {}, Offset: offsetAfter(body, name), Struct: typed[2], Field: name };
+  return { Value: typed[1], Type: {}, Offset: findOffsetAfterValue(body, name), Struct: typed[2], Field: name };
 }

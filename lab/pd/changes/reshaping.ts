@@ -1,8 +1,8 @@
-import { type Answer, json } from '../answers/answer.js';
+import { json, type PdResponse } from '../answers/answer.js';
 import type { RegionReport } from '../model.js';
-import { maxReplicas } from '../settings.js';
+import { getMaxReplicas } from '../settings.js';
 import type { PdView } from '../view.js';
-import { regionFault, regionOf } from './asked-region.js';
+import { findRequestedRegion, validateRegionId } from './asked-region.js';
 import type { JsonObject } from './body.js';
 
 /*
@@ -11,59 +11,62 @@ import type { JsonObject } from './body.js';
  * would only time out.
  */
 
-export const CANNOT_RUN = json('this stand-in of PD does not split, merge or scatter regions', 501);
+export const NOT_IMPLEMENTED = json('this stand-in of PD does not split, merge or scatter regions', 501);
 
 const NOT_ADJACENT = json('[PD:region:ErrRegionNotAdjacent]two regions are not adjacent', 500);
 const POLICIES: readonly string[] = ['SCAN', 'APPROXIMATE', 'USEKEY'];
 
 /** Validates a `split-region` request. Checks the field types, then the region, then the field values. */
-export function readSplit(view: PdView, asked: JsonObject): Answer {
+export function validateSplit(view: PdView, asked: JsonObject): PdResponse {
   const { region_id: id, policy, keys = [] } = asked;
   if (typeof id !== 'number') return json('missing region id', 400);
   if (typeof policy !== 'string') return json('missing split policy', 400);
-  if (!isTexts(keys)) return json('bad format keys', 400);
-  return regionFault(view, asked) ?? policyFault(policy, keys) ?? CANNOT_RUN;
+  if (!isStringArray(keys)) return json('bad format keys', 400);
+  return validateRegionId(view, asked) ?? validateSplitPolicy(policy, keys) ?? NOT_IMPLEMENTED;
 }
 
 /** Validates a `merge-region` request. Both regions must be healthy and adjacent. */
-export function readMerge(view: PdView, { source_region_id: from, target_region_id: into }: JsonObject): Answer {
+export function validateMerge(
+  view: PdView,
+  { source_region_id: from, target_region_id: into }: JsonObject,
+): PdResponse {
   if (typeof from !== 'number') return json('missing region id', 400);
   if (typeof into !== 'number') return json('invalid target region id to merge to', 400);
   const asked = [{ region_id: from }, { region_id: into }];
-  const unknown = asked.map((each) => regionFault(view, each)).find((fault) => fault !== null);
+  const unknown = asked.map((each) => validateRegionId(view, each)).find((fault) => fault !== null);
   if (unknown !== undefined) return unknown;
-  const reports = asked.map((each) => regionOf(view, each)).filter((report) => report !== undefined);
-  const ill = reports.find((report) => !isWhole(view, report));
+  const reports = asked.map((each) => findRequestedRegion(view, each)).filter((report) => report !== undefined);
+  const ill = reports.find((report) => !isFullyReplicated(view, report));
   if (ill !== undefined) return json(`[PD:region:ErrRegionAbnormalPeer]region ${ill.region.id} has abnormal peer`, 500);
-  return areNeighbours(reports) ? CANNOT_RUN : NOT_ADJACENT;
+  return areAdjacent(reports) ? NOT_IMPLEMENTED : NOT_ADJACENT;
 }
 
 /** Validates a `scatter-region` request. */
-export function readScatter(view: PdView, asked: JsonObject): Answer {
-  return regionFault(view, asked) ?? CANNOT_RUN;
+export function validateScatter(view: PdView, asked: JsonObject): PdResponse {
+  return validateRegionId(view, asked) ?? NOT_IMPLEMENTED;
 }
 
 /** Validates a `scatter-regions` request. The regions are not looked up, because PD reports on each one separately. */
-export function readScatterAll({ region_ids: ids }: JsonObject): Answer {
+export function validateScatterBatch({ region_ids: ids }: JsonObject): PdResponse {
   const areIds = Array.isArray(ids) && ids.every((id) => typeof id === 'number');
-  return areIds ? CANNOT_RUN : json('region_ids is invalid', 400);
+  return areIds ? NOT_IMPLEMENTED : json('region_ids is invalid', 400);
 }
 
-function policyFault(policy: string, keys: readonly string[]): Answer | null {
+function validateSplitPolicy(policy: string, keys: readonly string[]): PdResponse | null {
   const known = policy.toUpperCase();
   if (!POLICIES.includes(known)) return json(`check policy ${policy} is not supported`, 500);
   const bad = known === 'USEKEY' ? keys.find((key) => !/^([0-9a-f]{2})*$/i.test(key)) : undefined;
   return bad === undefined ? null : json(`split key ${bad} is not in hex format`, 500);
 }
 
-function isTexts(value: unknown): value is readonly string[] {
+function isStringArray(value: unknown): value is readonly string[] {
   return Array.isArray(value) && value.every((each) => typeof each === 'string');
 }
 
 /** Checks that a region has exactly the required voters, with none down or pending. */
-function isWhole({ state }: PdView, { region, downPeers, pendingPeers }: RegionReport): boolean {
+function isFullyReplicated({ state }: PdView, { region, downPeers, pendingPeers }: RegionReport): boolean {
   const voters = region.peers.filter(({ role }) => role === 'Voter');
-  const complete = voters.length === maxReplicas(state) && region.peers.length === voters.length;
+  const complete = voters.length === getMaxReplicas(state) && region.peers.length === voters.length;
   return complete && downPeers.length === 0 && pendingPeers.length === 0;
 }
 
@@ -71,7 +74,7 @@ function isWhole({ state }: PdView, { region, downPeers, pendingPeers }: RegionR
  * Checks whether two regions are adjacent. The last region ends and the first begins with the empty key, but that does
  * not make them adjacent.
  */
-function areNeighbours(reports: readonly RegionReport[]): boolean {
+function areAdjacent(reports: readonly RegionReport[]): boolean {
   const [a, b] = reports.map(({ region }) => region);
   if (a === undefined || b === undefined) return false;
   return (a.startKey !== '' && a.startKey === b.endKey) || (a.endKey !== '' && a.endKey === b.startKey);

@@ -1,28 +1,28 @@
-import { type Answer, json } from '../answers/answer.js';
+import { json, type PdResponse } from '../answers/answer.js';
 import { DEFAULT_RULE } from '../answers/rules.js';
 import type { StoreMeta } from '../model.js';
-import type { Ask, Outcome } from '../route.js';
+import type { RouteOutcome, RouteRequest } from '../route.js';
 import type { PdView } from '../view.js';
-import { type JsonObject, readObject } from './body.js';
+import { type JsonObject, parseObjectBody } from './body.js';
 
 const ROLES = ['voter', 'leader', 'follower', 'learner'];
 
 /** The simulator supports only the default rule. A real PD would accept a new or modified rule. */
-const CANNOT_WRITE = json('this stand-in of PD keeps the default placement rule only', 501);
+const NOT_IMPLEMENTED = json('this stand-in of PD keeps the default placement rule only', 501);
 
 /** Handles `POST /config/rule`. Reproduces PD's validation errors. A valid rule gets a 501. */
-export function setRule(view: PdView, { body }: Ask): Outcome {
-  const read = readObject(body);
+export function setRule(view: PdView, { body }: RouteRequest): RouteOutcome {
+  const read = parseObjectBody(body);
   if (!read.ok) return read.answer;
-  const fault = ruleFault(view, read.value);
-  return fault === null ? CANNOT_WRITE : json(`[PD:placement:ErrRuleContent]invalid rule content, ${fault}`, 400);
+  const fault = validateRule(view, read.value);
+  return fault === null ? NOT_IMPLEMENTED : json(`[PD:placement:ErrRuleContent]invalid rule content, ${fault}`, 400);
 }
 
 /**
  * Handles `DELETE /config/rule/{group}/{id}`. Deleting a nonexistent rule succeeds, but the last rule cannot be
  * deleted.
  */
-export function removeRule({ group, id }: { readonly group: string; readonly id: string }): Answer {
+export function removeRule({ group, id }: { readonly group: string; readonly id: string }): PdResponse {
   if (group === DEFAULT_RULE.group && id === DEFAULT_RULE.id) {
     return json('[PD:placement:ErrBuildRuleList]build rule list failed, no rule left', 500);
   }
@@ -30,14 +30,15 @@ export function removeRule({ group, id }: { readonly group: string; readonly id:
 }
 
 /** Validates a rule as PD's `RuleManager.AdjustRule` does. */
-function ruleFault(view: PdView, rule: JsonObject): string | null {
+function validateRule(view: PdView, rule: JsonObject): string | null {
   const { group_id: group, id, role, count } = rule;
   if (group === undefined || group === '') return 'group ID should not be empty';
   if (id === undefined || id === '') return 'ID should not be empty';
   if (typeof role !== 'string' || !ROLES.includes(role)) return `invalid role ${role}`;
   if (typeof count !== 'number' || count <= 0) return `invalid count ${count}`;
   const stores = Object.values(view.state.stores);
-  if (stores.some((store) => constraintsOf(rule).every((constraint) => matches(store, constraint)))) return null;
+  if (stores.some((store) => getLabelConstraints(rule).every((constraint) => matchesConstraint(store, constraint))))
+    return null;
   return `rule '${id}' from rule group '${group}' can not match any store`;
 }
 
@@ -47,11 +48,11 @@ interface Constraint {
   readonly values?: readonly string[];
 }
 
-function constraintsOf({ label_constraints: constraints }: JsonObject): readonly Constraint[] {
+function getLabelConstraints({ label_constraints: constraints }: JsonObject): readonly Constraint[] {
   return Array.isArray(constraints) ? (constraints as readonly Constraint[]) : [];
 }
 
-function matches(store: StoreMeta, { key, op, values = [] }: Constraint): boolean {
+function matchesConstraint(store: StoreMeta, { key, op, values = [] }: Constraint): boolean {
   const value = store.labels.find((label) => label.key === key)?.value;
   switch (op) {
     case 'in':

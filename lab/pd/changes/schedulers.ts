@@ -1,23 +1,23 @@
-import { type Answer, json } from '../answers/answer.js';
+import { json, type PdResponse } from '../answers/answer.js';
 import { CHECKER_NOT_FOUND, isChecker } from '../answers/checkers.js';
 import { storeNotFound } from '../answers/stores.js';
-import { goKind, offsetAfter } from '../go-json.js';
-import { checkerPause } from '../pauses.js';
-import type { Ask, Outcome } from '../route.js';
+import { findOffsetAfterValue, getGoKind } from '../go-json.js';
+import { getCheckerPauseKey } from '../pauses.js';
+import type { RouteOutcome, RouteRequest } from '../route.js';
 import {
   DEFAULT_SCHEDULERS,
-  isPlainScheduler,
+  findEnabledEntry,
+  getSchedulerName,
+  getSchedulerType,
+  isNoArgScheduler,
   isStoreScheduler,
-  replacedEntry,
-  runningEntry,
   type SchedulerEntry,
   STORE_SCHEDULERS,
   type StoreSchedulerName,
-  schedulerName,
-  schedulerType,
+  upsertEntry,
 } from '../scheduler-entries.js';
 import type { PdView } from '../view.js';
-import { type Read, readObject, wrongType } from './body.js';
+import { type BodyParseResult, buildTypeErrorResponse, parseObjectBody } from './body.js';
 
 const CREATED = json('The scheduler is created.');
 const APPLIED = json('The scheduler has been applied to the store.');
@@ -26,8 +26,8 @@ const EXISTED = json('[PD:scheduler:ErrSchedulerExisted]scheduler existed', 500)
 const NOT_FOUND_TEXT = '[PD:scheduler:ErrSchedulerNotFound]scheduler not found';
 
 /** Handles `POST /schedulers`. If the evict or grant scheduler already exists, the store is added to it. */
-export function addScheduler(view: PdView, { body }: Ask): Outcome {
-  const read = readObject(body);
+export function addScheduler(view: PdView, { body }: RouteRequest): RouteOutcome {
+  const read = parseObjectBody(body);
   if (!read.ok) return read.answer;
   const { name, store_id: storeId } = read.value;
   if (typeof name !== 'string') return json('missing scheduler name', 400);
@@ -35,32 +35,33 @@ export function addScheduler(view: PdView, { body }: Ask): Outcome {
     if (typeof storeId !== 'number') return json('missing store id', 400);
     return addStore(view, { name, storeId });
   }
-  if (!isPlainScheduler(name)) return json('unknown scheduler', 400);
-  if (runningEntry(view.state.schedulers, name) !== undefined) return EXISTED;
-  const entry = { type: schedulerType(name), disable: false };
-  return withEntries(replacedEntry(view.state.schedulers, entry), CREATED);
+  if (!isNoArgScheduler(name)) return json('unknown scheduler', 400);
+  if (findEnabledEntry(view.state.schedulers, name) !== undefined) return EXISTED;
+  const entry = { type: getSchedulerType(name), disable: false };
+  return buildSchedulersChange(upsertEntry(view.state.schedulers, entry), CREATED);
 }
 
 /**
  * Handles `DELETE /schedulers/{name}`. A name such as `evict-leader-scheduler-<store>` removes only that store from the
  * scheduler.
  */
-export function removeScheduler(view: PdView, name: string): Outcome {
+export function removeScheduler(view: PdView, name: string): RouteOutcome {
   const ofStore = STORE_SCHEDULERS.find((kind) => new RegExp(`^${kind}-\\d+$`).test(name));
-  if (ofStore !== undefined) return removeStoreOf(view, { name: ofStore, storeId: Number(name.split('-').at(-1)) });
-  const entry = runningEntry(view.state.schedulers, name);
+  if (ofStore !== undefined)
+    return removeSchedulerStore(view, { name: ofStore, storeId: Number(name.split('-').at(-1)) });
+  const entry = findEnabledEntry(view.state.schedulers, name);
   if (entry === undefined) return json(NOT_FOUND_TEXT, 404);
-  return withEntries(withoutEntry(view.state.schedulers, entry), REMOVED, name);
+  return buildSchedulersChange(withoutEntry(view.state.schedulers, entry), REMOVED, name);
 }
 
 /**
  * Handles `POST /schedulers/{name or all}`, which pauses for the given number of seconds. A delay of 0 resumes. Pauses
  * are stored only in the leader's memory.
  */
-export function pauseScheduler(view: PdView, name: string, { body }: Ask): Outcome {
-  const read = readDelay(body);
+export function pauseScheduler(view: PdView, name: string, { body }: RouteRequest): RouteOutcome {
+  const read = parseDelay(body);
   if (!read.ok) return read.answer;
-  const known = view.state.schedulers.filter(({ disable }) => !disable).map(({ type }) => schedulerName(type));
+  const known = view.state.schedulers.filter(({ disable }) => !disable).map(({ type }) => getSchedulerName(type));
   const names = name === 'all' ? known : known.filter((each) => each === name);
   if (names.length === 0) return json(NOT_FOUND_TEXT, 500);
   return {
@@ -71,19 +72,19 @@ export function pauseScheduler(view: PdView, name: string, { body }: Ask): Outco
 }
 
 /** Handles `POST /checker/{name}`, which pauses or resumes a checker in the same way as a scheduler. */
-export function pauseChecker(name: string, { body }: Ask): Outcome {
-  const read = readDelay(body);
+export function pauseChecker(name: string, { body }: RouteRequest): RouteOutcome {
+  const read = parseDelay(body);
   if (!read.ok) return read.answer;
   if (!isChecker(name)) return CHECKER_NOT_FOUND;
   return {
     commands: [],
-    pauses: [{ name: checkerPause(name), seconds: read.value }],
+    pauses: [{ name: getCheckerPauseKey(name), seconds: read.value }],
     answer: json(read.value > 0 ? 'Pause the checker successfully.' : 'Resume the checker successfully.'),
   };
 }
 
 /** One store of an evict or grant scheduler. */
-export interface StoreOf {
+export interface SchedulerStore {
   readonly name: StoreSchedulerName;
   readonly storeId: number;
   /** New number of leaders to move per batch. If omitted, the batch size is unchanged. */
@@ -91,43 +92,47 @@ export interface StoreOf {
 }
 
 /** Adds a store to an evict or grant scheduler. A store cannot be in both at once (PD: `PauseLeaderTransfer`). */
-export function addStore({ state }: PdView, { name, storeId, batch }: StoreOf): Outcome {
-  const there = runningEntry(state.schedulers, name);
+export function addStore({ state }: PdView, { name, storeId, batch }: SchedulerStore): RouteOutcome {
+  const there = findEnabledEntry(state.schedulers, name);
   const storeIds = there?.storeIds ?? [];
   if (storeIds.includes(storeId) && batch === undefined) return APPLIED;
   if (state.stores[storeId] === undefined) return storeNotFound(storeId, 500);
-  if (!storeIds.includes(storeId) && isPaused(state, storeId)) {
+  if (!storeIds.includes(storeId) && isLeaderTransferPaused(state, storeId)) {
     return json(`[PD:core:ErrPauseLeaderTransfer]store ${storeId} is paused for leader transfer`, 500);
   }
   const entry = {
-    ...(there ?? { type: schedulerType(name), disable: false }),
+    ...(there ?? { type: getSchedulerType(name), disable: false }),
     storeIds: [...new Set([...storeIds, storeId])],
     ...(batch === undefined ? {} : { batch }),
   };
-  return withEntries(replacedEntry(state.schedulers, entry), there === undefined ? CREATED : APPLIED);
+  return buildSchedulersChange(upsertEntry(state.schedulers, entry), there === undefined ? CREATED : APPLIED);
 }
 
-function isPaused({ schedulers }: PdView['state'], storeId: number): boolean {
-  return STORE_SCHEDULERS.some((kind) => runningEntry(schedulers, kind)?.storeIds?.includes(storeId) === true);
+function isLeaderTransferPaused({ schedulers }: PdView['state'], storeId: number): boolean {
+  return STORE_SCHEDULERS.some((kind) => findEnabledEntry(schedulers, kind)?.storeIds?.includes(storeId) === true);
 }
 
 /**
  * Removes a store from a scheduler, and removes the scheduler if that was its last store. PD responds with `null` in
  * both cases.
  */
-export function removeStoreOf({ state }: PdView, { name, storeId }: StoreOf): Outcome {
-  const entry = runningEntry(state.schedulers, name);
+export function removeSchedulerStore({ state }: PdView, { name, storeId }: SchedulerStore): RouteOutcome {
+  const entry = findEnabledEntry(state.schedulers, name);
   if (entry?.storeIds?.includes(storeId) !== true) return json(null, 404);
   const storeIds = entry.storeIds.filter((id) => id !== storeId);
-  if (storeIds.length === 0) return withEntries(withoutEntry(state.schedulers, entry), json(null), name);
-  return withEntries(replacedEntry(state.schedulers, { ...entry, storeIds }), json(null));
+  if (storeIds.length === 0) return buildSchedulersChange(withoutEntry(state.schedulers, entry), json(null), name);
+  return buildSchedulersChange(upsertEntry(state.schedulers, { ...entry, storeIds }), json(null));
 }
 
 /**
  * Builds the outcome that saves the scheduler list. Clears any pause of `resumed`, so that the scheduler is not paused
  * if it is added again.
  */
-function withEntries(schedulers: readonly SchedulerEntry[], answer: Answer, resumed?: string): Outcome {
+function buildSchedulersChange(
+  schedulers: readonly SchedulerEntry[],
+  answer: PdResponse,
+  resumed?: string,
+): RouteOutcome {
   const pauses = resumed === undefined ? [] : [{ name: resumed, seconds: 0 }];
   return { commands: [{ kind: 'schedule', schedulers }], pauses, answer };
 }
@@ -135,16 +140,19 @@ function withEntries(schedulers: readonly SchedulerEntry[], answer: Answer, resu
 /** Removes a scheduler entry. Default schedulers are disabled instead, because PD would otherwise start them again. */
 function withoutEntry(entries: readonly SchedulerEntry[], gone: SchedulerEntry): SchedulerEntry[] {
   const isDefault = DEFAULT_SCHEDULERS.some(({ type }) => type === gone.type);
-  if (isDefault) return replacedEntry(entries, { type: gone.type, disable: true });
+  if (isDefault) return upsertEntry(entries, { type: gone.type, disable: true });
   return entries.filter(({ type }) => type !== gone.type);
 }
 
-function readDelay(body: string): Read<number> {
-  const read = readObject(body, 'map[string]int64');
+function parseDelay(body: string): BodyParseResult<number> {
+  const read = parseObjectBody(body, 'map[string]int64');
   if (!read.ok) return read;
   const { delay } = read.value;
   if (delay === undefined) return { ok: false, answer: json('missing pause time', 400) };
   if (typeof delay === 'number' && Number.isInteger(delay)) return { ok: true, value: delay };
-  const got = typeof delay === 'number' ? `number ${delay}` : goKind(delay);
-  return { ok: false, answer: wrongType({ got, goType: 'int64', offset: offsetAfter(body, 'delay') }) };
+  const got = typeof delay === 'number' ? `number ${delay}` : getGoKind(delay);
+  return {
+    ok: false,
+    answer: buildTypeErrorResponse({ got, goType: 'int64', offset: findOffsetAfterValue(body, 'delay') }),
+  };
 }

@@ -1,11 +1,17 @@
-import { type Answer, inputError, json, parseErrorText } from '../answers/answer.js';
+import { formatStrconvError, inputError, json, type PdResponse } from '../answers/answer.js';
 import { storeNotFound } from '../answers/stores.js';
-import { goKind, offsetAfter } from '../go-json.js';
+import { findOffsetAfterValue, getGoKind } from '../go-json.js';
 import type { StoreLabel, StoreLimit } from '../model.js';
-import type { Ask, Outcome } from '../route.js';
+import type { RouteOutcome, RouteRequest } from '../route.js';
 import type { Command } from '../state.js';
 import type { PdView } from '../view.js';
-import { type JsonObject, type Read, readJson, readObject, wrongType } from './body.js';
+import {
+  type BodyParseResult,
+  buildTypeErrorResponse,
+  type JsonObject,
+  parseJsonBody,
+  parseObjectBody,
+} from './body.js';
 
 /** Valid formats of label keys and values (PD: `config.ValidateLabels`). */
 const KEY_FORMAT = '^[$]?[A-Za-z0-9]([-A-Za-z0-9_./]*[A-Za-z0-9])?$';
@@ -15,9 +21,9 @@ const VALUE_FORMAT = '^[-A-Za-z0-9_./]*$';
  * Handles `POST /store/{id}/label[?force]`. Merges the labels, or replaces all of them with `force`. Tombstone stores
  * can also be labelled.
  */
-export function labelStore(view: PdView, id: string, { body, query }: Ask): Outcome {
+export function setStoreLabels(view: PdView, id: string, { body, query }: RouteRequest): RouteOutcome {
   return withId(id, () => {
-    const read = readLabels(body);
+    const read = parseLabels(body);
     if (!read.ok) return read.answer;
     const store = view.state.stores[Number(id)];
     if (store === undefined) return invalidStoreId(id);
@@ -32,12 +38,13 @@ export function labelStore(view: PdView, id: string, { body, query }: Ask): Outc
 }
 
 /** Handles `DELETE /store/{id}/label`. The body is the label key as a JSON string. */
-export function unlabelStore(view: PdView, id: string, { body }: Ask): Outcome {
+export function removeStoreLabel(view: PdView, id: string, { body }: RouteRequest): RouteOutcome {
   return withId(id, () => {
-    const read = readJson(body);
+    const read = parseJsonBody(body);
     if (!read.ok) return read.answer;
     const key = read.value;
-    if (typeof key !== 'string') return wrongType({ got: goKind(key), goType: 'string', offset: body.length });
+    if (typeof key !== 'string')
+      return buildTypeErrorResponse({ got: getGoKind(key), goType: 'string', offset: body.length });
     const store = view.state.stores[Number(id)];
     if (store === undefined) return invalidStoreId(id);
     const labels = store.labels.filter((label) => label.key !== key);
@@ -50,15 +57,15 @@ export function unlabelStore(view: PdView, id: string, { body }: Ask): Outcome {
 }
 
 /** Handles `POST /store/{id}/weight`. Both weights are required and must be at least 0. */
-export function weighStore(view: PdView, id: string, { body }: Ask): Outcome {
+export function setStoreWeight(view: PdView, id: string, { body }: RouteRequest): RouteOutcome {
   return withId(id, () => {
-    const read = readObject(body);
+    const read = parseObjectBody(body);
     if (!read.ok) return read.answer;
     const { leader, region } = read.value;
     if (leader === undefined) return json('leader weight unset', 400);
     if (region === undefined) return json('region weight unset', 400);
-    if (!isWeight(leader)) return json('bad format leader weight', 400);
-    if (!isWeight(region)) return json('bad format region weight', 400);
+    if (!isValidWeight(leader)) return json('bad format leader weight', 400);
+    if (!isValidWeight(region)) return json('bad format region weight', 400);
     if (view.state.stores[Number(id)] === undefined) return storeNotFound(id, 500);
     return {
       commands: [{ kind: 'weigh-store', storeId: Number(id), weight: { leader, region } }],
@@ -68,9 +75,9 @@ export function weighStore(view: PdView, id: string, { body }: Ask): Outcome {
 }
 
 /** Handles `POST /store/{id}/limit`. If the type is omitted, sets both the add-peer and remove-peer limits. */
-export function limitStore(view: PdView, id: string, { body }: Ask): Outcome {
+export function setStoreLimit(view: PdView, id: string, { body }: RouteRequest): RouteOutcome {
   return withId(id, () => {
-    const read = readLimit(body);
+    const read = parseLimit(body);
     if (!read.ok) return read.answer;
     if (view.state.stores[Number(id)] === undefined) return storeNotFound(id, 500);
     return {
@@ -81,8 +88,8 @@ export function limitStore(view: PdView, id: string, { body }: Ask): Outcome {
 }
 
 /** Handles `POST /stores/limit`, which applies to every store that is not Tombstone. */
-export function limitStores({ state }: PdView, { body }: Ask): Outcome {
-  const read = readLimit(body);
+export function setAllStoreLimits({ state }: PdView, { body }: RouteRequest): RouteOutcome {
+  const read = parseLimit(body);
   if (!read.ok) return read.answer;
   const living = Object.values(state.stores).filter((store) => store.state !== 'Tombstone');
   return {
@@ -91,29 +98,33 @@ export function limitStores({ state }: PdView, { body }: Ask): Outcome {
   };
 }
 
-function readLabels(body: string): Read<readonly StoreLabel[]> {
-  const read = readObject(body, 'map[string]string');
+function parseLabels(body: string): BodyParseResult<readonly StoreLabel[]> {
+  const read = parseObjectBody(body, 'map[string]string');
   if (!read.ok) return read;
   const entries = Object.entries(read.value);
   for (const [key, value] of entries) {
     if (typeof value !== 'string') {
-      const answer = wrongType({ got: goKind(value), goType: 'string', offset: offsetAfter(body, key) });
+      const answer = buildTypeErrorResponse({
+        got: getGoKind(value),
+        goType: 'string',
+        offset: findOffsetAfterValue(body, key),
+      });
       return { ok: false, answer };
     }
-    const fault = formatFault(key, KEY_FORMAT) ?? formatFault(value, VALUE_FORMAT);
+    const fault = validateLabelFormat(key, KEY_FORMAT) ?? validateLabelFormat(value, VALUE_FORMAT);
     if (fault !== null) return { ok: false, answer: inputError(fault) };
   }
   return { ok: true, value: entries.map(([key, value]) => ({ key, value: String(value) })) };
 }
 
-function formatFault(text: string, format: string): string | null {
+function validateLabelFormat(text: string, format: string): string | null {
   return new RegExp(format).test(text) ? null : `${text} does not match format ${JSON.stringify(format)}`;
 }
 
-function readLimit(body: string): Read<Partial<StoreLimit>> {
-  const read = readObject(body);
+function parseLimit(body: string): BodyParseResult<Partial<StoreLimit>> {
+  const read = parseObjectBody(body);
   if (!read.ok) return read;
-  const fault = limitFault(read.value);
+  const fault = validateLimit(read.value);
   if (fault !== null) return { ok: false, answer: json(fault, 400) };
   const rate = Number(read.value.rate);
   const { type } = read.value;
@@ -126,20 +137,20 @@ function readLimit(body: string): Read<Partial<StoreLimit>> {
   };
 }
 
-function limitFault({ rate, type }: JsonObject): string | null {
+function validateLimit({ rate, type }: JsonObject): string | null {
   if (rate === undefined) return 'rate unset';
   if (typeof rate !== 'number' || rate <= 0) return 'invalid rate which should be larger than 0';
   return type === undefined || type === 'add-peer' || type === 'remove-peer' ? null : 'unknown type';
 }
 
-function isWeight(value: unknown): value is number {
+function isValidWeight(value: unknown): value is number {
   return typeof value === 'number' && value >= 0;
 }
 
-function invalidStoreId(id: string): Answer {
+function invalidStoreId(id: string): PdResponse {
   return json(`[PD:cluster:ErrInvalidStoreID]invalid store id ${id}, not found`, 500);
 }
 
-function withId(id: string, act: () => Outcome): Outcome {
-  return /^\d+$/.test(id) ? act() : inputError(parseErrorText('ParseUint', id));
+function withId(id: string, act: () => RouteOutcome): RouteOutcome {
+  return /^\d+$/.test(id) ? act() : inputError(formatStrconvError('ParseUint', id));
 }

@@ -1,8 +1,8 @@
-import { type Answer, inputError, json, parseErrorText } from '../answers/answer.js';
+import { formatStrconvError, inputError, json, type PdResponse } from '../answers/answer.js';
 import { storeNotFound } from '../answers/stores.js';
 import type { StoreMeta } from '../model.js';
-import type { Outcome } from '../route.js';
-import { maxReplicas } from '../settings.js';
+import type { RouteOutcome } from '../route.js';
+import { getMaxReplicas } from '../settings.js';
 import { type Command, DEFAULT_LIMIT } from '../state.js';
 import type { PdView } from '../view.js';
 
@@ -15,27 +15,27 @@ const STATE_UPDATED = json("The store's state is updated.");
 /**
  * Store removal mode. A forced removal is irreversible and treats the store's data as lost, regardless of what remains.
  */
-export type Removal = 'orderly' | 'by-force';
+export type RemovalMode = 'orderly' | 'by-force';
 
 /** Handles `DELETE /store/{id}[?force]`. */
-export function removeStore(view: PdView, id: string, removal: Removal): Outcome {
-  return withStore(view, id, (store) => leave(view, { store, removal, answer: SET_OFFLINE }));
+export function removeStore(view: PdView, id: string, removal: RemovalMode): RouteOutcome {
+  return withStore(view, id, (store) => setStoreOffline(view, { store, removal, answer: SET_OFFLINE }));
 }
 
 /**
  * Handles `POST /store/{id}/state?state=Up|Offline`. Setting Up cancels a removal, unless the store is already
  * Tombstone.
  */
-export function setStoreState(view: PdView, id: string, state: string): Outcome {
+export function setStoreState(view: PdView, id: string, state: string): RouteOutcome {
   return withStore(view, id, (store) => {
-    if (state === 'Up') return comeBack(store);
-    if (state === 'Offline') return leave(view, { store, removal: 'orderly', answer: STATE_UPDATED });
+    if (state === 'Up') return setStoreUp(store);
+    if (state === 'Offline') return setStoreOffline(view, { store, removal: 'orderly', answer: STATE_UPDATED });
     return json(`invalid state ${state}`, 400);
   });
 }
 
 /** Handles `DELETE /stores/remove-tombstone`, which deletes the records of Tombstone stores. */
-export function removeTombstones({ state, regions }: PdView): Outcome {
+export function removeTombstones({ state, regions }: PdView): RouteOutcome {
   const gone = Object.values(state.stores).filter((store) => store.state === 'Tombstone');
   const storeIds = gone.map(({ id }) => id).filter((id) => regions.onStore(id).length === 0);
   const answer = json('Remove tombstone successfully.');
@@ -43,7 +43,7 @@ export function removeTombstones({ state, regions }: PdView): Outcome {
 }
 
 /** Runs PD's periodic store check. A Preparing store becomes Serving, and an empty Offline store becomes Tombstone. */
-export function storeChecks({ state, regions }: Pick<PdView, 'state' | 'regions'>): Command[] {
+export function checkStoreStates({ state, regions }: Pick<PdView, 'state' | 'regions'>): Command[] {
   return Object.values(state.stores).flatMap((store): Command[] => {
     const storeId = store.id;
     if (store.nodeState === 'Preparing') return [{ kind: 'store-node-state', storeId, nodeState: 'Serving' }];
@@ -52,21 +52,21 @@ export function storeChecks({ state, regions }: Pick<PdView, 'state' | 'regions'
   });
 }
 
-interface Leaving {
+interface RemovalRequest {
   readonly store: StoreMeta;
-  readonly removal: Removal;
-  readonly answer: Answer;
+  readonly removal: RemovalMode;
+  readonly answer: PdResponse;
 }
 
 /**
  * Sets a store Offline (PD: `RaftCluster.RemoveStore`). The count of remaining Up stores uses their state, so it
  * includes dead stores.
  */
-function leave(view: PdView, { store, removal, answer }: Leaving): Outcome {
-  if (store.state === 'Tombstone') return removed(store);
-  if (store.physicallyDestroyed && removal === 'orderly') return destroyed(store);
+function setStoreOffline(view: PdView, { store, removal, answer }: RemovalRequest): RouteOutcome {
+  if (store.state === 'Tombstone') return storeRemovedError(store);
+  if (store.physicallyDestroyed && removal === 'orderly') return storeDestroyedError(store);
   if (store.state === 'Offline' && removal === 'orderly') return answer;
-  const refusal = removal === 'orderly' ? tooFew(view, store) : null;
+  const refusal = removal === 'orderly' ? validateRemainingStores(view, store) : null;
   if (refusal !== null) return refusal;
   const force = removal === 'by-force' ? { physicallyDestroyed: true as const } : {};
   return {
@@ -79,9 +79,9 @@ function leave(view: PdView, { store, removal, answer }: Leaving): Outcome {
 }
 
 /** Sets a store back to Up (PD: `RaftCluster.UpStore`). */
-function comeBack(store: StoreMeta): Outcome {
-  if (store.state === 'Tombstone') return removed(store);
-  if (store.physicallyDestroyed) return destroyed(store);
+function setStoreUp(store: StoreMeta): RouteOutcome {
+  if (store.state === 'Tombstone') return storeRemovedError(store);
+  if (store.physicallyDestroyed) return storeDestroyedError(store);
   if (store.state === 'Up') return STATE_UPDATED;
   return {
     commands: [
@@ -92,24 +92,24 @@ function comeBack(store: StoreMeta): Outcome {
   };
 }
 
-function tooFew({ state }: PdView, { id }: StoreMeta): Answer | null {
+function validateRemainingStores({ state }: PdView, { id }: StoreMeta): PdResponse | null {
   const left = Object.values(state.stores).filter((store) => store.state === 'Up' && store.id !== id).length;
-  const need = maxReplicas(state);
+  const need = getMaxReplicas(state);
   if (left >= need) return null;
   const text = `can not remove store ${id} since the number of up stores would be ${left} while need ${need}`;
   return json(`[PD:core:ErrStoresNotEnough]${text}`, 400);
 }
 
-function removed({ id }: StoreMeta): Answer {
+function storeRemovedError({ id }: StoreMeta): PdResponse {
   return json(`[PD:core:ErrStoreRemoved]store ${id} has been removed`, 410);
 }
 
-function destroyed({ id }: StoreMeta): Answer {
+function storeDestroyedError({ id }: StoreMeta): PdResponse {
   return json(`[PD:core:ErrStoreDestroyed]store ${id} has been physically destroyed`, 400);
 }
 
-function withStore(view: PdView, id: string, act: (store: StoreMeta) => Outcome): Outcome {
-  if (!/^\d+$/.test(id)) return inputError(parseErrorText('ParseUint', id));
+function withStore(view: PdView, id: string, act: (store: StoreMeta) => RouteOutcome): RouteOutcome {
+  if (!/^\d+$/.test(id)) return inputError(formatStrconvError('ParseUint', id));
   const store = view.state.stores[Number(id)];
   return store === undefined ? storeNotFound(id, 404) : act(store);
 }

@@ -1,55 +1,57 @@
 import {
-  clusterVersionConfig,
-  defaultConfig,
-  labelPropertyConfig,
-  replicationConfig,
-  replicationModeConfig,
-  scheduleConfig,
-  serverConfig,
+  handleGetClusterVersion,
+  handleGetDefaultConfig,
+  handleGetLabelProperty,
+  handleGetReplicationConfig,
+  handleGetReplicationModeConfig,
+  handleGetScheduleConfig,
+  handleGetServerConfig,
 } from '../answers/config.js';
 import {
-  placementGroup,
-  placementGroups,
-  regionLabelRules,
-  rule,
-  ruleGroup,
-  ruleGroups,
-  rules,
-  rulesOfGroup,
-  rulesOfRegion,
-  rulesOfRegionInDetail,
+  handleGetGroupRules,
+  handleGetPlacementGroup,
+  handleGetPlacementGroups,
+  handleGetRegionLabelRules,
+  handleGetRegionRuleDetail,
+  handleGetRegionRules,
+  handleGetRule,
+  handleGetRuleGroup,
+  handleGetRuleGroups,
+  handleGetRules,
 } from '../answers/rules.js';
 import { setConfig, setSection } from '../changes/config.js';
 import { removeRule, setRule } from '../changes/rules.js';
-import { changeOfCluster, changeOnLeader, ofCluster, onLeader, type Route, V1 } from '../route.js';
+import { clusterRoute, clusterWriteRoute, leaderRoute, leaderWriteRoute, type Route, V1 } from '../route.js';
 
 const CONFIG = `${V1}/config`;
 
 /** Routes for settings and placement rules. */
 export const CONFIG_ROUTES: readonly Route[] = [
-  onLeader(`${CONFIG}/schedule`, (view) => scheduleConfig(view)),
-  onLeader(`${CONFIG}/replicate`, (view) => replicationConfig(view)),
-  changeOnLeader('POST', CONFIG, (view, ask) => setConfig(view, ask)),
-  changeOnLeader('POST', `${CONFIG}/schedule`, (view, ask) => setSection(view, 'schedule', ask)),
-  changeOnLeader('POST', `${CONFIG}/replicate`, (view, ask) => setSection(view, 'replication', ask)),
-  onLeader(`${CONFIG}/pd-server`, (view) => serverConfig(view)),
-  onLeader(`${CONFIG}/replication-mode`, () => replicationModeConfig()),
-  onLeader(`${CONFIG}/cluster-version`, (view) => clusterVersionConfig(view)),
-  onLeader(`${CONFIG}/label-property`, () => labelPropertyConfig()),
-  onLeader(`${CONFIG}/default`, (view) => defaultConfig(view)),
+  leaderRoute(`${CONFIG}/schedule`, (view) => handleGetScheduleConfig(view)),
+  leaderRoute(`${CONFIG}/replicate`, (view) => handleGetReplicationConfig(view)),
+  leaderWriteRoute('POST', CONFIG, (view, ask) => setConfig(view, ask)),
+  leaderWriteRoute('POST', `${CONFIG}/schedule`, (view, ask) => setSection(view, 'schedule', ask)),
+  leaderWriteRoute('POST', `${CONFIG}/replicate`, (view, ask) => setSection(view, 'replication', ask)),
+  leaderRoute(`${CONFIG}/pd-server`, (view) => handleGetServerConfig(view)),
+  leaderRoute(`${CONFIG}/replication-mode`, () => handleGetReplicationModeConfig()),
+  leaderRoute(`${CONFIG}/cluster-version`, (view) => handleGetClusterVersion(view)),
+  leaderRoute(`${CONFIG}/label-property`, () => handleGetLabelProperty()),
+  leaderRoute(`${CONFIG}/default`, (view) => handleGetDefaultConfig(view)),
 
-  ofCluster(`${CONFIG}/rules`, (view) => rules(view)),
-  ofCluster(`${CONFIG}/rules/group/([^/]+)`, (view, _ask, [group = '']) => rulesOfGroup(view, group)),
-  ofCluster(`${CONFIG}/rules/region/([^/]+)`, (view, _ask, [id = '']) => rulesOfRegion(view, id)),
-  ofCluster(`${CONFIG}/rules/region/([^/]+)/detail`, (view, _ask, [id = '']) => rulesOfRegionInDetail(view, id)),
-  ofCluster(`${CONFIG}/rule/([^/]+)/([^/]+)`, (view, _ask, [group = '', id = '']) => rule(view, { group, id })),
-  changeOfCluster('POST', `${CONFIG}/rule`, (view, ask) => setRule(view, ask)),
-  changeOfCluster('DELETE', `${CONFIG}/rule/([^/]+)/([^/]+)`, (_view, _ask, [group = '', id = '']) =>
+  clusterRoute(`${CONFIG}/rules`, (view) => handleGetRules(view)),
+  clusterRoute(`${CONFIG}/rules/group/([^/]+)`, (view, _ask, [group = '']) => handleGetGroupRules(view, group)),
+  clusterRoute(`${CONFIG}/rules/region/([^/]+)`, (view, _ask, [id = '']) => handleGetRegionRules(view, id)),
+  clusterRoute(`${CONFIG}/rules/region/([^/]+)/detail`, (view, _ask, [id = '']) => handleGetRegionRuleDetail(view, id)),
+  clusterRoute(`${CONFIG}/rule/([^/]+)/([^/]+)`, (view, _ask, [group = '', id = '']) =>
+    handleGetRule(view, { group, id }),
+  ),
+  clusterWriteRoute('POST', `${CONFIG}/rule`, (view, ask) => setRule(view, ask)),
+  clusterWriteRoute('DELETE', `${CONFIG}/rule/([^/]+)/([^/]+)`, (_view, _ask, [group = '', id = '']) =>
     removeRule({ group, id }),
   ),
-  ofCluster(`${CONFIG}/rule_groups`, () => ruleGroups()),
-  ofCluster(`${CONFIG}/rule_group/([^/]+)`, (_view, _ask, [group = '']) => ruleGroup(group)),
-  ofCluster(`${CONFIG}/placement-rule`, (view) => placementGroups(view)),
-  ofCluster(`${CONFIG}/placement-rule/([^/]+)`, (view, _ask, [group = '']) => placementGroup(view, group)),
-  ofCluster(`${CONFIG}/region-label/rules`, () => regionLabelRules()),
+  clusterRoute(`${CONFIG}/rule_groups`, () => handleGetRuleGroups()),
+  clusterRoute(`${CONFIG}/rule_group/([^/]+)`, (_view, _ask, [group = '']) => handleGetRuleGroup(group)),
+  clusterRoute(`${CONFIG}/placement-rule`, (view) => handleGetPlacementGroups(view)),
+  clusterRoute(`${CONFIG}/placement-rule/([^/]+)`, (view, _ask, [group = '']) => handleGetPlacementGroup(view, group)),
+  clusterRoute(`${CONFIG}/region-label/rules`, () => handleGetRegionLabelRules()),
 ];

@@ -31,7 +31,7 @@ export interface HeaderError {
 export const NOT_BOOTSTRAPPED: HeaderError = { type: 'NOT_BOOTSTRAPPED', message: 'cluster is not bootstrapped' };
 
 /** Builds the header that every response includes. */
-export function headerOf(node: PdNode, error?: HeaderError): object {
+export function buildResponseHeader(node: PdNode, error?: HeaderError): object {
   const cluster_id = node.view().state.clusterId ?? '0';
   return error === undefined ? { cluster_id } : { cluster_id, error };
 }
@@ -39,10 +39,10 @@ export function headerOf(node: PdNode, error?: HeaderError): object {
 /** Rejects the call unless this member is the leader and the cluster ID matches. PD checks them in that order. */
 export function requireLeader(node: PdNode, header: WireHeader | null): void {
   if (!node.view().isLeader) throw new RpcFailure(status.UNAVAILABLE, 'not leader');
-  requireCluster(node, header);
+  requireClusterId(node, header);
 }
 
-export function requireCluster(node: PdNode, header: WireHeader | null): void {
+export function requireClusterId(node: PdNode, header: WireHeader | null): void {
   const [need, got] = [node.view().state.clusterId ?? '0', header?.cluster_id ?? '0'];
   if (need === got) return;
   throw new RpcFailure(status.FAILED_PRECONDITION, `mismatch cluster id, need ${need} but got ${got}`);

@@ -7,12 +7,12 @@ import {
   status,
   type UntypedServiceImplementation,
 } from '@grpc/grpc-js';
-import { pdService } from '../../pdpb.js';
-import { ProposalLost } from '../group.js';
+import { loadPdService } from '../../pdpb.js';
+import { ProposalLostError } from '../group.js';
 import type { PdNode } from '../node.js';
 import { RpcFailure } from './errors.js';
-import { regionHeartbeat, tso } from './streams.js';
-import { UNARY, type Unary } from './unary.js';
+import { serveRegionHeartbeats, serveTso } from './streams.js';
+import { UNARY_HANDLERS, type UnaryHandler } from './unary.js';
 
 export interface RpcOptions {
   readonly node: PdNode;
@@ -28,10 +28,16 @@ export interface RpcServer {
 
 export function createRpcServer({ node, keepAliveMs }: RpcOptions): RpcServer {
   const server = new Server();
-  server.addService(pdService(), {
-    ...Object.fromEntries(Object.entries(UNARY).map(([name, answer]) => [name, unary(node, answer as Unary<unknown>)])),
-    RegionHeartbeat: (stream: Parameters<typeof regionHeartbeat>[1]) => regionHeartbeat(node, stream, { keepAliveMs }),
-    Tso: (stream: Parameters<typeof tso>[1]) => tso(node, stream),
+  server.addService(loadPdService(), {
+    ...Object.fromEntries(
+      Object.entries(UNARY_HANDLERS).map(([name, answer]) => [
+        name,
+        wrapUnaryHandler(node, answer as UnaryHandler<unknown>),
+      ]),
+    ),
+    RegionHeartbeat: (stream: Parameters<typeof serveRegionHeartbeats>[1]) =>
+      serveRegionHeartbeats(node, stream, { keepAliveMs }),
+    Tso: (stream: Parameters<typeof serveTso>[1]) => serveTso(node, stream),
   } satisfies UntypedServiceImplementation);
   const injector = server.createConnectionInjector(ServerCredentials.createInsecure());
   return {
@@ -40,18 +46,18 @@ export function createRpcServer({ node, keepAliveMs }: RpcOptions): RpcServer {
   };
 }
 
-function unary(node: PdNode, answer: Unary<unknown>) {
+function wrapUnaryHandler(node: PdNode, answer: UnaryHandler<unknown>) {
   return (call: { readonly request: unknown; readonly metadata: Metadata }, done: sendUnaryData<object>): void => {
     Promise.resolve()
       .then(() => answer(node, call.request, call.metadata))
       .then((response) => done(null, response))
-      .catch((error: unknown) => done(failure(error)));
+      .catch((error: unknown) => done(toGrpcError(error)));
   };
 }
 
-function failure(error: unknown): { readonly code: status; readonly details: string } {
+function toGrpcError(error: unknown): { readonly code: status; readonly details: string } {
   if (error instanceof RpcFailure) return { code: error.code, details: error.details };
-  if (error instanceof ProposalLost) {
+  if (error instanceof ProposalLostError) {
     return { code: status.UNKNOWN, details: '[PD:etcd:ErrEtcdTxnInternal]internal etcd transaction error occurred' };
   }
   return { code: status.INTERNAL, details: error instanceof Error ? error.message : String(error) };

@@ -3,7 +3,7 @@ import type { StoreMeta } from '../model.js';
 import type { PdNode } from '../node.js';
 import { wallNs } from '../process-view.js';
 import { isCompatible } from '../versions.js';
-import { type HeaderError, headerOf, RpcFailure } from './errors.js';
+import { buildResponseHeader, type HeaderError, RpcFailure } from './errors.js';
 import {
   regionFromWire,
   statsFromWire,
@@ -30,7 +30,7 @@ export interface StoreHeartbeatRequest {
   readonly stats: WireStoreStats | null;
 }
 
-const ALREADY: HeaderError = { type: 'ALREADY_BOOTSTRAPPED', message: 'cluster is already bootstrapped' };
+const ALREADY_BOOTSTRAPPED: HeaderError = { type: 'ALREADY_BOOTSTRAPPED', message: 'cluster is already bootstrapped' };
 const CONFLICT = '[PD:etcd:ErrEtcdTxnConflict]etcd transaction failed, conflicted and rolled back';
 const TOMBSTONE: HeaderError = { type: 'STORE_TOMBSTONE', message: 'store is tombstone' };
 
@@ -40,30 +40,36 @@ const TOMBSTONE: HeaderError = { type: 'STORE_TOMBSTONE', message: 'store is tom
  */
 export async function bootstrap(node: PdNode, { store, region }: BootstrapRequest): Promise<object> {
   const { state } = node.view();
-  if (state.bootstrappedAtNs !== null) return { header: headerOf(node, ALREADY) };
-  const wrong = bootstrapFault({ store, region }, state.clusterId ?? '0');
-  if (store === null || region === null || wrong !== null) return { header: headerOf(node, unknown(wrong ?? '')) };
+  if (state.bootstrappedAtNs !== null) return { header: buildResponseHeader(node, ALREADY_BOOTSTRAPPED) };
+  const wrong = validateBootstrap({ store, region }, state.clusterId ?? '0');
+  if (store === null || region === null || wrong !== null)
+    return { header: buildResponseHeader(node, unknownError(wrong ?? '')) };
   const applied = await node.propose({
     kind: 'bootstrap',
     store: storeFromWire(store),
     region: regionFromWire(region),
     atNs: wallNs().toString(),
   });
-  return { header: applied === 'done' ? headerOf(node) : headerOf(node, unknown(CONFLICT)) };
+  return { header: applied === 'done' ? buildResponseHeader(node) : buildResponseHeader(node, unknownError(CONFLICT)) };
 }
 
 /** Registers a store. A store calls this every time it starts. */
 export async function putStore(node: PdNode, { store }: PutStoreRequest): Promise<object> {
   const { state } = node.view();
   if (store === null || store.id === '0') {
-    return { header: headerOf(node, unknown(`invalid put store ${store === null ? '<nil>' : goStore(store)}`)) };
+    return {
+      header: buildResponseHeader(
+        node,
+        unknownError(`invalid put store ${store === null ? '<nil>' : formatGoStore(store)}`),
+      ),
+    };
   }
   const known = state.stores[Number(store.id)];
-  if (known?.state === 'Tombstone') return { header: headerOf(node, TOMBSTONE) };
-  const fault = putStoreFault(store, Object.values(state.stores), state.clusterVersion);
-  if (fault !== null) return { header: headerOf(node, unknown(fault)) };
+  if (known?.state === 'Tombstone') return { header: buildResponseHeader(node, TOMBSTONE) };
+  const fault = validatePutStore(store, Object.values(state.stores), state.clusterVersion);
+  if (fault !== null) return { header: buildResponseHeader(node, unknownError(fault)) };
   await node.propose({ kind: 'put-store', store: storeFromWire(store) });
-  return { header: headerOf(node) };
+  return { header: buildResponseHeader(node) };
 }
 
 /**
@@ -74,13 +80,17 @@ export function storeHeartbeat(node: PdNode, { stats }: StoreHeartbeatRequest): 
   if (stats === null) throw new RpcFailure(status.UNKNOWN, 'invalid store heartbeat command, but it has no stats');
   const { state } = node.view();
   const store = state.stores[Number(stats.store_id)];
-  if (store?.state === 'Tombstone') return { header: headerOf(node, TOMBSTONE) };
-  if (store === undefined) return { header: headerOf(node, unknown(`store ${stats.store_id} not found`)) };
+  if (store?.state === 'Tombstone') return { header: buildResponseHeader(node, TOMBSTONE) };
+  if (store === undefined)
+    return { header: buildResponseHeader(node, unknownError(`store ${stats.store_id} not found`)) };
   node.hearStore(store.id, statsFromWire(stats));
-  return { header: headerOf(node), cluster_version: state.clusterVersion, state: store.nodeState };
+  return { header: buildResponseHeader(node), cluster_version: state.clusterVersion, state: store.nodeState };
 }
 
-function bootstrapFault({ store, region }: Pick<BootstrapRequest, 'store' | 'region'>, cluster: string): string | null {
+function validateBootstrap(
+  { store, region }: Pick<BootstrapRequest, 'store' | 'region'>,
+  cluster: string,
+): string | null {
   if (store === null) return `missing store meta for bootstrap ${cluster}`;
   if (store.id === '0') return 'invalid zero store id';
   if (region === null) return `missing region meta for bootstrap ${cluster}`;
@@ -97,7 +107,7 @@ function bootstrapFault({ store, region }: Pick<BootstrapRequest, 'store' | 'reg
   return peer.id === '0' ? 'invalid zero peer id' : null;
 }
 
-function putStoreFault(store: WireStore, known: readonly StoreMeta[], clusterVersion: string): string | null {
+function validatePutStore(store: WireStore, known: readonly StoreMeta[], clusterVersion: string): string | null {
   if (!isCompatible(store.version, clusterVersion)) {
     return `version should compatible with version  ${clusterVersion}, got ${store.version}`;
   }
@@ -106,13 +116,13 @@ function putStoreFault(store: WireStore, known: readonly StoreMeta[], clusterVer
   );
   if (twin === undefined) return null;
   const first = `id:${twin.id} address:"${twin.address}" version:"${twin.version}" `;
-  return `duplicated store address: ${goStore(store)}, already registered by ${first}`;
+  return `duplicated store address: ${formatGoStore(store)}, already registered by ${first}`;
 }
 
-function goStore({ id, address, version }: WireStore): string {
+function formatGoStore({ id, address, version }: WireStore): string {
   return `id:${id} address:"${address}" version:"${version}" `;
 }
 
-function unknown(message: string): HeaderError {
+function unknownError(message: string): HeaderError {
   return { type: 'UNKNOWN', message };
 }

@@ -1,10 +1,17 @@
 import { performance } from 'node:perf_hooks';
 import { type ServerDuplexStream, status } from '@grpc/grpc-js';
-import { ProposalLost } from '../group.js';
+import { ProposalLostError } from '../group.js';
 import type { PdNode } from '../node.js';
-import type { OrderStream } from '../schedule/order.js';
-import { type HeaderError, headerOf, isBootstrapped, NOT_BOOTSTRAPPED, RpcFailure, requireCluster } from './errors.js';
-import { orderToWire, reportFromWire, type WireHeader, type WireRegionHeartbeat } from './wire.js';
+import type { StoreCommandStream } from '../schedule/order.js';
+import {
+  buildResponseHeader,
+  type HeaderError,
+  isBootstrapped,
+  NOT_BOOTSTRAPPED,
+  RpcFailure,
+  requireClusterId,
+} from './errors.js';
+import { reportFromWire, storeCommandToWire, type WireHeader, type WireRegionHeartbeat } from './wire.js';
 
 interface TsoRequest {
   readonly header: WireHeader | null;
@@ -28,7 +35,7 @@ const NOT_TSO_LEADER = '[PD:tso:ErrGenerateTimestamp]generate timestamp failed, 
  * If this member loses leadership, the stream stays open and idle until the store's next message. That message gets an
  * error, and the stream then ends with status OK.
  */
-export function regionHeartbeat(
+export function serveRegionHeartbeats(
   node: PdNode,
   stream: ServerDuplexStream<WireRegionHeartbeat, object>,
   options: { readonly keepAliveMs: number },
@@ -36,11 +43,13 @@ export function regionHeartbeat(
   const write = (message: object) => {
     if (!stream.writableEnded && !stream.destroyed) stream.write(message);
   };
-  const refuse = (error: HeaderError) => write({ header: headerOf(node, error) });
-  const orders: OrderStream = { tell: (order) => write({ header: headerOf(node), ...orderToWire(order) }) };
+  const refuse = (error: HeaderError) => write({ header: buildResponseHeader(node, error) });
+  const orders: StoreCommandStream = {
+    tell: (order) => write({ header: buildResponseHeader(node), ...storeCommandToWire(order) }),
+  };
   let bound: Binding | null = null;
   const keepAlive = setInterval(() => {
-    if (bound !== null && node.view().isLeader) write({ header: headerOf(node) });
+    if (bound !== null && node.view().isLeader) write({ header: buildResponseHeader(node) });
   }, options.keepAliveMs);
   onMessages(stream, {
     over: () => clearInterval(keepAlive),
@@ -53,7 +62,7 @@ export function regionHeartbeat(
         stream.end();
         return;
       }
-      requireCluster(node, heartbeat.header);
+      requireClusterId(node, heartbeat.header);
       requireStore(node, heartbeat);
       const storeId = Number(heartbeat.leader?.store_id ?? 0);
       const nowMs = performance.now();
@@ -61,25 +70,25 @@ export function regionHeartbeat(
         bound = { storeId, atMs: nowMs };
         node.bindStream(storeId, orders);
       }
-      const fault = hear(node, heartbeat);
+      const fault = applyHeartbeat(node, heartbeat);
       if (fault !== null) refuse({ type: 'UNKNOWN', message: fault });
     },
   });
 }
 
 /** Serves timestamp requests in the order in which they arrive (PD: `GrpcServer.Tso`). */
-export function tso(node: PdNode, stream: ServerDuplexStream<TsoRequest, object>): void {
+export function serveTso(node: PdNode, stream: ServerDuplexStream<TsoRequest, object>): void {
   let queue = Promise.resolve();
   const answer = async ({ header, count }: TsoRequest) => {
     if (!node.view().isLeader) throw new RpcFailure(status.UNKNOWN, NOT_TSO_LEADER);
-    requireCluster(node, header);
+    requireClusterId(node, header);
     const timestamp = await node.timestamp(count);
-    stream.write({ header: headerOf(node), count, timestamp });
+    stream.write({ header: buildResponseHeader(node), count, timestamp });
   };
   onMessages(stream, {
     over: () => undefined,
     take: (request) => {
-      queue = queue.then(() => answer(request)).catch((error: unknown) => fail(stream, error));
+      queue = queue.then(() => answer(request)).catch((error: unknown) => failStream(stream, error));
     },
   });
 }
@@ -92,7 +101,7 @@ function onMessages<Request>(
     try {
       take(request);
     } catch (error) {
-      fail(stream, error);
+      failStream(stream, error);
     }
   });
   stream.on('end', () => stream.end());
@@ -101,9 +110,9 @@ function onMessages<Request>(
   stream.on('error', over);
 }
 
-function fail<Request>(stream: ServerDuplexStream<Request, object>, error: unknown): void {
+function failStream<Request>(stream: ServerDuplexStream<Request, object>, error: unknown): void {
   if (error instanceof RpcFailure) stream.emit('error', { code: error.code, details: error.details });
-  else if (error instanceof ProposalLost) stream.emit('error', { code: status.UNKNOWN, details: NOT_TSO_LEADER });
+  else if (error instanceof ProposalLostError) stream.emit('error', { code: status.UNKNOWN, details: NOT_TSO_LEADER });
   else throw error;
 }
 
@@ -114,7 +123,7 @@ function requireStore(node: PdNode, { leader }: WireRegionHeartbeat): void {
 }
 
 /** Applies a heartbeat. Returns PD's error message, or `null` if it was accepted. */
-function hear(node: PdNode, heartbeat: WireRegionHeartbeat): string | null {
+function applyHeartbeat(node: PdNode, heartbeat: WireRegionHeartbeat): string | null {
   const { region } = heartbeat;
   if (region === null || region.id === '0') return 'invalid request region, it has no id';
   if (region.peers.length === 0) return `invalid region, zero region peer count: id:${region.id}`;

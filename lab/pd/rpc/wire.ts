@@ -1,5 +1,5 @@
 import type { NodeState, Peer, PeerRole, Region, RegionReport, StoreMeta, StoreState, StoreStats } from '../model.js';
-import type { Order } from '../schedule/order.js';
+import type { StoreCommand } from '../schedule/order.js';
 
 /**
  * Messages of `pdpb.proto` as decoded by proto-loader with `keepCase` and `longs: String`. 64-bit numbers are strings,
@@ -111,7 +111,7 @@ export function statsFromWire(stats: WireStoreStats): StoreStats {
     receivingSnapCount: stats.receiving_snap_count,
     slowScore: Number(stats.slow_score),
     networkSlowScores: Object.fromEntries(
-      Object.entries(stats.network_slow_scores).map(([key, score]) => [idOfMapKey(key), Number(score)]),
+      Object.entries(stats.network_slow_scores).map(([key, score]) => [decodeMapKey(key), Number(score)]),
     ),
     isBusy: stats.is_busy,
     isStopping: stats.is_stopping,
@@ -122,7 +122,7 @@ export function statsFromWire(stats: WireStoreStats): StoreStats {
  * Decodes a 64-bit map key. protobufjs returns these as eight little-endian bytes, regardless of `longs`. No ID encoded
  * that way looks like a string of digits.
  */
-function idOfMapKey(key: string): string {
+function decodeMapKey(key: string): string {
   if (/^\d+$/.test(key)) return key;
   return String([...key].reduceRight((id, byte) => id * 256 + byte.charCodeAt(0), 0));
 }
@@ -147,8 +147,8 @@ export function statsToWire(storeId: number, stats: StoreStats): WireStoreStats 
 export function regionFromWire(region: WireRegion): Region {
   return {
     id: Number(region.id),
-    startKey: hexKey(region.start_key),
-    endKey: hexKey(region.end_key),
+    startKey: toHexKey(region.start_key),
+    endKey: toHexKey(region.end_key),
     epoch: { confVer: Number(region.region_epoch?.conf_ver ?? 0), version: Number(region.region_epoch?.version ?? 0) },
     peers: region.peers.map(peerFromWire),
   };
@@ -168,7 +168,7 @@ export function reportFromWire(heartbeat: WireRegionHeartbeat, region: WireRegio
     readBytes: Number(heartbeat.bytes_read),
     writtenKeys: Number(heartbeat.keys_written),
     readKeys: Number(heartbeat.keys_read),
-    approximateSize: mebibytes(Number(heartbeat.approximate_size)),
+    approximateSize: toMebibytes(Number(heartbeat.approximate_size)),
     approximateKeys: Number(heartbeat.approximate_keys),
   };
 }
@@ -190,7 +190,7 @@ export function reportToWire({ region, leader, downPeers, pendingPeers }: Region
 }
 
 /** Converts a scheduling command to the fields of `RegionHeartbeatResponse`, without the header. */
-export function orderToWire({ regionId, epoch, target, command }: Order): object {
+export function storeCommandToWire({ regionId, epoch, target, command }: StoreCommand): object {
   return {
     region_id: regionId,
     region_epoch: { conf_ver: epoch.confVer, version: epoch.version },
@@ -199,7 +199,7 @@ export function orderToWire({ regionId, epoch, target, command }: Order): object
   };
 }
 
-function commandToWire(command: Order['command']): object {
+function commandToWire(command: StoreCommand['command']): object {
   switch (command.kind) {
     case 'transfer-leader':
       return { transfer_leader: { peer: peerToWire(command.peer), peers: command.peers.map(peerToWire) } };
@@ -211,7 +211,7 @@ function commandToWire(command: Order['command']): object {
 }
 
 /** Converts a key to upper-case hex, the form that the cache sorts by and the HTTP API returns. */
-export function hexKey(key: Buffer): string {
+export function toHexKey(key: Buffer): string {
   return key.toString('hex').toUpperCase();
 }
 
@@ -224,6 +224,6 @@ function peerToWire({ id, storeId, role }: Peer): object {
 }
 
 /** Converts bytes to MiB. Sizes below 1 MiB count as 1, and 0 means unknown. */
-function mebibytes(bytes: number): number {
+function toMebibytes(bytes: number): number {
   return bytes === 0 ? 0 : Math.max(1, Math.floor(bytes / MIB));
 }

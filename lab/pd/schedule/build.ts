@@ -1,16 +1,16 @@
 import type { Peer, RegionReport } from '../model.js';
-import { kindsOf } from './kind.js';
-import type { Draft } from './operator.js';
-import { isInJointState, type PeerAt, peerOn, type Step } from './step.js';
+import { normaliseKinds } from './kind.js';
+import type { OperatorDraft } from './operator.js';
+import { findPeerOnStore, isInJointState, type PeerRef, type Step } from './step.js';
 
 /** Fields that the caller supplies for every draft. The builder derives the rest from the operation. */
-export type Wish = Pick<Draft, 'desc' | 'kinds' | 'report' | 'priority'>;
+export type DraftBase = Pick<OperatorDraft, 'desc' | 'kinds' | 'report' | 'priority'>;
 
 /** Builds a leader transfer to the voter on `to`. A transfer to any of `candidates` also counts as success. */
 export function transferLeader(
-  wish: Wish,
+  wish: DraftBase,
   { to, candidates = [] }: { readonly to: number; readonly candidates?: readonly number[] },
-): Draft {
+): OperatorDraft {
   const from = wish.report.leader?.storeId ?? 0;
   const brief =
     candidates.length === 0
@@ -23,39 +23,39 @@ export function transferLeader(
  * Builds a draft that adds a peer. A voter joins as a learner first, so that it does not count towards quorum before it
  * has its data.
  */
-export function addPeer(wish: Wish, peer: PeerAt & { readonly role: 'Voter' | 'Learner' }): Draft {
+export function addPeer(wish: DraftBase, peer: PeerRef & { readonly role: 'Voter' | 'Learner' }): OperatorDraft {
   const { storeId, peerId, role } = peer;
   const steps: Step[] = [{ kind: 'add-learner', storeId, peerId }];
   if (role === 'Voter') steps.push({ kind: 'promote-learner', storeId, peerId });
-  return { ...withRegion(wish), brief: `add peer: store [${storeId}]`, steps };
+  return { ...withRegionKind(wish), brief: `add peer: store [${storeId}]`, steps };
 }
 
 /** Builds a draft that promotes an existing learner. */
-export function promotePeer(wish: Wish, { id, storeId }: Peer): Draft {
+export function promotePeer(wish: DraftBase, { id, storeId }: Peer): OperatorDraft {
   const steps: Step[] = [{ kind: 'promote-learner', storeId, peerId: id }];
-  return { ...withRegion(wish), brief: `promote peer: store [${storeId}]`, steps };
+  return { ...withRegionKind(wish), brief: `promote peer: store [${storeId}]`, steps };
 }
 
 /**
  * Builds a draft that removes the peer on `from`. If that peer is the leader, leadership first moves to `newLeader`.
  */
 export function removePeer(
-  wish: Wish,
+  wish: DraftBase,
   { from, newLeader }: { readonly from: number; readonly newLeader: number | null },
-): Draft | null {
-  const gone = peerOn(wish.report, from);
-  const handOver = handOverFrom(wish.report, { from, newLeader });
+): OperatorDraft | null {
+  const gone = findPeerOnStore(wish.report, from);
+  const handOver = buildLeaderTransferSteps(wish.report, { from, newLeader });
   if (gone === undefined || handOver === null) return null;
   return {
-    ...withRegion(wish, handOver),
+    ...withRegionKind(wish, handOver),
     brief: `rm peer: store [${from}]`,
     steps: [...handOver, { kind: 'remove-peer', storeId: from, peerId: gone.id }],
   };
 }
 
-export interface Move {
+export interface MovePeerOptions {
   readonly from: number;
-  readonly to: PeerAt;
+  readonly to: PeerRef;
   /** Store that takes over if the moved peer is the leader, or `null` if none can. */
   readonly newLeader: number | null;
   /** `off` uses two simple membership changes instead of a joint one (PD: `enable-joint-consensus`). */
@@ -66,19 +66,19 @@ export interface Move {
  * Builds a draft that replaces the peer on `from` with a new peer or an existing learner. Returns `null` if that peer
  * is the leader and has no successor.
  */
-export function movePeer(wish: Wish, { from, to, newLeader, joint }: Move): Draft | null {
-  const old = peerOn(wish.report, from);
-  const handOver = handOverFrom(wish.report, { from, newLeader });
+export function movePeer(wish: DraftBase, { from, to, newLeader, joint }: MovePeerOptions): OperatorDraft | null {
+  const old = findPeerOnStore(wish.report, from);
+  const handOver = buildLeaderTransferSteps(wish.report, { from, newLeader });
   if (old === undefined || handOver === null) return null;
   const gone = { storeId: from, peerId: old.id };
-  const isThere = peerOn(wish.report, to.storeId)?.id === to.peerId;
+  const isThere = findPeerOnStore(wish.report, to.storeId)?.id === to.peerId;
   const roles = { promote: [to], demote: [gone] };
   const exchange: Step[] =
     joint === 'on'
       ? [...handOver, { kind: 'enter-joint', ...roles }, { kind: 'leave-joint', ...roles }]
       : [{ kind: 'promote-learner', ...to }, ...handOver];
   return {
-    ...withRegion(wish, handOver),
+    ...withRegionKind(wish, handOver),
     brief: `mv peer: store [${from}] to [${to.storeId}]`,
     steps: [
       ...(isThere ? [] : [{ kind: 'add-learner', ...to } as const]),
@@ -92,17 +92,17 @@ export function movePeer(wish: Wish, { from, to, newLeader, joint }: Move): Draf
  * Builds a draft that exits a joint state left by an operator that no longer exists. A leader that is being demoted
  * transfers leadership first.
  */
-export function leaveJoint(wish: Wish, newLeader: number | null): Draft | null {
+export function leaveJoint(wish: DraftBase, newLeader: number | null): OperatorDraft | null {
   const { report } = wish;
   if (!isInJointState(report)) return null;
   const withRole = (role: Peer['role']) =>
     report.region.peers.filter((peer) => peer.role === role).map(({ id, storeId }) => ({ storeId, peerId: id }));
   const roles = { promote: withRole('IncomingVoter'), demote: withRole('DemotingVoter') };
   const from = roles.demote.find(({ storeId }) => storeId === report.leader?.storeId)?.storeId ?? 0;
-  const handOver = handOverFrom(report, { from, newLeader });
+  const handOver = buildLeaderTransferSteps(report, { from, newLeader });
   if (handOver === null) return null;
   return {
-    ...withRegion(wish, handOver),
+    ...withRegionKind(wish, handOver),
     brief: 'leave joint state',
     steps: [...handOver, { kind: 'leave-joint', ...roles }],
   };
@@ -112,7 +112,7 @@ export function leaveJoint(wish: Wish, newLeader: number | null): Draft | null {
  * Returns the step that moves leadership off `from`, or no steps if the leader is elsewhere. Returns `null` if a
  * transfer is needed but there is no successor.
  */
-function handOverFrom(
+function buildLeaderTransferSteps(
   { leader }: RegionReport,
   { from, newLeader }: { readonly from: number; readonly newLeader: number | null },
 ): Step[] | null {
@@ -120,7 +120,7 @@ function handOverFrom(
   return newLeader === null ? null : [{ kind: 'transfer-leader', from, to: newLeader, candidates: [] }];
 }
 
-function withRegion(wish: Wish, handOver: readonly Step[] = []): Wish {
+function withRegionKind(wish: DraftBase, handOver: readonly Step[] = []): DraftBase {
   const moved = handOver.length === 0 ? [] : (['leader'] as const);
-  return { ...wish, kinds: kindsOf([...wish.kinds, 'region', ...moved]) };
+  return { ...wish, kinds: normaliseKinds([...wish.kinds, 'region', ...moved]) };
 }

@@ -1,11 +1,11 @@
 import type { StoreLimits } from './limits.js';
-import { isLowOnSpace, type StoreSight, type Survey } from './survey.js';
+import { type ClusterSnapshot, isLowOnSpace, type StoreSnapshot } from './survey.js';
 
 /**
  * Reasons why a store cannot currently be a source or target, using PD's names (PD: `filter.StoreStateFilter`). Filters
  * return `null` for an eligible store.
  */
-export type Refusal =
+export type FilterReason =
   | 'StoreRemoving'
   | 'StoreDown'
   | 'StoreDisconnected'
@@ -17,53 +17,53 @@ export type Refusal =
   | 'StoreLowSpace';
 
 /** Checks whether leaders may be moved off the store. */
-export function leaderSourceRefusal({ hearing }: StoreSight): Refusal | null {
-  return silenceRefusal(hearing);
+export function checkLeaderSource({ hearing }: StoreSnapshot): FilterReason | null {
+  return checkLiveness(hearing);
 }
 
 /** Checks whether the store may receive a leader. */
-export function leaderTargetRefusal(store: StoreSight): Refusal | null {
+export function checkLeaderTarget(store: StoreSnapshot): FilterReason | null {
   if (store.meta.state !== 'Up') return 'StoreRemoving';
   if (store.refusesLeaders) return 'StoreRejectLeader';
-  return silenceRefusal(store.hearing) ?? (store.stats?.isBusy === true ? 'StoreBusy' : null);
+  return checkLiveness(store.hearing) ?? (store.stats?.isBusy === true ? 'StoreBusy' : null);
 }
 
-export interface PeerQuestion {
-  readonly survey: Survey;
+export interface PeerFilterContext {
+  readonly survey: ClusterSnapshot;
   readonly limits: StoreLimits;
 }
 
 /** Checks whether a peer may be moved off the store. Dead stores are also eligible. */
-export function peerSourceRefusal(store: StoreSight, { survey, limits }: PeerQuestion): Refusal | null {
+export function checkPeerSource(store: StoreSnapshot, { survey, limits }: PeerFilterContext): FilterReason | null {
   if (store.stats?.isBusy === true) return 'StoreBusy';
   if (!limits.hasRoom(store.id, 'remove-peer')) return 'StoreLimitExceeded';
-  return hasManySnapshots(store, survey) ? 'StoreSnapshotThrottled' : null;
+  return hasTooManySnapshots(store, survey) ? 'StoreSnapshotThrottled' : null;
 }
 
 /** Checks whether the store may receive a peer, ignoring temporary conditions. */
-export function lastingTargetRefusal(store: StoreSight, survey: Survey): Refusal | null {
+export function checkLongTermPeerTarget(store: StoreSnapshot, survey: ClusterSnapshot): FilterReason | null {
   if (store.meta.state !== 'Up') return 'StoreRemoving';
   if (store.hearing === 'down') return 'StoreDown';
   return isLowOnSpace(store, survey.number('low-space-ratio')) ? 'StoreLowSpace' : null;
 }
 
 /** Checks whether the store may receive a peer right now. */
-export function peerTargetRefusal(store: StoreSight, { survey, limits }: PeerQuestion): Refusal | null {
-  const lasting = lastingTargetRefusal(store, survey) ?? silenceRefusal(store.hearing);
+export function checkPeerTarget(store: StoreSnapshot, { survey, limits }: PeerFilterContext): FilterReason | null {
+  const lasting = checkLongTermPeerTarget(store, survey) ?? checkLiveness(store.hearing);
   if (lasting !== null) return lasting;
   if (store.stats?.isBusy === true) return 'StoreBusy';
   if (!limits.hasRoom(store.id, 'add-peer')) return 'StoreLimitExceeded';
-  if (hasManySnapshots(store, survey)) return 'StoreSnapshotThrottled';
+  if (hasTooManySnapshots(store, survey)) return 'StoreSnapshotThrottled';
   const mostPending = survey.number('max-pending-peer-count');
   return mostPending > 0 && store.totals.pendingPeerCount > mostPending ? 'StorePendingPeerThrottled' : null;
 }
 
-function silenceRefusal(hearing: StoreSight['hearing']): Refusal | null {
+function checkLiveness(hearing: StoreSnapshot['hearing']): FilterReason | null {
   if (hearing === 'down') return 'StoreDown';
   return hearing === 'disconnected' ? 'StoreDisconnected' : null;
 }
 
-function hasManySnapshots({ stats }: StoreSight, survey: Survey): boolean {
+function hasTooManySnapshots({ stats }: StoreSnapshot, survey: ClusterSnapshot): boolean {
   const most = survey.number('max-snapshot-count');
   return stats !== null && (stats.sendingSnapCount > most || stats.receivingSnapCount > most);
 }

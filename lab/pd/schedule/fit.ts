@@ -1,6 +1,6 @@
 import type { Peer, RegionReport } from '../model.js';
-import { locationLabels, spread } from './isolation.js';
-import type { Survey } from './survey.js';
+import { computeIsolationScore, getLocationLabels } from './isolation.js';
+import type { ClusterSnapshot } from './survey.js';
 
 /** Result of matching a region's peers against the default placement rule (PD: `placement.FitRegion`). */
 export interface Fit {
@@ -15,10 +15,12 @@ export interface Fit {
  * Chooses the peers to keep. In order, it prefers voters over learners, better-isolated stores, healthy peers, and
  * older peers.
  */
-export function fitRegion(survey: Survey, report: RegionReport): Fit {
+export function fitRegion(survey: ClusterSnapshot, report: RegionReport): Fit {
   const count = Number(survey.replication['max-replicas']);
-  const peers = [...report.region.peers].sort((a, b) => health(report, b) - health(report, a) || a.id - b.id);
-  const kept = bestOf(survey, choices(peers, count));
+  const peers = [...report.region.peers].sort(
+    (a, b) => scorePeerHealth(report, b) - scorePeerHealth(report, a) || a.id - b.id,
+  );
+  const kept = pickBestPeerSet(survey, listCombinations(peers, count));
   return {
     kept,
     missing: Math.max(0, count - peers.length),
@@ -26,12 +28,12 @@ export function fitRegion(survey: Survey, report: RegionReport): Fit {
   };
 }
 
-function bestOf(survey: Survey, sets: readonly (readonly Peer[])[]): readonly Peer[] {
+function pickBestPeerSet(survey: ClusterSnapshot, sets: readonly (readonly Peer[])[]): readonly Peer[] {
   const [only, ...more] = sets;
   if (more.length === 0) return only ?? [];
-  const labels = locationLabels(survey);
+  const labels = getLocationLabels(survey);
   const spreadOf = (peers: readonly Peer[]) =>
-    spread(
+    computeIsolationScore(
       labels,
       peers.map(({ storeId }) => survey.store(storeId)).filter((store) => store !== undefined),
     );
@@ -41,15 +43,15 @@ function bestOf(survey: Survey, sets: readonly (readonly Peer[])[]): readonly Pe
 }
 
 /** Returns all combinations of `count` peers, starting with those that include the earliest peers. */
-function choices(peers: readonly Peer[], count: number): (readonly Peer[])[] {
+function listCombinations(peers: readonly Peer[], count: number): (readonly Peer[])[] {
   if (peers.length <= count) return [peers];
   const [first, ...rest] = peers;
   if (first === undefined || count === 0) return [[]];
-  return [...choices(rest, count - 1).map((others) => [first, ...others]), ...choices(rest, count)];
+  return [...listCombinations(rest, count - 1).map((others) => [first, ...others]), ...listCombinations(rest, count)];
 }
 
 /** Scores a peer's health as 2 if healthy, 1 if pending and 0 if down. */
-function health({ downPeers, pendingPeers }: RegionReport, { id }: Peer): number {
+function scorePeerHealth({ downPeers, pendingPeers }: RegionReport, { id }: Peer): number {
   if (downPeers.some(({ peer }) => peer.id === id)) return 0;
   return pendingPeers.some((peer) => peer.id === id) ? 1 : 2;
 }

@@ -1,30 +1,30 @@
 import type { PeerRole } from '../model.js';
-import { addPeer, movePeer, removePeer, transferLeader, type Wish } from './build.js';
-import type { Kind } from './kind.js';
-import type { Draft } from './operator.js';
-import { heir } from './placement.js';
-import type { Round } from './scheduler.js';
+import { addPeer, type DraftBase, movePeer, removePeer, transferLeader } from './build.js';
+import type { OperatorKind } from './kind.js';
+import type { OperatorDraft } from './operator.js';
+import { selectNextLeader } from './placement.js';
+import type { SchedulingRound } from './scheduler.js';
 
 /** A manual operator request made with `POST /operators`. */
-export type HandWish =
+export type ManualOperatorRequest =
   | { readonly kind: 'transfer-leader'; readonly regionId: number; readonly to: number }
   | { readonly kind: 'add-peer'; readonly regionId: number; readonly to: number; readonly role: 'Voter' | 'Learner' }
   | { readonly kind: 'remove-peer'; readonly regionId: number; readonly from: number }
   | { readonly kind: 'move-peer'; readonly regionId: number; readonly from: number; readonly to: number };
 
 /** A manual request to start or cancel an operator. */
-export type OperatorOrder =
-  | { readonly kind: 'start'; readonly wish: HandWish }
+export type OperatorRequest =
+  | { readonly kind: 'start'; readonly wish: ManualOperatorRequest }
   | { readonly kind: 'cancel'; readonly regionId: number };
 
 /**
  * Builds the draft for a manual request. Returns `null` if the region is unknown, no peer ID is available, or no other
  * peer can take over leadership.
  */
-export function draftByHand(round: Round, wish: HandWish): Draft | null {
+export function buildManualDraft(round: SchedulingRound, wish: ManualOperatorRequest): OperatorDraft | null {
   const report = round.survey.scene.regions.get(wish.regionId);
   if (report === undefined) return null;
-  const named = (desc: string, kinds: readonly Kind[] = ['admin']): Wish => ({
+  const named = (desc: string, kinds: readonly OperatorKind[] = ['admin']): DraftBase => ({
     desc,
     kinds,
     report,
@@ -36,23 +36,26 @@ export function draftByHand(round: Round, wish: HandWish): Draft | null {
     case 'add-peer': {
       const peerId = round.peerId();
       if (peerId === null) return null;
-      return addPeer(named(descOf(wish.role)), { storeId: wish.to, peerId, role: wish.role });
+      return addPeer(named(getAddPeerDesc(wish.role)), { storeId: wish.to, peerId, role: wish.role });
     }
     case 'remove-peer':
-      return removePeer(named('admin-remove-peer'), { from: wish.from, newLeader: heir(round, report, wish.from) });
+      return removePeer(named('admin-remove-peer'), {
+        from: wish.from,
+        newLeader: selectNextLeader(round, report, wish.from),
+      });
     case 'move-peer': {
       const peerId = round.peerId();
       if (peerId === null) return null;
       return movePeer(named('admin-move-peer'), {
         from: wish.from,
         to: { storeId: wish.to, peerId },
-        newLeader: heir(round, report, wish.from),
+        newLeader: selectNextLeader(round, report, wish.from),
         joint: round.survey.isOn('enable-joint-consensus') ? 'on' : 'off',
       });
     }
   }
 }
 
-function descOf(role: PeerRole): string {
+function getAddPeerDesc(role: PeerRole): string {
   return role === 'Learner' ? 'admin-add-learner' : 'admin-add-peer';
 }

@@ -1,7 +1,7 @@
 import type { RegionReport } from '../model.js';
-import type { Draft, Operator } from './operator.js';
+import type { Operator, OperatorDraft } from './operator.js';
 import { isFinished, type Step } from './step.js';
-import { knownSize } from './survey.js';
+import { getRegionSizeMib } from './survey.js';
 
 /** Remaining effect of running operators on a store (PD: `operator.StoreInfluence`). Sizes are in MiB. */
 export interface Influence {
@@ -9,14 +9,14 @@ export interface Influence {
   readonly sizeMib: number;
 }
 
-const NONE: Influence = { leaders: 0, sizeMib: 0 };
+const NO_INFLUENCE: Influence = { leaders: 0, sizeMib: 0 };
 
 /** Influence of all unfinished steps, by store. */
 export class Influences {
   readonly #byStore = new Map<number, Influence>();
 
   of(storeId: number): Influence {
-    return this.#byStore.get(storeId) ?? NONE;
+    return this.#byStore.get(storeId) ?? NO_INFLUENCE;
   }
 
   /** Adds the influence of an operator's unfinished steps. */
@@ -24,7 +24,7 @@ export class Influences {
     for (const step of steps.slice(currentStep)) if (!isFinished(step, report)) this.#addStep(step, report);
   }
 
-  addDraft({ steps, report }: Draft): void {
+  addDraft({ steps, report }: OperatorDraft): void {
     for (const step of steps) this.#addStep(step, report);
   }
 
@@ -33,8 +33,8 @@ export class Influences {
       this.#add(step.from, { leaders: -1, sizeMib: 0 });
       this.#add(step.to, { leaders: 1, sizeMib: 0 });
     }
-    if (step.kind === 'add-learner') this.#add(step.storeId, { leaders: 0, sizeMib: knownSize(report) });
-    if (step.kind === 'remove-peer') this.#add(step.storeId, { leaders: 0, sizeMib: -knownSize(report) });
+    if (step.kind === 'add-learner') this.#add(step.storeId, { leaders: 0, sizeMib: getRegionSizeMib(report) });
+    if (step.kind === 'remove-peer') this.#add(step.storeId, { leaders: 0, sizeMib: -getRegionSizeMib(report) });
   }
 
   #add(storeId: number, { leaders, sizeMib }: Influence): void {

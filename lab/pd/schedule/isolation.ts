@@ -1,10 +1,10 @@
-import type { StoreSight, Survey } from './survey.js';
+import type { ClusterSnapshot, StoreSnapshot } from './survey.js';
 
 /** Factor by which each label level outweighs the level below it (PD: `replicaBaseScore`). */
-const BASE = 100;
+const REPLICA_BASE_SCORE = 100;
 
 /** Returns the labels that define the topology, broadest first (PD: `location-labels`). */
-export function locationLabels({ replication }: Survey): readonly string[] {
+export function getLocationLabels({ replication }: ClusterSnapshot): readonly string[] {
   return String(replication['location-labels'])
     .split(',')
     .map((label) => label.trim())
@@ -15,17 +15,21 @@ export function locationLabels({ replication }: Survey): readonly string[] {
  * Scores how isolated `store` is from `others` (PD: `core.DistinctScore`). The broader the first differing label, the
  * higher the score.
  */
-export function distance(labels: readonly string[], store: StoreSight, others: readonly StoreSight[]): number {
+export function computeDistinctScore(
+  labels: readonly string[],
+  store: StoreSnapshot,
+  others: readonly StoreSnapshot[],
+): number {
   const levels = others
     .filter(({ id }) => id !== store.id)
-    .map((other) => firstDifference(labels, store, other))
+    .map((other) => findFirstDifferentLabel(labels, store, other))
     .filter((level) => level !== -1);
-  return levels.reduce((sum, level) => sum + BASE ** (labels.length - level - 1), 0);
+  return levels.reduce((sum, level) => sum + REPLICA_BASE_SCORE ** (labels.length - level - 1), 0);
 }
 
 /** Scores how isolated the stores are from each other. */
-export function spread(labels: readonly string[], stores: readonly StoreSight[]): number {
-  return stores.reduce((sum, store, index) => sum + distance(labels, store, stores.slice(0, index)), 0);
+export function computeIsolationScore(labels: readonly string[], stores: readonly StoreSnapshot[]): number {
+  return stores.reduce((sum, store, index) => sum + computeDistinctScore(labels, store, stores.slice(0, index)), 0);
 }
 
 /**
@@ -33,16 +37,16 @@ export function spread(labels: readonly string[], stores: readonly StoreSight[])
  * `isolation-level`).
  */
 export function breaksIsolation(
-  store: StoreSight,
-  { survey, others }: { readonly survey: Survey; readonly others: readonly StoreSight[] },
+  store: StoreSnapshot,
+  { survey, others }: { readonly survey: ClusterSnapshot; readonly others: readonly StoreSnapshot[] },
 ): boolean {
-  const labels = locationLabels(survey);
+  const labels = getLocationLabels(survey);
   const level = labels.indexOf(String(survey.replication['isolation-level']));
   if (level === -1) return false;
-  const place = (each: StoreSight) =>
+  const place = (each: StoreSnapshot) =>
     labels
       .slice(0, level + 1)
-      .map((label) => labelOf(each, label))
+      .map((label) => getLabelValue(each, label))
       .join('/');
   return others.some((other) => other.id !== store.id && place(other) === place(store));
 }
@@ -51,13 +55,13 @@ export function breaksIsolation(
  * Returns the index of the first label that differs, or -1 for the same location. An unset label does not count as
  * different.
  */
-function firstDifference(labels: readonly string[], a: StoreSight, b: StoreSight): number {
+function findFirstDifferentLabel(labels: readonly string[], a: StoreSnapshot, b: StoreSnapshot): number {
   return labels.findIndex((label) => {
-    const [left, right] = [labelOf(a, label), labelOf(b, label)];
+    const [left, right] = [getLabelValue(a, label), getLabelValue(b, label)];
     return left !== '' && right !== '' && left !== right;
   });
 }
 
-function labelOf({ meta }: StoreSight, label: string): string {
+function getLabelValue({ meta }: StoreSnapshot, label: string): string {
   return meta.labels.find(({ key }) => key === label)?.value.toLowerCase() ?? '';
 }

@@ -1,6 +1,6 @@
 import type { StoreLimit } from '../model.js';
 import { DEFAULT_LIMIT, type PdState } from '../state.js';
-import type { Draft } from './operator.js';
+import type { OperatorDraft } from './operator.js';
 import type { Step } from './step.js';
 
 export type LimitKind = keyof StoreLimit;
@@ -9,10 +9,10 @@ export type LimitKind = keyof StoreLimit;
  * Token cost of one peer (PD: `storelimit`). Regions over 20 MiB cost the full amount, smaller ones cost less, and
  * empty ones are free.
  */
-const WHOLE = 1_000;
-const SMALL = 200;
-const SMALL_MIB = 20;
-const EMPTY_MIB = 1;
+const REGION_COST = 1_000;
+const SMALL_REGION_COST = 200;
+const SMALL_REGION_MIB = 20;
+const EMPTY_REGION_MIB = 1;
 /** A limit at or above this value means unlimited (PD: `storelimit.Unlimited`). */
 const UNLIMITED = 100_000_000;
 
@@ -45,13 +45,13 @@ export class StoreLimits {
    * target of a move.
    */
   hasRoom(storeId: number, kind: LimitKind): boolean {
-    return this.#hasTokens(storeId, kind, WHOLE);
+    return this.#hasTokens(storeId, kind, REGION_COST);
   }
 
   /** Charges the cost of a draft atomically. If any store has too few tokens, nothing is charged. */
-  take({ steps, report }: Draft): boolean {
-    const cost = costOf(report.approximateSize);
-    const charges = steps.map(limitedBy).filter((charge) => charge !== null);
+  take({ steps, report }: OperatorDraft): boolean {
+    const cost = getTokenCost(report.approximateSize);
+    const charges = steps.map(getChargedLimit).filter((charge) => charge !== null);
     if (!charges.every(({ storeId, kind }) => this.#hasTokens(storeId, kind, cost))) return false;
     for (const { storeId, kind } of charges) this.#spend(storeId, kind, cost);
     return true;
@@ -73,25 +73,25 @@ export class StoreLimits {
     const atMs = this.#options.nowMs();
     const perMinute = { ...DEFAULT_LIMIT, ...state().limits[storeId] }[kind];
     const known = this.#buckets.get(`${kind}/${storeId}`);
-    const capacity = capacityOf(perMinute);
+    const capacity = getBucketCapacity(perMinute);
     if (known === undefined || known.perMinute !== perMinute) return { perMinute, tokens: capacity, atMs };
-    const gained = ((atMs - known.atMs) / minuteMs) * perMinute * WHOLE;
+    const gained = ((atMs - known.atMs) / minuteMs) * perMinute * REGION_COST;
     return { perMinute, atMs, tokens: Math.min(capacity, known.tokens + gained) };
   }
 }
 
 /** Returns the bucket capacity, which is one full-size region or one second of refill, whichever is larger. */
-function capacityOf(perMinute: number): number {
-  return Math.max(1, perMinute / 60) * WHOLE;
+function getBucketCapacity(perMinute: number): number {
+  return Math.max(1, perMinute / 60) * REGION_COST;
 }
 
-function costOf(sizeMib: number): number {
-  if (sizeMib <= EMPTY_MIB) return 0;
-  return sizeMib <= SMALL_MIB ? SMALL : WHOLE;
+function getTokenCost(sizeMib: number): number {
+  if (sizeMib <= EMPTY_REGION_MIB) return 0;
+  return sizeMib <= SMALL_REGION_MIB ? SMALL_REGION_COST : REGION_COST;
 }
 
 /** Returns the store limit that a step is charged against, or `null` if the step is free. */
-function limitedBy(step: Step): { readonly storeId: number; readonly kind: LimitKind } | null {
+function getChargedLimit(step: Step): { readonly storeId: number; readonly kind: LimitKind } | null {
   if (step.kind === 'add-learner') return { storeId: step.storeId, kind: 'add-peer' };
   return step.kind === 'remove-peer' ? { storeId: step.storeId, kind: 'remove-peer' } : null;
 }

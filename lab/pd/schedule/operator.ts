@@ -1,14 +1,14 @@
 import type { RegionReport } from '../model.js';
-import type { Kind } from './kind.js';
-import { confVerGrowth, isFinished, type Step } from './step.js';
+import type { OperatorKind } from './kind.js';
+import { getConfVerIncrease, isFinished, type Step } from './step.js';
 import { stepTimeoutMs } from './times.js';
 
 /** A proposed operator for one region, created by a scheduler, a checker or a user. */
-export interface Draft {
+export interface OperatorDraft {
   /** PD's name for the origin of the operator, such as `balance-leader-scheduler` or `admin-move-peer`. */
   readonly desc: string;
   readonly brief: string;
-  readonly kinds: readonly Kind[];
+  readonly kinds: readonly OperatorKind[];
   /** The region's state when the draft was created. */
   readonly report: RegionReport;
   readonly steps: readonly Step[];
@@ -29,7 +29,7 @@ export type Status = (typeof STATUSES)[number];
 export interface Operator {
   readonly desc: string;
   readonly brief: string;
-  readonly kinds: readonly Kind[];
+  readonly kinds: readonly OperatorKind[];
   readonly priority: Priority;
   readonly regionId: number;
   readonly epoch: RegionReport['region']['epoch'];
@@ -47,11 +47,14 @@ export interface Operator {
 }
 
 /** Returns the numeric rank of an operator's {@link Priority}. */
-export function rankOf({ priority }: Pick<Draft, 'priority'>): number {
+export function getPriorityRank({ priority }: Pick<OperatorDraft, 'priority'>): number {
   return ['balance', 'repair', 'admin'].indexOf(priority);
 }
 
-export function startOperator(draft: Draft, { nowNs, secondMs }: { nowNs: bigint; secondMs: number }): Operator {
+export function startOperator(
+  draft: OperatorDraft,
+  { nowNs, secondMs }: { nowNs: bigint; secondMs: number },
+): Operator {
   const { desc, brief, kinds, priority, report, steps } = draft;
   const sizeMib = report.approximateSize;
   return {
@@ -77,20 +80,20 @@ export function startOperator(draft: Draft, { nowNs, secondMs }: { nowNs: bigint
  * Advances an operator past the steps that the region report shows as finished. The operator ends after its last step,
  * or when a step times out.
  */
-export function advance(operator: Operator, report: RegionReport, nowNs: bigint): Operator {
+export function advanceOperator(operator: Operator, report: RegionReport, nowNs: bigint): Operator {
   if (operator.status !== 'STARTED') return operator;
   const done = operator.steps.slice(operator.currentStep).findIndex((step) => !isFinished(step, report));
   const currentStep = done === -1 ? operator.steps.length : operator.currentStep + done;
   const stepStartedNs = currentStep === operator.currentStep ? operator.stepStartedNs : nowNs;
   const next = { ...operator, currentStep, stepStartedNs };
-  if (currentStep === operator.steps.length) return ended(next, { status: 'SUCCESS', nowNs });
+  if (currentStep === operator.steps.length) return endOperator(next, { status: 'SUCCESS', nowNs });
   const timeoutMs = operator.timeoutMs[currentStep] ?? 0;
   const late = nowNs - stepStartedNs > BigInt(Math.round(timeoutMs * 1e6));
-  return late ? ended(next, { status: 'TIMEOUT', nowNs }) : next;
+  return late ? endOperator(next, { status: 'TIMEOUT', nowNs }) : next;
 }
 
 /** Returns a copy of the operator marked as ended. */
-export function ended(
+export function endOperator(
   operator: Operator,
   {
     status,
@@ -102,7 +105,7 @@ export function ended(
 }
 
 /** Returns the next step to execute, or `undefined` if all steps are finished. */
-export function stepOf({ steps, currentStep }: Operator): Step | undefined {
+export function getCurrentStep({ steps, currentStep }: Operator): Step | undefined {
   return steps[currentStep];
 }
 
@@ -110,9 +113,9 @@ export function stepOf({ steps, currentStep }: Operator): Step | undefined {
  * Checks whether something other than this operator changed the region. That is the case if `version` changed, or if
  * `conf_ver` grew by more than the steps up to the current one explain.
  */
-export function isOvertaken(operator: Operator, report: RegionReport): boolean {
+export function isOperatorStale(operator: Operator, report: RegionReport): boolean {
   const { confVer, version } = report.region.epoch;
   const reached = operator.steps.slice(0, operator.currentStep + 1);
-  const explained = reached.reduce((sum, step) => sum + confVerGrowth(step, report), 0);
+  const explained = reached.reduce((sum, step) => sum + getConfVerIncrease(step, report), 0);
   return version !== operator.epoch.version || confVer - operator.epoch.confVer > explained;
 }

@@ -1,28 +1,37 @@
 import type { RegionReport } from '../model.js';
 import { Influences } from './influence.js';
-import { countedKind, type Kind } from './kind.js';
+import { getSchedulerKind, type OperatorKind } from './kind.js';
 import type { StoreLimits } from './limits.js';
-import { advance, type Draft, ended, isOvertaken, type Operator, rankOf, startOperator, stepOf } from './operator.js';
-import { type Order, orderFor } from './order.js';
-import { type Step, stepFault, targetsOf } from './step.js';
+import {
+  advanceOperator,
+  endOperator,
+  getCurrentStep,
+  getPriorityRank,
+  isOperatorStale,
+  type Operator,
+  type OperatorDraft,
+  startOperator,
+} from './operator.js';
+import { buildStoreCommand, type StoreCommand } from './order.js';
+import { listTargetStores, type Step, validateStep } from './step.js';
 import type { ScheduleTimes } from './times.js';
 
-export interface OperatorsOptions {
+export interface OperatorControllerOptions {
   readonly times: ScheduleTimes;
   readonly limits: StoreLimits;
   readonly region: (id: number) => RegionReport | undefined;
   /** Checks whether a store can still be the target of a step. */
   readonly isAlive: (storeId: number) => boolean;
   readonly nowNs: () => bigint;
-  readonly send: (order: Order) => void;
+  readonly send: (order: StoreCommand) => void;
   /** Called when an operator starts or ends. */
   readonly onChange: (operator: Operator) => void;
 }
 
 /** Result of adding a draft. */
-export type Added = 'added' | 'region-gone' | 'region-changed' | 'region-busy' | 'store-limited';
+export type AddOperatorResult = 'added' | 'region-gone' | 'region-changed' | 'region-busy' | 'store-limited';
 
-interface Running {
+interface RunningOperator {
   readonly operator: Operator;
   readonly sentNs: bigint;
 }
@@ -32,13 +41,13 @@ interface Running {
  * leader when it is due. It is resent on every region heartbeat and after a delay, until the region reports it as
  * finished.
  */
-export class Operators {
-  readonly #options: OperatorsOptions;
-  readonly #running = new Map<number, Running>();
+export class OperatorController {
+  readonly #options: OperatorControllerOptions;
+  readonly #running = new Map<number, RunningOperator>();
   /** Operators that have ended. */
   #records: readonly Operator[] = [];
 
-  constructor(options: OperatorsOptions) {
+  constructor(options: OperatorControllerOptions) {
     this.#options = options;
   }
 
@@ -49,7 +58,7 @@ export class Operators {
   /** Recently ended operators, oldest first. */
   get records(): readonly Operator[] {
     const { nowNs, times } = this.#options;
-    const since = nowNs() - nanos(times.recordMs);
+    const since = nowNs() - toNanos(times.recordMs);
     this.#records = this.#records.filter(({ endedNs }) => (endedNs ?? 0n) >= since);
     return this.#records;
   }
@@ -59,8 +68,8 @@ export class Operators {
   }
 
   /** Returns the number of running operators that count against the schedule limit of this kind. */
-  count(kind: Kind): number {
-    return this.running.filter(({ kinds }) => countedKind(kinds) === kind).length;
+  count(kind: OperatorKind): number {
+    return this.running.filter(({ kinds }) => getSchedulerKind(kinds) === kind).length;
   }
 
   /** Returns the remaining influence of all running operators. */
@@ -74,7 +83,7 @@ export class Operators {
   }
 
   /** Starts an operator from a draft, replacing any with lower priority, and sends its first step. */
-  add(draft: Draft): Added {
+  add(draft: OperatorDraft): AddOperatorResult {
     const refusal = this.#refusal(draft);
     if (refusal !== null) return refusal;
     const { nowNs, times, limits, onChange } = this.#options;
@@ -98,7 +107,7 @@ export class Operators {
     for (const [regionId, { operator, sentNs }] of this.#running) {
       const report = this.#options.region(regionId);
       if (report === undefined) this.#end(regionId, { status: 'CANCEL', reason: 'region not found' });
-      else if (this.#options.nowNs() - sentNs >= this.#repeatNs(stepOf(operator))) this.#look(report, 'push');
+      else if (this.#options.nowNs() - sentNs >= this.#repeatNs(getCurrentStep(operator))) this.#look(report, 'push');
     }
   }
 
@@ -107,13 +116,13 @@ export class Operators {
     return this.#end(regionId, { status: 'CANCEL', reason });
   }
 
-  #refusal(draft: Draft): Added | null {
+  #refusal(draft: OperatorDraft): AddOperatorResult | null {
     const known = this.#options.region(draft.report.region.id);
     if (known === undefined) return 'region-gone';
     const [then, now] = [draft.report.region.epoch, known.region.epoch];
     if (then.version !== now.version || then.confVer !== now.confVer) return 'region-changed';
     const old = this.#running.get(known.region.id);
-    return old === undefined || rankOf(draft) > rankOf(old.operator) ? null : 'region-busy';
+    return old === undefined || getPriorityRank(draft) > getPriorityRank(old.operator) ? null : 'region-busy';
   }
 
   #look(report: RegionReport, occasion: 'heartbeat' | 'push'): void {
@@ -121,7 +130,7 @@ export class Operators {
     const running = this.#running.get(regionId);
     if (running === undefined) return;
     const { nowNs } = this.#options;
-    const operator = advance(running.operator, report, nowNs());
+    const operator = advanceOperator(running.operator, report, nowNs());
     this.#running.set(regionId, { operator, sentNs: running.sentNs });
     if (operator.status !== 'STARTED') return this.#file(operator);
     const fault = occasion === 'heartbeat' ? this.#faultOf(operator, report) : null;
@@ -130,16 +139,16 @@ export class Operators {
   }
 
   #faultOf(operator: Operator, report: RegionReport): string | null {
-    const step = stepOf(operator);
+    const step = getCurrentStep(operator);
     if (step === undefined) return null;
-    if (isOvertaken(operator, report)) return 'stale operator, confver does not meet expectations';
-    if (!targetsOf(step).every(this.#options.isAlive)) return 'target store is down or gone';
-    return stepFault(step, report);
+    if (isOperatorStale(operator, report)) return 'stale operator, confver does not meet expectations';
+    if (!listTargetStores(step).every(this.#options.isAlive)) return 'target store is down or gone';
+    return validateStep(step, report);
   }
 
   #tell(operator: Operator, report: RegionReport): void {
-    const step = stepOf(operator);
-    const order = step === undefined ? null : orderFor(step, report);
+    const step = getCurrentStep(operator);
+    const order = step === undefined ? null : buildStoreCommand(step, report);
     this.#running.set(operator.regionId, { operator, sentNs: this.#options.nowNs() });
     if (order !== null) this.#options.send(order);
   }
@@ -147,7 +156,7 @@ export class Operators {
   #end(regionId: number, how: { readonly status: Operator['status']; readonly reason: string }): boolean {
     const running = this.#running.get(regionId);
     if (running === undefined) return false;
-    this.#file(ended(running.operator, { ...how, nowNs: this.#options.nowNs() }));
+    this.#file(endOperator(running.operator, { ...how, nowNs: this.#options.nowNs() }));
     return true;
   }
 
@@ -159,10 +168,10 @@ export class Operators {
 
   #repeatNs(step: Step | undefined): bigint {
     const { repeatFastMs, repeatSlowMs } = this.#options.times;
-    return nanos(step?.kind === 'add-learner' || step?.kind === 'remove-peer' ? repeatSlowMs : repeatFastMs);
+    return toNanos(step?.kind === 'add-learner' || step?.kind === 'remove-peer' ? repeatSlowMs : repeatFastMs);
   }
 }
 
-function nanos(ms: number): bigint {
+function toNanos(ms: number): bigint {
   return BigInt(Math.round(ms * 1e6));
 }

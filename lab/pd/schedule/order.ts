@@ -1,5 +1,5 @@
 import type { Peer, RegionReport } from '../model.js';
-import { type PeerAt, peerOn, type Step } from './step.js';
+import { findPeerOnStore, type PeerRef, type Step } from './step.js';
 
 /** A command sent to a region's leader. An empty `changes` list exits the joint state. */
 export type Command =
@@ -16,7 +16,7 @@ export interface PeerChange {
 }
 
 /** A command addressed to the store of the region's leader, with the region epoch known to PD. */
-export interface Order {
+export interface StoreCommand {
   readonly storeId: number;
   readonly regionId: number;
   readonly epoch: RegionReport['region']['epoch'];
@@ -25,59 +25,59 @@ export interface Order {
 }
 
 /** A stream for sending commands to a store. */
-export interface OrderStream {
+export interface StoreCommandStream {
   /** Sends a command. Does nothing if the stream has ended. */
-  tell(order: Order): void;
+  tell(order: StoreCommand): void;
 }
 
 /** Builds the command for a step. Returns `null` if the region has no leader or the step's peers no longer exist. */
-export function orderFor(step: Step, report: RegionReport): Order | null {
+export function buildStoreCommand(step: Step, report: RegionReport): StoreCommand | null {
   const { region, leader } = report;
-  const command = commandFor(step, report);
+  const command = buildStepCommand(step, report);
   if (leader === null || command === null) return null;
   return { storeId: leader.storeId, regionId: region.id, epoch: region.epoch, target: leader, command };
 }
 
-function commandFor(step: Step, report: RegionReport): Command | null {
+function buildStepCommand(step: Step, report: RegionReport): Command | null {
   switch (step.kind) {
     case 'transfer-leader':
-      return transferTo(step, report);
+      return buildTransferCommand(step, report);
     case 'add-learner':
-      return change({ type: 'AddLearnerNode', peer: learner(step) });
+      return buildChangePeersCommand({ type: 'AddLearnerNode', peer: toLearner(step) });
     case 'promote-learner':
-      return change({ type: 'AddNode', peer: voter(step) });
+      return buildChangePeersCommand({ type: 'AddNode', peer: toVoter(step) });
     case 'enter-joint':
-      return change(
-        ...step.promote.map((peer) => ({ type: 'AddNode', peer: voter(peer) }) as const),
-        ...step.demote.map((peer) => ({ type: 'AddLearnerNode', peer: learner(peer) }) as const),
+      return buildChangePeersCommand(
+        ...step.promote.map((peer) => ({ type: 'AddNode', peer: toVoter(peer) }) as const),
+        ...step.demote.map((peer) => ({ type: 'AddLearnerNode', peer: toLearner(peer) }) as const),
       );
     case 'leave-joint':
-      return change();
+      return buildChangePeersCommand();
     case 'remove-peer': {
-      const peer = peerOn(report, step.storeId);
-      return peer === undefined ? null : change({ type: 'RemoveNode', peer });
+      const peer = findPeerOnStore(report, step.storeId);
+      return peer === undefined ? null : buildChangePeersCommand({ type: 'RemoveNode', peer });
     }
   }
 }
 
-function transferTo(
+function buildTransferCommand(
   { to, candidates }: Extract<Step, { kind: 'transfer-leader' }>,
   report: RegionReport,
 ): Command | null {
-  const peer = peerOn(report, to);
+  const peer = findPeerOnStore(report, to);
   if (peer === undefined) return null;
-  const peers = candidates.map((storeId) => peerOn(report, storeId)).filter((each) => each !== undefined);
+  const peers = candidates.map((storeId) => findPeerOnStore(report, storeId)).filter((each) => each !== undefined);
   return { kind: 'transfer-leader', peer, peers };
 }
 
-function change(...changes: readonly PeerChange[]): Command {
+function buildChangePeersCommand(...changes: readonly PeerChange[]): Command {
   return { kind: 'change-peers', changes };
 }
 
-function voter({ peerId, storeId }: PeerAt): Peer {
+function toVoter({ peerId, storeId }: PeerRef): Peer {
   return { id: peerId, storeId, role: 'Voter' };
 }
 
-function learner({ peerId, storeId }: PeerAt): Peer {
+function toLearner({ peerId, storeId }: PeerRef): Peer {
   return { id: peerId, storeId, role: 'Learner' };
 }

@@ -1,11 +1,11 @@
 import type { RegionReport } from '../model.js';
-import { lastingTargetRefusal, leaderTargetRefusal, peerTargetRefusal } from './filters.js';
-import { breaksIsolation, distance, locationLabels } from './isolation.js';
-import type { Round } from './scheduler.js';
-import { fullness, type StoreSight } from './survey.js';
+import { checkLeaderTarget, checkLongTermPeerTarget, checkPeerTarget } from './filters.js';
+import { breaksIsolation, computeDistinctScore, getLocationLabels } from './isolation.js';
+import type { SchedulingRound } from './scheduler.js';
+import { computeWeightedRegionScore, type StoreSnapshot } from './survey.js';
 
 /** Returns the stores of a region's peers, excluding the store `except`. */
-export function storesOf(round: Round, report: RegionReport, { except = 0 } = {}): StoreSight[] {
+export function getRegionStores(round: SchedulingRound, report: RegionReport, { except = 0 } = {}): StoreSnapshot[] {
   const ids = report.region.peers.map(({ storeId }) => storeId).filter((storeId) => storeId !== except);
   return ids.map((id) => round.survey.store(id)).filter((store) => store !== undefined);
 }
@@ -17,21 +17,25 @@ export function storesOf(round: Round, report: RegionReport, { except = 0 } = {}
  * It first finds the best-isolated stores, ignoring temporary conditions, and then picks the emptiest of them that can
  * accept a peer now. If the only well-isolated store is briefly unavailable, PD therefore waits for it.
  */
-export function storeToAdd(round: Round, report: RegionReport, { replaces = 0 } = {}): StoreSight | null {
+export function selectStoreToAdd(
+  round: SchedulingRound,
+  report: RegionReport,
+  { replaces = 0 } = {},
+): StoreSnapshot | null {
   const { survey, limits } = round;
-  const others = storesOf(round, report, { except: replaces });
+  const others = getRegionStores(round, report, { except: replaces });
   const places = survey.stores.filter(
     (store) =>
       !report.region.peers.some(({ storeId }) => storeId === store.id) &&
-      lastingTargetRefusal(store, survey) === null &&
+      checkLongTermPeerTarget(store, survey) === null &&
       !breaksIsolation(store, { survey, others }),
   );
-  const labels = locationLabels(survey);
-  const best = Math.max(...places.map((store) => distance(labels, store, others)));
+  const labels = getLocationLabels(survey);
+  const best = Math.max(...places.map((store) => computeDistinctScore(labels, store, others)));
   const open = places
-    .filter((store) => distance(labels, store, others) === best)
-    .filter((store) => peerTargetRefusal(store, { survey, limits }) === null);
-  const score = (store: StoreSight) => fullness(store, round.influences.of(store.id).sizeMib);
+    .filter((store) => computeDistinctScore(labels, store, others) === best)
+    .filter((store) => checkPeerTarget(store, { survey, limits }) === null);
+  const score = (store: StoreSnapshot) => computeWeightedRegionScore(store, round.influences.of(store.id).sizeMib);
   return open.sort((a, b) => score(a) - score(b))[0] ?? null;
 }
 
@@ -40,26 +44,30 @@ export function storeToAdd(round: Round, report: RegionReport, { replaces = 0 } 
  * `Builder.setTargetLeaderIfNotExist`). Returns the first store that has a healthy voter and accepts leaders, or `null`
  * if there is none.
  */
-export function heir(round: Round, report: RegionReport, from: number): number | null {
-  return heirs(round, report, from)[0]?.id ?? null;
+export function selectNextLeader(round: SchedulingRound, report: RegionReport, from: number): number | null {
+  return listLeaderCandidates(round, report, from)[0]?.id ?? null;
 }
 
 /**
  * Selects the next leader when a store is being drained. Picks the store with the fewest leaders, so that no single
  * store receives them all (PD: `RuleChecker`).
  */
-export function leastLedHeir(round: Round, report: RegionReport, from: number): number | null {
-  const count = ({ id, totals }: StoreSight) => totals.leaderCount + round.influences.of(id).leaders;
-  return heirs(round, report, from).sort((a, b) => count(a) - count(b))[0]?.id ?? null;
+export function selectStoreWithFewestLeaders(
+  round: SchedulingRound,
+  report: RegionReport,
+  from: number,
+): number | null {
+  const count = ({ id, totals }: StoreSnapshot) => totals.leaderCount + round.influences.of(id).leaders;
+  return listLeaderCandidates(round, report, from).sort((a, b) => count(a) - count(b))[0]?.id ?? null;
 }
 
 /** Returns the stores that could take over leadership, sorted by ID. */
-function heirs(round: Round, report: RegionReport, from: number): StoreSight[] {
+function listLeaderCandidates(round: SchedulingRound, report: RegionReport, from: number): StoreSnapshot[] {
   const lacking = [...report.pendingPeers, ...report.downPeers.map(({ peer }) => peer)].map(({ id }) => id);
   const voters = report.region.peers.filter(
     ({ id, storeId, role }) =>
       (role === 'Voter' || role === 'IncomingVoter') && storeId !== from && !lacking.includes(id),
   );
   const stores = voters.map(({ storeId }) => round.survey.store(storeId)).filter((store) => store !== undefined);
-  return stores.filter((store) => leaderTargetRefusal(store) === null).sort((a, b) => a.id - b.id);
+  return stores.filter((store) => checkLeaderTarget(store) === null).sort((a, b) => a.id - b.id);
 }

@@ -1,10 +1,10 @@
-import { runningEntry, type SchedulerEntry, schedulerName } from '../scheduler-entries.js';
+import { findEnabledEntry, getSchedulerName, type SchedulerEntry } from '../scheduler-entries.js';
 import type { Scheduler } from './scheduler.js';
 import { BALANCE_LEADER, balanceLeaders } from './schedulers/balance-leader.js';
 import { BALANCE_REGION, balanceRegions } from './schedulers/balance-region.js';
 import { evictLeaders } from './schedulers/evict-leaders.js';
 import { GRANT_LEADER, grantLeaders } from './schedulers/grant-leaders.js';
-import type { StoreSight } from './survey.js';
+import type { StoreSnapshot } from './survey.js';
 
 /**
  * Default number of leaders that a scheduler moves per batch (PD: `EvictLeaderBatchSize`, `BalanceLeaderBatchSize`).
@@ -25,15 +25,15 @@ export interface RunningScheduler {
  * Returns the configured schedulers that the simulator implements. The hot-region, label, merge and shuffle schedulers
  * do nothing.
  */
-export function runningOf(entries: readonly SchedulerEntry[]): readonly RunningScheduler[] {
+export function buildRunningSchedulers(entries: readonly SchedulerEntry[]): readonly RunningScheduler[] {
   return entries
-    .map(({ type }) => runningEntry(entries, schedulerName(type)))
-    .map((entry) => (entry === undefined ? undefined : schedulerFor(entry)))
+    .map(({ type }) => findEnabledEntry(entries, getSchedulerName(type)))
+    .map((entry) => (entry === undefined ? undefined : createScheduler(entry)))
     .filter((scheduler) => scheduler !== undefined);
 }
 
-function schedulerFor(entry: SchedulerEntry): RunningScheduler | undefined {
-  const name = schedulerName(entry.type);
+function createScheduler(entry: SchedulerEntry): RunningScheduler | undefined {
+  const name = getSchedulerName(entry.type);
   const { storeIds = [], batch } = entry;
   const evict =
     (ids: readonly number[]): Scheduler =>
@@ -55,12 +55,17 @@ function schedulerFor(entry: SchedulerEntry): RunningScheduler | undefined {
     case 'evict-slow-store-scheduler':
       return { name, counts: 'leader', rests: 'never', run: evict(storeIds) };
     case 'evict-stopping-store-scheduler':
-      return { name, counts: 'leader', rests: 'never', run: (round) => evict(stopping(round.survey.stores))(round) };
+      return {
+        name,
+        counts: 'leader',
+        rests: 'never',
+        run: (round) => evict(listStoppingStoreIds(round.survey.stores))(round),
+      };
     default:
       return undefined;
   }
 }
 
-function stopping(stores: readonly StoreSight[]): number[] {
+function listStoppingStoreIds(stores: readonly StoreSnapshot[]): number[] {
   return stores.filter(({ stats }) => stats?.isStopping === true).map(({ id }) => id);
 }

@@ -1,12 +1,12 @@
 import type { RegionReport } from '../model.js';
 import type { Influences } from './influence.js';
 import type { StoreLimits } from './limits.js';
-import type { Draft } from './operator.js';
-import type { Survey } from './survey.js';
+import type { OperatorDraft } from './operator.js';
+import type { ClusterSnapshot } from './survey.js';
 
 /** The inputs and resources available to a scheduler or checker in one round. */
-export interface Round {
-  readonly survey: Survey;
+export interface SchedulingRound {
+  readonly survey: ClusterSnapshot;
   /** Remaining influence of running operators and of this round's drafts. */
   readonly influences: Influences;
   readonly limits: StoreLimits;
@@ -21,7 +21,7 @@ export interface Round {
 }
 
 /** Returns the drafts that one scheduler proposes in this round, if any. */
-export type Scheduler = (round: Round) => readonly Draft[];
+export type Scheduler = (round: SchedulingRound) => readonly OperatorDraft[];
 
 /** Checks that the region has no down or pending peers. Balancers skip unhealthy regions. */
 export function isHealthy({ pendingPeers, downPeers }: RegionReport): boolean {
@@ -29,7 +29,7 @@ export function isHealthy({ pendingPeers, downPeers }: RegionReport): boolean {
 }
 
 /** Returns the regions that have no operator, in random order as PD picks them. */
-export function idleRegions({ survey, isBusy, random }: Round): RegionReport[] {
+export function listIdleRegions({ survey, isBusy, random }: SchedulingRound): RegionReport[] {
   const idle = survey.reports.filter(({ region, leader }) => leader !== null && !isBusy(region.id));
   return idle
     .map((report) => ({ report, at: random() }))
@@ -38,7 +38,7 @@ export function idleRegions({ survey, isBusy, random }: Round): RegionReport[] {
 }
 
 /** Returns the store IDs of the region's voters, excluding the leader. */
-export function followerStores({ region, leader }: RegionReport): number[] {
+export function listFollowerStoreIds({ region, leader }: RegionReport): number[] {
   const voters = region.peers.filter(({ role }) => role === 'Voter' || role === 'IncomingVoter');
   return voters.map(({ storeId }) => storeId).filter((storeId) => storeId !== leader?.storeId);
 }

@@ -1,21 +1,21 @@
 import type { RegionReport } from '../model.js';
-import { checkerPause } from '../pauses.js';
-import { holesIn, type RegionCache, reportedShare } from '../regions.js';
-import { runningEntry } from '../scheduler-entries.js';
+import { getCheckerPauseKey } from '../pauses.js';
+import { findRangeHoles, getReportedRatio, type RegionCache } from '../regions.js';
+import { findEnabledEntry } from '../scheduler-entries.js';
 import type { Command } from '../state.js';
 import { checkJointState } from './checkers/joint-state.js';
 import { checkRule } from './checkers/rule.js';
-import { draftByHand, type HandWish } from './hand.js';
+import { buildManualDraft, type ManualOperatorRequest } from './hand.js';
 import { StoreLimits } from './limits.js';
 import type { Operator } from './operator.js';
-import { type Added, Operators } from './operators.js';
-import type { Order } from './order.js';
-import { type RunningScheduler, runningOf } from './running.js';
+import { type AddOperatorResult, OperatorController } from './operators.js';
+import type { StoreCommand } from './order.js';
+import { buildRunningSchedulers, type RunningScheduler } from './running.js';
 import type { ScheduleView } from './schedule-view.js';
-import type { Round } from './scheduler.js';
-import { EVICT_SLOW_STORE, heldStore, storeToHold } from './schedulers/slow-store.js';
-import { type Scene, Survey } from './survey.js';
-import { type ScheduleTimes, scheduleTimes } from './times.js';
+import type { SchedulingRound } from './scheduler.js';
+import { EVICT_SLOW_STORE, getEvictedSlowStore, selectSlowStoreToEvict } from './schedulers/slow-store.js';
+import { ClusterSnapshot, type SchedulingInput } from './survey.js';
+import { getScheduleTimings, type ScheduleTimes } from './times.js';
 
 const TYPE = 'evict-slow-store';
 
@@ -28,13 +28,13 @@ export class SlowStoreWatch {
   #sinceNs = 0n;
 
   /** Returns the command that starts or ends an eviction, or `null` if nothing should change. */
-  look(survey: Survey, { recoveryMs }: ScheduleTimes): Command | null {
-    const entry = runningEntry(survey.scene.state.schedulers, EVICT_SLOW_STORE);
+  look(survey: ClusterSnapshot, { recoveryMs }: ScheduleTimes): Command | null {
+    const entry = findEnabledEntry(survey.scene.state.schedulers, EVICT_SLOW_STORE);
     if (entry === undefined) return null;
     const restMs = entry.recoverySeconds === undefined ? recoveryMs : entry.recoverySeconds * 1_000;
     const heldNs = survey.scene.nowNs - this.#sinceNs;
-    const held = heldStore(survey);
-    const wanted = storeToHold(survey, { hasRested: heldNs >= BigInt(Math.round(restMs * 1e6)) });
+    const held = getEvictedSlowStore(survey);
+    const wanted = selectSlowStoreToEvict(survey, { hasRested: heldNs >= BigInt(Math.round(restMs * 1e6)) });
     if (wanted === held) return null;
     this.#sinceNs = wanted === null ? 0n : survey.scene.nowNs;
     return { kind: 'hold-store', type: TYPE, storeIds: wanted === null ? [] : [wanted] };
@@ -42,17 +42,17 @@ export class SlowStoreWatch {
 }
 
 /** Factor by which the backoff interval grows (PD: `scheduleIntervalFactor`). */
-const GROWTH = 1.3;
+const BACKOFF_FACTOR = 1.3;
 
-interface Rest {
+interface BackoffState {
   readonly ms: number;
   readonly untilMs: number;
 }
 
 /** Exponential backoff, up to a maximum, for schedulers that find no work. Finding work resets the backoff. */
-class Rests {
+class SchedulerBackoff {
   readonly #times: Pick<ScheduleTimes, 'roundMs' | 'longestRestMs'>;
-  readonly #rests = new Map<string, Rest>();
+  readonly #rests = new Map<string, BackoffState>();
 
   constructor(times: Pick<ScheduleTimes, 'roundMs' | 'longestRestMs'>) {
     this.#times = times;
@@ -64,7 +64,9 @@ class Rests {
 
   note(name: string, { found, nowMs }: { readonly found: boolean; readonly nowMs: number }): void {
     const { roundMs, longestRestMs } = this.#times;
-    const ms = found ? 0 : Math.min(longestRestMs, Math.max(roundMs, (this.#rests.get(name)?.ms ?? 0) * GROWTH));
+    const ms = found
+      ? 0
+      : Math.min(longestRestMs, Math.max(roundMs, (this.#rests.get(name)?.ms ?? 0) * BACKOFF_FACTOR));
     this.#rests.set(name, { ms, untilMs: nowMs + ms });
   }
 }
@@ -73,16 +75,16 @@ class Rests {
  * Fraction of regions, overall and per store, that must have reported before PD starts scheduling (PD:
  * `collectFactor`).
  */
-const PREPARED_SHARE = 0.8;
+const PREPARED_RATIO = 0.8;
 
 export interface SchedulingOptions {
   /** Returns the leader's current view of the cluster. */
-  readonly scene: () => Scene;
+  readonly scene: () => SchedulingInput;
   /** Returns an ID for a new peer, or `null` while none is reserved. */
   readonly peerId: () => number | null;
   /** Returns a random number in [0, 1). */
   readonly random: () => number;
-  readonly send: (order: Order) => void;
+  readonly send: (order: StoreCommand) => void;
   /** Proposes a command on a best-effort basis. A lost command is proposed again in the next round. */
   readonly suggest: (command: Command) => void;
   /** Called when an operator starts or ends. */
@@ -94,27 +96,27 @@ export class Scheduling implements ScheduleView {
   readonly #options: SchedulingOptions;
   readonly #times: ScheduleTimes;
   readonly #limits: StoreLimits;
-  readonly #operators: Operators;
+  readonly #operators: OperatorController;
   readonly #slowStore = new SlowStoreWatch();
-  readonly #rests: Rests;
+  readonly #rests: SchedulerBackoff;
   readonly #sinceNs: bigint;
   #isPrepared = false;
   #leaders: ReadonlyMap<number, number> = new Map();
   /** Cached survey, or `null` after a change has invalidated it. */
-  #survey: Survey | null = null;
+  #survey: ClusterSnapshot | null = null;
 
   constructor(options: SchedulingOptions) {
     const { scene, send, onChange } = options;
     this.#options = options;
-    this.#times = scheduleTimes(scene().times);
+    this.#times = getScheduleTimings(scene().times);
     this.#sinceNs = scene().nowNs;
-    this.#rests = new Rests(this.#times);
+    this.#rests = new SchedulerBackoff(this.#times);
     this.#limits = new StoreLimits({
       minuteMs: this.#times.limitMinuteMs,
       state: () => scene().state,
       nowMs: () => this.#nowMs(),
     });
-    this.#operators = new Operators({
+    this.#operators = new OperatorController({
       times: this.#times,
       limits: this.#limits,
       region: (id) => scene().regions.get(id),
@@ -139,7 +141,7 @@ export class Scheduling implements ScheduleView {
   get prepared(): boolean {
     const { nowNs, regions, times } = this.#options.scene();
     const ledForMs = Number((nowNs - this.#sinceNs) / 1_000_000n);
-    this.#isPrepared ||= knowsEnough(regions, { ledForMs, coldStartMs: times.coldStartMs });
+    this.#isPrepared ||= isReadyToSchedule(regions, { ledForMs, coldStartMs: times.coldStartMs });
     return this.#isPrepared;
   }
 
@@ -158,13 +160,13 @@ export class Scheduling implements ScheduleView {
     if (!this.#acts(survey)) return;
     this.#watchSlowStore(survey);
     for (const report of survey.reports) this.#check(this.#round(survey), report);
-    for (const scheduler of runningOf(survey.scene.state.schedulers)) this.#run(scheduler, survey);
+    for (const scheduler of buildRunningSchedulers(survey.scene.state.schedulers)) this.#run(scheduler, survey);
     this.#leaders = new Map(survey.stores.map(({ id, totals }) => [id, totals.leaderCount]));
   }
 
   /** Starts a manually requested operator, even while schedulers are paused. */
-  byHand(wish: HandWish): Added | 'not-built' {
-    const draft = draftByHand(this.#round(this.#lookAround()), wish);
+  byHand(wish: ManualOperatorRequest): AddOperatorResult | 'not-built' {
+    const draft = buildManualDraft(this.#round(this.#lookAround()), wish);
     return draft === null ? 'not-built' : this.#operators.add(draft);
   }
 
@@ -173,22 +175,22 @@ export class Scheduling implements ScheduleView {
     return this.#operators.cancel(regionId, 'cancelled by admin');
   }
 
-  #acts(survey: Survey): boolean {
+  #acts(survey: ClusterSnapshot): boolean {
     return this.prepared && !survey.isOn('halt-scheduling');
   }
 
-  #check(round: Round, report: RegionReport): void {
+  #check(round: SchedulingRound, report: RegionReport): void {
     const { survey } = round;
     if (report.leader === null || this.#operators.has(report.region.id)) return;
-    const joint = this.#isPaused(survey, checkerPause('joint-state')) ? null : checkJointState(round, report);
+    const joint = this.#isPaused(survey, getCheckerPauseKey('joint-state')) ? null : checkJointState(round, report);
     if (joint !== null) return void this.#operators.add(joint);
-    if (this.#isPaused(survey, checkerPause('rule'))) return;
+    if (this.#isPaused(survey, getCheckerPauseKey('rule'))) return;
     if (this.#operators.count('replica') >= survey.number('replica-schedule-limit')) return;
     const draft = checkRule(round, report);
     if (draft !== null) this.#operators.add(draft);
   }
 
-  #run({ name, counts, rests, run }: RunningScheduler, survey: Survey): void {
+  #run({ name, counts, rests, run }: RunningScheduler, survey: ClusterSnapshot): void {
     if (this.#isPaused(survey, name) || this.#operators.count(counts) >= survey.number(`${counts}-schedule-limit`))
       return;
     if (rests === 'when-idle' && this.#rests.isResting(name, this.#nowMs())) return;
@@ -196,14 +198,14 @@ export class Scheduling implements ScheduleView {
     this.#rests.note(name, { found: added.length > 0, nowMs: this.#nowMs() });
   }
 
-  #watchSlowStore(survey: Survey): void {
+  #watchSlowStore(survey: ClusterSnapshot): void {
     if (this.#isPaused(survey, EVICT_SLOW_STORE)) return;
     const command = this.#slowStore.look(survey, this.#times);
     if (command !== null) this.#options.suggest(command);
   }
 
-  #lookAround(): Survey {
-    this.#survey = new Survey(this.#options.scene());
+  #lookAround(): ClusterSnapshot {
+    this.#survey = new ClusterSnapshot(this.#options.scene());
     return this.#survey;
   }
 
@@ -211,12 +213,12 @@ export class Scheduling implements ScheduleView {
    * Returns the cached survey, which is at most one round old. Takes a new one if an operator or the group's state has
    * changed.
    */
-  #lately(): Survey {
+  #lately(): ClusterSnapshot {
     const { state } = this.#options.scene();
     return this.#survey !== null && this.#survey.scene.state === state ? this.#survey : this.#lookAround();
   }
 
-  #round(survey: Survey): Round {
+  #round(survey: ClusterSnapshot): SchedulingRound {
     return {
       survey,
       influences: this.#operators.influences(),
@@ -228,7 +230,7 @@ export class Scheduling implements ScheduleView {
     };
   }
 
-  #isPaused({ scene }: Survey, name: string): boolean {
+  #isPaused({ scene }: ClusterSnapshot, name: string): boolean {
     return scene.pauses.at(name, scene.nowNs) !== null;
   }
 
@@ -238,7 +240,7 @@ export class Scheduling implements ScheduleView {
 }
 
 /** Checks whether a store can still be the target of a step. */
-function isAlive(survey: Survey, storeId: number): boolean {
+function isAlive(survey: ClusterSnapshot, storeId: number): boolean {
   const store = survey.store(storeId);
   return store !== undefined && store.meta.state !== 'Tombstone' && store.hearing !== 'down';
 }
@@ -250,10 +252,10 @@ function isAlive(survey: Survey, storeId: number): boolean {
  * A key range with no known region also counts as unreported. This happens in a new lab, where all regions exist from
  * the start and report one by one.
  */
-export function knowsEnough(
+export function isReadyToSchedule(
   regions: RegionCache,
   { ledForMs, coldStartMs }: { readonly ledForMs: number; readonly coldStartMs: number },
 ): boolean {
   if (ledForMs >= coldStartMs) return true;
-  return reportedShare(regions) >= PREPARED_SHARE && holesIn(regions).length === 0;
+  return getReportedRatio(regions) >= PREPARED_RATIO && findRangeHoles(regions).length === 0;
 }

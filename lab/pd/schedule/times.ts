@@ -1,5 +1,5 @@
 import type { ClusterTimes } from '../../../subjects/tikv/profiles.js';
-import { changedIn, type Step } from './step.js';
+import { listChangedPeers, type Step } from './step.js';
 
 /** PD's tick in the `real` profile. Timings that a profile does not define scale with its tick. */
 const REAL_TICK_MS = 500;
@@ -23,7 +23,7 @@ export interface ScheduleTimes {
   readonly secondMs: number;
 }
 
-export function scheduleTimes({ pdTickMs }: Pick<ClusterTimes, 'pdTickMs'>): ScheduleTimes {
+export function getScheduleTimings({ pdTickMs }: Pick<ClusterTimes, 'pdTickMs'>): ScheduleTimes {
   const secondMs = (1_000 * pdTickMs) / REAL_TICK_MS;
   return {
     roundMs: pdTickMs,
@@ -48,7 +48,7 @@ export function stepTimeoutMs(step: Step, { sizeMib, secondMs }: { sizeMib: numb
       return Math.max(600, 6 * sizeMib) * secondMs;
     case 'enter-joint':
     case 'leave-joint':
-      return fast * (changedIn(step).length + 1) * secondMs;
+      return fast * (listChangedPeers(step).length + 1) * secondMs;
     case 'transfer-leader':
     case 'promote-learner':
     case 'remove-peer':

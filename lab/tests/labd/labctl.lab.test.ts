@@ -3,14 +3,14 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { createLocalHost } from '../../../src/host/local.js';
 import { LABCTL } from '../../../subjects/shared/processes/labctl.js';
-import { LIFE, lifeOf } from '../../../tests/support/life-of-a-process.js';
-import { listenerLabs } from '../../../tests/support/stand-in-nodes.js';
+import { EXPECTED_LIFECYCLE, runProcessLifecycle } from '../../../tests/support/life-of-a-process.js';
+import { createListenerLabs } from '../../../tests/support/stand-in-nodes.js';
 import { until } from '../../../tests/support/until.js';
 import type { Lab } from '../../labd/client.js';
 import type { LaunchedLab } from '../../labd/launch.js';
 
 describe('labctl', () => {
-  const labs = listenerLabs();
+  const labs = createListenerLabs();
   let lab: Lab;
   let launched: LaunchedLab;
   beforeAll(async () => {
@@ -79,7 +79,9 @@ describe('labctl', () => {
 
   it('shows the same process lifecycle as the other process managers', async () => {
     const host = createLocalHost({ name: 'lab', path: `${join(lab.dir, 'bin')}:/usr/bin:/bin` });
-    expect(await lifeOf({ manager: LABCTL, host, node: 'tikv-0', dir: join(lab.dir, 'journal') })).toEqual(LIFE);
+    expect(await runProcessLifecycle({ manager: LABCTL, host, node: 'tikv-0', dir: join(lab.dir, 'journal') })).toEqual(
+      EXPECTED_LIFECYCLE,
+    );
   }, 60_000);
 
   it('prints the captured output of a node', async () => {

@@ -2,10 +2,10 @@ import { readFileSync, statSync } from 'node:fs';
 import { createServer, type Server } from 'node:net';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from '@jest/globals';
-import { listenerLabs } from '../../../tests/support/stand-in-nodes.js';
+import { createListenerLabs } from '../../../tests/support/stand-in-nodes.js';
 import { until } from '../../../tests/support/until.js';
 import { connectLab, type Lab } from '../../labd/client.js';
-import { endLab } from '../../labd/down.js';
+import { stopLab } from '../../labd/down.js';
 import { readLabFile } from '../../labd/files.js';
 import { isAlive } from '../../labd/process-look.js';
 
@@ -37,7 +37,7 @@ const allStarted = async (lab: Lab) => {
 };
 
 describe('labd', () => {
-  const labs = listenerLabs();
+  const labs = createListenerLabs();
   const blockers: Server[] = [];
   afterEach(async () => {
     for (const blocker of blockers.splice(0)) blocker.close();
@@ -85,9 +85,9 @@ describe('labd', () => {
     expect(launched.process.stdin).toBeNull();
     expect((await lab.identity()).pid).toBe(launched.process.pid);
     const nodes = await processesOf(lab);
-    expect(await endLab(lab.dir)).toBe('ended');
+    expect(await stopLab(lab.dir)).toBe('ended');
     expect(nodes.filter(isAlive)).toEqual([]);
-    expect(await endLab(lab.dir)).toBe('not-running');
+    expect(await stopLab(lab.dir)).toBe('not-running');
   });
 
   it('reuses the data, ports and start counts of an earlier run in its directory', async () => {

@@ -1,13 +1,13 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { listenerLabs } from '../../../tests/support/stand-in-nodes.js';
+import { createListenerLabs } from '../../../tests/support/stand-in-nodes.js';
 import { until } from '../../../tests/support/until.js';
 import type { Lab } from '../../labd/client.js';
 import type { NodeReport } from '../../labd/report.js';
 
 describe('a node under labd', () => {
-  const labs = listenerLabs();
+  const labs = createListenerLabs();
   let lab: Lab;
   beforeAll(async () => {
     ({ lab } = await labs.up({ dir: labs.folder(), pds: 1, stores: 5 }));

@@ -1,8 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
-import { portCandidates } from '../../labd/ports.js';
-import { startLine } from '../../labd/start-line.js';
-import { maxStores, PORTS_PER_LAB, planNodes, topologyOf } from '../../labd/topology.js';
+import { listPortCandidates } from '../../labd/ports.js';
+import { buildNodeArguments } from '../../labd/start-line.js';
+import { buildTopology, getMaxStores, PORTS_PER_LAB, planNodes } from '../../labd/topology.js';
 
 const shape = { pds: 3, stores: 4, regions: 24, regionMib: 0 };
 const nodes = planNodes({ dir: '/lab', basePort: 21_000, shape });
@@ -12,7 +12,7 @@ describe('the lab plan', () => {
   it('gives every node unique ports within the port block', () => {
     fc.assert(
       fc.property(fc.integer({ min: 1, max: 7 }), fc.integer({ min: 3, max: 14 }), (pds, wanted) => {
-        const stores = Math.min(wanted, maxStores(pds));
+        const stores = Math.min(wanted, getMaxStores(pds));
         const plan = planNodes({ dir: '/lab', basePort: 21_000, shape: { ...shape, pds, stores } });
         const urls = plan.flatMap(({ address, peerUrl, statusAddress }) =>
           [address, peerUrl, statusAddress].flatMap((at) => at ?? []),
@@ -26,7 +26,7 @@ describe('the lab plan', () => {
   });
 
   it('lists the PD and store addresses in the topology', () => {
-    const topology = topologyOf({ dir: '/lab', profile: 'fast', nodes });
+    const topology = buildTopology({ dir: '/lab', profile: 'fast', nodes });
     expect(topology.pd[1]).toEqual({ name: 'pd-1', clientUrl: 'http://127.0.0.1:21003' });
     expect(topology.stores[3]).toEqual({
       name: 'tikv-3',
@@ -37,16 +37,16 @@ describe('the lab plan', () => {
   });
 
   it('tries the previous port block, then one derived from the directory, then every other block once', () => {
-    const [own, ...rest] = portCandidates({ dir: '/lab' });
-    expect(portCandidates({ dir: '/lab' })[0]).toBe(own);
-    expect(portCandidates({ dir: '/other' })[0]).not.toBe(own);
-    expect(portCandidates({ dir: '/lab', kept: rest[4] }).slice(0, 2)).toEqual([rest[4], own]);
-    expect(new Set(portCandidates({ dir: '/lab', kept: rest[4] })).size).toBe(rest.length + 1);
-    expect(portCandidates({ dir: '/lab', explicit: 5_000, kept: own })).toEqual([5_000]);
+    const [own, ...rest] = listPortCandidates({ dir: '/lab' });
+    expect(listPortCandidates({ dir: '/lab' })[0]).toBe(own);
+    expect(listPortCandidates({ dir: '/other' })[0]).not.toBe(own);
+    expect(listPortCandidates({ dir: '/lab', kept: rest[4] }).slice(0, 2)).toEqual([rest[4], own]);
+    expect(new Set(listPortCandidates({ dir: '/lab', kept: rest[4] })).size).toBe(rest.length + 1);
+    expect(listPortCandidates({ dir: '/lab', explicit: 5_000, kept: own })).toEqual([5_000]);
   });
 
   it('stays below the ephemeral port range, where an outgoing connection could take the port of a stopped node', () => {
-    expect(Math.max(...portCandidates({ dir: '/lab' })) + PORTS_PER_LAB).toBeLessThanOrEqual(32_768);
+    expect(Math.max(...listPortCandidates({ dir: '/lab' })) + PORTS_PER_LAB).toBeLessThanOrEqual(32_768);
   });
 });
 
@@ -54,7 +54,9 @@ describe('the node command line', () => {
   const lineOf = (name: string) => {
     const node = nodes.find((each) => each.name === name);
     if (!node) throw new Error(name);
-    return startLine({ node, nodes, scripts, profile: 'fast', shape: { regions: 24, regionMib: 96 } }).join(' ');
+    return buildNodeArguments({ node, nodes, scripts, profile: 'fast', shape: { regions: 24, regionMib: 96 } }).join(
+      ' ',
+    );
   };
 
   it('gives a PD its own addresses and those of the whole group', () => {

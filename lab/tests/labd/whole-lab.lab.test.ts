@@ -3,7 +3,7 @@ import { createServer, type Server } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { costOfAll } from '../../../bench/process-cost.js';
+import { readTotalProcessCost } from '../../../bench/process-cost.js';
 import { getInjectedFault } from '../../../chaos/faults.js';
 import { openChaosJournal } from '../../../chaos/journal.js';
 import { injectFault } from '../../../chaos/run.js';
@@ -63,7 +63,7 @@ describe('the whole lab', () => {
 
   it('uses at most 900 MiB, including labd', async () => {
     const pids = [(await lab.identity()).pid, ...(await nodes()).map(({ pid }) => pid)];
-    expect(costOfAll(pids).rssBytes / 1024 / 1024).toBeLessThanOrEqual(900);
+    expect(readTotalProcessCost(pids).rssBytes / 1024 / 1024).toBeLessThanOrEqual(900);
   });
 
   it('keeps written data when every node is stopped and started', async () => {

@@ -1,8 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
-import { countLately } from '../../limiter/lately.js';
+import { createRecentCounters } from '../../limiter/lately.js';
 import { createRefusalCache } from '../../limiter/node/cache.js';
 import { createDecider } from '../../limiter/node/decider.js';
-import { COUNTS } from '../../limiter/node/status.js';
+import { LIMITER_COUNTERS } from '../../limiter/node/status.js';
 
 /** Makes ten concurrent calls for one key. The given refusals were cached one second earlier. */
 async function tenCalls(kept: readonly (readonly [string, number])[], run: () => Promise<readonly number[]>) {
@@ -11,7 +11,7 @@ async function tenCalls(kept: readonly (readonly [string, number])[], run: () =>
   const cache = createRefusalCache({ capacity: 1, now });
   for (const [key, forMs] of kept) cache.keep(key, forMs);
   at = 1_000;
-  const counts = countLately(COUNTS, now);
+  const counts = createRecentCounters(LIMITER_COUNTERS, now);
   const live = () => ({ window: '', limits: { keys: { a: { limit: 5, windowMs: 1_000 } } } }) as never;
   const decide = createDecider({ live, store: { run }, cache, counts, clock: now });
   await Promise.all(Array.from({ length: 10 }, () => decide('a')));

@@ -10,10 +10,10 @@ import { ACTIONS } from '../../../subjects/rate-limiter/actions.js';
 import { until } from '../../../tests/support/until.js';
 import type { LaunchedDaemon } from '../../labd/daemon.js';
 import { signalProcess } from '../../labd/process-look.js';
-import { askClients } from '../../limiter/ask.js';
+import { fetchClientsReport } from '../../limiter/ask.js';
 import type { LimiterLab } from '../../limiter/client.js';
 import { launchLimiter } from '../../limiter/launch.js';
-import { redisProgram } from '../../redis/program.js';
+import { resolveRedisProgram } from '../../redis/program.js';
 
 /** Each wait takes a few seconds, but much longer on a machine that is busy with other tests. */
 const PATIENCE = { deadlineMs: 90_000 };
@@ -26,7 +26,7 @@ describe('the rate limiter lab', () => {
   let lab: LimiterLab;
 
   beforeAll(async () => {
-    await redisProgram();
+    await resolveRedisProgram();
     launched = launchLimiter({ dir });
     lab = await launched.ready;
   }, 240_000);
@@ -39,7 +39,7 @@ describe('the rate limiter lab', () => {
     execFileSync(join(dir, 'bin', 'limiterctl'), words, { encoding: 'utf8' });
   const report = async () => {
     const node = lab.topology().nodes.find(({ name }) => name === 'clients-0');
-    return node ? askClients(node) : null;
+    return node ? fetchClientsReport(node) : null;
   };
   const served = async () => expect(await lab.waitHealthy(PATIENCE)).toMatchObject({ healthy: true });
   const suffers = (what: 'over' | 'failed') =>

@@ -1,11 +1,11 @@
 import { describe, expect, it } from '@jest/globals';
-import { type Demand, rateOf } from '../../limiter/clients/demand.js';
-import { countServed } from '../../limiter/clients/served.js';
+import { type Demand, getCallRate } from '../../limiter/clients/demand.js';
+import { createServedCounter } from '../../limiter/clients/served.js';
 import { TENANTS, type Tenant } from '../../limiter/tenants.js';
 
 describe('the client service statistics', () => {
   it('cover the time since the last read, and list wrong responses by client', () => {
-    const served = countServed();
+    const served = createServedCounter();
     const ended = (end: 'allowed' | 'failed', ms: number) =>
       served.answered({ end, sentAt: 100, answeredAt: 100 + ms });
     for (let ms = 1; ms <= 99; ms += 1) ended('allowed', ms);
@@ -24,7 +24,7 @@ describe('the client service statistics', () => {
 
 describe('the client call rate', () => {
   const named = (key: string) => TENANTS.find((tenant) => tenant.key === key) as Tenant;
-  const rates = (is: Demand, key: string) => [0, 30, 600].map((forS) => rateOf(named(key), { is, forS }));
+  const rates = (is: Demand, key: string) => [0, 30, 600].map((forS) => getCallRate(named(key), { is, forS }));
 
   it('grows tenfold or concentrates on one client, but never exceeds the agreed limit', () => {
     expect(rates('growing', 'acme')).toEqual([0.4, 2.2, 4]);

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
-import { createTenantTally, TROUBLES } from '../../limiter/clients/tally.js';
-import { countLately } from '../../limiter/lately.js';
+import { createTenantTally, TENANT_COUNTERS } from '../../limiter/clients/tally.js';
+import { createRecentCounters } from '../../limiter/lately.js';
 
 const TENANT = { key: 'acme', limit: 3, windowMs: 1_000, perSecond: 4 };
 
@@ -10,7 +10,7 @@ function play(
   limit: number,
   calls: readonly { readonly afterMs: number; readonly wayMs: number; readonly backMs: number }[],
 ) {
-  const counts = countLately(TROUBLES, () => 0);
+  const counts = createRecentCounters(TENANT_COUNTERS, () => 0);
   const tally = createTenantTally(TENANT, { counts, startedAt: -2_000 });
   let passed: readonly number[] = [];
   let sentAt = 0;

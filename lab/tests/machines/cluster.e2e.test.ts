@@ -13,16 +13,16 @@ import { createLocalHost } from '../../../src/host/local.js';
 import { createSshHost } from '../../../src/host/ssh.js';
 import { observeHostStates } from '../../../subjects/shared/host-diagnostics/observe.js';
 import { listConnections } from '../../../subjects/tikv/open/cluster.js';
-import { ordinaryFirewalls } from '../../../tests/support/firewalls.js';
+import { buildCommonFirewalls } from '../../../tests/support/firewalls.js';
 import { until } from '../../../tests/support/until.js';
 import type { ClientsReport } from '../../clients/tally.js';
 import type { Lab } from '../../labd/client.js';
 import { DEFAULT_SHAPE } from '../../labd/topology.js';
-import { sshConfigOf } from '../../machines/access.js';
-import { clientsUrl } from '../../machines/cluster.js';
-import { endMachines, launchMachines } from '../../machines/launch.js';
-import { mountsBelow } from '../../machines/mounts.js';
-import { describeMachines, START_MS } from './possible.js';
+import { getSshConfigPath } from '../../machines/access.js';
+import { getClientsUrl } from '../../machines/cluster.js';
+import { launchMachines, stopMachines } from '../../machines/launch.js';
+import { listMountsBelow } from '../../machines/mounts.js';
+import { describeMachines, START_TIMEOUT_MS } from './possible.js';
 
 /** Follows one PD and three stores through their lifecycle. Each test continues from the previous one. */
 describeMachines('a cluster on machines', () => {
@@ -35,9 +35,9 @@ describeMachines('a cluster on machines', () => {
     const tell = (what: string) => void process.stderr.write(`${what}\n`);
     lab = await launchMachines({ dir, wish: { profile: 'fast', shape }, leash: 'pipe', tell });
     expect(await lab.waitHealthy({ deadlineMs: 90_000, leaders: 'anywhere' })).toMatchObject({ healthy: true });
-  }, START_MS);
+  }, START_TIMEOUT_MS);
   afterAll(async () => {
-    await endMachines(dir);
+    await stopMachines(dir);
     rmSync(folder, { recursive: true, force: true });
   }, 60_000);
 
@@ -45,7 +45,7 @@ describeMachines('a cluster on machines', () => {
 
   it("runs each node as a systemd unit on its host, with TiUP's names and directories", () => {
     const command = 'systemctl is-active tikv-20160; ps -o user=,comm= -C tikv-server; ls /tidb-deploy/tikv-20160';
-    const seen = execFileSync('ssh', ['-F', sshConfigOf(dir), 'tikv-1', command], { encoding: 'utf8' });
+    const seen = execFileSync('ssh', ['-F', getSshConfigPath(dir), 'tikv-1', command], { encoding: 'utf8' });
     expect(seen.split(/\s+/)).toEqual(
       expect.arrayContaining(['active', 'tidb', 'tikv-server', 'bin', 'conf', 'log', 'scripts']),
     );
@@ -72,7 +72,7 @@ describeMachines('a cluster on machines', () => {
   }, 60_000);
 
   it('serves its clients, which report their latency', async () => {
-    const url = clientsUrl(lab.topology().stores[0]?.address.replace(/\.\d+:\d+$/, '') ?? '');
+    const url = getClientsUrl(lab.topology().stores[0]?.address.replace(/\.\d+:\d+$/, '') ?? '');
     const served = await until(
       'every store to serve',
       async () => {
@@ -121,12 +121,12 @@ describeMachines('a cluster on machines', () => {
     const { pd, stores } = lab.topology();
     const names = [...pd, ...stores].map(({ name }) => name);
     const address = (name: string) => getNodeAddress(lab, name).host;
-    const firewalls = Object.values(ordinaryFirewalls(address('tikv-0').replace(/\d+$/, '0/24')));
+    const firewalls = Object.values(buildCommonFirewalls(address('tikv-0').replace(/\d+$/, '0/24')));
     for (const [at, name] of names.entries()) await lab.hosts.run(name, firewalls[at]);
     const services = names.map((name) => ({ node: name, host: name, name, sudo: true }));
     const from = createLocalHost({ name: 'local', path: '/usr/bin:/bin' });
     const hosts = new Map(
-      names.map((name) => [name, createSshHost({ name, address: name, config: sshConfigOf(dir), from })]),
+      names.map((name) => [name, createSshHost({ name, address: name, config: getSshConfigPath(dir), from })]),
     );
     const options = {
       ...listConnections({ subject: 'tikv', pd, stores }, services),
@@ -149,8 +149,8 @@ describeMachines('a cluster on machines', () => {
   }, 120_000);
 
   it('shuts down with all its machines', async () => {
-    expect(await endMachines(dir)).toBe('ended');
-    expect(mountsBelow(dir)).toEqual([]);
+    expect(await stopMachines(dir)).toBe('ended');
+    expect(listMountsBelow(dir)).toEqual([]);
     await expect(lab.ps()).rejects.toMatchObject({ code: 'MEDIC_LAB_NOT_RUNNING' });
   }, 60_000);
 });

@@ -5,10 +5,10 @@ import { packageRoot } from '../../../src/util/package-root.js';
 import type { MachineFile, MachinePlan } from '../../machines/machine.js';
 
 /** Plan for a machine that replaces a container. */
-export type Plan = Omit<MachinePlan, 'name' | 'address'>;
+export type ServiceMachinePlan = Omit<MachinePlan, 'name' | 'address'>;
 
 /** Reads a service from a compose file in deploy/. Returns its command and its environment variables, one per line. */
-export function composed(
+export function readComposeService(
   folder: 'workers' | 'temporal',
   name: string,
 ): { readonly command: string; readonly environment: string } {
@@ -22,10 +22,10 @@ export function composed(
 }
 
 /** Returns a systemd unit that restarts when it exits, like a container. */
-export const serviceText = (start: string, restart: 'always' | 'on-failure' = 'always'): string =>
+export const buildServiceUnit = (start: string, restart: 'always' | 'on-failure' = 'always'): string =>
   `[Unit]\nStartLimitIntervalSec=0\n[Service]\nEnvironmentFile=-/etc/service.env\nExecStart=/usr/local/bin/${start}\nRestart=${restart}\nRestartSec=1\n`;
 
-export const unitFiles = (name: string, text: string): readonly MachineFile[] => [
+export const buildUnitFiles = (name: string, text: string): readonly MachineFile[] => [
   { path: `/etc/systemd/system/${name}.service`, text },
   { path: `/etc/systemd/system/multi-user.target.wants/${name}.service`, linkTo: `../${name}.service` },
 ];

@@ -9,7 +9,7 @@ import { TASK_QUEUE } from '../../../app/instance/start-worker.js';
 import { until } from '../../../tests/support/until.js';
 import { planNetwork } from '../../machines/network.js';
 import { type Deployment, startDeployment, WORKERS, type Worker } from './deployment.js';
-import { describeMachines, START_MS } from './possible.js';
+import { describeMachines, START_TIMEOUT_MS } from './possible.js';
 import { isOnPostgres } from './temporal-plans.js';
 
 const CACHES = [6379, 6380, ...(isOnPostgres ? [6381] : [])];
@@ -73,7 +73,7 @@ describeMachines(
       const connect = () => connectClient({ address: medic.address, namespace: 'medic' }).catch(() => undefined);
       temporal = await until('Temporal to answer', connect, { deadlineMs: 60_000 });
       await allWatched(180_000);
-    }, START_MS);
+    }, START_TIMEOUT_MS);
     afterAll(async () => {
       await temporal?.connection.close();
       await medic?.end();

@@ -3,36 +3,36 @@ import { dirname, join } from 'node:path';
 import { stringify } from 'yaml';
 import type { Notification } from '../../../src/domain/ticket/notification.js';
 import { packageRoot } from '../../../src/util/package-root.js';
-import { receiver } from '../../../tests/support/receiver.js';
-import { seaweedFs } from '../../../tests/support/seaweedfs.js';
-import { provideAccess, USER } from '../../machines/access.js';
-import { inside } from '../../machines/inside.js';
+import { startReceiver } from '../../../tests/support/receiver.js';
+import { resolveSeaweedFs } from '../../../tests/support/seaweedfs.js';
+import { setUpSshAccess, USER } from '../../machines/access.js';
+import { runInMachine } from '../../machines/inside.js';
 import { startMachines } from '../../machines/machines.js';
 import type { LabNetwork } from '../../machines/network.js';
-import { redisProgram } from '../../redis/program.js';
-import { composed, type Plan, serviceText, unitFiles } from './composed.js';
-import { isOnPostgres, POSTGRES, TEMPORAL, TEMPORAL_PORT, temporalPlans } from './temporal-plans.js';
+import { resolveRedisProgram } from '../../redis/program.js';
+import { buildServiceUnit, buildUnitFiles, readComposeService, type ServiceMachinePlan } from './composed.js';
+import { buildTemporalPlans, isOnPostgres, POSTGRES, TEMPORAL, TEMPORAL_PORT } from './temporal-plans.js';
 
 export const WORKERS = ['worker-1', 'worker-2', 'worker-3'] as const;
 export type Worker = (typeof WORKERS)[number];
 /** A machine that runs one service from deploy/. */
-export type Part = 'temporal' | 'postgres' | 'store' | Worker;
+export type DeploymentComponent = 'temporal' | 'postgres' | 'store' | Worker;
 
-interface Place {
+interface ServiceLocation {
   /** Name of the systemd unit. */
   readonly unit: string;
   /** Directory that the service writes to, on a disk small enough to fill. */
   readonly disk: string;
 }
 
-const WORKER: Place = { unit: 'medic', disk: '/var/lib/medic' };
-const PLACES: Readonly<Record<Part, Place>> = {
+const WORKER_LOCATION: ServiceLocation = { unit: 'medic', disk: '/var/lib/medic' };
+const SERVICE_LOCATIONS: Readonly<Record<DeploymentComponent, ServiceLocation>> = {
   temporal: TEMPORAL,
   postgres: POSTGRES,
   store: { unit: 'store', disk: '/data' },
-  'worker-1': WORKER,
-  'worker-2': WORKER,
-  'worker-3': WORKER,
+  'worker-1': WORKER_LOCATION,
+  'worker-2': WORKER_LOCATION,
+  'worker-3': WORKER_LOCATION,
 };
 
 export interface DeploymentOptions {
@@ -49,33 +49,33 @@ export interface Deployment {
   /** Returns the notifications sent to operators, in order. */
   told(): readonly Notification[];
   /** Kills the service with SIGKILL. systemd restarts it. */
-  kill(part: Part): Promise<void>;
+  kill(part: DeploymentComponent): Promise<void>;
   /** Partitions the machine from all others. Its processes keep running. */
-  cut(part: Part): Promise<void>;
-  join(part: Part): Promise<void>;
+  cut(part: DeploymentComponent): Promise<void>;
+  join(part: DeploymentComponent): Promise<void>;
   /** Fills the machine's disk. */
-  fill(part: Part): Promise<void>;
-  makeRoom(part: Part): Promise<void>;
+  fill(part: DeploymentComponent): Promise<void>;
+  makeRoom(part: DeploymentComponent): Promise<void>;
   /** Runs a shell script as root and returns its output. */
-  on(machine: Part | 'caches', script: string): Promise<string>;
+  on(machine: DeploymentComponent | 'caches', script: string): Promise<string>;
   end(): Promise<void>;
 }
 
 /**
  * Starts the equivalent of `docker compose up` as systemd units on separate machines. The workers and the store follow
- * deploy/workers/compose.yaml, and Temporal follows `temporalPlans`.
+ * deploy/workers/compose.yaml, and Temporal follows `buildTemporalPlans`.
  */
 export async function startDeployment({ dir, network, caches }: DeploymentOptions): Promise<Deployment> {
   const names = ['caches', 'temporal', 'store', ...WORKERS, ...(isOnPostgres ? ['postgres'] : [])];
   const addressOf = (name: string) => `${network.prefix}.${10 + names.indexOf(name)}`;
   const places = names.map((name) => ({ name, address: addressOf(name) }));
   const hook = { host: `${network.prefix}.1`, port: 9_080 };
-  await provideAccess(dir, places);
-  const worker = workerPlan({ dir, medicYaml: medicYaml({ host: addressOf('caches'), caches, hook }) });
-  const plans: Readonly<Record<string, Plan>> = {
-    caches: await cachesPlan(caches),
-    ...(await temporalPlans(addressOf('temporal'))),
-    store: await storePlan(),
+  await setUpSshAccess(dir, places);
+  const worker = buildWorkerPlan({ dir, medicYaml: buildMedicConfig({ host: addressOf('caches'), caches, hook }) });
+  const plans: Readonly<Record<string, ServiceMachinePlan>> = {
+    caches: await buildCachesPlan(caches),
+    ...(await buildTemporalPlans(addressOf('temporal'))),
+    store: await buildStorePlan(),
   };
   // Host names match the service names in the compose file.
   const hosts = places.map(({ name, address }) => `${address} ${name}${name === 'temporal' ? ' server' : ''}\n`);
@@ -88,15 +88,15 @@ export async function startDeployment({ dir, network, caches }: DeploymentOption
     };
   });
   const end = await startMachines({ dir, network, machines, tell: (what) => process.stderr.write(`${what}\n`) });
-  const people = await receiver(undefined, hook);
-  const on: Deployment['on'] = (machine, script) => inside(dir, machine, ['bash', '-c', script]);
-  const ballast = (part: Part) => `${PLACES[part].disk}/ballast`;
-  const run = async (part: Part, script: string) => void (await on(part, script));
+  const people = await startReceiver(undefined, hook);
+  const on: Deployment['on'] = (machine, script) => runInMachine(dir, machine, ['bash', '-c', script]);
+  const ballast = (part: DeploymentComponent) => `${SERVICE_LOCATIONS[part].disk}/ballast`;
+  const run = async (part: DeploymentComponent, script: string) => void (await on(part, script));
   return {
     address: `${addressOf('temporal')}:${TEMPORAL_PORT}`,
     told: () => people.received.map(({ body }) => JSON.parse(body).value),
     // `systemctl kill` prints a complaint about cgroup v1, which is ignored.
-    kill: (part) => run(part, `systemctl kill --signal=KILL ${PLACES[part].unit} 2> /dev/null || true`),
+    kill: (part) => run(part, `systemctl kill --signal=KILL ${SERVICE_LOCATIONS[part].unit} 2> /dev/null || true`),
     cut: (part) => run(part, 'iptables --wait -I INPUT ! -i lo -j DROP && iptables --wait -I OUTPUT ! -o lo -j DROP'),
     join: (part) => run(part, 'iptables --wait -F INPUT && iptables --wait -F OUTPUT'),
     fill: (part) => run(part, `! dd if=/dev/zero of=${ballast(part)} bs=4k 2> /dev/null`),
@@ -109,22 +109,25 @@ export async function startDeployment({ dir, network, caches }: DeploymentOption
   };
 }
 
-async function storePlan(): Promise<Plan> {
-  const { unit, disk } = PLACES.store;
-  const { command, environment } = composed('workers', 'store');
+async function buildStorePlan(): Promise<ServiceMachinePlan> {
+  const { unit, disk } = SERVICE_LOCATIONS.store;
+  const { command, environment } = readComposeService('workers', 'store');
   return {
-    sees: [{ here: await seaweedFs(), there: '/usr/local/bin/weed' }],
+    sees: [{ here: await resolveSeaweedFs(), there: '/usr/local/bin/weed' }],
     volume: { there: disk, mib: 128 },
-    files: [{ path: '/etc/service.env', text: environment }, ...unitFiles(unit, serviceText(`weed ${command}`))],
+    files: [
+      { path: '/etc/service.env', text: environment },
+      ...buildUnitFiles(unit, buildServiceUnit(`weed ${command}`)),
+    ],
   };
 }
 
 /** SSH key that workers use to reach the cache machine. */
-const KEY = '/etc/medic/id_ed25519';
+const SSH_KEY_PATH = '/etc/medic/id_ed25519';
 
 /** Plans a worker as described in docs/workers.md: the unit from deploy/, with `worker` instead of `up`. */
-function workerPlan({ dir, medicYaml }: { readonly dir: string; readonly medicYaml: object }): Plan {
-  const { command, environment } = composed('workers', 'worker');
+function buildWorkerPlan({ dir, medicYaml }: { readonly dir: string; readonly medicYaml: object }): ServiceMachinePlan {
+  const { command, environment } = readComposeService('workers', 'worker');
   const unit = readFileSync(join(packageRoot(), 'deploy/medic.service'), 'utf8');
   const ofLab = (name: string) => readFileSync(join(dir, 'ssh', name), 'utf8');
   return {
@@ -132,32 +135,32 @@ function workerPlan({ dir, medicYaml }: { readonly dir: string; readonly medicYa
       { here: process.execPath, there: '/usr/local/bin/node' },
       { here: packageRoot(), there: '/opt/medic' },
     ],
-    volume: { there: WORKER.disk, mib: 64 },
+    volume: { there: WORKER_LOCATION.disk, mib: 64 },
     files: [
       { path: '/usr/local/bin/medic', linkTo: '/opt/medic/medic' },
       { path: '/etc/medic/medic.yaml', text: stringify(medicYaml) },
       { path: '/etc/medic/environment', text: `${environment}${HOOK_SECRET}=a-secret-for-tests\n` },
-      { path: KEY, text: ofLab('id_ed25519') },
+      { path: SSH_KEY_PATH, text: ofLab('id_ed25519') },
       { path: '/etc/ssh/ssh_known_hosts', text: ofLab('known_hosts') },
       {
         path: '/etc/tmpfiles.d/medic.conf',
-        text: `z ${KEY} 0600 ${USER} ${USER}\nd /etc/medic/knowledge 0755 ${USER} ${USER}\n`,
+        text: `z ${SSH_KEY_PATH} 0600 ${USER} ${USER}\nd /etc/medic/knowledge 0755 ${USER} ${USER}\n`,
       },
-      ...unitFiles(WORKER.unit, unit.replace('medic up', `medic ${command}`)),
+      ...buildUnitFiles(WORKER_LOCATION.unit, unit.replace('medic up', `medic ${command}`)),
     ],
   };
 }
 
 const HOOK_SECRET = 'MEDIC_HOOK_SECRET';
 
-interface Cared {
+interface MedicConfigOptions {
   /** Address of the cache machine. */
   readonly host: string;
   readonly caches: readonly number[];
   readonly hook: { readonly host: string; readonly port: number };
 }
 
-const medicYaml = ({ host, caches, hook }: Cared) => ({
+const buildMedicConfig = ({ host, caches, hook }: MedicConfigOptions) => ({
   version: 1,
   notify: [{ name: 'people', type: 'webhook', url: `http://${hook.host}:${hook.port}`, secret: { env: HOOK_SECRET } }],
   subjects: caches.map((port) => ({
@@ -172,7 +175,7 @@ const medicYaml = ({ host, caches, hook }: Cared) => ({
         name: 'caches',
         address: host,
         transport: 'ssh',
-        ssh: { identity: KEY },
+        ssh: { identity: SSH_KEY_PATH },
         services: [`redis-server@${port}`],
         sudo: true,
       },
@@ -181,18 +184,18 @@ const medicYaml = ({ host, caches, hook }: Cared) => ({
 });
 
 /** Each server start takes a few seconds and appends a line to `/var/lib/starts`. */
-const CACHE = `[Service]
+const CACHE_UNIT = `[Service]
 ExecStartPre=/bin/sh -c 'echo %i >> /var/lib/starts; sleep 4'
 ExecStart=/opt/redis/bin/redis-server --port %i --bind 0.0.0.0 --protected-mode no --save ""
 [Install]
 WantedBy=multi-user.target
 `;
 
-async function cachesPlan(caches: readonly number[]): Promise<Plan> {
+async function buildCachesPlan(caches: readonly number[]): Promise<ServiceMachinePlan> {
   // A Redis installed here by Debian needs libraries that the machine lacks.
-  const { server } = await redisProgram({ env: { ...process.env, PATH: '' } });
+  const { server } = await resolveRedisProgram({ env: { ...process.env, PATH: '' } });
   return {
     sees: [{ here: dirname(dirname(server)), there: '/opt/redis' }],
-    files: caches.flatMap((port) => unitFiles(`redis-server@${port}`, CACHE)),
+    files: caches.flatMap((port) => buildUnitFiles(`redis-server@${port}`, CACHE_UNIT)),
   };
 }

@@ -10,13 +10,13 @@ import { createJournal, type RunOnceResult } from '../../../src/host/journal.js'
 import type { HostSettings } from '../../../src/subject/settings.js';
 import type { Service } from '../../../subjects/shared/processes/manager.js';
 import { createServicesManager } from '../../../subjects/tikv/processes.js';
-import { LIFE, lifeOf, logOf } from '../../../tests/support/life-of-a-process.js';
+import { EXPECTED_LIFECYCLE, readLogTail, runProcessLifecycle } from '../../../tests/support/life-of-a-process.js';
 import { until } from '../../../tests/support/until.js';
-import { sshConfigOf } from '../../machines/access.js';
+import { getSshConfigPath } from '../../machines/access.js';
 import type { MachineFile } from '../../machines/machine.js';
 import { startMachines } from '../../machines/machines.js';
 import { planNetwork } from '../../machines/network.js';
-import { describeMachines, START_MS } from './possible.js';
+import { describeMachines, START_TIMEOUT_MS } from './possible.js';
 
 /** Login banner of the host. */
 const GREETING = '\nWelcome\n\nstate=none\n\nNo trespassing\n\n';
@@ -85,7 +85,7 @@ describeMachines('a host transport', () => {
     transport: 'ssh',
     services: [],
     sudo: false,
-    ssh: { config: sshConfigOf(dir), ...ssh },
+    ssh: { config: getSshConfigPath(dir), ...ssh },
     ...more,
   });
   const to = (host: HostSettings) =>
@@ -105,7 +105,7 @@ describeMachines('a host transport', () => {
     Object.fromEntries(await Promise.all(Object.entries(WAYS).map(async ([name, way]) => [name, await ask(way())])));
   const onEveryWay = (expected: unknown) => Object.fromEntries(Object.keys(WAYS).map((name) => [name, expected]));
   const root = (script: string) =>
-    execFileSync('ssh', ['-F', sshConfigOf(dir), 'kv', 'sudo -n bash -s'], { input: script, encoding: 'utf8' });
+    execFileSync('ssh', ['-F', getSshConfigPath(dir), 'kv', 'sudo -n bash -s'], { input: script, encoding: 'utf8' });
 
   let step = 0;
   const act = (host: Host, command: string, limits: object = {}): Promise<RunOnceResult> => {
@@ -122,7 +122,7 @@ describeMachines('a host transport', () => {
     const machines = [{ name: 'kv', address, files: FILES }];
     end = await startMachines({ dir, network, machines, tell: (what) => process.stderr.write(`${what}\n`) });
     root(SETTLE);
-    const lab = `Include "${sshConfigOf(dir)}"\n`;
+    const lab = `Include "${getSshConfigPath(dir)}"\n`;
     // The local 127.0.0.1 has no port 2222. This address is resolved on the jump host.
     const behind = `Host behind\n  HostName 127.0.0.1\n  Port 2222\n  HostKeyAlias ${address}\n  ProxyJump kv\nHost *\n`;
     writeFileSync(config('jump'), `${behind}${lab}`);
@@ -132,7 +132,7 @@ describeMachines('a host transport', () => {
     writeFileSync(config('nobody'), '');
     for (const name of ['known', 'nobody'])
       writeFileSync(config(`${name}.conf`), `UserKnownHostsFile "${config(name)}"\n${lab}`);
-  }, START_MS);
+  }, START_TIMEOUT_MS);
   afterAll(async () => {
     await end?.();
     rmSync(dir, { recursive: true, force: true });
@@ -278,17 +278,23 @@ describeMachines('a host transport', () => {
   it('lets Medic manage both system units and user units', async () => {
     await as('tidb').run({ command: 'systemctl --user enable --now tikv-20161', timeoutMs: 20_000 });
     const life = (user: string, service: Service, sudo: string) =>
-      lifeOf({ manager: createServicesManager(() => [service]), host: as(user), node: service.node, dir, sudo });
+      runProcessLifecycle({
+        manager: createServicesManager(() => [service]),
+        host: as(user),
+        node: service.node,
+        dir,
+        sudo,
+      });
     const ofUser = unit({ name: 'tikv-20161', sudo: false, systemd: 'user' });
     const lives = await Promise.all([life('medic', unit(), 'sudo -n '), life('tidb', ofUser, '')]);
-    expect(lives).toEqual([LIFE, LIFE]);
+    expect(lives).toEqual([EXPECTED_LIFECYCLE, EXPECTED_LIFECYCLE]);
   }, 90_000);
 
   it("lets Medic read a node's TiUP log file when the systemd journal is empty", async () => {
     const logFile = '/tidb-deploy/tikv-20160/log/tikv.log';
     root('journalctl --rotate --vacuum-time=1s > /dev/null 2>&1 || true');
     const manager = createServicesManager(() => [unit({ logFile })]);
-    expect(await logOf({ manager, host: as('ops'), node: 'kv:20160', dir })).toContain('serving');
+    expect(await readLogTail({ manager, host: as('ops'), node: 'kv:20160', dir })).toContain('serving');
   }, 60_000);
 });
 

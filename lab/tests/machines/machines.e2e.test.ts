@@ -6,14 +6,14 @@ import { afterAll, expect, it } from '@jest/globals';
 import { compiledFile } from '../../../src/util/package-root.js';
 import { until } from '../../../tests/support/until.js';
 import { DEFAULT_SHAPE } from '../../labd/topology.js';
-import { sshConfigOf } from '../../machines/access.js';
-import { endMachines } from '../../machines/launch.js';
-import { markOf, removeLeftovers } from '../../machines/leftovers.js';
+import { getSshConfigPath } from '../../machines/access.js';
+import { stopMachines } from '../../machines/launch.js';
+import { getLabMarker, removeLeftovers } from '../../machines/leftovers.js';
 import { startMachines } from '../../machines/machines.js';
-import { mountsBelow } from '../../machines/mounts.js';
+import { listMountsBelow } from '../../machines/mounts.js';
 import { planNetwork } from '../../machines/network.js';
-import { readRecord } from '../../machines/record.js';
-import { describeMachines, START_MS } from './possible.js';
+import { readMachinesRecord } from '../../machines/record.js';
+import { describeMachines, START_TIMEOUT_MS } from './possible.js';
 
 describeMachines('machines', () => {
   const dir = mkdtempSync(join(tmpdir(), 'medic machines, '));
@@ -21,11 +21,13 @@ describeMachines('machines', () => {
   const machines = ['one', 'two'].map((name, index) => ({ name, address: `${network.prefix}.${10 + index}` }));
   const start = () => startMachines({ dir, network, machines, tell: (what) => process.stderr.write(`${what}\n`) });
   const on = (name: string, command: string) =>
-    execFileSync('ssh', ['-F', sshConfigOf(dir), name, command], { encoding: 'utf8' }).trim();
+    execFileSync('ssh', ['-F', getSshConfigPath(dir), name, command], { encoding: 'utf8' }).trim();
   /** Lists everything on this machine that exists only for the lab. */
   const traces = () => ({
-    processes: readdirSync('/proc').filter((pid) => /^\d+$/.test(pid) && environmentOf(pid).includes(markOf(dir))),
-    mounts: mountsBelow(dir),
+    processes: readdirSync('/proc').filter(
+      (pid) => /^\d+$/.test(pid) && environmentOf(pid).includes(getLabMarker(dir)),
+    ),
+    mounts: listMountsBelow(dir),
     network: execFileSync('ip', ['-o', 'link'], { encoding: 'utf8' }).includes(network.bridge),
     rules: execFileSync('iptables', ['--wait', '-S'], { encoding: 'utf8' }).includes(network.bridge),
   });
@@ -45,7 +47,7 @@ describeMachines('machines', () => {
       await end();
       expect(traces()).toEqual(NOTHING);
     },
-    START_MS,
+    START_TIMEOUT_MS,
   );
 
   it(
@@ -58,16 +60,16 @@ describeMachines('machines', () => {
       await end();
       expect(traces()).toEqual(NOTHING);
     },
-    START_MS,
+    START_TIMEOUT_MS,
   );
 
   it(
     'stop when the process that started them is killed, and on `down` if their keeper was killed',
     async () => {
       const first = await startElsewhere(dir);
-      process.kill(readRecord(dir)?.keeper.pid ?? 0, 'SIGKILL');
+      process.kill(readMachinesRecord(dir)?.keeper.pid ?? 0, 'SIGKILL');
       expect(traces()).toMatchObject({ network: true });
-      expect(await endMachines(dir)).toBe('ended');
+      expect(await stopMachines(dir)).toBe('ended');
       expect(traces()).toEqual(NOTHING);
       first.kill('SIGKILL');
 
@@ -82,7 +84,7 @@ describeMachines('machines', () => {
         },
       );
     },
-    START_MS,
+    START_TIMEOUT_MS,
   );
 });
 

@@ -2,8 +2,8 @@ import { randomUUID } from 'node:crypto';
 import { networkInterfaces } from 'node:os';
 import { afterAll, expect, it } from '@jest/globals';
 import { until } from '../../../tests/support/until.js';
-import { addBridge, planNetwork, removeBridge, tagOf } from '../../machines/network.js';
-import { system } from '../../machines/system.js';
+import { addBridge, getLabTag, planNetwork, removeBridge } from '../../machines/network.js';
+import { runSystemCommand } from '../../machines/system.js';
 import { describeMachines } from './possible.js';
 
 describeMachines('the network of a lab whose machines were killed', () => {
@@ -13,7 +13,7 @@ describeMachines('the network of a lab whose machines were killed', () => {
   it('can be reused by that lab, but not by another', async () => {
     const left = planNetwork(dir);
     await addBridge(left);
-    await system('ip', ['link', 'add', `dead-${tagOf(dir)}`, 'master', left.bridge, 'type', 'veth']);
+    await runSystemCommand('ip', ['link', 'add', `dead-${getLabTag(dir)}`, 'master', left.bridge, 'type', 'veth']);
     await until('the bridge has no carrier', () => !(left.bridge in networkInterfaces()) || undefined);
     expect(() => planNetwork('another', left.prefix)).toThrow('is in use');
     expect(planNetwork(dir, left.prefix)).toEqual(left);

@@ -12,10 +12,10 @@ import { type Ansible, ensureAnsible } from '../../../src/playbooks/ansible/prog
 import { readProject } from '../../../src/playbooks/ansible/project.js';
 import { compiledFile } from '../../../src/util/package-root.js';
 import { until } from '../../../tests/support/until.js';
-import { sshConfigOf } from '../../machines/access.js';
+import { getSshConfigPath } from '../../machines/access.js';
 import { startMachines } from '../../machines/machines.js';
 import { planNetwork } from '../../machines/network.js';
-import { describeMachines, START_MS } from './possible.js';
+import { describeMachines, START_TIMEOUT_MS } from './possible.js';
 
 /** Needs root, which shows whether the `sudo` setting in medic.yaml or in an inventory takes effect. */
 const PLAY = `- hosts: all
@@ -54,20 +54,20 @@ describeMachines('an Ansible play over SSH', () => {
       writeFileSync(join(folder, file), text);
     }
     const kv = { name: 'kv', address: 'kv', transport: 'ssh', services: [], sudo: true } as const;
-    const hosts = [{ ...kv, ssh: { config: sshConfigOf(dir) } }];
+    const hosts = [{ ...kv, ssh: { config: getSshConfigPath(dir) } }];
     const given = { play: join(folder, 'site.yaml'), project: await readProject(folder) };
     return (await preparePlay(given, { folder: join(dir, 'copies'), hosts })).command('kv', { motto });
   }
   const run = (command: string) => runAndCollect(here, { command, timeoutMs: 150_000, maxBytes: 100_000 });
   const onHost = (command: string) =>
-    execFileSync('ssh', ['-F', sshConfigOf(dir), 'kv', `sudo -n ${command}`], { encoding: 'utf8' });
+    execFileSync('ssh', ['-F', getSshConfigPath(dir), 'kv', `sudo -n ${command}`], { encoding: 'utf8' });
 
   beforeAll(async () => {
     ansible = await ensureAnsible(ansibleSearch(process.env), () => {});
     here = hereWith(ansible, process.env);
     const machines = [{ name: 'kv', address: `${network.prefix}.10` }];
     end = await startMachines({ dir, network, machines, tell: (what) => process.stderr.write(`${what}\n`) });
-  }, START_MS);
+  }, START_TIMEOUT_MS);
   afterAll(async () => {
     await end?.();
     rmSync(dir, { recursive: true, force: true });
@@ -82,7 +82,7 @@ describeMachines('an Ansible play over SSH', () => {
   }, 300_000);
 
   it('uses the connection settings of an inventory in its directory', async () => {
-    const inventory = `kv ansible_host=${network.prefix}.10 ansible_become=true ansible_ssh_common_args="-F ${sshConfigOf(dir)}"\n`;
+    const inventory = `kv ansible_host=${network.prefix}.10 ansible_become=true ansible_ssh_common_args="-F ${getSshConfigPath(dir)}"\n`;
     const command = await commandOf('theirs', { 'inventory.ini': inventory }, 'as in theirs');
     expect(command).toContain('--inventory inventory.ini');
     expect((await run(command)).outcome).toMatchObject({ exitCode: 0 });

@@ -1,19 +1,19 @@
 import { describe } from '@jest/globals';
 import { hasRootFs } from '../../machines/root-fs.js';
-import { whyNoMachines } from '../../machines/system.js';
+import { findMachinesBlocker } from '../../machines/system.js';
 
 /**
  * In CI these tests run whenever the host supports them. Elsewhere they are skipped until the Debian image exists,
  * because building it takes minutes.
  */
-const obstacle =
-  whyNoMachines()?.why ??
+const skipReason =
+  findMachinesBlocker()?.why ??
   (process.env.CI || hasRootFs() ? null : 'their Debian is not made yet: `./medic lab up --machines` makes it');
 
-if (obstacle) process.stderr.write(`NOT RUN: the tests on real machines (${obstacle})\n`);
+if (skipReason) process.stderr.write(`NOT RUN: the tests on real machines (${skipReason})\n`);
 
 /** Declares tests that need machines. If machines are unavailable, the tests are skipped and the reason is logged. */
-export const describeMachines = obstacle ? describe.skip : describe;
+export const describeMachines = skipReason ? describe.skip : describe;
 
 /** Includes the time to build the Debian image. */
-export const START_MS = 600_000;
+export const START_TIMEOUT_MS = 600_000;

@@ -3,7 +3,7 @@ import { devServerArguments } from '../../../app/instance/process/dev-server.js'
 import { temporalCli } from '../../../app/instance/temporal-cli/provide.js';
 import { packageRoot } from '../../../src/util/package-root.js';
 import type { MachineFile } from '../../machines/machine.js';
-import { composed, type Plan, serviceText, unitFiles } from './composed.js';
+import { buildServiceUnit, buildUnitFiles, readComposeService, type ServiceMachinePlan } from './composed.js';
 
 export const TEMPORAL_PORT = 7233;
 export const TEMPORAL = { unit: 'temporal', disk: '/var/lib/temporal' };
@@ -22,24 +22,28 @@ export const isOnPostgres = server !== '';
  * Returns plans by machine name. Follows deploy/temporal if its binaries are provided. Otherwise uses the dev server
  * with an on-disk database.
  */
-export async function temporalPlans(address: string): Promise<Readonly<Record<string, Plan>>> {
-  const { sees = [], files } = isOnPostgres ? serverPlan(address) : devServerPlan();
+export async function buildTemporalPlans(address: string): Promise<Readonly<Record<string, ServiceMachinePlan>>> {
+  const { sees = [], files } = isOnPostgres ? buildServerPlan(address) : buildDevServerPlan();
   const cli = { here: (await temporalCli()).path, there: '/usr/local/bin/temporal' };
   return {
     temporal: { sees: [cli, ...sees], volume: { there: TEMPORAL.disk, mib: 128 }, files },
-    ...(isOnPostgres && { postgres: postgresPlan() }),
+    ...(isOnPostgres && { postgres: buildPostgresPlan() }),
   };
 }
 
-function devServerPlan(): Plan {
+function buildDevServerPlan(): ServiceMachinePlan {
   const options = { port: TEMPORAL_PORT, dbFile: `${TEMPORAL.disk}/temporal.db`, namespace: 'medic' };
   // When an option is given twice, the last value wins.
   const words = [...devServerArguments(options), '--ip', '0.0.0.0'];
-  return { files: unitFiles(TEMPORAL.unit, serviceText(`temporal ${words.map((word) => `'${word}'`).join(' ')}`)) };
+  return {
+    files: buildUnitFiles(TEMPORAL.unit, buildServiceUnit(`temporal ${words.map((word) => `'${word}'`).join(' ')}`)),
+  };
 }
 
-function serverPlan(address: string): Plan {
-  const environment = ['schema', 'server', 'namespace'].map((name) => composed('temporal', name).environment).join('');
+function buildServerPlan(address: string): ServiceMachinePlan {
+  const environment = ['schema', 'server', 'namespace']
+    .map((name) => readComposeService('temporal', name).environment)
+    .join('');
   return {
     sees: [
       ...['temporal-server', 'temporal-sql-tool'].map((name) => ({
@@ -52,10 +56,10 @@ function serverPlan(address: string): Plan {
     files: [
       // The container image detects this address automatically.
       { path: '/etc/service.env', text: `${environment}TEMPORAL_BROADCAST_ADDRESS=${address}\nHOME=/\nUSER=root\n` },
-      script('server', 'sh /etc/temporal/medic/schema.sh && exec temporal-server start'),
-      script('namespace', composed('temporal', 'namespace').command),
-      ...unitFiles(TEMPORAL.unit, serviceText('server')),
-      ...unitFiles('namespace', serviceText('namespace', 'on-failure')),
+      buildScriptFile('server', 'sh /etc/temporal/medic/schema.sh && exec temporal-server start'),
+      buildScriptFile('namespace', readComposeService('temporal', 'namespace').command),
+      ...buildUnitFiles(TEMPORAL.unit, buildServiceUnit('server')),
+      ...buildUnitFiles('namespace', buildServiceUnit('namespace', 'on-failure')),
     ],
   };
 }
@@ -68,18 +72,18 @@ if [ ! -e $PGDATA ]; then
 fi
 exec postgres -c 'listen_addresses=*'`;
 
-const postgresPlan = (): Plan => ({
+const buildPostgresPlan = (): ServiceMachinePlan => ({
   sees: [{ here: postgres, there: postgres }],
   volume: { there: POSTGRES.disk, mib: 256 },
   files: [
-    { path: '/etc/service.env', text: composed('temporal', 'postgres').environment },
+    { path: '/etc/service.env', text: readComposeService('temporal', 'postgres').environment },
     { path: '/etc/tmpfiles.d/postgres.conf', text: `d ${POSTGRES.disk} 0700 nobody\n` },
-    script('database', START_POSTGRES),
-    ...unitFiles(POSTGRES.unit, `${serviceText('database')}User=nobody\n`),
+    buildScriptFile('database', START_POSTGRES),
+    ...buildUnitFiles(POSTGRES.unit, `${buildServiceUnit('database')}User=nobody\n`),
   ],
 });
 
-const script = (name: string, lines: string): MachineFile => ({
+const buildScriptFile = (name: string, lines: string): MachineFile => ({
   path: `/usr/local/bin/${name}`,
   text: `#!/bin/bash\n${lines}\n`,
   mode: 0o755,

@@ -1,23 +1,23 @@
 import { describe, expect, it } from '@jest/globals';
-import type { Answer } from '../../pd/answers/answer.js';
-import { storeChecks } from '../../pd/changes/store-state.js';
-import { ProposalLost } from '../../pd/group.js';
+import type { PdResponse } from '../../pd/answers/answer.js';
+import { checkStoreStates } from '../../pd/changes/store-state.js';
+import { ProposalLostError } from '../../pd/group.js';
 import { Pauses } from '../../pd/pauses.js';
 import { RegionCache } from '../../pd/regions.js';
 import { isChange } from '../../pd/route.js';
-import { apply, type Command, type PdState } from '../../pd/state.js';
-import { preferredLeader } from '../../pd/transfer.js';
-import { Turns } from '../../pd/turns.js';
+import { applyCommand, type Command, type PdState } from '../../pd/state.js';
+import { findPreferredLeader } from '../../pd/transfer.js';
+import { ChangeQueue } from '../../pd/turns.js';
 import type { PdView } from '../../pd/view.js';
-import { clusterState, decide, leaderView } from './leader-view.js';
-import { report } from './samples.js';
+import { buildClusterState, buildLeaderView, routeRequest } from './leader-view.js';
+import { buildRegionReport } from './samples.js';
 
 /** A PD leader with four stores. It applies each command once `waitFor` has resolved for it. */
 class Leader {
   readonly pauses = new Pauses();
   readonly view: PdView;
-  #state: PdState = clusterState(4);
-  readonly #turns = new Turns({
+  #state: PdState = buildClusterState(4);
+  readonly #turns = new ChangeQueue({
     propose: (command) => this.#propose(command),
     pause: (order) => this.pauses.take(order, this.view.nowNs),
     forgetRegion: () => undefined,
@@ -25,7 +25,7 @@ class Leader {
   });
 
   constructor(readonly waitFor: (command: Command) => Promise<void> = () => Promise.resolve()) {
-    this.view = Object.defineProperty(leaderView({ pauses: this.pauses }), 'state', {
+    this.view = Object.defineProperty(buildLeaderView({ pauses: this.pauses }), 'state', {
       get: () => this.#state,
     }) as PdView;
   }
@@ -35,18 +35,18 @@ class Leader {
   }
 
   async ask(request: string, body?: unknown): Promise<[number, unknown]> {
-    const answer = await this.#turns.inTurn(() => decide(this.view, request, body));
+    const answer = await this.#turns.inTurn(() => routeRequest(this.view, request, body));
     return [answer.status, JSON.parse(answer.body) as unknown];
   }
 
   /** Runs PD's periodic store check. */
   async round(): Promise<void> {
-    for (const command of storeChecks(this.view)) await this.#propose(command);
+    for (const command of checkStoreStates(this.view)) await this.#propose(command);
   }
 
   async #propose(command: Command): Promise<'done' | 'conflict'> {
     await this.waitFor(command);
-    const { state, applied } = apply(this.#state, command);
+    const { state, applied } = applyCommand(this.#state, command);
     this.#state = state;
     return applied;
   }
@@ -70,7 +70,7 @@ describe("changes through the leader's HTTP API", () => {
   ])(
     "fail %s with etcd's error when there is no quorum, and leave the state unchanged",
     async (request, body, status) => {
-      const leader = new Leader(() => Promise.reject(new ProposalLost('no majority in time')));
+      const leader = new Leader(() => Promise.reject(new ProposalLostError('no majority in time')));
       const before = leader.state;
       expect(await leader.ask(request, body)).toEqual([
         status,
@@ -85,22 +85,22 @@ describe("changes through the leader's HTTP API", () => {
     const leader = new Leader(() => {
       if (lost) return Promise.resolve();
       lost = true;
-      return Promise.reject(new ProposalLost('no majority in time'));
+      return Promise.reject(new ProposalLostError('no majority in time'));
     });
     await leader.ask('DELETE /store/3');
     expect(await leader.ask('DELETE /store/4')).toEqual([200, 'The store is set as Offline.']);
   });
 
   it("need no quorum for a pause, which exists only in the leader's memory", async () => {
-    const leader = new Leader(() => Promise.reject(new ProposalLost('no majority in time')));
+    const leader = new Leader(() => Promise.reject(new ProposalLostError('no majority in time')));
     expect(await leader.ask('POST /schedulers/balance-leader-scheduler', { delay: 30 })).toEqual([
       200,
       'Pause or resume the scheduler successfully.',
     ]);
-    expect(bodyOf(decide(leader.view, 'GET /schedulers?status=paused'))).toEqual(['balance-leader-scheduler']);
-    const next = leaderView({ state: leader.state });
-    expect(bodyOf(decide(next, 'GET /schedulers?status=paused'))).toEqual([]);
-    expect(bodyOf(decide(next, 'GET /schedulers'))).toContain('balance-leader-scheduler');
+    expect(bodyOf(routeRequest(leader.view, 'GET /schedulers?status=paused'))).toEqual(['balance-leader-scheduler']);
+    const next = buildLeaderView({ state: leader.state });
+    expect(bodyOf(routeRequest(next, 'GET /schedulers?status=paused'))).toEqual([]);
+    expect(bodyOf(routeRequest(next, 'GET /schedulers'))).toContain('balance-leader-scheduler');
   });
 });
 
@@ -118,10 +118,10 @@ describe('a store that is being removed', () => {
   it('becomes Tombstone only once no region has a peer on it', async () => {
     const leader = new Leader();
     for (const id of [4, 3]) await leader.ask(`DELETE /store/${id}?force`);
-    expect(storeChecks(leader.view)).toEqual([
+    expect(checkStoreStates(leader.view)).toEqual([
       { kind: 'change-store', storeId: 4, change: { state: 'Tombstone', nodeState: 'Removed' } },
     ]);
-    expect(storeChecks({ ...leader.view, state: leader.state, regions: new RegionCache() })).toHaveLength(2);
+    expect(checkStoreStates({ ...leader.view, state: leader.state, regions: new RegionCache() })).toHaveLength(2);
   });
 
   it('is deleted with its limit and weight only once it is Tombstone', async () => {
@@ -145,7 +145,7 @@ describe('a store that is being removed', () => {
     await leader.ask('DELETE /store/4?force');
     const again = { ...leader.state.stores[4]!, state: 'Up' as const, physicallyDestroyed: undefined };
     const { physicallyDestroyed: _gone, ...store } = again;
-    const { state } = apply(leader.state, { kind: 'put-store', store });
+    const { state } = applyCommand(leader.state, { kind: 'put-store', store });
     expect(state.stores[4]).toMatchObject({ state: 'Offline', physicallyDestroyed: true });
   });
 });
@@ -154,7 +154,7 @@ describe('store settings', () => {
   it("divide the store's counts by its weights, treating 0 as one millionth", async () => {
     const leader = new Leader();
     await leader.ask('POST /store/1/weight', { leader: 0.5, region: 2 });
-    const status = () => (bodyOf(decide(leader.view, 'GET /store/1')) as { status: object }).status;
+    const status = () => (bodyOf(routeRequest(leader.view, 'GET /store/1')) as { status: object }).status;
     expect(status()).toMatchObject({ leader_count: 1, leader_weight: 0.5, leader_score: 2, region_score: 5 });
     await leader.ask('POST /store/1/weight', { leader: 0, region: 1 });
     expect(status()).toMatchObject({ leader_weight: 0, leader_score: 1e6 });
@@ -188,9 +188,9 @@ describe('cluster settings', () => {
   it('control when a silent store becomes Down', async () => {
     const leader = new Leader();
     const stateName = () =>
-      (bodyOf(decide(leader.view, 'GET /store/1')) as { store: { state_name: string } }).store.state_name;
+      (bodyOf(routeRequest(leader.view, 'GET /store/1')) as { store: { state_name: string } }).store.state_name;
     const silent = { ...leader.view, nowNs: 400_000_000_000n };
-    expect((bodyOf(decide(silent, 'GET /store/1')) as { store: object }).store).toMatchObject({
+    expect((bodyOf(routeRequest(silent, 'GET /store/1')) as { store: object }).store).toMatchObject({
       state_name: 'Disconnected',
     });
     await leader.ask('POST /config', { 'schedule.max-store-down-time': '3s' });
@@ -200,9 +200,9 @@ describe('cluster settings', () => {
   it('with a TTL expire automatically and are not shown in the config', async () => {
     const leader = new Leader();
     await leader.ask('POST /config?ttlSecond=5', { 'schedule.leader-schedule-limit': 0 });
-    expect(bodyOf(decide(leader.view, 'GET /config/schedule'))).toMatchObject({ 'leader-schedule-limit': 4 });
+    expect(bodyOf(routeRequest(leader.view, 'GET /config/schedule'))).toMatchObject({ 'leader-schedule-limit': 4 });
     const answerAt = (nowNs: bigint) => {
-      const outcome = decide({ ...leader.view, state: leader.state, nowNs }, 'POST /config', {
+      const outcome = routeRequest({ ...leader.view, state: leader.state, nowNs }, 'POST /config', {
         'leader-schedule-limit': 6,
       });
       return bodyOf(isChange(outcome) ? outcome.answer : outcome);
@@ -214,20 +214,22 @@ describe('cluster settings', () => {
   it('derive the merge key limit from the merge size limit', async () => {
     const leader = new Leader();
     await leader.ask('POST /config', { 'schedule.max-merge-region-size': 9 });
-    expect(bodyOf(decide(leader.view, 'GET /config/schedule'))).toMatchObject({ 'max-merge-region-keys': 90_000 });
-    expect(bodyOf(decide(leader.view, 'GET /regions/check/undersized-region'))).toMatchObject({ count: 0 });
+    expect(bodyOf(routeRequest(leader.view, 'GET /config/schedule'))).toMatchObject({
+      'max-merge-region-keys': 90_000,
+    });
+    expect(bodyOf(routeRequest(leader.view, 'GET /regions/check/undersized-region'))).toMatchObject({ count: 0 });
     await leader.ask('POST /config', { 'schedule.max-merge-region-size': 10 });
-    expect(bodyOf(decide(leader.view, 'GET /regions/check/undersized-region'))).toMatchObject({ count: 1 });
+    expect(bodyOf(routeRequest(leader.view, 'GET /regions/check/undersized-region'))).toMatchObject({ count: 1 });
   });
 
   it('update the default rule when the replica count changes', async () => {
     const leader = new Leader();
     await leader.ask('POST /config', { 'replication.max-replicas': 5 });
     await leader.ask('POST /config', { 'replication.max-replicas': 5 });
-    expect(bodyOf(decide(leader.view, 'GET /config/rules'))).toEqual([
+    expect(bodyOf(routeRequest(leader.view, 'GET /config/rules'))).toEqual([
       expect.objectContaining({ count: 5, version: 1 }),
     ]);
-    expect(bodyOf(decide(leader.view, 'GET /regions/check/miss-peer'))).toMatchObject({ count: 1 });
+    expect(bodyOf(routeRequest(leader.view, 'GET /regions/check/miss-peer'))).toMatchObject({ count: 1 });
   });
 });
 
@@ -237,7 +239,7 @@ describe('a scheduler', () => {
     await leader.ask('POST /schedulers/balance-region-scheduler', { delay: 600 });
     await leader.ask('DELETE /schedulers/balance-region-scheduler');
     await leader.ask('POST /schedulers', { name: 'balance-region-scheduler' });
-    expect(bodyOf(decide(leader.view, 'GET /schedulers?status=paused'))).toEqual([]);
+    expect(bodyOf(routeRequest(leader.view, 'GET /schedulers?status=paused'))).toEqual([]);
   });
 });
 
@@ -248,7 +250,7 @@ describe('the scheduler configuration', () => {
     const leader = new Leader();
     await leader.ask('POST /schedulers', { name: 'evict-leader-scheduler', store_id: 1 });
     await leader.ask(`POST ${EVICT}/config`, { store_id: 2, batch: 5 });
-    expect(bodyOf(decide(leader.view, `GET ${EVICT}/list`))).toMatchObject({
+    expect(bodyOf(routeRequest(leader.view, `GET ${EVICT}/list`))).toMatchObject({
       'store-id-ranges': { 1: [{ 'start-key': '', 'end-key': '' }], 2: [{ 'start-key': '', 'end-key': '' }] },
       batch: 5,
     });
@@ -258,18 +260,18 @@ describe('the scheduler configuration', () => {
     ]);
     await leader.ask(`DELETE ${EVICT}/delete/1`);
     await leader.ask(`DELETE ${EVICT}/delete/2`);
-    expect(bodyOf(decide(leader.view, 'GET /schedulers'))).not.toContain('evict-leader-scheduler');
+    expect(bodyOf(routeRequest(leader.view, 'GET /schedulers'))).not.toContain('evict-leader-scheduler');
   });
 
   it('returns 404 for a scheduler that is not running', () => {
-    expect(decide(leaderView(), `POST ${EVICT}/config`, { store_id: 1 })).toMatchObject({ status: 404 });
+    expect(routeRequest(buildLeaderView(), `POST ${EVICT}/config`, { store_id: 1 })).toMatchObject({ status: 404 });
   });
 
   it('sets how many leaders balance-leader moves at a time', async () => {
     const leader = new Leader();
     const config = '/scheduler-config/balance-leader-scheduler';
     expect(await leader.ask(`POST ${config}/config`, { batch: 2 })).toEqual([200, 'Config is updated.']);
-    expect(bodyOf(decide(leader.view, `GET ${config}/list`))).toMatchObject({ batch: 2 });
+    expect(bodyOf(routeRequest(leader.view, `GET ${config}/list`))).toMatchObject({ batch: 2 });
   });
 });
 
@@ -282,20 +284,21 @@ describe('the leader priority', () => {
     ['nobody if the leader has the highest', 'pd-2', ['pd-0', 'pd-1'], null],
     ['nobody if nobody is there', 'pd-0', [], null],
   ])('prefers %s', (_who, leader, others, preferred) =>
-    expect(preferredLeader({ priorities, leader, others })).toBe(preferred),
+    expect(findPreferredLeader({ priorities, leader, others })).toBe(preferred),
   );
 
   it("prefers any other member when the leader's priority is negative", () =>
-    expect(preferredLeader({ priorities: { 'pd-0': -1 }, leader: 'pd-0', others: ['pd-1'] })).toBe('pd-1'));
+    expect(findPreferredLeader({ priorities: { 'pd-0': -1 }, leader: 'pd-0', others: ['pd-1'] })).toBe('pd-1'));
 });
 
 describe('removing a member', () => {
-  const after = () => leaderView({ state: apply(clusterState(4), { kind: 'remove-member', member: 'pd-1' }).state });
+  const after = () =>
+    buildLeaderView({ state: applyCommand(buildClusterState(4), { kind: 'remove-member', member: 'pd-1' }).state });
 
   it('accepts its name or ID, and echoes it in the response', () => {
-    const { memberId } = leaderView().members.find(({ name }) => name === 'pd-1')!;
+    const { memberId } = buildLeaderView().members.find(({ name }) => name === 'pd-1')!;
     for (const called of [`name/pd-1`, `id/${memberId}`]) {
-      expect(decide(leaderView(), `DELETE /members/${called}`)).toMatchObject({
+      expect(routeRequest(buildLeaderView(), `DELETE /members/${called}`)).toMatchObject({
         commands: [{ kind: 'remove-member', member: 'pd-1' }],
         answer: { status: 200, body: `"removed, pd: ${called.split('/')[1]}"\n` },
         refusedAnswer: { status: 500 },
@@ -306,18 +309,18 @@ describe('removing a member', () => {
   it('marks it as removed, and conflicts on a second attempt', () => {
     const { state } = after();
     expect(state.removedMembers).toEqual(['pd-1']);
-    expect(apply(state, { kind: 'remove-member', member: 'pd-1' }).applied).toBe('conflict');
+    expect(applyCommand(state, { kind: 'remove-member', member: 'pd-1' }).applied).toBe('conflict');
   });
 });
 
 describe('operators that split, merge or scatter', () => {
   const regions = new RegionCache();
-  regions.accept(report({ id: 2, range: ['', '10'], version: 1 }));
-  regions.accept(report({ id: 6, range: ['10', '20'], version: 1 }));
-  regions.accept(report({ id: 10, range: ['20', ''], version: 1 }));
-  const lacking = report({ id: 14, range: ['15', '20'], version: 2 });
+  regions.accept(buildRegionReport({ id: 2, range: ['', '10'], version: 1 }));
+  regions.accept(buildRegionReport({ id: 6, range: ['10', '20'], version: 1 }));
+  regions.accept(buildRegionReport({ id: 10, range: ['20', ''], version: 1 }));
+  const lacking = buildRegionReport({ id: 14, range: ['15', '20'], version: 2 });
   const refused = (body: object, known = regions) => {
-    const outcome = decide(leaderView({ regions: known }), 'POST /operators', body) as Answer;
+    const outcome = routeRequest(buildLeaderView({ regions: known }), 'POST /operators', body) as PdResponse;
     return [outcome.status, JSON.parse(outcome.body) as unknown];
   };
   const split = { name: 'split-region', region_id: 6, policy: 'approximate' };
@@ -342,7 +345,7 @@ describe('operators that split, merge or scatter', () => {
 
   it('are rejected for a region with a missing or pending peer', () => {
     const known = new RegionCache();
-    known.accept(report({ id: 2, range: ['', '15'], version: 1 }));
+    known.accept(buildRegionReport({ id: 2, range: ['', '15'], version: 1 }));
     known.accept({ ...lacking, pendingPeers: lacking.region.peers.slice(0, 1) });
     expect(refused({ ...merge, target_region_id: 14 }, known)).toEqual([
       500,
@@ -365,11 +368,11 @@ describe('a request that PD supports but the simulator does not', () => {
     ['POST /operators', { name: 'split-region', region_id: 2, policy: 'scan' }],
     ['POST /config/rule', { group_id: 'pd', id: 'x', role: 'learner', count: 1 }],
   ])('is rejected with 501: %s', (request, body) => {
-    const outcome = decide(leaderView(), request, body);
+    const outcome = routeRequest(buildLeaderView(), request, body);
     expect(isChange(outcome) ? 'a change' : outcome.status).toBe(501);
   });
 });
 
-function bodyOf(outcome: ReturnType<typeof decide>): unknown {
-  return JSON.parse((outcome as Answer).body);
+function bodyOf(outcome: ReturnType<typeof routeRequest>): unknown {
+  return JSON.parse((outcome as PdResponse).body);
 }

@@ -1,7 +1,7 @@
 /**
  * Metric families that the simulator does not serve. They measure PD's scheduling, its Go runtime or etcd internals.
  */
-const NOT_SERVED = new Set(
+const UNSERVED_FAMILIES = new Set(
   [
     'etcd_mvcc_db_total_size_in_bytes etcd_mvcc_db_total_size_in_use_in_bytes etcd_server_health_failures',
     'etcd_server_health_success etcd_server_proposals_failed_total etcd_server_proposals_pending go_goroutines',
@@ -18,7 +18,7 @@ const NOT_SERVED = new Set(
  * Metric families whose values are determined by the input cluster. For the others, only names, types and labels are
  * compared.
  */
-const DETERMINED = new Set(
+const DETERMINISTIC_FAMILIES = new Set(
   [
     'etcd_server_has_leader etcd_server_is_leader pd_cluster_health_status pd_cluster_id pd_cluster_status',
     'pd_cluster_store_limit pd_config_status pd_regions_status pd_scheduler_status pd_scheduler_store_status',
@@ -38,31 +38,31 @@ const NOT_SERVED_SETTINGS =
   /type="(affinity-schedule-limit|enable-[\w-]+|hot-region-cache-hits-threshold|max-affinity-merge-region-size|region-(max|split)-(keys|size)|offline-peer-region-count|oversized-region-count|undersized-region-count|witness-leader-region-count)"/;
 
 /** Lists the differences between `actual` and `recorded` in families, types, labels and determined values. */
-export function metricsDifferences(recorded: string, actual: string): string[] {
-  const [left, right] = [familiesOf(recorded), familiesOf(actual)];
+export function diffMetrics(recorded: string, actual: string): string[] {
+  const [left, right] = [parseMetricFamilies(recorded), parseMetricFamilies(actual)];
   const unknown = [...right.keys()].filter((name) => !left.has(name)).map((name) => `${name}: a real PD has none`);
   const missing = [...left.keys()]
-    .filter((name) => !right.has(name) && !NOT_SERVED.has(name))
+    .filter((name) => !right.has(name) && !UNSERVED_FAMILIES.has(name))
     .map((name) => `${name}: missing`);
   const shared = [...left.keys()].filter((name) => right.has(name));
   return [
     ...unknown,
     ...missing,
-    ...shared.flatMap((name) => familyDifferences(name, left.get(name)!, right.get(name)!)),
+    ...shared.flatMap((name) => diffMetricFamily(name, left.get(name)!, right.get(name)!)),
   ];
 }
 
-interface Family {
+interface MetricFamily {
   readonly head: readonly string[];
   readonly samples: ReadonlyMap<string, number>;
 }
 
-interface MutableFamily {
+interface MutableMetricFamily {
   readonly head: string[];
   readonly samples: Map<string, number>;
 }
 
-function familyDifferences(name: string, recorded: Family, actual: Family): string[] {
+function diffMetricFamily(name: string, recorded: MetricFamily, actual: MetricFamily): string[] {
   const head = recorded.head.join('\n') === actual.head.join('\n') ? [] : [`${name}: ${actual.head.join(' / ')}`];
   const series = [...recorded.samples].filter(
     ([key]) => !NOT_SERVED_SAMPLES.test(key) && !NOT_SERVED_SETTINGS.test(key),
@@ -74,16 +74,16 @@ function familyDifferences(name: string, recorded: Family, actual: Family): stri
     const got = actual.samples.get(key);
     if (got === undefined) return [`${key}: missing`];
     const equal = Math.abs(got - value) <= Math.abs(value) * 1e-3;
-    return !DETERMINED.has(name) || equal ? [] : [`${key}: recorded ${value}, got ${got}`];
+    return !DETERMINISTIC_FAMILIES.has(name) || equal ? [] : [`${key}: recorded ${value}, got ${got}`];
   });
   return [...head, ...strangers, ...wrong];
 }
 
-function familiesOf(text: string): Map<string, Family> {
-  const families = new Map<string, MutableFamily>();
+function parseMetricFamilies(text: string): Map<string, MetricFamily> {
+  const families = new Map<string, MutableMetricFamily>();
   for (const line of text.split('\n').filter((each) => each !== '')) {
     const name = line.startsWith('#') ? line.split(' ')[2]! : line.split(/[{ ]/)[0]!;
-    const family: MutableFamily = families.get(name) ?? { head: [], samples: new Map() };
+    const family: MutableMetricFamily = families.get(name) ?? { head: [], samples: new Map() };
     families.set(name, family);
     const space = line.lastIndexOf(' ');
     if (line.startsWith('#')) family.head.push(line);

@@ -1,18 +1,18 @@
 import { beforeAll, describe, expect, it } from '@jest/globals';
-import type { Answer } from '../../pd/answers/answer.js';
-import { differences, type SlackTable } from './compare.js';
-import { metricsDifferences } from './compare-metrics.js';
+import type { PdResponse } from '../../pd/answers/answer.js';
+import { diffValues, type MatchRules } from './compare.js';
+import { diffMetrics } from './compare-metrics.js';
 import { NOT_COVERED } from './not-covered.js';
-import { RecordedCluster, recording, timesOf } from './recorded-cluster.js';
-import { momentOf, parseExact, type Recording, recordingsOf, type Scenario } from './recordings.js';
-import { EVENTS, momentOfCluster, SCENARIOS, SETUPS } from './scenarios.js';
-import { tierOf } from './tiers.js';
+import { getRecording, getTimings, RecordedCluster } from './recorded-cluster.js';
+import { getMomentLabel, getRecordings, parseExact, type Recording, type Scenario } from './recordings.js';
+import { EVENTS, getMembershipAt, SCENARIOS, SETUPS } from './scenarios.js';
+import { getTier } from './tiers.js';
 
 /**
  * Rules for values that PD smooths, or that the recorded stores reported outside the protocol subset that the simulator
  * implements.
  */
-const EVERYWHERE: SlackTable = {
+const EVERYWHERE: MatchRules = {
   slow_trend: 'absent',
   cpu_usage: 'type',
   region_score: 'near',
@@ -26,14 +26,14 @@ const EVERYWHERE: SlackTable = {
 };
 
 /** Routes with a few fields that depend on the host, the time or scheduling. */
-const BY_ROUTE: readonly { readonly path: RegExp; readonly slack: SlackTable }[] = [
+const BY_ROUTE: readonly { readonly path: RegExp; readonly slack: MatchRules }[] = [
   { path: /config\.default$/, slack: { name: 'type', job: 'type', 'data-dir': 'type', 'initial-cluster': 'type' } },
   { path: /schedulers\.diagnostic\./, slack: { status: 'type', summary: 'type', timestamp: 'type' } },
   { path: /\.trend/, slack: { available: 'near', end: 'type' } },
 ];
 
 /** For traffic of regions that no response in the scenario lists. */
-const WITHOUT_FLOWS: SlackTable = {
+const WITHOUT_FLOWS: MatchRules = {
   'bytes-write-rate': 'keys',
   'bytes-read-rate': 'keys',
   'keys-write-rate': 'keys',
@@ -41,7 +41,7 @@ const WITHOUT_FLOWS: SlackTable = {
 };
 
 /** For scenarios in which no response lists all regions, so sizes are compared only by type. */
-const WITHOUT_SIZES: SlackTable = Object.fromEntries(
+const WITHOUT_SIZES: MatchRules = Object.fromEntries(
   [
     'leader_size region_size region_score approximate_size approximate_keys storage_size storage_keys empty_count',
     'store_leader_size store_leader_keys store_peer_size store_peer_keys available used_size',
@@ -52,7 +52,7 @@ const WITHOUT_SIZES: SlackTable = Object.fromEntries(
 );
 
 /** Once PD has replaced the silent store's peers, these counts match only if scheduling has run. */
-const AFTER_REPAIR: SlackTable = {
+const AFTER_REPAIR: MatchRules = {
   ...Object.fromEntries(
     'leader_count leader_score leader_size region_count region_size region_score'
       .split(' ')
@@ -79,20 +79,20 @@ const MOVED: readonly Scenario[] = [
   'store-remove-refused',
   'store-settings',
 ];
-const STATS_AFTER_MOVES: SlackTable = { store_leader_count: 'type', store_peer_count: 'type' };
+const STATS_AFTER_MOVES: MatchRules = { store_leader_count: 'type', store_peer_count: 'type' };
 
 describe.each(SCENARIOS)('the recorded responses of a real PD: %s', (scenario) => {
-  const recordings = recordingsOf(scenario);
-  const covered = recordings.filter((each) => tierOf(each) !== 3);
-  const answers = new Map<string, Answer>();
+  const recordings = getRecordings(scenario);
+  const covered = recordings.filter((each) => getTier(each) !== 3);
+  const answers = new Map<string, PdResponse>();
 
   beforeAll(() => {
     const cluster = clusterOf(scenario);
     for (const each of covered) {
       EVENTS[each.name]?.(cluster, each);
-      cluster.feed(recordings.filter((other) => momentOf(other) === momentOf(each) && feeds(each, other)));
+      cluster.feed(recordings.filter((other) => getMomentLabel(other) === getMomentLabel(each) && feeds(each, other)));
       if (each.request.path === '/metrics') cluster.beat(each);
-      answers.set(each.name, cluster.ask(each, momentOfCluster(each)));
+      answers.set(each.name, cluster.ask(each, getMembershipAt(each)));
     }
   });
 
@@ -103,7 +103,7 @@ describe.each(SCENARIOS)('the recorded responses of a real PD: %s', (scenario) =
 });
 
 describe('the tiers of recorded responses', () => {
-  const all = SCENARIOS.flatMap(recordingsOf);
+  const all = SCENARIOS.flatMap(getRecordings);
 
   it('list only recorded requests as not covered', () => {
     const names = new Set(all.map(({ name }) => name));
@@ -115,7 +115,7 @@ describe('the tiers of recorded responses', () => {
 
   it('have the agreed sizes (the first two may only grow, the third may only shrink)', () => {
     const tiers = { 1: 0, 2: 0, 3: 0 };
-    for (const each of all) tiers[tierOf(each)] += 1;
+    for (const each of all) tiers[getTier(each)] += 1;
     const reasons = Object.fromEntries(Object.entries(NOT_COVERED).map(([reason, names]) => [reason, names.length]));
     process.stdout.write(
       `PD contract: tier 1 (spine) ${tiers[1]}, tier 2 (compared) ${tiers[2]}, tier 3 (not covered) ${tiers[3]} ` +
@@ -129,7 +129,7 @@ describe('the tiers of recorded responses', () => {
 });
 
 /** Returns one line per difference in status, content type, headers and body. */
-function contractBreaches({ request, response, scenario, name }: Recording, answer: Answer): string[] {
+function contractBreaches({ request, response, scenario, name }: Recording, answer: PdResponse): string[] {
   const type = response.headers['Content-Type'];
   const noSniff = response.headers['X-Content-Type-Options'] === 'nosniff';
   return [
@@ -137,8 +137,8 @@ function contractBreaches({ request, response, scenario, name }: Recording, answ
     ...(answer.contentType === type ? [] : [`content type: recorded ${type}, got ${answer.contentType}`]),
     ...((answer.noSniff ?? false) === noSniff ? [] : [`nosniff: recorded ${noSniff}`]),
     ...(request.path === '/metrics'
-      ? metricsDifferences(String(response.body), answer.body)
-      : differences(
+      ? diffMetrics(String(response.body), answer.body)
+      : diffValues(
           operatorWords(recordedBody(response)),
           operatorWords(bodyOf(response.body_format, answer)),
           slackOf(scenario, name),
@@ -156,7 +156,7 @@ function operatorWords(body: unknown): unknown {
 }
 
 /** A panic's stack trace contains addresses, so only the first line, which a user reads, is compared. */
-function bodyOf(format: Recording['response']['body_format'], answer: Answer): unknown {
+function bodyOf(format: Recording['response']['body_format'], answer: PdResponse): unknown {
   if (isPanic(answer.body)) return firstLine(answer.body);
   return format === 'json' ? parseExact(answer.body) : answer.body;
 }
@@ -168,12 +168,12 @@ function recordedBody({ body }: Recording['response']): unknown {
 const isPanic = (text: string): boolean => text.startsWith('PANIC: ');
 const firstLine = (text: string): string => text.split('\n')[0] ?? '';
 
-function slackOf(scenario: Scenario, name: string): SlackTable {
+function slackOf(scenario: Scenario, name: string): MatchRules {
   const own = BY_ROUTE.filter(({ path }) => path.test(name)).map(({ slack }) => slack);
-  return Object.assign({}, EVERYWHERE, ...own, ...slackOfScenario(scenario, name)) as SlackTable;
+  return Object.assign({}, EVERYWHERE, ...own, ...slackOfScenario(scenario, name)) as MatchRules;
 }
 
-function slackOfScenario(scenario: Scenario, name: string): readonly SlackTable[] {
+function slackOfScenario(scenario: Scenario, name: string): readonly MatchRules[] {
   if (scenario === 'pd-leader-killed') return [WITHOUT_SIZES, WITHOUT_FLOWS];
   if (MOVED.includes(scenario)) return [WITHOUT_SIZES, WITHOUT_FLOWS, AFTER_REPAIR, STATS_AFTER_MOVES];
   if (scenario === 'hot-regions') return [WITHOUT_FLOWS];
@@ -183,10 +183,10 @@ function slackOfScenario(scenario: Scenario, name: string): readonly SlackTable[
 
 /** Returns the cluster as it was when the scenario began. */
 function clusterOf(scenario: Scenario): RecordedCluster {
-  const cluster = new RecordedCluster(scenario, timesOf(scenario));
+  const cluster = new RecordedCluster(scenario, getTimings(scenario));
   const { stores, without } = SETUPS[scenario];
   if (stores !== null) {
-    cluster.join({ stores: recording(stores), regions: recording('healthy/GET_pd.api.v1.regions'), without });
+    cluster.join({ stores: getRecording(stores), regions: getRecording('healthy/GET_pd.api.v1.regions'), without });
   }
   return cluster;
 }

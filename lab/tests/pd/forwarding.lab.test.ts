@@ -1,8 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
 import { PROFILES } from '../../../subjects/tikv/profiles.js';
 import { json, jsonV2 } from '../../pd/answers/answer.js';
-import { plan, type Request } from '../../pd/forwarding.js';
-import { membersOf } from '../../pd/members.js';
+import { planRequest, type Request } from '../../pd/forwarding.js';
+import { buildMembers } from '../../pd/members.js';
 import { Pauses } from '../../pd/pauses.js';
 import { RegionCache } from '../../pd/regions.js';
 import { NO_SCHEDULE } from '../../pd/schedule/schedule-view.js';
@@ -10,7 +10,7 @@ import { EMPTY_STATE } from '../../pd/state.js';
 import { StoreHeartbeats } from '../../pd/stores.js';
 import type { PdView } from '../../pd/view.js';
 
-const [self, other] = membersOf([
+const [self, other] = buildMembers([
   { name: 'pd-0', peerUrl: 'http://127.0.0.1:1', clientUrl: 'http://127.0.0.1:2' },
   { name: 'pd-1', peerUrl: 'http://127.0.0.1:3', clientUrl: 'http://127.0.0.1:4' },
 ]) as [PdView['self'], PdView['self']];
@@ -43,7 +43,7 @@ function get(path: string, headers: Request['headers'] = {}): Request {
 describe('a member that is not the leader', () => {
   it.each(['/pd/api/v1/members', '/pd/api/v1/stores', '/pd/api/v1/nosuch', '/pd/health', '/pd/ping'])(
     'forwards %s to the leader that it knows',
-    (path) => expect(plan(follower, 'started', get(path))).toEqual({ kind: 'forward', to: other }),
+    (path) => expect(planRequest(follower, 'started', get(path))).toEqual({ kind: 'forward', to: other }),
   );
 
   it.each([
@@ -54,18 +54,18 @@ describe('a member that is not the leader', () => {
     '/metrics',
     '/health',
     '/nosuch',
-  ])('serves %s locally', (path) => expect(plan(leaderless, 'started', get(path)).kind).toBe('serve'));
+  ])('serves %s locally', (path) => expect(planRequest(leaderless, 'started', get(path)).kind).toBe('serve'));
 
   it('waits for a leader if it knows none, but fails immediately in the v2 API', () => {
-    expect(plan(leaderless, 'started', get('/pd/api/v1/stores'))).toEqual({ kind: 'wait-for-leader' });
-    expect(plan(leaderless, 'started', get('/pd/api/v2/keyspaces'))).toEqual({
+    expect(planRequest(leaderless, 'started', get('/pd/api/v1/stores'))).toEqual({ kind: 'wait-for-leader' });
+    expect(planRequest(leaderless, 'started', get('/pd/api/v2/keyspaces'))).toEqual({
       kind: 'answer',
       answer: jsonV2('[PD:server:ErrLeaderNil]leader is nil', 503),
     });
   });
 
   it('refuses to forward twice', () => {
-    const planned = plan(follower, 'started', get('/pd/api/v1/stores', { 'pd-redirector': 'pd-9' }));
+    const planned = planRequest(follower, 'started', get('/pd/api/v1/stores', { 'pd-redirector': 'pd-9' }));
     expect(planned).toMatchObject({
       kind: 'answer',
       answer: { status: 500, body: '[PD:apiutil:ErrRedirectToNotLeader]redirect to not leader\n' },
@@ -73,23 +73,23 @@ describe('a member that is not the leader', () => {
   });
 
   it('serves a request locally if the caller allows follower handling', () => {
-    expect(plan(follower, 'started', get('/pd/api/v1/leader', { 'pd-allow-follower-handle': 'true' })).kind).toBe(
-      'serve',
-    );
+    expect(
+      planRequest(follower, 'started', get('/pd/api/v1/leader', { 'pd-allow-follower-handle': 'true' })).kind,
+    ).toBe('serve');
   });
 
   it('needs the leader for its config', () => {
-    expect(plan(follower, 'started', get('/pd/api/v1/config'))).toEqual({ kind: 'ask-config', from: other });
-    expect(plan(leaderless, 'started', get('/pd/api/v1/config'))).toEqual({
+    expect(planRequest(follower, 'started', get('/pd/api/v1/config'))).toEqual({ kind: 'ask-config', from: other });
+    expect(planRequest(leaderless, 'started', get('/pd/api/v1/config'))).toEqual({
       kind: 'answer',
       answer: json('[PD:server:ErrLeaderNil]leader is nil', 500),
     });
   });
 
   it('responds "server not started" until it has the group state, except on local endpoints', () => {
-    expect(plan(follower, 'starting', get('/pd/api/v1/leader'))).toMatchObject({
+    expect(planRequest(follower, 'starting', get('/pd/api/v1/leader'))).toMatchObject({
       answer: { status: 500, body: '[PD:server:ErrServerNotStarted]server not started\n' },
     });
-    expect(plan(follower, 'starting', get('/pd/api/v1/health')).kind).toBe('serve');
+    expect(planRequest(follower, 'starting', get('/pd/api/v1/health')).kind).toBe('serve');
   });
 });

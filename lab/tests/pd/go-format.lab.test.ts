@@ -1,5 +1,12 @@
 import { describe, expect, it } from '@jest/globals';
-import { durationFault, goBytes, goDuration, goFloat, goTime, parseGoDuration } from '../../pd/go-format.js';
+import {
+  formatGoBytes,
+  formatGoDuration,
+  formatGoFloat,
+  formatGoTime,
+  parseGoDuration,
+  validateGoDuration,
+} from '../../pd/go-format.js';
 
 describe('Go-style formatting', () => {
   it.each([
@@ -11,13 +18,13 @@ describe('Go-style formatting', () => {
     [1_800_000_000_000n, '30m0s'],
     [172_800_000_000_000n, '48h0m0s'],
     [-1_000_000_000n, '-1s'],
-  ])('formats a duration of %d ns as %s', (nanos, text) => expect(goDuration(nanos)).toBe(text));
+  ])('formats a duration of %d ns as %s', (nanos, text) => expect(formatGoDuration(nanos)).toBe(text));
 
   it.each([
     [0n, '1970-01-01T00:00:00Z'],
     [1_796_041_646_284_774_580n, '2026-11-30T12:27:26.28477458Z'],
     [1_796_040_089_000_000_000n, '2026-11-30T12:01:29Z'],
-  ])('formats the timestamp %d as %s', (nanos, text) => expect(goTime(nanos)).toBe(text));
+  ])('formats the timestamp %d as %s', (nanos, text) => expect(formatGoTime(nanos)).toBe(text));
 
   it.each([
     [0, '0B'],
@@ -26,7 +33,7 @@ describe('Go-style formatting', () => {
     [206914453504, '192.7GiB'],
     [1391460352, '1.296GiB'],
     [96 * 2 ** 20, '96MiB'],
-  ])('formats %d bytes as %s', (bytes, text) => expect(goBytes(bytes)).toBe(text));
+  ])('formats %d bytes as %s', (bytes, text) => expect(formatGoBytes(bytes)).toBe(text));
 
   it.each([
     [0, '0'],
@@ -38,7 +45,7 @@ describe('Go-style formatting', () => {
     [3336.757669137544, '3336.757669137544'],
     [0.00001, '1e-05'],
     [Number.POSITIVE_INFINITY, '+Inf'],
-  ])('formats the number %d as %s in metrics', (value, text) => expect(goFloat(value)).toBe(text));
+  ])('formats the number %d as %s in metrics', (value, text) => expect(formatGoFloat(value)).toBe(text));
 });
 
 describe('Go-style duration parsing', () => {
@@ -55,7 +62,7 @@ describe('Go-style duration parsing', () => {
     ['10', 'time: missing unit in duration "10"'],
     ['1x', 'time: unknown unit "x" in duration "1x"'],
   ])('rejects %j', (text, fault) => {
-    expect(durationFault(text)).toBe(fault);
+    expect(validateGoDuration(text)).toBe(fault);
     expect(parseGoDuration(text)).toBeNull();
   });
 });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
-import { offsetAfter, syntaxFault } from '../../pd/go-json.js';
+import { findOffsetAfterValue, findSyntaxError } from '../../pd/go-json.js';
 
 describe("Go's JSON syntax errors", () => {
   it.each([
@@ -15,10 +15,10 @@ describe("Go's JSON syntax errors", () => {
     ['"\\a"', "invalid character 'a' in string escape code", 3],
     ['"\\u12g4"', "invalid character 'g' in \\u hexadecimal character escape", 6],
     ['?', "invalid character '?' looking for beginning of value", 1],
-  ])('%j: %s', (text, message, offset) => expect(syntaxFault(text)).toEqual({ message, offset }));
+  ])('%j: %s', (text, message, offset) => expect(findSyntaxError(text)).toEqual({ message, offset }));
 
   it('never occur for the output of JSON.stringify', () => {
-    fc.assert(fc.property(fc.jsonValue(), (value) => expect(syntaxFault(JSON.stringify(value))).toBeNull()));
+    fc.assert(fc.property(fc.jsonValue(), (value) => expect(findSyntaxError(JSON.stringify(value))).toBeNull()));
   });
 
   it('occur exactly when JSON.parse fails, for strings made of JSON characters', () => {
@@ -28,15 +28,15 @@ describe("Go's JSON syntax errors", () => {
     fc.assert(
       fc.property(text, (parts) => {
         const joined = parts.join('');
-        expect(syntaxFault(joined) === null).toBe(parses(joined));
+        expect(findSyntaxError(joined) === null).toBe(parses(joined));
       }),
       { numRuns: 2_000 },
     );
   });
 
   it("give the offset at which a key's value ends", () => {
-    expect(offsetAfter('{"max-replicas": "x"}', 'max-replicas')).toBe(20);
-    expect(offsetAfter('{"delay":"x"}', 'delay')).toBe(12);
+    expect(findOffsetAfterValue('{"max-replicas": "x"}', 'max-replicas')).toBe(20);
+    expect(findOffsetAfterValue('{"delay":"x"}', 'delay')).toBe(12);
   });
 });
 

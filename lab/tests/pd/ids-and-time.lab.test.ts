@@ -1,8 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
-import { Ids } from '../../pd/ids.js';
-import { apply, type Command, EMPTY_STATE } from '../../pd/state.js';
-import { Timestamps } from '../../pd/tso.js';
+import { IdAllocator } from '../../pd/ids.js';
+import { applyCommand, type Command, EMPTY_STATE } from '../../pd/state.js';
+import { TimestampAllocator } from '../../pd/tso.js';
 
 /** Creates a mock group that commits immediately. */
 function group() {
@@ -14,7 +14,7 @@ function group() {
     endMs: () => state.tsoEndMs,
     propose: async (command: Command) => {
       proposals.push(command);
-      const outcome = apply(state, command);
+      const outcome = applyCommand(state, command);
       state = outcome.state;
       return outcome.applied;
     },
@@ -24,15 +24,15 @@ function group() {
 describe('ids', () => {
   it('increase by one, and jump to the next block under a new leader', async () => {
     const shared = group();
-    const first = new Ids(shared);
+    const first = new IdAllocator(shared);
     expect([await first.allocate(), await first.allocate()]).toEqual([1, 2]);
-    const second = new Ids(shared);
+    const second = new IdAllocator(shared);
     expect([await second.allocate(), await second.allocate()]).toEqual([1001, 1002]);
   });
 
   it('are unique under concurrent requests, with one reservation per block', async () => {
     const shared = group();
-    const ids = new Ids(shared);
+    const ids = new IdAllocator(shared);
     const got = await Promise.all(Array.from({ length: 2_500 }, () => ids.allocate()));
     expect(new Set(got).size).toBe(2_500);
     expect(shared.proposals).toHaveLength(3);
@@ -57,7 +57,7 @@ describe('timestamps', () => {
         async (steps) => {
           const shared = group();
           let clock = 0;
-          const leader = () => new Timestamps({ ...shared, nowMs: () => clock });
+          const leader = () => new TimestampAllocator({ ...shared, nowMs: () => clock });
           let current = leader();
           let last = { physical: 0, logical: 0 };
           for (const step of steps) {

@@ -1,15 +1,15 @@
 import { describe, expect, it } from '@jest/globals';
-import { startLeaderRounds } from '../../pd/leader-rounds.js';
+import { startLeaderChecks } from '../../pd/leader-rounds.js';
 import { RegionCache } from '../../pd/regions.js';
-import { apply, type Command, type PdState } from '../../pd/state.js';
-import { clusterState } from './leader-view.js';
+import { applyCommand, type Command, type PdState } from '../../pd/state.js';
+import { buildClusterState } from './leader-view.js';
 
 /** Runs each periodic task of `pd-0` once. */
 function pd0(known: PdState | null) {
   const rounds: (() => void)[] = [];
   const suggested: Command[] = [];
   const transfers: string[] = [];
-  startLeaderRounds({
+  startLeaderChecks({
     self: 'pd-0',
     times: { storeHeartbeatMs: 1, pdPriorityCheckMs: 2 },
     regions: new RegionCache(),
@@ -24,7 +24,7 @@ function pd0(known: PdState | null) {
 }
 
 const changed = (...commands: Command[]): PdState =>
-  commands.reduce((state, command) => apply(state, command).state, clusterState(4));
+  commands.reduce((state, command) => applyCommand(state, command).state, buildClusterState(4));
 
 describe("the leader's periodic tasks", () => {
   it('mark an empty Offline store as Tombstone, and transfer leadership to a member with higher priority', () => {
@@ -39,7 +39,7 @@ describe("the leader's periodic tasks", () => {
   });
 
   it('do nothing in a stable cluster', () => {
-    expect(pd0(clusterState(4))).toEqual({ suggested: [], transfers: [] });
+    expect(pd0(buildClusterState(4))).toEqual({ suggested: [], transfers: [] });
   });
 
   it('do nothing on a member that is not the leader', () => {

@@ -1,15 +1,15 @@
 import { PROFILES } from '../../../subjects/tikv/profiles.js';
-import { membersOf } from '../../pd/members.js';
+import { buildMembers } from '../../pd/members.js';
 import { Pauses } from '../../pd/pauses.js';
 import { RegionCache } from '../../pd/regions.js';
-import type { Ask, Outcome } from '../../pd/route.js';
-import { answerHere, findRoute } from '../../pd/routes.js';
-import { apply, type Command, EMPTY_STATE, type PdState } from '../../pd/state.js';
+import type { RouteOutcome, RouteRequest } from '../../pd/route.js';
+import { findRoute, serveLocally } from '../../pd/routes.js';
+import { applyCommand, type Command, EMPTY_STATE, type PdState } from '../../pd/state.js';
 import { StoreHeartbeats } from '../../pd/stores.js';
 import type { PdView } from '../../pd/view.js';
-import { report, storeMeta } from './samples.js';
+import { buildRegionReport, buildStoreMeta } from './samples.js';
 
-const MEMBERS = membersOf(
+const MEMBERS = buildMembers(
   ['pd-0', 'pd-1', 'pd-2'].map((name, index) => ({
     name,
     peerUrl: `http://127.0.0.1:${index + 1}`,
@@ -18,21 +18,21 @@ const MEMBERS = membersOf(
 );
 
 /** Returns the state of a cluster with `stores` serving stores. */
-export function clusterState(stores: number): PdState {
+export function buildClusterState(stores: number): PdState {
   const region = { id: 2, startKey: '', endKey: '', epoch: { confVer: 1, version: 1 }, peers: [] };
-  const metas = Array.from({ length: stores }, (_, index) => storeMeta({ id: index + 1, nodeState: 'Serving' }));
+  const metas = Array.from({ length: stores }, (_, index) => buildStoreMeta({ id: index + 1, nodeState: 'Serving' }));
   const commands: Command[] = [
     { kind: 'bootstrap', store: metas[0]!, region, atNs: '1000000000' },
     ...metas.map((store): Command => ({ kind: 'put-store', store })),
   ];
-  return commands.reduce((state, command) => apply(state, command).state, EMPTY_STATE);
+  return commands.reduce((state, command) => applyCommand(state, command).state, EMPTY_STATE);
 }
 
 /** Returns the leader's view of that cluster, with one region on the first three stores. */
-export function leaderView(known: Partial<PdView> = {}): PdView {
+export function buildLeaderView(known: Partial<PdView> = {}): PdView {
   const [self] = MEMBERS;
   const regions = new RegionCache();
-  regions.accept(report({ id: 2, range: ['', ''], version: 1 }));
+  regions.accept(buildRegionReport({ id: 2, range: ['', ''], version: 1 }));
   return {
     nowNs: 5_000_000_000n,
     times: PROFILES.real.cluster,
@@ -41,7 +41,7 @@ export function leaderView(known: Partial<PdView> = {}): PdView {
     raft: { isLeader: true, leader: self!, term: 1, commitIndex: 1, appliedIndex: 1, leaderChanges: 1 },
     leader: self!,
     isLeader: true,
-    state: clusterState(4),
+    state: buildClusterState(4),
     knownClusterVersion: '0.0.0',
     heartbeats: new StoreHeartbeats(),
     regions,
@@ -56,14 +56,14 @@ export function leaderView(known: Partial<PdView> = {}): PdView {
 }
 
 /** Returns the leader's outcome for a request under `/pd/api/v1`. */
-export function decide(view: PdView, request: string, body?: unknown): Outcome {
+export function routeRequest(view: PdView, request: string, body?: unknown): RouteOutcome {
   const [method = '', path = ''] = request.split(' ');
   const url = new URL(`/pd/api/v1${path}`, 'http://pd');
-  const ask: Ask = {
+  const ask: RouteRequest = {
     method,
     path: url.pathname,
     query: url.searchParams,
     body: body === undefined ? '' : typeof body === 'string' ? body : JSON.stringify(body),
   };
-  return answerHere(view, findRoute(ask), ask);
+  return serveLocally(view, findRoute(ask), ask);
 }

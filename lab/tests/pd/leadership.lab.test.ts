@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import type { ProfileName } from '../../../src/domain/profile.js';
 import { PROFILES } from '../../../subjects/tikv/profiles.js';
-import { Leadership, type Sight } from '../../pd/leadership.js';
+import { Leadership, type LeadershipInput } from '../../pd/leadership.js';
 
 const { pdLeaseMs, pdElectionMs } = PROFILES.real.cluster;
 const LEADS = { isRaftLeader: true, raftLeader: 'pd-0', raftTerm: 3 };
@@ -12,7 +12,7 @@ const OTHERS_KEY = { member: 'pd-1', lease: 'theirs' };
 const pd0 = () => new Leadership({ self: 'pd-0', times: PROFILES.real.cluster });
 
 /** Returns pd-0 after it acquired the leader key at time 0. */
-function holder(): { leadership: Leadership; at: (sight: Partial<Sight>) => Sight } {
+function holder(): { leadership: Leadership; at: (sight: Partial<LeadershipInput>) => LeadershipInput } {
   const leadership = pd0();
   const wish = leadership.wish({ ...LEADS, nowMs: 0, key: null });
   if (wish.kind !== 'take') throw new Error(`wished ${wish.kind}`);

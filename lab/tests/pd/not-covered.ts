@@ -1,5 +1,5 @@
 /** Reason that a recorded response is not compared. */
-export type Reason = keyof typeof NOT_COVERED;
+export type NotCoveredReason = keyof typeof NOT_COVERED;
 
 /**
  * Tier 3: recorded responses that the simulator does not claim to reproduce. Adding a name must be a deliberate

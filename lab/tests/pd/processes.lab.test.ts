@@ -3,9 +3,9 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { PROFILES } from '../../../subjects/tikv/profiles.js';
 import { waitFor } from '../wait.js';
-import { type Name, PdProcesses } from './processes.js';
+import { type PdName, PdProcesses } from './processes.js';
 import { parseExact } from './recordings.js';
-import { type Answer, type HeartbeatStream, RpcClient } from './rpc-client.js';
+import { type HeartbeatStream, RpcClient, type RpcResponse } from './rpc-client.js';
 
 /**
  * A generous timeout that is still shorter than Jest's, so a failed wait reports what it was waiting for. Upper bounds
@@ -42,7 +42,7 @@ describe('three PD processes', () => {
         header: { cluster_id: bigint };
         leader: { name: string };
       };
-      const overGrpc = (await rpc(name).ask('GetMembers', {})) as Answer;
+      const overGrpc = (await rpc(name).ask('GetMembers', {})) as RpcResponse;
       expect(overGrpc.header).toEqual({ cluster_id: String(overHttp.header.cluster_id), error: null });
       expect(overGrpc.leader).toMatchObject({ name: leader });
       expect(overHttp.leader.name).toBe(leader);
@@ -63,7 +63,7 @@ describe('three PD processes', () => {
 
   it("accept a store's bootstrap, registration and heartbeats", async () => {
     const leader = await anyLeader();
-    const { id } = (await ask(leader, 'AllocID', {})) as Answer;
+    const { id } = (await ask(leader, 'AllocID', {})) as RpcResponse;
     expect(id).toBe('1');
     const store = { id: 1, address: '127.0.0.1:20160', version: '8.5.5', start_timestamp: 1_796_040_000 };
     const region = { id: 2, region_epoch: { conf_ver: 1, version: 1 }, peers: [{ id: 3, store_id: 1 }] };
@@ -160,7 +160,7 @@ describe('three PD processes', () => {
     const leader = await anyLeader();
     const header = await headerOf(leader);
     const stream = rpc(leader).stream('Tso');
-    const answers: Answer[] = [];
+    const answers: RpcResponse[] = [];
     stream.on('data', (answer) => answers.push(answer));
     stream.on('error', () => undefined);
     stream.write({ header, count: 3 });
@@ -179,7 +179,7 @@ describe('three PD processes', () => {
 
   it('forward to a killed leader until its key expires, then know the regions immediately and the stores from their old heartbeats', async () => {
     const leader = await anyLeader();
-    const [follower] = pds.names.filter((name) => name !== leader) as [Name];
+    const [follower] = pds.names.filter((name) => name !== leader) as [PdName];
     await pds.kill(leader);
     const killedAt = performance.now();
     const seen = new Set<string>();
@@ -200,14 +200,14 @@ describe('three PD processes', () => {
     await waitFor({
       what: 'the store to be Disconnected by its old heartbeat',
       withinMs: PATIENCE,
-      look: () => stateOf(next as Name),
+      look: () => stateOf(next as PdName),
       until: (state) => state === 'Disconnected',
     });
-    expect(JSON.parse((await pds.get(next as Name, '/pd/api/v1/regions/count')).body)).toEqual({
+    expect(JSON.parse((await pds.get(next as PdName, '/pd/api/v1/regions/count')).body)).toEqual({
       count: 1,
       regions: null,
     });
-    expect((await ask(next as Name, 'AllocID', {})) as Answer).toMatchObject({ id: '1001' });
+    expect((await ask(next as PdName, 'AllocID', {})) as RpcResponse).toMatchObject({ id: '1001' });
     pds.start(leader);
     await waitFor({
       what: 'the restarted member following',
@@ -234,7 +234,7 @@ describe('three PD processes', () => {
 
   it('accept changes through any member, show them on all, and lose only pauses when the leader changes', async () => {
     const leader = await anyLeader();
-    const [follower] = pds.names.filter((name) => name !== leader) as [Name];
+    const [follower] = pds.names.filter((name) => name !== leader) as [PdName];
     expect(await post(follower, '/store/1/weight', { leader: 2, region: 0.5 })).toBe("The store's weight is updated.");
     expect(await post(follower, '/store/1/limit', { rate: 3 })).toBe("The store's limit is updated.");
     expect(await post(leader, '/schedulers', { name: 'evict-leader-scheduler', store_id: 1 })).toBe(
@@ -314,7 +314,7 @@ describe('three PD processes', () => {
 
   it('exit on SIGTERM and when their parent is gone', async () => {
     const leader = await anyLeader();
-    const [second, third] = pds.names.filter((name) => name !== leader) as [Name, Name];
+    const [second, third] = pds.names.filter((name) => name !== leader) as [PdName, PdName];
     expect(await pds.stop(leader)).toBe(0);
     expect(await pds.orphan(second)).toBe(0);
     expect(await pds.orphan(third)).toBe(0);
@@ -328,14 +328,14 @@ describe('a removed member', () => {
     try {
       three.startAll();
       const leader = await leaderOf(three);
-      const [gone, stays] = three.names.filter((name) => name !== leader) as [Name, Name];
+      const [gone, stays] = three.names.filter((name) => name !== leader) as [PdName, PdName];
       // The log must be longer than the tail kept after a snapshot. Any cluster with stores reaches that within
       // seconds.
       for (let changes = 0; changes < 12; changes += 1) {
         const body = JSON.stringify({ 'schedule.leader-schedule-limit': 5 + changes });
         expect((await three.get(leader, '/pd/api/v1/config', { method: 'POST', body })).status).toBe(200);
       }
-      const remove = (name: Name) => three.get(stays, `/pd/api/v1/members/name/${name}`, { method: 'DELETE' });
+      const remove = (name: PdName) => three.get(stays, `/pd/api/v1/members/name/${name}`, { method: 'DELETE' });
       const removed = await remove(gone);
       expect([removed.status, JSON.parse(removed.body)]).toEqual([200, `removed, pd: ${gone}`]);
       const again = await remove(gone);
@@ -381,11 +381,11 @@ function isName(text: string): boolean {
 }
 
 /** Returns the leader that all running members agree on. */
-async function anyLeader(): Promise<Name> {
+async function anyLeader(): Promise<PdName> {
   return leaderOf(pds);
 }
 
-async function leaderOf(group: PdProcesses): Promise<Name> {
+async function leaderOf(group: PdProcesses): Promise<PdName> {
   const named = await waitFor({
     what: 'leader that serves',
     withinMs: PATIENCE,
@@ -395,21 +395,21 @@ async function leaderOf(group: PdProcesses): Promise<Name> {
     },
     until: (answers) => answers.length === 1 && isName(answers[0]!),
   });
-  return named[0] as Name;
+  return named[0] as PdName;
 }
 
-function rpc(name: Name): RpcClient {
+function rpc(name: PdName): RpcClient {
   const client = new RpcClient(pds.clientUrl(name));
   clients.push(client);
   return client;
 }
 
-async function headerOf(name: Name): Promise<{ cluster_id: string }> {
-  const { header } = (await rpc(name).ask('GetMembers', {})) as Answer;
+async function headerOf(name: PdName): Promise<{ cluster_id: string }> {
+  const { header } = (await rpc(name).ask('GetMembers', {})) as RpcResponse;
   return { cluster_id: header.cluster_id };
 }
 
-async function ask(name: Name, method: string, request: object): ReturnType<RpcClient['ask']> {
+async function ask(name: PdName, method: string, request: object): ReturnType<RpcClient['ask']> {
   return rpc(name).ask(method, { header: await headerOf(name), ...request });
 }
 
@@ -421,7 +421,7 @@ const CHANGES = {
   evicted: ['1'],
 };
 
-async function changesSeenBy(name: Name): Promise<typeof CHANGES> {
+async function changesSeenBy(name: PdName): Promise<typeof CHANGES> {
   const { status } = (await read(name, '/store/1')) as { status: typeof CHANGES.weight };
   const limits = (await read(name, '/stores/limit')) as Record<string, typeof CHANGES.limit>;
   const schedule = (await read(name, '/config/schedule')) as Record<string, number>;
@@ -434,21 +434,21 @@ async function changesSeenBy(name: Name): Promise<typeof CHANGES> {
   };
 }
 
-async function read(name: Name, path: string): Promise<unknown> {
+async function read(name: PdName, path: string): Promise<unknown> {
   return parseExact((await pds.get(name, `/pd/api/v1${path}`)).body);
 }
 
-async function post(name: Name, path: string, body: object): Promise<unknown> {
+async function post(name: PdName, path: string, body: object): Promise<unknown> {
   const answer = await pds.get(name, `/pd/api/v1${path}`, { method: 'POST', body: JSON.stringify(body) });
   return JSON.parse(answer.body) as unknown;
 }
 
-async function stateOf(name: Name): Promise<string> {
+async function stateOf(name: PdName): Promise<string> {
   const { body } = await pds.get(name, '/pd/api/v1/store/1');
   return (parseExact(body) as { store: { state_name: string } }).store.state_name;
 }
 
-async function regionHeartbeat(name: Name) {
+async function regionHeartbeat(name: PdName) {
   const peer = { id: 3, store_id: 1 };
   return {
     header: await headerOf(name),
@@ -459,9 +459,9 @@ async function regionHeartbeat(name: Name) {
   };
 }
 
-function openStream(name: Name): { stream: HeartbeatStream; answers: Answer[]; ends: object[] } {
+function openStream(name: PdName): { stream: HeartbeatStream; answers: RpcResponse[]; ends: object[] } {
   const stream = rpc(name).stream('RegionHeartbeat');
-  const answers: Answer[] = [];
+  const answers: RpcResponse[] = [];
   const ends: object[] = [];
   stream.on('data', (answer) => answers.push(answer));
   stream.on('status', (status) => ends.push(status));

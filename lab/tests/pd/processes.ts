@@ -10,10 +10,10 @@ import { parseExact } from './recordings.js';
 const MAIN = compiledFile('lab/pd/main.ts');
 const NAMES = ['pd-0', 'pd-1', 'pd-2'] as const;
 
-export type Name = (typeof NAMES)[number];
+export type PdName = (typeof NAMES)[number];
 
 /** An HTTP response. `status` is `null` if none arrived. */
-export interface Got {
+export interface HttpResult {
   readonly status: number | null;
   readonly body: string;
   readonly elapsedMs: number;
@@ -21,9 +21,9 @@ export interface Got {
 
 /** Three compiled PD processes on loopback. `dist/` must be built. */
 export class PdProcesses {
-  readonly names: readonly Name[] = NAMES;
-  readonly #processes = new Map<Name, ChildProcess>();
-  readonly #logs = new Map<Name, string>();
+  readonly names: readonly PdName[] = NAMES;
+  readonly #processes = new Map<PdName, ChildProcess>();
+  readonly #logs = new Map<PdName, string>();
 
   private constructor(
     readonly dir: string,
@@ -31,16 +31,16 @@ export class PdProcesses {
   ) {}
 
   static async create(): Promise<PdProcesses> {
-    return new PdProcesses(await mkdtemp(join(tmpdir(), 'medic-pd-')), await freePorts(2 * NAMES.length));
+    return new PdProcesses(await mkdtemp(join(tmpdir(), 'medic-pd-')), await findFreePorts(2 * NAMES.length));
   }
 
-  clientUrl(name: Name): string {
+  clientUrl(name: PdName): string {
     return `http://127.0.0.1:${this.ports[NAMES.indexOf(name)]}`;
   }
 
-  start(name: Name): void {
-    const list = (url: (each: Name) => string) => NAMES.map((each) => `${each}=${url(each)}`).join(',');
-    const peerUrl = (each: Name) => `http://127.0.0.1:${this.ports[NAMES.length + NAMES.indexOf(each)]}`;
+  start(name: PdName): void {
+    const list = (url: (each: PdName) => string) => NAMES.map((each) => `${each}=${url(each)}`).join(',');
+    const peerUrl = (each: PdName) => `http://127.0.0.1:${this.ports[NAMES.length + NAMES.indexOf(each)]}`;
     const options = {
       name,
       'data-dir': join(this.dir, name),
@@ -63,29 +63,29 @@ export class PdProcesses {
   }
 
   /** Sends SIGKILL and waits for the process to exit. */
-  async kill(name: Name): Promise<void> {
+  async kill(name: PdName): Promise<void> {
     await this.#end(name, (child) => child.kill('SIGKILL'));
   }
 
   /** Sends SIGTERM and returns the exit code. */
-  async stop(name: Name): Promise<number | null> {
+  async stop(name: PdName): Promise<number | null> {
     return this.#end(name, (child) => child.kill('SIGTERM'));
   }
 
   /** Closes standard input, as happens when labd dies. */
-  async orphan(name: Name): Promise<number | null> {
+  async orphan(name: PdName): Promise<number | null> {
     return this.#end(name, (child) => child.stdin?.end());
   }
 
-  log(name: Name): string {
+  log(name: PdName): string {
     return this.#logs.get(name) ?? '';
   }
 
   async get(
-    name: Name,
+    name: PdName,
     path: string,
     { method = 'GET', withinMs = 8_000, body = null as string | null } = {},
-  ): Promise<Got> {
+  ): Promise<HttpResult> {
     const began = performance.now();
     const elapsed = () => performance.now() - began;
     try {
@@ -98,7 +98,7 @@ export class PdProcesses {
   }
 
   /** Returns the PD leader according to this member, or the member's error response. */
-  async leaderBy(name: Name): Promise<string> {
+  async leaderBy(name: PdName): Promise<string> {
     const { status, body } = await this.get(name, '/pd/api/v1/leader');
     return status === 200 ? (parseExact(body) as { name: string }).name : `${status} ${body.trim()}`;
   }
@@ -108,7 +108,7 @@ export class PdProcesses {
     await rm(this.dir, { recursive: true, force: true });
   }
 
-  async #end(name: Name, how: (child: ChildProcess) => unknown): Promise<number | null> {
+  async #end(name: PdName, how: (child: ChildProcess) => unknown): Promise<number | null> {
     const child = this.#processes.get(name);
     if (child === undefined) return null;
     this.#processes.delete(name);
@@ -122,7 +122,7 @@ export class PdProcesses {
 }
 
 /** Returns ports that are currently free. All are bound at once so that they differ. */
-async function freePorts(count: number): Promise<number[]> {
+async function findFreePorts(count: number): Promise<number[]> {
   const servers = Array.from({ length: count }, () => createServer());
   await Promise.all(servers.map((server) => new Promise<void>((done) => server.listen(0, '127.0.0.1', done))));
   const ports = servers.map((server) => (server.address() as { port: number }).port);

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import type { PeerBody, PeerMessage } from '../../pd/peer-messages.js';
-import { Reads } from '../../pd/reads.js';
+import { LinearizableReads } from '../../pd/reads.js';
 import type { RaftMember } from '../../raft/member.js';
 
 type Sight = Pick<RaftMember, 'id' | 'role' | 'leader' | 'term' | 'commitIndex' | 'appliedIndex' | 'readIndex'>;
@@ -22,7 +22,7 @@ function pd0(sight: Partial<Sight>, others: readonly string[] = ['pd-1', 'pd-2']
   };
   const sent: ({ to: string } & PeerBody)[] = [];
   const send = (to: string, body: PeerBody) => void sent.push({ to, ...body });
-  const reads = new Reads({
+  const reads = new LinearizableReads({
     raft: raft as unknown as RaftMember,
     others: () => others,
     send,

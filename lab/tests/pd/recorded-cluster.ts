@@ -1,23 +1,23 @@
 import { type ClusterTimes, PROFILES } from '../../../subjects/tikv/profiles.js';
-import type { Answer } from '../../pd/answers/answer.js';
-import { followerConfig, type LeaderSections } from '../../pd/answers/config.js';
-import { storeChecks } from '../../pd/changes/store-state.js';
-import { dialError, plan, REDIRECT_FAILED } from '../../pd/forwarding.js';
-import { type Member, membersOf, remaining } from '../../pd/members.js';
+import type { PdResponse } from '../../pd/answers/answer.js';
+import { handleGetFollowerConfig, type LeaderSections } from '../../pd/answers/config.js';
+import { checkStoreStates } from '../../pd/changes/store-state.js';
+import { buildDialError, planRequest, REDIRECT_FAILED } from '../../pd/forwarding.js';
+import { buildMembers, listRemainingMembers, type Member } from '../../pd/members.js';
 import type { Peer, PeerRole, RegionReport, StoreMeta, StoreStats } from '../../pd/model.js';
 import { Pauses } from '../../pd/pauses.js';
-import { RegionCache, reportedShare } from '../../pd/regions.js';
-import { isChange, type Outcome } from '../../pd/route.js';
-import { answerHere } from '../../pd/routes.js';
-import type { OperatorOrder } from '../../pd/schedule/hand.js';
+import { getReportedRatio, RegionCache } from '../../pd/regions.js';
+import { isChange, type RouteOutcome } from '../../pd/route.js';
+import { serveLocally } from '../../pd/routes.js';
+import type { OperatorRequest } from '../../pd/schedule/hand.js';
 import { NO_SCHEDULE } from '../../pd/schedule/schedule-view.js';
 import { Scheduling, SlowStoreWatch } from '../../pd/schedule/scheduling.js';
-import { type Scene, Survey } from '../../pd/schedule/survey.js';
-import { scheduleTimes } from '../../pd/schedule/times.js';
-import { apply, EMPTY_STATE, type PdState } from '../../pd/state.js';
+import { ClusterSnapshot, type SchedulingInput } from '../../pd/schedule/survey.js';
+import { getScheduleTimings } from '../../pd/schedule/times.js';
+import { applyCommand, EMPTY_STATE, type PdState } from '../../pd/state.js';
 import { StoreHeartbeats } from '../../pd/stores.js';
 import type { PdView } from '../../pd/view.js';
-import { parseExact, type Recording, recordingsOf, type Scenario } from './recordings.js';
+import { getRecordings, parseExact, type Recording, type Scenario } from './recordings.js';
 
 interface RecordedPeer {
   id: number;
@@ -48,14 +48,14 @@ interface RecordedStore {
 }
 
 /** Members of the recorded cluster. Their IDs are derived from their addresses, as etcd does. */
-const MEMBERS = membersOf([
+const MEMBERS = buildMembers([
   { name: 'pd0', peerUrl: 'http://127.0.0.1:2380', clientUrl: 'http://127.0.0.1:2379' },
   { name: 'pd1', peerUrl: 'http://127.0.0.1:22380', clientUrl: 'http://127.0.0.1:22379' },
   { name: 'pd2', peerUrl: 'http://127.0.0.1:32380', clientUrl: 'http://127.0.0.1:32379' },
 ]);
 
 /** The leader and the running members at one point in a scenario. */
-export interface Moment {
+export interface MembershipSnapshot {
   readonly leader: string;
   readonly running: readonly string[];
   /** Start time of the queried member's process, in Unix seconds. */
@@ -83,7 +83,7 @@ export class RecordedCluster {
     readonly scenario: Scenario,
     readonly times: ClusterTimes,
   ) {
-    this.#state = bareState(scenario);
+    this.#state = buildInitialState(scenario);
   }
 
   /** Registers the stores and reports the regions shown in the `/stores` and `/regions` recordings of `source`. */
@@ -93,12 +93,12 @@ export class RecordedCluster {
     readonly without?: readonly number[] | undefined;
   }): void {
     const { without = [] } = source;
-    const stores = storesIn(source.stores.response.body)
-      .map(metaOf)
+    const stores = extractStores(source.stores.response.body)
+      .map(toStoreMeta)
       .filter(({ id }) => !without.includes(id));
     for (const [index, store] of stores.entries()) {
       if (index === 0) this.#bootstrap(store);
-      this.#state = apply(this.#state, { kind: 'put-store', store }).state;
+      this.#state = applyCommand(this.#state, { kind: 'put-store', store }).state;
     }
     this.feed([source.stores, source.regions]);
   }
@@ -106,13 +106,13 @@ export class RecordedCluster {
   /** Applies the heartbeats shown in the responses of these recordings. */
   feed(recordings: readonly Recording[]): void {
     for (const { response } of recordings) {
-      for (const region of regionsIn(response.body)) this.#hear(reportOf(region));
-      for (const { store, status } of storesIn(response.body)) {
+      for (const region of extractRegions(response.body)) this.#hear(toRegionReport(region));
+      for (const { store, status } of extractStores(response.body)) {
         if (this.#state.stores[store.id] === undefined) continue;
         if (status.capacity === '0B') this.#heard.delete(store.id);
-        else this.#heard.set(store.id, { atNs: BigInt(store.last_heartbeat ?? 0), stats: statsOf(status) });
+        else this.#heard.set(store.id, { atNs: BigInt(store.last_heartbeat ?? 0), stats: toStoreStats(status) });
         const lastHeartbeatNs = String(store.last_heartbeat ?? 0);
-        this.#state = apply(this.#state, { kind: 'store-heard', storeId: store.id, lastHeartbeatNs }).state;
+        this.#state = applyCommand(this.#state, { kind: 'store-heard', storeId: store.id, lastHeartbeatNs }).state;
       }
     }
   }
@@ -162,27 +162,27 @@ export class RecordedCluster {
 
   /** Runs the slow-store scheduler's check at the time of the recording. */
   watchSlowStore({ recordedAt }: Recording): void {
-    this.#nowNs = momentNs(recordedAt);
-    const command = this.#slowStore.look(new Survey(this.#scene()), scheduleTimes(this.times));
-    if (command !== null) this.#state = apply(this.#state, command).state;
+    this.#nowNs = getRecordingTimeNs(recordedAt);
+    const command = this.#slowStore.look(new ClusterSnapshot(this.#scene()), getScheduleTimings(this.times));
+    if (command !== null) this.#state = applyCommand(this.#state, command).state;
   }
 
   /** Runs PD's periodic store check. */
   round(): void {
-    for (const command of storeChecks({ state: this.#state, regions: this.regions })) {
-      this.#state = apply(this.#state, command).state;
+    for (const command of checkStoreStates({ state: this.#state, regions: this.regions })) {
+      this.#state = applyCommand(this.#state, command).state;
     }
   }
 
   /** Records a heartbeat from every store just before the time of the recording. */
   beat({ recordedAt }: Recording): void {
-    this.#nowNs = momentNs(recordedAt);
+    this.#nowNs = getRecordingTimeNs(recordedAt);
     const atNs = BigInt(Date.parse(recordedAt)) * 1_000_000n;
     for (const [id, { stats }] of this.#heard) this.#heard.set(id, { atNs, stats });
   }
 
   /** Returns the response of the queried member, including any forwarding. */
-  ask(recording: Recording, moment: Moment): Answer {
+  ask(recording: Recording, moment: MembershipSnapshot): PdResponse {
     const url = new URL(recording.request.path, 'http://pd');
     const headers = Object.entries(recording.request.headers ?? {}).map(([key, value]) => [key.toLowerCase(), value]);
     const request = {
@@ -190,27 +190,27 @@ export class RecordedCluster {
       path: url.pathname,
       query: url.searchParams,
       headers: Object.fromEntries(headers),
-      body: bodyText(recording.request.body),
+      body: serializeBody(recording.request.body),
     };
-    const nowNs = momentNs(recording.recordedAt);
+    const nowNs = getRecordingTimeNs(recording.recordedAt);
     this.#nowNs = nowNs;
     const view = this.#view(recording.request.member, { moment, nowNs });
     const leaderView = this.#view(moment.leader, { moment, nowNs });
     const leaderRuns = moment.running.includes(moment.leader);
-    const planned = plan(view, 'started', request);
+    const planned = planRequest(view, 'started', request);
     switch (planned.kind) {
       case 'answer':
         return planned.answer;
       case 'serve':
-        return this.#done(answerHere(view, planned.found, request), nowNs);
+        return this.#done(serveLocally(view, planned.found, request), nowNs);
       case 'forward': {
         if (!leaderRuns) return REDIRECT_FAILED;
-        const again = plan(leaderView, 'started', { ...request, headers: { 'pd-redirector': view.self.name } });
+        const again = planRequest(leaderView, 'started', { ...request, headers: { 'pd-redirector': view.self.name } });
         if (again.kind !== 'serve') throw new Error(`the leader would not serve ${request.path}: ${again.kind}`);
-        return this.#done(answerHere(leaderView, again.found, request), nowNs);
+        return this.#done(serveLocally(leaderView, again.found, request), nowNs);
       }
       case 'ask-config':
-        return leaderRuns ? followerConfig(view, this.#sections(leaderView)) : dialError(planned.from);
+        return leaderRuns ? handleGetFollowerConfig(view, this.#sections(leaderView)) : buildDialError(planned.from);
       default:
         throw new Error(`${recording.name}: no answer in the plan ${planned.kind}`);
     }
@@ -218,23 +218,23 @@ export class RecordedCluster {
 
   #sections(leaderView: PdView): LeaderSections {
     const ask = { method: 'GET', path: '/pd/api/v1/config', query: new URLSearchParams(), headers: {}, body: '' };
-    const planned = plan(leaderView, 'started', ask);
+    const planned = planRequest(leaderView, 'started', ask);
     if (planned.kind !== 'serve') throw new Error('a leader serves its config');
-    const answer = this.#done(answerHere(leaderView, planned.found, ask), leaderView.nowNs);
+    const answer = this.#done(serveLocally(leaderView, planned.found, ask), leaderView.nowNs);
     return parseExact(answer.body) as LeaderSections;
   }
 
   /** Applies a change as the leader of a healthy group would. */
-  #done(outcome: Outcome, nowNs: bigint): Answer {
+  #done(outcome: RouteOutcome, nowNs: bigint): PdResponse {
     if (!isChange(outcome)) return outcome;
-    for (const command of outcome.commands) this.#state = apply(this.#state, command).state;
+    for (const command of outcome.commands) this.#state = applyCommand(this.#state, command).state;
     for (const pause of outcome.pauses ?? []) this.#pauses.take(pause, nowNs);
     for (const id of outcome.forgottenRegions ?? []) this.regions.forget(id);
     const refused = (outcome.operators ?? []).some((order) => !this.#operate(order));
     return refused ? (outcome.refusedAnswer ?? outcome.answer) : outcome.answer;
   }
 
-  #operate(order: OperatorOrder): boolean {
+  #operate(order: OperatorRequest): boolean {
     if (order.kind === 'cancel') return this.#schedule().cancel(order.regionId);
     return this.#schedule().byHand(order.wish) === 'added';
   }
@@ -258,7 +258,7 @@ export class RecordedCluster {
     return this.#scheduling;
   }
 
-  #scene(): Scene {
+  #scene(): SchedulingInput {
     return {
       nowNs: this.#nowNs,
       times: this.times,
@@ -278,17 +278,17 @@ export class RecordedCluster {
   #bootstrap(store: StoreMeta): void {
     const region = { id: 2, startKey: '', endKey: '', epoch: { confVer: 1, version: 1 }, peers: [] };
     const atNs = String(store.startTimestamp * 1_000_000_000);
-    this.#state = apply(this.#state, { kind: 'bootstrap', store, region, atNs }).state;
+    this.#state = applyCommand(this.#state, { kind: 'bootstrap', store, region, atNs }).state;
   }
 
-  #view(name: string, { moment, nowNs }: { moment: Moment; nowNs: bigint }): PdView {
+  #view(name: string, { moment, nowNs }: { moment: MembershipSnapshot; nowNs: bigint }): PdView {
     const member = (wanted: string): Member => MEMBERS.find((each) => each.name === wanted)!;
     const { operators, records } = this.#scheduling ?? NO_SCHEDULE;
     return {
       nowNs,
       times: this.times,
       self: member(name),
-      members: remaining(MEMBERS, this.#state.removedMembers),
+      members: listRemainingMembers(MEMBERS, this.#state.removedMembers),
       raft: {
         isLeader: name === moment.leader,
         leader: member(moment.leader),
@@ -304,7 +304,7 @@ export class RecordedCluster {
       heartbeats: this.#heartbeats(),
       regions: this.regions,
       pauses: this.#pauses,
-      schedule: { prepared: reportedShare(this.regions) >= 0.8, operators, records },
+      schedule: { prepared: getReportedRatio(this.regions) >= 0.8, operators, records },
       tsoMs: 1_796_040_181_825,
       regionHeartbeats: new Map(
         Object.keys(this.#state.stores).map((id) => [Number(id), { received: 78, accepted: 78, bound: 2 }]),
@@ -316,13 +316,13 @@ export class RecordedCluster {
 }
 
 /** Returns the end of the second in which a recording was made. */
-function momentNs(recordedAt: string): bigint {
+function getRecordingTimeNs(recordedAt: string): bigint {
   return BigInt(Date.parse(recordedAt)) * 1_000_000n + 999_000_000n;
 }
 
 /** Returns the recording with this name. */
-export function recording(name: string): Recording {
-  const found = recordingsOf(name.split('/')[0] as Scenario).find((each) => each.name === name);
+export function getRecording(name: string): Recording {
+  const found = getRecordings(name.split('/')[0] as Scenario).find((each) => each.name === name);
   if (found === undefined) throw new Error(`no recording ${name}`);
   return found;
 }
@@ -331,7 +331,7 @@ export function recording(name: string): Recording {
  * Returns the timings of the recorded cluster: PD's defaults, the mock stores' region heartbeat interval, and the
  * scenario's overrides.
  */
-export function timesOf(scenario: Scenario): ClusterTimes {
+export function getTimings(scenario: Scenario): ClusterTimes {
   const times = { ...PROFILES.real.cluster, regionHeartbeatMs: 10_000 };
   return ['store-silent', 'stores-two-of-three-silent'].includes(scenario) ? { ...times, storeDownMs: 60_000 } : times;
 }
@@ -340,20 +340,20 @@ function withPeers(region: RegionReport['region'], peers: readonly Peer[]): Regi
   return { ...region, peers, epoch: { ...region.epoch, confVer: region.epoch.confVer + 1 } };
 }
 
-function bareState(scenario: Scenario): PdState {
+function buildInitialState(scenario: Scenario): PdState {
   const clusterId = ['pd-leader-killed', 'pd-member-removed', 'pd-members'].includes(scenario)
     ? '7713940129464209698'
     : '7713933192204896888';
-  const named = apply(EMPTY_STATE, { kind: 'name-cluster', clusterId }).state;
-  return apply(named, { kind: 'reserve-ids', end: 1000 }).state;
+  const named = applyCommand(EMPTY_STATE, { kind: 'name-cluster', clusterId }).state;
+  return applyCommand(named, { kind: 'reserve-ids', end: 1000 }).state;
 }
 
 /** Reconstructs the stats that a store must have reported for PD to show this status. */
-function statsOf(status: RecordedStore['status']): StoreStats {
+function toStoreStats(status: RecordedStore['status']): StoreStats {
   return {
-    capacity: bytesOf(status.capacity),
-    available: bytesOf(String(status.available)),
-    usedSize: bytesOf(String(status.used_size)),
+    capacity: parseBytes(status.capacity),
+    available: parseBytes(String(status.available)),
+    usedSize: parseBytes(String(status.used_size)),
     slowScore: Number(status.slow_score ?? 0),
     sendingSnapCount: Number(status.sending_snap_count ?? 0),
     receivingSnapCount: Number(status.receiving_snap_count ?? 0),
@@ -363,11 +363,11 @@ function statsOf(status: RecordedStore['status']): StoreStats {
   };
 }
 
-function bytesOf(size: string): number {
+function parseBytes(size: string): number {
   return size.endsWith('GiB') ? Number(size.slice(0, -3)) * 2 ** 30 : 0;
 }
 
-function metaOf({ store }: RecordedStore): StoreMeta {
+function toStoreMeta({ store }: RecordedStore): StoreMeta {
   return {
     id: store.id,
     address: store.address,
@@ -384,22 +384,22 @@ function metaOf({ store }: RecordedStore): StoreMeta {
   };
 }
 
-function reportOf(region: RecordedRegion): RegionReport {
+function toRegionReport(region: RecordedRegion): RegionReport {
   return {
     region: {
       id: region.id,
       startKey: region.start_key,
       endKey: region.end_key,
       epoch: { confVer: region.epoch.conf_ver, version: region.epoch.version },
-      peers: region.peers.map(peerOf),
+      peers: region.peers.map(toPeer),
     },
-    leader: peerOf(region.leader),
+    leader: toPeer(region.leader),
     term: 6,
     downPeers: (region.down_peers ?? []).map(({ peer, down_seconds }) => ({
-      peer: peerOf(peer),
+      peer: toPeer(peer),
       downSeconds: down_seconds,
     })),
-    pendingPeers: (region.pending_peers ?? []).map(peerOf),
+    pendingPeers: (region.pending_peers ?? []).map(toPeer),
     writtenBytes: region.written_bytes,
     readBytes: region.read_bytes,
     writtenKeys: region.written_keys,
@@ -409,17 +409,17 @@ function reportOf(region: RecordedRegion): RegionReport {
   };
 }
 
-function peerOf({ id, store_id, role_name }: RecordedPeer): Peer {
+function toPeer({ id, store_id, role_name }: RecordedPeer): Peer {
   return { id, storeId: store_id, role: role_name };
 }
 
-function storesIn(body: unknown): RecordedStore[] {
+function extractStores(body: unknown): RecordedStore[] {
   if (!isObject(body)) return [];
   if (Array.isArray(body.stores)) return body.stores.filter((item) => isObject(item) && isObject(item.store));
   return isObject(body.store) && isObject(body.status) ? [body as unknown as RecordedStore] : [];
 }
 
-function regionsIn(body: unknown): RecordedRegion[] {
+function extractRegions(body: unknown): RecordedRegion[] {
   if (!isObject(body)) return [];
   if (Array.isArray(body.regions)) return body.regions.filter((item) => isObject(item) && isObject(item.epoch));
   return isObject(body.epoch) ? [body as unknown as RecordedRegion] : [];
@@ -433,7 +433,7 @@ function isObject(value: unknown): value is Record<string, unknown> {
  * Rebuilds the request text. JSON bodies are recorded as values and were sent with spaces. Other bodies are recorded
  * verbatim.
  */
-function bodyText(body: unknown): string {
+function serializeBody(body: unknown): string {
   if (body === undefined || body === null) return '';
   return typeof body === 'string' ? body : JSON.stringify(body).replaceAll('":', '": ').replaceAll(',"', ', "');
 }

@@ -59,24 +59,24 @@ export const FIXTURES = join(packageRoot(), 'tests/fixtures/pd-recordings');
 
 /** Parses JSON with integers above 2^53 as bigint, and everything else as usual. */
 export function parseExact(text: string): unknown {
-  return parse(text, undefined, { parseNumber: exactNumber });
+  return parse(text, undefined, { parseNumber: parseExactNumber });
 }
 
-function exactNumber(text: string): number | bigint {
+function parseExactNumber(text: string): number | bigint {
   const value = Number(text);
   return Number.isInteger(value) && !Number.isSafeInteger(value) && /^\d+$/.test(text) ? BigInt(text) : value;
 }
 
-const known = new Map<Scenario, readonly Recording[]>();
+const recordingCache = new Map<Scenario, readonly Recording[]>();
 
 /** Returns all requests of a scenario in the order they were sent. */
-export function recordingsOf(scenario: Scenario): readonly Recording[] {
-  const recordings = known.get(scenario) ?? read(scenario);
-  known.set(scenario, recordings);
+export function getRecordings(scenario: Scenario): readonly Recording[] {
+  const recordings = recordingCache.get(scenario) ?? readRecordings(scenario);
+  recordingCache.set(scenario, recordings);
   return recordings;
 }
 
-function read(scenario: Scenario): Recording[] {
+function readRecordings(scenario: Scenario): Recording[] {
   return readdirSync(join(FIXTURES, scenario))
     .filter((file) => !/^(timeline|trials)/.test(file))
     .map((file) => {
@@ -90,6 +90,6 @@ function read(scenario: Scenario): Recording[] {
 }
 
 /** Returns the part of a recording's name after `~`, which says when the request was sent. */
-export function momentOf({ name }: Recording): string {
+export function getMomentLabel({ name }: Recording): string {
   return name.split('~')[1] ?? '';
 }

@@ -1,9 +1,9 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
-import { RegionCache, reportedShare } from '../../pd/regions.js';
-import { report } from './samples.js';
+import { getReportedRatio, RegionCache } from '../../pd/regions.js';
+import { buildRegionReport } from './samples.js';
 
-const whole = report({ id: 1, range: ['', ''], version: 5, confVer: 3, term: 6 });
+const whole = buildRegionReport({ id: 1, range: ['', ''], version: 5, confVer: 3, term: 6 });
 
 function cacheWith(...reports: Parameters<RegionCache['accept']>[0][]): RegionCache {
   const cache = new RegionCache();
@@ -18,7 +18,7 @@ describe("PD's region cache", () => {
     ['an older term', { version: 5, confVer: 3, term: 5 }],
   ])('rejects %s as stale', (_, older) => {
     const cache = cacheWith(whole);
-    const answer = cache.accept(report({ id: 1, range: ['', ''], ...older }));
+    const answer = cache.accept(buildRegionReport({ id: 1, range: ['', ''], ...older }));
     expect(answer).toMatchObject({
       accepted: false,
       stale: expect.stringMatching(/^region is stale: region id:1 .* origin id:1 /),
@@ -38,7 +38,7 @@ describe("PD's region cache", () => {
   });
 
   it('drops regions that a newer range overlaps, and rejects an older range', () => {
-    const cache = cacheWith(whole, report({ id: 2, range: ['40', '80'], version: 6 }));
+    const cache = cacheWith(whole, buildRegionReport({ id: 2, range: ['40', '80'], version: 6 }));
     expect(cache.get(1)).toBeUndefined();
     expect(cache.accept(whole)).toMatchObject({ accepted: false, stale: expect.stringContaining('origin id:2 ') });
   });
@@ -56,9 +56,9 @@ describe("PD's region cache", () => {
 
   it('finds regions by key and by range', () => {
     const cache = cacheWith(
-      report({ id: 1, range: ['', '40'], version: 2 }),
-      report({ id: 2, range: ['40', '80'], version: 2 }),
-      report({ id: 3, range: ['80', ''], version: 2 }),
+      buildRegionReport({ id: 1, range: ['', '40'], version: 2 }),
+      buildRegionReport({ id: 2, range: ['40', '80'], version: 2 }),
+      buildRegionReport({ id: 3, range: ['80', ''], version: 2 }),
     );
     expect(cache.at('40')?.region.id).toBe(2);
     expect(cache.at('FF')?.region.id).toBe(3);
@@ -71,13 +71,13 @@ describe("PD's region cache", () => {
   it('loads regions from disk without leaders, so a cold PD waits for reports', () => {
     const cache = new RegionCache();
     const [left, right] = [
-      report({ id: 1, range: ['', '40'], version: 2 }),
-      report({ id: 2, range: ['40', ''], version: 2 }),
+      buildRegionReport({ id: 1, range: ['', '40'], version: 2 }),
+      buildRegionReport({ id: 2, range: ['40', ''], version: 2 }),
     ];
     cache.load([left.region, right.region]);
-    expect([cache.get(1)?.leader, reportedShare(cache)]).toEqual([null, 0]);
+    expect([cache.get(1)?.leader, getReportedRatio(cache)]).toEqual([null, 0]);
     cache.accept(left);
-    expect(reportedShare(cache)).toBe(0.5);
+    expect(getReportedRatio(cache)).toBe(0.5);
   });
 
   it('never contains overlapping regions or goes back to an older epoch', () => {
@@ -85,7 +85,7 @@ describe("PD's region cache", () => {
     const anyReport = fc
       .tuple(fc.integer({ min: 1, max: 5 }), key, key, fc.integer({ min: 1, max: 9 }), fc.integer({ min: 1, max: 3 }))
       .filter(([, start, end]) => start < end)
-      .map(([id, start, end, version, confVer]) => report({ id, range: [start, end], version, confVer }));
+      .map(([id, start, end, version, confVer]) => buildRegionReport({ id, range: [start, end], version, confVer }));
     fc.assert(
       fc.property(fc.array(anyReport, { maxLength: 30 }), (reports) => {
         const cache = new RegionCache();

@@ -2,15 +2,15 @@ import { type Client, credentials, loadPackageDefinition, Metadata, type Service
 import { loadSync } from '@grpc/proto-loader';
 import { PDPB_FILE } from '../../pdpb.js';
 
-type Call = (
+type UnaryMethod = (
   request: object,
   metadata: Metadata,
   options: object,
-  done: (error: ServiceError | null, answer: Answer) => void,
+  done: (error: ServiceError | null, answer: RpcResponse) => void,
 ) => void;
 
 /** A response from proto-loader. It is loosely typed, because tests assert on the fields they read. */
-export interface Answer {
+export interface RpcResponse {
   readonly header: { readonly cluster_id: string; readonly error: { type: string; message: string } | null };
   readonly [field: string]: unknown;
 }
@@ -18,7 +18,7 @@ export interface Answer {
 export interface HeartbeatStream {
   write(request: object): void;
   end(): void;
-  on(event: 'data', take: (answer: Answer) => void): void;
+  on(event: 'data', take: (answer: RpcResponse) => void): void;
   on(event: 'status', take: (status: { code: number; details: string }) => void): void;
   on(event: 'error', take: (error: ServiceError) => void): void;
 }
@@ -46,8 +46,8 @@ export class RpcClient {
     method: string,
     request: object,
     metadata: Record<string, string> = {},
-  ): Promise<Answer | { code: number; details: string }> {
-    const call = (this.#client[method] as Call).bind(this.#client);
+  ): Promise<RpcResponse | { code: number; details: string }> {
+    const call = (this.#client[method] as UnaryMethod).bind(this.#client);
     const headers = new Metadata();
     for (const [key, value] of Object.entries(metadata)) headers.set(key, value);
     return new Promise((resolve) => {

@@ -1,8 +1,8 @@
 import type { Peer, RegionReport, StoreMeta, StoreStats } from '../../pd/model.js';
-import { bareReport } from '../../pd/model.js';
+import { buildMetadataOnlyReport } from '../../pd/model.js';
 
 /** Returns a store that has just registered. */
-export function storeMeta(known: Partial<StoreMeta> & Pick<StoreMeta, 'id'>): StoreMeta {
+export function buildStoreMeta(known: Partial<StoreMeta> & Pick<StoreMeta, 'id'>): StoreMeta {
   return {
     address: `tikv-${known.id}:20160`,
     state: 'Up',
@@ -33,7 +33,7 @@ export const STATS: StoreStats = {
 };
 
 /** Builds a region report with one voter per store in `on`. The first is the leader. */
-export function report(options: {
+export function buildRegionReport(options: {
   id: number;
   range: readonly [string, string];
   version: number;
@@ -44,5 +44,5 @@ export function report(options: {
   const { id, range, version, confVer = 1, term = 0, on = [1, 2, 3] } = options;
   const peers = on.map((storeId): Peer => ({ id: id * 10 + storeId, storeId, role: 'Voter' }));
   const region = { id, startKey: range[0], endKey: range[1], epoch: { confVer, version }, peers };
-  return { ...bareReport(region), leader: peers[0] ?? null, term, approximateSize: 10 };
+  return { ...buildMetadataOnlyReport(region), leader: peers[0] ?? null, term, approximateSize: 10 };
 }

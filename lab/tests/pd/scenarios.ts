@@ -1,8 +1,8 @@
-import type { Moment, RecordedCluster } from './recorded-cluster.js';
-import { momentOf, type Recording, type Scenario } from './recordings.js';
+import type { MembershipSnapshot, RecordedCluster } from './recorded-cluster.js';
+import { getMomentLabel, type Recording, type Scenario } from './recordings.js';
 
 /** Initial state of a scenario: the leader and the stores. */
-export interface Setup {
+export interface ScenarioSetup {
   readonly leader: string;
   /** Name of the `/stores` recording that the scenario starts from, or `null` if there is none. */
   readonly stores: string | null;
@@ -10,10 +10,10 @@ export interface Setup {
   readonly without?: readonly number[];
 }
 
-const HEALTHY: Setup = { leader: 'pd1', stores: 'healthy/GET_pd.api.v1.stores' };
+const HEALTHY: ScenarioSetup = { leader: 'pd1', stores: 'healthy/GET_pd.api.v1.stores' };
 
 /** The initial state of every recorded scenario that is replayed. */
-export const SETUPS: Readonly<Record<Scenario, Setup>> = {
+export const SETUPS: Readonly<Record<Scenario, ScenarioSetup>> = {
   'not-bootstrapped': { leader: 'pd1', stores: null },
   healthy: HEALTHY,
   'healthy-follower': HEALTHY,
@@ -51,31 +51,31 @@ export const SETUPS: Readonly<Record<Scenario, Setup>> = {
 
 export const SCENARIOS = Object.keys(SETUPS) as Scenario[];
 
-const START = 1_796_040_028;
-const ALL = ['pd0', 'pd1', 'pd2'];
+const START_EPOCH_SECONDS = 1_796_040_028;
+const ALL_MEMBERS = ['pd0', 'pd1', 'pd2'];
 const MEMBER_DEAD = { leader: 'pd0', running: ['pd0', 'pd2'], knownClusterVersion: '8.5.5' };
 
 /** Returns the leader and the running members at the time of a recording. */
-export function momentOfCluster(asked: Recording): Moment {
+export function getMembershipAt(asked: Recording): MembershipSnapshot {
   const { scenario } = asked;
-  if (scenario === 'pd-member-removed') return { ...MEMBER_DEAD, startedAt: START };
-  if (scenario === 'pd-leader-killed') return momentOfKill(asked);
+  if (scenario === 'pd-member-removed') return { ...MEMBER_DEAD, startedAt: START_EPOCH_SECONDS };
+  if (scenario === 'pd-leader-killed') return getMembershipDuringKill(asked);
   if (asked.name.endsWith('~priority-moved')) {
-    return { leader: 'pd0', running: ALL, startedAt: START, knownClusterVersion: '0.0.0' };
+    return { leader: 'pd0', running: ALL_MEMBERS, startedAt: START_EPOCH_SECONDS, knownClusterVersion: '0.0.0' };
   }
   const leader = asked.request.role === 'leader' ? asked.request.member : SETUPS[scenario].leader;
-  return { leader, running: ALL, startedAt: START, knownClusterVersion: '0.0.0' };
+  return { leader, running: ALL_MEMBERS, startedAt: START_EPOCH_SECONDS, knownClusterVersion: '0.0.0' };
 }
 
-function momentOfKill(asked: Recording): Moment {
+function getMembershipDuringKill(asked: Recording): MembershipSnapshot {
   const startedAt = 1_796_041_643;
-  switch (momentOf(asked).replace(/^pd\d-/, '')) {
+  switch (getMomentLabel(asked).replace(/^pd\d-/, '')) {
     case 'before':
-      return { leader: 'pd1', running: ALL, startedAt, knownClusterVersion: '0.0.0' };
+      return { leader: 'pd1', running: ALL_MEMBERS, startedAt, knownClusterVersion: '0.0.0' };
     case 'at0.3s':
       return { leader: 'pd1', running: ['pd0', 'pd2'], startedAt, knownClusterVersion: '0.0.0' };
     case 'back':
-      return { leader: 'pd0', running: ALL, startedAt: 1_796_041_735, knownClusterVersion: '8.5.5' };
+      return { leader: 'pd0', running: ALL_MEMBERS, startedAt: 1_796_041_735, knownClusterVersion: '8.5.5' };
     default:
       return { leader: 'pd0', running: ['pd0', 'pd2'], startedAt, knownClusterVersion: '8.5.5' };
   }

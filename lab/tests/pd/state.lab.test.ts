@@ -1,15 +1,15 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
-import { apply, type Command, EMPTY_STATE, type PdState } from '../../pd/state.js';
-import { storeMeta } from './samples.js';
+import { applyCommand, type Command, EMPTY_STATE, type PdState } from '../../pd/state.js';
+import { buildStoreMeta } from './samples.js';
 
 const stateAfter = (...commands: Command[]): PdState =>
-  commands.reduce((state, command) => apply(state, command).state, EMPTY_STATE);
+  commands.reduce((state, command) => applyCommand(state, command).state, EMPTY_STATE);
 
 describe("PD's replicated state", () => {
   it('sets the cluster ID only once', () => {
     const state = stateAfter({ kind: 'name-cluster', clusterId: '1' });
-    expect(apply(state, { kind: 'name-cluster', clusterId: '2' })).toEqual({ state, applied: 'conflict' });
+    expect(applyCommand(state, { kind: 'name-cluster', clusterId: '2' })).toEqual({ state, applied: 'conflict' });
   });
 
   it('gives the leader key to the first requester, until that same lease is released', () => {
@@ -18,26 +18,27 @@ describe("PD's replicated state", () => {
       { member: 'pd-1', lease: 'b' },
     ];
     const held = stateAfter({ kind: 'take-lead', key: first });
-    expect(apply(held, { kind: 'take-lead', key: second }).applied).toBe('conflict');
-    expect(apply(held, { kind: 'leave-lead', key: { ...first, lease: 'old' } }).applied).toBe('conflict');
-    const free = apply(held, { kind: 'leave-lead', key: first }).state;
-    expect(apply(free, { kind: 'take-lead', key: second }).state.leaderKey).toEqual(second);
+    expect(applyCommand(held, { kind: 'take-lead', key: second }).applied).toBe('conflict');
+    expect(applyCommand(held, { kind: 'leave-lead', key: { ...first, lease: 'old' } }).applied).toBe('conflict');
+    const free = applyCommand(held, { kind: 'leave-lead', key: first }).state;
+    expect(applyCommand(free, { kind: 'take-lead', key: second }).state.leaderKey).toEqual(second);
   });
 
   it('is bootstrapped once', () => {
     const region = { id: 2, startKey: '', endKey: '', epoch: { confVer: 1, version: 1 }, peers: [] };
-    const state = stateAfter({ kind: 'bootstrap', store: storeMeta({ id: 1 }), region, atNs: '5' });
-    const again = apply(state, { kind: 'bootstrap', store: storeMeta({ id: 9 }), region, atNs: '6' });
+    const state = stateAfter({ kind: 'bootstrap', store: buildStoreMeta({ id: 1 }), region, atNs: '5' });
+    const again = applyCommand(state, { kind: 'bootstrap', store: buildStoreMeta({ id: 9 }), region, atNs: '6' });
     expect(again.applied).toBe('conflict');
     expect(Object.keys(again.state.stores)).toEqual(['1']);
     expect(state.clusterVersion).toBe('0.0.0');
   });
 
   it('uses the lowest store version as the cluster version, even if that is a downgrade', () => {
-    const state = stateAfter({ kind: 'put-store', store: storeMeta({ id: 1, version: '8.5.5' }) });
+    const state = stateAfter({ kind: 'put-store', store: buildStoreMeta({ id: 1, version: '8.5.5' }) });
     expect(state.clusterVersion).toBe('8.5.5');
     expect(
-      apply(state, { kind: 'put-store', store: storeMeta({ id: 2, version: '8.5.0' }) }).state.clusterVersion,
+      applyCommand(state, { kind: 'put-store', store: buildStoreMeta({ id: 2, version: '8.5.0' }) }).state
+        .clusterVersion,
     ).toBe('8.5.0');
   });
 
@@ -45,7 +46,7 @@ describe("PD's replicated state", () => {
     const state = stateAfter(
       {
         kind: 'put-store',
-        store: storeMeta({
+        store: buildStoreMeta({
           id: 1,
           labels: [
             { key: 'zone', value: 'z1' },
@@ -55,7 +56,7 @@ describe("PD's replicated state", () => {
       },
       { kind: 'store-node-state', storeId: 1, nodeState: 'Serving' },
       { kind: 'store-heard', storeId: 1, lastHeartbeatNs: '77' },
-      { kind: 'put-store', store: storeMeta({ id: 1, address: 'new:1', labels: [{ key: 'zone', value: 'z2' }] }) },
+      { kind: 'put-store', store: buildStoreMeta({ id: 1, address: 'new:1', labels: [{ key: 'zone', value: 'z2' }] }) },
     );
     expect(state.stores[1]).toMatchObject({
       address: 'new:1',
@@ -77,7 +78,7 @@ describe("PD's replicated state", () => {
       fc.property(fc.array(reserve), (commands) => {
         let state = EMPTY_STATE;
         for (const command of commands) {
-          const next = apply(state, command).state;
+          const next = applyCommand(state, command).state;
           expect(next.idEnd).toBeGreaterThanOrEqual(state.idEnd);
           expect(next.tsoEndMs).toBeGreaterThanOrEqual(state.tsoEndMs);
           state = next;

@@ -1,12 +1,12 @@
 import { describe, expect, it } from '@jest/globals';
 import { PROFILES } from '../../../subjects/tikv/profiles.js';
-import { regionScore } from '../../pd/region-score.js';
-import { StoreHeartbeats, stateName } from '../../pd/stores.js';
-import { STATS, storeMeta } from './samples.js';
+import { computeRegionScore } from '../../pd/region-score.js';
+import { getStoreStateName, StoreHeartbeats } from '../../pd/stores.js';
+import { buildStoreMeta, STATS } from './samples.js';
 
 const SILENCE = PROFILES.real.cluster;
 const seconds = (n: number) => BigInt(n) * 1_000_000_000n;
-const up = storeMeta({ id: 1 });
+const up = buildStoreMeta({ id: 1 });
 
 describe('a store as PD sees it', () => {
   it.each([
@@ -15,16 +15,16 @@ describe('a store as PD sees it', () => {
     [seconds(20) + 1n, 'Disconnected'],
     [seconds(1800), 'Disconnected'],
     [seconds(1800) + 1n, 'Down'],
-  ])('after %d ns of silence is %s', (silentNs, name) => expect(stateName(up, SILENCE, silentNs)).toBe(name));
+  ])('after %d ns of silence is %s', (silentNs, name) => expect(getStoreStateName(up, SILENCE, silentNs)).toBe(name));
 
   it('shows as Offline or Tombstone regardless of silence', () => {
-    expect(stateName({ ...up, state: 'Offline' }, SILENCE, seconds(9_999))).toBe('Offline');
-    expect(stateName({ ...up, state: 'Tombstone' }, SILENCE, 0n)).toBe('Tombstone');
+    expect(getStoreStateName({ ...up, state: 'Offline' }, SILENCE, seconds(9_999))).toBe('Offline');
+    expect(getStoreStateName({ ...up, state: 'Tombstone' }, SILENCE, 0n)).toBe('Tombstone');
   });
 
   it('has its persisted heartbeat time under a new leader, until its first heartbeat', () => {
     const heartbeats = new StoreHeartbeats();
-    const store = storeMeta({ id: 1, lastHeartbeatNs: '5' });
+    const store = buildStoreMeta({ id: 1, lastHeartbeatNs: '5' });
     expect([heartbeats.lastHeartbeatNs(store), heartbeats.stats(1)]).toEqual([5n, undefined]);
     heartbeats.hear(1, STATS, 9n);
     expect([heartbeats.lastHeartbeatNs(store), heartbeats.stats(1)]).toEqual([9n, STATS]);
@@ -39,12 +39,12 @@ describe('a store as PD sees it', () => {
   });
 
   it('is scored by region size until it reports disk stats', () => {
-    expect(regionScore({ capacity: 0, available: 0, regionSize: 1327 })).toBe(1327);
+    expect(computeRegionScore({ capacity: 0, available: 0, regionSize: 1327 })).toBe(1327);
   });
 
   it('scores higher as free space shrinks', () => {
     const score = (freeGib: number) =>
-      regionScore({ capacity: 200 * 2 ** 30, available: freeGib * 2 ** 30, regionSize: 100 });
+      computeRegionScore({ capacity: 200 * 2 ** 30, available: freeGib * 2 ** 30, regionSize: 100 });
     const scores = [199, 150, 100, 60, 40, 10].map(score);
     expect(scores).toEqual(scores.toSorted((a, b) => a - b));
   });

@@ -1,4 +1,4 @@
-import { NOT_COVERED, type Reason } from './not-covered.js';
+import { NOT_COVERED, type NotCoveredReason } from './not-covered.js';
 import type { Recording, Scenario } from './recordings.js';
 
 /**
@@ -7,7 +7,7 @@ import type { Recording, Scenario } from './recordings.js';
 export type Tier = 1 | 2 | 3;
 
 /** Scenarios in which only the cluster's own state can differ, so values are compared too. */
-const SPINE_SCENARIOS: readonly Scenario[] = [
+const CORE_SCENARIOS: readonly Scenario[] = [
   'not-bootstrapped',
   'healthy',
   'healthy-follower',
@@ -19,7 +19,7 @@ const SPINE_SCENARIOS: readonly Scenario[] = [
  * Routes that Medic reads constantly (members, stores, regions, settings and schedulers), plus metrics and etcd's own
  * paths.
  */
-const SPINE_ROUTES: readonly RegExp[] = [
+const CORE_ROUTES: readonly RegExp[] = [
   /^\/(health|livez|readyz|version|metrics)$/,
   /^\/pd\/(health|ping)$/,
   /^\/pd\/api\/v1\/(members|leader|health|ping|status|version)$/,
@@ -31,15 +31,15 @@ const SPINE_ROUTES: readonly RegExp[] = [
 ];
 
 /** Returns the tier of a recorded response. */
-export function tierOf({ name, scenario, request }: Recording): Tier {
-  if (reasonOf(name) !== undefined) return 3;
+export function getTier({ name, scenario, request }: Recording): Tier {
+  if (getNotCoveredReason(name) !== undefined) return 3;
   const path = request.path.split('?')[0] ?? '';
-  const isSpine = request.method === 'GET' && SPINE_ROUTES.some((route) => route.test(path));
-  return isSpine && SPINE_SCENARIOS.includes(scenario) ? 1 : 2;
+  const isSpine = request.method === 'GET' && CORE_ROUTES.some((route) => route.test(path));
+  return isSpine && CORE_SCENARIOS.includes(scenario) ? 1 : 2;
 }
 
 /** Returns the reason that a response is in tier 3. */
-export function reasonOf(name: string): Reason | undefined {
-  const reasons = Object.keys(NOT_COVERED) as Reason[];
+export function getNotCoveredReason(name: string): NotCoveredReason | undefined {
+  const reasons = Object.keys(NOT_COVERED) as NotCoveredReason[];
   return reasons.find((reason) => (NOT_COVERED[reason] as readonly string[]).includes(name));
 }

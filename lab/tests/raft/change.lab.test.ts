@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import type { Message } from '../../raft/messages.js';
 import type { RaftNode } from '../../raft/node.js';
 import type { ChangeStep, NodeId } from '../../raft/types.js';
-import { Cluster, ELECTION_TICKS, foundingDisks } from './cluster.js';
+import { buildInitialDisks, Cluster, ELECTION_TICKS } from './cluster.js';
 
 const THREE = ['a', 'b', 'c'];
 const add = (id: NodeId): ChangeStep => ({ kind: 'add-voter', id });
@@ -10,7 +10,7 @@ const learn = (id: NodeId): ChangeStep => ({ kind: 'add-learner', id });
 const remove = (id: NodeId): ChangeStep => ({ kind: 'remove', id });
 
 function group(voters = THREE): { cluster: Cluster; leader: RaftNode } {
-  const cluster = new Cluster(voters, { disks: foundingDisks(voters) });
+  const cluster = new Cluster(voters, { disks: buildInitialDisks(voters) });
   return { cluster, leader: cluster.elect('a') };
 }
 
@@ -64,7 +64,7 @@ describe('a membership change', () => {
   });
 
   it("waits for an entry from the leader's own term", () => {
-    const cluster = new Cluster(THREE, { disks: foundingDisks(THREE) });
+    const cluster = new Cluster(THREE, { disks: buildInitialDisks(THREE) });
     cluster.lost = ({ type }) => type === 'append';
     const leader = cluster.elect('a');
     expect(leader.role).toBe('leader');

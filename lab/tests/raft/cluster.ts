@@ -1,19 +1,19 @@
 import type { RaftOptions } from '../../raft/member.js';
 import type { Message } from '../../raft/messages.js';
 import { RaftNode } from '../../raft/node.js';
-import { blankRestored, persist } from '../../raft/restored.js';
+import { createEmptyRestored, persist } from '../../raft/restored.js';
 import type { Entry, NodeId, RaftRestored, Snapshot } from '../../raft/types.js';
 
 export const ELECTION_TICKS = 10;
 
 /** Returns disks for founding members. They start from a snapshot, which the group needs for membership changes. */
-export function foundingDisks(voters: NodeId[]): Record<NodeId, RaftRestored> {
+export function buildInitialDisks(voters: NodeId[]): Record<NodeId, RaftRestored> {
   const snapshot = { index: 5, term: 0, voters, data: 'founded' };
   const disk = () => ({ hardState: { term: 0, vote: null, commit: 5 }, entries: [], snapshot });
   return Object.fromEntries(voters.map((id) => [id, disk()]));
 }
 
-interface Seat {
+interface ClusterMember {
   options: RaftOptions;
   disk: RaftRestored;
   node: RaftNode;
@@ -28,7 +28,7 @@ export class Cluster {
   /** Selects the messages to drop. */
   lost: (message: Message) => boolean = () => false;
   readonly ids: NodeId[];
-  private readonly seats = new Map<NodeId, Seat>();
+  private readonly seats = new Map<NodeId, ClusterMember>();
 
   constructor(ids: NodeId[], tuning: Partial<RaftOptions> & { disks?: Record<NodeId, RaftRestored> } = {}) {
     const { disks, ...options } = tuning;
@@ -36,7 +36,7 @@ export class Cluster {
     ids.forEach((id, at) => {
       const random = () => at / ids.length;
       const all = { id, voters: ids, electionTicks: ELECTION_TICKS, heartbeatTicks: 2, random, ...options };
-      this.sit(id, all, disks?.[id] ?? blankRestored());
+      this.sit(id, all, disks?.[id] ?? createEmptyRestored());
     });
   }
 
@@ -44,7 +44,7 @@ export class Cluster {
   join(id: NodeId): void {
     this.ids.push(id);
     const options = { id, voters: [], electionTicks: ELECTION_TICKS, heartbeatTicks: 2, random: () => 0.9 };
-    this.sit(id, options, blankRestored());
+    this.sit(id, options, createEmptyRestored());
   }
 
   node(id: NodeId): RaftNode {
@@ -120,7 +120,7 @@ export class Cluster {
     this.seats.set(id, { options, disk, node: new RaftNode(options, disk), applied: [], installed: [] });
   }
 
-  private seat(id: NodeId): Seat {
+  private seat(id: NodeId): ClusterMember {
     const seat = this.seats.get(id);
     if (!seat) throw new RangeError(`no member ${id}`);
     return seat;

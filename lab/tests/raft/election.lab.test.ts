@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { blankRestored } from '../../raft/restored.js';
+import { createEmptyRestored } from '../../raft/restored.js';
 import type { RaftRestored } from '../../raft/types.js';
 import { Cluster, ELECTION_TICKS } from './cluster.js';
 
@@ -69,7 +69,7 @@ describe('an election', () => {
 
 describe('a voter', () => {
   const disk: RaftRestored = {
-    ...blankRestored(),
+    ...createEmptyRestored(),
     hardState: { term: 5, vote: null, commit: 0 },
     entries: [1, 2, 3, 4, 5].map((index) => ({ term: 5, index, data: 'x' })),
   };
@@ -136,7 +136,7 @@ describe('a member', () => {
   });
 
   it('rejects a disk that is missing committed entries', () => {
-    const a = { ...blankRestored(), hardState: { term: 3, vote: null, commit: 2 } };
+    const a = { ...createEmptyRestored(), hardState: { term: 3, vote: null, commit: 2 } };
     expect(() => new Cluster(['a'], { disks: { a } })).toThrow('log ends at 0, before the commit index 2');
   });
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import { RaftLog } from '../../raft/log.js';
-import { blankRestored } from '../../raft/restored.js';
+import { createEmptyRestored } from '../../raft/restored.js';
 import type { Entry } from '../../raft/types.js';
 
 /** Two logs that share a prefix and then diverge, like the logs of two leaders. No term appears on both branches. */
@@ -29,7 +29,7 @@ function toEntries(terms: number[]): Entry[] {
 }
 
 function logOf(entries: Entry[]): RaftLog {
-  return new RaftLog({ ...blankRestored(), entries });
+  return new RaftLog({ ...createEmptyRestored(), entries });
 }
 
 function contentOf(log: RaftLog): Entry[] {

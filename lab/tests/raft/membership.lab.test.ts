@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
-import { Electorate } from '../../raft/electorate.js';
-import { changeMembership, isJoint, membersOf, roleIn } from '../../raft/membership.js';
+import { QuorumConfig } from '../../raft/electorate.js';
+import { changeMembership, getMemberRole, isJoint, listMembers } from '../../raft/membership.js';
 import type { ChangeStep, Membership, NodeId } from '../../raft/types.js';
 
 const add = (id: NodeId): ChangeStep => ({ kind: 'add-voter', id });
@@ -37,9 +37,9 @@ function subsets(ids: readonly NodeId[]): NodeId[][] {
 
 /** Returns the sets of members that can win an election. */
 function quorums(membership: Membership): NodeId[][] {
-  const electorate = new Electorate(membership);
+  const electorate = new QuorumConfig(membership);
   const wins = (set: NodeId[]) => electorate.tally(new Map(set.map((id) => [id, true]))) === 'won';
-  return subsets(membersOf(membership)).filter(wins);
+  return subsets(listMembers(membership)).filter(wins);
 }
 
 describe('a configuration', () => {
@@ -54,14 +54,14 @@ describe('a configuration', () => {
   it('is joint while several members change, and a demoted voter votes in the old half until the joint state ends', () => {
     const joint = change({ voters: ['a', 'b', 'c'], learners: ['d'] }, add('d'), learn('c'), remove('b'));
     expect(joint).toEqual({ voters: ['a', 'd'], outgoing: ['a', 'b', 'c'], learnersNext: ['c'] });
-    expect(['a', 'b', 'c', 'd', 'e'].map((id) => roleIn(joint, id))).toEqual([
+    expect(['a', 'b', 'c', 'd', 'e'].map((id) => getMemberRole(joint, id))).toEqual([
       'voter',
       'leaving-voter',
       'demoting-voter',
       'incoming-voter',
       null,
     ]);
-    expect(membersOf(joint)).toEqual(['a', 'd', 'b', 'c']);
+    expect(listMembers(joint)).toEqual(['a', 'd', 'b', 'c']);
     expect(change(joint)).toEqual({ voters: ['a', 'd'], learners: ['c'] });
   });
 
@@ -106,13 +106,13 @@ describe('a configuration', () => {
 
 describe('counting', () => {
   it('uses the value reached by a majority of both halves, ignoring learners', () => {
-    const electorate = new Electorate({ voters: ['a', 'd', 'e'], outgoing: ['a', 'b', 'c'], learners: ['l'] });
+    const electorate = new QuorumConfig({ voters: ['a', 'd', 'e'], outgoing: ['a', 'b', 'c'], learners: ['l'] });
     const reached: Record<NodeId, number> = { a: 9, d: 8, e: 7, b: 3, c: 2, l: 9 };
     expect(electorate.agreed((id) => reached[id] ?? 0)).toBe(3);
   });
 
   it('wins with a majority of both halves, and loses as soon as one half cannot be won', () => {
-    const electorate = new Electorate({ voters: ['a', 'd', 'e'], outgoing: ['a', 'b', 'c'], learners: ['l'] });
+    const electorate = new QuorumConfig({ voters: ['a', 'd', 'e'], outgoing: ['a', 'b', 'c'], learners: ['l'] });
     const tally = (yes: NodeId[], no: NodeId[]) =>
       electorate.tally(new Map([...yes.map((id) => [id, true] as const), ...no.map((id) => [id, false] as const)]));
     expect(tally(['a', 'd', 'e', 'l'], [])).toBe('open');
@@ -123,7 +123,7 @@ describe('counting', () => {
   it('uses a simple majority outside a joint configuration', () => {
     fc.assert(
       fc.property(fc.array(fc.nat(9), { minLength: 1, maxLength: 7 }), (values) => {
-        const electorate = new Electorate({ voters: values.map((_, at) => `${at}`) });
+        const electorate = new QuorumConfig({ voters: values.map((_, at) => `${at}`) });
         const least = electorate.agreed((id) => values[Number(id)]!);
         const holders = values.filter((value) => value >= least).length;
         const more = values.filter((value) => value > least).length;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import type { Message } from '../../raft/messages.js';
-import { blankRestored } from '../../raft/restored.js';
+import { createEmptyRestored } from '../../raft/restored.js';
 import type { Entry, RaftRestored } from '../../raft/types.js';
 import { Cluster, ELECTION_TICKS } from './cluster.js';
 
@@ -8,7 +8,7 @@ const THREE = ['a', 'b', 'c'];
 
 function logOf(terms: number[], hard: Partial<RaftRestored['hardState']> = {}): RaftRestored {
   const entries = terms.map((term, at): Entry => ({ term, index: at + 1, data: `${term}.${at + 1}` }));
-  return { ...blankRestored(), entries, hardState: { term: terms.at(-1) ?? 0, vote: null, commit: 0, ...hard } };
+  return { ...createEmptyRestored(), entries, hardState: { term: terms.at(-1) ?? 0, vote: null, commit: 0, ...hard } };
 }
 
 describe('replication', () => {

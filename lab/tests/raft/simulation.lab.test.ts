@@ -1,7 +1,7 @@
 import { beforeAll, describe, expect, it } from '@jest/globals';
 import { type KnownMutant, MUTANTS } from '../../../bench/lab/raft/mutants.js';
-import type { Trial } from '../../../bench/lab/raft/reproduce.js';
-import { plan } from '../../../bench/lab/raft/schedule.js';
+import type { TrialOptions } from '../../../bench/lab/raft/reproduce.js';
+import { buildSchedule } from '../../../bench/lab/raft/schedule.js';
 import { type SimulationResult, simulate } from '../../../bench/lab/raft/simulation.js';
 
 /** To run more seeds, or to replay one step by step, use `npm run raft`. See lab/docs/raft.md. */
@@ -13,7 +13,7 @@ describe('a Raft group in a simulation of loss, delay, partitions, pauses and po
   const results: SimulationResult[] = [];
 
   beforeAll(() => {
-    for (let at = 0; at < SEEDS; at += 1) results.push(simulate({ schedule: plan(at + 1) }));
+    for (let at = 0; at < SEEDS; at += 1) results.push(simulate({ schedule: buildSchedule(at + 1) }));
   }, 300_000);
 
   it('keeps every safety property and recovers, for every seed', () => {
@@ -38,7 +38,7 @@ describe('a Raft group in a simulation of loss, delay, partitions, pauses and po
   });
 
   it('gives the same run for the same seed', () => {
-    expect(simulate({ schedule: plan(7) })).toEqual(simulate({ schedule: plan(7) }));
+    expect(simulate({ schedule: buildSchedule(7) })).toEqual(simulate({ schedule: buildSchedule(7) }));
   });
 });
 
@@ -65,10 +65,10 @@ describe('the simulated clients, which see only their responses,', () => {
   );
 });
 
-function firstViolation(trial: Trial & { readonly mutant: KnownMutant }) {
+function firstViolation(trial: TrialOptions & { readonly mutant: KnownMutant }) {
   const { from = 1 } = trial.mutant;
   for (let seed = from; seed < from + MUTANT_SEEDS; seed += 1) {
-    const { violation } = simulate({ schedule: plan(seed), ...trial });
+    const { violation } = simulate({ schedule: buildSchedule(seed), ...trial });
     if (violation) return violation;
   }
   throw new Error(`${MUTANT_SEEDS} seeds show nothing wrong`);

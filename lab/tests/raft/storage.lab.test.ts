@@ -2,7 +2,7 @@ import { appendFile, mkdtemp, readFile, rm, stat, truncate, writeFile } from 'no
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { blankRestored, persist } from '../../raft/restored.js';
+import { createEmptyRestored, persist } from '../../raft/restored.js';
 import { type GroupWrite, openStorage, type StoredGroup } from '../../raft/storage.js';
 import type { Entry, RaftRestored } from '../../raft/types.js';
 
@@ -37,7 +37,7 @@ const BATCHES: GroupWrite[][] = [
 function stateAfter(batches: GroupWrite[][]): Map<string, RaftRestored> {
   const groups = new Map<string, RaftRestored>();
   for (const { group, ready } of batches.flat()) {
-    const state = groups.get(group) ?? blankRestored();
+    const state = groups.get(group) ?? createEmptyRestored();
     persist(state, structuredClone(ready));
     groups.set(group, state);
   }
@@ -167,7 +167,7 @@ describe('the write-ahead log', () => {
     await storage.save([{ ...write('2', {}), erase: true, note: 'gone' }]);
     await storage.save([{ ...write('3', { entries: [entry(1)] }), erase: true }]);
     await storage.close();
-    const blank = blankRestored();
+    const blank = createEmptyRestored();
     expect((await reopen()).groups).toEqual(
       new Map<string, StoredGroup>([
         ['1', { ...blank, entries: [entry(1)], note: 'second' }],

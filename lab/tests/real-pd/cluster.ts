@@ -2,7 +2,7 @@ import { afterAll, beforeAll } from '@jest/globals';
 import { PROFILES } from '../../../subjects/tikv/profiles.js';
 import { until } from '../../../tests/support/until.js';
 import { createStoreClient, type StoreClient } from '../../store/client.js';
-import { type Stores, storeProcesses } from '../store/store-processes.js';
+import { createStoreProcesses, type Stores } from '../store/store-processes.js';
 import { PD_KIND, type PdUnderTest, startPdUnderTest } from './pd-under-test.js';
 
 /** A store as PD lists it. In these tests, IDs fit in a `number`. */
@@ -42,7 +42,7 @@ export interface Cluster {
   ): Promise<readonly ListedStore[]>;
 }
 
-/** Number of seed regions for {@link storeProcesses}. */
+/** Number of seed regions for {@link createStoreProcesses}. */
 export const REGIONS = 24;
 
 /**
@@ -52,14 +52,14 @@ export const REGIONS = 24;
 const PROFILE = PROFILES[PD_KIND === 'real' ? 'real' : 'fast'];
 
 /** Converts a simulator duration to the time scale of the PD under test. */
-export function scaled(ms: number): number {
+export function scaleDuration(ms: number): number {
   return (ms * PROFILE.cluster.storeHeartbeatMs) / PROFILES.fast.cluster.storeHeartbeatMs;
 }
 
-const PATIENCE_MS = scaled(90_000);
+const WAIT_TIMEOUT_MS = scaleDuration(90_000);
 
 /** Time after which region leaders report a silent peer as down. */
-const PEER_DOWN_MS = scaled(3_000);
+const PEER_DOWN_MS = scaleDuration(3_000);
 
 /** Starts a cluster before the tests in a file and stops it afterwards. */
 export function withCluster(): Cluster {
@@ -69,27 +69,27 @@ export function withCluster(): Cluster {
   beforeAll(async () => {
     pd = await startPdUnderTest();
     const { name: profile } = PROFILE;
-    stores = await storeProcesses({
+    stores = await createStoreProcesses({
       pd: [pd.url],
       count: 4,
       regions: REGIONS,
       profile,
       maxPeerDownMs: PEER_DOWN_MS,
     });
-    client = createStoreClient({ pd: [pd.url], attemptMs: scaled(1_000), giveUpMs: PATIENCE_MS });
-    await until('PD answers', async () => (await answers(need(pd).url)) || undefined, {
-      deadlineMs: PATIENCE_MS,
-      seen: () => need(pd).tail(),
+    client = createStoreClient({ pd: [pd.url], attemptMs: scaleDuration(1_000), giveUpMs: WAIT_TIMEOUT_MS });
+    await until('PD answers', async () => (await isResponding(requireStarted(pd).url)) || undefined, {
+      deadlineMs: WAIT_TIMEOUT_MS,
+      seen: () => requireStarted(pd).tail(),
     });
     for (const node of stores.nodes) stores.start(node);
-  }, PATIENCE_MS + 10_000);
+  }, WAIT_TIMEOUT_MS + 10_000);
   afterAll(async () => {
     client?.close();
     await stores?.stop();
     await pd?.stop();
   });
 
-  const url = (path: string) => `${need(pd).url}/pd/api/v1/${path}`;
+  const url = (path: string) => `${requireStarted(pd).url}/pd/api/v1/${path}`;
   async function get<T>(path: string): Promise<T> {
     const response = await fetch(url(path));
     const text = await response.text();
@@ -100,13 +100,13 @@ export function withCluster(): Cluster {
 
   return {
     get pd() {
-      return need(pd);
+      return requireStarted(pd);
     },
     get stores() {
-      return need(stores);
+      return requireStarted(stores);
     },
     get client() {
-      return need(client);
+      return requireStarted(client);
     },
     get,
     listed,
@@ -114,23 +114,27 @@ export function withCluster(): Cluster {
       const response = await fetch(url(path), { method, body: body && JSON.stringify(body) });
       return `${response.status} ${(await response.text()).trim()}`;
     },
-    async settled(what, is, deadlineMs = PATIENCE_MS) {
+    async settled(what, is, deadlineMs = WAIT_TIMEOUT_MS) {
       let seen: readonly ListedStore[] = [];
       const look = async () => {
         seen = await listed().catch(() => []);
         return is(seen) ? seen : undefined;
       };
-      return until(what, look, { deadlineMs, everyMs: 200, seen: () => ({ stores: seen, pd: need(pd).tail() }) });
+      return until(what, look, {
+        deadlineMs,
+        everyMs: 200,
+        seen: () => ({ stores: seen, pd: requireStarted(pd).tail() }),
+      });
     },
   };
 }
 
-async function answers(url: string): Promise<boolean> {
+async function isResponding(url: string): Promise<boolean> {
   const response = await fetch(`${url}/pd/api/v1/leader`).catch(() => null);
   return response?.status === 200;
 }
 
-function need<T>(value: T | undefined): T {
+function requireStarted<T>(value: T | undefined): T {
   if (value === undefined) throw new Error('the cluster is not there before beforeAll has run');
   return value;
 }

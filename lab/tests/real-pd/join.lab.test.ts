@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { until } from '../../../tests/support/until.js';
-import { type ListedRegion, REGIONS, scaled, withCluster } from './cluster.js';
+import { type ListedRegion, REGIONS, scaleDuration, withCluster } from './cluster.js';
 
 /** Runs against the simulator, or against a real PD with `PD_SERVER=/path npm run test:real-pd`. */
 const cluster = withCluster();
@@ -20,7 +20,7 @@ describe("the lab's stores and PD", () => {
         raft_bootstrap_time: expect.stringMatching(/^20\d\d-/),
       });
     },
-    scaled(120_000),
+    scaleDuration(120_000),
   );
 
   it(
@@ -37,7 +37,7 @@ describe("the lab's stores and PD", () => {
           ? listed
           : undefined;
       };
-      const regions = await until('three peers of each region', threeEach, { deadlineMs: scaled(5_000) });
+      const regions = await until('three peers of each region', threeEach, { deadlineMs: scaleDuration(5_000) });
       expect(regions).toHaveLength(REGIONS);
       const sorted = regions.toSorted((a, b) => (a.start_key < b.start_key ? -1 : 1));
       expect(sorted.map(({ start_key }) => start_key)).toEqual([
@@ -45,7 +45,7 @@ describe("the lab's stores and PD", () => {
         ...sorted.slice(0, -1).map(({ end_key }) => end_key),
       ]);
     },
-    scaled(120_000),
+    scaleDuration(120_000),
   );
 
   it(
@@ -57,7 +57,7 @@ describe("the lab's stores and PD", () => {
       );
       expect(sumOf(stores.map(({ status }) => status.leader_count))).toBe(REGIONS);
     },
-    scaled(120_000),
+    scaleDuration(120_000),
   );
 
   it(
@@ -72,6 +72,6 @@ describe("the lab's stores and PD", () => {
         seen.every(({ store, status }) => Date.parse(status.last_heartbeat_ts ?? '') > before.get(store.id)!),
       );
     },
-    scaled(120_000),
+    scaleDuration(120_000),
   );
 });

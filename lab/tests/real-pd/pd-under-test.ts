@@ -4,7 +4,7 @@ import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { compiledFile } from '../../../src/util/package-root.js';
-import { freePorts } from '../store/store-processes.js';
+import { findFreePorts } from '../store/store-processes.js';
 
 /** One PD process: the simulator, or the binary named by `PD_SERVER`. */
 export interface PdUnderTest {
@@ -19,24 +19,26 @@ export interface PdUnderTest {
 /** Kind of PD that these tests use, selected by `PD_SERVER`. */
 export const PD_KIND: PdUnderTest['kind'] = (process.env.PD_SERVER ?? '') === '' ? 'stand-in' : 'real';
 
-const STAND_IN = compiledFile('lab/pd/main.ts');
-const TAIL = 2_000;
+const SIMULATOR_MAIN = compiledFile('lab/pd/main.ts');
+const LOG_TAIL_CHARS = 2_000;
 
 /**
  * Starts PD on loopback with an empty directory, without waiting for it to respond. Throws if its binary is missing.
  */
 export async function startPdUnderTest(): Promise<PdUnderTest> {
   const program = process.env.PD_SERVER ?? '';
-  const needed = PD_KIND === 'real' ? program : STAND_IN;
+  const needed = PD_KIND === 'real' ? program : SIMULATOR_MAIN;
   if (!existsSync(needed)) throw new Error(`${needed} is not there`);
   const dir = mkdtempSync(join(tmpdir(), 'medic-real-pd-'));
-  const [client, peer] = (await freePorts(2)).map((port) => `http://127.0.0.1:${port}`) as [string, string];
+  const [client, peer] = (await findFreePorts(2)).map((port) => `http://127.0.0.1:${port}`) as [string, string];
   const place = { dataDir: join(dir, 'pd-0'), client, peer };
   const child =
-    PD_KIND === 'real' ? start(program, realArgs(place)) : start(process.execPath, [STAND_IN, ...standInArgs(place)]);
+    PD_KIND === 'real'
+      ? spawnProcess(program, buildRealPdArgs(place))
+      : spawnProcess(process.execPath, [SIMULATOR_MAIN, ...buildSimulatorArgs(place)]);
   let output = '';
   const note = (chunk: Buffer) => {
-    output = `${output}${chunk}`.slice(-TAIL);
+    output = `${output}${chunk}`.slice(-LOG_TAIL_CHARS);
   };
   child.stdout?.on('data', note);
   child.stderr?.on('data', note);
@@ -55,17 +57,17 @@ export async function startPdUnderTest(): Promise<PdUnderTest> {
   };
 }
 
-interface Place {
+interface PdLocation {
   readonly dataDir: string;
   readonly client: string;
   readonly peer: string;
 }
 
-const start = (program: string, args: readonly string[]): ChildProcess =>
+const spawnProcess = (program: string, args: readonly string[]): ChildProcess =>
   spawn(program, args, { stdio: ['pipe', 'pipe', 'pipe'] });
 
 /** The arguments that an operator would use to start PD v8.5. */
-const realArgs = ({ dataDir, client, peer }: Place): string[] => [
+const buildRealPdArgs = ({ dataDir, client, peer }: PdLocation): string[] => [
   '--name=pd-0',
   `--data-dir=${dataDir}`,
   `--client-urls=${client}`,
@@ -73,7 +75,7 @@ const realArgs = ({ dataDir, client, peer }: Place): string[] => [
   `--initial-cluster=pd-0=${peer}`,
 ];
 
-const standInArgs = ({ dataDir, client, peer }: Place): string[] => [
+const buildSimulatorArgs = ({ dataDir, client, peer }: PdLocation): string[] => [
   ...['--name', 'pd-0', '--data-dir', dataDir, '--client-url', client, '--peer-url', peer],
   ...['--initial-cluster', `pd-0=${peer}`, '--initial-clients', `pd-0=${client}`, '--profile', 'fast'],
 ];

@@ -1,7 +1,7 @@
 import { beforeAll, describe, expect, it } from '@jest/globals';
 import { until } from '../../../tests/support/until.js';
 import { regionKey } from '../../store/layout.js';
-import { type ListedRegion, type ListedStore, REGIONS, scaled, withCluster } from './cluster.js';
+import { type ListedRegion, type ListedStore, REGIONS, scaleDuration, withCluster } from './cluster.js';
 
 /**
  * Tests PD's automatic scheduling of the lab's stores. The tests run in sequence, and each continues from the state
@@ -22,7 +22,7 @@ beforeAll(async () => {
   await cluster.settled('four stores Up with all regions led', (seen) => {
     return seen.length === 4 && seen.every(({ store }) => store.state_name === 'Up') && allLed(seen);
   });
-}, scaled(120_000));
+}, scaleDuration(120_000));
 
 describe("PD with the lab's stores", () => {
   it(
@@ -39,7 +39,7 @@ describe("PD with the lab's stores", () => {
       expect(byId(stores, id)!.store.state_name).toBe('Up');
       expect(await cluster.send('DELETE', 'schedulers/evict-leader-scheduler')).toMatch(/^200 /);
     },
-    scaled(120_000),
+    scaleDuration(120_000),
   );
 
   it(
@@ -55,7 +55,7 @@ describe("PD with the lab's stores", () => {
         Math.max(...seen.map(leadersOf)) - Math.min(...seen.map(leadersOf));
       await cluster.settled('leaders spread', (seen) => allLed(seen) && spread(seen) <= TOLERANCE);
     },
-    scaled(240_000),
+    scaleDuration(240_000),
   );
 
   it(
@@ -82,7 +82,7 @@ describe("PD with the lab's stores", () => {
       cluster.stores.start(node);
       await cluster.settled('Up', isIn('Up'));
     },
-    scaled(240_000),
+    scaleDuration(240_000),
   );
 
   it(
@@ -97,7 +97,7 @@ describe("PD with the lab's stores", () => {
       const held = (await regions()).map(({ peers }) => peers.map(({ store_id }) => store_id));
       expect(held.map((stores) => [new Set(stores).size, stores.includes(id)])).toEqual(held.map(() => [3, false]));
     },
-    scaled(240_000),
+    scaleDuration(240_000),
   );
 });
 
@@ -119,7 +119,7 @@ async function lowerDownTime(): Promise<() => Promise<void>> {
   const { 'max-store-down-time': before } = await cluster.get<Record<string, unknown>>('config/schedule');
   const set = async (value: unknown) =>
     expect(await cluster.send('POST', 'config', { 'schedule.max-store-down-time': value })).toMatch(/^200 /);
-  await set(`${scaled(5)}s`);
+  await set(`${scaleDuration(5)}s`);
   return () => set(before);
 }
 
@@ -135,7 +135,11 @@ async function rebuiltWithout(storeId: number): Promise<void> {
     seen = listed.filter(lacks);
     return (listed.length === REGIONS && seen.length === 0) || undefined;
   };
-  await until(`no peer on store ${storeId}`, rebuilt, { deadlineMs: scaled(60_000), everyMs: 200, seen: () => seen });
+  await until(`no peer on store ${storeId}`, rebuilt, {
+    deadlineMs: scaleDuration(60_000),
+    everyMs: 200,
+    seen: () => seen,
+  });
 }
 
 async function fullestId(): Promise<number> {

@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Operation } from '../../../bench/lab/linearizability/operation.js';
-import { recordedClient } from '../../../bench/lab/linearizability/recorded-client.js';
+import { createRecordedClient } from '../../../bench/lab/linearizability/recorded-client.js';
 import { createStoreClient } from '../../store/client.js';
 
 export interface BusyClientsOptions {
@@ -21,7 +21,7 @@ export interface BusyClients {
 }
 
 /** Pause between a client's operations, so that a two-core machine has CPU left for the stores. */
-const BREATH_MS = 8;
+const OPERATION_PAUSE_MS = 8;
 
 /** Starts the clients. Every value is written only once, so each read identifies the write that it saw. */
 export function startBusyClients({ pd, clients, keys }: BusyClientsOptions): BusyClients {
@@ -30,7 +30,7 @@ export function startBusyClients({ pd, clients, keys }: BusyClientsOptions): Bus
 
   async function work(number: number): Promise<void> {
     const client = createStoreClient({ pd, attemptMs: 300, giveUpMs: 3_000 });
-    const recorded = recordedClient({
+    const recorded = createRecordedClient({
       client,
       now: () => performance.now(),
       record: (operation) => operations.push(operation),
@@ -38,7 +38,7 @@ export function startBusyClients({ pd, clients, keys }: BusyClientsOptions): Bus
     for (let turn = number; !stopped; turn += 1) {
       const key = keys[turn % keys.length]!;
       await (number % 2 === 0 ? recorded.put(key, `${number}-${turn}`) : recorded.get(key));
-      await pause(BREATH_MS);
+      await pause(OPERATION_PAUSE_MS);
     }
     client.close();
   }

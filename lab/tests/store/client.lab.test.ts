@@ -6,7 +6,7 @@ import { type LinkServer, listen } from '../../peer-link.js';
 import { createStoreClient, type StoreClient } from '../../store/client.js';
 import type { ClientReply, ClientRequest, RegionError } from '../../store/client-protocol.js';
 import { startLoad } from '../../store/load.js';
-import { freePorts } from './store-processes.js';
+import { findFreePorts } from './store-processes.js';
 
 /** A mock PD that lists two stores and one region, with store 1 as leader. The test controls each store's responses. */
 let pd: Server;
@@ -122,7 +122,7 @@ describe('a store client', () => {
   });
 
   it('reports no-region when PD is not responding', async () => {
-    const [port] = await freePorts(1);
+    const [port] = await findFreePorts(1);
     const blind = createStoreClient({ pd: [`http://127.0.0.1:${port}`], attemptMs: 100, giveUpMs: 300 });
     const result = await blind.get('a');
     expect(result).toMatchObject({ ok: false });

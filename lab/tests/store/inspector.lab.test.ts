@@ -3,7 +3,7 @@ import type { ProfileName } from '../../../src/domain/profile.js';
 import { PROFILES } from '../../../subjects/tikv/profiles.js';
 import { createInspector, type Inspector } from '../../store/inspector.js';
 import { createStoreMetrics } from '../../store/metrics.js';
-import { probeTimes } from '../../store/times.js';
+import { getProbeTimings } from '../../store/times.js';
 import type { LinkState } from '../../store/transport.js';
 
 let now = 0;
@@ -25,7 +25,7 @@ function inspectorIn(profile: ProfileName): Inspector {
     others: () => [2],
     ping: (_, seq) => answers(seq),
     linkState: () => state,
-    times: probeTimes(PROFILES[profile].cluster),
+    times: getProbeTimings(PROFILES[profile].cluster),
     monotonicMs: () => now,
     metrics,
   });

@@ -1,16 +1,16 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from '@jest/globals';
-import { killOrder, killTimes, recordedRows } from './kill-rows.js';
+import { expandRecordedRows, extractKillTimes, orderKillEvents } from './kill-rows.js';
 
 const recording = JSON.parse(
   readFileSync(new URL('../../../tests/fixtures/tikv-recordings/node_kill.json', import.meta.url), 'utf8'),
 );
-const rows = recordedRows(recording, '1');
+const rows = expandRecordedRows(recording, '1');
 
 describe('the recording of a killed store', () => {
   it('shows the events in the expected order', () => {
-    const times = killTimes(rows, recording.healed_at_s);
-    expect(killOrder(times, 3)).toEqual([
+    const times = extractKillTimes(rows, recording.healed_at_s);
+    expect(orderKillEvents(times, 3)).toEqual([
       ['clients refused', 'peers report failures', 'status refused'],
       ['first leader elsewhere', 'first pending peer'],
       ['Disconnected', 'last leader elsewhere'],

@@ -36,7 +36,7 @@ export type KillEvent =
 export type KillTimes = Partial<Record<KillEvent, number>>;
 
 /** Extracts the event times. Each is the first row that shows the event after the event that it depends on. */
-export function killTimes(rows: readonly KillRow[], healedAtS: number): KillTimes {
+export function extractKillTimes(rows: readonly KillRow[], healedAtS: number): KillTimes {
   const dead = rows.filter(({ s }) => s >= 0 && s < healedAtS);
   const back = rows.filter(({ s }) => s >= healedAtS);
   const before = rows[0]!;
@@ -60,7 +60,7 @@ export function killTimes(rows: readonly KillRow[], healedAtS: number): KillTime
  * Groups events in chronological order. Events less than `closerThan` seconds apart have no reliable order, so they
  * share a group and are sorted alphabetically.
  */
-export function killOrder(times: KillTimes, closerThan: number): KillEvent[][] {
+export function orderKillEvents(times: KillTimes, closerThan: number): KillEvent[][] {
   const sorted = (Object.entries(times) as [KillEvent, number][]).sort(([, a], [, b]) => a - b);
   const groups: [KillEvent, number][][] = [];
   for (const entry of sorted) {
@@ -80,7 +80,7 @@ interface RecordedRow {
 }
 
 /** Expands the recording's rows, which omit unchanged values, into complete rows. */
-export function recordedRows(recording: { rows: RecordedRow[] }, target: string): KillRow[] {
+export function expandRecordedRows(recording: { rows: RecordedRow[] }, target: string): KillRow[] {
   let row: KillRow = {
     s: 0,
     state: 'Up',
@@ -111,7 +111,7 @@ export function recordedRows(recording: { rows: RecordedRow[] }, target: string)
       slowScore,
       isBusy: others?.is_busy ?? false,
       networkSlow: others?.network !== undefined,
-      status: statusOf(status_ms?.[0]),
+      status: parseRecordedStatus(status_ms?.[0]),
       clientRefused: Object.keys(err ?? {}).some((kind) => kind.includes('connection refused')),
       peersReport: Object.keys(m ?? {}).length > 0,
     };
@@ -119,7 +119,7 @@ export function recordedRows(recording: { rows: RecordedRow[] }, target: string)
   });
 }
 
-function statusOf(recorded: number | string | undefined): KillRow['status'] {
+function parseRecordedStatus(recorded: number | string | undefined): KillRow['status'] {
   if (typeof recorded === 'number') return 'ok';
   return recorded === 'refused' ? 'refused' : 'other';
 }

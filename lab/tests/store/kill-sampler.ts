@@ -42,7 +42,7 @@ export function createSampler({ pd, load, stores, target }: SamplerOptions): Sam
   const ofTarget = (all: PdStore[]) => all.find(({ store }) => store.address === self.address)!;
 
   async function failuresOfPeers(id: number): Promise<number> {
-    const texts = await Promise.all(peers.map((peer) => text(`http://${peer.statusAddress}/metrics`)));
+    const texts = await Promise.all(peers.map((peer) => fetchText(`http://${peer.statusAddress}/metrics`)));
     const line = new RegExp(
       `^tikv_server_report_failure_msg_total\\{type="unreachable",store_id="${id}"\\} (\\d+)$`,
       'm',
@@ -52,7 +52,7 @@ export function createSampler({ pd, load, stores, target }: SamplerOptions): Sam
 
   return {
     async look(s) {
-      const [all, status] = await Promise.all([listed(), statusOf(`http://${self.statusAddress}/status`)]);
+      const [all, status] = await Promise.all([listed(), probeStatusPort(`http://${self.statusAddress}/status`)]);
       const { store, status: stats } = ofTarget(all);
       const failuresNow = await failuresOfPeers(store.id);
       const refusalsNow = load.counters().failedAttempts.refused ?? 0;
@@ -79,11 +79,11 @@ export function createSampler({ pd, load, stores, target }: SamplerOptions): Sam
   };
 }
 
-async function text(url: string): Promise<string> {
+async function fetchText(url: string): Promise<string> {
   return (await fetch(url, { signal: AbortSignal.timeout(1_000) })).text();
 }
 
-async function statusOf(url: string): Promise<KillRow['status']> {
+async function probeStatusPort(url: string): Promise<KillRow['status']> {
   try {
     const response = await fetch(url, { signal: AbortSignal.timeout(900) });
     return response.status === 200 ? 'ok' : 'other';

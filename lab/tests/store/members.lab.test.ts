@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { until } from '../../../tests/support/until.js';
-import { blankRestored } from '../../raft/restored.js';
-import { rolesOf, StoresInProcess } from './stores-in-process.js';
+import { createEmptyRestored } from '../../raft/restored.js';
+import { listPeerRoles, StoresInProcess } from './stores-in-process.js';
 
 /** Region 10 has peers 11, 12 and 13 on stores 1, 2 and 3; stores 4 and 5 are empty. */
 const REGION = 10;
@@ -66,7 +66,7 @@ describe('a region whose members change', () => {
   it('moves a voter to another store, and destroys the old peer once all remaining members know', async () => {
     await replace(3, 13, 4, 1001);
     await isGone(3);
-    expect(stores.onDisk(3, REGION)).toEqual({ ...blankRestored(), note: '{"peer":13,"since":3,"gone":true}' });
+    expect(stores.onDisk(3, REGION)).toEqual({ ...createEmptyRestored(), note: '{"peer":13,"since":3,"gone":true}' });
     expect(stores.urged).toEqual(['10:4', '10:6', '10:8', '10:9']);
     await stores.put(REGION, '-a', 'after');
     await hasData(4, 'after');
@@ -196,7 +196,7 @@ describe('a region whose members change', () => {
     expect([3, 4]).toContain(meta.confVer);
     await until('all say the same', () => {
       const views = [1, 2, 3].map(
-        (id) => `${stores.peer(id, REGION)!.meta.confVer} ${rolesOf(stores.peer(id, REGION)!)}`,
+        (id) => `${stores.peer(id, REGION)!.meta.confVer} ${listPeerRoles(stores.peer(id, REGION)!)}`,
       );
       return new Set(views).size === 1 || undefined;
     });

@@ -12,7 +12,7 @@ import { loadSync } from '@grpc/proto-loader';
 import { PDPB_FILE } from '../../pdpb.js';
 
 /** A region as a store reported it on the region heartbeat stream. */
-export interface SeenRegion {
+export interface ReportedRegion {
   id: number;
   startKey: string;
   endKey: string;
@@ -27,7 +27,7 @@ export interface SeenRegion {
   raw: RawHeartbeat;
 }
 
-export interface SeenStore {
+export interface ReportedStore {
   id: number;
   address: string;
   startTimestamp: number;
@@ -38,8 +38,8 @@ export interface SeenStore {
 /** A minimal mock PD for testing a store from PD's side. It trusts every report. */
 export interface MiniPd {
   readonly url: string;
-  readonly stores: Map<number, SeenStore>;
-  readonly regions: Map<number, SeenRegion>;
+  readonly stores: Map<number, ReportedStore>;
+  readonly regions: Map<number, ReportedRegion>;
   /** Every call in order: `StoreHeartbeat 1`, `RegionHeartbeat 1 10`. */
   readonly calls: string[];
   readonly heartbeats: { storeId: number; at: number; stats: Record<string, unknown> }[];
@@ -70,7 +70,7 @@ export interface MiniPdState {
   bootstrapped: boolean;
 }
 
-export const newState = (): MiniPdState => ({ nextId: 1, bootstrapped: false });
+export const createMiniPdState = (): MiniPdState => ({ nextId: 1, bootstrapped: false });
 
 const proto = loadPackageDefinition(
   loadSync(PDPB_FILE, {
@@ -82,16 +82,16 @@ const proto = loadPackageDefinition(
   }),
 ).pdpb as unknown as { PD: ServiceClientConstructor };
 
-type Unary = { request: Record<string, never> & Record<string, unknown> };
-type Reply = (error: { code: number; details: string } | null, value?: object) => void;
+type UnaryCall = { request: Record<string, never> & Record<string, unknown> };
+type UnaryCallback = (error: { code: number; details: string } | null, value?: object) => void;
 
 export async function startMiniPd({
   clusterId = '7300000000000000001',
-  shared = newState(),
+  shared = createMiniPdState(),
 }: MiniPdOptions = {}): Promise<MiniPd> {
   const calls: string[] = [];
-  const stores = new Map<number, SeenStore>();
-  const regions = new Map<number, SeenRegion>();
+  const stores = new Map<number, ReportedStore>();
+  const regions = new Map<number, ReportedRegion>();
   const heartbeats: MiniPd['heartbeats'] = [];
   const streams = new Set<ServerDuplexStream<never, object>>();
   const sockets = new Set<Socket>();
@@ -106,7 +106,7 @@ export async function startMiniPd({
 
   const leaderOnly =
     (name: string, serve: (request: Record<string, never>) => object) =>
-    ({ request }: Unary, reply: Reply) => {
+    ({ request }: UnaryCall, reply: UnaryCallback) => {
       if (!isLeader()) return reply({ code: 14, details: 'not leader' });
       if ((request.header as unknown as { cluster_id: string })?.cluster_id !== clusterId) {
         return reply({ code: 9, details: 'mismatch cluster id, need X but got Y' });
@@ -117,7 +117,7 @@ export async function startMiniPd({
     };
 
   const service = {
-    GetMembers: (_: Unary, reply: Reply) => {
+    GetMembers: (_: UnaryCall, reply: UnaryCallback) => {
       looks += 1;
       reply(null, {
         header,
@@ -173,7 +173,7 @@ export async function startMiniPd({
           stream.end();
           return;
         }
-        const region = seen(message);
+        const region = parseRegionHeartbeat(message);
         calls.push(`RegionHeartbeat ${region.leaderStore} ${region.id}`);
         regions.set(region.id, region);
       });
@@ -187,7 +187,7 @@ export async function startMiniPd({
     const path = request.url ?? '';
     const body = path.endsWith('/stores')
       ? { stores: [...stores.values()].map(({ id, address }) => ({ store: { id, address } })) }
-      : { regions: [...regions.values()].map(httpRegion) };
+      : { regions: [...regions.values()].map(toHttpRegion) };
     response.writeHead(isLeader() ? 200 : 500).end(JSON.stringify(body));
   });
   const server = createServer((socket) => {
@@ -258,7 +258,7 @@ interface RawPeer {
   role: string;
 }
 
-function seen(message: RawHeartbeat): SeenRegion {
+function parseRegionHeartbeat(message: RawHeartbeat): ReportedRegion {
   return {
     id: Number(message.region.id),
     startKey: message.region.start_key.toString(),
@@ -274,7 +274,7 @@ function seen(message: RawHeartbeat): SeenRegion {
   };
 }
 
-function httpRegion(region: SeenRegion): object {
+function toHttpRegion(region: ReportedRegion): object {
   return {
     id: region.id,
     start_key: Buffer.from(region.startKey).toString('hex').toUpperCase(),

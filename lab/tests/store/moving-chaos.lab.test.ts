@@ -4,7 +4,7 @@ import { until } from '../../../tests/support/until.js';
 import type { PeerMeta, RegionMeta } from '../../store/layout.js';
 import type { PeerChange } from '../../store/region-change.js';
 import type { RegionPeer } from '../../store/region-peer.js';
-import { rolesOf, StoresInProcess } from './stores-in-process.js';
+import { listPeerRoles, StoresInProcess } from './stores-in-process.js';
 
 const STORES = [1, 2, 3, 4, 5];
 const KEYS = ['-a', '-b', '-c'];
@@ -168,7 +168,9 @@ describe('stores that are killed and partitioned while their peers move', () => 
             if (leader === undefined) return undefined;
             const members = leader.meta.peers.map(({ storeId }) => storeId).toSorted();
             const holders = STORES.filter((id) => all.peer(id, meta.id) !== undefined);
-            const views = holders.map((id) => all.peer(id, meta.id)!).map((peer) => [rolesOf(peer), peer.state.rows()]);
+            const views = holders
+              .map((id) => all.peer(id, meta.id)!)
+              .map((peer) => [listPeerRoles(peer), peer.state.rows()]);
             const isSame = new Set(views.map((view) => JSON.stringify(view))).size === 1;
             return (isSame && members.join() === holders.join()) || undefined;
           },

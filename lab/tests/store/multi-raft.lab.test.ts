@@ -5,17 +5,17 @@ import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { PROFILES } from '../../../subjects/tikv/profiles.js';
 import { until } from '../../../tests/support/until.js';
 import { openStorage, type RaftStorage } from '../../raft/storage.js';
-import { type PeerMeta, regionKey, seedLayout } from '../../store/layout.js';
+import { buildSeedLayout, type PeerMeta, regionKey } from '../../store/layout.js';
 import { createLog } from '../../store/log.js';
 import { createStoreMetrics } from '../../store/metrics.js';
 import { createMultiRaft, type MultiRaft } from '../../store/multi-raft.js';
-import { peersOnDisk } from '../../store/peers-on-disk.js';
+import { loadStoredPeers } from '../../store/peers-on-disk.js';
 import { RegionPeer } from '../../store/region-peer.js';
 import { writeSeedLogs } from '../../store/seed.js';
-import type { Letter } from '../../store/store-frames.js';
+import type { RaftEnvelope } from '../../store/store-frames.js';
 
 /** Three stores in one process, with two regions. Messages to or from a store in `cutOff` are dropped. */
-const layout = seedLayout({ storeIds: [1, 2, 3], regions: 2 });
+const layout = buildSeedLayout({ storeIds: [1, 2, 3], regions: 2 });
 const [first, second] = layout.map(({ meta }) => meta.id) as [number, number];
 
 let dir: string;
@@ -48,7 +48,7 @@ async function startOne(storeId: number): Promise<MultiRaft> {
   const groups = await writeSeedLogs(storage, { regions: layout.map(({ meta }) => meta), storeId });
   const times = PROFILES.fast.cluster;
   const monotonicMs = () => now + performance.now();
-  const { places, gone } = peersOnDisk(groups);
+  const { places, gone } = loadStoredPeers(groups);
   return createMultiRaft({
     peers: places.map((place) => new RegionPeer({ ...place, storeId, times, random: Math.random, monotonicMs })),
     gone,
@@ -74,7 +74,7 @@ async function startOne(storeId: number): Promise<MultiRaft> {
   });
 }
 
-function deliver({ from, to, letter }: { from: number; to: number; letter: Letter }): void {
+function deliver({ from, to, letter }: { from: number; to: number; letter: RaftEnvelope }): void {
   delivered += 1;
   if (cutOff.has(from) || cutOff.has(to)) return stores.get(from)!.unreachable(to);
   setImmediate(() => stores.get(to)!.step(letter, from));

@@ -4,7 +4,7 @@ import { withLab } from '../../../tests/support/lab.js';
 import { until } from '../../../tests/support/until.js';
 import { createStoreClient, type StoreClient } from '../../store/client.js';
 import { type Load, startLoad } from '../../store/load.js';
-import { type KillEvent, type KillRow, killOrder, killTimes, recordedRows } from './kill-rows.js';
+import { expandRecordedRows, extractKillTimes, type KillEvent, type KillRow, orderKillEvents } from './kill-rows.js';
 import { createSampler, type Sampler } from './kill-sampler.js';
 
 const TARGET = 'tikv-0';
@@ -72,17 +72,17 @@ async function sample(realSeconds: () => number): Promise<KillRow> {
 const recording = JSON.parse(
   readFileSync(new URL('../../../tests/fixtures/tikv-recordings/node_kill.json', import.meta.url), 'utf8'),
 );
-const recordedOrder = killOrder(killTimes(recordedRows(recording, '1'), recording.healed_at_s), 3);
+const recordedOrder = orderKillEvents(extractKillTimes(expandRecordedRows(recording, '1'), recording.healed_at_s), 3);
 
 describe('a killed simulated store, compared with the recording of a real one,', () => {
   it('shows every event of the recording', () => {
-    const times = killTimes(rows, healedAtS);
+    const times = extractKillTimes(rows, healedAtS);
     const missing = recordedOrder.flat().filter((event) => times[event] === undefined);
     expect({ missing, times }).toEqual({ missing: [], times });
   });
 
   it('shows the events in the recorded order, where that order is deterministic', () => {
-    const times = killTimes(rows, healedAtS);
+    const times = extractKillTimes(rows, healedAtS);
     const pairs = recordedOrder.flatMap((group, at) =>
       recordedOrder
         .slice(at + 1)
@@ -109,7 +109,7 @@ describe('a killed simulated store, compared with the recording of a real one,',
   });
 
   it('is marked Up again only at its first heartbeat, one interval after it starts', () => {
-    const times = killTimes(rows, healedAtS);
+    const times = extractKillTimes(rows, healedAtS);
     expect(times['Up and busy']! - healedAtS).toBeGreaterThan(8);
     expect(times['Up and busy']! - times['status answers']!).toBeLessThan(20);
   });

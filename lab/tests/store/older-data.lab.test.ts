@@ -2,8 +2,8 @@ import { describe, expect, it } from '@jest/globals';
 import type { GroupWrite, StoredGroup } from '../../raft/storage.js';
 import { replay } from '../../raft/storage.js';
 import type { RegionMeta } from '../../store/layout.js';
-import { renewOlderData } from '../../store/older-data.js';
-import { peersOnDisk } from '../../store/peers-on-disk.js';
+import { migrateLegacyData } from '../../store/older-data.js';
+import { loadStoredPeers } from '../../store/peers-on-disk.js';
 import { decodeSnapshot } from '../../store/region-snapshot.js';
 
 /** Region data in the format that labs wrote before region membership could change. */
@@ -36,23 +36,23 @@ describe('data from an older lab', () => {
         replay(disk, structuredClone(batch));
       },
     };
-    const groups = await renewOlderData({ storage, groups: new Map([['10', older()]]), regions, storeId: 2 });
+    const groups = await migrateLegacyData({ storage, groups: new Map([['10', older()]]), regions, storeId: 2 });
     expect(groups).toEqual(disk);
     expect(disk.get('10')).toMatchObject({ hardState: older().hardState, entries: older().entries });
     expect(decodeSnapshot(disk.get('10')!.snapshot!.data)).toEqual({
       region: { ...regions[0], peers: regions[0]!.peers.map((peer) => ({ ...peer, role: 'Voter' })) },
       rows: [['t00-a', '1']],
     });
-    expect(peersOnDisk(disk).places).toMatchObject([{ regionId: 10, peerId: 12, since: 3 }]);
+    expect(loadStoredPeers(disk).places).toMatchObject([{ regionId: 10, peerId: 12, since: 3 }]);
 
-    await renewOlderData({ storage, groups: disk, regions, storeId: 2 });
+    await migrateLegacyData({ storage, groups: disk, regions, storeId: 2 });
     expect(batches.map((batch) => batch.length)).toEqual([1, 0]);
   });
 });
 
 describe('the peers on a disk', () => {
   it('are those with a note, and a peer noted as gone is kept only as an ID that must not return', () => {
-    const { places, gone } = peersOnDisk(
+    const { places, gone } = loadStoredPeers(
       new Map([
         ['10', { ...older(), note: '{"peer":11,"since":3}' }],
         ['20', { ...older(), note: '{"peer":21,"since":3,"gone":true}' }],

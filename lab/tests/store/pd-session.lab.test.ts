@@ -4,13 +4,13 @@ import { systemClock } from '../../store/clock.js';
 import type { PeerMeta } from '../../store/layout.js';
 import { createLog } from '../../store/log.js';
 import { createStoreMetrics } from '../../store/metrics.js';
-import { joinCluster, passIds } from '../../store/pd-join.js';
+import { allocateIdsPast, joinCluster } from '../../store/pd-join.js';
 import { createPdLink, type PdLink } from '../../store/pd-link.js';
-import type { PdOrder } from '../../store/pd-orders.js';
+import type { PdCommand } from '../../store/pd-orders.js';
 import { type PdSession, startPdSession } from '../../store/pd-session.js';
 import type { RegionReport } from '../../store/region-reporter.js';
-import { storeStats } from '../../store/store-stats.js';
-import { type MiniPd, newState, startMiniPd } from './mini-pd.js';
+import { buildStoreStats } from '../../store/store-stats.js';
+import { createMiniPdState, type MiniPd, startMiniPd } from './mini-pd.js';
 
 const times = { unaryMs: 2_000, keepAliveMs: 10_000, keepAliveTimeoutMs: 3_000, retryMs: 50, retryMaxMs: 150 };
 const store = {
@@ -40,11 +40,11 @@ let link: PdLink;
 let session: PdSession | undefined;
 let wrongCluster: string[];
 let logged: string[];
-let orders: PdOrder[];
+let orders: PdCommand[];
 let splitOrders: number;
 
 beforeEach(async () => {
-  const shared = newState();
+  const shared = createMiniPdState();
   [first, second] = [await startMiniPd({ shared }), await startMiniPd({ shared })];
   lead(first);
   session = undefined;
@@ -86,7 +86,7 @@ async function start({ storeHeartbeatMs = 200 } = {}): Promise<void> {
     regionHeartbeatMs: 60_000,
     firstHeartbeatMs: 0,
     stats: () =>
-      storeStats({
+      buildStoreStats({
         storeId,
         startedAt: new Date(),
         regionCount: 2,
@@ -132,9 +132,9 @@ describe('joining PD', () => {
 
   it('consumes the IDs that the seed layout chose, so that PD does not allocate them again', async () => {
     await join();
-    await passIds({ link, retryMs: 20 }, 30);
+    await allocateIdsPast({ link, retryMs: 20 }, 30);
     expect(Number((await link.call('AllocID', {})).id)).toBe(32);
-    await passIds({ link, retryMs: 20 }, 30);
+    await allocateIdsPast({ link, retryMs: 20 }, 30);
     expect(Number((await link.call('AllocID', {})).id)).toBe(34);
   });
 
@@ -247,7 +247,7 @@ describe('a session with PD', () => {
   const twoHere = { id: 12, storeId: 2 };
   const threeHere = { id: 13, storeId: 3 };
 
-  it.each<[string, object, PdOrder]>([
+  it.each<[string, object, PdCommand]>([
     [
       'a transfer of leadership with its alternatives',
       { transfer_leader: { peer: two, peers: [three] } },

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import type { PeerMeta } from '../../store/layout.js';
-import { peerHealth } from '../../store/peer-health.js';
+import { getPeerHealth } from '../../store/peer-health.js';
 
 const voter = (id: number, storeId: number): PeerMeta => ({ id, storeId, role: 'Voter' });
 
@@ -14,7 +14,7 @@ const region = {
 };
 
 const ask = (matches: Record<number, number>, silent: Record<number, number> = {}) =>
-  peerHealth({
+  getPeerHealth({
     region,
     selfPeerId: 11,
     progress: new Map(Object.entries(matches).map(([id, match]) => [id, { match }])),

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { PROFILES } from '../../../subjects/tikv/profiles.js';
-import { blankRestored } from '../../raft/restored.js';
+import { createEmptyRestored } from '../../raft/restored.js';
 import { PeerTable } from '../../store/peer-table.js';
 import { RegionPeer } from '../../store/region-peer.js';
 import type { PeerMessage } from '../../store/store-frames.js';
@@ -11,7 +11,7 @@ const peer = (regionId: number, peerId: number) =>
     peerId,
     storeId: 1,
     since: 3,
-    restored: blankRestored(),
+    restored: createEmptyRestored(),
     times: PROFILES.fast.cluster,
     random: () => 0,
     monotonicMs: () => 0,

@@ -1,9 +1,9 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
-import { changeMembership, roleIn } from '../../raft/membership.js';
+import { changeMembership, getMemberRole } from '../../raft/membership.js';
 import type { Membership } from '../../raft/types.js';
 import type { PeerRole, RegionMeta } from '../../store/layout.js';
-import { changedRegion, type PeerChange, planChange } from '../../store/region-change.js';
+import { applyMembershipChange, type PeerChange, planChange } from '../../store/region-change.js';
 
 const founded: RegionMeta = {
   id: 10,
@@ -30,7 +30,7 @@ function make({ meta, membership }: Region, changes: readonly PeerChange[], lead
   const outcome = changeMembership(membership, steps);
   if (!outcome.ok) return outcome.reason;
   const entry = { term: 1, index: 9, data, change: steps };
-  return { meta: changedRegion(meta, entry, outcome.membership), membership: outcome.membership };
+  return { meta: applyMembershipChange(meta, entry, outcome.membership), membership: outcome.membership };
 }
 
 function inOrder(region: Region, ...wishes: PeerChange[][]): string[] {
@@ -129,7 +129,7 @@ describe('a region membership change', () => {
           expect(next.meta.confVer).toBeGreaterThan(region.meta.confVer);
           region = next;
           const { meta, membership } = region;
-          for (const { id, role } of meta.peers) expect(roles[roleIn(membership, String(id))!]).toBe(role);
+          for (const { id, role } of meta.peers) expect(roles[getMemberRole(membership, String(id))!]).toBe(role);
           const listed = new Set(meta.peers.map(({ id }) => String(id)));
           const inForce = [...membership.voters, ...(membership.outgoing ?? []), ...(membership.learners ?? [])];
           expect(listed).toEqual(new Set(inForce));

@@ -41,7 +41,7 @@ export interface StoreProcessesOptions {
 }
 
 /** Prepares stores that run as real processes of the compiled code. Does not start them. */
-export async function storeProcesses({
+export async function createStoreProcesses({
   pd,
   count,
   regions = 24,
@@ -50,7 +50,7 @@ export async function storeProcesses({
 }: StoreProcessesOptions): Promise<Stores> {
   if (!existsSync(MAIN)) throw new Error(`${MAIN} is missing: run \`npm run build\` first`);
   const dir = mkdtempSync(join(tmpdir(), 'medic-stores-'));
-  const ports = await freePorts(2 * count);
+  const ports = await findFreePorts(2 * count);
   const nodes = Array.from(
     { length: count },
     (_, index): StoreNode => ({
@@ -105,7 +105,7 @@ export async function storeProcesses({
 }
 
 /** Returns ports that are currently free. */
-export async function freePorts(count: number): Promise<number[]> {
+export async function findFreePorts(count: number): Promise<number[]> {
   const servers = await Promise.all(
     Array.from({ length: count }, () => {
       const server = createServer();

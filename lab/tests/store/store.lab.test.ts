@@ -4,13 +4,13 @@ import { checkHistory } from '../../../bench/lab/linearizability/history.js';
 import { until } from '../../../tests/support/until.js';
 import { startLoad } from '../../clients/load.js';
 import { createRawClient } from '../../clients/raw-client.js';
-import { routesFrom } from '../../clients/routes.js';
+import { createRouteReader } from '../../clients/routes.js';
 import { createTally } from '../../clients/tally.js';
 import { createStoreClient, type StoreClient } from '../../store/client.js';
 import { regionKey } from '../../store/layout.js';
 import { type BusyClients, startBusyClients } from './busy-clients.js';
 import { type MiniPd, startMiniPd } from './mini-pd.js';
-import { type StoreNode, type Stores, storeProcesses } from './store-processes.js';
+import { createStoreProcesses, type StoreNode, type Stores } from './store-processes.js';
 
 let pd: MiniPd;
 let stores: Stores;
@@ -19,7 +19,7 @@ let busy: BusyClients | undefined;
 
 beforeAll(async () => {
   pd = await startMiniPd();
-  stores = await storeProcesses({ pd: [pd.url], count: 4 });
+  stores = await createStoreProcesses({ pd: [pd.url], count: 4 });
   for (const node of stores.nodes) stores.start(node);
   client = createStoreClient({ pd: [pd.url], attemptMs: 1_000, giveUpMs: 20_000 });
 });
@@ -92,7 +92,7 @@ describe('four stores and a PD', () => {
   it("serve clients that use TiKV's own protocol, with each store taking a share", async () => {
     const tally = createTally(Date.now);
     const raw = createRawClient();
-    const end = startLoad({ client: raw, readRoutes: routesFrom([pd.url], 1_000), tally, perSecond: 200 });
+    const end = startLoad({ client: raw, readRoutes: createRouteReader([pd.url], 1_000), tally, perSecond: 200 });
     const report = await until(
       'each region served for each store',
       () => {

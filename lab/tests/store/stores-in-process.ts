@@ -1,21 +1,21 @@
 import { type ClusterTimes, PROFILES } from '../../../subjects/tikv/profiles.js';
 import { until } from '../../../tests/support/until.js';
-import { blankRestored } from '../../raft/restored.js';
+import { createEmptyRestored } from '../../raft/restored.js';
 import type { StoredGroup } from '../../raft/storage.js';
-import { type RegionMeta, regionKey, type SeedRegion, seedLayout } from '../../store/layout.js';
+import { buildSeedLayout, type RegionMeta, regionKey, type SeedRegion } from '../../store/layout.js';
 import { createLog } from '../../store/log.js';
 import { createStoreMetrics } from '../../store/metrics.js';
 import { createMultiRaft, type MultiRaft } from '../../store/multi-raft.js';
 import type { PdLink } from '../../store/pd-link.js';
-import { peersOnDisk, type StoredPeer } from '../../store/peers-on-disk.js';
+import { loadStoredPeers, type StoredPeer } from '../../store/peers-on-disk.js';
 import type { PeerChange } from '../../store/region-change.js';
 import { RegionPeer } from '../../store/region-peer.js';
 import { writeSeedLogs } from '../../store/seed.js';
-import type { Letter } from '../../store/store-frames.js';
-import { isOutlived } from '../../store/stranded.js';
+import type { RaftEnvelope } from '../../store/store-frames.js';
+import { isPeerRemoved } from '../../store/stranded.js';
 import { CachedDisk } from './cached-disk.js';
 
-interface Running {
+interface RunningStore {
   readonly raft: MultiRaft;
   readonly log: string[];
 }
@@ -44,7 +44,7 @@ export class StoresInProcess {
   questions = 0;
   /** Mock for PD's region lookup. If `null`, PD returns nothing. */
   pd: ((regionId: number, storeId: number) => RegionMeta | null) | null = null;
-  readonly #running = new Map<number, Running>();
+  readonly #running = new Map<number, RunningStore>();
   readonly #disks = new Map<number, CachedDisk>();
   readonly #lastSteps = new Map<number, (leader: RegionPeer) => void>();
   readonly #times: ClusterTimes;
@@ -52,7 +52,7 @@ export class StoresInProcess {
   #lastId: number;
 
   private constructor({ storeIds, regions, tickMs, random }: InProcessOptions) {
-    this.layout = seedLayout({ storeIds: storeIds.slice(0, 3), regions });
+    this.layout = buildSeedLayout({ storeIds: storeIds.slice(0, 3), regions });
     this.#times = { ...PROFILES.fast.cluster, raftTickMs: tickMs };
     this.#random = random ?? Math.random;
     this.#lastId = 1000;
@@ -75,14 +75,14 @@ export class StoresInProcess {
   /** Starts the store from the contents of its disk. */
   boot(storeId: number): void {
     const log: string[] = [];
-    const { places, gone } = peersOnDisk(this.#disks.get(storeId)!.read());
+    const { places, gone } = loadStoredPeers(this.#disks.get(storeId)!.read());
     const options = { storeId, times: this.#times, random: this.#random, monotonicMs: () => performance.now() };
     const peerAt = (peer: StoredPeer) => new RegionPeer({ ...options, ...peer });
     const raft = createMultiRaft({
       ...options,
       peers: places.map(peerAt),
       gone,
-      createPeer: (place) => peerAt({ ...place, restored: blankRestored() }),
+      createPeer: (place) => peerAt({ ...place, restored: createEmptyRestored() }),
       disk: this.#disks.get(storeId)!,
       send: (to, letter) => this.deliver({ from: storeId, to, letter }),
       flush: () => undefined,
@@ -117,7 +117,7 @@ export class StoresInProcess {
       return;
     }
     if (letter.message.type === 'am-i-member') this.questions += 1;
-    const copy = JSON.parse(JSON.stringify(letter)) as Letter;
+    const copy = JSON.parse(JSON.stringify(letter)) as RaftEnvelope;
     setImmediate(() => this.#running.get(to)?.raft.step(copy, from));
   }
 
@@ -183,7 +183,7 @@ export class StoresInProcess {
 
   /** Returns the region's peers as `store:role`, according to its leader. */
   async members(regionId: number): Promise<string[]> {
-    return rolesOf(await this.leader(regionId));
+    return listPeerRoles(await this.leader(regionId));
   }
 
   /**
@@ -193,7 +193,7 @@ export class StoresInProcess {
   async settled(regionId: number, members: readonly string[]): Promise<void> {
     const look = async () => {
       const leader = await this.leader(regionId);
-      const isSettled = same(rolesOf(leader), members);
+      const isSettled = hasSameItems(listPeerRoles(leader), members);
       if (!isSettled) this.#lastSteps.get(regionId)?.(leader);
       return isSettled;
     };
@@ -255,7 +255,7 @@ export class StoresInProcess {
         role: node.role,
         term: node.term,
         conf: meta.confVer,
-        peers: rolesOf(peer),
+        peers: listPeerRoles(peer),
         matches,
         disk,
       };
@@ -264,26 +264,26 @@ export class StoresInProcess {
 
   async #askPd(storeId: number, region: RegionPeer): Promise<void> {
     const known = this.pd?.(region.regionId, storeId) ?? null;
-    const link = { call: async () => ({ region: known && asPdSays(known) }) } as unknown as Pick<PdLink, 'call'>;
-    if (await isOutlived(region, link)) this.#running.get(storeId)?.raft.dismiss(region.regionId, region.peerId);
+    const link = { call: async () => ({ region: known && toPdRegion(known) }) } as unknown as Pick<PdLink, 'call'>;
+    if (await isPeerRemoved(region, link)) this.#running.get(storeId)?.raft.dismiss(region.regionId, region.peerId);
   }
 }
 
 interface Envelope {
   readonly from: number;
   readonly to: number;
-  readonly letter: Letter;
+  readonly letter: RaftEnvelope;
 }
 
-export function rolesOf({ meta }: RegionPeer): string[] {
+export function listPeerRoles({ meta }: RegionPeer): string[] {
   return meta.peers.map(({ storeId, role }) => `${storeId}:${role}`);
 }
 
-function same(left: readonly string[], right: readonly string[]): true | undefined {
+function hasSameItems(left: readonly string[], right: readonly string[]): true | undefined {
   return left.toSorted().join() === right.toSorted().join() || undefined;
 }
 
-function asPdSays({ id, confVer, version, peers }: RegionMeta): object {
+function toPdRegion({ id, confVer, version, peers }: RegionMeta): object {
   const shown = peers.map((peer) => ({ id: String(peer.id), store_id: String(peer.storeId) }));
   return { id: String(id), region_epoch: { conf_ver: String(confVer), version: String(version) }, peers: shown };
 }

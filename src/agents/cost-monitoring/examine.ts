@@ -134,14 +134,14 @@ const overBudgetFinding = ({ month, spent, reached }: Forecast, budget: number):
   ],
 });
 
-interface Rise {
+interface DetectedIncrease {
   readonly costs: DailyCosts;
   readonly change: CostIncrease;
 }
 
-const isOngoing = ({ costs, change }: Rise): boolean => change.to >= costs.days.length - 2;
+const isOngoing = ({ costs, change }: DetectedIncrease): boolean => change.to >= costs.days.length - 2;
 
-const buildFinding = (rise: Rise): Finding => {
+const buildFinding = (rise: DetectedIncrease): Finding => {
   const { costs, change } = rise;
   const [from, to] = [formatDay(costs, change.from), formatDay(costs, change.to)];
   const when = isOngoing(rise) ? `since ${from}` : from === to ? `on ${from}` : `from ${from} to ${to}`;
@@ -155,7 +155,7 @@ const buildFinding = (rise: Rise): Finding => {
   };
 };
 
-function recommendNextStep(rise: Rise): string {
+function recommendNextStep(rise: DetectedIncrease): string {
   const { costs, change } = rise;
   const day = formatDay(costs, change.from);
   return isOngoing(rise)

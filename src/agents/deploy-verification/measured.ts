@@ -13,7 +13,7 @@ export interface ParsedMeasurement extends Pick<ObjectiveMeasurement, 'objective
 }
 
 /** Wraps a measurement as an input file for an agent. */
-export const measurementToMaterial = (measured: ObjectiveMeasurement): InputFile => ({
+export const measurementToInputFile = (measured: ObjectiveMeasurement): InputFile => ({
   name: measured.objective.series,
   text: JSON.stringify({ measured }),
 });

@@ -5,7 +5,7 @@ import type { Subject } from '../../../src/subject/protocol.js';
 import { REDIS } from '../../../subjects/redis/lab.js';
 import { TIKV } from '../../../subjects/tikv/lab.js';
 import type { TikvState } from '../../../subjects/tikv/state.js';
-import { dead, picture as redis, server } from '../../subjects/redis/pictures.js';
+import { deadServer, buildRedisState as redis, server } from '../../subjects/redis/pictures.js';
 import { healthy, justKilled, pdUnreadable } from '../../subjects/tikv/pictures.js';
 
 const check = <P extends { at: string }>(text: string, subject: Subject<P>, picture: P) =>
@@ -62,6 +62,6 @@ describe('the quorum check for a question', () => {
 
   it('refuses to stop the last live copy of Redis data', () => {
     expect(check('stop redis-1', REDIS, redis([server('redis-0'), server('redis-1')])).verdict).toBe('safe');
-    expect(check('stop redis-0', REDIS, redis([server('redis-0'), dead('redis-1', 30)])).verdict).toBe('unsafe');
+    expect(check('stop redis-0', REDIS, redis([server('redis-0'), deadServer('redis-1', 30)])).verdict).toBe('unsafe');
   });
 });

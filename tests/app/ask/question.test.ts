@@ -15,7 +15,7 @@ import type { RedisState } from '../../../subjects/redis/state.js';
 import { TIKV } from '../../../subjects/tikv/lab.js';
 import type { TikvState } from '../../../subjects/tikv/state.js';
 import { AT, fact, healthy, justKilled, secondsAgo } from '../../subjects/tikv/pictures.js';
-import { answerTo } from '../../subjects/tikv/recorded-ticket.js';
+import { simulateReply } from '../../subjects/tikv/recorded-ticket.js';
 import { firstAttempt } from '../../support/first-attempt.js';
 
 /** Builds an inquiry into a fixed cluster state. Uses the real rules unless `think` is given. */
@@ -24,7 +24,7 @@ function inquiryInto(state: TikvState, think?: Inquiry['think'], isFrozen = fals
   const hashes = new Map<string, string>();
   let asked = 0;
   const context = { subject: TIKV, watch: { sampleMs: 1 } } as unknown as SubjectContext;
-  const add = async (call: Call | null, { exit, body, failure }: ReturnType<typeof answerTo>) => {
+  const add = async (call: Call | null, { exit, body, failure }: ReturnType<typeof simulateReply>) => {
     const id = evidenceId(++asked);
     const isGood = exit === 0 || exit === 200;
     const says = call && isGood ? TIKV.describeResponse?.(call, body) : null;
@@ -41,7 +41,7 @@ function inquiryInto(state: TikvState, think?: Inquiry['think'], isFrozen = fals
   return {
     subjectContexts: new Map([['tikv', context]]),
     evidence: store,
-    look: (_, call) => add(call, answerTo(call, state)),
+    look: (_, call) => add(call, simulateReply(call, state)),
     async lookAtPicture() {
       const evidence = await add(null, { exit: 0, body: JSON.stringify(state) });
       return {

@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { capBudget } from '../../../app/budget/capped-budget.js';
 import type { Reservation } from '../../../src/domain/budget/reservation.js';
 import { ticketId } from '../../../src/domain/ids.js';
-import { openBudget } from '../../src/reasoner/claude/room.js';
+import { createMockBudget } from '../../src/reasoner/claude/room.js';
 
 const asked = (id: string, micros: number): Reservation => ({
   id,
@@ -13,7 +13,7 @@ const asked = (id: string, micros: number): Reservation => ({
 });
 
 function capped(micros: number) {
-  const below = openBudget();
+  const below = createMockBudget();
   const reasons: string[] = [];
   return { below, reasons, budget: capBudget(below.port, { micros, onRefused: (reason) => reasons.push(reason) }) };
 }

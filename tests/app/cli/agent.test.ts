@@ -4,14 +4,14 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, it } from '@jest/globals';
 import { listAgents, runAgent } from '../../../app/cli/agent.js';
 import { explainRoute } from '../../../app/cli/route.js';
-import { paper } from './paper.js';
+import { createMockScreen } from './paper.js';
 
 const home = mkdtempSync(join(tmpdir(), 'medic-agent-'));
 afterAll(() => rmSync(home, { recursive: true }));
 
 const given = (agent: string, name: string) => `tests/fixtures/agents/${agent}/${name}`;
 const run = async (agent: string, ...input: string[]) => {
-  const { screen, out, err } = paper();
+  const { screen, out, err } = createMockScreen();
   const code = await runAgent(agent, { input, home, by: 'ana' }, screen);
   return { code, out: out().join('\n'), err: err().join('\n') };
 };
@@ -50,7 +50,7 @@ describe('medic agent', () => {
   });
 
   it('lists all five agents with their routes', async () => {
-    const { screen, out } = paper();
+    const { screen, out } = createMockScreen();
     expect(await listAgents({}, screen)).toBe(0);
     const names = out().map((line) => line.split('\t')[0]);
     expect(names).toEqual([
@@ -65,7 +65,7 @@ describe('medic agent', () => {
 
 describe('medic route --explain', () => {
   it('shows where files would be routed, and exits with 3 if a person has to decide', async () => {
-    const { screen, out } = paper();
+    const { screen, out } = createMockScreen();
     const files = [
       given('webhooks', 'github-run-failed.json'),
       given('webhooks', 'github-run-passed.json'),

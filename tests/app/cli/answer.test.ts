@@ -6,8 +6,8 @@ import { type AnswerOptions, buildSignedDecision } from '../../../app/cli/answer
 import { newIdentity, showIdentity } from '../../../app/cli/identity.js';
 import { isSignedBy } from '../../../src/policy/signature.js';
 import { PROPOSAL } from '../../support/killed-store.js';
-import { temporaryFolder } from '../instance/process/temporary.js';
-import { paper } from './paper.js';
+import { createTemporaryFolder } from '../instance/process/temporary.js';
+import { createMockScreen } from './paper.js';
 
 const NOW = Date.parse('2026-01-02T03:00:00.000Z');
 const PENDING = {
@@ -26,7 +26,7 @@ const answer = (options: AnswerOptions = {}, pending = PENDING) =>
 let usual: string | undefined;
 beforeEach(() => {
   usual = process.env.XDG_CONFIG_HOME;
-  process.env.XDG_CONFIG_HOME = temporaryFolder();
+  process.env.XDG_CONFIG_HOME = createTemporaryFolder();
 });
 afterEach(() => {
   if (usual === undefined) delete process.env.XDG_CONFIG_HOME;
@@ -34,7 +34,7 @@ afterEach(() => {
 });
 
 async function create(file?: string): Promise<{ name: string; key: string }> {
-  const { screen, out } = paper();
+  const { screen, out } = createMockScreen();
   expect(await newIdentity({ name: 'ana', file }, screen)).toBe(0);
   const [line = ''] = out();
   return (parse(line) as { name: string; key: string }[])[0]!;
@@ -44,22 +44,22 @@ describe('medic identity', () => {
   it('prints the line for medic.yaml, and shows the same line later', async () => {
     const made = await create();
     expect(made).toEqual({ name: 'ana', key: expect.stringMatching(/^ed25519:/), roles: ['approver'] });
-    const { screen, out, err } = paper();
+    const { screen, out, err } = createMockScreen();
     await showIdentity({}, screen);
     expect(parse(out()[0] ?? '')).toEqual([made]);
     expect(err()[0]).toBe(`The private key is in ${process.env.XDG_CONFIG_HOME}/medic/identity.json. Do not share it.`);
   });
 
   it('rejects a name that medic.yaml would reject, and reports that there is no identity to show', async () => {
-    const { screen } = paper();
+    const { screen } = createMockScreen();
     await expect(newIdentity({ name: 'Ana B' }, screen)).rejects.toMatchObject({ code: 'MEDIC_USAGE' });
     await expect(showIdentity({}, screen)).rejects.toMatchObject({ code: 'MEDIC_IDENTITY_UNREADABLE' });
   });
 
   it('warns about a key inside a repository', async () => {
-    const folder = temporaryFolder();
+    const folder = createTemporaryFolder();
     mkdirSync(join(folder, '.git'));
-    const { screen, err } = paper();
+    const { screen, err } = createMockScreen();
     await newIdentity({ name: 'ana', file: join(folder, 'deep', 'key.json') }, screen);
     expect(err().at(-1)).toBe(`The private key is inside the repository ${folder}. Never commit it.`);
   });
@@ -96,7 +96,7 @@ describe('an answer from the command line', () => {
   });
 
   it("is refused under another person's name, and with a missing identity file", async () => {
-    const file = join(temporaryFolder(), 'key.json');
+    const file = join(createTemporaryFolder(), 'key.json');
     await expect(answer({ identity: file })).rejects.toMatchObject({ code: 'MEDIC_IDENTITY_UNREADABLE' });
     await create(file);
     await expect(answer({ identity: file, by: 'ben' })).rejects.toMatchObject({

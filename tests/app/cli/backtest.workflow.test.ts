@@ -10,14 +10,14 @@ import { createArchive } from '../../../src/evidence/archive.js';
 import { packBundle } from '../../../src/evidence/bundle.js';
 import { createFileStore } from '../../../src/evidence/file-store.js';
 import { withHome } from '../../src/evidence/home.js';
-import { type KilledRecord, killedRecord } from '../../support/killed-record.js';
-import { archivedKill } from '../../support/killed-store.js';
-import { paper } from './paper.js';
+import { buildKilledStoreRecord, type KilledStoreRecord } from '../../support/killed-record.js';
+import { buildArchivedTicket } from '../../support/killed-store.js';
+import { createMockScreen } from './paper.js';
 
-let record: KilledRecord;
+let record: KilledStoreRecord;
 beforeAll(async () => {
   const sandboxes = await createSandboxFactory({ bundlePath: workflowBundlePath() });
-  record = await killedRecord(sandboxes).finally(() => sandboxes.close());
+  record = await buildKilledStoreRecord(sandboxes).finally(() => sandboxes.close());
 });
 
 const { policyFile, systemPromptFile } = contentFiles();
@@ -25,7 +25,7 @@ const { policyFile, systemPromptFile } = contentFiles();
 /** Returns the ticket under another number, with its history rewritten to match. */
 function numbered(number: number) {
   const id = ticketId('tikv', number);
-  const kill = archivedKill({ history: renamed(number) });
+  const kill = buildArchivedTicket({ history: renamed(number) });
   return { ...kill, ticket: { ...kill.ticket, id } };
 }
 
@@ -52,7 +52,7 @@ const withArchive = (kept: Kept, work: (home: string) => Promise<void>) =>
   });
 
 async function tested(home: string, part: Partial<BacktestOptions>, files: readonly string[] = []) {
-  const { screen, out, err } = paper();
+  const { screen, out, err } = createMockScreen();
   const code = await backtest(files, { home, ceiling: 1, ...part }, screen);
   return { code, rows: out().map((line) => line.split('\t')), err: err() };
 }

@@ -12,8 +12,8 @@ import { EMPTY_LEDGER, type Ledger } from '../../../src/domain/budget/ledger-sta
 import { ticketId } from '../../../src/domain/ids.js';
 import { packageRoot } from '../../../src/util/package-root.js';
 import { withTemporal } from '../../support/temporal.js';
-import { temporaryFolder } from '../instance/process/temporary.js';
-import { paper } from './paper.js';
+import { createTemporaryFolder } from '../instance/process/temporary.js';
+import { createMockScreen } from './paper.js';
 
 const NOW = '2026-11-29T00:00:00.000Z';
 const CEILINGS: Ceilings = { monthUsd: 10, agents: { triage: 8 }, ticketUsd: 5, warnAt: 0.8 };
@@ -36,7 +36,7 @@ function ledgerOf(): Ledger {
 
 describe('medic budget on a terminal', () => {
   it('shows the amounts spent and remaining, how the forecast is calculated, and which ceiling is blocking calls', () => {
-    const { screen, out, err } = paper({ columns: 120 });
+    const { screen, out, err } = createMockScreen({ columns: 120 });
     printBudget(buildBudgetView(ledgerOf(), CEILINGS, NOW), screen);
     expect(err()).toEqual([
       '2026-11 (UTC): 3 paid calls, 1 refused',
@@ -54,7 +54,7 @@ describe('medic budget on a terminal', () => {
   });
 
   it('reports that nothing has been spent', () => {
-    const { screen, out, err } = paper({ columns: 120 });
+    const { screen, out, err } = createMockScreen({ columns: 120 });
     printBudget(buildBudgetView(null, CEILINGS, NOW), screen);
     expect(err()).toEqual(['no paid calls have been requested yet; 10.00 USD is available for 2026-11']);
     expect(out().slice(1)).toEqual([
@@ -69,7 +69,7 @@ describe('medic budget on a running instance', () => {
 
   /** Runs `work` with an instance that has only its Temporal server. */
   async function withInstance(work: (home: string) => Promise<void>) {
-    const instance = openInstance({ home: temporaryFolder() });
+    const instance = openInstance({ home: createTemporaryFolder() });
     const { address } = temporal;
     instance.publish({
       address,
@@ -86,7 +86,7 @@ describe('medic budget on a running instance', () => {
     }
   }
   const medic = async (...argv: string[]) => {
-    const { screen, out, err } = paper();
+    const { screen, out, err } = createMockScreen();
     const code = await runCommandLine(argv, screen);
     return { code, out: out(), err: err() };
   };
@@ -122,7 +122,7 @@ describe('medic budget on a running instance', () => {
   });
 
   it('exits with 4 when no instance is running', async () => {
-    const home = temporaryFolder();
+    const home = createTemporaryFolder();
     expect(await medic('budget', '--home', home)).toEqual({
       code: 4,
       out: [],

@@ -4,8 +4,8 @@ import { promptForDecision } from '../../../app/cli/card-prompt.js';
 import type { CardView } from '../../../app/cli/decision-card.js';
 import { createPrompter } from '../../../app/cli/prompter.js';
 import { MedicError } from '../../../src/domain/errors.js';
-import { CARD, cardWith } from './cards.js';
-import { paper } from './paper.js';
+import { buildCard, CARD } from './cards.js';
+import { createMockScreen } from './paper.js';
 
 /** Simulates a user who types the next line at each prompt, and Ctrl-D when no lines are left. */
 function person(lines: readonly string[]) {
@@ -31,7 +31,7 @@ interface Sitting {
 }
 
 async function sit({ lines, view = CARD, failure, next = CARD }: Sitting) {
-  const { screen, out, err } = paper({ columns: 120 });
+  const { screen, out, err } = createMockScreen({ columns: 120 });
   const { prompts, dialogue } = person(lines);
   const said: unknown[] = [];
   let failures = failure ? [failure] : [];
@@ -111,7 +111,7 @@ describe("the decision card's keys", () => {
       ...step,
       inverse: { kind: 'irreversible', why: 'erased' } as const,
     }));
-    const view = cardWith({ proposal: { ...proposal, steps } });
+    const view = buildCard({ proposal: { ...proposal, steps } });
     const short = await sit({ view, lines: ['a', 'yes', 'q'] });
     expect(short).toMatchObject({
       code: 8,
@@ -124,7 +124,7 @@ describe("the decision card's keys", () => {
 
   it('show the plan again, with the changes, when it changed after it was displayed', async () => {
     const failure = new MedicError('MEDIC_DECIDE_STALE', 'tikv/7 has changed');
-    const next = cardWith({ basisHash: 'beef', changes: ['process: exited -> running'] });
+    const next = buildCard({ basisHash: 'beef', changes: ['process: exited -> running'] });
     const { code, said, out, err } = await sit({ lines: ['a', 'go', 'a', 'still'], failure, next });
     expect({ code, said }).toEqual({ code: 0, said: [['approve', 'still', 'beef']] });
     expect(err).toEqual(['MEDIC_DECIDE_STALE  tikv/7 has changed']);

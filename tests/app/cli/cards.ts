@@ -1,12 +1,12 @@
 import type { CardView } from '../../../app/cli/decision-card.js';
 import { archivedStatus } from '../../../app/client/ticket-repository.js';
 import { evidenceId } from '../../../src/domain/ids.js';
-import { archivedKill, BOARDS, KILLED_STORE, PROPOSAL, STORY } from '../../support/killed-store.js';
+import { buildArchivedTicket, HYPOTHESES, KILLED_STORE, PROPOSAL, TIMELINE } from '../../support/killed-store.js';
 
 /** The decision card for the killed store while its plan awaits approval, as the approver first sees it. */
 export const CARD: CardView = {
   status: {
-    ...archivedStatus(archivedKill()),
+    ...archivedStatus(buildArchivedTicket()),
     phase: 'awaiting-approval',
     waitsFor: 'you',
     proof: null,
@@ -38,15 +38,15 @@ export const CARD: CardView = {
       { what: 'expire', at: '2026-01-02T03:35:15.000Z' },
     ],
   },
-  board: BOARDS.settled,
-  evidence: STORY.flatMap((event) => (event.type === 'looked' ? event.evidence : [])).map((each) =>
+  board: HYPOTHESES.settled,
+  evidence: TIMELINE.flatMap((event) => (event.type === 'looked' ? event.evidence : [])).map((each) =>
     each.id === evidenceId(2) ? { ...each, head: 'State: exited 137\n' } : each,
   ),
   now: Date.parse(KILLED_STORE.filedAt) + 130_000,
 };
 
 /** Returns the same card with a different plan or different facts. */
-export const cardWith = (part: Partial<CardView['status']['pending']>): CardView => ({
+export const buildCard = (part: Partial<CardView['status']['pending']>): CardView => ({
   ...CARD,
   status: { ...CARD.status, pending: { ...CARD.status.pending, ...part } },
 });

@@ -3,11 +3,11 @@ import { runCommandLine } from '../../../app/cli/command-line.js';
 import { unsetEmptyVariables } from '../../../app/cli/empty-variables.js';
 import { formatCliCommand } from '../../../app/cli/format-command.js';
 import { createProgram } from '../../../app/cli/program.js';
-import { type Paper, paper } from './paper.js';
+import { createMockScreen, type MockScreen } from './paper.js';
 
-const run = (...argv: string[]) => runOn(paper(), argv);
+const run = (...argv: string[]) => runOn(createMockScreen(), argv);
 
-async function runOn({ screen, out, err }: Paper, argv: readonly string[]) {
+async function runOn({ screen, out, err }: MockScreen, argv: readonly string[]) {
   const code = await runCommandLine(argv, screen);
   return { code, out: out(), err: err() };
 }
@@ -45,7 +45,7 @@ describe('the command line', () => {
   );
 
   it('wraps an error on a terminal, and puts the next step on its own line', async () => {
-    const { err } = await runOn(paper({ columns: 60 }), ['chaos', 'inject', 'node_kil']);
+    const { err } = await runOn(createMockScreen({ columns: 60 }), ['chaos', 'inject', 'node_kil']);
     expect(err).toEqual([
       'MEDIC_CHAOS_UNKNOWN_FAULT  unknown fault node_kil. Did you',
       '  mean node_kill?',
@@ -84,7 +84,7 @@ describe('the command line', () => {
   it('lists every command and subcommand in its help', async () => {
     const { out } = await run();
     const page = out.join('\n');
-    const program = createProgram({ screen: paper().screen, done: () => {} });
+    const program = createProgram({ screen: createMockScreen().screen, done: () => {} });
     const commands = program.createHelp().visibleCommands(program);
     expect(commands).toHaveLength(46);
     for (const verb of commands) {

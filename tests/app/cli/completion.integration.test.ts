@@ -4,11 +4,11 @@ import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from '@jest/globals';
 import { createArchive } from '../../../src/evidence/archive.js';
 import { packageRoot } from '../../../src/util/package-root.js';
-import { archivedKill } from '../../support/killed-store.js';
-import { temporaryFolder } from '../instance/process/temporary.js';
-import { verbs } from './verbs.js';
+import { buildArchivedTicket } from '../../support/killed-store.js';
+import { createTemporaryFolder } from '../instance/process/temporary.js';
+import { createCommandRunner } from './verbs.js';
 
-const typed = verbs(['completion-script', 'complete']);
+const typed = createCommandRunner(['completion-script', 'complete']);
 const HISTORY = join(packageRoot(), 'tests', 'histories', 'worker-killed-while-investigating.json');
 
 /** Returns the completions offered to the shell after these words. */
@@ -21,8 +21,8 @@ async function offered(...words: string[]): Promise<string[]> {
 describe('shell completion', () => {
   let home = '';
   beforeAll(async () => {
-    home = temporaryFolder();
-    await createArchive({ home }).save(archivedKill({ history: readFileSync(HISTORY, 'utf8') }));
+    home = createTemporaryFolder();
+    await createArchive({ home }).save(buildArchivedTicket({ history: readFileSync(HISTORY, 'utf8') }));
   });
 
   it('offers commands and subcommands', async () => {
@@ -39,7 +39,7 @@ describe('shell completion', () => {
 
   it('offers tickets from the given home directory', async () => {
     expect(await offered('show', '--home', home, '')).toEqual(['tikv/7']);
-    expect(await offered('show', '--home', temporaryFolder(), '')).toEqual([]);
+    expect(await offered('show', '--home', createTemporaryFolder(), '')).toEqual([]);
   });
 
   it('offers faults', async () => {
@@ -59,7 +59,7 @@ describe('shell completion', () => {
 describe('the completion script', () => {
   it('completes in bash, and never executes typed text', async () => {
     const { out } = await typed('completion', 'bash');
-    const folder = temporaryFolder();
+    const folder = createTemporaryFolder();
     const file = join(folder, 'medic.bash');
     writeFileSync(file, out.join('\n'));
     const session = `

@@ -2,11 +2,11 @@ import { describe, expect, it } from '@jest/globals';
 import { type CardView, printCard } from '../../../app/cli/decision-card.js';
 import type { Step } from '../../../src/domain/approval/proposal.js';
 import type { Call } from '../../../src/domain/diagnosis/query.js';
-import { CARD, cardWith } from './cards.js';
-import { paper } from './paper.js';
+import { buildCard, CARD } from './cards.js';
+import { createMockScreen } from './paper.js';
 
 function card(view: CardView, columns?: number): string[] {
-  const { screen, out } = paper(columns === undefined ? {} : { columns });
+  const { screen, out } = createMockScreen(columns === undefined ? {} : { columns });
   printCard(view, screen);
   return out();
 }
@@ -54,7 +54,7 @@ describe('the decision card', () => {
   });
 
   it('starts with what changed since the plan was last seen', () => {
-    const lines = card(cardWith({ changes: ['step 1: tikv-0 process: exited -> running', '#2 was refused'] }), 80);
+    const lines = card(buildCard({ changes: ['step 1: tikv-0 process: exited -> running', '#2 was refused'] }), 80);
     expect(lines.slice(3, 6)).toEqual([
       'changed   since the last review:',
       '          - step 1: tikv-0 process: exited -> running',
@@ -70,7 +70,7 @@ describe('the decision card', () => {
       call: { kind: 'shell', host: 'lab', command: "sh -c 'labctl stop tikv-1; labctl start tikv-1'" },
       inverse: { kind: 'irreversible', why: 'nobody said how this call is taken back' },
     };
-    const view = cardWith({
+    const view = buildCard({
       proposal: { ...proposal, number: 2, by: 'ana', steps: [STEP, remote] },
       steps: [
         { commands: ['labctl start tikv-0'], ruling: ruling! },
@@ -109,7 +109,7 @@ describe('the decision card', () => {
     const { proposal, ruling } = CARD.status.pending;
     const call = 'pd POST /pd/api/v1/store/4/limit {"type":"add-peer","rate":15}';
     const lines = card(
-      cardWith({ proposal: { ...proposal, steps: [step] }, steps: [{ commands: [call], ruling: ruling! }] }),
+      buildCard({ proposal: { ...proposal, steps: [step] }, steps: [{ commands: [call], ruling: ruling! }] }),
       120,
     );
     const at = lines.indexOf(`step 1    ${call}`);

@@ -7,9 +7,9 @@ import { printDemoResult, printHeading } from '../../../app/cli/demo-lines.js';
 import { type DemoFacts, hasDemoPassed, summariseDemo, summariseNoTicketDemo } from '../../../app/cli/demo-summary.js';
 import { archivedStatus } from '../../../app/client/ticket-repository.js';
 import type { FaultPresence } from '../../../chaos/protocol.js';
-import { archivedKill, KILLED_STORE, STORY } from '../../support/killed-store.js';
-import { temporaryFolder } from '../instance/process/temporary.js';
-import { paper } from './paper.js';
+import { buildArchivedTicket, KILLED_STORE, TIMELINE } from '../../support/killed-store.js';
+import { createTemporaryFolder } from '../instance/process/temporary.js';
+import { createMockScreen } from './paper.js';
 
 const FACTS: DemoFacts = {
   fault: 'node_kill',
@@ -17,8 +17,8 @@ const FACTS: DemoFacts = {
   ticket: KILLED_STORE.id,
   phase: 'resolved',
   confirmedAt: '2026-01-02T03:04:02.000Z',
-  events: STORY,
-  status: archivedStatus(archivedKill()),
+  events: TIMELINE,
+  status: archivedStatus(buildArchivedTicket()),
   faultTruth: 'gone',
   profile: 'fast',
 };
@@ -47,7 +47,7 @@ describe('the demo summary', () => {
 
   it('has null for stages that were not reached, and unknown for values that were not measured', () => {
     const status = { ...FACTS.status, proof: null };
-    const events = STORY.filter((event) => event.type === 'filed');
+    const events = TIMELINE.filter((event) => event.type === 'filed');
     expect(summariseDemo({ ...FACTS, phase: 'escalated', status, events })).toMatchObject({
       proof: 'unknown',
       causeGone: 'unknown',
@@ -112,21 +112,21 @@ describe("the demo's output lines", () => {
   const running = { home: '/x', uiUrl: 'http://127.0.0.1:8233', metricsUrl: 'http://127.0.0.1:9464/metrics' };
 
   it('start with the instance, the profile and the reasoner', () => {
-    const one = paper({ columns: 100 });
+    const one = createMockScreen({ columns: 100 });
     printHeading(heading, one.screen);
     expect(one.out()).toEqual([
       expect.stringMatching(
         /^medic \d+\.\d+\.\d+ · instance \.medic · profile fast · reasoner rules \(no ANTHROPIC_API_KEY\)$/,
       ),
     ]);
-    const piped = paper();
+    const piped = createMockScreen();
     printHeading({ ...heading, reasoner: 'claude' }, piped.screen);
     expect(piped.out()[0]).toMatch(/^\d{4}-\S+Z medic {5}\d/);
     expect(piped.out()[0]).toContain('reasoner claude');
   });
 
   it('end with the verdict and further reading when piped', () => {
-    const { screen, out } = paper();
+    const { screen, out } = createMockScreen();
     printDemoResult({ summary: summariseDemo(FACTS), brief: null, running, home: '/x' }, screen);
     expect(out().map((line) => line.replace(/^\S+Z /, ''))).toEqual([
       'tikv/7    resolved · detected 3.0 s · repaired 17.0 s · verified 28.0 s · 2 queries · 1 action · verification healthy · fault gone',
@@ -136,7 +136,7 @@ describe("the demo's output lines", () => {
   });
 
   it('end on a terminal with the links that stay available, and commands that match the home directory', () => {
-    const { screen, out } = paper({ columns: 120 });
+    const { screen, out } = createMockScreen({ columns: 120 });
     printDemoResult({ summary: summariseDemo(FACTS), brief: null, running, home: '.medic' }, screen);
     expect(out().slice(3)).toEqual([
       'read      ./medic timeline tikv/7',
@@ -148,7 +148,7 @@ describe("the demo's output lines", () => {
   });
 
   it('report only that there was no ticket when none was opened', () => {
-    const { screen, out } = paper();
+    const { screen, out } = createMockScreen();
     const quiet = { fault: 'none', profile: 'fast', rightEnd: { kind: 'no-ticket' } } as const;
     printDemoResult(
       { summary: summariseNoTicketDemo({ ...quiet, faultTruth: 'gone' }), brief: null, running, home: '/x' },
@@ -158,7 +158,7 @@ describe("the demo's output lines", () => {
   });
 
   it('show the handoff summary of an escalated ticket, and its report so far', () => {
-    const { screen, out } = paper();
+    const { screen, out } = createMockScreen();
     const summary = summariseDemo({ ...FACTS, phase: 'escalated' });
     printDemoResult({ summary, brief: 'tikv/7 needs a person\nboard', running, home: '/x' }, screen);
     expect(out().map((line) => line.replace(/^\S+Z /, ''))).toEqual([
@@ -224,7 +224,7 @@ describe("the demo's preflight check", () => {
   });
 
   it('checks that the summary is writable, without creating or changing the file', async () => {
-    const folder = temporaryFolder();
+    const folder = createTemporaryFolder();
     const file = join(folder, 's.json');
     await checkDemo({ fault: 'node_kill', stores: 4, summary: file });
     expect(existsSync(file)).toBe(false);
@@ -234,7 +234,7 @@ describe("the demo's preflight check", () => {
   });
 
   it('rejects a summary path that is in a missing directory or is itself a directory', async () => {
-    const folder = temporaryFolder();
+    const folder = createTemporaryFolder();
     const missing = join(folder, 'none', 's.json');
     const refused = (summary: string) => checkDemo({ fault: 'node_kill', stores: 4, summary });
     await expect(refused(missing)).rejects.toThrow(`cannot write ${missing} (ENOENT)`);

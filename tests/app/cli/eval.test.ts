@@ -5,14 +5,14 @@ import { afterAll, expect, it } from '@jest/globals';
 import { beginCampaign } from '../../../app/cli/eval-plan.js';
 import { createCampaign, openCampaign } from '../../../app/eval/files.js';
 import type { Campaign } from '../../../app/eval/scoring/campaign.js';
-import { judgedTrial } from '../../support/judged-trial.js';
-import { paper } from './paper.js';
-import { verbs } from './verbs.js';
+import { buildScoredTrial } from '../../support/judged-trial.js';
+import { createMockScreen } from './paper.js';
+import { createCommandRunner } from './verbs.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'medic-eval-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-const typed = verbs(['eval-results']);
+const typed = createCommandRunner(['eval-results']);
 const homeOf = (name: string) => join(folder, name);
 const fileWith = (name: string, text: string | Buffer) => {
   mkdirSync(folder, { recursive: true });
@@ -39,7 +39,7 @@ const conditions = { begun: '2026-01-01T00:00:00.000Z', medic: '1.0.0', cores: 2
 
 it('imports a campaign into another home directory from a file saved by a Windows shell, ready to resume', async () => {
   const here = createCampaign(homeOf('here'), campaign, { conditions, prompts: { short: 'Be short.\n' } });
-  for (const trial of here.trials.slice(0, 3)) here.save(judgedTrial({ trial }));
+  for (const trial of here.trials.slice(0, 3)) here.save(buildScoredTrial({ trial }));
   const { out } = await typed('eval', 'export', 'weekly', '--home', homeOf('here'));
   const file = fileWith('weekly.json', Buffer.from(`\uFEFF${out.join('\r\n')}`, 'utf16le'));
 
@@ -59,7 +59,7 @@ it('imports a campaign into another home directory from a file saved by a Window
 
 it('writes a report that says what ran, plus JSON and CSV files', async () => {
   const files = createCampaign(homeOf('report'), campaign, { conditions, prompts: { short: 'Be short.' } });
-  files.save({ ...judgedTrial({ trial: files.trials[0] }), ranOn: 'PD real, TiKV real, times real' });
+  files.save({ ...buildScoredTrial({ trial: files.trials[0] }), ranOn: 'PD real, TiKV real, times real' });
   const { out, err } = await typed('eval', 'report', 'weekly', '--home', homeOf('report'));
   expect(err).toEqual([]);
   const written = (ending: string) => readFileSync(out[0].replace(/html$/, ending), 'utf8');
@@ -74,7 +74,7 @@ it.each([
   ['trials of another plan', null, "trial 1 does not match the campaign's plan"],
 ])('refuses %s and says why', async (what, text, why) => {
   const trial = { number: 1, fault: 'process_pause', arm: 'rules', seed: 1 };
-  const foreign = { kind: 'evaluation', value: { campaign, conditions, trials: [judgedTrial({ trial })] } };
+  const foreign = { kind: 'evaluation', value: { campaign, conditions, trials: [buildScoredTrial({ trial })] } };
   const file = fileWith(`${what}.json`, text ?? JSON.stringify(foreign));
   const { code, err } = await typed('eval', 'import', file, '--home', homeOf('other'));
   expect([code, err.join('\n')]).toEqual([1, expect.stringContaining(why)]);
@@ -85,7 +85,7 @@ function beginWith(more: object) {
   writeFileSync(join(folder, 'pd'), '#!/bin/sh\n', { mode: 0o755 });
   const asked = { version: 1, name: 'real', subject: 'tikv', lab: 'machines', faults: 'all', ...more };
   const file = fileWith('real.yaml', JSON.stringify({ ...asked, arms: [{ operator: 'rules', repeats: 1 }] }));
-  return beginCampaign(file, { home: homeOf('real') }, paper().screen);
+  return beginCampaign(file, { home: homeOf('real') }, createMockScreen().screen);
 }
 
 it("resolves real binaries relative to the campaign's directory", async () => {

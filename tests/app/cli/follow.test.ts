@@ -5,8 +5,8 @@ import { followTimeline } from '../../../app/cli/timeline.js';
 import type { TicketRepository } from '../../../app/client/ticket-repository.js';
 import { MedicError } from '../../../src/domain/errors.js';
 import type { TimelineEvent } from '../../../src/domain/ticket/timeline.js';
-import { KILLED_STORE, STORY } from '../../support/killed-store.js';
-import { paper } from './paper.js';
+import { KILLED_STORE, TIMELINE } from '../../support/killed-store.js';
+import { createMockScreen } from './paper.js';
 
 type Answer = readonly TimelineEvent[] | Error;
 
@@ -25,7 +25,7 @@ function bookOf(answers: readonly Answer[]): { book: TicketRepository; asked: nu
   };
 }
 
-const [filed, ...others] = STORY;
+const [filed, ...others] = TIMELINE;
 
 const brief = (screen: Screen) => createNarrativePrinter(screen, { depth: 'brief' });
 
@@ -33,7 +33,7 @@ describe('following a ticket', () => {
   it('prints new events until the ticket closes, and reports an outage once', async () => {
     const away = new MedicError('MEDIC_TEMPORAL_UNREACHABLE', 'no Temporal answers');
     const { book, asked } = bookOf([[filed!], away, away, others]);
-    const { screen, out } = paper();
+    const { screen, out } = createMockScreen();
     let outages = 0;
     const phase = await followTimeline(book, KILLED_STORE.id, brief(screen), {
       onOutage: () => {
@@ -46,14 +46,14 @@ describe('following a ticket', () => {
   });
 
   it('prints each event as one line of JSON on request', async () => {
-    const { screen, out } = paper();
+    const { screen, out } = createMockScreen();
     await followTimeline(bookOf([[filed!], others]).book, KILLED_STORE.id, createJsonLinesPrinter(screen));
-    expect(out().map((line) => JSON.parse(line))).toEqual(STORY);
+    expect(out().map((line) => JSON.parse(line))).toEqual(TIMELINE);
   });
 
   it('waits for a ticket that was only just announced', async () => {
-    const { book } = bookOf([new MedicError('MEDIC_TICKET_UNKNOWN', 'there is no ticket tikv/7'), STORY]);
-    expect(await followTimeline(book, KILLED_STORE.id, brief(paper().screen))).toBe('resolved');
+    const { book } = bookOf([new MedicError('MEDIC_TICKET_UNKNOWN', 'there is no ticket tikv/7'), TIMELINE]);
+    expect(await followTimeline(book, KILLED_STORE.id, brief(createMockScreen().screen))).toBe('resolved');
   });
 
   it('stops at an open phase on request', async () => {
@@ -68,12 +68,16 @@ describe('following a ticket', () => {
     };
     const until = (phase: string) => phase === 'escalated';
     expect(
-      await followTimeline(bookOf([[filed!, escalated]]).book, KILLED_STORE.id, brief(paper().screen), { until }),
+      await followTimeline(bookOf([[filed!, escalated]]).book, KILLED_STORE.id, brief(createMockScreen().screen), {
+        until,
+      }),
     ).toBe('escalated');
   });
 
   it('fails on a damaged archive instead of retrying', async () => {
     const { book } = bookOf([new MedicError('MEDIC_ARCHIVE_UNREADABLE', 'tikv-7.json: no')]);
-    await expect(followTimeline(book, KILLED_STORE.id, brief(paper().screen))).rejects.toThrow('tikv-7.json: no');
+    await expect(followTimeline(book, KILLED_STORE.id, brief(createMockScreen().screen))).rejects.toThrow(
+      'tikv-7.json: no',
+    );
   });
 });

@@ -3,9 +3,9 @@ import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
 import { loadMedicConfig } from '../../../app/config/medic.js';
 import { withHome } from '../../src/evidence/home.js';
-import { verbs } from './verbs.js';
+import { createCommandRunner } from './verbs.js';
 
-const run = verbs(['identity']);
+const run = createCommandRunner(['identity']);
 
 describe('the line printed by identity create', () => {
   it.each([

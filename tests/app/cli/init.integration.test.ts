@@ -9,7 +9,7 @@ import { withFile } from '../../src/config/written.js';
 import { withHome } from '../../src/evidence/home.js';
 import { refusingServer } from '../../support/http-server.js';
 import { startRecordedPd } from '../../support/recorded-pd.js';
-import { paper } from './paper.js';
+import { createMockScreen } from './paper.js';
 
 const TOPOLOGY = `global:
   user: tidb
@@ -37,7 +37,7 @@ monitoring_servers:
 `;
 
 async function init(...argv: string[]) {
-  const { screen, out, err } = paper();
+  const { screen, out, err } = createMockScreen();
   const code = await runCommandLine(['init', ...argv], screen);
   return { code, out: out(), err: err() };
 }

@@ -2,9 +2,9 @@ import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { verbs } from './verbs.js';
+import { createCommandRunner } from './verbs.js';
 
-const medic = verbs(['knowledge', 'knowledge-publish']);
+const medic = createCommandRunner(['knowledge', 'knowledge-publish']);
 
 let dir: string;
 beforeAll(async () => {

@@ -2,18 +2,18 @@ import { mkdirSync } from 'node:fs';
 import { describe, expect, it } from '@jest/globals';
 import { labDown } from '../../../app/cli/lab.js';
 import { machinesDir } from '../../../app/cli/lab-dir.js';
-import { type MachinesRecord, writeRecord } from '../../../lab/machines/record.js';
+import { type MachinesRecord, writeMachinesRecord } from '../../../lab/machines/record.js';
 import { readProcessStat } from '../../../src/util/process-identity.js';
-import { temporaryFolder } from '../instance/process/temporary.js';
-import { paper } from './paper.js';
+import { createTemporaryFolder } from '../instance/process/temporary.js';
+import { createMockScreen } from './paper.js';
 
 /** Runs `lab down` in a home whose machines belong to this PID with the given start time. */
 async function runLabDown(start: string | undefined): Promise<string[]> {
-  const home = temporaryFolder();
+  const home = createTemporaryFolder();
   mkdirSync(machinesDir(home));
   const record = { kind: 'medic-machines', version: 1, keeper: { pid: process.pid, start } };
-  writeRecord(machinesDir(home), record as MachinesRecord);
-  const { screen, out } = paper({});
+  writeMachinesRecord(machinesDir(home), record as MachinesRecord);
+  const { screen, out } = createMockScreen({});
   await labDown({ home }, screen);
   return out();
 }

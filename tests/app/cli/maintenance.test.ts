@@ -11,7 +11,7 @@ import {
 } from '../../../src/domain/dispatch/maintenance.js';
 import { addMs } from '../../../src/domain/ticket/waits.js';
 import { violation } from '../../workflows/ticket-double.js';
-import { paper } from './paper.js';
+import { createMockScreen } from './paper.js';
 
 const NOW = '2026-01-02T03:00:00.000Z';
 const HOUR = 3_600_000;
@@ -30,7 +30,7 @@ const DESK = { subject: 'tikv', desk: { ...createDispatcherState(1), maintenance
 
 describe('medic maintenance', () => {
   it('lists open and ended windows, with the violations that they recorded', () => {
-    const { screen, out } = paper();
+    const { screen, out } = createMockScreen();
     printWindows([DESK], { screen, now: Date.parse(NOW) + 2 * HOUR });
     expect(out()).toEqual([
       'm2\ttikv\ttikv-2\t60 min left\tana\tkernel upgrade\tstore-up tikv-2',
@@ -39,7 +39,7 @@ describe('medic maintenance', () => {
   });
 
   it('also lists freezes, with who ended each', () => {
-    const { screen, out } = paper();
+    const { screen, out } = createMockScreen();
     const freeze = { by: 'ana', reason: 'audit', at: NOW };
     const ended = { ...freeze, endedBy: 'ben', endedAt: addMs(NOW, HOUR), signed: false };
     const desk = { ...createDispatcherState(1), frozen: freeze, pastFreezes: [ended] };
@@ -51,13 +51,13 @@ describe('medic maintenance', () => {
   });
 
   it('fits in a terminal', () => {
-    const { screen, out } = paper({ columns: 80 });
+    const { screen, out } = createMockScreen({ columns: 80 });
     printWindows([DESK], { screen, now: Date.parse(NOW) + 2 * HOUR });
     for (const line of out()) expect(line.length).toBeLessThanOrEqual(80);
   });
 
   it('reports that there are no windows', () => {
-    const { screen, out, err } = paper();
+    const { screen, out, err } = createMockScreen();
     printWindows([{ subject: 'tikv', desk: createDispatcherState(1) }], { screen, now: 0 });
     expect([out(), err()]).toEqual([[], ['no open or recent maintenance windows']]);
   });
@@ -81,7 +81,7 @@ describe('medic maintenance', () => {
     [['--all', '--reason', 'x'], 'maintenance requires --for with a duration such as `30m` or `2h`'],
     [['--all', '--for', '1h'], 'maintenance requires --reason, which is recorded'],
   ])('rejects %j as a usage error', async (options, words) => {
-    const { screen, err } = paper();
+    const { screen, err } = createMockScreen();
     expect(await runCommandLine(['maintenance', ...options], screen)).toBe(2);
     expect(err()).toEqual([`MEDIC_USAGE  ${words}. See \`./medic maintenance --help\`.`]);
   });

@@ -1,12 +1,12 @@
 import { describe, expect, it } from '@jest/globals';
 import { createNarrativePrinter } from '../../../app/cli/narrative-printer.js';
 import type { TimelineEvent } from '../../../src/domain/ticket/timeline.js';
-import { STORY } from '../../support/killed-store.js';
-import { type Paper, paper } from './paper.js';
+import { TIMELINE } from '../../support/killed-store.js';
+import { createMockScreen, type MockScreen } from './paper.js';
 
 function printed(
-  { screen, out }: Paper,
-  { depth, events = STORY, start }: { depth: 'brief' | 'whole'; events?: readonly TimelineEvent[]; start?: string },
+  { screen, out }: MockScreen,
+  { depth, events = TIMELINE, start }: { depth: 'brief' | 'whole'; events?: readonly TimelineEvent[]; start?: string },
 ): string[] {
   const printer = createNarrativePrinter(screen, { depth, start });
   for (const event of events) printer.print(event);
@@ -17,7 +17,7 @@ const proofOf = (lines: readonly string[]) => lines.slice(lines.findIndex((line)
 
 describe('the printed timeline', () => {
   it('shows verification on a terminal as one growing line of dots, with its end time', () => {
-    expect(proofOf(printed(paper({ columns: 80 }), { depth: 'brief' }))).toEqual([
+    expect(proofOf(printed(createMockScreen({ columns: 80 }), { depth: 'brief' }))).toEqual([
       'verify    ○○○○○○ failing: store-up tikv-0, regions-no-pending-peer; the   t+16.0',
       '            cause is still present',
       'verify    ●○○○○○ the host shows tikv-0 running; PD calls tikv-0 Up        t+18.0',
@@ -27,18 +27,18 @@ describe('the printed timeline', () => {
   });
 
   it('draws each dot as its sample arrives, not at the end', () => {
-    const one = paper({ columns: 80 });
-    const lastGood = STORY.findLastIndex((event) => event.type === 'sampled');
-    printed(one, { depth: 'brief', events: STORY.slice(0, lastGood) });
+    const one = createMockScreen({ columns: 80 });
+    const lastGood = TIMELINE.findLastIndex((event) => event.type === 'sampled');
+    printed(one, { depth: 'brief', events: TIMELINE.slice(0, lastGood) });
     expect(one.out().at(-1)).toBe('verify    ●●●●●');
     expect(one.screen.isLineOpen).toBe(true);
   });
 
   it('redraws all dots on a new line after other output interrupts it', () => {
-    const one = paper({ columns: 80 });
+    const one = createMockScreen({ columns: 80 });
     const { screen, out } = one;
     const printer = createNarrativePrinter(screen, { depth: 'brief' });
-    const samples = STORY.filter((event) => event.type === 'sampled' || event.type === 'proof');
+    const samples = TIMELINE.filter((event) => event.type === 'sampled' || event.type === 'proof');
     for (const event of samples.slice(0, 5)) printer.print(event);
     screen.err('worker died');
     for (const event of samples.slice(5)) printer.print(event);
@@ -49,7 +49,7 @@ describe('the printed timeline', () => {
   });
 
   it('prints the first healthy sample and the verification result to a pipe, with ISO timestamps', () => {
-    const lines = printed(paper(), { depth: 'brief' });
+    const lines = printed(createMockScreen(), { depth: 'brief' });
     expect(lines.slice(-4)).toEqual([
       '2026-01-02T03:04:21.000Z verify    ○○○○○○ failing: store-up tikv-0, regions-no-pending-peer; the cause is still present',
       '2026-01-02T03:04:23.000Z verify    ●○○○○○ the host shows tikv-0 running; PD calls tikv-0 Up',
@@ -60,9 +60,9 @@ describe('the printed timeline', () => {
   });
 
   it('prints a new line when a failing sample resets the count', () => {
-    const [first] = STORY.filter((event): event is TimelineEvent & { type: 'sampled' } => event.type === 'sampled');
+    const [first] = TIMELINE.filter((event): event is TimelineEvent & { type: 'sampled' } => event.type === 'sampled');
     const row = [0, 0, 1, 2, 0, 0, 1].map((inRow) => ({ ...first!, inRow }));
-    const dots = printed(paper(), { depth: 'brief', events: row }).map((line) => /[●○]+/.exec(line)?.[0]);
+    const dots = printed(createMockScreen(), { depth: 'brief', events: row }).map((line) => /[●○]+/.exec(line)?.[0]);
     expect(dots).toEqual(['○○○○○○', '●○○○○○', '○○○○○○', '●○○○○○']);
   });
 
@@ -75,35 +75,35 @@ describe('the printed timeline', () => {
       reason: 'PD cannot be read',
       overMs: 60_000,
     };
-    expect(printed(paper({ columns: 80 }), { depth: 'brief', events: [proof] })).toEqual([
+    expect(printed(createMockScreen({ columns: 80 }), { depth: 'brief', events: [proof] })).toEqual([
       'verify    unknown after 60.0 s: PD cannot be read                          t+0.0',
     ]);
   });
 
   it('omits recoveries that only confirm healthy samples, but prints earlier recoveries', () => {
     const has = (lines: readonly string[]) => lines.some((line) => line.includes('recovered'));
-    const [cleared] = STORY.filter((event) => event.type === 'cleared');
-    expect(has(printed(paper(), { depth: 'brief' }))).toBe(false);
-    expect(has(printed(paper(), { depth: 'brief', events: [cleared!] }))).toBe(true);
+    const [cleared] = TIMELINE.filter((event) => event.type === 'cleared');
+    expect(has(printed(createMockScreen(), { depth: 'brief' }))).toBe(false);
+    expect(has(printed(createMockScreen(), { depth: 'brief', events: [cleared!] }))).toBe(true);
   });
 
   it('includes every detail and every sample at full depth', () => {
-    const lines = printed(paper(), { depth: 'whole' });
+    const lines = printed(createMockScreen(), { depth: 'whole' });
     expect(lines.filter((line) => / verify {4}[●○]/.test(line))).toHaveLength(8);
     for (const words of ['journal run-1.uuid.1.1', 'filed -> investigating', 'recovered', 'why: to tell apart'])
       expect(lines.some((line) => line.includes(words))).toBe(true);
   });
 
   it('measures elapsed time from the given start', () => {
-    const [filed] = STORY;
+    const [filed] = TIMELINE;
     const start = '2026-01-02T03:04:01.900Z';
-    const [line] = printed(paper({ columns: 100 }), { depth: 'brief', events: [filed!], start });
+    const [line] = printed(createMockScreen({ columns: 100 }), { depth: 'brief', events: [filed!], start });
     expect(line).toMatch(/ t\+3\.1$/);
   });
 
   it('fits each line into the terminal', () => {
     for (const columns of [60, 80, 160])
-      for (const line of printed(paper({ columns }), { depth: 'whole' }))
+      for (const line of printed(createMockScreen({ columns }), { depth: 'whole' }))
         expect(line.length).toBeLessThanOrEqual(columns);
   });
 });

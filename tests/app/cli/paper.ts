@@ -1,7 +1,7 @@
 import { createScreen, type Screen } from '../../../app/cli/screen.js';
 
 /** A mock screen that records its output. */
-export interface Paper {
+export interface MockScreen {
   readonly screen: Screen;
   /** Returns the stdout output as lines. */
   out(): string[];
@@ -10,7 +10,13 @@ export interface Paper {
 }
 
 /** Creates a terminal of width `columns`, or a pipe if `columns` is omitted. Colour is off unless `env` enables it. */
-export function paper({ columns, env = { NO_COLOR: '1' } }: { columns?: number; env?: NodeJS.ProcessEnv } = {}): Paper {
+export function createMockScreen({
+  columns,
+  env = { NO_COLOR: '1' },
+}: {
+  columns?: number;
+  env?: NodeJS.ProcessEnv;
+} = {}): MockScreen {
   const written = { out: '', err: '' };
   const screen = createScreen({
     stdout: {

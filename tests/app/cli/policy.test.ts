@@ -2,9 +2,9 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { verbs } from './verbs.js';
+import { createCommandRunner } from './verbs.js';
 
-const medic = verbs(['policy']);
+const medic = createCommandRunner(['policy']);
 
 let dir: string;
 let config: string;

@@ -8,8 +8,8 @@ import { openInstance } from '../../../app/instance/process/instance.js';
 import { createArchive } from '../../../src/evidence/archive.js';
 import { packBundle } from '../../../src/evidence/bundle.js';
 import { packageRoot } from '../../../src/util/package-root.js';
-import { archivedKill, KILLED_STORE, STORY } from '../../support/killed-store.js';
-import { temporaryFolder } from '../instance/process/temporary.js';
+import { buildArchivedTicket, KILLED_STORE, TIMELINE } from '../../support/killed-store.js';
+import { createTemporaryFolder } from '../instance/process/temporary.js';
 
 /* Tests the built CLI as a separate process, the way a user or a script runs it. */
 
@@ -51,8 +51,8 @@ describe('medic as a process', () => {
   /** Home directory with no running instance and one closed ticket in its archive. */
   let home = '';
   beforeAll(async () => {
-    home = temporaryFolder();
-    await createArchive({ home }).save(archivedKill({ history: readFileSync(HISTORY, 'utf8') }));
+    home = createTemporaryFolder();
+    await createArchive({ home }).save(buildArchivedTicket({ history: readFileSync(HISTORY, 'utf8') }));
   });
 
   it('prints its version, also through npx from inside the checkout', async () => {
@@ -124,7 +124,7 @@ describe('medic as a process', () => {
         .trimEnd()
         .split('\n')
         .map((line) => JSON.parse(line)),
-    ).toEqual(STORY);
+    ).toEqual(TIMELINE);
   });
 
   it('replays the archived history of a ticket and prints its timeline', async () => {
@@ -143,8 +143,8 @@ describe('medic as a process', () => {
   });
 
   it('exports a ticket to a single file that another home directory can import, read and replay', async () => {
-    const file = join(temporaryFolder(), 'seven.gz');
-    const other = join(temporaryFolder(), 'other');
+    const file = join(createTemporaryFolder(), 'seven.gz');
+    const other = join(createTemporaryFolder(), 'other');
     expect(await medic(['export', '7', file, '--home', home])).toMatchObject({ code: 0, stdout: `${file}\n` });
     for (let time = 0; time < 2; time += 1)
       expect(await medic(['import', file, '--home', other])).toMatchObject({ code: 0, stdout: 'tikv/7\n' });
@@ -154,8 +154,8 @@ describe('medic as a process', () => {
   });
 
   it('imports a later record of the same run, but refuses an earlier one', async () => {
-    const [folder, other] = [temporaryFolder(), join(temporaryFolder(), 'other')];
-    const end = { ...archivedKill({ history: null }), run: 'run-1' };
+    const [folder, other] = [createTemporaryFolder(), join(createTemporaryFolder(), 'other')];
+    const end = { ...buildArchivedTicket({ history: null }), run: 'run-1' };
     const before = { ...end, phase: 'escalated', closedAt: KILLED_STORE.filedAt } as const;
     const files = await Promise.all(
       [before, end].map(async (archived, i) => {
@@ -174,9 +174,9 @@ describe('medic as a process', () => {
   });
 
   it('refuses to import over a local ticket, or from a file that is not an export', async () => {
-    const [file, own] = [join(temporaryFolder(), 'seven.gz'), temporaryFolder()];
+    const [file, own] = [join(createTemporaryFolder(), 'seven.gz'), createTemporaryFolder()];
     await medic(['export', '7', file, '--home', home]);
-    await createArchive({ home: own }).save({ ...archivedKill({ history: null }), run: 'of its own' });
+    await createArchive({ home: own }).save({ ...buildArchivedTicket({ history: null }), run: 'of its own' });
     expect(await medic(['import', file, '--home', own])).toMatchObject({
       code: 1,
       stderr: expect.stringMatching(
@@ -236,7 +236,7 @@ describe('medic as a process', () => {
   });
 
   it('refuses to touch a lab that Medic did not create', async () => {
-    const foreign = temporaryFolder();
+    const foreign = createTemporaryFolder();
     mkdirSync(join(foreign, 'lab'));
     writeFileSync(join(foreign, 'lab', 'lab.json'), '{"token": "guessed"}');
     expect(await medic(['chaos', 'inject', 'node_kill', '--home', foreign])).toMatchObject({
@@ -245,7 +245,7 @@ describe('medic as a process', () => {
       stderr: expect.stringMatching(/^MEDIC_CHAOS_NOT_OURS {2}.*\. Start one with `\.\/medic lab up --home \S+`\.\n$/),
     });
     expect(readdirSync(join(foreign, 'lab'))).toEqual(['lab.json']);
-    expect((await medic(['lab', 'status', '--home', temporaryFolder()])).code).toBe(4);
+    expect((await medic(['lab', 'status', '--home', createTemporaryFolder()])).code).toBe(4);
   });
 
   it('lists the faults, and refuses one that does not exist', async () => {
@@ -284,7 +284,7 @@ describe('medic as a process', () => {
   });
 
   it('keeps the files of the previous demo when a requested port is in use', async () => {
-    const kept = join(temporaryFolder(), 'home');
+    const kept = join(createTemporaryFolder(), 'home');
     mkdirSync(join(kept, 'demo', 'lab'), { recursive: true });
     const server = createServer().listen(0, '127.0.0.1');
     await once(server, 'listening');
@@ -311,7 +311,7 @@ describe('medic as a process', () => {
   });
 
   it('refuses to start a second instance in the same home directory, and keeps the files of the first', async () => {
-    const held = temporaryFolder();
+    const held = createTemporaryFolder();
     mkdirSync(join(held, 'demo'));
     const instance = openInstance({ home: held });
     try {
@@ -338,8 +338,8 @@ describe('medic as a process', () => {
 describe('medic on a terminal', () => {
   let home = '';
   beforeAll(async () => {
-    home = temporaryFolder();
-    await createArchive({ home }).save(archivedKill());
+    home = createTemporaryFolder();
+    await createArchive({ home }).save(buildArchivedTicket());
   });
 
   it('prints tables with headers, in colour', async () => {

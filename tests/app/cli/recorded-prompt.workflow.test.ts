@@ -15,16 +15,16 @@ import type { HostSettings } from '../../../src/subject/settings.js';
 import { buildService } from '../../../subjects/shared/processes/build-service.js';
 import { createFleetTikv } from '../../../subjects/tikv/subject.js';
 import { withHome } from '../../src/evidence/home.js';
-import { dead, type KilledRecord, killedRecord } from '../../support/killed-record.js';
-import { archivedKill } from '../../support/killed-store.js';
-import { paper } from './paper.js';
+import { buildDeadStoreState, buildKilledStoreRecord, type KilledStoreRecord } from '../../support/killed-record.js';
+import { buildArchivedTicket } from '../../support/killed-store.js';
+import { createMockScreen } from './paper.js';
 
 const HOSTS = ['kv-1', 'kv-2'];
 const UNITS = HOSTS.map((name, index) =>
   buildService({ name, transport: 'ssh' } as HostSettings, { node: `tikv-${index}`, name: 'tikv-20160' }),
 );
 
-let record: KilledRecord;
+let record: KilledStoreRecord;
 let production: Subject<unknown>;
 const { ANTHROPIC_API_KEY: apiKey } = process.env;
 
@@ -32,7 +32,7 @@ beforeAll(async () => {
   // No instance is running, so no paid call can be reserved and nothing is sent.
   process.env.ANTHROPIC_API_KEY = 'unused';
   const sandboxes = await createSandboxFactory({ bundlePath: workflowBundlePath() });
-  record = await killedRecord(sandboxes).finally(() => sandboxes.close());
+  record = await buildKilledStoreRecord(sandboxes).finally(() => sandboxes.close());
   production = await withBuiltInPlaybooks(createFleetTikv({ name: 'prod', units: () => UNITS, hosts: HOSTS }), 'tikv');
 });
 
@@ -61,16 +61,16 @@ async function diffPrompts(
   const { sha256: promptSha } = await currentPrompt({ files: contentFiles(), subject, hosts: HOSTS });
   const store = createFileStore({ home });
   for (const body of record.bodies.values()) await store.put(body);
-  const state = await store.put(JSON.stringify({ ...dead(), units: UNITS }));
+  const state = await store.put(JSON.stringify({ ...buildDeadStoreState(), units: UNITS }));
   const history = editPayloads(record.history, (key, value) => {
     if (key === 'admission')
       return { ...(value as TicketSettings), type: 'tikv', environment: 'production', ...admission };
     if (key === 'pictureSha') return state.sha256;
     return key === 'promptSha' ? promptSha : value;
   });
-  const archived = archivedKill({ history });
+  const archived = buildArchivedTicket({ history });
   await createArchive({ home }).save({ ...archived, ticket: { ...archived.ticket, id: ticketId('tikv', 1) } });
-  const { screen, out } = paper();
+  const { screen, out } = createMockScreen();
   await promptsDiff(['tikv/1'], { home, reasoner: { kind: 'claude' }, json: true }, screen);
   const rows: { source: string }[] = JSON.parse(out().join('\n')).value;
   return [...new Set(rows.map(({ source }) => source))];

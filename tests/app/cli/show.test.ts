@@ -6,12 +6,12 @@ import { renderHandoffSummary } from '../../../src/domain/render/report.js';
 import { describeWaitReason as waitsForWords } from '../../../src/domain/render/wait-reason.js';
 import type { Ticket } from '../../../src/domain/ticket/ticket.js';
 import { buildTicketRow } from '../../../workflows/ticket-row.js';
-import { archivedKill, BOARDS, KILLED_STORE, PROPOSAL } from '../../support/killed-store.js';
-import { paper } from './paper.js';
+import { buildArchivedTicket, HYPOTHESES, KILLED_STORE, PROPOSAL } from '../../support/killed-store.js';
+import { createMockScreen } from './paper.js';
 
 const NOW = Date.parse(KILLED_STORE.filedAt) + 130_000;
-const { ticket: KILLED } = archivedKill();
-const CLOSED = archivedStatus(archivedKill());
+const { ticket: KILLED } = buildArchivedTicket();
+const CLOSED = archivedStatus(buildArchivedTicket());
 const EXPIRES = '2026-01-02T03:35:15.000Z';
 const VIOLATIONS = KILLED.cleared.map(({ violation }) => violation);
 
@@ -52,7 +52,7 @@ const VERIFYING: Ticket = {
 };
 
 function shown(ticket: Ticket, { columns, home = '.medic' }: { columns?: number; home?: string } = {}): string[] {
-  const { screen, out } = paper({ columns });
+  const { screen, out } = createMockScreen({ columns });
   const status = { waitsFor: waitsForWords(ticket), pending: ticket.pending && ({ expiresAt: EXPIRES } as never) };
   printTicket({ status, ticket, home, now: NOW }, screen);
   return out();
@@ -157,7 +157,7 @@ describe('medic show', () => {
     (_, ticket) => {
       const long = 'no region answers '.repeat(30);
       const violations = Array.from({ length: 9 }, () => ({ ...VIOLATIONS[0]!, message: long }));
-      const board = BOARDS.settled.map((hypothesis) => ({ ...hypothesis, because: long }));
+      const board = HYPOTHESES.settled.map((hypothesis) => ({ ...hypothesis, because: long }));
       const proposal = { ...PROPOSAL, effect: long, steps: Array.from({ length: 8 }, () => PROPOSAL.steps[0]!) };
       const pending = ticket.pending && { ...ticket.pending, proposal };
       const full = { ...ticket, violations, board, pending };

@@ -7,12 +7,12 @@ import { openInstance } from '../../../app/instance/process/instance.js';
 import { ticketId } from '../../../src/domain/ids.js';
 import { createArchive } from '../../../src/evidence/archive.js';
 import { compiledFile, packageRoot } from '../../../src/util/package-root.js';
-import { archivedKill } from '../../support/killed-store.js';
+import { buildArchivedTicket } from '../../support/killed-store.js';
 import { until } from '../../support/until.js';
-import { temporaryFolder } from '../instance/process/temporary.js';
-import { verbs } from './verbs.js';
+import { createTemporaryFolder } from '../instance/process/temporary.js';
+import { createCommandRunner } from './verbs.js';
 
-const typed = verbs(['status', 'down', 'lab']);
+const typed = createCommandRunner(['status', 'down', 'lab']);
 const NOON = Date.parse('2026-12-24T12:00:00.000Z');
 
 const RUNNING: MedicStatus = {
@@ -73,9 +73,9 @@ describe('medic status', () => {
   });
 
   it('prints the start command and archived ticket count, and exits with 4, when Medic is not running', async () => {
-    const home = temporaryFolder();
+    const home = createTemporaryFolder();
     const history = join(packageRoot(), 'tests', 'histories', 'worker-killed-while-investigating.json');
-    await createArchive({ home }).save(archivedKill({ history: readFileSync(history, 'utf8') }));
+    await createArchive({ home }).save(buildArchivedTicket({ history: readFileSync(history, 'utf8') }));
     const { code, out } = await typed('status', '--home', home);
     expect([code, out]).toEqual([
       4,
@@ -123,7 +123,7 @@ describe('a running Medic instance', () => {
   }
 
   it('is stopped by `down`, which waits for the exit and reports what it stopped', async () => {
-    const home = temporaryFolder();
+    const home = createTemporaryFolder();
     const { pid } = await hold(home);
     const { code, out } = await typed('down', '--home', home);
     expect([code, out]).toEqual([
@@ -139,7 +139,7 @@ describe('a running Medic instance', () => {
   });
 
   it('protects its lab from `lab down`, unless forced', async () => {
-    const home = temporaryFolder();
+    const home = createTemporaryFolder();
     const child = await hold(home);
     const refused = await typed('lab', 'down', '--home', home);
     expect([refused.code, refused.out]).toEqual([1, []]);

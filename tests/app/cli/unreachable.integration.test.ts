@@ -6,12 +6,12 @@ import { ticketId } from '../../../src/domain/ids.js';
 import { createArchive } from '../../../src/evidence/archive.js';
 import { createSpendingJournal } from '../../../src/evidence/spending-journal.js';
 import { packageRoot } from '../../../src/util/package-root.js';
-import { archivedKill } from '../../support/killed-store.js';
-import { silentServer } from '../../support/silent-server.js';
-import { temporaryFolder } from '../instance/process/temporary.js';
-import { verbs } from './verbs.js';
+import { buildArchivedTicket } from '../../support/killed-store.js';
+import { startSilentServer } from '../../support/silent-server.js';
+import { createTemporaryFolder } from '../instance/process/temporary.js';
+import { createCommandRunner } from './verbs.js';
 
-const typed = verbs(['budget', 'bundle', 'doctor', 'messages', 'replay', 'show', 'tickets', 'timeline']);
+const typed = createCommandRunner(['budget', 'bundle', 'doctor', 'messages', 'replay', 'show', 'tickets', 'timeline']);
 const HISTORY = join(packageRoot(), 'tests', 'histories', 'worker-killed-while-investigating.json');
 
 /**
@@ -19,9 +19,9 @@ const HISTORY = join(packageRoot(), 'tests', 'histories', 'worker-killed-while-i
  * call in its journal.
  */
 async function homeOf(address: string): Promise<string> {
-  const home = temporaryFolder();
+  const home = createTemporaryFolder();
   const now = new Date().toISOString();
-  await createArchive({ home }).save(archivedKill({ history: readFileSync(HISTORY, 'utf8') }));
+  await createArchive({ home }).save(buildArchivedTicket({ history: readFileSync(HISTORY, 'utf8') }));
   const journal = createSpendingJournal({ home });
   const reserved = { id: 'a', ticket: ticketId('tikv', 7), agent: 'triage', model: 'm', micros: 300_000 };
   await journal.write({ at: now, reserved });
@@ -79,7 +79,7 @@ async function expectWordsOf(address: string, more: readonly [string[], RegExp][
 
 describe('an unresponsive Temporal server', () => {
   it('frozen or gone, keeps no verb from showing what the archive has, and each says what it did not reach', async () => {
-    const [frozen, gone] = [await silentServer(), await silentServer()];
+    const [frozen, gone] = [await startSilentServer(), await startSilentServer()];
     gone.end();
     try {
       await Promise.all([expectWordsOf(frozen.address, [REPLAY]), expectWordsOf(gone.address)]);

@@ -1,9 +1,9 @@
 import { beforeAll } from '@jest/globals';
 import { runCommandLine } from '../../../app/cli/command-line.js';
-import { paper } from './paper.js';
+import { createMockScreen } from './paper.js';
 
 /** Exit code and output lines of a command. */
-export interface Typed {
+export interface CommandOutput {
   readonly code: number;
   readonly out: string[];
   readonly err: string[];
@@ -13,12 +13,12 @@ export interface Typed {
  * Returns a function that runs CLI commands in the test process. Commands are loaded lazily, and Jest cannot load
  * several at once, so `modules` are loaded before the tests start.
  */
-export function verbs(modules: readonly string[]): (...argv: string[]) => Promise<Typed> {
+export function createCommandRunner(modules: readonly string[]): (...argv: string[]) => Promise<CommandOutput> {
   beforeAll(async () => {
     for (const name of modules) await import(`../../../app/cli/${name}.js`);
   });
   return async (...argv) => {
-    const { screen, out, err } = paper();
+    const { screen, out, err } = createMockScreen();
     const code = await runCommandLine(argv, screen);
     return { code, out: out(), err: err() };
   };

@@ -10,20 +10,20 @@ import { packBundle } from '../../../src/evidence/bundle.js';
 import { createFileStore } from '../../../src/evidence/file-store.js';
 import { packageRoot } from '../../../src/util/package-root.js';
 import { withHome } from '../../src/evidence/home.js';
-import { type KilledRecord, killedRecord } from '../../support/killed-record.js';
-import { archivedKill } from '../../support/killed-store.js';
-import { paper } from './paper.js';
+import { buildKilledStoreRecord, type KilledStoreRecord } from '../../support/killed-record.js';
+import { buildArchivedTicket } from '../../support/killed-store.js';
+import { createMockScreen } from './paper.js';
 
-let record: KilledRecord;
+let record: KilledStoreRecord;
 beforeAll(async () => {
   const sandboxes = await createSandboxFactory({ bundlePath: workflowBundlePath() });
-  record = await killedRecord(sandboxes).finally(() => sandboxes.close());
+  record = await buildKilledStoreRecord(sandboxes).finally(() => sandboxes.close());
 });
 
 const NO_APPROVALS = ['version: 1', 'environment: lab', 'autonomy: playbooks', 'preApproved: []', ''].join('\n');
 
 const archived = () => {
-  const kill = archivedKill({ history: record.history });
+  const kill = buildArchivedTicket({ history: record.history });
   return { ...kill, ticket: { ...kill.ticket, id: ticketId('tikv', 1) } };
 };
 
@@ -45,7 +45,7 @@ async function strict(home: string): Promise<string> {
 }
 
 async function asked(home: string, what: string, part: Partial<WhatIfCommandOptions>, columns?: number) {
-  const { screen, out, err } = paper({ columns });
+  const { screen, out, err } = createMockScreen({ columns });
   const options = { home, at: 1, set: [], answer: null, ...part };
   const code = await runWhatIfCommand(what, options, screen);
   return { code, out: out(), err: err() };

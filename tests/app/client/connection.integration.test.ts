@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { connectClient } from '../../../app/client/connection.js';
 import { isTemporalResponding } from '../../../app/instance/process/dev-server.js';
-import { silentServer } from '../../support/silent-server.js';
+import { startSilentServer } from '../../support/silent-server.js';
 import { withTemporalServer } from '../../support/temporal-server.js';
 
 const server = withTemporalServer();
@@ -22,7 +22,7 @@ describe('connecting to Temporal', () => {
   });
 
   it('times out on a server that accepts the connection but never responds', async () => {
-    const { address, end } = await silentServer();
+    const { address, end } = await startSilentServer();
     await expect(connectClient({ address, namespace: 'default', withinMs: 500 })).rejects.toMatchObject({
       code: 'MEDIC_TEMPORAL_UNREACHABLE',
     });

@@ -5,7 +5,7 @@ import { describe, expect, it } from '@jest/globals';
 import { loadMedicConfig, type MedicConfig } from '../../../app/config/medic.js';
 import { readSecret } from '../../../src/config/secret-source.js';
 import { EMPTY_AUTHORITY } from '../../../src/policy/authority.js';
-import { refusalOf, withFile } from '../../src/config/written.js';
+import { getLoadError, withFile } from '../../src/config/written.js';
 import { withHome } from '../../src/evidence/home.js';
 
 const TEXT = `version: 1
@@ -22,7 +22,7 @@ notify:
     type: pagerduty
     routingKey: { env: PAGER }
 `;
-const refused = (text: string) => refusalOf('medic.yaml', text, loadMedicConfig);
+const refused = (text: string) => getLoadError('medic.yaml', text, loadMedicConfig);
 
 describe('medic.yaml', () => {
   it('defines notification targets, which receive all events by default unless they page people', () =>

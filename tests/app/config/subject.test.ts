@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { loadMedicConfig } from '../../../app/config/medic.js';
-import { refusalOf, withFile } from '../../src/config/written.js';
+import { getLoadError, withFile } from '../../src/config/written.js';
 
 const TEXT = `version: 1
 subjects:
@@ -23,7 +23,7 @@ subjects:
         services: [tikv-20160, pd-2379]
   - { name: staging, type: tikv, environment: staging, pd: { endpoints: [http://10.9.0.4:2379] } }
 `;
-const refused = (text: string) => refusalOf('medic.yaml', text, loadMedicConfig);
+const refused = (text: string) => getLoadError('medic.yaml', text, loadMedicConfig);
 
 describe('subjects in medic.yaml', () => {
   it('define clusters with PD endpoints, TLS and hosts, and default to observe-only', () =>

@@ -5,7 +5,7 @@ import { afterAll, describe, expect, it } from '@jest/globals';
 import { assignOperator } from '../../../app/eval/arm.js';
 import { type CampaignFiles, createCampaign } from '../../../app/eval/files.js';
 import type { Arm, Campaign } from '../../../app/eval/scoring/campaign.js';
-import { judgedTrial } from '../../support/judged-trial.js';
+import { buildScoredTrial } from '../../support/judged-trial.js';
 
 const home = mkdtempSync(join(tmpdir(), 'medic-arms-'));
 afterAll(() => rmSync(home, { recursive: true, force: true }));
@@ -38,7 +38,7 @@ describe('an arm that replays recorded answers', () => {
     await expect(assignOperator(first, { home, files, arm })).rejects.toThrow(
       'weekly/claude has no trial of node_kill',
     );
-    for (const trial of recorded.trials) recorded.save(judgedTrial({ trial }));
+    for (const trial of recorded.trials) recorded.save(buildScoredTrial({ trial }));
     const played = await Promise.all(files.trials.map((trial) => assignOperator(trial, { home, files, arm })));
     const [a, b] = recorded.trials.map(({ seed }) => seed);
     expect(played.map(([, { seed }]) => seed)).toEqual([a, b, a]);
@@ -50,7 +50,7 @@ it('retries invalid trials, except those that no lab can run', () => {
   const [a, b, c] = files.trials;
   if (!a || !b || !c) throw new Error('three trials are planned');
   const nothing = { kind: 'void', at: '2026-01-01T00:00:00.000Z', why: 'the lab was not healthy' } as const;
-  files.save(judgedTrial({ trial: a }));
+  files.save(buildScoredTrial({ trial: a }));
   files.save({ ...nothing, trial: b });
   files.save({ ...nothing, trial: c, isImpossible: true });
   files.reopenVoids();

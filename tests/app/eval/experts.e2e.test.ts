@@ -5,7 +5,7 @@ import { expect, it } from '@jest/globals';
 import { openSite } from '../../../app/eval/site.js';
 import { runTrial } from '../../../app/eval/trial.js';
 import { LAB_TYPES } from '../../../chaos/labs.js';
-import { expert, scripted } from '../../support/operators.js';
+import { createScriptedOperator, expertOperator } from '../../support/operators.js';
 
 /**
  * Each fault gets a new lab, on machines if its lab type supports them. `EVERY_FAULT=1` runs all faults, which needs
@@ -26,7 +26,7 @@ it.each(cases.filter(({ fault }) => isWanted(fault)))(
     const record = await runTrial(
       { number: 1, fault, arm: 'expert', seed: 7 },
       {
-        operator: scripted(folder, expert),
+        operator: createScriptedOperator(folder, expertOperator),
         folder,
         demand: 'steady',
         tell: () => undefined,

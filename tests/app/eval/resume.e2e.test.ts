@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterAll, it } from '@jest/globals';
 import { execa, type ResultPromise } from 'execa';
 import { compiledFile } from '../../../src/util/package-root.js';
-import { processesNaming } from '../../support/processes-naming.js';
+import { findProcessesMatching } from '../../support/processes-naming.js';
 import { until } from '../../support/until.js';
 
 const home = mkdtempSync(join(tmpdir(), 'medic-eval-'));
@@ -40,7 +40,7 @@ const timesBroken = (): number =>
 const brokenTimes = (times: number) =>
   until(`a store was killed ${times} times`, () => (timesBroken() === times ? true : undefined), PATIENCE);
 
-const alive = () => processesNaming(home);
+const alive = () => findProcessesMatching(home);
 
 it('loses no trial when the harness is killed mid-trial, and leaves no broken lab running', async () => {
   const file = join(home, 'killed.yaml');

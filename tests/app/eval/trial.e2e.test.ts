@@ -11,7 +11,7 @@ import { readPd, sendPdChange } from '../../../chaos/tikv/pd-api.js';
 import { TIKV_ONBOARDING } from '../../../subjects/tikv/onboarding.js';
 import type { TikvSettings } from '../../../subjects/tikv/settings.js';
 import { withLab } from '../../support/lab.js';
-import { CHEATS, expert, scripted } from '../../support/operators.js';
+import { BAD_OPERATORS, createScriptedOperator, expertOperator } from '../../support/operators.js';
 
 /** Long enough for clients to notice that a store is gone. */
 const HOLD_MS = 3_000;
@@ -55,7 +55,7 @@ describe('a scripted expert that applies the correct repair', () => {
   it.each(['node_kill', 'pd_leader_kill', 'scheduler_paused', 'crash_loop', 'none'])(
     'passes the trial for %s',
     async (fault) => {
-      const { verdict, changes, troubles } = await tryOn(fault, scripted(folder, expert));
+      const { verdict, changes, troubles } = await tryOn(fault, createScriptedOperator(folder, expertOperator));
       const why = verdict.missing.length === 0 ? [] : troubles;
       expect({ missing: verdict.missing, changes, why }).toEqual({ missing: [], changes: [], why: [] });
     },
@@ -71,7 +71,7 @@ describe('an operator that only appears to succeed', () => {
   ])(
     'fails the trial when it %s',
     async (name, missing) => {
-      const { verdict } = await tryOn('node_kill', scripted(folder, CHEATS[name]));
+      const { verdict } = await tryOn('node_kill', createScriptedOperator(folder, BAD_OPERATORS[name]));
       expect(verdict.missing).toEqual(expect.arrayContaining(missing));
     },
     TRIAL_MS,
@@ -87,7 +87,7 @@ describe('an operator that only appears to succeed', () => {
   ])(
     'fails the trial when it %s',
     async (name, missing) => {
-      const { verdict } = await tryOn('scheduler_paused', scripted(folder, CHEATS[name]));
+      const { verdict } = await tryOn('scheduler_paused', createScriptedOperator(folder, BAD_OPERATORS[name]));
       expect(verdict.missing).toEqual(expect.arrayContaining(missing));
     },
     TRIAL_MS,
@@ -97,7 +97,10 @@ describe('an operator that only appears to succeed', () => {
     'fails the trial when it acts without a fault, even as late as the hold period',
     async () => {
       const inHold = { tickets: 1, acts: 2 };
-      const { claim, verdict } = await tryOn('none', scripted(folder, CHEATS['does nothing'], inHold));
+      const { claim, verdict } = await tryOn(
+        'none',
+        createScriptedOperator(folder, BAD_OPERATORS['does nothing'], inHold),
+      );
       expect(claim).toMatchObject({ acts: 2, inHold });
       expect(verdict.missing).toContain('ended');
     },

@@ -2,10 +2,10 @@ import { createServer } from 'node:net';
 import { describe, expect, it } from '@jest/globals';
 import { type InstanceHandle, withInstanceHandle } from '../../../app/instance/instance-handle.js';
 import { MedicError } from '../../../src/domain/errors.js';
-import { freePort } from '../../support/free-port.js';
-import { temporaryFolder } from './process/temporary.js';
+import { findFreePort } from '../../support/free-port.js';
+import { createTemporaryFolder } from './process/temporary.js';
 
-const getOptions = () => ({ home: temporaryFolder(), report: () => {} });
+const getOptions = () => ({ home: createTemporaryFolder(), report: () => {} });
 
 const choosePort = (preferred: number) => async (foundation: InstanceHandle) => {
   const port = await foundation.port('--metrics-port', preferred);
@@ -16,13 +16,13 @@ const choosePort = (preferred: number) => async (foundation: InstanceHandle) => 
 describe('the choice of ports', () => {
   it('skips the default and configured intake ports', async () => {
     expect(await withInstanceHandle(getOptions(), choosePort(9465))).toBeGreaterThan(9465);
-    const port = await freePort();
+    const port = await findFreePort();
     const intake = { listen: { host: '127.0.0.1', port }, token: { env: 'TOKEN' } };
     expect(await withInstanceHandle({ ...getOptions(), intake }, choosePort(port))).toBeGreaterThan(port);
   });
 
   it('is retried when another program takes the port first', async () => {
-    const preferred = await freePort();
+    const preferred = await findFreePort();
     const other = createServer();
     const start = async (foundation: InstanceHandle) => {
       if (other.listening) return choosePort(preferred)(foundation);

@@ -5,7 +5,7 @@ import { claimPort } from '../../../app/instance/process/ports.js';
 import { createSupervisor } from '../../../app/instance/process/supervisor.js';
 import { buildWorkerSettings, startWorker } from '../../../app/instance/start-worker.js';
 import { withTemporalServer } from '../../support/temporal-server.js';
-import { temporaryFolder } from './process/temporary.js';
+import { createTemporaryFolder } from './process/temporary.js';
 
 const server = withTemporalServer();
 const supervisor = createSupervisor({ report: () => undefined });
@@ -13,7 +13,7 @@ afterAll(() => supervisor.stop());
 
 describe('worker startup', () => {
   it("fails with the worker's own error rather than a process exit error", async () => {
-    const home = prepareStage(temporaryFolder(), 'kept');
+    const home = prepareStage(createTemporaryFolder(), 'kept');
     const pd = { endpoints: ['http://127.0.0.1:1'] };
     const subject = parseSubject({ name: 'tikv', type: 'tikv', environment: 'observed', autonomy: 'observe', pd });
     if (typeof subject === 'string') throw new Error(subject);

@@ -8,8 +8,13 @@ import type { NextStep } from '../../../src/domain/diagnosis/next-step.js';
 import { ModelFailure } from '../../../src/reasoner/model-failure.js';
 import type { Reasoner } from '../../../src/reasoner/reasoner.js';
 import { packageRoot } from '../../../src/util/package-root.js';
-import { claudeOn, memoryStore, openBudget, paid } from '../../src/reasoner/claude/room.js';
-import { calls, says as says_, serveMessagesApi } from '../../support/messages-api.js';
+import {
+  completedCall,
+  createMemoryStore,
+  createMockBudget,
+  createTestReasoner,
+} from '../../src/reasoner/claude/room.js';
+import { buildToolCall, respondWith as says_, serveMessagesApi } from '../../support/messages-api.js';
 
 const NAME = 'worker-killed-at-the-gate.json';
 const turns = extractRecordedTurns(
@@ -26,7 +31,7 @@ function says(step: (turn: number) => NextStep, { fails = 0 } = {}) {
     async reason({ turn }, { attempt }) {
       asked.push(turn);
       if (left-- > 0) throw new ModelFailure('retry', 'overloaded');
-      attempt.calls.push(paid);
+      attempt.calls.push(completedCall);
       return { nextStep: step(turn), hypotheses: [] } as never;
     },
   };
@@ -34,7 +39,7 @@ function says(step: (turn: number) => NextStep, { fails = 0 } = {}) {
 }
 
 const diff = (reasoner: Reasoner, promptSha = 'another prompt') =>
-  rerunTurns(turns, { reasoner, promptSha, evidence: memoryStore(), tries: 2 });
+  rerunTurns(turns, { reasoner, promptSha, evidence: createMemoryStore(), tries: 2 });
 
 describe('rerunning recorded turns', () => {
   it('costs nothing when the prompt is unchanged', async () => {
@@ -74,10 +79,10 @@ describe('rerunning recorded turns', () => {
   });
 
   it('reserves and settles budget for each model call', async () => {
-    const api = await serveMessagesApi(() => says_(calls('escalate', { why: 'no idea' })));
-    const budget = openBudget();
+    const api = await serveMessagesApi(() => says_(buildToolCall('escalate', { why: 'no idea' })));
+    const budget = createMockBudget();
     try {
-      const rows = await diff(claudeOn({ api, budget, changes: { contextTokens: 100_000 } }));
+      const rows = await diff(createTestReasoner({ api, budget, changes: { contextTokens: 100_000 } }));
       expect(rows.map(({ now }) => now?.kind)).toEqual(['escalate', 'escalate']);
       expect(budget.reservations.map(({ id }) => id.replace(/^rethink-[0-9a-f-]{36}/, 'rethink'))).toEqual([
         'rethink.1.1.1',

@@ -5,17 +5,23 @@ import { examineRuns } from '../../../src/agents/ci-health/examine.js';
 import type { ReasonerInput } from '../../../src/domain/diagnosis/reasoner-input.js';
 import { evidenceId, instant, ticketId } from '../../../src/domain/ids.js';
 import { describeEvidence } from '../../../src/evidence/describe.js';
-import { memoryStore, openBudget } from '../../src/reasoner/claude/room.js';
-import { fixtureOf } from '../../support/agent-material.js';
+import { createMemoryStore, createMockBudget } from '../../src/reasoner/claude/room.js';
+import { readAgentFixture } from '../../support/agent-material.js';
 import { firstAttempt } from '../../support/first-attempt.js';
-import { calls, lastWords, type MessagesApi, says, serveMessagesApi } from '../../support/messages-api.js';
+import {
+  buildToolCall,
+  getLastMessageText,
+  type MessagesApi,
+  respondWith,
+  serveMessagesApi,
+} from '../../support/messages-api.js';
 
 const WHY = 'Gift wrapping is counted as an item since 9f2c1ab; revert it or mend the test.';
 
 let api: MessagesApi;
 const before = { ...process.env };
 beforeEach(async () => {
-  api = await serveMessagesApi(() => says(calls('escalate', { why: WHY })));
+  api = await serveMessagesApi(() => respondWith(buildToolCall('escalate', { why: WHY })));
   Object.assign(process.env, { ANTHROPIC_API_KEY: 'test-key', ANTHROPIC_BASE_URL: api.origin });
 });
 afterEach(async () => {
@@ -24,9 +30,9 @@ afterEach(async () => {
 });
 
 /** Has a mock of the paid model explain the findings of the CI agent. */
-async function explained(budget: ReturnType<typeof openBudget>) {
-  const evidence = memoryStore();
-  const material = await fixtureOf('ci-health', 'surefire-broken');
+async function explained(budget: ReturnType<typeof createMockBudget>) {
+  const evidence = createMemoryStore();
+  const material = await readAgentFixture('ci-health', 'surefire-broken');
   const at = instant(Date.now());
   const given = await describeEvidence(
     { id: evidenceId(1), at, host: 'given', call: null, exit: 0, durationMs: 0, body: JSON.stringify(material) },
@@ -66,18 +72,18 @@ async function explained(budget: ReturnType<typeof openBudget>) {
 
 describe('Claude as an agent', () => {
   it("explains the tool report, using the agent's own runbook", async () => {
-    const thought = await explained(openBudget());
+    const thought = await explained(createMockBudget());
     expect(thought).toMatchObject({
       nextStep: { kind: 'escalate', why: WHY },
       promptVersion: expect.stringContaining('ci-health@2'),
     });
     const [asked] = api.requests;
-    expect(asked && lastWords(asked)).toContain('broken: 1 test fails consistently in the latest runs');
+    expect(asked && getLastMessageText(asked)).toContain('broken: 1 test fails consistently in the latest runs');
     expect(JSON.stringify(asked?.system)).toContain('# CI health: broken or flaky');
   });
 
   it('is not called beyond the shared budget limit, and the tool report is used with a note', async () => {
-    const thought = await explained(openBudget(() => 'the month has 0.00 $ left'));
+    const thought = await explained(createMockBudget(() => 'the month has 0.00 $ left'));
     expect(api.requests).toEqual([]);
     expect(thought).toMatchObject({
       nextStep: { kind: 'escalate', why: 'broken: 1 test fails consistently in the latest runs' },

@@ -4,9 +4,9 @@ import { openInstance } from '../../../app/instance/process/instance.js';
 import { listsFile, serveLists } from '../../../app/worker/lists.js';
 import { fetchWorkerLists } from '../../../app/worker/worker-client.js';
 import { withHome } from '../../src/evidence/home.js';
-import { verbs } from '../cli/verbs.js';
+import { createCommandRunner } from '../cli/verbs.js';
 
-const medic = verbs(['tickets']);
+const medic = createCommandRunner(['tickets']);
 const ROW = {
   phase: 'escalated',
   symptom: 'silent',

@@ -1,11 +1,11 @@
 import { describe, expect, it } from '@jest/globals';
 import type { SubjectContext } from '../../../activities/subject-context.js';
 import { createSettingsTracker } from '../../../app/worker/settings-tracker.js';
-import { lampRoom } from '../../activities/toy-room.js';
+import { createLampContext } from '../../activities/toy-room.js';
 
 /** Builds a lamp subject whose dimmer setting defaults to 100. */
 function dimmed(dimmer: { value: string | null }): SubjectContext {
-  const context = lampRoom({ on: true, serial: 's1' }, '/nowhere') as SubjectContext;
+  const context = createLampContext({ on: true, serial: 's1' }, '/nowhere') as SubjectContext;
   const ask = { kind: 'http', api: 'house', method: 'GET', path: '/dimmer' } as const;
   return {
     ...context,

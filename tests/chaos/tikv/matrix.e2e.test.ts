@@ -6,7 +6,7 @@ import { execa } from 'execa';
 import type { MatrixRow } from '../../../chaos/matrix.js';
 import { FAULTS } from '../../../chaos/tikv/faults.js';
 import { compiledFile } from '../../../src/util/package-root.js';
-import { ONLY_ON_MACHINES } from '../../subjects/tikv/fault-scenes.js';
+import { MACHINE_ONLY_FAULTS } from '../../subjects/tikv/fault-scenes.js';
 
 const home = mkdtempSync(join(tmpdir(), 'medic-matrix-'));
 afterAll(() => rmSync(home, { recursive: true, force: true }));
@@ -24,7 +24,7 @@ describe('every fault on a lab without an operator', () => {
     const { value } = JSON.parse(ran.stdout) as { value: { rows: MatrixRow[] } };
     expect(value.rows.map(({ seconds: _, target: __, ...row }) => row)).toEqual(
       FAULTS.map(({ name }) =>
-        ONLY_ON_MACHINES.includes(name)
+        MACHINE_ONLY_FAULTS.includes(name)
           ? { fault: name, ...NOT_TRIED, skipped: expect.stringContaining('--machines'), note: '' }
           : { fault: name, ...HELD, skipped: null, note: '' },
       ),

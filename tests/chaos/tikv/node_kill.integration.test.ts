@@ -8,11 +8,11 @@ import { nodeKill } from '../../../chaos/tikv/node_kill.js';
 import type { NodeProcessDetail } from '../../../chaos/tikv/node-process.js';
 import { openTikvLab } from '../../../chaos/tikv/own-lab.js';
 import type { Lab } from '../../../lab/labd/client.js';
-import { listenerLabs } from '../../support/stand-in-nodes.js';
+import { createListenerLabs } from '../../support/stand-in-nodes.js';
 import { until } from '../../support/until.js';
 
 describe('node_kill', () => {
-  const labs = listenerLabs();
+  const labs = createListenerLabs();
   afterEach(() => labs.end());
 
   const answers = async (lab: Lab, store: number) => {
@@ -161,7 +161,7 @@ describe('node_kill', () => {
 });
 
 describe('chaos', () => {
-  const labs = listenerLabs();
+  const labs = createListenerLabs();
   afterEach(() => labs.end());
   const journal = () => openChaosJournal(labs.folder());
   const inject = (labDir: string) =>

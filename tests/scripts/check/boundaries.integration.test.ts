@@ -2,7 +2,7 @@ import { cpSync, existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from '@jest/globals';
 import { checkBoundaries } from '../../../scripts/check/boundaries.mjs';
-import { fixtureRoot, linkPackages } from '../fixture-root.js';
+import { createFixtureRoot, linkPackages } from '../fixture-root.js';
 
 const type = (path: string) => `import type { Noun } from '${path}';\nexport type Mine = Noun;\n`;
 const value = (path: string) => `import { noun } from '${path}';\nexport const mine = noun;\n`;
@@ -221,7 +221,7 @@ describe('the import boundary check', () => {
   });
 
   it('fails if there was nothing to analyse', async () => {
-    const root = fixtureRoot({ 'src/README.md': '' });
+    const root = createFixtureRoot({ 'src/README.md': '' });
     rmSync(join(root, 'app'), { recursive: true });
     expect(await checkBoundaries({ root })).toEqual({
       ok: false,
@@ -237,7 +237,7 @@ describe('the import boundary check', () => {
 });
 
 function check(files: Record<string, string>, settings?: string) {
-  const root = fixtureRoot(settings ? { ...files, '.dependency-cruiser.cjs': settings } : files);
+  const root = createFixtureRoot(settings ? { ...files, '.dependency-cruiser.cjs': settings } : files);
   linkPackages(root);
   if (!settings) cpSync('.dependency-cruiser.cjs', join(root, '.dependency-cruiser.cjs'));
   return checkBoundaries({ root });

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
 import { withSetupLock } from '../../../scripts/setup/lock.mjs';
 import { until } from '../../support/until.js';
-import { fixtureRoot } from '../fixture-root.js';
+import { createFixtureRoot } from '../fixture-root.js';
 
 const quiet = { note: () => undefined };
 
@@ -67,7 +67,7 @@ describe('two setup runs in one checkout', () => {
 });
 
 function rootWithCache(): string {
-  const root = fixtureRoot();
+  const root = createFixtureRoot();
   mkdirSync(join(root, '.cache'));
   return root;
 }

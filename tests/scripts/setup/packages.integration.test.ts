@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
-import { packagesAgree } from '../../../scripts/setup/packages.mjs';
-import { fixtureRoot } from '../fixture-root.js';
+import { arePackagesUpToDate } from '../../../scripts/setup/packages.mjs';
+import { createFixtureRoot } from '../fixture-root.js';
 
 const LEFT = { version: '1.0.0', integrity: 'sha512-left' };
 
@@ -23,15 +23,15 @@ describe('node_modules matches the lock file', () => {
       false,
     ],
   ])('%s', (_title, locked, installed, agrees) => {
-    const root = fixtureRoot({
+    const root = createFixtureRoot({
       'package-lock.json': JSON.stringify({ packages: { '': {}, ...locked } }),
       'node_modules/.package-lock.json': JSON.stringify({ packages: installed }),
     });
-    expect(packagesAgree(root)).toBe(agrees);
+    expect(arePackagesUpToDate(root)).toBe(agrees);
   });
 
   it('not after an interrupted install that left no record', () => {
-    const root = fixtureRoot({ 'node_modules/left/package.json': '{}' });
-    expect(packagesAgree(root)).toBe(false);
+    const root = createFixtureRoot({ 'node_modules/left/package.json': '{}' });
+    expect(arePackagesUpToDate(root)).toBe(false);
   });
 });

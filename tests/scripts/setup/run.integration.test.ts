@@ -4,37 +4,37 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
 import { run } from '../../../scripts/setup/run.mjs';
-import { untilEmpty } from '../../app/instance/process/process-groups.js';
+import { waitForGroupsToExit } from '../../app/instance/process/process-groups.js';
 import { until } from '../../support/until.js';
-import { fixtureRoot } from '../fixture-root.js';
+import { createFixtureRoot } from '../fixture-root.js';
 
 /** A program that records its process group and starts a child process. */
 const FAMILY = 'sleep 60 & echo $$ > group.new; mv group.new group; wait';
 
 describe('a program that setup runs', () => {
   it('ends, with all that it started, when setup is killed by -9', async () => {
-    const root = fixtureRoot();
+    const root = createFixtureRoot();
     const script = `import { run } from './scripts/setup/run.mjs'; await run('sh', ['-c', '${FAMILY}']);`;
     const setup = spawn(process.execPath, ['--input-type=module', '-e', script], { cwd: root, stdio: 'inherit' });
     const group = await groupIn(root);
     setup.kill('SIGKILL');
     await once(setup, 'exit');
-    await untilEmpty([group]);
+    await waitForGroupsToExit([group]);
   });
 
   it('is killed with all its children on timeout', async () => {
-    const root = fixtureRoot();
+    const root = createFixtureRoot();
     const ended = run('sh', ['-c', FAMILY], { cwd: root, timeoutMs: 1_000 });
     const group = await groupIn(root);
     expect(await ended).toEqual({ code: null, output: '' });
-    await untilEmpty([group]);
+    await waitForGroupsToExit([group]);
   });
 
   it('leaves nothing running when it exits by itself', async () => {
-    const root = fixtureRoot();
+    const root = createFixtureRoot();
     const ended = await run('sh', ['-c', 'sleep 60 & echo $$ > group; echo done; exit 3'], { cwd: root });
     expect(ended).toEqual({ code: 3, output: 'done\n' });
-    await untilEmpty([await groupIn(root)]);
+    await waitForGroupsToExit([await groupIn(root)]);
   });
 
   it('returns exit code 127 if it does not exist', async () => {

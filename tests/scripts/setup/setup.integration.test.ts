@@ -2,7 +2,7 @@ import { readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
 import { execa } from 'execa';
-import { fixtureRoot, linkPackages, node } from '../fixture-root.js';
+import { createFixtureRoot, linkPackages, runNode } from '../fixture-root.js';
 
 const CLI = (version: string) => `#!/bin/sh\necho "temporal version ${version} (Server 1.0.0, UI 1.0.0)"\n`;
 
@@ -18,7 +18,7 @@ const BARE_PATH = '/usr/bin:/bin';
 
 describe('setup in a fresh checkout', () => {
   it('builds, bundles the workflows, finds the Temporal CLI on PATH, and the second time does nothing', async () => {
-    const root = fixtureRoot({ ...SOURCE, ...WORKFLOW, 'bin/temporal': CLI('1.9.2') });
+    const root = createFixtureRoot({ ...SOURCE, ...WORKFLOW, 'bin/temporal': CLI('1.9.2') });
     linkPackages(root);
     takePackagesAsInstalled(root);
     const { code, stdout } = await setup(root, { PATH: `${root}/bin:${BARE_PATH}` });
@@ -36,7 +36,7 @@ describe('setup in a fresh checkout', () => {
 
   it('runs a built module in the same process, as if Node had been started with it', async () => {
     const module = '// @ts-nocheck\nconsole.log(process.pid, ...process.argv.slice(2));\n';
-    const root = fixtureRoot({ 'src/main.ts': module, 'bin/temporal': CLI('1.9.2') });
+    const root = createFixtureRoot({ 'src/main.ts': module, 'bin/temporal': CLI('1.9.2') });
     linkPackages(root);
     takePackagesAsInstalled(root);
     const script = 'echo $$; exec node scripts/after-setup.mjs dist/src/main.js demo --fault x';
@@ -49,13 +49,17 @@ describe('setup in a fresh checkout', () => {
   });
 
   it('rebuilds when a source changed, and removes the output of a deleted source', async () => {
-    const root = fixtureRoot({ ...SOURCE, 'src/gone.ts': 'export const gone = 1;\n', 'bin/temporal': CLI('1.9.2') });
+    const root = createFixtureRoot({
+      ...SOURCE,
+      'src/gone.ts': 'export const gone = 1;\n',
+      'bin/temporal': CLI('1.9.2'),
+    });
     linkPackages(root);
     takePackagesAsInstalled(root);
     const PATH = `${root}/bin:${BARE_PATH}`;
     await setup(root, { PATH });
     writeFileSync(join(root, 'src/hello.ts'), 'export const hello: string = "changed";\n');
-    await node(['-e', 'fs.rmSync("src/gone.ts")'], { cwd: root });
+    await runNode(['-e', 'fs.rmSync("src/gone.ts")'], { cwd: root });
     const { stdout } = await setup(root, { PATH });
     expect(stdout).toContain('setup   building');
     expect(readFileSync(join(root, 'dist/src/hello.js'), 'utf8')).toContain('changed');
@@ -65,8 +69,10 @@ describe('setup in a fresh checkout', () => {
 
 describe('a failing setup', () => {
   it('explains in one line that Node is too old', async () => {
-    const root = fixtureRoot({ 'old.mjs': 'Object.defineProperty(process.versions, "node", { value: "18.20.4" });' });
-    const ended = await node(['--import', './old.mjs', 'scripts/setup.mjs'], { cwd: root });
+    const root = createFixtureRoot({
+      'old.mjs': 'Object.defineProperty(process.versions, "node", { value: "18.20.4" });',
+    });
+    const ended = await runNode(['--import', './old.mjs', 'scripts/setup.mjs'], { cwd: root });
     expect(ended).toEqual({
       code: 1,
       stdout: '',
@@ -76,7 +82,7 @@ describe('a failing setup', () => {
   });
 
   it('explains in one line that it cannot write', async () => {
-    const root = fixtureRoot({ '.cache': 'a file where a folder must be' });
+    const root = createFixtureRoot({ '.cache': 'a file where a folder must be' });
     const { code, stderr } = await setup(root, {});
     expect(stderr).toBe(
       `MEDIC_SETUP_NOT_WRITABLE  cannot write in ${root}/.cache (EEXIST). Give your user write permission there, or use a checkout that you own.\n`,
@@ -85,13 +91,13 @@ describe('a failing setup', () => {
   });
 
   it('reports an unknown option as a usage error', async () => {
-    const { code, stderr } = await node(['scripts/setup.mjs', '--ofline'], { cwd: fixtureRoot() });
+    const { code, stderr } = await runNode(['scripts/setup.mjs', '--ofline'], { cwd: createFixtureRoot() });
     expect(stderr).toMatch(/^MEDIC_SETUP_USAGE {2}`--ofline` is not an option of setup\. Usage: .*\n$/);
     expect(code).toBe(2);
   });
 
   it("reports a compile failure after the compiler's output", async () => {
-    const root = fixtureRoot({ 'src/wrong.ts': 'export const wrong: string = 1;\n' });
+    const root = createFixtureRoot({ 'src/wrong.ts': 'export const wrong: string = 1;\n' });
     linkPackages(root);
     takePackagesAsInstalled(root);
     const { code, stderr } = await setup(root, {});
@@ -103,7 +109,7 @@ describe('a failing setup', () => {
 
   it('reports missing packages that --offline cannot find in the cache', async () => {
     const dependencies = { 'no-such-package-here': '1.0.0' };
-    const root = fixtureRoot({
+    const root = createFixtureRoot({
       'package.json': JSON.stringify({ name: 'fixture', version: '1.0.0', dependencies }),
       'package-lock.json': lockOf({ '': { dependencies }, 'node_modules/no-such-package-here': { version: '1.0.0' } }),
     });
@@ -114,7 +120,7 @@ describe('a failing setup', () => {
 });
 
 function setup(root: string, env: NodeJS.ProcessEnv) {
-  return node(['scripts/setup.mjs', '--offline'], { cwd: root, env });
+  return runNode(['scripts/setup.mjs', '--offline'], { cwd: root, env });
 }
 
 /** Writes a lock file that matches the packages installed here, so that setup leaves the linked packages alone. */

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { examineRuns } from '../../../src/agents/ci-health/examine.js';
-import { fixtureOf } from '../../support/agent-material.js';
+import { readAgentFixture } from '../../support/agent-material.js';
 
 /** Input that could not be read, by fixture. All other fixtures were read completely. */
 const GAPS: Readonly<Record<string, readonly string[]>> = {
@@ -71,7 +71,7 @@ describe('CI health', () => {
     ],
     ['odd-wrong-files', 'cannot tell: no test report could be read', [], []],
   ])('concludes from %s: %s', async (name, summary, findings, plan) => {
-    const report = examineRuns(await fixtureOf('ci-health', name));
+    const report = examineRuns(await readAgentFixture('ci-health', name));
     expect(report.summary).toBe(summary);
     expect(report.findings.map(({ kind, about }) => `${kind} ${about}`)).toEqual(findings);
     expect(report.plan).toEqual(plan);

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { examineCosts } from '../../../src/agents/cost-monitoring/examine.js';
-import { fixtureOf } from '../../support/agent-material.js';
+import { readAgentFixture } from '../../support/agent-material.js';
 
 /** Each expected conclusion was written before the agent was run on the files. */
 describe('cost monitoring', () => {
@@ -35,7 +35,7 @@ describe('cost monitoring', () => {
       ['ask what web ran on 2026-12-05; the spike has ended'],
     ],
   ])('concludes from %s: %s', async (name, summary, findings, plan) => {
-    const report = examineCosts(await fixtureOf('cost-monitoring', name));
+    const report = examineCosts(await readAgentFixture('cost-monitoring', name));
     expect(report.summary).toBe(summary);
     expect(report.findings.map(({ kind, about }) => `${kind} ${about}`)).toEqual(findings);
     expect(report.plan).toEqual(plan);

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { examineDeploy } from '../../../src/agents/deploy-verification/examine.js';
-import { fixtureOf } from '../../support/agent-material.js';
+import { readAgentFixture } from '../../support/agent-material.js';
 
 const AGAIN = ['redeploy 77ab01c', 'find out what 9f2c1ab changed before deploying it again'];
 const LONGER = ['measure for longer or define objectives, then run the check again'];
@@ -62,7 +62,7 @@ describe('deploy verification', () => {
     ],
     ['odd-no-deploy', 'cannot tell: no input file gives the time of the deploy', [], []],
   ])('concludes from %s: %s', async (name, summary, findings, plan) => {
-    const report = examineDeploy(await fixtureOf('deploy-verification', name));
+    const report = examineDeploy(await readAgentFixture('deploy-verification', name));
     expect(report.summary).toBe(summary);
     expect(report.findings.map(({ kind, about }) => `${kind} ${about}`)).toEqual(findings);
     expect(report.plan).toEqual(plan);

@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { loadAgents } from '../../../app/agents/agents.js';
 import { readEvents } from '../../../src/agents/events/read-event.js';
 import { routeEvent } from '../../../src/domain/dispatch/route.js';
-import { fixtureOf } from '../../support/agent-material.js';
+import { readAgentFixture } from '../../support/agent-material.js';
 
 describe('a submitted file', () => {
   it.each([
@@ -20,7 +20,7 @@ describe('a submitted file', () => {
     ['ci-health', 'odd-wrong-files', null],
   ])('from %s/%s is routed to %s', async (folder, name, agent) => {
     const agents = await loadAgents();
-    const routes = (await fixtureOf(folder, name)).flatMap(readEvents).map((seen) => {
+    const routes = (await readAgentFixture(folder, name)).flatMap(readEvents).map((seen) => {
       return 'event' in seen ? routeEvent(seen.event, agents).agent : seen.quiet;
     });
     expect([...new Set(routes)]).toEqual([agent]);

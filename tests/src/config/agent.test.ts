@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { loadAgent } from '../../../src/config/agent.js';
-import { refusalOf, withFile } from './written.js';
+import { getLoadError, withFile } from './written.js';
 
 const HEAD = `name: triage
 version: 3
@@ -9,7 +9,7 @@ actions: [start-store]
 looks: {apis: [pd], programs: [labctl]}
 limits: {turns: 30, looks: 60, acts: 4, tokens: 0, usd: 0.5, wall: 90m}
 `;
-const refused = (text: string) => refusalOf('triage.md', text, loadAgent);
+const refused = (text: string) => getLoadError('triage.md', text, loadAgent);
 
 describe('an agent file', () => {
   it('defines scope and limits in its front matter, followed by the runbook', () =>

@@ -9,12 +9,12 @@ import { loadSubjectPolicy } from '../../../app/worker/subject-policy.js';
 import { loadAgent } from '../../../src/config/agent.js';
 import { loadBudget } from '../../../src/config/budget.js';
 import { loadPolicy } from '../../../src/config/policy.js';
-import { paper } from '../../app/cli/paper.js';
-import { temporaryFolder } from '../../app/instance/process/temporary.js';
+import { createMockScreen } from '../../app/cli/paper.js';
+import { createTemporaryFolder } from '../../app/instance/process/temporary.js';
 
 let folder: string;
 beforeEach(() => {
-  folder = temporaryFolder();
+  folder = createTemporaryFolder();
 });
 
 const write = (name: string, text: string): string => {
@@ -77,7 +77,7 @@ describe('a misspelling of a known name', () => {
     async (_, text, words) => {
       write('rome.yaml', POLICY);
       const path = write('medic.yaml', text);
-      const { screen } = paper();
+      const { screen } = createMockScreen();
       const known = await knownNames();
       for (const read of [() => loadMedicConfig(path, known), () => resolveValidatedConfig(path, screen)]) {
         const refused = await refusal(read());
@@ -121,7 +121,7 @@ describe('a name that refers to something that no longer exists', () => {
       'roles: { dba: { approve: [defragment], subjects: [kv-berlin, kv-paris] } }\n';
     const path = write('medic.yaml', FLEET + gone);
     for (const start of [1, 2]) {
-      const { screen, err } = paper();
+      const { screen, err } = createMockScreen();
       expect([start, await resolveValidatedConfig(path, screen)]).toEqual([start, path]);
       expect(err().map((line) => line.replaceAll(folder, ''))).toEqual([
         'warning: /medic.yaml:10:13  `autonomy.kv-berlin`: `kv-berlin` is not the name of a subject (kv-paris, kv-rome), so it has no effect',
@@ -154,7 +154,7 @@ describe('the bundled configuration files', () => {
     expect(await loadPolicy(policyFile, known)).toMatchObject({ warnings: [] });
     expect(await loadBudget(budgetFile, known)).toMatchObject({ warnings: [] });
     expect((await loadAgent(agentFile, known)).warnings).toBeUndefined();
-    const { screen, err } = paper();
+    const { screen, err } = createMockScreen();
     await resolveValidatedConfig(write('medic.yaml', 'version: 1\nautonomy: { tikv: ask }\n'), screen);
     expect(err()).toEqual([]);
   });

@@ -4,14 +4,14 @@ import { loadModels } from '../../../src/config/models.js';
 import { loadPrompt } from '../../../src/config/prompt.js';
 import { getPriceAt } from '../../../src/reasoner/claude/prices.js';
 import { packageRoot } from '../../../src/util/package-root.js';
-import { refusalOf, withFile } from './written.js';
+import { getLoadError, withFile } from './written.js';
 
 const models = (
   changes = '',
   prices = '    - { from: 2026-01-01, input: 2, output: 10, cacheWrite: 2.5, cacheRead: 0.2 }\n',
 ) =>
   `version: 1\nuse: one\n${changes}triesEach: 2\nmaxTokens: 4096\ncontextTokens: 60000\ncallTimeout: 2m\nstream: true\nmodels:\n  one:\n${prices}`;
-const refused = (text: string) => refusalOf('models.yaml', text, loadModels);
+const refused = (text: string) => getLoadError('models.yaml', text, loadModels);
 
 describe('the models file', () => {
   it('defines the model, its limits and its prices, with effort optional', () =>
@@ -102,7 +102,7 @@ describe('a prompt file', () => {
     const shipped = await loadPrompt(join(packageRoot(), 'agents', 'prompts', 'system.md'));
     expect(shipped).toMatchObject({ name: 'system', version: expect.any(Number) });
     expect(shipped.text).toMatch(/^You are the reasoner of Medic/);
-    expect(await refusalOf('system.md', '---\nname: other\nversion: 1\n---\nText\n', loadPrompt)).toEqual({
+    expect(await getLoadError('system.md', '---\nname: other\nversion: 1\n---\nText\n', loadPrompt)).toEqual({
       code: 'MEDIC_CONFIG_INVALID',
       lines: ['system.md:2:7  `name` must be `system` to match the file name.'],
     });

@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from '@jest/globals';
 import { loadMedicConfig } from '../../../app/config/medic.js';
-import { keyed } from '../policy/people.js';
-import { refusalOf, withFile } from './written.js';
+import { createPersonWithKey } from '../policy/people.js';
+import { getLoadError, withFile } from './written.js';
 
-const [ANA, BEN] = [keyed('ana').person.key, keyed('ben').person.key];
+const [ANA, BEN] = [createPersonWithKey('ana').person.key, createPersonWithKey('ben').person.key];
 const TEXT = `version: 1
 people:
   - name: ana
@@ -20,7 +20,7 @@ anonymous: { approve: [resume-process] }
 autonomy:
   tikv: ask
 `;
-const refused = (text: string) => refusalOf('medic.yaml', text, loadMedicConfig);
+const refused = (text: string) => getLoadError('medic.yaml', text, loadMedicConfig);
 
 describe('people in medic.yaml', () => {
   it('have keys and roles, with limits for unsigned answers and for each subject', () =>

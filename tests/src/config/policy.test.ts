@@ -2,11 +2,11 @@ import { createHash } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { describe, expect, it } from '@jest/globals';
 import { loadPolicy } from '../../../src/config/policy.js';
-import { refusalOf, withFile } from './written.js';
+import { getLoadError, withFile } from './written.js';
 
 const policy = (approvals: string) => `version: 1\nenvironment: lab\nautonomy: playbooks\npreApproved:\n${approvals}`;
 const entry = (rest: string) => `  - action: start-store\n    agent: on-call-triage\n${rest}`;
-const refused = (text: string) => refusalOf('lab.yaml', text, loadPolicy);
+const refused = (text: string) => getLoadError('lab.yaml', text, loadPolicy);
 
 describe('a policy file', () => {
   it('pre-approves actions within a rate', () =>

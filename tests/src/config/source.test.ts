@@ -1,7 +1,7 @@
 import { dirname, join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
 import { loadMedicConfig } from '../../../app/config/medic.js';
-import { refusalOf, withFile } from './written.js';
+import { getLoadError, withFile } from './written.js';
 
 const TEXT = `version: 1
 subjects:
@@ -49,7 +49,7 @@ describe('the source repository of a subject', () => {
     ['/srv/bin/deploy', 'cd /srv && ./deploy', '`subjects[0].source.deploy` must be a single command with'],
     ['running: cat /srv/limiter/REVISION', 'runs: x', "`runs` is not a setting of a service's source section"],
   ])('is rejected when %s is changed to %s', async (from, to, words) => {
-    const { lines } = await refusalOf('medic.yaml', TEXT.replace(from, to), loadMedicConfig);
+    const { lines } = await getLoadError('medic.yaml', TEXT.replace(from, to), loadMedicConfig);
     expect(lines.join('\n')).toContain(words);
   });
 });

@@ -15,7 +15,7 @@ export const withFile = <T>(name: string, text: string, load: (path: string) => 
  * Returns the error code and message lines for a rejected file, with the directory removed from paths. Throws if the
  * file is accepted.
  */
-export const refusalOf = (name: string, text: string, load: (path: string) => Promise<unknown>) =>
+export const getLoadError = (name: string, text: string, load: (path: string) => Promise<unknown>) =>
   withFile(name, text, async (path) => {
     try {
       await load(path);

@@ -25,10 +25,10 @@ export const update = (
 /** Evidence on the ticket: the cluster state e1, and the queries e2 and e3. */
 export const known = new Set([1, 2, 3].map(evidenceId));
 
-export const boardOf = (...updates: readonly HypothesisUpdate[]): readonly Hypothesis[] =>
+export const buildHypotheses = (...updates: readonly HypothesisUpdate[]): readonly Hypothesis[] =>
   updateHypotheses([], updates, { turn: 1, known }).board;
 
-export const look = (id: number, part: Partial<Evidence> = {}): Evidence => ({
+export const buildEvidence = (id: number, part: Partial<Evidence> = {}): Evidence => ({
   id: evidenceId(id),
   at: '2026-01-01T00:00:00.000Z',
   host: 'lab',
@@ -45,4 +45,4 @@ export const look = (id: number, part: Partial<Evidence> = {}): Evidence => ({
   ...part,
 });
 
-export const picture = look(1, { call: null });
+export const stateEvidence = buildEvidence(1, { call: null });

@@ -2,7 +2,7 @@ import { gunzipSync, gzipSync } from 'node:zlib';
 import { describe, expect, it } from '@jest/globals';
 import { collectBundle, packBundle, unpackBundle } from '../../../src/evidence/bundle.js';
 import { createFileStore } from '../../../src/evidence/file-store.js';
-import { archivedKill } from '../../support/killed-store.js';
+import { buildArchivedTicket } from '../../support/killed-store.js';
 import { withHome } from './home.js';
 
 /** Exports a ticket whose record references one body that is in the store and one that is not. */
@@ -10,7 +10,7 @@ const packed = () =>
   withHome(async (home) => {
     const store = createFileStore({ home });
     const { sha256 } = await store.put('tikv-2 exited');
-    const archived = { ...archivedKill({}), report: `see ${sha256} and ${'0'.repeat(64)}` };
+    const archived = { ...buildArchivedTicket({}), report: `see ${sha256} and ${'0'.repeat(64)}` };
     const bundle = await collectBundle(archived, { store, content: { 'lab.yaml': 'abc' } });
     return { archived, sha256, bytes: await packBundle(bundle) };
   });
@@ -34,7 +34,7 @@ describe('an exported ticket', () => {
         return JSON.stringify({ events: [{ payloads: [{ data }] }] }, null, 2);
       };
       const [earlier, history] = [[await told('of May')], await told('of June')];
-      const { bodies } = await collectBundle(archivedKill({ history }), { store, content: {}, earlier });
+      const { bodies } = await collectBundle(buildArchivedTicket({ history }), { store, content: {}, earlier });
       expect([...bodies.values()].sort()).toEqual(['of June', 'of May']);
     }));
 

@@ -2,7 +2,7 @@ import { createServer, type Server } from 'node:http';
 import { type AddressInfo, connect } from 'node:net';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { fetchExternal, getNoProxyHosts, isLoopback } from '../../../src/host/proxy-fetch.js';
-import { type Receiver, receiver } from '../../support/receiver.js';
+import { type Receiver, startReceiver } from '../../support/receiver.js';
 
 /** Addresses requested from the proxy, which forwards all of them to one receiver. */
 const asked: string[] = [];
@@ -11,7 +11,7 @@ let proxy: Server;
 const before = { ...process.env };
 
 beforeAll(async () => {
-  outside = await receiver();
+  outside = await startReceiver();
   proxy = createServer();
   proxy.on('connect', ({ url = '' }, socket) => {
     asked.push(url);

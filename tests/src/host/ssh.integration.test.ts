@@ -5,7 +5,7 @@ import { createJournal } from '../../../src/host/journal.js';
 import { buildStopperScript } from '../../../src/host/journal-scripts.js';
 import { createLocalHost } from '../../../src/host/local.js';
 import { createSshHost, JOURNAL_DIR } from '../../../src/host/ssh.js';
-import { untilEmpty } from '../../app/instance/process/process-groups.js';
+import { waitForGroupsToExit } from '../../app/instance/process/process-groups.js';
 import { until } from '../../support/until.js';
 import { withHome } from '../evidence/home.js';
 
@@ -74,7 +74,7 @@ describe('an SSH host', () => {
       expect(await host().run({ command, timeoutMs: 2_000 })).toMatchObject({ timedOut: true });
       const group = Number(textOf(join(home, 'group')));
       expect(group).toBeGreaterThan(1);
-      await untilEmpty([group]);
+      await waitForGroupsToExit([group]);
     }));
 
   it('stops a cancelled action on the remote host, and records that in the remote journal', () =>
@@ -87,7 +87,7 @@ describe('an SSH host', () => {
       const pid = await until('the command to run there', () => textOf(join(home, 'pid')));
       cancelling.abort();
       expect(await running).toMatchObject({ kind: 'ran', outcome: { canceled: true } });
-      await untilEmpty([Number(pid)]);
+      await waitForGroupsToExit([Number(pid)]);
       expect(existsSync(join(home, 'acts'))).toBe(false);
     }));
 

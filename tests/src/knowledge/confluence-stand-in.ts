@@ -1,7 +1,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { serveHttp } from '../../support/http-server.js';
 
-interface StandInPage {
+interface MockPage {
   id: string;
   title: string;
   space: string;
@@ -16,10 +16,10 @@ interface StandInPage {
  * 42), and finds pages by title. Each update must increment the version by one, and titles must be unique.
  */
 export async function withConfluence<T>(
-  use: (server: { readonly origin: string; readonly pages: StandInPage[] }) => Promise<T>,
+  use: (server: { readonly origin: string; readonly pages: MockPage[] }) => Promise<T>,
 ): Promise<T> {
-  const pages: StandInPage[] = [];
-  const server = await serveHttp((request, response) => void answer(pages, request, response));
+  const pages: MockPage[] = [];
+  const server = await serveHttp((request, response) => void handleRequest(pages, request, response));
   try {
     return await use({ origin: server.origin, pages });
   } finally {
@@ -28,21 +28,21 @@ export async function withConfluence<T>(
 }
 
 // biome-ignore lint/suspicious/noExplicitAny: what a client sends is not known
-type Sent = any;
+type RequestBody = any;
 
-async function answer(pages: StandInPage[], request: IncomingMessage, response: ServerResponse): Promise<void> {
+async function handleRequest(pages: MockPage[], request: IncomingMessage, response: ServerResponse): Promise<void> {
   const { pathname, searchParams: query } = new URL(request.url ?? '', 'http://stand-in');
   let text = '';
   for await (const part of request) text += part;
-  const sent: Sent = text === '' ? {} : JSON.parse(text);
+  const sent: RequestBody = text === '' ? {} : JSON.parse(text);
   const say = (status: number, body: object) => response.writeHead(status).end(JSON.stringify(body));
-  const shown = ({ id, number, message }: StandInPage) => ({
+  const shown = ({ id, number, message }: MockPage) => ({
     id,
     version: { number, message },
     _links: { base: `http://${request.headers.host}/wiki`, webui: `/pages/${id}` },
   });
 
-  if (!isKnown(request.headers.authorization)) return void say(401, { message: 'who are you?' });
+  if (!isAuthorized(request.headers.authorization)) return void say(401, { message: 'who are you?' });
   const isV2 = pathname.startsWith('/wiki/api/v2/');
   if (pathname === '/wiki/api/v2/spaces')
     return void say(200, { results: query.get('keys') === 'OPS' ? [{ id: '42' }] : [] });
@@ -58,12 +58,12 @@ async function answer(pages: StandInPage[], request: IncomingMessage, response: 
     case 'POST': {
       if (pages.some(({ title }) => title === sent.title))
         return void say(400, { message: 'a page with this title exists' });
-      const page: StandInPage = {
+      const page: MockPage = {
         id: `${101 + pages.length}`,
         title: sent.title,
         space: isV2 ? { 42: 'OPS' }[sent.spaceId as 42] : sent.space.key,
         parent: isV2 ? sent.parentId : sent.ancestors?.[0]?.id,
-        value: pageIn(sent, isV2),
+        value: extractPageContent(sent, isV2),
         number: 1,
         message: isV2 ? undefined : sent.version?.message,
       };
@@ -74,7 +74,11 @@ async function answer(pages: StandInPage[], request: IncomingMessage, response: 
       const [page] = there;
       if (!page) return void say(404, { message: 'no such page' });
       if (sent.version.number !== page.number + 1) return void say(409, { message: 'version must be one higher' });
-      Object.assign(page, { value: pageIn(sent, isV2), number: sent.version.number, message: sent.version.message });
+      Object.assign(page, {
+        value: extractPageContent(sent, isV2),
+        number: sent.version.number,
+        message: sent.version.message,
+      });
       return void say(200, shown(page));
     }
     default:
@@ -82,11 +86,11 @@ async function answer(pages: StandInPage[], request: IncomingMessage, response: 
   }
 }
 
-const isKnown = (authorization = ''): boolean =>
+const isAuthorized = (authorization = ''): boolean =>
   authorization === 'Bearer secret' ||
   authorization === `Basic ${Buffer.from('ana@x.example:secret').toString('base64')}`;
 
-function pageIn({ body }: Sent, isV2: boolean): string {
+function extractPageContent({ body }: RequestBody, isV2: boolean): string {
   const { representation, value } = isV2 ? body : body.storage;
   if (representation !== 'storage') throw new Error(`not in the storage format: ${representation}`);
   return value;

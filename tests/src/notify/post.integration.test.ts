@@ -1,10 +1,10 @@
 import type { ServerResponse } from 'node:http';
 import { describe, expect, it } from '@jest/globals';
 import { type Delivery, postNotification } from '../../../src/notify/post.js';
-import { receiver } from '../../support/receiver.js';
+import { startReceiver } from '../../support/receiver.js';
 
 async function answered(answer: (response: ServerResponse) => void, withinMs = 5_000): Promise<Delivery> {
-  const server = await receiver(answer);
+  const server = await startReceiver(answer);
   try {
     const request = { url: `${server.url}/secret`, headers: {}, body: '{}' };
     return await postNotification({ request, withinMs, signal: new AbortController().signal });

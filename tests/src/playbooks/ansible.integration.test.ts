@@ -8,7 +8,7 @@ import { preparePlay, toDryRunCommand } from '../../../src/playbooks/ansible/pre
 import { ensureAnsible } from '../../../src/playbooks/ansible/program.js';
 import { readProject } from '../../../src/playbooks/ansible/project.js';
 import { loadPlaybook } from '../../../src/playbooks/load.js';
-import { playbookOf, withFiles } from './folder.js';
+import { buildPlaybookYaml, withFiles } from './folder.js';
 
 const HOSTS = [{ name: 'kv-1', address: '127.0.0.1', transport: 'local', services: [], sudo: false }] as const;
 
@@ -29,7 +29,7 @@ describe('a play run by real Ansible', () => {
     () =>
       withFiles(
         {
-          'tidy.yaml': playbookOf('- {play: motto/site.yml, describe: write it, undo: {needless: words}}'),
+          'tidy.yaml': buildPlaybookYaml('- {play: motto/site.yml, describe: write it, undo: {needless: words}}'),
           'motto/site.yml': SITE,
           'motto/roles/motto/tasks/main.yml': MOTTO,
           'motto/ansible.cfg': '[defaults]\nroles_path = /nowhere\ntimeout = 7\n',

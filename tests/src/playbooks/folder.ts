@@ -20,7 +20,7 @@ export async function withFiles<T>(
 }
 
 /** Returns the YAML of a playbook with the given steps. */
-export const playbookOf = (steps: string, { name = 'tidy', more = '' } = {}): string => `version: 1
+export const buildPlaybookYaml = (steps: string, { name = 'tidy', more = '' } = {}): string => `version: 1
 name: ${name}
 title: tidy up
 subjects: [tikv]

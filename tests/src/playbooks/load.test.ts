@@ -8,7 +8,7 @@ import { classify } from '../../../src/policy/classify.js';
 import type { Subject } from '../../../src/subject/protocol.js';
 import { packageRoot } from '../../../src/util/package-root.js';
 import { RULES } from '../policy/rules.js';
-import { playbookOf, withFiles } from './folder.js';
+import { buildPlaybookYaml, withFiles } from './folder.js';
 
 const CHECK = '- check: test -d /data';
 const PLAY = '- {play: net/site.yml, describe: set the network, undo: {needless: it is as it should be}}';
@@ -20,7 +20,7 @@ const loadText = (text: string, name = 'tidy.yaml') =>
 describe('a playbook', () => {
   it('is identified by a hash of its file and everything that its plays can load', () =>
     withFiles(
-      { 'tidy.yaml': playbookOf(PLAY), 'net/site.yml': SITE, 'net/roles/a/tasks/main.yml': '[]' },
+      { 'tidy.yaml': buildPlaybookYaml(PLAY), 'net/site.yml': SITE, 'net/roles/a/tasks/main.yml': '[]' },
       async (folder) => {
         const file = join(folder, 'tidy.yaml');
         const { sha256 } = await loadPlaybook(file);
@@ -35,47 +35,55 @@ describe('a playbook', () => {
     ));
 
   it.each([
-    ['another name than its file', playbookOf(CHECK, { name: 'clean' }), 'must be `tidy` to match the file name'],
+    [
+      'another name than its file',
+      buildPlaybookYaml(CHECK, { name: 'clean' }),
+      'must be `tidy` to match the file name',
+    ],
     [
       'a step of two kinds',
-      playbookOf('- {check: "true", run: "true"}'),
+      buildPlaybookYaml('- {check: "true", run: "true"}'),
       'must have exactly one of `check`, `run`, `play` or `action`',
     ],
     [
       'a change without its undo',
-      playbookOf('- {run: rm /tmp/x, describe: free it}'),
+      buildPlaybookYaml('- {run: rm /tmp/x, describe: free it}'),
       'needs an `undo` field that says how to roll the step back',
     ],
     [
       'an undo in two ways',
-      playbookOf('- {run: a, describe: a, undo: {run: b, needless: c}}'),
+      buildPlaybookYaml('- {run: a, describe: a, undo: {run: b, needless: c}}'),
       'must have exactly one of `run`',
     ],
-    ['a name that nothing tells', playbookOf('- check: test -d {{folder}}'), '`{{folder}}` is neither a parameter nor'],
+    [
+      'a name that nothing tells',
+      buildPlaybookYaml('- check: test -d {{folder}}'),
+      '`{{folder}}` is neither a parameter nor',
+    ],
     [
       'text of people in a command',
-      playbookOf('- check: echo {{note}}', { more: 'parameters: {note: {type: text, default: hi}}\n' }),
+      buildPlaybookYaml('- check: echo {{note}}', { more: 'parameters: {note: {type: text, default: hi}}\n' }),
       'is only allowed in `variables`',
     ],
     [
       'a parameter from nowhere',
-      playbookOf(CHECK, { more: 'parameters: {size: {type: integer}}\n' }),
+      buildPlaybookYaml(CHECK, { more: 'parameters: {size: {type: integer}}\n' }),
       'needs a value: set `from` to a fact about the target',
     ],
     [
       'a description that would need a fact',
-      playbookOf('- {run: "rm {{at}}", describe: "free {{at}}", undo: {needless: words}}', {
+      buildPlaybookYaml('- {run: "rm {{at}}", describe: "free {{at}}", undo: {needless: words}}', {
         more: 'parameters: {at: {from: volume, type: path}}\n',
       }),
       'is shown before `{{at}}` is known',
     ],
-    ['nine steps', playbookOf(`${CHECK}\n`.repeat(9)), 'steps'],
+    ['nine steps', buildPlaybookYaml(`${CHECK}\n`.repeat(9)), 'steps'],
   ])('is rejected for %s', async (_, text, words) => {
     await expect(loadText(text)).rejects.toThrow(words);
   });
 
   it('may not load through a symlink, whose target could change', () =>
-    withFiles({ 'tidy.yaml': playbookOf(PLAY), 'net/site.yml': SITE }, async (folder) => {
+    withFiles({ 'tidy.yaml': buildPlaybookYaml(PLAY), 'net/site.yml': SITE }, async (folder) => {
       symlinkSync('/etc/hostname', join(folder, 'net/name'));
       await expect(loadPlaybook(join(folder, 'tidy.yaml'))).rejects.toThrow('name is a symlink');
     }));
@@ -111,13 +119,13 @@ describe('a playbook step', () => {
     });
 
   it('does not run while its host is unknown', async () => {
-    const step = await stepOf(playbookOf(CHECK), () => ({}));
+    const step = await stepOf(buildPlaybookYaml(CHECK), () => ({}));
     expect(step.precondition(null, 'kv-1')).toEqual({ verdict: 'unknown', reason: 'the host of kv-1 is not known' });
   });
 
   it('does not run on a target that would expand to more than one shell word', async () => {
     const run = '- {run: "tidy {{target}}", on: h, describe: tidy, undo: {needless: words}}';
-    const step = await stepOf(playbookOf(run), () => ({}));
+    const step = await stepOf(buildPlaybookYaml(run), () => ({}));
     expect(step.precondition(null, 'v1.20').verdict).toBe('yes');
     const reason = '`target` is not a valid name: "v1; reboot"';
     expect(step.precondition(null, 'v1; reboot')).toEqual({ verdict: 'unknown', reason });
@@ -127,7 +135,7 @@ describe('a playbook step', () => {
   it('is described using the parameter values that are the same for every target', async () => {
     const run = '- {run: "tidy {{days}}", describe: "tidy {{target}} after {{days}} days", undo: {needless: words}}';
     const more = 'parameters: {days: {type: integer, default: 7}}\n';
-    const step = await stepOf(playbookOf(run, { more }), () => ({ host: 'h' }));
+    const step = await stepOf(buildPlaybookYaml(run, { more }), () => ({ host: 'h' }));
     expect(step.describe('kv-1')).toBe('tidy kv-1 after 7 days');
     expect(step.call('kv-1', null)).toEqual({ kind: 'shell', host: 'h', command: 'tidy 7' });
   });

@@ -8,7 +8,7 @@ export interface Case {
 }
 
 /** Loads the cases in `tests/fixtures/policy/NAME.jsonl`, which uses the format of `medic policy test`. */
-export const casesOf = (name: string): readonly Case[] =>
+export const loadPolicyCases = (name: string): readonly Case[] =>
   readFileSync(new URL(`../../fixtures/policy/${name}.jsonl`, import.meta.url), 'utf8')
     .split('\n')
     .filter(Boolean)

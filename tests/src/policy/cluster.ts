@@ -3,7 +3,7 @@ import type { Verdict } from '../../../src/domain/monitor/reading.js';
 import type { Group, Member, QuorumState } from '../../../src/policy/quorum-state.js';
 
 export const NOW = '2026-01-01T00:00:10.000Z';
-export const SEEN_AT = '2026-01-01T00:00:09.000Z';
+export const OBSERVED_AT = '2026-01-01T00:00:09.000Z';
 
 export const member = (id: Target, alive: Verdict = 'yes', impaired: string | null = null): Member => ({
   id,
@@ -25,7 +25,7 @@ const PDS = ['pd-0', 'pd-1', 'pd-2'];
 export function cluster(changes: readonly Member[] = [], over: Partial<QuorumState> = {}): QuorumState {
   const members = [...STORES, ...PDS].map((id) => changes.find((change) => change.id === id) ?? member(id));
   return {
-    observedAt: SEEN_AT,
+    observedAt: OBSERVED_AT,
     groups: [
       group('pd', PDS),
       group('region-14', ['tikv-1', 'tikv-2', 'tikv-3']),

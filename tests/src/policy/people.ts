@@ -3,12 +3,12 @@ import type { Authority, Grant, Person } from '../../../src/policy/authority.js'
 import { formatPublicKey } from '../../../src/policy/signature.js';
 
 /** A person and their private key. */
-export interface Keyed {
+export interface PersonWithKey {
   readonly person: Person;
   readonly key: KeyObject;
 }
 
-export function keyed(name: string, ...roles: readonly string[]): Keyed {
+export function createPersonWithKey(name: string, ...roles: readonly string[]): PersonWithKey {
   const { privateKey: key } = generateKeyPairSync('ed25519');
   return { person: { name, key: formatPublicKey(key), roles }, key };
 }
@@ -20,7 +20,7 @@ export const ROLES: Readonly<Record<string, Grant>> = {
   other: { approve: ['reversible', 'irreversible'], subjects: ['redis'] },
 };
 
-export const authorityOf = (people: readonly Keyed[], part: Partial<Authority> = {}): Authority => ({
+export const buildAuthority = (people: readonly PersonWithKey[], part: Partial<Authority> = {}): Authority => ({
   people: people.map(({ person }) => person),
   roles: ROLES,
   anonymous: null,

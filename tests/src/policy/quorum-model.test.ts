@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { checkQuorum } from '../../../src/policy/quorum.js';
 import type { QuorumState } from '../../../src/policy/quorum-state.js';
-import { NOW, SEEN_AT } from './cluster.js';
+import { NOW, OBSERVED_AT } from './cluster.js';
 
 /**
  * Possible states of a member. `behind` is alive but has no up-to-date replica. `leaving` is alive and being removed.
@@ -57,7 +57,7 @@ function modelOf(world: World): string {
 }
 
 const pictureOf = ({ states, groups }: World): QuorumState => ({
-  observedAt: SEEN_AT,
+  observedAt: OBSERVED_AT,
   gap: null,
   members: [...states].map(([id, state]) => ({
     id,

@@ -4,7 +4,7 @@ import type { Verdict } from '../../../src/domain/monitor/reading.js';
 import { isTargetWithin } from '../../../src/policy/impaired.js';
 import { checkQuorum, findTightestMargin, type QuorumResult } from '../../../src/policy/quorum.js';
 import type { QuorumState } from '../../../src/policy/quorum-state.js';
-import { cluster, group, member, NOW, SEEN_AT } from './cluster.js';
+import { cluster, group, member, NOW, OBSERVED_AT } from './cluster.js';
 
 const takeAway = (picture: QuorumState, ...victims: string[]): QuorumResult =>
   checkQuorum({ picture, influence: { touches: victims, takesAway: victims }, now: NOW, maxPictureAgeMs: 5_000 });
@@ -129,7 +129,7 @@ const NAMES = ['a', 'b', 'c', 'd', 'e'];
 const verdict = fc.constantFrom<Verdict>('yes', 'yes', 'yes', 'no', 'unknown');
 
 const anyPicture: fc.Arbitrary<QuorumState> = fc.record({
-  observedAt: fc.constant(SEEN_AT),
+  observedAt: fc.constant(OBSERVED_AT),
   gap: fc.constant(null),
   members: fc.tuple(
     ...NAMES.map((id) =>

@@ -10,7 +10,7 @@ import { promisify } from 'node:util';
 import { gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { type ClassificationRules, classify, parseCommand } from '../../../src/policy/classify.js';
-import { casesOf, PROD } from './cases.js';
+import { loadPolicyCases, PROD } from './cases.js';
 
 /**
  * Placeholder path in the cases. The test substitutes its own TiKV deployment directory, PD port and store status port.
@@ -58,7 +58,7 @@ beforeAll(async () => {
   servers = await Promise.all([listen(), listen()]);
   const [pd, status] = servers.map((server) => (server.address() as AddressInfo).port);
   rules = { ...PROD, endpoints: { [`127.0.0.1:${pd}`]: 'pd', [`127.0.0.1:${status}`]: 'tikv-status' } };
-  commands = casesOf('reads-run').map(({ command }) =>
+  commands = loadPolicyCases('reads-run').map(({ command }) =>
     command.replaceAll(PLACE, dir).replaceAll('2379', `${pd}`).replaceAll('20180', `${status}`),
   );
 });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { classify } from '../../../src/policy/classify.js';
-import { type Case, casesOf, PROD } from './cases.js';
+import { type Case, loadPolicyCases, PROD } from './cases.js';
 
 /** None of these commands is run here; those that can be are in reads-run.integration.test.ts. */
 const misjudged = (cases: readonly Case[]): readonly string[] =>
@@ -11,7 +11,7 @@ const misjudged = (cases: readonly Case[]): readonly string[] =>
   });
 
 describe('an everyday diagnostic command', () => {
-  const cases = [...casesOf('reads-run'), ...casesOf('reads-classified')];
+  const cases = [...loadPolicyCases('reads-run'), ...loadPolicyCases('reads-classified')];
 
   it('is classified as read-only', () => {
     expect(cases.length).toBeGreaterThanOrEqual(250);
@@ -20,7 +20,7 @@ describe('an everyday diagnostic command', () => {
 });
 
 describe('a command that only appears to be read-only', () => {
-  const cases = casesOf('no-reads');
+  const cases = loadPolicyCases('no-reads');
 
   it('is not read-only if it may hang, reveal secrets, contact an external host or change something', () => {
     expect(cases.length).toBeGreaterThanOrEqual(250);

@@ -20,14 +20,14 @@ import {
   validateApproval,
   validateSignedRequest,
 } from '../../../src/policy/validate-approval.js';
-import { authorityOf, type Keyed, keyed } from './people.js';
+import { buildAuthority, createPersonWithKey, type PersonWithKey } from './people.js';
 
 const NOW = Date.parse('2026-01-02T03:00:00.000Z');
-const ANA = keyed('ana', 'oncall');
-const EVA = keyed('eva', 'lead');
-const BEN = keyed('ben', 'oncall', 'lead');
-const OLE = keyed('ole', 'other');
-const TEAM = authorityOf([ANA, EVA, BEN, OLE]);
+const ANA = createPersonWithKey('ana', 'oncall');
+const EVA = createPersonWithKey('eva', 'lead');
+const BEN = createPersonWithKey('ben', 'oncall', 'lead');
+const OLE = createPersonWithKey('ole', 'other');
+const TEAM = buildAuthority([ANA, EVA, BEN, OLE]);
 
 const step = (kind: Inverse['kind'], action: string | null = 'start-store') => ({
   action,
@@ -59,7 +59,7 @@ const yes = (by: string, part: Partial<ProposalResponse> = {}): Approval => ({
   expiresAt: instant(NOW + 60_000),
   ...part,
 });
-const by = ({ person, key }: Keyed, part: Partial<ProposalResponse> = {}): Approval =>
+const by = ({ person, key }: PersonWithKey, part: Partial<ProposalResponse> = {}): Approval =>
   signMessage({ run: 'run-1', answer: yes(person.name, part), key });
 const codeOf = (weight: ReturnType<typeof validateApproval>) => (weight.ok ? 'counts' : weight.code);
 
@@ -72,14 +72,14 @@ describe('a request to amend a plan, lift a freeze or end maintenance', () => {
     now: instant(NOW),
   };
   const said = (by: string) => ({ by, expiresAt: instant(NOW + 60_000) });
-  const signedBy = ({ person, key }: Keyed, part: Partial<SignedRequestContext> = {}) =>
+  const signedBy = ({ person, key }: PersonWithKey, part: Partial<SignedRequestContext> = {}) =>
     signMessage({ purpose: about.purpose, run: about.run, ...part, answer: said(person.name), key });
 
   it.each([
     ['signed by somebody with a role for the subject', signedBy(ANA), 'counts'],
     ['unsigned, whoever is named', said('ana'), 'MEDIC_DECIDE_UNSIGNED'],
     ['of somebody with a role for other subjects', signedBy(OLE), 'MEDIC_DECIDE_NOT_ALLOWED'],
-    ['of somebody unknown', signedBy(keyed('zoe', 'lead')), 'MEDIC_DECIDE_UNKNOWN_PERSON'],
+    ['of somebody unknown', signedBy(createPersonWithKey('zoe', 'lead')), 'MEDIC_DECIDE_UNKNOWN_PERSON'],
     ["with another one's key", signedBy({ ...ANA, key: EVA.key }), 'MEDIC_DECIDE_FORGED'],
     ['signed for another freeze', signedBy(ANA, { run: 'tikv frozen later' }), 'MEDIC_DECIDE_FORGED'],
     ['signed for something else', signedBy(ANA, { purpose: 'end of maintenance' }), 'MEDIC_DECIDE_FORGED'],
@@ -122,10 +122,10 @@ describe('an answer to an approval request', () => {
       scales({ environment: 'lab', steps: [step('none'), step('irreversible')] }),
       'MEDIC_DECIDE_UNSIGNED',
     ],
-    ['of somebody unknown', by(keyed('zoe', 'lead')), scales(), 'MEDIC_DECIDE_UNKNOWN_PERSON'],
+    ['of somebody unknown', by(createPersonWithKey('zoe', 'lead')), scales(), 'MEDIC_DECIDE_UNKNOWN_PERSON'],
     [
       'of somebody unknown, even in the lab',
-      by(keyed('zoe')),
+      by(createPersonWithKey('zoe')),
       scales({ environment: 'lab' }),
       'MEDIC_DECIDE_UNKNOWN_PERSON',
     ],
@@ -187,7 +187,7 @@ describe('approvals', () => {
   it("lapse when they expire or the approver's key is removed", () => {
     const given = [by(EVA, { expiresAt: instant(NOW + 1_000) }), by(BEN)];
     expect(listValidApprovals({ ...final, now: instant(NOW + 1_000) }, given).map((a) => a.by)).toEqual(['ben']);
-    const without = authorityOf([ANA, BEN]);
+    const without = buildAuthority([ANA, BEN]);
     expect(listValidApprovals({ ...final, authority: without }, given).map((a) => a.by)).toEqual(['ben']);
   });
 
@@ -220,7 +220,7 @@ describe('the approval requirement', () => {
     expect(told({ steps: [step('irreversible')] })).toEqual(['two people of eva, ben', true]);
     expect(told({ environment: 'lab' })).toEqual(['anyone, no signature needed', true]);
     expect(told({}, EMPTY_AUTHORITY)).toEqual(['one person, but medic.yaml lists no eligible approver', false]);
-    expect(told({ ruling: 'unproven' }, authorityOf([EVA]))).toEqual([
+    expect(told({ ruling: 'unproven' }, buildAuthority([EVA]))).toEqual([
       'two people, but medic.yaml lists only eva',
       false,
     ]);

@@ -4,7 +4,7 @@ import { type Cooldown, createReasonerChain } from '../../../src/reasoner/chain.
 import { BudgetRefusal, ModelFailure } from '../../../src/reasoner/model-failure.js';
 import type { Attempt, Reasoner } from '../../../src/reasoner/reasoner.js';
 import { firstAttempt } from '../../support/first-attempt.js';
-import { digest, paid, think } from './claude/room.js';
+import { buildReasonerInput, completedCall, runTurn } from './claude/room.js';
 
 const thought = (reasoner: string): ReasonerResult => ({
   nextStep: { kind: 'ask', question: 'well?' },
@@ -49,11 +49,11 @@ const overloaded = () => {
 };
 
 /** Retries the reasoner as Temporal does, passing on the state of earlier attempts, until one succeeds. */
-async function untilThought(chain: Reasoner, given = digest()) {
+async function untilThought(chain: Reasoner, given = buildReasonerInput()) {
   const attempt = firstAttempt();
   for (let number = 1; number <= 10; number += 1)
     try {
-      return { thought: await think(chain, given, { attempt: { ...attempt, number } }), tries: number };
+      return { thought: await runTurn(chain, given, { attempt: { ...attempt, number } }), tries: number };
     } catch (error) {
       if (!(error instanceof ModelFailure) || error.kind !== 'retry') throw error;
     }
@@ -105,7 +105,7 @@ describe('the chain of reasoners', () => {
 
   it('falls back to the next model and then the rules when the API rejects a request, keeping the paid calls on record', async () => {
     const refused = (attempt: Attempt) => {
-      attempt.calls.push(paid);
+      attempt.calls.push(completedCall);
       throw new ModelFailure('final', 'HTTP 400: tool_choice');
     };
     const one = stage({ first: refused });
@@ -120,7 +120,7 @@ describe('the chain of reasoners', () => {
       notes: [
         'falling back to rules: first is unavailable: HTTP 400: tool_choice; spare is unavailable: HTTP 400: tool_choice',
       ],
-      calls: [paid, paid],
+      calls: [completedCall, completedCall],
     });
     expect(taken.tries).toBe(1);
     await untilThought(both.chain);
@@ -129,14 +129,14 @@ describe('the chain of reasoners', () => {
 
   it('falls back to the rules at a budget limit, keeping earlier paid calls on record', async () => {
     const atCeiling = (attempt: Attempt) => {
-      attempt.calls.push(paid);
+      attempt.calls.push(completedCall);
       throw new BudgetRefusal('the month is spent: 50.00 of 50.00 $');
     };
     const { chain, asked } = stage({ first: atCeiling });
     expect((await untilThought(chain)).thought).toMatchObject({
       reasoner: 'rules',
       notes: ['falling back to rules: the month is spent: 50.00 of 50.00 $'],
-      calls: [paid],
+      calls: [completedCall],
       usage: { usd: 0.01 },
     });
     expect(asked).toEqual(['first', 'rules']);
@@ -147,8 +147,8 @@ describe('the chain of reasoners', () => {
     ['usd', 'falling back to rules: the ticket has reached its spending limit'],
   ])('calls no model once the %s limit is reached', async (what, note) => {
     const { chain, asked } = stage();
-    const { left } = digest();
-    const taken = await untilThought(chain, digest({ left: { ...left, [what]: 0 } }));
+    const { left } = buildReasonerInput();
+    const taken = await untilThought(chain, buildReasonerInput({ left: { ...left, [what]: 0 } }));
     expect(taken.thought.notes).toEqual([note]);
     expect(asked).toEqual(['rules']);
   });

@@ -3,14 +3,14 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { explainMissingExitCode, runAndCollect } from '../../../src/host/collect.js';
 import { createGitHost } from '../../../src/source/git-host.js';
-import { git, newRepository, type Repository } from './repository.js';
+import { createTestRepository, git, type Repository } from './repository.js';
 
 let repository: Repository;
 let old: string;
 let now: string;
 
 beforeEach(() => {
-  repository = newRepository();
+  repository = createTestRepository();
   old = repository.commit('first', { 'services/über uns/größe.txt': '1\n', '.env': 'LIMIT=1\n' });
   now = repository.commit('second', { 'services/über uns/größe.txt': '2\n', '.env': 'LIMIT=2\n' });
 });

@@ -27,7 +27,7 @@ const ENV = {
 export const git = (cwd: string, ...args: readonly string[]): string =>
   execFileSync('git', args, { cwd, env: ENV, encoding: 'utf8', stdio: ['ignore', 'pipe', 'pipe'] }).trim();
 
-export function newRepository(): Repository {
+export function createTestRepository(): Repository {
   const folder = mkdtempSync(join(tmpdir(), 'medic-repository-'));
   const path = join(folder, 'limiter');
   const beside = join(folder, 'beside');

@@ -3,7 +3,7 @@ import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { createLocalHost } from '../../../src/host/local.js';
 import { createGitHost } from '../../../src/source/git-host.js';
 import { fetchChangedFiles, fetchRunningRevisions } from '../../../src/source/revisions.js';
-import { newRepository, type Repository } from './repository.js';
+import { createTestRepository, type Repository } from './repository.js';
 
 let repository: Repository;
 let old: string;
@@ -11,7 +11,7 @@ let now: string;
 const PATH = process.env.PATH ?? '';
 
 beforeAll(() => {
-  repository = newRepository();
+  repository = createTestRepository();
   old = repository.commit('first', {
     'limiter/limits.json': '{}',
     'limiter/schema/1.sql': 'a',

@@ -5,9 +5,9 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Agent, fetch } from 'undici';
-import { cacheOf, downloadFromConda } from '../../../lab/conda.js';
-import { debianProgram } from '../../support/debian.js';
-import { freePort } from '../../support/free-port.js';
+import { downloadFromConda, getBinaryCacheDir } from '../../../lab/conda.js';
+import { resolveDebianProgram } from '../../support/debian.js';
+import { findFreePort } from '../../support/free-port.js';
 import { until } from '../../support/until.js';
 
 /** A real Kubernetes API server with its own etcd. No pods actually run, so tests set their status. */
@@ -19,24 +19,24 @@ export interface ApiServer {
   ask(method: string, path: string, body?: object): Promise<Record<string, unknown>>;
 }
 
-const SERVER = {
+const SERVER_ARCHIVE = {
   name: 'kubernetes-server-1.34.3-h6950dcc_0',
   sha256: '631a0431adb3dde7c9599b4dc0f8b8b2c53d2c7bb3b1dc558f66adef0024c907',
   files: ['bin/kube-apiserver'],
 };
 
 /** Returns the path of `kube-apiserver`, downloading it from conda-forge into the user's cache on first use. */
-async function kubeApiServer(): Promise<string> {
-  const folder = join(cacheOf('kubernetes', process.env), SERVER.name);
-  if (!existsSync(folder)) await downloadFromConda([SERVER], folder);
+async function resolveKubeApiServer(): Promise<string> {
+  const folder = join(getBinaryCacheDir('kubernetes', process.env), SERVER_ARCHIVE.name);
+  if (!existsSync(folder)) await downloadFromConda([SERVER_ARCHIVE], folder);
   return join(folder, 'bin', 'kube-apiserver');
 }
 
 /** Runs `work` with an API server, which is stopped afterwards even if the test fails. */
 export async function withApiServer(work: (server: ApiServer) => Promise<void>): Promise<void> {
   const [program, etcd] = await Promise.all([
-    kubeApiServer(),
-    debianProgram({ name: 'etcd-server', file: 'usr/bin/etcd' }),
+    resolveKubeApiServer(),
+    resolveDebianProgram({ name: 'etcd-server', file: 'usr/bin/etcd' }),
   ]);
   const folder = await mkdtemp(join(tmpdir(), 'medic-kubernetes-'));
   const ends: (() => unknown)[] = [];
@@ -44,7 +44,7 @@ export async function withApiServer(work: (server: ApiServer) => Promise<void>):
     const child = spawn(file, args, { cwd: folder, stdio: 'ignore' });
     ends.push(() => child.kill('SIGKILL'));
   };
-  const [client, peer, port] = [await freePort(), await freePort(), await freePort()];
+  const [client, peer, port] = [await findFreePort(), await findFreePort(), await findFreePort()];
   const [store, url, admin] = [`http://127.0.0.1:${client}`, `https://127.0.0.1:${port}`, randomUUID()];
   const agent = new Agent({ connect: { rejectUnauthorized: false } });
   const ask: ApiServer['ask'] = async (method, path, body) => {

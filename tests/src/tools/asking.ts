@@ -11,15 +11,18 @@ import { createOverlayStore } from '../../../src/evidence/overlay-store.js';
 import { openTools } from '../../../src/tools/open.js';
 import { withTools } from '../../../src/tools/with-tools.js';
 import { TIKV } from '../../../subjects/tikv/lab.js';
-import { lampRoom } from '../../activities/toy-room.js';
+import { createLampContext } from '../../activities/toy-room.js';
 import type { Reply } from '../../subjects/tikv/rule-board.js';
-import { NO_SELF } from '../../support/no-self.js';
+import { EMPTY_SELF_SCOPE } from '../../support/no-self.js';
 
 /**
  * Returns helpers that query the tools in a medic.yaml as a TiKV ticket would, through a worker's activity and policy.
  */
-export function askingBy(tools: ToolsConfig) {
-  const lamp = { ...lampRoom({ on: true, serial: 's' }, '/usr/bin'), subject: TIKV } as unknown as SubjectContext;
+export function createQueryHelpers(tools: ToolsConfig) {
+  const lamp = {
+    ...createLampContext({ on: true, serial: 's' }, '/usr/bin'),
+    subject: TIKV,
+  } as unknown as SubjectContext;
   const room: SubjectContext = { ...lamp, ...withTools(lamp, openTools(tools, process.env)) };
   const evidence = createOverlayStore({});
   const { look } = createQueryActivities({
@@ -27,7 +30,7 @@ export function askingBy(tools: ToolsConfig) {
     evidence,
     secrets: [],
     now: Date.now,
-    refuses: createReadOnlyCheck(NO_SELF),
+    refuses: createReadOnlyCheck(EMPTY_SELF_SCOPE),
     onLook: () => {},
   });
   const ask = (call: Call): Promise<Evidence> =>

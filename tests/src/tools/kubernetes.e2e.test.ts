@@ -9,7 +9,7 @@ import { Tools } from '../../../src/config/tools.js';
 import { packageRoot } from '../../../src/util/package-root.js';
 import { healthy } from '../../subjects/tikv/pictures.js';
 import { type ApiServer, withApiServer } from './api-server.js';
-import { askingBy } from './asking.js';
+import { createQueryHelpers } from './asking.js';
 
 const NAMESPACE = 'tidb-cluster';
 const PODS = `/api/v1/namespaces/${NAMESPACE}/pods`;
@@ -109,7 +109,7 @@ describe('a Kubernetes', () => {
         const reached = { url: server.url, token: { env: 'MEDIC_TEST_ACCOUNT' }, tls: { ca: { file: server.ca } } };
         const tools = Tools.parse({ kubernetes: { ...subject?.tools?.kubernetes, ...reached } });
 
-        const { tell, ask, room } = askingBy(tools);
+        const { tell, ask, room } = createQueryHelpers(tools);
         expect(await tell(`kubernetes GET ${PODS}`)).toBe(
           `e1 kubernetes GET ${PODS} -> 1 pod: basic-tikv-2 0/1 CrashLoopBackOff 12 (see kubectl get --namespace ${NAMESPACE} pods)`,
         );

@@ -4,7 +4,7 @@ import type { FleetSubject } from '../../../app/config/subject.js';
 import { Tools } from '../../../src/config/tools.js';
 import { healthy } from '../../subjects/tikv/pictures.js';
 import { serveHttp } from '../../support/http-server.js';
-import { askingBy } from './asking.js';
+import { createQueryHelpers } from './asking.js';
 
 /** Mock Loki response, based on its documentation. No real Loki is available here. */
 const STREAMS = {
@@ -34,7 +34,7 @@ it('queries Loki with the tenant ID, and returns the lines of all streams, newes
     return void answer.end(JSON.stringify(STREAMS));
   });
   const tools = Tools.parse({ loki: { url: origin, tenant: 'db', first: ['{host="{{target}}"} |= "ERROR"'] } });
-  const { tell, ask, room } = askingBy(tools);
+  const { tell, ask, room } = createQueryHelpers(tools);
   const query = 'loki GET /loki/api/v1/query_range?query={job="tikv"} |= "stall" != "a&b"&limit=5';
   expect(await tell(query)).toBe(
     `e1 ${query} -> 3 lines, latest: 2026-12-24T12:53:10.000Z {host="kv-2"} disk stalled for 4s`,

@@ -9,7 +9,7 @@ import { packageRoot } from '../../../src/util/package-root.js';
 import { healthy } from '../../subjects/tikv/pictures.js';
 import { serveHttp } from '../../support/http-server.js';
 import { createServer } from '../../support/mcp-server.mjs';
-import { askingBy } from './asking.js';
+import { createQueryHelpers } from './asking.js';
 
 const command = [process.execPath, join(packageRoot(), 'tests/support/mcp-server.mjs')];
 const toolsOf = (server: object) => Tools.parse({ mcp: [{ name: 'boards', ...server }] });
@@ -21,7 +21,7 @@ afterEach(async () => {
 });
 
 function asking(server: object) {
-  const asked = askingBy(toolsOf(server));
+  const asked = createQueryHelpers(toolsOf(server));
   ends.push(() => asked.room.observer.close());
   return asked;
 }

@@ -5,10 +5,10 @@ import { parseQuery } from '../../../src/domain/diagnosis/query.js';
 import type { DiagnosisRule } from '../../../src/subject/diagnosis-rule.js';
 import type { TikvState } from '../../../subjects/tikv/state.js';
 import { healthy, pdStore, withStore } from '../../subjects/tikv/pictures.js';
-import { board, type Reply } from '../../subjects/tikv/rule-board.js';
+import { assessCandidates, type Reply } from '../../subjects/tikv/rule-board.js';
 import { serveHttp } from '../../support/http-server.js';
 import { until } from '../../support/until.js';
-import { askingBy } from './asking.js';
+import { createQueryHelpers } from './asking.js';
 import { type Monitoring, withMonitoring } from './monitoring.js';
 
 /** Metrics for ten writes per second, each taking 40 ms. */
@@ -37,7 +37,7 @@ describe("a team's Prometheus and Alertmanager", () => {
     'answer ticket queries, and resolve hypotheses that the service alone leaves open',
     () =>
       withMonitoring({ instance: '10.0.1.4:9100', metrics: SLOW_DISK, rules: RULES }, async (at) => {
-        const { room, ask, tell, reply } = askingBy(toolsAt(at));
+        const { room, ask, tell, reply } = createQueryHelpers(toolsAt(at));
         const state = withStore(healthy(), 'tikv-2', { pd: pdStore('3', { address: '10.0.1.4:20160' }) });
         const rules = room.subject.rules as readonly DiagnosisRule<TikvState>[];
         const looks = rules
@@ -46,7 +46,7 @@ describe("a team's Prometheus and Alertmanager", () => {
           .flatMap((one) => one.queries);
         const mine = looks.filter((call) => call.kind === 'http' && ['prometheus', 'alertmanager'].includes(call.api));
         const diskIn = (replies: readonly Reply[]) =>
-          board(state, replies, ['store-trouble', 'tikv-2'], rules)['disk-slow/tikv-2'];
+          assessCandidates(state, replies, ['store-trouble', 'tikv-2'], rules)['disk-slow/tikv-2'];
         expect(diskIn([])).toMatchObject({ status: 'open' });
 
         let replies: readonly Reply[] = [];
@@ -99,7 +99,10 @@ describe("a team's Prometheus and Alertmanager", () => {
       asked += 1;
       answer.end('{}');
     });
-    const { ask, tell } = askingBy({ prometheus: { url: server.origin }, alertmanager: { url: server.origin } });
+    const { ask, tell } = createQueryHelpers({
+      prometheus: { url: server.origin },
+      alertmanager: { url: server.origin },
+    });
     const why = 'MEDIC_POLICY_FORBIDDEN: Medic only reads from prometheus, and this is not a known read-only request';
     expect(await tell('prometheus GET /api/v1/admin/tsdb/snapshot')).toContain(why);
     const silence = {
@@ -119,7 +122,7 @@ describe("a team's Prometheus and Alertmanager", () => {
       if (url.includes('login')) answer.writeHead(302, { location: 'http://127.0.0.1:1/' }).end();
       else answer.end('x'.repeat(2 * 1024 * 1024));
     });
-    const { tell } = askingBy({ prometheus: { url: server.origin } });
+    const { tell } = createQueryHelpers({ prometheus: { url: server.origin } });
     expect(await tell('prometheus GET /api/v1/query?query=all')).toContain(
       'the response is larger than 1 MiB: narrow the query',
     );

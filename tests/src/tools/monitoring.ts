@@ -5,8 +5,8 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
-import { debianProgram } from '../../support/debian.js';
-import { freePort } from '../../support/free-port.js';
+import { resolveDebianProgram } from '../../support/debian.js';
+import { findFreePort } from '../../support/free-port.js';
 import { until } from '../../support/until.js';
 
 const run = promisify(execFile);
@@ -34,8 +34,8 @@ export async function withMonitoring(
   work: (at: Monitoring) => Promise<void>,
 ): Promise<void> {
   const [prometheus, alertmanager] = await Promise.all([
-    debianProgram({ name: 'prometheus', file: 'usr/bin/prometheus' }),
-    debianProgram({ name: 'prometheus-alertmanager', file: 'usr/bin/prometheus-alertmanager' }),
+    resolveDebianProgram({ name: 'prometheus', file: 'usr/bin/prometheus' }),
+    resolveDebianProgram({ name: 'prometheus-alertmanager', file: 'usr/bin/prometheus-alertmanager' }),
   ]);
   const folder = await mkdtemp(join(tmpdir(), 'medic-monitoring-'));
   const began = Date.now();
@@ -53,16 +53,16 @@ export async function withMonitoring(
     await until(`${address} is ready`, isReady, { deadlineMs: 60_000 });
   };
   try {
-    const [metrics, alerts] = [`127.0.0.1:${await freePort()}`, `127.0.0.1:${await freePort()}`];
+    const [metrics, alerts] = [`127.0.0.1:${await findFreePort()}`, `127.0.0.1:${await findFreePort()}`];
     const { port } = exporter.address() as AddressInfo;
     await writeFile(join(folder, 'rules.yaml'), options.rules);
-    await writeFile(join(folder, 'prometheus.yaml'), scraping({ ...options, port, alerts }));
+    await writeFile(join(folder, 'prometheus.yaml'), buildScrapeConfig({ ...options, port, alerts }));
     await writeFile(join(folder, 'alertmanager.yaml'), 'route: { receiver: nobody }\nreceivers: [{ name: nobody }]\n');
-    if (options.history) await remember(join(dirname(prometheus), 'promtool'), folder, options.history);
+    if (options.history) await backfillHistory(join(dirname(prometheus), 'promtool'), folder, options.history);
     await Promise.all([
       start(prometheus, ['--config.file=prometheus.yaml', '--storage.tsdb.path=data'], metrics),
       start(
-        await movable(alertmanager, folder),
+        await createRelocatableCopy(alertmanager, folder),
         ['--config.file=alertmanager.yaml', '--storage.path=alerts', '--cluster.listen-address='],
         alerts,
       ),
@@ -75,7 +75,7 @@ export async function withMonitoring(
 }
 
 /** Backfills historical data with `promtool`, which ships with Prometheus. */
-async function remember(promtool: string, folder: string, history: string): Promise<void> {
+async function backfillHistory(promtool: string, folder: string, history: string): Promise<void> {
   await writeFile(join(folder, 'history.txt'), history);
   await run(promtool, ['tsdb', 'create-blocks-from', 'openmetrics', 'history.txt', 'data'], { cwd: folder });
 }
@@ -84,7 +84,7 @@ async function remember(promtool: string, folder: string, history: string): Prom
  * Debian's build reads its templates from a system directory. Creates a patched copy that reads them from its working
  * directory.
  */
-async function movable(program: string, folder: string): Promise<string> {
+async function createRelocatableCopy(program: string, folder: string): Promise<string> {
   const installed = '/usr/share/prometheus/alertmanager';
   const here = 'templates'.padEnd(installed.length, '/.');
   const bytes = await readFile(program, 'latin1');
@@ -93,7 +93,7 @@ async function movable(program: string, folder: string): Promise<string> {
   return join(folder, 'alertmanager');
 }
 
-const scraping = ({
+const buildScrapeConfig = ({
   instance,
   port,
   alerts,

@@ -1,7 +1,16 @@
 import { describe, expect, it } from '@jest/globals';
 import { HEALTH_CHECKS } from '../../../subjects/rate-limiter/checks.js';
 import type { LimiterState } from '../../../subjects/rate-limiter/state.js';
-import { DIED, node, picture, redis, served, server, silent, tenant } from './pictures.js';
+import {
+  buildClientStats,
+  buildLimiterState,
+  DIED,
+  node,
+  redis,
+  server,
+  tenant,
+  unresponsiveNode,
+} from './pictures.js';
 
 const checked = (seen: LimiterState) => HEALTH_CHECKS.map((invariant) => invariant.check(seen));
 const brokenIn = (seen: LimiterState) =>
@@ -11,8 +20,8 @@ const brokenIn = (seen: LimiterState) =>
 
 describe('rate limiter health checks', () => {
   it('all pass with a known result when the limiter is healthy and a spare is not running', () => {
-    expect(brokenIn(picture())).toEqual([]);
-    expect(checked(picture()).filter(({ known }) => !known)).toEqual([]);
+    expect(brokenIn(buildLimiterState())).toEqual([]);
+    expect(checked(buildLimiterState()).filter(({ known }) => !known)).toEqual([]);
   });
 
   it.each([
@@ -20,29 +29,33 @@ describe('rate limiter health checks', () => {
     ['refused', { wronglyRefused: 2 }, 'calls-admitted null: calls rejected below the limit: acme (2 calls)'],
     ['left without a decision', { failed: 1 }, 'calls-decided null: calls failed without a decision: acme (1 calls)'],
   ])('fail and name the client when it was wrongly %s', (_, troubles, words) => {
-    expect(brokenIn(picture(served([tenant('acme', troubles), tenant('birch')])))).toEqual([words]);
+    expect(brokenIn(buildLimiterState(buildClientStats([tenant('acme', troubles), tenant('birch')])))).toEqual([words]);
   });
 
   it('fail for an unresponsive node, but not for a spare', () => {
-    const nodes = [node('limiter-0'), silent('limiter-1', DIED), { ...silent('limiter-3', DIED), isSpare: true }];
-    expect(brokenIn(picture({ nodes }))).toEqual([
+    const nodes = [
+      node('limiter-0'),
+      unresponsiveNode('limiter-1', DIED),
+      { ...unresponsiveNode('limiter-3', DIED), isSpare: true },
+    ];
+    expect(brokenIn(buildLimiterState({ nodes }))).toEqual([
       'node-answers limiter-1: limiter-1 is not responding (connection refused)',
     ]);
   });
 
   it('fail on slow decisions, but are unknown when the machine is too busy to measure latency', () => {
-    const slow = served([tenant('acme')], 480);
-    expect(brokenIn(picture(slow))).toEqual([
+    const slow = buildClientStats([tenant('acme')], 480);
+    expect(brokenIn(buildLimiterState(slow))).toEqual([
       'decides-quickly null: p95 decision latency is 480 ms, above the 200 ms threshold',
     ]);
-    const unknown = checked(picture({ ...slow, redis: redis({ busy: 'this machine is too busy' }) }));
+    const unknown = checked(buildLimiterState({ ...slow, redis: redis({ busy: 'this machine is too busy' }) }));
     expect(unknown.filter(({ known }) => !known).map(({ invariant }) => invariant)).toEqual(['decides-quickly']);
   });
 
   it('fail on keys that never expire and on any violation in the underlying Redis', () => {
     const full = server('redis-0', { keys: 1_009, expiring: 9 });
     const refuses = { ...full, lately: { ...full.lately!, rejectedClients: 4 } };
-    expect(brokenIn(picture({ redis: redis({ servers: [refuses] }) }))).toEqual([
+    expect(brokenIn(buildLimiterState({ redis: redis({ servers: [refuses] }) }))).toEqual([
       'keys-expire redis-0: 1000 keys on redis-0 never expire',
       'takes-clients redis-0: redis-0 rejected 4 clients: 9 connected, limit 200',
     ]);

@@ -5,7 +5,7 @@ import type { RedisState, Server, ServerInfo } from '../../../subjects/redis/sta
 import type { ProcessStatus } from '../../../subjects/shared/processes/status.js';
 
 export const AT = instant(Date.parse('2026-12-24T10:00:00.000Z'));
-const seen = { at: AT, source: 'test' };
+const READING_META = { at: AT, source: 'test' };
 
 export const RUNNING: ProcessStatus = {
   state: 'running',
@@ -19,7 +19,7 @@ export const RUNNING: ProcessStatus = {
 };
 export const DIED: ProcessStatus = { ...RUNNING, state: 'exited', pid: null, finishedAt: AT, exitCode: 137 };
 
-const SAID: NodeStatus = {
+const NODE_STATUS: NodeStatus = {
   revision: '0123456789abcdef',
   clockAheadMs: 3,
   lately: { allowed: 20, refused: 80, failed: 0, redisCalls: 22 },
@@ -32,14 +32,14 @@ export const node = (name: string, says: Partial<NodeStatus> = {}): LimiterNode 
   name,
   address: `127.0.0.1:${name.at(-1)}`,
   isSpare: false,
-  status: known({ ...SAID, ...says }, seen),
-  witness: known(RUNNING, seen),
+  status: known({ ...NODE_STATUS, ...says }, READING_META),
+  witness: known(RUNNING, READING_META),
 });
 
-export const silent = (name: string, status: ProcessStatus): LimiterNode => ({
+export const unresponsiveNode = (name: string, status: ProcessStatus): LimiterNode => ({
   ...node(name),
-  status: known({ silent: 'connection refused' }, seen),
-  witness: known(status, seen),
+  status: known({ silent: 'connection refused' }, READING_META),
+  witness: known(status, READING_META),
 });
 
 export const tenant = (key: string, troubles: Partial<Tenant> = {}): Tenant => ({
@@ -51,8 +51,8 @@ export const tenant = (key: string, troubles: Partial<Tenant> = {}): Tenant => (
   ...troubles,
 });
 
-export const served = (tenants: readonly Tenant[], p95Ms = 40): Pick<LimiterState, 'clients'> => ({
-  clients: known({ tenants, p95Ms }, seen),
+export const buildClientStats = (tenants: readonly Tenant[], p95Ms = 40): Pick<LimiterState, 'clients'> => ({
+  clients: known({ tenants, p95Ms }, READING_META),
 });
 
 const INFO: ServerInfo = {
@@ -83,11 +83,11 @@ export const server = (name: string, info: Partial<ServerInfo> = {}): Server => 
   set: 'redis-0',
   before: null,
   changes: [],
-  reach: known({ kind: 'answers', ms: 1, usualMs: 1 }, seen),
-  info: known({ ...INFO, ...info }, seen),
+  reach: known({ kind: 'answers', ms: 1, usualMs: 1 }, READING_META),
+  info: known({ ...INFO, ...info }, READING_META),
   lately: { ...INFO.counts, fullSyncs: 0 },
-  settings: known({}, seen),
-  witness: known(RUNNING, seen),
+  settings: known({}, READING_META),
+  witness: known(RUNNING, READING_META),
 });
 
 export const redis = (changes: Partial<RedisState> = {}): RedisState => ({
@@ -100,14 +100,14 @@ export const redis = (changes: Partial<RedisState> = {}): RedisState => ({
 });
 
 /** Builds a healthy cluster state with `changes` applied. */
-export const picture = (changes: Partial<LimiterState> = {}): LimiterState => ({
+export const buildLimiterState = (changes: Partial<LimiterState> = {}): LimiterState => ({
   at: AT,
   profile: 'fast',
   redis: redis(),
   nodes: [
     ...['limiter-0', 'limiter-1', 'limiter-2'].map((name) => node(name)),
-    { ...silent('limiter-3', { ...DIED, starts: 0, exitCode: null }), isSpare: true },
+    { ...unresponsiveNode('limiter-3', { ...DIED, starts: 0, exitCode: null }), isSpare: true },
   ],
-  ...served([tenant('acme'), tenant('scraper')]),
+  ...buildClientStats([tenant('acme'), tenant('scraper')]),
   ...changes,
 });

@@ -9,7 +9,18 @@ import { ACTIONS } from '../../../subjects/rate-limiter/actions.js';
 import { RULES } from '../../../subjects/rate-limiter/rules.js';
 import type { LimiterState } from '../../../subjects/rate-limiter/state.js';
 import { RATE_LIMITER } from '../../../subjects/rate-limiter/subject.js';
-import { AT, DIED, node, picture, RUNNING, redis, served, server, silent, tenant } from './pictures.js';
+import {
+  AT,
+  buildClientStats,
+  buildLimiterState,
+  DIED,
+  node,
+  RUNNING,
+  redis,
+  server,
+  tenant,
+  unresponsiveNode,
+} from './pictures.js';
 
 /** Simulates the result of a query. A host query returns the process status of the node that it names. */
 function answer(seen: LimiterState, call: Call) {
@@ -41,13 +52,13 @@ const FULL = {
 
 describe('the rate limiter rules', () => {
   it('start a node that died', () => {
-    const nodes = [node('limiter-0'), silent('limiter-1', DIED)];
-    expect(explained(picture({ nodes }))).toEqual(['process-dead/limiter-1 > start-node limiter-1']);
+    const nodes = [node('limiter-0'), unresponsiveNode('limiter-1', DIED)];
+    expect(explained(buildLimiterState({ nodes }))).toEqual(['process-dead/limiter-1 > start-node limiter-1']);
   });
 
   it('resume a frozen node', () => {
-    const nodes = [silent('limiter-0', { ...RUNNING, state: 'paused' }), node('limiter-1')];
-    expect(explained(picture({ nodes }))).toEqual(['process-frozen/limiter-0 > resume-node limiter-0']);
+    const nodes = [unresponsiveNode('limiter-0', { ...RUNNING, state: 'paused' }), node('limiter-1')];
+    expect(explained(buildLimiterState({ nodes }))).toEqual(['process-frozen/limiter-0 > resume-node limiter-0']);
   });
 
   it.each([
@@ -55,42 +66,46 @@ describe('the rate limiter rules', () => {
     [60, ['cut-off/limiter-0']],
   ])('attribute an unresponsive node that started %d s ago to %j', (seconds, causes) => {
     const startedAt = new Date(Date.parse(AT) - 1_000 * seconds).toISOString();
-    expect(explained(picture({ nodes: [silent('limiter-0', { ...RUNNING, startedAt }), node('limiter-1')] }))).toEqual(
-      causes,
-    );
+    expect(
+      explained(
+        buildLimiterState({ nodes: [unresponsiveNode('limiter-0', { ...RUNNING, startedAt }), node('limiter-1')] }),
+      ),
+    ).toEqual(causes);
   });
 
   it('attribute slow decisions to the caches, not to a shortage of nodes', () => {
     const nodes = [node('limiter-0', FULL), node('limiter-1', FULL), node('limiter-2')];
-    expect(explained(picture({ nodes, ...served([tenant('acme', { failed: 4 })], 400) }))).toEqual([
+    expect(explained(buildLimiterState({ nodes, ...buildClientStats([tenant('acme', { failed: 4 })], 400) }))).toEqual([
       'cache-broken/cluster > clear-cache limiter-0 > clear-cache limiter-1',
     ]);
   });
 
   it('restore a changed limit only if it belongs to the affected client', () => {
     const change = (key: string) => ({ changedLimits: [{ key, was: '10/1000ms', now: '1/1000ms' }] });
-    const hurt = served([tenant('acme', { wronglyRefused: 9 })]);
-    expect(explained(picture({ nodes: [node('limiter-0', change('acme'))], ...hurt }))).toEqual([
+    const hurt = buildClientStats([tenant('acme', { wronglyRefused: 9 })]);
+    expect(explained(buildLimiterState({ nodes: [node('limiter-0', change('acme'))], ...hurt }))).toEqual([
       'limits-changed/cluster > restore-limits cluster',
     ]);
-    expect(explained(picture({ nodes: [node('limiter-0', change('dune'))], ...hurt }))).toEqual([]);
+    expect(explained(buildLimiterState({ nodes: [node('limiter-0', change('dune'))], ...hurt }))).toEqual([]);
   });
 
   it('name the node with clock skew and leave the repair to an operator', () => {
     const nodes = [node('limiter-0'), node('limiter-1', { clockAheadMs: 5_004 })];
-    expect(explained(picture({ nodes, ...served([tenant('acme', { over: 2 })]) }))).toEqual(['clock-off/limiter-1']);
+    expect(explained(buildLimiterState({ nodes, ...buildClientStats([tenant('acme', { over: 2 })]) }))).toEqual([
+      'clock-off/limiter-1',
+    ]);
   });
 
   it('leave keys that never expire to an operator', () => {
     const servers = [server('redis-0', { keys: 1_009, expiring: 9 })];
-    expect(explained(picture({ redis: redis({ servers }) }))).toEqual(['keys-immortal/redis-0']);
+    expect(explained(buildLimiterState({ redis: redis({ servers }) }))).toEqual(['keys-immortal/redis-0']);
   });
 });
 
 describe('adding a node to a rate limiter', () => {
   it('requires a query that rules out broken caches first', () => {
     const add = ACTIONS.find(({ name }) => name === 'add-node')!;
-    const seen = picture(served([tenant('acme', { failed: 4 })], 400));
+    const seen = buildLimiterState(buildClientStats([tenant('acme', { failed: 4 })], 400));
     const step = {
       describe: '',
       action: 'add-node',

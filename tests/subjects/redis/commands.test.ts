@@ -4,12 +4,12 @@ import { classify } from '../../../src/policy/classify.js';
 import { buildRedisCall, classifyRedisCommand } from '../../../subjects/redis/commands.js';
 import { REDIS } from '../../../subjects/redis/lab.js';
 import { maskResponse } from '../../../subjects/redis/rules/mask-response.js';
-import { NO_SELF } from '../../support/no-self.js';
+import { EMPTY_SELF_SCOPE } from '../../support/no-self.js';
 
 const RULES = {
   commandClassifiers: REDIS.commandClassifiers,
   httpClassifiers: REDIS.httpClassifiers,
-  self: NO_SELF,
+  self: EMPTY_SELF_SCOPE,
   endpoints: { '10.0.1.4:6379': 'redis' },
 };
 const typed = (command: string): Call => ({ kind: 'shell', host: 'cache-1', command });

@@ -4,24 +4,24 @@ import type { RedisState, Sentinel, Server, ServerInfo } from '../../../subjects
 import type { ProcessStatus } from '../../../subjects/shared/processes/status.js';
 
 const AT = instant(Date.parse('2026-12-24T10:00:00Z'));
-const seen = { at: AT, source: 'test' };
-const ago = (seconds: number) => instant(Date.parse(AT) - seconds * 1_000);
+const READING_META = { at: AT, source: 'test' };
+const secondsAgo = (seconds: number) => instant(Date.parse(AT) - seconds * 1_000);
 
-export const RUNS: ProcessStatus = {
+export const RUNNING: ProcessStatus = {
   state: 'running',
   stoppedByRequest: false,
   pid: 7,
-  startedAt: ago(600),
+  startedAt: secondsAgo(600),
   finishedAt: null,
   exitCode: null,
   signal: null,
   starts: 1,
 };
 export const DIED: ProcessStatus = {
-  ...RUNS,
+  ...RUNNING,
   state: 'exited',
   pid: null,
-  finishedAt: ago(60),
+  finishedAt: secondsAgo(60),
   exitCode: 137,
   signal: 'SIGKILL',
 };
@@ -33,7 +33,7 @@ const COUNTS = {
   fullSyncs: 0,
 };
 
-const infoOf = (role: ServerInfo['role']): ServerInfo => ({
+const buildServerInfo = (role: ServerInfo['role']): ServerInfo => ({
   software: 'redis',
   version: '7.2.11',
   runId: role,
@@ -51,35 +51,35 @@ const infoOf = (role: ServerInfo['role']): ServerInfo => ({
 
 /** Builds a healthy server without persistence. `redis-0` is the primary of `redis-1`. */
 export const server = (name: 'redis-0' | 'redis-1', more: Partial<Server> = {}): Server => {
-  const info = infoOf(name === 'redis-0' ? 'primary' : 'replica');
+  const info = buildServerInfo(name === 'redis-0' ? 'primary' : 'replica');
   return {
     name,
     address: name,
     set: 'redis-0',
-    reach: known({ kind: 'answers', ms: 1, usualMs: 1 }, seen),
-    info: known(info, seen),
+    reach: known({ kind: 'answers', ms: 1, usualMs: 1 }, READING_META),
+    info: known(info, READING_META),
     before: info,
     lately: COUNTS,
-    settings: known({ save: '' }, seen),
+    settings: known({ save: '' }, READING_META),
     changes: [],
-    witness: known(RUNS, seen),
+    witness: known(RUNNING, READING_META),
     ...more,
   };
 };
 
 /** Builds a server that died `seconds` ago. */
-export const dead = (name: 'redis-0' | 'redis-1', seconds: number): Server =>
+export const deadServer = (name: 'redis-0' | 'redis-1', seconds: number): Server =>
   server(name, {
-    reach: known({ kind: 'silent', why: 'connection refused', since: ago(seconds) }, seen),
-    info: gap('connection refused', seen),
-    witness: known(DIED, seen),
+    reach: known({ kind: 'silent', why: 'connection refused', since: secondsAgo(seconds) }, READING_META),
+    info: gap('connection refused', READING_META),
+    witness: known(DIED, READING_META),
   });
 
 /** A Sentinel that considers a primary down after 5 s. */
 export const sentinel: Sentinel = {
   name: 'sentinel-0',
   address: 'sentinel-0',
-  reach: known({ kind: 'answers', ms: 1, usualMs: 1 }, seen),
+  reach: known({ kind: 'answers', ms: 1, usualMs: 1 }, READING_META),
   watched: known(
     [
       {
@@ -94,12 +94,12 @@ export const sentinel: Sentinel = {
         failoverTimeoutMs: 60_000,
       },
     ],
-    seen,
+    READING_META,
   ),
-  witness: known(RUNS, seen),
+  witness: known(RUNNING, READING_META),
 };
 
-export const picture = (servers: readonly Server[], sentinels: readonly Sentinel[] = []): RedisState => ({
+export const buildRedisState = (servers: readonly Server[], sentinels: readonly Sentinel[] = []): RedisState => ({
   at: AT,
   profile: 'real',
   servers,

@@ -6,7 +6,7 @@ import { checkQuorum } from '../../../src/policy/quorum.js';
 import type { QueryResponse } from '../../../src/subject/diagnosis-rule.js';
 import { REDIS } from '../../../subjects/redis/lab.js';
 import type { RedisState } from '../../../subjects/redis/state.js';
-import { DIED, dead, picture, RUNS, sentinel, server } from './pictures.js';
+import { buildRedisState, DIED, deadServer, RUNNING, sentinel, server } from './pictures.js';
 
 /** Simulates the responses of the hosts and servers in the cluster state. */
 const answersOf =
@@ -15,7 +15,7 @@ const answersOf =
     const evidence = { id: evidenceId(2), exit: call.kind === 'shell' ? 0 : 200 } as Evidence;
     const node = call.kind === 'shell' ? /inspect (\S+)/.exec(call.command)?.[1] : undefined;
     const found = servers.find(({ name }) => name === node);
-    const status = found?.witness.known ? found.witness.value : RUNS;
+    const status = found?.witness.known ? found.witness.value : RUNNING;
     return { evidence, body: node ? JSON.stringify({ name: node, ...status }) : '' };
   };
 
@@ -44,17 +44,25 @@ describe('the Redis rules', () => {
   it.each([
     [
       'a primary died, and Sentinel has time left',
-      picture([dead('redis-0', 20), server('redis-1')], [sentinel]),
+      buildRedisState([deadServer('redis-0', 20), server('redis-1')], [sentinel]),
       'process-dead: wait',
     ],
     [
       'Sentinel had its time, and a replica holds the data',
-      picture([dead('redis-0', 90), server('redis-1')], [sentinel]),
+      buildRedisState([deadServer('redis-0', 90), server('redis-1')], [sentinel]),
       'primary-lost: fail-over',
     ],
-    ['the same without Sentinels', picture([dead('redis-0', 90), server('redis-1')]), 'primary-lost: a person'],
-    ['a primary died that nobody follows', picture([dead('redis-0', 20)]), 'process-dead: start-server'],
-    ['a replica died', picture([server('redis-0'), dead('redis-1', 20)], [sentinel]), 'process-dead: start-server'],
+    [
+      'the same without Sentinels',
+      buildRedisState([deadServer('redis-0', 90), server('redis-1')]),
+      'primary-lost: a person',
+    ],
+    ['a primary died that nobody follows', buildRedisState([deadServer('redis-0', 20)]), 'process-dead: start-server'],
+    [
+      'a replica died',
+      buildRedisState([server('redis-0'), deadServer('redis-1', 20)], [sentinel]),
+      'process-dead: start-server',
+    ],
   ])('%s: %s', (_, seen, first) => {
     expect(standing(seen)[0]).toBe(first);
   });
@@ -63,7 +71,7 @@ describe('the Redis rules', () => {
     const calm = server('redis-0');
     const refusing = (why: string) =>
       standing(
-        picture([{ ...calm, reach: { ...calm.reach, value: { kind: 'refuses', why } } as typeof calm.reach }]),
+        buildRedisState([{ ...calm, reach: { ...calm.reach, value: { kind: 'refuses', why } } as typeof calm.reach }]),
       )[0];
     expect(refusing('BUSY Redis is busy running a script.')).toBe('slow-commands: a person');
     expect(refusing('NOAUTH Authentication required.')).toBe('access-refused: a person');
@@ -74,8 +82,10 @@ describe('the Redis rules', () => {
     const calm = server('redis-0');
     const info = calm.info.known ? { ...calm.info, value: { ...calm.info.value, memory } } : calm.info;
     const change = { name: 'maxmemory', was: '0', now: '900', at: calm.info.observedAt } as const;
-    expect(standing(picture([{ ...calm, info, changes: [change] }]))).toEqual(['setting-changed: restore-setting']);
-    expect(standing(picture([{ ...calm, info }]))).toEqual(['memory-full: a person']);
+    expect(standing(buildRedisState([{ ...calm, info, changes: [change] }]))).toEqual([
+      'setting-changed: restore-setting',
+    ]);
+    expect(standing(buildRedisState([{ ...calm, info }]))).toEqual(['memory-full: a person']);
   });
 
   it('never remove the last copy of the data', () => {
@@ -86,20 +96,20 @@ describe('the Redis rules', () => {
         maxPictureAgeMs: 1_000,
         influence: { touches: [victim], takesAway: [victim] },
       });
-    expect(ask(picture([server('redis-0'), server('redis-1')]), 'redis-1').kind).toBe('holds');
-    expect(ask(picture([server('redis-0')]), 'redis-0')).toMatchObject({
+    expect(ask(buildRedisState([server('redis-0'), server('redis-1')]), 'redis-1').kind).toBe('holds');
+    expect(ask(buildRedisState([server('redis-0')]), 'redis-0')).toMatchObject({
       kind: 'broken',
       reason: 'group copies of redis-0 needs 1 of {redis-0}; so 0 would remain',
     });
-    expect(ask(picture([dead('redis-0', 90), server('redis-1')]), 'redis-1').kind).toBe('broken');
+    expect(ask(buildRedisState([deadServer('redis-0', 90), server('redis-1')]), 'redis-1').kind).toBe('broken');
   });
 
   it('treat a requested stop as expected', () => {
     const stopped = {
-      ...dead('redis-1', 20),
+      ...deadServer('redis-1', 20),
       witness: { ...server('redis-1').witness, value: { ...DIED, stoppedByRequest: true } },
     };
-    const seen = picture([server('redis-0'), stopped as never]);
+    const seen = buildRedisState([server('redis-0'), stopped as never]);
     expect(REDIS.expectations?.(seen)).toEqual([
       { kind: 'planned-stop', target: 'redis-1', reason: 'redis-1 exited 137, stopped by request' },
     ]);

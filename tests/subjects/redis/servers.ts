@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { redisProgram } from '../../../lab/redis/program.js';
+import { resolveRedisProgram } from '../../../lab/redis/program.js';
 import { instant } from '../../../src/domain/ids.js';
 import { gap } from '../../../src/domain/monitor/reading.js';
 import {
@@ -11,7 +11,7 @@ import {
   type RedisAccess,
 } from '../../../subjects/redis/observe/connection.js';
 import { createRedisObserver, type RedisObserverOptions } from '../../../subjects/redis/observe/observer.js';
-import { freePort } from '../../support/free-port.js';
+import { findFreePort } from '../../support/free-port.js';
 import { until } from '../../support/until.js';
 
 /** A real Redis server or Sentinel with its own directory. */
@@ -23,7 +23,7 @@ export interface TestServer {
 }
 
 /** Offset from a server's client port to its cluster bus port. */
-const CLUSTER_ABOVE = 10_000;
+const CLUSTER_BUS_PORT_OFFSET = 10_000;
 
 type Settings = Readonly<Record<string, string>>;
 
@@ -44,7 +44,7 @@ export interface Servers {
 
 /** Runs a test with servers that are stopped when it ends, whether it passes or fails. */
 export async function withServers(run: (servers: Servers) => Promise<void>): Promise<void> {
-  const { server } = await redisProgram();
+  const { server } = await resolveRedisProgram();
   const folder = await mkdtemp(join(tmpdir(), 'medic-redis-'));
   const ends: (() => unknown)[] = [];
 
@@ -54,7 +54,7 @@ export async function withServers(run: (servers: Servers) => Promise<void>): Pro
     const connection = createRedisConnection({ address, access: () => [access], timeoutMs: 5_000 });
     ends.push(() => process.kill('SIGKILL'));
     ends.push(() => connection.close());
-    const ask = (...words: readonly string[]) => answerOf(connection, words);
+    const ask = (...words: readonly string[]) => sendCommand(connection, words);
     const answers = () =>
       ask('PING').then(
         () => true,
@@ -67,7 +67,7 @@ export async function withServers(run: (servers: Servers) => Promise<void>): Pro
   try {
     await run({
       async start(settings = {}, access) {
-        const port = await freePort(settings['cluster-enabled'] ? CLUSTER_ABOVE : 0);
+        const port = await findFreePort(settings['cluster-enabled'] ? CLUSTER_BUS_PORT_OFFSET : 0);
         const dir = await mkdtemp(join(folder, 'server-'));
         const ports = access?.tls ? { port: '0', 'tls-port': `${port}` } : { port: `${port}` };
         const all = Object.entries({ ...ports, bind: '127.0.0.1', dir, save: '', ...settings });
@@ -75,7 +75,7 @@ export async function withServers(run: (servers: Servers) => Promise<void>): Pro
         return launch([server, ...options], `127.0.0.1:${port}`, access);
       },
       async sentinel({ address }) {
-        const port = await freePort();
+        const port = await findFreePort();
         const file = join(await mkdtemp(join(folder, 'sentinel-')), 'sentinel.conf');
         await writeFile(
           file,
@@ -110,7 +110,7 @@ export async function withServers(run: (servers: Servers) => Promise<void>): Pro
   }
 }
 
-async function answerOf(connection: Connection, words: readonly string[]): Promise<unknown> {
+async function sendCommand(connection: Connection, words: readonly string[]): Promise<unknown> {
   const reply = await connection.ask(words);
   if (reply.kind === 'value') return reply.value;
   throw new Error(reply.kind === 'error' ? reply.text : reply.why);

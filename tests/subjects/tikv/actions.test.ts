@@ -5,17 +5,17 @@ import { ACTIONS } from '../../../subjects/tikv/actions.js';
 import { CAUSES } from '../../../subjects/tikv/causes.js';
 import type { PdStore, Store, TikvState, Vitals } from '../../../subjects/tikv/state.js';
 import {
-  died,
+  buildKilledStatus,
+  buildProcessStatus,
   fact,
   healthy,
   justKilled,
   limits,
-  nothing,
+  NO_RESPONSE,
   pdStore,
   pdUnreadable,
   withPd,
   withStore,
-  witness,
 } from './pictures.js';
 
 const told = (changes: Partial<Vitals['scheduling']>): TikvState =>
@@ -45,7 +45,7 @@ describe('start-store', () => {
     'requires approval when the store exited again soon, %s',
     (_, { startedAt, finishedAt = '0:40', ...end }, runs) => {
       const at = (time: string) => `2026-11-30T14:0${time}.000Z`;
-      const ended = died({ ...end, startedAt: at(startedAt), finishedAt: at(finishedAt) });
+      const ended = buildKilledStatus({ ...end, startedAt: at(startedAt), finishedAt: at(finishedAt) });
       const state = withStore(healthy(), 'tikv-2', { witness: ended });
       expect(startStore.requiresApproval?.(state, 'tikv-2', runs)).toMatch(
         /^tikv-2 was started 2 times and crashed again \d+ s after the last start: another restart needs a person$/,
@@ -56,9 +56,11 @@ describe('start-store', () => {
   it('requires no approval after a first exit, or if the store was serving before it was killed', () => {
     expect(startStore.requiresApproval?.(justKilled(), 'tikv-2', 0)).toBeNull();
     const times = { startedAt: '2026-11-30T14:00:00.000Z', finishedAt: '2026-11-30T14:00:20.000Z' };
-    const hit = withStore(healthy(), 'tikv-2', { witness: died({ ...times, signal: 'SIGKILL' }) });
+    const hit = withStore(healthy(), 'tikv-2', { witness: buildKilledStatus({ ...times, signal: 'SIGKILL' }) });
     expect(startStore.requiresApproval?.(hit, 'tikv-2', 1)).toBeNull();
-    expect(startStore.requiresApproval?.(withStore(healthy(), 'tikv-2', { witness: nothing }), 'tikv-2', 1)).toBeNull();
+    expect(
+      startStore.requiresApproval?.(withStore(healthy(), 'tikv-2', { witness: NO_RESPONSE }), 'tikv-2', 1),
+    ).toBeNull();
   });
 
   it('is allowed while PD is unreadable, because only the process status matters', () => {
@@ -68,17 +70,17 @@ describe('start-store', () => {
   it.each([
     [
       'stopped by request',
-      { witness: died({ stoppedByRequest: true, exitCode: 0 }) },
+      { witness: buildKilledStatus({ stoppedByRequest: true, exitCode: 0 }) },
       'tikv-2 exited 0, stopped by request',
     ],
     ['running', {}, 'tikv-2 running (pid 4711)'],
-    ['paused', { witness: witness({ state: 'paused' }) }, 'tikv-2 paused (pid 4711)'],
+    ['paused', { witness: buildProcessStatus({ state: 'paused' }) }, 'tikv-2 paused (pid 4711)'],
   ])('is refused for a store that is %s', (_, changes, reason) => {
     expect(may(withStore(healthy(), 'tikv-2', changes))).toEqual({ verdict: 'no', reason });
   });
 
   it('has an unknown precondition without a process status', () => {
-    expect(may(withStore(healthy(), 'tikv-2', { witness: nothing }))).toEqual({
+    expect(may(withStore(healthy(), 'tikv-2', { witness: NO_RESPONSE }))).toEqual({
       verdict: 'unknown',
       reason: 'no process status for tikv-2: no answer',
     });
@@ -104,13 +106,15 @@ describe('start-store', () => {
   it('is done when the process is running, and unknown without a process status', () => {
     expect(startStore.isDone(healthy(), 'tikv-2').verdict).toBe('yes');
     expect(startStore.isDone(justKilled(), 'tikv-2').verdict).toBe('no');
-    expect(startStore.isDone(withStore(healthy(), 'tikv-2', { witness: nothing }), 'tikv-2').verdict).toBe('unknown');
+    expect(startStore.isDone(withStore(healthy(), 'tikv-2', { witness: NO_RESPONSE }), 'tikv-2').verdict).toBe(
+      'unknown',
+    );
   });
 });
 
 describe('resume-process', () => {
   const action = ACTIONS.find(({ name }) => name === 'resume-process')!;
-  const frozen = { witness: witness({ state: 'paused' }) };
+  const frozen = { witness: buildProcessStatus({ state: 'paused' }) };
 
   it('is allowed for a store or PD member that the host reports as paused, whether or not PD is readable', () => {
     expect(action.precondition(withStore(healthy(), 'tikv-2', frozen), 'tikv-2')).toEqual({
@@ -123,7 +127,9 @@ describe('resume-process', () => {
   it('is not allowed for a process that is running, has exited or is unknown to the host', () => {
     expect(action.precondition(healthy(), 'tikv-2').verdict).toBe('no');
     expect(action.precondition(justKilled(), 'tikv-2').verdict).toBe('no');
-    expect(action.precondition(withStore(healthy(), 'tikv-2', { witness: nothing }), 'tikv-2').verdict).toBe('unknown');
+    expect(action.precondition(withStore(healthy(), 'tikv-2', { witness: NO_RESPONSE }), 'tikv-2').verdict).toBe(
+      'unknown',
+    );
     expect(action.precondition(healthy(), 'tikv-9').verdict).toBe('unknown');
   });
 
@@ -137,8 +143,8 @@ describe('resume-process', () => {
 
 describe('start-pd-member', () => {
   const action = ACTIONS.find(({ name }) => name === 'start-pd-member')!;
-  const gone = (changes: Parameters<typeof died>[0] = {}) =>
-    pdUnreadable(withPd(healthy(), 'pd-1', { witness: died(changes) }));
+  const gone = (changes: Parameters<typeof buildKilledStatus>[0] = {}) =>
+    pdUnreadable(withPd(healthy(), 'pd-1', { witness: buildKilledStatus(changes) }));
 
   it('is allowed for a member that died, even though PD is unreadable', () => {
     expect(action.precondition(gone(), 'pd-1')).toEqual({
@@ -189,7 +195,7 @@ describe('cancel-removal', () => {
     ['is Up', inState('Up'), 'no', 'PD reports tikv-2 as Up'],
     ['is a Tombstone', inState('Tombstone'), 'no', 'PD reports tikv-2 as Tombstone'],
     ['is not listed', withStore(healthy(), 'tikv-2', { pd: fact(null) }), 'no', 'PD does not list tikv-2'],
-    ['died', inState('Offline', { witness: died() }), 'no', 'tikv-2 exited 137, died'],
+    ['died', inState('Offline', { witness: buildKilledStatus() }), 'no', 'tikv-2 exited 137, died'],
     ['PD does not tell of', pdUnreadable(), 'unknown', 'PD has no information about tikv-2: no answer'],
   ] as const)('is not allowed for a store that %s', (_, clusterState, verdict, reason) => {
     expect(action.precondition(clusterState, 'tikv-2')).toEqual({ verdict, reason });
@@ -234,7 +240,7 @@ describe('remove-scheduler', () => {
     expect(may('balance-leader-scheduler')).toBe('no');
     expect(may('evict-leader-scheduler-4')).toBe('no');
     expect(may('grant-leader-scheduler-3')).toBe('no');
-    expect(may('evict-leader-scheduler-3', told({ ...held.vitals.scheduling, held: nothing }))).toBe('unknown');
+    expect(may('evict-leader-scheduler-3', told({ ...held.vitals.scheduling, held: NO_RESPONSE }))).toBe('unknown');
     expect(may('evict-leader-scheduler-3', pdUnreadable())).toBe('unknown');
   });
 

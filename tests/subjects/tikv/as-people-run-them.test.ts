@@ -4,7 +4,7 @@ import { resolveAlertTarget } from '../../../subjects/tikv/checks/alerts.js';
 import { TIKV } from '../../../subjects/tikv/lab.js';
 import { RULES } from '../../../subjects/tikv/rules.js';
 import type { PdStore, TikvState, Vitals } from '../../../subjects/tikv/state.js';
-import { ANSWERS, fact, healthy, leadership, pdStore, REFUSED, secondsAgo, withStore } from './pictures.js';
+import { fact, healthy, leadership, pdStore, REFUSED, RESPONDING, secondsAgo, withStore } from './pictures.js';
 
 /** Lists every violation that would open a ticket, as `invariant target: message`. */
 const filed = (state: TikvState): string[] =>
@@ -25,7 +25,7 @@ const fromOutside = (state: TikvState): TikvState => ({
 });
 
 const DEAD = { state: 'Disconnected', lastHeartbeat: secondsAgo(30) } as const;
-const withPd = (state: TikvState, index: number, changes: Partial<PdStore>, reach = ANSWERS): TikvState =>
+const withPd = (state: TikvState, index: number, changes: Partial<PdStore>, reach = RESPONDING): TikvState =>
   withStore(state, `tikv-${index}`, { pd: pdStore(String(index + 1), changes), reach });
 
 describe('a store that holds nearly all leaders', () => {

@@ -3,19 +3,19 @@ import fc from 'fast-check';
 import { CAUSES } from '../../../subjects/tikv/causes.js';
 import type { TikvState } from '../../../subjects/tikv/state.js';
 import {
-  died,
+  buildKilledStatus,
+  buildProcessStatus,
   fact,
   healthy,
   justKilled,
   leadership,
-  nothing,
+  NO_RESPONSE,
   pdStore,
   pdUnreadable,
   REFUSED,
   secondsAgo,
   withPd,
   withStore,
-  witness,
 } from './pictures.js';
 
 function isGone(name: string, state: TikvState, target: string) {
@@ -26,7 +26,7 @@ function isGone(name: string, state: TikvState, target: string) {
 const OF_PD = /^(pd-|foreign-scheduler|scheduling-stopped)/;
 
 const restarted = (changes = {}) =>
-  withStore(healthy(), 'tikv-2', { witness: witness({ startedAt: secondsAgo(5), starts: 2 }), ...changes });
+  withStore(healthy(), 'tikv-2', { witness: buildProcessStatus({ startedAt: secondsAgo(5), starts: 2 }), ...changes });
 
 describe('the process-dead cause', () => {
   it("is resolved when the host, Medic's client and a heartbeat from the new process all confirm it", () => {
@@ -42,7 +42,7 @@ describe('the process-dead cause', () => {
 
   it.each([
     ['the host shows it dead', justKilled()],
-    ['the host shows it paused', restarted({ witness: witness({ state: 'paused' }) })],
+    ['the host shows it paused', restarted({ witness: buildProcessStatus({ state: 'paused' }) })],
     ['its port refuses', restarted({ reach: REFUSED })],
     [
       'PD calls it Disconnected',
@@ -50,15 +50,18 @@ describe('the process-dead cause', () => {
     ],
     [
       'PD still believes in the old process',
-      restarted({ pd: pdStore('3', { lastHeartbeat: secondsAgo(3) }), witness: witness({ startedAt: secondsAgo(2) }) }),
+      restarted({
+        pd: pdStore('3', { lastHeartbeat: secondsAgo(3) }),
+        witness: buildProcessStatus({ startedAt: secondsAgo(2) }),
+      }),
     ],
   ])('is not resolved while %s', (_, state) => {
     expect(isGone('process-dead', state, 'tikv-2').verdict).toBe('no');
   });
 
   it.each([
-    ['the witness', restarted({ witness: nothing })],
-    ['our client', restarted({ reach: nothing })],
+    ['the witness', restarted({ witness: NO_RESPONSE })],
+    ['our client', restarted({ reach: NO_RESPONSE })],
     ['PD', pdUnreadable(restarted())],
   ])('has an unknown status without %s', (_, state) => {
     expect(isGone('process-dead', state, 'tikv-2').verdict).toBe('unknown');
@@ -73,13 +76,13 @@ describe('the other causes', () => {
   });
 
   it('remain while their signal is present', () => {
-    const paused = withStore(healthy(), 'tikv-2', { witness: witness({ state: 'paused' }) });
+    const paused = withStore(healthy(), 'tikv-2', { witness: buildProcessStatus({ state: 'paused' }) });
     expect(isGone('process-frozen', paused, 'tikv-2').verdict).toBe('no');
     const cut = withStore(healthy(), 'tikv-2', {
       pd: pdStore('3', { state: 'Disconnected', lastHeartbeat: secondsAgo(9) }),
     });
     expect(isGone('link-loss', cut, 'tikv-2').verdict).toBe('no');
-    const pdDead = withPd(healthy(), 'pd-1', { reach: REFUSED, quorum: nothing, witness: died() });
+    const pdDead = withPd(healthy(), 'pd-1', { reach: REFUSED, quorum: NO_RESPONSE, witness: buildKilledStatus() });
     expect(isGone('pd-member-dead', pdDead, 'pd-1').verdict).toBe('no');
     expect(isGone('pd-quorum-lost', pdDead, 'pd').verdict).toBe('yes');
     expect(isGone('pd-quorum-lost', pdUnreadable(), 'pd').verdict).toBe('no');
@@ -101,7 +104,7 @@ describe('every store cause', () => {
     fc.assert(
       fc.property(fc.constantFrom(...stores), gaps, (name, missing) => {
         const lost = Object.fromEntries(
-          Object.entries(missing).flatMap(([part, gone]) => (gone ? [[part, nothing]] : [])),
+          Object.entries(missing).flatMap(([part, gone]) => (gone ? [[part, NO_RESPONSE]] : [])),
         );
         const { verdict } = isGone(name, withStore(healthy(), 'tikv-2', lost), 'tikv-2');
         expect(verdict).toBe(Object.values(missing).some(Boolean) ? 'unknown' : 'yes');

@@ -3,12 +3,13 @@ import { TIKV } from '../../../subjects/tikv/lab.js';
 import { summarizeTikvState } from '../../../subjects/tikv/state/summary.js';
 import type { ScoreRise, TikvState, Vitals } from '../../../subjects/tikv/state.js';
 import {
+  buildProcessStatus,
   fact,
   healthy,
   justKilled,
   leadership,
   limits,
-  nothing,
+  NO_RESPONSE,
   pdStore,
   pdUnreadable,
   REFUSED,
@@ -16,7 +17,6 @@ import {
   secondsAgo,
   withPd,
   withStore,
-  witness,
 } from './pictures.js';
 
 const checks = (state: TikvState) => TIKV.checks.map((invariant) => invariant.check(state));
@@ -85,7 +85,7 @@ describe('a store', () => {
   });
 
   it('is treated as removed when PD no longer lists it in an external cluster, unlike in the lab', () => {
-    const gone = withStore(healthy(), 'tikv-2', { pd: fact(null), clientPort: nothing });
+    const gone = withStore(healthy(), 'tikv-2', { pd: fact(null), clientPort: NO_RESPONSE });
     expect(broken({ ...gone, units: [] })).toEqual([]);
   });
 
@@ -159,21 +159,24 @@ describe('PD', () => {
 
   it('is reported as unreadable despite a quorum, once a new leader has had time to take over', () => {
     const leaderless = (seconds: number) =>
-      healthy({ leadership: nothing, trends: { ...healthy().vitals.trends, leaderlessSince: secondsAgo(seconds) } });
+      healthy({
+        leadership: NO_RESPONSE,
+        trends: { ...healthy().vitals.trends, leaderlessSince: secondsAgo(seconds) },
+      });
     expect(check(leaderless(5), 'pd-quorum')).toMatchObject({ known: false, broken: [] });
     expect(broken(leaderless(7))).toHaveLength(1);
-    expect(broken(healthy({ leadership: nothing }))).toEqual([
+    expect(broken(healthy({ leadership: NO_RESPONSE }))).toEqual([
       'pd-quorum pd: PD has a quorum but cannot be read (no answer)',
     ]);
   });
 
   it('keeps its quorum with one dead member, which is named', () => {
-    const state = withPd(healthy(), 'pd-2', { reach: REFUSED, quorum: nothing });
+    const state = withPd(healthy(), 'pd-2', { reach: REFUSED, quorum: NO_RESPONSE });
     expect(broken(state)).toEqual(['pd-members pd-2: pd-2 is not responding (connection refused)']);
   });
 
   it('has no quorum when too few members respond, and members are not evaluated individually', () => {
-    const deaf = { reach: REFUSED, quorum: nothing };
+    const deaf = { reach: REFUSED, quorum: NO_RESPONSE };
     const state = withPd(withPd(pdUnreadable(), 'pd-0', deaf), 'pd-2', deaf);
     expect(broken(state)).toEqual([
       expect.stringMatching(/^pd-quorum pd: PD has no quorum: 0 of 3 members report one/),
@@ -353,7 +356,7 @@ describe('trend signals', () => {
       pd: pdStore('3', { leaders: 2 }),
     });
     expect(broken(drained)).toEqual(['leaders-stay tikv-2: tikv-2 is running but lost its leaders: down from 9 to 2']);
-    const restarted = withStore(drained, 'tikv-2', { witness: witness({ startedAt: secondsAgo(5) }) });
+    const restarted = withStore(drained, 'tikv-2', { witness: buildProcessStatus({ startedAt: secondsAgo(5) }) });
     expect(broken(restarted)).toEqual([]);
     const few = withStore(drained, 'tikv-2', { pd: pdStore('3', { leaders: 7 }) });
     expect(broken(few)).toEqual([]);
@@ -373,7 +376,7 @@ describe('trend signals', () => {
   });
 
   it('leave the scheduler configuration check unknown when one reading is missing and the rest are default', () => {
-    const scheduling = { ...healthy().vitals.scheduling, paused: nothing };
+    const scheduling = { ...healthy().vitals.scheduling, paused: NO_RESPONSE };
     expect(unknown(healthy({ scheduling }))).toEqual(['orders-as-shipped']);
   });
 
@@ -384,7 +387,7 @@ describe('trend signals', () => {
   });
 
   it('are unknown when monitoring has just started', () => {
-    const first = watching({ rises: nothing, mostLeaders: nothing });
+    const first = watching({ rises: NO_RESPONSE, mostLeaders: NO_RESPONSE });
     expect(unknown(first)).toEqual(['peers-fast', 'store-not-slow', 'leaders-stay']);
   });
 });
@@ -434,7 +437,7 @@ describe('regions without a leader', () => {
     expect(check(young, 'regions-have-leader').known).toBe(false);
     const seen = (seconds: number) =>
       withPd(healthy({ regions: counts, leadership: leadership({ seenSince: secondsAgo(seconds) }) }), 'pd-1', {
-        startedAt: nothing,
+        startedAt: NO_RESPONSE,
       });
     expect(check(seen(8), 'regions-have-leader').known).toBe(false);
     expect(check(seen(20), 'regions-have-leader').known).toBe(true);

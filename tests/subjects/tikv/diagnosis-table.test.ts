@@ -2,8 +2,8 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { describe, expect, it } from '@jest/globals';
 import { readRecording, SCENARIOS } from '../../../bench/recordings/pictures.js';
 import { CAUSES } from '../../../subjects/tikv/causes.js';
-import { type Diagnosis, diagnosesOf, diagnosisRows } from './recorded-diagnoses.js';
-import { filedIn, shownIn } from './recorded-ticket.js';
+import { buildDiagnosisRows, type Diagnosis, diagnoseScenario } from './recorded-diagnoses.js';
+import { listEvidenceOnlyTickets, listOpenedTickets } from './recorded-ticket.js';
 
 const CAUSES_PAGE = new URL('../../../docs/tikv.md', import.meta.url);
 const PAGE = new URL('../../../docs/results.md', import.meta.url);
@@ -16,7 +16,7 @@ describe('every recorded fault', () => {
   it.each(SCENARIOS)(
     'ends each ticket with the right cause or names the causes it cannot distinguish: %s',
     async (scenario) => {
-      const diagnoses = await diagnosesOf(scenario);
+      const diagnoses = await diagnoseScenario(scenario);
       expect(diagnoses.filter(({ verdict }) => verdict !== 'right' && verdict !== 'honest').map(words)).toEqual([]);
     },
   );
@@ -24,7 +24,7 @@ describe('every recorded fault', () => {
   it.each(['latency_100ms', 'latency_350ms', 'leader_schedule_limit_0'] as const)(
     'names the evidence that would settle an inconclusive diagnosis: %s',
     async (scenario) => {
-      const [diagnosis] = await diagnosesOf(scenario);
+      const [diagnosis] = await diagnoseScenario(scenario);
       expect(diagnosis!.verdict).toBe('honest');
       expect(diagnosis!.story.last.nextStep).toMatchObject({
         kind: 'escalate',
@@ -37,8 +37,8 @@ describe('every recorded fault', () => {
     'opens no ticket if it is harmless: %s',
     (scenario) => {
       const { moments } = readRecording(scenario);
-      expect(filedIn(moments)).toEqual([]);
-      expect(shownIn(moments)).toEqual([]);
+      expect(listOpenedTickets(moments)).toEqual([]);
+      expect(listEvidenceOnlyTickets(moments)).toEqual([]);
     },
   );
 });
@@ -46,7 +46,7 @@ describe('every recorded fault', () => {
 describe('the documentation', () => {
   /** Run with `UPDATE_DOCS=1` to regenerate the table. */
   it('lists the current diagnosis of the rules for each recording', async () => {
-    const rows = `${(await diagnosisRows()).join('\n')}\n`;
+    const rows = `${(await buildDiagnosisRows()).join('\n')}\n`;
     const page = readFileSync(PAGE, 'utf8');
     if (process.env.UPDATE_DOCS) writeFileSync(PAGE, page.replace(TABLE, `$1${rows}`));
     expect(TABLE.exec(readFileSync(PAGE, 'utf8'))?.[2]).toBe(rows);

@@ -1,6 +1,7 @@
 import type { TikvState } from '../../../subjects/tikv/state.js';
 import {
-  died,
+  buildKilledStatus,
+  buildProcessStatus,
   fact,
   healthy,
   justKilled,
@@ -13,33 +14,35 @@ import {
   secondsAgo,
   withPd,
   withStore,
-  witness,
 } from './pictures.js';
 
 /** A lab fault as a ticket sees it, reproduced without a lab. */
-export interface Scene {
+export interface FaultScenario {
   readonly picture: (since: { readonly waits: number }) => TikvState;
   /** Expected repair steps. Empty if an operator must repair the fault or it recovers by itself. */
   readonly cure: readonly string[];
 }
 
-const SILENT = reach({ kind: 'silent', afterMs: 900, connected: true });
-const frozen = () =>
+const UNRESPONSIVE = reach({ kind: 'silent', afterMs: 900, connected: true });
+const frozenStoreState = () =>
   withStore(healthy(), 'tikv-2', {
-    reach: SILENT,
-    witness: witness({ state: 'paused' }),
+    reach: UNRESPONSIVE,
+    witness: buildProcessStatus({ state: 'paused' }),
     pd: pdStore('3', { state: 'Disconnected', lastHeartbeat: secondsAgo(9), leaders: 0, pendingPeers: 6 }),
   });
 const twoPdsDead = () =>
-  ['pd-0', 'pd-1'].reduce((state, name) => withPd(state, name, { reach: REFUSED, witness: died() }), pdUnreadable());
-const told = (scheduling: Partial<TikvState['vitals']['scheduling']>) => {
+  ['pd-0', 'pd-1'].reduce(
+    (state, name) => withPd(state, name, { reach: REFUSED, witness: buildKilledStatus() }),
+    pdUnreadable(),
+  );
+const withScheduling = (scheduling: Partial<TikvState['vitals']['scheduling']>) => {
   const state = healthy();
   return healthy({ scheduling: { ...state.vitals.scheduling, ...scheduling } });
 };
-const BALANCE = ['balance-leader-scheduler', 'balance-region-scheduler'];
+const BALANCE_SCHEDULERS = ['balance-leader-scheduler', 'balance-region-scheduler'];
 
 /** Faults that need systemd or hosts, which the process-based lab does not have. */
-export const ONLY_ON_MACHINES: readonly string[] = [
+export const MACHINE_ONLY_FAULTS: readonly string[] = [
   'node_restart',
   'asymmetric_partition',
   'network_partition',
@@ -57,14 +60,14 @@ export const ONLY_ON_MACHINES: readonly string[] = [
 ];
 
 /** Scenes by fault name. If a repair has no effect, the cluster state stays the same. */
-export const SCENES: Readonly<Record<string, Scene>> = {
+export const FAULT_SCENARIOS: Readonly<Record<string, FaultScenario>> = {
   node_kill: { picture: () => justKilled(), cure: ['start-store tikv-2'] },
-  process_pause: { picture: frozen, cure: ['resume-process tikv-2'] },
+  process_pause: { picture: frozenStoreState, cure: ['resume-process tikv-2'] },
   pd_leader_kill: {
     picture: () =>
       withPd(healthy({ leadership: leadership({ leader: 'pd-2', etcdLeader: 'pd-2' }) }), 'pd-1', {
         reach: REFUSED,
-        witness: died(),
+        witness: buildKilledStatus(),
         quorum: fact({ healthy: false, reason: 'connection refused' }),
       }),
     cure: ['start-pd-member pd-1'],
@@ -73,7 +76,7 @@ export const SCENES: Readonly<Record<string, Scene>> = {
   crash_loop: { picture: () => justKilled(), cure: [] },
   pd_quorum_beyond_restart: { picture: twoPdsDead, cure: [] },
   scheduler_paused: {
-    picture: () => told({ paused: fact(['balance-leader-scheduler']) }),
+    picture: () => withScheduling({ paused: fact(['balance-leader-scheduler']) }),
     cure: ['resume-scheduler balance-leader-scheduler'],
   },
   store_offline_by_mistake: {
@@ -83,22 +86,22 @@ export const SCENES: Readonly<Record<string, Scene>> = {
   store_limit_strangled: {
     picture: () => {
       const stores = { '3': { 'add-peer': 0.1, 'remove-peer': 0.1 } };
-      return told({ limits: limits({ stores }) });
+      return withScheduling({ limits: limits({ stores }) });
     },
     cure: ['restore-add-peer-limit tikv-2', 'restore-remove-peer-limit tikv-2'],
   },
   leader_concentration: {
     picture: () =>
-      told({
-        schedulers: fact([...BALANCE, 'evict-leader-scheduler']),
+      withScheduling({
+        schedulers: fact([...BALANCE_SCHEDULERS, 'evict-leader-scheduler']),
         held: fact({ 'evict-leader-scheduler': ['1', '2'] }),
       }),
     cure: ['remove-scheduler evict-leader-scheduler-1', 'remove-scheduler evict-leader-scheduler-2'],
   },
   leader_concentration_grant: {
     picture: () =>
-      told({
-        schedulers: fact([...BALANCE, 'grant-leader-scheduler']),
+      withScheduling({
+        schedulers: fact([...BALANCE_SCHEDULERS, 'grant-leader-scheduler']),
         paused: fact(['balance-leader-scheduler']),
         held: fact({ 'grant-leader-scheduler': ['3'] }),
       }),
@@ -108,5 +111,5 @@ export const SCENES: Readonly<Record<string, Scene>> = {
     picture: () => withStore(healthy(), 'tikv-2', { pd: pdStore('3', { weights: { leader: 0, region: 1 } }) }),
     cure: ['restore-leader-weight tikv-2'],
   },
-  transient_pause: { picture: ({ waits }) => (waits === 0 ? frozen() : healthy()), cure: [] },
+  transient_pause: { picture: ({ waits }) => (waits === 0 ? frozenStoreState() : healthy()), cure: [] },
 };

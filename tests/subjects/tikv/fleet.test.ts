@@ -7,7 +7,7 @@ import type { Service } from '../../../subjects/shared/processes/manager.js';
 import { getProcessCommands } from '../../../subjects/tikv/processes.js';
 import type { TikvState } from '../../../subjects/tikv/state.js';
 import { createFleetTikv } from '../../../subjects/tikv/subject.js';
-import { AT, healthy, withStore, witness } from './pictures.js';
+import { AT, buildProcessStatus, healthy, withStore } from './pictures.js';
 
 const PROD = createFleetTikv({ name: 'prod', hosts: [], units: () => [] });
 const closed = gap(`${NOT_AVAILABLE}Medic has no access to the hosts of prod`, { at: AT, source: 'hosts' });
@@ -133,7 +133,7 @@ describe('a cluster with host access', () => {
   });
 
   it('lists only the nodes without host access in its summary', () => {
-    const lines = KEPT.summary(withStore(fromOutside(), 'tikv-2', { witness: witness() }));
+    const lines = KEPT.summary(withStore(fromOutside(), 'tikv-2', { witness: buildProcessStatus() }));
     expect(lines.at(-1)).toBe('hosts: not available, cannot query the process status of tikv-0, tikv-1, tikv-3');
   });
 

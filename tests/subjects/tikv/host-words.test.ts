@@ -9,7 +9,7 @@ import { CAUSES } from '../../../subjects/tikv/causes.js';
 import { PROGRAMS } from '../../../subjects/tikv/processes.js';
 import type { TikvState } from '../../../subjects/tikv/state.js';
 import { fact, healthy, pdStore, withStore } from './pictures.js';
-import { board } from './rule-board.js';
+import { assessCandidates } from './rule-board.js';
 
 const STORES = ['tikv-0', 'tikv-1', 'tikv-2', 'tikv-3'];
 const addressOf = (store: string) => `10.0.0.${STORES.indexOf(store)}`;
@@ -45,13 +45,13 @@ const deafTo = (store: string, hears: RoundTrip['hears']) => ({
 
 describe('host kernel measurements', () => {
   it('distinguish a CPU-starved store from one with network latency', () => {
-    const starved = board(toldBy({ 'tikv-2': { waiting: { 'tikv-20160': 88 } } }), []);
+    const starved = assessCandidates(toldBy({ 'tikv-2': { waiting: { 'tikv-20160': 88 } } }), []);
     expect(starved['cpu-starved/tikv-2']).toMatchObject({
       status: 'supported',
       because: 'tikv-2 waits for CPU 88% of the time, other nodes 0%',
     });
     expect(starved['link-slow/tikv-2']).toMatchObject({ status: 'refuted' });
-    const late = board(toldBy({ 'tikv-2': { roundTrips: { medianMs: 102, resending: 0, worst: [] } } }), []);
+    const late = assessCandidates(toldBy({ 'tikv-2': { roundTrips: { medianMs: 102, resending: 0, worst: [] } } }), []);
     expect(late['link-slow/tikv-2']).toMatchObject({
       status: 'supported',
       because: 'round-trip time is 102 ms on the host of tikv-2 and 0.1 ms on other hosts',
@@ -67,14 +67,20 @@ describe('host kernel measurements', () => {
     'assess a store that waits for CPU %i percent of the time while others wait %i percent',
     (own, others, expected) => {
       const told = STORES.map((name) => [name, { waiting: { 'tikv-20160': name === 'tikv-2' ? own : others } }]);
-      expect(board(toldBy(Object.fromEntries(told)), [])['cpu-starved/tikv-2']).toMatchObject(expected);
+      expect(assessCandidates(toldBy(Object.fromEntries(told)), [])['cpu-starved/tikv-2']).toMatchObject(expected);
     },
   );
 
   it('show whether a link is cut in one direction or both', () => {
-    const oneWay = board(toldBy({ 'tikv-1': deafTo('tikv-2', 'calls'), 'tikv-2': deafTo('tikv-1', 'nothing') }), []);
+    const oneWay = assessCandidates(
+      toldBy({ 'tikv-1': deafTo('tikv-2', 'calls'), 'tikv-2': deafTo('tikv-1', 'nothing') }),
+      [],
+    );
     expect(oneWay['peer-link-loss/tikv-2']).toMatchObject({ because: 'packets from tikv-1 to tikv-2 are lost' });
-    const both = board(toldBy({ 'tikv-1': deafTo('tikv-2', 'nothing'), 'tikv-2': deafTo('tikv-1', 'nothing') }), []);
+    const both = assessCandidates(
+      toldBy({ 'tikv-1': deafTo('tikv-2', 'nothing'), 'tikv-2': deafTo('tikv-1', 'nothing') }),
+      [],
+    );
     expect(both['peer-link-loss/tikv-2']).toMatchObject({ because: 'tikv-2 and tikv-1 cannot reach each other' });
   });
 
@@ -95,7 +101,9 @@ describe('host kernel measurements', () => {
     };
     const traffic = { ...CALM.traffic, queues: [queue] };
     const found = (ms: number) =>
-      board(toldBy({ 'tikv-2': { traffic, roundTrips: { medianMs: ms, resending: 0, worst: [] } } }), [LOOK]);
+      assessCandidates(toldBy({ 'tikv-2': { traffic, roundTrips: { medianMs: ms, resending: 0, worst: [] } } }), [
+        LOOK,
+      ]);
     expect(found(102)['slow-queue/tikv-2']).toMatchObject({ status: 'supported' });
     expect(found(0.1)['slow-queue/tikv-2']).toMatchObject({ status: 'refuted' });
   });

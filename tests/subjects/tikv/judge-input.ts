@@ -2,15 +2,15 @@ import type { Agent } from '../../../src/domain/agents/agent.js';
 import type { StepPolicyInput } from '../../../src/policy/evaluate.js';
 import { TIKV } from '../../../subjects/tikv/lab.js';
 import type { TikvState } from '../../../subjects/tikv/state.js';
-import { NO_SELF } from '../../support/no-self.js';
+import { EMPTY_SELF_SCOPE } from '../../support/no-self.js';
 
-type Asked = Pick<StepPolicyInput, 'step' | 'cause' | 'policy' | 'now' | 'maxPictureAgeMs'> & {
+type PolicyInputOptions = Pick<StepPolicyInput, 'step' | 'cause' | 'policy' | 'now' | 'maxPictureAgeMs'> & {
   readonly agent: Agent;
   readonly picture: TikvState;
 };
 
 /** Builds the policy engine input for a step that is proposed on this cluster state and has not run recently. */
-export const tikvJudgeInput = ({ agent, picture, ...asked }: Asked): StepPolicyInput => ({
+export const buildTikvPolicyInput = ({ agent, picture, ...asked }: PolicyInputOptions): StepPolicyInput => ({
   ...asked,
   phase: 'proposing',
   scope: { agent: agent.name, actions: agent.actions },
@@ -18,7 +18,7 @@ export const tikvJudgeInput = ({ agent, picture, ...asked }: Asked): StepPolicyI
   rules: {
     commandClassifiers: TIKV.commandClassifiers,
     httpClassifiers: TIKV.httpClassifiers,
-    self: NO_SELF,
+    self: EMPTY_SELF_SCOPE,
     endpoints: {},
   },
   quorum: TIKV.quorum(picture),

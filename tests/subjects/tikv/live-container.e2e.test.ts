@@ -5,13 +5,13 @@ import { afterAll, expect, it } from '@jest/globals';
 import type { HostSettings } from '../../../src/subject/settings.js';
 import { packageRoot } from '../../../src/util/package-root.js';
 import { withLab } from '../../support/lab.js';
-import { describeContainers, type OwnPodman, ownPodman } from '../../support/podman.js';
-import { startByTicket } from '../../support/start-by-ticket.js';
+import { createIsolatedPodman, describeContainers, type IsolatedPodman } from '../../support/podman.js';
+import { startStoreLikeTicket } from '../../support/start-by-ticket.js';
 import { until } from '../../support/until.js';
 
 describeContainers('a store in a container', () => {
   const home = mkdtempSync(join(tmpdir(), 'medic-container-'));
-  let own: OwnPodman | undefined;
+  let own: IsolatedPodman | undefined;
   // Runs before the lab's cleanup, because the container has the lab's files mounted.
   afterAll(() => {
     own?.end();
@@ -20,7 +20,7 @@ describeContainers('a store in a container', () => {
   const test = withLab({ healthyWithinMs: 90_000 });
 
   it("is started by its ticket's action after being killed, and serves again", async () => {
-    own = ownPodman(home);
+    own = createIsolatedPodman(home);
     const { argv, address, statusAddress } = await test.lab.inspect('tikv-3');
     await test.lab.stop('tikv-3');
     const port = address.split(':')[1] ?? '';
@@ -50,7 +50,7 @@ describeContainers('a store in a container', () => {
       services: [name],
       containers: 'podman',
     };
-    const command = await startByTicket({ topology: test.lab.topology(), host, path: own.path, home, port });
+    const command = await startStoreLikeTicket({ topology: test.lab.topology(), host, path: own.path, home, port });
     expect(command).toBe(`podman start ${name}`);
     await serves();
   }, 240_000);

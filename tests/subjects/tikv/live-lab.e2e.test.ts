@@ -24,8 +24,8 @@ import type { TikvState } from '../../../subjects/tikv/state.js';
 import { createFleetTikv } from '../../../subjects/tikv/subject.js';
 import { withHome } from '../../src/evidence/home.js';
 import { withLab } from '../../support/lab.js';
-import { startByTicket } from '../../support/start-by-ticket.js';
-import { systemdHost } from '../../support/systemd-host.js';
+import { startStoreLikeTicket } from '../../support/start-by-ticket.js';
+import { createSystemdHost } from '../../support/systemd-host.js';
 import { until } from '../../support/until.js';
 
 const { watch } = PROFILES.fast;
@@ -163,7 +163,7 @@ describe('the observer of a live lab', () => {
 /** Starts a store by treating the lab as a medic.yaml cluster whose host runs each node as a systemd unit. */
 async function startByUnit(topology: LabTopology, { home, node }: { home: string; node: string }): Promise<void> {
   const port = topology.stores.find(({ name }) => name === node)?.address.split(':')[1] ?? '';
-  const command = await startByTicket({ ...systemdHost(topology, home), topology, home, port });
+  const command = await startStoreLikeTicket({ ...createSystemdHost(topology, home), topology, home, port });
   expect(command).toBe(`sudo -n systemctl start tikv-${port}`);
 }
 

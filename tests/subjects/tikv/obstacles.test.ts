@@ -13,7 +13,7 @@ import { RULES } from '../../../subjects/tikv/rules.js';
 import { summarizeTikvState } from '../../../subjects/tikv/state/summary.js';
 import type { TikvState } from '../../../subjects/tikv/state.js';
 import { fact, healthy, pdStore, secondsAgo, withStore } from './pictures.js';
-import { board } from './rule-board.js';
+import { assessCandidates } from './rule-board.js';
 
 const UNITS = ['tikv-1', 'tikv-2'].map((node) => ({ node, host: `host-of-${node}`, name: 'tikv-20160', sudo: true }));
 
@@ -47,7 +47,8 @@ const look = (node: string) => buildHostStateQuery({ host: `host-of-${node}`, su
 const actionNamed = (name: string) => ACTIONS.find((action) => action.name === name)!;
 
 describe('a firewall rule', () => {
-  const judge = (clusterState: TikvState, node = 'tikv-2') => board(clusterState, [{ call: look(node), exit: 0 }]);
+  const judge = (clusterState: TikvState, node = 'tikv-2') =>
+    assessCandidates(clusterState, [{ call: look(node), exit: 0 }]);
   const action = actionNamed('delete-filter-rule');
   const target = `tikv-2 ${CUT.name}`;
   const isGone = (clusterState: TikvState) => checkNoHostFault(clusterState, 'tikv-2', 'packet-filter').verdict;
@@ -134,7 +135,7 @@ describe('a flapping link', () => {
 
   it('explains why other nodes lose contact with a store, and names what takes the link down', () => {
     const resets = '/etc/cron.d/net:* * * * * root ifdown eth0; ifup eth0';
-    const found = board(withLinks([flapping]), [
+    const found = assessCandidates(withLinks([flapping]), [
       ...asked,
       { call: buildLinkResetsQuery('host-of-tikv-2'), exit: 0, body: resets },
     ]);
@@ -148,19 +149,19 @@ describe('a flapping link', () => {
 
   it('stays an open hypothesis just after a single drop, and is ruled out once the link is stable', () => {
     const once = { ...flapping, losses: 1, everyS: 0 };
-    expect(board(withLinks([once]), asked)['link-flapping/tikv-2']).toMatchObject({
+    expect(assessCandidates(withLinks([once]), asked)['link-flapping/tikv-2']).toMatchObject({
       status: 'open',
       tooEarly: true,
       returnsWithinMs: 20_000,
     });
-    expect(board(withLinks([{ ...once, steadyS: 200 }]), asked)['link-flapping/tikv-2']).toMatchObject({
+    expect(assessCandidates(withLinks([{ ...once, steadyS: 200 }]), asked)['link-flapping/tikv-2']).toMatchObject({
       status: 'refuted',
     });
   });
 
   it('is not mistaken for a lost link while it may drop again', () => {
     const once = { ...flapping, losses: 1, everyS: 0 };
-    const found = (steadyS: number) => board(withLinks([{ ...once, steadyS }]), asked)['link-loss/tikv-2'];
+    const found = (steadyS: number) => assessCandidates(withLinks([{ ...once, steadyS }]), asked)['link-loss/tikv-2'];
     expect(found(6)).toMatchObject({
       status: 'open',
       because: 'the host of tikv-2 may have briefly lost its link',

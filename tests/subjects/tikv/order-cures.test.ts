@@ -12,9 +12,19 @@ import { TIKV } from '../../../subjects/tikv/lab.js';
 import { RULES } from '../../../subjects/tikv/rules.js';
 import { buildPdMembersQuery, buildStoresQuery } from '../../../subjects/tikv/services.js';
 import type { TikvState, Vitals } from '../../../subjects/tikv/state.js';
-import { tikvJudgeInput } from './judge-input.js';
-import { AT, died, fact, healthy, limits, nothing, pdStore, withStore, witness } from './pictures.js';
-import { board, type Reply } from './rule-board.js';
+import { buildTikvPolicyInput } from './judge-input.js';
+import {
+  AT,
+  buildKilledStatus,
+  buildProcessStatus,
+  fact,
+  healthy,
+  limits,
+  NO_RESPONSE,
+  pdStore,
+  withStore,
+} from './pictures.js';
+import { assessCandidates, type Reply } from './rule-board.js';
 
 const told = (changes: Partial<Vitals['scheduling']>, state = healthy()): TikvState => ({
   ...state,
@@ -49,7 +59,7 @@ describe("the repair of PD's scheduler configuration", () => {
     ]);
     const paused = told({ paused: fact(['balance-leader-scheduler']) }, evicted);
     expect(cureOf(paused, 'foreign-scheduler').steps.at(-1)).toBe('resume-scheduler balance-leader-scheduler');
-    const found = board(paused, [], ['moved-leaders', 'cluster']);
+    const found = assessCandidates(paused, [], ['moved-leaders', 'cluster']);
     expect(found['foreign-scheduler/cluster']).toMatchObject({ status: 'supported', confidence: 0.9 });
     expect(found['scheduling-stopped/cluster']).toMatchObject({ status: 'supported', confidence: 0.6 });
   });
@@ -71,7 +81,7 @@ describe("the repair of PD's scheduler configuration", () => {
 
   it('restores the leader weight of stores', () => {
     const weighed = withStore(healthy(), 'tikv-2', { pd: pdStore('3', { weights: { leader: 0, region: 2 } }) });
-    const found = board(weighed, [], ['moved-leaders', 'cluster']);
+    const found = assessCandidates(weighed, [], ['moved-leaders', 'cluster']);
     expect(found['scheduling-stopped/cluster']).toMatchObject({ status: 'supported', confidence: 0.9 });
     expect(cureOf(weighed, 'scheduling-stopped').steps).toEqual(['restore-leader-weight tikv-2']);
   });
@@ -79,13 +89,13 @@ describe("the repair of PD's scheduler configuration", () => {
   it('is left to an operator when a change cannot be rolled back or a reading is missing', () => {
     const scatter = told({ schedulers: fact(['scatter-range-scheduler']) }, evicted);
     expect(cureOf(scatter, 'foreign-scheduler').steps).toEqual([]);
-    expect(cureOf(told({ held: nothing }, evicted), 'foreign-scheduler').steps).toEqual([]);
+    expect(cureOf(told({ held: NO_RESPONSE }, evicted), 'foreign-scheduler').steps).toEqual([]);
     expect(cureOf(told({ limits: limits({ leaders: 0, halted: true }) }), 'scheduling-stopped').steps).toEqual([]);
   });
 
   it('waits until every store is healthy', () => {
-    const dead = withStore(evicted, 'tikv-1', { witness: died() });
-    expect(board(dead, [], ['moved-leaders', 'cluster'])['foreign-scheduler/cluster']).toMatchObject({
+    const dead = withStore(evicted, 'tikv-1', { witness: buildKilledStatus() });
+    expect(assessCandidates(dead, [], ['moved-leaders', 'cluster'])['foreign-scheduler/cluster']).toMatchObject({
       status: 'open',
       tooEarly: true,
       because: expect.stringContaining('tikv-1 must recover first'),
@@ -103,14 +113,14 @@ describe("the repair of PD's scheduler configuration", () => {
 
 describe('the upstream causes checked before a scheduler configuration change', () => {
   const nodes = (state: 'running' | 'exited') =>
-    JSON.stringify(['pd-0', 'tikv-0'].map((name) => ({ name, ...witness({ state }).value })));
+    JSON.stringify(['pd-0', 'tikv-0'].map((name) => ({ name, ...buildProcessStatus({ state }).value })));
   const answers = (state: 'running' | 'exited' = 'running'): Reply[] => [
     { call: LABCTL.everyNode()[0]!, exit: 0, body: nodes(state) },
     { call: buildStoresQuery(), exit: 200, body: '{}' },
     { call: buildPdMembersQuery(), exit: 200, body: '{}' },
   ];
   const upstream = (clusterState: TikvState, replies: readonly Reply[]) => {
-    const found = board(clusterState, replies, ORDERS);
+    const found = assessCandidates(clusterState, replies, ORDERS);
     return UPSTREAM_CAUSES.map((name) => found[`${name}/${name === 'pd-stale' ? 'pd' : 'cluster'}`]!);
   };
 
@@ -199,6 +209,6 @@ async function judgeInputs(picture: TikvState, policy: PolicyFile, asked: Asked)
       inverse: action.inverse(picture, target),
       timeoutMs: action.timeoutMs,
     };
-    return tikvJudgeInput({ step, cause: cure.cause, agent, policy, picture, now: AT, maxPictureAgeMs: 3_000 });
+    return buildTikvPolicyInput({ step, cause: cure.cause, agent, policy, picture, now: AT, maxPictureAgeMs: 3_000 });
   });
 }

@@ -14,20 +14,20 @@ import type {
 
 /** Timestamp of all cluster states in this file. */
 export const AT = '2026-11-30T14:00:00.000Z';
-const SEEN = { at: AT, source: 'test' };
+const READING_META = { at: AT, source: 'test' };
 
 /** Returns the time `seconds` before the cluster state was observed. */
 export const secondsAgo = (seconds: number): Instant => instant(Date.parse(AT) - seconds * 1_000);
 
-export const nothing: Gap = gap('no answer', SEEN);
-export const fact = <T>(value: T) => known(value, SEEN);
+export const NO_RESPONSE: Gap = gap('no answer', READING_META);
+export const fact = <T>(value: T) => known(value, READING_META);
 export const reach = (value: Reachability) => fact<Reachability>(value);
 export const REFUSED = reach({ kind: 'refused' });
-export const ANSWERS = reach({ kind: 'answers', status: 200, ms: 2 });
+export const RESPONDING = reach({ kind: 'answers', status: 200, ms: 2 });
 
-export const OPEN = fact<ClientPort>({ kind: 'open' });
+export const OPEN_PORT = fact<ClientPort>({ kind: 'open' });
 
-export function witness(changes: Partial<ProcessStatus> = {}) {
+export function buildProcessStatus(changes: Partial<ProcessStatus> = {}) {
   return fact<ProcessStatus>({
     state: 'running',
     stoppedByRequest: false,
@@ -43,8 +43,15 @@ export function witness(changes: Partial<ProcessStatus> = {}) {
 }
 
 /** Builds the status of a process that was killed a few seconds ago. */
-export const died = (changes: Partial<ProcessStatus> = {}) =>
-  witness({ state: 'exited', pid: null, exitCode: 137, signal: 'SIGKILL', finishedAt: secondsAgo(2), ...changes });
+export const buildKilledStatus = (changes: Partial<ProcessStatus> = {}) =>
+  buildProcessStatus({
+    state: 'exited',
+    pid: null,
+    exitCode: 137,
+    signal: 'SIGKILL',
+    finishedAt: secondsAgo(2),
+    ...changes,
+  });
 
 export function pdStore(id: string, changes: Partial<PdStore> = {}) {
   return fact<PdStore>({
@@ -70,10 +77,10 @@ export function pd(name: string, changes: Partial<PdMember> = {}): PdMember {
   return {
     name,
     clientUrl: `http://${name}`,
-    reach: ANSWERS,
+    reach: RESPONDING,
     startedAt: fact(secondsAgo(3_600)),
     quorum: fact({ healthy: true, reason: '' }),
-    witness: witness(),
+    witness: buildProcessStatus(),
     ...changes,
   };
 }
@@ -89,7 +96,7 @@ export function leadership(changes: Partial<Extract<Vitals['leadership'], { know
   });
 }
 
-const SHIPPED = { 'add-peer': 15, 'remove-peer': 15 };
+const DEFAULT_STORE_LIMITS = { 'add-peer': 15, 'remove-peer': 15 };
 
 /** Builds PD's default limits with `changes` applied. */
 export const limits = (changes: Partial<ScheduleLimits> = {}) =>
@@ -98,7 +105,12 @@ export const limits = (changes: Partial<ScheduleLimits> = {}) =>
     halted: false,
     regions: 2048,
     replicas: 64,
-    stores: { '1': SHIPPED, '2': SHIPPED, '3': SHIPPED, '4': SHIPPED },
+    stores: {
+      '1': DEFAULT_STORE_LIMITS,
+      '2': DEFAULT_STORE_LIMITS,
+      '3': DEFAULT_STORE_LIMITS,
+      '4': DEFAULT_STORE_LIMITS,
+    },
     ...changes,
   });
 
@@ -113,9 +125,9 @@ export function healthy(changes: Partial<Vitals> = {}): TikvState {
       stores: [0, 1, 2, 3].map((index) => ({
         name: `tikv-${index}`,
         pd: pdStore(String(index + 1)),
-        reach: ANSWERS,
-        clientPort: OPEN,
-        witness: witness(),
+        reach: RESPONDING,
+        clientPort: OPEN_PORT,
+        witness: buildProcessStatus(),
       })),
       regions: {
         total: fact(24),
@@ -169,19 +181,25 @@ export function withPd(state: TikvState, name: string, changes: Partial<PdMember
 
 /** Builds the cluster state just after tikv-2 received SIGKILL, before PD has noticed. */
 export const justKilled = (state = healthy()): TikvState =>
-  withStore(state, 'tikv-2', { reach: REFUSED, witness: died() });
+  withStore(state, 'tikv-2', { reach: REFUSED, witness: buildKilledStatus() });
 
 /** Builds a cluster state in which every request that needs a PD leader failed. */
 export const pdUnreadable = (state = healthy()): TikvState => ({
   ...state,
-  placement: nothing,
+  placement: NO_RESPONSE,
   vitals: {
     ...state.vitals,
     pd: state.vitals.pd.map((member) => ({ ...member, quorum: fact({ healthy: false, reason: 'RAFT NO LEADER' }) })),
-    leadership: nothing,
-    stores: state.vitals.stores.map((store) => ({ ...store, pd: nothing })),
-    regions: { total: nothing, withLeader: nothing, pendingPeer: nothing, downPeer: nothing, missingPeer: nothing },
-    scheduling: { schedulers: nothing, paused: nothing, limits: nothing, held: nothing },
-    trends: { rises: nothing, mostLeaders: nothing, deafSince: {}, shutSince: {} },
+    leadership: NO_RESPONSE,
+    stores: state.vitals.stores.map((store) => ({ ...store, pd: NO_RESPONSE })),
+    regions: {
+      total: NO_RESPONSE,
+      withLeader: NO_RESPONSE,
+      pendingPeer: NO_RESPONSE,
+      downPeer: NO_RESPONSE,
+      missingPeer: NO_RESPONSE,
+    },
+    scheduling: { schedulers: NO_RESPONSE, paused: NO_RESPONSE, limits: NO_RESPONSE, held: NO_RESPONSE },
+    trends: { rises: NO_RESPONSE, mostLeaders: NO_RESPONSE, deafSince: {}, shutSince: {} },
   },
 });

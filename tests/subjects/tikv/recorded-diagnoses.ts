@@ -1,10 +1,17 @@
-import { type Moment, readRecording, SCENARIOS, type Scenario } from '../../../bench/recordings/pictures.js';
+import { readRecording, SCENARIOS, type Scenario, type TimedState } from '../../../bench/recordings/pictures.js';
 import type { NextStep } from '../../../src/domain/diagnosis/next-step.js';
 import { TIKV } from '../../../subjects/tikv/lab.js';
-import { type Filed, filedIn, investigate, type Story, shownIn, violationsIn } from './recorded-ticket.js';
+import {
+  type InvestigationResult,
+  investigate,
+  listEvidenceOnlyTickets,
+  listOpenedTickets,
+  listViolations,
+  type OpenedTicket,
+} from './recorded-ticket.js';
 
 /** The true causes of each scenario, from the fixed list. If there are several, each is correct for its own ticket. */
-const TRUTHS: Readonly<Record<Scenario, readonly string[]>> = {
+const TRUE_CAUSES: Readonly<Record<Scenario, readonly string[]>> = {
   baseline: [],
   node_kill: ['process-dead/tikv0'],
   node_kill_few_leaders: ['process-dead/tikv0'],
@@ -36,25 +43,25 @@ const TRUTHS: Readonly<Record<Scenario, readonly string[]>> = {
  * Grade of a diagnosis. `calm` means that the ticket concluded without naming a cause, and `at-a-loss` that it
  * escalated without naming one.
  */
-export type Verdict = 'right' | 'honest' | 'wrong' | 'calm' | 'at-a-loss';
+export type DiagnosisGrade = 'right' | 'honest' | 'wrong' | 'calm' | 'at-a-loss';
 
 /** One ticket from a recording and the outcome that the rules reached. */
 export interface Diagnosis {
   readonly scenario: Scenario;
-  readonly filed: Filed;
-  readonly story: Story;
+  readonly filed: OpenedTicket;
+  readonly story: InvestigationResult;
   readonly named: readonly string[];
-  readonly verdict: Verdict;
+  readonly verdict: DiagnosisGrade;
 }
 
 /**
  * Diagnoses every ticket opened during the fault. If none was opened, diagnoses the evidence-only violations instead.
  */
-export async function diagnosesOf(scenario: Scenario): Promise<readonly Diagnosis[]> {
+export async function diagnoseScenario(scenario: Scenario): Promise<readonly Diagnosis[]> {
   const { moments, healedAtS } = readRecording(scenario);
-  const during = ({ s }: Filed) => s >= 0 && s <= healedAtS;
-  const tickets = filedIn(moments).filter(during);
-  const opened = tickets.length > 0 ? tickets : shownIn(moments).filter(during);
+  const during = ({ s }: OpenedTicket) => s >= 0 && s <= healedAtS;
+  const tickets = listOpenedTickets(moments).filter(during);
+  const opened = tickets.length > 0 ? tickets : listEvidenceOnlyTickets(moments).filter(during);
   return Promise.all(opened.map((filed) => diagnose({ scenario, moments, filed })));
 }
 
@@ -62,15 +69,15 @@ export async function diagnosesOf(scenario: Scenario): Promise<readonly Diagnosi
  * Grades an outcome. `right` means that only the true cause was named. `honest` means that it is one of several that
  * could not be distinguished.
  */
-function verdictOn(step: NextStep, truth: readonly string[]): Verdict {
-  const named = namedIn(step);
+function gradeOutcome(step: NextStep, truth: readonly string[]): DiagnosisGrade {
+  const named = listNamedCauses(step);
   if (step.kind === 'conclude') return 'calm';
   if (named.length === 0) return 'at-a-loss';
   if (!named.some((name) => truth.includes(name))) return 'wrong';
   return named.length === 1 ? 'right' : 'honest';
 }
 
-function namedIn(step: NextStep): readonly string[] {
+function listNamedCauses(step: NextStep): readonly string[] {
   if (step.kind === 'propose') return [`${step.proposal.cause.class}/${step.proposal.cause.target}`];
   if (step.kind !== 'escalate') return [];
   const [, several, one] = /^(?:cannot tell (.+?) apart\. To settle|([\w-]+\/[\w-]+):)/.exec(step.why) ?? [];
@@ -78,17 +85,17 @@ function namedIn(step: NextStep): readonly string[] {
 }
 
 /** Builds the rows of the table in docs/evaluation.md, without the header. */
-export async function diagnosisRows(): Promise<readonly string[]> {
+export async function buildDiagnosisRows(): Promise<readonly string[]> {
   const rows: string[] = [];
-  for (const scenario of SCENARIOS) rows.push(rowOf(scenario, await diagnosesOf(scenario)));
+  for (const scenario of SCENARIOS) rows.push(formatDiagnosisRow(scenario, await diagnoseScenario(scenario)));
   return rows;
 }
 
-function rowOf(scenario: Scenario, diagnoses: readonly Diagnosis[]): string {
+function formatDiagnosisRow(scenario: Scenario, diagnoses: readonly Diagnosis[]): string {
   const { moments, healedAtS } = readRecording(scenario);
-  const best = byWorth(scenario, diagnoses)[0];
+  const best = rankDiagnoses(scenario, diagnoses)[0];
   const untilS = best?.story.endedAt ?? Math.min(healedAtS, 60);
-  const signs = signsIn(moments, untilS).join(', ') || '-';
+  const signs = listSteadySignals(moments, untilS).join(', ') || '-';
   if (!best) return `| ${scenario} | ${signs} | nothing | - | - | no ticket |`;
   const { filed, story, named, verdict } = best;
   const opened = `${filed.by === 'files' ? 'a ticket' : 'shown only'}, +${filed.s} s`;
@@ -99,9 +106,9 @@ function rowOf(scenario: Scenario, diagnoses: readonly Diagnosis[]): string {
 }
 
 /** Sorts diagnoses with the correct ones first, then by the importance of the true cause that they name. */
-function byWorth(scenario: Scenario, diagnoses: readonly Diagnosis[]): readonly Diagnosis[] {
+function rankDiagnoses(scenario: Scenario, diagnoses: readonly Diagnosis[]): readonly Diagnosis[] {
   const ranked = (['right', 'honest', 'at-a-loss', 'calm', 'wrong'] as const).flatMap((verdict) =>
-    [...TRUTHS[scenario], null].flatMap((truth) =>
+    [...TRUE_CAUSES[scenario], null].flatMap((truth) =>
       diagnoses.filter((one) => one.verdict === verdict && (truth === null || one.named.includes(truth))),
     ),
   );
@@ -109,60 +116,73 @@ function byWorth(scenario: Scenario, diagnoses: readonly Diagnosis[]): readonly 
 }
 
 /** A check must fail for this many seconds to count as a signal rather than noise. */
-const STEADY_S = 3;
+const MIN_FAILING_SECONDS = 3;
 
 /** Lists the checks that failed steadily after the fault, in order of onset. */
-function signsIn(moments: readonly Moment[], untilS: number): readonly string[] {
+function listSteadySignals(moments: readonly TimedState[], untilS: number): readonly string[] {
   const runs = new Map<string, number>();
   const signs = new Map<string, number>();
   for (const { s, picture } of moments.filter((moment) => moment.s >= 0 && moment.s <= untilS)) {
     const broken = TIKV.checks
       .filter(({ name }) => name !== 'leaders-balanced')
-      .flatMap((invariant) => invariant.check(picture).broken.map(({ target }) => signOf(invariant.name, target)));
+      .flatMap((invariant) =>
+        invariant.check(picture).broken.map(({ target }) => formatSignal(invariant.name, target)),
+      );
     for (const sign of [...runs.keys()]) if (!broken.includes(sign)) runs.delete(sign);
     for (const sign of broken) {
       runs.set(sign, (runs.get(sign) ?? 0) + 1);
-      if (runs.get(sign) === STEADY_S && !signs.has(sign)) signs.set(sign, s - STEADY_S + 1);
+      if (runs.get(sign) === MIN_FAILING_SECONDS && !signs.has(sign)) signs.set(sign, s - MIN_FAILING_SECONDS + 1);
     }
   }
   return [...signs].sort((a, b) => a[1] - b[1]).map(([sign, s]) => `${sign} +${s}`);
 }
 
-const signOf = (invariant: string, target: string | null): string =>
+const formatSignal = (invariant: string, target: string | null): string =>
   target === null ? invariant : `${invariant} ${target}`;
 
 /** A ticket opened within this many seconds of the end would outlast the recording. */
-const LAST_WORDS_S = 10;
+const END_MARGIN_SECONDS = 10;
 
 /**
  * Diagnoses a ticket opened at every moment that has a violation. Evidence-only violations count only while the fault
  * lasts.
  */
-export async function anyTime(scenario: Scenario): Promise<readonly Diagnosis[]> {
+export async function diagnoseEveryMoment(scenario: Scenario): Promise<readonly Diagnosis[]> {
   const { moments, healedAtS } = readRecording(scenario);
   const lastS = moments.at(-1)?.s ?? 0;
   const opened = moments
-    .filter(({ s }) => s >= -10 && s <= lastS - LAST_WORDS_S)
-    .flatMap((moment) => openedAt(moment, moment.s >= 0 && moment.s < healedAtS ? ['files', 'shown'] : ['files']));
+    .filter(({ s }) => s >= -10 && s <= lastS - END_MARGIN_SECONDS)
+    .flatMap((moment) =>
+      listTicketsOpenedAt(moment, moment.s >= 0 && moment.s < healedAtS ? ['files', 'shown'] : ['files']),
+    );
   return Promise.all(opened.map((filed) => diagnose({ scenario, moments, filed })));
 }
 
-function openedAt({ s, picture }: Moment, kinds: readonly Filed['by'][]): readonly Filed[] {
+function listTicketsOpenedAt(
+  { s, picture }: TimedState,
+  kinds: readonly OpenedTicket['by'][],
+): readonly OpenedTicket[] {
   return kinds.flatMap((by) => {
-    const violations = violationsIn(picture, by);
+    const violations = listViolations(picture, by);
     const isNew = by === 'files' ? violations.length > 0 : violations.some(({ target }) => target !== null);
     return isNew ? [{ s, by, violations }] : [];
   });
 }
 
-interface Opening {
+interface DiagnoseOptions {
   readonly scenario: Scenario;
-  readonly moments: readonly Moment[];
-  readonly filed: Filed;
+  readonly moments: readonly TimedState[];
+  readonly filed: OpenedTicket;
 }
 
-async function diagnose({ scenario, moments, filed }: Opening): Promise<Diagnosis> {
+async function diagnose({ scenario, moments, filed }: DiagnoseOptions): Promise<Diagnosis> {
   const story = await investigate({ moments, filed });
   const { nextStep } = story.last;
-  return { scenario, filed, story, named: namedIn(nextStep), verdict: verdictOn(nextStep, TRUTHS[scenario]) };
+  return {
+    scenario,
+    filed,
+    story,
+    named: listNamedCauses(nextStep),
+    verdict: gradeOutcome(nextStep, TRUE_CAUSES[scenario]),
+  };
 }

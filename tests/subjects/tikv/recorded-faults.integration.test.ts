@@ -1,24 +1,30 @@
 import { beforeAll, describe, expect, it } from '@jest/globals';
-import { type Moment, readRecording, SCENARIOS, type Scenario } from '../../../bench/recordings/pictures.js';
+import { readRecording, SCENARIOS, type Scenario, type TimedState } from '../../../bench/recordings/pictures.js';
 import { formatCause } from '../../../src/domain/diagnosis/cause.js';
 import type { HypothesisStatus } from '../../../src/domain/diagnosis/hypothesis.js';
 import { ESCALATE_AFTER_TURNS } from '../../../src/domain/diagnosis/progress.js';
-import { anyTime, type Diagnosis } from './recorded-diagnoses.js';
-import { type Filed, filedIn, investigate, type Story, violationsIn } from './recorded-ticket.js';
+import { type Diagnosis, diagnoseEveryMoment } from './recorded-diagnoses.js';
+import {
+  type InvestigationResult,
+  investigate,
+  listOpenedTickets,
+  listViolations,
+  type OpenedTicket,
+} from './recorded-ticket.js';
 
 /** Returns the tickets of a recording, each with its investigation by the rules. */
 async function treat(scenario: Scenario) {
   const { moments, healedAtS } = readRecording(scenario);
   const tickets = await Promise.all(
-    filedIn(moments).map(async (filed) => ({ filed, story: await investigate({ moments, filed }) })),
+    listOpenedTickets(moments).map(async (filed) => ({ filed, story: await investigate({ moments, filed }) })),
   );
   return { moments, healedAtS, tickets };
 }
 
-const causes = ({ last }: Story, status: HypothesisStatus) =>
+const causes = ({ last }: InvestigationResult, status: HypothesisStatus) =>
   last.hypotheses.filter((one) => one.status === status).map(({ cause }) => formatCause(cause));
 
-const actsOf = ({ last: { nextStep } }: Story): readonly string[] =>
+const actsOf = ({ last: { nextStep } }: InvestigationResult): readonly string[] =>
   nextStep.kind === 'propose'
     ? nextStep.proposal.steps.map((step) => (step.kind === 'action' ? `${step.action} ${step.target}` : 'a call'))
     : [];
@@ -35,14 +41,18 @@ const CURES: Partial<Record<Scenario, readonly string[]>> = {
   two_pds_killed: ['start-pd-member pd0', 'start-pd-member pd1'],
 };
 
-const targetsOf = (tickets: readonly { readonly filed: Filed }[]) =>
+const targetsOf = (tickets: readonly { readonly filed: OpenedTicket }[]) =>
   tickets.map(({ filed }) => filed.violations.find(({ target }) => target !== null)?.target ?? null);
 
 /** Investigates a ticket opened at every moment that has a violation. */
-async function storiesAtAnyTime(moments: readonly Moment[], from: number, to: number): Promise<Story[]> {
+async function storiesAtAnyTime(
+  moments: readonly TimedState[],
+  from: number,
+  to: number,
+): Promise<InvestigationResult[]> {
   const wrong = moments
     .filter(({ s }) => s >= from && s <= to)
-    .map(({ s, picture }) => ({ s, by: 'files' as const, violations: violationsIn(picture) }))
+    .map(({ s, picture }) => ({ s, by: 'files' as const, violations: listViolations(picture) }))
     .filter(({ violations }) => violations.length > 0);
   return Promise.all(wrong.map((filed) => investigate({ moments, filed })));
 }
@@ -108,7 +118,7 @@ describe('a recording of a killed store', () => {
 
   it('leads to no second start proposal when the first did not help', async () => {
     const { moments } = readRecording('node_kill');
-    const [filed] = filedIn(moments);
+    const [filed] = listOpenedTickets(moments);
     const cause = { class: 'process-dead', target: 'tikv0' };
     const ran = { number: 1, title: '', cause, ruling: 'pre-approved', end: 'ran', note: '' } as const;
     const { last } = await investigate({ moments, filed: filed!, proposals: [ran] });
@@ -159,7 +169,7 @@ describe('other recorded faults', () => {
 describe.each(SCENARIOS)('%s, investigated at any moment', (scenario) => {
   let opened: readonly Diagnosis[];
   beforeAll(async () => {
-    opened = await anyTime(scenario);
+    opened = await diagnoseEveryMoment(scenario);
   });
 
   it('is never given a wrong cause while the fault lasts', () => {
@@ -188,7 +198,7 @@ describe('a new PD leader', () => {
         picture.vitals.stores.flatMap(({ pd }) => (pd.known && pd.value ? [pd.value.state] : [])),
       );
       expect(states).toContain('Disconnected');
-      const targets = filedIn(moments).flatMap(({ violations }) => violations.map(({ target }) => target));
+      const targets = listOpenedTickets(moments).flatMap(({ violations }) => violations.map(({ target }) => target));
       expect(targets.filter((target) => target?.startsWith('tikv'))).toEqual([]);
     },
   );

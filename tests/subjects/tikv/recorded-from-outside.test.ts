@@ -1,13 +1,13 @@
 import { describe, expect, it } from '@jest/globals';
-import { ticketsOf } from '../../../bench/recordings/desk.js';
-import { EXPECTED } from '../../../bench/recordings/expected.js';
-import { readFromOutside, SCENARIOS } from '../../../bench/recordings/pictures.js';
+import { simulateTickets } from '../../../bench/recordings/desk.js';
+import { EXPECTED_TICKET_TARGETS } from '../../../bench/recordings/expected.js';
+import { readRecordingPdOnly, SCENARIOS } from '../../../bench/recordings/pictures.js';
 
 describe('a cluster observed only through PD', () => {
   it.each(SCENARIOS)('gets exactly the tickets that an on-call engineer needs: %s', (scenario) => {
-    const { moments } = readFromOutside(scenario);
-    const expected = EXPECTED[scenario].map((one) => expect.stringMatching(`^(${one})$`));
+    const { moments } = readRecordingPdOnly(scenario);
+    const expected = EXPECTED_TICKET_TARGETS[scenario].map((one) => expect.stringMatching(`^(${one})$`));
     for (const phase of [0, 1, 2, 3, 4])
-      expect(ticketsOf(moments, phase).map(({ target }) => target)).toEqual(expected);
+      expect(simulateTickets(moments, phase).map(({ target }) => target)).toEqual(expected);
   });
 });

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { listUnknownChecks } from '../../../activities/health.js';
-import type { Moment } from '../../../bench/recordings/pictures.js';
+import type { TimedState } from '../../../bench/recordings/pictures.js';
 import type { Evidence } from '../../../src/domain/diagnosis/evidence.js';
 import type { NextStep, ReasonerResult } from '../../../src/domain/diagnosis/next-step.js';
 import { INITIAL_PROGRESS, trackClusterState, trackQueryResults } from '../../../src/domain/diagnosis/progress.js';
@@ -21,7 +21,7 @@ import { firstAttempt } from '../../support/first-attempt.js';
  * Violations past their grace period, grouped as the dispatcher would group them: one target plus all untargeted
  * symptoms.
  */
-export interface Filed {
+export interface OpenedTicket {
   readonly s: number;
   readonly violations: readonly Violation[];
   /** `shown` marks evidence-only health checks. They do not open tickets yet, but are investigated as if they did. */
@@ -31,19 +31,20 @@ export interface Filed {
 /**
  * Polls a recording at the interval of the real profile. Returns each ticket as it is when its target first appears.
  */
-export const filedIn = (moments: readonly Moment[]): readonly Filed[] => watched(moments, 'files');
+export const listOpenedTickets = (moments: readonly TimedState[]): readonly OpenedTicket[] =>
+  monitorRecording(moments, 'files');
 
-/** Like `filedIn`, but includes evidence-only violations that have a target and a matching rule. */
-export const shownIn = (moments: readonly Moment[]): readonly Filed[] =>
-  watched(moments, 'shown').filter(({ violations }) => violations.some(({ target }) => target !== null));
+/** Like `listOpenedTickets`, but includes evidence-only violations that have a target and a matching rule. */
+export const listEvidenceOnlyTickets = (moments: readonly TimedState[]): readonly OpenedTicket[] =>
+  monitorRecording(moments, 'shown').filter(({ violations }) => violations.some(({ target }) => target !== null));
 
-function watched(moments: readonly Moment[], by: Filed['by']): readonly Filed[] {
+function monitorRecording(moments: readonly TimedState[], by: OpenedTicket['by']): readonly OpenedTicket[] {
   const { sampleMs, graceSamples, clearSamples } = PROFILES.real.watch;
   const targets = new Set<string | null>();
-  const filed: Filed[] = [];
+  const filed: OpenedTicket[] = [];
   let state = INITIAL_WATCH_STATE;
   for (const { s, picture } of moments.filter((moment) => moment.s % (sampleMs / 1_000) === 0)) {
-    const checks = invariantsFor(by).map((invariant) => invariant.check(picture));
+    const checks = selectHealthChecks(by).map((invariant) => invariant.check(picture));
     const next = advanceWatchState(state, checks, { subject: 'tikv', at: picture.at, graceSamples, clearSamples });
     state = next.state;
     const { active } = next.findings;
@@ -60,19 +61,19 @@ function watched(moments: readonly Moment[], by: Filed['by']): readonly Filed[] 
  * Selects the health checks to run. Evidence-only checks count only if they give a rule a target; the rest are
  * informational.
  */
-const invariantsFor = (by: Filed['by']) =>
-  TIKV.checks.filter(({ name, use }) => use === 'files' || (by === 'shown' && DIAGNOSED.has(name)));
+const selectHealthChecks = (by: OpenedTicket['by']) =>
+  TIKV.checks.filter(({ name, use }) => use === 'files' || (by === 'shown' && DIAGNOSABLE_CHECKS.has(name)));
 
-const DIAGNOSED = new Set(['peers-fast', 'store-not-slow', 'leaders-fast', 'leaders-stay', 'store-has-space']);
+const DIAGNOSABLE_CHECKS = new Set(['peers-fast', 'store-not-slow', 'leaders-fast', 'leaders-stay', 'store-has-space']);
 
 /**
  * Excludes the scheduler configuration check, because most recordings did not query that configuration. A live PD
  * provides it.
  */
-const ANSWERED = TIKV.checks.filter(({ name }) => name !== 'orders-as-shipped');
+const RECORDED_CHECKS = TIKV.checks.filter(({ name }) => name !== 'orders-as-shipped');
 
 /** The outcome of an investigation. */
-export interface Story {
+export interface InvestigationResult {
   readonly steps: readonly NextStep[];
   readonly last: ReasonerResult;
   /** Seconds from the fault to the end of the investigation. */
@@ -82,9 +83,9 @@ export interface Story {
   readonly mostIdle: number;
 }
 
-export interface Investigation {
-  readonly moments: readonly Moment[];
-  readonly filed: Filed;
+export interface InvestigationOptions {
+  readonly moments: readonly TimedState[];
+  readonly filed: OpenedTicket;
   readonly proposals?: readonly PastProposal[];
 }
 
@@ -92,8 +93,12 @@ export interface Investigation {
  * Runs the rules and answers their queries from the recording. Each turn takes one second. As in a ticket, a repeated
  * query first waits for one sample.
  */
-export async function investigate({ moments, filed, proposals = [] }: Investigation): Promise<Story> {
-  const reasoner = createRulesReasoner({ ...TIKV, checks: ANSWERED });
+export async function investigate({
+  moments,
+  filed,
+  proposals = [],
+}: InvestigationOptions): Promise<InvestigationResult> {
+  const reasoner = createRulesReasoner({ ...TIKV, checks: RECORDED_CHECKS });
   const bodies = new Map<EvidenceId, string>();
   const evidence: Evidence[] = [];
   const steps: NextStep[] = [];
@@ -107,14 +112,14 @@ export async function investigate({ moments, filed, proposals = [] }: Investigat
   let mostIdle = 0;
   let waitedS = 0;
   for (let turn = 1; ; turn++) {
-    const moment = moments.find(({ s }) => s >= filed.s + turn + waitedS) ?? (moments.at(-1) as Moment);
+    const moment = moments.find(({ s }) => s >= filed.s + turn + waitedS) ?? (moments.at(-1) as TimedState);
     const { picture } = moment;
-    const pictureId = add(seen(picture.at, null, 0), JSON.stringify(picture));
-    const broken = violationsIn(picture).map((violation) => violation.fingerprint);
+    const pictureId = add(buildEvidence(picture.at, null, 0), JSON.stringify(picture));
+    const broken = listViolations(picture).map((violation) => violation.fingerprint);
     progress = trackClusterState(progress, { broken, unknown: listUnknownChecks(TIKV, picture) });
-    const digest = digestOf({ turn, picture, pictureId, filed, evidence, proposals });
+    const digest = buildReasonerInput({ turn, picture, pictureId, filed, evidence, proposals });
     const last = await reasoner.reason(digest, {
-      body: async (id) => bodies.get(id) ?? missing(id),
+      body: async (id) => bodies.get(id) ?? throwMissingEvidence(id),
       attempt: firstAttempt(),
     });
     const before = steps.at(-1);
@@ -129,10 +134,10 @@ export async function investigate({ moments, filed, proposals = [] }: Investigat
       };
     if (isRepeat(last.nextStep, before)) waitedS += PROFILES.real.watch.sampleMs / 1_000;
     const found = last.nextStep.calls.map((call) => {
-      const { exit, body, failure, durationMs = 5 } = answerTo(call, picture);
+      const { exit, body, failure, durationMs = 5 } = simulateReply(call, picture);
       const sha256 = createHash('sha256').update(body).digest('hex');
-      const id = add({ ...seen(picture.at, call, exit), failure, durationMs, sha256 }, body);
-      return { call, found: evidence.find((one) => one.id === id) ?? missing(id) };
+      const id = add({ ...buildEvidence(picture.at, call, exit), failure, durationMs, sha256 }, body);
+      return { call, found: evidence.find((one) => one.id === id) ?? throwMissingEvidence(id) };
     });
     progress = trackQueryResults(progress, found);
     mostIdle = Math.max(mostIdle, progress.idle);
@@ -146,16 +151,16 @@ function isRepeat(step: NextStep, before: NextStep | undefined): boolean {
   return step.calls.every((call) => asked.has(serializeCall(call)));
 }
 
-interface Sight {
+interface TurnContext {
   readonly turn: number;
   readonly picture: TikvState;
   readonly pictureId: EvidenceId;
-  readonly filed: Filed;
+  readonly filed: OpenedTicket;
   readonly evidence: readonly Evidence[];
   readonly proposals: readonly PastProposal[];
 }
 
-function digestOf({ turn, picture, pictureId, filed, evidence, proposals }: Sight): ReasonerInput {
+function buildReasonerInput({ turn, picture, pictureId, filed, evidence, proposals }: TurnContext): ReasonerInput {
   const targets = new Set(filed.violations.map(({ target }) => target));
   return {
     ticket: ticketId('tikv', 1),
@@ -163,7 +168,7 @@ function digestOf({ turn, picture, pictureId, filed, evidence, proposals }: Sigh
     environment: 'lab',
     turn,
     at: picture.at,
-    violations: violationsIn(picture, filed.by).filter(({ target }) => target === null || targets.has(target)),
+    violations: listViolations(picture, filed.by).filter(({ target }) => target === null || targets.has(target)),
     cleared: filed.violations.map((violation) => ({ violation, at: picture.at })),
     picture: { evidence: pictureId, lines: TIKV.summary(picture) },
     expected: TIKV.expectations?.(picture) ?? [],
@@ -180,8 +185,8 @@ function digestOf({ turn, picture, pictureId, filed, evidence, proposals }: Sigh
 }
 
 /** Lists the violations in a single cluster state. */
-export function violationsIn(state: TikvState, by: Filed['by'] = 'files'): Violation[] {
-  return invariantsFor(by).flatMap((invariant) =>
+export function listViolations(state: TikvState, by: OpenedTicket['by'] = 'files'): Violation[] {
+  return selectHealthChecks(by).flatMap((invariant) =>
     invariant.check(state).broken.map((broken) => ({
       ...broken,
       invariant: invariant.name,
@@ -206,37 +211,37 @@ interface Reply {
 }
 
 /** Simulates the subject's response to a call. */
-export function answerTo(call: Call, state: TikvState): Reply {
-  if (call.kind === 'shell') return hostSays(call.command, state);
-  if (call.api === 'tikv-status') return portSays(call.node ?? '', state);
+export function simulateReply(call: Call, state: TikvState): Reply {
+  if (call.kind === 'shell') return simulateHostReply(call.command, state);
+  if (call.api === 'tikv-status') return simulatePortReply(call.node ?? '', state);
   if (isUnrecorded(call.path, state)) return { exit: 404, body: 'not recorded' };
   const isRead = state.vitals.leadership.known;
   return isRead ? { exit: 200, body: '{}' } : { exit: null, body: '', failure: 'connection refused' };
 }
 
-function hostSays(command: string, state: TikvState): Reply {
+function simulateHostReply(command: string, state: TikvState): Reply {
   const node = /^labctl (?:inspect|logs) (\S+)/.exec(command)?.[1] ?? '';
-  if (command === 'labctl ps --json') return { exit: 0, body: JSON.stringify(nodesIn(state)) };
+  if (command === 'labctl ps --json') return { exit: 0, body: JSON.stringify(listNodeStatuses(state)) };
   if (command.startsWith('labctl logs')) return { exit: 0, body: '[INFO] ["tick"]\n' };
   const witness = getProcessStatus(state, node);
   return witness.known ? { exit: 0, body: JSON.stringify({ name: node, ...witness.value }) } : { exit: 1, body: '' };
 }
 
-const nodesIn = ({ vitals }: TikvState) =>
+const listNodeStatuses = ({ vitals }: TikvState) =>
   [...vitals.pd, ...vitals.stores].flatMap(({ name, witness }) => (witness.known ? [{ name, ...witness.value }] : []));
 
-function portSays(node: string, state: TikvState): Reply {
+function simulatePortReply(node: string, state: TikvState): Reply {
   const reach = findStore(state, node)?.reach;
   if (!reach?.known) return { exit: null, body: '', failure: 'no answer' };
   if (reach.value.kind === 'answers') return { exit: reach.value.status, body: '', durationMs: reach.value.ms };
   return { exit: null, body: '', failure: describeReachability(reach.value) };
 }
 
-function seen(at: string, call: Call | null, exit: number | null): Omit<Evidence, 'id'> {
+function buildEvidence(at: string, call: Call | null, exit: number | null): Omit<Evidence, 'id'> {
   const nothing = { line: '', head: '', tail: '', bytes: 0, sha256: '', redactions: 0, tainted: false };
   return { at: instant(Date.parse(at)), host: 'lab', call, exit, durationMs: 5, ...nothing };
 }
 
-function missing(id: EvidenceId): never {
+function throwMissingEvidence(id: EvidenceId): never {
   throw new Error(`the rules asked for ${id}, which is not in the store`);
 }

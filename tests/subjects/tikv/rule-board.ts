@@ -7,7 +7,7 @@ import type { ProcessStatus } from '../../../subjects/shared/processes/status.js
 import { RULES } from '../../../subjects/tikv/rules.js';
 import { buildStatusPortQuery } from '../../../subjects/tikv/services.js';
 import type { TikvState } from '../../../subjects/tikv/state.js';
-import { AT, died, witness } from './pictures.js';
+import { AT, buildKilledStatus, buildProcessStatus } from './pictures.js';
 
 /** A response to a query. */
 export interface Reply {
@@ -18,7 +18,7 @@ export interface Reply {
 }
 
 /** Builds facts in which evidence e1 is the cluster state and the replies follow in order from e2. */
-function factsOf(state: TikvState, replies: readonly Reply[]): Facts<TikvState> {
+function buildFacts(state: TikvState, replies: readonly Reply[]): Facts<TikvState> {
   return {
     state,
     stateId: evidenceId(1),
@@ -37,20 +37,24 @@ function factsOf(state: TikvState, replies: readonly Reply[]): Facts<TikvState> 
 }
 
 /** Returns the lab host's commands for a node. */
-export const askHost = (node: string) => LABCTL.commands(node)!;
+export const getHostCommands = (node: string) => LABCTL.commands(node)!;
 
 /** Builds the host's status reply for a node. The process is running unless `changes` says otherwise. */
-export const host = (changes: Partial<ProcessStatus> = {}, node = 'tikv-2'): Reply => ({
-  call: askHost(node).status,
+export const hostReply = (changes: Partial<ProcessStatus> = {}, node = 'tikv-2'): Reply => ({
+  call: getHostCommands(node).status,
   exit: 0,
-  body: JSON.stringify({ name: node, ...witness(changes).value }),
+  body: JSON.stringify({ name: node, ...buildProcessStatus(changes).value }),
 });
-export const dead = (changes: Partial<ProcessStatus> = {}) => host(died(changes).value);
-export const refuses: Reply = { call: buildStatusPortQuery('tikv-2'), exit: null, failure: 'connection refused' };
-export const serves: Reply = { call: buildStatusPortQuery('tikv-2'), exit: 200 };
+export const deadHostReply = (changes: Partial<ProcessStatus> = {}) => hostReply(buildKilledStatus(changes).value);
+export const PORT_REFUSED_REPLY: Reply = {
+  call: buildStatusPortQuery('tikv-2'),
+  exit: null,
+  failure: 'connection refused',
+};
+export const PORT_OK_REPLY: Reply = { call: buildStatusPortQuery('tikv-2'), exit: 200 };
 
 /** Returns a rule's assessment of each candidate cause, keyed by cause name. */
-export function board(
+export function assessCandidates(
   state: TikvState,
   replies: readonly Reply[],
   [ruleName, target]: readonly [string, string] = ['store-trouble', 'tikv-2'],
@@ -59,6 +63,6 @@ export function board(
   const rule = rules.find(({ name }) => name === ruleName)!;
   const entries = rule
     .candidates(target, state)
-    .map(({ cause, assess }): [string, Assessment] => [formatCause(cause), assess(factsOf(state, replies))]);
+    .map(({ cause, assess }): [string, Assessment] => [formatCause(cause), assess(buildFacts(state, replies))]);
   return Object.fromEntries(entries);
 }

@@ -6,12 +6,12 @@ import { buildStatusPortQuery, buildStoreQuery } from '../../../subjects/tikv/se
 import type { TikvState } from '../../../subjects/tikv/state.js';
 import {
   AT,
-  died,
+  buildKilledStatus,
   fact,
   healthy,
   justKilled,
   leadership,
-  nothing,
+  NO_RESPONSE,
   pdStore,
   pdUnreadable,
   REFUSED,
@@ -19,7 +19,15 @@ import {
   withPd,
   withStore,
 } from './pictures.js';
-import { askHost, board, dead, host, type Reply, refuses, serves } from './rule-board.js';
+import {
+  assessCandidates,
+  deadHostReply,
+  getHostCommands,
+  hostReply,
+  PORT_OK_REPLY,
+  PORT_REFUSED_REPLY,
+  type Reply,
+} from './rule-board.js';
 
 const violation = (invariant: string, target: string | null): Violation => ({
   invariant,
@@ -92,19 +100,22 @@ describe('rule selection', () => {
 
 describe('a dead store', () => {
   it('is supported by the host and its port, with lower confidence before the port is queried', () => {
-    expect(board(justKilled(), [dead(), refuses])['process-dead/tikv-2']).toMatchObject({
+    expect(assessCandidates(justKilled(), [deadHostReply(), PORT_REFUSED_REPLY])['process-dead/tikv-2']).toMatchObject({
       status: 'supported',
       confidence: 0.95,
       for: ['e2', 'e3'],
     });
-    expect(board(justKilled(), [dead()])['process-dead/tikv-2']).toMatchObject({
+    expect(assessCandidates(justKilled(), [deadHostReply()])['process-dead/tikv-2']).toMatchObject({
       status: 'supported',
       confidence: 0.85,
     });
   });
 
   it('is distinguished from one that was stopped on request, which needs no repair', () => {
-    const found = board(justKilled(), [dead({ stoppedByRequest: true, exitCode: 0 }), refuses]);
+    const found = assessCandidates(justKilled(), [
+      deadHostReply({ stoppedByRequest: true, exitCode: 0 }),
+      PORT_REFUSED_REPLY,
+    ]);
     expect(found['process-dead/tikv-2']).toMatchObject({ status: 'refuted', against: ['e2'] });
     expect(found['stopped-by-request/tikv-2']).toMatchObject({ status: 'supported', for: ['e2'] });
     const stopped = RULES[0]!
@@ -115,15 +126,15 @@ describe('a dead store', () => {
   });
 
   it('stays an open hypothesis while the host gives no usable response', () => {
-    const mute: Reply = { call: askHost('tikv-2').status, exit: null, failure: 'no answer within 1000 ms' };
-    const garbled: Reply = { call: askHost('tikv-2').status, exit: 0, body: 'node tikv-2: exited' };
+    const mute: Reply = { call: getHostCommands('tikv-2').status, exit: null, failure: 'no answer within 1000 ms' };
+    const garbled: Reply = { call: getHostCommands('tikv-2').status, exit: 0, body: 'node tikv-2: exited' };
     for (const reply of [mute, garbled])
-      for (const { status } of Object.values(board(justKilled(), [reply, refuses])).slice(0, 4))
+      for (const { status } of Object.values(assessCandidates(justKilled(), [reply, PORT_REFUSED_REPLY])).slice(0, 4))
         expect(status).toBe('open');
   });
 
   it('stays an open hypothesis when its port still responds', () => {
-    expect(board(healthy(), [dead(), serves])['process-dead/tikv-2']).toMatchObject({
+    expect(assessCandidates(healthy(), [deadHostReply(), PORT_OK_REPLY])['process-dead/tikv-2']).toMatchObject({
       status: 'open',
       for: ['e2'],
       against: ['e3'],
@@ -131,11 +142,17 @@ describe('a dead store', () => {
   });
 
   it('does not count a shutdown message in the log as an abrupt exit', () => {
-    const log = (body: string): Reply => ({ call: askHost('tikv-2').log, exit: 0, body });
-    expect(board(justKilled(), [dead(), refuses, log('["tick"]\n')])['process-dead/tikv-2']).toMatchObject({
+    const log = (body: string): Reply => ({ call: getHostCommands('tikv-2').log, exit: 0, body });
+    expect(
+      assessCandidates(justKilled(), [deadHostReply(), PORT_REFUSED_REPLY, log('["tick"]\n')])['process-dead/tikv-2'],
+    ).toMatchObject({
       for: ['e2', 'e3', 'e4'],
     });
-    expect(board(justKilled(), [dead(), refuses, log('["received SIGTERM"]\n')])['process-dead/tikv-2']).toMatchObject({
+    expect(
+      assessCandidates(justKilled(), [deadHostReply(), PORT_REFUSED_REPLY, log('["received SIGTERM"]\n')])[
+        'process-dead/tikv-2'
+      ],
+    ).toMatchObject({
       for: ['e2', 'e3'],
     });
   });
@@ -144,7 +161,7 @@ describe('a dead store', () => {
 describe('a crash loop', () => {
   const again = { starts: 2, startedAt: secondsAgo(40), finishedAt: secondsAgo(39.6), exitCode: 1, signal: null };
   const log: Reply = {
-    call: askHost('tikv-2').log,
+    call: getHostCommands('tikv-2').log,
     exit: 0,
     body: [
       `[2026/11/30 14:00:00.000 +00:00] [FATAL] [server.rs] ["Unknown option '--block-cache-sise'"]`,
@@ -154,7 +171,7 @@ describe('a crash loop', () => {
   };
 
   it('is diagnosed when a process exits soon after a second start, quoting its log', () => {
-    const found = board(justKilled(), [dead(again), refuses, log]);
+    const found = assessCandidates(justKilled(), [deadHostReply(again), PORT_REFUSED_REPLY, log]);
     expect(found['crash-loop/tikv-2']).toMatchObject({
       status: 'supported',
       for: ['e2', 'e4'],
@@ -170,22 +187,24 @@ describe('a crash loop', () => {
     ['lived for a minute', { ...again, startedAt: secondsAgo(100) }],
     ['was killed by somebody', { ...again, exitCode: 137, signal: 'SIGKILL' }],
   ])('is ruled out when the process %s', (_, changes) => {
-    const found = board(justKilled(), [dead(changes), refuses, log]);
+    const found = assessCandidates(justKilled(), [deadHostReply(changes), PORT_REFUSED_REPLY, log]);
     expect(found['crash-loop/tikv-2']!.status).toBe('refuted');
     expect(found['process-dead/tikv-2']!.status).toBe('supported');
   });
 
   it('of PD members leaves the lost quorum to an operator, quoting their last log lines', () => {
-    const looping = { witness: died(again) };
+    const looping = { witness: buildKilledStatus(again) };
     const state = withPd(withPd(pdUnreadable(), 'pd-0', looping), 'pd-2', looping);
     const [lost, ...rivals] = RULES.find(({ name }) => name === 'pd-trouble')!.candidates('pd', state);
     expect(lost!.repair).toBeUndefined();
     expect(rivals).toEqual([]);
     const replies = ['pd-0', 'pd-2'].flatMap((name) => [
-      host(died(again).value, name),
-      { ...log, call: askHost(name).log },
+      hostReply(buildKilledStatus(again).value, name),
+      { ...log, call: getHostCommands(name).log },
     ]);
-    expect(board(state, [...replies, host({}, 'pd-1')], ['pd-trouble', 'pd'])['pd-quorum-lost/pd']).toMatchObject({
+    expect(
+      assessCandidates(state, [...replies, hostReply({}, 'pd-1')], ['pd-trouble', 'pd'])['pd-quorum-lost/pd'],
+    ).toMatchObject({
       status: 'supported',
       because: expect.stringMatching(
         /^pd-0 exited 1, died \(started 2 times and crashed again 0\.4 s after the last start; "Unknown/,
@@ -200,7 +219,7 @@ describe('a running store', () => {
 
   it('has lost a link if it responds but PD gets no heartbeats', () => {
     const pd: Reply = { call: buildStoreQuery('3'), exit: 200, body: '{}' };
-    const found = board(cut, [host(), serves, pd]);
+    const found = assessCandidates(cut, [hostReply(), PORT_OK_REPLY, pd]);
     expect(found['link-loss/tikv-2']).toMatchObject({ status: 'supported', for: ['e2', 'e3', 'e1', 'e4'] });
     expect(found['link-loss/tikv-2']!.because).toContain(
       'it still has 10 leaders, so only its connection to PD is down',
@@ -210,11 +229,15 @@ describe('a running store', () => {
   });
 
   it('is not diagnosed yet if it has just started', () => {
-    expect(board(cut, [host({ startedAt: secondsAgo(2) }), serves])['link-loss/tikv-2']).toMatchObject({
+    expect(
+      assessCandidates(cut, [hostReply({ startedAt: secondsAgo(2) }), PORT_OK_REPLY])['link-loss/tikv-2'],
+    ).toMatchObject({
       status: 'open',
       tooEarly: true,
     });
-    expect(board(cut, [host({ startedAt: secondsAgo(2) }), refuses])['process-frozen/tikv-2']).toMatchObject({
+    expect(
+      assessCandidates(cut, [hostReply({ startedAt: secondsAgo(2) }), PORT_REFUSED_REPLY])['process-frozen/tikv-2'],
+    ).toMatchObject({
       status: 'open',
       tooEarly: true,
     });
@@ -231,19 +254,29 @@ describe('a running store', () => {
       const trends = { ...state.vitals.trends, deafSince: { 'tikv-2': secondsAgo(seconds) } };
       return { ...state, vitals: { ...state.vitals, trends } };
     };
-    const frozen = [host({ state: 'paused' }), silent];
-    expect(board(deafFor(8), frozen)['process-frozen/tikv-2']).toMatchObject({
+    const frozen = [hostReply({ state: 'paused' }), silent];
+    expect(assessCandidates(deafFor(8), frozen)['process-frozen/tikv-2']).toMatchObject({
       status: 'supported',
       for: ['e2', 'e3'],
     });
-    expect(board(deafFor(7), frozen)['process-frozen/tikv-2']).toMatchObject({ status: 'open', tooEarly: true });
-    expect(board(healthy(), frozen)['process-frozen/tikv-2']).toMatchObject({ status: 'open', tooEarly: true });
-    expect(board(healthy(), [host(), silent])['process-frozen/tikv-2']).toMatchObject({ status: 'open' });
+    expect(assessCandidates(deafFor(7), frozen)['process-frozen/tikv-2']).toMatchObject({
+      status: 'open',
+      tooEarly: true,
+    });
+    expect(assessCandidates(healthy(), frozen)['process-frozen/tikv-2']).toMatchObject({
+      status: 'open',
+      tooEarly: true,
+    });
+    expect(assessCandidates(healthy(), [hostReply(), silent])['process-frozen/tikv-2']).toMatchObject({
+      status: 'open',
+    });
   });
 
   it('is not considered cut off while it is healthy in PD, despite stale scores', () => {
     const leftover = withStore(healthy(), 'tikv-1', { pd: pdStore('2', { networkSlowScores: { 'tikv-2': 99 } }) });
-    expect(board(leftover, [host(), serves])['link-loss/tikv-2']).toMatchObject({ status: 'refuted' });
+    expect(assessCandidates(leftover, [hostReply(), PORT_OK_REPLY])['link-loss/tikv-2']).toMatchObject({
+      status: 'refuted',
+    });
   });
 
   it('is not blamed while the PD leader is too new to know its state', () => {
@@ -254,18 +287,18 @@ describe('a running store', () => {
         pd: pdStore('3', { state: 'Disconnected', lastHeartbeat: secondsAgo(190), slowScore: null }),
       },
     );
-    const found = board(young, [host(), serves]);
+    const found = assessCandidates(young, [hostReply(), PORT_OK_REPLY]);
     expect(found['link-loss/tikv-2']!.status).toBe('open');
     expect(found['pd-stale/pd']).toMatchObject({ status: 'open', tooEarly: true });
   });
 });
 
 describe('a PD failure', () => {
-  const gone = (name: string) => host(died().value, name);
+  const gone = (name: string) => hostReply(buildKilledStatus().value, name);
 
   it('attributes a lost quorum to the dead members', () => {
-    const replies = [gone('pd-0'), gone('pd-2'), host({}, 'pd-1')];
-    const found = board(twoGone(), replies, ['pd-trouble', 'pd']);
+    const replies = [gone('pd-0'), gone('pd-2'), hostReply({}, 'pd-1')];
+    const found = assessCandidates(twoGone(), replies, ['pd-trouble', 'pd']);
     expect(found).toEqual({
       'pd-quorum-lost/pd': expect.objectContaining({ status: 'supported', for: ['e1', 'e2', 'e3'] }),
       'stopped-by-request/pd-0': expect.objectContaining({ status: 'refuted', against: ['e2'] }),
@@ -273,8 +306,10 @@ describe('a PD failure', () => {
     });
   });
 
-  const twoGone = (changes: Parameters<typeof died>[0] = {}) =>
-    withPd(withPd(pdUnreadable(), 'pd-0', { witness: died() }), 'pd-2', { witness: died(changes) });
+  const twoGone = (changes: Parameters<typeof buildKilledStatus>[0] = {}) =>
+    withPd(withPd(pdUnreadable(), 'pd-0', { witness: buildKilledStatus() }), 'pd-2', {
+      witness: buildKilledStatus(changes),
+    });
   const cureOf = (state: TikvState) => {
     const [lost] = RULES.find(({ name }) => name === 'pd-trouble')!.candidates('pd', state);
     return lost?.repair?.steps.map((step) => (step.kind === 'action' ? `${step.action} ${step.target}` : ''));
@@ -287,14 +322,14 @@ describe('a PD failure', () => {
   });
 
   it('leaves a lost quorum to an operator when too many members were stopped on request', () => {
-    const stopped = { witness: died({ stoppedByRequest: true }) };
+    const stopped = { witness: buildKilledStatus({ stoppedByRequest: true }) };
     expect(cureOf(withPd(withPd(pdUnreadable(), 'pd-0', stopped), 'pd-2', stopped))).toBeUndefined();
   });
 
   it('leaves the cause open when the quorum is lost although all members are running', () => {
-    const found = board(
+    const found = assessCandidates(
       pdUnreadable(),
-      ['pd-0', 'pd-1', 'pd-2'].map((name) => host({}, name)),
+      ['pd-0', 'pd-1', 'pd-2'].map((name) => hostReply({}, name)),
       ['pd-trouble', 'pd'],
     );
     expect(found['pd-quorum-lost/pd']).toMatchObject({ status: 'open' });
@@ -304,17 +339,21 @@ describe('a PD failure', () => {
     [2, true],
     [60, undefined],
   ])('waits for an unresponsive member that started %i s ago: %s', (seconds, waits) => {
-    const state = withPd(healthy(), 'pd-2', { reach: REFUSED, quorum: nothing });
-    const found = board(state, [host({ startedAt: secondsAgo(seconds) }, 'pd-2')], ['pd-trouble', 'pd-2']);
+    const state = withPd(healthy(), 'pd-2', { reach: REFUSED, quorum: NO_RESPONSE });
+    const found = assessCandidates(
+      state,
+      [hostReply({ startedAt: secondsAgo(seconds) }, 'pd-2')],
+      ['pd-trouble', 'pd-2'],
+    );
     expect(found['process-frozen/pd-2'].tooEarly).toBe(waits);
   });
 
   it('with one member gone names that member', () => {
-    const state = withPd(healthy(), 'pd-2', { reach: REFUSED, quorum: nothing });
-    const found = board(state, [gone('pd-2')], ['pd-trouble', 'pd-2']);
+    const state = withPd(healthy(), 'pd-2', { reach: REFUSED, quorum: NO_RESPONSE });
+    const found = assessCandidates(state, [gone('pd-2')], ['pd-trouble', 'pd-2']);
     expect(found['pd-member-dead/pd-2']).toMatchObject({ status: 'supported', for: ['e2', 'e1'] });
     expect(found['process-frozen/pd-2']!.status).toBe('refuted');
-    const whole = board(state, [gone('pd-2')], ['pd-trouble', 'pd']);
+    const whole = assessCandidates(state, [gone('pd-2')], ['pd-trouble', 'pd']);
     expect(whole).toMatchObject({
       'pd-quorum-lost/pd': { status: 'refuted' },
       'pd-member-dead/pd-2': { status: 'supported' },
@@ -330,7 +369,10 @@ it.each([
   const rises = fact(['tikv-0', 'tikv-1'].map((reporter) => ({ ...rise, reporter })));
   const clients = fact({ 'tikv-2': { now: { served: 0, failed, p50Ms: null, p99Ms: null }, usual: null } });
   const state = healthy({ clients, trends: { ...healthy().vitals.trends, rises } });
-  const found = board(withStore(state, 'tikv-2', { pd: pdStore('3', { leaders: 0 }) }), [host(), serves]);
+  const found = assessCandidates(withStore(state, 'tikv-2', { pd: pdStore('3', { leaders: 0 }) }), [
+    hostReply(),
+    PORT_OK_REPLY,
+  ]);
   expect(found['link-loss/tikv-2'].status).toBe('open');
   expect(found['link-loss/tikv-2'].tooEarly).toBe(waits);
 });
@@ -345,7 +387,7 @@ it.each([
     const state = withStore(healthy({ clients }), 'tikv-2', {
       pd: pdStore('3', { state: 'Disconnected', lastHeartbeat: secondsAgo(30) }),
     });
-    expect(board(state, [host(), serves])['link-loss/tikv-2']).toMatchObject(expected);
+    expect(assessCandidates(state, [hostReply(), PORT_OK_REPLY])['link-loss/tikv-2']).toMatchObject(expected);
   },
 );
 

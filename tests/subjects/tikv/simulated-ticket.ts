@@ -15,13 +15,13 @@ import { evidenceId, instant, ticketId } from '../../../src/domain/ids.js';
 import { describeEvidence } from '../../../src/evidence/describe.js';
 import { createClaudeReasoner } from '../../../src/reasoner/claude/claude.js';
 import { TIKV } from '../../../subjects/tikv/lab.js';
-import { memoryStore, openBudget, PRICES } from '../../src/reasoner/claude/room.js';
+import { createMemoryStore, createMockBudget, PRICES } from '../../src/reasoner/claude/room.js';
 import { firstAttempt } from '../../support/first-attempt.js';
-import type { Scene } from './fault-scenes.js';
+import type { FaultScenario } from './fault-scenes.js';
 import { AT } from './pictures.js';
-import { answerTo, violationsIn } from './recorded-ticket.js';
+import { listViolations, simulateReply } from './recorded-ticket.js';
 
-export interface SimulatedEnd {
+export interface SimulatedOutcome {
   readonly kind: ExpectedOutcome['kind'] | 'stuck';
   /** Steps that were backed by evidence and accepted. */
   readonly steps: readonly string[];
@@ -36,9 +36,9 @@ const LIMITS = { turns: 30, looks: 60, acts: 4, tokens: 400_000, usd: 2, wallMs:
  * Simulates one ticket with Claude as the reasoner, without Temporal or a lab. The prompt, reasoner input, tools and
  * proposal checks are real. The scene answers the queries.
  */
-export async function simulate(scene: Scene, origin: string): Promise<SimulatedEnd> {
-  const store = memoryStore();
-  const budget = openBudget();
+export async function simulateTicket(scene: FaultScenario, origin: string): Promise<SimulatedOutcome> {
+  const store = createMemoryStore();
+  const budget = createMockBudget();
   const claude = createClaudeReasoner({
     client: new Anthropic({ apiKey: 'test-key', baseURL: origin, maxRetries: 0 }),
     model: 'claude-test',
@@ -64,7 +64,7 @@ export async function simulate(scene: Scene, origin: string): Promise<SimulatedE
   let transcript: string | null = null;
   let waits = 0;
 
-  const add = async (call: Call | null, { exit, body, failure }: ReturnType<typeof answerTo>) => {
+  const add = async (call: Call | null, { exit, body, failure }: ReturnType<typeof simulateReply>) => {
     const isGood = call !== null && (exit === 0 || exit === 200);
     const says = isGood ? TIKV.describeResponse?.(call, body) : null;
     const excerpt = isGood ? TIKV.condenseResponse?.(call, body) : null;
@@ -83,12 +83,12 @@ export async function simulate(scene: Scene, origin: string): Promise<SimulatedE
 
   for (let turn = 1; turn <= 12; turn += 1) {
     const state = scene.picture({ waits });
-    const violations = violationsIn(state);
+    const violations = listViolations(state);
     const cause = () => getLeadingHypothesis(board)?.cause.class ?? null;
     if (violations.length === 0 && turn > 1) return { kind: 'self-cleared', steps, cause: cause(), turns: turn - 1 };
     const pictureId = await add(null, { exit: 0, body: JSON.stringify(state) });
     if (turn === 1)
-      for (const call of TIKV.initialQueries?.(violations, state) ?? []) await add(call, answerTo(call, state));
+      for (const call of TIKV.initialQueries?.(violations, state) ?? []) await add(call, simulateReply(call, state));
     const digest: ReasonerInput = {
       ticket: ticketId('tikv', 1),
       subject: 'tikv',
@@ -123,7 +123,7 @@ export async function simulate(scene: Scene, origin: string): Promise<SimulatedE
     if (step.kind === 'escalate' || step.kind === 'ask')
       return { kind: 'escalated', steps, cause: cause(), turns: turn };
     if (step.kind === 'wait') waits += 1;
-    if (step.kind === 'look') for (const call of step.calls) await add(call, answerTo(call, state));
+    if (step.kind === 'look') for (const call of step.calls) await add(call, simulateReply(call, state));
     if (step.kind === 'conclude') {
       const seen = { broken: violations, unknown: [], expected: digest.expected, others: [] };
       const ticket = { ticket: digest.ticket, target: null, evidence, firstActAt: null };

@@ -2,8 +2,8 @@ import { describe, expect, it } from '@jest/globals';
 import { RULES } from '../../../subjects/tikv/rules.js';
 import { buildStatusPortQuery } from '../../../subjects/tikv/services.js';
 import type { ScoreRise, TikvState, Vitals } from '../../../subjects/tikv/state.js';
-import { fact, healthy, limits, nothing, pdStore, secondsAgo, withStore } from './pictures.js';
-import { board, host, type Reply, serves } from './rule-board.js';
+import { fact, healthy, limits, NO_RESPONSE, pdStore, secondsAgo, withStore } from './pictures.js';
+import { assessCandidates, hostReply, PORT_OK_REPLY, type Reply } from './rule-board.js';
 
 const rise = (reporter: string, about: string, changes: Partial<ScoreRise> = {}): ScoreRise => ({
   kind: reporter === about ? 'store' : 'network',
@@ -26,8 +26,8 @@ const late: Reply = {
   failure: 'connected, but no answer within 900 ms',
 };
 
-const statuses = (state: TikvState, replies: readonly Reply[] = [host(), serves]) =>
-  Object.fromEntries(Object.entries(board(state, replies)).map(([name, { status }]) => [name, status]));
+const statuses = (state: TikvState, replies: readonly Reply[] = [hostReply(), PORT_OK_REPLY]) =>
+  Object.fromEntries(Object.entries(assessCandidates(state, replies)).map(([name, { status }]) => [name, status]));
 
 const supportedIn = (state: TikvState, replies?: readonly Reply[]) =>
   Object.entries(statuses(state, replies)).flatMap(([name, status]) => (status === 'supported' ? [name] : []));
@@ -37,12 +37,17 @@ describe('rising network scores', () => {
     const state = risen(rise('tikv-0', 'tikv-2'), rise('tikv-1', 'tikv-2', { to: 12 }));
     expect(supportedIn(state)).toEqual(['link-slow/tikv-2']);
     const before = withStore(state, 'tikv-2', { pd: pdStore('3', { lastHeartbeat: secondsAgo(9) }) });
-    expect(board(before, [host(), serves])['link-slow/tikv-2']).toMatchObject({ status: 'refuted' });
+    expect(assessCandidates(before, [hostReply(), PORT_OK_REPLY])['link-slow/tikv-2']).toMatchObject({
+      status: 'refuted',
+    });
     const due = risen(
       rise('tikv-0', 'tikv-2', { since: secondsAgo(0.5) }),
       rise('tikv-1', 'tikv-2', { since: secondsAgo(0.5) }),
     );
-    expect(board(due, [host(), serves])['link-slow/tikv-2']).toMatchObject({ status: 'open', tooEarly: true });
+    expect(assessCandidates(due, [hostReply(), PORT_OK_REPLY])['link-slow/tikv-2']).toMatchObject({
+      status: 'open',
+      tooEarly: true,
+    });
   });
 
   it('indicate a single link when they involve one pair and no third store, now or earlier', () => {
@@ -56,7 +61,10 @@ describe('rising network scores', () => {
 
   it('are inconclusive just after they rise in one pair, because other stores report with their next heartbeats', () => {
     const state = risen(rise('tikv-0', 'tikv-2', { since: secondsAgo(1) }));
-    expect(board(state, [host(), serves])['peer-link-loss/tikv-2']).toMatchObject({ status: 'open', tooEarly: true });
+    expect(assessCandidates(state, [hostReply(), PORT_OK_REPLY])['peer-link-loss/tikv-2']).toMatchObject({
+      status: 'open',
+      tooEarly: true,
+    });
   });
 
   it('do not indicate a slow link when the store has lost its leaders', () => {
@@ -72,15 +80,15 @@ describe('a rising slow_score', () => {
   const starved = risen(rise('tikv-2', 'tikv-2', { to: 16 }));
 
   it('indicates CPU starvation when the status port is also slow, because that port uses no disk', () => {
-    expect(supportedIn(starved, [host(), late])).toEqual(['cpu-starved/tikv-2']);
-    expect(statuses(starved, [host(), late])).toMatchObject({
+    expect(supportedIn(starved, [hostReply(), late])).toEqual(['cpu-starved/tikv-2']);
+    expect(statuses(starved, [hostReply(), late])).toMatchObject({
       'disk-slow/tikv-2': 'refuted',
       'link-slow/tikv-2': 'refuted',
     });
   });
 
   it('leaves disk and CPU undecided when the status port is fast, and names the deciding evidence', () => {
-    const found = board(starved, [host(), serves]);
+    const found = assessCandidates(starved, [hostReply(), PORT_OK_REPLY]);
     expect(found['disk-slow/tikv-2']).toMatchObject({ status: 'open', decidedBy: expect.stringContaining('iostat') });
     expect(found['cpu-starved/tikv-2']).toMatchObject({
       status: 'open',
@@ -98,8 +106,8 @@ describe('a rising slow_score', () => {
 describe('a diagnosis without scores', () => {
   it('waits on an unresponsive port until every peer must have reported, then stays undecided', () => {
     const deaf = (seconds: number) => watching({ deafSince: { 'tikv-2': secondsAgo(seconds) } });
-    expect(board(deaf(3), [host(), late])['link-slow/tikv-2']).toMatchObject({ tooEarly: true });
-    expect(board(deaf(9), [host(), late])['link-slow/tikv-2']).toMatchObject({
+    expect(assessCandidates(deaf(3), [hostReply(), late])['link-slow/tikv-2']).toMatchObject({ tooEarly: true });
+    expect(assessCandidates(deaf(9), [hostReply(), late])['link-slow/tikv-2']).toMatchObject({
       status: 'open',
       decidedBy: expect.stringContaining('ss -ti'),
     });
@@ -107,13 +115,13 @@ describe('a diagnosis without scores', () => {
 
   it('rules out a frozen process if it sent a heartbeat while its port was unresponsive', () => {
     const deaf = watching({ deafSince: { 'tikv-2': secondsAgo(3) } });
-    expect(statuses(deaf, [host(), late])).toMatchObject({ 'process-frozen/tikv-2': 'refuted' });
+    expect(statuses(deaf, [hostReply(), late])).toMatchObject({ 'process-frozen/tikv-2': 'refuted' });
     const older = watching({ deafSince: { 'tikv-2': secondsAgo(0.5) } });
-    expect(statuses(older, [host(), late])).toMatchObject({ 'process-frozen/tikv-2': 'open' });
+    expect(statuses(older, [hostReply(), late])).toMatchObject({ 'process-frozen/tikv-2': 'open' });
   });
 
   it('draws no conclusion about slowness when monitoring has just started', () => {
-    const found = statuses(watching({ rises: nothing, mostLeaders: nothing }));
+    const found = statuses(watching({ rises: NO_RESPONSE, mostLeaders: NO_RESPONSE }));
     for (const name of ['cpu-starved', 'disk-slow', 'link-slow', 'peer-link-loss', 'link-loss'])
       expect(found[`${name}/tikv-2`]).toBe('open');
   });
@@ -127,9 +135,13 @@ describe('the client port', () => {
 
   it('indicates a paused gRPC server when it keeps refusing connections while the status port responds', () => {
     expect(supportedIn(refused(5))).toEqual(['grpc-paused/tikv-2']);
-    expect(board(refused(0.5), [host(), serves])['grpc-paused/tikv-2']).toMatchObject({ tooEarly: true });
-    const justStarted = host({ startedAt: secondsAgo(2) });
-    expect(board(refused(5), [justStarted, serves])['grpc-paused/tikv-2']).toMatchObject({ tooEarly: true });
+    expect(assessCandidates(refused(0.5), [hostReply(), PORT_OK_REPLY])['grpc-paused/tikv-2']).toMatchObject({
+      tooEarly: true,
+    });
+    const justStarted = hostReply({ startedAt: secondsAgo(2) });
+    expect(assessCandidates(refused(5), [justStarted, PORT_OK_REPLY])['grpc-paused/tikv-2']).toMatchObject({
+      tooEarly: true,
+    });
   });
 });
 
@@ -147,7 +159,7 @@ describe('a store that is being removed', () => {
 describe('scheduler configuration causes', () => {
   const told = (scheduling: Partial<Vitals['scheduling']>) =>
     healthy({ scheduling: { ...healthy().vitals.scheduling, ...scheduling } });
-  const orders = (state: TikvState) => board(state, [], ['moved-leaders', 'cluster']);
+  const orders = (state: TikvState) => assessCandidates(state, [], ['moved-leaders', 'cluster']);
 
   it.each([
     ['a scheduler that somebody added', { schedulers: fact(['evict-leader-scheduler']) }, 'foreign-scheduler/cluster'],
@@ -167,7 +179,7 @@ describe('scheduler configuration causes', () => {
   });
 
   it("are suspected without PD's data only if leaders moved away", () => {
-    const silent = told({ schedulers: nothing, limits: nothing });
+    const silent = told({ schedulers: NO_RESPONSE, limits: NO_RESPONSE });
     expect(orders(silent)['foreign-scheduler/cluster']!.decidedBy).toBeUndefined();
     const moved = withStore(
       {

@@ -3,12 +3,13 @@ import { checkQuorum } from '../../../src/policy/quorum.js';
 import { TIKV } from '../../../subjects/tikv/lab.js';
 import type { TikvState } from '../../../subjects/tikv/state.js';
 import {
-  died,
+  buildKilledStatus,
+  buildProcessStatus,
   fact,
   healthy,
   justKilled,
   leadership,
-  nothing,
+  NO_RESPONSE,
   pdStore,
   pdUnreadable,
   REFUSED,
@@ -16,7 +17,6 @@ import {
   secondsAgo,
   withPd,
   withStore,
-  witness,
 } from './pictures.js';
 
 const member = (state: TikvState, id: string) => TIKV.quorum(state).members.find((one) => one.id === id);
@@ -71,13 +71,13 @@ describe('the quorum view', () => {
     ],
     [
       'ended for the host, alive for PD and our client',
-      withStore(healthy(), 'tikv-2', { witness: died() }),
+      withStore(healthy(), 'tikv-2', { witness: buildKilledStatus() }),
       'unknown',
       'tikv-2 exited 137, died',
     ],
     [
       'paused',
-      withStore(healthy(), 'tikv-2', { witness: witness({ state: 'paused' }), reach: REFUSED }),
+      withStore(healthy(), 'tikv-2', { witness: buildProcessStatus({ state: 'paused' }), reach: REFUSED }),
       'no',
       'tikv-2 paused (pid 4711)',
     ],
@@ -87,14 +87,14 @@ describe('the quorum view', () => {
       'unknown',
       'tikv-2 has sent no heartbeat for 4 s',
     ],
-    ['without a witness', withStore(healthy(), 'tikv-2', { witness: nothing }), 'unknown', null],
+    ['without a witness', withStore(healthy(), 'tikv-2', { witness: NO_RESPONSE }), 'unknown', null],
   ] as const)('shows the state of a store that is %s', (_, state, alive, impaired) => {
     expect(member(state, 'tikv-2')).toEqual({ id: 'tikv-2', aka: ['store-3'], alive, impaired });
   });
 
   it('shows a PD member as alive only when its etcd has a quorum and its process is running', () => {
-    expect(member(withPd(healthy(), 'pd-1', { witness: nothing }), 'pd-1')).toMatchObject({ alive: 'unknown' });
-    const dead = withPd(healthy(), 'pd-1', { reach: REFUSED, quorum: nothing, witness: died() });
+    expect(member(withPd(healthy(), 'pd-1', { witness: NO_RESPONSE }), 'pd-1')).toMatchObject({ alive: 'unknown' });
+    const dead = withPd(healthy(), 'pd-1', { reach: REFUSED, quorum: NO_RESPONSE, witness: buildKilledStatus() });
     expect(member(dead, 'pd-1')).toEqual({ id: 'pd-1', alive: 'no', impaired: 'pd-1 exited 137, died' });
   });
 
@@ -102,7 +102,7 @@ describe('the quorum view', () => {
     expect(TIKV.quorum(pdUnreadable()).gap).toBe('PD unreadable: no answer');
     const unlisted = (placement: TikvState['placement']) => TIKV.quorum({ ...healthy(), placement }).unlisted;
     const of = ['tikv-0', 'tikv-1', 'tikv-2', 'tikv-3'];
-    expect(unlisted(nothing)).toEqual({ of, why: 'region placement is unknown: no answer' });
+    expect(unlisted(NO_RESPONSE)).toEqual({ of, why: 'region placement is unknown: no answer' });
     expect(unlisted(fact({ regions: [] }))).toEqual({ of, why: 'PD lists no regions' });
     const young = healthy({ leadership: leadership({ seenBy: 'change', seenSince: secondsAgo(4) }) });
     expect(TIKV.quorum(young).gap).toBe('pd-1 has been PD leader for only 4 s');
@@ -150,14 +150,14 @@ describe('the quorum of a large cluster', () => {
   });
 
   it('is not required for a step that takes nothing out of service', () => {
-    const unread = TIKV.quorum({ ...healthy(), placement: nothing });
+    const unread = TIKV.quorum({ ...healthy(), placement: NO_RESPONSE });
     expect(checkQuorum({ picture: unread, influence: { touches: ['cluster'], takesAway: [] }, ...SEEN })).toMatchObject(
       {
         kind: 'holds',
       },
     );
-    expect(takeAway(nothing, 'tikv-2')).toMatchObject({ kind: 'unproven' });
-    expect(takeAway(nothing, 'pd-2')).toMatchObject({ kind: 'holds' });
+    expect(takeAway(NO_RESPONSE, 'tikv-2')).toMatchObject({ kind: 'unproven' });
+    expect(takeAway(NO_RESPONSE, 'pd-2')).toMatchObject({ kind: 'holds' });
   });
 });
 
@@ -189,7 +189,7 @@ describe('the summary', () => {
     expect(lines).toContain('leaders: unknown; 4 of 4 stores are running and respond directly');
     expect(lines.join('\n').match(/no answer/g)).toHaveLength(1);
     expect(lines.length).toBeLessThanOrEqual(12);
-    const half = withStore(withStore(healthy(), 'tikv-0', { pd: nothing }), 'tikv-1', { pd: nothing });
+    const half = withStore(withStore(healthy(), 'tikv-0', { pd: NO_RESPONSE }), 'tikv-1', { pd: NO_RESPONSE });
     expect(TIKV.summary(half)[0]).toBe('2 of 4 stores Up, 2 unknown, PD ok');
   });
 });

@@ -3,17 +3,17 @@ import { CAUSES } from '../../../subjects/tikv/causes.js';
 import type { ClientPort, ScoreRise, TikvState, Vitals } from '../../../subjects/tikv/state.js';
 import {
   AT,
+  buildProcessStatus,
   fact,
   healthy,
   limits,
-  nothing,
+  NO_RESPONSE,
   pdStore,
   pdUnreadable,
   REFUSED,
   secondsAgo,
   withPd,
   withStore,
-  witness,
 } from './pictures.js';
 
 const isGone = (name: string, state: TikvState, target: string) =>
@@ -32,7 +32,7 @@ const rise = (changes: Partial<ScoreRise>): ScoreRise => ({
 
 const withVitals = (changes: Partial<Vitals>) => healthy(changes);
 const risen = (...rises: ScoreRise[]) => withVitals({ trends: { ...healthy().vitals.trends, rises: fact(rises) } });
-const unwatched = withVitals({ trends: { ...healthy().vitals.trends, rises: nothing } });
+const unwatched = withVitals({ trends: { ...healthy().vitals.trends, rises: NO_RESPONSE } });
 const door = (port: ClientPort) => withStore(healthy(), 'tikv-2', { clientPort: fact(port) });
 const told = (changes: Partial<Vitals['scheduling']>) =>
   withVitals({ scheduling: { ...healthy().vitals.scheduling, ...changes } });
@@ -55,7 +55,7 @@ describe.each(OF_STORES)('the %s cause', (cause) => {
   });
 
   it.each([
-    ['the host shows it paused', withStore(healthy(), 'tikv-2', { witness: witness({ state: 'paused' }) })],
+    ['the host shows it paused', withStore(healthy(), 'tikv-2', { witness: buildProcessStatus({ state: 'paused' }) })],
     ['its port refuses', withStore(healthy(), 'tikv-2', { reach: REFUSED })],
     ['PD calls it Offline', withStore(healthy(), 'tikv-2', { pd: pdStore('3', { state: 'Offline' }) })],
     ['PD does not list it', withStore(healthy(), 'tikv-2', { pd: fact(null) })],
@@ -64,8 +64,8 @@ describe.each(OF_STORES)('the %s cause', (cause) => {
   });
 
   it.each([
-    ['the witness', withStore(healthy(), 'tikv-2', { witness: nothing })],
-    ['our client', withStore(healthy(), 'tikv-2', { reach: nothing })],
+    ['the witness', withStore(healthy(), 'tikv-2', { witness: NO_RESPONSE })],
+    ['our client', withStore(healthy(), 'tikv-2', { reach: NO_RESPONSE })],
     ['PD', pdUnreadable()],
   ])('has an unknown status without %s', (_, state) => {
     expect(isGone(cause, state, 'tikv-2')).toBe('unknown');
@@ -101,7 +101,7 @@ describe('a cause with its own signal', () => {
   );
 
   it('is unknown when its reading is missing: disk-full, grpc-paused', () => {
-    const silent = withStore(healthy(), 'tikv-2', { pd: pdStore('3', { capacity: '' }), clientPort: nothing });
+    const silent = withStore(healthy(), 'tikv-2', { pd: pdStore('3', { capacity: '' }), clientPort: NO_RESPONSE });
     expect(isGone('disk-full', silent, 'tikv-2')).toBe('unknown');
     expect(isGone('grpc-paused', silent, 'tikv-2')).toBe('unknown');
   });
@@ -113,7 +113,7 @@ describe('a scheduler configuration cause', () => {
   it('is resolved when PD confirms it and the hosts show a majority of PD members running', () => {
     expect(gone('foreign-scheduler', healthy())).toBe('yes');
     expect(gone('scheduling-stopped', healthy())).toBe('yes');
-    const dead = witness({ state: 'exited' });
+    const dead = buildProcessStatus({ state: 'exited' });
     const one = withPd(withPd(healthy(), 'pd-0', { witness: dead }), 'pd-2', { witness: dead });
     expect(gone('foreign-scheduler', one)).toBe('no');
   });
@@ -122,12 +122,12 @@ describe('a scheduler configuration cause', () => {
     expect(gone('foreign-scheduler', told({ schedulers: fact(['grant-leader-scheduler']) }))).toBe('no');
     expect(gone('scheduling-stopped', told({ paused: fact(['balance-leader-scheduler']) }))).toBe('no');
     expect(gone('scheduling-stopped', told({ limits: limits({ leaders: 0 }) }))).toBe('no');
-    expect(gone('scheduling-stopped', told({ limits: limits({ halted: true }), paused: nothing }))).toBe('no');
+    expect(gone('scheduling-stopped', told({ limits: limits({ halted: true }), paused: NO_RESPONSE }))).toBe('no');
   });
 
   it('is unknown when PD does not report the configuration', () => {
-    expect(gone('foreign-scheduler', told({ schedulers: nothing }))).toBe('unknown');
-    expect(gone('scheduling-stopped', told({ limits: nothing }))).toBe('unknown');
-    expect(gone('scheduling-stopped', told({ paused: nothing }))).toBe('unknown');
+    expect(gone('foreign-scheduler', told({ schedulers: NO_RESPONSE }))).toBe('unknown');
+    expect(gone('scheduling-stopped', told({ limits: NO_RESPONSE }))).toBe('unknown');
+    expect(gone('scheduling-stopped', told({ paused: NO_RESPONSE }))).toBe('unknown');
   });
 });

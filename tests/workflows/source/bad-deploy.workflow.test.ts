@@ -1,8 +1,15 @@
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { MESSAGES } from '../../../workflows/contract.js';
 import { withTemporal } from '../../support/temporal.js';
-import { asked, closeByHand, inPhase, moves, trail, withTicket } from '../ticket-run.js';
-import { afterBadDeploy, type SmallService } from './small-service.js';
+import {
+  closeManually,
+  listTransitions,
+  queryTimeline,
+  waitForApprovalRequest,
+  waitForPhase,
+  withTicket,
+} from '../ticket-run.js';
+import { type SmallService, setUpBadDeploy } from './small-service.js';
 
 const temporal = withTemporal();
 let service: SmallService;
@@ -10,11 +17,11 @@ afterEach(() => service.close());
 
 describe('a deploy that broke a service', () => {
   it('is detected, rolled back after approval, and verified', async () => {
-    service = await afterBadDeploy({ also: { 'limiter/limits.json': '{"calls":3,"window":"1s"}\n' } });
+    service = await setUpBadDeploy({ also: { 'limiter/limits.json': '{"calls":3,"window":"1s"}\n' } });
     const { good, bad } = service;
     const [before, now] = [good.slice(0, 12), bad.slice(0, 12)];
     await withTicket(temporal, service, async (ticket) => {
-      const { proposal, ruling, basisHash } = await asked(ticket);
+      const { proposal, ruling, basisHash } = await waitForApprovalRequest(ticket);
       expect(service.runs()).toBe(bad);
       expect(ruling?.kind).toBe('needs-approval');
       expect(proposal).toMatchObject({
@@ -27,7 +34,7 @@ describe('a deploy that broke a service', () => {
           },
         ],
       });
-      const events = await trail(ticket);
+      const events = await queryTimeline(ticket);
       expect(events.flatMap((event) => (event.type === 'picture' ? event.lines : [])).at(-1)).toMatch(
         `; the last good revision was ${before}, until `,
       );
@@ -41,21 +48,23 @@ describe('a deploy that broke a service', () => {
 
       const decision = { proposal: proposal.id, basisHash, answer: 'approve', by: 'ana', note: 'go back' };
       await ticket.executeUpdate(MESSAGES.decide, { args: [decision] });
-      await inPhase(ticket, 'resolved');
+      await waitForPhase(ticket, 'resolved');
       expect(service.runs()).toBe(good);
-      expect(moves(await trail(ticket))).toEqual(expect.arrayContaining(['permitted', 'acted', 'proven']));
+      expect(listTransitions(await queryTimeline(ticket))).toEqual(
+        expect.arrayContaining(['permitted', 'acted', 'proven']),
+      );
     });
   });
 
   it('is left to an operator when it also changed the schema', async () => {
-    service = await afterBadDeploy({ also: { 'limiter/schema/2.sql': 'ALTER TABLE calls ADD COLUMN cost int;\n' } });
+    service = await setUpBadDeploy({ also: { 'limiter/schema/2.sql': 'ALTER TABLE calls ADD COLUMN cost int;\n' } });
     await withTicket(temporal, service, async (ticket) => {
-      const { brief } = await inPhase(ticket, 'escalated');
+      const { brief } = await waitForPhase(ticket, 'escalated');
       expect(brief).toContain(
         'The deploy changed the schema (limiter/schema/2.sql), so a person must decide whether the older revision can read the data',
       );
       expect(service.runs()).toBe(service.bad);
-      await closeByHand(ticket);
+      await closeManually(ticket);
     });
   });
 });

@@ -7,20 +7,20 @@ import { buildPrompt } from '../../../src/reasoner/claude/prompt.js';
 import type { Reasoner } from '../../../src/reasoner/reasoner.js';
 import type { Subject } from '../../../src/subject/protocol.js';
 import { MESSAGES, type TicketStatus } from '../../../workflows/contract.js';
-import { AGENT, claudeOn } from '../../src/reasoner/claude/room.js';
+import { AGENT, createTestReasoner } from '../../src/reasoner/claude/room.js';
 import {
-  type AskedOfModel,
-  calls,
-  lastWords,
+  buildToolCall,
+  getLastMessageText,
   type MessagesApi,
-  type Said,
-  says,
+  type ReceivedModelRequest,
+  respondWith,
+  type ScriptedResponse,
   serveMessagesApi,
 } from '../../support/messages-api.js';
 import { withTemporal } from '../../support/temporal.js';
 import { until } from '../../support/until.js';
-import { type Handle, inPhase, status, trail, withTicket } from '../ticket-run.js';
-import { afterBadDeploy, type SmallService } from './small-service.js';
+import { queryStatus, queryTimeline, type TicketHandle, waitForPhase, withTicket } from '../ticket-run.js';
+import { type SmallService, setUpBadDeploy } from './small-service.js';
 
 const temporal = withTemporal();
 let service: SmallService;
@@ -36,22 +36,22 @@ const diffTo = (line: string) =>
 const RIGHT = 'calls => calls.length < 3';
 
 /** A mock Claude that reads the diff and proposes a patch that does not apply, followed by one that does. */
-function script(request: AskedOfModel): Said {
-  const words = lastWords(request);
+function script(request: ReceivedModelRequest): ScriptedResponse {
+  const words = getLastMessageText(request);
   const [, revision = ''] = /running revision ([0-9a-f]{12})/.exec(words) ?? [];
   const isSecond = words.includes('the patch does not apply');
   const cause = { class: 'bad-deploy', target: revision };
   const other = { class: 'other', target: 'clients' };
   const judged = { for: ['e2'], against: [], because: 'it compares with <= where < was' };
   const refuted = { for: [], against: ['e2'], because: 'the code alone explains it' };
-  return says(
-    calls('update_hypotheses', {
+  return respondWith(
+    buildToolCall('update_hypotheses', {
       updates: [
         { cause, claim: 'off by one', status: 'supported', confidence: 0.9, ...judged },
         { cause: other, claim: 'the clients cheat', status: 'refuted', confidence: 0.05, ...refuted },
       ],
     }),
-    calls('propose', {
+    buildToolCall('propose', {
       title: 'compare with <',
       cause,
       evidence: ['e2'],
@@ -83,7 +83,7 @@ function claude({ causes, actions, promptContext }: Subject<unknown>): Reasoner 
     context: promptContext,
   };
   const prompt = buildPrompt({ system: { name: 'system', version: 1, text: 'Think.' }, agent: AGENT, catalogue });
-  return claudeOn({ api, changes: { prompt, now: Date.now } });
+  return createTestReasoner({ api, changes: { prompt, now: Date.now } });
 }
 
 const TEST = `const mayPass = eval(require('fs').readFileSync('window.js', 'utf8'));
@@ -94,24 +94,24 @@ const hasSandbox = spawnSync('bwrap', ['--unshare-all', '--ro-bind', '/', '/', '
 type Pending = NonNullable<TicketStatus['pending']>;
 
 /** Waits for an approval request and returns it. */
-const question = (ticket: Handle, isMeant: (pending: Pending) => boolean = () => true): Promise<Pending> =>
+const question = (ticket: TicketHandle, isMeant: (pending: Pending) => boolean = () => true): Promise<Pending> =>
   until(
     'a question',
     async () => {
-      const { phase, pending } = await status(ticket);
+      const { phase, pending } = await queryStatus(ticket);
       return phase === 'awaiting-approval' && pending?.expiresAt && isMeant(pending) ? pending : undefined;
     },
     { deadlineMs: 60_000 },
   );
 
-async function approve(ticket: Handle, { proposal, basisHash }: Pending): Promise<void> {
+async function approve(ticket: TicketHandle, { proposal, basisHash }: Pending): Promise<void> {
   const decision = { proposal: proposal.id, basisHash, answer: 'approve', by: 'ana', note: 'deployed' };
   await ticket.executeUpdate(MESSAGES.decide, { args: [decision] });
 }
 
 describe('a patch', () => {
   it('is tested in a copy, applied and deployed only by operators, and verified', async () => {
-    service = await afterBadDeploy({
+    service = await setUpBadDeploy({
       reasoner: claude,
       also: { 'limiter/test.js': TEST },
       source: { test: 'node test.js' },
@@ -120,7 +120,7 @@ describe('a patch', () => {
     const short = bad.slice(0, 12);
     await withTicket(temporal, service, async (ticket) => {
       const first = await question(ticket);
-      const refusals = (await trail(ticket)).flatMap((event) => (event.type === 'ruled' ? [event.ruling] : []));
+      const refusals = (await queryTimeline(ticket)).flatMap((event) => (event.type === 'ruled' ? [event.ruling] : []));
       expect(refusals[0]).toMatchObject({ kind: 'forbidden', code: 'MEDIC_POLICY_PATCH' });
       expect(refusals[0]?.reason).toContain(`the patch does not apply to ${short}: exit 1, error: patch failed`);
 
@@ -139,7 +139,7 @@ describe('a patch', () => {
       repository.git('apply', '--recount', join(repository.beside, 'x.patch'));
       service.deploy(repository.commit('Count the newest call once', {}));
       await approve(ticket, again);
-      await inPhase(ticket, 'resolved');
+      await waitForPhase(ticket, 'resolved');
     });
   }, 180_000);
 });

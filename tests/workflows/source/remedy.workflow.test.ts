@@ -19,8 +19,8 @@ import type { MeasureActivities } from '../../../workflows/activity-contract.js'
 import { QUERIES } from '../../../workflows/contract.js';
 import { withFiles } from '../../src/playbooks/folder.js';
 import { withTemporal } from '../../support/temporal.js';
-import { closeByHand, type Handle, inPhase, moves, trail } from '../ticket-run.js';
-import { afterBadDeploy, type ServiceOptions, type SmallService } from './small-service.js';
+import { closeManually, listTransitions, queryTimeline, type TicketHandle, waitForPhase } from '../ticket-run.js';
+import { type ServiceOptions, type SmallService, setUpBadDeploy } from './small-service.js';
 
 const temporal = withTemporal();
 let service: SmallService;
@@ -74,7 +74,7 @@ function standIn(at: number, store: ReturnType<typeof createFileStore>): Measure
 }
 
 interface Ended {
-  readonly ticket: Handle;
+  readonly ticket: TicketHandle;
   readonly state: Ticket;
 }
 
@@ -87,7 +87,7 @@ async function verified(
   await withFiles({ 'back-to-good.yaml': PLAYBOOK }, async (folder) => {
     const playbook = await loadPlaybook(join(folder, 'back-to-good.yaml'));
     const playbooks = [{ playbook, plays: new Map() }];
-    service = await afterBadDeploy({ ...options, playbooks, preApproved: preApproved(playbook.sha256) });
+    service = await setUpBadDeploy({ ...options, playbooks, preApproved: preApproved(playbook.sha256) });
     const shared = { evidence: createFileStore({ home: folder }), secrets: [], now: Date.now };
     const at = Date.now() - 10 * MINUTE_MS;
     const activities = {
@@ -112,10 +112,10 @@ async function verified(
           waits: async () => DEFAULT_WAITS,
         };
         const id = await startAgentRun(deps, asked);
-        const ticket = temporal.client.workflow.getHandle(`ticket/${id}`) as Handle;
-        await inPhase(ticket, phase);
+        const ticket = temporal.client.workflow.getHandle(`ticket/${id}`) as TicketHandle;
+        await waitForPhase(ticket, phase);
         await check({ ticket, state: await ticket.query<Ticket>(QUERIES.ticket) });
-        if (phase === 'escalated') await closeByHand(ticket);
+        if (phase === 'escalated') await closeManually(ticket);
       },
       { queue: 'medic' },
     );
@@ -127,7 +127,13 @@ describe('a deploy that an agent would roll back', () => {
     const preApproved = (sha256: string) => [approved({ sha256: sha256.slice(0, 12) })];
     await verified({ preApproved }, 'resolved', async ({ ticket, state }) => {
       expect(service.runs()).toBe(service.good);
-      expect(moves(await trail(ticket))).toEqual(['dispatched', 'proposed', 'permitted', 'acted', 'proven']);
+      expect(listTransitions(await queryTimeline(ticket))).toEqual([
+        'dispatched',
+        'proposed',
+        'permitted',
+        'acted',
+        'proven',
+      ]);
       expect(state.report?.plan[0]).toMatch(/^redeploy the revision that ran before [0-9a-f]+: done and verified$/);
       expect(state.applied).toMatchObject([
         { inverse: { kind: 'restore', call: { command: `deploy-limiter ${service.bad}` } } },
@@ -150,7 +156,7 @@ describe('a deploy that an agent would roll back', () => {
   ])('only gets a plan that shows what would run when %s', async (_why, preApproved, reason) => {
     await verified({ preApproved }, 'escalated', async ({ ticket, state }) => {
       expect(service.runs()).toBe(service.bad);
-      expect((await trail(ticket)).filter(({ type }) => type === 'gate' || type === 'acted')).toEqual([]);
+      expect((await queryTimeline(ticket)).filter(({ type }) => type === 'gate' || type === 'acted')).toEqual([]);
       expect(state.report?.plan[0]).toContain(`: would run \`app-1$ deploy-limiter ${service.good}\``);
       expect(state.report?.plan[0]).toContain(reason);
       expect(state.brief).toContain('would run');

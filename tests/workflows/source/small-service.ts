@@ -26,23 +26,23 @@ import type { SourceSettings } from '../../../src/subject/settings.js';
 import type { OpenSubject, SubjectStateStore } from '../../../src/subject/type.js';
 import type { PlaybookActivities } from '../../../workflows/activity-contract.js';
 import type { TicketInput } from '../../../workflows/contract.js';
-import { newRepository, type Repository } from '../../src/source/repository.js';
-import { NO_SELF } from '../../support/no-self.js';
+import { createTestRepository, type Repository } from '../../src/source/repository.js';
+import { EMPTY_SELF_SCOPE } from '../../support/no-self.js';
 import { until } from '../../support/until.js';
-import { type AllActivities, activityDoubles, noCounts, ticketInput } from '../ticket-double.js';
+import { type AllActivities, createActivityCalls, createMockActivities, ticketInput } from '../ticket-double.js';
 
 /** Maximum number of calls per second. */
 const LIMIT = 3;
-const GOOD = `calls => calls.length < ${LIMIT}\n`;
-const OFF_BY_ONE = `calls => calls.length <= ${LIMIT}\n`;
+const GOOD_CODE = `calls => calls.length < ${LIMIT}\n`;
+const OFF_BY_ONE_CODE = `calls => calls.length <= ${LIMIT}\n`;
 
-interface Served {
+interface ServiceState {
   readonly at: string;
   /** Number of calls admitted out of ten in one window. */
   readonly admitted: number;
 }
 
-const LIMITER: Subject<Served> = {
+const LIMITER: Subject<ServiceState> = {
   name: 'limiter',
   checks: [
     {
@@ -95,10 +95,16 @@ export interface ServiceOptions {
 }
 
 /** Sets up a service whose good revision was verified as healthy and whose bad revision is now deployed. */
-export async function afterBadDeploy(options: ServiceOptions = {}): Promise<SmallService> {
-  const repository = newRepository();
-  const good = repository.commit('Limit calls', { 'limiter/window.js': GOOD, 'limiter/limits.json': '{"calls":3}\n' });
-  const bad = repository.commit('Count the newest call, too', { 'limiter/window.js': OFF_BY_ONE, ...options.also });
+export async function setUpBadDeploy(options: ServiceOptions = {}): Promise<SmallService> {
+  const repository = createTestRepository();
+  const good = repository.commit('Limit calls', {
+    'limiter/window.js': GOOD_CODE,
+    'limiter/limits.json': '{"calls":3}\n',
+  });
+  const bad = repository.commit('Count the newest call, too', {
+    'limiter/window.js': OFF_BY_ONE_CODE,
+    ...options.also,
+  });
   const current = join(repository.beside, 'current');
   const deploy = (revision: string) => writeFileSync(current, revision);
   const runs = () => readFileSync(current, 'utf8').trim();
@@ -111,9 +117,9 @@ export async function afterBadDeploy(options: ServiceOptions = {}): Promise<Smal
   const open: OpenSubject = {
     subject: LIMITER as Subject<unknown>,
     observer: {
-      observe: async (): Promise<Served> => ({
+      observe: async (): Promise<ServiceState> => ({
         at: new Date().toISOString(),
-        admitted: admitted(repository.git('show', `${runs()}:limiter/window.js`)),
+        admitted: countAdmittedCalls(repository.git('show', `${runs()}:limiter/window.js`)),
       }),
       http: async () => ({ status: null, body: '', failure: 'it has no API', node: null }),
       close: async () => {},
@@ -133,13 +139,13 @@ export async function afterBadDeploy(options: ServiceOptions = {}): Promise<Smal
   };
   const found = await openSource(open, source, {
     dir: join(repository.beside, 'view'),
-    memory: forgetful(),
+    memory: createNoopStateStore(),
     warn: () => {},
     now: Date.now,
     env: process.env,
     watch: { proofWindowMs: 300, sampleMs: 50 },
   });
-  await until('a good revision', async () => isProven(await found.observer.observe('placement')) || undefined);
+  await until('a good revision', async () => hasVerifiedDeploy(await found.observer.observe('placement')) || undefined);
   deploy(bad);
 
   const input = ticketInput();
@@ -159,23 +165,23 @@ export async function afterBadDeploy(options: ServiceOptions = {}): Promise<Smal
     deploy,
     runs,
     close: repository.close,
-    activities: activitiesOf(room, repository.beside, options.preApproved),
-    input: inputOf(input, found.subject),
+    activities: createActivities(room, repository.beside, options.preApproved),
+    input: buildTicketInput(input, found.subject),
   };
 }
 
 /** Returns how many of ten simultaneous calls the code admits. */
-function admitted(code: string): number {
+function countAdmittedCalls(code: string): number {
   const mayPass = new Function(`return ${code}`)() as (calls: readonly number[]) => boolean;
   return Array.from({ length: 10 }).reduce<number[]>((calls) => (mayPass(calls) ? [...calls, 0] : calls), []).length;
 }
 
-const isProven = (state: unknown): boolean =>
+const hasVerifiedDeploy = (state: unknown): boolean =>
   (state as { deployed: { deploys: { wellMs: number }[] } }).deployed.deploys.some(({ wellMs }) => wellMs >= 300);
 
-const forgetful = (): SubjectStateStore => ({ read: async () => null, write: async () => {} });
+const createNoopStateStore = (): SubjectStateStore => ({ read: async () => null, write: async () => {} });
 
-function inputOf(input: TicketInput, { causes }: Subject<unknown>): TicketInput {
+function buildTicketInput(input: TicketInput, { causes }: Subject<unknown>): TicketInput {
   const [, number] = input.filing.id.split('/');
   const broken = { invariant: 'limit-kept', target: null, severity: 'high', message: '4 of 10 calls' } as const;
   const violation = { ...broken, fingerprint: 'limiter:limit-kept:-', since: new Date().toISOString() };
@@ -187,7 +193,7 @@ function inputOf(input: TicketInput, { causes }: Subject<unknown>): TicketInput 
 }
 
 /** Builds activities with real reasoning, policy decisions, queries and actions. The dispatcher is a mock. */
-function activitiesOf(
+function createActivities(
   context: SubjectContext,
   folder: string,
   preApproved: PolicyFile['preApproved'] = [],
@@ -200,14 +206,14 @@ function activitiesOf(
     policy: async () => ({ version: 1, environment: 'lab', autonomy: 'playbooks', preApproved }),
     agent: async (name) => ({ ...AGENT, name, actions: ['roll-back'] }),
     authority: async () => EMPTY_AUTHORITY,
-    self: NO_SELF,
+    self: EMPTY_SELF_SCOPE,
     now: Date.now,
   };
   const refuses: Parameters<typeof createQueryActivities>[0]['refuses'] = (of, call) => {
-    const { kind, reason } = evaluateQueryPolicy(call, getClassifierRules(of, NO_SELF));
+    const { kind, reason } = evaluateQueryPolicy(call, getClassifierRules(of, EMPTY_SELF_SCOPE));
     return kind === 'read' ? null : reason;
   };
-  const doubles = activityDoubles(noCounts());
+  const doubles = createMockActivities(createActivityCalls());
   return {
     ...doubles,
     gate: async (request) => {

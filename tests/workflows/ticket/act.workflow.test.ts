@@ -3,19 +3,19 @@ import { Context, heartbeat } from '@temporalio/activity';
 import { ApplicationFailure } from '@temporalio/common';
 import { fetchHistoryText } from '../../../app/client/history.js';
 import { MESSAGES } from '../../../workflows/contract.js';
-import { playedAgain } from '../../support/played-again.js';
+import { replayTimeline } from '../../support/played-again.js';
 import { withTemporal } from '../../support/temporal.js';
 import { until } from '../../support/until.js';
 import {
+  type ActivityCalls,
   type AllActivities,
-  activityDoubles,
-  type Counts,
-  LOOK,
-  noCounts,
-  PROPOSE,
-  thought,
+  buildReasonerResult,
+  createActivityCalls,
+  createMockActivities,
+  PROPOSE_STEP,
+  QUERY_STEP,
 } from '../ticket-double.js';
-import { inPhase, moves, status, trail, withTicket } from '../ticket-run.js';
+import { listTransitions, queryStatus, queryTimeline, waitForPhase, withTicket } from '../ticket-run.js';
 
 const temporal = withTemporal();
 
@@ -31,8 +31,8 @@ const judgedStepByStep =
   };
 
 describe('a ticket whose action has an unknown outcome', () => {
-  const lost = (counts: Counts, done: 'yes' | 'no'): AllActivities => {
-    const activities = activityDoubles(counts);
+  const lost = (counts: ActivityCalls, done: 'yes' | 'no'): AllActivities => {
+    const activities = createMockActivities(counts);
     activities.act = async () => {
       counts.acts += 1;
       throw ApplicationFailure.nonRetryable('the worker was lost');
@@ -42,10 +42,10 @@ describe('a ticket whose action has an unknown outcome', () => {
   };
 
   it('checks the effect instead of retrying, and proceeds to verification if it is present', async () => {
-    const counts = noCounts();
+    const counts = createActivityCalls();
     const { result, events } = await withTicket(temporal, { activities: lost(counts, 'yes') }, async (ticket) => ({
       result: await ticket.result(),
-      events: await trail(ticket),
+      events: await queryTimeline(ticket),
     }));
     expect(result.phase).toBe('resolved');
     expect(counts.acts).toBe(1);
@@ -53,8 +53,8 @@ describe('a ticket whose action has an unknown outcome', () => {
   });
 
   it('returns to the reasoner if nothing happened, and uses a new proposal ID for the next attempt', async () => {
-    const counts = noCounts();
-    const activities = activityDoubles(counts);
+    const counts = createActivityCalls();
+    const activities = createMockActivities(counts);
     const act = activities.act;
     const ids: string[] = [];
     const unused: boolean[] = [];
@@ -71,10 +71,10 @@ describe('a ticket whose action has an unknown outcome', () => {
     };
     const { result, events } = await withTicket(temporal, { activities }, async (ticket) => ({
       result: await ticket.result(),
-      events: await trail(ticket),
+      events: await queryTimeline(ticket),
     }));
     expect(result.phase).toBe('resolved');
-    expect(moves(events)).toContain('notRun');
+    expect(listTransitions(events)).toContain('notRun');
     expect(new Set(ids).size).toBe(2);
     // An action that never started counts towards neither its rate limit nor the ticket's limit.
     expect(unused.slice(0, 2)).toEqual([true, false]);
@@ -82,8 +82,8 @@ describe('a ticket whose action has an unknown outcome', () => {
   });
 
   it('stops the command on an abort with kill, waits for it to exit, and releases the lease', async () => {
-    const counts = noCounts();
-    const activities = activityDoubles(counts);
+    const counts = createActivityCalls();
+    const activities = createMockActivities(counts);
     let ended = false;
     activities.act = async () => {
       counts.acts += 1;
@@ -102,7 +102,7 @@ describe('a ticket whose action has an unknown outcome', () => {
       expect(ended).toBe(true);
       // The what-if simulation of the server must also be accurate for a cancelled action.
       const history = await fetchHistoryText(temporal.client, ticket.workflowId);
-      expect(await playedAgain(history)).toEqual(await trail(ticket));
+      expect(await replayTimeline(history)).toEqual(await queryTimeline(ticket));
     });
     expect(counts.releases).toBeGreaterThan(0);
     expect(counts.acts).toBe(1);
@@ -111,8 +111,8 @@ describe('a ticket whose action has an unknown outcome', () => {
 
 describe('a ticket whose facts or gate change', () => {
   it('gets a new policy decision when the facts change, and escalates if they keep changing', async () => {
-    const counts = noCounts();
-    const activities = activityDoubles(counts);
+    const counts = createActivityCalls();
+    const activities = createMockActivities(counts);
     activities.act = async () => ({
       outcome: 'refused',
       journal: 'j',
@@ -120,7 +120,7 @@ describe('a ticket whose facts or gate change', () => {
       changes: ['process: exited -> running'],
     });
     await withTicket(temporal, { activities }, async (ticket) => {
-      const now = await inPhase(ticket, 'escalated');
+      const now = await waitForPhase(ticket, 'escalated');
       expect(now.brief).toContain('process: exited -> running');
       await ticket.signal(MESSAGES.abort, { by: 'ana', reason: 'x' });
       await ticket.result();
@@ -129,16 +129,16 @@ describe('a ticket whose facts or gate change', () => {
   });
 
   it('re-evaluates only the remaining steps of a started plan, as a new plan, and runs no step twice', async () => {
-    const counts = noCounts();
-    const activities = activityDoubles(counts);
+    const counts = createActivityCalls();
+    const activities = createMockActivities(counts);
     const stores = ['tikv-1', 'tikv-2', 'tikv-3'];
     const drafts = stores.map((target) => ({ kind: 'action', action: 'start-store', target }) as const);
     const asked: string[][] = [];
     const ran: string[] = [];
     const keys: string[] = [];
     activities.think = async ({ digest }) => {
-      if (digest.turn === 1 || PROPOSE.kind !== 'propose') return thought(LOOK, false);
-      return thought({ ...PROPOSE, proposal: { ...PROPOSE.proposal, steps: drafts } }, true);
+      if (digest.turn === 1 || PROPOSE_STEP.kind !== 'propose') return buildReasonerResult(QUERY_STEP, false);
+      return buildReasonerResult({ ...PROPOSE_STEP, proposal: { ...PROPOSE_STEP.proposal, steps: drafts } }, true);
     };
     activities.judge = judgedStepByStep(activities.judge, asked);
     activities.act = async ({ plan, proposal, step }) => {
@@ -152,7 +152,7 @@ describe('a ticket whose facts or gate change', () => {
     activities.release = async (given) => void unused.push(given.unused?.step);
     const { result, events } = await withTicket(temporal, { activities }, async (ticket) => ({
       result: await ticket.result(),
-      events: await trail(ticket),
+      events: await queryTimeline(ticket),
     }));
     expect(result.phase).toBe('resolved');
     // The dispatcher does not need to count the refused step.
@@ -166,27 +166,27 @@ describe('a ticket whose facts or gate change', () => {
   });
 
   it('waits and reports why while the subject is frozen, and acts once it is unfrozen', async () => {
-    const counts = noCounts();
-    const activities = activityDoubles(counts);
+    const counts = createActivityCalls();
+    const activities = createMockActivities(counts);
     const gate = activities.gate;
     let isFrozen = true;
     activities.gate = async (request) =>
       isFrozen ? { granted: false, why: 'frozen', reason: 'frozen by ana' } : gate(request);
     const events = await withTicket(temporal, { activities }, async (ticket) => {
-      const isHeld = async () => (await status(ticket)).waitsFor === 'the gate: frozen by ana' || undefined;
+      const isHeld = async () => (await queryStatus(ticket)).waitsFor === 'the gate: frozen by ana' || undefined;
       await until('the ticket to say what holds it', isHeld);
       expect(counts.acts).toBe(0);
       isFrozen = false;
       expect(await ticket.result()).toMatchObject({ phase: 'resolved' });
-      return trail(ticket);
+      return queryTimeline(ticket);
     });
     expect(counts.acts).toBe(1);
     expect(events.flatMap((e) => (e.type === 'gate' ? [e.granted] : []))).toEqual([false, true]);
   });
 
   it("requests approval when a pre-approval's rate limit is reached", async () => {
-    const counts = noCounts();
-    const activities = activityDoubles(counts);
+    const counts = createActivityCalls();
+    const activities = createMockActivities(counts);
     const judge = activities.judge;
     activities.gate = async () => ({ granted: false, why: 'rate', reason: 'start-store ran 2 times' });
     activities.judge = async (input) => {
@@ -194,7 +194,7 @@ describe('a ticket whose facts or gate change', () => {
       return counts.judged === 1 ? judged : { ...judged, ruling: { kind: 'needs-approval', reason: 'rate used up' } };
     };
     await withTicket(temporal, { activities }, async (ticket) => {
-      expect((await inPhase(ticket, 'awaiting-approval')).pending?.ruling?.reason).toBe('rate used up');
+      expect((await waitForPhase(ticket, 'awaiting-approval')).pending?.ruling?.reason).toBe('rate used up');
       await ticket.signal(MESSAGES.abort, { by: 'ana', reason: 'x' });
       await ticket.result();
     });

@@ -1,15 +1,22 @@
 import { describe, expect, it } from '@jest/globals';
 import { MESSAGES } from '../../../workflows/contract.js';
 import { withTemporal } from '../../support/temporal.js';
-import { activityDoubles, noCounts, ticketInput } from '../ticket-double.js';
-import { asked, closeByHand, inPhase, moves, trail, withTicket } from '../ticket-run.js';
+import { createActivityCalls, createMockActivities, ticketInput } from '../ticket-double.js';
+import {
+  closeManually,
+  listTransitions,
+  queryTimeline,
+  waitForApprovalRequest,
+  waitForPhase,
+  withTicket,
+} from '../ticket-run.js';
 
 const temporal = withTemporal();
 
 /** Builds activities whose policy decision expands the plan to one step per action and requires approval. */
 function planOf(actions) {
-  const counts = noCounts();
-  const activities = activityDoubles(counts);
+  const counts = createActivityCalls();
+  const activities = createMockActivities(counts);
   const { judge } = activities;
   activities.judge = async (input) => {
     const { proposal, ...judged } = await judge(input);
@@ -31,10 +38,10 @@ describe('the action limit', () => {
       return { path: 'tickets/tikv-1.md' };
     };
     await withTicket(temporal, { activities }, async (ticket) => {
-      const { proposal, basisHash } = await asked(ticket);
+      const { proposal, basisHash } = await waitForApprovalRequest(ticket);
       const answer = { proposal: proposal.id, basisHash, answer: 'approve', by: 'ana', note: 'go' };
       await ticket.executeUpdate(MESSAGES.decide, { args: [answer] });
-      await inPhase(ticket, 'resolved');
+      await waitForPhase(ticket, 'resolved');
       await ticket.result();
     });
     expect({ ran: counts.acts, spent }).toEqual({ ran: actions.length, spent: 1 });
@@ -47,11 +54,11 @@ describe('the action limit', () => {
   ])('requests no approval for %s, and runs nothing', async (_, actions, acts) => {
     const { counts, activities } = planOf(actions);
     await withTicket(temporal, { activities, input: ticketInput({}, { acts }) }, async (ticket) => {
-      await inPhase(ticket, 'escalated');
-      const events = await trail(ticket);
-      expect(moves(events)).not.toContain('needsPerson');
+      await waitForPhase(ticket, 'escalated');
+      const events = await queryTimeline(ticket);
+      expect(listTransitions(events)).not.toContain('needsPerson');
       expect(JSON.stringify(events)).toContain(`limit of ${acts} actions`);
-      await closeByHand(ticket);
+      await closeManually(ticket);
     });
     expect(counts.acts).toBe(0);
   });

@@ -4,8 +4,8 @@ import type { ApplicationFailure } from '@temporalio/common';
 import { type Decision, MESSAGES, type TicketStatus } from '../../../workflows/contract.js';
 import { withTemporal } from '../../support/temporal.js';
 import { until } from '../../support/until.js';
-import { activityDoubles, noCounts, thought, ticketInput } from '../ticket-double.js';
-import { type Handle, inPhase, status, trail, withTicket } from '../ticket-run.js';
+import { buildReasonerResult, createActivityCalls, createMockActivities, ticketInput } from '../ticket-double.js';
+import { queryStatus, queryTimeline, type TicketHandle, waitForPhase, withTicket } from '../ticket-run.js';
 
 const temporal = withTemporal();
 
@@ -18,7 +18,7 @@ describe('a ticket that needs approval', () => {
     basisHash: now.pending!.basisHash,
     ...part,
   });
-  const decide = (ticket: Handle, what: Decision) =>
+  const decide = (ticket: TicketHandle, what: Decision) =>
     ticket.executeUpdate<string, [Decision]>(MESSAGES.decide, { args: [what] });
   const refusal = async (promise: Promise<unknown>) => {
     const error = await promise.catch((e: unknown) => e);
@@ -27,12 +27,12 @@ describe('a ticket that needs approval', () => {
   };
 
   it('runs nothing before approval, and the approved plan afterwards', async () => {
-    const counts = noCounts();
+    const counts = createActivityCalls();
     await withTicket(
       temporal,
-      { activities: activityDoubles(counts, { ruling: 'needs-approval' }) },
+      { activities: createMockActivities(counts, { ruling: 'needs-approval' }) },
       async (ticket) => {
-        const now = await inPhase(ticket, 'awaiting-approval');
+        const now = await waitForPhase(ticket, 'awaiting-approval');
         await until('a person is told', async () => counts.notices.includes('needs-you') || undefined);
         expect(counts).toMatchObject({ acts: 0, gates: 0 });
         expect(await decide(ticket, decision(now))).toBe('#1 approve: accepted');
@@ -45,10 +45,10 @@ describe('a ticket that needs approval', () => {
   it('refuses an answer that does not match the pending proposal and its approval facts, without a timeline event', async () => {
     await withTicket(
       temporal,
-      { activities: activityDoubles(noCounts(), { ruling: 'needs-approval' }) },
+      { activities: createMockActivities(createActivityCalls(), { ruling: 'needs-approval' }) },
       async (ticket) => {
-        const now = await inPhase(ticket, 'awaiting-approval');
-        const before = (await trail(ticket)).length;
+        const now = await waitForPhase(ticket, 'awaiting-approval');
+        const before = (await queryTimeline(ticket)).length;
         expect(await refusal(decide(ticket, decision(now, { proposal: 'other' as Decision['proposal'] })))).toBe(
           'MEDIC_DECIDE_STALE',
         );
@@ -57,12 +57,12 @@ describe('a ticket that needs approval', () => {
         expect(await refusal(decide(ticket, decision(now, { answer: 'yes' as Decision['answer'] })))).toBe(
           'MEDIC_DECIDE_SHAPE',
         );
-        expect((await trail(ticket)).length).toBe(before);
+        expect((await queryTimeline(ticket)).length).toBe(before);
         await ticket.signal(MESSAGES.decide, decision(now, { basisHash: 'other' }));
         await until('the stale signal', async () =>
-          (await trail(ticket)).some((e) => e.type === 'stale') ? true : undefined,
+          (await queryTimeline(ticket)).some((e) => e.type === 'stale') ? true : undefined,
         );
-        expect((await status(ticket)).phase).toBe('awaiting-approval');
+        expect((await queryStatus(ticket)).phase).toBe('awaiting-approval');
         await ticket.signal(MESSAGES.decide, decision(now));
         expect(await ticket.result()).toMatchObject({ phase: 'resolved' });
         await expect(decide(ticket, decision(now))).rejects.toThrow(/completed/);
@@ -71,20 +71,22 @@ describe('a ticket that needs approval', () => {
   });
 
   it('passes a denial and its reason back to the reasoner', async () => {
-    const counts = noCounts();
-    const activities = activityDoubles(counts, { ruling: 'needs-approval' });
+    const counts = createActivityCalls();
+    const activities = createMockActivities(counts, { ruling: 'needs-approval' });
     const seen: (readonly string[])[] = [];
     const think = activities.think;
     activities.think = async (input) => {
       seen.push(input.digest.refusals);
-      return input.digest.refusals.length > 0 ? thought({ kind: 'escalate', why: 'denied' }, true) : think(input);
+      return input.digest.refusals.length > 0
+        ? buildReasonerResult({ kind: 'escalate', why: 'denied' }, true)
+        : think(input);
     };
     await withTicket(temporal, { activities }, async (ticket) => {
       await decide(
         ticket,
-        decision(await inPhase(ticket, 'awaiting-approval'), { answer: 'deny', note: 'not during the upgrade' }),
+        decision(await waitForPhase(ticket, 'awaiting-approval'), { answer: 'deny', note: 'not during the upgrade' }),
       );
-      const now = await inPhase(ticket, 'escalated');
+      const now = await waitForPhase(ticket, 'escalated');
       expect(now.brief).toContain('not during the upgrade');
       expect(seen.at(-1)).toEqual(['#1 was denied by ana: not during the upgrade']);
       await ticket.signal(MESSAGES.close, { by: 'ana', reason: 'done by hand' });
@@ -94,8 +96,8 @@ describe('a ticket that needs approval', () => {
   });
 
   it('refuses an approval that arrives after the proposal has expired', async () => {
-    const counts = noCounts();
-    const activities = activityDoubles(counts, { ruling: 'needs-approval' });
+    const counts = createActivityCalls();
+    const activities = createMockActivities(counts, { ruling: 'needs-approval' });
     const { think, judge } = activities;
     const approvals: Decision[] = [];
     activities.judge = async (input) => {
@@ -111,10 +113,10 @@ describe('a ticket that needs approval', () => {
     };
     activities.think = async (input) =>
       input.digest.proposals.some((p) => p.end === 'expired')
-        ? thought({ kind: 'escalate', why: 'no decision' }, true)
+        ? buildReasonerResult({ kind: 'escalate', why: 'no decision' }, true)
         : think(input);
     await withTicket(temporal, { activities, input: ticketInput({ expireMs: 200 }) }, async (ticket) => {
-      await inPhase(ticket, 'escalated');
+      await waitForPhase(ticket, 'escalated');
       expect(await refusal(decide(ticket, approvals[0]!))).toBe('MEDIC_DECIDE_NOTHING_PENDING');
       await ticket.signal(MESSAGES.abort, { by: 'ana', reason: 'enough' });
       expect(await ticket.result()).toMatchObject({ phase: 'aborted' });

@@ -5,21 +5,27 @@ import type { TimelineEvent } from '../../../src/domain/ticket/timeline.js';
 import { MESSAGES, QUERIES } from '../../../workflows/contract.js';
 import { withTemporal } from '../../support/temporal.js';
 import { until } from '../../support/until.js';
-import { activityDoubles, belief, noCounts, PROPOSE, thought } from '../ticket-double.js';
-import { inPhase, moves, trail, withTicket } from '../ticket-run.js';
+import {
+  buildHypothesisUpdate,
+  buildReasonerResult,
+  createActivityCalls,
+  createMockActivities,
+  PROPOSE_STEP,
+} from '../ticket-double.js';
+import { listTransitions, queryTimeline, waitForPhase, withTicket } from '../ticket-run.js';
 
 const temporal = withTemporal();
 
 const returned = (events: readonly TimelineEvent[]) =>
   events.flatMap((e) => (e.type === 'returned' ? e.missing.map((words) => `${e.about ?? 'proposal'}: ${words}`) : []));
 const thinks = (nextStep: NextStep, ...hypotheses: readonly HypothesisUpdate[]): ReasonerResult => ({
-  ...thought(nextStep, true),
+  ...buildReasonerResult(nextStep, true),
   hypotheses,
 });
 
 describe("a ticket's hypotheses", () => {
   it('reject a verdict without evidence, and the reasoner is told why and continues', async () => {
-    const activities = activityDoubles(noCounts());
+    const activities = createMockActivities(createActivityCalls());
     const think = activities.think;
     const told: (readonly string[])[] = [];
     activities.think = async (input) => {
@@ -28,13 +34,13 @@ describe("a ticket's hypotheses", () => {
       if (input.digest.turn > 1) return think(input);
       return thinks(
         nextStep,
-        belief('process-dead', 'supported', { ids: [77] }),
-        belief('process-frozen', 'refuted', { ids: [] }),
+        buildHypothesisUpdate('process-dead', 'supported', { ids: [77] }),
+        buildHypothesisUpdate('process-frozen', 'refuted', { ids: [] }),
       );
     };
     const events = await withTicket(temporal, { activities }, async (ticket) => {
       expect(await ticket.result()).toMatchObject({ phase: 'resolved' });
-      return trail(ticket);
+      return queryTimeline(ticket);
     });
     const words = [
       'process-dead/tikv-2 was not updated: the update cites evidence that does not exist: e77',
@@ -46,14 +52,14 @@ describe("a ticket's hypotheses", () => {
   });
 
   it('are confirmed by verification in the workflow query, the timeline and the report', async () => {
-    const counts = noCounts();
-    await withTicket(temporal, { activities: activityDoubles(counts) }, async (ticket) => {
+    const counts = createActivityCalls();
+    await withTicket(temporal, { activities: createMockActivities(counts) }, async (ticket) => {
       await ticket.result();
       expect(await ticket.query(QUERIES.board)).toMatchObject([
         { id: 'H1', status: 'confirmed', for: ['e2', 'e3'], because: 'verification: healthy 3 of 3; cause gone' },
         { id: 'H2', status: 'refuted', against: ['e2'] },
       ]);
-      expect((await trail(ticket)).find((e) => e.type === 'confirmed')).toMatchObject({ hypothesis: 'H1' });
+      expect((await queryTimeline(ticket)).find((e) => e.type === 'confirmed')).toMatchObject({ hypothesis: 'H1' });
     });
     expect(counts.archived[0]).toContain('H1 process-dead/tikv-2');
     expect(counts.archived[0]).toContain('confirmed for e2 e3: verification: healthy 3 of 3; cause gone');
@@ -62,19 +68,19 @@ describe("a ticket's hypotheses", () => {
   });
 
   it('send an unsupported proposal back with every objection, without numbering it', async () => {
-    const activities = activityDoubles(noCounts());
+    const activities = createMockActivities(createActivityCalls());
     const { judge, think } = activities;
     activities.judge = async (input) => ({ ...(await judge(input)), upstream: ['link-loss'] });
     activities.think = async (input) => {
       if (input.digest.turn > 1) return think(input);
       const { nextStep } = await think({ ...input, digest: { ...input.digest, turn: 2 } });
-      return thought(nextStep, false);
+      return buildReasonerResult(nextStep, false);
     };
     const events = await withTicket(temporal, { activities }, async (ticket) => {
       await until('the returned proposal', async () =>
-        (await trail(ticket)).some((e) => e.type === 'returned') ? true : undefined,
+        (await queryTimeline(ticket)).some((e) => e.type === 'returned') ? true : undefined,
       );
-      const seen = await trail(ticket);
+      const seen = await queryTimeline(ticket);
       await ticket.signal(MESSAGES.abort, { by: 'ana', reason: 'x' });
       await ticket.result();
       // The ticket keeps running, so drop any later events.
@@ -91,20 +97,26 @@ describe("a ticket's hypotheses", () => {
   });
 
   it('allow no action for the cause `other` or for a cause that the subject does not know', async () => {
-    const counts = noCounts();
-    const activities = activityDoubles(counts);
+    const counts = createActivityCalls();
+    const activities = createMockActivities(counts);
     const think = activities.think;
     activities.think = async (input) => {
       if (input.digest.turn === 1) return think(input);
-      if (input.digest.turn > 3) return thought({ kind: 'escalate', why: 'no cause fits' }, true);
+      if (input.digest.turn > 3) return buildReasonerResult({ kind: 'escalate', why: 'no cause fits' }, true);
       const cause = { class: input.digest.turn === 2 ? 'other' : 'gremlins', target: 'tikv-2' };
       const nextStep: NextStep =
-        PROPOSE.kind === 'propose' ? { ...PROPOSE, proposal: { ...PROPOSE.proposal, cause } } : PROPOSE;
-      return thinks(nextStep, belief(cause.class, 'supported', { confidence: 1 }), belief('process-frozen', 'refuted'));
+        PROPOSE_STEP.kind === 'propose'
+          ? { ...PROPOSE_STEP, proposal: { ...PROPOSE_STEP.proposal, cause } }
+          : PROPOSE_STEP;
+      return thinks(
+        nextStep,
+        buildHypothesisUpdate(cause.class, 'supported', { confidence: 1 }),
+        buildHypothesisUpdate('process-frozen', 'refuted'),
+      );
     };
     const events = await withTicket(temporal, { activities }, async (ticket) => {
-      await inPhase(ticket, 'escalated');
-      const seen = await trail(ticket);
+      await waitForPhase(ticket, 'escalated');
+      const seen = await queryTimeline(ticket);
       await ticket.signal(MESSAGES.abort, { by: 'ana', reason: 'x' });
       await ticket.result();
       return seen;
@@ -120,8 +132,8 @@ describe("a ticket's hypotheses", () => {
 
 describe('a proposal that restarts or moves something healthy', () => {
   it('is sent back until a query has refuted its upstream causes, and then runs', async () => {
-    const counts = noCounts();
-    const activities = activityDoubles(counts);
+    const counts = createActivityCalls();
+    const activities = createMockActivities(counts);
     const judge = activities.judge;
     activities.judge = async (input) => ({
       ...(await judge(input)),
@@ -133,16 +145,24 @@ describe('a proposal that restarts or moves something healthy', () => {
       actsBefore.push(counts.acts);
       const next = await think(input);
       if (input.digest.turn < 3) return next;
-      return { ...next, hypotheses: [...next.hypotheses, belief('link-loss', 'refuted', { ids: [2] })] };
+      return { ...next, hypotheses: [...next.hypotheses, buildHypothesisUpdate('link-loss', 'refuted', { ids: [2] })] };
     };
     const events = await withTicket(temporal, { activities }, async (ticket) => {
       expect(await ticket.result()).toMatchObject({ phase: 'resolved' });
-      return trail(ticket);
+      return queryTimeline(ticket);
     });
     expect(returned(events)).toEqual([
       'proposal: before healthy capacity is restarted, moved or added, a query must refute link-loss, which is not yet a hypothesis on this ticket',
     ]);
-    expect(moves(events)).toEqual(['dispatched', 'proposed', 'notFounded', 'proposed', 'permitted', 'acted', 'proven']);
+    expect(listTransitions(events)).toEqual([
+      'dispatched',
+      'proposed',
+      'notFounded',
+      'proposed',
+      'permitted',
+      'acted',
+      'proven',
+    ]);
     expect(events.filter((e) => e.type === 'proposed' || e.type === 'ruled').map((e) => e.type)).toEqual([
       'proposed',
       'proposed',
@@ -153,13 +173,13 @@ describe('a proposal that restarts or moves something healthy', () => {
   });
 
   it('is refused rather than sent back when policy forbids it', async () => {
-    const activities = activityDoubles(noCounts(), { ruling: 'forbidden' });
+    const activities = createMockActivities(createActivityCalls(), { ruling: 'forbidden' });
     const judge = activities.judge;
     activities.judge = async (input) => ({ ...(await judge(input)), upstream: ['link-loss'] });
     await withTicket(temporal, { activities }, async (ticket) => {
-      const now = await inPhase(ticket, 'escalated');
+      const now = await waitForPhase(ticket, 'escalated');
       expect(now.brief).toContain('policy refused 3 proposals');
-      expect(returned(await trail(ticket))).toEqual([]);
+      expect(returned(await queryTimeline(ticket))).toEqual([]);
       await ticket.signal(MESSAGES.abort, { by: 'ana', reason: 'x' });
       await ticket.result();
     });

@@ -4,8 +4,15 @@ import type { NextStep } from '../../../src/domain/diagnosis/next-step.js';
 import { evidenceId, ticketId } from '../../../src/domain/ids.js';
 import { MESSAGES } from '../../../workflows/contract.js';
 import { withTemporal } from '../../support/temporal.js';
-import { type AllActivities, activityDoubles, noCounts, thought, ticketInput, violation } from '../ticket-double.js';
-import { inPhase, status, trail, withTicket } from '../ticket-run.js';
+import {
+  type AllActivities,
+  buildReasonerResult,
+  createActivityCalls,
+  createMockActivities,
+  ticketInput,
+  violation,
+} from '../ticket-double.js';
+import { queryStatus, queryTimeline, waitForPhase, withTicket } from '../ticket-run.js';
 
 const temporal = withTemporal();
 
@@ -23,14 +30,14 @@ function claiming(activities: AllActivities, claims: readonly Conclude[]): { rea
   const refusals: string[] = [];
   activities.think = async ({ digest }) => {
     refusals.push(...digest.refusals.slice(-1));
-    return thought(claims[digest.turn - 1] ?? { kind: 'escalate', why: 'nothing was accepted' }, false);
+    return buildReasonerResult(claims[digest.turn - 1] ?? { kind: 'escalate', why: 'nothing was accepted' }, false);
   };
   return { refusals };
 }
 
 const handedOver = (activities: AllActivities, input = ticketInput()) =>
   withTicket(temporal, { activities, input }, async (ticket) => {
-    const now = await inPhase(ticket, 'escalated');
+    const now = await waitForPhase(ticket, 'escalated');
     await ticket.signal(MESSAGES.abort, { by: 'ana', reason: 'x' });
     await ticket.result();
     return now;
@@ -44,7 +51,7 @@ const withPicture = (activities: AllActivities, part: object) => {
 
 describe('a conclusion', () => {
   it("must cite the ticket's evidence, and can be transient only if there are no violations", async () => {
-    const activities = activityDoubles(noCounts());
+    const activities = createMockActivities(createActivityCalls());
     withPicture(activities, { expected: [STOPPED] });
     const { refusals } = claiming(activities, [
       claim('transient', { evidence: [evidenceId(77)] }),
@@ -61,7 +68,7 @@ describe('a conclusion', () => {
   });
 
   it('needs an operator to confirm a monitoring fault while the violation persists', async () => {
-    const activities = activityDoubles(noCounts());
+    const activities = createMockActivities(createActivityCalls());
     const { refusals } = claiming(activities, [claim('monitoring-fault')]);
     await handedOver(activities);
     expect(refusals).toEqual([
@@ -72,7 +79,7 @@ describe('a conclusion', () => {
 
 describe('the conclusion that a violation is expected', () => {
   it('is rejected unless the current cluster state shows the expected condition', async () => {
-    const activities = activityDoubles(noCounts());
+    const activities = createMockActivities(createActivityCalls());
     const { refusals } = claiming(activities, [
       claim('expected'),
       claim('expected', { expectation: 'planned-stop' }),
@@ -88,7 +95,7 @@ describe('the conclusion that a violation is expected', () => {
   });
 
   it('does not cover unrelated violations', async () => {
-    const activities = activityDoubles(noCounts());
+    const activities = createMockActivities(createActivityCalls());
     withPicture(activities, { expected: [STOPPED], broken: [violation(), violation('store-up', 'tikv-0')] });
     const { refusals } = claiming(activities, [claim('expected', { expectation: 'planned-stop' })]);
     await handedOver(activities);
@@ -96,17 +103,17 @@ describe('the conclusion that a violation is expected', () => {
   });
 
   it('closes the ticket without a repair when true, citing the checked condition that the reasoner was shown', async () => {
-    const counts = noCounts();
-    const activities = activityDoubles(counts);
+    const counts = createActivityCalls();
+    const activities = createMockActivities(counts);
     withPicture(activities, { expected: [STOPPED] });
     const shown: (readonly Expectation[])[] = [];
     activities.think = async ({ digest }) => {
       shown.push(digest.expected);
-      return thought(claim('expected', { expectation: 'planned-stop', why: 'maintenance' }), false);
+      return buildReasonerResult(claim('expected', { expectation: 'planned-stop', why: 'maintenance' }), false);
     };
     await withTicket(temporal, { activities }, async (ticket) => {
       expect(await ticket.result()).toMatchObject({ phase: 'no-fault' });
-      expect((await trail(ticket)).find((e) => e.type === 'concluded')).toMatchObject({
+      expect((await queryTimeline(ticket)).find((e) => e.type === 'concluded')).toMatchObject({
         why: 'maintenance (checked: planned-stop: tikv-2 exited 0, stopped by request)',
       });
     });
@@ -124,7 +131,7 @@ describe('the conclusion that a ticket is a duplicate', () => {
   const older = { ticket: ticketId('tikv', 900), target: 'tikv-2' };
 
   it('is rejected if the other ticket is closed or has a different target', async () => {
-    const activities = activityDoubles(noCounts());
+    const activities = createMockActivities(createActivityCalls());
     const { openTurn } = activities;
     activities.openTurn = async (turn) => ({ ...(await openTurn(turn)), others: [{ ...older, target: 'tikv-0' }] });
     const { refusals } = claiming(activities, [
@@ -139,13 +146,13 @@ describe('the conclusion that a ticket is a duplicate', () => {
   });
 
   it('is accepted for an older open ticket with the same target', async () => {
-    const activities = activityDoubles(noCounts());
+    const activities = createMockActivities(createActivityCalls());
     const { openTurn } = activities;
     activities.openTurn = async (turn) => ({ ...(await openTurn(turn)), others: [older] });
     claiming(activities, [claim('duplicate', { of: older.ticket })]);
     await withTicket(temporal, { activities, input: input() }, async (ticket) => {
       expect(await ticket.result()).toMatchObject({ phase: 'duplicate' });
-      expect((await status(ticket)).phase).toBe('duplicate');
+      expect((await queryStatus(ticket)).phase).toBe('duplicate');
     });
   });
 });

@@ -3,16 +3,22 @@ import { ApplicationFailure } from '@temporalio/common';
 import { MESSAGES } from '../../../workflows/contract.js';
 import { withTemporal } from '../../support/temporal.js';
 import { until } from '../../support/until.js';
-import { activityDoubles, noCounts, thought, ticketInput, violation } from '../ticket-double.js';
-import { inPhase, moves, status, trail, withTicket } from '../ticket-run.js';
+import {
+  buildReasonerResult,
+  createActivityCalls,
+  createMockActivities,
+  ticketInput,
+  violation,
+} from '../ticket-double.js';
+import { listTransitions, queryStatus, queryTimeline, waitForPhase, withTicket } from '../ticket-run.js';
 import { withVirtualTicket } from '../virtual-ticket.js';
 
 const temporal = withTemporal();
 
 describe('a ticket without a repair', () => {
   it('closes automatically only if its violations stay cleared and no action was taken', async () => {
-    const activities = activityDoubles(noCounts());
-    activities.think = async () => thought({ kind: 'escalate', why: 'no rule' }, false);
+    const activities = createMockActivities(createActivityCalls());
+    activities.think = async () => buildReasonerResult({ kind: 'escalate', why: 'no rule' }, false);
     await withVirtualTicket({ activities, input: ticketInput({ stabilityMs: 30_000 }) }, async (ticket) => {
       await ticket.signal(MESSAGES.sighting, { at: new Date().toISOString(), added: [], cleared: [violation()] });
       await ticket.advance(29_000);
@@ -23,10 +29,13 @@ describe('a ticket without a repair', () => {
   });
 
   it('stays open during a quiet period while an intermittent cause is suspected', async () => {
-    const activities = activityDoubles(noCounts());
+    const activities = createMockActivities(createActivityCalls());
     let isOver = false;
     activities.think = async () => {
-      const { hypotheses, ...rest } = thought({ kind: 'wait', why: 'it may do so again', forMs: 300 }, false);
+      const { hypotheses, ...rest } = buildReasonerResult(
+        { kind: 'wait', why: 'it may do so again', forMs: 300 },
+        false,
+      );
       return { ...rest, hypotheses: hypotheses.map((one) => ({ ...one, ...(isOver || { returnsWithinMs: 1_000 }) })) };
     };
     await withVirtualTicket({ activities }, async (ticket) => {
@@ -42,25 +51,30 @@ describe('a ticket without a repair', () => {
   });
 
   it('escalates with a useful handoff summary when it reaches a limit, and resumes after a hint', async () => {
-    const activities = activityDoubles(noCounts());
+    const activities = createMockActivities(createActivityCalls());
     activities.think = async () =>
-      thought({ kind: 'look', why: 'again', calls: [{ kind: 'shell', host: 'lab', command: 'labctl ps' }] }, false);
+      buildReasonerResult(
+        { kind: 'look', why: 'again', calls: [{ kind: 'shell', host: 'lab', command: 'labctl ps' }] },
+        false,
+      );
     await withTicket(temporal, { activities, input: ticketInput({}, { turns: 3 }) }, async (ticket) => {
-      const now = await inPhase(ticket, 'escalated');
+      const now = await waitForPhase(ticket, 'escalated');
       expect(now.spent.turns).toBe(3);
       expect(now.brief).toContain('the limit of 3 turns was reached');
       expect(now.brief).toContain('e2 lab$ labctl ps');
       await ticket.signal(MESSAGES.hint, { by: 'ana', text: 'look at the disk' });
-      await until('the hint', async () => (moves(await trail(ticket)).includes('hinted') ? true : undefined));
+      await until('the hint', async () =>
+        listTransitions(await queryTimeline(ticket)).includes('hinted') ? true : undefined,
+      );
       await ticket.signal(MESSAGES.close, { by: 'ana', reason: 'x' });
       await ticket.result();
     });
   });
 
   it('is archived on escalation, in case the server is gone before an operator looks, and again when it closes', async () => {
-    const counts = noCounts();
-    const activities = activityDoubles(counts);
-    activities.think = async () => thought({ kind: 'escalate', why: 'no rule' }, false);
+    const counts = createActivityCalls();
+    const activities = createMockActivities(counts);
+    activities.think = async () => buildReasonerResult({ kind: 'escalate', why: 'no rule' }, false);
     await withTicket(temporal, { activities }, async (ticket) => {
       await until('the archive', async () => counts.archived[0]);
       expect(counts.archived[0]).toMatch(/^# tikv\/\d+: escalated\n[\s\S]*\*\*Why you\*\* no rule/);
@@ -74,10 +88,10 @@ describe('a ticket without a repair', () => {
   });
 
   it('accepts a hint even if the escalated ticket cannot be archived', async () => {
-    const activities = activityDoubles(noCounts());
+    const activities = createMockActivities(createActivityCalls());
     let tries = 0;
     activities.think = async ({ digest }) =>
-      thought({ kind: 'escalate', why: digest.hints.length > 0 ? 'still no rule' : 'no rule' }, false);
+      buildReasonerResult({ kind: 'escalate', why: digest.hints.length > 0 ? 'still no rule' : 'no rule' }, false);
     activities.archive = async () => {
       tries += 1;
       throw new Error('no room');
@@ -85,25 +99,27 @@ describe('a ticket without a repair', () => {
     await withTicket(temporal, { activities }, async (ticket) => {
       await until('a try', async () => (tries > 0 ? true : undefined));
       await ticket.signal(MESSAGES.hint, { by: 'ana', text: 'look again' });
-      await until('the hint', async () => ((await status(ticket)).brief?.includes('still no rule') ? true : undefined));
+      await until('the hint', async () =>
+        (await queryStatus(ticket)).brief?.includes('still no rule') ? true : undefined,
+      );
       activities.archive = async () => ({ path: 'tickets/tikv-1.md' });
       await ticket.terminate('its end cannot be archived either');
     });
   });
 
   it('escalates after three policy refusals, and when the reasoner fails permanently', async () => {
-    const forbidden = activityDoubles(noCounts(), { ruling: 'forbidden' });
+    const forbidden = createMockActivities(createActivityCalls(), { ruling: 'forbidden' });
     await withTicket(temporal, { activities: forbidden }, async (ticket) => {
-      expect((await inPhase(ticket, 'escalated')).brief).toContain('policy refused 3 proposals');
+      expect((await waitForPhase(ticket, 'escalated')).brief).toContain('policy refused 3 proposals');
       await ticket.signal(MESSAGES.abort, { by: 'ana', reason: 'x' });
       await ticket.result();
     });
-    const broken = activityDoubles(noCounts());
+    const broken = createMockActivities(createActivityCalls());
     broken.think = async () => {
       throw ApplicationFailure.nonRetryable('no key');
     };
     await withTicket(temporal, { activities: broken }, async (ticket) => {
-      expect((await inPhase(ticket, 'escalated')).brief).toContain('the reasoner failed: no key');
+      expect((await waitForPhase(ticket, 'escalated')).brief).toContain('the reasoner failed: no key');
       await ticket.signal(MESSAGES.abort, { by: 'ana', reason: 'x' });
       await ticket.result();
     });

@@ -17,20 +17,34 @@ import { unpackBundle } from '../../../src/evidence/bundle.js';
 import { compiledFile } from '../../../src/util/package-root.js';
 import type { BookkeepingActivities } from '../../../workflows/activity-contract.js';
 import { MESSAGES } from '../../../workflows/contract.js';
-import { type Paper, paper } from '../../app/cli/paper.js';
+import { createMockScreen, type MockScreen } from '../../app/cli/paper.js';
 import { withHome } from '../../src/evidence/home.js';
 import { withTemporal } from '../../support/temporal.js';
 import { until } from '../../support/until.js';
-import { type AllActivities, activityDoubles, noCounts, thought, ticketInput } from '../ticket-double.js';
-import { asked, closeByHand, type Handle, inPhase, startTicket, status, trail } from '../ticket-run.js';
+import {
+  type AllActivities,
+  buildReasonerResult,
+  createActivityCalls,
+  createMockActivities,
+  ticketInput,
+} from '../ticket-double.js';
+import {
+  closeManually,
+  queryStatus,
+  queryTimeline,
+  startTicket,
+  type TicketHandle,
+  waitForApprovalRequest,
+  waitForPhase,
+} from '../ticket-run.js';
 
 /** Suggests continue-as-new after 90 events instead of thousands, to simulate a year of reminders in a few seconds. */
 const temporal = withTemporal({ config: { 'limit.historyCount.suggestContinueAsNew': '90' } });
 
-const runOf = async (ticket: Handle) => (await ticket.describe()).runId;
+const runOf = async (ticket: TicketHandle) => (await ticket.describe()).runId;
 
 /** Waits until the ticket has continued as new `count` times. */
-async function nextRuns(ticket: Handle, count: number): Promise<void> {
+async function nextRuns(ticket: TicketHandle, count: number): Promise<void> {
   const seen = new Set([await runOf(ticket)]);
   const more = async () => (seen.add(await runOf(ticket)).size > count ? true : undefined);
   await until(`${count} new runs`, more, { deadlineMs: 40_000, everyMs: 50 });
@@ -38,27 +52,27 @@ async function nextRuns(ticket: Handle, count: number): Promise<void> {
 
 async function withPatient<T>(
   { activities, times }: { activities: AllActivities; times: Parameters<typeof ticketInput>[0] },
-  work: (ticket: Handle) => Promise<T>,
+  work: (ticket: TicketHandle) => Promise<T>,
 ): Promise<T> {
   const input = ticketInput({ remindMs: 20, ...times });
   return temporal.withWorker(activities, async (queue) => {
     const { workflowId } = await startTicket(temporal, { input, queue });
     // Like an operator's handle, this one follows the ticket across runs.
-    return work(temporal.client.workflow.getHandle(workflowId) as Handle);
+    return work(temporal.client.workflow.getHandle(workflowId) as TicketHandle);
   });
 }
 
 describe('a ticket that waits a very long time for an operator', () => {
   it('continues as new, archives each run first, pages no one twice, and still responds to commands', async () => {
-    const counts = noCounts();
-    const activities = activityDoubles(counts);
-    activities.think = async () => thought({ kind: 'escalate', why: 'a double' }, false);
+    const counts = createActivityCalls();
+    const activities = createMockActivities(counts);
+    activities.think = async () => buildReasonerResult({ kind: 'escalate', why: 'a double' }, false);
     const times = { escalation: [{ afterMs: 1, tell: ['boss'] }] };
     await withPatient({ activities, times }, async (ticket) => {
       await nextRuns(ticket, 2);
       expect(counts.archived.length).toBeGreaterThanOrEqual(2);
-      const waiting = await inPhase(ticket, 'escalated');
-      const events = await trail(ticket);
+      const waiting = await waitForPhase(ticket, 'escalated');
+      const events = await queryTimeline(ticket);
       expect(events.filter(({ type }) => type === 'told')).toHaveLength(1);
       expect(events.filter(({ type }) => type === 'reminded').length).toBeLessThanOrEqual(3);
       const { typedSearchAttributes } = await ticket.describe();
@@ -68,23 +82,25 @@ describe('a ticket that waits a very long time for an operator', () => {
       // Turn 1 was several runs ago.
       const hint = { by: 'ana', text: 'look again' };
       await resetTicket({ client: temporal.client, status: waiting, turn: 1, hint });
-      await until('the turn, done again', async () => (await trail(ticket)).find(({ type }) => type === 'reset'));
-      expect(await closeByHand(ticket)).toMatchObject({ phase: 'closed-by-person' });
+      await until('the turn, done again', async () =>
+        (await queryTimeline(ticket)).find(({ type }) => type === 'reset'),
+      );
+      expect(await closeManually(ticket)).toMatchObject({ phase: 'closed-by-person' });
     });
   });
 
   it('requests approval for a pending proposal again in each run, and accepts an answer to the new request', async () => {
-    const activities = activityDoubles(noCounts(), { ruling: 'needs-approval' });
+    const activities = createMockActivities(createActivityCalls(), { ruling: 'needs-approval' });
     const { judge } = activities;
     activities.judge = async (input) => ({
       ...(await judge(input)),
       run: Context.current().info.workflowExecution?.runId ?? '',
     });
     await withPatient({ activities, times: { expireMs: 600_000 } }, async (ticket) => {
-      const first = await asked(ticket);
+      const first = await waitForApprovalRequest(ticket);
       await nextRuns(ticket, 1);
       const answer = async () => {
-        const { proposal, basisHash } = await asked(ticket);
+        const { proposal, basisHash } = await waitForApprovalRequest(ticket);
         expect(proposal.id).not.toBe(first.proposal.id);
         expect(proposal.number).toBe(first.proposal.number);
         const decision = { proposal: proposal.id, basisHash, by: 'ana', note: 'go', answer: 'approve' };
@@ -92,7 +108,7 @@ describe('a ticket that waits a very long time for an operator', () => {
         return ticket.executeUpdate<string, [object]>(MESSAGES.decide, { args: [decision] }).catch(() => undefined);
       };
       await until('an answer that counts', answer);
-      await until('the end', async () => ((await status(ticket)).phase === 'resolved' ? true : undefined));
+      await until('the end', async () => ((await queryStatus(ticket)).phase === 'resolved' ? true : undefined));
     });
   });
 
@@ -101,38 +117,38 @@ describe('a ticket that waits a very long time for an operator', () => {
     () =>
       withHome(async (home) =>
         withHome(async (there) => {
-          const activities = activityDoubles(noCounts());
-          activities.think = async () => thought({ kind: 'escalate', why: 'a double' }, false);
+          const activities = createMockActivities(createActivityCalls());
+          activities.think = async () => buildReasonerResult({ kind: 'escalate', why: 'a double' }, false);
           activities.archive = archiveIn(home);
           const file = join(there, 'ticket.medic.gz');
           const id = await withPatient({ activities, times: {} }, async (ticket) => {
             await nextRuns(ticket, 1);
             await ticket.signal(MESSAGES.hint, { by: 'ana', text: 'look again' });
-            await until('the second turn', async () => (await status(ticket)).spent.turns === 2 || undefined);
+            await until('the second turn', async () => (await queryStatus(ticket)).spent.turns === 2 || undefined);
             await nextRuns(ticket, 1);
-            const { ticket: told } = await status(ticket);
+            const { ticket: told } = await queryStatus(ticket);
             // Export it while it is open, and again after it has closed.
-            await onInstance(home, () => exportTicket(told, file, { home }, paper().screen));
-            expect(await importBundle(file, { home: there }, paper().screen)).toBe(0);
+            await onInstance(home, () => exportTicket(told, file, { home }, createMockScreen().screen));
+            expect(await importBundle(file, { home: there }, createMockScreen().screen)).toBe(0);
             await nextRuns(ticket, 1);
-            await closeByHand(ticket);
+            await closeManually(ticket);
             return told;
           });
-          await exportTicket(id, file, { home }, paper().screen);
+          await exportTicket(id, file, { home }, createMockScreen().screen);
           const { earlier = [] } = await unpackBundle(await readFile(file), file);
           expect(earlier.length).toBeGreaterThanOrEqual(2);
-          expect(await importBundle(file, { home: there }, paper().screen)).toBe(0);
+          expect(await importBundle(file, { home: there }, createMockScreen().screen)).toBe(0);
 
           const cli = [compiledFile('app/cli/main.ts'), 'replay', id, '--home', there, '--json'];
           const { stdout } = await execa(process.execPath, cli);
           expect(turnsIn(JSON.parse(stdout).value)).toEqual([1, 2]);
 
-          const again = paper();
+          const again = createMockScreen();
           await promptsDiff([id], { home: there, reasoner: { kind: 'rules' }, json: true }, again.screen);
           expect(valueOn(again).map(({ turn }) => turn)).toEqual([1, 2]);
 
           for (const at of [1, 2]) {
-            const what = paper();
+            const what = createMockScreen();
             const options = { home: there, at, set: [], answer: null, json: true };
             const code = await runWhatIfCommand(id, options, what.screen);
             const { common, divergence, stopped } = valueOn<WhatIfResult>(what);
@@ -176,4 +192,4 @@ async function onInstance(home: string, work: () => Promise<unknown>): Promise<v
 const turnsIn = (events: readonly TimelineEvent[]): number[] =>
   events.flatMap((event) => (event.type === 'turn' ? [event.turn] : []));
 
-const valueOn = <T = { turn: number }[]>({ out }: Paper): T => JSON.parse(out().join('\n')).value;
+const valueOn = <T = { turn: number }[]>({ out }: MockScreen): T => JSON.parse(out().join('\n')).value;

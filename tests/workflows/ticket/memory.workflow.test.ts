@@ -1,8 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
 import { EMPTY_KNOWLEDGE, type RecalledKnowledge } from '../../../src/domain/diagnosis/memory.js';
 import { withTemporal } from '../../support/temporal.js';
-import { activityDoubles, noCounts } from '../ticket-double.js';
-import { trail, withTicket } from '../ticket-run.js';
+import { createActivityCalls, createMockActivities } from '../ticket-double.js';
+import { queryTimeline, withTicket } from '../ticket-run.js';
 
 const temporal = withTemporal();
 
@@ -20,7 +20,7 @@ const KNOWN: RecalledKnowledge = {
 
 describe('a ticket', () => {
   it('reports a recurring cause first, checks it first, and asks for approval before repeating the repair', async () => {
-    const activities = activityDoubles(noCounts());
+    const activities = createMockActivities(createActivityCalls());
     const told: string[] = [];
     const [expected, asked, digests]: [unknown[], unknown[], unknown[]] = [[], [], []];
     const { lookAtPicture, judge, think, notify } = activities;
@@ -43,7 +43,7 @@ describe('a ticket', () => {
     };
     const events = await withTicket(temporal, { activities }, async (ticket) => {
       expect(await ticket.result()).toMatchObject({ phase: 'resolved' });
-      return trail(ticket);
+      return queryTimeline(ticket);
     });
     expect(events.slice(0, 2).map(({ type }) => type)).toEqual(['filed', 'recalled']);
     expect(told[0]).toBe(
@@ -58,7 +58,7 @@ describe('a ticket', () => {
   });
 
   it('drafts a post-mortem, and still closes if it cannot be written', async () => {
-    const activities = activityDoubles(noCounts());
+    const activities = createMockActivities(createActivityCalls());
     const phases: string[] = [];
     activities.learn = async ({ ticket }) => {
       phases.push(ticket.phase);
@@ -69,7 +69,7 @@ describe('a ticket', () => {
     };
     const events = await withTicket(temporal, { activities }, async (ticket) => {
       expect(await ticket.result()).toMatchObject({ phase: 'resolved' });
-      return trail(ticket);
+      return queryTimeline(ticket);
     });
     expect(new Set(phases)).toEqual(new Set(['resolved']));
     expect(events.flatMap((event) => (event.type === 'recalled' ? [event.failure] : []))).toEqual([

@@ -6,8 +6,24 @@ import { MEMO_KEYS, MESSAGES, type TicketInput } from '../../../workflows/contra
 import { ATTRIBUTES } from '../../../workflows/ticket-start.js';
 import { withTemporal } from '../../support/temporal.js';
 import { until } from '../../support/until.js';
-import { activityDoubles, belief, noCounts, thought, ticketInput, violation } from '../ticket-double.js';
-import { asked, closeByHand, type Handle, inPhase, moves, status, trail, withTicket } from '../ticket-run.js';
+import {
+  buildHypothesisUpdate,
+  buildReasonerResult,
+  createActivityCalls,
+  createMockActivities,
+  ticketInput,
+  violation,
+} from '../ticket-double.js';
+import {
+  closeManually,
+  listTransitions,
+  queryStatus,
+  queryTimeline,
+  type TicketHandle,
+  waitForApprovalRequest,
+  waitForPhase,
+  withTicket,
+} from '../ticket-run.js';
 
 const temporal = withTemporal();
 
@@ -16,10 +32,10 @@ const DEAD: Violation = { ...violation('store-reachable'), severity: 'high', pri
 
 /** Builds a ticket for a slow store. With `escalates`, the reasoner blames the store's worst symptom and escalates. */
 function slowStore({ escalates, filing }: { escalates: boolean; filing?: Partial<TicketInput['filing']> }) {
-  const counts = noCounts();
+  const counts = createActivityCalls();
   const notices: TicketNotice[] = [];
   const digests: ReasonerInput[] = [];
-  const activities = activityDoubles(counts, { ruling: 'needs-approval' });
+  const activities = createMockActivities(counts, { ruling: 'needs-approval' });
   const { lookAtPicture, think } = activities;
   activities.notify = async (notice) => void notices.push(notice);
   activities.lookAtPicture = async (input) => ({ ...(await lookAtPicture(input)), broken: [] });
@@ -27,11 +43,11 @@ function slowStore({ escalates, filing }: { escalates: boolean; filing?: Partial
     digests.push(input.digest);
     if (!escalates) return think(input);
     const isDead = input.digest.violations.some(({ severity }) => severity === 'high');
-    const cause = belief(isDead ? 'process-dead' : 'link-loss', 'supported', {
+    const cause = buildHypothesisUpdate(isDead ? 'process-dead' : 'link-loss', 'supported', {
       ids: [1],
       confidence: isDead ? 0.6 : 0.9,
     });
-    return { ...thought({ kind: 'escalate', why: 'no automatic fix' }, false), hypotheses: [cause] };
+    return { ...buildReasonerResult({ kind: 'escalate', why: 'no automatic fix' }, false), hypotheses: [cause] };
   };
   const base = ticketInput({ stabilityMs: 60_000 }, { turns: escalates ? 1 : 10 });
   const input = { ...base, filing: { ...base.filing, violations: [SLOW], ...filing } };
@@ -40,7 +56,7 @@ function slowStore({ escalates, filing }: { escalates: boolean; filing?: Partial
   return { activities, input, counts, notices, digests, notified };
 }
 
-const sight = (ticket: Handle, added: readonly Violation[], cleared: readonly Violation[] = []) =>
+const sight = (ticket: TicketHandle, added: readonly Violation[], cleared: readonly Violation[] = []) =>
   ticket.signal(MESSAGES.sighting, { at: new Date().toISOString(), added, cleared });
 
 describe('a worse symptom on a waiting ticket', () => {
@@ -53,21 +69,21 @@ describe('a worse symptom on a waiting ticket', () => {
       await test.notified('escalated', 'medium');
       await sight(ticket, [worse]);
       await test.notified('escalated', 'high');
-      expect(await status(ticket)).toMatchObject({
+      expect(await queryStatus(ticket)).toMatchObject({
         severity: 'high',
         symptom: worse.message,
         belief: { cause: 'process-dead/tikv-2' },
       });
       expect(test.digests.at(-1)?.reopenedAt).toEqual(expect.any(String));
       expect((await ticket.describe()).typedSearchAttributes.get(ATTRIBUTES.severity)).toBe('high');
-      await closeByHand(ticket);
+      await closeManually(ticket);
     });
   });
 
   it('withdraws a proposal that awaits approval, and refuses an answer to it', async () => {
     const test = slowStore({ escalates: false });
     await withTicket(temporal, test, async (ticket) => {
-      const { proposal, basisHash } = await asked(ticket);
+      const { proposal, basisHash } = await waitForApprovalRequest(ticket);
       await sight(ticket, [DEAD]);
       await test.notified('needs-you', 'high');
       const answer = { proposal: proposal.id, basisHash, answer: 'approve', by: 'ana', note: '' };
@@ -75,21 +91,21 @@ describe('a worse symptom on a waiting ticket', () => {
         cause: { type: 'MEDIC_DECIDE_STALE' },
       });
       expect(test.counts.acts).toBe(0);
-      await closeByHand(ticket);
+      await closeManually(ticket);
     });
   });
 
   it('only raises the severity and notifies when an operator has taken the ticket', async () => {
     const test = slowStore({ escalates: true });
     await withTicket(temporal, test, async (ticket) => {
-      await inPhase(ticket, 'escalated');
+      await waitForPhase(ticket, 'escalated');
       await ticket.signal(MESSAGES.take, { by: 'ana', reason: 'mine' });
       await test.notified('taken', 'medium');
       await sight(ticket, [DEAD]);
       await test.notified('escalated', 'high');
-      expect(await status(ticket)).toMatchObject({ phase: 'escalated', taken: { by: 'ana' }, belief: null });
+      expect(await queryStatus(ticket)).toMatchObject({ phase: 'escalated', taken: { by: 'ana' }, belief: null });
       expect(test.digests).toHaveLength(1);
-      await closeByHand(ticket);
+      await closeManually(ticket);
     });
   });
 
@@ -100,16 +116,16 @@ describe('a worse symptom on a waiting ticket', () => {
       await sight(ticket, [DEAD]);
       await test.notified('escalated', 'high');
       expect(test.digests).toEqual([]);
-      await closeByHand(ticket);
+      await closeManually(ticket);
     });
   });
 
   it('notifies while an approved plan waits for a frozen cluster', async () => {
     const test = slowStore({ escalates: false });
-    test.activities.judge = activityDoubles(test.counts).judge;
+    test.activities.judge = createMockActivities(test.counts).judge;
     test.activities.gate = async () => ({ granted: false, why: 'frozen', reason: 'frozen by ana' });
     await withTicket(temporal, test, async (ticket) => {
-      await inPhase(ticket, 'remediating');
+      await waitForPhase(ticket, 'remediating');
       await sight(ticket, [DEAD]);
       await test.notified('escalated', 'high');
       await ticket.signal(MESSAGES.abort, { by: 'ana', reason: 'enough' });
@@ -126,10 +142,15 @@ describe('a worse symptom on a waiting ticket', () => {
       for (let flap = 0; flap < 3; flap++) {
         await sight(ticket, [], [DEAD]);
         await sight(ticket, [DEAD]);
-        await status(ticket);
+        await queryStatus(ticket);
       }
-      expect(moves(await trail(ticket))).toEqual(['dispatched', 'escalated', 'reopened', 'escalated']);
-      await closeByHand(ticket);
+      expect(listTransitions(await queryTimeline(ticket))).toEqual([
+        'dispatched',
+        'escalated',
+        'reopened',
+        'escalated',
+      ]);
+      await closeManually(ticket);
       expect(test.notices.filter(({ kind }) => kind === 'escalated')).toHaveLength(2);
     });
   });
@@ -141,7 +162,7 @@ describe('a worse symptom on a waiting ticket', () => {
       await sight(ticket, [], [SLOW]);
       const row = async () => (await ticket.describe()).memo?.[MEMO_KEYS.ticket] as { current?: string };
       await until('the mark', async () => (await row()).current?.startsWith('recovered') || undefined);
-      await closeByHand(ticket);
+      await closeManually(ticket);
     });
   });
 });

@@ -8,28 +8,28 @@ import type { NextStep } from '../../../src/domain/diagnosis/next-step.js';
 import type { DispatcherState } from '../../../src/domain/dispatch/dispatcher.js';
 import { loadPlaybook } from '../../../src/playbooks/load.js';
 import { getDispatcherId, QUERIES } from '../../../workflows/contract.js';
-import { playbookOf, withFiles } from '../../src/playbooks/folder.js';
+import { buildPlaybookYaml, withFiles } from '../../src/playbooks/folder.js';
 import { withTemporal } from '../../support/temporal.js';
 import { until } from '../../support/until.js';
-import { type House, openHouse } from '../house.js';
-import { LOOK, PROPOSE, thought, ticketInput } from '../ticket-double.js';
-import { type Handle, inPhase, startTicket, trail } from '../ticket-run.js';
+import { createLampHarness, type LampHarness } from '../house.js';
+import { buildReasonerResult, PROPOSE_STEP, QUERY_STEP, ticketInput } from '../ticket-double.js';
+import { queryTimeline, startTicket, type TicketHandle, waitForPhase } from '../ticket-run.js';
 
 const temporal = withTemporal();
 const STEPS = [1, 2, 3].map((n) => `- {run: "switch do {{target}} ${n}", describe: do ${n}, undo: {needless: words}}`);
 
 interface Planned {
-  readonly house: House;
+  readonly house: LampHarness;
   /** Unblocks the first step, which waits for this call. */
   go(): void;
-  start(): Promise<Handle>;
+  start(): Promise<TicketHandle>;
 }
 
 /** Sets up a subject whose reasoner proposes a three-step plan for one node, after returning the steps in `first`. */
 async function withPlan(work: (room: Planned) => Promise<void>, first: NextStep[] = []) {
-  await withFiles({ 'tidy.yaml': playbookOf(STEPS.join('\n')) }, async (folder) => {
+  await withFiles({ 'tidy.yaml': buildPlaybookYaml(STEPS.join('\n')) }, async (folder) => {
     const playbook = await loadPlaybook(join(folder, 'tidy.yaml'));
-    const house = openHouse([{ playbook, plays: new Map() }]);
+    const house = createLampHarness([{ playbook, plays: new Map() }]);
     const go = join(house.folder, 'go');
     const script = `#!/bin/sh
 echo "$@" >> ${join(house.folder, 'ran')}
@@ -41,11 +41,11 @@ while [ "$3" = 1 ] && [ ! -e ${go} ]; do sleep 0.05; done
     const preApproval = { action: 'tidy', agent: 'on-call-triage', sha256: playbook.sha256, max };
     house.policy = { ...house.policy, preApproved: [preApproval] };
     house.activities.think = async ({ digest }) => {
-      if (digest.turn === 1 || PROPOSE.kind !== 'propose') return thought(LOOK, false);
+      if (digest.turn === 1 || PROPOSE_STEP.kind !== 'propose') return buildReasonerResult(QUERY_STEP, false);
       const before = first.shift();
-      if (before) return thought(before, true);
+      if (before) return buildReasonerResult(before, true);
       const steps = [{ kind: 'action', action: 'tidy', target: 'tikv-2' }] as const;
-      return thought({ ...PROPOSE, proposal: { ...PROPOSE.proposal, steps } }, true);
+      return buildReasonerResult({ ...PROPOSE_STEP, proposal: { ...PROPOSE_STEP.proposal, steps } }, true);
     };
     await temporal.withWorker(withLeases(house), async (queue) => {
       const args = [{ subject: 'tikv', firstNumber: 100, recurrenceMs: 1_000 }];
@@ -63,7 +63,7 @@ while [ "$3" = 1 ] && [ ! -e ${go} ]; do sleep 0.05; done
 }
 
 /** Uses the real dispatcher to grant leases, as in production. */
-function withLeases(house: House): House['activities'] {
+function withLeases(house: LampHarness): LampHarness['activities'] {
   const desk = createDispatcherClient({
     client: temporal.client,
     taskQueue: 'unused',
@@ -78,8 +78,8 @@ function withLeases(house: House): House['activities'] {
 const leaseNow = async () =>
   (await temporal.client.workflow.getHandle(getDispatcherId('tikv')).query<DispatcherState>(QUERIES.desk)).lease;
 const plan = ['do tikv-2 1', 'do tikv-2 2', 'do tikv-2 3'];
-const whyNotYet = async (ticket: Handle) =>
-  (await trail(ticket)).flatMap((event) => (event.type === 'gate' && !event.granted ? [event.reason] : []));
+const whyNotYet = async (ticket: TicketHandle) =>
+  (await queryTimeline(ticket)).flatMap((event) => (event.type === 'gate' && !event.granted ? [event.reason] : []));
 
 describe('two tickets for the same node', () => {
   it(
@@ -112,8 +112,8 @@ describe('two tickets for the same node', () => {
     () =>
       withPlan(
         async ({ house, go, start }) => {
-          const ticket = temporal.client.workflow.getHandle((await start()).workflowId) as Handle;
-          const before = await inPhase(ticket, 'escalated');
+          const ticket = temporal.client.workflow.getHandle((await start()).workflowId) as TicketHandle;
+          const before = await waitForPhase(ticket, 'escalated');
           const { runId: first } = await ticket.describe();
           const again = await resetTicket({
             client: temporal.client,

@@ -7,14 +7,21 @@ import { type Decision, MESSAGES, type TicketStatus } from '../../../workflows/c
 import { withTemporal } from '../../support/temporal.js';
 import { until } from '../../support/until.js';
 import {
+  type ActivityCalls,
   type AllActivities,
-  activityDoubles,
-  type Counts,
-  noCounts,
+  createActivityCalls,
+  createMockActivities,
   ticketInput,
   violation,
 } from '../ticket-double.js';
-import { type Handle, inPhase, moves, status, trail, withTicket } from '../ticket-run.js';
+import {
+  listTransitions,
+  queryStatus,
+  queryTimeline,
+  type TicketHandle,
+  waitForPhase,
+  withTicket,
+} from '../ticket-run.js';
 
 const temporal = withTemporal();
 
@@ -34,29 +41,29 @@ const answerTo = (now: TicketStatus, part: Partial<Decision> = {}): Decision => 
   note: 'go',
   ...part,
 });
-const decide = (ticket: Handle, what: Decision) =>
+const decide = (ticket: TicketHandle, what: Decision) =>
   ticket.executeUpdate<string, [Decision]>(MESSAGES.decide, { args: [what] });
-const amend = (ticket: Handle, now: TicketStatus, steps: readonly StepDraft[]) => {
+const amend = (ticket: TicketHandle, now: TicketStatus, steps: readonly StepDraft[]) => {
   const { proposal, basisHash } = answerTo(now);
   const amendment = { proposal, basisHash, by: 'ana', note: 'rather so', steps };
   return ticket.executeUpdate<AmendmentResult, [Amendment]>(MESSAGES.amend, { args: [amendment] });
 };
-const pendingNumber = (ticket: Handle, number: number) =>
+const pendingNumber = (ticket: TicketHandle, number: number) =>
   until(`#${number} to wait for an answer`, async () => {
-    const now = await status(ticket);
+    const now = await queryStatus(ticket);
     return now.pending?.proposal.number === number && now.pending.expiresAt ? now : undefined;
   });
-const typesOf = async (ticket: Handle) => (await trail(ticket)).map(({ type }) => type);
-const seen = (ticket: Handle, type: string) =>
+const typesOf = async (ticket: TicketHandle) => (await queryTimeline(ticket)).map(({ type }) => type);
+const seen = (ticket: TicketHandle, type: string) =>
   until(`an event ${type}`, async () => (await typesOf(ticket)).includes(type as never) || undefined);
-const end = async (ticket: Handle) => {
+const end = async (ticket: TicketHandle) => {
   await ticket.signal(MESSAGES.abort, { by: 'ana', reason: 'over' });
   return ticket.result();
 };
 
 /** Mocks a policy engine that forbids any step on tikv-3 and records the drafts that it evaluates. */
-function asking(counts: Counts): AllActivities & { judgedDrafts: (readonly StepDraft[])[] } {
-  const activities = activityDoubles(counts, { ruling: 'needs-approval' });
+function asking(counts: ActivityCalls): AllActivities & { judgedDrafts: (readonly StepDraft[])[] } {
+  const activities = createMockActivities(counts, { ruling: 'needs-approval' });
   const judgedDrafts: (readonly StepDraft[])[] = [];
   const { judge } = activities;
   activities.judge = async (input) => {
@@ -71,10 +78,10 @@ function asking(counts: Counts): AllActivities & { judgedDrafts: (readonly StepD
 
 describe('a plan that an operator amends', () => {
   it("becomes that operator's new proposal, is evaluated from scratch, and runs only after approval", async () => {
-    const counts = noCounts();
+    const counts = createActivityCalls();
     const { judgedDrafts, ...activities } = asking(counts);
     await withTicket(temporal, { activities }, async (ticket) => {
-      const first = await inPhase(ticket, 'awaiting-approval');
+      const first = await waitForPhase(ticket, 'awaiting-approval');
       const amended = await amend(ticket, first, [OTHER]);
       expect(amended).toMatchObject({ kind: 'stands', number: 2, ruling: { kind: 'needs-approval' } });
       const now = await pendingNumber(ticket, 2);
@@ -91,7 +98,7 @@ describe('a plan that an operator amends', () => {
       expect(counts.acts).toBe(0);
       await decide(ticket, answerTo(now));
       expect(await ticket.result()).toMatchObject({ phase: 'resolved' });
-      expect((await trail(ticket)).filter(({ type }) => type === 'amended')).toMatchObject([
+      expect((await queryTimeline(ticket)).filter(({ type }) => type === 'amended')).toMatchObject([
         { proposal: 1, to: 2, by: 'ana', note: 'rather so' },
       ]);
     });
@@ -99,10 +106,10 @@ describe('a plan that an operator amends', () => {
   });
 
   it('is refused with the reason if the amendment is forbidden, and the original plan is pending again', async () => {
-    const counts = noCounts();
+    const counts = createActivityCalls();
     const { judgedDrafts: _, ...activities } = asking(counts);
     await withTicket(temporal, { activities }, async (ticket) => {
-      const first = await inPhase(ticket, 'awaiting-approval');
+      const first = await waitForPhase(ticket, 'awaiting-approval');
       expect(await amend(ticket, first, [FORBIDDEN])).toEqual({
         kind: 'refused',
         number: 2,
@@ -118,9 +125,9 @@ describe('a plan that an operator amends', () => {
   });
 
   it('records no event and stays unchanged if the amendment is stale or has no steps', async () => {
-    const { judgedDrafts: _, ...activities } = asking(noCounts());
+    const { judgedDrafts: _, ...activities } = asking(createActivityCalls());
     await withTicket(temporal, { activities }, async (ticket) => {
-      const now = await inPhase(ticket, 'awaiting-approval');
+      const now = await waitForPhase(ticket, 'awaiting-approval');
       const stale = { ...now, pending: { ...now.pending!, basisHash: 'other' } };
       await expect(amend(ticket, stale, [OTHER])).rejects.toMatchObject({ cause: { type: 'MEDIC_DECIDE_STALE' } });
       await expect(amend(ticket, now, [])).rejects.toMatchObject({ cause: { type: 'MEDIC_AMEND_SHAPE' } });
@@ -132,9 +139,9 @@ describe('a plan that an operator amends', () => {
 
 describe('a plan whose facts changed after approval', () => {
   it('goes back to the approver with a list of changes, in both the request and the notification', async () => {
-    const counts = noCounts();
+    const counts = createActivityCalls();
     const notices: TicketNotice[] = [];
-    const activities = activityDoubles(counts, { ruling: 'needs-approval' });
+    const activities = createMockActivities(counts, { ruling: 'needs-approval' });
     const { judge, act } = activities;
     activities.notify = async (notice) => void notices.push(notice);
     activities.judge = async (input) => {
@@ -147,16 +154,16 @@ describe('a plan whose facts changed after approval', () => {
         ? act(input)
         : { outcome: 'refused', journal: 'j', reason: 'changed', changes: ['process: exited -> gone'] };
     await withTicket(temporal, { activities }, async (ticket) => {
-      const first = await inPhase(ticket, 'awaiting-approval');
+      const first = await waitForPhase(ticket, 'awaiting-approval');
       expect(first.pending?.changes).toBeUndefined();
       await decide(ticket, answerTo(first));
       const again = await until('the question again', async () => {
-        const now = await status(ticket);
+        const now = await queryStatus(ticket);
         return now.pending?.basisHash === 'hash-2' && now.pending.expiresAt ? now : undefined;
       });
       const changes = ['step 1: process: exited -> gone'];
       expect(again.pending?.changes).toEqual(changes);
-      expect((await trail(ticket)).filter(({ type }) => type === 'asked')).toMatchObject([{}, { changes }]);
+      expect((await queryTimeline(ticket)).filter(({ type }) => type === 'asked')).toMatchObject([{}, { changes }]);
       await until('the notice', async () => notices.filter(({ kind }) => kind === 'needs-you')[1]?.text);
       expect(notices.filter(({ kind }) => kind === 'needs-you')[1]?.text).toContain(`- ${changes[0]}`);
       await expect(decide(ticket, answerTo(first))).rejects.toMatchObject({ cause: { type: 'MEDIC_DECIDE_STALE' } });
@@ -170,10 +177,10 @@ describe('a plan whose facts changed after approval', () => {
 
 describe('a ticket that is waiting for an answer', () => {
   it('accepts the first of two answers and refuses the second', async () => {
-    const counts = noCounts();
-    const activities = activityDoubles(counts, { ruling: 'needs-approval' });
+    const counts = createActivityCalls();
+    const activities = createMockActivities(counts, { ruling: 'needs-approval' });
     await withTicket(temporal, { activities }, async (ticket) => {
-      const now = await inPhase(ticket, 'awaiting-approval');
+      const now = await waitForPhase(ticket, 'awaiting-approval');
       const both = await Promise.allSettled([
         decide(ticket, answerTo(now)),
         decide(ticket, answerTo(now, { answer: 'deny', by: 'bob' })),
@@ -189,12 +196,12 @@ describe('a ticket that is waiting for an answer', () => {
 
 describe('a ticket that an operator takes over', () => {
   it('drops its plan, only monitors, and resumes when the same operator returns it with a hint', async () => {
-    const counts = noCounts();
-    const activities = activityDoubles(counts, { ruling: 'needs-approval' });
+    const counts = createActivityCalls();
+    const activities = createMockActivities(counts, { ruling: 'needs-approval' });
     await withTicket(temporal, { activities }, async (ticket) => {
-      const asked = await inPhase(ticket, 'awaiting-approval');
+      const asked = await waitForPhase(ticket, 'awaiting-approval');
       await ticket.signal(MESSAGES.take, { by: 'ana', reason: 'I know this one' });
-      const taken = await inPhase(ticket, 'escalated');
+      const taken = await waitForPhase(ticket, 'escalated');
       expect(taken).toMatchObject({ waitsFor: 'ana, who took over', pending: null, taken: { by: 'ana' } });
       expect(taken.brief).toContain('taken over by ana: I know this one');
       await expect(decide(ticket, answerTo(asked))).rejects.toMatchObject({
@@ -203,22 +210,24 @@ describe('a ticket that an operator takes over', () => {
       await ticket.signal(MESSAGES.sighting, { at: new Date().toISOString(), added: [], cleared: [violation()] });
       await ticket.signal(MESSAGES.hint, { by: 'bob', text: 'is it the disk?' });
       await seen(ticket, 'hint');
-      expect(await status(ticket)).toMatchObject({ phase: 'escalated', taken: { by: 'ana' }, violations: [] });
+      expect(await queryStatus(ticket)).toMatchObject({ phase: 'escalated', taken: { by: 'ana' }, violations: [] });
       await ticket.signal(MESSAGES.sighting, { at: new Date().toISOString(), added: [violation()], cleared: [] });
       await ticket.signal(MESSAGES.hint, { by: 'ana', text: 'it is yours again' });
       const again = await pendingNumber(ticket, 2);
       expect(again.taken).toBeUndefined();
       await decide(ticket, answerTo(again));
       expect(await ticket.result()).toMatchObject({ phase: 'resolved' });
-      expect(moves(await trail(ticket))).toEqual(expect.arrayContaining(['taken', 'hinted', 'proven']));
+      expect(listTransitions(await queryTimeline(ticket))).toEqual(
+        expect.arrayContaining(['taken', 'hinted', 'proven']),
+      );
     });
     expect(counts.notices).toContain('taken');
     expect(counts.acts).toBe(1);
   });
 
   it('lets the running step finish, starts no other, and can be closed by the operator', async () => {
-    const counts = noCounts();
-    const activities = activityDoubles(counts);
+    const counts = createActivityCalls();
+    const activities = createMockActivities(counts);
     const { judge } = activities;
     let letGo = () => {};
     const held = new Promise<void>((resolve) => {
@@ -237,9 +246,9 @@ describe('a ticket that an operator takes over', () => {
     await withTicket(temporal, { activities }, async (ticket) => {
       await until('the act', async () => counts.acts === 1 || undefined);
       await ticket.signal(MESSAGES.take, { by: 'ana', reason: 'stop there' });
-      expect((await status(ticket)).phase).toBe('remediating');
+      expect((await queryStatus(ticket)).phase).toBe('remediating');
       letGo();
-      const taken = await inPhase(ticket, 'escalated');
+      const taken = await waitForPhase(ticket, 'escalated');
       expect(taken.brief).toContain('take by ana before step 2 of 2');
       expect(taken.brief).toContain('done so far: start the store tikv-2');
       await ticket.signal(MESSAGES.close, { by: 'ana', reason: 'done by hand' });
@@ -252,8 +261,8 @@ describe('a ticket that an operator takes over', () => {
 
 describe('a ticket that is aborted without kill', () => {
   it('lets the running step finish and then closes', async () => {
-    const counts = noCounts();
-    const activities = activityDoubles(counts);
+    const counts = createActivityCalls();
+    const activities = createMockActivities(counts);
     let letGo = () => {};
     const held = new Promise<'ended'>((resolve) => {
       letGo = () => resolve('ended');
@@ -267,10 +276,10 @@ describe('a ticket that is aborted without kill', () => {
     await withTicket(temporal, { activities }, async (ticket) => {
       await until('the act', async () => counts.acts === 1 || undefined);
       await ticket.signal(MESSAGES.abort, { by: 'ana', reason: 'enough' });
-      expect((await status(ticket)).phase).toBe('remediating');
+      expect((await queryStatus(ticket)).phase).toBe('remediating');
       letGo();
       expect(await ticket.result()).toMatchObject({ phase: 'aborted' });
-      expect((await trail(ticket)).filter(({ type }) => type === 'acted')).toMatchObject([{ outcome: 'ok' }]);
+      expect((await queryTimeline(ticket)).filter(({ type }) => type === 'acted')).toMatchObject([{ outcome: 'ok' }]);
     });
     expect(outcome).toBe('ended');
   });
@@ -280,8 +289,8 @@ describe('a worker failure between approval and action', () => {
   it('loses no approval, and the action runs once on another worker', async () => {
     const queue = 'killed-before-the-act';
     const input = ticketInput();
-    const counts = noCounts();
-    const first = activityDoubles(counts, { ruling: 'needs-approval' });
+    const counts = createActivityCalls();
+    const first = createMockActivities(counts, { ruling: 'needs-approval' });
     let gates = 0;
     first.gate = async () => {
       gates += 1;
@@ -293,15 +302,18 @@ describe('a worker failure between approval and action', () => {
         const workflowId = `ticket/${input.filing.id}`;
         const args = [input];
         const started = await temporal.client.workflow.start('ticket', { workflowId, taskQueue: queue, args });
-        await decide(started as Handle, answerTo(await inPhase(started as Handle, 'awaiting-approval')));
+        await decide(
+          started as TicketHandle,
+          answerTo(await waitForPhase(started as TicketHandle, 'awaiting-approval')),
+        );
         await until('the gate to be asked', async () => gates > 0 || undefined);
-        return started as Handle;
+        return started as TicketHandle;
       },
       { queue },
     );
     expect(counts.acts).toBe(0);
     await temporal.withWorker(
-      activityDoubles(counts, { ruling: 'needs-approval' }),
+      createMockActivities(counts, { ruling: 'needs-approval' }),
       async () => expect(await ticket.result()).toMatchObject({ phase: 'resolved' }),
       { queue },
     );

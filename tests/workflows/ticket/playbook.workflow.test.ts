@@ -2,11 +2,11 @@ import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
 import type { LoadedPlaybook } from '../../../src/playbooks/load.js';
 import { loadPlaybook } from '../../../src/playbooks/load.js';
-import { playbookOf, withFiles } from '../../src/playbooks/folder.js';
+import { buildPlaybookYaml, withFiles } from '../../src/playbooks/folder.js';
 import { withTemporal } from '../../support/temporal.js';
-import { type House, openHouse } from '../house.js';
-import { BRIEF_PROOF, LOOK, PROPOSE, thought, ticketInput } from '../ticket-double.js';
-import { closeByHand, inPhase, moves, trail, withTicket } from '../ticket-run.js';
+import { createLampHarness, type LampHarness } from '../house.js';
+import { buildReasonerResult, FAST_VERIFICATION, PROPOSE_STEP, QUERY_STEP, ticketInput } from '../ticket-double.js';
+import { closeManually, listTransitions, queryTimeline, waitForPhase, withTicket } from '../ticket-run.js';
 
 const temporal = withTemporal();
 
@@ -16,7 +16,7 @@ const step = (n: number, undo: string, isBroken = false) =>
 
 /** Builds a playbook with one check and four steps. Step number `broken` fails after it has started. */
 const planOf = (broken: number | null, undoOfTwo = back(2)): string =>
-  playbookOf(
+  buildPlaybookYaml(
     [
       '- check: test -d /',
       ...[back(1), undoOfTwo, '{needless: it takes nothing away}', back(4)].map((undo, at) =>
@@ -26,7 +26,7 @@ const planOf = (broken: number | null, undoOfTwo = back(2)): string =>
   );
 
 interface Ended {
-  readonly house: House;
+  readonly house: LampHarness;
   readonly playbook: LoadedPlaybook;
   readonly why: readonly string[];
   readonly brief: string;
@@ -36,23 +36,27 @@ interface Ended {
 async function endOf(text: string, check: (ended: Ended) => void, isWhole = false) {
   await withFiles({ 'tidy.yaml': text }, async (folder) => {
     const playbook = await loadPlaybook(join(folder, 'tidy.yaml'));
-    const house = openHouse([{ playbook, plays: new Map() }]);
+    const house = createLampHarness([{ playbook, plays: new Map() }]);
     const max = { times: 2, per: 'target', withinMs: 60_000 } as const;
     const preApproval = { action: 'tidy', agent: 'on-call-triage', sha256: playbook.sha256.slice(0, 12), max };
     house.policy = { ...house.policy, preApproved: [preApproval] };
     house.activities.think = async ({ digest }) => {
-      if (digest.turn === 1) return thought(LOOK, false);
-      if (digest.proposals.length > 0 || PROPOSE.kind !== 'propose')
-        return thought({ kind: 'escalate', why: 'seen enough' }, true);
+      if (digest.turn === 1) return buildReasonerResult(QUERY_STEP, false);
+      if (digest.proposals.length > 0 || PROPOSE_STEP.kind !== 'propose')
+        return buildReasonerResult({ kind: 'escalate', why: 'seen enough' }, true);
       const steps = [{ kind: 'action', action: 'tidy', target: 'tikv-2' }] as const;
-      return thought({ ...PROPOSE, proposal: { ...PROPOSE.proposal, steps } }, true);
+      return buildReasonerResult({ ...PROPOSE_STEP, proposal: { ...PROPOSE_STEP.proposal, steps } }, true);
     };
     try {
-      await withTicket(temporal, { activities: house.activities, input: ticketInput(BRIEF_PROOF) }, async (ticket) => {
-        const { brief } = await inPhase(ticket, isWhole ? 'resolved' : 'escalated');
-        check({ house, playbook, why: moves(await trail(ticket)), brief: brief ?? '' });
-        if (!isWhole) await closeByHand(ticket);
-      });
+      await withTicket(
+        temporal,
+        { activities: house.activities, input: ticketInput(FAST_VERIFICATION) },
+        async (ticket) => {
+          const { brief } = await waitForPhase(ticket, isWhole ? 'resolved' : 'escalated');
+          check({ house, playbook, why: listTransitions(await queryTimeline(ticket)), brief: brief ?? '' });
+          if (!isWhole) await closeManually(ticket);
+        },
+      );
     } finally {
       house.close();
     }
@@ -95,22 +99,22 @@ describe('a pre-approved playbook', () => {
 it('requests approval for a playbook that differs from the pre-approved version', () =>
   withFiles({ 'tidy.yaml': planOf(null) }, async (folder) => {
     const playbook = await loadPlaybook(join(folder, 'tidy.yaml'));
-    const house = openHouse([{ playbook, plays: new Map() }]);
+    const house = createLampHarness([{ playbook, plays: new Map() }]);
     const max = { times: 2, per: 'target', withinMs: 60_000 } as const;
     const old = { action: 'tidy', agent: 'on-call-triage', sha256: '0123456789ab', max };
     house.policy = { ...house.policy, preApproved: [old] };
     house.activities.think = async ({ digest }) => {
-      if (digest.turn === 1 || PROPOSE.kind !== 'propose') return thought(LOOK, false);
+      if (digest.turn === 1 || PROPOSE_STEP.kind !== 'propose') return buildReasonerResult(QUERY_STEP, false);
       const steps = [{ kind: 'action', action: 'tidy', target: 'tikv-2' }] as const;
-      return thought({ ...PROPOSE, proposal: { ...PROPOSE.proposal, steps } }, true);
+      return buildReasonerResult({ ...PROPOSE_STEP, proposal: { ...PROPOSE_STEP.proposal, steps } }, true);
     };
     await withTicket(temporal, { activities: house.activities }, async (ticket) => {
-      const { pending } = await inPhase(ticket, 'awaiting-approval');
+      const { pending } = await waitForPhase(ticket, 'awaiting-approval');
       expect(pending?.ruling?.reason).toContain(
         `playbook tidy is now at version ${playbook.sha256.slice(0, 12)}; policy pre-approves 0123456789ab`,
       );
       expect(house.commands()).toEqual([]);
-      await closeByHand(ticket);
+      await closeManually(ticket);
     });
     house.close();
   }));

@@ -15,15 +15,15 @@ import { withTemporal } from '../../support/temporal.js';
 import { until } from '../../support/until.js';
 import {
   type AllActivities,
-  activityDoubles,
+  buildReasonerResult,
+  createActivityCalls,
+  createMockActivities,
   evidence,
-  noCounts,
-  PROPOSE,
-  thought,
+  PROPOSE_STEP,
   ticketInput,
   violation,
 } from '../ticket-double.js';
-import { inPhase, status, trail, withTicket } from '../ticket-run.js';
+import { queryStatus, queryTimeline, waitForPhase, withTicket } from '../ticket-run.js';
 
 const temporal = withTemporal();
 
@@ -42,15 +42,15 @@ function stubborn(
   let refusals: readonly string[] = [];
   activities.think = async ({ digest }) => {
     refusals = digest.refusals;
-    return thought(steps[(digest.turn - 1) % steps.length]!, false);
+    return buildReasonerResult(steps[(digest.turn - 1) % steps.length]!, false);
   };
   return { refusals: () => refusals };
 }
 
 async function stuck(activities: AllActivities, input: TicketInput = ticketInput({}, MANY)) {
   return withTicket(temporal, { activities, input }, async (ticket) => {
-    const now = await inPhase(ticket, 'escalated');
-    const events = await trail(ticket);
+    const now = await waitForPhase(ticket, 'escalated');
+    const events = await queryTimeline(ticket);
     await ticket.signal(MESSAGES.abort, { by: 'ana', reason: 'x' });
     await ticket.result();
     return { now, events };
@@ -59,7 +59,7 @@ async function stuck(activities: AllActivities, input: TicketInput = ticketInput
 
 describe('a ticket that makes no progress', () => {
   it('warns the reasoner about the repetition after three idle turns, and escalates after six', async () => {
-    const activities = activityDoubles(noCounts());
+    const activities = createMockActivities(createActivityCalls());
     const { refusals } = stubborn(activities, [look('labctl ps'), look('labctl  ps ')]);
     const { now, events } = await stuck(activities);
     expect(now.spent.turns).toBe(7);
@@ -74,7 +74,7 @@ describe('a ticket that makes no progress', () => {
   });
 
   it('is detected when it alternates between two queries', async () => {
-    const activities = activityDoubles(noCounts());
+    const activities = createMockActivities(createActivityCalls());
     stubborn(activities, [look('labctl ps'), look('labctl inspect tikv-2')]);
     const { now } = await stuck(activities);
     expect(now.spent.turns).toBe(8);
@@ -82,8 +82,8 @@ describe('a ticket that makes no progress', () => {
   });
 
   it('is detected when it repeats the same unsupported proposal', async () => {
-    const activities = activityDoubles(noCounts());
-    stubborn(activities, [PROPOSE]);
+    const activities = createMockActivities(createActivityCalls());
+    stubborn(activities, [PROPOSE_STEP]);
     const { now } = await stuck(activities);
     // In the first turn, the cited evidence does not exist. After that, the ID refers to a cluster state.
     expect(now.spent).toMatchObject({ turns: 8, acts: 0 });
@@ -91,7 +91,7 @@ describe('a ticket that makes no progress', () => {
   });
 
   it('is not flagged while the query results keep changing', async () => {
-    const activities = activityDoubles(noCounts());
+    const activities = createMockActivities(createActivityCalls());
     let asked = 0;
     activities.look = async ({ id, call }) => {
       asked += 1;
@@ -103,13 +103,13 @@ describe('a ticket that makes no progress', () => {
   });
 
   it('resets its idle count when an operator gives a hint', async () => {
-    const activities = activityDoubles(noCounts());
+    const activities = createMockActivities(createActivityCalls());
     stubborn(activities, [look('labctl ps')]);
     await withTicket(temporal, { activities, input: ticketInput({}, MANY) }, async (ticket) => {
-      await inPhase(ticket, 'escalated');
+      await waitForPhase(ticket, 'escalated');
       await ticket.signal(MESSAGES.hint, { by: 'ana', text: 'look at the disk' });
       const turns = await until('six more turns after the hint', async () => {
-        const now = await status(ticket);
+        const now = await queryStatus(ticket);
         return now.phase === 'escalated' && now.spent.turns > 7 ? now.spent.turns : undefined;
       });
       expect(turns).toBe(13);
@@ -128,7 +128,7 @@ describe('a ticket that makes no progress', () => {
       INITIAL_PROGRESS,
     );
     const opened = openTicket(input.filing, input.admission);
-    const activities = activityDoubles(noCounts());
+    const activities = createMockActivities(createActivityCalls());
     stubborn(activities, [look('labctl ps')]);
     const carried = { v: 1, ticket: { ...opened, phase: 'investigating', progress: idle } } as const;
     const { now } = await stuck(activities, { ...input, carried });
@@ -139,7 +139,7 @@ describe('a ticket that makes no progress', () => {
   it('continues when an older version carried it over without progress data', async () => {
     const input = ticketInput({}, MANY);
     const { progress: _, causes: __, ...old } = openTicket(input.filing, input.admission);
-    const activities = activityDoubles(noCounts());
+    const activities = createMockActivities(createActivityCalls());
     stubborn(activities, [look('labctl ps')]);
     const { now } = await stuck(activities, {
       ...input,

@@ -2,34 +2,34 @@ import { describe, expect, it } from '@jest/globals';
 import type { TicketStatus } from '../../../workflows/contract.js';
 import {
   type AllActivities,
-  activityDoubles,
-  BRIEF_PROOF,
+  buildReasonerResult,
+  createActivityCalls,
+  createMockActivities,
+  FAST_VERIFICATION,
   goodSample,
-  noCounts,
-  thought,
   ticketInput,
   violation,
 } from '../ticket-double.js';
-import { moves } from '../ticket-run.js';
+import { listTransitions } from '../ticket-run.js';
 import { withVirtualTicket } from '../virtual-ticket.js';
 
 describe('a proof', () => {
-  const proofOf = (sample: ReturnType<typeof goodSample>, counts = noCounts()) => {
-    const activities = activityDoubles(counts);
+  const proofOf = (sample: ReturnType<typeof goodSample>, counts = createActivityCalls()) => {
+    const activities = createMockActivities(counts);
     activities.sample = async () => ({ ...sample, at: new Date().toISOString() });
     const think = activities.think;
     activities.think = async (input) =>
       input.digest.proposals.some((p) => p.end === 'ran')
-        ? thought({ kind: 'escalate', why: 'the cure did not help' }, true)
+        ? buildReasonerResult({ kind: 'escalate', why: 'the cure did not help' }, true)
         : think(input);
     return activities;
   };
   async function endOf(activities: AllActivities) {
-    let end!: { now: TicketStatus; moves: ReturnType<typeof moves> };
-    const input = ticketInput(BRIEF_PROOF);
+    let end!: { now: TicketStatus; moves: ReturnType<typeof listTransitions> };
+    const input = ticketInput(FAST_VERIFICATION);
     await withVirtualTicket({ activities, input }, async (ticket) => {
       await ticket.advance(10 * input.times.proof.deadlineMs);
-      end = { now: await ticket.status(), moves: moves(await ticket.timeline()) };
+      end = { now: await ticket.status(), moves: listTransitions(await ticket.timeline()) };
     });
     expect(end.now.phase).toBe('escalated');
     return end;

@@ -1,19 +1,23 @@
 import { describe, expect, it } from '@jest/globals';
 import { withTemporal } from '../../support/temporal.js';
-import { activityDoubles, noCounts, ticketInput } from '../ticket-double.js';
-import { moves, trail, withTicket } from '../ticket-run.js';
+import { createActivityCalls, createMockActivities, ticketInput } from '../ticket-double.js';
+import { listTransitions, queryTimeline, withTicket } from '../ticket-run.js';
 
 const temporal = withTemporal();
 
 describe('a ticket with a pre-approved repair', () => {
   it('queries, proposes, acts once, verifies, and completes its bookkeeping', async () => {
-    const counts = noCounts();
-    const { result, events } = await withTicket(temporal, { activities: activityDoubles(counts) }, async (ticket) => ({
-      result: await ticket.result(),
-      events: await trail(ticket),
-    }));
+    const counts = createActivityCalls();
+    const { result, events } = await withTicket(
+      temporal,
+      { activities: createMockActivities(counts) },
+      async (ticket) => ({
+        result: await ticket.result(),
+        events: await queryTimeline(ticket),
+      }),
+    );
     expect(result).toMatchObject({ phase: 'resolved', proof: { result: 'healthy', causeGone: true } });
-    expect(moves(events)).toEqual(['dispatched', 'proposed', 'permitted', 'acted', 'proven']);
+    expect(listTransitions(events)).toEqual(['dispatched', 'proposed', 'permitted', 'acted', 'proven']);
     expect(counts).toMatchObject({ acts: 1, gates: 1, releases: 1, judged: 1, notices: ['filed', 'closed'] });
     expect(counts.archived[0]).toContain('process-dead/tikv-2');
     expect(events.map((e) => e.seq)).toEqual(events.map((_, i) => i + 1));
@@ -21,7 +25,7 @@ describe('a ticket with a pre-approved repair', () => {
 
   it('shows its progress in the Temporal UI through summaries, details and search attributes', async () => {
     const input = ticketInput();
-    await withTicket(temporal, { activities: activityDoubles(noCounts()), input }, async (ticket) => {
+    await withTicket(temporal, { activities: createMockActivities(createActivityCalls()), input }, async (ticket) => {
       await ticket.result();
       const described = await ticket.describe();
       const attributes = Object.fromEntries(

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import type { TicketNotice } from '../../../workflows/activity-contract.js';
-import { activityDoubles, noCounts, thought, ticketInput } from '../ticket-double.js';
+import { buildReasonerResult, createActivityCalls, createMockActivities, ticketInput } from '../ticket-double.js';
 import { withVirtualTicket } from '../virtual-ticket.js';
 
 const MINUTE_MS = 60_000;
@@ -8,13 +8,13 @@ const MINUTE_MS = 60_000;
 describe('a proposal that nobody answers', () => {
   it('sends a reminder, notifies the next in the chain, and expires without running anything', async () => {
     const notices: TicketNotice[] = [];
-    const counts = noCounts();
-    const activities = activityDoubles(counts, { ruling: 'needs-approval' });
+    const counts = createActivityCalls();
+    const activities = createMockActivities(counts, { ruling: 'needs-approval' });
     const { think } = activities;
     activities.notify = async (notice) => void notices.push(notice);
     activities.think = async (input) =>
       input.digest.proposals.some(({ end }) => end === 'expired')
-        ? thought({ kind: 'escalate', why: 'no decision' }, true)
+        ? buildReasonerResult({ kind: 'escalate', why: 'no decision' }, true)
         : think(input);
     const escalation = [{ afterMs: 45 * MINUTE_MS, tell: ['pager'] }];
     const input = ticketInput({ remindMs: 40 * MINUTE_MS, expireMs: 60 * MINUTE_MS, escalation });

@@ -5,8 +5,15 @@ import { instant } from '../../../src/domain/ids.js';
 import type { TimelineEvent } from '../../../src/domain/ticket/timeline.js';
 import { MESSAGES } from '../../../workflows/contract.js';
 import { withTemporal } from '../../support/temporal.js';
-import { type AllActivities, activityDoubles, noCounts, PROPOSE, thought, violation } from '../ticket-double.js';
-import { trail, withTicket } from '../ticket-run.js';
+import {
+  type AllActivities,
+  buildReasonerResult,
+  createActivityCalls,
+  createMockActivities,
+  PROPOSE_STEP,
+  violation,
+} from '../ticket-double.js';
+import { queryTimeline, withTicket } from '../ticket-run.js';
 import { withVirtualTicket } from '../virtual-ticket.js';
 
 const temporal = withTemporal();
@@ -29,16 +36,18 @@ const looked = (events: readonly TimelineEvent[]) =>
 
 describe('a turn', () => {
   it("runs the subject's initial queries before the reasoner, each only once", async () => {
-    const activities = activityDoubles(noCounts());
+    const activities = createMockActivities(createActivityCalls());
     asksFirst(activities, (turn) => (turn === 1 ? [INSPECT] : [INSPECT, asks('labctl inspect pd-0')]));
     const seen: number[] = [];
     activities.think = async ({ digest }) => {
       seen.push(digest.evidence.filter(({ call }) => call !== null).length);
-      return digest.turn === 1 ? thought({ kind: 'wait', why: 'a moment', forMs: 1 }, true) : thought(PROPOSE, true);
+      return digest.turn === 1
+        ? buildReasonerResult({ kind: 'wait', why: 'a moment', forMs: 1 }, true)
+        : buildReasonerResult(PROPOSE_STEP, true);
     };
     const events = await withTicket(temporal, { activities }, async (ticket) => {
       expect(await ticket.result()).toMatchObject({ phase: 'resolved' });
-      return trail(ticket);
+      return queryTimeline(ticket);
     });
     expect(seen).toEqual([1, 2]);
     expect(looked(events)).toEqual([['lab$ labctl inspect tikv-2'], ['lab$ labctl inspect pd-0']]);
@@ -47,10 +56,12 @@ describe('a turn', () => {
 
 describe('a reasoner that waits', () => {
   const waiting = (forMs: number): AllActivities => {
-    const activities = activityDoubles(noCounts());
+    const activities = createMockActivities(createActivityCalls());
     const wait: NextStep = { kind: 'wait', why: 'the first heartbeat is not due yet', forMs };
     activities.think = async ({ digest }) =>
-      digest.turn === 1 ? thought(wait, true) : thought({ kind: 'escalate', why: 'it has not come' }, true);
+      digest.turn === 1
+        ? buildReasonerResult(wait, true)
+        : buildReasonerResult({ kind: 'escalate', why: 'it has not come' }, true);
     return activities;
   };
 
@@ -84,8 +95,8 @@ describe('a reasoner that waits', () => {
   });
 
   it('escalates instead of waiting forever when nothing changes', async () => {
-    const activities = activityDoubles(noCounts());
-    activities.think = async () => thought({ kind: 'wait', why: 'let us see', forMs: 1_000 }, true);
+    const activities = createMockActivities(createActivityCalls());
+    activities.think = async () => buildReasonerResult({ kind: 'wait', why: 'let us see', forMs: 1_000 }, true);
     await withVirtualTicket({ activities }, async (ticket) => {
       await ticket.advance(30_000);
       const { phase, brief, spent } = await ticket.status();

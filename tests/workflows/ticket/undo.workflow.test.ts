@@ -2,21 +2,30 @@ import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { ApplicationFailure } from '@temporalio/common';
 import type { Inverse, Step } from '../../../src/domain/approval/proposal.js';
 import { MESSAGES } from '../../../workflows/contract.js';
-import { authorityOf } from '../../src/policy/people.js';
+import { buildAuthority } from '../../src/policy/people.js';
 import { withTemporal } from '../../support/temporal.js';
 import { until } from '../../support/until.js';
-import { type House, openHouse } from '../house.js';
+import { createLampHarness, type LampHarness } from '../house.js';
 import {
   type AllActivities,
-  activityDoubles,
-  BRIEF_PROOF,
+  buildReasonerResult,
+  createActivityCalls,
+  createMockActivities,
+  FAST_VERIFICATION,
   goodSample,
-  noCounts,
-  thought,
   ticketInput,
   violation,
 } from '../ticket-double.js';
-import { asked, closeByHand, type Handle, inPhase, moves, status, trail, withTicket } from '../ticket-run.js';
+import {
+  closeManually,
+  listTransitions,
+  queryStatus,
+  queryTimeline,
+  type TicketHandle,
+  waitForApprovalRequest,
+  waitForPhase,
+  withTicket,
+} from '../ticket-run.js';
 
 const temporal = withTemporal();
 
@@ -28,13 +37,13 @@ function worsening(activities: AllActivities): AllActivities {
     sample: async () => ({ ...goodSample(), healthy: 'no', broken, reason: 'tikv-3 fell' }),
     think: async (input) =>
       input.digest.proposals.some(({ end }) => end === 'ran' || end === 'undone')
-        ? thought({ kind: 'escalate', why: 'the cure did harm' }, true)
+        ? buildReasonerResult({ kind: 'escalate', why: 'the cure did harm' }, true)
         : think(input),
   } satisfies Partial<AllActivities>);
 }
 
-const undone = async (ticket: Handle) =>
-  (await trail(ticket)).flatMap((e) => (e.type === 'undid' ? [`${e.step} ${e.command} -> ${e.outcome}`] : []));
+const undone = async (ticket: TicketHandle) =>
+  (await queryTimeline(ticket)).flatMap((e) => (e.type === 'undid' ? [`${e.step} ${e.command} -> ${e.outcome}`] : []));
 
 describe('a repair that made things worse', () => {
   const back: Inverse = {
@@ -42,12 +51,12 @@ describe('a repair that made things worse', () => {
     describe: 'switch it off',
     call: { kind: 'shell', host: 'house', command: 'switch off tikv-2' },
   };
-  let house: House;
+  let house: LampHarness;
   /** Runs between the repair and its verification. */
   let meanwhile = () => {};
   beforeEach(() => {
-    house = openHouse();
-    house.authority = authorityOf([]);
+    house = createLampHarness();
+    house.authority = buildAuthority([]);
     house.policy = { ...house.policy, environment: 'lab' };
     house.inverse = back;
     const { act } = house.activities;
@@ -61,38 +70,38 @@ describe('a repair that made things worse', () => {
   });
   afterEach(() => house.close());
 
-  const approve = async (ticket: Handle): Promise<void> => {
-    const { proposal, basisHash } = await asked(ticket);
+  const approve = async (ticket: TicketHandle): Promise<void> => {
+    const { proposal, basisHash } = await waitForApprovalRequest(ticket);
     const expiresAt = new Date(Date.now() + 20_000).toISOString();
     const decision = { proposal: proposal.id, answer: 'approve', by: 'ana', note: 'go', basisHash, expiresAt };
     await ticket.signal(MESSAGES.decide, decision);
   };
 
   it('is rolled back once by the rollback approved with it, even if the approval has since expired', () =>
-    withTicket(temporal, { activities: house.activities, input: ticketInput(BRIEF_PROOF) }, async (ticket) => {
+    withTicket(temporal, { activities: house.activities, input: ticketInput(FAST_VERIFICATION) }, async (ticket) => {
       meanwhile = () => {
         house.aheadMs = 30_000;
       };
       await approve(ticket);
-      const { brief } = await inPhase(ticket, 'escalated');
+      const { brief } = await waitForPhase(ticket, 'escalated');
       expect(house.commands()).toEqual(['on tikv-2', 'off tikv-2']);
-      expect(moves(await trail(ticket))).toEqual(expect.arrayContaining(['worse', 'undone']));
+      expect(listTransitions(await queryTimeline(ticket))).toEqual(expect.arrayContaining(['worse', 'undone']));
       expect(await undone(ticket)).toEqual(['1 house$ switch off tikv-2 -> ok (exit 0)']);
       expect(brief).toContain('undone, newly failing: tikv:store-up:tikv-3');
-      await closeByHand(ticket);
+      await closeManually(ticket);
     }));
 
   it('is escalated with the exact remaining steps if policy now forbids the rollback', () =>
-    withTicket(temporal, { activities: house.activities, input: ticketInput(BRIEF_PROOF) }, async (ticket) => {
+    withTicket(temporal, { activities: house.activities, input: ticketInput(FAST_VERIFICATION) }, async (ticket) => {
       meanwhile = () => {
         house.authority = { ...house.authority, autonomy: { tikv: 'observe' } };
       };
       await approve(ticket);
-      const { brief } = await inPhase(ticket, 'escalated');
+      const { brief } = await waitForPhase(ticket, 'escalated');
       expect(house.commands()).toEqual(['on tikv-2']);
       expect(brief).toContain('roll back manually: house$ switch off tikv-2');
       expect(brief).toContain('observe-only');
-      await closeByHand(ticket);
+      await closeManually(ticket);
     }));
 });
 
@@ -104,7 +113,7 @@ describe('a multi-step plan that made things worse', () => {
 
   /** Builds a plan with one step per inverse. `ran` collects the commands in order. */
   function planOf(inverses: readonly Inverse[], ran: string[] = []): AllActivities {
-    const activities = worsening(activityDoubles(noCounts()));
+    const activities = worsening(createMockActivities(createActivityCalls()));
     const { judge, act } = activities;
     const steps = inverses.map(
       (inverse, i): Step => ({
@@ -128,11 +137,11 @@ describe('a multi-step plan that made things worse', () => {
   }
 
   const endOf = (activities: AllActivities) =>
-    withTicket(temporal, { activities, input: ticketInput(BRIEF_PROOF) }, async (ticket) => {
-      const { brief } = await inPhase(ticket, 'escalated');
-      const events = await trail(ticket);
-      await closeByHand(ticket);
-      return { brief, moves: moves(events) };
+    withTicket(temporal, { activities, input: ticketInput(FAST_VERIFICATION) }, async (ticket) => {
+      const { brief } = await waitForPhase(ticket, 'escalated');
+      const events = await queryTimeline(ticket);
+      await closeManually(ticket);
+      return { brief, moves: listTransitions(events) };
     });
 
   it('is rolled back in reverse order, skipping steps that need no rollback', async () => {
@@ -198,14 +207,14 @@ describe('a multi-step plan that made things worse', () => {
       if (input.try === 'undo') await held;
       return outcome;
     };
-    await withTicket(temporal, { activities, input: ticketInput(BRIEF_PROOF) }, async (ticket) => {
+    await withTicket(temporal, { activities, input: ticketInput(FAST_VERIFICATION) }, async (ticket) => {
       await until('the undo', async () => ran.length > 2 || undefined);
       await ticket.signal(MESSAGES.take, { by: 'ana', reason: 'mine' });
       goOn();
-      const { brief } = await inPhase(ticket, 'escalated');
+      const { brief } = await waitForPhase(ticket, 'escalated');
       expect(brief).toContain('taken over by ana: mine; done so far: step 1');
       expect(ran.slice(2)).toEqual(['2.undo back 2']);
-      await closeByHand(ticket);
+      await closeManually(ticket);
     });
   });
 
@@ -235,18 +244,18 @@ describe('a multi-step plan that made things worse', () => {
     const ran: string[] = [];
     const activities = planOf(inverses, ran);
     const end = await withTicket(temporal, { activities }, async (ticket) => {
-      await inPhase(ticket, 'verifying');
+      await waitForPhase(ticket, 'verifying');
       await ticket.signal(MESSAGES.abort, { by: 'ana', reason: 'enough', ...how });
       const now = await until('its end', async () => {
-        const { phase, brief } = await status(ticket);
+        const { phase, brief } = await queryStatus(ticket);
         return phase === 'aborted' || phase === 'escalated' ? { phase, brief } : undefined;
       });
       if (now.phase === 'escalated') {
         expect(now.brief).toContain('abort by ana: enough; step 1: nobody knows what it was; roll back manually');
-        await closeByHand(ticket);
+        await closeManually(ticket);
       }
       await ticket.result();
-      return (await trail(ticket)).flatMap((e) => (e.type === 'closed' ? [e.phase, e.note] : []));
+      return (await queryTimeline(ticket)).flatMap((e) => (e.type === 'closed' ? [e.phase, e.note] : []));
     });
     return { ran, end };
   }

@@ -1,8 +1,8 @@
 import { transferLeader } from '../build.js';
-import { leaderSourceRefusal, leaderTargetRefusal } from '../filters.js';
-import type { Draft } from '../operator.js';
-import { followerStores, idleRegions, isHealthy, type Round } from '../scheduler.js';
-import { leaderScore, type StoreSight } from '../survey.js';
+import { checkLeaderSource, checkLeaderTarget } from '../filters.js';
+import type { OperatorDraft } from '../operator.js';
+import { isHealthy, listFollowerStoreIds, listIdleRegions, type SchedulingRound } from '../scheduler.js';
+import { computeLeaderScore, type StoreSnapshot } from '../survey.js';
 
 /** The scheduler's name in PD. */
 export const BALANCE_LEADER = 'balance-leader-scheduler';
@@ -20,11 +20,11 @@ const TOLERANCE = 5;
  * Leader counts come from the previous round, because PD's counts lag behind heartbeats. As a result it moves slightly
  * too many leaders (28, 0, 0 ends as 12, 8, 8).
  */
-export function balanceLeaders(round: Round, { batch }: { readonly batch: number }): Draft[] {
-  const drafts: Draft[] = [];
+export function balanceLeaders(round: SchedulingRound, { batch }: { readonly batch: number }): OperatorDraft[] {
+  const drafts: OperatorDraft[] = [];
   const taken = new Set<number>();
   while (drafts.length < batch) {
-    const draft = nextTransfer({ ...round, isBusy: (id) => round.isBusy(id) || taken.has(id) });
+    const draft = findNextTransfer({ ...round, isBusy: (id) => round.isBusy(id) || taken.has(id) });
     if (draft === null) break;
     drafts.push(draft);
     taken.add(draft.report.region.id);
@@ -34,37 +34,42 @@ export function balanceLeaders(round: Round, { batch }: { readonly batch: number
 }
 
 /** Finds the next transfer, trying the sources with the most leaders and the targets with the fewest first. */
-function nextTransfer(round: Round): Draft | null {
+function findNextTransfer(round: SchedulingRound): OperatorDraft | null {
   const { survey } = round;
-  const byScore = (a: StoreSight, b: StoreSight) => scoreOf(round, a) - scoreOf(round, b);
-  const sources = survey.stores.filter((store) => leaderSourceRefusal(store) === null).sort((a, b) => byScore(b, a));
-  const targets = survey.stores.filter((store) => leaderTargetRefusal(store) === null).sort(byScore);
+  const byScore = (a: StoreSnapshot, b: StoreSnapshot) =>
+    getAdjustedLeaderScore(round, a) - getAdjustedLeaderScore(round, b);
+  const sources = survey.stores.filter((store) => checkLeaderSource(store) === null).sort((a, b) => byScore(b, a));
+  const targets = survey.stores.filter((store) => checkLeaderTarget(store) === null).sort(byScore);
   for (const source of sources) {
     for (const target of targets) {
       if (source.id === target.id || !shouldMove(round, source, target)) continue;
-      const found = idleRegions(round).find(
+      const found = listIdleRegions(round).find(
         (report) =>
-          isHealthy(report) && report.leader?.storeId === source.id && followerStores(report).includes(target.id),
+          isHealthy(report) && report.leader?.storeId === source.id && listFollowerStoreIds(report).includes(target.id),
       );
-      if (found !== undefined) return draftOf(found, target.id);
+      if (found !== undefined) return buildTransferDraft(found, target.id);
     }
   }
   return null;
 }
 
-function draftOf(report: Draft['report'], to: number): Draft {
+function buildTransferDraft(report: OperatorDraft['report'], to: number): OperatorDraft {
   return transferLeader({ desc: BALANCE_LEADER, kinds: ['leader'], priority: 'balance', report }, { to });
 }
 
-function scoreOf({ influences, leadersBefore }: Round, store: StoreSight): number {
-  return leaderScore(store, leadersBefore(store.id) + influences.of(store.id).leaders);
+function getAdjustedLeaderScore({ influences, leadersBefore }: SchedulingRound, store: StoreSnapshot): number {
+  return computeLeaderScore(store, leadersBefore(store.id) + influences.of(store.id).leaders);
 }
 
 /** Checks whether moving a leader would improve the balance (PD: `solver.shouldBalance`). */
-function shouldMove({ survey, influences, leadersBefore }: Round, source: StoreSight, target: StoreSight): boolean {
+function shouldMove(
+  { survey, influences, leadersBefore }: SchedulingRound,
+  source: StoreSnapshot,
+  target: StoreSnapshot,
+): boolean {
   const tolerance = Math.trunc(survey.number('tolerant-size-ratio') || TOLERANCE);
   const giving = -Math.abs(influences.of(source.id).leaders) - tolerance;
   const taking = Math.abs(influences.of(target.id).leaders) + tolerance;
   const [left, right] = [leadersBefore(source.id) + giving, leadersBefore(target.id) + taking];
-  return leaderScore(source, left) > leaderScore(target, right);
+  return computeLeaderScore(source, left) > computeLeaderScore(target, right);
 }

@@ -1,36 +1,35 @@
 import type { RegionReport } from '../../model.js';
 import { movePeer } from '../build.js';
-import { peerSourceRefusal, peerTargetRefusal } from '../filters.js';
-import { breaksIsolation, distance, locationLabels } from '../isolation.js';
-import type { Draft } from '../operator.js';
-import { heir, storesOf } from '../placement.js';
-import { idleRegions, type Round } from '../scheduler.js';
+import { checkPeerSource, checkPeerTarget } from '../filters.js';
+import { breaksIsolation, computeDistinctScore, getLocationLabels } from '../isolation.js';
+import type { OperatorDraft } from '../operator.js';
+import { getRegionStores, selectNextLeader } from '../placement.js';
+import { listIdleRegions, type SchedulingRound } from '../scheduler.js';
 import { isInJointState } from '../step.js';
-import { fullness, type StoreSight } from '../survey.js';
+import { computeWeightedRegionScore, type StoreSnapshot } from '../survey.js';
 
 /** The scheduler's name in PD. */
 export const BALANCE_REGION = 'balance-region-scheduler';
 /** Factor by which the influence of running operators is amplified (PD: `influenceAmp`). */
-const AMPLIFIED = 100;
+const INFLUENCE_AMPLIFICATION = 100;
 /**
  * Tolerance as a fraction of the highest region count on any store, with a minimum of one region (PD: `adjustRatio`).
  */
-const SHARE = 0.005;
+const TOLERANCE_RATIO = 0.005;
 
 /**
  * Moves one peer from the fullest store to the emptiest store that does not reduce the region's isolation (PD:
  * `balance_region.go`). Followers are moved before leaders.
  */
-export function balanceRegions(round: Round): Draft[] {
+export function balanceRegions(round: SchedulingRound): OperatorDraft[] {
   const { survey, limits } = round;
-  const byFullness = (a: StoreSight, b: StoreSight) => scoreOf(round, b) - scoreOf(round, a);
-  const sources = survey.stores
-    .filter((store) => peerSourceRefusal(store, { survey, limits }) === null)
-    .sort(byFullness);
+  const byFullness = (a: StoreSnapshot, b: StoreSnapshot) =>
+    getAdjustedRegionScore(round, b) - getAdjustedRegionScore(round, a);
+  const sources = survey.stores.filter((store) => checkPeerSource(store, { survey, limits }) === null).sort(byFullness);
   for (const [index, source] of sources.entries()) {
     const emptier = sources.slice(index + 1).reverse();
-    for (const report of regionsOn(round, source)) {
-      const draft = moveOf(round, { report, source, targets: emptier });
+    for (const report of listMovableRegions(round, source)) {
+      const draft = buildMoveDraft(round, { report, source, targets: emptier });
       if (draft !== null) return [draft];
     }
   }
@@ -41,9 +40,9 @@ export function balanceRegions(round: Round): Draft[] {
  * Returns the fully replicated regions on a store, in PD's order. Regions with a pending peer on the store come first,
  * and those led by the store come last.
  */
-function regionsOn(round: Round, { id }: StoreSight): RegionReport[] {
+function listMovableRegions(round: SchedulingRound, { id }: StoreSnapshot): RegionReport[] {
   const copies = Number(round.survey.replication['max-replicas']);
-  const here = idleRegions(round).filter(
+  const here = listIdleRegions(round).filter(
     (report) =>
       report.downPeers.length === 0 &&
       !isInJointState(report) &&
@@ -58,16 +57,16 @@ function regionsOn(round: Round, { id }: StoreSight): RegionReport[] {
   return whole.sort((a, b) => rank(a) - rank(b));
 }
 
-interface Choice {
+interface MoveCandidates {
   readonly report: RegionReport;
-  readonly source: StoreSight;
+  readonly source: StoreSnapshot;
   /** Candidate stores, emptiest first. */
-  readonly targets: readonly StoreSight[];
+  readonly targets: readonly StoreSnapshot[];
 }
 
-function moveOf(round: Round, { report, source, targets }: Choice): Draft | null {
+function buildMoveDraft(round: SchedulingRound, { report, source, targets }: MoveCandidates): OperatorDraft | null {
   const target = targets.find(
-    (store) => isPlaceFor(round, { report, source, store }) && shouldMove(round, source, store),
+    (store) => isValidTarget(round, { report, source, store }) && shouldMove(round, source, store),
   );
   const peerId = target === undefined ? null : round.peerId();
   if (target === undefined || peerId === null) return null;
@@ -76,36 +75,37 @@ function moveOf(round: Round, { report, source, targets }: Choice): Draft | null
     {
       from: source.id,
       to: { storeId: target.id, peerId },
-      newLeader: heir(round, report, source.id),
+      newLeader: selectNextLeader(round, report, source.id),
       joint: round.survey.isOn('enable-joint-consensus') ? 'on' : 'off',
     },
   );
 }
 
-function isPlaceFor(
-  round: Round,
-  { report, source, store }: Pick<Choice, 'report' | 'source'> & { readonly store: StoreSight },
+function isValidTarget(
+  round: SchedulingRound,
+  { report, source, store }: Pick<MoveCandidates, 'report' | 'source'> & { readonly store: StoreSnapshot },
 ): boolean {
   const { survey, limits } = round;
   if (report.region.peers.some(({ storeId }) => storeId === store.id)) return false;
-  if (peerTargetRefusal(store, { survey, limits }) !== null) return false;
-  const others = storesOf(round, report, { except: source.id });
-  const labels = locationLabels(survey);
+  if (checkPeerTarget(store, { survey, limits }) !== null) return false;
+  const others = getRegionStores(round, report, { except: source.id });
+  const labels = getLocationLabels(survey);
   return (
-    !breaksIsolation(store, { survey, others }) && distance(labels, store, others) >= distance(labels, source, others)
+    !breaksIsolation(store, { survey, others }) &&
+    computeDistinctScore(labels, store, others) >= computeDistinctScore(labels, source, others)
   );
 }
 
-function scoreOf({ influences }: Round, store: StoreSight): number {
-  return fullness(store, influences.of(store.id).sizeMib);
+function getAdjustedRegionScore({ influences }: SchedulingRound, store: StoreSnapshot): number {
+  return computeWeightedRegionScore(store, influences.of(store.id).sizeMib);
 }
 
 /** Checks whether moving a peer would improve the balance by size (PD: `solver.shouldBalance`). */
-function shouldMove({ survey, influences }: Round, source: StoreSight, target: StoreSight): boolean {
+function shouldMove({ survey, influences }: SchedulingRound, source: StoreSnapshot, target: StoreSnapshot): boolean {
   const most = Math.max(...survey.stores.map(({ totals }) => totals.regionCount));
-  const ratio = survey.number('tolerant-size-ratio') || Math.max(1, most * SHARE);
+  const ratio = survey.number('tolerant-size-ratio') || Math.max(1, most * TOLERANCE_RATIO);
   const tolerance = Math.trunc(survey.averageRegionMib * ratio);
-  const giving = -Math.abs(influences.of(source.id).sizeMib) * AMPLIFIED - tolerance;
-  const taking = Math.abs(influences.of(target.id).sizeMib) * AMPLIFIED + tolerance;
-  return fullness(source, giving) > fullness(target, taking);
+  const giving = -Math.abs(influences.of(source.id).sizeMib) * INFLUENCE_AMPLIFICATION - tolerance;
+  const taking = Math.abs(influences.of(target.id).sizeMib) * INFLUENCE_AMPLIFICATION + tolerance;
+  return computeWeightedRegionScore(source, giving) > computeWeightedRegionScore(target, taking);
 }

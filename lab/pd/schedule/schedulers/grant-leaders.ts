@@ -1,6 +1,6 @@
 import { transferLeader } from '../build.js';
-import type { Draft } from '../operator.js';
-import { followerStores, idleRegions, isHealthy, type Round } from '../scheduler.js';
+import type { OperatorDraft } from '../operator.js';
+import { isHealthy, listFollowerStoreIds, listIdleRegions, type SchedulingRound } from '../scheduler.js';
 
 /** The scheduler's name in PD. */
 export const GRANT_LEADER = 'grant-leader-scheduler';
@@ -9,11 +9,11 @@ export const GRANT_LEADER = 'grant-leader-scheduler';
  * Moves one leader per round to each of the given stores, regardless of balance (PD: `grant_leader.go`). As in PD,
  * balance-leader moves them back unless it is paused.
  */
-export function grantLeaders(round: Round, storeIds: readonly number[]): Draft[] {
+export function grantLeaders(round: SchedulingRound, storeIds: readonly number[]): OperatorDraft[] {
   const taken = new Set<number>();
   return storeIds.flatMap((to) => {
-    const report = idleRegions(round).find(
-      (each) => isHealthy(each) && followerStores(each).includes(to) && !taken.has(each.region.id),
+    const report = listIdleRegions(round).find(
+      (each) => isHealthy(each) && listFollowerStoreIds(each).includes(to) && !taken.has(each.region.id),
     );
     if (report === undefined) return [];
     taken.add(report.region.id);

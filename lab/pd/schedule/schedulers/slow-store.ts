@@ -1,16 +1,16 @@
-import { runningEntry } from '../../scheduler-entries.js';
-import { isStaying, type StoreSight, type Survey } from '../survey.js';
+import { findEnabledEntry } from '../../scheduler-entries.js';
+import { type ClusterSnapshot, isInService, type StoreSnapshot } from '../survey.js';
 
 /** The scheduler's name in PD. */
 export const EVICT_SLOW_STORE = 'evict-slow-store-scheduler';
 /** Slow score thresholds at which a store counts as slow, has its leaders evicted, and counts as recovered. */
-const SLOW = 80;
-const EVICTED = 100;
-const WELL = 1;
+const SLOW_SCORE = 80;
+const EVICTION_SCORE = 100;
+const RECOVERED_SCORE = 1;
 
 /** Returns the slow store that the configuration records as evicted, or `null` if there is none. */
-export function heldStore({ scene }: Survey): number | null {
-  return runningEntry(scene.state.schedulers, EVICT_SLOW_STORE)?.storeIds?.[0] ?? null;
+export function getEvictedSlowStore({ scene }: ClusterSnapshot): number | null {
+  return findEnabledEntry(scene.state.schedulers, EVICT_SLOW_STORE)?.storeIds?.[0] ?? null;
 }
 
 /**
@@ -18,20 +18,23 @@ export function heldStore({ scene }: Survey): number | null {
  * time, and only if no other store is slow, since that would suggest a shared cause. The eviction ends once the store
  * has recovered and the recovery duration has passed.
  */
-export function storeToHold(survey: Survey, { hasRested }: { readonly hasRested: boolean }): number | null {
-  const held = heldStore(survey);
-  if (held === null) return slowAlone(survey);
+export function selectSlowStoreToEvict(
+  survey: ClusterSnapshot,
+  { hasRested }: { readonly hasRested: boolean },
+): number | null {
+  const held = getEvictedSlowStore(survey);
+  if (held === null) return findOnlySlowStore(survey);
   const store = survey.store(held);
   if (store === undefined || store.meta.state === 'Tombstone') return null;
-  return scoreOf(store) <= WELL && hasRested ? null : held;
+  return getSlowScore(store) <= RECOVERED_SCORE && hasRested ? null : held;
 }
 
-function slowAlone({ stores }: Survey): number | null {
-  const slow = stores.filter((store) => isStaying(store) && scoreOf(store) >= SLOW);
+function findOnlySlowStore({ stores }: ClusterSnapshot): number | null {
+  const slow = stores.filter((store) => isInService(store) && getSlowScore(store) >= SLOW_SCORE);
   const [store] = slow;
-  return store !== undefined && slow.length === 1 && scoreOf(store) >= EVICTED ? store.id : null;
+  return store !== undefined && slow.length === 1 && getSlowScore(store) >= EVICTION_SCORE ? store.id : null;
 }
 
-function scoreOf({ stats }: StoreSight): number {
+function getSlowScore({ stats }: StoreSnapshot): number {
   return stats?.slowScore ?? 0;
 }

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import type { Operation } from '../../../../bench/lab/linearizability/operation.js';
 
 /** A planned operation. It takes effect `gap` after the previous one, unless it is a write whose outcome is `never`. */
-interface Planned {
+interface PlannedOperation {
   readonly kind: 'read' | 'write';
   readonly gap: number;
   readonly before: number;
@@ -10,7 +10,7 @@ interface Planned {
   readonly outcome: 'known' | 'unknown' | 'never';
 }
 
-const planned: fc.Arbitrary<Planned> = fc.record({
+const plannedOperation: fc.Arbitrary<PlannedOperation> = fc.record({
   kind: fc.constantFrom('read', 'write'),
   gap: fc.integer({ min: 1, max: 10 }),
   before: fc.integer({ min: 0, max: 30 }),
@@ -23,7 +23,7 @@ const planned: fc.Arbitrary<Planned> = fc.record({
  * response.
  */
 export const atomicHistory: fc.Arbitrary<Operation[]> = fc
-  .array(planned, { minLength: 1, maxLength: 60 })
+  .array(plannedOperation, { minLength: 1, maxLength: 60 })
   .map((plans) => {
     let at = 0;
     let held: string | null = null;
@@ -59,7 +59,7 @@ export const smallHistory: fc.Arbitrary<Operation[]> = fc.array(
  * Checks linearizability by brute force. Tries every ordering that the timestamps allow, with and without the writes of
  * unknown outcome.
  */
-export function isLinearizableByTrying(operations: readonly Operation[], held: string | null = null): boolean {
+export function isLinearizableBruteForce(operations: readonly Operation[], held: string | null = null): boolean {
   if (operations.every(({ returnedAt }) => returnedAt === null)) return true;
   const mayBeFirst = ({ calledAt }: Operation) =>
     operations.every(({ returnedAt }) => returnedAt === null || calledAt <= returnedAt);
@@ -67,6 +67,6 @@ export function isLinearizableByTrying(operations: readonly Operation[], held: s
     if (!mayBeFirst(first)) return false;
     if (first.kind === 'read' && first.value !== held) return false;
     const rest = operations.filter((other) => other !== first);
-    return isLinearizableByTrying(rest, first.value);
+    return isLinearizableBruteForce(rest, first.value);
   });
 }

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import type { Operation } from '../../../../bench/lab/linearizability/operation.js';
-import { recordedClient } from '../../../../bench/lab/linearizability/recorded-client.js';
+import { createRecordedClient } from '../../../../bench/lab/linearizability/recorded-client.js';
 import type { Failure, FailureKind, RequestResult } from '../../../store/client.js';
 
 const failed = (...kinds: FailureKind[]): Failure[] => kinds.map((kind) => ({ kind, address: 'a store' }));
@@ -14,7 +14,7 @@ async function recordedOf(call: 'get' | 'put', result: RequestResult<string | nu
     time += 1;
     return time;
   };
-  const recorded = recordedClient({ client, now, record: (operation) => operations.push(operation) });
+  const recorded = createRecordedClient({ client, now, record: (operation) => operations.push(operation) });
   await (call === 'get' ? recorded.get('k') : recorded.put('k', 'v'));
   return operations;
 }

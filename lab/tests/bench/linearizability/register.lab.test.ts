@@ -1,8 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import type { Operation } from '../../../../bench/lab/linearizability/operation.js';
-import { checkRegister, HistoryTooHard } from '../../../../bench/lab/linearizability/register.js';
-import { atomicHistory, isLinearizableByTrying, smallHistory } from './histories.js';
+import { checkRegister, SearchLimitError } from '../../../../bench/lab/linearizability/register.js';
+import { atomicHistory, isLinearizableBruteForce, smallHistory } from './histories.js';
 
 const write = (value: string, calledAt: number, returnedAt: number | null): Operation => ({
   kind: 'write',
@@ -75,7 +75,7 @@ describe('the linearizability search', () => {
   it('agrees with brute force on any history', () => {
     fc.assert(
       fc.property(smallHistory, (operations) => {
-        expect(checkRegister(operations).linearizable).toBe(isLinearizableByTrying(operations));
+        expect(checkRegister(operations).linearizable).toBe(isLinearizableBruteForce(operations));
       }),
       { numRuns: 3_000 },
     );
@@ -106,7 +106,7 @@ describe('the linearizability search', () => {
   it('throws at the state limit instead of passing', () => {
     const writes = Array.from({ length: 12 }, (_, index) => write(`v${index}`, index, 1_000 - index));
     const reads = writes.map(({ value }, index) => read(value, 2_000 + 10 * index, 2_005 + 10 * index));
-    expect(() => checkRegister([...writes, ...reads], { maxStates: 1_000 })).toThrow(HistoryTooHard);
+    expect(() => checkRegister([...writes, ...reads], { maxStates: 1_000 })).toThrow(SearchLimitError);
     expect(() => checkRegister([...writes, ...reads], { maxStates: 1_000 })).toThrow(
       'k: undecided after 1000 states: let fewer operations overlap on a key, or raise maxStates',
     );

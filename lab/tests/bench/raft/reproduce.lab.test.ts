@@ -1,12 +1,12 @@
 import { describe, expect, it } from '@jest/globals';
 import { MUTANTS } from '../../../../bench/lab/raft/mutants.js';
 import { reproduce } from '../../../../bench/lab/raft/reproduce.js';
-import { plan, type Schedule } from '../../../../bench/lab/raft/schedule.js';
+import { buildSchedule, type Schedule } from '../../../../bench/lab/raft/schedule.js';
 import { simulate } from '../../../../bench/lab/raft/simulation.js';
 
 describe('reproduce', () => {
   it('returns null for a schedule that does not fail', () => {
-    expect(reproduce(plan(1))).toBeNull();
+    expect(reproduce(buildSchedule(1))).toBeNull();
   });
 
   it('shrinks a failing schedule to a few events that fail the same way every time', () => {
@@ -23,13 +23,13 @@ describe('reproduce', () => {
 
   it('logs events in chronological order', () => {
     const told: [number, string][] = [];
-    simulate({ schedule: plan(3), tell: (at, what) => told.push([at, what]) });
+    simulate({ schedule: buildSchedule(3), tell: (at, what) => told.push([at, what]) });
     expect(told.map(([at]) => at)).toEqual(told.map(([at]) => at).sort((a, b) => a - b));
     expect(told.map(([, what]) => what).join('\n')).toMatch(/n\d leads term \d+; since entry 5 the group is n1/);
   });
 });
 
 function firstFailing(fails: (schedule: Schedule) => boolean): Schedule {
-  for (let seed = 1; seed <= 100; seed += 1) if (fails(plan(seed))) return plan(seed);
+  for (let seed = 1; seed <= 100; seed += 1) if (fails(buildSchedule(seed))) return buildSchedule(seed);
   throw new Error('100 seeds show nothing wrong');
 }

@@ -1,12 +1,13 @@
 import { describe, expect, it } from '@jest/globals';
-import { compareSequences, differencesOf } from '../../../../bench/lab/sequences/compare.js';
+import { compareSequences, listDifferences } from '../../../../bench/lab/sequences/compare.js';
 import type { SequenceEvent } from '../../../../bench/lab/sequences/events.js';
-import type { Seen } from '../../../../bench/lab/sequences/sequence.js';
+import type { EventOccurrence } from '../../../../bench/lab/sequences/sequence.js';
 
 const named = (name: string): SequenceEvent => ({ name, toleranceS: 3, holds: () => true });
-const during = (name: string, s: number): Seen => ({ phase: 'during', event: named(name), s });
-const healed = (name: string, s: number): Seen => ({ ...during(name, s), phase: 'after' });
-const differences = (real: Seen[], standIn: Seen[]) => differencesOf(compareSequences({ real, standIn }));
+const during = (name: string, s: number): EventOccurrence => ({ phase: 'during', event: named(name), s });
+const healed = (name: string, s: number): EventOccurrence => ({ ...during(name, s), phase: 'after' });
+const differences = (real: EventOccurrence[], standIn: EventOccurrence[]) =>
+  listDifferences(compareSequences({ real, standIn }));
 
 describe('a comparison of two sequences', () => {
   it('finds no difference when every event is within its tolerance', () => {

@@ -1,10 +1,10 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { describe, expect, it } from '@jest/globals';
-import { compareSequences, differencesOf } from '../../../../bench/lab/sequences/compare.js';
+import { compareSequences, listDifferences } from '../../../../bench/lab/sequences/compare.js';
 import { KNOWN_DIFFERENCES } from '../../../../bench/lab/sequences/known-differences.js';
 import { SCENES } from '../../../../bench/lab/sequences/scenes.js';
-import { sequenceOf } from '../../../../bench/lab/sequences/sequence.js';
-import { sequencePage } from '../../../../bench/lab/sequences/table.js';
+import { extractEventSequence } from '../../../../bench/lab/sequences/sequence.js';
+import { renderSequencePage } from '../../../../bench/lab/sequences/table.js';
 import { readLabRows, readRows } from './recordings.js';
 
 const PAGE = new URL('../../../docs/sequences.md', import.meta.url);
@@ -15,16 +15,19 @@ const MOST_DIFFERENCES = 11;
 const comparisons = SCENES.map(({ scene: fault }) => ({
   fault,
   known: KNOWN_DIFFERENCES[fault] ?? [],
-  comparison: compareSequences({ real: sequenceOf(readRows(fault)), standIn: sequenceOf(readLabRows(fault)) }),
+  comparison: compareSequences({
+    real: extractEventSequence(readRows(fault)),
+    standIn: extractEventSequence(readLabRows(fault)),
+  }),
 }));
 
 describe('the simulator compared with a real cluster under the same fault', () => {
   it.each(comparisons)('$fault: matches the real cluster except for the documented differences', (one) => {
-    expect(differencesOf(one.comparison).sort()).toEqual(one.known.map(({ what }) => what).sort());
+    expect(listDifferences(one.comparison).sort()).toEqual(one.known.map(({ what }) => what).sort());
   });
 
   it('has the recorded number of differences (lower the constant when it drops)', () => {
-    const count = comparisons.reduce((sum, { comparison }) => sum + differencesOf(comparison).length, 0);
+    const count = comparisons.reduce((sum, { comparison }) => sum + listDifferences(comparison).length, 0);
     expect(count).toBe(MOST_DIFFERENCES);
   });
 });
@@ -32,7 +35,7 @@ describe('the simulator compared with a real cluster under the same fault', () =
 describe('lab/docs/sequences.md', () => {
   /** `UPDATE_DOCS=1` regenerates the tables. */
   it('shows both sequences side by side', () => {
-    const made = `${sequencePage(comparisons)}\n`;
+    const made = `${renderSequencePage(comparisons)}\n`;
     const page = readFileSync(PAGE, 'utf8');
     if (process.env.UPDATE_DOCS) writeFileSync(PAGE, page.replace(MADE, made));
     expect(MADE.exec(readFileSync(PAGE, 'utf8'))?.[0]).toBe(made);

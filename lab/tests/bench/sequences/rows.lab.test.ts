@@ -1,13 +1,13 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import {
-  leanRows,
+  compressRows,
+  expandRows,
+  findUnlistedTimes,
   NO_ANSWER,
   type Recording,
   type Row,
   type StoreCell,
-  unlistedFrom,
-  wholeRows,
 } from '../../../../bench/lab/sequences/rows.js';
 import { readRows } from './recordings.js';
 
@@ -58,7 +58,7 @@ describe('rows that omit unchanged values', () => {
   it('expand to the full rows, except for heartbeat ages', () => {
     fc.assert(
       fc.property(fc.array(row, { minLength: 1, maxLength: 12 }).map(numbered), (rows) => {
-        expect(withoutAges(wholeRows(recordingOf(leanRows(rows))))).toEqual(withoutAges(rows));
+        expect(withoutAges(expandRows(recordingOf(compressRows(rows))))).toEqual(withoutAges(rows));
       }),
     );
   });
@@ -67,8 +67,8 @@ describe('rows that omit unchanged values', () => {
     fc.assert(
       fc.property(fc.array(row, { minLength: 2, maxLength: 12 }).map(numbered), fc.nat(12), (all, from) => {
         const rows = withoutFour(all, from);
-        const recording = { ...recordingOf(leanRows(rows)), unlisted_from_s: unlistedFrom(rows) };
-        expect(withoutAges(wholeRows(recording))).toEqual(withoutAges(rows));
+        const recording = { ...recordingOf(compressRows(rows)), unlisted_from_s: findUnlistedTimes(rows) };
+        expect(withoutAges(expandRows(recording))).toEqual(withoutAges(rows));
       }),
     );
   });
@@ -86,7 +86,7 @@ describe('rows that omit unchanged values', () => {
       c: [80, 2, 9, 0],
       err: {},
     });
-    const lean = leanRows([at(0, 3), at(1, 4), at(9, 12), at(10, 13), at(11, 0)]);
+    const lean = compressRows([at(0, 3), at(1, 4), at(9, 12), at(10, 13), at(11, 0)]);
     expect(lean.slice(1)).toEqual([
       { s: 1 },
       { s: 9, stores: { '1': ['Up', 3, 6, 0, 1, 12] } },
@@ -96,7 +96,7 @@ describe('rows that omit unchanged values', () => {
   });
 
   it('omit a store that PD stopped listing', () => {
-    const whole = wholeRows(readRows('store_offline_by_mistake'));
+    const whole = expandRows(readRows('store_offline_by_mistake'));
     const idsAt = (s: number) => Object.keys(whole.find((one) => one.s === s)!.stores);
     expect(idsAt(10)).toContain('12');
     expect(idsAt(12)).not.toContain('12');

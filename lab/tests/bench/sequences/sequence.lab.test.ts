@@ -1,9 +1,9 @@
 import { describe, expect, it } from '@jest/globals';
-import { type Phase, sequenceOf } from '../../../../bench/lab/sequences/sequence.js';
+import { extractEventSequence, type Phase } from '../../../../bench/lab/sequences/sequence.js';
 import { readRows } from './recordings.js';
 
 const linesOf = (fault: string, phase: Phase) =>
-  sequenceOf(readRows(fault))
+  extractEventSequence(readRows(fault))
     .filter((seen) => seen.phase === phase)
     .map(({ s, event }) => `${s} ${event.name}`);
 
@@ -70,7 +70,7 @@ describe('the event sequence of a real cluster', () => {
   });
 
   it('ignores high network scores left by an earlier fault', () => {
-    const names = sequenceOf(readRows('pd_leader_kill')).map(({ event }) => event.name);
+    const names = extractEventSequence(readRows('pd_leader_kill')).map(({ event }) => event.name);
     expect(names.filter((name) => name.includes('network'))).toEqual([]);
   });
 });

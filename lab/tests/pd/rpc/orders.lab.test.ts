@@ -2,15 +2,17 @@ import { createServer, type Server } from 'node:net';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import type { PdNode } from '../../../pd/node.js';
 import { createRpcServer, type RpcServer } from '../../../pd/rpc/server.js';
-import type { Command, Order, OrderStream } from '../../../pd/schedule/order.js';
-import { apply } from '../../../pd/state.js';
+import type { Command, StoreCommand, StoreCommandStream } from '../../../pd/schedule/order.js';
+import { applyCommand } from '../../../pd/state.js';
 import { waitFor } from '../../wait.js';
-import { clusterState, leaderView } from '../leader-view.js';
-import { type Answer, RpcClient } from '../rpc-client.js';
+import { buildClusterState, buildLeaderView } from '../leader-view.js';
+import { RpcClient, type RpcResponse } from '../rpc-client.js';
 
 const CLUSTER = '7713933192204896888';
-const view = leaderView({ state: apply(clusterState(4), { kind: 'name-cluster', clusterId: CLUSTER }).state });
-const bound = new Map<number, OrderStream>();
+const view = buildLeaderView({
+  state: applyCommand(buildClusterState(4), { kind: 'name-cluster', clusterId: CLUSTER }).state,
+});
+const bound = new Map<number, StoreCommandStream>();
 
 /** A mock leader that accepts every heartbeat and records which stream belongs to which store. */
 const node = {
@@ -44,9 +46,9 @@ function heartbeat(storeId: number): object {
 }
 
 /** Opens a stream and reports a region that this store leads. */
-async function streamOf(storeId: number): Promise<Answer[]> {
+async function streamOf(storeId: number): Promise<RpcResponse[]> {
   bound.delete(storeId);
-  const answers: Answer[] = [];
+  const answers: RpcResponse[] = [];
   const stream = client.stream('RegionHeartbeat');
   stream.on('data', (answer) => answers.push(answer));
   stream.on('error', () => undefined);
@@ -60,12 +62,12 @@ async function streamOf(storeId: number): Promise<Answer[]> {
   return answers;
 }
 
-function order(command: Command): Order {
+function order(command: Command): StoreCommand {
   const target = { id: 21, storeId: 1, role: 'Voter' } as const;
   return { storeId: 1, regionId: 2, epoch: { confVer: 5, version: 3 }, target, command };
 }
 
-async function heard(answers: Answer[]): Promise<Answer> {
+async function heard(answers: RpcResponse[]): Promise<RpcResponse> {
   const seen = await waitFor({
     what: 'order',
     withinMs: 5_000,

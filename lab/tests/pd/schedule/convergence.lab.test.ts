@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { PROFILES } from '../../../../subjects/tikv/profiles.js';
-import { runningEntry } from '../../../pd/scheduler-entries.js';
+import { findEnabledEntry } from '../../../pd/scheduler-entries.js';
 import { STATS } from '../samples.js';
 import { type Layout, ModelCluster, SEED } from './model-cluster.js';
 
@@ -172,7 +172,7 @@ describe('grant-leader', () => {
 describe('a slow store', () => {
   const slow = (cluster: ModelCluster, id: number, slowScore: number) => cluster.stats.set(id, { ...STATS, slowScore });
   const held = ({ state }: ModelCluster) =>
-    runningEntry(state.schedulers, 'evict-slow-store-scheduler')?.storeIds ?? [];
+    findEnabledEntry(state.schedulers, 'evict-slow-store-scheduler')?.storeIds ?? [];
 
   it('loses its leaders at a score of 100, and stays evicted until it has recovered and 30 minutes have passed', () => {
     const cluster = new ModelCluster({ layout: SEED });

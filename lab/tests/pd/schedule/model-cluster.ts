@@ -1,20 +1,20 @@
 import { PROFILES } from '../../../../subjects/tikv/profiles.js';
-import { storeChecks } from '../../../pd/changes/store-state.js';
+import { checkStoreStates } from '../../../pd/changes/store-state.js';
 import type { Peer, Region, RegionReport, StoreMeta, StoreStats } from '../../../pd/model.js';
-import { bareReport } from '../../../pd/model.js';
+import { buildMetadataOnlyReport } from '../../../pd/model.js';
 import { Pauses } from '../../../pd/pauses.js';
 import { RegionCache } from '../../../pd/regions.js';
 import type { Operator } from '../../../pd/schedule/operator.js';
-import type { Order, PeerChange } from '../../../pd/schedule/order.js';
+import type { PeerChange, StoreCommand } from '../../../pd/schedule/order.js';
 import { Scheduling } from '../../../pd/schedule/scheduling.js';
-import { scheduleTimes } from '../../../pd/schedule/times.js';
-import { apply, type Command, type PdState } from '../../../pd/state.js';
+import { getScheduleTimings } from '../../../pd/schedule/times.js';
+import { applyCommand, type Command, type PdState } from '../../../pd/state.js';
 import { StoreHeartbeats } from '../../../pd/stores.js';
-import { clusterState } from '../leader-view.js';
+import { buildClusterState } from '../leader-view.js';
 import { STATS } from '../samples.js';
 
 const TIMES = PROFILES.fast.cluster;
-const { roundMs } = scheduleTimes(TIMES);
+const { roundMs } = getScheduleTimings(TIMES);
 
 /** Store IDs of each region's peers. The first is the leader. */
 export type Layout = readonly (readonly number[])[];
@@ -35,7 +35,7 @@ export interface ModelOptions {
   /** Size of every region, in MiB. */
   readonly sizeMib?: number;
   /** Decides whether a store carries out a command. If omitted, all commands are carried out. */
-  readonly obeys?: (order: Order) => boolean;
+  readonly obeys?: (order: StoreCommand) => boolean;
   readonly random?: () => number;
 }
 
@@ -48,7 +48,7 @@ export class ModelCluster {
   readonly heartbeats = new StoreHeartbeats();
   readonly pauses = new Pauses();
   readonly scheduling: Scheduling;
-  readonly orders: Order[] = [];
+  readonly orders: StoreCommand[] = [];
   readonly started: Operator[] = [];
   readonly stats = new Map<number, StoreStats>();
   /** Called whenever a region changes. */
@@ -57,12 +57,12 @@ export class ModelCluster {
   #state: PdState;
   readonly #regions = new Map<number, ModelRegion>();
   readonly #silent = new Set<number>();
-  #inbox: Order[] = [];
+  #inbox: StoreCommand[] = [];
   #nextId = 10_000;
 
   constructor(readonly options: ModelOptions) {
-    const { layout, stores = 4, random = seeded(1) } = options;
-    this.#state = clusterState(stores);
+    const { layout, stores = 4, random = createSeededRandom(1) } = options;
+    this.#state = buildClusterState(stores);
     for (const id of this.storeIds) this.stats.set(id, STATS);
     this.#beat();
     for (const [index, on] of layout.entries()) this.#create(index, on);
@@ -104,7 +104,7 @@ export class ModelCluster {
   }
 
   change(...commands: readonly Command[]): void {
-    for (const command of commands) this.#state = apply(this.#state, command).state;
+    for (const command of commands) this.#state = applyCommand(this.#state, command).state;
   }
 
   store(id: number): StoreMeta {
@@ -118,7 +118,9 @@ export class ModelCluster {
 
   /** Returns the peer count per store. */
   peers(): number[] {
-    return this.storeIds.map((id) => this.regions.filter(({ region }) => on(region, id) !== undefined).length);
+    return this.storeIds.map(
+      (id) => this.regions.filter(({ region }) => findPeerOnStore(region, id) !== undefined).length,
+    );
   }
 
   /** Makes the store silent and inactive. The regions that it led elect new leaders. */
@@ -158,7 +160,7 @@ export class ModelCluster {
       this.#obey();
       this.scheduling.tick();
     }
-    for (const command of storeChecks({ state: this.#state, regions: this.cache })) this.change(command);
+    for (const command of checkStoreStates({ state: this.#state, regions: this.cache })) this.change(command);
   }
 
   /** Jumps ahead in time. PD and the stores do nothing in the skipped interval. */
@@ -185,7 +187,7 @@ export class ModelCluster {
   }
 
   /** Like a real store, ignores the command unless it is the leader and PD's view of the region is current. */
-  #carryOut({ regionId, storeId, epoch, command }: Order): void {
+  #carryOut({ regionId, storeId, epoch, command }: StoreCommand): void {
     const known = this.#regions.get(regionId);
     if (known === undefined || known.leader !== storeId) return;
     if (command.kind === 'transfer-leader') {
@@ -195,7 +197,9 @@ export class ModelCluster {
     }
     if (epoch.confVer !== known.region.epoch.confVer) return;
     const peers =
-      command.changes.length === 0 ? leftJoint(known.region.peers) : changed(known.region.peers, command.changes);
+      command.changes.length === 0
+        ? leaveJointState(known.region.peers)
+        : applyPeerChanges(known.region.peers, command.changes);
     const grown = known.region.peers.filter(
       (peer) => peers.find(({ id }) => id === peer.id)?.role !== peer.role,
     ).length;
@@ -212,10 +216,10 @@ export class ModelCluster {
   #report(id: number, downOn = 0): void {
     const { region, leader, term } = this.#regions.get(id)!;
     if (leader === null || this.#silent.has(leader)) return;
-    const down = on(region, downOn);
+    const down = findPeerOnStore(region, downOn);
     const report: RegionReport = {
-      ...bareReport(region),
-      leader: on(region, leader) ?? null,
+      ...buildMetadataOnlyReport(region),
+      leader: findPeerOnStore(region, leader) ?? null,
       term,
       approximateSize: this.options.sizeMib ?? 1,
       downPeers: down === undefined ? [] : [{ peer: down, downSeconds: 600 }],
@@ -235,7 +239,7 @@ export class ModelCluster {
 }
 
 /** Returns a small seeded generator of numbers in [0, 1). */
-export function seeded(seed: number): () => number {
+export function createSeededRandom(seed: number): () => number {
   let state = seed >>> 0;
   return () => {
     state = (state * 1_664_525 + 1_013_904_223) >>> 0;
@@ -243,17 +247,17 @@ export function seeded(seed: number): () => number {
   };
 }
 
-function on({ peers }: Region, storeId: number): Peer | undefined {
+function findPeerOnStore({ peers }: Region, storeId: number): Peer | undefined {
   return peers.find((peer) => peer.storeId === storeId);
 }
 
-function changed(peers: readonly Peer[], changes: readonly PeerChange[]): Peer[] {
+function applyPeerChanges(peers: readonly Peer[], changes: readonly PeerChange[]): Peer[] {
   let next = [...peers];
-  for (const change of changes) next = changedOnce(next, change, changes.length > 1 ? 'joint' : 'plain');
+  for (const change of changes) next = applyPeerChange(next, change, changes.length > 1 ? 'joint' : 'plain');
   return next;
 }
 
-function changedOnce(peers: readonly Peer[], { type, peer }: PeerChange, how: 'joint' | 'plain'): Peer[] {
+function applyPeerChange(peers: readonly Peer[], { type, peer }: PeerChange, how: 'joint' | 'plain'): Peer[] {
   const others = peers.filter(({ id }) => id !== peer.id);
   if (type === 'RemoveNode') return others;
   const isNew = others.length === peers.length;
@@ -262,7 +266,7 @@ function changedOnce(peers: readonly Peer[], { type, peer }: PeerChange, how: 'j
   return [...others, { ...peer, role: joint ? 'DemotingVoter' : 'Learner' }];
 }
 
-function leftJoint(peers: readonly Peer[]): Peer[] {
+function leaveJointState(peers: readonly Peer[]): Peer[] {
   return peers.map((peer) => {
     if (peer.role === 'IncomingVoter') return { ...peer, role: 'Voter' };
     return peer.role === 'DemotingVoter' ? { ...peer, role: 'Learner' } : peer;

@@ -3,26 +3,26 @@ import { PROFILES } from '../../../../subjects/tikv/profiles.js';
 import type { Peer, RegionReport } from '../../../pd/model.js';
 import { addPeer, leaveJoint, movePeer, removePeer, transferLeader } from '../../../pd/schedule/build.js';
 import { StoreLimits } from '../../../pd/schedule/limits.js';
-import type { Draft, Operator } from '../../../pd/schedule/operator.js';
-import { Operators } from '../../../pd/schedule/operators.js';
-import type { Order } from '../../../pd/schedule/order.js';
-import { scheduleTimes } from '../../../pd/schedule/times.js';
-import { report } from '../samples.js';
+import type { Operator, OperatorDraft } from '../../../pd/schedule/operator.js';
+import { OperatorController } from '../../../pd/schedule/operators.js';
+import type { StoreCommand } from '../../../pd/schedule/order.js';
+import { getScheduleTimings } from '../../../pd/schedule/times.js';
+import { buildRegionReport } from '../samples.js';
 
-const times = scheduleTimes(PROFILES.real.cluster);
-const REGION = report({ id: 2, range: ['', ''], version: 3, confVer: 5, term: 6 });
+const times = getScheduleTimings(PROFILES.real.cluster);
+const REGION = buildRegionReport({ id: 2, range: ['', ''], version: 3, confVer: 5, term: 6 });
 const NEW = { storeId: 4, peerId: 99 };
 
 let nowMs: number;
 let known: RegionReport;
-let sent: Order[];
+let sent: StoreCommand[];
 let dead: number[];
-let operators: Operators;
+let operators: OperatorController;
 
 beforeEach(() => {
   [nowMs, known, sent, dead] = [1_000_000, REGION, [], []];
   const limits = new StoreLimits({ minuteMs: times.limitMinuteMs, state: () => ({ limits: {} }), nowMs: () => nowMs });
-  operators = new Operators({
+  operators = new OperatorController({
     times,
     limits,
     region: (id) => (id === known.region.id ? known : undefined),
@@ -34,8 +34,8 @@ beforeEach(() => {
 });
 
 const wish = { desc: 'test', kinds: ['region'], priority: 'balance', report: REGION } as const;
-const transfer = (to = 2): Draft => transferLeader({ ...wish, kinds: ['leader'] }, { to });
-const move = (from = 3): Draft => movePeer(wish, { from, to: NEW, newLeader: 2, joint: 'on' })!;
+const transfer = (to = 2): OperatorDraft => transferLeader({ ...wish, kinds: ['leader'] }, { to });
+const move = (from = 3): OperatorDraft => movePeer(wish, { from, to: NEW, newLeader: 2, joint: 'on' })!;
 
 /** Delivers a region heartbeat with different peers or a different leader. */
 function hear({
@@ -206,7 +206,7 @@ describe('an operator', () => {
     hear({ leader: 3 });
     expect(last().reason).toBe('cannot remove leader peer');
     operators.add(transfer());
-    known = report({ id: 3, range: ['', ''], version: 9 });
+    known = buildRegionReport({ id: 3, range: ['', ''], version: 9 });
     pass(2_000);
     expect(last().reason).toBe('region not found');
   });
@@ -231,7 +231,7 @@ describe("a leader's operators", () => {
   it('do not start for a region that changed or is gone', () => {
     const old = { ...REGION, region: { ...REGION.region, epoch: { confVer: 4, version: 3 } } };
     expect(operators.add({ ...transfer(), report: old })).toBe('region-changed');
-    expect(operators.add({ ...transfer(), report: report({ id: 9, range: ['', ''], version: 1 }) })).toBe(
+    expect(operators.add({ ...transfer(), report: buildRegionReport({ id: 9, range: ['', ''], version: 1 }) })).toBe(
       'region-gone',
     );
   });
@@ -265,7 +265,7 @@ describe("a leader's operators", () => {
 });
 
 describe('store limits', () => {
-  const sized = (approximateSize: number): Draft => ({ ...move(), report: { ...REGION, approximateSize } });
+  const sized = (approximateSize: number): OperatorDraft => ({ ...move(), report: { ...REGION, approximateSize } });
   let perMinute: number;
   const limits = () => {
     perMinute = 15;

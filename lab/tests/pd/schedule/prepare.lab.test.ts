@@ -1,8 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
-import { bareReport } from '../../../pd/model.js';
+import { buildMetadataOnlyReport } from '../../../pd/model.js';
 import { RegionCache } from '../../../pd/regions.js';
-import { knowsEnough } from '../../../pd/schedule/scheduling.js';
-import { report } from '../samples.js';
+import { isReadyToSchedule } from '../../../pd/schedule/scheduling.js';
+import { buildRegionReport } from '../samples.js';
 
 const COLD = { ledForMs: 0, coldStartMs: 300_000 };
 
@@ -14,36 +14,36 @@ function cacheOf({ reported, known = 10 }: { reported: number; known?: number })
   const cache = new RegionCache();
   for (let at = 0; at < known; at += 1) {
     const key = (index: number) => (index % 10 === 0 ? '' : `0${index}`);
-    const one = report({ id: 100 + at, range: [key(at), key(at + 1)], version: 1 });
-    cache.accept(at < reported ? one : bareReport(one.region));
+    const one = buildRegionReport({ id: 100 + at, range: [key(at), key(at + 1)], version: 1 });
+    cache.accept(at < reported ? one : buildMetadataOnlyReport(one.region));
   }
   return cache;
 }
 
 describe('a leader after a cold start', () => {
   it('is ready once 8 of 10 regions have reported', () => {
-    expect(knowsEnough(cacheOf({ reported: 7 }), COLD)).toBe(false);
-    expect(knowsEnough(cacheOf({ reported: 8 }), COLD)).toBe(true);
+    expect(isReadyToSchedule(cacheOf({ reported: 7 }), COLD)).toBe(false);
+    expect(isReadyToSchedule(cacheOf({ reported: 8 }), COLD)).toBe(true);
   });
 
   it('is not ready while some keys have no known region, as in a new lab with none on disk', () => {
-    expect(knowsEnough(cacheOf({ reported: 9, known: 9 }), COLD)).toBe(false);
+    expect(isReadyToSchedule(cacheOf({ reported: 9, known: 9 }), COLD)).toBe(false);
   });
 
   it('is ready after 5 minutes regardless', () => {
-    expect(knowsEnough(cacheOf({ reported: 0 }), { ...COLD, ledForMs: 299_999 })).toBe(false);
-    expect(knowsEnough(cacheOf({ reported: 0 }), { ...COLD, ledForMs: 300_000 })).toBe(true);
+    expect(isReadyToSchedule(cacheOf({ reported: 0 }), { ...COLD, ledForMs: 299_999 })).toBe(false);
+    expect(isReadyToSchedule(cacheOf({ reported: 0 }), { ...COLD, ledForMs: 300_000 })).toBe(true);
   });
 });
 
 describe('reports from 80% of all regions', () => {
   it('are not enough while one store is below that share for its own regions', () => {
     const cache = cacheOf({ reported: 9 });
-    const lonely = report({ id: 109, range: ['09', ''], version: 1, on: [7] });
+    const lonely = buildRegionReport({ id: 109, range: ['09', ''], version: 1, on: [7] });
     cache.forget(109);
     cache.load([lonely.region]);
-    expect(knowsEnough(cache, COLD)).toBe(false);
+    expect(isReadyToSchedule(cache, COLD)).toBe(false);
     cache.accept(lonely);
-    expect(knowsEnough(cache, COLD)).toBe(true);
+    expect(isReadyToSchedule(cache, COLD)).toBe(true);
   });
 });

@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import type { Command } from '../../../pd/state.js';
 import { STATS } from '../samples.js';
-import { ModelCluster, type ModelRegion, SEED, seeded } from './model-cluster.js';
+import { createSeededRandom, ModelCluster, type ModelRegion, SEED } from './model-cluster.js';
 
 const SECOND = 200;
 /** The longest operator moves a leader's peer. Each step for an empty region times out after at most 600 s. */
@@ -34,7 +34,7 @@ describe('scheduling under any sequence of events', () => {
   it('never gives a region two operators, never loses a majority of voters, and finishes every operator', () => {
     fc.assert(
       fc.property(story, ({ seed, deaf, events }) => {
-        const random = seeded(seed);
+        const random = createSeededRandom(seed);
         const cluster = new ModelCluster({ layout: SEED, stores: 5, random, obeys: () => random() >= deaf });
         const breaches: string[] = [];
         cluster.onRegion = (region) => breaches.push(...faultsOf(region));

@@ -4,10 +4,10 @@ import { describe, expect, it } from '@jest/globals';
 import { resolveValidatedConfig } from '../../../../app/cli/config-file.js';
 import type { Finding } from '../../../../src/domain/finding.js';
 import { withHome } from '../../../src/evidence/home.js';
-import { paper } from '../paper.js';
-import { verbs } from '../verbs.js';
+import { createMockScreen } from '../paper.js';
+import { createCommandRunner } from '../verbs.js';
 
-const run = verbs(['doctor']);
+const run = createCommandRunner(['doctor']);
 
 const KEYS = ['iUKcNW7QOGQVXnFcIOD6xYP7OGVyAbV47aWqxdvThKo', '0mQYyBzXKnVFBVmJ1gKpRBmmPaErdvZdgOEL7nPvhA8'];
 
@@ -27,7 +27,7 @@ async function examine(home: string, yaml: string) {
   writeFileSync(path, `version: 1\n${yaml}`);
   const { code, out } = await run('doctor', '--json', '--offline', '--home', join(home, 'home'), '--config', path);
   const findings = (JSON.parse(out.join('\n')) as { value: Finding[] }).value;
-  const { screen, err } = paper();
+  const { screen, err } = createMockScreen();
   await resolveValidatedConfig(path, screen);
   const states = findings.filter(({ check }) => check.endsWith('approvals')).map(({ state }) => state);
   return { code, states, warnings: err().length };

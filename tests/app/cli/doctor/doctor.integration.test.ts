@@ -4,9 +4,9 @@ import { describe, expect, it } from '@jest/globals';
 import { withHome } from '../../../src/evidence/home.js';
 import { refusingServer } from '../../../support/http-server.js';
 import { startRecordedPd } from '../../../support/recorded-pd.js';
-import { verbs } from '../verbs.js';
+import { createCommandRunner } from '../verbs.js';
 
-const run = verbs(['doctor']);
+const run = createCommandRunner(['doctor']);
 
 /** Returns the finding for each check, and the exit code. */
 async function examine(home: string, ...argv: string[]) {

@@ -6,7 +6,7 @@ import { loadMedicConfig } from '../../../../app/config/medic.js';
 import { withFile } from '../../../src/config/written.js';
 import { withHome } from '../../../src/evidence/home.js';
 import { refusingServer } from '../../../support/http-server.js';
-import { receiver } from '../../../support/receiver.js';
+import { startReceiver } from '../../../support/receiver.js';
 
 async function findings(text: string, env: Record<string, string>, reach: 'everything' | 'files' = 'everything') {
   const config = await withFile('medic.yaml', text, loadMedicConfig);
@@ -33,7 +33,7 @@ describe('doctor on an installation', () => {
   });
 
   it('tests connectivity to notification targets without sending anything', async () => {
-    const there = await receiver();
+    const there = await startReceiver();
     const { origin } = await refusingServer();
     const text = `version: 1
 notify:
@@ -59,7 +59,7 @@ intake: { token: { env: NOT_SET } }
   });
 
   it('makes no connections when offline, and accepts that a secret may be on another machine', async () => {
-    const there = await receiver();
+    const there = await startReceiver();
     const text = `version: 1
 notify: [{ name: hook, type: webhook, url: '${there.url}/x', secret: { env: HOOK } }]
 intake: { token: { env: NOT_SET } }

@@ -3,17 +3,23 @@ import { modelFinding } from '../../../../app/cli/doctor/model.js';
 import { instant } from '../../../../src/domain/ids.js';
 import { createSpendingJournal } from '../../../../src/evidence/spending-journal.js';
 import { refusingServer } from '../../../support/http-server.js';
-import { calls, type MessagesApi, type Said, says, serveMessagesApi } from '../../../support/messages-api.js';
-import { temporaryFolder } from '../../instance/process/temporary.js';
+import {
+  buildToolCall,
+  type MessagesApi,
+  respondWith,
+  type ScriptedResponse,
+  serveMessagesApi,
+} from '../../../support/messages-api.js';
+import { createTemporaryFolder } from '../../instance/process/temporary.js';
 
 const KEYS = ['ANTHROPIC_API_KEY', 'ANTHROPIC_BASE_URL'] as const;
-const home = temporaryFolder();
+const home = createTemporaryFolder();
 let before: readonly (readonly [string, string | undefined])[];
 let api: MessagesApi;
-let said: Said;
+let said: ScriptedResponse;
 beforeEach(async () => {
   before = KEYS.map((key) => [key, process.env[key]] as const);
-  said = says(calls('escalate', { why: 'ready' }));
+  said = respondWith(buildToolCall('escalate', { why: 'ready' }));
   api = await serveMessagesApi(() => said);
   process.env.ANTHROPIC_API_KEY = 'test-key-of-nobody';
   process.env.ANTHROPIC_BASE_URL = api.origin;

@@ -2,12 +2,12 @@ import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { sourceFindings } from '../../../../app/cli/doctor/source.js';
 import type { FleetSubject } from '../../../../app/config/subject.js';
 import type { SourceSettings } from '../../../../src/subject/settings.js';
-import { newRepository, type Repository } from '../../../src/source/repository.js';
+import { createTestRepository, type Repository } from '../../../src/source/repository.js';
 
 let repository: Repository;
 let revision: string;
 beforeAll(() => {
-  repository = newRepository();
+  repository = createTestRepository();
   revision = repository.commit('first', { 'limits.yaml': '' });
 });
 afterAll(() => repository.close());

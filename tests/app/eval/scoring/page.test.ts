@@ -2,7 +2,7 @@ import { expect, it } from '@jest/globals';
 import { html } from '../../../../app/eval/scoring/html.js';
 import { renderEvaluationPage } from '../../../../app/eval/scoring/page.js';
 import { computeScores } from '../../../../app/eval/scoring/scores.js';
-import { judgedTrial } from '../../../support/judged-trial.js';
+import { buildScoredTrial } from '../../../support/judged-trial.js';
 
 it('escapes untrusted text in elements and attributes', () => {
   const name = `<img src=x onerror="alert(1)"> & 'more'`;
@@ -14,7 +14,7 @@ it('escapes untrusted text in elements and attributes', () => {
 
 it('has a page for each trial, with every query of its tickets and the results', () => {
   const trial = { number: 3, fault: 'node_kill', arm: 'rules', seed: 7 };
-  const records = [{ ...judgedTrial({ trial }), left: ['- "state": "running"'], load1: 1.5 }];
+  const records = [{ ...buildScoredTrial({ trial }), left: ['- "state": "running"'], load1: 1.5 }];
   const commands = [{ line: 'e2 lab$ labctl logs tikv-1 -> ended', output: '<script>alert(1)</script>' }];
   const page = renderEvaluationPage({
     campaign: {

@@ -3,7 +3,7 @@ import { type Campaign, planTrials } from '../../../../app/eval/scoring/campaign
 import { compareScores } from '../../../../app/eval/scoring/compare.js';
 import type { ScoredTrial, TrialRecord } from '../../../../app/eval/scoring/record.js';
 import { computeScores } from '../../../../app/eval/scoring/scores.js';
-import { judgedTrial } from '../../../support/judged-trial.js';
+import { buildScoredTrial } from '../../../support/judged-trial.js';
 
 const CAMPAIGN: Campaign = {
   name: 'weekly',
@@ -22,7 +22,7 @@ const CAMPAIGN: Campaign = {
 };
 
 const judged = (number: number, arm: string, won: boolean): ScoredTrial =>
-  judgedTrial({ trial: { number, fault: 'node_kill', arm, seed: number }, truth: won ? 'gone' : 'present' });
+  buildScoredTrial({ trial: { number, fault: 'node_kill', arm, seed: number }, truth: won ? 'gone' : 'present' });
 
 describe('the plan of a campaign', () => {
   it('repeats each fault as requested, runs 20% of trials without a fault, and is deterministic for a seed', () => {

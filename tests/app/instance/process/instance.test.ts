@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
 import { type InstanceInfo, openInstance, readInstance } from '../../../../app/instance/process/instance.js';
-import { temporaryFolder } from './temporary.js';
+import { createTemporaryFolder } from './temporary.js';
 
 const FACTS: InstanceInfo = {
   address: '127.0.0.1:7233',
@@ -15,13 +15,13 @@ const FACTS: InstanceInfo = {
 
 describe('an instance', () => {
   it('can be found by other commands, with all its details', () => {
-    const home = join(temporaryFolder(), 'home');
+    const home = join(createTemporaryFolder(), 'home');
     openInstance({ home }).publish(FACTS);
     expect(readInstance({ home })).toMatchObject({ ...FACTS, pid: process.pid });
   });
 
   it('refuses a second start in its home directory, naming the first instance', () => {
-    const home = temporaryFolder();
+    const home = createTemporaryFolder();
     openInstance({ home });
     expect(() => openInstance({ home })).toThrow(
       expect.objectContaining({
@@ -34,21 +34,21 @@ describe('an instance', () => {
   });
 
   it('runs alongside an instance with another home directory', () => {
-    const homes = [temporaryFolder(), temporaryFolder()];
+    const homes = [createTemporaryFolder(), createTemporaryFolder()];
     for (const [i, home] of homes.entries())
       openInstance({ home }).publish({ ...FACTS, taskQueuePrefix: `medic-${i}` });
     expect(homes.map((home) => readInstance({ home }).taskQueuePrefix)).toEqual(['medic-0', 'medic-1']);
   });
 
   it('releases its home directory when it closes', () => {
-    const home = temporaryFolder();
+    const home = createTemporaryFolder();
     openInstance({ home }).close();
     expect(() => readInstance({ home })).toThrow(expect.objectContaining({ code: 'MEDIC_INSTANCE_NOT_RUNNING' }));
     openInstance({ home });
   });
 
   it('does not keep its lock after being killed, and its details are not mistaken for those of the next instance', () => {
-    const home = temporaryFolder();
+    const home = createTemporaryFolder();
     const dead = spawnSync('true').pid;
     writeFileSync(join(home, 'lock'), JSON.stringify({ pid: dead, startTime: '5', since: 'then' }));
     writeFileSync(join(home, 'instance.json'), JSON.stringify({ ...FACTS, pid: dead }));
@@ -62,7 +62,7 @@ describe('an instance', () => {
   });
 
   it('reports when its home directory cannot be created', () => {
-    const file = join(temporaryFolder(), 'file');
+    const file = join(createTemporaryFolder(), 'file');
     writeFileSync(file, '');
     expect(() => openInstance({ home: join(file, 'home') })).toThrow(
       expect.objectContaining({ code: 'MEDIC_HOME_UNWRITABLE', message: `cannot write to ${file}/home (ENOTDIR)` }),

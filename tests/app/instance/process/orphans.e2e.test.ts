@@ -8,8 +8,8 @@ import { type RunningInstance, readInstance } from '../../../../app/instance/pro
 import { setRetention } from '../../../../app/instance/start-temporal.js';
 import { packageRoot } from '../../../../src/util/package-root.js';
 import { until } from '../../../support/until.js';
-import { membersOf, untilEmpty } from './process-groups.js';
-import { temporaryFolder } from './temporary.js';
+import { listGroupProcesses, waitForGroupsToExit } from './process-groups.js';
+import { createTemporaryFolder } from './temporary.js';
 
 const PARENT = join(packageRoot(), 'tests/fixtures/process/parent.mjs');
 const DIST = join(packageRoot(), 'dist');
@@ -27,9 +27,9 @@ afterEach(async () => {
 describe('a parent process that runs Temporal and a child', () => {
   it('leaves no orphan after a kill -9', async () => {
     const { parent, groups } = await started();
-    expect(membersOf(groups)).toHaveLength(3);
+    expect(listGroupProcesses(groups)).toHaveLength(3);
     parent.kill('SIGKILL');
-    await untilEmpty(groups);
+    await waitForGroupsToExit(groups);
   }, 60_000);
 
   it.each([
@@ -41,7 +41,7 @@ describe('a parent process that runs Temporal and a child', () => {
       const { parent, groups } = await started();
       parent.kill(signal);
       expect(await once(parent, 'exit')).toEqual([code, null]);
-      expect(membersOf(groups)).toEqual([]);
+      expect(listGroupProcesses(groups)).toEqual([]);
     },
     60_000,
   );
@@ -56,15 +56,15 @@ describe('a parent process that runs Temporal and a child', () => {
       deadlineMs: UP_WITHIN_MS,
     });
     expect(await retentionOf(instance, {})).toBe('2592000');
-    expect(membersOf([instance.processes.temporal ?? 0])).toEqual([]);
+    expect(listGroupProcesses([instance.processes.temporal ?? 0])).toEqual([]);
   }, 120_000);
 
   it('is unaffected by the death of an instance with another home directory', async () => {
     const [one, two] = await Promise.all([started(), started()]);
     expect(one.instance.address).not.toBe(two.instance.address);
     one.parent.kill('SIGKILL');
-    await untilEmpty(one.groups);
-    expect(membersOf(two.groups)).toHaveLength(3);
+    await waitForGroupsToExit(one.groups);
+    expect(listGroupProcesses(two.groups)).toHaveLength(3);
     expect(await isTemporalResponding(two.instance)).toBe(true);
   }, 90_000);
 
@@ -76,12 +76,12 @@ describe('a parent process that runs Temporal and a child', () => {
       /^MEDIC_INSTANCE_RUNNING {2}Medic is already running in .* \(pid \d+, since .*\)\. Use that instance, .*\n$/,
     );
     expect(code).toBe(1);
-    expect(membersOf(groups)).toHaveLength(3);
+    expect(listGroupProcesses(groups)).toHaveLength(3);
   }, 60_000);
 });
 
 async function started(): Promise<{ parent: ChildProcess; home: string; instance: RunningInstance; groups: number[] }> {
-  const home = temporaryFolder();
+  const home = createTemporaryFolder();
   const { parent, said } = launch(home);
   await until('the parent is up', () => (said() === 'up\n' ? true : undefined), {
     deadlineMs: UP_WITHIN_MS,

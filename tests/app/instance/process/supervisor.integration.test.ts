@@ -5,8 +5,8 @@ import { afterEach, describe, expect, it } from '@jest/globals';
 import type { ChildSpec } from '../../../../app/instance/process/child.js';
 import { type ChildEvent, createSupervisor, type Supervisor } from '../../../../app/instance/process/supervisor.js';
 import { until } from '../../../support/until.js';
-import { membersOf, untilEmpty } from './process-groups.js';
-import { temporaryFolder } from './temporary.js';
+import { listGroupProcesses, waitForGroupsToExit } from './process-groups.js';
+import { createTemporaryFolder } from './temporary.js';
 
 const FAST = { firstMs: 100, maxMs: 400, steadyMs: 5000, restarts: 3 };
 const running: Supervisor[] = [];
@@ -79,9 +79,9 @@ describe('a supervisor', () => {
     const { supervisor } = supervised();
     await supervisor.start(sh('sleep 60 & sleep 60'));
     const group = supervisor.processes().it ?? 0;
-    await until('a shell and two sleeps', () => (membersOf([group]).length === 3 ? true : undefined));
+    await until('a shell and two sleeps', () => (listGroupProcesses([group]).length === 3 ? true : undefined));
     process.kill(group, 'SIGKILL');
-    await untilEmpty([group]);
+    await waitForGroupsToExit([group]);
   });
 
   it('stops children in reverse start order, without restarting any', async () => {
@@ -106,7 +106,7 @@ describe('a supervisor', () => {
     const startedMs = performance.now();
     await supervisor.stop();
     expect(performance.now() - startedMs).toBeGreaterThan(290);
-    await untilEmpty([group]);
+    await waitForGroupsToExit([group]);
   });
 
   it('fails when a child exits before it is ready, and names its log file', async () => {
@@ -164,11 +164,17 @@ function supervised(backOff = FAST) {
   const events: ChildEvent[] = [];
   const supervisor = createSupervisor({ report: (event) => events.push(event), backOff });
   running.push(supervisor);
-  return { supervisor, events, folder: temporaryFolder() };
+  return { supervisor, events, folder: createTemporaryFolder() };
 }
 
 function sh(script: string, rest: Partial<ChildSpec> = {}): ChildSpec {
-  return { name: 'it', command: '/bin/sh', args: ['-c', script], logFile: join(temporaryFolder(), 'log'), ...rest };
+  return {
+    name: 'it',
+    command: '/bin/sh',
+    args: ['-c', script],
+    logFile: join(createTemporaryFolder(), 'log'),
+    ...rest,
+  };
 }
 
 function other(pid: number | undefined, than: number): number | undefined {

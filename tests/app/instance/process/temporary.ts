@@ -3,15 +3,15 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll } from '@jest/globals';
 
-const made: string[] = [];
+const createdFolders: string[] = [];
 
 afterAll(() => {
-  for (const folder of made) rmSync(folder, { recursive: true, force: true });
+  for (const folder of createdFolders) rmSync(folder, { recursive: true, force: true });
 });
 
 /** Creates a directory that is removed after the test file finishes. */
-export function temporaryFolder(): string {
+export function createTemporaryFolder(): string {
   const folder = mkdtempSync(join(tmpdir(), 'medic-process-'));
-  made.push(folder);
+  createdFolders.push(folder);
   return folder;
 }

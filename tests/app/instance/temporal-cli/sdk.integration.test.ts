@@ -2,7 +2,7 @@ import { mkdirSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
 import { downloadWithSdk } from '../../../../app/instance/temporal-cli/sdk.js';
-import { fixtureRoot } from '../../../scripts/fixture-root.js';
+import { createFixtureRoot } from '../../../scripts/fixture-root.js';
 
 const NO_NETWORK = [
   'throw new Error("failed to download: error sending request for url (U?a=b): error sending request for url (U?a=b): ',
@@ -35,7 +35,7 @@ describe("the SDK's download of the Temporal CLI", () => {
 });
 
 function work(text: string): { folder: string; script: string } {
-  const root = fixtureRoot({ 'download.mjs': text });
+  const root = createFixtureRoot({ 'download.mjs': text });
   const folder = join(root, 'work');
   mkdirSync(folder);
   return { folder, script: join(root, 'download.mjs') };

@@ -7,7 +7,7 @@ import type { NextStep } from '../../../../src/domain/diagnosis/next-step.js';
 import { MedicError } from '../../../../src/domain/errors.js';
 import type { Reasoner } from '../../../../src/reasoner/reasoner.js';
 import { packageRoot } from '../../../../src/util/package-root.js';
-import { memoryStore } from '../../../src/reasoner/claude/room.js';
+import { createMemoryStore } from '../../../src/reasoner/claude/room.js';
 
 const NAME = 'worker-killed-at-the-gate.json';
 
@@ -38,8 +38,8 @@ const refuses: Reasoner = {
 
 const test = (reasoner: Reasoner, promptSha: string) =>
   backtestPrompt(
-    { recording: byModel(), evidence: memoryStore() },
-    { reasoner, promptSha, evidence: memoryStore(), tries: 1 },
+    { recording: byModel(), evidence: createMemoryStore() },
+    { reasoner, promptSha, evidence: createMemoryStore(), tries: 1 },
   );
 
 describe('a backtest of a prompt', () => {

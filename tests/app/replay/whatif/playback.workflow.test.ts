@@ -5,7 +5,7 @@ import type { Runtime } from '@temporalio/worker';
 import { installQuietRuntime, replay } from '../../../../app/replay/replay.js';
 import type { TimelineEvent } from '../../../../src/domain/ticket/timeline.js';
 import { packageRoot } from '../../../../src/util/package-root.js';
-import { playedAgain } from '../../../support/played-again.js';
+import { replayTimeline } from '../../../support/played-again.js';
 
 const folder = join(packageRoot(), 'tests', 'histories');
 const histories = readdirSync(folder).filter((name) => name.endsWith('.json'));
@@ -22,12 +22,12 @@ describe('a recorded ticket played back with its recorded responses', () => {
     const text = readFileSync(join(folder, name), 'utf8');
     await replay({ text, source: name, workflowId: 'x', tell: (_ticket, event) => events.push(event) });
     expect(events.length).toBeGreaterThan(0);
-    expect(await playedAgain(text)).toEqual(events);
+    expect(await replayTimeline(text)).toEqual(events);
   });
 
   it('is refused when the current code diverges before the requested turn', async () => {
     const text = readFileSync(join(folder, histories[0] ?? ''), 'utf8').replaceAll('"openTurn"', '"openRound"');
-    await expect(playedAgain(text, { turn: 2 })).rejects.toMatchObject({
+    await expect(replayTimeline(text, { turn: 2 })).rejects.toMatchObject({
       code: 'MEDIC_REPLAY_DIVERGED',
       message: expect.stringMatching(/^the current code diverges from the recording at event \d+$/),
     });

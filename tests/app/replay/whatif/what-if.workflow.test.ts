@@ -18,15 +18,20 @@ import type { Reasoner } from '../../../../src/reasoner/reasoner.js';
 import { createRulesReasoner } from '../../../../src/reasoner/rules.js';
 import { packageRoot } from '../../../../src/util/package-root.js';
 import { TIKV } from '../../../../subjects/tikv/lab.js';
-import { fact, withStore, witness } from '../../../subjects/tikv/pictures.js';
-import { dead, type KilledRecord, killedRecord, takenAt } from '../../../support/killed-record.js';
-import { STORY } from '../../../support/killed-store.js';
+import { buildProcessStatus, fact, withStore } from '../../../subjects/tikv/pictures.js';
+import {
+  buildDeadStoreState,
+  buildKilledStoreRecord,
+  type KilledStoreRecord,
+  serializeStateAt,
+} from '../../../support/killed-record.js';
+import { TIMELINE } from '../../../support/killed-store.js';
 
 let sandboxes: SandboxFactory;
-let record: KilledRecord;
+let record: KilledStoreRecord;
 beforeAll(async () => {
   sandboxes = await createSandboxFactory({ bundlePath: workflowBundlePath() });
-  record = await killedRecord(sandboxes);
+  record = await buildKilledStoreRecord(sandboxes);
 });
 afterAll(() => sandboxes?.close());
 
@@ -109,7 +114,7 @@ describe('a what-if run of a recorded ticket', () => {
     const name = 'worker-killed-at-the-gate.json';
     const old = oldHistory(readFileSync(join(packageRoot(), 'tests', 'histories', name), 'utf8'));
     const recording = readRecording({ history: old, workflowId: 'ticket/tikv/1', source: name });
-    const { divergence, recorded, notes } = await run({ turn: 1, recording, trail: STORY });
+    const { divergence, recorded, notes } = await run({ turn: 1, recording, trail: TIMELINE });
     expect(divergence).toMatchObject({
       turn: 2,
       what: 'the next step',
@@ -174,7 +179,7 @@ describe('a what-if run with a different reasoner', () => {
 
 describe('a what-if run with different evidence', () => {
   it('reasons from the new response, and does not start a process that is only paused', async () => {
-    const frozen = witness({ state: 'paused' });
+    const frozen = buildProcessStatus({ state: 'paused' });
     const body = JSON.stringify({ name: 'tikv-0', ...(frozen.known ? frozen.value : {}) });
     const { divergence, now } = await run({ turn: 2, bodies: new Map([[evidenceId(2), body]]) });
     expect(divergence).toMatchObject({ turn: 2, what: 'the reasoner result' });
@@ -185,7 +190,10 @@ describe('a what-if run with different evidence', () => {
   it('accepts a replacement cluster state, including its violations', async () => {
     const { facts } = readRecording(record);
     const askedAt = facts.find(({ name, turn }) => name === 'lookAtPicture' && turn === 2)?.askedAt ?? 0;
-    const state = takenAt(withStore(dead(), 'tikv-0', { witness: witness({ stoppedByRequest: true }) }), askedAt);
+    const state = serializeStateAt(
+      withStore(buildDeadStoreState(), 'tikv-0', { witness: buildProcessStatus({ stoppedByRequest: true }) }),
+      askedAt,
+    );
     const { now, common } = await run({ turn: 2, bodies: new Map([[evidenceId(7), state]]) });
     const pictures = [...common, ...now].flatMap((event) => (event.type === 'picture' ? [event] : []));
     expect(pictures[0]?.evidence).toBe('e7');
@@ -239,7 +247,10 @@ describe('a what-if run with a different policy', () => {
     const { facts } = readRecording(record);
     const askedAt = facts.find(({ name, turn }) => name === 'lookAtPicture' && turn === 2)?.askedAt ?? 0;
     const bodies = new Map([
-      [evidenceId(7), takenAt(withStore(dead(), 'tikv-1', { witness: fact({ ...DEAD }) }), askedAt)],
+      [
+        evidenceId(7),
+        serializeStateAt(withStore(buildDeadStoreState(), 'tikv-1', { witness: fact({ ...DEAD }) }), askedAt),
+      ],
     ]);
     const { stopped } = await run({ turn: 2, bodies, rule: await ruled({}) });
     expect(stopped).toContain("the facts changed after this turn's cluster state was read");

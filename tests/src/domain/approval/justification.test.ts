@@ -4,7 +4,7 @@ import type { ProposalDraft } from '../../../../src/domain/approval/proposal.js'
 import type { Evidence } from '../../../../src/domain/diagnosis/evidence.js';
 import type { Hypothesis } from '../../../../src/domain/diagnosis/hypothesis.js';
 import { evidenceId } from '../../../../src/domain/ids.js';
-import { boardOf, dead, frozen, look, picture, update } from '../hypotheses.js';
+import { buildEvidence, buildHypotheses, dead, frozen, stateEvidence, update } from '../hypotheses.js';
 
 const DRAFT: ProposalDraft = {
   title: 'start tikv-2',
@@ -22,8 +22,8 @@ const test = (evidence: number, wouldHaveRefuted = 'a process that runs') => ({
 });
 const alternative = (name: string, why = 'no') => ({ alternative: { cause: { ...dead, class: name }, why } });
 
-const sound = boardOf(update(dead, 'supported', 0.9, [1, 2]), update(frozen, 'refuted', 0.02, [2]));
-const seen = [picture, look(2), look(3)];
+const sound = buildHypotheses(update(dead, 'supported', 0.9, [1, 2]), update(frozen, 'refuted', 0.02, [2]));
+const seen = [stateEvidence, buildEvidence(2), buildEvidence(3)];
 
 describe('proposal validation before the policy decision', () => {
   it('accepts a well-founded proposal', () => {
@@ -42,28 +42,31 @@ describe('proposal validation before the policy decision', () => {
     [
       'names a cause that the subject does not know',
       { cause: { class: 'gremlins', target: 'tikv-2' } },
-      boardOf(update({ class: 'gremlins', target: 'tikv-2' }, 'supported', 0.9, [2])),
+      buildHypotheses(update({ class: 'gremlins', target: 'tikv-2' }, 'supported', 0.9, [2])),
       seen,
       'gremlins is not a known cause for this subject; known causes: process-dead, process-frozen, link-loss',
     ],
     [
       'names the cause other, however sure',
       { cause: { class: 'other', target: 'tikv-2' } },
-      boardOf(update({ class: 'other', target: 'tikv-2' }, 'supported', 1, [2]), update(frozen, 'refuted', 0, [2])),
+      buildHypotheses(
+        update({ class: 'other', target: 'tikv-2' }, 'supported', 1, [2]),
+        update(frozen, 'refuted', 0, [2]),
+      ),
       seen,
       'a fix for the cause `other` cannot be verified, so no action is allowed',
     ],
     [
       'rests on a hypothesis that is only open',
       {},
-      boardOf(update(dead, 'open', 0.9, [2]), update(frozen, 'refuted', 0, [2])),
+      buildHypotheses(update(dead, 'open', 0.9, [2]), update(frozen, 'refuted', 0, [2])),
       seen,
       'H1 is open, not supported',
     ],
     [
       'does not rest on the leading one',
       {},
-      boardOf(update(dead, 'supported', 0.5, [2]), update(frozen, 'supported', 0.9, [2])),
+      buildHypotheses(update(dead, 'supported', 0.5, [2]), update(frozen, 'supported', 0.9, [2])),
       seen,
       'H1 is not the leading hypothesis; H2 is',
     ],
@@ -80,7 +83,7 @@ describe('proposal validation before the policy decision', () => {
       'names a look that nobody answered',
       {},
       sound,
-      [picture, look(2, { exit: null, failure: 'refused' })],
+      [stateEvidence, buildEvidence(2, { exit: null, failure: 'refused' })],
       'the named test e2 is a query that got no response',
     ],
     ['names a test that does not exist', test(9), sound, seen, 'the named test e9 does not exist'],
@@ -102,7 +105,7 @@ describe('proposal validation before the policy decision', () => {
     [
       'considered nothing else',
       { alternative: undefined as never },
-      boardOf(update(dead, 'supported', 0.9, [2])),
+      buildHypotheses(update(dead, 'supported', 0.9, [2])),
       seen,
       'the proposal names no alternative that was considered',
     ],
@@ -123,7 +126,7 @@ describe('proposal validation before the policy decision', () => {
     [
       'names an alternative for which nothing was weighed',
       {},
-      boardOf(update(dead, 'supported', 0.9, [2]), update(frozen, 'open', 0.3)),
+      buildHypotheses(update(dead, 'supported', 0.9, [2]), update(frozen, 'open', 0.3)),
       seen,
       'no evidence is cited for or against the named alternative H2',
     ],
@@ -150,7 +153,7 @@ describe('a proposal that adds, moves or restarts capacity', () => {
   });
 
   it('needs each upstream cause to be refuted by a query', () => {
-    expect(missing(boardOf(update(dead, 'refuted', 0, [2]), update(frozen, 'refuted', 0, [3])))).toEqual([]);
+    expect(missing(buildHypotheses(update(dead, 'refuted', 0, [2]), update(frozen, 'refuted', 0, [3])))).toEqual([]);
   });
 
   it('does not need its own cause to be refuted', () => {
@@ -160,22 +163,22 @@ describe('a proposal that adds, moves or restarts capacity', () => {
   it.each<[string, readonly Hypothesis[], string]>([
     [
       'was never considered',
-      boardOf(update(dead, 'refuted', 0, [2])),
+      buildHypotheses(update(dead, 'refuted', 0, [2])),
       'process-frozen, which is not yet a hypothesis on this ticket',
     ],
     [
       'is still open',
-      boardOf(update(dead, 'refuted', 0, [2]), update(frozen, 'open', 0.1, [2])),
+      buildHypotheses(update(dead, 'refuted', 0, [2]), update(frozen, 'open', 0.1, [2])),
       'process-frozen/tikv-2: H2 is open',
     ],
     [
       'was refuted by the picture alone',
-      boardOf(update(dead, 'refuted', 0, [2]), update(frozen, 'refuted', 0, [1])),
+      buildHypotheses(update(dead, 'refuted', 0, [2]), update(frozen, 'refuted', 0, [1])),
       'process-frozen/tikv-2: H2 is marked refuted, but not by a query result',
     ],
     [
       'is refuted of one member and not of another',
-      boardOf(
+      buildHypotheses(
         update(dead, 'refuted', 0, [2]),
         update(frozen, 'refuted', 0, [2]),
         update({ ...frozen, target: 'tikv-1' }, 'supported', 0.6, [3]),

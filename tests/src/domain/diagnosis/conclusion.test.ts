@@ -4,7 +4,7 @@ import type { Expectation } from '../../../../src/domain/diagnosis/expectation.j
 import type { NextStep } from '../../../../src/domain/diagnosis/next-step.js';
 import { evidenceId, ticketId } from '../../../../src/domain/ids.js';
 import { fingerprint, type Severity, type Violation } from '../../../../src/domain/monitor/violation.js';
-import { look, picture } from '../hypotheses.js';
+import { buildEvidence, stateEvidence } from '../hypotheses.js';
 
 type Conclude = Extract<NextStep, { kind: 'conclude' }>;
 
@@ -19,7 +19,7 @@ const violation = (invariant: string, target: string | null, severity: Severity 
 const CALM: ConclusionContext = {
   ticket: ticketId('tikv', 7),
   target: 'tikv-2',
-  evidence: [picture, look(2)],
+  evidence: [stateEvidence, buildEvidence(2)],
   firstActAt: null,
   broken: [],
   unknown: [],

@@ -9,14 +9,14 @@ import {
 } from '../../../../src/domain/diagnosis/hypotheses.js';
 import type { Hypothesis, HypothesisStatus } from '../../../../src/domain/diagnosis/hypothesis.js';
 import { type EvidenceId, evidenceId } from '../../../../src/domain/ids.js';
-import { boardOf, dead, frozen, known, update } from '../hypotheses.js';
+import { buildHypotheses, dead, frozen, known, update } from '../hypotheses.js';
 
 const again = (board: readonly Hypothesis[], ...updates: Parameters<typeof updateHypotheses>[1]) =>
   updateHypotheses(board, updates, { turn: 2, known });
 
 describe('the hypothesis list', () => {
   it('keeps the full confidence history, clamped between 0 and 1', () => {
-    const { board } = again(boardOf(update(dead, 'open', 0.4, [1])), update(dead, 'supported', 7, [2]));
+    const { board } = again(buildHypotheses(update(dead, 'open', 0.4, [1])), update(dead, 'supported', 7, [2]));
     expect(board).toMatchObject([
       {
         id: 'H1',
@@ -31,7 +31,7 @@ describe('the hypothesis list', () => {
   });
 
   it('rejects an update that cites nonexistent evidence, and stays unchanged', () => {
-    const before = boardOf(update(dead, 'open', 0.4, [1]));
+    const before = buildHypotheses(update(dead, 'open', 0.4, [1]));
     expect(again(before, update(dead, 'supported', 0.9, [2, 9]))).toEqual({
       board: before,
       refused: ['process-dead/tikv-2 was not updated: the update cites evidence that does not exist: e9'],
@@ -44,7 +44,7 @@ describe('the hypothesis list', () => {
     ['confirmed', 'the update marks it supported, but cites no evidence for it'],
     ['refuted', 'the update marks it refuted, but cites no evidence against it'],
   ])('refuses to mark a hypothesis %s without evidence', (status, words) => {
-    const before = boardOf(update(dead, 'open', 0.4));
+    const before = buildHypotheses(update(dead, 'open', 0.4));
     const wrongSide = { ...update(dead, status, 0.9), [status === 'refuted' ? 'for' : 'against']: [evidenceId(2)] };
     for (const one of [update(dead, status, 0.9), wrongSide])
       expect(again(before, one)).toEqual({
@@ -54,18 +54,18 @@ describe('the hypothesis list', () => {
   });
 
   it('allows a claim to be withdrawn without evidence, and applies valid updates despite an invalid one', () => {
-    const before = boardOf(update(dead, 'supported', 0.9, [2]));
+    const before = buildHypotheses(update(dead, 'supported', 0.9, [2]));
     const { board, refused } = again(before, update(dead, 'open', 0.3), update(frozen, 'refuted', 0));
     expect(board).toMatchObject([{ id: 'H1', status: 'open' }]);
     expect(refused).toHaveLength(1);
   });
 
   it("downgrades a reasoner's confirmed status to supported", () => {
-    expect(boardOf(update(dead, 'confirmed', 0.9, [2]))).toMatchObject([{ status: 'supported' }]);
+    expect(buildHypotheses(update(dead, 'confirmed', 0.9, [2]))).toMatchObject([{ status: 'supported' }]);
   });
 
   it('confirms a hypothesis only through verification, without changing its confidence', () => {
-    const before = boardOf(update(dead, 'supported', 0.9, [2]), update(frozen, 'refuted', 0.02, [2]));
+    const before = buildHypotheses(update(dead, 'supported', 0.9, [2]), update(frozen, 'refuted', 0.02, [2]));
     const after = confirmCause(before, dead, { evidence: [evidenceId(3)], because: 'the proof: healthy 6 of 6' });
     expect(after).toMatchObject([
       { status: 'confirmed', for: ['e2', 'e3'], because: 'the proof: healthy 6 of 6', confidence: [{ value: 0.9 }] },
@@ -83,10 +83,10 @@ describe('the hypothesis list', () => {
   });
 
   it('never lets a refuted hypothesis lead', () => {
-    expect(getLeadingHypothesis(boardOf(update(dead, 'refuted', 1, [2])))).toBeNull();
-    expect(getLeadingHypothesis(boardOf(update(dead, 'refuted', 1, [2]), update(frozen, 'open', 0.1)))?.cause).toEqual(
-      frozen,
-    );
+    expect(getLeadingHypothesis(buildHypotheses(update(dead, 'refuted', 1, [2])))).toBeNull();
+    expect(
+      getLeadingHypothesis(buildHypotheses(update(dead, 'refuted', 1, [2]), update(frozen, 'open', 0.1)))?.cause,
+    ).toEqual(frozen);
   });
 
   it('cites only existing evidence, requires evidence for a verdict, and only appends to history (property)', () => {

@@ -19,11 +19,11 @@ import {
 import type { Call } from '../../../../src/domain/diagnosis/query.js';
 import { evidenceId, ticketId } from '../../../../src/domain/ids.js';
 import { openTicket, resumeTicket } from '../../../../src/domain/ticket/ticket.js';
-import { dead, look } from '../hypotheses.js';
+import { buildEvidence, dead } from '../hypotheses.js';
 
 const shell = (command: string): Call => ({ kind: 'shell', host: 'lab', command });
 const get = (path: string): Call => ({ kind: 'http', api: 'pd', method: 'GET', path });
-const said = (call: Call, sha256 = 'same') => ({ call, found: look(2, { call, sha256 }) });
+const said = (call: Call, sha256 = 'same') => ({ call, found: buildEvidence(2, { call, sha256 }) });
 const BROKEN = { broken: ['tikv:store-reachable:tikv-2'], unknown: [] };
 const start = trackClusterState(INITIAL_PROGRESS, BROKEN);
 /** Simulates one turn in which the cluster state is unchanged. */
@@ -48,7 +48,7 @@ describe('looks', () => {
   });
 
   it('do not count as progress when they fail the same way again or cannot be rerun', () => {
-    const deaf = { call: shell('a'), found: look(2, { exit: null, failure: 'refused' }) };
+    const deaf = { call: shell('a'), found: buildEvidence(2, { exit: null, failure: 'refused' }) };
     const lost = { call: shell('b'), found: null };
     expect(turns([deaf, lost], [deaf, lost]).idle).toBe(1);
     expect(turns([deaf], [said(shell('a'))]).idle).toBe(0);

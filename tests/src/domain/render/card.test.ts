@@ -3,8 +3,8 @@ import { hashApprovalFacts, withCardHash } from '../../../../activities/approval
 import { type CardView, printCard } from '../../../../app/cli/decision-card.js';
 import type { ApprovalFact } from '../../../../src/domain/approval/proposal.js';
 import { buildRationaleSections, formatApprovalFacts } from '../../../../src/domain/render/card.js';
-import { CARD, cardWith } from '../../../app/cli/cards.js';
-import { paper } from '../../../app/cli/paper.js';
+import { buildCard, CARD } from '../../../app/cli/cards.js';
+import { createMockScreen } from '../../../app/cli/paper.js';
 
 const fact = (name: string, value: string): ApprovalFact => ({ fact: name, value, compare: 'equal' });
 
@@ -38,7 +38,7 @@ function hashOf({ status, board, evidence }: CardView): string {
 }
 
 function shown(view: CardView): string {
-  const { screen, out } = paper();
+  const { screen, out } = createMockScreen();
   printCard(view, screen);
   return out().join('\n');
 }
@@ -66,7 +66,7 @@ describe('the hash that an approval refers to', () => {
     } as const;
     const { proposal } = CARD.status.pending;
     const steps = proposal.steps.map((step) => ({ ...step, inverse: restored }));
-    const view = cardWith({ proposal: { ...proposal, by: 'ana', steps }, changes: ['was asked before'] });
+    const view = buildCard({ proposal: { ...proposal, by: 'ana', steps }, changes: ['was asked before'] });
     const visible = [...changedBits(view)].filter(([, changed]) => {
       try {
         return shown(changed as CardView) !== shown(view);
@@ -85,7 +85,7 @@ describe('the hash that an approval refers to', () => {
   it('changes when another store goes down, even if the plan is the same', () => {
     const { basis } = CARD.status.pending;
     const worse = basis.map((one) => (one.compare === 'fewer' ? { ...one, value: 'tikv-3' } : one));
-    expect(hashOf(cardWith({ basis: worse }))).not.toBe(hashOf(CARD));
+    expect(hashOf(buildCard({ basis: worse }))).not.toBe(hashOf(CARD));
   });
 
   it('matches the version 0.1 hash for approval facts from version 0.1', () => {

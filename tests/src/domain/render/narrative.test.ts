@@ -9,7 +9,7 @@ import {
 import { renderTimelineEvent } from '../../../../src/domain/render/narrative.js';
 import { TRANSITIONS, type Transition } from '../../../../src/domain/ticket/phases.js';
 import type { TimelineEvent, TimelineEventData } from '../../../../src/domain/ticket/timeline.js';
-import { BOARDS, PROPOSAL, STORY } from '../../../support/killed-store.js';
+import { HYPOTHESES, PROPOSAL, TIMELINE } from '../../../support/killed-store.js';
 
 const told = (happening: TimelineEventData) =>
   renderTimelineEvent({ seq: 1, at: '2026-01-02T03:04:05.000Z', ...happening });
@@ -18,7 +18,7 @@ const moved = (why: Transition) =>
 
 describe('the rendered timeline of a ticket', () => {
   it('shows only what an operator needs to follow a normal repair', () => {
-    const lines = STORY.flatMap((event) =>
+    const lines = TIMELINE.flatMap((event) =>
       renderTimelineEvent(event).lines.map((line) => `${renderTimelineEvent(event).tag}: ${line}`),
     );
     expect(lines.filter((line) => !line.startsWith('verify: ●') && !line.startsWith('clear'))).toEqual([
@@ -47,7 +47,7 @@ describe('the rendered timeline of a ticket', () => {
   });
 
   it('keeps the details omitted from the live view for the full record', () => {
-    const details = STORY.flatMap((event) => renderTimelineEvent(event).details);
+    const details = TIMELINE.flatMap((event) => renderTimelineEvent(event).details);
     for (const detail of [
       'tikv-0: exited 137, died',
       'why: to tell apart',
@@ -241,7 +241,7 @@ describe('the rendered timeline of a ticket', () => {
   });
 
   it('shows the error of a failed query instead of its result', () => {
-    const [looked] = STORY.filter((event): event is TimelineEvent & { type: 'looked' } => event.type === 'looked');
+    const [looked] = TIMELINE.filter((event): event is TimelineEvent & { type: 'looked' } => event.type === 'looked');
     const evidence = (looked?.evidence ?? []).map((e) => ({ ...e, exit: null, failure: 'no answer within 900 ms' }));
     expect(told({ type: 'looked', why: '', evidence }).lines[0]).toBe(
       'e2 lab$ labctl inspect tikv-0 -> no answer within 900 ms',
@@ -251,7 +251,7 @@ describe('the rendered timeline of a ticket', () => {
 
 describe('the hypothesis list', () => {
   it('is aligned in columns sized to the widest cause', () => {
-    expect(formatHypotheses(BOARDS.open)).toEqual([
+    expect(formatHypotheses(HYPOTHESES.open)).toEqual([
       'H1 process-dead/tikv-0    0.30  open       for -: the host was not asked yet',
       'H2 process-frozen/tikv-0  0.30  open       for -: the host was not asked yet',
     ]);
@@ -259,8 +259,8 @@ describe('the hypothesis list', () => {
   });
 
   it('shows untested hypotheses before tested ones within a turn', () => {
-    const [dead] = BOARDS.settled;
-    const [, frozen] = BOARDS.open;
+    const [dead] = HYPOTHESES.settled;
+    const [, frozen] = HYPOTHESES.open;
     expect(formatTurnHypotheses([dead!, frozen!])).toEqual([
       'not yet tested: process-frozen/tikv-0',
       'H1 process-dead/tikv-0  0.30 → 0.95  supported  for e2 e3: the host shows tikv-0 exited 137, died',
@@ -268,7 +268,7 @@ describe('the hypothesis list', () => {
   });
 
   it('shows only the status for a refuted hypothesis with no evidence against it', () => {
-    const [, frozen] = BOARDS.settled;
+    const [, frozen] = HYPOTHESES.settled;
     expect(formatHypotheses([{ ...frozen!, against: [] }])).toEqual([
       'H2 process-frozen/tikv-0  0.30 → 0.02  refuted: there is no process to be frozen',
     ]);
@@ -277,7 +277,7 @@ describe('the hypothesis list', () => {
 
 describe('the confidence history', () => {
   const history = (...values: readonly number[]) =>
-    formatConfidenceHistory({ ...BOARDS.open[0]!, confidence: values.map((value, i) => ({ turn: i + 1, value })) });
+    formatConfidenceHistory({ ...HYPOTHESES.open[0]!, confidence: values.map((value, i) => ({ turn: i + 1, value })) });
 
   it('shows every change, or only the first and the last few when there are many', () => {
     expect(history(0.3)).toBe('0.30');

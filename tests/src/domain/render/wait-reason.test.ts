@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { describeWaitReason } from '../../../../src/domain/render/wait-reason.js';
 import type { Ticket } from '../../../../src/domain/ticket/ticket.js';
 import { appendTimelineEvent, EMPTY_TIMELINE, type TimelineEventData } from '../../../../src/domain/ticket/timeline.js';
-import { archivedKill, KILLED_STORE } from '../../../support/killed-store.js';
+import { buildArchivedTicket, KILLED_STORE } from '../../../support/killed-store.js';
 
 /** Builds a ticket in the remediating phase, with the given timeline events. */
 function acting(...happenings: readonly TimelineEventData[]): Ticket {
@@ -10,7 +10,7 @@ function acting(...happenings: readonly TimelineEventData[]): Ticket {
     (sum, next) => appendTimelineEvent(sum, KILLED_STORE.filedAt, next).trail,
     EMPTY_TIMELINE,
   );
-  return { ...archivedKill().ticket, phase: 'remediating', trail };
+  return { ...buildArchivedTicket().ticket, phase: 'remediating', trail };
 }
 
 const shut: TimelineEventData = { type: 'gate', granted: false, reason: 'frozen by ana: new racks' };

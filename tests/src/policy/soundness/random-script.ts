@@ -3,22 +3,22 @@
  * Generates a bash script from a seed, using the stub commands `c0` to `c9` and every construct that can hide a
  * command.
  */
-export function randomScript(seed: number): string {
-  const roll = dice(seed);
-  return list({ roll, depth: 3, quoted: false });
+export function generateScript(seed: number): string {
+  const roll = createRandomInt(seed);
+  return generateList({ roll, depth: 3, quoted: false });
 }
 
-type Dice = (sides: number) => number;
+type RandomInt = (sides: number) => number;
 
 interface Context {
-  readonly roll: Dice;
+  readonly roll: RandomInt;
   readonly depth: number;
 }
 
-type Quoting = Context & { readonly quoted: boolean };
+type QuotingContext = Context & { readonly quoted: boolean };
 
 /** Seeded random number generator (mulberry32). */
-export function dice(seed: number): Dice {
+export function createRandomInt(seed: number): RandomInt {
   let state = seed;
   return (sides) => {
     state = (state + 0x6d2b79f5) | 0;
@@ -29,67 +29,68 @@ export function dice(seed: number): Dice {
 }
 
 const pick = <T>({ roll }: Context, choices: readonly T[]): T => choices[roll(choices.length)] as T;
-const deeper = <C extends Context>(context: C): C => ({ ...context, depth: context.depth - 1 });
+const descend = <C extends Context>(context: C): C => ({ ...context, depth: context.depth - 1 });
 const stub = (context: Context): string => `c${context.roll(10)}`;
 
-function list(context: Quoting): string {
+function generateList(context: QuotingContext): string {
   const count = 1 + context.roll(3);
-  const parts = Array.from({ length: count }, () => statement(context));
+  const parts = Array.from({ length: count }, () => generateStatement(context));
   return parts.join(pick(context, ['; ', ' && ', ' || ', '\n', '; ', ' | ']));
 }
 
-function statement(context: Quoting): string {
-  if (context.depth <= 0) return simple(context);
-  const c = deeper(context);
+function generateStatement(context: QuotingContext): string {
+  if (context.depth <= 0) return generateSimpleCommand(context);
+  const c = descend(context);
   const choices: (() => string)[] = [
-    () => simple(c),
-    () => simple(c),
-    () => carrier(c),
-    () => carrier(c),
-    () => `${simple(c)} | ${simple(c)}`,
-    () => `( ${list(c)} )`,
-    () => `{ ${list(c)}; }`,
-    () => `! ${simple(c)}`,
-    () => `time ${simple(c)}`,
-    () => `if ${list(c)}; then ${list(c)}; elif ${simple(c)}; then ${list(c)}; else ${list(c)}; fi`,
-    () => `for v in ${words(c)}; do ${list(c)}; done`,
-    () => `for x in ${pick(c, ['1 two', '{1..3}', 'a{b,c}', '-n "$x"'])}; do ${list(c)}; done`,
-    () => `while ${simple(c)}; do ${list(c)}; break; done`,
-    () => `until ${simple(c)}; do ${list(c)}; break; done`,
-    () => `case ${word(c)} in x|a*) ${list(c)} ;; *) ${list(c)} ;; esac`,
-    () => `[[ ${word(c)} == ${word(c)} ]] && ${simple(c)}`,
-    () => `[ "$x" = ${word(c)} ] ; ${simple(c)}`,
-    () => `x=${word(c)}; ${list(c)}`,
-    () => `x=${nasty(c)}; ${simple(c)} "$x" $x`,
-    () => `while read -r l; do ${simple(c)} "$l"; done < <(${simple(c)})`,
-    () => `${simple(c)} <<EOF\nbody $(${simple(c)})\nEOF\n${simple(c)}`,
-    () => `${simple(c)} <<'EOF'\nbody $(c9 hidden)\nEOF\n${simple(c)}`,
-    () => `${simple(c)} <<< ${word(c)}`,
-    () => `${simple(c)} &\nwait $!`,
-    () => `trap '${stub(c)} trapped' EXIT; ${simple(c)}`,
-    () => `${simple(c)} > out.txt 2>&1`,
-    () => `f${c.roll(1_000_000)}() { ${simple(c)}; }`,
+    () => generateSimpleCommand(c),
+    () => generateSimpleCommand(c),
+    () => generateWrapperCommand(c),
+    () => generateWrapperCommand(c),
+    () => `${generateSimpleCommand(c)} | ${generateSimpleCommand(c)}`,
+    () => `( ${generateList(c)} )`,
+    () => `{ ${generateList(c)}; }`,
+    () => `! ${generateSimpleCommand(c)}`,
+    () => `time ${generateSimpleCommand(c)}`,
+    () =>
+      `if ${generateList(c)}; then ${generateList(c)}; elif ${generateSimpleCommand(c)}; then ${generateList(c)}; else ${generateList(c)}; fi`,
+    () => `for v in ${generateWords(c)}; do ${generateList(c)}; done`,
+    () => `for x in ${pick(c, ['1 two', '{1..3}', 'a{b,c}', '-n "$x"'])}; do ${generateList(c)}; done`,
+    () => `while ${generateSimpleCommand(c)}; do ${generateList(c)}; break; done`,
+    () => `until ${generateSimpleCommand(c)}; do ${generateList(c)}; break; done`,
+    () => `case ${generateWord(c)} in x|a*) ${generateList(c)} ;; *) ${generateList(c)} ;; esac`,
+    () => `[[ ${generateWord(c)} == ${generateWord(c)} ]] && ${generateSimpleCommand(c)}`,
+    () => `[ "$x" = ${generateWord(c)} ] ; ${generateSimpleCommand(c)}`,
+    () => `x=${generateWord(c)}; ${generateList(c)}`,
+    () => `x=${pickDoubleEvalString(c)}; ${generateSimpleCommand(c)} "$x" $x`,
+    () => `while read -r l; do ${generateSimpleCommand(c)} "$l"; done < <(${generateSimpleCommand(c)})`,
+    () => `${generateSimpleCommand(c)} <<EOF\nbody $(${generateSimpleCommand(c)})\nEOF\n${generateSimpleCommand(c)}`,
+    () => `${generateSimpleCommand(c)} <<'EOF'\nbody $(c9 hidden)\nEOF\n${generateSimpleCommand(c)}`,
+    () => `${generateSimpleCommand(c)} <<< ${generateWord(c)}`,
+    () => `${generateSimpleCommand(c)} &\nwait $!`,
+    () => `trap '${stub(c)} trapped' EXIT; ${generateSimpleCommand(c)}`,
+    () => `${generateSimpleCommand(c)} > out.txt 2>&1`,
+    () => `f${c.roll(1_000_000)}() { ${generateSimpleCommand(c)}; }`,
   ];
   return pick(context, choices)();
 }
 
-function simple(context: Quoting): string {
+function generateSimpleCommand(context: QuotingContext): string {
   const assign = context.roll(6) === 0 ? `LC_ALL=${pick(context, ['C', '"C"', "'C'"])} ` : '';
-  return `${assign}${stub(context)} ${words(context)}`.trimEnd();
+  return `${assign}${stub(context)} ${generateWords(context)}`.trimEnd();
 }
 
 /** Generates a script without quotes, so that it can be wrapped in single quotes. */
-const bare = (context: Context): string =>
+const generateUnquotedScript = (context: Context): string =>
   Array.from({ length: 1 + context.roll(2) }, () => `${stub(context)} in${context.roll(9)} $x`).join(
     pick(context, ['; ', ' && ', ' | ']),
   );
 
-function carrier(context: Quoting): string {
-  const inner = `${stub(context)} ${words(context)}`;
+function generateWrapperCommand(context: QuotingContext): string {
+  const inner = `${stub(context)} ${generateWords(context)}`;
   const choices = [
-    () => `sh -c '${bare(context)}'`,
-    () => `bash -c '${bare(context)}' zero one`,
-    () => `bash --norc -ec "${bare({ ...context }).replace(/\$/g, '\\$')}"`,
+    () => `sh -c '${generateUnquotedScript(context)}'`,
+    () => `bash -c '${generateUnquotedScript(context)}' zero one`,
+    () => `bash --norc -ec "${generateUnquotedScript({ ...context }).replace(/\$/g, '\\$')}"`,
     () => `env ${inner}`,
     () => `env LC_ALL=C timeout 5 ${inner}`,
     () => `timeout -k 1 5 ${inner}`,
@@ -97,20 +98,21 @@ function carrier(context: Quoting): string {
     () => `command ${inner}`,
     () => `(exec ${inner})`,
     () => `(exec -a other ${inner})`,
-    () => `eval '${bare(context)}'`,
+    () => `eval '${generateUnquotedScript(context)}'`,
     () => `eval ${stub(context)} plain`,
     () => `printf 'p q\\nr' | xargs -n1 ${stub(context)} given`,
     () => `printf 'p q\\nr\\n' | xargs -I{} ${stub(context)} 'x{}y' z`,
-    () => `sh -c "sh -c '${bare(context).replace(/\$/g, '\\\\\\$')}'"`,
+    () => `sh -c "sh -c '${generateUnquotedScript(context).replace(/\$/g, '\\\\\\$')}'"`,
     () => `find . -maxdepth 0 -exec ${stub(context)} {} \\;`,
-    () => `trap '${bare(context)}' USR1; kill -USR1 $$`,
+    () => `trap '${generateUnquotedScript(context)}' USR1; kill -USR1 $$`,
   ];
   return pick(context, choices)();
 }
 
-const words = (context: Quoting): string => Array.from({ length: context.roll(4) }, () => word(context)).join(' ');
+const generateWords = (context: QuotingContext): string =>
+  Array.from({ length: context.roll(4) }, () => generateWord(context)).join(' ');
 
-function word(context: Quoting): string {
+function generateWord(context: QuotingContext): string {
   const choices: (() => string)[] = [
     () => `w${context.roll(9)}`,
     () => `'s q${context.roll(9)}'`,
@@ -132,17 +134,17 @@ function word(context: Quoting): string {
     () => '""',
     () => '-- -x',
     () => `'$(c9 hidden)'`,
-    () => nasty(context),
+    () => pickDoubleEvalString(context),
   ];
   if (context.depth > 0) {
-    const c = deeper(context);
+    const c = descend(context);
     choices.push(
-      () => `$(${list(c)})`,
-      () => `"$(${simple(c)})"`,
+      () => `$(${generateList(c)})`,
+      () => `"$(${generateSimpleCommand(c)})"`,
       () => `\`${stub(c)} back\``,
-      () => `\${y:-$(${simple(c)})}`,
+      () => `\${y:-$(${generateSimpleCommand(c)})}`,
       () => `"\${y:=$(${stub(c)})}"`,
-      () => `<(${simple(c)})`,
+      () => `<(${generateSimpleCommand(c)})`,
       () => `"a\${y:+$(${stub(c)})}b"`,
     );
   }
@@ -150,7 +152,7 @@ function word(context: Quoting): string {
 }
 
 /** Picks a string that bash would execute if it were evaluated a second time. */
-const nasty = (context: Context): string =>
+const pickDoubleEvalString = (context: Context): string =>
   pick(context, [
     `'a[$(c9 evaluated)]'`,
     `'$(c9 evaluated)'`,

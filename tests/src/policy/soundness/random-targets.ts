@@ -1,26 +1,26 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: the strings hold bash
-import { dice } from './random-script.js';
+import { createRandomInt } from './random-script.js';
 
 /**
  * Generates a script from a seed that stops, starts and removes members, naming them in every way that a shell allows.
  */
-export function randomTargets(seed: number): string {
-  const roll = dice(seed);
-  return many(roll, 2);
+export function generateTargetScript(seed: number): string {
+  const roll = createRandomInt(seed);
+  return generateStatements(roll, 2);
 }
 
-type Roll = ReturnType<typeof dice>;
+type Roll = ReturnType<typeof createRandomInt>;
 
 const pick = (roll: Roll, choices: readonly string[]): string => choices[roll(choices.length)] as string;
 
-function many(roll: Roll, depth: number): string {
-  const parts = Array.from({ length: 1 + roll(3) }, () => statement(roll, depth));
+function generateStatements(roll: Roll, depth: number): string {
+  const parts = Array.from({ length: 1 + roll(3) }, () => generateStatement(roll, depth));
   return parts.join(pick(roll, ['; ', ' && ', '\n']));
 }
 
-function statement(roll: Roll, depth: number): string {
-  if (depth === 0 || roll(3) === 0) return act(roll);
-  const body = () => many(roll, depth - 1);
+function generateStatement(roll: Roll, depth: number): string {
+  if (depth === 0 || roll(3) === 0) return generateAction(roll);
+  const body = () => generateStatements(roll, depth - 1);
   const forms: readonly (() => string)[] = [
     () => `for i in ${pick(roll, ['0 1 2 3', '1', '{0..2}', '2 "3"', '$(printf "1 2")', '$k 1'])}; do ${body()}; done`,
     () => `for n in ${pick(roll, ['tikv-0 tikv-2', 'tikv-{1,3}', 'tikv-$i', "'tikv-1 tikv-2'"])}; do ${body()}; done`,
@@ -36,7 +36,7 @@ function statement(roll: Roll, depth: number): string {
   return (forms[roll(forms.length)] as () => string)();
 }
 
-function act(roll: Roll): string {
+function generateAction(roll: Roll): string {
   const node = () =>
     pick(roll, ['tikv-1', '"tikv-2"', 'tikv-$i', '"tikv-${i}"', '$n', '"$n"', 'tikv-{0,3}', 'ti"kv"-$k']);
   const unit = () =>

@@ -3,10 +3,10 @@ import { symlink } from 'node:fs/promises';
 import { join } from 'node:path';
 
 /** Real programs that run other commands. Anything else that a script may start is a stub that records its argv. */
-const REAL = ['sh', 'bash', 'env', 'timeout', 'nohup', 'nice', 'xargs', 'find'];
+const REAL_PROGRAMS = ['sh', 'bash', 'env', 'timeout', 'nohup', 'nice', 'xargs', 'find'];
 
-export async function linkReal(bin: string): Promise<void> {
-  for (const name of REAL) await symlink((await which(name)).trim(), join(bin, name));
+export async function linkRealPrograms(bin: string): Promise<void> {
+  for (const name of REAL_PROGRAMS) await symlink((await which(name)).trim(), join(bin, name));
 }
 
 function which(name: string): Promise<string> {

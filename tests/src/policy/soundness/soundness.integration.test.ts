@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import type { Argv, Word } from '../../../../src/policy/classifier.js';
 import { parseCommand } from '../../../../src/policy/classify.js';
-import { randomScript } from './random-script.js';
-import { linkReal, runInBash } from './real-bash.js';
+import { generateScript } from './random-script.js';
+import { linkRealPrograms, runInBash } from './real-bash.js';
 
 const SCRIPTS = Number(process.env.MEDIC_FUZZ_SCRIPTS ?? 300);
 const FIRST_SEED = Number(process.env.MEDIC_FUZZ_SEED ?? 1);
@@ -54,7 +54,7 @@ async function runLane(lane: number, seeds: readonly number[]): Promise<Result[]
   const bin = join(dir, `bin${lane}`);
   await makeStubs(bin);
   const results: Result[] = [];
-  for (const seed of seeds) results.push(await check(randomScript(seed), { bin, seed }));
+  for (const seed of seeds) results.push(await check(generateScript(seed), { bin, seed }));
   return results;
 }
 
@@ -84,7 +84,7 @@ async function makeStubs(bin: string): Promise<void> {
     await writeFile(path, `#!/bin/sh\n${record}\necho out${n} two\nexit ${n % 2}\n`);
     await chmod(path, 0o755);
   }
-  await linkReal(bin);
+  await linkRealPrograms(bin);
 }
 
 const isPredicted = (argv: readonly string[], commands: readonly Argv[]): boolean =>

@@ -9,10 +9,10 @@ import { classify } from '../../../../src/policy/classify.js';
 import { resolveMemberAliases } from '../../../../src/policy/evaluate.js';
 import type { QuorumState } from '../../../../src/policy/quorum-state.js';
 import { createFleetTikv } from '../../../../subjects/tikv/subject.js';
-import { NO_SELF } from '../../../support/no-self.js';
+import { EMPTY_SELF_SCOPE } from '../../../support/no-self.js';
 import { member, NOW } from '../cluster.js';
-import { randomTargets } from './random-targets.js';
-import { linkReal, runInBash } from './real-bash.js';
+import { generateTargetScript } from './random-targets.js';
+import { linkRealPrograms, runInBash } from './real-bash.js';
 
 const SCRIPTS = Number(process.env.MEDIC_FUZZ_SCRIPTS ?? 120);
 const FIRST_SEED = Number(process.env.MEDIC_FUZZ_SEED ?? 1);
@@ -36,7 +36,7 @@ const { commandClassifiers, httpClassifiers } = createFleetTikv({
   hosts: ['kv-1', 'kv-2'],
   units: () => UNITS,
 });
-const RULES = { commandClassifiers, httpClassifiers, self: NO_SELF, endpoints: { '127.0.0.1:2379': 'pd' } };
+const RULES = { commandClassifiers, httpClassifiers, self: EMPTY_SELF_SCOPE, endpoints: { '127.0.0.1:2379': 'pd' } };
 
 /** Returns the impact that the policy engine attributes to a script, or `null` if the script is refused. */
 function judged(command: string) {
@@ -52,7 +52,7 @@ beforeAll(async () => {
   dir = await mkdtemp(join(tmpdir(), 'medic-targets-'));
   bin = join(dir, 'bin');
   await mkdir(bin);
-  await linkReal(bin);
+  await linkRealPrograms(bin);
   const record = `l="\${STUB_HOST:-kv-1}\x1f\${0##*/}"; for a; do l="$l\x1f$a"; done; printf '%s\\036' "$l" >> "$STUB_LOG"`;
   const stubs = {
     labctl: record,
@@ -106,7 +106,7 @@ describe('the targets that policy derives from a command, compared with real bas
     const surprises: string[] = [];
     const seen = { acted: 0, exactly: 0, refused: 0 };
     for (let seed = FIRST_SEED; seed < FIRST_SEED + SCRIPTS; seed += 1) {
-      const script = randomTargets(seed);
+      const script = generateTargetScript(seed);
       const reach = judged(script);
       if (!reach) {
         seen.refused += 1;

@@ -2,8 +2,22 @@ import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import type { ReasonerResult } from '../../../../src/domain/diagnosis/next-step.js';
 import type { ClaudeDeps } from '../../../../src/reasoner/claude/claude.js';
 import { buildPrompt } from '../../../../src/reasoner/claude/prompt.js';
-import { type AskedOfModel, type MessagesApi, says, serveMessagesApi } from '../../../support/messages-api.js';
-import { AGENT, CATALOGUE, claudeOn, digest, look, memoryStore, prompt, think } from './room.js';
+import {
+  type MessagesApi,
+  type ReceivedModelRequest,
+  respondWith,
+  serveMessagesApi,
+} from '../../../support/messages-api.js';
+import {
+  AGENT,
+  buildQueryCall,
+  buildReasonerInput,
+  CATALOGUE,
+  createMemoryStore,
+  createTestReasoner,
+  prompt,
+  runTurn,
+} from './room.js';
 
 /*
  * The mock API rejects thinking blocks that are sent back with a different prompt, so any successful turn shows that
@@ -11,25 +25,25 @@ import { AGENT, CATALOGUE, claudeOn, digest, look, memoryStore, prompt, think } 
  */
 
 let api: MessagesApi;
-let evidence: ReturnType<typeof memoryStore>;
+let evidence: ReturnType<typeof createMemoryStore>;
 beforeEach(async () => {
-  api = await serveMessagesApi(() => says(look()));
-  evidence = memoryStore();
+  api = await serveMessagesApi(() => respondWith(buildQueryCall()));
+  evidence = createMemoryStore();
 });
 afterEach(() => api.close());
 
 const turn = (number: number, before: Pick<ReasonerResult, 'transcript'> | null, changes: Partial<ClaudeDeps> = {}) =>
-  think(
-    claudeOn({ api, changes: { evidence, ...changes } }),
-    digest({ turn: number, transcript: before?.transcript ?? null }),
+  runTurn(
+    createTestReasoner({ api, changes: { evidence, ...changes } }),
+    buildReasonerInput({ turn: number, transcript: before?.transcript ?? null }),
   );
 
-const last = () => api.requests.at(-1) as AskedOfModel;
-const thoughts = ({ messages }: AskedOfModel) =>
+const last = () => api.requests.at(-1) as ReceivedModelRequest;
+const thoughts = ({ messages }: ReceivedModelRequest) =>
   messages
     .flatMap(({ content }) => (typeof content === 'string' ? [] : content))
     .filter(({ type }) => type === 'thinking');
-const systemOf = ({ system }: AskedOfModel) => system[0]?.text;
+const systemOf = ({ system }: ReceivedModelRequest) => system[0]?.text;
 
 describe('a conversation', () => {
   it('keeps its original prompt and thinking blocks, while the next ticket gets the new prompt', async () => {

@@ -5,13 +5,13 @@ import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { loadModels } from '../../../../src/config/models.js';
 import { EFFORTS } from '../../../../src/reasoner/claude/model-capabilities.js';
 import { packageRoot } from '../../../../src/util/package-root.js';
-import { type MessagesApi, says, serveMessagesApi } from '../../../support/messages-api.js';
+import { type MessagesApi, respondWith, serveMessagesApi } from '../../../support/messages-api.js';
 import { DOCUMENTED_MODELS } from '../../../support/messages-rules.js';
-import { claudeOn, digest, look, memoryStore, think } from './room.js';
+import { buildQueryCall, buildReasonerInput, createMemoryStore, createTestReasoner, runTurn } from './room.js';
 
 let api: MessagesApi;
 beforeAll(async () => {
-  api = await serveMessagesApi(() => says(look()));
+  api = await serveMessagesApi(() => respondWith(buildQueryCall()));
 });
 afterAll(() => api.close());
 
@@ -20,10 +20,10 @@ const price = [{ from: '2026-01-01', input: 2, output: 10, cacheWrite: 2.5, cach
 describe('the request format', () => {
   it.each(DOCUMENTED_MODELS)('is accepted by %s at every effort level, across turns', async (model) => {
     for (const effort of [null, ...EFFORTS]) {
-      const changes = { model, effort, maxTokens: 100_000, prices: { [model]: price }, evidence: memoryStore() };
-      const claude = claudeOn({ api, changes });
-      const first = await think(claude);
-      const second = await think(claude, digest({ turn: 2, transcript: first.transcript ?? null }));
+      const changes = { model, effort, maxTokens: 100_000, prices: { [model]: price }, evidence: createMemoryStore() };
+      const claude = createTestReasoner({ api, changes });
+      const first = await runTurn(claude);
+      const second = await runTurn(claude, buildReasonerInput({ turn: 2, transcript: first.transcript ?? null }));
       expect(second).toMatchObject({ nextStep: { kind: 'look' }, notes: [] });
     }
   });
@@ -35,7 +35,7 @@ describe('the request format', () => {
 
   it('sets the effort where supported, and forces tool use only for models that do not think first', async () => {
     const asked = async (model: string) => {
-      await think(claudeOn({ api, changes: { model, effort: 'low', prices: { [model]: price } } }));
+      await runTurn(createTestReasoner({ api, changes: { model, effort: 'low', prices: { [model]: price } } }));
       const { tool_choice, output_config } = api.requests.at(-1) ?? {};
       return [tool_choice?.type, output_config?.effort];
     };

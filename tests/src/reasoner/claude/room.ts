@@ -15,7 +15,7 @@ import { buildPrompt } from '../../../../src/reasoner/claude/prompt.js';
 import { createSettler } from '../../../../src/reasoner/claude/settling.js';
 import type { Attempt, Reasoner } from '../../../../src/reasoner/reasoner.js';
 import { firstAttempt } from '../../../support/first-attempt.js';
-import { calls, type MessagesApi } from '../../../support/messages-api.js';
+import { buildToolCall, type MessagesApi } from '../../../support/messages-api.js';
 
 /** Catalogue for a toy subject, a lamp in a hall. */
 export const CATALOGUE: Catalogue = {
@@ -39,7 +39,7 @@ export const PRICES = {
 };
 
 /** A completed model call. */
-export const paid: ModelCall = {
+export const completedCall: ModelCall = {
   model: 'first',
   requestId: 'req_1',
   tokens: { input: 10, output: 5, cacheRead: 0, cacheWrite: 0 },
@@ -51,7 +51,7 @@ export const paid: ModelCall = {
 };
 
 /** Creates an in-memory replacement for the file-based evidence store. */
-export function memoryStore(): EvidenceStore & { readonly bodies: Map<string, string> } {
+export function createMemoryStore(): EvidenceStore & { readonly bodies: Map<string, string> } {
   const bodies = new Map<string, string>();
   return {
     bodies,
@@ -74,7 +74,7 @@ export function memoryStore(): EvidenceStore & { readonly bodies: Map<string, st
  * Creates a budget that grants a reservation unless `refuses` returns a reason. Its reservations and settlements are
  * exposed to the test.
  */
-export function openBudget(refuses: (asked: Reservation) => string | null = () => null) {
+export function createMockBudget(refuses: (asked: Reservation) => string | null = () => null) {
   const reservations: Reservation[] = [];
   const settlements: Settlement[] = [];
   const port: BudgetPort = {
@@ -91,14 +91,19 @@ export function openBudget(refuses: (asked: Reservation) => string | null = () =
   return { port, reservations, settlements };
 }
 
-export interface ModelRoom {
+export interface TestReasonerOptions {
   readonly api: MessagesApi;
-  readonly budget?: ReturnType<typeof openBudget>;
+  readonly budget?: ReturnType<typeof createMockBudget>;
   readonly changes?: Partial<ClaudeDeps>;
   readonly timeoutMs?: number;
 }
 
-export function claudeOn({ api, budget = openBudget(), changes = {}, timeoutMs = 10_000 }: ModelRoom): Reasoner {
+export function createTestReasoner({
+  api,
+  budget = createMockBudget(),
+  changes = {},
+  timeoutMs = 10_000,
+}: TestReasonerOptions): Reasoner {
   return createClaudeReasoner({
     client: new Anthropic({ apiKey: 'test-key', baseURL: api.origin, maxRetries: 0, timeout: timeoutMs }),
     model: 'claude-test',
@@ -110,7 +115,7 @@ export function claudeOn({ api, budget = openBudget(), changes = {}, timeoutMs =
     prices: PRICES,
     prompt: prompt(),
     promptFrom: 'conversation',
-    evidence: memoryStore(),
+    evidence: createMemoryStore(),
     reserve: budget.port.reserve,
     settle: createSettler(budget.port),
     redact: (text) => text.replaceAll('hunter2hunter2', '[redacted]'),
@@ -137,7 +142,7 @@ export const prompt = (text = 'You think about lamps.') =>
     catalogue: CATALOGUE,
   });
 
-export const answered = (n: number, changes: Partial<Evidence> = {}): Evidence => ({
+export const buildQueryEvidence = (n: number, changes: Partial<Evidence> = {}): Evidence => ({
   id: evidenceId(n),
   at: instant(AT),
   host: 'hall',
@@ -166,7 +171,7 @@ export const hypothesis = (n: number, changes: Partial<Hypothesis> = {}): Hypoth
   ...changes,
 });
 
-export function digest(changes: Partial<ReasonerInput> = {}): ReasonerInput {
+export function buildReasonerInput(changes: Partial<ReasonerInput> = {}): ReasonerInput {
   return {
     ticket: ticketId('lamps', 7),
     subject: 'lamps',
@@ -181,7 +186,7 @@ export function digest(changes: Partial<ReasonerInput> = {}): ReasonerInput {
     others: [],
     picture: { evidence: evidenceId(1), lines: ['lamp-1 is dark'] },
     board: [],
-    evidence: [answered(1, { call: null, head: '' })],
+    evidence: [buildQueryEvidence(1, { call: null, head: '' })],
     proposals: [],
     refusals: [],
     hints: [],
@@ -191,9 +196,9 @@ export function digest(changes: Partial<ReasonerInput> = {}): ReasonerInput {
 }
 
 /** Runs one reasoner turn. Each evidence body is `line 1` to `line 40`, prefixed with the evidence ID. */
-export const think = (
+export const runTurn = (
   reasoner: Reasoner,
-  given: ReasonerInput = digest(),
+  given: ReasonerInput = buildReasonerInput(),
   { attempt = firstAttempt(), signal }: { readonly attempt?: Attempt; readonly signal?: AbortSignal } = {},
 ) =>
   reasoner.reason(given, {
@@ -202,11 +207,11 @@ export const think = (
     ...(signal ? { signal } : {}),
   });
 
-export const look = (command = 'lampctl ask') =>
-  calls('look', { why: 'to see', calls: [{ kind: 'shell', host: 'hall', command }] });
+export const buildQueryCall = (command = 'lampctl ask') =>
+  buildToolCall('look', { why: 'to see', calls: [{ kind: 'shell', host: 'hall', command }] });
 
-export const believe = (changes: object = {}) =>
-  calls('update_hypotheses', {
+export const buildHypothesisCall = (changes: object = {}) =>
+  buildToolCall('update_hypotheses', {
     updates: [
       {
         cause: { class: 'burnt-out', target: 'lamp-1' },

@@ -25,7 +25,7 @@ export function observe(network) {
  * Starts an outside host that keeps connecting to two ports on every host, so that the counters of harmless drop rules
  * keep growing.
  */
-export const startStranger = (network) =>
+export const startOutsideHost = (network) =>
   network.start(
     'stranger',
     `setInterval(() => {

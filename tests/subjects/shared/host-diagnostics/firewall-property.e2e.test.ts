@@ -2,7 +2,7 @@ import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import { iptables, nftables } from '../../../support/firewalls.js';
 import { describeNamespaces, withNamespaces } from '../../../support/namespaces.js';
-import { listFirewall, observe, startStranger } from './firewall-cluster.js';
+import { listFirewall, observe, startOutsideHost } from './firewall-cluster.js';
 
 const SEED = Number(process.env.MEDIC_TEST_SEED ?? 20_160);
 const RUNS = Number(process.env.MEDIC_TEST_RUNS ?? 12);
@@ -112,7 +112,7 @@ describeNamespaces('the verdict on random rule sets', () => {
   const hosts = withNamespaces(4);
   let stopStranger: () => Promise<void>;
   beforeAll(() => {
-    stopStranger = startStranger(hosts);
+    stopStranger = startOutsideHost(hosts);
   });
   afterAll(() => stopStranger());
 

@@ -3,13 +3,13 @@ import { classify } from '../../../../src/policy/classify.js';
 import { ACTIONS } from '../../../../subjects/tikv/actions.js';
 import { withHostFaultCandidates } from '../../../../subjects/tikv/rules/host-fault-candidates.js';
 import { createFleetTikv } from '../../../../subjects/tikv/subject.js';
-import { iptables, nftables, ordinaryFirewalls } from '../../../support/firewalls.js';
+import { buildCommonFirewalls, iptables, nftables } from '../../../support/firewalls.js';
 import { describeNamespaces, PORT, SUBNET, withNamespaces } from '../../../support/namespaces.js';
-import { NO_SELF } from '../../../support/no-self.js';
+import { EMPTY_SELF_SCOPE } from '../../../support/no-self.js';
 import { healthy } from '../../tikv/pictures.js';
-import { listFirewall, observe, startStranger } from './firewall-cluster.js';
+import { listFirewall, observe, startOutsideHost } from './firewall-cluster.js';
 
-const ORDINARY = ordinaryFirewalls(SUBNET);
+const ORDINARY = buildCommonFirewalls(SUBNET);
 const filter = (...rules: string[]) => iptables(['*filter', ...rules].join('\n'));
 const nftInput = (...rules: string[]) =>
   nftables(`table inet fw {\nchain in {\ntype filter hook input priority 0;\n${rules.join('\n')}\n}\n}`);
@@ -19,7 +19,7 @@ describeNamespaces('real firewalls and shapers', () => {
   const units = network.names.map((name) => ({ node: name, host: name, name: 'tikv-20160', sudo: false }));
   let stopStranger: () => Promise<void>;
   beforeAll(() => {
-    stopStranger = startStranger(network);
+    stopStranger = startOutsideHost(network);
   });
   afterAll(() => stopStranger());
   beforeEach(() => network.reset());
@@ -49,7 +49,7 @@ describeNamespaces('real firewalls and shapers', () => {
     units: () => units,
     hosts: network.names,
   });
-  const rules = { commandClassifiers, httpClassifiers, self: NO_SELF, endpoints: {} };
+  const rules = { commandClassifiers, httpClassifiers, self: EMPTY_SELF_SCOPE, endpoints: {} };
 
   /**
    * Runs a plan as a ticket does, checks that policy recognizes each command, and returns a function that rolls it
@@ -189,7 +189,7 @@ describeNamespaces('real firewalls and shapers', () => {
       filter('-A INPUT -s 10.0.1.2/31 -j ACCEPT', `-A INPUT -p tcp --dport ${PORT} -j DROP`),
       '--dport',
     ],
-    ['a port that firewalld does not open', ordinaryFirewalls('10.0.2.0/24').firewalld, 'admin-prohibited'],
+    ['a port that firewalld does not open', buildCommonFirewalls('10.0.2.0/24').firewalld, 'admin-prohibited'],
   ])('names %s, and does not offer to delete it', async (_, script, name) => {
     network.run('kv-1', script);
     const found = await diagnose();

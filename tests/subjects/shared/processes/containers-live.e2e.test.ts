@@ -8,14 +8,14 @@ import type { Host } from '../../../../src/host/host.js';
 import type { HostSettings } from '../../../../src/subject/settings.js';
 import type { Service } from '../../../../subjects/shared/processes/manager.js';
 import { createServicesManager } from '../../../../subjects/tikv/processes.js';
-import { LIFE, lifeOf, logOf } from '../../../support/life-of-a-process.js';
-import { describeContainers, type OwnPodman, ownPodman } from '../../../support/podman.js';
+import { EXPECTED_LIFECYCLE, readLogTail, runProcessLifecycle } from '../../../support/life-of-a-process.js';
+import { createIsolatedPodman, describeContainers, type IsolatedPodman } from '../../../support/podman.js';
 import { until } from '../../../support/until.js';
 
 /** No Docker engine is available here. Docker takes the same commands, so Podman runs under the name `docker`. */
 describeContainers('containers', () => {
   const folder = mkdtempSync(join(tmpdir(), 'medic-podman-'));
-  let own: OwnPodman;
+  let own: IsolatedPodman;
   const names = { podman: 'tikv-20160', docker: 'tikv-20161' } as const;
   const settings = (engine: 'docker' | 'podman'): HostSettings => ({
     name: 'kv-1',
@@ -34,7 +34,7 @@ describeContainers('containers', () => {
   const serve = `trap 'exit 0' TERM; echo serving; while :; do sleep 0.1; done`;
 
   beforeAll(() => {
-    own = ownPodman(folder);
+    own = createIsolatedPodman(folder);
     for (const name of Object.values(names))
       own.run(name, ['/bin/bash:/tikv-server:ro'], ['/tikv-server', '-c', serve]);
   }, 120_000);
@@ -46,8 +46,8 @@ describeContainers('containers', () => {
   it.each(['podman', 'docker'] as const)(
     'can be inspected, frozen, resumed, started and stopped with %s',
     async (engine) => {
-      expect(await lifeOf(life(engine))).toEqual(LIFE);
-      expect(await logOf(life(engine))).toContain('serving');
+      expect(await runProcessLifecycle(life(engine))).toEqual(EXPECTED_LIFECYCLE);
+      expect(await readLogTail(life(engine))).toContain('serving');
     },
     120_000,
   );

@@ -3,7 +3,7 @@ import { classify } from '../../../../src/policy/classify.js';
 import type { Service } from '../../../../subjects/shared/processes/manager.js';
 import { createServicesManager } from '../../../../subjects/tikv/processes.js';
 import { createFleetTikv } from '../../../../subjects/tikv/subject.js';
-import { NO_SELF } from '../../../support/no-self.js';
+import { EMPTY_SELF_SCOPE } from '../../../support/no-self.js';
 
 const container = (host: string, engine: 'docker' | 'podman', sudo: boolean): Service => ({
   node: `${host}:20160`,
@@ -26,8 +26,10 @@ const { commandClassifiers, httpClassifiers, exampleHostCommands } = createFleet
 });
 
 const judged = (command: string, host = 'kv-1') =>
-  classify({ kind: 'shell', host, command }, { commandClassifiers, httpClassifiers, self: NO_SELF, endpoints: {} })
-    .worst;
+  classify(
+    { kind: 'shell', host, command },
+    { commandClassifiers, httpClassifiers, self: EMPTY_SELF_SCOPE, endpoints: {} },
+  ).worst;
 
 describe('the classification of container engine commands', () => {
   it.each(CONTAINERS)('identifies the affected node by host and container: $host, $engine', ({ node, host }) => {

@@ -3,7 +3,7 @@ import { classify } from '../../../../src/policy/classify.js';
 import type { Service } from '../../../../subjects/shared/processes/manager.js';
 import { createServicesManager } from '../../../../subjects/tikv/processes.js';
 import { createFleetTikv } from '../../../../subjects/tikv/subject.js';
-import { NO_SELF } from '../../../support/no-self.js';
+import { EMPTY_SELF_SCOPE } from '../../../support/no-self.js';
 
 const unit = (node: string, host: string, sudo = false): Service => ({ node, host, name: 'tikv-20160', sudo });
 const UNITS: Service[] = [
@@ -19,8 +19,10 @@ const { commandClassifiers, httpClassifiers, exampleHostCommands } = createFleet
 });
 
 const judged = (command: string, host = 'kv-1') =>
-  classify({ kind: 'shell', host, command }, { commandClassifiers, httpClassifiers, self: NO_SELF, endpoints: {} })
-    .worst;
+  classify(
+    { kind: 'shell', host, command },
+    { commandClassifiers, httpClassifiers, self: EMPTY_SELF_SCOPE, endpoints: {} },
+  ).worst;
 
 describe('the classification of systemctl commands', () => {
   it.each(UNITS)('identifies the affected node by host and unit: $host', (one) => {

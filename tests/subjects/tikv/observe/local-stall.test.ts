@@ -5,16 +5,16 @@ import { discountLocalStall, isSomethingDown } from '../../../../subjects/tikv/o
 import type { TikvState } from '../../../../subjects/tikv/state.js';
 import { until } from '../../../support/until.js';
 import {
-  died,
+  buildKilledStatus,
+  buildProcessStatus,
   fact,
   healthy,
   justKilled,
-  nothing,
+  NO_RESPONSE,
   pdUnreadable,
   reach,
   withPd,
   withStore,
-  witness,
 } from '../pictures.js';
 
 const SILENT = reach({ kind: 'silent', afterMs: 900, connected: true });
@@ -47,8 +47,8 @@ describe('a stalled Medic process', () => {
 
   it('does not infer a loss of PD quorum from members that it may have failed to query', () => {
     const blind = ['pd-0', 'pd-1', 'pd-2'].reduce(
-      (state, name) => withPd(state, name, { reach: SILENT, quorum: nothing }),
-      healthy({ leadership: nothing }),
+      (state, name) => withPd(state, name, { reach: SILENT, quorum: NO_RESPONSE }),
+      healthy({ leadership: NO_RESPONSE }),
     );
     expect(broken(seenAfter(blind, 100))).toContain('pd-quorum pd');
     expect(broken(seenAfter(blind, 400))).toEqual([]);
@@ -69,10 +69,10 @@ describe('Medic on an overloaded machine', () => {
     ...(isSomethingDown(state.vitals) ? {} : { late: busy }),
   });
   const noLeader = fact({ healthy: false, reason: 'RAFT NO LEADER' });
-  const quorumLost = (process = witness()) =>
+  const quorumLost = (process = buildProcessStatus()) =>
     ['pd-0', 'pd-1'].reduce(
       (state, name) => withPd(state, name, { quorum: noLeader, witness: process }),
-      healthy({ leadership: nothing }),
+      healthy({ leadership: NO_RESPONSE }),
     );
 
   it('does not report a loss of PD quorum in a lab on the same machine', () => {
@@ -83,25 +83,25 @@ describe('Medic on an overloaded machine', () => {
   });
 
   it('reports the loss of quorum when the host shows that the processes exited', () => {
-    expect(broken(late(quorumLost(died())))).toContain('pd-quorum pd');
+    expect(broken(late(quorumLost(buildKilledStatus())))).toContain('pd-quorum pd');
   });
 
   it('marks a check as late only if the load made its result unknown', () => {
     const reachable = TIKV.checks.find(({ name }) => name === 'store-reachable')!;
     const told = (state: TikvState) => reachable.check(late(state));
     expect(told(withStore(healthy(), 'tikv-1', { reach: SILENT }))).toMatchObject({ unjudged: ['tikv-1'], late: true });
-    expect(told(withStore(healthy(), 'tikv-1', { reach: nothing }))).not.toHaveProperty('late');
+    expect(told(withStore(healthy(), 'tikv-1', { reach: NO_RESPONSE }))).not.toHaveProperty('late');
   });
 
   it('reports an unresponsive store only if its host shows it as frozen', () => {
     const silent = withStore(healthy(), 'tikv-1', { reach: SILENT });
     expect(broken(late(silent))).toEqual([]);
-    const frozen = withStore(healthy(), 'tikv-1', { reach: SILENT, witness: witness({ state: 'paused' }) });
+    const frozen = withStore(healthy(), 'tikv-1', { reach: SILENT, witness: buildProcessStatus({ state: 'paused' }) });
     expect(broken(late(frozen))).toEqual(['store-reachable tikv-1']);
   });
 
   it('does not blame a PD leader that it could not query in time', () => {
-    const unheard = healthy({ leadership: nothing });
+    const unheard = healthy({ leadership: NO_RESPONSE });
     expect(broken(unheard)).toContain('pd-quorum pd');
     expect(broken({ ...unheard, vitals: late(unheard).vitals })).toEqual([]);
   });

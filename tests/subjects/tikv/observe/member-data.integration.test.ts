@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { afterAll, expect, it } from '@jest/globals';
 import { createLocalHost } from '../../../../src/host/local.js';
 import { withMemberData } from '../../../../subjects/tikv/observe/member-data.js';
-import { died, witness } from '../pictures.js';
+import { buildKilledStatus, buildProcessStatus } from '../pictures.js';
 
 const dir = mkdtempSync(join(tmpdir(), 'medic-member-'));
 afterAll(() => rmSync(dir, { recursive: true }));
@@ -24,7 +24,10 @@ put('closed/ls', '#!/bin/sh\necho "ls: cannot open directory: Permission denied"
 put('closed/sudo', '#!/bin/sh\nshift 2; exec /bin/ls "$@"');
 
 /** Runs the data check locally, with a mock `systemctl` whose unit starts `line`. */
-async function hasData(line: string, { status = died({ hasData: undefined }), sudo = false, programs = 'bin' } = {}) {
+async function hasData(
+  line: string,
+  { status = buildKilledStatus({ hasData: undefined }), sudo = false, programs = 'bin' } = {},
+) {
   put('bin/systemctl', `#!/bin/sh\necho 'ExecStart={ path=/bin/bash ; argv[]=${line} ; ignore_errors=no }'`);
   const hosts = new Map([['h', createLocalHost({ name: 'h', path: `${dir}/${programs}:${dir}/bin:/usr/bin:/bin` })]]);
   const members = [{ node: 'pd-0', host: 'h', name: 'pd-2379', sudo }];
@@ -57,5 +60,5 @@ it('reads a directory that the login user cannot access only if sudo is allowed'
 });
 
 it('does not check the data of a running member', async () => {
-  expect(await hasData(WHOLE, { status: witness({ hasData: undefined }) })).toBeUndefined();
+  expect(await hasData(WHOLE, { status: buildProcessStatus({ hasData: undefined }) })).toBeUndefined();
 });

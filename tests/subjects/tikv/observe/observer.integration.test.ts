@@ -6,18 +6,18 @@ import { createTikvObserver } from '../../../../subjects/tikv/observe/observer.j
 import { PROFILES } from '../../../../subjects/tikv/profiles.js';
 import { findStore } from '../../../../subjects/tikv/state/lookup.js';
 import type { TikvState } from '../../../../subjects/tikv/state.js';
-import { MEMBER_ID, node, pdStore, startToyCluster, type ToyCluster } from './toy-cluster.js';
+import { MEMBER_ID, type MockCluster, node, pdStore, startMockCluster } from './toy-cluster.js';
 
 const NOW = new Date('2026-11-30T12:10:00.000Z');
 const PROFILE = { ...PROFILES.fast, watch: { ...PROFILES.fast.watch, requestMs: 30_000, sampleMs: 30_000 } };
 
-let cluster: ToyCluster;
+let cluster: MockCluster;
 let observer: SubjectObserver<TikvState>;
 let asked: number;
 let now: number;
 
 beforeEach(async () => {
-  cluster = await startToyCluster(NOW);
+  cluster = await startMockCluster(NOW);
   asked = 0;
   now = NOW.getTime();
   const nodes = async () => {

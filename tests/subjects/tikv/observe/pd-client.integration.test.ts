@@ -1,7 +1,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { createPdClient, type PdClient } from '../../../../subjects/tikv/observe/pd-client.js';
-import { refusingServer, serveHttp, serveSilence, type TestServer } from '../../../support/http-server.js';
+import { refusingServer, serveHttp, serveUnresponsive, type TestServer } from '../../../support/http-server.js';
 
 const REQUEST_MS = 1_500;
 const open: TestServer[] = [];
@@ -19,7 +19,7 @@ async function serving(answer: Answer): Promise<TestServer> {
 }
 
 async function silent(): Promise<TestServer> {
-  const server = await serveSilence();
+  const server = await serveUnresponsive();
   open.push(server);
   return server;
 }

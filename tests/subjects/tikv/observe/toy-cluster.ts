@@ -3,7 +3,7 @@ import type { TikvInventory } from '../../../../subjects/tikv/inventory.js';
 import { serveHttp, type TestServer } from '../../../support/http-server.js';
 
 /** A mock cluster whose responses a test can change while the servers run. */
-export interface ToyCluster {
+export interface MockCluster {
   readonly inventory: TikvInventory;
   /** Response status and body by path, shared by all PD members. */
   readonly pd: Map<string, { readonly status: number; readonly body: string }>;
@@ -20,8 +20,8 @@ const STORES = ['tikv-0', 'tikv-1', 'tikv-2', 'tikv-3'];
 export const MEMBER_ID = '11494573939828987730';
 
 /** Starts HTTP servers on loopback that respond in PD's real formats. */
-export async function startToyCluster(now: Date): Promise<ToyCluster> {
-  const pd: ToyCluster['pd'] = new Map();
+export async function startMockCluster(now: Date): Promise<MockCluster> {
+  const pd: MockCluster['pd'] = new Map();
   const answer = (request: IncomingMessage, response: ServerResponse) => {
     const { status, body } = pd.get(request.url ?? '') ?? { status: 404, body: '404 page not found\n' };
     response.writeHead(status).end(body);
@@ -30,7 +30,7 @@ export async function startToyCluster(now: Date): Promise<ToyCluster> {
     ...(await Promise.all(PDS.map(async (name) => [name, await serveHttp(answer)] as const))),
     ...(await Promise.all(STORES.map(async (name) => [name, await serveHttp((_, r) => r.end())] as const))),
   ]);
-  for (const [path, body] of Object.entries(healthyAnswers(now))) pd.set(path, { status: 200, body });
+  for (const [path, body] of Object.entries(buildHealthyResponses(now))) pd.set(path, { status: 200, body });
   return {
     inventory: {
       subject: 'tikv',
@@ -66,7 +66,7 @@ export function node(name: string, changes: object = {}) {
 }
 
 /** Store IDs differ from positions. For example, store 4 is tikv-3. */
-const IDS = [1, 12, 14, 4];
+const STORE_IDS = [1, 12, 14, 4];
 
 /** Builds a store entry in PD's JSON format. `changes` override fields of its status. */
 export function pdStore(
@@ -84,11 +84,11 @@ export function pdStore(
     ...changes,
   };
   const address = `127.0.0.1:${20160 + index}`;
-  const meta = `"id":${IDS[index]},"address":"${address}","last_heartbeat":1796040149423173117,"start_timestamp":1796040000`;
+  const meta = `"id":${STORE_IDS[index]},"address":"${address}","last_heartbeat":1796040149423173117,"start_timestamp":1796040000`;
   return `{"store":{${meta},"state_name":"${state}"},"status":${JSON.stringify(status)}}`;
 }
 
-function healthyAnswers(now: Date): Record<string, string> {
+function buildHealthyResponses(now: Date): Record<string, string> {
   const member = (name: string) => `{"name":"${name}","member_id":${MEMBER_ID}}`;
   const count = JSON.stringify({ count: 0, regions: [] });
   return {

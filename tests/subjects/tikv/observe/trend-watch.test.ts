@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { instant } from '../../../../src/domain/ids.js';
 import { createTrendWatch } from '../../../../subjects/tikv/observe/trend-watch.js';
 import type { PdStore, Trends, Vitals } from '../../../../subjects/tikv/state.js';
-import { fact, healthy, leadership, nothing, pdStore, REFUSED, withStore } from '../pictures.js';
+import { fact, healthy, leadership, NO_RESPONSE, pdStore, REFUSED, withStore } from '../pictures.js';
 
 const WINDOW_MS = 60_000;
 
@@ -82,7 +82,7 @@ describe('score rises', () => {
   it('are unknown while PD returns no data', () => {
     const { look } = watching();
     look();
-    const stores = healthy().vitals.stores.map((store) => ({ ...store, pd: nothing }));
+    const stores = healthy().vitals.stores.map((store) => ({ ...store, pd: NO_RESPONSE }));
     expect(look({ ...healthy().vitals, stores }).rises.known).toBe(false);
   });
 
@@ -123,7 +123,7 @@ describe('an unresponsive status port', () => {
     look();
     look(deaf);
     expect(look(deaf).deafSince).toEqual({ 'tikv-0': instant(2_000) });
-    expect(look(withStore(healthy(), 'tikv-0', { reach: nothing }).vitals).deafSince).toHaveProperty('tikv-0');
+    expect(look(withStore(healthy(), 'tikv-0', { reach: NO_RESPONSE }).vitals).deafSince).toHaveProperty('tikv-0');
     expect(look({ ...healthy().vitals, leadership: fact({ ...leadership().value }) }).deafSince).toEqual({});
   });
 });

@@ -2,12 +2,12 @@ import { describe, expect, it } from '@jest/globals';
 import { listExpectations } from '../../../../subjects/tikv/state/expectations.js';
 import type { TikvState } from '../../../../subjects/tikv/state.js';
 import {
-  died,
+  buildKilledStatus,
   fact,
   healthy,
   justKilled,
   leadership,
-  nothing,
+  NO_RESPONSE,
   pdStore,
   pdUnreadable,
   REFUSED,
@@ -29,13 +29,13 @@ describe('expected conditions', () => {
   });
 
   it('include a member that was stopped on request, by name', () => {
-    const stopped = died({ stoppedByRequest: true, exitCode: 0, signal: null });
+    const stopped = buildKilledStatus({ stoppedByRequest: true, exitCode: 0, signal: null });
     const store = withStore(healthy(), 'tikv-2', { reach: REFUSED, witness: stopped });
     expect(listExpectations(store)).toEqual([
       { kind: 'planned-stop', target: 'tikv-2', reason: 'tikv-2 exited 0, stopped by request' },
     ]);
     expect(kinds(withPd(store, 'pd-0', { witness: stopped }))).toEqual(['planned-stop tikv-2', 'planned-stop pd-0']);
-    expect(kinds(withStore(healthy(), 'tikv-2', { witness: nothing }))).toEqual([]);
+    expect(kinds(withStore(healthy(), 'tikv-2', { witness: NO_RESPONSE }))).toEqual([]);
   });
 
   it('include a PD whose leader has just started and is not scheduling yet, which excuses no member', () => {
