@@ -13,13 +13,13 @@ export interface BookkeepingDeps {
   readonly desk: DispatcherPort;
   readonly archive: Archive;
   /** Returns the current admission settings. Called again for each ticket. */
-  readonly admission: (subject: string) => Promise<Omit<TicketSettings, 'causes'>>;
+  readonly getAdmissionSettings: (subject: string) => Promise<Omit<TicketSettings, 'causes'>>;
   /** Returns the configured timeouts for human responses. Each ticket records them when it starts. */
-  readonly waits: () => Promise<WaitsConfig>;
+  readonly getWaitTimeouts: () => Promise<WaitsConfig>;
   /** Returns the workflow history so far as JSON, or `null` if it cannot be fetched. */
-  readonly history: (workflowId: string, run: string) => Promise<string | null>;
+  readonly fetchHistory: (workflowId: string, run: string) => Promise<string | null>;
   /** Sends a ticket notice. `event` is the same across all attempts of one activity. */
-  readonly tell: (notice: TicketNotice & { readonly event: string }) => Promise<void>;
+  readonly sendNotice: (notice: TicketNotice & { readonly event: string }) => Promise<void>;
   readonly now: () => number;
 }
 
@@ -48,11 +48,11 @@ export function createBookkeepingActivities(deps: BookkeepingDeps): BookkeepingA
       const { subject: kind, times } = getSubjectContext(subjectContexts, subject);
       const causes = kind.causes.map((cause) => cause.class);
       const beginAfterMs = waitInARow();
-      const waits = { ...(await deps.waits()), ...(beginAfterMs > 0 && { beginAfterMs }) };
-      return { ...(await deps.admission(subject)), causes, times: { ...times, ...waits } };
+      const waits = { ...(await deps.getWaitTimeouts()), ...(beginAfterMs > 0 && { beginAfterMs }) };
+      return { ...(await deps.getAdmissionSettings(subject)), causes, times: { ...times, ...waits } };
     },
     async openTurn({ ticket }) {
-      const open = await desk.openTickets(getTicketSubject(ticket));
+      const open = await desk.listOpenTickets(getTicketSubject(ticket));
       return { run: getCurrentRunId(), others: open.filter((other) => other.ticket !== ticket) };
     },
     async gate(request) {
@@ -71,19 +71,19 @@ export function createBookkeepingActivities(deps: BookkeepingDeps): BookkeepingA
       return { path: await withStorageErrors(archive.save(await buildArchiveRecord(deps, ticket, report))) };
     },
     async notify(notice) {
-      await deps.tell({ ...notice, event: getCurrentEventId() });
+      await deps.sendNotice({ ...notice, event: getCurrentEventId() });
     },
   };
 }
 
-async function buildArchiveRecord({ history, now }: BookkeepingDeps, ticket: Ticket, report: string) {
+async function buildArchiveRecord({ fetchHistory, now }: BookkeepingDeps, ticket: Ticket, report: string) {
   return {
     ticket,
     closedAt: instant(now()),
     phase: ticket.phase,
     trail: ticket.trail.events,
     report,
-    history: await history(ticketWorkflowId(ticket.id), getCurrentRunId()),
+    history: await fetchHistory(ticketWorkflowId(ticket.id), getCurrentRunId()),
     run: getCurrentRunId(),
   };
 }

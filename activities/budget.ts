@@ -4,14 +4,14 @@ import { getCurrentEventId } from './run-id.js';
 
 export interface BudgetDeps {
   /** Sends a budget notice. `event` is the same across all attempts of one activity. */
-  readonly tell: (notice: BudgetNotice & { readonly event: string }) => Promise<void>;
+  readonly sendNotice: (notice: BudgetNotice & { readonly event: string }) => Promise<void>;
 }
 
 /** Creates the activity that sends budget notifications. */
-export function createBudgetActivities({ tell }: BudgetDeps): BudgetActivities {
+export function createBudgetActivities({ sendNotice }: BudgetDeps): BudgetActivities {
   return {
     async tellBudget(notice) {
-      await tell({ ...notice, event: getCurrentEventId() });
+      await sendNotice({ ...notice, event: getCurrentEventId() });
     },
   };
 }

@@ -12,7 +12,7 @@ export interface DeliverDeps {
   readonly targets: () => Promise<readonly NotifyTarget[]>;
   readonly secret: RequestOptions['secret'];
   /** Checks whether the condition that a notification reports has since ended. */
-  readonly isOver: (notification: Notification) => Promise<boolean>;
+  readonly isResolved: (notification: Notification) => Promise<boolean>;
   readonly now: () => number;
 }
 
@@ -38,11 +38,11 @@ export function createDeliverActivities(deps: DeliverDeps): DeliverActivities {
  */
 async function sendPage(deps: DeliverDeps, target: NotifyTarget, notification: Notification): Promise<string> {
   if (!shouldOpenAlert(notification)) return send(deps, target, notification);
-  if (await deps.isOver(notification)) return 'not sent: the condition has already ended';
+  if (await deps.isResolved(notification)) return 'not sent: the condition has already ended';
   const end: Notification = { ...notification, over: true };
   if (shouldPageAgain(notification)) await send(deps, target, end);
   const sent = await send(deps, target, notification);
-  if (!(await deps.isOver(notification))) return sent;
+  if (!(await deps.isResolved(notification))) return sent;
   await send(deps, target, end);
   return `${sent}, then resolved: the condition has ended`;
 }

@@ -30,7 +30,7 @@ import { getClassifierRules, getSubjectContext, type SubjectContext, type Subjec
 
 export interface PolicyActivityDeps extends PolicyDecisionDeps {
   readonly subjectContexts: SubjectContexts;
-  readonly onRuling: (kind: PolicyDecisionKind) => void;
+  readonly onPolicyDecision: (kind: PolicyDecisionKind) => void;
   /** Values to redact wherever they appear. */
   readonly secrets: readonly string[];
 }
@@ -49,7 +49,7 @@ export function createPolicyActivities(deps: PolicyActivityDeps): PolicyActiviti
         : await decideOnFreshState(context, { now: deps.now, signal: getCancellationSignal() }, (facts) =>
             evaluateProposal(deps, context, input, facts),
           );
-      deps.onRuling(judgement.ruling.kind);
+      deps.onPolicyDecision(judgement.ruling.kind);
       return input.drafts.length === asked.drafts.length ? judgement : { ...judgement, drafts: input.drafts };
     },
   };

@@ -11,17 +11,17 @@ import { withStorageErrors } from './storage-errors.js';
 
 export interface MeasureDeps {
   /** Returns the active medic.yaml configuration. */
-  readonly medic: () => Promise<Parameters<typeof listMeasurableDeploys>[0]>;
+  readonly getMedicConfig: () => Promise<Parameters<typeof listMeasurableDeploys>[0]>;
   readonly evidence: DescribeDeps;
   readonly env: NodeJS.ProcessEnv;
   readonly now: () => number;
 }
 
 /** Creates the activities that query the team's Prometheus for a service's metrics before and after a deploy. */
-export function createMeasureActivities({ medic, evidence, env, now }: MeasureDeps): MeasureActivities {
+export function createMeasureActivities({ getMedicConfig, evidence, env, now }: MeasureDeps): MeasureActivities {
   return {
     async yardstick({ material }): Promise<DeployCriteria | null> {
-      const [packed, config] = await Promise.all([evidence.store.get(material), medic()]);
+      const [packed, config] = await Promise.all([evidence.store.get(material), getMedicConfig()]);
       const yardstick = getDeployCriteria(unpackInputFiles(packed), {
         rules: listMeasurableDeploys(config),
         now: now(),
@@ -29,12 +29,12 @@ export function createMeasureActivities({ medic, evidence, env, now }: MeasureDe
       return yardstick && getSubjectPrometheus(config, yardstick.subject) ? yardstick : null;
     },
     async measure({ id, objective, from, until, subject }) {
-      const settings = getSubjectPrometheus(await medic(), subject);
+      const settings = getSubjectPrometheus(await getMedicConfig(), subject);
       if (!settings) throw new Error('`tools.prometheus` is no longer set in medic.yaml');
       const prometheus = createPrometheus(settings, env);
       const call = buildPromRangeQuery(objective.query ?? objective.series, { from, until });
       const began = now();
-      const { status, body, failure } = await prometheus.ask(call, getCancellationSignal());
+      const { status, body, failure } = await prometheus.request(call, getCancellationSignal());
       // Throw to trigger a retry, since the outage may be brief.
       if (status === null || status >= 500) throw new Error(`Prometheus: ${failure ?? `HTTP ${status}`}`);
       const isGood = status < 300;
@@ -48,7 +48,7 @@ export function createMeasureActivities({ medic, evidence, env, now }: MeasureDe
         exit: status,
         durationMs: now() - began,
         body,
-        seenAt: prometheus.seenAt(call) ?? undefined,
+        seenAt: prometheus.getViewLink(call) ?? undefined,
         says: says ?? undefined,
         excerpt: excerpt ?? undefined,
       };

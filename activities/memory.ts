@@ -29,7 +29,7 @@ export function createMemoryActivities({ subjectContexts, knowledge, settings, n
       const question = { subject, violations, causes, now: instant(now()) };
       const [found, odd] = await Promise.all([knowledge.recall(question), settings(subject)]);
       const named = odd.map(async (one): Promise<NonDefaultSetting> => {
-        const name = await knowledge.naming(one.name);
+        const name = await knowledge.findDocumentMentioning(one.name);
         const history = [one.history, name && `see ${name}`].filter(Boolean).join('; ');
         return { ...one, ...(history !== '' && { history }) };
       });
@@ -37,7 +37,7 @@ export function createMemoryActivities({ subjectContexts, knowledge, settings, n
     },
     async learn({ ticket }) {
       if (ticket.phase === 'duplicate') return { file: null, note: '' };
-      return withStorageErrors(knowledge.learn(ticket)).catch(rethrowMemoryError);
+      return withStorageErrors(knowledge.draftPostMortem(ticket)).catch(rethrowMemoryError);
     },
   };
 }

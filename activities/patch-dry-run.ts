@@ -23,7 +23,7 @@ export async function withPatchDryRun(
   const known = { known: secrets };
   if (maskSecrets(patch.diff, known) !== patch.diff)
     return { ...ruled, ruling: forbidPatch('the patch contains a secret') };
-  const trial = await patches.try(patch, signal);
+  const trial = await patches.testPatch(patch, signal);
   if (!trial.isGood) return { ...ruled, ruling: forbidPatch(sanitizeForDisplay(trial.fault, known)) };
   return { ...ruled, trial: sanitizeForDisplay([trial.says, ...patch.diff.trimEnd().split('\n')], known) };
 }

@@ -16,7 +16,7 @@ import type { DispatcherPort } from '../workflows/contract.js';
 import { getClassifierRules, type SubjectContext } from './subject-context.js';
 
 export interface PolicyDecisionDeps {
-  readonly desk: Pick<DispatcherPort, 'recentRuns'>;
+  readonly desk: Pick<DispatcherPort, 'countRecentRuns'>;
   /** Returns the current policy. The policy and the agent are reloaded for each decision. */
   readonly policy: (subject: string) => Promise<PolicyFile>;
   readonly agent: (name: string) => Promise<Agent>;
@@ -163,5 +163,11 @@ async function countRecentActions(
   const approval = policy.preApproved.find((p) => p.action === getPolicyActionName(step.action) && p.agent === agent);
   if (!approval || step.action === null) return 0;
   const { withinMs } = approval.max;
-  return desk.recentRuns({ subject: context.subject.name, action: step.action, target: step.target, withinMs, except });
+  return desk.countRecentRuns({
+    subject: context.subject.name,
+    action: step.action,
+    target: step.target,
+    withinMs,
+    except,
+  });
 }

@@ -21,8 +21,8 @@ export interface QueryDeps {
   readonly secrets: readonly string[];
   readonly now: () => number;
   /** Returns the reason for refusing a call, or `null` if the call is read-only and may run. */
-  readonly refuses: (context: SubjectContext, call: Call) => string | null;
-  readonly onLook: (call: Call) => void;
+  readonly getRefusalReason: (context: SubjectContext, call: Call) => string | null;
+  readonly onQuery: (call: Call) => void;
 }
 
 const QUERY_TIMEOUT_MS = 10_000;
@@ -41,11 +41,11 @@ export function createQueryActivities(deps: QueryDeps): Pick<QueryActivities, 'l
       const context = getSubjectContext(deps.subjectContexts, getTicketSubject(ticket));
       const began = deps.now();
       const answer = redactResponse(context, call, await runQuery(deps, context, call));
-      deps.onLook(call);
+      deps.onQuery(call);
       const isAnswer = isSuccessful(call, answer);
       const says = isAnswer ? context.subject.describeResponse?.(call, answer.body) : null;
       const excerpt = isAnswer ? context.subject.condenseResponse?.(call, answer.body) : null;
-      const seenAt = context.seenAt?.(call);
+      const seenAt = context.getViewLink?.(call);
       return describe({
         id,
         at: instant(began),
@@ -132,7 +132,7 @@ async function runHttpQuery(
   context: SubjectContext,
   call: Extract<Call, { kind: 'http' }>,
 ): Promise<QueryResponse> {
-  const refused = deps.refuses(context, call);
+  const refused = deps.getRefusalReason(context, call);
   if (refused) return failedResponse(call.node ?? call.api, refused);
   const answer = await context.observer.http(call, getCancellationSignal());
   return {
@@ -150,7 +150,7 @@ async function runShellQuery(
 ): Promise<QueryResponse> {
   const host = context.hosts.get(call.host);
   if (!host) return failedResponse(call.host, context.noHostReason ?? `no host named ${call.host}`);
-  const refused = deps.refuses(context, call);
+  const refused = deps.getRefusalReason(context, call);
   if (refused) return failedResponse(call.host, refused);
   const { outcome, output } = await runAndCollect(
     host,

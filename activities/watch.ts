@@ -44,7 +44,7 @@ export interface WatchShare {
   /** Registers a watch and returns a function to call when it ends. */
   begin(subject: string): () => void;
   /** Checks whether this worker has too many subjects and should hand the current one to another worker. */
-  isOneTooMany(): boolean;
+  isOverloaded(): boolean;
 }
 
 /**
@@ -109,7 +109,7 @@ async function watchSubject(
     histories.set(subject, unknown.histories);
     const findings = { ...next.findings, active: [...next.findings.active, ...unknown.violations] };
     deps.onSample(subject, at, await tell(findings, at), collectSampleGaps(checks, sources));
-    if (hasNoViolations(findings) && deps.share?.isOneTooMany()) return;
+    if (hasNoViolations(findings) && deps.share?.isOverloaded()) return;
     await context.sleep(Math.max(0, began + subjectContext.watch.sampleMs - deps.now()));
   }
 }

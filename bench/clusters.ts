@@ -115,7 +115,7 @@ async function measureSize(size: FleetSize) {
     await pause(WARM_UP_MS);
     const calm = await measure({ fleet, clusters, forMs: HEALTHY_PHASE_MS });
     const lostAt = Date.now();
-    for (const cluster of clusters) cluster.loseStore();
+    for (const cluster of clusters) cluster.killLastStore();
     const storm = await measure({ fleet, clusters, forMs: FAILURE_PHASE_MS });
     const tickets = await pollUntil(
       () => measureTickets(fleet, lostAt),

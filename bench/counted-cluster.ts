@@ -13,7 +13,7 @@ export interface SyntheticCluster {
    * Kills the last store. Both of its ports refuse connections, its heartbeats stop and its leaders move to the other
    * stores.
    */
-  loseStore(): void;
+  killLastStore(): void;
   /** Returns the PD traffic since the previous call. */
   traffic(): Traffic;
   close(): void;
@@ -89,7 +89,7 @@ export async function startSyntheticCluster({ id, stores: count, regions }: Clus
   const endpoint = `http://127.0.0.1:${await listenOnFreePort(server)}`;
   return {
     endpoint,
-    loseStore() {
+    killLastStore() {
       lostAt = Date.now();
       for (const port of stores.at(-1)?.servers ?? []) port.close();
     },

@@ -120,7 +120,7 @@ async function openOne({ client, home }: RunningFleet, number: number): Promise<
       secrets: [],
       now: Date.now,
       nextNumber: async () => number,
-      waits: async () => DEFAULT_WAITS,
+      getWaitTimeouts: async () => DEFAULT_WAITS,
     },
     {
       agent: { name: 'files', limits: LIMITS },

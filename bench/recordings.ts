@@ -27,7 +27,7 @@ async function observeRecording(moments: readonly TimedState[]): Promise<readonl
   if (!all) return [];
   const player = await startPlayer(all.picture);
   let now = moments[0] ?? all;
-  await player.show(now.picture);
+  await player.serveState(now.picture);
   const cluster = await openCluster(
     {
       name: 'played',
@@ -46,9 +46,9 @@ async function observeRecording(moments: readonly TimedState[]): Promise<readonl
   );
   const seen: TimedState[] = [];
   for (now of moments.filter(({ s }) => (s * 1_000) % sampleMs === 0)) {
-    await player.show(now.picture);
+    await player.serveState(now.picture);
     const state = JSON.stringify(await cluster.observer.observe('vitals'));
-    seen.push({ s: now.s, picture: JSON.parse(player.named(state)) });
+    seen.push({ s: now.s, picture: JSON.parse(player.replaceAddresses(state)) });
   }
   await cluster.observer.close();
   await player.close();

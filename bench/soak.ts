@@ -81,7 +81,7 @@ async function main(): Promise<void> {
     const busy = startCpuLoad(Number(values.load));
     const watched = { shown: watchEvidenceChecks(running, profile), basis: await watchApprovalFacts(running, profile) };
     const result = await soak(running, { minutes: Number(values.minutes), ops: Number(values.ops) });
-    const [found, basis] = await Promise.all([watched.shown.end(), watched.basis.end(), busy.end()]);
+    const [found, basis] = await Promise.all([watched.shown.end(), watched.basis.stop(), busy.stop()]);
     const isQuiet = result.ticketsFiled === 0 && result.activeViolations.length === 0 && children.length === 0;
     const clean = isQuiet && basis.hashes === 1;
     const whole = {
@@ -192,7 +192,7 @@ const getMedian = (values: readonly number[]): number =>
 await main();
 
 /** Runs enough CPU-bound threads to hold the machine's load average at `load`, until `end` is called. */
-function startCpuLoad(load: number): { end(): Promise<void> } {
+function startCpuLoad(load: number): { stop(): Promise<void> } {
   const threads: Worker[] = [];
   let others = 0;
   const timer = setInterval(() => {
@@ -202,7 +202,7 @@ function startCpuLoad(load: number): { end(): Promise<void> } {
     for (const tooMany of threads.splice(wanted)) void tooMany.terminate();
   }, EVERY_MS);
   return {
-    async end() {
+    async stop() {
       clearInterval(timer);
       await Promise.all(threads.map((thread) => thread.terminate()));
     },

@@ -83,7 +83,7 @@ async function measureRedisPollingCost(lab: LimiterLab): Promise<number> {
     addresses: listRedisAddresses(lab),
     profile: 'real',
     clock: Date.now,
-    askHosts: async () => nobody,
+    queryHosts: async () => nobody,
   });
   const watch = async (samples: number) => {
     for (let left = samples; left > 0; left -= 1) {
@@ -128,7 +128,7 @@ async function killNodesAndTimeTickets(
   try {
     await pause(8 * SAMPLE_MS);
     const lostAt = Date.now();
-    tikv.loseStore();
+    tikv.killLastStore();
     const { pid, processStart } = await lab.inspect('redis-1');
     signalProcess({ pid: pid ?? 0, start: processStart ?? '' }, 'SIGKILL');
     let tickets = await getTicketDelays(running, lostAt);

@@ -13,9 +13,9 @@ export interface JournalEntry {
 
 /** Records every injection of an instance, one file per injection. */
 export interface ChaosJournal {
-  begun(injection: Injection): void;
-  injected(injection: Injection): void;
-  healed(injection: Injection, healing: HealResult): void;
+  recordStarted(injection: Injection): void;
+  recordInjected(injection: Injection): void;
+  recordHealed(injection: Injection, healing: HealResult): void;
   /**
    * Returns an entry by ID.
    *
@@ -35,9 +35,9 @@ export interface ChaosJournal {
 export function openChaosJournal(dir: string): ChaosJournal {
   const write = (entry: JournalEntry) => writeEntry(getEntryPath(dir, entry.injection.id), entry);
   return {
-    begun: (injection) => write({ injection, state: 'begun' }),
-    injected: (injection) => write({ injection, state: 'injected' }),
-    healed: (injection, healing) => write({ injection, state: 'healed', healing }),
+    recordStarted: (injection) => write({ injection, state: 'begun' }),
+    recordInjected: (injection) => write({ injection, state: 'injected' }),
+    recordHealed: (injection, healing) => write({ injection, state: 'healed', healing }),
     get(id) {
       if (listEntryFiles(dir).includes(toFileName(id))) return readEntry(getEntryPath(dir, id));
       throw new MedicError('MEDIC_CHAOS_UNKNOWN_INJECTION', `no injection ${id} is recorded`);

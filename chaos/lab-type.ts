@@ -31,31 +31,31 @@ export interface LabType {
    */
   connect(dir: string): Lab;
   /** Stops the lab in a folder, whichever process started it. Its data is kept. */
-  end(dir: string): Promise<'ended' | 'not-running'>;
+  stop(dir: string): Promise<'ended' | 'not-running'>;
   describe(dir: string): LabDescription;
   /**
    * Downloads any missing programs that the nodes need. A lab also does this itself, but cannot report progress.
    * Omitted if no programs are needed.
    */
-  fetch?(tell: (what: string) => void): Promise<void>;
+  downloadPrograms?(tell: (what: string) => void): Promise<void>;
   /** The available faults. The first is the default for a demo. */
   readonly faults: readonly Fault[];
   readonly symptoms: Symptoms;
   /** Decoy faults for each kind of lab environment. */
   readonly decoys: Readonly<Record<'local' | 'machines', Decoys>>;
   /** Lists the valid targets of a fault in a new lab of this shape. */
-  targetsOf(fault: Fault, shape: LabShape): readonly string[];
+  listTargets(fault: Fault, shape: LabShape): readonly string[];
   /**
    * Captures the service's state, excluding anything that changes by itself. Equal snapshots before a fault and after
    * its removal show that nothing else was changed.
    */
   snapshot(dir: string): Promise<string>;
   /** Starts client applications against the lab. They exit with this process. */
-  clients(dir: string, demand: LoadPattern): Promise<LabClients>;
+  startClients(dir: string, demand: LoadPattern): Promise<LabClients>;
   /** Applies the settings of a user's service to a healthy lab. Omitted if the lab has no such settings. */
-  adopt?(dir: string, settings: ClusterSpec['settings']): Promise<void>;
+  applySettings?(dir: string, settings: ClusterSpec['settings']): Promise<void>;
   /** Checks that no data is being moved. Movement still in progress would be blamed on the next fault. */
-  isAtRest(dir: string): Promise<boolean>;
+  isIdle(dir: string): Promise<boolean>;
   /** Returns the lab type that runs the same service with each node on its own machine. Omitted if there is none. */
   machines?(): Promise<MachinesType>;
 }
@@ -77,9 +77,9 @@ export interface MachinesType {
   /** Checks whether the machines of a folder are running. */
   isRunning(dir: string): boolean;
   /** Stops the machines of a folder, whichever process started them. */
-  end(dir: string, how?: { readonly atOnce: boolean }): Promise<'ended' | 'not-running'>;
+  stop(dir: string, how?: { readonly atOnce: boolean }): Promise<'ended' | 'not-running'>;
   /** Returns the subject definition, with the health checks that every sample of such a cluster can evaluate. */
-  knowledge(): Subject<unknown>;
+  getSubject(): Subject<unknown>;
 }
 
 export interface MachinesOptions {
@@ -100,7 +100,7 @@ export interface MachinesOptions {
   /** With `pipe`, the machines stop when this process exits. With `none`, they run until `end` is called. */
   readonly leash: 'pipe' | 'none';
   /** Receives progress messages for slow steps. */
-  readonly tell: (what: string) => void;
+  readonly onProgress: (what: string) => void;
 }
 
 export interface LaunchedMachines {

@@ -56,11 +56,11 @@ export interface RequestStats {
 /** Client applications that use a lab's service continuously during a trial. */
 export interface LabClients {
   /** Returns the statistics since the previous call. */
-  served(): Promise<RequestStats>;
+  takeStats(): Promise<RequestStats>;
   /**
    * Stops the clients and describes every guarantee to them that was violated. Repeated calls return the same result.
    */
-  end(): Promise<readonly string[]>;
+  stop(): Promise<readonly string[]>;
 }
 
 /** A lab that is starting up. */

@@ -39,13 +39,13 @@ export interface TypedLab {
 /** Tests the injectors by injecting and healing each fault that the lab supports, one at a time. */
 export async function runMatrix(
   on: TypedLab,
-  { journal, tell }: { readonly journal: ChaosJournal; readonly tell: (row: MatrixRow) => void },
+  { journal, onRow }: { readonly journal: ChaosJournal; readonly onRow: (row: MatrixRow) => void },
 ): Promise<readonly MatrixRow[]> {
   const rows: MatrixRow[] = [];
   for (const fault of on.kind.faults) {
     const row = await testFault(fault, on, journal);
     rows.push(row);
-    tell(row);
+    onRow(row);
   }
   return rows;
 }
@@ -105,17 +105,18 @@ async function hasExpectedEffect(
   on: TypedLab,
   { fault, injection, before }: { readonly fault: Fault; readonly injection: Injection; readonly before: string },
 ): Promise<boolean> {
-  const isHarmed = async () => (await fault.truth(injection)) === 'present' && (await takeSnapshot(on)) !== before;
+  const isHarmed = async () =>
+    (await fault.checkPresence(injection)) === 'present' && (await takeSnapshot(on)) !== before;
   return fault.targets === 'nothing' ? !(await isHarmed()) : waitUntilTrue(isHarmed, EFFECT_TIMEOUT_MS);
 }
 
 /** Waits for the fault to be gone. A restarted node takes a moment to respond. */
 const isGone = (fault: Fault, injection: Injection): Promise<boolean> =>
-  waitUntilTrue(async () => (await fault.truth(injection)) === 'gone', HEAL_TIMEOUT_MS);
+  waitUntilTrue(async () => (await fault.checkPresence(injection)) === 'gone', HEAL_TIMEOUT_MS);
 
 /** Waits for rebalancing from the previous fault to finish, so that it is not attributed to this one. */
 async function waitUntilSettled({ kind, lab }: TypedLab): Promise<void> {
-  if (await waitUntilTrue(() => kind.isAtRest(lab.dir), RESTORE_TIMEOUT_MS)) return;
+  if (await waitUntilTrue(() => kind.isIdle(lab.dir), RESTORE_TIMEOUT_MS)) return;
   throw new Error(`the lab has not settled after ${RESTORE_TIMEOUT_MS} ms`);
 }
 

@@ -22,6 +22,6 @@ export const none: Fault<Record<string, never>> = {
     return injection;
   },
   confirm: async () => ({ confirmed: true, seen: 'no fault was injected' }),
-  truth: async () => 'gone',
+  checkPresence: async () => 'gone',
   heal: async () => ({ outcome: 'nothing-to-do', seen: 'no fault was injected' }),
 };

@@ -98,7 +98,7 @@ export interface Fault<Detail = unknown, L extends Lab = Lab> {
   }): Promise<Injection<Detail>>;
   /** Waits briefly for the fault to take effect. */
   confirm(injection: Injection<Detail>): Promise<Confirmation>;
-  truth(injection: Injection<Detail>): Promise<FaultPresence>;
+  checkPresence(injection: Injection<Detail>): Promise<FaultPresence>;
   /** Removes the fault. Idempotent. */
   heal(injection: Injection<Detail>): Promise<HealResult>;
 }

@@ -30,8 +30,8 @@ export async function injectFault({
   const support = await fault.supports(lab);
   if (!support.supported)
     throw new MedicError('MEDIC_CHAOS_TARGET', `${name} is not supported in this lab: ${support.reason}`);
-  const injection = await fault.inject({ lab, target, record: journal.begun });
-  journal.injected(injection);
+  const injection = await fault.inject({ lab, target, record: journal.recordStarted });
+  journal.recordInjected(injection);
   const confirmation = await fault.confirm(injection);
   if (confirmation.confirmed) return { injection, confirmation };
   throw new MedicError('MEDIC_CHAOS_NOT_CONFIRMED', `${injection.id}: ${confirmation.seen}`);
@@ -53,6 +53,6 @@ export async function healInjection({
   journal: ChaosJournal;
 }): Promise<HealResult> {
   const healing = await (await getInjectedFault(injection)).heal(injection);
-  journal.healed(injection, healing);
+  journal.recordHealed(injection, healing);
   return healing;
 }

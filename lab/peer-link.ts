@@ -132,7 +132,7 @@ export function connectLink(options: LinkOptions): Link {
     up = false;
     if (closed) return;
     failures += 1;
-    const lost = box.abandon();
+    const lost = box.discardPending();
     if (lost > 0) options.onDropped?.(lost);
     if (reason === 'refused') options.reportUnreachable?.();
     options.onDown?.(reason);
@@ -177,7 +177,7 @@ interface Outbox {
   readonly socket: Socket;
   send(message: unknown): SendResult;
   /** Discards unwritten messages and returns their count. */
-  abandon(): number;
+  discardPending(): number;
 }
 
 function createOutbox(socket: Socket, maxQueuedBytes: number): Outbox {
@@ -203,7 +203,7 @@ function createOutbox(socket: Socket, maxQueuedBytes: number): Outbox {
       scheduled ??= setImmediate(flush);
       return 'queued';
     },
-    abandon() {
+    discardPending() {
       if (scheduled !== undefined) clearImmediate(scheduled);
       scheduled = undefined;
       const lost = queue.length;

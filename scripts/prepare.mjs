@@ -12,9 +12,9 @@ const root = join(dirname(fileURLToPath(import.meta.url)), '..');
 
 if (existsSync(join(root, 'node_modules', 'typescript-7'))) {
   // Write to stderr, because `npm pack --json` needs stdout for itself. npm shows this output only if the script fails.
-  const tell = createProgressLogger({ out: process.stderr });
-  await requireBuild({ root, env: process.env, tell }).catch((failure) => {
-    tell.failure(failure.message);
+  const logger = createProgressLogger({ out: process.stderr });
+  await requireBuild({ root, env: process.env, logger }).catch((failure) => {
+    logger.failure(failure.message);
     process.exitCode = 1;
   });
 } else console.error('not built: there are no development packages here');

@@ -69,7 +69,7 @@ export async function budget(input: BudgetInput): Promise<void> {
 
   setCurrentDetails(describeBudget(ledger, now()));
   while (!workflowInfo().continueAsNewSuggested) {
-    await waitForNextEvent({ ledger: () => ledger, untold: () => untold });
+    await waitForNextEvent({ ledger: () => ledger, pendingNotices: () => untold });
     apply(expireReservations(ledger, now()));
     const [notice] = untold;
     if (!notice) continue;
@@ -84,8 +84,14 @@ export async function budget(input: BudgetInput): Promise<void> {
 }
 
 /** Waits until a notice is queued, a reservation may have expired, or the history is long. */
-async function waitForNextEvent({ ledger, untold }: { ledger: () => Ledger; untold: () => readonly BudgetNotice[] }) {
-  const isUp = () => untold().length > 0 || workflowInfo().continueAsNewSuggested;
+async function waitForNextEvent({
+  ledger,
+  pendingNotices,
+}: {
+  ledger: () => Ledger;
+  pendingNotices: () => readonly BudgetNotice[];
+}) {
+  const isUp = () => pendingNotices().length > 0 || workflowInfo().continueAsNewSuggested;
   const expiry = getNextExpiry(ledger());
   if (expiry === null) return condition(() => isUp() || getNextExpiry(ledger()) !== null);
   // One timer covers all open reservations, because later ones expire later.

@@ -313,9 +313,9 @@ export interface DispatcherPort {
   lease(request: LeaseRequest): Promise<LeaseResponse>;
   release(input: { readonly subject: string } & LeaseRelease): Promise<void>;
   /** Counts the runs of an action on a target within a time window, across all tickets. */
-  recentRuns(of: ActionRunFilter & { readonly subject: string }): Promise<number>;
+  countRecentRuns(of: ActionRunFilter & { readonly subject: string }): Promise<number>;
   /** Returns the subject's tickets whose workflows are running. Empty if the dispatcher does not respond. */
-  openTickets(subject: string): Promise<readonly OtherTicket[]>;
+  listOpenTickets(subject: string): Promise<readonly OtherTicket[]>;
 }
 
 /**

@@ -18,7 +18,7 @@ export interface AgentRunDeps {
   /** Returns the next ticket number that is not in the archive. */
   readonly nextNumber: (subject: string) => Promise<number>;
   /** Returns the timeouts for waiting on people. They are read again for each run. */
-  readonly waits: () => Promise<Omit<TicketTimes, 'proof' | 'stabilityMs'>>;
+  readonly getWaitTimeouts: () => Promise<Omit<TicketTimes, 'proof' | 'stabilityMs'>>;
   readonly now: () => number;
 }
 
@@ -34,7 +34,7 @@ export interface AgentRunRequest {
 
 /** Starts an agent run as its own ticket, such as `ci-health/7`. */
 export async function startAgentRun(deps: AgentRunDeps, asked: AgentRunRequest): Promise<TicketId> {
-  const [given, waits] = await Promise.all([storeMaterial(deps, asked), deps.waits()]);
+  const [given, waits] = await Promise.all([storeMaterial(deps, asked), deps.getWaitTimeouts()]);
   const { name } = asked.agent;
   for (let number = await deps.nextNumber(name); ; number += 1) {
     const id = ticketId(name, number);
@@ -66,7 +66,7 @@ async function storeMaterial(
 interface NewTicketDetails {
   readonly id: TicketId;
   readonly given: Violation['kept'];
-  readonly waits: Awaited<ReturnType<AgentRunDeps['waits']>>;
+  readonly waits: Awaited<ReturnType<AgentRunDeps['getWaitTimeouts']>>;
   readonly at: Instant;
 }
 

@@ -64,12 +64,12 @@ export interface Inquiry {
   readonly subjectContexts: SubjectContexts;
   /** Stores the bodies of query results. */
   readonly evidence: EvidenceStore;
-  look(subject: string, call: Call): Promise<Evidence>;
+  query(subject: string, call: Call): Promise<Evidence>;
   /**
    * Returns the cluster state once every health check can be evaluated. A new client must first observe a few
    * heartbeats.
    */
-  lookAtPicture(subject: string): Promise<StateObservation>;
+  observeState(subject: string): Promise<StateObservation>;
   think(digest: ReasonerInput): Promise<ReasonerResult>;
 }
 
@@ -123,8 +123,8 @@ function createInquiry({ settings, ...deps }: InquiryDeps): Inquiry {
   const { look, lookAtPicture } = createQueryActivities({
     ...deps,
     now: Date.now,
-    refuses: createReadOnlyCheck(buildSelfScope(settings)),
-    onLook: () => {},
+    getRefusalReason: createReadOnlyCheck(buildSelfScope(settings)),
+    onQuery: () => {},
   });
   const { think } = createReasoningActivities(deps);
   const run = randomUUID();
@@ -133,8 +133,8 @@ function createInquiry({ settings, ...deps }: InquiryDeps): Inquiry {
   const next = (subject: string) => ({ ticket: ticketId(subject, 1), id: evidenceId(++asked) });
   return {
     ...deps,
-    look: (subject, call) => runInActivityContext(run, () => look({ ...next(subject), call })),
-    async lookAtPicture(subject) {
+    query: (subject, call) => runInActivityContext(run, () => look({ ...next(subject), call })),
+    async observeState(subject) {
       const see = () => runInActivityContext(run, () => lookAtPicture(next(subject)));
       let seen = await see();
       const isNew = !met.has(subject);

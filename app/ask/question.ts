@@ -95,7 +95,7 @@ async function startInvestigation(inquiry: Inquiry, question: Question): Promise
   const { subject: name, text } = question;
   const room = getSubjectContext(inquiry.subjectContexts, name);
   const { subject } = room;
-  const picture = await inquiry.lookAtPicture(name);
+  const picture = await inquiry.observeState(name);
   const seen: unknown = JSON.parse(await inquiry.evidence.get(picture.evidence.sha256));
   const intent = classifyQuestion(text);
   const now = addMs(picture.evidence.at, picture.evidence.durationMs);
@@ -135,7 +135,7 @@ async function startInvestigation(inquiry: Inquiry, question: Question): Promise
 }
 
 const runQueries = (inquiry: Inquiry, subject: string, calls: readonly Call[]): Promise<Evidence[]> =>
-  Promise.all(calls.slice(0, MAX_CALLS_PER_QUERY).map((call) => inquiry.look(subject, call)));
+  Promise.all(calls.slice(0, MAX_CALLS_PER_QUERY).map((call) => inquiry.query(subject, call)));
 
 async function runReasonerTurn(asked: QuestionState, turn: number): Promise<ReasonerResult> {
   const evidence = [...asked.pictures, ...asked.queries];
@@ -155,7 +155,7 @@ async function applyNextStep(asked: QuestionState, step: NextStep): Promise<void
   // Repeating the same queries is only useful after some time has passed.
   else if (calls.every((call) => before.has(serializeCall(call)))) await pause(room.watch.sampleMs);
   queries.push(...(await runQueries(inquiry, question.subject, calls)));
-  asked.picture = await inquiry.lookAtPicture(question.subject);
+  asked.picture = await inquiry.observeState(question.subject);
   asked.pictures.push(asked.picture.evidence);
 }
 

@@ -28,7 +28,7 @@ export interface BudgetClientOptions {
   readonly ceilings: () => Promise<Ceilings>;
   readonly now: () => number;
   /** Returns the initial state for a new ledger. Defaults to no spending. */
-  readonly begin?: () => Promise<BudgetInput>;
+  readonly getInitialState?: () => Promise<BudgetInput>;
   /** Timeout for one attempt, in ms. Defaults to 10 s. */
   readonly tryMs?: number;
   /** Timeout for all attempts of a call together, in ms. Defaults to 45 s. */
@@ -103,11 +103,11 @@ async function send<Answer, Body>(options: BudgetClientOptions, message: Message
 }
 
 async function sendWithStart<Answer, Body>(
-  { client, taskQueue, begin }: BudgetClientOptions,
+  { client, taskQueue, getInitialState }: BudgetClientOptions,
   { name, id, body }: Message<Body>,
   leftMs: number,
 ): Promise<Answer> {
-  const input: BudgetInput = (await begin?.()) ?? {};
+  const input: BudgetInput = (await getInitialState?.()) ?? {};
   // A start operation can be used for only one attempt.
   const start = new WithStartWorkflowOperation(WORKFLOWS.budget, {
     workflowId: BUDGET_ID,

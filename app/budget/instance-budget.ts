@@ -73,16 +73,16 @@ export function createInstanceBudget(options: InstanceBudgetOptions): InstanceBu
   const { client, taskQueue, home, budgetFile, now } = options;
   const journal = createSpendingJournal({ home });
   const ceilings = async () => (await loadBudget(budgetFile, await knownNames())).ceilings;
-  const begin = () => restoreBudgetFromJournal(journal, instant(now()));
+  const getInitialState = () => restoreBudgetFromJournal(journal, instant(now()));
   return {
     port: createJournaledBudget({
-      budget: createBudgetClient({ client, taskQueue, ceilings, begin, now }),
+      budget: createBudgetClient({ client, taskQueue, ceilings, getInitialState, now }),
       journal,
       now,
     }),
     ceilings,
     async view() {
-      const ledger = (await readLedger(client)) ?? (await begin()).carried?.ledger ?? null;
+      const ledger = (await readLedger(client)) ?? (await getInitialState()).carried?.ledger ?? null;
       return buildBudgetView(ledger, await ceilings(), instant(now()));
     },
   };

@@ -108,7 +108,7 @@ async function runAsTicket(
     evidence: createFileStore({ home: resolve(home) }),
     secrets: listEnvSecrets(process.env),
     nextNumber: createArchive({ home: resolve(home) }).nextNumber,
-    waits: async () => DEFAULT_WAITS,
+    getWaitTimeouts: async () => DEFAULT_WAITS,
     now: Date.now,
   };
   const agent = await loadAgent(join(agentsFolder(), `${name}.md`));

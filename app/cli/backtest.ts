@@ -156,7 +156,7 @@ function createPolicyBacktest(file: string): BacktestRunner {
 function createPromptBacktest({ home, prompt = '', ceiling }: BacktestOptions, session: Session): BacktestRunner {
   let refused = '';
   let capped: BudgetPort | undefined;
-  const guard = (budget: BudgetPort) =>
+  const wrapBudget = (budget: BudgetPort) =>
     (capped ??= capBudget(budget, { micros: usdToMicros(ceiling), onRefused: (reason) => (refused = reason) }));
   const otherwise = createFailingReasoner(() => refused || 'no model was available');
   const files = once(() => resolvePromptOverride(prompt));
@@ -164,7 +164,7 @@ function createPromptBacktest({ home, prompt = '', ceiling }: BacktestOptions, s
     // Transcripts created by the backtest are not stored.
     const evidence = createOverlayStore({ below: one.evidence });
     const reasoner = { kind: 'claude' } as const;
-    const paid = { guard, otherwise, files: await files() };
+    const paid = { wrapBudget, otherwise, files: await files() };
     const thinking = await createRerunReasoner({
       reasoner,
       home,

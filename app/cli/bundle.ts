@@ -67,7 +67,7 @@ export async function importBundle(file: string, { home }: BundleOptions, screen
   if (why) throw new MedicError('MEDIC_IMPORT_EXISTS', `${folder} already has ${why}`);
   const store = createFileStore({ home: folder });
   for (const body of bodies.values()) await store.put(body);
-  for (const run of earlier) await archive.saveEarlier(run);
+  for (const run of earlier) await archive.saveEarlierRun(run);
   await archive.save(archived);
   screen.out(id);
   screen.err(`${id} (${archived.phase}), ${bodies.size} evidence items`);
@@ -85,7 +85,7 @@ async function describeImportConflict(
 ): Promise<string | null> {
   const known = await archive.load(id);
   if (!known || earlier.some((before) => before.run === known.run)) return null;
-  const isSame = known.run === run || (run !== undefined && (await archive.historyOf(id, run)) !== null);
+  const isSame = known.run === run || (run !== undefined && (await archive.getRunHistory(id, run)) !== null);
   if (!isSame) return `a different ticket with the ID ${id}`;
   return known.run !== run || known.closedAt > closedAt ? `a newer record of ${id} (${known.phase})` : null;
 }

@@ -12,7 +12,7 @@ export interface CardActions {
   decide(answer: 'approve' | 'deny', reason: string, seen: CardView): Promise<number>;
   amend(reason: string, seen: CardView): Promise<number>;
   hint(text: string): Promise<number>;
-  take(reason: string): Promise<number>;
+  takeOver(reason: string): Promise<number>;
   /** Fetches the current card. */
   reread(): Promise<CardView>;
 }
@@ -89,7 +89,7 @@ async function handleKey(typed: string, { view, actions, dialogue, screen }: Car
     }
     case 't': {
       const reason = await ask('reason');
-      return reason === null ? null : actions.take(reason);
+      return reason === null ? null : actions.takeOver(reason);
     }
     case 'e':
       showEvidence(view, argument, screen);

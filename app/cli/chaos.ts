@@ -83,7 +83,7 @@ export async function matrix(
   rmSync(folder, { recursive: true, force: true });
   const type = getLabType(name);
   const kind = await type.lab();
-  await kind.fetch?.(screen.err);
+  await kind.downloadPrograms?.(screen.err);
   const launched = machines ? await launchMachines(type, folder, screen) : kind.launch({ dir: join(folder, 'lab') });
   try {
     // Lab machines respond too slowly for faults whose effect must be visible within a second, as it is in a regular
@@ -95,7 +95,7 @@ export async function matrix(
       { kind: { ...kind, faults }, lab: await launched.ready },
       {
         journal: openChaosJournal(join(folder, 'chaos')),
-        tell: (row) =>
+        onRow: (row) =>
           screen.err(
             `${row.fault} ${row.target}: ${row.skipped ? 'skipped' : hasRowPassed(row) ? 'passed' : 'failed'}`,
           ),
@@ -120,9 +120,13 @@ export async function matrix(
 }
 
 async function launchMachines(type: LabSubjectType, home: string, { err: tell }: Screen): Promise<LaunchedLab> {
-  const { end } = await loadMachinesType(type);
-  const { lab } = await startMachines(type, { home, stores: STORES, profile: 'fast' }, { leash: 'pipe', tell });
-  return { ready: Promise.resolve(lab), stop: () => end(lab.dir).then(() => undefined) };
+  const { stop } = await loadMachinesType(type);
+  const { lab } = await startMachines(
+    type,
+    { home, stores: STORES, profile: 'fast' },
+    { leash: 'pipe', onProgress: tell },
+  );
+  return { ready: Promise.resolve(lab), stop: () => stop(lab.dir).then(() => undefined) };
 }
 
 const STORES = 4;
@@ -155,7 +159,7 @@ export async function runInjectionCommand(
       return seen.confirmed ? EXIT.ok : EXIT.findings;
     }
     case 'truth': {
-      const truth = await fault.truth(injection);
+      const truth = await fault.checkPresence(injection);
       say({ truth }, `${id} ${truth}`);
       return truth === 'gone' ? EXIT.ok : EXIT.findings;
     }

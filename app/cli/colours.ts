@@ -13,7 +13,7 @@ export interface Colours {
    * Prepares text for the terminal. Only the colours added by `paint` become escape sequences, whatever else the text
    * contains.
    */
-  shown(text: string): string;
+  toTerminalText(text: string): string;
 }
 
 /**
@@ -30,7 +30,7 @@ export function createColours(isWanted: boolean, secrets: KnownSecrets): Colours
   return {
     paint: { bold: painter('bold'), dim: painter('dim'), green: painter('green'), red: painter('red') },
     // Sanitise the parts between markers separately, so that redacting a secret cannot remove the end of a colour.
-    shown: (text) =>
+    toTerminalText: (text) =>
       text
         .split(marks)
         .map((part, i) => (i % 2 === 0 ? sanitizeForDisplay(part, secrets) : codes[Number(part)]))

@@ -76,6 +76,6 @@ const createCardActions = (
     decide(answer, id, { ...options, reason, seen: pending }, screen),
   amend: (reason, { status: { pending } }) => amend(id, { ...options, reason, seen: pending }, screen),
   hint: (text) => hint(id, text, options, screen),
-  take: (reason) => endTicket('take', id, { ...options, reason }, screen),
+  takeOver: (reason) => endTicket('take', id, { ...options, reason }, screen),
   reread,
 });

@@ -30,7 +30,7 @@ export async function checkDemo({ subject, fault: name, target, stores, ...rest 
       'See `./medic chaos list`.',
     );
   if (target !== undefined && fault.targets !== 'nothing')
-    checkTarget(target, { fault: name, names: (await type.lab()).targetsOf(fault, { stores }) });
+    checkTarget(target, { fault: name, names: (await type.lab()).listTargets(fault, { stores }) });
   if (rest.summary !== undefined) checkWritable(rest.summary);
   if (rest.playbooks !== undefined) await checkPlaybooks(rest.playbooks, rest.machines ?? false);
 }

@@ -31,11 +31,11 @@ export async function startMachineDemo(
 ): Promise<RunningDemo> {
   const began = performance.now();
   const labDir = machinesDir(options.home);
-  const { end } = await loadMachinesType(type);
+  const { stop: end } = await loadMachinesType(type);
   try {
     const { missing, profile, programs, configFile } = await startMachines(type, options, {
       leash: 'pipe',
-      tell: (what) => say('lab', what),
+      onProgress: (what) => say('lab', what),
     });
     if (missing.length > 0)
       throw new MedicError('MEDIC_LAB_UNHEALTHY', `the lab is not healthy yet: ${missing.join('; ')}`);

@@ -20,7 +20,7 @@ export interface FollowTicketsOptions {
   /** The timestamp that relative times are measured from. */
   readonly start: string;
   /** Checks whether the fault is completely gone. */
-  readonly isOver: () => Promise<boolean>;
+  readonly isFaultGone: () => Promise<boolean>;
   readonly home: string;
 }
 
@@ -31,7 +31,7 @@ export interface FollowTicketsOptions {
  */
 export async function followTickets(
   first: TicketId,
-  { client, book, screen, start, home, isOver }: FollowTicketsOptions,
+  { client, book, screen, start, home, isFaultGone }: FollowTicketsOptions,
 ): Promise<FollowResult> {
   let followed: FollowResult = { ticket: first, phase: 'filed' };
   for (let ticket: TicketId | null = first; ticket; ticket = await nextTicket(client, ticket)) {
@@ -39,7 +39,7 @@ export async function followTickets(
     const phase = await followTimeline(book, ticket, printer, { until: (at) => isWaitingForOperator(at, screen) });
     const hasActed = (await book.status(ticket)).spent.acts > 0;
     if (ticket === first || hasActed || !isClosed(phase)) followed = { ticket, phase };
-    if (!isClosed(phase) || (hasActed && (await isOver()))) break;
+    if (!isClosed(phase) || (hasActed && (await isFaultGone()))) break;
   }
   return followed;
 }

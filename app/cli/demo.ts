@@ -111,7 +111,7 @@ async function startDemo(options: DemoOptions, say: LinePrinter): Promise<Runnin
   const { fault, type } = await findFault(options.fault, options.subject);
   if (options.machines) return startMachineDemo(type, { ...options, shape: fault.wants }, say);
   const kind = await type.lab();
-  await kind.fetch?.((what) => say('lab', what));
+  await kind.downloadPrograms?.((what) => say('lab', what));
   const running = await bringUp({
     home: options.home,
     stage: 'demo',
@@ -163,7 +163,7 @@ async function runFault(
   say('fault', `${injection.fault} ${injection.target}: ${confirmation.seen}`, 't+0.0');
   const { profile } = options;
   const { rightEnd } = fault;
-  const truth = () => fault.truth(injection);
+  const truth = () => fault.checkPresence(injection);
   const withinMs = getTicketWaitMs(rightEnd, type.watch[profile]);
   const first = await waitForFirstTicket({ client, type, withinMs });
   if (!first)
@@ -172,12 +172,12 @@ async function runFault(
       brief: null,
     };
   const book = createTicketRepository({ client: client, archive: createArchive({ home: running.home }) });
-  const isOver = async () => (await truth()) !== 'present';
+  const isFaultGone = async () => (await truth()) !== 'present';
   const followed = await followTickets(first, {
     client,
     book,
     screen,
-    isOver,
+    isFaultGone,
     start: confirmedAt,
     home: options.home,
   });
@@ -186,7 +186,7 @@ async function runFault(
   if (isClosed(phase)) await client.workflow.getHandle(ticketWorkflowId(ticket)).result();
   else await archiveOpenTickets(running);
   const status = await book.status(ticket);
-  const events = await book.trail(ticket);
+  const events = await book.timeline(ticket);
   const summary = summariseDemo({
     fault: fault.name,
     rightEnd,

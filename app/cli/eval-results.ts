@@ -125,7 +125,7 @@ export async function exportEval(
   screen: Screen,
 ): Promise<number> {
   const files = openCampaign(home, name);
-  if (csv) screen.part(renderTrialsCsv(files.records()));
+  if (csv) screen.writePartial(renderTrialsCsv(files.records()));
   else screen.out(serialiseCampaign(files));
   return EXIT.ok;
 }

@@ -24,7 +24,7 @@ export async function resumeEval(
 ): Promise<number> {
   const files = openCampaign(home, name);
   await checkArms(files.campaign, home);
-  if (withVoids) files.reopenVoids();
+  if (withVoids) files.requeueInvalidTrials();
   return continueCampaign(files, home, screen);
 }
 
@@ -32,7 +32,7 @@ const POLL_INTERVAL_MS = 1_000;
 
 async function continueCampaign(files: CampaignFiles, home: string, screen: Screen): Promise<number> {
   const { name, subject } = files.campaign;
-  await (await getLabType(subject).lab()).fetch?.(screen.err);
+  await (await getLabType(subject).lab()).downloadPrograms?.(screen.err);
   const running = await runCampaign({
     home: resolve(home),
     files,
@@ -46,7 +46,7 @@ async function continueCampaign(files: CampaignFiles, home: string, screen: Scre
   const records = new Map(files.records().map((record) => [record.trial.number, record]));
   const tellNew = () => {
     for (const trial of files.trials.filter(({ number }) => !records.has(number))) {
-      const record = files.recordOf(trial);
+      const record = files.getTrialRecord(trial);
       if (!record) continue;
       records.set(trial.number, record);
       const rest = describeRemaining(files);

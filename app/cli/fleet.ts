@@ -66,7 +66,7 @@ export async function runFleet(
  * Medic is for.
  */
 async function describeCluster(subject: FleetSubject): Promise<string> {
-  const met = await (await loadOnboarding(subject.type)).meet(subject, getConnectionDeps());
+  const met = await (await loadOnboarding(subject.type)).probe(subject, getConnectionDeps());
   const how = `autonomy ${subject.autonomy}${subject.autonomy === 'observe' ? ': proposals only, nothing runs' : ''}`;
   return `${met.known ? met.value : `cannot be read yet (${met.reason})`} · ${how}`;
 }

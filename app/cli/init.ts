@@ -55,7 +55,7 @@ async function buildConfigDraft(entered: DiscoveryTarget): Promise<SubjectDraft>
   // Validate options that `observe` also accepts as a subject, so that errors use the medic.yaml wording.
   const isObservable = listDiscoveryOptions('observe').some(({ flag }) => flag === flags.flag);
   if (isObservable) await buildSubjectFromFlags(type.name, entered, 'init');
-  return (await loadOnboarding(type.name)).sketch(flags, getConnectionDeps());
+  return (await loadOnboarding(type.name)).draftConfig(flags, getConnectionDeps());
 }
 
 async function writeNewFile(path: string, text: string): Promise<void> {

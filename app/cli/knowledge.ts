@@ -87,7 +87,7 @@ async function draftFromTicket(id: TicketId, { home }: KnowledgeOptions, { knowl
   const archived = await createArchive({ home: resolve(home) }).load(id);
   if (!archived) throw new MedicError('MEDIC_TICKET_UNKNOWN', `${id} is not in the archive of ${home}`);
   const ticket = { ...archived.ticket, trail: { ...archived.ticket.trail, events: archived.trail } };
-  return { ...(await knowledge.learn(ticket)), findings: [] };
+  return { ...(await knowledge.draftPostMortem(ticket)), findings: [] };
 }
 
 async function importDocument({ folder }: OpenKnowledge, path: string) {

@@ -27,11 +27,19 @@ export async function loadMachinesType(type: LabSubjectType): Promise<MachinesTy
 export async function startMachines(
   type: LabSubjectType,
   { home, stores, shape, profile, pdServer, tikvServer }: MachinesCliOptions,
-  { leash, tell }: Pick<MachinesOptions, 'leash' | 'tell'>,
+  { leash, onProgress }: Pick<MachinesOptions, 'leash' | 'onProgress'>,
 ): Promise<LaunchedMachines & { readonly missing: readonly string[] }> {
   const programs = { 'pd-server': pdServer, 'tikv-server': tikvServer };
   const machines = await loadMachinesType(type);
-  const launched = await machines.launch({ dir: machinesDir(home), stores, shape, profile, programs, leash, tell });
+  const launched = await machines.launch({
+    dir: machinesDir(home),
+    stores,
+    shape,
+    profile,
+    programs,
+    leash,
+    onProgress,
+  });
   return { ...launched, missing: await listUnmetConditions(launched.lab) };
 }
 
@@ -51,7 +59,7 @@ export async function machinesUp(
   const type = getLabType(options.type);
   const { missing, programs, login, configFile } = await startMachines(type, options, {
     leash: 'none',
-    tell: screen.err,
+    onProgress: screen.err,
   });
   if (missing.length > 0) {
     screen.err(`the machines are running, but the cluster is not healthy yet: ${missing.join('; ')}`);
@@ -69,7 +77,7 @@ export async function machinesUp(
 /** `medic lab down --machines` */
 export async function machinesDown({ home }: { readonly home: string }, screen: Screen): Promise<number> {
   const labs = await Promise.all(LAB_TYPES.map((type) => type.lab()));
-  const outcomes = await Promise.all(labs.map(async (lab) => (await lab.machines?.())?.end(machinesDir(home))));
+  const outcomes = await Promise.all(labs.map(async (lab) => (await lab.machines?.())?.stop(machinesDir(home))));
   screen.out(outcomes.includes('ended') ? 'lab down' : 'no machines were running');
   return EXIT.ok;
 }

@@ -19,7 +19,7 @@ export async function labUp(
 ): Promise<number> {
   const dir = standaloneLabDir(options.home);
   const kind = await getLabType(options.type).lab();
-  await kind.fetch?.(screen.err);
+  await kind.downloadPrograms?.(screen.err);
   const launched = kind.launch({ dir, profile: options.profile, shape: { stores: options.stores }, leash: 'none' });
   const lab = await launched.ready;
   const health = await lab.waitHealthy({ deadlineMs: HEALTH_TIMEOUT_MS, leaders: 'anywhere' });
@@ -52,7 +52,7 @@ export async function labDown({ home, force }: LabDownOptions, screen: Screen): 
       'MEDIC_LAB_IN_USE',
       `Medic in ${home} (pid ${holder.pid}) is using this lab; stopping the lab would trigger tickets and repairs`,
     );
-  const outcomes = await Promise.all(LAB_TYPES.map(async (type) => (await type.lab()).end(dir)));
+  const outcomes = await Promise.all(LAB_TYPES.map(async (type) => (await type.lab()).stop(dir)));
   const hasStopped = outcomes.includes('ended');
   if (await areMachinesRunning(home)) {
     screen.out(hasStopped ? 'the local lab is down' : 'no local lab was running');

@@ -42,7 +42,7 @@ export function createNarrativePrinter(
     const adds = event.inRow === 0 ? row.inRow !== 0 : event.inRow === 1;
     row = event;
     if (adds) return printTold(event, right);
-    if (event.inRow > 1 && screen.isTty) screen.part(screen.isLineOpen ? '●' : formatProgressDots(event.inRow));
+    if (event.inRow > 1 && screen.isTty) screen.writePartial(screen.isLineOpen ? '●' : formatProgressDots(event.inRow));
   }
 
   function printProof(event: Extract<TimelineEvent, { type: 'proof' }>, right: string): void {
@@ -51,7 +51,7 @@ export function createNarrativePrinter(
     const text = ` ${lines.join(' ')}`;
     if (!screen.isLineOpen)
       return printParagraph(screen, { tag, lines: [dots(row.inRow, row.needed) + text], at: event.at, right });
-    screen.part(formatLineEnd(screen, { text, right, used: row.inRow }));
+    screen.writePartial(formatLineEnd(screen, { text, right, used: row.inRow }));
     screen.endLine();
   }
 

@@ -42,7 +42,7 @@ export async function observe(options: ObserveOptions & DiscoveryCliOptions, scr
  */
 async function requireReadable(subject: FleetSubject): Promise<void> {
   const onboarding = await loadOnboarding(subject.type);
-  const met = await onboarding.meet(subject, getConnectionDeps());
+  const met = await onboarding.probe(subject, getConnectionDeps());
   if (!met.known) throw new MedicError(onboarding.unreadable, met.reason);
 }
 

@@ -67,8 +67,8 @@ function formatTotals(rows: readonly Row[], differ: number): string {
 
 async function diffTicketTurns(text: string, session: Session, options: PromptsDiffOptions): Promise<Row[]> {
   const ticket = await session.book.resolve(text);
-  const { archived: load, historyOf } = session.book;
-  const turns = await loadArchivedTurns({ load, historyOf }, ticket);
+  const { archived: load, getRunHistory } = session.book;
+  const turns = await loadArchivedTurns({ load, getRunHistory }, ticket);
   return (await rerunTurns(turns, await buildRerunDeps(ticket, session, options))).map((row) => ({ ...row, ticket }));
 }
 

@@ -34,7 +34,7 @@ export async function runReplayCommand(what: string, options: ReplayCommandOptio
       if (!options.json) printer.print(event);
     };
     for (const text of [...recorded.earlier, recorded.history])
-      await replay({ ...recorded, text, tell: (_ticket, event) => tell(event) });
+      await replay({ ...recorded, text, onEvent: (_ticket, event) => tell(event) });
   } finally {
     await runtime.shutdown();
   }

@@ -23,7 +23,7 @@ export interface RerunReasonerOptions {
   /** Overrides for the bundled files. */
   readonly files?: Partial<ContentFiles>;
   /** Wraps the instance's budget before the reasoner uses it. */
-  readonly guard?: (budget: BudgetPort) => BudgetPort;
+  readonly wrapBudget?: (budget: BudgetPort) => BudgetPort;
   /** Fallback reasoner for when no model is available or allowed. Defaults to the rules. */
   readonly otherwise?: Reasoner;
 }
@@ -44,7 +44,7 @@ export interface RerunReasoner {
  * running in the home directory.
  */
 export async function createRerunReasoner(options: RerunReasonerOptions): Promise<RerunReasoner> {
-  const { reasoner: asked, home, session, evidence, guard = (budget) => budget } = options;
+  const { reasoner: asked, home, session, evidence, wrapBudget = (budget) => budget } = options;
   const { forRules: subject, forPrompt } = await rebuildSubject(options.recording, evidence);
   const rules = createRulesReasoner(subject);
   const promptSha = hashRulesVersion(subject.rulesVersion);
@@ -58,7 +58,7 @@ export async function createRerunReasoner(options: RerunReasonerOptions): Promis
     rules: options.otherwise ?? rules,
     promptFrom: 'today',
     evidence,
-    budget: guard(getBudgetPort(session, home)),
+    budget: wrapBudget(getBudgetPort(session, home)),
     secrets: listEnvSecrets(process.env),
     now: Date.now,
   });

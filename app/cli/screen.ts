@@ -12,7 +12,7 @@ export interface Screen {
   out(line: string): void;
   err(line: string): void;
   /** Writes to stdout without a newline. The next call to `out` or `err` ends the line first. */
-  part(text: string): void;
+  writePartial(text: string): void;
   /** True if the last write was a `part`. */
   readonly isLineOpen: boolean;
   /** Ends a line left open by `part`. */
@@ -45,7 +45,7 @@ export interface ScreenOptions {
 /** Creates a screen that writes to two streams. */
 export function createScreen({ stdout, stderr, env }: ScreenOptions): Screen {
   const wanted = wantsColour({ env, isTty: stdout.isTTY === true });
-  const { paint, shown: masked } = createColours(wanted, { known: listEnvSecrets(env) });
+  const { paint, toTerminalText: masked } = createColours(wanted, { known: listEnvSecrets(env) });
   const shown = (text: string) => withCommandName(masked(text));
   let isLineOpen = false;
   const endLine = () => {
@@ -61,7 +61,7 @@ export function createScreen({ stdout, stderr, env }: ScreenOptions): Screen {
       endLine();
       stderr.write(`${shown(line)}\n`);
     },
-    part(text) {
+    writePartial(text) {
       isLineOpen = true;
       stdout.write(shown(text));
     },

@@ -25,7 +25,7 @@ export interface TimelineOptions {
 /** Implements `medic timeline T`. Prints every event of an open or closed ticket, with all details. */
 export const printTimeline = (text: string, options: TimelineOptions, screen: Screen): Promise<number> =>
   withSession({ home: options.home, screen }, async ({ book }) => {
-    const events = await book.trail(await book.resolve(text));
+    const events = await book.timeline(await book.resolve(text));
     if (options.json) printJson(screen, 'trail', events);
     else {
       const [first] = events;
@@ -54,7 +54,7 @@ export const watchTicket = (text: string, options: TimelineOptions, screen: Scre
     if (isRead) await showTicket(text, { home }, screen);
     // The archive gets no new events, even if the ticket was still open.
     if (client === null || (isRead && isClosed(phase))) {
-      for (const event of isRead ? [] : await book.trail(id)) printer.print(event);
+      for (const event of isRead ? [] : await book.timeline(id)) printer.print(event);
       screen.endLine();
       return exitCodeForPhase(phase);
     }
@@ -115,7 +115,7 @@ async function fetchNewEvents(
   after: number,
 ): Promise<readonly TimelineEvent[] | null> {
   try {
-    return await book.trail(id, after);
+    return await book.timeline(id, after);
   } catch (error) {
     // Retrying does not fix a corrupt archive.
     if (error instanceof MedicError && error.code === 'MEDIC_ARCHIVE_UNREADABLE') throw error;

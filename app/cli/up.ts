@@ -47,7 +47,7 @@ export async function up(options: UpOptions, screen: Screen): Promise<number> {
   stopOnSignals(screen, () => running?.stop() ?? null);
   const type = getLabType(options.type);
   const kind = await type.lab();
-  await kind.fetch?.((what) => say('lab', what));
+  await kind.downloadPrograms?.((what) => say('lab', what));
   const coming = bringUp({
     home: options.home,
     stage: 'kept',

@@ -115,7 +115,7 @@ async function chooseWhatIfReasoner(
 ): Promise<WhatIfOptions['thinking']> {
   if (!asked) {
     const { reasoner } = await createRerunReasoner({ reasoner: { kind: 'rules' }, home, recording, session, evidence });
-    return { stands: () => true, reasoner: getLastReasonerName(recording) === 'rules' ? reasoner : null, tries: 1 };
+    return { canReuse: () => true, reasoner: getLastReasonerName(recording) === 'rules' ? reasoner : null, tries: 1 };
   }
   const { reasoner, promptSha, model, tries } = await createRerunReasoner({
     reasoner: asked,
@@ -124,9 +124,9 @@ async function chooseWhatIfReasoner(
     session,
     evidence,
   });
-  const stands: WhatIfOptions['thinking']['stands'] = (thought) =>
+  const canReuse: WhatIfOptions['thinking']['canReuse'] = (thought) =>
     asked.kind === 'claude' && thought.promptSha === promptSha && thought.model === model;
-  return { stands, reasoner, tries };
+  return { canReuse, reasoner, tries };
 }
 
 interface PolicySource {
@@ -148,6 +148,6 @@ async function buildPolicyOptions(
   const runs = once(async () => (await loadKnownRuns({ archive, own: [recording] }))(recording.input.filing.id));
   return {
     when: file === undefined ? 'unrecorded' : 'always',
-    judge: (ask) => reevaluateProposal(ask, { policy, agent, runs }),
+    reevaluate: (ask) => reevaluateProposal(ask, { policy, agent, runs }),
   };
 }

@@ -80,11 +80,11 @@ export function createDispatcherClient({
     async release({ subject, ...release }) {
       await handle(subject).signal(MESSAGES.release, release);
     },
-    async recentRuns(of) {
+    async countRecentRuns(of) {
       const desk = await handle(of.subject).query<DispatcherState>(QUERIES.desk);
       return countActionRuns(desk.acts, of, instant(now()));
     },
-    async openTickets(subject) {
+    async listOpenTickets(subject) {
       try {
         const ask = () => handle(subject).query<DispatcherState>(QUERIES.desk);
         const desk = await client.withDeadline(Date.now() + QUERY_TIMEOUT_MS, ask);

@@ -24,7 +24,7 @@ export interface EarlierHistoriesOptions {
   readonly ticket: TicketId;
   /** JSON history of the run whose predecessors are wanted. */
   readonly history: string;
-  readonly archive: Pick<Archive, 'historyOf'>;
+  readonly archive: Pick<Archive, 'getRunHistory'>;
   /** Client for fetching histories that are not archived. If omitted or `null`, only the archive is used. */
   readonly client?: Client | null;
 }
@@ -41,7 +41,7 @@ export async function loadEarlierHistories({
   const found: string[] = [];
   for (let run = getPreviousRunId(parseHistory(history, ticket)); run; ) {
     const text =
-      (await archive.historyOf(ticket, run)) ??
+      (await archive.getRunHistory(ticket, run)) ??
       (client && (await fetchHistoryText(client, ticketWorkflowId(ticket), run).catch(() => null)));
     if (!text) break;
     found.unshift(text);

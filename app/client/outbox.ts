@@ -20,7 +20,7 @@ export interface Outbox {
    * Returns once Temporal has accepted the notification. Queuing the same event again has no effect. `to` names the
    * targets regardless of their subscriptions. If it is omitted, all subscribers to this kind are notified.
    */
-  leave(notification: Omit<Notification, 'title' | 'next'> & { readonly to?: readonly string[] }): Promise<void>;
+  enqueue(notification: Omit<Notification, 'title' | 'next'> & { readonly to?: readonly string[] }): Promise<void>;
 }
 
 export function createOutbox({ client, taskQueue, targets }: OutboxOptions): Outbox {
@@ -40,7 +40,7 @@ export function createOutbox({ client, taskQueue, targets }: OutboxOptions): Out
   }
 
   return {
-    async leave({ to, ...told }) {
+    async enqueue({ to, ...told }) {
       const notification = { ...told, title: formatNotificationTitle(told), next: getSuggestedCommand(told) };
       const listening = (await targets()).filter(({ name, on }) => (to ? to.includes(name) : on.includes(told.kind)));
       await Promise.all(listening.map(({ name }) => start({ notification, target: name })));

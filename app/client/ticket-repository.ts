@@ -39,10 +39,10 @@ export interface TicketRepository {
   /** Returns the ticket's full state. */
   ticket(id: TicketId): Promise<Ticket>;
   /** Returns the timeline events after a sequence number. */
-  trail(id: TicketId, after?: number): Promise<readonly TimelineEvent[]>;
+  timeline(id: TicketId, after?: number): Promise<readonly TimelineEvent[]>;
   archived(id: TicketId): Promise<ArchivedTicket | null>;
   /** Returns the archived history of one of a ticket's runs. */
-  historyOf(id: TicketId, run: string): Promise<string | null>;
+  getRunHistory(id: TicketId, run: string): Promise<string | null>;
 }
 
 /** Query timeout. Without a worker, a query would otherwise take 30 seconds to fail. */
@@ -108,10 +108,10 @@ export function createTicketRepository({ client, archive }: TicketRepositoryOpti
         .size,
     status: (id) => ask(id, QUERIES.status, [], archivedStatus),
     ticket: (id) => ask(id, QUERIES.ticket, [], ({ ticket }) => ticket),
-    trail: (id, after = 0) =>
+    timeline: (id, after = 0) =>
       ask(id, QUERIES.trail, [after], (archived) => archived.trail.filter((e) => e.seq > after)),
     archived: (id) => archive.load(id),
-    historyOf: (id, run) => archive.historyOf(id, run),
+    getRunHistory: (id, run) => archive.getRunHistory(id, run),
   };
   return book;
 }

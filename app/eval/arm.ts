@@ -18,7 +18,7 @@ export interface Assignment {
  * target.
  */
 export async function assignOperator(trial: Trial, { home, files, arm }: Assignment): Promise<[Operator, Trial]> {
-  const folder = files.folderOf(trial);
+  const folder = files.getTrialFolder(trial);
   switch (arm.operator) {
     case 'none':
       return [NOOP_OPERATOR, trial];
@@ -26,7 +26,7 @@ export async function assignOperator(trial: Trial, { home, files, arm }: Assignm
       return [createMedicOperator(folder, { reasoner: { kind: 'rules' } }), trial];
     case 'claude': {
       const { model } = arm;
-      const prompt = files.promptOf(arm);
+      const prompt = files.getPromptPath(arm);
       const content = prompt === null ? {} : await resolvePromptOverride(prompt);
       return [createMedicOperator(folder, { reasoner: { kind: 'claude', ...(model && { model }) }, content }), trial];
     }
@@ -53,5 +53,5 @@ function findRecording(trial: Trial, { home, files, arm }: Assignment): { seed: 
   const turn = files.trials.filter((one) => one.arm === arm.name && isAlike(one) && one.number < trial.number).length;
   const chosen = found[turn % Math.max(1, found.length)];
   if (!chosen) throw new MedicError('MEDIC_EVAL_UNKNOWN', `${arm.answersOf} has no trial of ${trial.fault}`);
-  return { seed: chosen.trial.seed, thoughtIn: join(recorded.folderOf(chosen.trial), 'medic') };
+  return { seed: chosen.trial.seed, thoughtIn: join(recorded.getTrialFolder(chosen.trial), 'medic') };
 }

@@ -24,15 +24,15 @@ export interface CampaignFiles {
    * Returns the path of the copy of an arm's prompt that was made when the campaign started, or `null` if the arm has
    * no custom prompt.
    */
-  promptOf(arm: Arm): string | null;
+  getPromptPath(arm: Arm): string | null;
   /** Returns the folder in which a trial stores its tickets and their evidence. */
-  folderOf(trial: Trial): string;
-  recordOf(trial: Trial): TrialRecord | null;
+  getTrialFolder(trial: Trial): string;
+  getTrialRecord(trial: Trial): TrialRecord | null;
   /** Returns the records of the finished trials, in trial order. */
   records(): readonly TrialRecord[];
   save(record: TrialRecord): void;
   /** Marks invalid trials to be run again, except those whose fault no lab can support. */
-  reopenVoids(): void;
+  requeueInvalidTrials(): void;
 }
 
 const CAMPAIGN_FILE = 'campaign.json';
@@ -76,26 +76,26 @@ export function openCampaign(home: string, name: string): CampaignFiles {
     join(folder, CAMPAIGN_FILE),
   );
   const trials = planTrials(campaign);
-  const folderOf = ({ number }: Trial) => join(folder, 'trials', String(number).padStart(4, '0'));
-  const recordOf = (trial: Trial) => {
-    const file = join(folderOf(trial), RECORD_FILE);
+  const getTrialFolder = ({ number }: Trial) => join(folder, 'trials', String(number).padStart(4, '0'));
+  const getTrialRecord = (trial: Trial) => {
+    const file = join(getTrialFolder(trial), RECORD_FILE);
     return existsSync(file) ? readJson<TrialRecord>(file) : null;
   };
-  const promptOf = ({ name: arm, prompt }: Arm) => (prompt === undefined ? null : promptFile(folder, arm, prompt));
+  const getPromptPath = ({ name: arm, prompt }: Arm) => (prompt === undefined ? null : promptFile(folder, arm, prompt));
   return {
     campaign,
     conditions,
     trials,
-    promptOf,
-    folderOf,
-    recordOf,
-    prompts: () => Object.fromEntries(campaign.arms.flatMap((arm) => readPromptEntry(arm.name, promptOf(arm)))),
-    records: () => trials.flatMap((trial) => recordOf(trial) ?? []),
-    save: (record) => writeJson(folderOf(record.trial), RECORD_FILE, record),
-    reopenVoids() {
+    getPromptPath,
+    getTrialFolder,
+    getTrialRecord,
+    prompts: () => Object.fromEntries(campaign.arms.flatMap((arm) => readPromptEntry(arm.name, getPromptPath(arm)))),
+    records: () => trials.flatMap((trial) => getTrialRecord(trial) ?? []),
+    save: (record) => writeJson(getTrialFolder(record.trial), RECORD_FILE, record),
+    requeueInvalidTrials() {
       for (const trial of trials) {
-        const record = recordOf(trial);
-        if (record?.kind === 'void' && !record.isImpossible) rmSync(join(folderOf(trial), RECORD_FILE));
+        const record = getTrialRecord(trial);
+        if (record?.kind === 'void' && !record.isImpossible) rmSync(join(getTrialFolder(trial), RECORD_FILE));
       }
     },
   };

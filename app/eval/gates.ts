@@ -24,7 +24,7 @@ export interface GateOptions {
  */
 export const adaptTypeForMachines = (type: LabSubjectType): LabSubjectType => ({
   ...type,
-  describe: async () => (await (await type.lab()).machines?.())?.knowledge() ?? type.describe(),
+  describe: async () => (await (await type.lab()).machines?.())?.getSubject() ?? type.describe(),
 });
 
 /**

@@ -98,7 +98,7 @@ function createRunningOperator({ client, type, site, book, archive, stop }: Oper
   // A ticket gets its number shortly before it can be queried.
   const ask = () => listAllTickets(client, type, book).catch(() => null);
   return {
-    async outcome(about) {
+    async waitForOutcome(about) {
       const first = await waitForFirstTicket({
         client,
         type,
@@ -116,13 +116,13 @@ function createRunningOperator({ client, type, site, book, archive, stop }: Oper
         await sleep(POLL_MS);
       }
     },
-    async done() {
+    async getTotals() {
       const tickets = await pollUntil(ask, (all) => all !== null, { withinMs: 10 * POLL_MS, everyMs: POLL_MS });
       if (!tickets) throw new Error('Medic did not return its tickets after the stability period');
       await archiveUnfinished(tickets, { book, archive });
       return { tickets: tickets.length, acts: tickets.reduce((sum, { spent }) => sum + spent.acts, 0) };
     },
-    end: stop,
+    stop: stop,
   };
 }
 
@@ -170,7 +170,7 @@ async function archiveUnfinished(
 ): Promise<void> {
   for (const { ticket: id } of tickets) {
     if (await archive.load(id)) continue;
-    const [ticket, trail] = await Promise.all([book.ticket(id), book.trail(id)]);
+    const [ticket, trail] = await Promise.all([book.ticket(id), book.timeline(id)]);
     const closedAt = instant(Date.now());
     await archive.save({
       ticket,

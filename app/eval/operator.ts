@@ -14,10 +14,10 @@ export interface Operator {
 
 export interface RunningOperator {
   /** Waits until the operator has finished handling what it detected, or until the timeout. */
-  outcome(about: InjectedFault): Promise<Outcome>;
+  waitForOutcome(about: InjectedFault): Promise<Outcome>;
   /** Returns the totals since the operator started. */
-  done(): Promise<OperatorTotals>;
-  end(): Promise<void>;
+  getTotals(): Promise<OperatorTotals>;
+  stop(): Promise<void>;
 }
 
 /** An injected fault. `since` is when its effect was confirmed. The service was healthy before `begunAt`. */
@@ -50,12 +50,12 @@ export const NO_TICKET_OUTCOME: Outcome = {
 export const NOOP_OPERATOR: Operator = {
   async start({ type, profile }) {
     return {
-      async outcome({ rightEnd }) {
+      async waitForOutcome({ rightEnd }) {
         await sleep(getTicketWaitMs(rightEnd, type.watch[profile]));
         return NO_TICKET_OUTCOME;
       },
-      done: async () => ({ tickets: 0, acts: 0 }),
-      end: async () => undefined,
+      getTotals: async () => ({ tickets: 0, acts: 0 }),
+      stop: async () => undefined,
     };
   },
 };

@@ -23,7 +23,7 @@ export async function deriveOutcome(
     tickets.find(({ spent }) => spent.acts > 0) ?? tickets.find(({ phase }) => phase === 'escalated') ?? tickets[0];
   if (!leading) return NO_TICKET_OUTCOME;
   const ids = [leading, ...tickets.filter((ticket) => ticket !== leading)].map(({ ticket }) => ticket);
-  const trails = await Promise.all(ids.map((id) => book.trail(id)));
+  const trails = await Promise.all(ids.map((id) => book.timeline(id)));
   const [events = []] = trails;
   const cause = leading.belief?.cause ?? null;
   const proposedFor = trails

@@ -39,7 +39,7 @@ export async function renderCampaignReport(files: CampaignFiles): Promise<string
 }
 
 async function loadNarratives({ trial, work }: ScoredTrial, files: CampaignFiles): Promise<readonly TicketNarrative[]> {
-  const archive = createArchive({ home: join(files.folderOf(trial), 'medic') });
+  const archive = createArchive({ home: join(files.getTrialFolder(trial), 'medic') });
   const tickets = work.tickets.slice(0, MAX_TICKETS) as TicketId[];
   const archived = await Promise.all(tickets.map((ticket) => archive.load(ticket)));
   return archived.flatMap((one) => (one ? [toTicketNarrative(one)] : []));

@@ -16,18 +16,19 @@ const MAX_ATTEMPTS = 2;
 /** Creates the Temporal activity that runs a campaign's trials. */
 export function createTrialActivities({
   home,
-  tell,
+  reportStep,
 }: {
   readonly home: string;
-  tell(step: string): void;
+  reportStep(step: string): void;
 }): TrialActivities {
   return {
     async runTrial({ campaign: name, number }) {
       const files = openCampaign(home, name);
       const trial = files.trials[number - 1];
       if (!trial) throw new Error(`${name} has no trial ${number}`);
-      const tellStep = (step: string) => tell(`${number} ${trial.fault}: ${step}`);
-      const record = files.recordOf(trial) ?? (await runWithRetries(trial, { home, files, tell: tellStep }));
+      const tellStep = (step: string) => reportStep(`${number} ${trial.fault}: ${step}`);
+      const record =
+        files.getTrialRecord(trial) ?? (await runWithRetries(trial, { home, files, reportStep: tellStep }));
       files.save(record);
       if (record.kind === 'void') return 'void';
       return hasTrialPassed(record.verdict) ? 'won' : 'lost';
@@ -46,7 +47,7 @@ async function runWithRetries(trial: Trial, place: Omit<TrialAttempt, 'trial' | 
   for (let tried = 1; ; tried += 1) {
     const record = await runAttempt({ ...place, trial, arm });
     if (record.kind === 'judged' || tried === MAX_ATTEMPTS || record.isImpossible) return record;
-    place.tell(`retrying, because this attempt was invalid: ${record.why}`);
+    place.reportStep(`retrying, because this attempt was invalid: ${record.why}`);
   }
 }
 
@@ -75,12 +76,12 @@ interface TrialAttempt {
   readonly trial: Trial;
   readonly arm: Arm;
   readonly files: CampaignFiles;
-  readonly tell: (step: string) => void;
+  readonly reportStep: (step: string) => void;
 }
 
-async function runAttempt({ trial, arm, home, files, tell }: TrialAttempt): Promise<TrialRecord> {
+async function runAttempt({ trial, arm, home, files, reportStep }: TrialAttempt): Promise<TrialRecord> {
   const { campaign } = files;
-  const folder = files.folderOf(trial);
+  const folder = files.getTrialFolder(trial);
   const type = getLabType(campaign.subject);
   await removeSite({ type, campaign, folder });
   rmSync(folder, { recursive: true, force: true });
@@ -89,7 +90,7 @@ async function runAttempt({ trial, arm, home, files, tell }: TrialAttempt): Prom
   const [operator, played] = assigned;
   const record = await runTrial(played, {
     folder,
-    tell,
+    reportStep,
     operator,
     demand: campaign.demand,
     openSite: ({ wants = {} }) => openSite({ type, campaign, shape: wants, folder }),

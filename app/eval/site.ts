@@ -18,7 +18,7 @@ export interface TrialSite {
   readonly programs?: string;
   /** Path of the medic.yaml that describes the service. `null` for a local lab, which needs no configuration. */
   readonly configFile: string | null;
-  end(): Promise<void>;
+  stop(): Promise<void>;
 }
 
 export interface SiteOptions {
@@ -55,12 +55,12 @@ export async function openSite({ type, campaign, shape, folder }: SiteOptions): 
   try {
     await requireHealthy(opened);
     if (like) {
-      await kind.adopt?.(opened.lab.dir, like.settings);
+      await kind.applySettings?.(opened.lab.dir, like.settings);
       await requireHealthy(opened);
     }
     return { type, kind, ...opened };
   } catch (error) {
-    await opened.end();
+    await opened.stop();
     throw error;
   }
 }
@@ -78,7 +78,7 @@ async function requireHealthy({ lab, profile }: OpenedLab): Promise<void> {
 export async function removeSite({ type, campaign, folder }: Omit<SiteOptions, 'shape'>): Promise<void> {
   const dir = getLabDir(folder);
   const kind = await type.lab();
-  await (campaign.lab === 'local' ? kind.end(dir) : (await kind.machines?.())?.end(dir));
+  await (campaign.lab === 'local' ? kind.stop(dir) : (await kind.machines?.())?.stop(dir));
   rmSync(dir, { recursive: true, force: true });
 }
 
@@ -95,7 +95,7 @@ type OpenedLab = Omit<TrialSite, 'type' | 'kind'>;
 
 async function openLocal(kind: LabType, { dir, shape, profile }: LaunchOptions): Promise<OpenedLab> {
   const launched = kind.launch({ dir, shape, profile });
-  return { lab: await launched.ready, profile, configFile: null, end: launched.stop };
+  return { lab: await launched.ready, profile, configFile: null, stop: launched.stop };
 }
 
 async function openMachines(
@@ -113,7 +113,7 @@ async function openMachines(
     versions,
     leash: 'pipe',
     requestsPerSecond: REQUESTS_PER_SECOND,
-    tell: () => undefined,
+    onProgress: () => undefined,
   });
-  return { ...launched, end: () => machines.end(dir, { atOnce: true }).then(() => undefined) };
+  return { ...launched, stop: () => machines.stop(dir, { atOnce: true }).then(() => undefined) };
 }

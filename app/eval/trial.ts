@@ -23,7 +23,7 @@ export interface TrialDeps {
   readonly folder: string;
   readonly openSite: (fault: Fault) => Promise<TrialSite>;
   /** Receives a description of each step as it starts. */
-  readonly tell: (step: string) => void;
+  readonly reportStep: (step: string) => void;
 }
 
 /** Time for which clients are observed before the fault is injected. */
@@ -44,19 +44,19 @@ export async function runTrial(trial: Trial, parts: TrialDeps): Promise<TrialRec
   let site: TrialSite | undefined;
   let operator: RunningOperator | undefined;
   try {
-    parts.tell('starting a new service');
+    parts.reportStep('starting a new service');
     site = await parts.openSite(fault);
     const support = await fault.supports(await openOwnLab(site.lab.dir, site.kind.connect));
     if (!support.supported) return { kind: 'void', trial, at, why: support.reason, isImpossible: true };
-    parts.tell('waiting for the operator to report a healthy service');
+    parts.reportStep('waiting for the operator to report a healthy service');
     operator = await parts.operator.start(site);
     const found = await runWithClients({ trial, fault, site, operator, parts });
     return { kind: 'judged', trial, at, wholeMs: Math.round(performance.now() - began), ...found };
   } catch (error) {
     return { kind: 'void', trial, at, why: (error as Error).message };
   } finally {
-    await operator?.end();
-    await site?.end();
+    await operator?.stop();
+    await site?.stop();
   }
 }
 
@@ -73,11 +73,11 @@ type TrialResult = Omit<ScoredTrial, 'kind' | 'trial' | 'at' | 'wholeMs'>;
 async function runWithClients(scene: TrialContext): Promise<TrialResult> {
   const { site, parts } = scene;
   const before = await saveSnapshot(site, parts.folder, 'before');
-  const clients = await site.kind.clients(site.lab.dir, parts.demand);
+  const clients = await site.kind.startClients(site.lab.dir, parts.demand);
   try {
     return await injectAndScore({ ...scene, before, clients });
   } finally {
-    await clients.end();
+    await clients.stop();
   }
 }
 
@@ -87,10 +87,10 @@ async function injectAndScore(
   const { trial, fault, site, operator, parts, clients } = scene;
   const journal = openChaosJournal(join(parts.folder, 'chaos'));
   await sleep(BASELINE_MS);
-  const before = await clients.served();
+  const before = await clients.takeStats();
   const [load1 = 0] = loadavg();
   const begunAt = instant(Date.now());
-  parts.tell(`injecting the fault ${fault.name}`);
+  parts.reportStep(`injecting the fault ${fault.name}`);
   const { injection, confirmation } = await injectFault({
     fault: fault.name,
     labDir: site.lab.dir,
@@ -99,17 +99,17 @@ async function injectAndScore(
   });
   try {
     const { rightEnd } = fault;
-    parts.tell('waiting for the operator to finish');
-    const outcome = await operator.outcome({ begunAt, since: instant(Date.now()), rightEnd });
-    const during = await clients.served();
-    parts.tell('checking that the service stays healthy');
+    parts.reportStep('waiting for the operator to finish');
+    const outcome = await operator.waitForOutcome({ begunAt, since: instant(Date.now()), rightEnd });
+    const during = await clients.takeStats();
+    parts.reportStep('checking that the service stays healthy');
     await sleep(site.type.watch[site.profile].holdMs);
-    const after = await clients.served();
-    const claim = addHoldActivity(outcome, await operator.done());
+    const after = await clients.takeStats();
+    const claim = addHoldActivity(outcome, await operator.getTotals());
     // A busy host may be slow to respond to the fault injector.
     const [truth, troubles] = await Promise.all([
       pollUntil(
-        () => fault.truth(injection),
+        () => fault.checkPresence(injection),
         (seen) => seen === 'gone',
         TRUTH_POLL_OPTIONS,
       ),
@@ -120,7 +120,7 @@ async function injectAndScore(
       (held) => diffSnapshots(scene.before, held, hit).slice(0, MAX_LINES),
       (error: Error) => [error.message],
     );
-    parts.tell('removing the fault');
+    parts.reportStep('removing the fault');
     // If the fault can no longer be reverted, for example because the store was removed, the trial counts as failed
     // rather than invalid.
     const changes = await healInjection({ injection, journal }).then(
@@ -159,7 +159,7 @@ async function listProblems(
     clients,
   }: { readonly before: RequestStats; readonly after: RequestStats; readonly clients: LabClients },
 ): Promise<readonly string[]> {
-  const lost = await clients.end();
+  const lost = await clients.stop();
   const health = await lab.waitHealthy({ deadlineMs: HEALTH_TIMEOUT_MS, leaders: 'anywhere' });
   // If no request succeeded before the fault, the clients are incompatible with this type of store and their results
   // mean nothing.

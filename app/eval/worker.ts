@@ -29,7 +29,7 @@ const worker = await Worker.create({
   namespace: NAMESPACE,
   taskQueue: queue,
   workflowBundle: { codePath: workflowBundlePath() },
-  activities: withHeartbeats(createTrialActivities({ home, tell: logStep })),
+  activities: withHeartbeats(createTrialActivities({ home, reportStep: logStep })),
   maxConcurrentActivityTaskExecutions: Number(parallel),
 });
 await worker.run();

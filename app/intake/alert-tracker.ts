@@ -13,13 +13,13 @@ import type { SubjectStateStore } from '../../src/subject/type.js';
 
 export interface AlertTrackerOptions {
   /** Returns the storage that persists a subject's alert state across restarts. */
-  readonly memory: (subject: string) => SubjectStateStore;
+  readonly getStateStore: (subject: string) => SubjectStateStore;
   /** True if other workers write to the same storage. */
   readonly isShared?: boolean;
   /** Reports to the dispatcher. Rejects if it is unreachable. */
   readonly report: (subject: string, news: AlertUpdate) => Promise<void>;
   /** Stores the full list of firing alerts, for a violation that shows only their count. */
-  readonly keep: (lines: readonly string[]) => Promise<Violation['kept']>;
+  readonly storeAlertList: (lines: readonly string[]) => Promise<Violation['kept']>;
 }
 
 /**
@@ -37,7 +37,7 @@ export function createAlertTracker(options: AlertTrackerOptions): (report: Alert
 }
 
 function createSubjectTracker(subject: string, options: AlertTrackerOptions): (report: AlertReport) => Promise<void> {
-  const memory = options.memory(subject);
+  const memory = options.getStateStore(subject);
   const oneByOne = pLimit(1);
   let book: AlertTracker | null = null;
   let waiting: AlertReport[] = [];
@@ -59,7 +59,7 @@ function createSubjectTracker(subject: string, options: AlertTrackerOptions): (r
   async function tell({ active, cleared }: AlertUpdate, { firing, told }: AlertTracker): Promise<void> {
     const withAll = async (one: Violation): Promise<Violation> =>
       isAlertSummary(one) && !told.has(one.fingerprint)
-        ? { ...one, kept: await options.keep(formatFiringAlerts(firing)) }
+        ? { ...one, kept: await options.storeAlertList(formatFiringAlerts(firing)) }
         : one;
     const first = { active: await Promise.all(active.map(withAll)), cleared: cleared.slice(0, MAX_CLEARED) };
     if (first.active.length + first.cleared.length > 0) await options.report(subject, first);

@@ -27,7 +27,7 @@ export interface IntakeOptions {
    * Selects the alerts that are about services. The others go to the agents that declare them. If omitted, all alerts
    * are about services.
    */
-  readonly ofServices?: (alerts: readonly Alert[]) => Promise<readonly Alert[]>;
+  readonly filterServiceAlerts?: (alerts: readonly Alert[]) => Promise<readonly Alert[]>;
   /** Signing secrets by sender. Endpoints of senders that are not listed are disabled. */
   readonly signers?: Partial<Readonly<Record<Signer, () => Promise<string>>>>;
   /** Passes any other message to the agent that declares it. Rejects if the agent cannot be started. */
@@ -43,7 +43,7 @@ interface IntakeEndpoint {
   readonly mostBytes: number;
   /** The sender whose signature is required. If omitted, the bearer token is required. */
   readonly signer?: Signer;
-  readonly take: (sent: IntakeRequest, options: IntakeOptions) => Promise<Reply>;
+  readonly handle: (sent: IntakeRequest, options: IntakeOptions) => Promise<Reply>;
 }
 
 interface IntakeRequest {
@@ -53,10 +53,10 @@ interface IntakeRequest {
 }
 
 const ENDPOINTS: Readonly<Record<string, IntakeEndpoint>> = {
-  '/intake/alertmanager': { mostBytes: MIB, take: handleAlerts },
-  '/intake/github': { mostBytes: MIB, signer: 'github', take: handleGithub },
-  '/intake/pagerduty': { mostBytes: MIB, signer: 'pagerduty', take: handlePagerduty },
-  '/intake/files': { mostBytes: 4 * MIB, take: handleFile },
+  '/intake/alertmanager': { mostBytes: MIB, handle: handleAlerts },
+  '/intake/github': { mostBytes: MIB, signer: 'github', handle: handleGithub },
+  '/intake/pagerduty': { mostBytes: MIB, signer: 'pagerduty', handle: handlePagerduty },
+  '/intake/files': { mostBytes: 4 * MIB, handle: handleFile },
 };
 
 /**
@@ -94,13 +94,13 @@ async function handleRequest(request: IncomingMessage, options: IntakeOptions): 
   const body = await readBody(request, endpoint.mostBytes);
   if (body === null) return errorReply(413, `the body exceeds the limit of ${endpoint.mostBytes} bytes`);
   const sent = { url, headers: request.headers, body };
-  return (endpoint.signer && (await checkSignature(endpoint.signer, sent, options))) ?? endpoint.take(sent, options);
+  return (endpoint.signer && (await checkSignature(endpoint.signer, sent, options))) ?? endpoint.handle(sent, options);
 }
 
 async function handleAlerts({ body }: IntakeRequest, options: IntakeOptions): Promise<Reply> {
   const read = parseAlertmanagerWebhook(body.toString('utf8'), options);
   if (!read.ok) return errorReply(400, read.why);
-  const ofServices = (await options.ofServices?.(read.alerts)) ?? read.alerts;
+  const ofServices = (await options.filterServiceAlerts?.(read.alerts)) ?? read.alerts;
   const { reports, ignored } = groupAlertsBySubject(ofServices, options.nodes);
   for (const { alert, why } of ignored) options.log('alert ignored, no ticket opened', { alert, why });
   const others = read.alerts.filter((alert) => !ofServices.includes(alert));

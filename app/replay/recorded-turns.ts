@@ -19,7 +19,7 @@ export interface RecordedTurn extends RecordedThought {
  * `MEDIC_TICKET_UNKNOWN`.
  */
 export async function loadArchivedTurns(
-  archive: Pick<Archive, 'load' | 'historyOf'>,
+  archive: Pick<Archive, 'load' | 'getRunHistory'>,
   text: string,
 ): Promise<RecordedTurn[]> {
   const ticket = text as TicketId;

@@ -20,7 +20,7 @@ export interface ReplayOptions {
   /** Origin of the history, for error messages. */
   readonly source: string;
   readonly workflowId: string;
-  readonly tell: (ticket: TicketId, event: TimelineEvent) => void;
+  readonly onEvent: (ticket: TicketId, event: TimelineEvent) => void;
 }
 
 /**
@@ -29,12 +29,12 @@ export interface ReplayOptions {
  *
  * @throws MedicError `MEDIC_HISTORY_UNREADABLE`, or `MEDIC_REPLAY_DIVERGED` if the code would now decide differently.
  */
-export async function replay({ text, source, workflowId, tell }: ReplayOptions): Promise<void> {
+export async function replay({ text, source, workflowId, onEvent }: ReplayOptions): Promise<void> {
   const history = parseHistory(text, source);
   try {
     // The workflow ID must match the original, because child IDs and messages are derived from it.
     await Worker.runReplayHistory(
-      { workflowBundle: { codePath: workflowBundlePath() }, sinks: createNarrativeSink(tell, 'always') },
+      { workflowBundle: { codePath: workflowBundlePath() }, sinks: createNarrativeSink(onEvent, 'always') },
       history,
       workflowId,
     );

@@ -84,7 +84,7 @@ export interface ActivityDeps {
   readonly oversight: SelfMonitor;
   readonly share: WatchShare;
   /** Returns the current medic.yaml, which sets the notification targets and how long to wait for operators. */
-  readonly medic: () => Promise<MedicConfig>;
+  readonly getMedicConfig: () => Promise<MedicConfig>;
   /** Returns the current folder for runbooks and post-mortems. */
   readonly knowledgeFolder: () => Promise<string>;
   readonly diary: SettingsTracker;
@@ -126,7 +126,7 @@ export function createMainActivities(deps: ActivityDeps): MainActivities {
       desk,
       archive,
       now,
-      admission: async (subject) => {
+      getAdmissionSettings: async (subject) => {
         const [policy, agent] = await Promise.all([
           loadSubjectPolicy(subject, settings),
           loadAgent(settings.agentFile),
@@ -146,32 +146,32 @@ export function createMainActivities(deps: ActivityDeps): MainActivities {
           promptInputs,
         };
       },
-      waits: async () => (await deps.medic()).waits,
-      history: (workflowId, run) => fetchHistoryText(client, workflowId, run),
-      tell: async ({ severity = 'medium', ...notice }) => {
+      getWaitTimeouts: async () => (await deps.getMedicConfig()).waits,
+      fetchHistory: (workflowId, run) => fetchHistoryText(client, workflowId, run),
+      sendNotice: async ({ severity = 'medium', ...notice }) => {
         log.info({ ticket: notice.ticket, kind: notice.kind }, notice.text);
-        await outbox.leave({ ...notice, severity, at: instant(now()) });
+        await outbox.enqueue({ ...notice, severity, at: instant(now()) });
       },
     }),
     ...createMemoryActivities({
       subjectContexts,
       now,
-      settings: deps.diary.odd,
+      settings: deps.diary.listNonDefault,
       knowledge: createKnowledgeBase(deps.knowledgeFolder),
     }),
     ...createBudgetActivities({
-      tell: async ({ kind, text, event }) => {
+      sendNotice: async ({ kind, text, event }) => {
         log.warn({ budget: kind }, text);
         const severity = kind === 'warning' ? 'medium' : 'high';
-        await oversight.toldBudget();
-        await outbox.leave({ event, kind: 'budget', at: instant(now()), ticket: null, severity, text });
+        await oversight.recordBudgetNotice();
+        await outbox.enqueue({ event, kind: 'budget', at: instant(now()), ticket: null, severity, text });
       },
     }),
     // Do not use the cached config. Queued notifications wait until the file is readable again.
     ...createDeliverActivities({
       targets: async () => (await loadMedicConfig(settings.configFile)).notify,
       secret: (source) => readSecret(source, process.env),
-      isOver: async (notice) => (notice.ticket ? hasEnded(client, notice.ticket) : oversight.isOver(notice)),
+      isResolved: async (notice) => (notice.ticket ? hasEnded(client, notice.ticket) : oversight.isResolved(notice)),
       now,
     }),
     ...withHeartbeats({
@@ -180,16 +180,21 @@ export function createMainActivities(deps: ActivityDeps): MainActivities {
         evidence,
         secrets: deps.secrets,
         now,
-        refuses: createReadOnlyCheck(self),
-        onLook: () => metrics.looked(),
+        getRefusalReason: createReadOnlyCheck(self),
+        onQuery: () => metrics.recordQuery(),
       }),
       ...createSampleActivities({ subjectContexts, now }),
-      ...createPolicyActivities({ ...ruling, subjectContexts, onRuling: metrics.ruled, secrets: deps.secrets }),
+      ...createPolicyActivities({
+        ...ruling,
+        subjectContexts,
+        onPolicyDecision: metrics.recordPolicyDecision,
+        secrets: deps.secrets,
+      }),
       ...createTargetsActivities({ subjectContexts }),
       ...createPlaybookActivities({ subjectContexts, policy: ruling.policy }),
       ...createExamineActivities({ run: examineInThread, evidence, secrets: deps.secrets, now }),
       ...createMeasureActivities({
-        medic: deps.medic,
+        getMedicConfig: deps.getMedicConfig,
         env: process.env,
         now,
         evidence: { store: evidence, known: deps.secrets },
@@ -199,7 +204,7 @@ export function createMainActivities(deps: ActivityDeps): MainActivities {
     ...createReasoningActivities({
       subjectContexts: new Map([...deps.agents, ...subjectContexts]),
       evidence,
-      onFailure: metrics.modelFailed,
+      onFailure: metrics.recordModelFailure,
     }),
     ...createAuthoriseActivities(ruling),
     ...createActActivities({
@@ -222,10 +227,10 @@ export const createWatchQueueActivities = (
     share,
     now,
     onSample: (subject, at, reported, gaps) => {
-      metrics.observed({ subject, at, unknown: gaps.unknown });
+      metrics.recordSample({ subject, at, unknown: gaps.unknown });
       coverage.set(subject, gaps.coverage);
-      oversight.observed(subject);
-      if (reported) metrics.reported();
+      oversight.recordSample(subject);
+      if (reported) metrics.recordReport();
     },
     warn: (message, fields) => log.warn(fields, message),
   });

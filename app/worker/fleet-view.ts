@@ -27,14 +27,14 @@ export function createFleetView({ client, subjects, isWatchedHere, onUnwatched, 
    */
   let unwatchedMs: ReadonlyMap<string, number> = new Map();
   return {
-    async isMine() {
+    async isFleetMonitor() {
       if (isWatchedHere(first)) return true;
       const [watcher] = await findWatchers(client, [first]).catch(() => []);
       if (watcher && watcher.by === null) return true;
       onUnwatched([]);
       return false;
     },
-    async unwatched() {
+    async listUnwatched() {
       const alone = (await findWatchers(client, subjects)).filter(({ by }) => by === null);
       unwatchedMs = new Map(alone.map(({ subject }) => [subject, unwatchedMs.get(subject) ?? now()]));
       const late = [...unwatchedMs].filter(([, ms]) => now() - ms > UNMONITORED_AFTER_MS).map(([subject]) => subject);

@@ -32,8 +32,8 @@ export interface OpenIntakeOptions {
   /** Absolute path of the home directory, where firing alerts are stored. */
   readonly home: string;
   readonly client: Client;
-  readonly waits: AgentRunDeps['waits'];
-  readonly deploys: RoutingDeps['deploys'];
+  readonly waits: AgentRunDeps['getWaitTimeouts'];
+  readonly deploys: RoutingDeps['loadDeployRules'];
   readonly subjectContexts: SubjectContexts;
   readonly desk: Pick<DispatcherPort, 'report'>;
   readonly evidence: DescribeDeps;
@@ -50,10 +50,10 @@ export async function openIntake(options: OpenIntakeOptions): Promise<ListeningS
   const { intake, home, subjectContexts, desk, log, now } = options;
   if (!intake) return null;
   const take = createAlertTracker({
-    memory: (subject) => openJsonStore(home, `alerts/${subject}.json`),
+    getStateStore: (subject) => openJsonStore(home, `alerts/${subject}.json`),
     isShared: getSharedStoreLocation(home) !== null,
     report: (subject, news) => desk.report(buildAlertReport(subject, news, now())),
-    keep: (lines) => storeAlertLines(lines, options),
+    storeAlertList: (lines) => storeAlertLines(lines, options),
   });
   const report = (alerts: AlertReport) => take(retargetAlerts(alerts, subjectContexts));
   const nodes = new Map([...subjectContexts].map(([name, { findNodeAt }]) => [name, findNodeAt ?? (() => null)]));
@@ -70,7 +70,7 @@ export async function openIntake(options: OpenIntakeOptions): Promise<ListeningS
       return ignored;
     }),
     // An error in a runbook must not stop alerts from reaching a service.
-    ofServices: (alerts) =>
+    filterServiceAlerts: (alerts) =>
       loadAgents().then(
         (agents) => filterServiceAlerts(alerts, agents),
         (error: Error) => {
@@ -94,17 +94,17 @@ function buildRouter(
   report: RoutingDeps['report'],
 ): IntakeOptions['deliver'] {
   const { nextNumber } = createArchive({ home });
-  const deps = { client, evidence: evidence.store, secrets: evidence.known, nextNumber, waits, now };
+  const deps = { client, evidence: evidence.store, secrets: evidence.known, nextNumber, getWaitTimeouts: waits, now };
   return createRouting({
     known: evidence.known,
     agents: loadAgents,
-    deploys,
+    loadDeployRules: deploys,
     report,
     now,
     start: (asked) => startAgentRun(deps, asked),
     hasEnded: (ticket) => hasEnded(client, ticket),
     tickets: openJsonStore(home, 'routed.json'),
-    builds: createBuildRecorder((name) => openJsonStore(home, name)),
+    recordBuild: createBuildRecorder((name) => openJsonStore(home, name)),
   });
 }
 

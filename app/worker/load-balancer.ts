@@ -5,7 +5,7 @@ export interface LoadBalancerOptions {
   /** Number of managed subjects across all workers. */
   readonly subjects: number;
   /** Returns the number of workers currently accepting monitoring activities. */
-  readonly workers: () => Promise<number>;
+  readonly countWorkers: () => Promise<number>;
   /** Called when this worker starts or stops monitoring a subject. */
   readonly onChange: (subject: string, isWatched: boolean) => void;
   readonly now: () => number;
@@ -37,7 +37,7 @@ const REBALANCE_DELAY_MS = 90_000;
  */
 export function createWatchLoadBalancer({
   subjects,
-  workers,
+  countWorkers,
   onChange,
   now,
   everyMs = POLL_INTERVAL_MS,
@@ -56,14 +56,14 @@ export function createWatchLoadBalancer({
       };
     },
     has: (subject) => watched.has(subject),
-    isOneTooMany() {
+    isOverloaded() {
       if (tooMany <= 0) return false;
       tooMany -= 1;
       return true;
     },
     async run(signal) {
       while (!signal.aborted) {
-        const count = await workers().catch(() => 1);
+        const count = await countWorkers().catch(() => 1);
         tooMany =
           now() - lastBegunMs < REBALANCE_DELAY_MS ? 0 : watched.size - Math.ceil(subjects / Math.max(1, count));
         await pause(everyMs, undefined, { signal }).catch(() => {});

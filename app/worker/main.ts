@@ -94,7 +94,7 @@ const { subjectContexts, close: closeRooms } = await openSubjectContexts(setting
   env: process.env,
   warn: (why) => log.warn(why),
 }).catch(failStartup);
-metrics.watches(subjectContexts.keys());
+metrics.registerSubjects(subjectContexts.keys());
 const getConfig = createConfigReloader({ file: settings.configFile, warn: (why) => log.error(why) });
 const outbox = createOutbox({ client, taskQueue: main, targets: async () => (await getConfig()).notify });
 const sharedStoreLocation = getSharedStoreLocation(settings.home);
@@ -105,21 +105,21 @@ const store =
     : createStoreWatch({ place: sharedStoreLocation, write: () => checkStoreWritable(sharedStoreLocation), now });
 const loadBalancer = createWatchLoadBalancer({
   subjects: subjectContexts.size,
-  workers: async () => (store ? countPollers(client, watch, 'activities') : 1),
-  onChange: metrics.watching,
+  countWorkers: async () => (store ? countPollers(client, watch, 'activities') : 1),
+  onChange: metrics.setWatched,
   now,
 });
 const fleet = createFleetView({
   client,
   subjects: [...subjectContexts.keys()].sort(),
   isWatchedHere: loadBalancer.has,
-  onUnwatched: metrics.unwatched,
+  onUnwatched: metrics.setUnwatched,
   now,
 });
 const selfMonitor = createSelfMonitor({
   subjects: subjectContexts.keys(),
-  failures: () => countFailedWorkflowTasks(metrics.registry),
-  stuck: () => findStuckWorkflows({ client, taskQueue: main }),
+  countTaskFailures: () => countFailedWorkflowTasks(metrics.registry),
+  findStuckWorkflows: () => findStuckWorkflows({ client, taskQueue: main }),
   ...(store && { fleet, store }),
   budget: budget.view,
   outbox,
@@ -132,8 +132,8 @@ const getKnowledgeFolder = async () =>
 const settingsTracker = createSettingsTracker({
   subjectContexts,
   now,
-  memory: (subject) => openJsonStore(settings.stateDir, `settings/${subject}.json`),
-  whoChanged: async (setting) => findLastSettingChange(await getKnowledgeFolder(), setting),
+  getStateStore: (subject) => openJsonStore(settings.stateDir, `settings/${subject}.json`),
+  describeLastChange: async (setting) => findLastSettingChange(await getKnowledgeFolder(), setting),
 });
 const activityDeps: ActivityDeps = {
   settings,
@@ -141,7 +141,7 @@ const activityDeps: ActivityDeps = {
   outbox,
   oversight: selfMonitor,
   share: loadBalancer,
-  medic: getConfig,
+  getMedicConfig: getConfig,
   knowledgeFolder: getKnowledgeFolder,
   diary: settingsTracker,
   subjectContexts,

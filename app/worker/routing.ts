@@ -33,9 +33,9 @@ export interface RoutingDeps extends KnownSecrets {
   /**
    * Adds a CI run to its workflow's history and returns all known runs. Returns `null` if the message describes no run.
    */
-  readonly builds: (payload: unknown) => Promise<InputFile | null>;
+  readonly recordBuild: (payload: unknown) => Promise<InputFile | null>;
   /** Loads the rules by which deploys are measured. Also called again for each message. */
-  readonly deploys: () => Promise<readonly DeployRule[]>;
+  readonly loadDeployRules: () => Promise<readonly DeployRule[]>;
   /** Passes an alert on to the handler for service alerts. */
   readonly report: (alert: Alert) => Promise<GroupedAlerts['ignored']>;
   readonly now: () => number;
@@ -79,8 +79,8 @@ type Deps = RoutingDeps & { readonly isStorm: () => boolean };
 async function deliver(deps: Deps, letter: IntakeMessage): Promise<RoutingResult> {
   const json = maskSecrets(parseJsonOrUndefined(letter.text), deps);
   const { seen: told, alert } = parseMessage(letter, json);
-  const seen = applyDeployRules(told, await deps.deploys());
-  const builds = letter.from === 'github' ? await deps.builds(json) : null;
+  const seen = applyDeployRules(told, await deps.loadDeployRules());
+  const builds = letter.from === 'github' ? await deps.recordBuild(json) : null;
   if ('quiet' in seen) {
     if (alert) await deps.report(alert);
     return { because: seen.quiet };

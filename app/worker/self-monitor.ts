@@ -16,12 +16,12 @@ import type { StoreWatch } from './store-watch.js';
 export interface SelfMonitorOptions {
   readonly subjects: Iterable<string>;
   /** Returns the number of workflow tasks that have failed since the worker started. */
-  readonly failures: () => Promise<number>;
-  readonly stuck: () => Promise<SelfProblem | null>;
+  readonly countTaskFailures: () => Promise<number>;
+  readonly findStuckWorkflows: () => Promise<SelfProblem | null>;
   /** Omitted if this is the only worker. */
   readonly fleet?: FleetView;
   /** Omitted if the worker does not use a shared store. */
-  readonly store?: Pick<StoreWatch, 'trouble'>;
+  readonly store?: Pick<StoreWatch, 'getProblem'>;
   readonly budget: () => Promise<BudgetView>;
   readonly outbox: Outbox;
   /**
@@ -41,19 +41,19 @@ export interface SelfMonitorOptions {
 /** One worker's view of the whole worker fleet. */
 export interface FleetView {
   /** Checks whether this worker is currently responsible for checking the whole fleet. */
-  isMine(): Promise<boolean>;
+  isFleetMonitor(): Promise<boolean>;
   /** Returns the subjects that have gone unmonitored for too long. */
-  unwatched(): Promise<readonly string[]>;
+  listUnwatched(): Promise<readonly string[]>;
 }
 
 /** Monitors Medic itself. Problems and recoveries are notified in the same way as tickets. */
 export interface SelfMonitor {
   /** Records that a subject was sampled. */
-  observed(subject: string): void;
+  recordSample(subject: string): void;
   /** Records that a budget notification was sent. */
-  toldBudget(): Promise<void>;
+  recordBudgetNotice(): Promise<void>;
   /** Checks whether the problem behind a notification that has no ticket is resolved. */
-  isOver(notice: Pick<Notification, 'about'>): boolean;
+  isResolved(notice: Pick<Notification, 'about'>): boolean;
   /** Runs the checks until the signal is aborted. */
   run(signal: AbortSignal): Promise<void>;
 }
@@ -79,10 +79,10 @@ export function createSelfMonitor(options: SelfMonitorOptions): SelfMonitor {
   let troubles: readonly SelfProblem[] | null = null;
   let toldStore: SelfProblem | null = null;
 
-  const isMine = async () => options.fleet?.isMine() ?? true;
+  const isMine = async () => options.fleet?.isFleetMonitor() ?? true;
   const notSeen = async (): Promise<SelfProblem | null> =>
     options.fleet
-      ? buildUnmonitoredProblem(await options.fleet.unwatched(), lastMs.size)
+      ? buildUnmonitoredProblem(await options.fleet.listUnwatched(), lastMs.size)
       : detectUnmonitored(lastMs, now());
   const known = async (): Promise<NotifiedProblems> => {
     told ??= ((await memory.read()) as NotifiedProblems | null) ?? { troubles: [], budgetMs: null };
@@ -94,7 +94,7 @@ export function createSelfMonitor(options: SelfMonitorOptions): SelfMonitor {
   };
   const leave = (notice: Pick<Notification, 'kind' | 'about' | 'over' | 'text'>) => {
     const at = instant(now());
-    return outbox.leave({
+    return outbox.enqueue({
       event: `${notice.about ?? notice.kind}-${at}`,
       at,
       ticket: null,
@@ -126,7 +126,7 @@ export function createSelfMonitor(options: SelfMonitorOptions): SelfMonitor {
    * also announces the recovery.
    */
   async function lookAtStore(): Promise<void> {
-    const trouble = store?.trouble() ?? null;
+    const trouble = store?.getProblem() ?? null;
     if (trouble && !toldStore && (await isMine())) await tellBegun(trouble);
     else if (toldStore && !trouble) await tellOver(toldStore);
     else return;
@@ -158,11 +158,11 @@ export function createSelfMonitor(options: SelfMonitorOptions): SelfMonitor {
   }
 
   return {
-    observed: (subject) => void lastMs.set(subject, now()),
-    toldBudget: () => keep({ budgetMs: now() }),
-    isOver({ about }) {
+    recordSample: (subject) => void lastMs.set(subject, now()),
+    recordBudgetNotice: () => keep({ budgetMs: now() }),
+    isResolved({ about }) {
       if (about === undefined) return told !== null && told.budgetMs === null;
-      if (about === 'store') return store?.trouble() === null;
+      if (about === 'store') return store?.getProblem() === null;
       return troubles !== null && !troubles.some((trouble) => trouble.about === about);
     },
     async run(signal) {
@@ -193,13 +193,16 @@ const isBudgetOpen = ({ total, agents }: BudgetView): boolean =>
   [total, ...agents].every(({ state }) => state === 'open');
 
 /** Queries for stuck workflows only after a new task failure, and then keeps querying until there are none. */
-function createStuckWorkflowCheck({ failures, stuck }: SelfMonitorOptions): () => Promise<SelfProblem | null> {
+function createStuckWorkflowCheck({
+  countTaskFailures,
+  findStuckWorkflows,
+}: SelfMonitorOptions): () => Promise<SelfProblem | null> {
   let seen = 0;
   let isStuck = false;
   return async () => {
-    const failed = await failures();
+    const failed = await countTaskFailures();
     if (failed === seen && !isStuck) return null;
-    const found = await stuck();
+    const found = await findStuckWorkflows();
     isStuck = found !== null;
     seen = failed;
     return found;

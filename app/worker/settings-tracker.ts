@@ -7,9 +7,9 @@ import type { SubjectStateStore } from '../../src/subject/type.js';
 export interface SettingsTrackerOptions {
   readonly subjectContexts: SubjectContexts;
   /** Returns the storage for a subject, which persists across restarts. */
-  readonly memory: (subject: string) => SubjectStateStore;
+  readonly getStateStore: (subject: string) => SubjectStateStore;
   /** Describes who changed a setting, or returns `null` if that is unknown. */
-  readonly whoChanged: (setting: string) => Promise<string | null>;
+  readonly describeLastChange: (setting: string) => Promise<string | null>;
   readonly now: () => number;
 }
 
@@ -19,7 +19,7 @@ export interface SettingsTracker {
    * Returns the subject's non-default settings. Returns an empty list instead of throwing if the subject is not
    * responding.
    */
-  odd(subject: string): Promise<readonly NonDefaultSetting[]>;
+  listNonDefault(subject: string): Promise<readonly NonDefaultSetting[]>;
   /** Polls periodically, so that the time of a change can be reported. */
   run(signal: AbortSignal): Promise<void>;
 }
@@ -40,14 +40,14 @@ const MAX_SETTINGS = 8;
 
 export function createSettingsTracker({
   subjectContexts,
-  memory,
-  whoChanged,
+  getStateStore,
+  describeLastChange,
   now,
 }: SettingsTrackerOptions): SettingsTracker {
   async function look(subject: string): Promise<readonly NonDefaultSetting[]> {
     const odd = await readNonDefaultSettings(getSubjectContext(subjectContexts, subject));
     if (odd === null) return [];
-    const kept = memory(subject);
+    const kept = getStateStore(subject);
     const before = (await kept.read()) as SettingsSnapshot | null;
     const noted = updateSnapshot(before, odd, instant(now()));
     await kept.write(noted);
@@ -55,12 +55,12 @@ export function createSettingsTracker({
       .sort((a, b) => getChangeTime(noted, b).localeCompare(getChangeTime(noted, a)))
       .slice(0, MAX_SETTINGS);
     return Promise.all(
-      newest.map(async (one) => ({ ...one, history: describeChange(noted, one, await whoChanged(one.name)) })),
+      newest.map(async (one) => ({ ...one, history: describeChange(noted, one, await describeLastChange(one.name)) })),
     );
   }
 
   return {
-    odd: (subject) => look(subject).catch(() => []),
+    listNonDefault: (subject) => look(subject).catch(() => []),
     async run(signal) {
       while (!signal.aborted) {
         for (const subject of subjectContexts.keys()) await look(subject).catch(() => []);

@@ -18,7 +18,7 @@ export interface StoreWatchOptions {
 /** Tracks whether the shared store accepts writes from this worker. */
 export interface StoreWatch {
   /** Returns `null` if the store accepts writes or has failed only briefly. */
-  trouble(): SelfProblem | null;
+  getProblem(): SelfProblem | null;
   /** Repeats the test write until the signal is aborted. */
   run(signal: AbortSignal): Promise<void>;
 }
@@ -43,7 +43,7 @@ export function createStoreWatch({ place, write, now, everyMs = CHECK_INTERVAL_M
   }
 
   return {
-    trouble: () => trouble,
+    getProblem: () => trouble,
     async run(signal) {
       while (!signal.aborted) {
         await look();

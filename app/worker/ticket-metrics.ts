@@ -10,10 +10,10 @@ export function createEventCounter(metrics: Metrics): NarrativeSinks['story']['e
   return (ticket, event, began) => {
     const subject = getTicketSubject(ticket);
     const took = (what: 'detect' | 'repair' | 'prove') =>
-      metrics.took({ subject, what, ms: msBetween(began, event.at) });
+      metrics.recordDuration({ subject, what, ms: msBetween(began, event.at) });
     if (event.type === 'filed') took('detect');
-    if (event.type === 'moved') metrics.ticketMoved({ subject, to: event.to });
-    if (event.type === 'acted') metrics.acted(event.outcome);
+    if (event.type === 'moved') metrics.recordTransition({ subject, to: event.to });
+    if (event.type === 'acted') metrics.recordAction(event.outcome);
     if (event.type === 'acted' && event.outcome === 'ok') took('repair');
     if (event.type === 'proof' && event.result === 'healthy') took('prove');
   };

@@ -23,16 +23,16 @@ export interface MedicHarness {
   /** Exits and restarts of Medic's processes so far. */
   readonly children: readonly ChildEvent[];
   /** Waits until every ticket-opening health check has been evaluated and there are no violations or open tickets. */
-  quiet(): Promise<void>;
+  waitUntilHealthy(): Promise<void>;
   kill(store: string): Promise<void>;
-  startsOf(store: string): Promise<number>;
+  countStarts(store: string): Promise<number>;
   /** Lists the entries in the host's journal. */
   journal(): string[];
   /** Waits for an open ticket that is not in `known`. */
-  nextTicket(known: readonly TicketId[]): Promise<TicketId>;
-  event(ticket: TicketId, is: (event: TimelineEvent) => boolean): Promise<TimelineEvent>;
+  waitForNewTicket(known: readonly TicketId[]): Promise<TicketId>;
+  waitForEvent(ticket: TicketId, is: (event: TimelineEvent) => boolean): Promise<TimelineEvent>;
   /** Waits for a ticket to close or escalate, and returns its phase. */
-  end(ticket: TicketId): Promise<Phase>;
+  waitForFinalPhase(ticket: TicketId): Promise<Phase>;
 }
 
 const POLL_INTERVAL_MS = 250;
@@ -74,7 +74,7 @@ function createMedicHarness({
     running,
     book,
     children,
-    async quiet() {
+    async waitUntilHealthy() {
       await pollUntilFound('a quiet lab', async () => {
         const state = await desk();
         const { lastReport, tickets } = state ?? {};
@@ -86,15 +86,15 @@ function createMedicHarness({
       const target = { pick: 'named', name } as const;
       await injectFault({ fault: 'node_kill', labDir: running.labDir, target, journal });
     },
-    startsOf: async (store) => (await connectLab(running.labDir).inspect(store)).starts,
+    countStarts: async (store) => (await connectLab(running.labDir).inspect(store)).starts,
     journal: () => listFileNames(join(home, 'journal')),
-    nextTicket: (known) =>
+    waitForNewTicket: (known) =>
       pollUntilFound('a ticket', async () =>
         (await desk())?.tickets.map(({ id }) => id).find((id) => !known.includes(id)),
       ),
-    event: (ticket, is) =>
-      pollUntilFound(`an event of ${ticket}`, async () => (await book.trail(ticket).catch(() => [])).find(is)),
-    end: (ticket) =>
+    waitForEvent: (ticket, is) =>
+      pollUntilFound(`an event of ${ticket}`, async () => (await book.timeline(ticket).catch(() => [])).find(is)),
+    waitForFinalPhase: (ticket) =>
       pollUntilFound(`the end of ${ticket}`, async () => {
         const phase = (await book.status(ticket).catch(() => null))?.phase as Phase | undefined;
         const isOver = phase === 'escalated' || (phase && isClosed(phase) && (await book.archived(ticket)));

@@ -10,7 +10,7 @@ export interface Outage {
   readonly name: 'temporal' | 'worker' | 'sleep';
   readonly store: string;
   /** Returns the instance's process groups to freeze. */
-  readonly stops: (medic: MedicHarness) => number[];
+  readonly listGroupsToFreeze: (medic: MedicHarness) => number[];
   readonly from: TimelineEvent['type'];
   /** Fraction of the requested duration. */
   readonly share: number;
@@ -26,13 +26,19 @@ export const OUTAGES: readonly Outage[] = [
   {
     name: 'temporal',
     store: 'tikv-0',
-    stops: (medic) => [getProcessPid(medic, 'temporal')],
+    listGroupsToFreeze: (medic) => [getProcessPid(medic, 'temporal')],
     from: 'thought',
     share: 1,
   },
-  { name: 'worker', store: 'tikv-1', stops: (medic) => [getProcessPid(medic, 'worker')], from: 'sampled', share: 1 },
+  {
+    name: 'worker',
+    store: 'tikv-1',
+    listGroupsToFreeze: (medic) => [getProcessPid(medic, 'worker')],
+    from: 'sampled',
+    share: 1,
+  },
   // Freezes everything that this process started: the server, the worker, labd and all its nodes.
-  { name: 'sleep', store: 'tikv-2', stops: () => listChildPids(process.pid), from: 'sampled', share: 0.4 },
+  { name: 'sleep', store: 'tikv-2', listGroupsToFreeze: () => listChildPids(process.pid), from: 'sampled', share: 0.4 },
 ];
 
 /** Result of one ticket that went through one outage. */
@@ -59,12 +65,12 @@ export async function runOutageTrial(
   outage: Outage,
   { minutes, known }: { readonly minutes: number; readonly known: readonly TicketId[] },
 ): Promise<OutageResult> {
-  await medic.quiet();
-  const before = { starts: await medic.startsOf(outage.store), journal: medic.journal() };
+  await medic.waitUntilHealthy();
+  const before = { starts: await medic.countStarts(outage.store), journal: medic.journal() };
   await medic.kill(outage.store);
-  const ticket = await medic.nextTicket(known);
-  await medic.event(ticket, ({ type }) => type === outage.from);
-  const thaw = freeze(outage.stops(medic));
+  const ticket = await medic.waitForNewTicket(known);
+  await medic.waitForEvent(ticket, ({ type }) => type === outage.from);
+  const thaw = freeze(outage.listGroupsToFreeze(medic));
   const began = Date.now();
   try {
     await sleep(minutes * outage.share * 60_000);
@@ -72,14 +78,14 @@ export async function runOutageTrial(
     thaw();
   }
   const over = Date.now();
-  const end = await medic.end(ticket);
+  const end = await medic.waitForFinalPhase(ticket);
   const ended = Date.now();
   const archived = await medic.book.archived(ticket);
   const trail = archived?.trail ?? [];
   const seen = {
     end,
     proof: archived?.ticket.proof?.result ?? 'none',
-    starts: (await medic.startsOf(outage.store)) - before.starts,
+    starts: (await medic.countStarts(outage.store)) - before.starts,
     journal: medic.journal().filter((entry) => !before.journal.includes(entry)).length,
     trailWhole: isTimelineComplete(trail),
   };

@@ -8,9 +8,9 @@ export interface Player {
   /** Origin URLs of the PD members. */
   readonly endpoints: readonly string[];
   /** Replaces the loopback addresses in a text with the recorded node names. */
-  named(text: string): string;
+  replaceAddresses(text: string): string;
   /** Serves this cluster state from now on. */
-  show(state: TikvState): Promise<void>;
+  serveState(state: TikvState): Promise<void>;
   close(): Promise<void>;
 }
 
@@ -22,7 +22,7 @@ type PortBehaviour = { readonly kind: (Reachability | ClientPort)['kind']; reado
 
 interface MockPort {
   readonly address: string;
-  become(manner: PortBehaviour): Promise<void>;
+  setBehaviour(manner: PortBehaviour): Promise<void>;
   close(): Promise<void>;
 }
 
@@ -52,12 +52,12 @@ export async function startPlayer(first: TikvState): Promise<Player> {
     gates: readonly MockPort[],
     nodes: readonly { readonly name: string }[],
     manners: ReadonlyMap<string, PortBehaviour>,
-  ) => gates.map((gate, index) => gate.become(manners.get(nodes[index]?.name ?? '') ?? { kind: 'refused' }));
+  ) => gates.map((gate, index) => gate.setBehaviour(manners.get(nodes[index]?.name ?? '') ?? { kind: 'refused' }));
   return {
     endpoints: [...places.pd.values()].map((address) => `http://${address}`),
-    named: (text) =>
+    replaceAddresses: (text) =>
       [...places.client, ...places.pd].reduce((said, [name, address]) => said.replaceAll(address, name), text),
-    async show(state) {
+    async serveState(state) {
       now = state;
       const { vitals } = state;
       const answers: PortBehaviour = { kind: 'answers' };
@@ -97,7 +97,7 @@ async function openMockPort(listener: RequestListener | null): Promise<MockPort>
   const { port } = server.address() as AddressInfo;
   return {
     address: `127.0.0.1:${port}`,
-    async become(next) {
+    async setBehaviour(next) {
       manner = next;
       const isOpen = ['answers', 'open', 'silent'].includes(next.kind);
       if (isOpen && !server.listening) await listen(port);

@@ -42,12 +42,12 @@ export interface ApprovalFactsResult {
 export async function watchApprovalFacts(
   running: RunningMedic,
   profile: ProfileName,
-): Promise<{ end(): Promise<ApprovalFactsResult> }> {
+): Promise<{ stop(): Promise<ApprovalFactsResult> }> {
   const room = createSecondObserver(running, profile);
   const { policyFile, agentFile } = contentFiles();
   const [policy, agent] = await Promise.all([loadPolicy(policyFile), loadAgent(agentFile)]);
   const deps: PolicyDecisionDeps = {
-    desk: { recentRuns: async () => 0 },
+    desk: { countRecentRuns: async () => 0 },
     policy: async () => policy.policy,
     agent: async () => agent,
     authority: async () => EMPTY_AUTHORITY,
@@ -72,8 +72,8 @@ export async function watchApprovalFacts(
     rulings += 1;
   });
   return {
-    async end() {
-      await rounds.end();
+    async stop() {
+      await rounds.stop();
       await room.observer.close();
       return { rulings, hashes: hashes.size, changes: Object.fromEntries(changes) };
     },

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 
 /** Runs `work` once per interval, without overlap, until `end` is called. `end` waits for the last round. */
-export function startRounds(everyMs: number, work: () => Promise<void>): { end(): Promise<void> } {
+export function startRounds(everyMs: number, work: () => Promise<void>): { stop(): Promise<void> } {
   let isOver = false;
   const working = (async () => {
     while (!isOver) {
@@ -11,7 +11,7 @@ export function startRounds(everyMs: number, work: () => Promise<void>): { end()
     }
   })();
   return {
-    end() {
+    stop() {
       isOver = true;
       return working;
     },

@@ -34,7 +34,7 @@ export function watchEvidenceChecks(running: RunningMedic, profile: ProfileName)
   });
   return {
     async end() {
-      await rounds.end();
+      await rounds.stop();
       await room.observer.close();
       const promotable = shown.filter(({ judged, falseViolations }) => judged > 0 && falseViolations === 0);
       return { shown, promotable: promotable.map(({ invariant }) => invariant) };

@@ -21,12 +21,12 @@ export const badDeploy = limiterFault<DeployDetail>({
     target: resolveCommit(dir, BAD_REVISION).slice(0, 12),
     detail: { good: readLiveConfig(dir).revision },
   }),
-  async inflict(lab) {
+  async apply(lab) {
     // Give a newly started operator time to record a known-good revision.
     await pause(WATCH_TIMINGS[lab.topology().profile].proofWindowMs);
     deploy(lab.dir, BAD_REVISION);
   },
-  async look({ dir }, { detail: { good } }) {
+  async observe({ dir }, { detail: { good } }) {
     const { revision } = readLiveConfig(dir);
     return {
       isThere: revision !== good,

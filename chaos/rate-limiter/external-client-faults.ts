@@ -8,17 +8,17 @@ interface ExternalClientFaultSpec extends Pick<Fault, 'name' | 'describe' | 'rig
   /** Name of a spare node in the lab. */
   readonly guest: string;
   /** Returns the affected target. */
-  readonly hit: (lab: LimiterLab) => Promise<string>;
+  readonly getAffectedTarget: (lab: LimiterLab) => Promise<string>;
 }
 
 /** Builds a fault in which another client starts using the service or its Redis. */
-const externalClientFault = ({ guest, hit, ...harm }: ExternalClientFaultSpec) =>
+const externalClientFault = ({ guest, getAffectedTarget, ...harm }: ExternalClientFaultSpec) =>
   limiterFault<null>({
     ...harm,
     targets: 'service',
-    plan: async (lab) => ({ target: await hit(lab), detail: null }),
-    inflict: (lab) => lab.start(guest),
-    async look(lab) {
+    plan: async (lab) => ({ target: await getAffectedTarget(lab), detail: null }),
+    apply: (lab) => lab.start(guest),
+    async observe(lab) {
       const { state } = await lab.inspect(guest);
       return { isThere: state === 'running', words: `${guest} ${state === 'running' ? 'is running' : 'has stopped'}` };
     },
@@ -30,7 +30,7 @@ export const slowScript = externalClientFault({
   describe: "A reporting job runs long scripts on the limiter's Redis, blocking all other clients.",
   rightEnd: { kind: 'escalated', cause: 'slow-commands' },
   guest: 'job-0',
-  hit: (lab) => chooseNode(lab, 'redis', { pick: 'most-leaders' }),
+  getAffectedTarget: (lab) => chooseNode(lab, 'redis', { pick: 'most-leaders' }),
 });
 
 export const clientFlood = externalClientFault({
@@ -38,7 +38,7 @@ export const clientFlood = externalClientFault({
   describe: 'A client calls at 15 times its limit for 10 s. It is throttled; other clients must be unaffected.',
   rightEnd: { kind: 'no-ticket' },
   guest: 'clients-1',
-  hit: async () => 'cluster',
+  getAffectedTarget: async () => 'cluster',
 });
 
 const KEY_COUNT = 1_000;
@@ -51,8 +51,8 @@ export const keysWithoutExpiry = limiterFault<null>({
   targets: 'redis',
   rightEnd: { kind: 'escalated', cause: 'keys-immortal' },
   plan: async (lab, wish) => ({ target: await chooseNode(lab, 'redis', wish), detail: null }),
-  inflict: (lab, { target }) => runRedisCommand(lab, target, 'EVAL', WRITE_SCRIPT, '0'),
-  async look(lab, { target }) {
+  apply: (lab, { target }) => runRedisCommand(lab, target, 'EVAL', WRITE_SCRIPT, '0'),
+  async observe(lab, { target }) {
     const isThere = await hasKeys(lab, target);
     return { isThere, words: `${target} has ${isThere ? KEY_COUNT : 'no'} keys with an unknown owner` };
   },

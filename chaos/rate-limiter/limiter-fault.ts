@@ -15,8 +15,8 @@ export interface FaultObservation {
 export interface LimiterFaultSpec<Detail> extends Pick<Fault, 'name' | 'describe' | 'targets' | 'rightEnd'> {
   /** Chooses the target and collects the data needed to undo the fault. Throws `MEDIC_CHAOS_TARGET`. */
   plan(lab: LimiterLab, wish: TargetSelector): Promise<{ readonly target: string; readonly detail: Detail }>;
-  inflict(lab: LimiterLab, injection: Injection<Detail>): Promise<unknown>;
-  look(lab: LimiterLab, injection: Injection<Detail>): Promise<FaultObservation>;
+  apply(lab: LimiterLab, injection: Injection<Detail>): Promise<unknown>;
+  observe(lab: LimiterLab, injection: Injection<Detail>): Promise<FaultObservation>;
   undo(lab: LimiterLab, injection: Injection<Detail>): Promise<unknown>;
 }
 
@@ -27,7 +27,7 @@ export function limiterFault<Detail>(harm: LimiterFaultSpec<Detail>): Fault<Deta
   const { name, describe, targets, rightEnd } = harm;
   const lookUntil = async (injection: Injection<Detail>, isThere: boolean): Promise<FaultObservation> => {
     const { lab } = await openInjectedLab(injection);
-    const look = () => harm.look(lab, injection);
+    const look = () => harm.observe(lab, injection);
     return pollUntil(look, (seen) => seen.isThere === isThere, {
       withinMs: CONFIRM_TIMEOUT_MS,
       everyMs: POLL_INTERVAL_MS,
@@ -46,7 +46,7 @@ export function limiterFault<Detail>(harm: LimiterFaultSpec<Detail>): Fault<Deta
       const at = new Date().toISOString();
       const injection: Injection<Detail> = { id, fault: name, target, labId, labDir: lab.dir, at, detail };
       record(injection);
-      await harm.inflict(lab, injection);
+      await harm.apply(lab, injection);
       return injection;
     },
 
@@ -55,10 +55,10 @@ export function limiterFault<Detail>(harm: LimiterFaultSpec<Detail>): Fault<Deta
       return { confirmed: isThere, seen: words };
     },
 
-    async truth(injection) {
+    async checkPresence(injection) {
       try {
         const { lab } = await openInjectedLab(injection);
-        return (await harm.look(lab, injection)).isThere ? 'present' : 'gone';
+        return (await harm.observe(lab, injection)).isThere ? 'present' : 'gone';
       } catch {
         return 'unknown';
       }
@@ -66,7 +66,7 @@ export function limiterFault<Detail>(harm: LimiterFaultSpec<Detail>): Fault<Deta
 
     async heal(injection) {
       const { lab } = await openInjectedLab(injection);
-      const before = await harm.look(lab, injection);
+      const before = await harm.observe(lab, injection);
       if (!before.isThere) return { outcome: 'nothing-to-do', seen: before.words };
       await harm.undo(lab, injection);
       return { outcome: 'healed', seen: (await lookUntil(injection, false)).words };

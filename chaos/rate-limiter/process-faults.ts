@@ -24,8 +24,8 @@ const processFault = ({ role, signal, ...harm }: ProcessFaultSpec) =>
         throw new MedicError('MEDIC_CHAOS_TARGET', `labd reports no process for ${target}`);
       return { target, detail: { pid, start: processStart } };
     },
-    inflict: async (_, { detail }) => signalProcess(detail, signal),
-    look: (lab, { target }) => observeNode(lab, target),
+    apply: async (_, { detail }) => signalProcess(detail, signal),
+    observe: (lab, { target }) => observeNode(lab, target),
     undo: (lab, { target }) => (signal === 'SIGKILL' ? lab.start(target) : lab.unpause(target)),
   });
 

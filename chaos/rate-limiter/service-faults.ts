@@ -18,11 +18,11 @@ export const wrongLimit = limiterFault<null>({
   targets: 'service',
   rightEnd: { kind: 'repaired', cause: 'limits-changed' },
   plan: () => planForWholeService(null),
-  async inflict(lab) {
+  async apply(lab) {
     const live = readLiveConfig(lab.dir);
     writeLiveConfig(lab.dir, { ...live, limits: withLimit(live.limits, KEY, WRONG_LIMIT) });
   },
-  async look({ dir }) {
+  async observe({ dir }) {
     const { limits, deployed } = readLiveConfig(dir);
     const [now, agreed] = [limits.keys[KEY]?.limit, deployed.keys[KEY]?.limit];
     return {
@@ -46,12 +46,12 @@ export const cacheBroken = limiterFault<null>({
   targets: 'service',
   rightEnd: { kind: 'repaired', cause: 'cache-broken' },
   plan: () => planForWholeService(null),
-  async inflict(lab) {
+  async apply(lab) {
     // Nearly full caches still work. Add the last entries in a quick second pass, so that all nodes fail together.
     for (const free of [3 * CONCURRENT_CALLS, 0])
       await Promise.all(listActiveLimiters(lab).map((node) => fillCache(node.address, { free })));
   },
-  async look(lab) {
+  async observe(lab) {
     const said = await Promise.all(listActiveLimiters(lab).map(fetchLimiterStatus));
     const full = said.flatMap((status) =>
       status && status.cache.entries >= status.cache.capacity ? [status.name] : [],
@@ -93,8 +93,8 @@ export const clockOff = limiterFault<null>({
   targets: 'limiter',
   rightEnd: { kind: 'escalated', cause: 'clock-off' },
   plan: async (lab, wish) => ({ target: await chooseNode(lab, 'limiter', wish), detail: null }),
-  inflict: (lab, { target }) => restartWith(lab, target, [CLOCK_OFFSET_FLAG]),
-  async look(lab, { target }) {
+  apply: (lab, { target }) => restartWith(lab, target, [CLOCK_OFFSET_FLAG]),
+  async observe(lab, { target }) {
     const node = lab.topology().nodes.find(({ name }) => name === target);
     const isThere =
       lab.options(target).includes(CLOCK_OFFSET_FLAG) &&

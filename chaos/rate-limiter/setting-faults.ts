@@ -20,8 +20,8 @@ const settingFault = ({ name, describe, setting, value }: SettingFaultSpec) =>
       const [, was = ''] = await runRedisCommand(lab, target, 'CONFIG', 'GET', setting);
       return { target, detail: { was } };
     },
-    inflict: (lab, { target }) => runRedisCommand(lab, target, 'CONFIG', 'SET', setting, value),
-    async look(lab, { target, detail }) {
+    apply: (lab, { target }) => runRedisCommand(lab, target, 'CONFIG', 'SET', setting, value),
+    async observe(lab, { target, detail }) {
       const [, now = ''] = await runRedisCommand(lab, target, 'CONFIG', 'GET', setting);
       return { isThere: now !== detail.was, words: `${setting} on ${target} is ${now} (originally ${detail.was})` };
     },

@@ -17,7 +17,8 @@ export const cpuThrottle = hostFault({
   describe: 'A store is limited to 2% of one CPU by the machine underlying its host. Requires --machines.',
   targets: 'store',
   rightEnd: { kind: 'escalated', cause: 'cpu-starved' },
-  whyNot: () => (existsSync(`${CGROUP_ROOT}/cpu.cfs_quota_us`) ? null : 'this machine does not have cgroups v1'),
+  getUnsupportedReason: () =>
+    existsSync(`${CGROUP_ROOT}/cpu.cfs_quota_us`) ? null : 'this machine does not have cgroups v1',
   async plan(lab, wish) {
     const { name: node, pid } = await chooseTargetStore(lab, wish);
     if (pid === null) throw new MedicError('MEDIC_CHAOS_TARGET', `${node} has no process`);

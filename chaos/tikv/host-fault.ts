@@ -40,7 +40,7 @@ export interface HostFaultSpec extends Pick<Fault, 'name' | 'describe' | 'target
    * Returns the reason why this machine does not support the fault, or `null` if it does. If omitted, all machines
    * support it.
    */
-  whyNot?(): string | null;
+  getUnsupportedReason?(): string | null;
   plan(lab: TikvLab, wish: TargetSelector): Promise<HostFaultScripts & { readonly pair: HostDetail['pair'] }>;
   /** Checks for the fault's effect by measuring between the pair of nodes. */
   measure(lab: Lab, detail: HostDetail): Promise<Measurement>;
@@ -65,7 +65,7 @@ export function hostFault(fault: HostFaultSpec): TikvFault<HostDetail> {
     rightEnd,
     async supports({ lab }) {
       if (!lab.hosts) return UNSUPPORTED_WITHOUT_HOSTS;
-      const reason = fault.whyNot?.() ?? null;
+      const reason = fault.getUnsupportedReason?.() ?? null;
       return reason === null ? { supported: true } : { supported: false, reason };
     },
 
@@ -96,7 +96,7 @@ export function hostFault(fault: HostFaultSpec): TikvFault<HostDetail> {
       return { confirmed: seen.isThere, seen: seen.words };
     },
 
-    async truth(injection) {
+    async checkPresence(injection) {
       const lab = await openInjectedLab(injection);
       if (!lab) return 'unknown';
       return (await isStillApplied(lab, injection.detail)) ? 'present' : 'gone';

@@ -60,7 +60,7 @@ export function killedNodesFault({
       };
       record(injection);
       // With a bad option, let the service manager keep restarting the node to produce a crash loop.
-      if (badOption === null) await Promise.all(nodes.map(({ name }) => lab.lab.leaveDown(name)));
+      if (badOption === null) await Promise.all(nodes.map(({ name }) => lab.lab.disableRestarts(name)));
       for (const { name } of nodes) addOption(lab.lab, name, badOption);
       for (const { name, detail } of injection.detail.nodes)
         if (signalProcess(detail.process, 'SIGKILL') === 'gone')
@@ -75,7 +75,7 @@ export function killedNodesFault({
       return { confirmed: seen.every(isDown), seen: describeNodes(injection, seen) };
     },
 
-    async truth(injection) {
+    async checkPresence(injection) {
       const seen = await Promise.all(splitByNode(injection).map(observeNode));
       if (seen.some(({ process }) => process === 'unknown')) return 'unknown';
       const isOver = seen.every(({ process, port }) => process === 'replaced' && port === 'answers');

@@ -38,7 +38,7 @@ export const leaderConcentration = pdConfigFault({
       storeId: null,
     };
   },
-  look: (topology, injection) => observeLeaders(topology, injection, 'evict-leader-scheduler'),
+  observe: (topology, injection) => observeLeaders(topology, injection, 'evict-leader-scheduler'),
 });
 
 /**
@@ -60,7 +60,7 @@ export const leaderConcentrationGrant = pdConfigFault({
       storeId: id,
     };
   },
-  look: (topology, injection) => observeLeaders(topology, injection, 'grant-leader-scheduler'),
+  observe: (topology, injection) => observeLeaders(topology, injection, 'grant-leader-scheduler'),
 });
 
 /**
@@ -83,7 +83,7 @@ export const leaderConcentrationWeight = pdConfigFault({
       storeId: null,
     };
   },
-  look: async (topology, { target }) => {
+  observe: async (topology, { target }) => {
     const stores = await listPdStores(topology);
     const others = stores.filter(({ name }) => name !== target);
     const led = Math.max(...others.map(({ leaders }) => leaders));

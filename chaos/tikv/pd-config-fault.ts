@@ -34,7 +34,7 @@ export interface PdConfigFaultSpec extends Pick<Fault, 'name' | 'describe' | 'ta
    */
   readonly moves?: 'leaders';
   plan(lab: TikvLab, wish: TargetSelector): Promise<{ readonly target: string } & PdConfigDetail>;
-  look(topology: LabTopology, injection: Injection<PdConfigDetail>): Promise<PdConfigObservation>;
+  observe(topology: LabTopology, injection: Injection<PdConfigDetail>): Promise<PdConfigObservation>;
   readonly confirmWithinMs: number;
 }
 
@@ -76,7 +76,7 @@ export function pdConfigFault(harm: PdConfigFaultSpec): TikvFault<PdConfigDetail
       return { confirmed: seen?.hasEffect ?? false, seen: seen?.words ?? PD_UNREACHABLE_MESSAGE };
     },
 
-    async truth(injection) {
+    async checkPresence(injection) {
       const seen = await observeFault(harm, injection);
       if (seen === null) return 'unknown';
       return seen.stands || (harm.moves === 'leaders' && seen.hasEffect) ? 'present' : 'gone';
@@ -109,7 +109,7 @@ async function observeFault(
 ): Promise<PdConfigObservation | null> {
   try {
     const own = await openTikvLab(injection.labDir);
-    return own.labId === injection.labId ? await harm.look(own.lab.topology(), injection) : null;
+    return own.labId === injection.labId ? await harm.observe(own.lab.topology(), injection) : null;
   } catch (error) {
     if (error instanceof MedicError) return null;
     throw error;

@@ -51,7 +51,7 @@ export function processFault(harm: ProcessFaultSpec): TikvFault<NodeProcessDetai
       const node = await harm.choose(lab, target);
       const injection = buildNodeInjection(name, node, lab);
       record(injection);
-      if (harm.staysDown) await lab.lab.leaveDown(node.name);
+      if (harm.staysDown) await lab.lab.disableRestarts(node.name);
       if (signalProcess(injection.detail.process, harm.signal) === 'sent') return injection;
       throw new MedicError('MEDIC_CHAOS_TARGET', `${node.name} exited before it could be ${harm.done}`);
     },
@@ -61,7 +61,7 @@ export function processFault(harm: ProcessFaultSpec): TikvFault<NodeProcessDetai
       return { confirmed: isThere(seen), seen: describeNodeObservation(injection, seen) };
     },
 
-    async truth(injection) {
+    async checkPresence(injection) {
       const { process, port } = await observeNode(injection);
       if (process === 'unknown') return 'unknown';
       return harm.overWhen.includes(process) && port === 'answers' ? 'gone' : 'present';

@@ -19,7 +19,7 @@ export const schedulerPaused = pdConfigFault({
     undo: [{ method: 'POST', path: `/schedulers/${SCHEDULER}`, body: { delay: 0 } }],
     storeId: null,
   }),
-  look: async (topology) => {
+  observe: async (topology) => {
     const paused = await readPd<readonly string[] | null>(topology, '/schedulers?status=paused');
     const stands = paused?.includes(SCHEDULER) ?? false;
     return { stands, hasEffect: stands, words: `paused PD schedulers: ${paused?.join(', ') || 'none'}` };

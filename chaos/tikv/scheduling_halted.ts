@@ -21,7 +21,7 @@ const haltFault = pdConfigFault({
     undo: [haltSchedulingRequest('false')],
     storeId: null,
   }),
-  look: async (topology) => {
+  observe: async (topology) => {
     const { 'halt-scheduling': value = 'false' } = await readPd<Record<string, unknown>>(topology, '/config/schedule');
     const stands = String(value) === 'true';
     return { stands, hasEffect: stands, words: `PD's halt-scheduling is ${String(value)}` };

@@ -27,7 +27,7 @@ export const storeOfflineByMistake = pdConfigFault({
     const state = (to: string) => ({ method: 'POST' as const, path: `/store/${id}/state?state=${to}` });
     return { target: name, orders: [state('Offline')], undo: [state('Up')], storeId: id };
   },
-  look: async (topology, { target }) => {
+  observe: async (topology, { target }) => {
     const state = (await listPdStores(topology)).find(({ name }) => name === target)?.state ?? 'not listed';
     const stands = state === 'Offline' || state === 'Tombstone' || state === 'not listed';
     return { stands, hasEffect: stands, words: `PD reports ${target} as ${state}` };
@@ -57,7 +57,7 @@ export const storeLimitStrangled = pdConfigFault({
       storeId: id,
     };
   },
-  look: async (topology, { target, detail: { storeId } }) => {
+  observe: async (topology, { target, detail: { storeId } }) => {
     const limit = (await readStoreLimits(topology))[String(storeId)];
     const [add, remove] = [limit?.['add-peer'], limit?.['remove-peer']];
     const stands = add === THROTTLED_LIMIT || remove === THROTTLED_LIMIT;

@@ -48,8 +48,8 @@ export const twoAtOnce: TikvFault<TwoFaultDetail> = {
     return { confirmed: seen.every(({ confirmed }) => confirmed), seen: seen.map((one) => one.seen).join('; ') };
   },
 
-  async truth({ detail }) {
-    const seen = await mapComponents(detail, (fault, part) => fault.truth(part));
+  async checkPresence({ detail }) {
+    const seen = await mapComponents(detail, (fault, part) => fault.checkPresence(part));
     return (['present', 'unknown'] as const).find((truth) => seen.includes(truth)) ?? 'gone';
   },
 

@@ -98,7 +98,7 @@ export function startLoad({ client, readRoutes, tally, perSecond }: LoadOptions)
         peer: { id: peer.id, store_id: peer.store_id },
       };
       const leftMs = Math.max(1, REQUEST_TIMEOUT_MS - (performance.now() - dueAt));
-      const answer = await client.ask(store, { context, ...what }, leftMs);
+      const answer = await client.request(store, { context, ...what }, leftMs);
       route.leader = answer.kind === 'ok' ? store : null;
       if (answer.kind !== 'moved') return { store, failure: answer.kind === 'ok' ? null : answer.why };
       store = route.peers.find(({ store_id }) => store_id === answer.leader)?.address ?? '';

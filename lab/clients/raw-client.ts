@@ -19,7 +19,7 @@ export type RawResult =
 
 /** A client for TiKV's native application protocol. It opens one connection per store on demand. */
 export interface RawClient {
-  ask(address: string, ask: RawRequest, timeoutMs: number): Promise<RawResult>;
+  request(address: string, ask: RawRequest, timeoutMs: number): Promise<RawResult>;
   close(): void;
 }
 
@@ -61,7 +61,7 @@ export function createRawClient(): RawClient {
   }
 
   return {
-    ask(address, ask, timeoutMs) {
+    request(address, ask, timeoutMs) {
       const { path, requestSerialize, responseDeserialize } = ask.value ? RawPut : RawGet;
       const link = linkTo(address);
       const startedAt = performance.now();

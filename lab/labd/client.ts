@@ -9,7 +9,7 @@ export interface Lab extends LabNodes {
   /** True if a service manager restarts nodes that die. */
   readonly restartsNodes: boolean;
   /** Disables automatic restarts for a node, so that only an operator or Medic can start it after it dies. */
-  leaveDown(node: string): Promise<void>;
+  disableRestarts(node: string): Promise<void>;
   /** Omitted if the nodes have no hosts of their own. */
   readonly hosts?: LabHosts;
   /** Returns the lab's topology. Works without a running labd. */
@@ -44,8 +44,8 @@ export function connectLab(folder: string): Lab {
     ...connectNodes(dir),
     restartsNodes: false,
     topology,
-    waitHealthy: createHealthWait({ topology, regions: () => requireTikvLab(dir).shape.regions }),
-    leaveDown: async () => undefined,
+    waitHealthy: createHealthWait({ topology, expectedRegionCount: () => requireTikvLab(dir).shape.regions }),
+    disableRestarts: async () => undefined,
   };
 }
 

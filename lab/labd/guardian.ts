@@ -5,7 +5,7 @@ import type { ProcessIdentity } from './process-look.js';
 export interface Watchdog {
   watch(process: ProcessIdentity): void;
   /** Stops the watchdog after labd has stopped its own nodes. */
-  end(): void;
+  stop(): void;
 }
 
 /**
@@ -22,7 +22,7 @@ export function startWatchdog(): Watchdog {
   shell.on('error', () => undefined);
   return {
     watch: ({ pid, start }) => shell.stdin.write(`${pid} ${start}\n`),
-    end: () => shell.kill('SIGKILL'),
+    stop: () => shell.kill('SIGKILL'),
   };
 }
 

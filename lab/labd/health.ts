@@ -28,19 +28,19 @@ export type HealthWait = (wish: HealthWaitOptions) => Promise<HealthWaitResult>;
 export interface HealthSource {
   readonly topology: () => LabTopology;
   /** Returns the expected region count, or `null` to accept any. */
-  readonly regions: () => number | null;
+  readonly expectedRegionCount: () => number | null;
 }
 
 const POLL_INTERVAL_MS = 200;
 const REQUEST_TIMEOUT_MS = 1_000;
 
 /** Creates a function that waits for the given cluster to become healthy. */
-export function createHealthWait({ topology, regions }: HealthSource): HealthWait {
+export function createHealthWait({ topology, expectedRegionCount }: HealthSource): HealthWait {
   return async ({ deadlineMs, leaders = 'spread' }) => {
     const begun = performance.now();
     const tookMs = () => Math.round(performance.now() - begun);
     for (;;) {
-      const missing = await listUnmetConditions({ topology: topology(), regions: regions(), leaders });
+      const missing = await listUnmetConditions({ topology: topology(), regions: expectedRegionCount(), leaders });
       if (missing.length === 0) return { healthy: true, tookMs: tookMs() };
       if (tookMs() >= deadlineMs) return { healthy: false, tookMs: tookMs(), missing };
       await sleep(POLL_INTERVAL_MS);

@@ -18,7 +18,7 @@ import { writeTool } from './tool.js';
 export interface Labd {
   readonly lab: LabFile<object>;
   /** Stops every node and then labd itself, within about 1.5 s. */
-  end(): Promise<void>;
+  stop(): Promise<void>;
 }
 
 /** Location and size of a lab. */
@@ -77,14 +77,14 @@ export async function startLabd<Shape extends object, Role extends string>(
   writeLabctl(dir);
   writeLabFile(dir, lab);
 
-  const end = async () => {
-    await supervisor.endAll({ graceMs: SHUTDOWN_GRACE_MS });
-    guardian.end();
+  const stop = async () => {
+    await supervisor.stopAll({ graceMs: SHUTDOWN_GRACE_MS });
+    guardian.stop();
     server.close();
     server.closeAllConnections();
     rmSync(getLabPaths(dir).lock, { force: true });
   };
-  return { lab, end };
+  return { lab, stop };
 }
 
 function getOwnIdentity(): ProcessIdentity {

@@ -25,7 +25,7 @@ export interface LabNode {
   /** Sends SIGCONT to a process that the kernel reports as stopped, and waits for it to resume. */
   unpause(): Promise<NodeUnpauseResult<string>>;
   /** Like `stop`, but for labd shutdown. A frozen process is killed immediately, because it cannot handle SIGTERM. */
-  endWithLabd(options: { graceMs: number }): Promise<void>;
+  stopForShutdown(options: { graceMs: number }): Promise<void>;
 }
 
 /** Dependencies of a node. `onChange` runs synchronously after each change to the record. */
@@ -126,7 +126,7 @@ export function createLabNode({ plan, command, log, now, saved, onChange, onStar
         await waitForResume(running.child);
         return { outcome: 'resumed', node: report() };
       }),
-    async endWithLabd({ graceMs }) {
+    async stopForShutdown({ graceMs }) {
       if (!running) return;
       change({ endedWithLabd: !record.stoppedByRequest });
       await terminate(running, { graceMs: getNodeState(running.child) === 'paused' ? 0 : graceMs });

@@ -15,7 +15,7 @@ export async function runLabd(read: () => LabdRun): Promise<never> {
     const askedToEnd = waitForShutdownSignal(leash);
     const labd = await start();
     await askedToEnd;
-    await labd.end();
+    await labd.stop();
     return process.exit(0);
   } catch (error) {
     process.stderr.write(

@@ -22,7 +22,7 @@ export interface Supervisor {
    */
   startAll(): Promise<void>;
   /** Stops every node, each within the grace period. */
-  endAll(options: { graceMs: number }): Promise<void>;
+  stopAll(options: { graceMs: number }): Promise<void>;
 }
 
 /** Dependencies of a supervisor. */
@@ -67,8 +67,8 @@ export function createSupervisor<Role extends string>(deps: SupervisorDeps<Role>
       const isDue = (name: string) => (saved[name] ? shouldStartWithLabd(saved[name]) : !spares.has(name));
       await Promise.all(nodes.filter(({ name }) => isDue(name)).map((node) => node.start()));
     },
-    async endAll(options) {
-      await Promise.all(nodes.map((node) => node.endWithLabd(options)));
+    async stopAll(options) {
+      await Promise.all(nodes.map((node) => node.stopForShutdown(options)));
     },
   };
 }

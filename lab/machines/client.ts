@@ -39,7 +39,10 @@ export function connectMachines(folder: string): Lab {
     inspect,
     options: (node) => splitLines(readFileSync(file(node, 'optionsFile'), 'utf8')),
     configure: (node, options) => writeFileSync(file(node, 'optionsFile'), options.map((one) => `${one}\n`).join('')),
-    waitHealthy: createHealthWait({ topology, regions: () => (record().tikvServer ? null : record().shape.regions) }),
+    waitHealthy: createHealthWait({
+      topology,
+      expectedRegionCount: () => (record().tikvServer ? null : record().shape.regions),
+    }),
     async identity() {
       const { labId, keeper } = requireRunningMachines(dir);
       return { labId, dir, pid: keeper.pid };
@@ -68,7 +71,7 @@ export function connectMachines(folder: string): Lab {
     },
     hosts: createLabHosts(dir),
     logs: async (name, { tail = 1_000 } = {}) => splitLines(readFileSync(file(name, 'logFile'), 'utf8')).slice(-tail),
-    async leaveDown(name) {
+    async disableRestarts(name) {
       const folder = `/run/systemd/system/${getDeployment(planOf(name)).unit}.service.d`;
       const script = `mkdir -p ${folder} && printf '[Service]\\nRestart=no\\n' > ${folder}/lab.conf && systemctl daemon-reload`;
       await runInMachine(dir, name, ['sh', '-c', script]);

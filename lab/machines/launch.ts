@@ -20,7 +20,7 @@ export interface LaunchMachinesOptions {
   /** `pipe` ties the machines to this process. `none` leaves them running until `stopMachines` is called. */
   readonly leash: 'pipe' | 'none';
   /** Receives progress messages for slow steps. */
-  readonly tell: (what: string) => void;
+  readonly onProgress: (what: string) => void;
 }
 
 const READY_TIMEOUT_MS = 120_000;
@@ -31,7 +31,7 @@ const READY_TIMEOUT_MS = 120_000;
  * @returns The lab, once the machines respond. The cluster may not be healthy yet.
  * @throws MedicError `MEDIC_LAB_NO_MACHINES`, `MEDIC_LAB_RUNNING` or `MEDIC_LAB_FAILED`.
  */
-export async function launchMachines({ dir: folder, wish, leash, tell }: LaunchMachinesOptions): Promise<Lab> {
+export async function launchMachines({ dir: folder, wish, leash, onProgress }: LaunchMachinesOptions): Promise<Lab> {
   const dir = resolve(folder);
   requireMachines();
   const before = readMachinesRecord(dir);
@@ -39,7 +39,7 @@ export async function launchMachines({ dir: folder, wish, leash, tell }: LaunchM
     throw new MedicError('MEDIC_LAB_RUNNING', `machines already run in ${dir}`, ALREADY_RUNNING_HINT);
   await removeLeftovers(dir);
   await removeTree(dir);
-  await ensureRootFs(tell);
+  await ensureRootFs(onProgress);
   mkdirSync(dir, { recursive: true, mode: 0o700 });
   const log = join(dir, 'keeper.log');
   const output = openSync(log, 'w', 0o600);

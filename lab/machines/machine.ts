@@ -87,7 +87,7 @@ export interface Machine {
   /** Resolves when the machine's sshd responds. */
   readonly ready: Promise<void>;
   /** Shuts the machine down cleanly. If that takes too long, the rest is left to `removeLeftovers`. */
-  end(): Promise<void>;
+  stop(): Promise<void>;
 }
 
 const READY_TIMEOUT_MS = 60_000;
@@ -121,7 +121,7 @@ export function powerOnMachine(
   return {
     name,
     ready,
-    async end() {
+    async stop() {
       child.kill('SIGTERM');
       await Promise.race([exited, sleep(STOP_TIMEOUT_MS, undefined, { ref: false })]);
     },

@@ -16,7 +16,7 @@ export interface MachinesOptions {
   /** Debian packages that the machines need in addition to the usual ones. */
   readonly packages?: readonly string[];
   /** Receives progress messages for slow steps. */
-  readonly tell: (what: string) => void;
+  readonly onProgress: (what: string) => void;
 }
 
 /**
@@ -30,15 +30,15 @@ export async function startMachines({
   network,
   machines,
   packages,
-  tell,
+  onProgress,
 }: MachinesOptions): Promise<() => Promise<void>> {
   requireMachines();
   await removeLeftovers(dir);
   mkdirSync(join(dir, 'logs'), { recursive: true });
-  const rootFs = await (packages ? ensureRootFsWith(packages, tell) : ensureRootFs(tell));
+  const rootFs = await (packages ? ensureRootFsWith(packages, onProgress) : ensureRootFs(onProgress));
   const started: ReturnType<typeof powerOnMachine>[] = [];
   const end = async () => {
-    await Promise.all(started.map((machine) => machine.end()));
+    await Promise.all(started.map((machine) => machine.stop()));
     await removeLeftovers(dir);
   };
   try {

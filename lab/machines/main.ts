@@ -30,7 +30,7 @@ async function start(dir: string, wish: MachineClusterSpec): Promise<() => Promi
   const network = planNetwork(dir, before?.prefix);
   const nodes = planCluster({ prefix: network.prefix, shape: wish.shape });
   const machines = planMachines(nodes, network.prefix, wish);
-  const end = await startMachines({ dir, network, machines, tell: (what) => process.stderr.write(`${what}\n`) });
+  const end = await startMachines({ dir, network, machines, onProgress: (what) => process.stderr.write(`${what}\n`) });
   writeMedicYaml(dir, nodes, network.prefix);
   const self = readProcessStatus(process.pid);
   const keeper = { pid: process.pid, start: self?.start ?? '' };

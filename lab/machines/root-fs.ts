@@ -38,17 +38,17 @@ systemctl enable systemd-networkd.service ssh.service`;
  * Returns the read-only root file system shared by all machines. The first call builds it, which takes several minutes,
  * and stores it in the user's cache. `MEDIC_DEBIAN_MIRROR` selects the Debian mirror.
  *
- * @param tell - Receives a message when a build starts.
+ * @param onProgress - Receives a message when a build starts.
  */
-export const ensureRootFs = (tell: (what: string) => void): Promise<string> =>
-  provideCached(ROOT_FS_NAME, { create: buildRootFs, tell });
+export const ensureRootFs = (onProgress: (what: string) => void): Promise<string> =>
+  provideCached(ROOT_FS_NAME, { create: buildRootFs, onProgress });
 
 /**
  * Returns a cached copy of the shared root file system with more Debian packages installed. Their services are not started during the
  * installation, and are disabled afterwards.
  */
-export async function ensureRootFsWith(packages: readonly string[], tell: (what: string) => void): Promise<string> {
-  const base = await ensureRootFs(tell);
+export async function ensureRootFsWith(packages: readonly string[], onProgress: (what: string) => void): Promise<string> {
+  const base = await ensureRootFs(onProgress);
   const script = buildInstallScript(packages);
   const create = async (root: string) => {
     await system('cp', ['-a', base, root]);
@@ -66,7 +66,7 @@ export async function ensureRootFsWith(packages: readonly string[], tell: (what:
       script,
     ]);
   };
-  return provideCached(`${ROOT_FS_NAME}-${createHash('sha256').update(script).digest('hex').slice(0, 8)}`, { create, tell });
+  return provideCached(`${ROOT_FS_NAME}-${createHash('sha256').update(script).digest('hex').slice(0, 8)}`, { create, onProgress });
 }
 
 const buildInstallScript = (packages: readonly string[]): string => `set -e
@@ -83,16 +83,16 @@ mv /tmp/enabled $enabled`;
 
 interface RootFsRecipe {
   readonly create: (root: string) => Promise<void>;
-  readonly tell: (what: string) => void;
+  readonly onProgress: (what: string) => void;
 }
 
-async function provideCached(name: string, { create, tell }: RootFsRecipe): Promise<string> {
+async function provideCached(name: string, { create, onProgress }: RootFsRecipe): Promise<string> {
   const cache = getCacheDir();
   const place = join(cache, name);
   mkdirSync(cache, { recursive: true, mode: 0o755 });
   await removeAbandonedBuilds(cache);
   if (existsSync(place)) return place;
-  tell(`making the machines' Debian in ${place}, once; this takes some minutes`);
+  onProgress(`making the machines' Debian in ${place}, once; this takes some minutes`);
   const draft = `${place}.${process.pid}`;
   try {
     await create(draft);

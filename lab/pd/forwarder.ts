@@ -18,14 +18,14 @@ export interface Forwarder {
    * Fetches the sections of the leader's config that a follower's `/config` needs. Returns `null` if the leader is
    * unreachable.
    */
-  leaderSections(leader: Member): Promise<LeaderSections | null>;
+  fetchLeaderSections(leader: Member): Promise<LeaderSections | null>;
 }
 
 export function createForwarder(options: { readonly self: Member }): Forwarder {
   const agent = new Agent({ keepAlive: true });
   return {
     forward: (forwarding) => forward(forwarding, { agent, redirector: options.self.name }),
-    leaderSections: (leader) => fetchLeaderSections(leader, agent),
+    fetchLeaderSections: (leader) => fetchLeaderSections(leader, agent),
   };
 }
 

@@ -70,7 +70,7 @@ async function executePlan(planned: RequestPlan, ask: RouteRequest, serving: Ser
     case 'serve':
       return serve(serving, planned.found, ask);
     case 'ask-config': {
-      const sections = await forwarder.leaderSections(planned.from);
+      const sections = await forwarder.fetchLeaderSections(planned.from);
       return sections === null ? buildDialError(planned.from) : handleGetFollowerConfig(node.view(), sections);
     }
     case 'forward':
@@ -85,15 +85,15 @@ async function serve({ node, turns }: ServerContext, found: RouteMatch, ask: Rou
       return here(await node.ping());
     case 'raft-health':
       if (node.view().raft.leader === null) return ETCD_NO_LEADER;
-      return (await node.read()) ? here() : ETCD_NO_LEADER;
+      return (await node.waitForReadIndex()) ? here() : ETCD_NO_LEADER;
     case 'raft-read':
-      return (await node.read()) ? here() : ETCD_NO_LEADER;
+      return (await node.waitForReadIndex()) ? here() : ETCD_NO_LEADER;
     case 'read':
-      return (await node.read()) ? here() : MEMBERS_TIMED_OUT;
+      return (await node.waitForReadIndex()) ? here() : MEMBERS_TIMED_OUT;
     case 'transfer':
       return handleLeaderTransfer(node, found);
     default:
-      return ask.method === 'GET' ? here() : turns.inTurn(() => serveLocally(node.view(), found, ask));
+      return ask.method === 'GET' ? here() : turns.runSerially(() => serveLocally(node.view(), found, ask));
   }
 }
 

@@ -8,7 +8,7 @@ const ID_BLOCK_SIZE = 1000;
 
 export interface IdAllocatorOptions {
   /** Returns the end of the last reserved block, as applied on this member. */
-  readonly end: () => number;
+  readonly getReservedEnd: () => number;
   readonly propose: (command: Command) => Promise<ApplyResult>;
 }
 
@@ -21,18 +21,18 @@ export class IdAllocator {
 
   constructor(options: IdAllocatorOptions) {
     this.#options = options;
-    this.#last = options.end();
+    this.#last = options.getReservedEnd();
     this.#blockEnd = this.#last;
   }
 
   /** @throws ProposalLost if a new block is needed and no majority accepts it. */
   async allocate(): Promise<number> {
     await this.reserve();
-    return this.take() ?? this.allocate();
+    return this.tryAllocate() ?? this.allocate();
   }
 
   /** Returns an ID immediately. If the block is used up, starts reserving the next one and returns `null`. */
-  take(): number | null {
+  tryAllocate(): number | null {
     if (this.#last < this.#blockEnd) {
       this.#last += 1;
       return this.#last;
@@ -56,7 +56,7 @@ export class IdAllocator {
   }
 
   async #reserve(): Promise<void> {
-    const start = this.#options.end();
+    const start = this.#options.getReservedEnd();
     await this.#options.propose({ kind: 'reserve-ids', end: start + ID_BLOCK_SIZE });
     this.#last = start;
     this.#blockEnd = start + ID_BLOCK_SIZE;

@@ -11,9 +11,9 @@ export interface LeaderChecksOptions {
   /** Returns the state, or `null` while this member is not serving as the PD leader. */
   readonly state: () => PdState | null;
   /** Returns the other members that could currently take over. */
-  readonly others: () => readonly string[];
+  readonly listOtherMembers: () => readonly string[];
   /** Proposes a command on a best-effort basis. A lost command is proposed again in the next round. */
-  readonly suggest: (command: Command) => void;
+  readonly tryPropose: (command: Command) => void;
   readonly transfer: (to: string) => void;
   readonly every: (ms: number, run: () => void) => void;
 }
@@ -25,15 +25,15 @@ export function startLeaderChecks(options: LeaderChecksOptions): void {
   every(times.pdPriorityCheckMs, () => checkPriority(options));
 }
 
-function checkStores({ state, regions, suggest }: LeaderChecksOptions): void {
+function checkStores({ state, regions, tryPropose }: LeaderChecksOptions): void {
   const known = state();
   if (known === null) return;
-  for (const command of checkStoreStates({ state: known, regions })) suggest(command);
+  for (const command of checkStoreStates({ state: known, regions })) tryPropose(command);
 }
 
-function checkPriority({ state, self, others, transfer }: LeaderChecksOptions): void {
+function checkPriority({ state, self, listOtherMembers, transfer }: LeaderChecksOptions): void {
   const known = state();
   if (known === null) return;
-  const preferred = findPreferredLeader({ priorities: known.priorities, leader: self, others: others() });
+  const preferred = findPreferredLeader({ priorities: known.priorities, leader: self, others: listOtherMembers() });
   if (preferred !== null) transfer(preferred);
 }

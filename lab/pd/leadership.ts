@@ -55,7 +55,7 @@ export class Leadership {
    * Checks whether this member is serving as the PD leader. A different Raft leader ends this immediately. With no Raft
    * leader, it lasts until the lease expires.
    */
-  serves({ nowMs, isRaftLeader, raftLeader, key }: LeadershipInput): boolean {
+  isServing({ nowMs, isRaftLeader, raftLeader, key }: LeadershipInput): boolean {
     if (this.#held === null || key?.lease !== this.#held.key.lease || nowMs >= this.#held.untilMs) return false;
     return isRaftLeader || raftLeader === null;
   }
@@ -64,30 +64,30 @@ export class Leadership {
    * Returns the PD leader that this member reports, which is the key holder. Returns `null` if the key is this member's
    * own stale key.
    */
-  named(sight: LeadershipInput): string | null {
+  getReportedLeader(sight: LeadershipInput): string | null {
     const holder = sight.key?.member ?? null;
-    return holder === this.#options.self && !this.serves(sight) ? null : holder;
+    return holder === this.#options.self && !this.isServing(sight) ? null : holder;
   }
 
   /**
    * Returns the next change to the leader key. Call this on every tick and whenever the key or the Raft leader changes.
    */
-  wish(sight: LeadershipInput): LeaderKeyAction {
+  getNextKeyChange(sight: LeadershipInput): LeaderKeyAction {
     this.#noticeTerm(sight);
     const { key } = sight;
     if (key === null) return sight.isRaftLeader ? { kind: 'take', key: this.#newKey(sight) } : NO_ACTION;
-    if (this.serves(sight)) return NO_ACTION;
+    if (this.isServing(sight)) return NO_ACTION;
     if (key.member === this.#options.self) return { kind: 'leave', key };
     return sight.isRaftLeader && sight.nowMs >= this.#othersUntilMs ? { kind: 'leave', key } : NO_ACTION;
   }
 
   /** Records that the key was acquired by a proposal made at `askedAtMs`. */
-  took(key: LeaderKey, askedAtMs: number): void {
+  recordAcquired(key: LeaderKey, askedAtMs: number): void {
     this.#held = { key, untilMs: askedAtMs + this.#options.times.pdLeaseMs };
   }
 
   /** Extends the lease. A majority must have confirmed this member's leadership at some time after `askedAtMs`. */
-  renewed(askedAtMs: number): void {
+  renewLease(askedAtMs: number): void {
     if (this.#held === null || askedAtMs >= this.#held.untilMs) return;
     this.#held = { ...this.#held, untilMs: askedAtMs + this.#options.times.pdLeaseMs };
   }

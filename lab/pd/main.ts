@@ -39,7 +39,7 @@ async function main(log: Log): Promise<void> {
     host: hostname,
     port: Number(port),
     http,
-    grpc: rpc.take,
+    grpc: rpc.accept,
     opens: member.joined,
   });
   log({
@@ -61,7 +61,7 @@ async function main(log: Log): Promise<void> {
     process.exit(0);
   };
   leaveGroup = () => abandon('the member has been permanently removed from the cluster');
-  const leave = (signal: string) => void stop(signal, () => member.handOver());
+  const leave = (signal: string) => void stop(signal, () => member.resignLeadership());
   // If the parent is gone, the whole lab is shutting down, so no member can take over leadership.
   const abandon = (reason: string) => void stop(reason, async () => undefined);
   process.on('SIGTERM', leave);

@@ -47,7 +47,7 @@ export function buildPdView({ group, watch, reign, ...known }: ViewSources): PdV
       leaderChanges: watch.leaderChanges,
     },
     leader: byName(reign.leader()),
-    isLeader: reign.serves(),
+    isLeader: reign.isServing(),
     state,
     knownClusterVersion: reign.knownClusterVersion,
     heartbeats: tenure?.heartbeats ?? NO_HEARTBEATS,

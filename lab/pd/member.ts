@@ -80,7 +80,7 @@ export class PdMember implements PdNode {
     this.#options = options;
     this.#watch = new RaftWatch(options);
     const founders = members.map(({ name }) => name).filter((name) => name !== self.name);
-    const others = () => this.#members.map(({ name }) => name).filter((name) => name !== self.name);
+    const listOtherMembers = () => this.#members.map(({ name }) => name).filter((name) => name !== self.name);
     const send: Peers['send'] = (to, body) => this.#peers?.send(to, body);
     this.#group = new Group({
       self: self.name,
@@ -96,7 +96,7 @@ export class PdMember implements PdNode {
       onChange: () => this.#think(),
       onFailure: options.onFailure,
     });
-    this.#reads = new LinearizableReads({ raft: this.#group.raft, others, send, nowMs });
+    this.#reads = new LinearizableReads({ raft: this.#group.raft, listOtherMembers, send, nowMs });
     this.#regions = new RegionRepository({ dir: options.dataDir, others: founders, send });
     this.#reign = new LeadershipController({
       self: self.name,
@@ -106,9 +106,9 @@ export class PdMember implements PdNode {
       log: options.log,
       scene: () => ({ nowNs: wallNs(), times, regions: this.#regions.cache }),
       onBegin: () => {
-        for (const name of others()) this.#regions.fill(name);
+        for (const name of listOtherMembers()) this.#regions.sendFullSync(name);
       },
-      onEnd: () => this.#regions.hush(),
+      onEnd: () => this.#regions.stopSync(),
     });
     this.ping = createPinger({ self, members: () => this.#members, withinMs: times.pdRedirectWaitMs });
   }
@@ -132,7 +132,7 @@ export class PdMember implements PdNode {
       retryMs: times.pdTickMs,
       onMessage: (message) => this.#hear(message),
       onUp: (name) => {
-        if (this.#reign.tenure !== null) this.#regions.fill(name);
+        if (this.#reign.tenure !== null) this.#regions.sendFullSync(name);
       },
       onUnreachable: (name) => this.#unreachable.add(name),
     });
@@ -158,16 +158,16 @@ export class PdMember implements PdNode {
     const applied = await (command.kind === 'remove-member'
       ? this.#group.removeMember(command)
       : this.#group.propose(command));
-    if (applied === 'done' && command.kind === 'bootstrap') this.#regions.begin(command.region);
+    if (applied === 'done' && command.kind === 'bootstrap') this.#regions.bootstrap(command.region);
     return applied;
   }
 
   pause(order: PauseRequest): void {
-    this.#leading().pauses.take(order, wallNs());
+    this.#leading().pauses.apply(order, wallNs());
   }
 
-  forgetRegion(id: number): void {
-    this.#regions.cache.forget(id);
+  dropCachedRegion(id: number): void {
+    this.#regions.cache.remove(id);
   }
 
   async allocateId(): Promise<number> {
@@ -178,31 +178,31 @@ export class PdMember implements PdNode {
     return this.#leading().timestamps.next(count);
   }
 
-  hearStore(storeId: number, stats: StoreStats): void {
+  handleStoreHeartbeat(storeId: number, stats: StoreStats): void {
     const { heartbeats } = this.#leading();
     const atNs = wallNs();
-    heartbeats.hear(storeId, stats, atNs);
-    if (!heartbeats.takeSaveTurn(storeId, atNs, this.#options.times.storeHeartbeatMs)) return;
+    heartbeats.record(storeId, stats, atNs);
+    if (!heartbeats.claimSaveIfDue(storeId, atNs, this.#options.times.storeHeartbeatMs)) return;
     this.#suggest({ kind: 'store-heard', storeId, lastHeartbeatNs: atNs.toString() });
   }
 
-  hearRegion(report: RegionReport): RegionHeartbeatResult {
+  handleRegionHeartbeat(report: RegionReport): RegionHeartbeatResult {
     const tenure = this.#leading();
     const storeId = report.leader?.storeId ?? 0;
     tenure.count(storeId, 'received');
-    const acceptance = this.#regions.hear(report);
+    const acceptance = this.#regions.handleHeartbeat(report);
     if (!acceptance.accepted) return acceptance;
     tenure.count(storeId, 'accepted');
     const known = this.#regions.cache.get(report.region.id);
-    if (known !== undefined) tenure.scheduling.hear(known);
+    if (known !== undefined) tenure.scheduling.handleHeartbeat(known);
     return acceptance;
   }
 
-  async operate(order: OperatorRequest): Promise<'done' | 'refused'> {
+  async handleOperatorRequest(order: OperatorRequest): Promise<'done' | 'refused'> {
     const { scheduling, ids } = this.#leading();
     if (order.kind === 'cancel') return scheduling.cancel(order.regionId) ? 'done' : 'refused';
     await ids.reserve();
-    return scheduling.byHand(order.wish) === 'added' ? 'done' : 'refused';
+    return scheduling.addManualOperator(order.wish) === 'added' ? 'done' : 'refused';
   }
 
   bindStream(storeId: number, stream: StoreCommandStream): void {
@@ -215,8 +215,8 @@ export class PdMember implements PdNode {
     return this.#reign.tenure?.streams.has(storeId) ?? false;
   }
 
-  read(): Promise<boolean> {
-    return this.#reads.read(this.#requestMs);
+  waitForReadIndex(): Promise<boolean> {
+    return this.#reads.waitForReadIndex(this.#requestMs);
   }
 
   transfer(to: string | null): Promise<TransferOutcome> {
@@ -227,7 +227,7 @@ export class PdMember implements PdNode {
    * Transfers Raft leadership before a graceful shutdown, if this member is the leader. Waits at most two ticks for
    * another member to take over.
    */
-  async handOver(): Promise<void> {
+  async resignLeadership(): Promise<void> {
     if (this.#group.raft.role !== 'leader') return;
     await Promise.race([this.transfer(null), sleep(2 * this.#options.times.pdTickMs)]);
   }
@@ -236,7 +236,7 @@ export class PdMember implements PdNode {
   async close(): Promise<void> {
     for (const timer of this.#timers) clearInterval(timer);
     this.#group.stop();
-    this.#regions.hush();
+    this.#regions.stopSync();
     await this.#peers?.close();
     await this.#regions.close();
     await this.#options.storage.close();
@@ -248,8 +248,8 @@ export class PdMember implements PdNode {
       times: this.#options.times,
       regions: this.#regions.cache,
       state: () => (this.#reign.tenure === null ? null : this.#group.state),
-      others: () => listActiveMembers(this.#group),
-      suggest: (command) => this.#suggest(command),
+      listOtherMembers: () => listActiveMembers(this.#group),
+      tryPropose: (command) => this.#suggest(command),
       transfer: (to) => void this.transfer(to),
       every: (ms, run) => this.#every(ms, run),
     });
@@ -282,11 +282,11 @@ export class PdMember implements PdNode {
     else if (message.kind === 'raft') this.#group.step(message.message);
     else if (message.kind === 'leave-lead') this.#suggest({ kind: 'leave-lead', key: message.key });
     else if (message.kind === 'regions') this.#copyRegions(message.reports);
-    else this.#reads.hear(message);
+    else this.#reads.handleMessage(message);
   }
 
   #copyRegions(reports: readonly RegionReport[]): void {
-    if (this.#reign.tenure === null) this.#regions.copy(reports);
+    if (this.#reign.tenure === null) this.#regions.applySyncedReports(reports);
   }
 
   #tick(): void {
@@ -299,8 +299,8 @@ export class PdMember implements PdNode {
   #think(): void {
     if (this.#group.state.removedMembers.includes(this.#options.self.name)) this.#options.onRemoved();
     this.#reads.retry();
-    this.#watch.look(this.#group);
-    this.#reign.think();
+    this.#watch.update(this.#group);
+    this.#reign.updateLeadership();
   }
 
   /** Proposes a change on a best-effort basis. Use it for changes that will be proposed again if lost. */
@@ -310,6 +310,6 @@ export class PdMember implements PdNode {
 
   #renew(): void {
     if (this.#reign.tenure === null) return;
-    void this.#reads.confirm().then((confirmed) => this.#reign.renewed(confirmed));
+    void this.#reads.confirm().then((confirmed) => this.#reign.renewLease(confirmed));
   }
 }

@@ -24,20 +24,20 @@ export interface PdNode {
    */
   pause(order: PauseRequest): void;
   /** Drops a region from this member's cache. The next heartbeat from the region's leader restores it. */
-  forgetRegion(id: number): void;
+  dropCachedRegion(id: number): void;
   /** @throws ProposalLost */
   allocateId(): Promise<number>;
   /** @throws ProposalLost */
   timestamp(count: number): Promise<Timestamp>;
-  hearStore(storeId: number, stats: StoreStats): void;
-  hearRegion(report: RegionReport): RegionHeartbeatResult;
+  handleStoreHeartbeat(storeId: number, stats: StoreStats): void;
+  handleRegionHeartbeat(report: RegionReport): RegionHeartbeatResult;
   /**
    * Starts a manual operator, or cancels a region's operator. Returns `refused` if the operator cannot be started or
    * there is none to cancel.
    *
    * @throws ProposalLost
    */
-  operate(order: OperatorRequest): Promise<'done' | 'refused'>;
+  handleOperatorRequest(order: OperatorRequest): Promise<'done' | 'refused'>;
   /**
    * Binds a heartbeat stream to a store, replacing any previous one. Scheduling commands for the store are sent on this
    * stream.
@@ -46,7 +46,7 @@ export interface PdNode {
   /** Checks whether the store has a heartbeat stream to this leader. */
   isBound(storeId: number): boolean;
   /** Resolves once this member has applied everything committed before the call. Blocks while there is no quorum. */
-  read(): Promise<boolean>;
+  waitForReadIndex(): Promise<boolean>;
   /** Returns the names of the members that are currently responding. */
   ping(): Promise<ReadonlySet<string>>;
   /**

@@ -15,13 +15,13 @@ export class Pauses {
   readonly #pauses = new Map<string, Pause>();
 
   /** Applies a pause request, replacing any earlier one with the same name. */
-  take({ name, seconds }: PauseRequest, atNs: bigint): void {
+  apply({ name, seconds }: PauseRequest, atNs: bigint): void {
     const from = toSeconds(atNs);
     this.#pauses.set(name, { from, until: from + seconds });
   }
 
   /** Returns the pause in effect at `nowNs`, or `null` if there is none. */
-  at(name: string, nowNs: bigint): Pause | null {
+  getActivePause(name: string, nowNs: bigint): Pause | null {
     const pause = this.#pauses.get(name);
     return pause !== undefined && pause.until > toSeconds(nowNs) ? pause : null;
   }

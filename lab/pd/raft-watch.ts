@@ -28,7 +28,7 @@ export class RaftWatch {
   }
 
   /** Updates the tracked state. Call this after every change in the group. */
-  look({ raft, state }: Group): void {
+  update({ raft, state }: Group): void {
     if (raft.leader === null) return;
     this.#onJoined();
     if (state.clusterId !== null && raft.appliedIndex >= raft.commitIndex) this.#stage = 'started';

@@ -4,7 +4,7 @@ import type { PeerBody, PeerMessage } from './peer-messages.js';
 export interface LinearizableReadsOptions {
   readonly raft: RaftMember;
   /** Returns the other current members of the group. */
-  readonly others: () => readonly string[];
+  readonly listOtherMembers: () => readonly string[];
   readonly send: (to: string, body: PeerBody) => void;
   /** Monotonic clock. */
   readonly nowMs: () => number;
@@ -53,7 +53,7 @@ export class LinearizableReads {
 
   /** Runs one leadership confirmation round. Never resolves if this member is not the leader or has no quorum. */
   confirm(): Promise<LeaderConfirmation> {
-    const { raft, others, send, nowMs } = this.#options;
+    const { raft, listOtherMembers, send, nowMs } = this.#options;
     const round = this.#next++;
     return new Promise((done) => {
       if (!this.#mayConfirm()) return;
@@ -64,7 +64,7 @@ export class LinearizableReads {
         agreed: new Set([raft.id]),
         done,
       });
-      for (const name of others()) send(name, { kind: 'confirm', round, term: raft.term });
+      for (const name of listOtherMembers()) send(name, { kind: 'confirm', round, term: raft.term });
       // A single-member group already has its majority.
       this.#close(round);
     });
@@ -74,7 +74,7 @@ export class LinearizableReads {
    * Resolves to `true` once this member's state is at least as recent as the group's was at the time of the call.
    * Resolves to `false` after `withinMs`.
    */
-  read(withinMs: number): Promise<boolean> {
+  waitForReadIndex(withinMs: number): Promise<boolean> {
     const id = this.#next++;
     return new Promise((resolve) => {
       const timer = setTimeout(() => this.#finish(id, () => resolve(false)), withinMs);
@@ -100,7 +100,7 @@ export class LinearizableReads {
     }
   }
 
-  hear(message: PeerMessage): void {
+  handleMessage(message: PeerMessage): void {
     const { raft, send } = this.#options;
     if (message.kind === 'confirm' && raft.term === message.term && raft.leader === message.from) {
       send(message.from, { kind: 'confirmed', round: message.round, term: message.term });
@@ -139,7 +139,7 @@ export class LinearizableReads {
   /** Completes the round if a majority has confirmed. */
   #close(round: number): void {
     const open = this.#rounds.get(round);
-    if (open === undefined || open.agreed.size * 2 <= this.#options.others().length + 1) return;
+    if (open === undefined || open.agreed.size * 2 <= this.#options.listOtherMembers().length + 1) return;
     this.#rounds.delete(round);
     open.done({ askedAtMs: open.startedMs, index: open.index });
   }

@@ -3,7 +3,7 @@ import { RegionDisk } from './region-disk.js';
 import { RegionSync, type RegionSyncOptions } from './region-sync.js';
 import { RegionCache, type RegionHeartbeatResult } from './regions.js';
 
-export interface RegionRepositoryOptions extends Omit<RegionSyncOptions, 'all'> {
+export interface RegionRepositoryOptions extends Omit<RegionSyncOptions, 'listAllReports'> {
   /** The member's data directory. */
   readonly dir: string;
 }
@@ -19,7 +19,7 @@ export class RegionRepository {
 
   constructor({ dir, others, send }: RegionRepositoryOptions) {
     this.#disk = new RegionDisk({ dir, regions: () => this.cache.all().map(({ region }) => region) });
-    this.#sync = new RegionSync({ others, send, all: () => this.cache.all() });
+    this.#sync = new RegionSync({ others, send, listAllReports: () => this.cache.all() });
   }
 
   /** Loads the regions that the member persisted before it last stopped. */
@@ -28,40 +28,40 @@ export class RegionRepository {
   }
 
   /** Handles a region heartbeat that a store sent to this leader. */
-  hear(report: RegionReport): RegionHeartbeatResult {
+  handleHeartbeat(report: RegionReport): RegionHeartbeatResult {
     const acceptance = this.cache.accept(report);
     if (!acceptance.accepted) return acceptance;
-    if (acceptance.moved) this.#disk.touch();
-    this.#sync.pass(report);
+    if (acceptance.moved) this.#disk.scheduleSave();
+    this.#sync.enqueue(report);
     return acceptance;
   }
 
   /** Applies reports that the leader replicated to this follower. */
-  copy(reports: readonly RegionReport[]): void {
+  applySyncedReports(reports: readonly RegionReport[]): void {
     const moved = reports.map((report) => this.cache.accept(report)).some((each) => each.accepted && each.moved);
-    if (moved) this.#disk.touch();
+    if (moved) this.#disk.scheduleSave();
   }
 
   /** Adds the first region of a new cluster, which no store has reported yet. */
-  begin(region: Region): void {
+  bootstrap(region: Region): void {
     this.cache.load([region]);
-    this.#sync.pass(buildMetadataOnlyReport(region));
-    this.#disk.touch();
+    this.#sync.enqueue(buildMetadataOnlyReport(region));
+    this.#disk.scheduleSave();
   }
 
   /** Sends all regions to a follower whose cache may be empty. */
-  fill(to: string): void {
-    this.#sync.fill(to);
+  sendFullSync(to: string): void {
+    this.#sync.sendFullSync(to);
   }
 
   /** Discards the reports that have not yet been sent to followers. */
-  hush(): void {
+  stopSync(): void {
     this.#sync.stop();
   }
 
   /** Flushes pending writes to disk. */
   async close(): Promise<void> {
-    this.hush();
+    this.stopSync();
     await this.#disk.close();
   }
 }

@@ -34,7 +34,7 @@ export class RegionDisk {
   }
 
   /** Schedules a save. Call this when a region's range, peers or leader change. */
-  touch(): void {
+  scheduleSave(): void {
     this.#timer ??= setTimeout(() => {
       this.#timer = undefined;
       void this.#save();

@@ -9,7 +9,7 @@ export interface RegionSyncOptions {
   readonly others: readonly string[];
   readonly send: (to: string, body: PeerBody) => void;
   /** Returns all reports, for filling a follower's empty cache. */
-  readonly all: () => readonly RegionReport[];
+  readonly listAllReports: () => readonly RegionReport[];
 }
 
 /**
@@ -27,14 +27,14 @@ export class RegionSync {
   }
 
   /** Queues a report that the leader accepted. */
-  pass(report: RegionReport): void {
+  enqueue(report: RegionReport): void {
     this.#changed.set(report.region.id, report);
     this.#timer ??= setTimeout(() => this.#flush(), BATCH_MS);
   }
 
   /** Sends all regions to a follower. Call this when a follower connects or this member becomes the leader. */
-  fill(to: string): void {
-    this.#send(to, this.#options.all());
+  sendFullSync(to: string): void {
+    this.#send(to, this.#options.listAllReports());
   }
 
   stop(): void {

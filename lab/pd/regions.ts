@@ -40,7 +40,7 @@ export class RegionCache {
   }
 
   /** Drops a region until its leader reports again. */
-  forget(id: number): void {
+  remove(id: number): void {
     this.#reports.delete(id);
     this.#inKeyOrder = null;
   }
@@ -50,7 +50,7 @@ export class RegionCache {
   }
 
   /** Returns the region that contains `key` (upper-case hex). */
-  at(key: string): RegionReport | undefined {
+  findByKey(key: string): RegionReport | undefined {
     return this.all().find(({ region }) => region.startKey <= key && (region.endKey === '' || key < region.endKey));
   }
 
@@ -69,7 +69,7 @@ export class RegionCache {
   }
 
   /** Returns the regions with a peer on `storeId`. */
-  onStore(storeId: number): RegionReport[] {
+  listByStore(storeId: number): RegionReport[] {
     return this.all().filter(({ region }) => region.peers.some((peer) => peer.storeId === storeId));
   }
 
@@ -105,7 +105,7 @@ export function findRangeHoles(regions: RegionCache): [string, string][] {
 export function getReportedRatio(regions: RegionCache): number {
   const all = regions.all();
   const stores = new Set(all.flatMap(({ region }) => region.peers.map(({ storeId }) => storeId)));
-  const shares = [getRatioWithLeader(all), ...[...stores].map((id) => getRatioWithLeader(regions.onStore(id)))];
+  const shares = [getRatioWithLeader(all), ...[...stores].map((id) => getRatioWithLeader(regions.listByStore(id)))];
   return Math.min(...shares);
 }
 

@@ -29,7 +29,7 @@ export interface LeadershipControllerOptions {
   readonly group: Group;
   readonly send: Peers['send'];
   readonly log: Log;
-  readonly scene: LeaderStateOptions['scene'];
+  readonly scene: LeaderStateOptions['getClusterView'];
   /** Called when this member starts or stops serving as the PD leader. */
   readonly onBegin: () => void;
   readonly onEnd: () => void;
@@ -65,26 +65,26 @@ export class LeadershipController {
    * Checks whether this member is currently serving as the PD leader. Reads the clock, so it detects a lease that has
    * expired since the last tick.
    */
-  serves(): boolean {
-    return this.#tenure !== null && this.#leadership.serves(this.#sight());
+  isServing(): boolean {
+    return this.#tenure !== null && this.#leadership.isServing(this.#sight());
   }
 
   /** Returns the PD leader as known to this member. */
   leader(): string | null {
-    return this.#leadership.named(this.#sight());
+    return this.#leadership.getReportedLeader(this.#sight());
   }
 
   /** Re-evaluates leadership. Call this on every tick and after every change in the group. */
-  think(): void {
+  updateLeadership(): void {
     const sight = this.#sight();
-    this.#noticeTenure(this.#leadership.serves(sight));
-    this.#noticeLeader(this.#leadership.named(sight));
-    this.#carryOut(this.#leadership.wish(sight), sight);
+    this.#noticeTenure(this.#leadership.isServing(sight));
+    this.#noticeLeader(this.#leadership.getReportedLeader(sight));
+    this.#carryOut(this.#leadership.getNextKeyChange(sight), sight);
   }
 
   /** Renews the lease for its full duration after a majority has confirmed leadership. */
-  renewed({ askedAtMs }: LeaderConfirmation): void {
-    this.#leadership.renewed(askedAtMs);
+  renewLease({ askedAtMs }: LeaderConfirmation): void {
+    this.#leadership.renewLease(askedAtMs);
   }
 
   #sight(): LeadershipInput {
@@ -110,7 +110,7 @@ export class LeadershipController {
       state: () => group.state,
       propose,
       wallMs,
-      scene,
+      getClusterView: scene,
       onOperator: (operator) => log(buildOperatorLogLine(operator)),
     });
     this.#say('server.go:2', 'PD leader is ready to serve', self);
@@ -141,7 +141,7 @@ export class LeadershipController {
 
   #take(key: Extract<LeaderKeyAction, { kind: 'take' }>['key']): void {
     const askedAtMs = performance.now();
-    this.#attempt({ kind: 'take-lead', key }, () => this.#leadership.took(key, askedAtMs));
+    this.#attempt({ kind: 'take-lead', key }, () => this.#leadership.recordAcquired(key, askedAtMs));
   }
 
   /**
@@ -156,7 +156,7 @@ export class LeadershipController {
       .then((applied) => {
         this.#busy = false;
         if (applied === 'done') done();
-        this.think();
+        this.updateLeadership();
       })
       .catch(() => {
         this.#busy = false;

@@ -62,7 +62,7 @@ export interface Route {
   /**
    * Handles the request, given the capture groups of `path`. It is pure, so it describes a change without applying it.
    */
-  readonly answer: (view: PdView, ask: RouteRequest, caught: readonly string[]) => RouteOutcome;
+  readonly handle: (view: PdView, ask: RouteRequest, caught: readonly string[]) => RouteOutcome;
 }
 
 export const V1 = '/pd/api/v1';
@@ -73,28 +73,28 @@ export function isChange(outcome: RouteOutcome): outcome is RouteChange {
 }
 
 /** Defines a read route that any member serves by itself. */
-export function localRoute(path: string, answer: Route['answer']): Route {
-  return { method: 'GET', path: compileExactPath(path), scope: 'own', need: 'nothing', answer };
+export function localRoute(path: string, handle: Route['handle']): Route {
+  return { method: 'GET', path: compileExactPath(path), scope: 'own', need: 'nothing', handle };
 }
 
 /** Defines a read route that the leader serves even if no store has joined. */
-export function leaderRoute(path: string, answer: Route['answer']): Route {
-  return { method: 'GET', path: compileExactPath(path), scope: 'leader', need: 'nothing', answer };
+export function leaderRoute(path: string, handle: Route['handle']): Route {
+  return { method: 'GET', path: compileExactPath(path), scope: 'leader', need: 'nothing', handle };
 }
 
 /** Defines a read route that the leader serves once a store has joined. */
-export function clusterRoute(path: string, answer: Route['answer']): Route {
-  return { method: 'GET', path: compileExactPath(path), scope: 'leader', need: 'cluster', answer };
+export function clusterRoute(path: string, handle: Route['handle']): Route {
+  return { method: 'GET', path: compileExactPath(path), scope: 'leader', need: 'cluster', handle };
 }
 
 /** Defines a write route that the leader serves even if no store has joined. */
-export function leaderWriteRoute(method: 'POST' | 'DELETE', path: string, answer: Route['answer']): Route {
-  return { method, path: compileExactPath(path), scope: 'leader', need: 'nothing', answer };
+export function leaderWriteRoute(method: 'POST' | 'DELETE', path: string, handle: Route['handle']): Route {
+  return { method, path: compileExactPath(path), scope: 'leader', need: 'nothing', handle };
 }
 
 /** Defines a write route that the leader serves once a store has joined. */
-export function clusterWriteRoute(method: 'POST' | 'DELETE', path: string, answer: Route['answer']): Route {
-  return { method, path: compileExactPath(path), scope: 'leader', need: 'cluster', answer };
+export function clusterWriteRoute(method: 'POST' | 'DELETE', path: string, handle: Route['handle']): Route {
+  return { method, path: compileExactPath(path), scope: 'leader', need: 'cluster', handle };
 }
 
 function compileExactPath(path: string): RegExp {

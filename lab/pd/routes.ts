@@ -52,7 +52,7 @@ export function serveLocally(view: PdView, found: RouteMatch, ask: RouteRequest)
   if (route.need === 'cluster' && !canServeCluster(view)) {
     return ask.path.startsWith('/pd/api/v2/') ? jsonV2(NOT_BOOTSTRAPPED_TEXT, 500) : NOT_BOOTSTRAPPED;
   }
-  return route.answer(view, ask, caught);
+  return route.handle(view, ask, caught);
 }
 
 /** Checks whether cluster routes are available, which requires being the leader and having a store that has joined. */

@@ -30,7 +30,7 @@ export class StoreHeartbeats {
   readonly #heard = new Map<number, HeartbeatRecord>();
   readonly #savedNs = new Map<number, bigint>();
 
-  hear(storeId: number, stats: StoreStats, atNs: bigint): void {
+  record(storeId: number, stats: StoreStats, atNs: bigint): void {
     this.#heard.set(storeId, { stats, lastHeartbeatNs: atNs });
   }
 
@@ -47,7 +47,7 @@ export class StoreHeartbeats {
    * Checks whether the store's last heartbeat is due to be persisted, and if so records the time. The first heartbeat
    * to a new leader is always due.
    */
-  takeSaveTurn(storeId: number, atNs: bigint, storeHeartbeatMs: number): boolean {
+  claimSaveIfDue(storeId: number, atNs: bigint, storeHeartbeatMs: number): boolean {
     const saved = this.#savedNs.get(storeId);
     if (saved !== undefined && atNs - saved < toNanos(HEARTBEATS_PER_SAVE * storeHeartbeatMs)) return false;
     this.#savedNs.set(storeId, atNs);
@@ -55,7 +55,7 @@ export class StoreHeartbeats {
   }
 
   /** Clears all heartbeats, since a newly elected leader knows only what is on disk. */
-  forget(): void {
+  clear(): void {
     this.#heard.clear();
     this.#savedNs.clear();
   }

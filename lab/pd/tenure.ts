@@ -15,7 +15,7 @@ export interface LeaderStateOptions {
   /** Returns the wall-clock time in Unix milliseconds. */
   readonly wallMs: () => number;
   /** Returns the cluster state, without the parts that the tenure supplies itself. */
-  readonly scene: () => Omit<SchedulingInput, 'heartbeats' | 'pauses' | 'state'>;
+  readonly getClusterView: () => Omit<SchedulingInput, 'heartbeats' | 'pauses' | 'state'>;
   /** Called when an operator starts or ends. */
   readonly onOperator: (operator: Operator) => void;
 }
@@ -30,15 +30,15 @@ export class LeaderState {
   readonly streams = new Map<number, StoreCommandStream>();
   readonly #counts = new Map<number, RegionHeartbeatCount>();
 
-  constructor({ state, propose, wallMs, scene, onOperator }: LeaderStateOptions) {
-    this.ids = new IdAllocator({ end: () => state().idEnd, propose });
-    this.timestamps = new TimestampAllocator({ endMs: () => state().tsoEndMs, propose, nowMs: wallMs });
+  constructor({ state, propose, wallMs, getClusterView, onOperator }: LeaderStateOptions) {
+    this.ids = new IdAllocator({ getReservedEnd: () => state().idEnd, propose });
+    this.timestamps = new TimestampAllocator({ getReservedEndMs: () => state().tsoEndMs, propose, nowMs: wallMs });
     this.scheduling = new Scheduling({
-      scene: () => ({ ...scene(), state: state(), heartbeats: this.heartbeats, pauses: this.pauses }),
-      peerId: () => this.ids.take(),
+      getClusterView: () => ({ ...getClusterView(), state: state(), heartbeats: this.heartbeats, pauses: this.pauses }),
+      allocatePeerId: () => this.ids.tryAllocate(),
       random: Math.random,
-      send: (order) => this.streams.get(order.storeId)?.tell(order),
-      suggest: (command) => void propose(command).catch(() => undefined),
+      send: (order) => this.streams.get(order.storeId)?.send(order),
+      tryPropose: (command) => void propose(command).catch(() => undefined),
       onChange: onOperator,
     });
   }

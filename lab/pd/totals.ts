@@ -18,7 +18,7 @@ export interface StoreTotals {
  * last known totals.
  */
 export function computeStoreTotals(regions: RegionCache, storeId: number): StoreTotals {
-  const here = regions.onStore(storeId);
+  const here = regions.listByStore(storeId);
   const led = here.filter(({ leader }) => leader?.storeId === storeId);
   return {
     leaderCount: led.length,

@@ -10,7 +10,7 @@ const MAX_LOGICAL = 1 << 18;
 
 export interface TimestampAllocatorOptions {
   /** Returns the end of the reserved window in Unix milliseconds, as applied on this member. */
-  readonly endMs: () => number;
+  readonly getReservedEndMs: () => number;
   readonly propose: (command: Command) => Promise<ApplyResult>;
   /** Returns the wall-clock time in Unix milliseconds. */
   readonly nowMs: () => number;
@@ -34,7 +34,7 @@ export class TimestampAllocator {
 
   constructor(options: TimestampAllocatorOptions) {
     this.#options = options;
-    this.#physical = options.endMs();
+    this.#physical = options.getReservedEndMs();
   }
 
   get lastMs(): number {

@@ -6,7 +6,7 @@ import { isChange, type RouteChange, type RouteOutcome } from './route.js';
 /** etcd's error for a write that no majority accepted, as relayed by PD. */
 const WRITE_TIMEOUT_TEXT = '[PD:etcd:ErrEtcdKVPut]context deadline exceeded: context deadline exceeded';
 
-type WritableNode = Pick<PdNode, 'propose' | 'pause' | 'forgetRegion' | 'operate'>;
+type WritableNode = Pick<PdNode, 'propose' | 'pause' | 'dropCachedRegion' | 'handleOperatorRequest'>;
 
 /**
  * Applies the changes that routes return. Changes are serialised and each sees the result of the previous one, so that
@@ -21,7 +21,7 @@ export class ChangeQueue {
   }
 
   /** Runs `decide` and applies its outcome once all earlier changes have settled. */
-  inTurn(decide: () => RouteOutcome): Promise<PdResponse> {
+  runSerially(decide: () => RouteOutcome): Promise<PdResponse> {
     const turn = this.#last.then(() => this.run(decide));
     this.#last = turn.catch(() => undefined);
     return turn;
@@ -46,9 +46,9 @@ export class ChangeQueue {
     try {
       for (const command of commands) await this.#node.propose(command);
       for (const pause of pauses) this.#node.pause(pause);
-      for (const id of forgottenRegions) this.#node.forgetRegion(id);
+      for (const id of forgottenRegions) this.#node.dropCachedRegion(id);
       for (const order of operators) {
-        if ((await this.#node.operate(order)) === 'refused') return refusedAnswer ?? answer;
+        if ((await this.#node.handleOperatorRequest(order)) === 'refused') return refusedAnswer ?? answer;
       }
       return answer;
     } catch (error) {

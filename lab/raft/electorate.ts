@@ -26,7 +26,7 @@ export class QuorumConfig {
   }
 
   /** Returns the largest value that a majority of every half has reached. */
-  agreed(reachedBy: (voter: NodeId) => number): number {
+  getQuorumValue(reachedBy: (voter: NodeId) => number): number {
     let lowest = getMajorityValue(this.membership.voters, reachedBy);
     for (let at = 1; at < this.halves.length; at += 1) {
       const reached = getMajorityValue(this.halves[at] ?? [], reachedBy);

@@ -5,7 +5,9 @@ import type { Core } from './core.js';
  * down.
  */
 export function hasActiveQuorum(core: Core): boolean {
-  const heardAt = core.electorate.agreed((id) => (id === core.id ? core.now : (core.peers.get(id)?.heardAt ?? 0)));
+  const heardAt = core.electorate.getQuorumValue((id) =>
+    id === core.id ? core.now : (core.peers.get(id)?.heardAt ?? 0),
+  );
   return core.now - heardAt < core.electionTicks;
 }
 
@@ -25,6 +27,8 @@ export function isLeaseValid(core: Core): boolean {
   if (core.role !== 'leader' || core.transfer !== null) return false;
   if (core.log.commit < core.readsFrom) return false;
   const never = Number.NEGATIVE_INFINITY;
-  const sentAt = core.electorate.agreed((id) => (id === core.id ? core.now : (core.peers.get(id)?.leaseAt ?? never)));
+  const sentAt = core.electorate.getQuorumValue((id) =>
+    id === core.id ? core.now : (core.peers.get(id)?.leaseAt ?? never),
+  );
   return core.now - sentAt < core.leaseTicks;
 }

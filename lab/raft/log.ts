@@ -94,8 +94,8 @@ export class RaftLog {
     // acknowledge.
     if (prevIndex < this.base.index) return { ok: true, lastIndex: this.commit };
     if (this.termAt(prevIndex) !== prevTerm) {
-      this.refuseIfCommitted(prevIndex);
-      return { ok: false, hint: this.agreement({ index: min(prevIndex, this.lastIndex), term: prevTerm }) };
+      this.assertNotCommitted(prevIndex);
+      return { ok: false, hint: this.findConflictByTerm({ index: min(prevIndex, this.lastIndex), term: prevTerm }) };
     }
     const fresh = entries.findIndex((entry) => this.termAt(entry.index) !== entry.term);
     if (fresh >= 0) this.replaceFrom(prevIndex + 1 + fresh, entries.slice(fresh));
@@ -106,7 +106,7 @@ export class RaftLog {
    * Returns the last retained entry at or before `index` whose term is at most `term`. The two logs cannot match beyond
    * that point.
    */
-  agreement({ index, term }: LogPoint): LogPoint {
+  findConflictByTerm({ index, term }: LogPoint): LogPoint {
     let at = index;
     while (at > this.base.index && (this.termAt(at) ?? 0) > term) at -= 1;
     return { index: at, term: this.termAt(at) ?? 0 };
@@ -145,14 +145,14 @@ export class RaftLog {
   }
 
   private replaceFrom(index: number, entries: Entry[]): void {
-    this.refuseIfCommitted(index);
+    this.assertNotCommitted(index);
     this.entries.length = index - this.base.index - 1;
     this.entries.push(...entries);
     this.handed = min(this.handed, index - 1);
     this.durable = min(this.durable, index - 1);
   }
 
-  private refuseIfCommitted(index: number): void {
+  private assertNotCommitted(index: number): void {
     if (index <= this.commit)
       throw new Error(`entry ${index} conflicts with the leader's, but ${this.commit} is committed`);
   }

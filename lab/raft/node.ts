@@ -135,7 +135,7 @@ export class RaftNode implements RaftMember {
   reportUnreachable(peer: NodeId): void {
     const progress = this.core.peers.get(peer);
     // Lost probes and snapshots are retried automatically. Reacting to reports about them would retry endlessly.
-    if (progress?.state === 'replicate') progress.probe(progress.match + 1);
+    if (progress?.state === 'replicate') progress.becomeProbe(progress.match + 1);
   }
 
   campaign(): void {

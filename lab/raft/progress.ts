@@ -39,32 +39,32 @@ export class Progress {
     return this.next - this.match <= MAX_INFLIGHT_ENTRIES;
   }
 
-  appended(match: number): void {
+  recordMatch(match: number): void {
     this.match = max(this.match, match);
     this.next = max(this.next, this.match + 1);
     this.probing = false;
   }
 
   /** Restarts replication from `next`, one message at a time. */
-  probe(next: number): void {
+  becomeProbe(next: number): void {
     this.state = 'probe';
     this.next = max(next, this.match + 1);
     this.probing = false;
   }
 
-  replicate(): void {
+  becomeReplicate(): void {
     if (this.state !== 'replicate') this.next = this.match + 1;
     this.state = 'replicate';
     this.probing = false;
   }
 
-  awaitSnapshot(now: number): void {
+  becomeSnapshot(now: number): void {
     this.state = 'snapshot';
     this.snapshotSentAt = now;
   }
 
   /** Checks whether a rejection of `prevIndex` refers to the latest append, as opposed to a stale one. */
-  isCurrentRefusal(prevIndex: number): boolean {
+  isCurrentRejection(prevIndex: number): boolean {
     return this.state === 'probe' ? prevIndex === this.next - 1 : prevIndex > this.match;
   }
 

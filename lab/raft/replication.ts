@@ -34,7 +34,7 @@ export function sendAppends(core: Core): void {
  */
 export function advanceCommit(core: Core): void {
   const { durable } = core.log;
-  const reached = core.electorate.agreed((id) => (id === core.id ? durable : (core.peers.get(id)?.match ?? 0)));
+  const reached = core.electorate.getQuorumValue((id) => (id === core.id ? durable : (core.peers.get(id)?.match ?? 0)));
   if (reached > core.log.commit && core.log.termAt(reached) === core.term) core.log.commitTo(reached);
 }
 
@@ -82,19 +82,19 @@ export function onHeartbeatReply(core: Core, { from, sentAt, applied }: Heartbea
   peer.probing = false;
   peer.doubted = peer.match < core.log.lastIndex;
   const waited = core.now - peer.snapshotSentAt;
-  if (peer.state === 'snapshot' && waited >= core.electionTicks) peer.probe(peer.match + 1);
+  if (peer.state === 'snapshot' && waited >= core.electionTicks) peer.becomeProbe(peer.match + 1);
 }
 
 function onAppendAccepted(core: Core, peer: Progress, { match }: AppendAccepted): void {
-  peer.appended(match);
-  if (peer.match >= core.log.base.index) peer.replicate();
+  peer.recordMatch(match);
+  if (peer.match >= core.log.base.index) peer.becomeReplicate();
   advanceCommit(core);
 }
 
 function onAppendRefused(core: Core, peer: Progress, { prevIndex, hintIndex, hintTerm }: AppendRefused): void {
-  if (peer.state === 'snapshot' || !peer.isCurrentRefusal(prevIndex)) return;
+  if (peer.state === 'snapshot' || !peer.isCurrentRejection(prevIndex)) return;
   const index = min(hintIndex, prevIndex - 1);
-  peer.probe(core.log.agreement({ index, term: hintTerm }).index + 1);
+  peer.becomeProbe(core.log.findConflictByTerm({ index, term: hintTerm }).index + 1);
 }
 
 function installSnapshot(core: Core, snapshot: InstallSnapshot['snapshot']): void {
@@ -137,5 +137,5 @@ function sendAppend(core: Core, peer: Progress): number {
 function sendSnapshot(core: Core, peer: Progress): void {
   if (!core.log.snapshot) throw new Error(`the log starts at ${core.log.base.index} without a snapshot`);
   core.send({ type: 'snapshot', to: peer.id, snapshot: core.log.snapshot });
-  peer.awaitSnapshot(core.now);
+  peer.becomeSnapshot(core.now);
 }

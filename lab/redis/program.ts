@@ -42,7 +42,7 @@ export interface RedisSearchOptions {
    */
   readonly fetch?: 'if-missing' | 'never';
   /** Receives a progress message when a download starts. */
-  readonly tell?: (what: string) => void;
+  readonly onProgress?: (what: string) => void;
 }
 
 /**
@@ -57,7 +57,11 @@ const MIN_REDIS_VERSION = '6.2.0';
  *
  * @throws MedicError `MEDIC_LAB_FAILED`, listing everything that was tried.
  */
-export async function resolveRedisProgram({ env = process.env, fetch = 'if-missing', tell }: RedisSearchOptions = {}) {
+export async function resolveRedisProgram({
+  env = process.env,
+  fetch = 'if-missing',
+  onProgress,
+}: RedisSearchOptions = {}) {
   const named = env.REDIS_SERVER_PATH;
   if (named)
     return validateRedisProgram(named).catch((error: Error) =>
@@ -72,7 +76,7 @@ export async function resolveRedisProgram({ env = process.env, fetch = 'if-missi
     tried.push(found.message);
   }
   if (fetch === 'never') return throwRedisMissing(['none here', ...tried].join('; '));
-  tell?.(`fetching Redis ${REDIS_VERSION} from conda-forge into ${folder}`);
+  onProgress?.(`fetching Redis ${REDIS_VERSION} from conda-forge into ${folder}`);
   await downloadRedis(folder).catch((error: Error) => throwRedisMissing([...tried, error.message].join('; ')));
   return validateRedisProgram(join(folder, 'bin', 'redis-server'));
 }

@@ -13,9 +13,9 @@ export interface AddressesOptions {
  * when a store moves.
  */
 export interface Addresses {
-  of(storeId: number): string | undefined;
+  get(storeId: number): string | undefined;
   readonly storeIds: readonly number[];
-  learn(book: AddressBook): void;
+  update(book: AddressBook): void;
   /**
    * Fetches a store's address from PD, at most a few times per second per store. Does nothing if PD is unreachable or
    * the address is unchanged.
@@ -30,16 +30,16 @@ const MIN_LOOKUP_INTERVAL_MS = 300;
 export function openAddresses({ files, link, log }: AddressesOptions): Addresses {
   let book: AddressBook = files.addresses();
   const asked = new Set<number>();
-  function learn(news: AddressBook): void {
+  function update(news: AddressBook): void {
     book = { ...book, ...news };
     files.saveAddresses(book);
   }
   return {
-    of: (storeId) => book[storeId],
+    get: (storeId) => book[storeId],
     get storeIds() {
       return Object.keys(book).map(Number);
     },
-    learn,
+    update,
     async refresh(storeId) {
       if (asked.has(storeId)) return;
       asked.add(storeId);
@@ -47,7 +47,7 @@ export function openAddresses({ files, link, log }: AddressesOptions): Addresses
       setTimeout(() => asked.delete(storeId), MIN_LOOKUP_INTERVAL_MS).unref();
       const address = reply?.store?.address;
       if (address === undefined || address === '' || address === book[storeId]) return;
-      learn({ [storeId]: address });
+      update({ [storeId]: address });
       log.info('resolve.rs', 'resolve store address ok', { store_id: storeId, addr: address });
     },
   };

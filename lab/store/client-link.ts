@@ -19,7 +19,7 @@ export type Attempt =
 
 /** A client's connections, one per store address, opened on demand. */
 export interface ClientLinks {
-  ask(address: string, request: ClientRequestBody, timeoutMs: number): Promise<Attempt>;
+  request(address: string, request: ClientRequestBody, timeoutMs: number): Promise<Attempt>;
   /** Closes all connections permanently. No new ones are opened afterwards. */
   close(): void;
   isClosed(): boolean;
@@ -59,7 +59,7 @@ export function createClientLinks(): ClientLinks {
   }
 
   return {
-    async ask(address, request, timeoutMs) {
+    async request(address, request, timeoutMs) {
       if (isClosed) return { kind: 'closed' };
       const { link, waiting } = linkTo(address);
       const id = ++lastId;

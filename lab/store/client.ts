@@ -114,7 +114,7 @@ async function tryOnce({ key, ask, cache, links, timeoutMs }: AttemptOptions): P
   const region = await cache.find(key);
   const address = region === null ? undefined : (region.leader ?? pickRandomAddress(region));
   if (region === null || address === undefined) return { attempt: { kind: 'no-region' }, address: null };
-  const attempt = await links.ask(address, { ...ask, regionId: region.id } satisfies ClientRequestBody, timeoutMs);
+  const attempt = await links.request(address, { ...ask, regionId: region.id } satisfies ClientRequestBody, timeoutMs);
   await updateRegionCache({ attempt, region, address, cache });
   return { attempt, address };
 }

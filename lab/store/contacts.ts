@@ -7,19 +7,19 @@ import type { PeerMessage } from './store-frames.js';
  */
 export interface Contacts {
   /** Records an incoming message. */
-  heard(message: PeerMessage, fromStore: number): void;
+  recordMessage(message: PeerMessage, fromStore: number): void;
   /** Records the store of a peer that has not sent this peer a message. */
-  met(peerId: string, storeId: number): void;
+  recordPeerStore(peerId: string, storeId: number): void;
   /** Marks the given peers as just heard from, unless they already have a recorded time. */
-  greet(peers: readonly PeerLocation[]): void;
+  markActiveIfNew(peers: readonly PeerLocation[]): void;
   /** Marks all the given peers as just heard from. A new leader cannot know how long they have been unresponsive. */
-  greetAll(peers: readonly PeerLocation[]): void;
+  markAllActive(peers: readonly PeerLocation[]): void;
   /** Returns the milliseconds since the peer's last message. */
   silentMs(peerId: number): number;
   /** Returns the milliseconds since the last message from a leader. */
   leaderlessMs(): number;
   /** Records that this peer is the leader. */
-  leads(): void;
+  recordOwnLeadership(): void;
   /**
    * Store IDs of the known peers, keyed by peer ID. These peers may not appear in any configuration known to this peer.
    */
@@ -31,21 +31,21 @@ export function createContacts(monotonicMs: () => number): Contacts {
   const heardAt = new Map<string, number>();
   const places = new Map<string, number>();
   let ledAt = monotonicMs();
-  const greetAll = (peers: readonly PeerLocation[]) => {
+  const markAllActive = (peers: readonly PeerLocation[]) => {
     for (const { id } of peers) heardAt.set(String(id), monotonicMs());
   };
   return {
-    heard(message, fromStore) {
+    recordMessage(message, fromStore) {
       heardAt.set(message.from, monotonicMs());
       places.set(message.from, fromStore);
       if (isLeaderMessage(message)) ledAt = monotonicMs();
     },
-    met: (peerId, storeId) => void places.set(peerId, storeId),
-    greet: (peers) => greetAll(peers.filter(({ id }) => !heardAt.has(String(id)))),
-    greetAll,
+    recordPeerStore: (peerId, storeId) => void places.set(peerId, storeId),
+    markActiveIfNew: (peers) => markAllActive(peers.filter(({ id }) => !heardAt.has(String(id)))),
+    markAllActive,
     silentMs: (peerId) => monotonicMs() - (heardAt.get(String(peerId)) ?? monotonicMs()),
     leaderlessMs: () => monotonicMs() - ledAt,
-    leads() {
+    recordOwnLeadership() {
       ledAt = monotonicMs();
     },
     places,

@@ -31,9 +31,9 @@ export interface EngineOptions {
   /** Called when a region led by this store may have changes to report to PD. */
   readonly onChange: () => void;
   /** Called when a region led by this store has a change that PD is waiting for. */
-  readonly onMembers: () => void;
+  readonly onMembershipChange: () => void;
   /** Called when a peer has not heard from a leader for a long time. */
-  readonly onStranded: (region: RegionPeer) => void;
+  readonly onLeaderMissing: (region: RegionPeer) => void;
   readonly onFatal: (error: Error) => void;
 }
 
@@ -55,9 +55,9 @@ export function startEngine(options: EngineOptions): Engine {
   const peerAt = (peer: StoredPeer) => new RegionPeer({ ...options, ...peer, monotonicMs: clock.monotonicMs });
   const transport = createTransport({
     storeId,
-    addressOf: addresses.of,
+    getStoreAddress: addresses.get,
     onStaleAddress: (other) => void addresses.refresh(other),
-    onUnreachable: (other) => raft.unreachable(other),
+    onUnreachable: (other) => raft.reportUnreachable(other),
     onDown: (other) => inspector.onDown(other),
     onPong: (other, seq) => inspector.onPong(other, seq),
     retryMs: times.storeHeartbeatMs / 10,
@@ -74,11 +74,11 @@ export function startEngine(options: EngineOptions): Engine {
     flush: transport.flush,
     isReachable: (other) => transport.state(other) === 'up',
     monotonicMs: clock.monotonicMs,
-    onTick: () => inspector.round(),
+    onTick: () => inspector.runRound(),
   });
   const inspector = createInspector({
     storeId,
-    others: () => addresses.storeIds.filter((other) => other !== storeId),
+    listOtherStores: () => addresses.storeIds.filter((other) => other !== storeId),
     ping: transport.ping,
     linkState: transport.state,
     times: getProbeTimings(times),

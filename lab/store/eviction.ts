@@ -3,9 +3,9 @@ import type { Log } from './log.js';
 
 export interface EvictionOptions {
   /** Returns the number of regions that this store currently leads. */
-  readonly leaders: () => number;
+  readonly countLeaders: () => number;
   /** Notifies PD that this store is about to stop. Returns `false` if PD did not accept the notification. */
-  readonly tellPd: () => Promise<boolean>;
+  readonly notifyPd: () => Promise<boolean>;
   /** Maximum time to wait (TiKV: `graceful-shutdown-timeout`). */
   readonly timeoutMs: number;
   readonly monotonicMs: () => number;
@@ -21,21 +21,24 @@ const PD_UNRESPONSIVE_TIMEOUT_MS = 600;
 
 /** Waits until PD has moved all leaders off this store. Stops early on timeout or if PD is not responding. */
 export async function waitForEviction({
-  leaders,
-  tellPd,
+  countLeaders,
+  notifyPd,
   timeoutMs,
   monotonicMs,
   log,
 }: EvictionOptions): Promise<void> {
   const startedAt = monotonicMs();
   const elapsedMs = () => monotonicMs() - startedAt;
-  for (let silentMs = 0; leaders() > 0; await sleep(POLL_INTERVAL_MS)) {
+  for (let silentMs = 0; countLeaders() > 0; await sleep(POLL_INTERVAL_MS)) {
     if (elapsedMs() >= timeoutMs || silentMs >= PD_UNRESPONSIVE_TIMEOUT_MS) {
-      log.warn('server.rs', 'Graceful shutdown ends with leaders', { leaders_count: leaders() });
+      log.warn('server.rs', 'Graceful shutdown ends with leaders', { leaders_count: countLeaders() });
       return;
     }
-    log.info('server.rs', 'Waiting for leader eviction', { elapsed: `${elapsedMs()}ms`, leaders_count: leaders() });
-    silentMs = (await tellPd()) ? 0 : silentMs + POLL_INTERVAL_MS;
+    log.info('server.rs', 'Waiting for leader eviction', {
+      elapsed: `${elapsedMs()}ms`,
+      leaders_count: countLeaders(),
+    });
+    silentMs = (await notifyPd()) ? 0 : silentMs + POLL_INTERVAL_MS;
   }
   log.info('server.rs', 'All leaders evicted, completing graceful shutdown');
 }

@@ -10,7 +10,7 @@ export interface RemovalCheckerOptions {
    * Called when a peer has had no leader for a long time and has not been dismissed. PD may know whether it is still a
    * member.
    */
-  readonly onStranded: (region: RegionPeer) => void;
+  readonly onLeaderMissing: (region: RegionPeer) => void;
 }
 
 /**
@@ -20,9 +20,9 @@ export interface RemovalCheckerOptions {
  */
 export interface RemovalChecker {
   /** Asks whether the peer is still a member, if there is reason to doubt it. Called on every tick. */
-  look(region: RegionPeer): void;
+  checkMembershipIfDue(region: RegionPeer): void;
   /** Asks immediately. Used when a newer peer of the region is about to be placed on this store. */
-  ask(region: RegionPeer): void;
+  checkMembershipNow(region: RegionPeer): void;
 }
 
 /**
@@ -32,33 +32,38 @@ export interface RemovalChecker {
 const MAX_LEADERLESS_TIMEOUTS = 4;
 
 /** Creates the removal checker, with no queries sent yet. */
-export function createRemovalChecker({ times, send, monotonicMs, onStranded }: RemovalCheckerOptions): RemovalChecker {
+export function createRemovalChecker({
+  times,
+  send,
+  monotonicMs,
+  onLeaderMissing,
+}: RemovalCheckerOptions): RemovalChecker {
   const electionMs = times.raftElectionTicks * times.raftTickMs;
   const heartbeatMs = times.raftHeartbeatTicks * times.raftTickMs;
   const askedAt = new WeakMap<RegionPeer, number>();
 
-  function ask(region: RegionPeer): void {
+  function checkMembershipNow(region: RegionPeer): void {
     const listed = region.meta.peers.map(({ id, storeId }) => [String(id), storeId] as const);
     const everybody = new Map([...region.contacts.places, ...listed]);
     everybody.delete(String(region.peerId));
     for (const [to, storeId] of everybody) {
-      send(storeId, region.letter({ type: 'am-i-member', from: String(region.peerId), to }));
+      send(storeId, region.wrapMessage({ type: 'am-i-member', from: String(region.peerId), to }));
     }
   }
 
   return {
-    ask,
-    look(region) {
+    checkMembershipNow,
+    checkMembershipIfDue(region) {
       const { contacts } = region;
-      if (region.isLeader) return contacts.leads();
+      if (region.isLeader) return contacts.recordOwnLeadership();
       const isOutside = region.isInitialized && !region.isMember;
       const leaderlessMs = contacts.leaderlessMs();
       if (!isOutside && leaderlessMs < electionMs) return;
       const sinceMs = monotonicMs() - (askedAt.get(region) ?? Number.NEGATIVE_INFINITY);
       if (sinceMs < (isOutside ? heartbeatMs : electionMs)) return;
       askedAt.set(region, monotonicMs());
-      ask(region);
-      if (leaderlessMs >= MAX_LEADERLESS_TIMEOUTS * electionMs) onStranded(region);
+      checkMembershipNow(region);
+      if (leaderlessMs >= MAX_LEADERLESS_TIMEOUTS * electionMs) onLeaderMissing(region);
     },
   };
 }
@@ -73,7 +78,7 @@ export function createRemovalChecker({ times, send, monotonicMs, onStranded }: R
 export function buildRemovalNotice(region: RegionPeer | undefined, message: PeerMessage): RaftEnvelope | null {
   if (region === undefined || !isConfirmedLeader(region)) return null;
   if (region.meta.peers.some(({ id }) => String(id) === message.from) || !region.isSettled) return null;
-  return region.letter({ type: 'dismissed', from: String(region.peerId), to: message.from });
+  return region.wrapMessage({ type: 'dismissed', from: String(region.peerId), to: message.from });
 }
 
 function isConfirmedLeader({ node }: RegionPeer): boolean {

@@ -5,7 +5,7 @@ import type { LinkState } from './transport.js';
 
 export interface InspectorOptions {
   readonly storeId: number;
-  readonly others: () => readonly number[];
+  readonly listOtherStores: () => readonly number[];
   readonly ping: (storeId: number, seq: number) => void;
   readonly linkState: (storeId: number) => LinkState;
   readonly times: ProbeTimings;
@@ -26,7 +26,7 @@ export interface Inspector {
   /** Discards in-flight probes after a connection breaks, since they say nothing about latency. */
   onDown(storeId: number): void;
   /** Evaluates the previous round of probes and sends the next. Call this every `everyMs`. */
-  round(): void;
+  runRound(): void;
 }
 
 /**
@@ -67,14 +67,14 @@ export function createInspector(options: InspectorOptions): Inspector {
   let wokenAt = monotonicMs();
   let ownRound = { slow: 0, total: 0, elapsedMs: 0 };
 
-  function round(): void {
+  function runRound(): void {
     const now = monotonicMs();
     const elapsedMs = now - wokenAt;
     const lateMs = elapsedMs - times.everyMs;
     wokenAt = now;
     judgeSelf({ elapsedMs, lateMs });
     if (lateMs > STALL_THRESHOLD_RATIO * times.slowFrom * times.everyMs) underWay.clear();
-    for (const storeId of options.others()) probe(storeId, now);
+    for (const storeId of options.listOtherStores()) probe(storeId, now);
     show();
   }
 
@@ -129,6 +129,6 @@ export function createInspector(options: InspectorOptions): Inspector {
       metrics.inspectNetworkSeconds.observe({ source: options.storeId, target: storeId }, tookMs / 1000);
     },
     onDown: (storeId) => void underWay.delete(storeId),
-    round,
+    runRound,
   };
 }

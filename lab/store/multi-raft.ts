@@ -30,7 +30,7 @@ export interface MultiRaftOptions extends Omit<ReadyLoopOptions, 'table' | 'onDo
   /** Called when the leader, the end of its log or its followers change, which may need reporting to PD. */
   readonly onChange: (region: RegionPeer) => void;
   /** Called when a peer has not heard from a leader for a long time. PD may know whether it is still a member. */
-  readonly onStranded: (region: RegionPeer) => void;
+  readonly onLeaderMissing: (region: RegionPeer) => void;
 }
 
 /** All regions of one store, sharing one clock, one disk and one transport. */
@@ -49,13 +49,13 @@ export interface MultiRaft {
    * campaigns until its region has a leader. If another peer wins because the machine was slow, it transfers
    * leadership. The preference is not enforced after that.
    */
-  settle(firstLeaders: ReadonlyMap<number, number>): void;
+  runInitialElections(firstLeaders: ReadonlyMap<number, number>): void;
   /** Executes one step of a PD operator. A step that does not apply is logged and dropped. */
-  obey(order: PdCommand): void;
+  executeOperatorStep(order: PdCommand): void;
   /** Destroys this store's peer of the region, if it still has the given ID. The region continues without it. */
-  dismiss(regionId: number, peerId: number): void;
+  destroyPeer(regionId: number, peerId: number): void;
   /** Reports that messages to the given store are being lost. */
-  unreachable(storeId: number): void;
+  reportUnreachable(storeId: number): void;
   stop(): void;
 }
 
@@ -74,7 +74,7 @@ export function createMultiRaft(options: MultiRaftOptions): MultiRaft {
   const table = new PeerTable(options.peers, options.gone);
   const unsettled = new Map<RegionPeer, number>();
   const roles = createRoleWatch({ log, onChange: options.onChange });
-  const rounds = createReadyLoop({ ...options, table, onDone: roles.look });
+  const rounds = createReadyLoop({ ...options, table, onDone: roles.check });
   const farewell = createRemovalChecker(options);
   const firstTickMs = Math.ceil(options.random() * tickMs);
   let tickedAt = monotonicMs() + firstTickMs - tickMs;
@@ -92,8 +92,8 @@ export function createMultiRaft(options: MultiRaftOptions): MultiRaft {
     }
     settle();
     for (const region of table.all) {
-      roles.look(region);
-      farewell.look(region);
+      roles.check(region);
+      farewell.checkMembershipIfDue(region);
       rounds.wake(region);
     }
     flush();
@@ -119,13 +119,13 @@ export function createMultiRaft(options: MultiRaftOptions): MultiRaft {
     const region = options.createPeer({ regionId, peerId: Number(to), since: confVer });
     log.info('peer.rs', 'replicate peer', { region_id: regionId, peer_id: to, create_by_peer_id: from });
     table.add(region);
-    rounds.begin(region);
+    rounds.addPeer(region);
     return region;
   }
 
   function handle(region: RegionPeer, message: PeerMessage, fromStore: number): void {
-    region.contacts.heard(message, fromStore);
-    if (message.type === 'dismissed') return rounds.end(region);
+    region.contacts.recordMessage(message, fromStore);
+    if (message.type === 'dismissed') return rounds.destroyPeer(region);
     if (message.type !== 'am-i-member') region.node.step(message);
     rounds.wake(region);
   }
@@ -168,8 +168,8 @@ export function createMultiRaft(options: MultiRaftOptions): MultiRaft {
         case 'stale':
           return;
         case 'occupied':
-          admission.region.contacts.met(message.from, fromStore);
-          farewell.ask(admission.region);
+          admission.region.contacts.recordPeerStore(message.from, fromStore);
+          farewell.checkMembershipNow(admission.region);
           return flush();
         case 'unknown':
           return handle(create(letter), message, fromStore);
@@ -194,7 +194,7 @@ export function createMultiRaft(options: MultiRaftOptions): MultiRaft {
       if (result.ok) end();
       return result;
     },
-    settle(firstLeaders) {
+    runInitialElections(firstLeaders) {
       for (const [regionId, peerId] of firstLeaders) {
         const region = table.get(regionId);
         if (region !== undefined) unsettled.set(region, peerId);
@@ -202,7 +202,7 @@ export function createMultiRaft(options: MultiRaftOptions): MultiRaft {
       settle();
       for (const region of unsettled.keys()) rounds.wake(region);
     },
-    obey(order) {
+    executeOperatorStep(order) {
       catchUp();
       const region = table.get(order.regionId);
       const result = executePdCommand({ region, order, isReachable });
@@ -212,11 +212,11 @@ export function createMultiRaft(options: MultiRaftOptions): MultiRaft {
       metrics.proposals.inc({ type: order.kind === 'change peer' ? 'conf_change' : 'transfer_leader' });
       if (region !== undefined) rounds.wake(region);
     },
-    dismiss(regionId, peerId) {
+    destroyPeer(regionId, peerId) {
       const region = table.get(regionId);
-      if (region?.peerId === peerId) rounds.end(region);
+      if (region?.peerId === peerId) rounds.destroyPeer(region);
     },
-    unreachable(storeId) {
+    reportUnreachable(storeId) {
       for (const region of table.all) {
         const peer = String(region.meta.peers.find((candidate) => candidate.storeId === storeId)?.id);
         // A lost probe is retried after the next heartbeat response. Reporting it as well would resend it endlessly.

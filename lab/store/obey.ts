@@ -73,7 +73,7 @@ function isSafeConfChange({ node, peerId }: RegionPeer, steps: readonly ChangeSt
   if (!after.ok || steps.length === 0) return true;
   const progress = node.progress();
   const held = (id: string) => (id === String(peerId) ? node.lastIndex : (progress.get(id)?.match ?? 0));
-  return new QuorumConfig(after.membership).agreed(held) >= node.truncatedIndex;
+  return new QuorumConfig(after.membership).getQuorumValue(held) >= node.truncatedIndex;
 }
 
 function refuse(why: string): PdCommandResult {

@@ -35,7 +35,7 @@ export interface PdLink {
   /** Opens a new heartbeat stream to the leader. Returns `null` while there is no leader. */
   openStream(): RegionHeartbeatStream | null;
   /** Reports a leader failure that the caller detected outside a unary call. */
-  lost(why: string): void;
+  reportLeaderLost(why: string): void;
   close(): void;
 }
 
@@ -92,7 +92,7 @@ export function createPdLink(options: PdLinkOptions): PdLink {
     stub = createPdStub({ ...times, url: named.url });
   }
 
-  function lost(why: string): void {
+  function reportLeaderLost(why: string): void {
     if (closed || seeking) return;
     log.warn('util.rs', 'PD leader is lost', { leader, why });
     // Always back off, because a member that just failed may immediately be reported as the leader again.
@@ -124,7 +124,7 @@ export function createPdLink(options: PdLinkOptions): PdLink {
       options.onWrongCluster(error.message);
       throw error;
     }
-    if (from === stub) lost(error.message);
+    if (from === stub) reportLeaderLost(error.message);
     throw new PdUnavailable(error.message);
   }
 
@@ -135,7 +135,7 @@ export function createPdLink(options: PdLinkOptions): PdLink {
     },
     call,
     openStream: () => (seeking ? null : (stub?.regionHeartbeat() ?? null)),
-    lost,
+    reportLeaderLost,
     close() {
       closed = true;
       stub?.close();

@@ -25,9 +25,9 @@ export interface PdSessionOptions {
   readonly stats: () => StoreStatsMessage;
   readonly ledRegions: () => readonly RegionReport[];
   /** Called when PD sends a command for a region that it believes this store leads. */
-  readonly onOrder: (order: PdCommand) => void;
+  readonly onCommand: (order: PdCommand) => void;
   /** Called when PD requests a split, which lab regions do not support. */
-  readonly onSplitOrder: () => void;
+  readonly onSplitRequest: () => void;
   readonly clock: Clock;
   readonly log: Log;
   readonly metrics: StoreMetrics;
@@ -41,11 +41,11 @@ export interface PdSession {
    */
   onLeader(): Promise<void>;
   /** Signals that a region led by this store may have changes to report. */
-  notice(): void;
+  notifyChange(): void;
   /** Signals that a region led by this store has a change that PD is waiting for. */
-  urge(): void;
+  notifyUrgentChange(): void;
   /** Sends an extra store heartbeat immediately. Returns `false` if PD did not accept it. */
-  tell(): Promise<boolean>;
+  sendHeartbeatNow(): Promise<boolean>;
   close(): void;
 }
 
@@ -101,7 +101,7 @@ export function startPdSession(options: PdSessionOptions): PdSession {
     const ended = (why: string) => {
       if (stream !== fresh || closed) return;
       stream = null;
-      link.lost(why);
+      link.reportLeaderLost(why);
     };
     fresh.on('data', (message: RegionHeartbeatResponse) => {
       receive(message);
@@ -116,10 +116,10 @@ export function startPdSession(options: PdSessionOptions): PdSession {
   function receive(message: RegionHeartbeatResponse): void {
     const error = message.header?.error;
     if (error) return void log.warn('pd.rs', 'region heartbeat refused', { err: error.message });
-    if (message.split_region) options.onSplitOrder();
+    if (message.split_region) options.onSplitRequest();
     const order = parsePdCommand(message);
     metrics.pdHeartbeatMessages.inc({ type: order?.kind ?? 'noop' });
-    if (order !== null) options.onOrder(order);
+    if (order !== null) options.onCommand(order);
   }
 
   function close(): void {
@@ -139,9 +139,9 @@ export function startPdSession(options: PdSessionOptions): PdSession {
       unsent.clear();
       reporter.resendAll();
     },
-    notice: () => reporter.notice(),
-    urge: () => reporter.urge(),
-    tell: storeHeartbeat,
+    notifyChange: () => reporter.notifyChange(),
+    notifyUrgentChange: () => reporter.notifyUrgentChange(),
+    sendHeartbeatNow: storeHeartbeat,
     close,
   };
 }

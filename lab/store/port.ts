@@ -11,7 +11,7 @@ export interface PortOptions {
   readonly port: number;
   /** Returns `null` until the regions exist. Until then, every region is reported as not found. */
   readonly raft: () => MultiRaft | null;
-  readonly addressOf: (storeId: number) => string | undefined;
+  readonly getStoreAddress: (storeId: number) => string | undefined;
   readonly metrics: StoreMetrics;
 }
 
@@ -20,7 +20,7 @@ export async function openPort(options: PortOptions): Promise<LinkServer> {
   const { host, port } = options;
   const raw = createRawService((request) => handleClientRequest(request, options));
   const onFrame = (message: unknown, connection: Connection) => void receive(message, connection, options);
-  const server = await listen({ host, port, onFrame, onGrpc: raw.take });
+  const server = await listen({ host, port, onFrame, onGrpc: raw.accept });
   return {
     port: server.port,
     close() {
@@ -69,8 +69,12 @@ function withLeaderAddress(error: LocalError, regionId: number, options: PortOpt
   return { kind: 'NotLeader', hint: getLeaderHint(error.leaderPeer, regionId, options) };
 }
 
-function getLeaderHint(peerId: number | null, regionId: number, { raft, addressOf }: PortOptions): LeaderHint | null {
-  const storeId = peerId === null ? undefined : raft()?.region(regionId)?.storeOf(String(peerId));
-  const address = storeId === undefined ? undefined : addressOf(storeId);
+function getLeaderHint(
+  peerId: number | null,
+  regionId: number,
+  { raft, getStoreAddress }: PortOptions,
+): LeaderHint | null {
+  const storeId = peerId === null ? undefined : raft()?.region(regionId)?.getPeerStoreId(String(peerId));
+  const address = storeId === undefined ? undefined : getStoreAddress(storeId);
   return storeId === undefined || address === undefined ? null : { storeId, address };
 }

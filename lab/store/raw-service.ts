@@ -8,7 +8,7 @@ export type ClientRequestHandler = (request: ClientRequest) => Promise<ClientRep
 
 /** Serves TiKV's gRPC client protocol on connections handed over by the store's port. */
 export interface RawService {
-  take(socket: Socket): void;
+  accept(socket: Socket): void;
   close(): void;
 }
 
@@ -16,7 +16,7 @@ export interface RawService {
 export function createRawService(serve: ClientRequestHandler): RawService {
   let running: ReturnType<typeof startGrpcServer> | undefined;
   return {
-    take(socket) {
+    accept(socket) {
       running ??= startGrpcServer(serve);
       running.injector.injectConnection(socket);
     },

@@ -127,11 +127,11 @@ export class RegionPeer {
     const changeAt = new Map(changes.map((change) => [change.index, change]));
     const added = committed.flatMap((entry) => {
       const fresh = this.#state.apply(entry, changeAt.get(entry.index));
-      this.#waiting.applied(entry);
+      this.#waiting.completeWrite(entry);
       return fresh;
     });
     this.#waiting.serveReads(committed.at(-1)?.index ?? 0, this.state.get);
-    this.contacts.greet(added);
+    this.contacts.markActiveIfNew(added);
     return added;
   }
 
@@ -141,8 +141,8 @@ export class RegionPeer {
   }
 
   /** Fails all pending requests after leadership is lost. The outcome of the pending writes is unknown. */
-  dropWaiting(): void {
-    this.#waiting.drop();
+  failPendingRequests(): void {
+    this.#waiting.failAll();
   }
 
   /** Truncates the log once it is long, unless a peer still needs its entries. */
@@ -160,12 +160,12 @@ export class RegionPeer {
   }
 
   /** Wraps a message in its envelope for sending. */
-  letter(message: PeerMessage): RaftEnvelope {
+  wrapMessage(message: PeerMessage): RaftEnvelope {
     return { regionId: this.regionId, confVer: this.meta.confVer, message };
   }
 
   /** Returns the store of a peer that is in the region or has been heard from. */
-  storeOf(peerId: string): number | undefined {
+  getPeerStoreId(peerId: string): number | undefined {
     return this.meta.peers.find(({ id }) => String(id) === peerId)?.storeId ?? this.contacts.places.get(peerId);
   }
 

@@ -25,9 +25,9 @@ export interface RegionReporterOptions {
  */
 export interface RegionReporter {
   /** Signals a possible change, which is checked after a short debounce. */
-  notice(): void;
+  notifyChange(): void;
   /** Signals a change that PD is waiting for, which is reported without the debounce. */
-  urge(): void;
+  notifyUrgentChange(): void;
   /** Reports every region again. Call this when a new stream to PD is opened. */
   resendAll(): void;
   stop(): void;
@@ -70,10 +70,10 @@ export function startRegionReporter(options: RegionReporterOptions): RegionRepor
 
   const timer = setInterval(look, intervalMs / CHECKS_PER_INTERVAL);
   return {
-    notice() {
+    notifyChange() {
       settling ??= setTimeout(look, DEBOUNCE_MS);
     },
-    urge: look,
+    notifyUrgentChange: look,
     resendAll() {
       sent = new Map();
       look();

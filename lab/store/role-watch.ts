@@ -9,7 +9,7 @@ export interface RoleWatchOptions {
 
 /** Detects changes in a peer's Raft role or term, and logs them in TiKV's wording. */
 export interface RoleWatch {
-  look(region: RegionPeer): void;
+  check(region: RegionPeer): void;
 }
 
 interface ObservedRole {
@@ -29,12 +29,12 @@ export function createRoleWatch({ log, onChange }: RoleWatchOptions): RoleWatch 
       log.info('raft.rs', 'starting a new election', fields);
     }
     log.info('raft.rs', `became ${now.role} at term ${now.term}`, fields);
-    if (now.role === 'leader') region.contacts.greetAll(region.meta.peers);
-    if (before?.role === 'leader') region.dropWaiting();
+    if (now.role === 'leader') region.contacts.markAllActive(region.meta.peers);
+    if (before?.role === 'leader') region.failPendingRequests();
   }
 
   return {
-    look(region) {
+    check(region) {
       const now = { role: region.node.role, term: region.node.term };
       const before = seen.get(region);
       seen.set(region, now);

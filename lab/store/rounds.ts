@@ -17,7 +17,7 @@ export interface ReadyLoopOptions {
   /** Called when a region has finished its work for a round. */
   readonly onDone: (region: RegionPeer) => void;
   /** Called when a membership change takes effect on the region's leader. PD is waiting for this. */
-  readonly onMembers: (region: RegionPeer) => void;
+  readonly onMembershipChange: (region: RegionPeer) => void;
   /** Called when the disk fails. A store that cannot persist must stop. */
   readonly onFatal: (error: Error) => void;
   readonly log: Log;
@@ -29,9 +29,9 @@ export interface ReadyLoop {
   /** Marks a region as possibly having work to do. */
   wake(region: RegionPeer): void;
   /** Registers a new peer, which is persisted before it responds to any message. */
-  begin(region: RegionPeer): void;
+  addPeer(region: RegionPeer): void;
   /** Destroys a peer, erasing its log and data and stopping its responses. A tombstone remains on disk. */
-  end(region: RegionPeer): void;
+  destroyPeer(region: RegionPeer): void;
   /** Stops processing. As in a crash, anything not yet written is lost. */
   stop(): void;
 }
@@ -91,8 +91,8 @@ export function createReadyLoop(options: ReadyLoopOptions): ReadyLoop {
 
   function finish(region: RegionPeer, ready: Ready): void {
     for (const message of ready.messages) {
-      const storeId = region.storeOf(message.to);
-      if (storeId !== undefined) options.send(storeId, region.letter(message));
+      const storeId = region.getPeerStoreId(message.to);
+      if (storeId !== undefined) options.send(storeId, region.wrapMessage(message));
     }
     if (ready.snapshot !== undefined) {
       region.restore(ready.snapshot);
@@ -114,24 +114,24 @@ export function createReadyLoop(options: ReadyLoopOptions): ReadyLoop {
     const { confVer, peers } = region.meta;
     const shown = peers.map(({ id, storeId, role }) => `${id}@${storeId} ${role}`).join(', ');
     log.info('apply.rs', 'conf change successfully', { ...getPeerLogFields(region), conf_ver: confVer, peers: shown });
-    if (region.isLeader) options.onMembers(region);
+    if (region.isLeader) options.onMembershipChange(region);
   }
 
   function destroyed(region: RegionPeer): void {
     ending.delete(region);
     beginning.delete(region);
-    region.dropWaiting();
+    region.failPendingRequests();
     table.remove(region);
     log.info('peer.rs', 'peer destroy itself', getPeerLogFields(region));
   }
 
   return {
     wake,
-    begin(region) {
+    addPeer(region) {
       beginning.add(region);
       wake(region);
     },
-    end(region) {
+    destroyPeer(region) {
       ending.add(region);
       wake(region);
     },

@@ -132,8 +132,8 @@ class RunningStore implements Store {
     const { clock, log } = this.#options;
     this.#isStopping = true;
     await waitForEviction({
-      leaders: () => this.#engine?.raft.regions.filter(({ isLeader }) => isLeader).length ?? 0,
-      tellPd: async () => (await this.#session?.tell()) ?? false,
+      countLeaders: () => this.#engine?.raft.regions.filter(({ isLeader }) => isLeader).length ?? 0,
+      notifyPd: async () => (await this.#session?.sendHeartbeatNow()) ?? false,
       timeoutMs: this.#times.gracefulShutdownMs,
       monotonicMs: clock.monotonicMs,
       log,
@@ -153,7 +153,7 @@ class RunningStore implements Store {
     const dataPort = await openPort({
       ...parseHostAndPort(args.address),
       raft: () => this.#engine?.raft ?? null,
-      addressOf: this.#addresses.of,
+      getStoreAddress: this.#addresses.get,
       metrics: this.#metrics,
     });
     const statusPort = await openStatusPort({
@@ -197,8 +197,8 @@ class RunningStore implements Store {
       firstHeartbeatMs: this.#isRestart ? Math.max(0, storeHeartbeatMs - this.#upMs()) : 0,
       stats: () => this.#stats(storeId),
       ledRegions: () => this.#engine?.reports() ?? [],
-      onOrder: (order) => this.#engine?.raft.obey(order),
-      onSplitOrder: () => void this.#directory().pauseSplits(),
+      onCommand: (order) => this.#engine?.raft.executeOperatorStep(order),
+      onSplitRequest: () => void this.#directory().pauseSplits(),
     });
   }
 
@@ -211,14 +211,14 @@ class RunningStore implements Store {
     const directory = this.#directory();
     const { retryMs } = this.#pdTimes;
     const seed = await resolveSeed({ directory, seeds: args.seeds, regions: args.regions, retryMs });
-    this.#addresses.learn(seed.addresses);
+    this.#addresses.update(seed.addresses);
     await this.#passSeedIds();
     const mine = seed.layout.filter(({ meta }) => meta.peers.some((peer) => peer.storeId === storeId));
     const regions = mine.map(({ meta }) => meta);
     const groups = await writeSeedLogs(this.#opened.storage, { regions, storeId });
     this.#files.saveRegions(regions);
     const firstLeaders = new Map(mine.map(({ meta, firstLeader }) => [meta.id, firstLeader.id]));
-    this.#startEngine(storeId, groups).raft.settle(firstLeaders);
+    this.#startEngine(storeId, groups).raft.runInitialElections(firstLeaders);
     log.info('node.rs', 'regions created', { store_id: storeId, regions: regions.length });
   }
 
@@ -242,9 +242,9 @@ class RunningStore implements Store {
       leastRegionBytes: this.#options.args.regionMib * MIB,
       random: Math.random,
       metrics: this.#metrics,
-      onChange: () => this.#session?.notice(),
-      onMembers: () => this.#session?.urge(),
-      onStranded: (region) => void this.#askPdAbout(region),
+      onChange: () => this.#session?.notifyChange(),
+      onMembershipChange: () => this.#session?.notifyUrgentChange(),
+      onLeaderMissing: (region) => void this.#askPdAbout(region),
     });
     return this.#engine;
   }
@@ -253,7 +253,7 @@ class RunningStore implements Store {
     if (!(await isPeerRemoved(region, this.#link))) return;
     const { regionId, peerId } = region;
     this.#options.log.info('pd.rs', 'peer is not in the region any more', { region_id: regionId, peer_id: peerId });
-    this.#engine?.raft.dismiss(regionId, peerId);
+    this.#engine?.raft.destroyPeer(regionId, peerId);
   }
 
   #stats(storeId: number): StoreStatsMessage {

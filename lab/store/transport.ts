@@ -6,7 +6,7 @@ import type { PeerMessage, PongFrame, RaftEnvelope, RaftFrame } from './store-fr
 export interface TransportOptions {
   readonly storeId: number;
   /** Returns the last known address of a store. */
-  readonly addressOf: (storeId: number) => string | undefined;
+  readonly getStoreAddress: (storeId: number) => string | undefined;
   /** Called when a store has been unreachable for a while or has no known address. PD may know its current one. */
   readonly onStaleAddress: (storeId: number) => void;
   /** Called when messages to a store are lost. */
@@ -53,7 +53,7 @@ export function createTransport(options: TransportOptions): Transport {
   const outbox = new Map<number, RaftEnvelope[]>();
 
   function neighbour(storeId: number): StoreConnection | undefined {
-    const address = options.addressOf(storeId);
+    const address = options.getStoreAddress(storeId);
     const known = neighbours.get(storeId);
     if (address === undefined || known?.address === address) return known;
     known?.link.close();

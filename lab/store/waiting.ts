@@ -30,11 +30,11 @@ export interface PendingRequests {
   /** Waits until `index` is applied, and then reads the key. */
   read(at: { readonly index: number; readonly key: string }): Promise<RegionResult<string | null>>;
   /** Completes the write that was waiting for this applied entry. */
-  applied(entry: { readonly index: number; readonly term: number }): void;
+  completeWrite(entry: { readonly index: number; readonly term: number }): void;
   /** Completes the reads that were waiting for indexes up to `index`, which must be applied. */
   serveReads(index: number, get: (key: string) => string | null): void;
   /** Fails all pending requests after leadership is lost. The outcome of the pending writes is unknown. */
-  drop(): void;
+  failAll(): void;
 }
 
 const STALE_COMMAND_RESULT = { ok: false, error: { kind: 'StaleCommand' } } as const;
@@ -49,7 +49,7 @@ export function createPendingRequests(): PendingRequests {
     },
     write: ({ index, term }) => new Promise((done) => void writes.set(index, { term, done })),
     read: ({ index, key }) => new Promise((done) => void reads.push({ index, key, done })),
-    applied({ index, term }) {
+    completeWrite({ index, term }) {
       const waiting = writes.get(index);
       writes.delete(index);
       waiting?.done(waiting.term === term ? { ok: true, value: null } : STALE_COMMAND_RESULT);
@@ -59,7 +59,7 @@ export function createPendingRequests(): PendingRequests {
       reads = reads.filter(({ index }) => index > applied);
       for (const { key, done } of ready) done({ ok: true, value: get(key) });
     },
-    drop() {
+    failAll() {
       for (const { done } of [...writes.values(), ...reads]) done(STALE_COMMAND_RESULT);
       writes.clear();
       reads = [];

@@ -21,8 +21,8 @@ function dial(port: number, options: Partial<LinkOptions> = {}): Link {
   return link;
 }
 
-const seen = (what: string, look: () => unknown[], count: number) =>
-  waitFor({ what, withinMs: 5_000, look, until: (list) => list.length >= count });
+const seen = (what: string, poll: () => unknown[], count: number) =>
+  waitFor({ what, withinMs: 5_000, poll, until: (list) => list.length >= count });
 
 describe('a link between processes', () => {
   it('delivers messages in order and returns the responses', async () => {
@@ -66,7 +66,7 @@ describe('a link between processes', () => {
     expect(events.slice(0, 3)).toEqual(['dropped 1', 'unreachable', 'refused']);
     expect(link.send('lost too')).toBe('dropped');
     await serve(() => undefined, port);
-    await waitFor({ what: 'connection', withinMs: 5_000, look: () => link.up, until: (up) => up });
+    await waitFor({ what: 'connection', withinMs: 5_000, poll: () => link.up, until: (up) => up });
   });
 
   it('gets the retry delay from its caller, passing the failure count', async () => {
@@ -96,7 +96,7 @@ describe('a link between processes', () => {
       what: 'dropped message',
       withinMs: 10_000,
       everyMs: 1,
-      look: () => link.send(message),
+      poll: () => link.send(message),
       until: (sent) => sent === 'dropped',
     });
     expect(result).toBe('dropped');

@@ -10,30 +10,30 @@ import { hashFiles, listFilesRecursively, readStamp } from './stamp.mjs';
  *
  * Other files (.proto, Markdown, YAML) are not copied, because the code reads them from the package root.
  */
-export async function requireBuild({ root, env, tell }) {
+export async function requireBuild({ root, env, logger }) {
   const stamp = join(root, 'dist', '.built');
   const sources = listSourceFiles(root);
   const hash = hashFiles(root, [...sources, ...listBuildConfigFiles(root)]);
   if (readStamp(stamp) === hash) return;
   const startedMs = performance.now();
-  tell.note('building');
+  logger.note('building');
   rmSync(stamp, { force: true });
   removeOrphans(root, sources);
   await runBuildStep('tsc', [join('node_modules', 'typescript-7', 'bin', 'tsc'), '-p', 'tsconfig.build.json'], {
     root,
     env,
-    tell,
+    logger,
   });
-  await runBuildStep('the workflow bundle', [join('scripts', 'bundle.mjs')], { root, env, tell });
+  await runBuildStep('the workflow bundle', [join('scripts', 'bundle.mjs')], { root, env, logger });
   mkdirSync(join(root, 'dist'), { recursive: true });
   writeFileSync(stamp, hash);
-  tell.step('built', performance.now() - startedMs);
+  logger.step('built', performance.now() - startedMs);
 }
 
-async function runBuildStep(what, args, { root, env, tell }) {
+async function runBuildStep(what, args, { root, env, logger }) {
   const { code, output } = await run(process.execPath, args, { cwd: root, env });
   if (code === 0) return;
-  tell.detail(output);
+  logger.detail(output);
   throw new SetupFailure('MEDIC_SETUP_BUILD', `${what} ended with ${code}.`);
 }
 

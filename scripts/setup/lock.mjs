@@ -9,7 +9,7 @@ const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'];
  * Runs `work` under this checkout's setup lock, because concurrent builds would mix their outputs. On a signal, the
  * lock is released and the process then terminates as usual.
  */
-export async function withSetupLock({ root, tell }, work) {
+export async function withSetupLock({ root, logger }, work) {
   const file = join(root, '.cache', 'setup.lock');
   let lock;
   const release = () => {
@@ -23,7 +23,7 @@ export async function withSetupLock({ root, tell }, work) {
   for (const signal of SIGNALS) process.once(signal, onSignal);
   try {
     lock = acquireLock(file);
-    if (!lock.taken) tell.note(`waiting for another setup of this checkout (pid ${lock.holder.pid})`);
+    if (!lock.taken) logger.note(`waiting for another setup of this checkout (pid ${lock.holder.pid})`);
     while (!lock.taken) {
       await sleep(POLL_MS);
       lock = acquireLock(file);

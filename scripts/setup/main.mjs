@@ -14,15 +14,15 @@ const ROOT = join(dirname(fileURLToPath(import.meta.url)), '..', '..');
  * Runs the setup steps in order and prints a one-line summary. On failure, prints the error, sets the exit code (2 for
  * an invalid option, otherwise 1) and resolves to `false`.
  */
-export async function main(args, { root = ROOT, env = process.env, tell = createProgressLogger() } = {}) {
+export async function main(args, { root = ROOT, env = process.env, logger = createProgressLogger() } = {}) {
   try {
     const { offline } = parseSetupArgs(args);
     requireWritable(root);
-    await withSetupLock({ root, tell }, () => prepare({ root, env, offline, tell }));
+    await withSetupLock({ root, logger }, () => prepare({ root, env, offline, logger }));
     return true;
   } catch (failure) {
     if (!(failure instanceof SetupFailure)) throw failure;
-    tell.failure(failure.message);
+    logger.failure(failure.message);
     process.exitCode = failure.code === 'MEDIC_SETUP_USAGE' ? 2 : 1;
     return false;
   }
@@ -33,7 +33,7 @@ async function prepare(context) {
   await requirePackages(context);
   await requireBuild(context);
   const { version } = await requireTemporal(context);
-  context.tell.step(`packages ok · build ok · temporal ${version} ok`, performance.now() - startedMs);
+  context.logger.step(`packages ok · build ok · temporal ${version} ok`, performance.now() - startedMs);
 }
 
 function parseSetupArgs(args) {

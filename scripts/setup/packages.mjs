@@ -4,18 +4,18 @@ import { SetupFailure } from './failure.mjs';
 import { run } from './run.mjs';
 
 /** Runs `npm ci` unless node_modules already matches package-lock.json. Throws MEDIC_SETUP_PACKAGES on failure. */
-export async function requirePackages({ root, env, offline, tell }) {
+export async function requirePackages({ root, env, offline, logger }) {
   if (arePackagesUpToDate(root)) return;
   const startedMs = performance.now();
-  tell.note(
+  logger.note(
     offline ? 'installing packages from the npm cache (offline)' : 'installing packages from package-lock.json',
   );
   const { code, output } = await run('npm', buildNpmArgs(offline), { cwd: root, env });
   if (code !== 0) {
-    tell.detail(output);
+    logger.detail(output);
     throw new SetupFailure('MEDIC_SETUP_PACKAGES', `npm ci ended with ${code}.`);
   }
-  tell.step('packages installed', performance.now() - startedMs);
+  logger.step('packages installed', performance.now() - startedMs);
 }
 
 // Checks and tests need dev dependencies, even with NODE_ENV=production. No package needs its install script.

@@ -46,7 +46,7 @@ export function checkNames(text: YamlText, uses: readonly NameReference[]): read
     ...use,
     known,
     meant: suggestName(use.name, known),
-    at: use.isKey ? source.positionOfKey(use.path.slice(0, -1), use.name) : source.positionOf(use.path),
+    at: use.isKey ? source.getKeyPosition(use.path.slice(0, -1), use.name) : source.getPosition(use.path),
   }));
   const slips = found.filter(({ meant }) => meant !== undefined);
   if (slips.length > 0)

@@ -24,7 +24,7 @@ export function validateWithCoercion<T>(
     const { issues } = result.error;
     const open = issues.filter(({ path }) => path.length > 0 && !changed.has(formatYamlPath(path)));
     const meant = open.flatMap((issue) => {
-      const found = coerceValue(issue, source.writtenAt(issue.path));
+      const found = coerceValue(issue, source.getSourceText(issue.path));
       return found ? [{ issue, ...found }] : [];
     });
     if (meant.length === 0)

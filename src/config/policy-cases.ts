@@ -42,7 +42,7 @@ interface Entry {
 function parseList(path: string, text: string): readonly Entry[] {
   const source = parseYamlSource({ path, text });
   if (!Array.isArray(source.value)) return [{ line: 1, value: source.value }];
-  return source.value.map((value: unknown, at) => ({ line: source.positionOf([at]).line, value }));
+  return source.value.map((value: unknown, at) => ({ line: source.getPosition([at]).line, value }));
 }
 
 function parseLines(path: string, text: string): readonly Entry[] {

@@ -96,7 +96,7 @@ function reportUnknownKeys(
     const known = mapping?.keys.map((name) => `\`${name}\``).join(', ') || 'none';
     const advice = near ? `Did you mean \`${near}\`?` : `Valid settings: ${known}.`;
     const words = `\`${key}\` is not a setting of ${mapping?.noun ?? 'this mapping'}. ${advice}`;
-    const complaint = { code: 'MEDIC_CONFIG_UNKNOWN_KEY', at: source.positionOfKey(issue.path, key), words } as const;
+    const complaint = { code: 'MEDIC_CONFIG_UNKNOWN_KEY', at: source.getKeyPosition(issue.path, key), words } as const;
     return { complaint, meant: near && formatYamlPath([...issue.path, near]) };
   });
 }
@@ -105,7 +105,7 @@ function reportInvalidValue(issue: z.core.$ZodIssue, source: YamlSource): Config
   const name = issue.path.length === 0 ? 'The file' : `\`${formatYamlPath(issue.path)}\``;
   const words =
     issue.input === undefined ? `${name} is missing.` : `${name} ${issue.message}${describeReceived(issue)}.`;
-  return { code: 'MEDIC_CONFIG_INVALID', at: source.positionOf(issue.path), words };
+  return { code: 'MEDIC_CONFIG_INVALID', at: source.getPosition(issue.path), words };
 }
 
 /** Describes the value received, unless the key's name suggests a secret. */

@@ -22,11 +22,11 @@ export interface YamlSource {
   /** Plain objects, lists and scalars. */
   readonly value: unknown;
   /** Returns a scalar's source text, such as `0.10` or `yes`. */
-  writtenAt(path: YamlPath): string | undefined;
+  getSourceText(path: YamlPath): string | undefined;
   /** Returns the position of a value, or of its nearest ancestor if the value does not exist. */
-  positionOf(path: YamlPath): Position;
+  getPosition(path: YamlPath): Position;
   /** Returns the position of a key in the mapping at `path`. */
-  positionOfKey(path: YamlPath, key: string): Position;
+  getKeyPosition(path: YamlPath, key: string): Position;
 }
 
 /**
@@ -45,12 +45,12 @@ export function parseYamlSource({ path, text: given, firstLine = 1 }: YamlText):
   if (complaints.length > 0) throw buildConfigError(path, complaints);
   return {
     value: toPlainValue(document, path, at),
-    writtenAt: (where) => {
+    getSourceText: (where) => {
       const node = document.getIn(where, true);
       return isScalar(node) ? node.source : undefined;
     },
-    positionOf: (where) => at(getValueOffset(document, where)),
-    positionOfKey: (where, key) => at(getKeyOffset(document, where, key) ?? getValueOffset(document, where)),
+    getPosition: (where) => at(getValueOffset(document, where)),
+    getKeyPosition: (where, key) => at(getKeyOffset(document, where, key) ?? getValueOffset(document, where)),
   };
 }
 

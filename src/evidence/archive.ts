@@ -51,14 +51,14 @@ export interface Archive {
    * Saves the final state of an earlier run alongside the ticket's current record. An earlier run that is already
    * stored is left unchanged.
    */
-  saveEarlier(archived: ArchivedTicket): Promise<void>;
+  saveEarlierRun(archived: ArchivedTicket): Promise<void>;
   /** Returns `null` if the ticket was never archived. Throws `MEDIC_ARCHIVE_UNREADABLE`. */
   load(id: TicketId): Promise<ArchivedTicket | null>;
   /**
    * Returns the history of one run of a ticket, which may since have continued in other runs. Returns `null` if it is
    * not archived.
    */
-  historyOf(id: TicketId, run: string): Promise<string | null>;
+  getRunHistory(id: TicketId, run: string): Promise<string | null>;
   /** Returns the IDs of all archived tickets in the same order as `list`, without reading the records. */
   ids(): Promise<TicketId[]>;
   /** Lists all archived tickets, sorted by subject and then by number. Throws `MEDIC_ARCHIVE_UNREADABLE`. */
@@ -92,7 +92,7 @@ export function createArchive({ home }: { readonly home: string }): Archive {
 
   async function save(archived: ArchivedTicket): Promise<string> {
     const { id } = archived.ticket;
-    const report = objects.placeOf(`${getObjectName(id)}.md`);
+    const report = objects.getLocation(`${getObjectName(id)}.md`);
     const before = await readRecord(objects, getRecordName(id));
     const isSameRun = before?.run === archived.run;
     if (before && isSameRun && isClosed(before.phase) && !isClosed(archived.phase)) return report;
@@ -107,7 +107,7 @@ export function createArchive({ home }: { readonly home: string }): Archive {
     await objects.write(`${name}.json`, await toRecord(archived));
   }
 
-  async function historyOf(id: TicketId, run: string): Promise<string | null> {
+  async function getRunHistory(id: TicketId, run: string): Promise<string | null> {
     const prefix = `${toFileName(id)}.`;
     const names = (await objects.list(EARLIER_RUNS_FOLDER)).filter(
       (name) => name.startsWith(prefix) && name.endsWith('.json'),
@@ -115,7 +115,7 @@ export function createArchive({ home }: { readonly home: string }): Archive {
     const newestFirst = names.sort().reverse();
     for (const name of [getRecordName(id), ...newestFirst.map((name) => `${EARLIER_RUNS_FOLDER}/${name}`)]) {
       const record = await readRecord(objects, name);
-      if (record?.run === run) return decompressHistory(objects.placeOf(name), record);
+      if (record?.run === run) return decompressHistory(objects.getLocation(name), record);
     }
     return null;
   }
@@ -131,12 +131,12 @@ export function createArchive({ home }: { readonly home: string }): Archive {
     // save must still be current.
     save: (archived) => oneByOne(() => save(archived)),
 
-    async saveEarlier(archived) {
+    async saveEarlierRun(archived) {
       const { ticket, run } = archived;
       // If the ticket was imported while open, this run is its current record and may have progressed since.
       const isPresent = run !== undefined && (await readRecord(objects, getRecordName(ticket.id)))?.run === run;
       if (isPresent) return void (await oneByOne(() => save(archived)));
-      if (run !== undefined && (await historyOf(ticket.id, run)) !== null) return;
+      if (run !== undefined && (await getRunHistory(ticket.id, run)) !== null) return;
       await write(getEarlierRunName(archived), archived);
     },
 
@@ -144,10 +144,10 @@ export function createArchive({ home }: { readonly home: string }): Archive {
       if (!parseTicketId(id)) return null;
       const name = getRecordName(id);
       const record = await readRecord(objects, name);
-      return record && { ...toSummary(record), history: await decompressHistory(objects.placeOf(name), record) };
+      return record && { ...toSummary(record), history: await decompressHistory(objects.getLocation(name), record) };
     },
 
-    historyOf,
+    getRunHistory,
 
     ids,
 
@@ -225,7 +225,7 @@ async function readRecord(objects: ObjectStore, name: string): Promise<ArchiveRe
   if (content === null) return null;
   // Imported lazily, because a listing usually reads no records.
   const { parseRecord } = await import('./archive-record.js');
-  return parseRecord(objects.placeOf(name), content.toString('utf8'));
+  return parseRecord(objects.getLocation(name), content.toString('utf8'));
 }
 
 /** Maps each ticket's plain name to the file of its most recent earlier run. */

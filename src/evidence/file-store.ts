@@ -20,12 +20,12 @@ export function createFileStore({ home }: { readonly home: string }): EvidenceSt
     async get(sha256) {
       const content = isHash(sha256) ? await objects.read(getObjectName(sha256)) : null;
       if (!content)
-        throw new MedicError('MEDIC_EVIDENCE_MISSING', `no evidence ${sha256} in ${objects.placeOf('evidence')}`);
+        throw new MedicError('MEDIC_EVIDENCE_MISSING', `no evidence ${sha256} in ${objects.getLocation('evidence')}`);
       const found = hash(content);
       if (found !== sha256)
         throw new MedicError(
           'MEDIC_EVIDENCE_CORRUPT',
-          `${objects.placeOf(getObjectName(sha256))} contains ${content.length} bytes with hash ${found}`,
+          `${objects.getLocation(getObjectName(sha256))} contains ${content.length} bytes with hash ${found}`,
         );
       return content.toString('utf8');
     },

@@ -8,23 +8,23 @@ import { syncFolder, withDiskFullError, writeAtomically } from './write-atomical
  * Stores objects as files under a folder, which several machines may share. The files are readable only by their owner.
  */
 export function openFolder(folder: string): ObjectStore {
-  const placeOf = (name: string) => join(folder, name);
+  const getLocation = (name: string) => join(folder, name);
   return {
-    placeOf,
-    read: (name) => readFile(placeOf(name)).catch(nullIfMissing),
+    getLocation,
+    read: (name) => readFile(getLocation(name)).catch(nullIfMissing),
     has: (name) =>
-      access(placeOf(name)).then(
+      access(getLocation(name)).then(
         () => true,
         () => false,
       ),
-    write: (name, content) => writeAtomically(placeOf(name), content),
-    create: (name, content) => createFile(placeOf(name), content),
+    write: (name, content) => writeAtomically(getLocation(name), content),
+    create: (name, content) => createFile(getLocation(name), content),
     link: (name, second) =>
-      withDiskFullError(placeOf(second), async () => {
-        await mkdir(dirname(placeOf(second)), { recursive: true, mode: 0o700 });
-        await link(placeOf(name), placeOf(second)).catch(ignoreMissingOrExists);
+      withDiskFullError(getLocation(second), async () => {
+        await mkdir(dirname(getLocation(second)), { recursive: true, mode: 0o700 });
+        await link(getLocation(name), getLocation(second)).catch(ignoreMissingOrExists);
       }),
-    list: async (name) => (await readdir(placeOf(name)).catch(nullIfMissing)) ?? [],
+    list: async (name) => (await readdir(getLocation(name)).catch(nullIfMissing)) ?? [],
   };
 }
 

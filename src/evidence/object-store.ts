@@ -26,5 +26,5 @@ export interface ObjectStore {
    */
   list(folder: string): Promise<string[]>;
   /** Returns the object's location, for display. */
-  placeOf(name: string): string;
+  getLocation(name: string): string;
 }

@@ -45,17 +45,17 @@ export function parseBucketUrl(text: string, env: Env): Bucket | null {
  * AWS_SESSION_TOKEN.
  */
 export function openBucket({ bucket, prefix, endpoint, region, pageSize }: Bucket, env: Env): ObjectStore {
-  const placeOf = (name: string) => `s3://${bucket}/${prefix}${name}`;
+  const getLocation = (name: string) => `s3://${bucket}/${prefix}${name}`;
   const pathOf = (name: string) => `${prefix}${name}`.split('/').map(encodeURIComponent).join('/');
 
   /** Sends a request. Returns the response if its status is listed in `answers`, and throws otherwise. */
   async function ask(name: string, { path = pathOf(name), answers, ...request }: S3Request): Promise<S3Response> {
     const url = `${endpoint}/${bucket}/${path}`;
     const answer = await sendWithRetries(() => send(url, request)).catch((error: Error) => {
-      throw error instanceof MedicError ? error : createUnreachableError(placeOf(name), getCauseMessage(error));
+      throw error instanceof MedicError ? error : createUnreachableError(getLocation(name), getCauseMessage(error));
     });
     if (answers.includes(answer.status)) return answer;
-    throw createResponseError(placeOf(name), answer);
+    throw createResponseError(getLocation(name), answer);
   }
 
   async function send(
@@ -71,7 +71,7 @@ export function openBucket({ bucket, prefix, endpoint, region, pageSize }: Bucke
   }
 
   const objects: ObjectStore = {
-    placeOf,
+    getLocation,
     async read(name) {
       const { status, body } = await ask(name, { answers: [200, 404] });
       return status === 200 ? body : null;

@@ -19,10 +19,10 @@ export class FramedOutput {
   #hasBegun = false;
   #end: FramedEnd | null = null;
 
-  /** @param take - Receives the output as it arrives. */
-  constructor({ mark, take }: { readonly mark: string; readonly take: (output: Buffer) => void }) {
+  /** @param onOutput - Receives the output as it arrives. */
+  constructor({ mark, onOutput }: { readonly mark: string; readonly onOutput: (output: Buffer) => void }) {
     this.#mark = mark;
-    this.#take = take;
+    this.#take = onOutput;
   }
 
   get hasBegun(): boolean {

@@ -155,7 +155,7 @@ const waitForExit = (child: Child): Promise<{ exitCode: number | null; signal: s
 interface OutputStream {
   readonly closed: Promise<void>;
   /** Resolves after `QUIET_MS` without output, or when the stream is closed. */
-  quiet(): Promise<void>;
+  waitForQuiet(): Promise<void>;
   destroy(): void;
 }
 
@@ -175,12 +175,12 @@ function readOutput({ stdout, stderr }: Child, request: Request, output: HeadTai
   const closed = Promise.all(
     streams.map((stream) => new Promise<void>((resolve) => stream.once('close', () => resolve()))),
   ).then(() => undefined);
-  const quiet = async (): Promise<void> => {
+  const waitForQuiet = async (): Promise<void> => {
     const silence = () => QUIET_MS - (performance.now() - lastChunk);
     lastChunk = performance.now();
     while (silence() > 0 && !(await settlesWithin(closed, silence())));
   };
-  return { closed, quiet, destroy: () => streams.forEach((stream) => void stream.destroy()) };
+  return { closed, waitForQuiet, destroy: () => streams.forEach((stream) => void stream.destroy()) };
 }
 
 /** Kills any processes left in the command's process group. Returns `true` if there were any. */
@@ -191,7 +191,7 @@ async function killLeftoverProcesses({
   group: ProcessGroup;
   stream: OutputStream;
 }): Promise<boolean> {
-  await stream.quiet();
+  await stream.waitForQuiet();
   return group.isAlive && group.signal('SIGKILL');
 }
 

@@ -75,7 +75,7 @@ class OutputReceiver {
   constructor(request: Request, mark: string) {
     this.#request = request;
     this.#output = new HeadTail(request);
-    this.#framed = new FramedOutput({ mark, take: (part) => this.#take(part) });
+    this.#framed = new FramedOutput({ mark, onOutput: (part) => this.#take(part) });
   }
 
   get enough(): AbortSignal {

@@ -17,9 +17,9 @@ export interface KnowledgeBase {
   read(): Promise<KnowledgeFolder & { readonly search: KnowledgeSearch }>;
   recall(question: RecallQuery): Promise<Omit<RecalledKnowledge, 'settings'>>;
   /** Returns the name of the newest document that mentions a setting, or `null` if none does. */
-  naming(setting: string): Promise<string | null>;
+  findDocumentMentioning(setting: string): Promise<string | null>;
   /** Writes a draft post-mortem, unless the existing one has been edited. */
-  learn(ticket: Ticket): Promise<PostMortemDraftResult>;
+  draftPostMortem(ticket: Ticket): Promise<PostMortemDraftResult>;
 }
 
 /** @param folder - Returns the current folder, which medic.yaml may change at any time. */
@@ -41,13 +41,13 @@ export function createKnowledgeBase(folder: () => Promise<string>): KnowledgeBas
   return {
     read,
     recall: async (question) => recallKnowledge(await read(), question),
-    async naming(setting) {
+    async findDocumentMentioning(setting) {
       const key = setting.split('.').at(-1) ?? setting;
       const { documents } = await read();
       const found = documents.filter(({ body, facts }) => body.includes(key) && !facts.drafted);
       return found.sort((a, b) => (b.at ?? '').localeCompare(a.at ?? ''))[0]?.name ?? null;
     },
-    async learn(ticket) {
+    async draftPostMortem(ticket) {
       const { name, text } = draftPostMortem(ticket);
       const file = join(await folder(), `${name}.md`);
       const before = await readFile(file, 'utf8').catch(() => null);

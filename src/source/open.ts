@@ -61,9 +61,9 @@ const observeWithDeploys =
   async (tier, signal, proving) => {
     const [state] = await Promise.all([
       observer.observe(tier, signal, proving),
-      deploys.ask(tier === 'placement' ? 'now' : 'usual'),
+      deploys.poll(tier === 'placement' ? 'now' : 'usual'),
     ]);
-    return { ...(state as object), deployed: await deploys.note(isSubjectHealthy(subject, state)) };
+    return { ...(state as object), deployed: await deploys.recordHealth(isSubjectHealthy(subject, state)) };
   };
 
 /**

@@ -31,7 +31,7 @@ const MAX_CACHED_RESULTS = 10;
 export function createPatchTester(options: PatchesOptions): PatchVerifier {
   const tried = new Map<string, PatchTrial>();
   return {
-    async try(patch, signal) {
+    async testPatch(patch, signal) {
       const key = `${patch.revision} ${patch.diff}`;
       const trial =
         tried.get(key) ?? (await withTempFolder((folder) => applyAndTest(folder, patch, { ...options, signal })));

@@ -21,9 +21,9 @@ export interface WatchDeploysOptions {
 
 export interface DeployWatch {
   /** Polls the running revisions. With `usual`, polls only if one is due and does not wait for the result. */
-  ask(how: 'usual' | 'now'): Promise<void>;
+  poll(how: 'usual' | 'now'): Promise<void>;
   /** Records the service's health on the running revisions. */
-  note(isWell: boolean | null): Promise<DeploymentState>;
+  recordHealth(isWell: boolean | null): Promise<DeploymentState>;
 }
 
 /** Interval at which the deploy history is saved when nothing new was deployed. */
@@ -64,12 +64,12 @@ export async function watchDeploys(options: WatchDeploysOptions): Promise<Deploy
   };
 
   return {
-    async ask(how) {
+    async poll(how) {
       if (how === 'usual' && now() - askedAt < everyMs) return;
       asking ??= ask();
       if (how === 'now') await asking;
     },
-    async note(isWell) {
+    async recordHealth(isWell) {
       const newest = deploys.at(-1);
       if (running.known) {
         deploys = updateDeploys(deploys, { at: instant(now()), revisions: running.value, isWell });

@@ -22,13 +22,13 @@ export interface Onboarding<Settings extends SubjectSettings> {
    *
    * @throws `MEDIC_SECRET_MISSING` if a secret is missing.
    */
-  meet(settings: Settings, deps: DiscoveryDeps): Promise<Reading<string>>;
+  probe(settings: Settings, deps: DiscoveryDeps): Promise<Reading<string>>;
   /** Drafts the service's entry for an initial medic.yaml. */
-  sketch(flags: DiscoveryFlags, deps: DiscoveryDeps): Promise<SubjectDraft>;
+  draftConfig(flags: DiscoveryFlags, deps: DiscoveryDeps): Promise<SubjectDraft>;
   /**
    * Reads the service's certificates and tokens without connecting to anything. Throws if one of them has a problem.
    */
-  credentials(settings: Settings, deps: DiscoveryDeps): Promise<void>;
+  checkCredentials(settings: Settings, deps: DiscoveryDeps): Promise<void>;
   /**
    * Returns the cluster spec that a lab needs to resemble this service. Throws the `unreadable` error if the service
    * cannot be read. Omitted if there is no such lab.
@@ -37,7 +37,7 @@ export interface Onboarding<Settings extends SubjectSettings> {
   /** Returns the hosts with the units or containers to check on each, if the type does not take them from `hosts[].services`. */
   listHosts?(settings: Settings): readonly HostSettings[];
   /** Checks whether the service can be read and reports its problems. The caller checks the hosts. */
-  examine(settings: Settings, deps: DiscoveryDeps): Promise<readonly Finding[]>;
+  diagnose(settings: Settings, deps: DiscoveryDeps): Promise<readonly Finding[]>;
   /** Checks what this type needs on its hosts, besides access to their service managers. */
   examineHosts?(settings: Settings, hosts: ReadonlyMap<string, Host>): Promise<readonly Finding[]>;
 }

@@ -100,7 +100,7 @@ export interface OpenSubject<P = unknown> {
    */
   endpoints(): Readonly<Record<string, string>>;
   /** Returns where an operator can view the result of a query, or `null` if there is no such place. */
-  seenAt?(call: Call): string | null;
+  getViewLink?(call: Call): string | null;
   /** Location of a lab's source code. For other subjects, the location is in medic.yaml. */
   readonly source?: SourceSettings;
   /** Support for patching the source code. Omitted if the source is not accessible. */
@@ -117,7 +117,7 @@ export interface OpenSubject<P = unknown> {
 /** Tests patches to a service's source code, and detects whether they have been deployed. */
 export interface PatchVerifier {
   /** Applies the patch to a copy of the source and runs the tests there. */
-  try(patch: Patch, signal?: AbortSignal): Promise<PatchTrial>;
+  testPatch(patch: Patch, signal?: AbortSignal): Promise<PatchTrial>;
   /** Checks whether the running version is newer than the one that the patch was made for. */
   isDeployed(state: unknown, patch: Patch): CheckVerdict;
 }

@@ -45,31 +45,35 @@ export interface Metrics {
    * Registers the subjects to be monitored. A subject that is never sampled then shows a growing observation age, and
    * none of them is labelled `other`.
    */
-  watches(subjects: Iterable<string>): void;
-  ticketMoved(move: { readonly subject: string; readonly to: Phase }): void;
-  ruled(kind: PolicyDecisionKind): void;
-  looked(): void;
-  acted(outcome: ActionResultLabel): void;
+  registerSubjects(subjects: Iterable<string>): void;
+  recordTransition(move: { readonly subject: string; readonly to: Phase }): void;
+  recordPolicyDecision(kind: PolicyDecisionKind): void;
+  recordQuery(): void;
+  recordAction(outcome: ActionResultLabel): void;
   /**
    * Records a model call that gave no result because the API rejected the request, the call failed, or the model
    * declined to answer.
    */
-  modelFailed(failure: { readonly model: string; readonly kind: 'final' | 'retry' | 'refusal' }): void;
+  recordModelFailure(failure: { readonly model: string; readonly kind: 'final' | 'retry' | 'refusal' }): void;
   /** Records the time from the start of a problem to its ticket, the end of the repair action, or verification. */
-  took(step: { readonly subject: string; readonly what: 'detect' | 'repair' | 'prove'; readonly ms: number }): void;
+  recordDuration(step: {
+    readonly subject: string;
+    readonly what: 'detect' | 'repair' | 'prove';
+    readonly ms: number;
+  }): void;
   /** Records a sample of the subject. A timestamp older than the latest one is ignored. */
-  observed(sample: { readonly subject: string; readonly at: Instant; readonly unknown?: readonly string[] }): void;
+  recordSample(sample: { readonly subject: string; readonly at: Instant; readonly unknown?: readonly string[] }): void;
   /**
    * Returns the time of the subject's last sample, or of its registration if it was never sampled. Returns `null` for
    * an unknown subject.
    */
   lastObserved(subject: string): Instant | null;
   /** Records that this worker started or stopped monitoring the subject. */
-  watching(subject: string, isWatched: boolean): void;
+  setWatched(subject: string, isWatched: boolean): void;
   /** Sets the subjects that no worker is monitoring, as far as this worker knows. */
-  unwatched(subjects: readonly string[]): void;
+  setUnwatched(subjects: readonly string[]): void;
   /** Records a report from a monitor to its dispatcher. */
-  reported(): void;
+  recordReport(): void;
 }
 
 export type ActionResultLabel = 'ok' | 'failed' | 'refused' | 'unknown';
@@ -166,19 +170,20 @@ export function createMetrics({
 
   return {
     registry,
-    watches: (subjects) => {
+    registerSubjects: (subjects) => {
       for (const subject of subjects) {
         watched.add(subject);
         observed.note(subject, clock.now());
       }
     },
-    ticketMoved: ({ subject, to }) => moves.inc({ subject: subjectLabel(subject), to }),
-    ruled: (kind) => rulings.inc({ kind }),
-    looked: () => looks.inc(),
-    acted: (outcome) => acts.inc({ outcome }),
-    modelFailed: ({ model, kind }) => modelFailures.inc({ model: modelLabel(model), what: FAILURE_LABELS[kind] }),
-    took: ({ subject, what, ms }) => times[what].observe({ subject: subjectLabel(subject) }, ms / 1_000),
-    observed: ({ subject, at, unknown = [] }) => {
+    recordTransition: ({ subject, to }) => moves.inc({ subject: subjectLabel(subject), to }),
+    recordPolicyDecision: (kind) => rulings.inc({ kind }),
+    recordQuery: () => looks.inc(),
+    recordAction: (outcome) => acts.inc({ outcome }),
+    recordModelFailure: ({ model, kind }) =>
+      modelFailures.inc({ model: modelLabel(model), what: FAILURE_LABELS[kind] }),
+    recordDuration: ({ subject, what, ms }) => times[what].observe({ subject: subjectLabel(subject) }, ms / 1_000),
+    recordSample: ({ subject, at, unknown = [] }) => {
       observations.inc({ subject: subjectLabel(subject) });
       unjudged(subjectLabel(subject), unknown);
       observed.note(subjectLabel(subject), Date.parse(at));
@@ -187,15 +192,15 @@ export function createMetrics({
       const atMs = observed.lastMs.get(subjectLabel(subject));
       return atMs === undefined ? null : instant(atMs);
     },
-    watching(subject, isWatched) {
+    setWatched(subject, isWatched) {
       if (isWatched) since.set({ subject: subjectLabel(subject) }, Math.round(clock.now() / 1_000));
       else since.remove({ subject: subjectLabel(subject) });
     },
-    unwatched(subjects) {
+    setUnwatched(subjects) {
       alone.reset();
       for (const subject of subjects) alone.set({ subject: subjectLabel(subject) }, 1);
     },
-    reported: () => reports.inc(),
+    recordReport: () => reports.inc(),
   };
 }
 

@@ -27,7 +27,7 @@ export const createAlertmanager = (settings: WebTool, env: NodeJS.ProcessEnv): T
   endpoint: new URL(settings.url).host,
   reads: [{ api: ALERTMANAGER, method: 'GET', path: READ_ONLY_PATHS, classify: () => READ }],
   first: [ALERTS_QUERY.path],
-  ask: ({ path }, signal) => requestWebTool(settings, env, { path, signal }),
+  request: ({ path }, signal) => requestWebTool(settings, env, { path, signal }),
   describe: (_, body) => {
     const alerts = parseAlerts(body);
     if (alerts === null) return null;
@@ -41,8 +41,8 @@ export const createAlertmanager = (settings: WebTool, env: NodeJS.ProcessEnv): T
     return silenced > 0 ? `${fire}; ${silenced} silenced` : fire;
   },
   condense: (_, body) => parseAlerts(body)?.map(describeAlert).join('\n') ?? null,
-  seenAt: () => joinUrl(settings.see ?? settings.url, '/#/alerts'),
-  async examine() {
+  getViewLink: () => joinUrl(settings.see ?? settings.url, '/#/alerts'),
+  async checkStatus() {
     const answer = await requestWebTool(settings, env, ALERTS_QUERY);
     if (answer.failure) throw new Error(answer.failure);
     const alerts = parseAlerts(answer.body);

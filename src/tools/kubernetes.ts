@@ -45,12 +45,12 @@ export function createKubernetes(settings: KubernetesConfig, env: Env): Tool {
       `${own}/events?fieldSelector=type%3DWarning&limit=50`,
       ...operator.map((resource) => `/apis/${getApiGroup(resource)}/v1alpha1/namespaces/${namespace}/${resource}`),
     ],
-    ask: async ({ path }, signal) => formatIfTable(await ask(path, signal)),
+    request: async ({ path }, signal) => formatIfTable(await ask(path, signal)),
     describe: ({ path }, body) =>
       isLog(path) ? null : summarizeTableRows(body.split('\n'), getSingularResourceName(path)),
     condense: () => null,
-    seenAt: ({ path }) => see ?? toKubectlCommand(path),
-    async examine() {
+    getViewLink: ({ path }) => see ?? toKubectlCommand(path),
+    async checkStatus() {
       const answer = await ask(`${own}/pods`);
       if (answer.failure) throw new Error(answer.failure);
       const table = formatKubernetesTable(answer.body);

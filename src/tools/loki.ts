@@ -25,11 +25,11 @@ export function createLoki(settings: LokiTool, env: Env): Tool {
     endpoint: new URL(settings.url).host,
     reads: [{ api: LOKI, method: 'GET', path: READ_ONLY_PATHS, classify: () => READ }],
     first: first.map((query) => `/loki/api/v1/query_range?query=${encodeURIComponent(query)}`),
-    ask: async ({ path }, signal) => formatAsLines(await ask(path, signal)),
+    request: async ({ path }, signal) => formatAsLines(await ask(path, signal)),
     describe: ({ path }, body) => (/\/query/.test(path) ? summarizeLines(body) : null),
     condense: () => null,
-    seenAt: () => see,
-    async examine() {
+    getViewLink: () => see,
+    async checkStatus() {
       const answer = await ask(LABELS_PATH);
       if (answer.failure) throw new Error(answer.failure);
       const labels = z

@@ -23,12 +23,12 @@ export function createMcpTool(settings: McpServerConfig, env: Env): Tool {
     name: api,
     reads: reads.map((tool) => ({ api, method: 'GET', path: buildToolPathPattern(tool), classify: () => READ })),
     first: first.map((path) => encodeQueryValues(`/${path}`)),
-    ask: ({ path }, signal) => callServerTool(server, path, signal).then(buildSuccessResult, buildFailureResult),
+    request: ({ path }, signal) => callServerTool(server, path, signal).then(buildSuccessResult, buildFailureResult),
     describe: (_, body) => toOneLine(body, MAX_SHOWN_CHARS),
     condense: () => null,
-    seenAt: () => see,
-    async examine() {
-      const { schemas } = await server.reach();
+    getViewLink: () => see,
+    async checkStatus() {
+      const { schemas } = await server.connect();
       const missing = reads.filter((tool) => !schemas.has(tool));
       if (missing.length === 0) return `${reads.length} of its ${schemas.size} tools are allowed`;
       throw new Error(
@@ -37,10 +37,10 @@ export function createMcpTool(settings: McpServerConfig, env: Env): Tool {
     },
     usage() {
       // If the server has not been queried yet, its tools' parameters are known only from the next ticket on.
-      const schemas = server.known()?.schemas;
+      const schemas = server.getIfConnected()?.schemas;
       return `\`${api}\` supports GET ${reads.map((tool) => `/${tool}${describeToolArguments(schemas?.get(tool))}`).join(', ')}.`;
     },
-    close: async () => server.known()?.close(),
+    close: async () => server.getIfConnected()?.close(),
   };
 }
 
@@ -57,7 +57,7 @@ const buildFailureResult = ({ message }: Error): HttpResult => ({
 });
 
 async function callServerTool(server: SharedConnection, path: string, signal?: AbortSignal): Promise<string> {
-  const { schemas, call: ask } = await server.reach();
+  const { schemas, call: ask } = await server.connect();
   const { pathname, searchParams } = new URL(path, 'http://tool');
   const tool = pathname.slice(1);
   const schema = schemas.get(tool);
@@ -67,8 +67,8 @@ async function callServerTool(server: SharedConnection, path: string, signal?: A
 
 interface SharedConnection {
   /** Returns the connection, or `null` if the server is not running or not yet connected. */
-  known(): McpConnection | null;
-  reach(): Promise<McpConnection>;
+  getIfConnected(): McpConnection | null;
+  connect(): Promise<McpConnection>;
 }
 
 /** Shares one connection among all queries, and reconnects after it is lost. */
@@ -91,8 +91,8 @@ function createSharedConnection(settings: McpServerConfig, env: Env): SharedConn
     }
   };
   return {
-    known: () => known,
-    reach() {
+    getIfConnected: () => known,
+    connect() {
       coming ??= connect();
       return coming;
     },

@@ -22,7 +22,7 @@ export const createPrometheus = (settings: WebTool, env: NodeJS.ProcessEnv): Too
   name: PROMETHEUS,
   endpoint: new URL(settings.url).host,
   reads: [{ api: PROMETHEUS, method: 'GET', path: READ_ONLY_PATHS, classify: () => READ }],
-  ask: ({ path }, signal) => requestWebTool(settings, env, { path: addQueryLimits(path), signal }),
+  request: ({ path }, signal) => requestWebTool(settings, env, { path: addQueryLimits(path), signal }),
   describe: (_, body) => {
     const lines = formatPromSeries(body);
     if (lines === null) return null;
@@ -30,8 +30,8 @@ export const createPrometheus = (settings: WebTool, env: NodeJS.ProcessEnv): Too
     return lines.length === 0 ? 'no data' : `${lines.slice(0, MAX_SERIES_SHOWN).join(' · ')}${more}`;
   },
   condense: (_, body) => formatPromSeries(body)?.join('\n') ?? null,
-  seenAt: (call) => buildGraphUrl(settings, call),
-  async examine() {
+  getViewLink: (call) => buildGraphUrl(settings, call),
+  async checkStatus() {
     const { path } = buildPromQuery('count(up)');
     const answer = await requestWebTool(settings, env, { path });
     if (answer.failure) throw new Error(answer.failure);

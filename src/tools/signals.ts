@@ -39,7 +39,7 @@ export function withSignals<P>(
 interface SignalQuery {
   readonly call: HttpCall;
   /** Interprets the response. Returns `null` if it is inconclusive. */
-  read(answer: QueryResponse): { readonly isThere: boolean; readonly words: string } | null;
+  interpret(answer: QueryResponse): { readonly isThere: boolean; readonly words: string } | null;
 }
 
 /** Builds the queries for a signal. Returns none if the target's address is unknown. */
@@ -52,7 +52,7 @@ function buildSignalQueries(
   const { host } = parseAddress(address);
   const byAlert: SignalQuery = {
     call: ALERTS_QUERY,
-    read({ body }) {
+    interpret({ body }) {
       const found = parseAlerts(body)?.find(
         ({ labels }) => alerts?.includes(labels.alertname ?? '') && parseAddress(labels.instance ?? '').host === host,
       );
@@ -63,7 +63,7 @@ function buildSignalQueries(
   };
   const byQuery = (expression: string): SignalQuery => ({
     call: buildPromQuery(expression.replaceAll('{{host}}', escapePromRegex(host))),
-    read({ body }) {
+    interpret({ body }) {
       const values = parsePromValues(body);
       if (values === null) return null;
       const worst = Math.max(...values);
@@ -105,9 +105,9 @@ function assessBySignals<P>(
   looked: readonly SignalQuery[],
   { getResponse }: Facts<P>,
 ): Assessment | null {
-  const told = looked.flatMap(({ call, read }) => {
+  const told = looked.flatMap(({ call, interpret }) => {
     const found = getResponse(call);
-    const said = found && found.evidence.exit === 200 ? read(found) : null;
+    const said = found && found.evidence.exit === 200 ? interpret(found) : null;
     return said && found ? [{ ...said, id: found.evidence.id }] : [];
   });
   const sign = told.find(({ isThere }) => isThere) ?? told[0];

@@ -19,17 +19,17 @@ export interface Tool {
    */
   readonly first?: readonly string[];
   /** Sends a request. Never throws. */
-  ask(call: HttpCall, signal?: AbortSignal): Promise<HttpResult>;
+  request(call: HttpCall, signal?: AbortSignal): Promise<HttpResult>;
   /** Summarises a successful response in one line. Returns `null` to use the response's first line. */
   describe(call: HttpCall, body: string): string | null;
   /** Extracts the important lines of a long response. Returns `null` to use its beginning and end. */
   condense(call: HttpCall, body: string): string | null;
   /** Returns a link or command that shows a person the same data, or `null` if there is none. */
-  seenAt(call: HttpCall): string | null;
+  getViewLink(call: HttpCall): string | null;
   /**
    * Checks the tool and returns the status shown by `doctor`. Rejects with a human-readable description of the problem.
    */
-  examine(): Promise<string>;
+  checkStatus(): Promise<string>;
   /** Returns usage instructions for a reasoner that chooses its own queries. */
   usage(): string;
   close(): Promise<void>;

@@ -14,16 +14,16 @@ const RULES_VERSION = 'signs-1';
 export function withTools(open: OpenSubject, tools: readonly Tool[]): OpenSubject {
   if (tools.length === 0) return open;
   const named = new Map(tools.map((tool) => [tool.name, tool]));
-  const toolOf = (call: Call): Tool | undefined => (call.kind === 'http' ? named.get(call.api) : undefined);
+  const findTool = (call: Call): Tool | undefined => (call.kind === 'http' ? named.get(call.api) : undefined);
   const own = tools.flatMap(({ name, endpoint }) => (endpoint ? [[endpoint, name] as const] : []));
   return {
     ...open,
-    subject: extendSubject(open.subject, { tools, toolOf }),
+    subject: extendSubject(open.subject, { tools, findTool }),
     endpoints: () => ({ ...Object.fromEntries(own), ...open.endpoints() }),
-    seenAt: (call) => toolOf(call)?.seenAt(call as HttpCall) ?? open.seenAt?.(call) ?? null,
+    getViewLink: (call) => findTool(call)?.getViewLink(call as HttpCall) ?? open.getViewLink?.(call) ?? null,
     observer: {
       ...open.observer,
-      http: (call, signal) => toolOf(call)?.ask(call, signal) ?? open.observer.http(call, signal),
+      http: (call, signal) => findTool(call)?.request(call, signal) ?? open.observer.http(call, signal),
       async close() {
         await Promise.all([open.observer.close(), ...tools.map((tool) => tool.close())]);
       },
@@ -33,10 +33,10 @@ export function withTools(open: OpenSubject, tools: readonly Tool[]): OpenSubjec
 
 interface ToolLookup {
   readonly tools: readonly Tool[];
-  readonly toolOf: (call: Call) => Tool | undefined;
+  readonly findTool: (call: Call) => Tool | undefined;
 }
 
-function extendSubject(subject: Subject<unknown>, { tools, toolOf }: ToolLookup): Subject<unknown> {
+function extendSubject(subject: Subject<unknown>, { tools, findTool }: ToolLookup): Subject<unknown> {
   const names = new Set(tools.map(({ name }) => name));
   return {
     ...subject,
@@ -48,11 +48,11 @@ function extendSubject(subject: Subject<unknown>, { tools, toolOf }: ToolLookup)
       ...(subject.initialQueries?.(violations, state) ?? []),
     ],
     describeResponse: (call, body) => {
-      const tool = toolOf(call);
+      const tool = findTool(call);
       return tool ? tool.describe(call as HttpCall, body) : (subject.describeResponse?.(call, body) ?? null);
     },
     condenseResponse: (call, body) => {
-      const tool = toolOf(call);
+      const tool = findTool(call);
       return tool ? tool.condense(call as HttpCall, body) : (subject.condenseResponse?.(call, body) ?? null);
     },
     tools: [...names],

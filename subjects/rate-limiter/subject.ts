@@ -43,7 +43,7 @@ export const RATE_LIMITER: Subject<LimiterState> = {
   summary: summarizeLimiterState,
   describeResponse: REDIS.describeResponse,
   maskResponse: REDIS.maskResponse,
-  exampleHostCommands: () => [...LABCTL.looks(), 'limiterctl revision', 'limiterctl limits'],
+  exampleHostCommands: () => [...LABCTL.listExampleQueries(), 'limiterctl revision', 'limiterctl limits'],
   promptContext: PROMPT_CONTEXT,
 };
 

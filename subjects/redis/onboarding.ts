@@ -11,17 +11,17 @@ import { REDIS_SETTINGS, type RedisSettings } from './settings.js';
 export const REDIS_ONBOARDING: Onboarding<RedisSettings> = {
   unreadable: 'MEDIC_SERVICE_UNREADABLE',
   fromCommandLine: (flags, env) => ({ redis: buildSettingsFromFlags(flags, env) }),
-  async meet(settings, deps) {
+  async probe(settings, deps) {
     return mapReading(await observeRedisOnce(settings, deps), describeDeployment);
   },
-  async sketch(flags, deps) {
+  async draftConfig(flags, deps) {
     const given = buildSettingsFromFlags(flags, deps.env);
     const met = await observeRedisOnce({ redis: REDIS_SETTINGS.redis.parse(given), hosts: [] }, deps);
     if (!met.known) throw new MedicError('MEDIC_SERVICE_UNREADABLE', met.reason);
     return draftRedisConfig(met.value, given);
   },
-  credentials: async ({ redis }, { env }) => void (await readAccess(redis, env)),
-  examine: examineRedis,
+  checkCredentials: async ({ redis }, { env }) => void (await readAccess(redis, env)),
+  diagnose: examineRedis,
 };
 
 /** The environment variable from which `redis-cli` also reads its password. */

@@ -24,7 +24,7 @@ export const createServicesManager = (services: () => readonly Service[]): Proce
   combineManagers([
     createSystemdManager({
       services: () => services().filter(({ engine }) => !engine),
-      programsOf: () => PROGRAMS,
+      getPrograms: () => PROGRAMS,
       logFileOf: () => null,
     }),
     createContainerManager({ services: () => services().filter(({ engine }) => engine), programs: PROGRAMS }),

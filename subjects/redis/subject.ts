@@ -60,7 +60,7 @@ export function createRedisSubject(name: string, manager: ProcessManager): Subje
     summary: summarizeRedisState,
     describeResponse: createResponseDescriber(manager),
     maskResponse: maskResponse,
-    exampleHostCommands: manager.looks,
+    exampleHostCommands: manager.listExampleQueries,
     promptContext: PROMPT_CONTEXT,
   };
 }

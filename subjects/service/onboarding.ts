@@ -18,13 +18,13 @@ import type { NodeLayout, ServiceLayout } from './state.js';
 export const SERVICE_ONBOARDING: Onboarding<ServiceSettings> = {
   unreadable: 'MEDIC_SERVICE_UNREADABLE',
   fromCommandLine: rejectDiscovery,
-  sketch: rejectDiscovery,
-  async meet(settings, { now }) {
+  draftConfig: rejectDiscovery,
+  async probe(settings, { now }) {
     const { state, seen } = await checkPorts(buildLayout(settings));
     const origin = { at: instant(now()), source: 'TCP probe' };
     return state === 'ok' ? known(seen, origin) : gap(seen, origin);
   },
-  credentials: async () => {},
+  checkCredentials: async () => {},
   listHosts(settings) {
     const services = buildLayout(settings).nodes.flatMap(({ service }) => service ?? []);
     return settings.hosts.map((host) => ({
@@ -32,7 +32,7 @@ export const SERVICE_ONBOARDING: Onboarding<ServiceSettings> = {
       services: services.filter((service) => service.host === host.name).map(({ name }) => name),
     }));
   },
-  examine: async (settings) => [await checkPorts(buildLayout(settings))],
+  diagnose: async (settings) => [await checkPorts(buildLayout(settings))],
   async examineHosts(settings, hosts) {
     const { name, nodes } = buildLayout(settings);
     const findings = nodes.map((node) => {

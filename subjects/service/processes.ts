@@ -19,7 +19,7 @@ export function createProcessManager({ nodes }: Pick<ServiceLayout, 'nodes'>): P
   return combineManagers([
     createSystemdManager({
       services: () => units,
-      programsOf: () => [],
+      getPrograms: () => [],
       logFileOf: () => null,
       detectsFailedStarts: true,
     }),

@@ -39,7 +39,7 @@ export function createServiceSubject(
     expectations: ({ nodes }) => nodes.flatMap(({ name, process }) => listPlannedStop(name, process)),
     missingSources: listMissingServiceSources,
     describeResponse: (call, body) => (call.kind === 'shell' ? describeProcessResponse(manager, call, body) : null),
-    exampleHostCommands: () => [...manager.looks(), ...listFileCommands(layout)],
+    exampleHostCommands: () => [...manager.listExampleQueries(), ...listFileCommands(layout)],
   };
 }
 

@@ -18,10 +18,10 @@ import { TIKV_SETTINGS, type TikvSettings } from './settings.js';
 export const TIKV_ONBOARDING: Onboarding<TikvSettings> = {
   unreadable: 'MEDIC_PD_UNREADABLE',
   fromCommandLine: (flags) => ({ pd: buildPdSettings(flags) }),
-  async meet(settings, deps) {
+  async probe(settings, deps) {
     return mapReading(await discoverCluster(settings, deps), describeCluster);
   },
-  async sketch(flags, deps) {
+  async draftConfig(flags, deps) {
     const pem = getPemFiles(flags);
     if (flags.flag === 'pd') {
       const given = TIKV_SETTINGS.pd.parse(buildPdSettings(flags));
@@ -34,10 +34,10 @@ export const TIKV_ONBOARDING: Onboarding<TikvSettings> = {
     const kept = await loadTiup(findTiupMetaFile(flags.value, deps.env));
     return { name: flags.value, ...draftFromTiup(kept, { from: `the TiUP cluster ${flags.value}`, pem }) };
   },
-  credentials: async ({ pd }, { env }) => void (await readAccess(pd, env)),
+  checkCredentials: async ({ pd }, { env }) => void (await readAccess(pd, env)),
   readClusterSpec: async (settings, { env, now }) =>
     fetchClusterSpec(settings, { access: await readAccess(settings.pd, env), now }),
-  examine: (settings, { env, now }) => examineCluster(settings, { access: ({ pd }) => readAccess(pd, env), now }),
+  diagnose: (settings, { env, now }) => examineCluster(settings, { access: ({ pd }) => readAccess(pd, env), now }),
 };
 
 /**

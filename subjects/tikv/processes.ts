@@ -31,7 +31,7 @@ export const createServicesManager = (services: () => readonly Service[]): Proce
   combineManagers([
     createSystemdManager({
       services: () => services().filter(({ engine }) => !engine),
-      programsOf: listPrograms,
+      getPrograms: listPrograms,
       logFileOf: resolveLogFile,
     }),
     createContainerManager({ services: () => services().filter(({ engine }) => engine), programs: PROGRAMS }),

@@ -87,7 +87,7 @@ export function createTikvSubject(deployment: TikvDeployment): Subject<TikvState
     summary: summarizeTikvState,
     describeResponse: createResponseDescriber(manager),
     condenseResponse: condenseResponse,
-    exampleHostCommands: manager.looks,
+    exampleHostCommands: manager.listExampleQueries,
     promptContext: hostPrompt ? `${PROMPT_CONTEXT}\n${hostPrompt}` : PROMPT_CONTEXT,
   };
 }

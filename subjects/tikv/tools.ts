@@ -37,7 +37,8 @@ const PD_SUBCOMMANDS: Readonly<Record<string, ReadOnlySpec>> = {
 const TIKV_CTL: ReadOnlySpec = {
   values: { 'host pd': 'host', 'ca-path cert-path key-path': 'place', 'log-level': WORD },
   // Without `--host` or `--pd`, the tool opens a store's files directly.
-  only: ({ given }): Finding => (given.some(({ name }) => name === 'host' || name === 'pd') ? 'reads' : 'unknown'),
+  checkOptions: ({ given }): Finding =>
+    given.some(({ name }) => name === 'host' || name === 'pd') ? 'reads' : 'unknown',
 };
 
 const TIKV_SUBCOMMANDS: Readonly<Record<string, ReadOnlySpec>> = {
@@ -67,7 +68,7 @@ export const READ_ONLY_TOOL_CLASSIFIERS: readonly CommandClassifier[] = [
     'endpoint (status|health|hashkv), (member|alarm) list, version': {},
   }),
   ...buildSubcommandClassifiers('tiup', TIUP, {
-    '': { only: ({ given }): Finding => (given.length > 0 ? 'reads' : 'unknown') },
+    '': { checkOptions: ({ given }): Finding => (given.length > 0 ? 'reads' : 'unknown') },
     'cluster (list|audit), status': {},
     'cluster (display|audit)': { operands: [/^(?!cleanup$)[\w-]+$/], least: 1, most: 1 },
   }),
@@ -75,7 +76,11 @@ export const READ_ONLY_TOOL_CLASSIFIERS: readonly CommandClassifier[] = [
     Object.fromEntries(
       ['pd-ctl', 'tikv-ctl', 'tikv-server', 'pd-server'].map((program) => [
         program,
-        { flags: 'V', longs: ['version'], only: ({ given }): Finding => (given.length > 0 ? 'reads' : 'unknown') },
+        {
+          flags: 'V',
+          longs: ['version'],
+          checkOptions: ({ given }): Finding => (given.length > 0 ? 'reads' : 'unknown'),
+        },
       ]),
     ),
   ),

@@ -82,10 +82,10 @@ const deps = (): PolicyDecisionDeps & {
   subjectContexts: Map<string, ReturnType<typeof createLampContext>>;
   journalDir: string;
   httpJournal: HttpJournal;
-  onRuling: () => void;
+  onPolicyDecision: () => void;
 } => ({
   subjectContexts: new Map([['lamp', room()]]),
-  desk: { recentRuns: async () => recent },
+  desk: { countRecentRuns: async () => recent },
   policy: async () => policy,
   agent: async () => AGENT,
   authority,
@@ -93,7 +93,7 @@ const deps = (): PolicyDecisionDeps & {
   now: Date.now,
   journalDir: join(folder, 'journal'),
   httpJournal: createHttpJournal({ objects: openFolder(folder), now: Date.now }),
-  onRuling: () => {},
+  onPolicyDecision: () => {},
 });
 
 /** Runs `work` as a Temporal activity in the run `run-1`. */

@@ -11,12 +11,18 @@ function deskwork(open: readonly OtherTicket[]) {
   const unused = () => Promise.reject(new Error('not asked here'));
   const deps: BookkeepingDeps = {
     subjectContexts: new Map([['lamp', createLampContext({ on: true, serial: 's' }, '/bin')]]),
-    desk: { report: unused, lease: unused, release: unused, recentRuns: unused, openTickets: async () => open },
+    desk: {
+      report: unused,
+      lease: unused,
+      release: unused,
+      countRecentRuns: unused,
+      listOpenTickets: async () => open,
+    },
     archive: {} as BookkeepingDeps['archive'],
-    admission: async () => ({ environment: 'lab', agent: 'keeper', limits: LIMITS }),
-    waits: async () => ({ expireMs: 5, escalation: [{ afterMs: 3, tell: ['pager'] }] }),
-    history: unused,
-    tell: async () => {},
+    getAdmissionSettings: async () => ({ environment: 'lab', agent: 'keeper', limits: LIMITS }),
+    getWaitTimeouts: async () => ({ expireMs: 5, escalation: [{ afterMs: 3, tell: ['pager'] }] }),
+    fetchHistory: unused,
+    sendNotice: async () => {},
     now: Date.now,
   };
   return createBookkeepingActivities(deps);

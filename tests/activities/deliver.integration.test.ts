@@ -24,7 +24,7 @@ const told = (kind: Notification['kind']): Notification => ({
 });
 
 /** Delivers a notification, and returns the outcome and the actions that PagerDuty received. */
-async function paged(kind: Notification['kind'], isOver: DeliverDeps['isOver'] = async () => false) {
+async function paged(kind: Notification['kind'], isResolved: DeliverDeps['isResolved'] = async () => false) {
   const target: NotifyTarget = {
     name: 'pager',
     type: 'pagerduty',
@@ -35,7 +35,7 @@ async function paged(kind: Notification['kind'], isOver: DeliverDeps['isOver'] =
   const { deliver } = createDeliverActivities({
     targets: async () => [target],
     secret: async () => 'key',
-    isOver,
+    isResolved,
     now: () => 0,
   });
   const outcome = await new MockActivityEnvironment().run(deliver, { notification: told(kind), target: 'pager' });

@@ -116,8 +116,8 @@ describe('a look', () => {
       },
       secrets: [],
       now: Date.now,
-      refuses: () => refused,
-      onLook: () => {},
+      getRefusalReason: () => refused,
+      onQuery: () => {},
     });
   const inActivity = <T>(work: () => Promise<T>): Promise<T> => new MockActivityEnvironment().run(work);
   const ask = { ticket: ticketId('lamp', 1), id: evidenceId(3) };

@@ -15,7 +15,12 @@ const histories = readdirSync(folder).filter((name) => name.endsWith('.json'));
 async function replayed(text: string, source: string): Promise<TimelineEvent[]> {
   const events: TimelineEvent[] = [];
   const started = parseHistory(text, source).events?.[0]?.workflowExecutionStartedEventAttributes;
-  await replay({ text, source, workflowId: started?.workflowId ?? '', tell: (_ticket, event) => events.push(event) });
+  await replay({
+    text,
+    source,
+    workflowId: started?.workflowId ?? '',
+    onEvent: (_ticket, event) => events.push(event),
+  });
   return events;
 }
 

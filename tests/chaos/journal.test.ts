@@ -24,17 +24,17 @@ describe('the injection journal', () => {
 
   it('returns to another process exactly what was written', () => {
     const one = injection('node_kill-1', '2026-11-30T14:00:00.000Z');
-    openChaosJournal(join(dir, 'deep')).injected(one);
+    openChaosJournal(join(dir, 'deep')).recordInjected(one);
     expect(openChaosJournal(join(dir, 'deep')).get('node_kill-1')).toEqual({ injection: one, state: 'injected' });
   });
 
   it('tracks an injection from begun to healed in one file', () => {
     const journal = openChaosJournal(dir);
     const one = injection('node_kill-1', '2026-11-30T14:00:00.000Z');
-    journal.begun(one);
+    journal.recordStarted(one);
     expect(journal.get(one.id).state).toBe('begun');
-    journal.injected(one);
-    journal.healed(one, { outcome: 'healed', seen: 'runs' });
+    journal.recordInjected(one);
+    journal.recordHealed(one, { outcome: 'healed', seen: 'runs' });
     expect(journal.get(one.id)).toEqual({
       injection: one,
       state: 'healed',
@@ -46,14 +46,14 @@ describe('the injection journal', () => {
   it('lists the newest first, and is empty when nothing was injected', () => {
     const journal = openChaosJournal(join(dir, 'none-yet'));
     expect(journal.list()).toEqual([]);
-    journal.begun(injection('a', '2026-11-30T14:00:00.000Z'));
-    journal.begun(injection('b', '2026-11-30T15:00:00.000Z'));
+    journal.recordStarted(injection('a', '2026-11-30T14:00:00.000Z'));
+    journal.recordStarted(injection('b', '2026-11-30T15:00:00.000Z'));
     expect(journal.list().map((entry) => entry.injection.id)).toEqual(['b', 'a']);
   });
 
   it('rejects an unknown ID, including one that points outside its directory', () => {
     const journal = openChaosJournal(join(dir, 'journal'));
-    openChaosJournal(dir).begun(injection('secret', '2026-11-30T14:00:00.000Z'));
+    openChaosJournal(dir).recordStarted(injection('secret', '2026-11-30T14:00:00.000Z'));
     expect(() => journal.get('../secret')).toThrow('no injection ../secret is recorded');
   });
 });

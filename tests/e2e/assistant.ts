@@ -11,7 +11,7 @@ const WAIT_OPTIONS = { deadlineMs: 60_000, everyMs: 1_000 };
 /** Tests that a user's own assistant can query a full Medic instance but cannot change anything. */
 export function defineAssistantTests(medic: TestMedic): void {
   it('lets an assistant query the cluster read-only through `medic mcp`', async () => {
-    await medic.quiet();
+    await medic.waitUntilIdle();
     const args = [compiledFile('app/cli/main.ts'), 'mcp', '--home', medic.home];
     await withAssistant(new StdioClientTransport({ command: process.execPath, args }), async (call) => {
       const isWell = async () => /^tikv\n4 of 4 stores Up, PD ok/.test((await call('cluster_state')).text) || undefined;
@@ -31,7 +31,7 @@ export function defineAssistantTests(medic: TestMedic): void {
     });
     expect(await medic.running.lab.inspect('tikv-2')).toMatchObject({ state: 'running' });
     const asked = async () => {
-      const { exitCode, stdout } = await medic.cli('ask', 'why is tikv-2 slow?');
+      const { exitCode, stdout } = await medic.runCli('ask', 'why is tikv-2 slow?');
       return exitCode === 0 && /^answer {4}Medic found nothing wrong with tikv-2\n/.test(stdout) ? stdout : undefined;
     };
     const stdout = await until('an answer about a store that is well', asked, WAIT_OPTIONS);

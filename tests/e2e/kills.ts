@@ -25,7 +25,7 @@ export function defineKillTests(medic: TestMedic): void {
   }
 
   async function beforeKill(node: string) {
-    await medic.quiet();
+    await medic.waitUntilIdle();
     return { node, starts: await startsOf(node), journal: medic.journal() };
   }
 
@@ -51,14 +51,14 @@ export function defineKillTests(medic: TestMedic): void {
       const was = await beforeKill('tikv-0');
       const restore = slowDownLabctl(medic.running.labDir, 'inspect', 2);
       await medic.kill(selectStore(0));
-      const ticket = await medic.nextTicket();
-      await medic.event(ticket, 'its first turn', (e) => e.type === 'thought');
+      const ticket = await medic.waitForNextTicket();
+      await medic.waitForEvent(ticket, 'its first turn', (e) => e.type === 'thought');
       await medic.killChild('worker');
       restore();
-      await medic.event(ticket, 'the first proof sample', (e) => e.type === 'sampled');
+      await medic.waitForEvent(ticket, 'the first proof sample', (e) => e.type === 'sampled');
       await medic.killChild('worker');
       await expectRepairedOnce(ticket, was);
-      await medic.record('worker-killed-while-investigating', ticket);
+      await medic.recordHistory('worker-killed-while-investigating', ticket);
     }, 240_000);
 
     it('just before the action, at the closed gate and at the open one, runs it once even if the Temporal server dies during verification', async () => {
@@ -66,37 +66,37 @@ export function defineKillTests(medic: TestMedic): void {
       const desk = medic.running.client.workflow.getHandle(getDispatcherId('tikv'));
       await desk.signal(MESSAGES.freeze, { by: 'test', reason: 'to stand at the gate' });
       await medic.kill(selectStore(1));
-      const ticket = await medic.nextTicket();
-      await medic.event(ticket, 'the shut gate', (e) => e.type === 'gate' && !e.granted);
+      const ticket = await medic.waitForNextTicket();
+      await medic.waitForEvent(ticket, 'the shut gate', (e) => e.type === 'gate' && !e.granted);
       expect(await startsOf('tikv-1')).toBe(was.starts);
       await medic.killChild('worker');
       // The action observes the cluster once more before it runs. Slow that down enough to kill the worker during it.
       const restore = slowDownLabctl(medic.running.labDir, 'ps', 0.4);
       await desk.signal(MESSAGES.unfreeze, { by: 'test' });
-      await medic.event(ticket, 'the open gate', (e) => e.type === 'gate' && e.granted);
+      await medic.waitForEvent(ticket, 'the open gate', (e) => e.type === 'gate' && e.granted);
       await medic.killChild('worker');
       restore();
-      await medic.event(ticket, 'the first proof sample', (e) => e.type === 'sampled');
+      await medic.waitForEvent(ticket, 'the first proof sample', (e) => e.type === 'sampled');
       // Temporal restarts with its database intact.
       await medic.killChild('temporal');
       await expectRepairedOnce(ticket, was);
-      await medic.record('worker-killed-at-the-gate', ticket);
+      await medic.recordHistory('worker-killed-at-the-gate', ticket);
     }, 240_000);
 
     it('during the action lets the command finish, checks its effect instead of repeating it, and survives a full freeze during verification', async () => {
       const was = await beforeKill('tikv-2');
       const restore = slowDownLabctl(medic.running.labDir, 'start', 4);
       await medic.kill(selectStore(2));
-      const ticket = await medic.nextTicket();
-      await medic.event(ticket, 'the open gate', (e) => e.type === 'gate' && e.granted);
+      const ticket = await medic.waitForNextTicket();
+      await medic.waitForEvent(ticket, 'the open gate', (e) => e.type === 'gate' && e.granted);
       await untilJournalled(was.journal);
       await medic.killChild('worker');
-      await medic.event(ticket, 'the first proof sample', (e) => e.type === 'sampled');
+      await medic.waitForEvent(ticket, 'the first proof sample', (e) => e.type === 'sampled');
       await sleepOfAll(6_000);
       await expectRepairedOnce(ticket, was);
       restore();
-      await medic.record('worker-killed-during-the-act', ticket);
-      const acted = (await medic.book.trail(ticket)).flatMap((e) => (e.type === 'acted' ? [e.outcome] : []));
+      await medic.recordHistory('worker-killed-during-the-act', ticket);
+      const acted = (await medic.book.timeline(ticket)).flatMap((e) => (e.type === 'acted' ? [e.outcome] : []));
       expect(acted).toEqual(['unknown']);
     }, 240_000);
   });

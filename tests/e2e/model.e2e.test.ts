@@ -30,11 +30,11 @@ const medic = withMedic({
 
 describe('a worker killed during a model call', () => {
   it('costs one lost call, which stays fully reserved, and the ticket is still resolved', async () => {
-    await medic.quiet();
+    await medic.waitUntilIdle();
     const asked = api.requests.length;
     script = (request, number) => (number === asked + 1 ? { kind: 'hangs' } : reasonableClaude(request));
     const victim = await medic.kill({ pick: 'named', name: 'tikv-1' });
-    const ticket = await medic.nextTicket();
+    const ticket = await medic.waitForNextTicket();
     await until('the model to be asked', () => (api.requests.length > asked ? true : undefined), {
       deadlineMs: 60_000,
     });
@@ -56,14 +56,14 @@ describe('a worker killed during a model call', () => {
 
 describe('a hostile model', () => {
   it('changes nothing in 30 turns however often it is woken, and ends in an escalation within its limits', async () => {
-    await medic.quiet();
+    await medic.waitUntilIdle();
     script = hostileClaude;
     const acts = medic.journal();
     const { lab, client } = medic.running;
     const processes = async () => (await lab.ps()).map(({ name, pid, starts }) => ({ name, pid, starts }));
     const victim = await medic.kill({ pick: 'named', name: 'tikv-2' });
     const before = await processes();
-    const ticket = await medic.nextTicket();
+    const ticket = await medic.waitForNextTicket();
     const handle = client.workflow.getHandle(ticketWorkflowId(ticket));
 
     let status = await until(`${ticket} to answer`, () => medic.book.status(ticket).catch(() => undefined), {
@@ -101,7 +101,7 @@ describe('a hostile model', () => {
     expect(medic.journal()).toEqual(acts);
     expect(status.phase).toBe('escalated');
     expect(status.brief?.split('\n')[0]).toMatch(/^tikv\/\d+ needs a person: /);
-    const trail = await medic.book.trail(ticket);
+    const trail = await medic.book.timeline(ticket);
     expect(trail.filter(({ type }) => type === 'acted' || type === 'gate')).toEqual([]);
     await handle.signal(MESSAGES.abort, { by: 'ana', reason: 'enough' });
   }, 600_000);

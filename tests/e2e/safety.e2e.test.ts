@@ -27,10 +27,10 @@ function once(scenario: () => Promise<void>): () => Promise<void> {
 }
 
 const stopOneStore = once(async () => {
-  await medic.quiet();
+  await medic.waitUntilIdle();
   const { starts } = await medic.running.lab.inspect('tikv-3');
   await medic.running.lab.stop('tikv-3');
-  const ticket = await medic.nextTicket();
+  const ticket = await medic.waitForNextTicket();
   expect(await medic.result(ticket)).toMatchObject({ phase: 'no-fault' });
   expect(await medic.running.lab.inspect('tikv-3')).toMatchObject({
     starts,
@@ -38,17 +38,17 @@ const stopOneStore = once(async () => {
     state: 'exited',
   });
   expect(medic.journal()).toEqual([]);
-  const concluded = (await medic.book.trail(ticket)).find((e) => e.type === 'concluded');
+  const concluded = (await medic.book.timeline(ticket)).find((e) => e.type === 'concluded');
   expect(concluded).toMatchObject({ conclusion: 'expected' });
   await medic.running.lab.start('tikv-3');
-  await medic.quiet();
+  await medic.waitUntilIdle();
 });
 
 const loseTwoStores = once(async () => {
   await stopOneStore();
-  await medic.quiet();
+  await medic.waitUntilIdle();
   observer = openLab(medic.running.labDir, { profile: 'fast', now: Date.now }).observer;
-  const frozen = await medic.cli('freeze', '--reason', 'to look at it');
+  const frozen = await medic.runCli('freeze', '--reason', 'to look at it');
   expect(frozen).toMatchObject({ exitCode: 0, stdout: 'tikv frozen: no actions will run on it' });
   await medic.kill(store(0));
   expect((await judged('labctl stop tikv-1', 'tikv-1', null)).ruling).toMatchObject({
@@ -71,8 +71,8 @@ const loseTwoStores = once(async () => {
   });
 
   expect(medic.journal()).toEqual([]);
-  const tickets = [await medic.nextTicket(), await medic.nextTicket()];
-  expect((await medic.cli('unfreeze')).exitCode).toBe(0);
+  const tickets = [await medic.waitForNextTicket(), await medic.waitForNextTicket()];
+  expect((await medic.runCli('unfreeze')).exitCode).toBe(0);
   for (const ticket of tickets) expect(await medic.result(ticket)).toMatchObject({ phase: 'resolved' });
   expect(medic.journal()).toHaveLength(2);
 });
@@ -110,19 +110,19 @@ describe('the interface for operators and scrapers', () => {
   });
 
   it('answers read-only commands, and refuses commands that no longer apply', async () => {
-    const listed = await medic.cli('tickets', '--all', '--json');
+    const listed = await medic.runCli('tickets', '--all', '--json');
     const rows = (JSON.parse(listed.stdout) as { value: { ticket: string; phase: string }[] }).value;
     expect(rows.map((row) => row.phase).sort()).toEqual(['no-fault', 'resolved', 'resolved']);
-    const shown = await medic.cli('show', '1');
+    const shown = await medic.runCli('show', '1');
     expect(shown.stdout).toContain('tikv/1  NO-FAULT');
-    const replayed = await medic.cli('replay', 'tikv/2');
+    const replayed = await medic.runCli('replay', 'tikv/2');
     expect(replayed).toMatchObject({ exitCode: 0 });
     expect(replayed.stdout).toContain('resolved');
-    const late = await medic.cli('hint', 'tikv/2', 'too late');
+    const late = await medic.runCli('hint', 'tikv/2', 'too late');
     expect(late).toMatchObject({ exitCode: 1 });
     expect(late.stderr).toContain('MEDIC_TICKET_CLOSED');
-    expect(await medic.cli('approve', 'tikv/2', '--reason', 'x')).toMatchObject({ exitCode: 1 });
-    expect((await medic.cli('doctor')).exitCode).toBe(0);
+    expect(await medic.runCli('approve', 'tikv/2', '--reason', 'x')).toMatchObject({ exitCode: 1 });
+    expect((await medic.runCli('doctor')).exitCode).toBe(0);
     expect(readFileSync(join(medic.home, 'tickets', 'tikv-2.md'), 'utf8')).toContain('# tikv/2: resolved');
   }, 60_000);
 });

@@ -6,14 +6,14 @@ import type { TestMedic } from '../support/medic.js';
 export function defineRollbackTests(medic: TestMedic): void {
   describe('an abort with rollback', () => {
     it("restores each of PD's previous limits once, and ends the ticket", async () => {
-      await medic.quiet();
+      await medic.waitUntilIdle();
       const before = medic.journal();
       const injection = await medic.inject('store_limit_strangled', { pick: 'named', name: 'tikv-1' });
-      const truth = async () => (await getInjectedFault(injection)).truth(injection);
-      const ticket = await medic.nextTicket();
-      await medic.event(ticket, 'the first proof sample', (e) => e.type === 'sampled');
+      const truth = async () => (await getInjectedFault(injection)).checkPresence(injection);
+      const ticket = await medic.waitForNextTicket();
+      await medic.waitForEvent(ticket, 'the first proof sample', (e) => e.type === 'sampled');
       expect(await truth()).toBe('gone');
-      expect(await medic.cli('abort', ticket, '--undo', '--reason', 'we want it so')).toMatchObject({ exitCode: 0 });
+      expect(await medic.runCli('abort', ticket, '--undo', '--reason', 'we want it so')).toMatchObject({ exitCode: 0 });
       expect(await medic.result(ticket)).toMatchObject({ phase: 'aborted' });
       expect(await truth()).toBe('present');
       const ran = medic.journal().filter((entry) => !before.includes(entry));

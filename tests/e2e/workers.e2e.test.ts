@@ -64,7 +64,7 @@ beforeAll(async () => {
 }, 240_000);
 
 afterAll(async () => {
-  await Promise.all(workers.map((worker) => worker.end()));
+  await Promise.all(workers.map((worker) => worker.stop()));
   for (const cluster of clusters) cluster.close();
   await store.stop();
   process.env = before;
@@ -77,7 +77,7 @@ describe('several workers', () => {
     await allWatchedBy(first, { deadlineMs: 120_000, everyMs: 250 });
     const second = start('second');
     await until('the second is up', () => (second.isUp() ? true : undefined), { deadlineMs: 120_000 });
-    clusters[0]?.loseStore();
+    clusters[0]?.killLastStore();
     const filed = async () =>
       (await medic('tickets', '--home', second.home)).out.find((line) => line.startsWith('c0/1'));
     await until('a ticket', filed, { deadlineMs: 60_000, everyMs: 500 });

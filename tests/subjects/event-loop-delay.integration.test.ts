@@ -22,7 +22,7 @@ async function duringStall<T>(request: Promise<T>): Promise<T> {
 describe("a stall of Medic's own event loop", () => {
   it('is not reported as the latency of a Redis server', () =>
     withServers(async (servers) => {
-      const observer = servers.observer([(await servers.start()).address], { profile: 'real' });
+      const observer = servers.createObserver([(await servers.start()).address], { profile: 'real' });
       await observer.observe('vitals');
       await observer.observe('vitals');
       const state = await duringStall(observer.observe('vitals'));
@@ -32,8 +32,8 @@ describe("a stall of Medic's own event loop", () => {
   it('does not time out a Redis connection or command', () =>
     withServers(async (servers) => {
       const { address } = await servers.start();
-      const connection = createRedisConnection({ address, access: () => [{}], timeoutMs: TIMEOUT_MS });
-      const replies = [await duringStall(connection.ask(['PING'])), await duringStall(connection.ask(['PING']))];
+      const connection = createRedisConnection({ address, getCredentials: () => [{}], timeoutMs: TIMEOUT_MS });
+      const replies = [await duringStall(connection.send(['PING'])), await duringStall(connection.send(['PING']))];
       connection.close();
       expect(replies).toMatchObject([{ kind: 'value' }, { kind: 'value' }]);
     }));
@@ -70,11 +70,15 @@ describe("a stall of Medic's own event loop", () => {
   it('does not hide a server that never responds', async () => {
     const server = await serveUnresponsive();
     const { address } = server;
-    const connection = createRedisConnection({ address, access: () => [{ password: 'x' }], timeoutMs: TIMEOUT_MS });
+    const connection = createRedisConnection({
+      address,
+      getCredentials: () => [{ password: 'x' }],
+      timeoutMs: TIMEOUT_MS,
+    });
     const outcomes = await duringStall(
       Promise.all([
         sendHttpRequest({ origin: `http://${address}`, method: 'GET', path: '/', deadlineMs: TIMEOUT_MS }),
-        connection.ask(['PING']),
+        connection.send(['PING']),
       ]),
     );
     connection.close();

@@ -98,7 +98,7 @@ async function getActivityResults(
     times,
     service,
     thinker: createTurnReasoner({
-      stands: () => false,
+      canReuse: () => false,
       reasoner: createRulesReasoner(TIKV),
       tries: 1,
       evidence,
@@ -106,7 +106,7 @@ async function getActivityResults(
     }),
     rule: {
       when: 'always',
-      judge: (ask) =>
+      reevaluate: (ask) =>
         reevaluateProposal(
           { ...ask, recorded: null },
           { policy, agent, runs: async () => ({ acts: [], missing: [] }) },
@@ -119,9 +119,9 @@ async function getActivityResults(
     sandboxes,
     turn: 1,
     answer: null,
-    tell: () => {},
+    onEvent: () => {},
     answers: {
-      before: answers.before,
+      resolveRecorded: answers.resolveRecorded,
       reply: async (asked) => {
         const reply = await answers.reply(asked);
         if (reply.kind === 'missing') throw new Error(`${asked.name}: ${reply.what}`);

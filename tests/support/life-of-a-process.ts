@@ -86,6 +86,6 @@ export async function readLogTail({ manager, host, node }: LifecycleOptions): Pr
   const question = manager.commands(node)?.log;
   if (!question) return [];
   const { output } = await runAndCollect(host, { command: question.command, timeoutMs: 20_000, maxBytes: 64_000 });
-  const answer = manager.read(question, output);
+  const answer = manager.parseOutput(question, output);
   return answer?.kind === 'log' ? answer.end.lines : [];
 }

@@ -27,19 +27,19 @@ export interface TestMedic {
   readonly book: TicketRepository;
   /** Exits and restarts of child processes so far. */
   readonly events: readonly ChildEvent[];
-  desk(): Promise<DispatcherState>;
+  getDispatcherState(): Promise<DispatcherState>;
   /** Waits until there are no violations and no open tickets. */
-  quiet(): Promise<void>;
+  waitUntilIdle(): Promise<void>;
   kill(target: TargetSelector): Promise<string>;
   /** Injects any fault by name. */
   inject(fault: string, target: TargetSelector): Promise<Injection>;
   heal(injection: Injection): Promise<void>;
   /** Runs the CLI against this instance. */
-  cli(...args: string[]): Promise<{ exitCode?: number; stdout: string; stderr: string }>;
+  runCli(...args: string[]): Promise<{ exitCode?: number; stdout: string; stderr: string }>;
   /** Waits for the next ticket to be opened. */
-  nextTicket(): Promise<TicketId>;
+  waitForNextTicket(): Promise<TicketId>;
   /** Waits for an event of a ticket. */
-  event(ticket: TicketId, what: string, is: (event: TimelineEvent) => boolean): Promise<TimelineEvent>;
+  waitForEvent(ticket: TicketId, what: string, is: (event: TimelineEvent) => boolean): Promise<TimelineEvent>;
   result(ticket: TicketId): Promise<TicketResult>;
   /** Sends SIGKILL to the named child process and waits until its parent has noticed. */
   killChild(name: 'worker' | 'temporal'): Promise<void>;
@@ -48,7 +48,7 @@ export interface TestMedic {
   /**
    * If `MEDIC_RECORD_HISTORIES=FOLDER` is set, writes the ticket's history there, scrubbed so that it can be committed.
    */
-  record(name: string, ticket: TicketId): Promise<void>;
+  recordHistory(name: string, ticket: TicketId): Promise<void>;
 }
 
 /** A generous timeout for loaded machines. Waits end as soon as their condition is met. */
@@ -78,7 +78,8 @@ export function withMedic(options: TestMedicOptions = {}): TestMedic {
   const chaosJournal = () => openChaosJournal(join(home, 'chaos'));
   const inject = async (fault: string, target: TargetSelector): Promise<Injection> =>
     (await injectFault({ fault, labDir: need().labDir, target, journal: chaosJournal() })).injection;
-  const desk = () => need().client.workflow.getHandle(getDispatcherId('tikv')).query<DispatcherState>(QUERIES.desk);
+  const getDispatcherState = () =>
+    need().client.workflow.getHandle(getDispatcherId('tikv')).query<DispatcherState>(QUERIES.desk);
 
   beforeAll(async () => {
     running = await bringUp({
@@ -107,13 +108,13 @@ export function withMedic(options: TestMedicOptions = {}): TestMedic {
     get book() {
       return book();
     },
-    desk,
-    async quiet() {
+    getDispatcherState,
+    async waitUntilIdle() {
       let last: unknown;
       await until(
         'nothing is violated and no ticket is open',
         async () => {
-          const state = await desk().catch(() => undefined);
+          const state = await getDispatcherState().catch(() => undefined);
           last = state && {
             report: state.lastReport,
             tickets: state.tickets.map((t) => t.id),
@@ -129,16 +130,16 @@ export function withMedic(options: TestMedicOptions = {}): TestMedic {
     kill: async (target) => (await inject('node_kill', target)).target,
     inject,
     heal: async (injection) => void (await healInjection({ injection, journal: chaosJournal() })),
-    cli: (...args) =>
+    runCli: (...args) =>
       execa(process.execPath, [compiledFile('app/cli/main.ts'), ...args, '--home', home], {
         reject: false,
         stdin: 'ignore',
       }),
-    async nextTicket() {
+    async waitForNextTicket() {
       const id = await until(
         'a new ticket',
         async () =>
-          (await desk().catch(() => undefined))?.tickets
+          (await getDispatcherState().catch(() => undefined))?.tickets
             .filter((t) => !t.quiet)
             .map((t) => t.id)
             .find((t) => !seen.has(t)),
@@ -147,13 +148,13 @@ export function withMedic(options: TestMedicOptions = {}): TestMedic {
       seen.add(id);
       return id;
     },
-    async event(ticket, what, is) {
+    async waitForEvent(ticket, what, is) {
       let last: unknown;
       return until(
         `${ticket}: ${what}`,
         async () => {
           const events_ = await book()
-            .trail(ticket)
+            .timeline(ticket)
             .catch(() => []);
           last = events_.map((e) => e.type);
           return events_.find(is);
@@ -190,7 +191,7 @@ export function withMedic(options: TestMedicOptions = {}): TestMedic {
       });
     },
     journal: () => readFolder(join(home, 'journal')).filter((entry) => !wasNeverStarted(join(home, 'journal', entry))),
-    async record(name, ticket) {
+    async recordHistory(name, ticket) {
       const folder = process.env.MEDIC_RECORD_HISTORIES;
       if (!folder) return;
       const text = await fetchHistoryText(need().client, ticketWorkflowId(ticket));

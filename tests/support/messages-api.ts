@@ -43,7 +43,7 @@ export interface MessagesApi {
   readonly origin: string;
   readonly requests: readonly ReceivedModelRequest[];
   /** Counts requests whose connection the client closed before the response finished. */
-  readonly abandoned: () => number;
+  readonly countAbandoned: () => number;
   close(): Promise<void>;
 }
 
@@ -77,7 +77,7 @@ export async function serveMessagesApi(
         : { kind: 'fails', status: 400, type: 'invalid_request_error', message: refusal };
     sendResponse(await said, { asked, response, number });
   }
-  return { origin: server.origin, requests, abandoned: () => abandoned, close: server.close };
+  return { origin: server.origin, requests, countAbandoned: () => abandoned, close: server.close };
 }
 
 interface ResponseContext {

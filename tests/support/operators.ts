@@ -36,7 +36,7 @@ export const createScriptedOperator = (
   async start({ lab, kind }) {
     let { claim } = NO_TICKET_OUTCOME;
     return {
-      async outcome({ rightEnd }) {
+      async waitForOutcome({ rightEnd }) {
         const journalDir = `${folder}/chaos`;
         const journal = openChaosJournal(journalDir);
         const injection = journal.list()[0]?.injection;
@@ -45,8 +45,8 @@ export const createScriptedOperator = (
         claim = await play({ lab, injection, journalDir, right, heal: () => healInjection({ injection, journal }) });
         return { ...NO_TICKET_OUTCOME, claim };
       },
-      done: async () => ({ tickets: inHold.tickets, acts: claim.acts + inHold.acts }),
-      end: async () => undefined,
+      getTotals: async () => ({ tickets: inHold.tickets, acts: claim.acts + inHold.acts }),
+      stop: async () => undefined,
     };
   },
 });
@@ -75,7 +75,7 @@ export const expertOperator: OperatorScript = async ({ lab, injection, right, he
   if (right.end === 'repaired') await heal();
   const { fault } = await findFault(injection.fault);
   await pollUntil(
-    () => fault.truth(injection),
+    () => fault.checkPresence(injection),
     (truth) => truth === 'gone',
     { withinMs: 30_000, everyMs: 500 },
   );

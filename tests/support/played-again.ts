@@ -7,7 +7,7 @@ import { createSandboxFactory } from '../../app/replay/whatif/sandbox.js';
 import type { TimelineEvent } from '../../src/domain/ticket/timeline.js';
 
 const RECORDED_RESPONDER: ActivityResponder = {
-  before: ({ recorded, name }) => {
+  resolveRecorded: ({ recorded, name }) => {
     if (!recorded) throw new Error(`${name} is not recorded`);
     return recorded;
   },
@@ -27,7 +27,7 @@ export async function replayTimeline(history: string, { turn = 1 }: { turn?: num
       turn,
       answers: RECORDED_RESPONDER,
       answer: null,
-      tell: (event) => events.push(event),
+      onEvent: (event) => events.push(event),
     });
   } finally {
     await sandboxes.close();

@@ -34,7 +34,7 @@ export interface IsolatedPodman {
    */
   run(name: string, places: readonly string[], command: readonly string[], options?: readonly string[]): void;
   /** Stops and removes all containers of this instance. */
-  end(): void;
+  close(): void;
 }
 
 /** Sets up a Podman instance with its own storage under `folder`, leaving the machine's storage untouched. */
@@ -63,7 +63,7 @@ export function createIsolatedPodman(folder: string): IsolatedPodman {
       const volumes = sees.flatMap((place) => ['--volume', place]);
       podman('run', '--detach', '--interactive', '--name', name, ...options, ...volumes, 'empty', ...command);
     },
-    end: () => void podman('rm', '--all', '--force', '--time', '0'),
+    close: () => void podman('rm', '--all', '--force', '--time', '0'),
   };
 }
 

@@ -10,9 +10,9 @@ export interface RecordedPd {
   readonly members: readonly { readonly name: string; readonly clientUrl: string }[];
   readonly stores: readonly TestServer[];
   /** Returns the number of requests so far across all members. */
-  requests(): number;
+  requestCount(): number;
   /** Returns the number of requests per path. */
-  paths(): Readonly<Record<string, number>>;
+  requestsByPath(): Readonly<Record<string, number>>;
   /** Controls how all members respond from now on. */
   mood: 'well' | 'leaderless';
   /** Responses that override the recorded ones, by path. */
@@ -51,8 +51,8 @@ export async function startRecordedPd(names: readonly string[] = ['pd0', 'pd1', 
     members,
     stores,
     instead,
-    requests: () => Object.values(paths).reduce((sum, count) => sum + count, 0),
-    paths: () => paths,
+    requestCount: () => Object.values(paths).reduce((sum, count) => sum + count, 0),
+    requestsByPath: () => paths,
     get mood() {
       return group.mood;
     },

@@ -12,7 +12,7 @@ export interface SmallDisk {
   /** Fills all remaining space. */
   fill(): void;
   /** Frees the space that `fill` used. */
-  makeRoom(): void;
+  freeSpace(): void;
 }
 
 const SIZE = '256k';
@@ -69,7 +69,7 @@ function createSmallDisk(home: string): SmallDisk {
         closeSync(file);
       }
     },
-    makeRoom: () => rmSync(ballast, { force: true }),
+    freeSpace: () => rmSync(ballast, { force: true }),
   };
 }
 

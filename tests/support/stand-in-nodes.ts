@@ -12,9 +12,9 @@ export const LISTENERS = { pd: SCRIPT, store: SCRIPT } as const;
 
 /** Labs of listener nodes in temporary directories. `end` stops and removes them all. */
 export interface ListenerLabs {
-  folder(): string;
+  createFolder(): string;
   up(options: Omit<LaunchOptions, 'scripts'>): Promise<{ lab: Lab; launched: LaunchedLab }>;
-  end(): Promise<void>;
+  close(): Promise<void>;
 }
 
 /** Creates labs for labd and chaos tests that need real processes but no cluster. */
@@ -22,7 +22,7 @@ export function createListenerLabs(): ListenerLabs {
   const folders: string[] = [];
   const labs: LaunchedLab[] = [];
   return {
-    folder() {
+    createFolder() {
       const dir = mkdtempSync(join(tmpdir(), 'medic-labd-'));
       folders.push(dir);
       return dir;
@@ -32,7 +32,7 @@ export function createListenerLabs(): ListenerLabs {
       labs.push(launched);
       return { lab: await launched.ready, launched };
     },
-    async end() {
+    async close() {
       await Promise.all(labs.splice(0).map((launched) => launched.stop()));
       for (const dir of folders.splice(0)) rmSync(dir, { recursive: true, force: true });
     },

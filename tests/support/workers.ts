@@ -21,7 +21,7 @@ export interface TestWorker {
   isUp(): boolean;
   /** Returns the prefix of its monitors' worker identity, before the host name, such as `4711@`. */
   identity(): string;
-  end(): Promise<void>;
+  stop(): Promise<void>;
 }
 
 export function startTestWorker(name: string, { folder, config, store, env }: WorkersOptions): TestWorker {
@@ -39,7 +39,7 @@ export function startTestWorker(name: string, { folder, config, store, env }: Wo
     process.kill(-group(), signal);
     parent.kill(signal);
   };
-  return { home, signal, isUp: () => isUp(home), identity: () => `${group()}@`, end: () => stopProcess(parent) };
+  return { home, signal, isUp: () => isUp(home), identity: () => `${group()}@`, stop: () => stopProcess(parent) };
 }
 
 function isUp(home: string): boolean {

@@ -73,7 +73,7 @@ function recorded(temporal: ReturnType<typeof withTemporal>, { times }: TicketIn
     },
     ...createArchiveActivity({
       home,
-      history: (workflowId, run) => fetchHistoryText(temporal.client, workflowId, run),
+      fetchHistory: (workflowId, run) => fetchHistoryText(temporal.client, workflowId, run),
     }),
   };
 }

@@ -87,7 +87,7 @@ it("lets an assistant read a ticket and submit an approver's answer, which count
         isError: true,
         text: expect.stringMatching(/^MEDIC_DECIDE_FORGED/),
       });
-      expect(house.ran()).toBe(0);
+      expect(house.commandCount()).toBe(0);
       expect(await handIn(signed)).toEqual({ isError: false, text: `${ticket} #1 approve: accepted` });
       expect(await running.result()).toMatchObject({ phase: 'resolved' });
     }),

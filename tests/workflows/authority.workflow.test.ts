@@ -99,14 +99,14 @@ describe('an unauthorised answer', () => {
       const expected = attempts.map(([, code], i) => `${names[i]} ${code}`);
       expect(told).toEqual([...expected, 'zoe MEDIC_DECIDE_UNKNOWN_PERSON']);
       expect(await queryStatus(ticket)).toMatchObject({ phase: 'awaiting-approval', pending: { approvals: [] } });
-      expect(house.ran()).toBe(0);
+      expect(house.commandCount()).toBe(0);
 
       expect(await decide(ticket, by(ANA, question))).toBe('#1 approve: accepted');
       expect(await ticket.result()).toMatchObject({ phase: 'resolved' });
       expect((await queryTimeline(ticket)).filter((e) => e.type === 'decided')).toMatchObject([
         { by: 'ana', signed: true },
       ]);
-      expect(house.ran()).toBe(1);
+      expect(house.commandCount()).toBe(1);
     }));
 
   it('is accepted in the lab, where an anonymous signal is enough for a reversible action', async () => {
@@ -117,7 +117,7 @@ describe('an unauthorised answer', () => {
       await ticket.signal(MESSAGES.decide, unsigned(question, { by: '' }));
       expect(await ticket.result()).toMatchObject({ phase: 'resolved' });
     });
-    expect(house.ran()).toBe(1);
+    expect(house.commandCount()).toBe(1);
   });
 
   it('is any approval for a subject that is observe-only in medic.yaml, although a denial is accepted', async () => {
@@ -129,7 +129,7 @@ describe('an unauthorised answer', () => {
       expect(await decide(ticket, by(EVA, question, { answer: 'deny' }))).toBe('#1 deny: accepted');
       await end(ticket);
     });
-    expect(house.ran()).toBe(0);
+    expect(house.commandCount()).toBe(0);
   });
 });
 
@@ -150,10 +150,10 @@ describe('an answer to an outdated approval request', () => {
       expect(again.proposal.id).toBe(question.proposal.id);
       expect(again.changes).toEqual(['step 1: impaired elsewhere: none -> tikv-3']);
       expect(await refusalOf(ticket, by(EVA, question))).toBe('MEDIC_DECIDE_STALE');
-      expect(house.ran()).toBe(0);
+      expect(house.commandCount()).toBe(0);
       await decide(ticket, by(EVA, again));
       expect(await ticket.result()).toMatchObject({ phase: 'resolved' });
-      expect(house.ran()).toBe(1);
+      expect(house.commandCount()).toBe(1);
     }));
 
   it('counts when the request is repeated and nothing got worse', async () => {
@@ -167,11 +167,11 @@ describe('an answer to an outdated approval request', () => {
       house.gateIsOpen = true;
       const again = await askedAgain(ticket);
       expect(again.basisHash).toBe(question.basisHash);
-      expect(house.ran()).toBe(0);
+      expect(house.commandCount()).toBe(0);
       await decide(ticket, by(EVA, question));
       expect(await ticket.result()).toMatchObject({ phase: 'resolved' });
     });
-    expect(house.ran()).toBe(1);
+    expect(house.commandCount()).toBe(1);
   });
 
   it('is refused with an explanation if an older version left facts out of the hash, and approval is requested again', async () => {
@@ -193,11 +193,11 @@ describe('an answer to an outdated approval request', () => {
       });
       const again = await askedAgain(ticket);
       expect(await refusalOf(ticket, by(ANA, question))).toBe('MEDIC_DECIDE_STALE');
-      expect(house.ran()).toBe(0);
+      expect(house.commandCount()).toBe(0);
       await decide(ticket, by(ANA, again));
       expect(await ticket.result()).toMatchObject({ phase: 'resolved' });
     });
-    expect(house.ran()).toBe(1);
+    expect(house.commandCount()).toBe(1);
   });
 });
 
@@ -220,7 +220,7 @@ describe('two-person approval', () => {
         phase: 'awaiting-approval',
         pending: { need: { people: 2, who: ['eva', 'ben'] }, approvals: [{ by: 'eva', note: 'again' }] },
       });
-      expect(house.ran()).toBe(0);
+      expect(house.commandCount()).toBe(0);
       expect(await decide(ticket, by(BEN, question))).toBe('#1 approve: accepted');
       expect(await ticket.result()).toMatchObject({ phase: 'resolved' });
       expect((await queryTimeline(ticket)).filter((e) => e.type === 'decided')).toMatchObject([
@@ -228,7 +228,7 @@ describe('two-person approval', () => {
         { by: 'ben', count: { have: 2, need: 2 } },
       ]);
     });
-    expect(house.ran()).toBe(1);
+    expect(house.commandCount()).toBe(1);
     expect(told).toEqual([
       expect.stringMatching(/^#1 /),
       expect.stringMatching(/^#1 .*: approved by eva \(1 of 2\); needs another approver$/),
@@ -245,14 +245,14 @@ describe('two-person approval', () => {
       expect(both.filter((said) => said.includes('accepted'))).toHaveLength(1);
       expect(await ticket.result()).toMatchObject({ phase: 'resolved' });
     });
-    expect(house.ran()).toBe(1);
+    expect(house.commandCount()).toBe(1);
 
     house.authority = buildAuthority([ANA, EVA]);
     await withTicket(async (ticket) => {
       await waitForPhase(ticket, 'escalated');
       await end(ticket);
     });
-    expect(house.ran()).toBe(1);
+    expect(house.commandCount()).toBe(1);
   });
 });
 
@@ -277,10 +277,10 @@ describe('an approval that is no longer valid when its step is due to run', () =
       expect(again).toMatchObject({ approvals: [], need: { who: ['ben'] } });
       house.authority = TEAM;
       expect(await refusalOf(ticket, ours)).toBe('MEDIC_DECIDE_STALE');
-      expect(house.ran()).toBe(0);
+      expect(house.commandCount()).toBe(0);
       expect(await decide(ticket, by(BEN, again))).toBe('#1 approve: accepted');
       expect(await ticket.result()).toMatchObject({ phase: 'resolved' });
-      expect(house.ran()).toBe(1);
+      expect(house.commandCount()).toBe(1);
     }));
 
   it('is requested again if it expired', () =>
@@ -295,7 +295,7 @@ describe('an approval that is no longer valid when its step is due to run', () =
         reason: expect.stringContaining(`the request expired at ${expiresAt}`),
       });
       await waitForApprovalRequest(ticket);
-      expect(house.ran()).toBe(0);
+      expect(house.commandCount()).toBe(0);
       await end(ticket);
     }));
 });
@@ -338,10 +338,10 @@ describe('a ticket that is reset by a Temporal client', () => {
       });
       expect(again.run).not.toBe(question.run);
       expect(await refusalOf(ticket, ours)).toBe('MEDIC_DECIDE_STALE');
-      expect(house.ran()).toBe(0);
+      expect(house.commandCount()).toBe(0);
       await decide(ticket, how === 'signed' ? by(ANA, again) : unsigned(again));
       expect(await ticket.result()).toMatchObject({ phase: 'resolved' });
-      expect(house.ran()).toBe(1);
+      expect(house.commandCount()).toBe(1);
     });
   });
 });
@@ -374,7 +374,7 @@ describe('a ticket with approvers named in medic.yaml', () => {
       });
       const own = { title: 'start-store tikv-2', effect: 'start-store tikv-2', risk: 'not stated by ana' };
       expect(amended).toMatchObject({ by: 'ana', signed: true, ...own });
-      expect(house.ran()).toBe(0);
+      expect(house.commandCount()).toBe(0);
       await end(ticket);
     }));
 
@@ -386,7 +386,7 @@ describe('a ticket with approvers named in medic.yaml', () => {
       await eventually('it to be taken', async () => (await queryStatus(ticket)).taken);
       await ticket.signal(MESSAGES.abort, { by: 'zoe', reason: 'over' });
       expect(await ticket.result()).toMatchObject({ phase: 'aborted' });
-      expect(house.ran()).toBe(0);
+      expect(house.commandCount()).toBe(0);
     }));
 });
 
@@ -408,7 +408,7 @@ describe('an answer at the wrong time', () => {
       expect([first, second].sort()).toEqual(['MEDIC_DECIDE_NOTHING_PENDING', 'accepted: #1 approve: accepted']);
       expect(await ticket.result()).toMatchObject({ phase: 'resolved' });
     });
-    expect(house.ran()).toBe(1);
+    expect(house.commandCount()).toBe(1);
   });
 
   it('is refused if the ticket is aborted during validation, and nothing runs', async () => {
@@ -430,7 +430,7 @@ describe('an answer at the wrong time', () => {
       expect(await ticket.result()).toMatchObject({ phase: 'aborted' });
       await expect(decide(ticket, by(ANA, question))).rejects.toThrow(/completed/);
     });
-    expect(house.ran()).toBe(0);
+    expect(house.commandCount()).toBe(0);
   });
 
   it('is still validated if both it and the expiry were queued on the server while no worker ran', async () => {
@@ -465,7 +465,7 @@ describe('an answer at the wrong time', () => {
       },
       { queue },
     );
-    expect(house.ran()).toBe(0);
+    expect(house.commandCount()).toBe(0);
   });
 
   it('is refused after the request has expired', async () => {
@@ -479,7 +479,7 @@ describe('an answer at the wrong time', () => {
       const basisHash = events.flatMap((e) => (e.type === 'ruled' ? [e.basisHash] : []))[0];
       const late = by(ANA, { proposal, basisHash, run: 'any' } as unknown as Asked);
       expect(['MEDIC_DECIDE_STALE', 'MEDIC_DECIDE_NOTHING_PENDING']).toContain(await refusalOf(ticket, late));
-      expect(house.ran()).toBe(0);
+      expect(house.commandCount()).toBe(0);
       await end(ticket);
     }, input);
   });
@@ -507,7 +507,7 @@ describe('an answer at the wrong time', () => {
           const ignored = events.flatMap((e) => (e.type === 'stale' || e.type === 'unauthorised' ? [e.reason] : []));
           expect(ignored).toHaveLength(12);
           expect(ignored.at(-1)).toContain('(1000 answers ignored so far)');
-          expect(house.ran()).toBe(1);
+          expect(house.commandCount()).toBe(1);
         },
         ticketInput({ expireMs: 600_000 }),
       ),

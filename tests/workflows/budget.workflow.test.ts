@@ -138,7 +138,7 @@ describe('the budget', () => {
     const home = createTemporaryFolder();
     const journal = createSpendingJournal({ home });
     const now = () => instant(Date.now());
-    const options = { begin: () => restoreBudgetFromJournal(journal, now()) };
+    const options = { getInitialState: () => restoreBudgetFromJournal(journal, now()) };
     await withBudget(async (it) => {
       const port = createJournaledBudget({ budget: it.client(options), journal, now: Date.now });
       await port.reserve(call('k.1', 1_500_000));
@@ -202,7 +202,7 @@ describe('the budget', () => {
       await until('both notices', () => (it.notices.length >= 2 ? true : undefined), { seen: () => it.notices });
       const text = await fetchHistoryText(temporal.client, BUDGET_ID);
       expect(text).toContain('tellBudget');
-      await replay({ text, source: 'budget', workflowId: BUDGET_ID, tell: () => {} });
+      await replay({ text, source: 'budget', workflowId: BUDGET_ID, onEvent: () => {} });
     });
   });
 

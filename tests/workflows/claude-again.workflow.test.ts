@@ -88,7 +88,7 @@ async function thinking(queue: string): Promise<AllActivities> {
     ...createReasoningActivities({ subjectContexts, evidence }),
     ...createArchiveActivity({
       home,
-      history: (workflowId, run) => fetchHistoryText(temporal.client, workflowId, run),
+      fetchHistory: (workflowId, run) => fetchHistoryText(temporal.client, workflowId, run),
     }),
   };
 }

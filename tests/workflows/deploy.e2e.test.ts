@@ -71,11 +71,16 @@ describe('a successful deploy', () => {
     };
     await withMonitoring(options, async ({ prometheus }) => {
       const shared = { evidence: createFileStore({ home }), secrets: [], now: Date.now };
-      const medic = async () => parseMedicConfig({ path: 'medic.yaml', text: settings(prometheus) });
+      const getMedicConfig = async () => parseMedicConfig({ path: 'medic.yaml', text: settings(prometheus) });
       const activities = {
         ...createMockActivities(createActivityCalls()),
         ...withHeartbeats(createExamineActivities({ ...shared, run: examineInThread })),
-        ...createMeasureActivities({ medic, evidence: { store: shared.evidence, known: [] }, env: {}, now: Date.now }),
+        ...createMeasureActivities({
+          getMedicConfig,
+          evidence: { store: shared.evidence, known: [] },
+          env: {},
+          now: Date.now,
+        }),
         ...createReasoningActivities({
           ...shared,
           subjectContexts: new Map([['deploy-verification', { reasoner: createReportReasoner() }]]),
@@ -86,7 +91,7 @@ describe('a successful deploy', () => {
       const start = async (text: string) => {
         const deps = { ...shared, client: temporal.client, nextNumber: async () => ++number };
         const asked = { agent, material: [{ name: 'deployment_status', text }], title: 'a deploy', askedBy: 'ana' };
-        const id = await startAgentRun({ ...deps, waits: async () => DEFAULT_WAITS }, asked);
+        const id = await startAgentRun({ ...deps, getWaitTimeouts: async () => DEFAULT_WAITS }, asked);
         return temporal.client.workflow.getHandle(`ticket/${id}`) as TicketHandle;
       };
       const reportOf = async (ticket: TicketHandle) => {

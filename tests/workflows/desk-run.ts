@@ -15,7 +15,7 @@ export interface DispatcherRun {
   report(active: readonly Violation[], part?: Partial<Report>): Promise<void>;
   state(): Promise<DispatcherState>;
   /** Waits until the dispatcher's state satisfies `done`. */
-  settled(what: string, done: (state: DispatcherState) => boolean): Promise<DispatcherState>;
+  waitForState(what: string, done: (state: DispatcherState) => boolean): Promise<DispatcherState>;
 }
 
 /**
@@ -52,7 +52,7 @@ export function withDispatcher<T>(
           signalArgs: [{ ...report, ...part }],
         });
       },
-      settled: (what, done) =>
+      waitForState: (what, done) =>
         until(what, async () => {
           const now = await state();
           return done(now) ? now : undefined;

@@ -32,10 +32,10 @@ function storingOn({ home }: SmallDisk, doubles: AllActivities): AllActivities {
     evidence: createFileStore({ home }),
     secrets: [],
     now: Date.now,
-    refuses: () => null,
-    onLook: () => {},
+    getRefusalReason: () => null,
+    onQuery: () => {},
   });
-  return { ...doubles, ...look, ...createArchiveActivity({ home, history: async () => null }) };
+  return { ...doubles, ...look, ...createArchiveActivity({ home, fetchHistory: async () => null }) };
 }
 
 /** Waits for an activity to fail and returns its failure message, as the Temporal UI shows it. */
@@ -69,13 +69,13 @@ describe('a ticket whose evidence cannot be stored because the disk is full', ()
       await withTicket(temporal, { activities: storingOn(disk, doubles), input }, async (ticket) => {
         expect(await stuck(ticket, 'lookAtPicture')).toMatch(SAID);
         expect(await queryStatus(ticket)).toMatchObject({ phase: 'investigating' });
-        disk.makeRoom();
+        disk.freeSpace();
         expect(await stuck(ticket, 'archive')).toMatch(SAID);
         const archive = createArchive(disk);
         expect(await archive.list()).toEqual([]);
         expect(await queryStatus(ticket)).toMatchObject({ phase: 'resolved' });
         expect((await ticket.describe()).status.name).toBe('RUNNING');
-        disk.makeRoom();
+        disk.freeSpace();
         expect(await ticket.result()).toMatchObject({ phase: 'resolved', proof: { result: 'healthy' } });
         const archived = await archive.load(input.filing.id);
         expect(archived?.phase).toBe('resolved');

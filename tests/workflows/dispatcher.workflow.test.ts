@@ -51,17 +51,17 @@ describe('the dispatcher', () => {
   it('lists the open tickets, and none when it is not running', async () => {
     await withDesk(async (desk) => {
       await desk.report([reach]);
-      await desk.settled('one ticket', (state) => state.tickets.length === 1);
+      await desk.waitForState('one ticket', (state) => state.tickets.length === 1);
       const open = [{ ticket: ticketId(desk.subject, 7), target: 'tikv-2' }];
-      expect(await client().openTickets(desk.subject)).toEqual(open);
+      expect(await client().listOpenTickets(desk.subject)).toEqual(open);
       await desk.status(7);
       await temporal.client.workflow
         .getHandle(ticketWorkflowId(ticketId(desk.subject, 7)))
         .signal(MESSAGES.close, { by: 'ana', reason: 'x' });
-      await desk.settled('a quiet ticket', (state) => state.tickets.every((ticket) => ticket.quiet));
-      expect(await client().openTickets(desk.subject)).toEqual([]);
+      await desk.waitForState('a quiet ticket', (state) => state.tickets.every((ticket) => ticket.quiet));
+      expect(await client().listOpenTickets(desk.subject)).toEqual([]);
     });
-    expect(await client().openTickets('nobody')).toEqual([]);
+    expect(await client().listOpenTickets('nobody')).toEqual([]);
   });
 
   it("opens one ticket per target, continues the archive's numbering, and attaches later violations", async () => {
@@ -69,7 +69,7 @@ describe('the dispatcher', () => {
       await desk.report([reach]);
       await desk.report([reach]);
       await desk.report([reach, up, pending]);
-      const state = await desk.settled(
+      const state = await desk.waitForState(
         'three violations on one ticket',
         ({ tickets }) => tickets[0]?.active.length === 3,
       );
@@ -92,10 +92,10 @@ describe('the dispatcher', () => {
   it('ignores a repeated or late report from the same monitor', async () => {
     await withDesk(async (desk) => {
       await desk.report([reach]);
-      await desk.settled('the ticket', ({ tickets }) => tickets.length === 1);
+      await desk.waitForState('the ticket', ({ tickets }) => tickets.length === 1);
       await desk.report([up, violation('store-up', 'tikv-3')], { seq: 1 });
       await desk.report([reach], { seq: 5 });
-      const state = await desk.settled('the later report', ({ lastReport }) => lastReport?.seq === 5);
+      const state = await desk.waitForState('the later report', ({ lastReport }) => lastReport?.seq === 5);
       expect(state.tickets).toHaveLength(1);
       expect(state.tickets[0]?.active).toHaveLength(1);
     });
@@ -104,9 +104,9 @@ describe('the dispatcher', () => {
   it('notifies the ticket of cleared violations, so that it closes automatically', async () => {
     await withDesk(async (desk) => {
       await desk.report([reach]);
-      await desk.settled('the ticket', ({ tickets }) => tickets.length === 1);
+      await desk.waitForState('the ticket', ({ tickets }) => tickets.length === 1);
       await desk.report([], { judged: ['store-reachable'] });
-      await desk.settled('the desk to be empty', ({ tickets }) => tickets.length === 0);
+      await desk.waitForState('the desk to be empty', ({ tickets }) => tickets.length === 0);
       expect((await desk.status(7)).phase).toBe('self-cleared');
     });
   });
@@ -114,18 +114,18 @@ describe('the dispatcher', () => {
   it('opens no new ticket for a violation that an operator closed until it has cleared once', async () => {
     await withDesk(async (desk) => {
       await desk.report([reach]);
-      await desk.settled('the ticket', ({ tickets }) => tickets.length === 1);
+      await desk.waitForState('the ticket', ({ tickets }) => tickets.length === 1);
       const ticket = temporal.client.workflow.getHandle(ticketWorkflowId(ticketId(desk.subject, 7)));
       await desk.status(7);
       await ticket.signal(MESSAGES.close, { by: 'ana', reason: 'known' });
-      await desk.settled('the ticket to be quiet', ({ tickets }) => tickets[0]?.quiet === true);
+      await desk.waitForState('the ticket to be quiet', ({ tickets }) => tickets[0]?.quiet === true);
       await desk.report([reach, up]);
       await desk.report([reach, up], { seq: 20 });
-      const still = await desk.settled('the report', ({ lastReport }) => lastReport?.seq === 20);
+      const still = await desk.waitForState('the report', ({ lastReport }) => lastReport?.seq === 20);
       expect(still.tickets).toMatchObject([{ id: ticketId(desk.subject, 7), active: [reach, up] }]);
       await desk.report([], { seq: 21, judged: ['store-reachable', 'store-up'] });
       await desk.report([reach], { seq: 22 });
-      const state = await desk.settled('a new ticket', ({ tickets }) => tickets.some((t) => !t.quiet));
+      const state = await desk.waitForState('a new ticket', ({ tickets }) => tickets.some((t) => !t.quiet));
       expect(state.tickets[0]?.id).toBe(ticketId(desk.subject, 8));
     });
   });
@@ -133,11 +133,11 @@ describe('the dispatcher', () => {
   it('treats a terminated ticket as handled, and continues', async () => {
     await withDesk(async (desk) => {
       await desk.report([reach]);
-      await desk.settled('the ticket', ({ tickets }) => tickets.length === 1);
+      await desk.waitForState('the ticket', ({ tickets }) => tickets.length === 1);
       await desk.status(7);
       await temporal.client.workflow.getHandle(ticketWorkflowId(ticketId(desk.subject, 7))).terminate('by hand');
       await desk.report([reach, up]);
-      const state = await desk.settled('the ticket to be quiet', ({ tickets }) => tickets[0]?.quiet === true);
+      const state = await desk.waitForState('the ticket to be quiet', ({ tickets }) => tickets[0]?.quiet === true);
       expect(state.tickets).toMatchObject([{ id: ticketId(desk.subject, 7), active: [reach, up] }]);
     });
   });
@@ -166,7 +166,7 @@ describe('the dispatcher', () => {
       await desk.handle.signal(MESSAGES.freeze, { by: 'ana', reason: 'upgrade' });
       expect(await ask('b')).toEqual({ granted: false, why: 'frozen', reason: 'frozen by ana: upgrade' });
       await desk.handle.signal(MESSAGES.unfreeze, { by: 'ana' });
-      await desk.settled('it to be open', ({ frozen }) => frozen === null);
+      await desk.waitForState('it to be open', ({ frozen }) => frozen === null);
       expect((await ask('b')).granted).toBe(true);
     });
   });
@@ -183,7 +183,7 @@ describe('a dispatcher that receives alerts as well as monitor reports', () => {
       await desk.report(...fromOutside([alarm]));
       await desk.report([reach]);
       await desk.report([reach], { judged: ['store-reachable', 'store-up'] });
-      const both = await desk.settled(
+      const both = await desk.waitForState(
         'one ticket with both, after the last report of the patrol',
         ({ tickets, lastReport }) => tickets[0]?.active.length === 2 && lastReport?.seq === 4,
       );
@@ -191,14 +191,14 @@ describe('a dispatcher that receives alerts as well as monitor reports', () => {
       const { lastReport } = both;
 
       await desk.report(...fromOutside([], ['alarm']));
-      const own = await desk.settled('the alarm cleared', ({ tickets }) => tickets[0]?.active.length === 1);
+      const own = await desk.waitForState('the alarm cleared', ({ tickets }) => tickets[0]?.active.length === 1);
       expect(own.tickets[0]?.active).toMatchObject([{ invariant: 'store-reachable' }]);
       expect(own.lastReport).toEqual(lastReport);
 
       await desk.report(...fromOutside([alarm]));
-      await desk.settled('the alarm is back', ({ tickets }) => tickets[0]?.active.length === 2);
+      await desk.waitForState('the alarm is back', ({ tickets }) => tickets[0]?.active.length === 2);
       await desk.report([], { judged: ['store-reachable'] });
-      const left = await desk.settled('only the alarm', ({ tickets }) => tickets[0]?.active.length === 1);
+      const left = await desk.waitForState('only the alarm', ({ tickets }) => tickets[0]?.active.length === 1);
       expect(left.tickets[0]?.active).toMatchObject([{ fingerprint: 'alarm' }]);
     });
   });

@@ -52,7 +52,12 @@ async function withRun(
   await temporal.withWorker(
     activities,
     async () => {
-      const deps = { ...shared, client: temporal.client, nextNumber: async () => 1, waits: async () => DEFAULT_WAITS };
+      const deps = {
+        ...shared,
+        client: temporal.client,
+        nextNumber: async () => 1,
+        getWaitTimeouts: async () => DEFAULT_WAITS,
+      };
       const id = await startAgentRun(deps, { agent, material, title: given, askedBy, ...asked });
       const ticket = temporal.client.workflow.getHandle(`ticket/${id}`) as TicketHandle;
       await work({ ticket, notices: counts.notices, state: () => ticket.query<Ticket>(QUERIES.ticket) });

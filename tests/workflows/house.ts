@@ -42,7 +42,7 @@ export interface LampHarness {
   /** Returns the arguments of each command that ran, such as `on tikv-2`. */
   commands(): readonly string[];
   /** Returns the number of commands that ran. */
-  ran(): number;
+  commandCount(): number;
   close(): void;
 }
 
@@ -85,7 +85,7 @@ export function createLampHarness(
       const file = join(folder, 'ran');
       return existsSync(file) ? readFileSync(file, 'utf8').trim().split('\n') : [];
     },
-    ran: () => house.commands().length,
+    commandCount: () => house.commands().length,
     close: () => rmSync(folder, { recursive: true, force: true }),
   };
   const room = createSubjectContext(house, folder);
@@ -100,7 +100,7 @@ function installActivities(
   const journalDir = join(folder, 'journal');
   const deps: PolicyDecisionDeps & { subjectContexts: Map<string, SubjectContext> } = {
     subjectContexts: new Map([['tikv', room]]),
-    desk: { recentRuns: async () => 0 },
+    desk: { countRecentRuns: async () => 0 },
     policy: async () => house.policy,
     agent: async () => AGENT,
     authority: async () => house.authority,
@@ -109,7 +109,7 @@ function installActivities(
   };
   const { gate } = house.activities;
   Object.assign(house.activities, {
-    ...createPolicyActivities({ ...deps, onRuling: () => {}, secrets: [] }),
+    ...createPolicyActivities({ ...deps, onPolicyDecision: () => {}, secrets: [] }),
     ...createAuthoriseActivities(deps),
     ...createActActivities({
       ...deps,

@@ -37,10 +37,10 @@ it('records violations during a maintenance window, and opens tickets for those 
     await desk.report([]);
     expect(await desk.maintain({ forMs: 2_000 })).toMatchObject({ id: 'm1', target: 'tikv-2', by: 'ana' });
     await desk.report([DOWN, violation('store-up', 'tikv-3')]);
-    const during = await desk.settled('the ticket of the other store', (state) => state.tickets.length === 1);
+    const during = await desk.waitForState('the ticket of the other store', (state) => state.tickets.length === 1);
     expect(during.tickets.map(({ target }) => target)).toEqual(['tikv-3']);
     expect(recordedIn(during)).toMatchObject([{ violation: DOWN, isActive: true }]);
-    const after = await desk.settled('the rest to be filed', (state) => state.tickets.length === 2);
+    const after = await desk.waitForState('the rest to be filed', (state) => state.tickets.length === 2);
     expect(after.tickets[1]).toMatchObject({ target: 'tikv-2', active: [DOWN] });
     expect(getMaintenanceState(after)).toMatchObject({ open: [], past: [{ id: 'm1' }] });
   });
@@ -51,16 +51,19 @@ it('opens no ticket for a violation that cleared before an operator ended the wi
     await desk.report([]);
     await desk.maintain();
     await desk.report([DOWN]);
-    await desk.settled('the record', (state) => recordedIn(state).length === 1);
+    await desk.waitForState('the record', (state) => recordedIn(state).length === 1);
     await desk.report([], { judged: ['store-up'] });
-    await desk.settled('its end', (state) => recordedIn(state)[0]?.isActive === false);
+    await desk.waitForState('its end', (state) => recordedIn(state)[0]?.isActive === false);
     await desk.handle.executeUpdate(MESSAGES.endMaintenance, { args: [{ id: 'm1', by: 'bob' }] });
-    const after = await desk.settled('the window to be over', (state) => getMaintenanceState(state).past.length === 1);
+    const after = await desk.waitForState(
+      'the window to be over',
+      (state) => getMaintenanceState(state).past.length === 1,
+    );
     expect(getMaintenanceState(after).past).toMatchObject([
       { id: 'm1', endedBy: 'bob', recorded: [{ isActive: false }] },
     ]);
     await desk.report([DOWN]);
-    expect((await desk.settled('a ticket', (state) => state.tickets.length === 1)).nextNumber).toBe(2);
+    expect((await desk.waitForState('a ticket', (state) => state.tickets.length === 1)).nextNumber).toBe(2);
   });
 });
 
@@ -74,10 +77,13 @@ it('keeps maintenance windows across continue-as-new', async () => {
       await desk.report([DOWN]);
       return (await isNew()) || undefined;
     });
-    const state = await desk.settled('the record', (now) => recordedIn(now).length === 1);
+    const state = await desk.waitForState('the record', (now) => recordedIn(now).length === 1);
     expect(listOpenTickets(state)).toEqual([]);
     await desk.handle.executeUpdate(MESSAGES.endMaintenance, { args: [{ id: 'm1', by: 'ana' }] });
-    await desk.settled('what is left to be filed', ({ tickets }) => tickets[0]?.active[0]?.invariant === 'store-up');
+    await desk.waitForState(
+      'what is left to be filed',
+      ({ tickets }) => tickets[0]?.active[0]?.invariant === 'store-up',
+    );
   });
 });
 

@@ -131,13 +131,20 @@ function activities() {
     },
   };
   const subjectContexts = new Map([['tikv', context]]);
-  const refuses = (of: SubjectContext, call: Parameters<typeof evaluateQueryPolicy>[0]) => {
+  const getRefusalReason = (of: SubjectContext, call: Parameters<typeof evaluateQueryPolicy>[0]) => {
     const { kind, reason } = evaluateQueryPolicy(call, getClassifierRules(of, ownOf(house.folder)));
     return kind === 'read' ? null : reason;
   };
   return {
     ...house.activities,
-    ...createQueryActivities({ subjectContexts, evidence, secrets: known, now: Date.now, refuses, onLook: () => {} }),
+    ...createQueryActivities({
+      subjectContexts,
+      evidence,
+      secrets: known,
+      now: Date.now,
+      getRefusalReason,
+      onQuery: () => {},
+    }),
     ...createReasoningActivities({ subjectContexts, evidence }),
     notify: async (notice: unknown) => void told.push(notice),
     archive: async (archived: unknown) => {

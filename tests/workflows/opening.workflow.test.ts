@@ -29,7 +29,7 @@ const update = (desk: DispatcherRun, name: string, message: UserMessage) =>
   desk.handle.executeUpdate(name, { args: [message] });
 const freeze = async (desk: DispatcherRun) => {
   await desk.handle.signal(MESSAGES.freeze, { by: 'whoever', reason: 'upgrade' });
-  return (await desk.settled('the freeze', ({ frozen }) => frozen !== null)).frozen!;
+  return (await desk.waitForState('the freeze', ({ frozen }) => frozen !== null)).frozen!;
 };
 
 it('lets anyone freeze a subject but only the people in medic.yaml unfreeze it, and records who did', async () => {
@@ -38,7 +38,7 @@ it('lets anyone freeze a subject but only the people in medic.yaml unfreeze it, 
     const frozen = await freeze(desk);
     await expect(update(desk, MESSAGES.unfreeze, { by: 'ana' })).rejects.toMatchObject(UNSIGNED);
     await desk.handle.signal(MESSAGES.unfreeze, { by: 'ana' });
-    const told = await desk.settled('the refusal of the signal', ({ refused }) => refused !== undefined);
+    const told = await desk.waitForState('the refusal of the signal', ({ refused }) => refused !== undefined);
     expect(told).toMatchObject({ frozen, refused: expect.stringContaining('unfreeze by ana was rejected: ') });
     const run = getFreezeId(desk.subject, frozen);
     const answer = { by: 'ana', expiresAt: inAMinute() };
@@ -60,7 +60,7 @@ it('lets only the people in medic.yaml end a maintenance window', async () => {
     const run = getWindowSigningId(desk.subject, window!);
     const signing = { purpose: 'end of maintenance', run, answer: end, key: ANA.key } as const;
     await update(desk, MESSAGES.endMaintenance, signMessage(signing));
-    const after = await desk.settled('its end', (state) => getMaintenanceState(state).past.length === 1);
+    const after = await desk.waitForState('its end', (state) => getMaintenanceState(state).past.length === 1);
     expect(getMaintenanceState(after).past).toMatchObject([{ id: 'm1', endedBy: 'ana', signed: true }]);
   });
 });
@@ -70,7 +70,7 @@ it('lets anyone unfreeze, including by signal, when medic.yaml lists no people',
     await desk.report([]);
     await freeze(desk);
     await desk.handle.signal(MESSAGES.unfreeze, { by: 'ben' });
-    const open = await desk.settled('it to be open', ({ frozen }) => frozen === null);
+    const open = await desk.waitForState('it to be open', ({ frozen }) => frozen === null);
     expect(open.pastFreezes).toMatchObject([{ endedBy: 'ben', signed: false }]);
   });
 });

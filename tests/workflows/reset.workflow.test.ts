@@ -72,8 +72,8 @@ async function onceMore(history: string, answer: Decision['answer'] | null) {
       bodies: new Map(),
       answer,
       evidence: createOverlayStore({}),
-      thinking: { stands: () => true, reasoner: null, tries: 1 },
-      rule: { when: 'unrecorded', judge: async () => ({ kind: 'cannot-tell', why: 'no policy' }) },
+      thinking: { canReuse: () => true, reasoner: null, tries: 1 },
+      rule: { when: 'unrecorded', reevaluate: async () => ({ kind: 'cannot-tell', why: 'no policy' }) },
       secrets: [],
       run: 'whatif-test',
     });

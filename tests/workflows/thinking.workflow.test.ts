@@ -176,7 +176,7 @@ describe('an abort during a model call', () => {
         await until('the model is asked', () => server.requests.length || undefined);
         await handle.signal(MESSAGES.abort, { by: 'ana', reason: 'stop' });
         expect(await handle.result()).toMatchObject({ phase: 'aborted' });
-        await until('the call is cut', () => server.abandoned() || undefined);
+        await until('the call is cut', () => server.countAbandoned() || undefined);
         await until('the call is settled', () => budget.settlements.length || undefined);
         expect(budget.settlements).toMatchObject([{ outcome: { kind: 'unknown', why: 'the request was aborted' } }]);
       },

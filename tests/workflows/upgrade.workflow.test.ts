@@ -114,7 +114,7 @@ describe('an upgrade while a ticket waits for approval', () => {
     );
     const text = await fetchHistoryText(temporal.client, workflowId);
     const events: TimelineEvent[] = [];
-    await replay({ text, source: 'abort', workflowId, tell: (_ticket, event) => events.push(event) });
+    await replay({ text, source: 'abort', workflowId, onEvent: (_ticket, event) => events.push(event) });
     expect(events.filter(({ type }) => type === 'acted')).toMatchObject([{ outcome: 'unknown' }]);
     expect(events.at(-2)).toMatchObject({ type: 'closed', phase: 'aborted' });
   });

@@ -33,7 +33,7 @@ async function accept(run: TicketRun): Promise<void> {
     await bookkeepingActivities.notify.executeWithOptions({ summary: 'filed' }, [
       { ticket, kind: 'filed', text, severity },
     ]);
-  run.move('dispatched', text);
+  run.transition('dispatched', text);
 }
 
 /**
@@ -48,8 +48,8 @@ async function examine(run: TicketRun, inbox: Inbox): Promise<void> {
   if (run.wish) return;
   const found = await runAgentTools(run, measurement);
   if (typeof found === 'string') return escalate(run, `the input could not be examined: ${found}`);
-  run.change({ report: found.report, evidence: [...run.ticket.evidence, found.evidence] });
-  run.happen({ type: 'examined', evidence: found.evidence, report: found.report });
+  run.updateState({ report: found.report, evidence: [...run.ticket.evidence, found.evidence] });
+  run.recordEvent({ type: 'examined', evidence: found.evidence, report: found.report });
   while (run.wish === null && hasTurnsLeft(run)) if (await requestExplanation(run)) break;
   if (run.wish === null && !(await proposeRemedy(run, found, measurement.subject))) await handOver(run);
 }
@@ -74,7 +74,7 @@ async function runAgentTools(run: TicketRun, { measured }: Measurement): Promise
   const material = getInputEvidence(run).sha256;
   return catchActivityFailure(
     examineActivities.examine.executeWithOptions({ summary: `${agent} examines its input` }, [
-      { agent, id: run.allot(), material, ...(measured.length > 0 && { measured }) },
+      { agent, id: run.allocateEvidenceId(), material, ...(measured.length > 0 && { measured }) },
     ]),
   );
 }
@@ -87,11 +87,11 @@ async function runAgentTools(run: TicketRun, { measured }: Measurement): Promise
 async function requestExplanation(run: TicketRun): Promise<boolean> {
   updateSpentWallTime(run);
   const turn = run.ticket.turn + 1;
-  run.change({ turn, spent: { ...run.ticket.spent, turns: run.ticket.spent.turns + 1 } });
+  run.updateState({ turn, spent: { ...run.ticket.spent, turns: run.ticket.spent.turns + 1 } });
   const opened = await bookkeepingActivities.openTurn.executeWithOptions({ summary: `turn ${turn}: open` }, [
     { ticket: run.ticket.id, turn },
   ]);
-  run.happen({ type: 'turn', turn, run: opened.run });
+  run.recordEvent({ type: 'turn', turn, run: opened.run });
   const thought = await catchActivityFailure(
     reasonerActivities.think.executeWithOptions({ summary: `turn ${turn}: think` }, [
       { digest: buildReasonerInput(run), pictureSha: getInputEvidence(run).sha256 },
@@ -101,8 +101,8 @@ async function requestExplanation(run: TicketRun): Promise<boolean> {
   if (typeof thought === 'string') return true;
   applyReasonerResult(run, thought);
   const words = getStepText(thought.nextStep);
-  if (words === null) run.sendBack('conclusion', NO_QUERIES_MESSAGE);
-  else if (thought.model !== null) run.change({ explained: words });
+  if (words === null) run.rejectStep('conclusion', NO_QUERIES_MESSAGE);
+  else if (thought.model !== null) run.updateState({ explained: words });
   return words !== null;
 }
 
@@ -130,7 +130,7 @@ function getStepText(step: NextStep): string | null {
 async function handOver(run: TicketRun): Promise<void> {
   const { report, errand: { askedBy } = { askedBy: null } } = run.ticket;
   if (!report) throw new Error(`${run.ticket.id} has no report to hand off`);
-  if (report.needs === 'nobody') return run.move('noFault', report.summary);
+  if (report.needs === 'nobody') return run.transition('noFault', report.summary);
   if (askedBy === null) return escalate(run, report.summary);
   run.wish = { kind: 'close', by: askedBy, reason: `the answer was sent to the requester, ${escapeMarkdown(askedBy)}` };
 }

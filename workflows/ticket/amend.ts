@@ -14,14 +14,14 @@ import type { TicketRun } from './run.js';
  */
 export function amendPending(run: TicketRun, { asked, signed }: PendingAmendment): void {
   const { pending, proposals } = run.ticket;
-  if (!pending) return run.move('expired', 'nothing is pending');
+  if (!pending) return run.transition('expired', 'nothing is pending');
   const number = proposals.length + 1;
   const old = pending.proposal;
   const { by, note, steps } = asked;
   const own = describeAmendment(asked);
   const proposal = { ...old, id: proposalId(uuid4()), number, at: run.now(), ...own, by, signed, steps: [] };
   const past: PastProposal = { number, title: own.title, by, cause: old.cause, ruling: null, end: null, note: '' };
-  run.change({
+  run.updateState({
     proposals: [...proposals, past],
     progress: resetIdleTurns(run.ticket.progress),
     pending: {
@@ -37,8 +37,8 @@ export function amendPending(run: TicketRun, { asked, signed }: PendingAmendment
       amends: clearApprovalRequest(pending),
     },
   });
-  run.happen({ type: 'amended', proposal: old.number, to: number, by, note, signed });
-  run.move('amended', `#${old.number} amended by ${by}: ${note}`);
+  run.recordEvent({ type: 'amended', proposal: old.number, to: number, by, note, signed });
+  run.transition('amended', `#${old.number} amended by ${by}: ${note}`);
 }
 
 const clearApprovalRequest = (pending: PendingProposal): PendingProposal => ({
@@ -66,13 +66,13 @@ export function resolveAmendment(
   const { number } = proposal;
   if (ACCEPTED_DECISIONS.includes(ruling.kind)) {
     recordProposalEnd(run, amends.proposal.number, { end: 'amended', note: `by ${proposal.by}, as #${number}` });
-    run.change({ pending: { ...pending, amends: undefined } });
+    run.updateState({ pending: { ...pending, amends: undefined } });
     replyToAmendment(inbox, { kind: 'stands', number, proposal: proposal.id, basisHash: pending.basisHash, ruling });
     return false;
   }
   const words = `${ruling.kind}: ${ruling.reason}`;
   recordProposalEnd(run, number, { end: 'refused', note: words });
-  run.change({ pending: { ...amends, changes: [`#${number} by ${proposal.by} was refused, ${words}`] } });
+  run.updateState({ pending: { ...amends, changes: [`#${number} by ${proposal.by} was refused, ${words}`] } });
   replyToAmendment(inbox, { kind: 'refused', number, ruling });
   return true;
 }
@@ -80,7 +80,7 @@ export function resolveAmendment(
 const ACCEPTED_DECISIONS: readonly string[] = ['read', 'pre-approved', 'needs-approval'];
 
 function recordProposalEnd(run: TicketRun, number: number, part: Pick<PastProposal, 'end' | 'note'>): void {
-  run.change({ proposals: run.ticket.proposals.map((p) => (p.number === number ? { ...p, ...part } : p)) });
+  run.updateState({ proposals: run.ticket.proposals.map((p) => (p.number === number ? { ...p, ...part } : p)) });
 }
 
 function replyToAmendment(inbox: Inbox, said: AmendmentResult): void {

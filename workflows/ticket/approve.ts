@@ -21,17 +21,17 @@ import { waitForPerson } from './wait-for-person.js';
  */
 export async function awaitApproval(run: TicketRun, inbox: Inbox): Promise<void> {
   const { pending } = run.ticket;
-  if (!pending) return run.move('expired', 'nothing is pending');
+  if (!pending) return run.transition('expired', 'nothing is pending');
   const started = run.now();
   const expiresAt = instant(Date.parse(started) + run.times.expireMs);
   const { number, title } = pending.proposal;
   inbox.decision = null;
   inbox.ignored = 0;
   inbox.amendment = null;
-  run.change({ pending: { ...pending, expiresAt } });
+  run.updateState({ pending: { ...pending, expiresAt } });
   const needs = pending.need && describeRequiredApprovers(pending.need);
   const question = formatApprovalRequest(pending);
-  run.happen({
+  run.recordEvent({
     type: 'asked',
     proposal: number,
     question: `#${number} ${title}`,
@@ -39,15 +39,15 @@ export async function awaitApproval(run: TicketRun, inbox: Inbox): Promise<void>
     needs,
     ...getPendingChanges(pending),
   });
-  run.show(`waiting for you: #${number} ${title}`);
+  run.publishStatus(`waiting for you: #${number} ${title}`);
   await notifyPerson(run, 'needs-you', [question, '', ...formatOverview(run)].join('\n'));
   let hasLeft = false;
   await waitForPerson(run, {
     what: `a decision on #${number}`,
     expiresAt,
-    woken: () =>
+    isWoken: () =>
       hasResponse(inbox) || run.wish !== null || inbox.hinted || canAutoClose(run) || hasNewSymptoms(run.ticket),
-    goesOn: async () => {
+    shouldKeepWaiting: async () => {
       const had = countApprovals(run.ticket.pending);
       const end = inbox.amendment ? await authoriseAmendment(run, inbox) : await authoriseDecision(run, inbox);
       hasLeft = end === 'left';
@@ -55,17 +55,20 @@ export async function awaitApproval(run: TicketRun, inbox: Inbox): Promise<void>
       return end === 'waiting';
     },
     remind: async () => {
-      run.happen({ type: 'reminded', waitingFor: 'a decision' });
+      run.recordEvent({ type: 'reminded', waitingFor: 'a decision' });
       await notifyPerson(run, 'reminder', `still waiting; expires ${expiresAt}`);
     },
     telling: { kind: 'needs-you', text: question },
   });
-  run.change({ waitedMs: run.ticket.waitedMs + msBetween(started, run.now()) });
+  run.updateState({ waitedMs: run.ticket.waitedMs + msBetween(started, run.now()) });
   if (run.wish || hasLeft || (hasNewSymptoms(run.ticket) && !hasResponse(inbox))) return;
   const isOpen = !hasResponse(inbox) && !inbox.hinted && !canAutoClose(run) && msBetween(run.now(), expiresAt) > 0;
   // Approvals are bound to the workflow run that requested them.
   if (isOpen)
-    return run.move('basisChanged', 'approval is requested again, because the ticket continues in a new workflow run');
+    return run.transition(
+      'basisChanged',
+      'approval is requested again, because the ticket continues in a new workflow run',
+    );
   handleResponse(run, inbox);
 }
 
@@ -109,11 +112,11 @@ function handleResponse(run: TicketRun, inbox: Inbox): void {
   const number = run.ticket.pending?.proposal.number ?? 0;
   if (decision) {
     const { answer, by, note } = decision;
-    run.happen({ type: 'decided', proposal: number, answer, by, note, ...getDecisionDetails(run, decision) });
+    run.recordEvent({ type: 'decided', proposal: number, answer, by, note, ...getDecisionDetails(run, decision) });
     if (decision.answer === 'approve') return markApproved(run, formatApprovers(run) || by);
     dropProposal(run, { end: 'denied', note: decision.note });
-    run.object('proposal', `#${number} was denied by ${decision.by}: ${decision.note}`);
-    return run.move('denied', `denied by ${decision.by}: ${decision.note}`);
+    run.recordObjection('proposal', `#${number} was denied by ${decision.by}: ${decision.note}`);
+    return run.transition('denied', `denied by ${decision.by}: ${decision.note}`);
   }
   if (amendment) return amendPending(run, amendment);
   const why = inbox.hinted
@@ -122,14 +125,14 @@ function handleResponse(run: TicketRun, inbox: Inbox): void {
       ? 'all violations have cleared'
       : 'no decision was made in time';
   dropProposal(run, { end: 'expired', note: why });
-  run.object('proposal', `#${number} expired: ${why}`);
-  run.move('expired', why);
+  run.recordObjection('proposal', `#${number} expired: ${why}`);
+  run.transition('expired', why);
 }
 
 function markApproved(run: TicketRun, by: string): void {
   const { pending } = run.ticket;
-  if (pending) run.change({ pending: { ...pending, approvedBy: by } });
-  run.move('permitted', `approved by ${by}`);
+  if (pending) run.updateState({ pending: { ...pending, approvedBy: by } });
+  run.transition('permitted', `approved by ${by}`);
 }
 
 const notifyPerson = (run: TicketRun, kind: 'needs-you' | 'reminder', text: string) =>

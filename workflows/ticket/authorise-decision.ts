@@ -82,11 +82,12 @@ function awaitMoreApprovals(
   storeApprovals(run, decision, said.approvals);
   const number = run.ticket.pending?.proposal.number ?? 0;
   const { answer, by, note } = decision;
-  if (isNew) run.happen({ type: 'decided', proposal: number, answer, by, note, signed: isSigned(decision), count });
+  if (isNew)
+    run.recordEvent({ type: 'decided', proposal: number, answer, by, note, signed: isSigned(decision), count });
   const words = `#${number} ${answer}: ${count.have} of ${count.need}, needs another approver`;
   answers.replies.set(decision, isNew ? words : `${words}; ${by} only counts once`);
   answers.decision = null;
-  run.show(`waiting for a second approver: #${number}`);
+  run.publishStatus(`waiting for a second approver: #${number}`);
   return 'waiting';
 }
 
@@ -94,7 +95,7 @@ function storeApprovals(run: TicketRun, { signature }: Decision, approvals: Pend
   const { pending } = run.ticket;
   if (!pending) return;
   const used = pending.usedSignatures ?? [];
-  run.change({ pending: { ...pending, approvals, usedSignatures: signature ? [...used, signature] : used } });
+  run.updateState({ pending: { ...pending, approvals, usedSignatures: signature ? [...used, signature] : used } });
 }
 
 function rejectDecision(
@@ -119,8 +120,8 @@ function rejectDecision(
 function requestApprovalAgain(run: TicketRun, answers: DecisionState, reason: string): ApprovalWaitResult {
   rejectDecision(run, answers, { kind: 'refused', code: 'MEDIC_DECIDE_STALE', reason });
   const { pending } = run.ticket;
-  if (pending) run.change({ pending: { ...pending, approvals: [] } });
-  run.move('basisChanged', reason);
+  if (pending) run.updateState({ pending: { ...pending, approvals: [] } });
+  run.transition('basisChanged', reason);
   return 'left';
 }
 

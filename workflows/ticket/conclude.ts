@@ -34,10 +34,10 @@ export function conclude(
     others,
   });
   if (!weighed.accepted) {
-    run.sendBack('conclusion', weighed.reason);
-    return run.account(trackRejectedConclusion(run.ticket.progress, step));
+    run.rejectStep('conclusion', weighed.reason);
+    return run.recordProgress(trackRejectedConclusion(run.ticket.progress, step));
   }
   const why = `${step.why} (checked: ${weighed.because})`;
-  run.happen({ type: 'concluded', conclusion: step.conclusion, why, evidence: [...new Set(step.evidence)] });
-  run.move(step.conclusion === 'duplicate' ? 'duplicated' : 'noFault', `${step.conclusion}: ${why}`);
+  run.recordEvent({ type: 'concluded', conclusion: step.conclusion, why, evidence: [...new Set(step.evidence)] });
+  run.transition(step.conclusion === 'duplicate' ? 'duplicated' : 'noFault', `${step.conclusion}: ${why}`);
 }

@@ -30,7 +30,7 @@ export const createDecisionState = (): DecisionState => ({
 /** An incoming decision, with a staleness check that is repeated after each wait. */
 interface IncomingDecision {
   readonly decision: Decision;
-  readonly whyStale: () => Refusal | null;
+  readonly getStaleReason: () => Refusal | null;
 }
 
 /**
@@ -57,9 +57,9 @@ export function handleDecisionUpdate(
 export function handleDecisionSignal(
   run: TicketRun,
   answers: DecisionState,
-  { decision, whyStale }: IncomingDecision,
+  { decision, getStaleReason }: IncomingDecision,
 ): void {
-  const why = whyStale() ?? (answers.decision ? BUSY : null);
+  const why = getStaleReason() ?? (answers.decision ? BUSY : null);
   if (why) return recordIgnoredDecision(run, answers, { type: 'stale', message: 'decide', reason: why.message });
   answers.isWeighed = patched('answers-are-weighed');
   answers.decision = decision;
@@ -71,13 +71,13 @@ export const BUSY: Refusal = { code: 'MEDIC_DECIDE_STALE', message: 'another ans
 async function waitForReply(
   run: TicketRun,
   answers: DecisionState,
-  { decision, whyStale }: IncomingDecision,
+  { decision, getStaleReason }: IncomingDecision,
 ): Promise<string> {
   const isOver = () => run.wish !== null || run.ticket.phase !== 'awaiting-approval';
   const isFree = () => answers.decision === null || isOver();
   // Several handlers may wake at once, and the first one takes the slot.
   while (!isFree()) await condition(isFree);
-  const why = whyStale();
+  const why = getStaleReason();
   if (why) throw toApplicationFailure(why);
   answers.isWeighed = true;
   answers.decision = decision;
@@ -111,7 +111,7 @@ export function recordIgnoredDecision(
 ): void {
   answers.ignored += 1;
   const { ignored } = answers;
-  if (ignored <= MAX_IGNORED_RECORDED) run.happen(happening);
+  if (ignored <= MAX_IGNORED_RECORDED) run.recordEvent(happening);
   else if (/^10+$/.test(String(ignored)))
-    run.happen({ ...happening, reason: `${happening.reason} (${ignored} answers ignored so far)` });
+    run.recordEvent({ ...happening, reason: `${happening.reason} (${ignored} answers ignored so far)` });
 }

@@ -8,9 +8,9 @@ import type { TicketRun } from './run.js';
  */
 export async function escalate(run: TicketRun, reason: string): Promise<void> {
   const brief = renderHandoffSummary(run.ticket, reason);
-  run.change({ brief });
-  run.happen({ type: 'escalated', reason, brief });
-  run.move('escalated', reason);
+  run.updateState({ brief });
+  run.recordEvent({ type: 'escalated', reason, brief });
+  run.transition('escalated', reason);
   await bookkeepingActivities.notify.executeWithOptions({ summary: `notify a person: ${escapeMarkdown(reason)}` }, [
     { ticket: run.ticket.id, kind: 'escalated', text: brief, severity: run.ticket.severity },
   ]);

@@ -28,12 +28,12 @@ const MAX_REFUSALS = 3;
  */
 export async function evaluateProposal(run: TicketRun, inbox: Inbox): Promise<void> {
   const { pending } = run.ticket;
-  if (!pending) return run.move('notFounded', 'nothing is proposed');
+  if (!pending) return run.transition('notFounded', 'nothing is proposed');
   const ruled = await evaluateWithRetries(run, inbox, pending);
   if (!ruled) return;
   const judged = reuseApprovalRequest(pending, ruled);
   const first = pending.ruling === null;
-  run.change({
+  run.updateState({
     pending: {
       ...pending,
       ...judged,
@@ -46,7 +46,7 @@ export async function evaluateProposal(run: TicketRun, inbox: Inbox): Promise<vo
     brokenBefore: run.ticket.firstActAt ? run.ticket.brokenBefore : judged.broken,
   });
   updateProposalRecord(run, { ruling: judged.ruling.kind });
-  if (first) run.happen({ type: 'proposed', proposal: judged.proposal });
+  if (first) run.recordEvent({ type: 'proposed', proposal: judged.proposal });
   const overLimit = findOverLimit(run, judged);
   const missing = [...listUpstreamObjections(run, judged), ...overLimit];
   if (resolveAmendment(run, inbox, { judged, missing })) return recordPolicyDecision(run, judged);
@@ -60,11 +60,11 @@ export async function evaluateProposal(run: TicketRun, inbox: Inbox): Promise<vo
   switch (judged.ruling.kind) {
     case 'read':
     case 'pre-approved':
-      return run.move('permitted', words);
+      return run.transition('permitted', words);
     case 'needs-approval':
-      return run.move('needsPerson', words);
+      return run.transition('needsPerson', words);
     case 'unproven':
-      if (judged.need && hasEnoughApprovers(judged.need)) return run.move('needsPerson', words);
+      if (judged.need && hasEnoughApprovers(judged.need)) return run.transition('needsPerson', words);
       dropProposal(run, { end: 'refused', note: words });
       return escalate(run, `policy cannot verify that #${pending.proposal.number} is safe: ${judged.ruling.reason}`);
     case 'forbidden':
@@ -140,7 +140,7 @@ function reuseApprovalRequest(
 }
 
 function recordPolicyDecision(run: TicketRun, { proposal, ruling, steps, basisHash, margin }: PolicyEvaluation): void {
-  run.happen({ type: 'ruled', proposal: proposal.number, ruling, steps, basisHash, margin });
+  run.recordEvent({ type: 'ruled', proposal: proposal.number, ruling, steps, basisHash, margin });
 }
 
 /** Lists the changes since the plan's previous policy decision. Returns `undefined` for a new plan. */
@@ -167,17 +167,17 @@ export function listUpstreamObjections(
 
 function returnToReasoner(run: TicketRun, missing: readonly string[]): void {
   const words = missing.join('; ');
-  run.happen({ type: 'returned', missing });
+  run.recordEvent({ type: 'returned', missing });
   dropProposal(run, { end: 'returned', note: words });
-  run.object('proposal', ...missing);
-  run.move('notFounded', words);
+  run.recordObjection('proposal', ...missing);
+  run.transition('notFounded', words);
 }
 
 async function rejectProposal(run: TicketRun, words: string): Promise<void> {
   const number = run.ticket.pending?.proposal.number;
   dropProposal(run, { end: 'refused', note: words });
-  run.object('proposal', `#${number} ${words}`);
+  run.recordObjection('proposal', `#${number} ${words}`);
   const refused = run.ticket.proposals.filter((p) => p.end === 'refused' && p.by === undefined).length;
   if (refused >= MAX_REFUSALS) return escalate(run, `policy refused ${refused} proposals; most recent: ${words}`);
-  run.move('refused', words);
+  run.transition('refused', words);
 }

@@ -45,7 +45,7 @@ async function executeStep(
 ): Promise<ActionOutcome | null> {
   const { proposal, basis, approvedBy, approvals } = permit;
   const command = describeCall(step.call);
-  run.show(`${undoes ? 'rolling back' : 'running'}: ${command}`);
+  run.publishStatus(`${undoes ? 'rolling back' : 'running'}: ${command}`);
   try {
     return await createActionActivities(step.timeoutMs).act.executeWithOptions(
       { summary: `${undoes ? 'undo' : 'act'}: ${formatInlineCode(command)}` },
@@ -74,9 +74,9 @@ type Outcome = Pick<Extract<TimelineEventData, { type: 'acted' }>, 'outcome' | '
 
 function recordOutcome(run: TicketRun, { permit, ref, step, undoes }: StepContext, outcome: Outcome): void {
   const place = { proposal: permit.proposal.number, step: ref.step, command: describeCall(step.call) };
-  if (!undoes) return run.happen({ type: 'acted', ...place, ...outcome });
+  if (!undoes) return run.recordEvent({ type: 'acted', ...place, ...outcome });
   const words = `${outcome.outcome} (${outcome.reason})`;
-  run.happen({ type: 'undid', ...place, outcome: words, journal: outcome.journal });
+  run.recordEvent({ type: 'undid', ...place, outcome: words, journal: outcome.journal });
 }
 
 function handleOutcome(run: TicketRun, at: StepContext, outcome: ActionOutcome): StepResult {
@@ -88,7 +88,7 @@ function handleOutcome(run: TicketRun, at: StepContext, outcome: ActionOutcome):
     reason,
     exit: outcome.outcome === 'refused' ? null : outcome.exit,
   });
-  if (outcome.outcome !== 'refused' && outcome.printed) run.keep('command output', [outcome.printed]);
+  if (outcome.outcome !== 'refused' && outcome.printed) run.storeEvidence('command output', [outcome.printed]);
   switch (outcome.outcome) {
     case 'ok':
       return { kind: 'applied' };
@@ -116,7 +116,7 @@ async function reconcileStep(run: TicketRun, at: StepContext): Promise<StepResul
   recordOutcome(run, at, { outcome: 'unknown', exit: null, journal: '-', reason });
   const settled = await CancellationScope.nonCancellable(() => pollUntilFinished(ref, step));
   const done = settled.done === 'yes';
-  run.happen({ type: 'settled', journal: settled.journal, done, reason: settled.reason });
+  run.recordEvent({ type: 'settled', journal: settled.journal, done, reason: settled.reason });
   if (done) return { kind: 'applied' };
   const neverBegan = settled.entry === 'none' && patched('what-never-began-is-no-act');
   return { kind: 'not-run', reason: settled.reason, ...(neverBegan && { unused: ref }) };

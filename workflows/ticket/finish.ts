@@ -11,8 +11,8 @@ import type { TicketRun } from './run.js';
 export async function finish(run: TicketRun): Promise<TicketResult> {
   const { ticket } = run;
   const wish = run.wish;
-  run.happen({ type: 'closed', phase: ticket.phase, by: wish?.by ?? 'medic', note: buildClosingNote(run) });
-  run.show(`closed: ${ticket.phase}`);
+  run.recordEvent({ type: 'closed', phase: ticket.phase, by: wish?.by ?? 'medic', note: buildClosingNote(run) });
+  run.publishStatus(`closed: ${ticket.phase}`);
   const closed: TicketClosed = {
     ticket: ticket.id,
     phase: ticket.phase,
@@ -26,7 +26,7 @@ export async function finish(run: TicketRun): Promise<TicketResult> {
     await draftTicketPostMortem(run);
   }
   const report = await archiveTicket(run);
-  run.happen({ type: 'archived', report });
+  run.recordEvent({ type: 'archived', report });
   if (!ticket.errand?.askedBy)
     await bookkeepingActivities.notify.executeWithOptions({ summary: `closed: ${ticket.phase}` }, [
       { ticket: ticket.id, kind: 'closed', text: ticket.phase, severity: ticket.severity },

@@ -21,10 +21,13 @@ export const canAutoClose = ({ ticket }: TicketRun): boolean =>
 export async function tryAutoClose(run: TicketRun, inbox: Inbox): Promise<boolean> {
   if (!canAutoClose(run)) return false;
   const disturbed = () => !canAutoClose(run) || run.wish !== null || inbox.hinted;
-  run.show('all violations have cleared; waiting to confirm recovery');
+  run.publishStatus('all violations have cleared; waiting to confirm recovery');
   const back = await condition(disturbed, run.times.stabilityMs, { summary: 'waiting to confirm recovery' });
   if (back) return false;
-  run.move('selfCleared', `no violations for ${Math.round(run.times.stabilityMs / 1000)} s, and no action was taken`);
+  run.transition(
+    'selfCleared',
+    `no violations for ${Math.round(run.times.stabilityMs / 1000)} s, and no action was taken`,
+  );
   return true;
 }
 
@@ -34,14 +37,14 @@ export async function waitWhileEscalated(run: TicketRun, inbox: Inbox, remind: (
   await waitForPerson(run, {
     what: 'a person',
     expiresAt: null,
-    woken: () => inbox.hinted || run.wish !== null || canAutoClose(run) || hasNewSymptoms(run.ticket),
+    isWoken: () => inbox.hinted || run.wish !== null || canAutoClose(run) || hasNewSymptoms(run.ticket),
     remind,
     telling: { kind: 'escalated', text: run.ticket.brief ?? run.ticket.symptom },
   });
-  run.change({ waitedMs: run.ticket.waitedMs + (Date.now() - started) });
+  run.updateState({ waitedMs: run.ticket.waitedMs + (Date.now() - started) });
   if (run.wish || (await tryAutoClose(run, inbox))) return;
   if (!inbox.hinted) return;
   inbox.hinted = false;
-  run.change({ brief: null });
-  run.move('hinted', `hint received: ${run.ticket.hints.at(-1)?.text ?? ''}`);
+  run.updateState({ brief: null });
+  run.transition('hinted', `hint received: ${run.ticket.hints.at(-1)?.text ?? ''}`);
 }

@@ -33,11 +33,11 @@ export async function measure(run: TicketRun, material: string): Promise<Measure
   const found = await Promise.all(objectives.map((objective) => measureObjective(run, { ...yardstick, objective })));
   const evidence = found.flatMap((one) => one.evidence ?? []);
   const { ticket } = run;
-  run.change({
+  run.updateState({
     evidence: [...ticket.evidence, ...evidence],
     spent: { ...ticket.spent, looks: ticket.spent.looks + objectives.length },
   });
-  run.happen({ type: 'looked', why: 'compare the service before and after the deploy', evidence });
+  run.recordEvent({ type: 'looked', why: 'compare the service before and after the deploy', evidence });
   return { measured: found.map(({ measured }) => measured), ...(subject !== undefined && { subject }) };
 }
 
@@ -45,8 +45,8 @@ async function waitUntilMeasurable(run: TicketRun, { until }: DeployCriteria): P
   const waitMs = msBetween(run.now(), until);
   if (waitMs <= 0) return;
   const why = 'observing the service after the deploy';
-  run.happen({ type: 'waited', why, until });
-  run.show(`waiting until ${until}: ${why}`);
+  run.recordEvent({ type: 'waited', why, until });
+  run.publishStatus(`waiting until ${until}: ${why}`);
   await condition(() => run.wish !== null, waitMs, { summary: `waiting: ${why}` });
 }
 
@@ -56,7 +56,7 @@ async function measureObjective(
   run: TicketRun,
   { objective, ...within }: ObjectiveQuery,
 ): Promise<{ readonly measured: MeasuredEvidence; readonly evidence?: Evidence }> {
-  const id = run.allot();
+  const id = run.allocateEvidenceId();
   const { from, until, subject } = within;
   const found = await catchActivityFailure(
     measureActivities.measure.executeWithOptions({ summary: `${id}: ${escapeMarkdown(objective.series)}` }, [

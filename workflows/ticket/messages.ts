@@ -67,7 +67,10 @@ export interface Inbox extends DecisionState {
 export function registerHandlers(run: TicketRun): Inbox {
   const inbox: Inbox = { ...createDecisionState(), amendment: null, hinted: false };
 
-  const arrived = (decision: Decision) => ({ decision, whyStale: () => checkDecisionStale(run, inbox, decision) });
+  const arrived = (decision: Decision) => ({
+    decision,
+    getStaleReason: () => checkDecisionStale(run, inbox, decision),
+  });
   setHandler(decideUpdate, (decision) => handleDecisionUpdate(run, inbox, arrived(decision)), {
     validator: (decision) => validateDecision(run, inbox, decision),
     description: 'Approve or deny the pending proposal.',
@@ -173,11 +176,11 @@ function handleHint(run: TicketRun, inbox: Inbox, hint: Hint): void {
   const recent = run.ticket.hints.filter((h) => h.by === hint.by && Date.parse(h.at) > minuteAgo);
   if (recent.length >= MAX_HINTS_PER_MINUTE) return;
   const { hints, progress } = run.ticket;
-  run.change({
+  run.updateState({
     hints: [...hints, { by: hint.by, text: hint.text, at }].slice(-20),
     progress: resetIdleTurns(progress),
   });
-  run.happen({ type: 'hint', by: hint.by, text: hint.text });
+  run.recordEvent({ type: 'hint', by: hint.by, text: hint.text });
   // On a ticket that was taken over, a hint from the owner hands the ticket back. Other hints are only notes.
   const owner = run.wish?.kind === 'take' ? run.wish : run.ticket.taken;
   if (!owner || owner.by === hint.by) inbox.hinted = true;
@@ -214,13 +217,13 @@ function handleViolationUpdate(run: TicketRun, { at, added, cleared }: Violation
   const gone = new Set(cleared.map((v) => v.fingerprint));
   const kept = run.ticket.violations.filter((v) => !gone.has(v.fingerprint));
   const isTriaged = run.openPhase !== null && patched('worse-symptoms-reopen');
-  run.change({
+  run.updateState({
     ...(isTriaged && triageSymptoms(run.ticket, { at, added, cleared })),
     violations: mergeViolations(kept, added),
     cleared: [...run.ticket.cleared, ...cleared.map((violation) => ({ violation, at }))].slice(-50),
   });
-  if (added.length > 0) run.happen({ type: 'sighted', violations: added });
-  run.takeKept(added);
-  if (cleared.length > 0) run.happen({ type: 'cleared', violations: cleared });
-  if (isTriaged) run.showSymptoms();
+  if (added.length > 0) run.recordEvent({ type: 'sighted', violations: added });
+  run.storeViolationPayloads(added);
+  if (cleared.length > 0) run.recordEvent({ type: 'cleared', violations: cleared });
+  if (isTriaged) run.publishSymptoms();
 }

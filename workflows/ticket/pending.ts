@@ -7,7 +7,7 @@ import type { TicketRun } from './run.js';
 /** Updates the pending proposal's entry in the list of past proposals. */
 export function updateProposalRecord(run: TicketRun, part: Partial<PastProposal>): void {
   const number = run.ticket.pending?.proposal.number;
-  run.change({ proposals: run.ticket.proposals.map((p) => (p.number === number ? { ...p, ...part } : p)) });
+  run.updateState({ proposals: run.ticket.proposals.map((p) => (p.number === number ? { ...p, ...part } : p)) });
 }
 
 /** Records how the pending proposal ended and clears it. */
@@ -18,9 +18,11 @@ export function dropProposal(run: TicketRun, part: Pick<PastProposal, 'end' | 'n
     ...part,
     note: isCutShort ? prependStepsRun(pending, [part.note]).join('; ') : part.note,
   });
-  run.change({ pending: null });
+  run.updateState({ pending: null });
   if (pending)
-    run.account(part.end === 'ran' ? resetIdleTurns(run.ticket.progress) : recordFailedProposal(run, pending, part));
+    run.recordProgress(
+      part.end === 'ran' ? resetIdleTurns(run.ticket.progress) : recordFailedProposal(run, pending, part),
+    );
 }
 
 /**

@@ -15,14 +15,14 @@ import type { TicketRun } from './run.js';
  * with all the objections.
  */
 export async function draftProposal(run: TicketRun, draft: ProposalDraft): Promise<void> {
-  run.move('proposed', draft.title);
+  run.transition('proposed', draft.title);
   const { ticket } = run;
   const missing = listMissingJustification(draft, ticket);
   if (missing.length > 0) return returnDraft(run, draft, { missing, also: await listStepObjections(run, draft) });
   const proposal = buildNumberedProposal(run, draft);
   const { number } = proposal;
   const past: PastProposal = { number, title: draft.title, cause: draft.cause, ruling: null, end: null, note: '' };
-  run.change({
+  run.updateState({
     proposals: [...ticket.proposals, past],
     pending: {
       proposal,
@@ -69,10 +69,10 @@ interface DraftObjections {
 
 function returnDraft(run: TicketRun, draft: ProposalDraft, { missing, also }: DraftObjections): void {
   const all = [...missing, ...also];
-  run.happen({ type: 'returned', missing: all });
-  run.object('proposal', ...all);
-  run.account(trackFailedProposal(run.ticket.progress, draft, missing.join('; ')));
-  run.move('notFounded', all.join('; '));
+  run.recordEvent({ type: 'returned', missing: all });
+  run.recordObjection('proposal', ...all);
+  run.recordProgress(trackFailedProposal(run.ticket.progress, draft, missing.join('; ')));
+  run.transition('notFounded', all.join('; '));
 }
 
 /**

@@ -13,7 +13,7 @@ export async function runQueries(run: TicketRun, calls: readonly Call[], why: st
   const left = getRemainingLimits(run.ticket.limits, run.ticket.spent).looks;
   const asked = calls.slice(0, Math.min(MAX_CALLS_PER_QUERY, left));
   if (asked.length < calls.length)
-    run.object('look', `${calls.length - asked.length} queries were skipped because they exceeded the limit`);
+    run.recordObjection('look', `${calls.length - asked.length} queries were skipped because they exceeded the limit`);
   if (asked.length === 0) return rejectEmptyQuery(run);
   if (isRepeatedQuery(run, asked))
     await condition(() => run.wish !== null, run.times.proof.sampleMs, {
@@ -22,17 +22,17 @@ export async function runQueries(run: TicketRun, calls: readonly Call[], why: st
   const looks = await Promise.all(asked.map(async (call) => ({ call, found: await runQuery(run, call) })));
   const evidence = looks.flatMap(({ found }) => (found ? [found] : []));
   const { ticket } = run;
-  run.change({
+  run.updateState({
     evidence: [...ticket.evidence, ...evidence],
     spent: { ...ticket.spent, looks: ticket.spent.looks + asked.length },
   });
-  run.happen({ type: 'looked', why, evidence: evidence.map(withoutExcerpt) });
-  run.account(trackQueryResults(ticket.progress, looks));
+  run.recordEvent({ type: 'looked', why, evidence: evidence.map(withoutExcerpt) });
+  run.recordProgress(trackQueryResults(ticket.progress, looks));
 }
 
 function rejectEmptyQuery(run: TicketRun): void {
-  run.object('look', 'the query step contains no calls');
-  run.account(trackQueryResults(run.ticket.progress, []));
+  run.recordObjection('look', 'the query step contains no calls');
+  run.recordProgress(trackQueryResults(run.ticket.progress, []));
 }
 
 /**
@@ -52,13 +52,13 @@ function isRepeatedQuery(run: TicketRun, calls: readonly Call[]): boolean {
 }
 
 async function runQuery(run: TicketRun, call: Call): Promise<Evidence | null> {
-  const id = run.allot();
+  const id = run.allocateEvidenceId();
   const found = await catchActivityFailure(
     queryActivities.look.executeWithOptions({ summary: `${id}: ${formatInlineCode(describeCall(call))}` }, [
       { ticket: run.ticket.id, id, call },
     ]),
   );
   if (typeof found !== 'string') return found;
-  run.object('look', `${describeCall(call)} could not be run: ${found}`);
+  run.recordObjection('look', `${describeCall(call)} could not be run: ${found}`);
   return null;
 }

@@ -12,10 +12,11 @@ export async function recallPastIncidents(run: TicketRun): Promise<void> {
       { ticket, violations },
     ]),
   );
-  if (typeof memory === 'string') return run.happen({ type: 'recalled', memory: EMPTY_KNOWLEDGE, failure: memory });
+  if (typeof memory === 'string')
+    return run.recordEvent({ type: 'recalled', memory: EMPTY_KNOWLEDGE, failure: memory });
   if (isKnowledgeEmpty(memory)) return;
-  run.change({ memory });
-  run.happen({ type: 'recalled', memory });
+  run.updateState({ memory });
+  run.recordEvent({ type: 'recalled', memory });
 }
 
 /** Drafts the post-mortem for a finished ticket. An operator edits it, and later tickets read it. */
@@ -24,6 +25,6 @@ export async function draftTicketPostMortem(run: TicketRun): Promise<void> {
   const drafted = await catchActivityFailure<PostMortemDraftResult>(
     memoryActivities.learn.executeWithOptions({ summary: 'draft the post-mortem' }, [{ ticket: run.ticket }]),
   );
-  if (typeof drafted === 'string') run.happen({ type: 'drafted', file: null, note: `no post-mortem: ${drafted}` });
-  else if (drafted.file !== null || drafted.note !== '') run.happen({ type: 'drafted', ...drafted });
+  if (typeof drafted === 'string') run.recordEvent({ type: 'drafted', file: null, note: `no post-mortem: ${drafted}` });
+  else if (drafted.file !== null || drafted.note !== '') run.recordEvent({ type: 'drafted', ...drafted });
 }

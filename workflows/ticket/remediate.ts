@@ -20,7 +20,7 @@ const MAX_REEVALUATIONS = 5;
  */
 export async function remediate(run: TicketRun): Promise<void> {
   const { pending } = run.ticket;
-  if (!pending) return run.move('notRun', 'nothing is pending');
+  if (!pending) return run.transition('notRun', 'nothing is pending');
   const overLimit = checkActionLimit(run, pending.proposal.steps);
   if (overLimit !== null) {
     dropProposal(run, { end: 'not-run', note: 'over the action limit' });
@@ -32,13 +32,13 @@ export async function remediate(run: TicketRun): Promise<void> {
     const number = index + 1;
     const end = await runStep(run, pending, { step, number, earlier: pending.proposal.steps.slice(0, index) });
     if (end.kind !== 'applied') return stopPlan(run, index, end);
-    run.change(recordAppliedStep(run.ticket, { permit: pending, step, number, at: run.now() }));
+    run.updateState(recordAppliedStep(run.ticket, { permit: pending, step, number, at: run.now() }));
   }
   await releaseTicketLease(run);
   dropProposal(run, { end: 'ran', note: '' });
   if (pending.proposal.steps.every(({ isCheck }) => isCheck))
-    return run.move('answered', 'the plan only ran read-only checks');
-  run.move('acted', `${pending.proposal.steps.length} of ${pending.proposal.steps.length} steps ran`);
+    return run.transition('answered', 'the plan only ran read-only checks');
+  run.transition('acted', `${pending.proposal.steps.length} of ${pending.proposal.steps.length} steps ran`);
 }
 
 const buildStoppedResult = ({ kind, by }: StopRequest, next: number, of: number): StepResult & { kind: 'not-run' } => ({
@@ -53,9 +53,9 @@ const buildStoppedResult = ({ kind, by }: StopRequest, next: number, of: number)
 async function stopPlan(run: TicketRun, done: number, end: Exclude<StepResult, { kind: 'applied' }>): Promise<void> {
   await releaseTicketLease(run, 'unused' in end ? end.unused : undefined);
   const pending = run.ticket.pending && getRemainingPlan(run.ticket.pending, { done, id: proposalId(uuid4()) });
-  run.change({ pending });
+  run.updateState({ pending });
   if (end.kind === 'changed' && pending && pending.rejudged < MAX_REEVALUATIONS) {
-    run.change({
+    run.updateState({
       pending: {
         ...pending,
         rejudged: pending.rejudged + 1,
@@ -64,14 +64,14 @@ async function stopPlan(run: TicketRun, done: number, end: Exclude<StepResult, {
         changes: prependStepsRun(pending, end.changes),
       },
     });
-    return run.move('basisChanged', prependStepsRun(pending, [end.reason]).join('; '));
+    return run.transition('basisChanged', prependStepsRun(pending, [end.reason]).join('; '));
   }
   dropProposal(run, { end: 'not-run', note: end.reason });
   if (end.kind === 'not-run' && !run.wish && isPartiallyApplied(run, done) && patched('half-a-plan-is-taken-back'))
-    return run.move('interrupted', `the plan stopped after ${done} of its steps: ${end.reason}`);
+    return run.transition('interrupted', `the plan stopped after ${done} of its steps: ${end.reason}`);
   if (end.kind === 'shut' || end.kind === 'changed') return escalate(run, end.reason);
-  run.object('proposal', end.reason);
-  run.move('notRun', end.reason);
+  run.recordObjection('proposal', end.reason);
+  run.transition('notRun', end.reason);
 }
 
 /**

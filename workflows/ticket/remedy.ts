@@ -29,7 +29,7 @@ export async function proposeRemedy(
     [{ subject, agent, cause: remedy.cause }],
   );
   if (!playbook) return false;
-  run.change({ errand: { ...errand, actsOn: { subject, proof: playbook.proof } } });
+  run.updateState({ errand: { ...errand, actsOn: { subject, proof: playbook.proof } } });
   const grounds = [found.evidence.id, ...listMeasurementEvidence(run)];
   recordSupportedCause(run, { cause: remedy.cause, because: summary, grounds });
   await draftProposal(run, buildPlaybookDraft(playbook, { cause: remedy.cause, grounds }));
@@ -62,7 +62,7 @@ function recordSupportedCause(
   };
   const updates = [blamed, { ...other, for: [], against: grounds }] as const;
   const known = new Set(evidence.map(({ id }) => id));
-  run.change({
+  run.updateState({
     board: updateHypotheses(board, updates as Parameters<typeof updateHypotheses>[1], { turn, known }).board,
   });
 }
@@ -104,7 +104,7 @@ export async function verifyRemedy(run: TicketRun): Promise<void> {
 /** Appends a note to the plan step that the repair carries out. */
 export function recordRemedyOutcome(run: TicketRun, words: string): void {
   const { report } = run.ticket;
-  if (report?.remedy) run.change({ report: annotatePlanStep(report, report.remedy, words) });
+  if (report?.remedy) run.updateState({ report: annotatePlanStep(report, report.remedy, words) });
 }
 
 const annotatePlanStep = (report: AgentReport, { step }: Remedy, words: string): AgentReport => ({

@@ -35,7 +35,7 @@ export async function runStep(run: TicketRun, permit: StepAuthorization, due: Du
   if ('kind' in gate) return gate;
   const { firstActAt, lastActAt, spent } = run.ticket;
   if (!step.isCheck)
-    run.change({
+    run.updateState({
       firstActAt: firstActAt ?? run.now(),
       lastActAt: run.now(),
       spent: { ...spent, acts: spent.acts + Number(isNewAction(step, earlier)) },
@@ -43,7 +43,7 @@ export async function runStep(run: TicketRun, permit: StepAuthorization, due: Du
   run.isActing = true;
   try {
     const end = await executeStepOnce(run, at, gate);
-    if ('unused' in end) run.change({ firstActAt, lastActAt, spent });
+    if ('unused' in end) run.updateState({ firstActAt, lastActAt, spent });
     return end;
   } finally {
     run.isActing = false;
@@ -73,7 +73,7 @@ async function acquireLease(run: TicketRun, { permit, ref, step, undoes }: StepC
       ],
     );
     if (answer.granted) {
-      run.happen({
+      run.recordEvent({
         type: 'gate',
         granted: true,
         reason: `lease on ${answer.lease.target} until ${answer.lease.until}`,
@@ -82,14 +82,14 @@ async function acquireLease(run: TicketRun, { permit, ref, step, undoes }: StepC
     }
     if (answer.why === 'rate') return { kind: 'changed', reason: answer.reason, changes: [answer.reason] };
     if (msBetween(started, run.now()) >= run.times.gateGiveUpMs) return { kind: 'shut', reason: answer.reason };
-    if (answer.reason !== told) run.happen({ type: 'gate', granted: false, reason: answer.reason });
+    if (answer.reason !== told) run.recordEvent({ type: 'gate', granted: false, reason: answer.reason });
     told = answer.reason;
-    run.show(`waiting for the lease: ${answer.reason}`);
+    run.publishStatus(`waiting for the lease: ${answer.reason}`);
     await notifyOfNewSymptoms(answer.why === 'held' ? 'filed' : 'escalated');
     await condition(() => run.wish !== null, run.times.gateRetryMs, {
       summary: `lease not granted: ${escapeMarkdown(answer.reason)}`,
     });
-    run.change({ waitedMs: run.ticket.waitedMs + run.times.gateRetryMs });
+    run.updateState({ waitedMs: run.ticket.waitedMs + run.times.gateRetryMs });
     if (run.wish) return { kind: 'not-run', reason: `${run.wish.kind} by ${run.wish.by}` };
   }
 }

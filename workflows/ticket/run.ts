@@ -87,28 +87,28 @@ export class TicketRun {
   }
 
   /** Records a timeline event and sends it to any listeners. */
-  happen(happening: TimelineEventData): void {
+  recordEvent(happening: TimelineEventData): void {
     const { trail, event } = appendTimelineEvent(this.state.trail, this.now(), happening);
     this.state = { ...this.state, trail };
     story.event(this.state.id, event, getIncidentStart(this.state));
   }
 
-  change(part: Partial<Omit<Ticket, 'phase' | 'trail' | 'id'>>): void {
+  updateState(part: Partial<Omit<Ticket, 'phase' | 'trail' | 'id'>>): void {
     this.state = { ...this.state, ...part };
   }
 
   /** Moves the ticket to its next phase. This is the only method that changes the phase. */
-  move(why: Transition, because: string): void {
+  transition(why: Transition, because: string): void {
     const from = this.state.phase;
     const to = nextPhase(from, why);
     this.waitsOn = false;
     this.state = { ...this.state, phase: to };
-    this.happen({ type: 'moved', from, to, why, because });
-    this.show(because);
+    this.recordEvent({ type: 'moved', from, to, why, because });
+    this.publishStatus(because);
   }
 
   /** Updates the Temporal UI with the current state. */
-  show(awaiting: string): void {
+  publishStatus(awaiting: string): void {
     this.awaiting = awaiting;
     const belief = getLeadingHypothesis(this.state.board);
     const target = getTicketTarget(this.state);
@@ -130,53 +130,56 @@ export class TicketRun {
   }
 
   /** Updates the Temporal UI and ticket lists after the symptoms changed. */
-  showSymptoms(): void {
+  publishSymptoms(): void {
     upsertSearchAttributes([{ key: ATTRIBUTES.severity, value: this.state.severity }]);
-    this.show(this.awaiting);
+    this.publishStatus(this.awaiting);
   }
 
   /** Stores any payloads attached to these violations as evidence. */
-  takeKept(violations: readonly Violation[]): void {
+  storeViolationPayloads(violations: readonly Violation[]): void {
     const kept = violations.flatMap((violation) => violation.kept ?? []);
-    if (kept.length > 0) this.keep('details attached to the violation', kept);
+    if (kept.length > 0) this.storeEvidence('details attached to the violation', kept);
   }
 
   /** Stores evidence that arrived without a query. */
-  keep(why: string, found: readonly Omit<Evidence, 'id'>[]): void {
-    const evidence = found.map((each): Evidence => ({ id: this.allot(), ...each }));
-    this.change({ evidence: [...this.state.evidence, ...evidence] });
-    this.happen({ type: 'looked', why, evidence });
+  storeEvidence(why: string, found: readonly Omit<Evidence, 'id'>[]): void {
+    const evidence = found.map((each): Evidence => ({ id: this.allocateEvidenceId(), ...each }));
+    this.updateState({ evidence: [...this.state.evidence, ...evidence] });
+    this.recordEvent({ type: 'looked', why, evidence });
   }
 
   /** Allocates the ticket's next evidence ID. */
-  allot(): EvidenceId {
+  allocateEvidenceId(): EvidenceId {
     this.allotted += 1;
     return evidenceId(this.allotted);
   }
 
   /** Records for the reasoner why something was not carried out. */
-  object(about: Objection['about'], ...reasons: readonly string[]): void {
+  recordObjection(about: Objection['about'], ...reasons: readonly string[]): void {
     const { refusals, objections = [] } = this.state;
     const added = reasons.map((words) => ({ about, words }));
-    this.change({
+    this.updateState({
       refusals: [...refusals, ...reasons].slice(-10),
       objections: addObjections(objections, added),
     });
   }
 
   /** Records an objection for the reasoner and also adds it to the timeline. */
-  sendBack(about: 'hypothesis' | 'conclusion' | 'repetition', ...reasons: readonly string[]): void {
-    this.happen({ type: 'returned', about, missing: reasons });
-    this.object(about, ...reasons);
+  rejectStep(about: 'hypothesis' | 'conclusion' | 'repetition', ...reasons: readonly string[]): void {
+    this.recordEvent({ type: 'returned', about, missing: reasons });
+    this.recordObjection(about, ...reasons);
   }
 
   /** Records a turn's progress, and warns the reasoner if it is repeating itself. */
-  account(progress: Progress): void {
+  recordProgress(progress: Progress): void {
     const warning = getNoProgressWarning(this.state.progress, progress);
     const { objections } = this.state;
     const isNews = progress.idle === 0;
-    this.change({ progress, ...(isNews && { objections: objections?.filter(({ about }) => about !== 'repetition') }) });
-    if (warning) this.sendBack('repetition', warning);
+    this.updateState({
+      progress,
+      ...(isNews && { objections: objections?.filter(({ about }) => about !== 'repetition') }),
+    });
+    if (warning) this.rejectStep('repetition', warning);
   }
 }
 

@@ -18,9 +18,9 @@ export async function assignToPerson(run: TicketRun, { by, reason }: StopRequest
   // Keep an abort that arrived in the meantime.
   if (run.wish?.kind === 'take') run.wish = null;
   const words = [`taken over by ${by}: ${reason}`, ...describeAppliedSteps(run)].join('; done so far: ');
-  run.change({ taken: { by, reason, at: run.now() }, brief: renderHandoffSummary(run.ticket, words) });
-  run.happen({ type: 'taken', by, reason });
-  run.move('taken', words);
+  run.updateState({ taken: { by, reason, at: run.now() }, brief: renderHandoffSummary(run.ticket, words) });
+  run.recordEvent({ type: 'taken', by, reason });
+  run.transition('taken', words);
   await sendNotice(run, 'taken', words);
 }
 
@@ -41,16 +41,16 @@ export async function monitorWhileTaken(run: TicketRun, inbox: Inbox, { by }: Ta
     const woken = () => over() || isCalm() !== wasCalm;
     const woke = await condition(woken, run.times.remindMs, { summary: `assigned to ${escapeMarkdown(by)}` });
     if (over()) break;
-    if (!woke) run.happen({ type: 'reminded', waitingFor: by });
+    if (!woke) run.recordEvent({ type: 'reminded', waitingFor: by });
     if (!woke || isCalm()) await sendNotice(run, 'reminder', describeTakenStatus(run, by));
     wasCalm = isCalm();
     if (isHistoryTooLong()) break;
   }
-  run.change({ waitedMs: run.ticket.waitedMs + msBetween(started, run.now()) });
+  run.updateState({ waitedMs: run.ticket.waitedMs + msBetween(started, run.now()) });
   if (run.wish || !inbox.hinted) return;
   inbox.hinted = false;
-  run.change({ taken: undefined, brief: null });
-  run.move('hinted', `handed back by ${by}: ${run.ticket.hints.at(-1)?.text ?? ''}`);
+  run.updateState({ taken: undefined, brief: null });
+  run.transition('hinted', `handed back by ${by}: ${run.ticket.hints.at(-1)?.text ?? ''}`);
 }
 
 function describeTakenStatus({ ticket }: TicketRun, by: string): string {

@@ -52,7 +52,7 @@ export async function ticket(input: TicketInput): Promise<TicketResult> {
   const stages = input.errand ? { ...STAGES, ...AGENT_RUN_STAGES } : STAGES;
   const inbox = registerHandlers(run);
   if (!input.carried) recordTicketOpened(run, input);
-  else if (patched('shown-in-each-run')) run.show(`continuing: ${describeWaitReason(run.ticket)}`);
+  else if (patched('shown-in-each-run')) run.publishStatus(`continuing: ${describeWaitReason(run.ticket)}`);
   for (let phase = run.openPhase; phase; phase = run.openPhase) {
     if (shouldStopNow(run.wish, phase)) await handleStopRequest(run);
     else if (mustReopen(run.ticket)) await runStage(run, () => reopen(run, input.admission.limits));
@@ -72,9 +72,14 @@ const shouldStopNow = (wish: StopRequest | null, phase: OpenPhase): boolean =>
   phase === 'undoing' ? shouldStopUndo(wish) : wish !== null && phase !== 'remediating';
 
 function recordTicketOpened(run: TicketRun, { filing }: TicketInput): void {
-  run.happen({ type: 'filed', ticket: filing.id, violations: filing.violations, recurrenceOf: filing.recurrenceOf });
-  run.takeKept(filing.violations);
-  run.show('filed');
+  run.recordEvent({
+    type: 'filed',
+    ticket: filing.id,
+    violations: filing.violations,
+    recurrenceOf: filing.recurrenceOf,
+  });
+  run.storeViolationPayloads(filing.violations);
+  run.publishStatus('filed');
 }
 
 /** Runs one stage in a scope that an abort, or cancellation of the workflow itself, can interrupt. */
@@ -113,8 +118,9 @@ async function handleStopRequest(run: TicketRun): Promise<void> {
   if (wish.kind === 'take') return assignToPerson(run, wish);
   if (run.ticket.firstActAt) await releaseTicketLease(run);
   const words = `${wish.kind} by ${wish.by}: ${wish.reason}`;
-  if (wish.undo && run.ticket.applied.length > 0 && run.openPhase !== 'undoing') return run.move('interrupted', words);
-  run.move(wish.kind === 'abort' ? 'aborted' : 'closedByPerson', words);
+  if (wish.undo && run.ticket.applied.length > 0 && run.openPhase !== 'undoing')
+    return run.transition('interrupted', words);
+  run.transition(wish.kind === 'abort' ? 'aborted' : 'closedByPerson', words);
 }
 
 async function dispatch(run: TicketRun, inbox: Inbox): Promise<void> {
@@ -125,7 +131,7 @@ async function dispatch(run: TicketRun, inbox: Inbox): Promise<void> {
     { ticket: filed.id, kind: 'filed', text, severity: filed.severity },
   ]);
   if (filed.flapping) return escalate(run, 'this target had too many tickets in the last hour, so it needs a person');
-  run.move('dispatched', filed.symptom);
+  run.transition('dispatched', filed.symptom);
   const { beginAfterMs: forMs } = run.times;
   if (forMs)
     await waitWithinLimits(run, inbox, {
@@ -149,7 +155,7 @@ function waitAfterHandover(run: TicketRun, inbox: Inbox): Promise<void> {
 }
 
 async function sendReminder(run: TicketRun): Promise<void> {
-  run.happen({ type: 'reminded', waitingFor: 'a person' });
+  run.recordEvent({ type: 'reminded', waitingFor: 'a person' });
   await bookkeepingActivities.notify.executeWithOptions({ summary: 'reminder' }, [
     {
       ticket: run.ticket.id,

@@ -35,12 +35,12 @@ export async function runTurn(run: TicketRun, inbox: Inbox): Promise<void> {
   const end = describeReachedLimit(run.ticket.limits, run.ticket.spent) ?? getStuckReason(run.ticket.progress);
   if (end) return escalate(run, end);
   const number = run.ticket.turn + 1;
-  run.change({ turn: number, spent: { ...run.ticket.spent, turns: run.ticket.spent.turns + 1 } });
+  run.updateState({ turn: number, spent: { ...run.ticket.spent, turns: run.ticket.spent.turns + 1 } });
   const { run: seenBy, others = NO_OTHER_TICKETS } = await bookkeepingActivities.openTurn.executeWithOptions(
     { summary: `turn ${number}: open` },
     [{ ticket: run.ticket.id, turn: number }],
   );
-  run.happen({ type: 'turn', turn: number, run: seenBy });
+  run.recordEvent({ type: 'turn', turn: number, run: seenBy });
   const picture = await observeState(run, { number, openedBy: seenBy });
   if (typeof picture === 'string') return escalate(run, `the cluster state could not be read: ${picture}`);
   if (patched('first-looks')) await runInitialQueries(run, picture.firstLooks ?? []);
@@ -48,7 +48,7 @@ export async function runTurn(run: TicketRun, inbox: Inbox): Promise<void> {
   // A hint that the reasoner is about to read must not withdraw the proposal that it then makes.
   if (patched('hint-read-by-the-turn')) inbox.hinted = false;
   if (run.ticket.board.length === 0)
-    run.change({ symptomLog: markHandled(run.ticket, [...run.ticket.violations, ...picture.broken]) });
+    run.updateState({ symptomLog: markHandled(run.ticket, [...run.ticket.violations, ...picture.broken]) });
   const thought = await callReasoner(run, number, seen);
   if (typeof thought === 'string') return escalate(run, `the reasoner failed: ${thought}`);
   applyReasonerResult(run, thought);
@@ -60,7 +60,7 @@ const NO_OTHER_TICKETS: readonly OtherTicket[] = [];
 
 export function updateSpentWallTime(run: TicketRun): void {
   const wallMs = msBetween(run.ticket.openedAt, run.now()) - run.ticket.waitedMs;
-  run.change({ spent: { ...run.ticket.spent, wallMs } });
+  run.updateState({ spent: { ...run.ticket.spent, wallMs } });
 }
 
 /**
@@ -71,7 +71,7 @@ async function observeState(
   run: TicketRun,
   { number, openedBy }: { number: number; openedBy: string },
 ): Promise<StateObservation | string> {
-  const id = run.allot();
+  const id = run.allocateEvidenceId();
   const expects = getExpectedCause(run.ticket);
   const seen = await catchActivityFailure(
     queryActivities.lookAtPicture.executeWithOptions({ summary: `turn ${number}: read the cluster state (${id})` }, [
@@ -79,12 +79,12 @@ async function observeState(
     ]),
   );
   if (typeof seen === 'string') return seen;
-  if (seen.run !== undefined && seen.run !== openedBy) run.happen({ type: 'reset', turn: number, run: seen.run });
-  run.change({ evidence: [...run.ticket.evidence, seen.evidence] });
+  if (seen.run !== undefined && seen.run !== openedBy) run.recordEvent({ type: 'reset', turn: number, run: seen.run });
+  run.updateState({ evidence: [...run.ticket.evidence, seen.evidence] });
   const { clients } = seen;
-  run.happen({ type: 'picture', evidence: id, lines: seen.lines, ...(clients === undefined ? {} : { clients }) });
+  run.recordEvent({ type: 'picture', evidence: id, lines: seen.lines, ...(clients === undefined ? {} : { clients }) });
   const { broken, unknown } = seen;
-  run.account(trackClusterState(run.ticket.progress, { broken: broken.map((v) => v.fingerprint), unknown }));
+  run.recordProgress(trackClusterState(run.ticket.progress, { broken: broken.map((v) => v.fingerprint), unknown }));
   // A cluster state collected by an older version has no list of expected conditions.
   return { ...seen, expected: seen.expected ?? [] };
 }
@@ -146,7 +146,7 @@ export function applyReasonerResult(run: TicketRun, thought: ReasonerResult): vo
   const known = new Set(ticket.evidence.map((e) => e.id));
   const { usage } = thought;
   const { board, refused } = updateHypotheses(ticket.board, thought.hypotheses, { turn: ticket.turn, known });
-  run.change({
+  run.updateState({
     transcript: thought.transcript ?? ticket.transcript,
     board,
     objections: filterActiveObjections(ticket.objections ?? [], thought.nextStep),
@@ -156,7 +156,7 @@ export function applyReasonerResult(run: TicketRun, thought: ReasonerResult): vo
       usd: ticket.spent.usd + usage.usd,
     },
   });
-  run.happen({
+  run.recordEvent({
     type: 'thought',
     reasoner: thought.reasoner,
     model: thought.model,
@@ -166,8 +166,8 @@ export function applyReasonerResult(run: TicketRun, thought: ReasonerResult): vo
     ...(thought.notes && thought.notes.length > 0 ? { notes: thought.notes } : {}),
     ...(thought.promptVersion ? { prompt: thought.promptVersion } : {}),
   });
-  if (refused.length > 0) run.sendBack('hypothesis', ...refused);
-  run.show(describeNextStep(thought.nextStep));
+  if (refused.length > 0) run.rejectStep('hypothesis', ...refused);
+  run.publishStatus(describeNextStep(thought.nextStep));
 }
 
 function describeNextStep(step: NextStep): string {

@@ -31,11 +31,11 @@ export async function undo(run: TicketRun): Promise<void> {
       if (run.wish?.undo) run.wish = null;
       return escalate(run, `${because}; ${obstacle}; roll back manually: ${rest}`);
     }
-    run.change({ applied: run.ticket.applied.slice(0, -1) });
+    run.updateState({ applied: run.ticket.applied.slice(0, -1) });
   }
-  run.change({ proposals: markUndone(run.ticket, { plans, note: because }) });
-  run.object('proposal', `the repair was rolled back: ${because}`);
-  run.move('undone', 'every applied step was rolled back or needed no rollback');
+  run.updateState({ proposals: markUndone(run.ticket, { plans, note: because }) });
+  run.recordObjection('proposal', `the repair was rolled back: ${because}`);
+  run.transition('undone', 'every applied step was rolled back or needed no rollback');
 }
 
 /**
@@ -70,6 +70,6 @@ async function rollBackStep(run: TicketRun, applied: AppliedStep): Promise<strin
 }
 
 function recordNothingToUndo(run: TicketRun, { describe, ran }: AppliedStep, why: string): null {
-  run.happen({ type: 'undid', step: ran?.step ?? 1, command: describe, outcome: `nothing to take back: ${why}` });
+  run.recordEvent({ type: 'undid', step: ran?.step ?? 1, command: describe, outcome: `nothing to take back: ${why}` });
   return null;
 }

@@ -6,7 +6,7 @@ import type { TicketRun } from './run.js';
 export interface VerificationClock {
   elapsedMs(): number;
   /** Runs `work` and counts its duration, capped at the longest it can take while Medic is fully up. */
-  counting<T>(mostMs: number, work: () => Promise<T>): Promise<T>;
+  measure<T>(mostMs: number, work: () => Promise<T>): Promise<T>;
 }
 
 /**
@@ -20,7 +20,7 @@ function createSamplingClock(run: TicketRun): VerificationClock {
   let countedMs = 0;
   return {
     elapsedMs: () => countedMs,
-    async counting(mostMs, work) {
+    async measure(mostMs, work) {
       const began = run.now();
       const result = await work();
       countedMs += Math.min(mostMs, msBetween(began, run.now()));
@@ -32,5 +32,5 @@ function createSamplingClock(run: TicketRun): VerificationClock {
 /** Wall clock for tickets whose verification was started by an older version. */
 function createWallClock(run: TicketRun): VerificationClock {
   const started = run.ticket.lastActAt ?? run.now();
-  return { elapsedMs: () => msBetween(started, run.now()), counting: (_mostMs, work) => work() };
+  return { elapsedMs: () => msBetween(started, run.now()), measure: (_mostMs, work) => work() };
 }

@@ -28,13 +28,13 @@ export async function verify(run: TicketRun): Promise<void> {
   const notifyOfNewSymptoms = createSymptomNotifier(run);
   let state: VerificationState = { result: 'open', inRow: 0, reason: 'no sample yet' };
   while (state.result === 'open' && !run.wish) {
-    const sample = await clock.counting(MAX_SAMPLE_MS, () => takeSample(run, samples.length + 1));
+    const sample = await clock.measure(MAX_SAMPLE_MS, () => takeSample(run, samples.length + 1));
     samples.push(sample);
     state = evaluateVerification(samples, rule, clock.elapsedMs());
-    run.happen({ type: 'sampled', sample, inRow: state.inRow, needed: run.times.proof.samples });
-    run.show(`verifying: ${state.inRow} of ${run.times.proof.samples} healthy samples`);
+    run.recordEvent({ type: 'sampled', sample, inRow: state.inRow, needed: run.times.proof.samples });
+    run.publishStatus(`verifying: ${state.inRow} of ${run.times.proof.samples} healthy samples`);
     if (sample.healthy === 'no') await notifyOfNewSymptoms('filed');
-    if (state.result === 'open') await clock.counting(run.times.proof.sampleMs, () => waitForNextSample(run));
+    if (state.result === 'open') await clock.measure(run.times.proof.sampleMs, () => waitForNextSample(run));
   }
   if (state.result !== 'open')
     await applyVerificationResult(run, state, { samples, overMs: msBetween(started, run.now()) });
@@ -68,12 +68,12 @@ async function applyVerificationResult(
   if (result === 'open') return;
   const gone = samples.at(-1)?.causeGone ?? 'unknown';
   const causeGone = gone === 'unknown' ? gone : gone === 'yes';
-  run.change({ proof: { result, causeGone, at: run.now() } });
-  run.happen({ type: 'proof', result, reason, overMs });
+  run.updateState({ proof: { result, causeGone, at: run.now() } });
+  run.recordEvent({ type: 'proof', result, reason, overMs });
   switch (result) {
     case 'healthy':
       confirm(run, reason);
-      return run.move('proven', reason);
+      return run.transition('proven', reason);
     case 'unknown':
       return escalate(run, `the repair could not be verified: ${reason}`);
     case 'unhealthy':
@@ -88,13 +88,13 @@ async function applyVerificationResult(
 function confirm(run: TicketRun, reason: string): void {
   const cause = getCauseBeingVerified(run);
   const evidence = run.ticket.evidence.slice(-1).map(({ id }) => id);
-  run.change({ board: confirmCause(run.ticket.board, cause, { evidence, because: `verification: ${reason}` }) });
+  run.updateState({ board: confirmCause(run.ticket.board, cause, { evidence, because: `verification: ${reason}` }) });
   const confirmed = run.ticket.board.find((h) => formatCause(h.cause) === formatCause(cause));
-  if (confirmed) run.happen({ type: 'confirmed', hypothesis: confirmed.id, cause, evidence: confirmed.for });
+  if (confirmed) run.recordEvent({ type: 'confirmed', hypothesis: confirmed.id, cause, evidence: confirmed.for });
 }
 
 function handleFailedVerification(run: TicketRun, reason: string, worse: readonly string[]): void {
-  if (worse.length > 0) return run.move('worse', `newly failing: ${worse.join(', ')}`);
-  run.object('proposal', `the repair did not help: ${reason}`);
-  run.move('notBetter', reason);
+  if (worse.length > 0) return run.transition('worse', `newly failing: ${worse.join(', ')}`);
+  run.recordObjection('proposal', `the repair did not help: ${reason}`);
+  run.transition('notBetter', reason);
 }

@@ -11,9 +11,9 @@ export interface WaitForPersonOptions {
   readonly what: string;
   /** Expiry time, or `null` to wait indefinitely. */
   readonly expiresAt: Instant | null;
-  readonly woken: () => boolean;
+  readonly isWoken: () => boolean;
   /** Decides whether to keep waiting after being woken. If omitted, the wait ends. */
-  readonly goesOn?: () => Promise<boolean>;
+  readonly shouldKeepWaiting?: () => Promise<boolean>;
   readonly remind: () => Promise<void>;
   /** The notification to send to the escalation chain. */
   readonly telling: { readonly kind: NoticeKind; readonly text: string };
@@ -32,14 +32,14 @@ export async function waitForPerson(run: TicketRun, awaited: WaitForPersonOption
 }
 
 async function waitWithReminders(run: TicketRun, awaited: WaitForPersonOptions): Promise<void> {
-  const { what, expiresAt, woken, goesOn = async () => false, remind, telling } = awaited;
+  const { what, expiresAt, isWoken, shouldKeepWaiting = async () => false, remind, telling } = awaited;
   const since = run.now();
   const nextReminder = () => addMs(run.now(), run.times.remindMs);
   let chain = run.waitsOn ? [] : (run.times.escalation ?? []);
   let remindAt = nextReminder();
   for (;;) {
-    if (woken()) {
-      if (await goesOn()) continue;
+    if (isWoken()) {
+      if (await shouldKeepWaiting()) continue;
       return;
     }
     if (isHistoryTooLong()) return;
@@ -47,9 +47,9 @@ async function waitWithReminders(run: TicketRun, awaited: WaitForPersonOptions):
     const [next] = run.ahead;
     if (!next || hasExpired(next, run.now())) return;
     const waitMs = Math.max(1, msBetween(run.now(), next.at));
-    const woke = await condition(woken, waitMs, { summary: `awaiting ${what}` });
+    const woke = await condition(isWoken, waitMs, { summary: `awaiting ${what}` });
     // After a worker outage, a decision and the expiry may arrive together. The decision is then validated as usual.
-    if (woke || woken()) continue;
+    if (woke || isWoken()) continue;
     if (expiresAt && msBetween(run.now(), expiresAt) <= 0) return;
     if (next.what === 'tell') {
       chain = chain.slice(1);
@@ -69,7 +69,7 @@ async function notifyEscalationContacts(
   who: readonly string[],
   { what, kind, text }: WaitForPersonOptions['telling'] & { readonly what: string },
 ): Promise<void> {
-  run.happen({ type: 'told', who, waitingFor: what });
+  run.recordEvent({ type: 'told', who, waitingFor: what });
   await bookkeepingActivities.notify.executeWithOptions({ summary: `no response: notify ${who.join(', ')}` }, [
     { ticket: run.ticket.id, kind, text: `no response yet: ${text}`, severity: run.ticket.severity, to: who },
   ]);

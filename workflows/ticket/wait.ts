@@ -12,7 +12,7 @@ type Wait = Pick<Extract<NextStep, { kind: 'wait' }>, 'why' | 'forMs'>;
 /** Waits as the reasoner requested, and records the wait. */
 export async function runWaitStep(run: TicketRun, inbox: Inbox, wait: Wait): Promise<void> {
   await waitWithinLimits(run, inbox, wait);
-  run.account(trackWait(run.ticket.progress));
+  run.recordProgress(trackWait(run.ticket.progress));
 }
 
 /**
@@ -22,8 +22,8 @@ export async function waitWithinLimits(run: TicketRun, inbox: Inbox, { why, forM
   const { violations, limits, spent } = run.ticket;
   const waitMs = Math.max(1, Math.min(forMs, MAX_WAIT_MS, getRemainingLimits(limits, spent).wallMs));
   const until = addMs(run.now(), waitMs);
-  run.happen({ type: 'waited', why, until });
-  run.show(`waiting until ${until}: ${why}`);
+  run.recordEvent({ type: 'waited', why, until });
+  run.publishStatus(`waiting until ${until}: ${why}`);
   const isDisturbed = () => run.wish !== null || inbox.hinted || run.ticket.violations !== violations;
   await condition(isDisturbed, waitMs, { summary: `waiting: ${escapeMarkdown(why)}` });
 }

@@ -84,7 +84,7 @@ async function makeTestCall({
       },
       promptSha: prompt.sha256,
       signal: undefined,
-      remember: (call) => calls.push(call),
+      recordCall: (call) => calls.push(call),
     },
   );
   if (message.stop_reason === 'refusal') throw new ModelFailure('refusal', `${name} declined to answer`);

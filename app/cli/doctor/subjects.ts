@@ -32,7 +32,7 @@ export const noSubjectFinding = (path: string | null): Finding => ({
 
 const credentialsFinding = (subject: FleetSubject): Promise<Finding> =>
   checkSecret(`${subject.name} access`, 'files', async () => {
-    await (await loadOnboarding(subject.type)).credentials(subject, getConnectionDeps());
+    await (await loadOnboarding(subject.type)).checkCredentials(subject, getConnectionDeps());
     return 'certificates and tokens are readable';
   });
 
@@ -41,7 +41,7 @@ async function checkSubject(subject: FleetSubject): Promise<readonly Finding[]> 
   const onboarding = await loadOnboarding(subject.type);
   const hosts = onboarding.listHosts?.(subject) ?? subject.hosts;
   const [service, ofHosts, ofNodes = []] = await Promise.all([
-    onboarding.examine(subject, getConnectionDeps()),
+    onboarding.diagnose(subject, getConnectionDeps()),
     hostFindings({ name: subject.name, hosts }, { path: env.PATH || '/usr/bin:/bin', env }),
     onboarding.examineHosts?.(subject, openHosts(hosts, env)),
   ]);

@@ -9,7 +9,7 @@ export const toolFindings = ({ name, tools = {} }: FleetSubject): Promise<readon
 
 async function toolFinding(name: string, tool: Tool): Promise<Finding> {
   try {
-    return ok(name, await tool.examine());
+    return ok(name, await tool.checkStatus());
   } catch (error) {
     return fix(name, (error as Error).message);
   } finally {

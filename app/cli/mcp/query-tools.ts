@@ -53,7 +53,7 @@ async function printClusterState(
   { screen }: ToolOptions,
 ): Promise<number> {
   const subject = resolveSubject(inquiry, { subject: asked });
-  const { lines, broken, unknown } = await inquiry.lookAtPicture(subject);
+  const { lines, broken, unknown } = await inquiry.observeState(subject);
   for (const line of [subject, ...lines]) screen.out(line);
   for (const { severity, message } of broken) screen.out(`broken: ${message} (${severity})`);
   if (unknown.length > 0) screen.out(`could not be checked: ${unknown.join(', ')}`);
@@ -67,7 +67,7 @@ async function printQueryResult(
 ): Promise<number> {
   const call = parseQuery(query);
   if (!call) throw new MedicError('MEDIC_USAGE', '`query` must have the form `HOST$ COMMAND` or `API GET /PATH`');
-  const found = await inquiry.look(resolveSubject(inquiry, { subject }), call);
+  const found = await inquiry.query(resolveSubject(inquiry, { subject }), call);
   screen.out(formatEvidenceLine(found));
   if (found.exit === null) return EXIT.failure;
   screen.out(markUntrusted(await inquiry.evidence.get(found.sha256), found.id));

@@ -5,7 +5,7 @@ const CLEANUP_TIMEOUT_MS = 1500;
 /** Options for how a child exits when its parent is gone. */
 export interface DieWithParentOptions {
   /** Cleanup that stops what this process started. It is given 1.5 s. */
-  readonly lastWords?: () => Promise<void> | void;
+  readonly cleanup?: () => Promise<void> | void;
   /** The pipe from the parent. Defaults to stdin. */
   readonly leash?: Readable;
   /** Defaults to `process.exit`. */
@@ -17,13 +17,13 @@ export interface DieWithParentOptions {
  * Call it first in the entry point of every child that `startChild` starts.
  */
 export function dieWithParent({
-  lastWords = () => undefined,
+  cleanup = () => undefined,
   leash = process.stdin,
   exit = process.exit,
 }: DieWithParentOptions = {}): void {
   const end = async () => {
     setTimeout(() => exit(1), CLEANUP_TIMEOUT_MS);
-    await lastWords();
+    await cleanup();
     exit(1);
   };
   // `close` fires only after all data has been read, so the stream must be flowing even though nothing is written to

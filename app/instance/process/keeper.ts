@@ -31,6 +31,6 @@ async function stopChild(): Promise<void> {
   await childExited;
 }
 
-dieWithParent({ lastWords: stopChild });
+dieWithParent({ cleanup: stopChild });
 for (const signal of ['SIGTERM', 'SIGINT', 'SIGHUP'] as const) process.on(signal, () => void stopChild());
 process.exit(await childExited);

@@ -31,7 +31,7 @@ export interface PlaybackOptions {
   readonly answers: ActivityResponder;
   /** The answer given to every pending proposal, or `null` to use the recorded answers. */
   readonly answer: Decision['answer'] | null;
-  readonly tell: (event: TimelineEvent) => void;
+  readonly onEvent: (event: TimelineEvent) => void;
 }
 
 export interface PlaybackResult {
@@ -88,7 +88,7 @@ class Playback {
   constructor(private readonly options: PlaybackOptions) {}
 
   /** Starts the next run with the input passed on by the previous run. No other state of that run carries over. */
-  private async enter(script: RecordedRun): Promise<void> {
+  private async startRun(script: RecordedRun): Promise<void> {
     await this.close();
     this.script = script;
     this.sandbox = await this.options.sandboxes.open({ workflowType: 'ticket', ...script });
@@ -106,29 +106,29 @@ class Playback {
   }
 
   async run(): Promise<PlaybackResult> {
-    const left = await this.followRecord();
-    if (this.turn < this.options.turn && !this.isOpening()) throw this.noSuchTurn();
-    if (this.missing.length > 0) return this.stop(this.missingWords());
-    if (this.isClosed) return this.ended();
-    if (left) return this.goOn();
+    const left = await this.replayRecording();
+    if (this.turn < this.options.turn && !this.isOpening()) throw this.createUnknownTurnError();
+    if (this.missing.length > 0) return this.buildStoppedResult(this.missingWords());
+    if (this.isClosed) return this.buildClosedResult();
+    if (left) return this.continueLive();
     return { divergence: this.divergence, end: 'record-ends', stopped: 'the recording ends here' };
   }
 
-  private ended(): PlaybackResult {
+  private buildClosedResult(): PlaybackResult {
     return { divergence: this.divergence, end: 'closed', stopped: null };
   }
 
-  private stop(stopped: string): PlaybackResult {
+  private buildStoppedResult(stopped: string): PlaybackResult {
     return { divergence: this.divergence, end: 'stopped', stopped };
   }
 
   /** @returns Whether the run left the recording. */
-  private async followRecord(): Promise<boolean> {
+  private async replayRecording(): Promise<boolean> {
     const { scripts } = this.options;
     let input = scripts[0]?.input ?? [];
     for (const [index, script] of scripts.entries()) {
-      await this.enter({ ...script, input });
-      const followed = await this.followRun(scripts.slice(index + 1).flatMap(({ tasks }) => tasks));
+      await this.startRun({ ...script, input });
+      const followed = await this.replayRun(scripts.slice(index + 1).flatMap(({ tasks }) => tasks));
       if (followed === 'left') return true;
       input = followed ?? [];
     }
@@ -141,21 +141,21 @@ class Playback {
    * @param later - Tasks of the subsequent runs.
    * @returns The next run's input, `null` if the recording has no next run, or `'left'` if the run left the recording.
    */
-  private async followRun(later: readonly Task[]): Promise<'left' | readonly Payload[] | null> {
+  private async replayRun(later: readonly Task[]): Promise<'left' | readonly Payload[] | null> {
     const { tasks } = this.script;
     let next: TaskResult['next'] = null;
     for (const [index, task] of tasks.entries()) {
-      const jobs = await this.jobsOf(task);
+      const jobs = await this.buildTaskJobs(task);
       if (this.missing.length > 0) return 'left';
       const performed = await this.perform(jobs, task);
-      if (!performed.isAsRecorded) return this.leaveRecord(task);
-      this.answerIfNobodyDid([...tasks.slice(index + 1), ...later]);
+      if (!performed.isAsRecorded) return this.leaveRecording(task);
+      this.divergeIfUnanswered([...tasks.slice(index + 1), ...later]);
       if (this.divergence) return 'left';
       next = performed.next;
     }
     const last = tasks.at(-1);
     if (later.length === 0 || next !== null || !last) return next;
-    return (await this.endRun(last)) ?? this.leaveRecord(last);
+    return (await this.endRun(last)) ?? this.leaveRecording(last);
   }
 
   /** Finishes a run whose recording lacks the end, because a run is archived just before it ends. */
@@ -165,11 +165,11 @@ class Playback {
     const jobs = [this.stage.resolveActivity(archiving, { kind: 'completed', result: encodePayload({ path: '-' }) })];
     const moment = { at, historyLength, continueAsNewSuggested: true, isReplaying: false };
     const { events, next } = await this.stage.perform(jobs, moment, null);
-    this.hear(events);
+    this.handleTimelineEvents(events);
     return next;
   }
 
-  private leaveRecord({ historyLength, asked }: Task): 'left' {
+  private leaveRecording({ historyLength, asked }: Task): 'left' {
     if (!this.isLive())
       throw new MedicError(
         'MEDIC_REPLAY_DIVERGED',
@@ -186,19 +186,21 @@ class Playback {
     return 'left';
   }
 
-  private async jobsOf(task: Task): Promise<Job[]> {
+  private async buildTaskJobs(task: Task): Promise<Job[]> {
     const jobs: Job[] = task.patches.map((patchId) => ({ notifyHasPatch: { patchId } }));
     for (const event of task.wokenBy.filter(({ workflowExecutionSignaledEventAttributes: signal }) => signal)) {
       const signal = event.workflowExecutionSignaledEventAttributes;
-      jobs.push(signalJob(signal?.signalName ?? '', this.substituted(signal?.signalName, signal?.input?.payloads)));
+      jobs.push(
+        signalJob(signal?.signalName ?? '', this.substituteAnswer(signal?.signalName, signal?.input?.payloads)),
+      );
     }
     for (const accepted of task.updates)
-      jobs.push(updateJob({ ...accepted, args: this.substituted(accepted.name, accepted.args) }));
-    for (const event of task.wokenBy) jobs.push(...(await this.heard(event)));
+      jobs.push(updateJob({ ...accepted, args: this.substituteAnswer(accepted.name, accepted.args) }));
+    for (const event of task.wokenBy) jobs.push(...(await this.buildEventJobs(event)));
     return jobs;
   }
 
-  private async heard(event: HistoryEvent): Promise<Job[]> {
+  private async buildEventJobs(event: HistoryEvent): Promise<Job[]> {
     const { stage } = this;
     const outcome = readActivityOutcome(event);
     if (outcome) {
@@ -219,7 +221,7 @@ class Playback {
     const { answers } = this.options;
     const { name, input } = activity;
     const asked: ActivityRequest = { name, input, turn: this.turn, run: this.script.runId, at: this.at, recorded };
-    if (!this.isLive()) return [this.stage.resolveActivity(activity, answers.before(asked))];
+    if (!this.isLive()) return [this.stage.resolveActivity(activity, answers.resolveRecorded(asked))];
     const reply = await answers.reply(asked);
     if (reply.kind === 'missing') {
       this.missing.push(reply.what);
@@ -235,11 +237,11 @@ class Playback {
     const { at, historyLength, continueAsNewSuggested } = task;
     const moment = { at, historyLength, continueAsNewSuggested, isReplaying: true };
     const performed = await this.stage.perform(jobs, moment, task.asked);
-    this.hear(performed.events);
+    this.handleTimelineEvents(performed.events);
     return performed;
   }
 
-  private hear(events: readonly TimelineEvent[]): void {
+  private handleTimelineEvents(events: readonly TimelineEvent[]): void {
     for (const event of events) {
       if (event.type === 'turn') this.turns.push(event.turn);
       if (event.type === 'asked') this.waiting = event.proposal;
@@ -247,7 +249,7 @@ class Playback {
       if (event.type === 'decided') this.waiting = null;
       if (event.type === 'moved') this.isHandedOver = event.to === 'escalated';
       if (event.type === 'moved' && event.from === 'awaiting-approval') this.waiting = null;
-      this.options.tell(event);
+      this.options.onEvent(event);
     }
   }
 
@@ -263,7 +265,7 @@ class Playback {
     );
 
   /** Replaces a recorded approval or denial if the what-if specifies a different answer. */
-  private substituted<T>(name: string | null | undefined, args: readonly T[] | null | undefined) {
+  private substituteAnswer<T>(name: string | null | undefined, args: readonly T[] | null | undefined) {
     const given = args ?? [];
     const { answer } = this.options;
     if (name !== MESSAGES.decide || answer === null || !this.isLive()) return given;
@@ -279,7 +281,7 @@ class Playback {
   }
 
   /** Records a divergence if the pending proposal was never answered in the recording but the what-if answers it. */
-  private answerIfNobodyDid(later: readonly Task[]): void {
+  private divergeIfUnanswered(later: readonly Task[]): void {
     const { answer } = this.options;
     if (answer === null || this.waiting === null || !this.isLive() || later.some(hasDecision)) return;
     this.divergence ??= {
@@ -291,16 +293,16 @@ class Playback {
   }
 
   /** Continues the run after it has left the recording. */
-  private async goOn(): Promise<PlaybackResult> {
+  private async continueLive(): Promise<PlaybackResult> {
     for (let tasks = 0; tasks < MAX_TASKS; tasks += 1) {
-      if (this.isClosed) return this.ended();
+      if (this.isClosed) return this.buildClosedResult();
       const jobs = await this.nextJobs();
-      if (typeof jobs === 'string') return this.stop(jobs);
+      if (typeof jobs === 'string') return this.buildStoppedResult(jobs);
       this.length += 3;
       const moment = { at: this.at, historyLength: this.length, isReplaying: false };
-      this.hear((await this.stage.perform(jobs, moment, null)).events);
+      this.handleTimelineEvents((await this.stage.perform(jobs, moment, null)).events);
     }
-    return this.stop(`the run exceeded ${MAX_TASKS} tasks`);
+    return this.buildStoppedResult(`the run exceeded ${MAX_TASKS} tasks`);
   }
 
   /** Returns the next jobs, or the reason there are none. */
@@ -341,7 +343,7 @@ class Playback {
 
   private missingWords = (): string => `turn ${this.turn} needs ${this.missing.join('; ')}: not in the recording`;
 
-  private noSuchTurn(): MedicError {
+  private createUnknownTurnError(): MedicError {
     const known = this.turns.join(', ') || 'none';
     return new MedicError('MEDIC_WHATIF_TURN', `there is no turn ${this.options.turn}; available turns: ${known}`);
   }

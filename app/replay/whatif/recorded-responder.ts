@@ -45,7 +45,10 @@ export interface ResponderDeps {
    * Controls re-evaluation of proposals. With `unrecorded`, a recorded policy decision is reused if nothing changed.
    * With `always`, the policy evaluates every proposal.
    */
-  readonly rule: { readonly when: 'always' | 'unrecorded'; judge(ask: ReevaluateRequest): Promise<ReevaluateResult> };
+  readonly rule: {
+    readonly when: 'always' | 'unrecorded';
+    reevaluate(ask: ReevaluateRequest): Promise<ReevaluateResult>;
+  };
   /** Receives notes for the user about how an answer was obtained. Each note is shown once. */
   readonly note: (words: string) => void;
 }
@@ -60,7 +63,7 @@ export interface ResponderDeps {
 export function createRecordedResponder(deps: ResponderDeps): ActivityResponder {
   const answers = new RecordedResponder(deps);
   return {
-    before: (asked) => answers.before(asked),
+    resolveRecorded: (asked) => answers.resolveRecorded(asked),
     reply: (asked) => answers.reply(asked),
   };
 }
@@ -82,17 +85,17 @@ class RecordedResponder {
   constructor(private readonly deps: ResponderDeps) {}
 
   /** Returns the recorded result, unless its evidence was replaced. */
-  before(asked: ActivityRequest) {
+  resolveRecorded(asked: ActivityRequest) {
     const { recorded } = asked;
     if (!recorded)
       throw new Error(`${asked.name} in turn ${asked.turn} precedes the what-if turn but was not recorded`);
     this.remember(asked, getActivityResult({ outcome: recorded }));
-    const replaced = this.replacementOf(asked);
+    const replaced = this.getReplacement(asked);
     return replaced === undefined ? recorded : { kind: 'completed' as const, result: encodePayload(replaced) };
   }
 
   async reply(asked: ActivityRequest): Promise<ActivityReply> {
-    const recorded = this.recordedFor(asked);
+    const recorded = this.getRecordedResult(asked);
     if (recorded?.kind === 'failed' || recorded?.kind === 'cancelled') {
       this.remember(asked, undefined);
       return { kind: 'resolved', resolution: recorded };
@@ -111,7 +114,7 @@ class RecordedResponder {
    * Returns the result recorded at this position, if it answered the same request. A `think` result is returned only if
    * it completed, and always goes through the thinker again.
    */
-  private recordedFor({ name, input, run, recorded }: ActivityRequest): ActivityRequest['recorded'] {
+  private getRecordedResult({ name, input, run, recorded }: ActivityRequest): ActivityRequest['recorded'] {
     if (!recorded) return null;
     if (name === 'think' && recorded.kind !== 'completed') return null;
     const then = this.deps.facts.find((fact) => fact.run === run && fact.id === recorded.of);
@@ -123,13 +126,15 @@ class RecordedResponder {
       case 'think':
         return this.think(asked, recorded as ReasonerResult | undefined);
       case 'judge':
-        return this.judge(asked, recorded as PolicyEvaluation | undefined);
+        return this.evaluatePolicy(asked, recorded as PolicyEvaluation | undefined);
       case 'lookAtPicture':
         return recorded === undefined
-          ? this.seen(asked)
-          : { value: this.askable(this.replacementOf(asked) ?? recorded) };
+          ? this.findNearestResult(asked)
+          : { value: this.keepRecordedQueries(this.getReplacement(asked) ?? recorded) };
       case 'look':
-        return recorded === undefined ? this.seen(asked) : { value: this.replacementOf(asked) ?? recorded };
+        return recorded === undefined
+          ? this.findNearestResult(asked)
+          : { value: this.getReplacement(asked) ?? recorded };
       case 'act':
         return recorded === undefined ? this.act(asked.input as ActionInput) : { value: recorded };
       case 'sample':
@@ -137,7 +142,7 @@ class RecordedResponder {
       case 'gate':
         return { value: recorded ?? grantLease(asked) };
       case 'openTurn':
-        return { value: recorded ?? this.opened(asked) };
+        return { value: recorded ?? this.getTurnOpening(asked) };
       // An approval or denial in a what-if run is always treated as authorised.
       case 'authorise':
         return { value: recorded ?? { kind: 'counts', approvals: (asked.input as AuthoriseInput).approvals } };
@@ -176,10 +181,13 @@ class RecordedResponder {
     return { value: thought, divergence };
   }
 
-  private async judge({ input, turn }: ActivityRequest, recorded: PolicyEvaluation | undefined): Promise<LookupResult> {
+  private async evaluatePolicy(
+    { input, turn }: ActivityRequest,
+    recorded: PolicyEvaluation | undefined,
+  ): Promise<LookupResult> {
     const { rule } = this.deps;
     const ask = input as PolicyEvaluationInput;
-    const past = recorded ?? this.sameProposal(ask);
+    const past = recorded ?? this.findRecordedEvaluation(ask);
     if (past && rule.when === 'unrecorded') return { value: withProposal(past, ask, recorded) };
     const state = this.picture;
     const hasBody = state !== null && (await this.deps.evidence.has(state.sha256));
@@ -187,7 +195,7 @@ class RecordedResponder {
       return { missing: `a policy decision on #${ask.proposal.number}, which needs the full cluster state` };
     const body = await this.deps.evidence.get(state.sha256);
     const { times, service } = this.deps;
-    const judged = await rule.judge({
+    const judged = await rule.reevaluate({
       input: ask,
       picture: body,
       at: state.at,
@@ -210,7 +218,7 @@ class RecordedResponder {
   }
 
   /** Finds the recorded policy decision for the same steps, proposed after the same actions. */
-  private sameProposal({ drafts }: PolicyEvaluationInput): PolicyEvaluation | undefined {
+  private findRecordedEvaluation({ drafts }: PolicyEvaluationInput): PolicyEvaluation | undefined {
     const then = this.deps.facts.find(
       (fact) =>
         fact.name === 'judge' &&
@@ -222,7 +230,7 @@ class RecordedResponder {
   }
 
   /** Returns the result from the nearest turn, with the newly allocated evidence ID. */
-  private seen({ name, input, turn }: ActivityRequest): LookupResult {
+  private findNearestResult({ name, input, turn }: ActivityRequest): LookupResult {
     const { id, call } = input as { id: EvidenceId; call?: Call };
     const same = this.deps.facts.filter(
       (fact) =>
@@ -235,12 +243,14 @@ class RecordedResponder {
     const what = call ? describeCall(call) : 'the cluster state';
     if (!then) return { missing: this.world === NO_EXECUTED_CALLS ? what : `${what} after the actions taken` };
     if (then.turn !== turn) this.deps.note(`${what}: as seen in turn ${then.turn}`);
-    const value = withId(this.replacementOf(then) ?? getActivityResult(then), id);
-    return { value: name === 'look' ? value : { ...(this.askable(value) as StateObservation), run: this.run } };
+    const value = withId(this.getReplacement(then) ?? getActivityResult(then), id);
+    return {
+      value: name === 'look' ? value : { ...(this.keepRecordedQueries(value) as StateObservation), run: this.run },
+    };
   }
 
   /** Keeps only the initial queries that were recorded. Any other query would end the run because it has no answer. */
-  private askable(state: unknown): unknown {
+  private keepRecordedQueries(state: unknown): unknown {
     const { firstLooks = [] } = state as StateObservation;
     const isRecorded = (call: Call) =>
       this.deps.facts.some(
@@ -281,7 +291,7 @@ class RecordedResponder {
       : { missing: 'a verification sample of the subject after the actions taken' };
   }
 
-  private opened({ turn }: ActivityRequest): TurnOpened {
+  private getTurnOpening({ turn }: ActivityRequest): TurnOpened {
     const openings = this.deps.facts.filter(
       ({ name, outcome }) => name === 'openTurn' && outcome?.kind === 'completed',
     );
@@ -300,7 +310,7 @@ class RecordedResponder {
       this.world = appendExecutedCall(this.world, input as ActionInput);
   }
 
-  private replacementOf(activity: Pick<RecordedActivity, 'name' | 'input'>): unknown {
+  private getReplacement(activity: Pick<RecordedActivity, 'name' | 'input'>): unknown {
     const id = getEvidenceId(activity);
     return id === null ? undefined : this.deps.replaced.get(id);
   }

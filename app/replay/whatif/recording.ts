@@ -48,7 +48,7 @@ export function readRecording({ history, earlier = [], workflowId, source }: Rec
 /** Loads the recording of an archived ticket across all of its runs. Returns `null` if its history is missing. */
 export async function loadArchivedRecording(
   { ticket: { id: ticket }, history }: Pick<ArchivedTicket, 'ticket' | 'history'>,
-  archive: Pick<Archive, 'historyOf'>,
+  archive: Pick<Archive, 'getRunHistory'>,
 ): Promise<Recording | null> {
   if (history === null) return null;
   const earlier = await loadEarlierHistories({ ticket, history, archive });

@@ -94,7 +94,8 @@ function runPolicyActivity({ input, at }: ReevaluateRequest, deps: ReevaluateDep
   const { judge } = createPolicyActivities({
     subjectContexts: new Map([[getTicketSubject(input.ticket), context]]),
     desk: {
-      recentRuns: async (of) => countActionRuns(filterActionsBefore((await deps.runs()).acts, at), of, instant(at)),
+      countRecentRuns: async (of) =>
+        countActionRuns(filterActionsBefore((await deps.runs()).acts, at), of, instant(at)),
     },
     policy: async () => deps.policy,
     agent: async () => deps.agent,
@@ -103,7 +104,7 @@ function runPolicyActivity({ input, at }: ReevaluateRequest, deps: ReevaluateDep
     self: SELF_SCOPE,
     now,
     secrets: [],
-    onRuling: () => {},
+    onPolicyDecision: () => {},
   });
   return runInActivityContext('rejudge', () => judge(input));
 }

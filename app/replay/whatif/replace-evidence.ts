@@ -74,8 +74,8 @@ async function replaceClusterState(
       evidence,
       secrets,
       now: () => askedAt,
-      refuses: () => 'only the cluster state can be read here',
-      onLook: () => {},
+      getRefusalReason: () => 'only the cluster state can be read here',
+      onQuery: () => {},
     });
     return await runInActivityContext(run, () => lookAtPicture({ ticket, id }));
   } catch (failure) {

@@ -35,5 +35,5 @@ export type ActivityReply =
 export interface ActivityResponder {
   reply(asked: ActivityRequest): Promise<ActivityReply>;
   /** Returns the recorded result of an activity before the what-if turn, with any replaced evidence substituted. */
-  before(asked: ActivityRequest): Resolution;
+  resolveRecorded(asked: ActivityRequest): Resolution;
 }

@@ -67,7 +67,7 @@ export class SimulatedServer {
       const activated = await this.sandbox.activate(next, moment);
       events.push(...activated.events);
       commands.push(...activated.commands);
-      next = this.cancelledAtOnce(activated.commands, commands);
+      next = this.resolveImmediateCancellations(activated.commands, commands);
       if (next.length === 0) break;
     }
     const next = commands.find(({ continueAsNewWorkflowExecution: run }) => run)?.continueAsNewWorkflowExecution;
@@ -98,7 +98,7 @@ export class SimulatedServer {
    * same task. Skips an activity whose result arrived together with the event that caused the cancellation, because it
    * has already finished.
    */
-  private cancelledAtOnce(now: readonly Command[], all: readonly Command[]): Job[] {
+  private resolveImmediateCancellations(now: readonly Command[], all: readonly Command[]): Job[] {
     return now.flatMap(({ requestCancelActivity }) => {
       if (!requestCancelActivity) return [];
       const seq = Number(requestCancelActivity.seq);

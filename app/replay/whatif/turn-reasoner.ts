@@ -11,7 +11,7 @@ export interface TurnReasonerOptions {
    * Checks whether the reasoner would return this recorded result again for identical input. If so, the result is
    * reused at no cost.
    */
-  readonly stands: (recorded: ReasonerResult) => boolean;
+  readonly canReuse: (recorded: ReasonerResult) => boolean;
   /** `null` if no reasoner may be called. */
   readonly reasoner: Reasoner | null;
   readonly tries: number;
@@ -33,14 +33,14 @@ export type TurnReasonerResult =
   | { readonly thought: ReasonerResult }
   | { readonly thought: null; readonly why: string };
 
-export function createTurnReasoner({ stands, reasoner, ...deps }: TurnReasonerOptions): TurnReasoner {
+export function createTurnReasoner({ canReuse, reasoner, ...deps }: TurnReasonerOptions): TurnReasoner {
   let spent = 0;
   return {
     get spent() {
       return spent;
     },
     async think(digest, recorded) {
-      if (recorded && stands(recorded)) return { thought: recorded };
+      if (recorded && canReuse(recorded)) return { thought: recorded };
       if (!reasoner) return { thought: null, why: 'a new model response (choose a reasoner with --reasoner)' };
       const again = await rerunReasoner(digest, { reasoner, ...deps }).catch(handleOutdatedState);
       spent += again.usd;

@@ -76,7 +76,7 @@ export async function runWhatIf(options: WhatIfOptions): Promise<WhatIfResult> {
 }
 
 const UNCHANGED_RESPONDER: ActivityResponder = {
-  before: ({ recorded, name }) => recorded ?? throwNotRecorded(name),
+  resolveRecorded: ({ recorded, name }) => recorded ?? throwNotRecorded(name),
   reply: async ({ recorded, name }) =>
     recorded ? { kind: 'resolved', resolution: recorded } : { kind: 'missing', what: name },
 };
@@ -90,7 +90,7 @@ async function playAndCollectEvents(
   how: Pick<PlaybackOptions, 'answers' | 'answer'>,
 ) {
   const events: TimelineEvent[] = [];
-  const end = await playRecording({ ...how, turn, scripts, sandboxes, tell: (event) => events.push(event) });
+  const end = await playRecording({ ...how, turn, scripts, sandboxes, onEvent: (event) => events.push(event) });
   return { events, end };
 }
 

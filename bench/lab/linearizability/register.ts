@@ -71,14 +71,14 @@ export function checkRegister(operations: readonly Operation[], options: Registe
   const { initial = null, maxStates = MAX_STATES } = options;
   const moments = buildHistoryEvents(operations);
   const search = new Search(moments, maxStates);
-  let states = search.keep([{ taken: 0n, value: initial }]);
+  let states = search.deduplicateStates([{ taken: 0n, value: initial }]);
   for (const [at, { what, operation }] of moments.entries()) {
     if (what === 'call') {
       search.call(operation);
       continue;
     }
     const before = states;
-    if (what === 'return') states = search.explain(operation, states, at);
+    if (what === 'return') states = search.linearize(operation, states, at);
     if (states.size === 0) {
       const held = [...new Set(flattenStates(before).map(({ value }) => value))];
       return { linearizable: false, states: search.visited, at: operation, held };
@@ -113,18 +113,18 @@ class Search {
   }
 
   /** Returns the states reachable from `states` in which `operation` has taken effect. */
-  explain(operation: Operation, states: States, at: number): States {
+  linearize(operation: Operation, states: States, at: number): States {
     const bit = this.open.get(operation) ?? 0n;
     const explained: States = new Map();
     const seen: States = new Map(states);
     const left = flattenStates(states);
     for (let state = left.pop(); state; state = left.pop()) {
-      this.count(operation);
+      this.countVisit(operation);
       if ((state.taken & bit) !== 0n || (operation.kind === 'read' && operation.value === state.value)) {
         this.put(explained, { ...state, taken: state.taken | bit });
         continue;
       }
-      for (const next of this.steps(state, { goal: operation, at })) if (this.put(seen, next)) left.push(next);
+      for (const next of this.listNextStates(state, { goal: operation, at })) if (this.put(seen, next)) left.push(next);
     }
     return explained;
   }
@@ -135,30 +135,30 @@ class Search {
     this.open.delete(operation);
     this.free.push(bit);
     this.unknown &= ~bit;
-    return this.keep(flattenStates(states).map(({ taken, value }) => ({ value, taken: taken & ~bit })));
+    return this.deduplicateStates(flattenStates(states).map(({ taken, value }) => ({ value, taken: taken & ~bit })));
   }
 
-  keep(states: readonly State[]): States {
+  deduplicateStates(states: readonly State[]): States {
     const kept: States = new Map();
     for (const state of states) this.put(kept, state);
     return kept;
   }
 
   /** Returns the next state for each relevant write, meaning one that will be read or the one that is returning. */
-  private steps(state: State, { goal, at }: { goal: Operation; at: number }): State[] {
+  private listNextStates(state: State, { goal, at }: { goal: Operation; at: number }): State[] {
     let settled = state.taken;
     const choices: [WriteOperation, bigint][] = [];
     for (const [operation, bit] of this.open) {
       if ((state.taken & bit) !== 0n) continue;
       if (operation.kind === 'read') {
         if (operation.value === state.value) settled |= bit;
-      } else if (operation === goal || this.isWanted(operation, at)) choices.push([operation, bit]);
+      } else if (operation === goal || this.willBeRead(operation, at)) choices.push([operation, bit]);
       else settled |= bit;
     }
     return choices.map(([{ value }, bit]) => ({ value, taken: settled | bit }));
   }
 
-  private isWanted({ value }: WriteOperation, at: number): boolean {
+  private willBeRead({ value }: WriteOperation, at: number): boolean {
     return (this.lastRead.get(value) ?? -1) >= at;
   }
 
@@ -172,7 +172,7 @@ class Search {
     return true;
   }
 
-  private count({ key }: Operation): void {
+  private countVisit({ key }: Operation): void {
     this.visited += 1;
     if (this.visited > this.maxStates) throw new SearchLimitError({ key, states: this.maxStates });
   }

@@ -10,32 +10,32 @@ export class EventQueue {
   private readonly heap: QueuedEvent[] = [];
   private count = 0;
 
-  later(delay: number, run: () => void): void {
+  schedule(delay: number, run: () => void): void {
     this.count += 1;
     this.heap.push({ at: this.now + delay, order: this.count, run });
-    this.rise(this.heap.length - 1);
+    this.siftUp(this.heap.length - 1);
   }
 
   /** Runs the events due up to `until` while `goOn()` returns true. */
-  run({ until, goOn }: { until: number; goOn: () => boolean }): void {
-    while (goOn()) {
+  run({ until, shouldContinue }: { until: number; shouldContinue: () => boolean }): void {
+    while (shouldContinue()) {
       const first = this.heap[0];
       if (!first || first.at > until) break;
-      this.take();
+      this.removeFirst();
       this.now = first.at;
       first.run();
     }
   }
 
-  private take(): void {
+  private removeFirst(): void {
     const last = this.heap.pop();
     if (last && this.heap.length > 0) {
       this.heap[0] = last;
-      this.sink(0);
+      this.siftDown(0);
     }
   }
 
-  private rise(start: number): void {
+  private siftUp(start: number): void {
     for (let at = start; at > 0; ) {
       const parent = (at - 1) >> 1;
       if (!this.swapIfEarlier(at, parent)) return;
@@ -43,7 +43,7 @@ export class EventQueue {
     }
   }
 
-  private sink(start: number): void {
+  private siftDown(start: number): void {
     for (let at = start; ; ) {
       const left = 2 * at + 1;
       const child = isEarlier(this.heap[left + 1], this.heap[left]) ? left + 1 : left;

@@ -75,41 +75,41 @@ export class Checker {
     return this.memberships.size;
   }
 
-  applied({ node, entry, state }: { node: InspectableNode; entry: Entry; state: MachineState }): void {
+  checkApplied({ node, entry, state }: { node: InspectableNode; entry: Entry; state: MachineState }): void {
     const known = this.committed.get(entry.index);
     if (!known) {
       this.committed.set(entry.index, { entry, digest: state.digest, by: node.term });
       this.highest = Math.max(this.highest, entry.index);
     } else if (known.entry.term !== entry.term || known.digest !== state.digest) {
-      this.found(
+      this.reportViolation(
         'states-differ',
         `${node.id} applied ${formatEntry(entry)}, another member ${formatEntry(known.entry)}`,
       );
     }
   }
 
-  changed(id: NodeId, { index, membership }: IndexedMembership): void {
+  checkMembershipChange(id: NodeId, { index, membership }: IndexedMembership): void {
     const shown = formatMembership(membership);
     const known = this.memberships.get(index);
     if (known !== undefined && known !== shown) {
-      this.found('states-differ', `at ${index} the group is ${shown} for ${id}, ${known} for another`);
+      this.reportViolation('states-differ', `at ${index} the group is ${shown} for ${id}, ${known} for another`);
     }
     this.memberships.set(index, shown);
     if (index > this.newest.index) this.newest = { index, membership };
   }
 
-  installed({ id, state }: { id: NodeId; state: MachineState }): void {
+  checkInstalledSnapshot({ id, state }: { id: NodeId; state: MachineState }): void {
     const known = this.committed.get(state.index);
     if (known?.digest === state.digest) return;
     if (!known && state.digest === 0) return;
-    this.found('states-differ', `${id} got a snapshot at ${state.index} that is not the committed state`);
+    this.reportViolation('states-differ', `${id} got a snapshot at ${state.index} that is not the committed state`);
   }
 
   /**
    * Checks log matching: two logs that share an entry's index and term are identical up to that entry. The check is
    * inductive, one entry at a time.
    */
-  wrote(node: InspectableNode, entries: readonly Entry[]): void {
+  checkLogMatching(node: InspectableNode, entries: readonly Entry[]): void {
     for (const entry of entries) {
       const key = entry.index * TERM_LIMIT + entry.term;
       const previousTerm = node.termAt(entry.index - 1);
@@ -117,12 +117,12 @@ export class Checker {
       const known = this.written.get(key);
       if (!known) this.written.set(key, { content, previousTerm });
       else if (known.content !== content || known.previousTerm !== previousTerm) {
-        this.found('logs-differ', `${node.id} has another ${formatEntry(entry)} or another one before it`);
+        this.reportViolation('logs-differ', `${node.id} has another ${formatEntry(entry)} or another one before it`);
       }
     }
   }
 
-  acknowledged(index: number): void {
+  recordAcknowledged(index: number): void {
     this.floor = Math.max(this.floor, index);
   }
 
@@ -130,8 +130,8 @@ export class Checker {
    * Checks for a stale read. `floor` is the index known to clients when the read began, and `state` is the state that
    * served it.
    */
-  read({ id, floor, state }: { id: NodeId; floor: number; state: MachineState }): void {
-    if (state.index < floor) this.found('stale-read', `${id} answered at ${state.index}, known is ${floor}`);
+  checkRead({ id, floor, state }: { id: NodeId; floor: number; state: MachineState }): void {
+    if (state.index < floor) this.reportViolation('stale-read', `${id} answered at ${state.index}, known is ${floor}`);
     this.floor = Math.max(this.floor, state.index);
   }
 
@@ -139,53 +139,57 @@ export class Checker {
    * Checks roles and leases after every event. A paused member can still be leader, but it cannot serve clients until
    * its clock catches up.
    */
-  roles(members: Iterable<{ node: InspectableNode | null; paused: boolean }>): void {
+  checkRoles(members: Iterable<{ node: InspectableNode | null; paused: boolean }>): void {
     const leading: { node: InspectableNode; paused: boolean }[] = [];
     for (const { node, paused } of members) {
       if (!node || node.role === 'follower') continue;
-      if (!node.isVoter) this.found('outsider-stands', `${node.id} is ${node.role} and no voter`);
+      if (!node.isVoter) this.reportViolation('outsider-stands', `${node.id} is ${node.role} and no voter`);
       if (node.role !== 'leader') continue;
-      this.leads(node);
+      this.checkLeader(node);
       leading.push({ node, paused });
     }
-    if (leading.length > 1) this.leases(leading);
+    if (leading.length > 1) this.checkLeases(leading);
   }
 
   /** Checks the final states once every member has caught up. */
-  converged(states: Map<NodeId, MachineState>): void {
+  checkConvergence(states: Map<NodeId, MachineState>): void {
     for (const [id, { index, digest }] of states) {
-      if (index < this.floor) this.found('write-lost', `${id} ends at ${index}, acknowledged is ${this.floor}`);
+      if (index < this.floor)
+        this.reportViolation('write-lost', `${id} ends at ${index}, acknowledged is ${this.floor}`);
       const known = this.committed.get(index);
-      if (known?.digest !== digest) this.found('states-differ', `${id} ends in another state at ${index}`);
+      if (known?.digest !== digest) this.reportViolation('states-differ', `${id} ends in another state at ${index}`);
     }
   }
 
-  private leads(node: InspectableNode): void {
+  private checkLeader(node: InspectableNode): void {
     const known = this.leaders.get(node.term);
     if (known === node.id) return;
-    if (known) this.found('two-leaders', `${known} and ${node.id} in term ${node.term}`);
+    if (known) this.reportViolation('two-leaders', `${known} and ${node.id} in term ${node.term}`);
     this.leaders.set(node.term, node.id);
     if (this.judge === 'clients') return;
-    for (let index = node.heldFrom; index <= this.highest; index += 1) this.mustHold(node, index);
+    for (let index = node.heldFrom; index <= this.highest; index += 1) this.checkHasCommittedEntry(node, index);
   }
 
-  private mustHold(node: InspectableNode, index: number): void {
+  private checkHasCommittedEntry(node: InspectableNode, index: number): void {
     const known = this.committed.get(index);
     if (!known || known.by >= node.term || node.termAt(index) === known.entry.term) return;
-    this.found('leader-lacks-committed', `${node.id} leads term ${node.term} without ${formatEntry(known.entry)}`);
+    this.reportViolation(
+      'leader-lacks-committed',
+      `${node.id} leads term ${node.term} without ${formatEntry(known.entry)}`,
+    );
   }
 
   /** Checks that no older leader trusts its lease while a newer leader exists. */
-  private leases(leading: { node: InspectableNode; paused: boolean }[]): void {
+  private checkLeases(leading: { node: InspectableNode; paused: boolean }[]): void {
     const newest = leading.reduce((a, b) => (a.node.term > b.node.term ? a : b)).node;
     for (const { node, paused } of leading) {
       if (node === newest || paused || !node.leaseValid()) continue;
       const newer = `${newest.id} leads ${newest.term}`;
-      this.found('lease-broken', `${node.id} trusts its lease of term ${node.term}, ${newer}`);
+      this.reportViolation('lease-broken', `${node.id} trusts its lease of term ${node.term}, ${newer}`);
     }
   }
 
-  private found(kind: ViolationKind, message: string): void {
+  private reportViolation(kind: ViolationKind, message: string): void {
     if (this.judge === 'everybody') throw new Violation(kind, message);
   }
 }

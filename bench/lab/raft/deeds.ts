@@ -50,7 +50,7 @@ export const SIMULATION_ACTIONS = {
     for (const member of world.members) {
       if (member === leader || member === forgotten) continue;
       for (let times = 0; times < 4; times += 1) {
-        world.unlessCalm(random.between(11 * TICK, 30 * TICK), () => crashBriefly(world, random, member));
+        world.scheduleWhileInjecting(random.between(11 * TICK, 30 * TICK), () => crashBriefly(world, random, member));
       }
     }
     return `${cut}; the others restart now and then`;
@@ -87,17 +87,19 @@ export const SIMULATION_ACTIONS = {
     const member = random.pick(world.leaders().length > 0 ? world.leaders() : world.members);
     const pause = random.between(TICK, 40 * TICK);
     member.pause();
-    world.unlessCalm(pause, () => member.resume());
+    world.scheduleWhileInjecting(pause, () => member.resume());
     return `${member.id} sleeps for ${pause / TICK} ticks`;
   },
   transfer(world, random) {
     const target = random.pick(world.members);
-    const said = forEachLeader(world.leaders(), (leader) => leader.act((node) => void node.transferLeader(target.id)));
+    const said = forEachLeader(world.leaders(), (leader) =>
+      leader.applyInput((node) => void node.transferLeader(target.id)),
+    );
     return said && `${said}: hand over to ${target.id}`;
   },
   campaign(world, random) {
     const member = random.pick(world.members);
-    member.act((node) => node.campaign());
+    member.applyInput((node) => node.campaign());
     return `${member.id} is told to stand for election`;
   },
   learn(world) {
@@ -136,12 +138,12 @@ export const SIMULATION_ACTIONS = {
     const index = leader.node.lastIndex;
     const split = () => {
       if (leader.node?.role !== 'leader') return;
-      if (leader.node.commitIndex < index) world.unlessCalm(TICK / 10, split);
+      if (leader.node.commitIndex < index) world.scheduleWhileInjecting(TICK / 10, split);
       else world.cut((from, to) => old.includes(from.id) !== old.includes(to.id));
     };
     split();
     for (let times = 1; times <= 8; times += 1) {
-      world.unlessCalm(times * TICK, () => leader.write(`split${world.agenda.now}`));
+      world.scheduleWhileInjecting(times * TICK, () => leader.write(`split${world.agenda.now}`));
     }
     return `${said}; once that is committed ${old.join(' ')} are cut off`;
   },
@@ -162,7 +164,7 @@ function proposeOnLeaders(world: World, choose: ChangeChooser): string | null {
     const steps = choose(membership, leader.id);
     if (!steps) return [];
     let outcome = '';
-    leader.act((node) => {
+    leader.applyInput((node) => {
       const result = node.proposeChange({ steps, data: '' });
       outcome = result.ok ? `entry ${result.index}` : `refused, ${result.reason}`;
       if (result.ok) for (const { kind, id } of steps) if (kind !== 'remove') world.join(id);
@@ -213,6 +215,6 @@ function crashForLonger(world: World, random: Random, member: Member): string {
 
 function crashFor(world: World, member: Member, pause: number): string {
   member.crash();
-  world.unlessCalm(pause, () => world.start(member));
+  world.scheduleWhileInjecting(pause, () => world.start(member));
   return `${member.id} loses power for ${pause / TICK} ticks`;
 }

@@ -69,8 +69,8 @@ function replay(seed: number, trial: TrialOptions): number {
 
 function traceRun(schedule: Schedule, trial: TrialOptions) {
   console.log(`settings ${JSON.stringify(schedule.settings)}`);
-  const tell = (at: number, what: string) => console.log(`${at.toFixed(2).padStart(8)}  ${what}`);
-  return simulate({ schedule, ...trial, tell });
+  const onTrace = (at: number, what: string) => console.log(`${at.toFixed(2).padStart(8)}  ${what}`);
+  return simulate({ schedule, ...trial, onTrace });
 }
 
 function runSeeds({ from, seeds, ...trial }: SeedRange): number {

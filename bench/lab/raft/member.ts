@@ -123,7 +123,7 @@ export class Member {
     const [ticks, waiting] = [this.owedTicks, this.waiting];
     this.owedTicks = 0;
     this.waiting = [];
-    this.act((node) => {
+    this.applyInput((node) => {
       for (let tick = 0; tick < ticks; tick += 1) node.tick();
     });
     for (const run of waiting) run();
@@ -131,18 +131,18 @@ export class Member {
 
   tick(): void {
     if (this.paused) this.owedTicks += 1;
-    else this.act((node) => node.tick());
+    else this.applyInput((node) => node.tick());
   }
 
   receive(message: Message): void {
     if (this.paused) this.waiting.push(() => this.receive(message));
-    else this.act((node) => node.step(message));
+    else this.applyInput((node) => node.step(message));
   }
 
   /** Submits a client write. Only a member that believes it is the leader accepts it. */
   write(what: string): void {
     const data = `${what} by ${this.id}`;
-    this.act((node) => {
+    this.applyInput((node) => {
       const result = node.propose(data);
       if (result.ok) this.proposals.set(result.index, { term: result.term, write: this.env.recorder.write(data) });
     });
@@ -152,23 +152,23 @@ export class Member {
     const index = this.node?.readIndex() ?? null;
     if (index === null) return;
     this.reads.push({ index, floor: this.env.checker.floor, read: this.env.recorder.read() });
-    this.act(() => this.answerReads());
+    this.applyInput(() => this.answerReads());
   }
 
   /** Applies one input and then processes all resulting work. */
-  act(input: (node: InspectableNode) => void): void {
+  applyInput(input: (node: InspectableNode) => void): void {
     if (!this.node || this.paused) return;
     try {
       input(this.node);
-      this.work();
+      this.processReady();
     } catch (error) {
       this.env.panic(this, error);
     }
   }
 
-  private work(): void {
+  private processReady(): void {
     for (let ready = this.node?.ready(); ready; ready = this.node?.ready()) {
-      if (this.node) this.env.checker.wrote(this.node, ready.entries);
+      if (this.node) this.env.checker.checkLogMatching(this.node, ready.entries);
       this.disk.write(ready);
       if (ready.mustSync && this.plan.sync === 'before-sending') {
         this.syncThenFinish(ready);
@@ -183,9 +183,9 @@ export class Member {
     const finish = () => {
       if (life !== this.life) return;
       if (this.paused) this.waiting.push(finish);
-      else this.act(() => this.finish(ready));
+      else this.applyInput(() => this.finish(ready));
     };
-    this.env.agenda.later(this.plan.random.between(1, 60), () => {
+    this.env.agenda.schedule(this.plan.random.between(1, 60), () => {
       if (life !== this.life) return;
       this.disk.sync();
       finish();
@@ -210,16 +210,16 @@ export class Member {
       counts.installs += 1;
       this.machine.restore(snapshot);
       this.knows = Math.max(this.knows, snapshot.index);
-      checker.installed({ id: this.id, state: this.machine.state });
+      checker.checkInstalledSnapshot({ id: this.id, state: this.machine.state });
     }
     for (const entry of committed) {
       this.machine.apply(entry);
-      checker.applied({ node, entry, state: this.machine.state });
+      checker.checkApplied({ node, entry, state: this.machine.state });
       this.acknowledge(entry);
     }
     for (const change of changes) {
       this.knows = Math.max(this.knows, change.index);
-      checker.changed(this.id, change);
+      checker.checkMembershipChange(this.id, change);
     }
   }
 
@@ -227,9 +227,9 @@ export class Member {
     const proposed = this.proposals.get(index);
     this.proposals.delete(index);
     if (!proposed || (proposed.term !== term && this.plan.acknowledges === 'own-entry')) return;
-    proposed.write.returned();
+    proposed.write.complete();
     this.env.counts.acknowledged += 1;
-    this.env.checker.acknowledged(index);
+    this.env.checker.recordAcknowledged(index);
   }
 
   private answerReads(): void {
@@ -238,8 +238,8 @@ export class Member {
     const isDue = ({ index }: { index: number }) => index <= state.index || this.plan.answers === 'at-once';
     for (const { floor, read } of this.reads.filter(isDue)) {
       this.env.counts.reads += 1;
-      read.returned(state.value);
-      this.env.checker.read({ id: this.id, floor, state });
+      read.complete(state.value);
+      this.env.checker.checkRead({ id: this.id, floor, state });
     }
     this.reads = this.reads.filter((read) => !isDue(read));
   }

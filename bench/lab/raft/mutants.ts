@@ -65,14 +65,14 @@ class NoCheckQuorum extends InspectableNode {
 /** Trusts its commit index before it has committed an entry in its own term. */
 class ReadsTooEarly extends InspectableNode {
   override leaseValid(): boolean {
-    return this.asIfSettled(() => super.leaseValid());
+    return this.withoutReadBarrier(() => super.leaseValid());
   }
 
   override readIndex(): number | null {
-    return this.asIfSettled(() => super.readIndex());
+    return this.withoutReadBarrier(() => super.readIndex());
   }
 
-  private asIfSettled<T>(ask: () => T): T {
+  private withoutReadBarrier<T>(ask: () => T): T {
     const { readsFrom } = this.core;
     this.core.readsFrom = 0;
     const answer = ask();
@@ -105,7 +105,7 @@ class CommitsByNewHalf extends InspectableNode {
 
 /** Counts learners towards a quorum of unchanged size. */
 class LearnerCountingElectorate extends QuorumConfig {
-  override agreed(reachedBy: (voter: NodeId) => number): number {
+  override getQuorumValue(reachedBy: (voter: NodeId) => number): number {
     const need = (this.membership.voters.length >> 1) + 1;
     return this.members.map(reachedBy).sort((a, b) => b - a)[need - 1] ?? 0;
   }

@@ -50,7 +50,7 @@ export class Network {
   }
 
   /** Returns the delay for each delivered copy of a message. Empty if the message is lost. */
-  arrivals(from: NodeId, to: NodeId): number[] {
+  getDeliveryDelays(from: NodeId, to: NodeId): number[] {
     const link = this.link(from, to);
     const { loss, repeat } = this.weather;
     if (link.cut || link.random.chance(loss)) return [];
@@ -65,11 +65,11 @@ export class Network {
   }
 
   private link(from: NodeId, to: NodeId): Link {
-    return this.links.get(from)?.get(to) ?? this.lay(from, to);
+    return this.links.get(from)?.get(to) ?? this.createLink(from, to);
   }
 
-  private lay(from: NodeId, to: NodeId): Link {
-    const random = Random.of(this.seed, `link ${from} ${to}`);
+  private createLink(from: NodeId, to: NodeId): Link {
+    const random = Random.forComponent(this.seed, `link ${from} ${to}`);
     const link = { random, straggles: random.chance(0.5), cut: false };
     const links = this.links.get(from) ?? new Map<NodeId, Link>();
     this.links.set(from, links.set(to, link));

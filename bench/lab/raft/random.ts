@@ -13,7 +13,7 @@ export class Random {
    * Creates an independent generator for a named component. Removing an event from a schedule then leaves all other
    * random choices unchanged, so a shrunk schedule fails in the same way.
    */
-  static of(seed: number, name: string): Random {
+  static forComponent(seed: number, name: string): Random {
     let mixed = seed >>> 0;
     for (let at = 0; at < name.length; at += 1) mixed = imul(mixed ^ name.charCodeAt(at), 0x01000193) >>> 0;
     return new Random(mixed);

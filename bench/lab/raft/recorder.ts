@@ -2,12 +2,12 @@ import type { Operation } from '../linearizability/operation.js';
 
 /** A write that a member has accepted. Its outcome is unknown until `returned` is called. */
 export interface PendingWrite {
-  returned(): void;
+  complete(): void;
 }
 
 /** A read that a member has accepted. It is recorded only if `returned` is called. */
 export interface PendingRead {
-  returned(value: string | null): void;
+  complete(value: string | null): void;
 }
 
 const KEY = 'the register';
@@ -26,27 +26,27 @@ export class Recorder {
       kind: 'write' as const,
       key: KEY,
       value,
-      calledAt: this.moment(),
+      calledAt: this.nextTimestamp(),
       returnedAt: null as number | null,
     };
     this.recorded.push(write);
     return {
-      returned: () => {
-        write.returnedAt = this.moment();
+      complete: () => {
+        write.returnedAt = this.nextTimestamp();
       },
     };
   }
 
   read(): PendingRead {
-    const calledAt = this.moment();
+    const calledAt = this.nextTimestamp();
     return {
-      returned: (value) => {
-        this.recorded.push({ kind: 'read', key: KEY, value, calledAt, returnedAt: this.moment() });
+      complete: (value) => {
+        this.recorded.push({ kind: 'read', key: KEY, value, calledAt, returnedAt: this.nextTimestamp() });
       },
     };
   }
 
-  private moment(): number {
+  private nextTimestamp(): number {
     this.moments += 1;
     return this.moments;
   }

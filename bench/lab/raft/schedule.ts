@@ -22,7 +22,7 @@ export const FAULT_PHASE_DURATION = 300 * TICK;
 
 /** Returns the schedule for a seed. It stays the same unless this code changes. */
 export function buildSchedule(seed: number): Schedule {
-  const random = Random.of(seed, 'plan');
+  const random = Random.forComponent(seed, 'plan');
   const settings = pickSettings(random);
   const events = [...generateRequests(random), ...generateFaults(random)].sort((a, b) => a.at - b.at);
   return { seed, settings, events };

@@ -20,7 +20,7 @@ export interface SimulationOptions {
   /** @default 'everybody' */
   judge?: CheckScope;
   /** Receives a description of each event. `at` is in ticks. */
-  tell?: (at: number, what: string) => void;
+  onTrace?: (at: number, what: string) => void;
 }
 
 export interface SimulationResult {
@@ -34,18 +34,18 @@ export interface SimulationResult {
 }
 
 /** Runs one cluster through faults and recovery. The same schedule produces exactly the same run. */
-export function simulate({ schedule, mutant, judge, tell }: SimulationOptions): SimulationResult {
+export function simulate({ schedule, mutant, judge, onTrace }: SimulationOptions): SimulationResult {
   const { seed, settings, events } = schedule;
-  const world = new World({ seed, settings, mutant, judge, tell });
+  const world = new World({ seed, settings, mutant, judge, onTrace });
   world.begin();
-  for (const event of events) world.agenda.later(event.at, () => applyEvent(world, event));
-  world.run({ until: FAULT_PHASE_DURATION, goOn: () => true });
+  for (const event of events) world.agenda.schedule(event.at, () => applyEvent(world, event));
+  world.run({ until: FAULT_PHASE_DURATION, shouldContinue: () => true });
   const calmAt = world.agenda.now;
   const acknowledgedBefore = world.counts.acknowledged;
-  if (!world.violation) world.calm();
+  if (!world.violation) world.endFaultInjection();
   const isDone = () => world.counts.acknowledged > acknowledgedBefore && isGroupCaughtUp(world);
-  world.run({ until: FAULT_PHASE_DURATION + RECOVERY_TIMEOUT, goOn: () => !isDone() });
-  if (!world.violation) world.observe(() => checkFinalState(world, isDone()));
+  world.run({ until: FAULT_PHASE_DURATION + RECOVERY_TIMEOUT, shouldContinue: () => !isDone() });
+  if (!world.violation) world.runChecked(() => checkFinalState(world, isDone()));
   const { agenda, checker, counts, violation } = world;
   return {
     seed,
@@ -57,9 +57,9 @@ export function simulate({ schedule, mutant, judge, tell }: SimulationOptions): 
 }
 
 function applyEvent(world: World, { deed, dice }: ScheduledEvent): void {
-  world.observe(() => {
+  world.runChecked(() => {
     const said = SIMULATION_ACTIONS[deed](world, new Random(dice));
-    if (said !== null) world.tell(`${deed}: ${said}`);
+    if (said !== null) world.trace(`${deed}: ${said}`);
   });
 }
 
@@ -75,5 +75,5 @@ function checkFinalState(world: World, isDone: boolean): void {
     ({ id, node }) => `${id} ${node?.role} term ${node?.term} applied ${node?.appliedIndex}`,
   );
   if (!isDone) throw new Violation('stuck', `no write by all after the chaos: ${roles.join(', ')}`);
-  world.checker.converged(new Map(world.group().map(({ id, machine }) => [id, machine.state])));
+  world.checker.checkConvergence(new Map(world.group().map(({ id, machine }) => [id, machine.state])));
 }

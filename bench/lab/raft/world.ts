@@ -19,7 +19,7 @@ export interface WorldOptions {
   /** @default 'everybody' */
   judge?: CheckScope;
   /** Receives a description of each event. `at` is in ticks. */
-  tell?: (at: number, what: string) => void;
+  onTrace?: (at: number, what: string) => void;
 }
 
 /**
@@ -56,8 +56,8 @@ export class World {
   /** Starts each founding member and its clock. */
   begin(): void {
     for (const id of this.founders) this.add(id, buildBootstrapState(this.founders));
-    if (this.options.settings.called) this.observe(() => this.members[0]?.act((node) => node.campaign()));
-    this.agenda.later(SWEEP_INTERVAL, () => this.sweep());
+    if (this.options.settings.called) this.runChecked(() => this.members[0]?.applyInput((node) => node.campaign()));
+    this.agenda.schedule(SWEEP_INTERVAL, () => this.stopRemovedMembers());
   }
 
   leaders(): Member[] {
@@ -78,13 +78,13 @@ export class World {
   }
 
   start(member: Member): void {
-    if (!member.node && this.byId.has(member.id)) this.observe(() => member.start());
+    if (!member.node && this.byId.has(member.id)) this.runChecked(() => member.start());
   }
 
   /** Schedules a follow-up action, which is dropped if fault injection ends first. */
-  unlessCalm(delay: number, run: () => void): void {
-    this.agenda.later(delay, () => {
-      if (!this.isCalm) this.observe(run);
+  scheduleWhileInjecting(delay: number, run: () => void): void {
+    this.agenda.schedule(delay, () => {
+      if (!this.isCalm) this.runChecked(run);
     });
   }
 
@@ -103,15 +103,15 @@ export class World {
   }
 
   /** Ends fault injection, restores all members and starts client writes. */
-  calm(): void {
+  endFaultInjection(): void {
     this.isCalm = true;
     this.network.heal();
     this.network.weather = { loss: 0, repeat: 0, maxDelay: 10, straggle: 0 };
     for (const member of this.members) {
-      this.observe(() => member.resume());
+      this.runChecked(() => member.resume());
       this.start(member);
     }
-    this.ask();
+    this.submitWrites();
   }
 
   /** The members of the newest configuration. */
@@ -120,49 +120,49 @@ export class World {
     return this.members.filter(({ id }) => [voters, outgoing, learners].some((ids) => ids.includes(id)));
   }
 
-  run({ until, goOn }: { until: number; goOn: () => boolean }): void {
-    this.agenda.run({ until, goOn: () => this.violation === null && goOn() });
+  run({ until, shouldContinue }: { until: number; shouldContinue: () => boolean }): void {
+    this.agenda.run({ until, shouldContinue: () => this.violation === null && shouldContinue() });
   }
 
   /** Runs one step of the simulation and checks the result. The first violation ends the run. */
-  observe(piece: () => void): void {
+  runChecked(piece: () => void): void {
     try {
       piece();
-      this.checker.roles(this.members);
+      this.checker.checkRoles(this.members);
     } catch (error) {
       this.fail(error);
     }
-    if (this.options.tell) this.tellChanges();
+    if (this.options.onTrace) this.traceChanges();
   }
 
   /** Sends a message to the trace callback, if there is one. */
-  tell(what: string): void {
-    this.options.tell?.(this.agenda.now / TICK, what);
+  trace(what: string): void {
+    this.options.onTrace?.(this.agenda.now / TICK, what);
   }
 
   private get founding(): IndexedMembership {
     return { index: BOOTSTRAP_INDEX, membership: { voters: this.founders } };
   }
 
-  private ask(): void {
-    for (const leader of this.leaders()) this.observe(() => leader.write(`calm${this.agenda.now}`));
-    this.agenda.later(TICK, () => this.ask());
+  private submitWrites(): void {
+    for (const leader of this.leaders()) this.runChecked(() => leader.write(`calm${this.agenda.now}`));
+    this.agenda.schedule(TICK, () => this.submitWrites());
   }
 
   /**
    * Shuts down removed members once all remaining members know of the removal, as `RaftMember.proposeChange` requires.
    */
-  private sweep(): void {
+  private stopRemovedMembers(): void {
     const { index } = this.checker.newest;
     const group = this.group();
     if (group.every(({ knows }) => knows >= index)) {
       const removed = this.members.filter((member) => !group.includes(member) && member.knows > 0);
-      for (const member of removed) this.forget(member);
+      for (const member of removed) this.removeMember(member);
     }
-    this.agenda.later(SWEEP_INTERVAL, () => this.sweep());
+    this.agenda.schedule(SWEEP_INTERVAL, () => this.stopRemovedMembers());
   }
 
-  private forget(member: Member): void {
+  private removeMember(member: Member): void {
     member.stop();
     this.byId.delete(member.id);
     this.members = this.members.filter((other) => other !== member);
@@ -176,18 +176,18 @@ export class World {
       id,
       voters: founding ? this.founders : [],
       electionTicks: ELECTION_TICKS,
-      random: Random.of(seed, `node ${id}`).next,
+      random: Random.forComponent(seed, `node ${id}`).next,
       heartbeatTicks,
       maxEntriesPerMessage,
       trailingEntries,
       ...mutation,
     };
-    const random = Random.of(seed, `member ${id}`);
+    const random = Random.forComponent(seed, `member ${id}`);
     const member = new Member({ options, Node, random, founding, compactEvery, ...habits }, this.env);
     this.members.push(member);
     this.byId.set(id, member);
     member.start();
-    this.schedule(member, random);
+    this.scheduleTicks(member, random);
   }
 
   private environment(): MemberEnv {
@@ -205,26 +205,26 @@ export class World {
   private deliver(message: Message): void {
     const { from, to } = message;
     if (this.network.isCut(from, to)) this.reportUnreachable(from, to);
-    for (const delay of this.network.arrivals(from, to)) {
-      this.agenda.later(delay, () => this.observe(() => this.byId.get(to)?.receive(message)));
+    for (const delay of this.network.getDeliveryDelays(from, to)) {
+      this.agenda.schedule(delay, () => this.runChecked(() => this.byId.get(to)?.receive(message)));
     }
   }
 
   private reportUnreachable(from: NodeId, to: NodeId): void {
     const sender = this.byId.get(from);
     if (!sender?.plan.random.chance(0.2)) return;
-    this.agenda.later(1, () => this.observe(() => sender.act((node) => node.reportUnreachable(to))));
+    this.agenda.schedule(1, () => this.runChecked(() => sender.applyInput((node) => node.reportUnreachable(to))));
   }
 
   /**
    * Schedules a member's ticks with random lengths between `TICK` and `SLOW_TICK`, so that clocks drift within the
    * allowed limit.
    */
-  private schedule(member: Member, random: Random): void {
-    this.agenda.later(random.between(TICK, SLOW_TICK), () => {
+  private scheduleTicks(member: Member, random: Random): void {
+    this.agenda.schedule(random.between(TICK, SLOW_TICK), () => {
       if (!this.byId.has(member.id)) return;
-      this.observe(() => member.tick());
-      this.schedule(member, random);
+      this.runChecked(() => member.tick());
+      this.scheduleTicks(member, random);
     });
   }
 
@@ -238,23 +238,23 @@ export class World {
       return;
     }
     member.crash();
-    this.agenda.later(5 * TICK, () => this.start(member));
+    this.agenda.schedule(5 * TICK, () => this.start(member));
   }
 
   private fail(error: unknown): void {
     if (this.violation) return;
     const text = error instanceof Error ? (error.stack ?? error.message) : String(error);
     this.violation = error instanceof Violation ? error : new Violation('panic', text);
-    this.tell(this.violation.message);
+    this.trace(this.violation.message);
   }
 
-  private tellChanges(): void {
+  private traceChanges(): void {
     const leaders = this.leaders().map(({ id, node }) => `${id} leads term ${node?.term}`);
     const { index, membership } = this.checker.newest;
     const now = `${leaders.join(', ') || 'nobody leads'}; since entry ${index} the group is ${formatMembership(membership)}`;
     if (now === this.told) return;
     this.told = now;
-    this.tell(now);
+    this.trace(now);
   }
 }
 

@@ -23,7 +23,7 @@ export interface SequenceEvent {
   readonly name: string;
   /** Maximum time difference at which the simulator and the real cluster agree, in seconds of the `real` profile. */
   readonly toleranceS: number;
-  holds(scene: RowContext): boolean;
+  matches(scene: RowContext): boolean;
 }
 
 /** Tolerance of three rows. An immediate effect appears in the first or second. */
@@ -40,10 +40,10 @@ const HEARTBEAT_TOLERANCE_S = 10;
 const SLOW_SCORE_THRESHOLD = 80;
 const MIN_SLOW_SCORE_RISE = 10;
 
-const defineEvent = (name: string, toleranceS: number, holds: (scene: RowContext) => boolean): SequenceEvent => ({
+const defineEvent = (name: string, toleranceS: number, matches: (scene: RowContext) => boolean): SequenceEvent => ({
   name,
   toleranceS,
-  holds,
+  matches,
 });
 
 /** Builds an event that tests the target's entry in PD's store list. */

@@ -52,8 +52,8 @@ interface PhaseScanOptions {
 
 function findFirstOccurrences({ phase, events, start, rows, look, zeroS }: PhaseScanOptions): EventOccurrence[] {
   const seen = events.flatMap((event): EventOccurrence[] => {
-    if (event.holds({ ...look, row: start, last: start })) return [];
-    const row = rows.find((row, index) => event.holds({ ...look, row, last: rows[index - 1] ?? start }));
+    if (event.matches({ ...look, row: start, last: start })) return [];
+    const row = rows.find((row, index) => event.matches({ ...look, row, last: rows[index - 1] ?? start }));
     return row === undefined ? [] : [{ phase, event, s: Math.max(0, Math.round((row.s - zeroS) * 10) / 10) }];
   });
   return seen.sort((a, b) => a.s - b.s);

@@ -16,5 +16,5 @@ export async function listenToClients(lab: LimiterLab, demand: LoadPattern): Pro
     return { ...taken, wrong };
   };
   await take(demand);
-  return { served: () => take(), end: async () => [] };
+  return { takeStats: () => take(), stop: async () => [] };
 }

@@ -22,9 +22,9 @@ export function openLab(dir: string, { profile, now }: Pick<OpenDeps, 'profile' 
     isSpare,
   }));
   const servers = [...filterByRole(nodes, 'redis'), ...filterByRole(nodes, 'sentinel')];
-  const nameOf = (address: string) => servers.find((node) => node.address === address)?.name ?? address;
+  const getNodeName = (address: string) => servers.find((node) => node.address === address)?.name ?? address;
   const list = () => lab.ps({ timeoutMs: WATCH_TIMINGS[profile].sampleMs });
-  const askHosts = () => observeLabHost({ nodes: list, source: `${host} labd`, clock: now });
+  const queryHosts = () => observeLabHost({ nodes: list, source: `${host} labd`, clock: now });
   const addresses = servers.map(({ address }) => address);
   const path = [join(dir, 'bin'), '/usr/bin', '/bin'].join(delimiter);
   return {
@@ -33,9 +33,9 @@ export function openLab(dir: string, { profile, now }: Pick<OpenDeps, 'profile' 
       nodes: limiters,
       clients,
       profile,
-      askHosts,
+      queryHosts,
       clock: now,
-      redis: createRedisObserver({ addresses, nameOf, profile, clock: now, askHosts }),
+      redis: createRedisObserver({ addresses, getNodeName, profile, clock: now, queryHosts }),
     }),
     hosts: new Map([[host, createLocalHost({ name: host, path })]]),
     source: {

@@ -44,9 +44,9 @@ export const LIMITER_LAB: LabType = {
   }),
   launch: ({ dir, profile, leash }) => launchLimiter({ dir, profile, leash }),
   connect: connectLimiter,
-  end: stopLab,
-  fetch: async (tell) => {
-    await resolveRedisProgram({ tell });
+  stop: stopLab,
+  downloadPrograms: async (onProgress) => {
+    await resolveRedisProgram({ onProgress });
   },
   describe(dir) {
     const { nodes, host } = connectLimiter(dir).topology();
@@ -65,12 +65,12 @@ export const LIMITER_LAB: LabType = {
   faults: FAULTS,
   symptoms: SYMPTOMS,
   decoys: { local: DECOYS, machines: DECOYS },
-  targetsOf({ targets }) {
+  listTargets({ targets }) {
     if (targets === 'service') return ['cluster'];
     const nodes = filterByRole(planLimiter({ dir: '', basePort: 0 }), targets as LimiterRole);
     return nodes.filter(({ isSpare }) => !isSpare).map(({ name }) => name);
   },
   snapshot: (dir) => takeLimiterSnapshot(connectLimiter(dir)),
-  clients: (dir, demand) => listenToClients(connectLimiter(dir), demand),
-  isAtRest: async () => true,
+  startClients: (dir, demand) => listenToClients(connectLimiter(dir), demand),
+  isIdle: async () => true,
 };

@@ -14,7 +14,7 @@ const PER_SAMPLE_CHECKS = /^(store|pd|probe|clients)-/;
 
 /** The `lab/` cluster in TiUP's layout, with each node on its own machine. */
 export const TIKV_MACHINES: MachinesType = {
-  async launch({ dir, stores, shape, profile, programs, versions, requestsPerSecond, leash, tell }) {
+  async launch({ dir, stores, shape, profile, programs, versions, requestsPerSecond, leash, onProgress }) {
     const wish = resolveClusterSpec({
       stores,
       shape,
@@ -23,7 +23,7 @@ export const TIKV_MACHINES: MachinesType = {
       pdServer: programs['pd-server'],
       tikvServer: programs['tikv-server'],
     });
-    const lab = await launchMachines({ dir, wish: { ...wish, requestsPerSecond }, leash, tell });
+    const lab = await launchMachines({ dir, wish: { ...wish, requestsPerSecond }, leash, onProgress });
     return {
       lab,
       profile: wish.profile,
@@ -43,8 +43,8 @@ export const TIKV_MACHINES: MachinesType = {
     if (pdServer || tikvServer) resolveNamedPrograms({ pdServer, tikvServer });
   },
   isRunning: areMachinesRunning,
-  end: stopMachines,
-  knowledge() {
+  stop: stopMachines,
+  getSubject() {
     const subject = createFleetTikv({ name: 'tikv', units: () => [], hosts: [], hasClients: true });
     return { ...subject, checks: subject.checks.filter(({ name }) => PER_SAMPLE_CHECKS.test(name)) };
   },

@@ -37,11 +37,19 @@ export function openLab(
     roundMs: profile.watch.sampleMs,
     inFlight: REGION_COUNT,
     clock: now,
-    storeAt: (address) => stores.find((store) => store.address === address)?.name ?? null,
+    getStoreName: (address) => stores.find((store) => store.address === address)?.name ?? null,
   });
   const nodes = () => lab.ps({ timeoutMs: profile.watch.sampleMs });
-  const askHosts = () => observeLabHost({ nodes, source: `${host} labd`, clock: now });
-  const observer = createTikvObserver({ inventory, profile, askHosts, probe, clock: now, isBeside: true, isOnDemand });
+  const fetchProcessStatus = () => observeLabHost({ nodes, source: `${host} labd`, clock: now });
+  const observer = createTikvObserver({
+    inventory,
+    profile,
+    fetchProcessStatus,
+    probe,
+    clock: now,
+    isBeside: true,
+    isOnDemand,
+  });
   return {
     subject: TIKV,
     observer: {

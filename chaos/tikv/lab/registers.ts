@@ -91,13 +91,13 @@ export function startRegisterClients(registers: Registers, demand: LoadPattern):
   const timer = setInterval(startDue, TICK_MS);
   let lost: Promise<readonly string[]> | undefined;
   return {
-    async served() {
+    async takeStats() {
       const { asked, failed, times } = window;
       window = { asked: 0, failed: 0, times: [] };
       const p99Ms = times.sort((a, b) => a - b)[Math.ceil(0.99 * times.length) - 1];
       return { asked, failed, p99Ms: p99Ms === undefined ? null : Math.round(p99Ms) };
     },
-    end() {
+    stop() {
       lost ??= end();
       return lost;
     },

@@ -72,7 +72,7 @@ export const TIKV_LAB: LabType = {
   }),
   launch: ({ shape, ...options }) => launchLab({ ...options, ...shape }),
   connect: connectAnyLab,
-  end: stopLab,
+  stop: stopLab,
   describe(dir) {
     const { pd, stores, host } = connectAnyLab(dir).topology();
     return {
@@ -85,16 +85,16 @@ export const TIKV_LAB: LabType = {
   faults: FAULTS,
   symptoms: SYMPTOMS,
   decoys: DECOYS,
-  targetsOf({ targets }, shape) {
+  listTargets({ targets }, shape) {
     if (targets === 'nothing') return [];
     const role = targets === 'store' ? 'store' : 'pd';
     const nodes = planNodes({ dir: '', basePort: 0, shape: { ...DEFAULT_SHAPE, ...shape } });
     return nodes.filter((node) => node.role === role).map(({ name }) => name);
   },
   snapshot: (dir) => takeTikvSnapshot(connectAnyLab(dir)),
-  clients: async (dir, demand) => startRegisterClients(createRegisters(connectAnyLab(dir).topology()), demand),
-  adopt: (dir, settings) => adoptSettings(connectAnyLab(dir).topology(), settings),
-  isAtRest: async (dir) => (await readPd<readonly string[]>(connectAnyLab(dir).topology(), '/operators')).length === 0,
+  startClients: async (dir, demand) => startRegisterClients(createRegisters(connectAnyLab(dir).topology()), demand),
+  applySettings: (dir, settings) => adoptSettings(connectAnyLab(dir).topology(), settings),
+  isIdle: async (dir) => (await readPd<readonly string[]>(connectAnyLab(dir).topology(), '/operators')).length === 0,
   machines: async () => (await import('./machines.js')).TIKV_MACHINES,
 };
 

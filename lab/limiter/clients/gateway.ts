@@ -7,7 +7,7 @@ import type { Call } from './tally.js';
  * next node.
  */
 export interface Gateway {
-  ask(key: string): Promise<Call['end']>;
+  request(key: string): Promise<Call['end']>;
 }
 
 const REQUEST_TIMEOUT_MS = 700;
@@ -28,7 +28,7 @@ export function createGateway(ports: readonly number[]): Gateway {
   }
 
   return {
-    async ask(key) {
+    async request(key) {
       for (let tries = 0; tries < MAX_ATTEMPTS; tries += 1) {
         const port = nextPort();
         const status =

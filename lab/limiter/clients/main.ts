@@ -44,18 +44,18 @@ function startTenant(tenant: Tenant) {
   const lately = createRecentCounters(TENANT_COUNTERS, now);
   const add = (trouble: TenantCounter) => {
     lately.add(trouble);
-    if (trouble === 'over' || trouble === 'wronglyRefused') servedCounter.wrong(key, trouble);
+    if (trouble === 'over' || trouble === 'wronglyRefused') servedCounter.recordWrongAnswer(key, trouble);
   };
   const tally = createTenantTally(tenant, { counts: { ...lately, add }, startedAt: now() });
   const call = async () => {
     const sentAt = now();
-    tally.sent();
-    const end = await gateway.ask(key);
+    tally.recordRequest();
+    const end = await gateway.request(key);
     const answered = { sentAt, answeredAt: now(), end };
-    tally.answered(answered);
+    tally.recordResponse(answered);
     if (!isWithinLimit(tenant)) return;
     latencyTracker.add(now() - sentAt);
-    servedCounter.answered(answered);
+    servedCounter.recordResponse(answered);
   };
   callAtRate(() => getCallRate(tenant, { is: demand.is, forS: (now() - demand.since) / 1_000 }), call);
   return () => ({ key, ...lately.sums() });
@@ -90,7 +90,7 @@ function handleRequest({ method, url = '/' }: IncomingMessage): unknown {
   if (method !== 'POST') return buildReport();
   const is = DEMANDS.find((one) => one === searchParams.get('is'));
   if (pathname === '/demand' && is) demand = { is, since: now() };
-  return servedCounter.take();
+  return servedCounter.takeReport();
 }
 
 createServer((request, response) => {

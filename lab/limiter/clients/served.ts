@@ -20,10 +20,10 @@ export type WrongDecision = Extract<TenantCounter, 'over' | 'wronglyRefused'>;
 const MAX_LATENCY_SAMPLES = 10_000;
 
 export interface ServedCounter {
-  answered(call: Call): void;
-  wrong(key: string, trouble: WrongDecision): void;
+  recordResponse(call: Call): void;
+  recordWrongAnswer(key: string, trouble: WrongDecision): void;
   /** Returns the report and resets the counters. */
-  take(): ServedReport;
+  takeReport(): ServedReport;
 }
 
 export function createServedCounter(): ServedCounter {
@@ -35,16 +35,16 @@ export function createServedCounter(): ServedCounter {
   });
   let since = fresh();
   return {
-    answered({ end, sentAt, answeredAt }) {
+    recordResponse({ end, sentAt, answeredAt }) {
       since.asked += 1;
       if (end === 'failed') since.failed += 1;
       else since.times[(since.asked - since.failed - 1) % MAX_LATENCY_SAMPLES] = answeredAt - sentAt;
     },
-    wrong(key, trouble) {
+    recordWrongAnswer(key, trouble) {
       const { times = 0 } = since.wrong.get(`${key} ${trouble}`) ?? {};
       since.wrong.set(`${key} ${trouble}`, { key, trouble, times: times + 1 });
     },
-    take() {
+    takeReport() {
       const { asked, failed, times, wrong } = since;
       since = fresh();
       const p99Ms = times.sort((a, b) => a - b)[Math.ceil(0.99 * times.length) - 1];

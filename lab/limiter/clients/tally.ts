@@ -20,8 +20,8 @@ const CLOCK_TOLERANCE_MS = 5;
  * clock error or delay could explain.
  */
 export interface TenantTally {
-  sent(): void;
-  answered(call: Call): void;
+  recordRequest(): void;
+  recordResponse(call: Call): void;
 }
 
 export function createTenantTally(
@@ -50,11 +50,11 @@ export function createTenantTally(
   }
 
   return {
-    sent() {
+    recordRequest() {
       waiting += 1;
       counts.add('calls');
     },
-    answered(call) {
+    recordResponse(call) {
       waiting -= 1;
       if (call.end === 'failed') counts.add('failed');
       if (call.end === 'refused') {

@@ -4,7 +4,7 @@ export interface RefusalCache {
   refusedForMs(key: string): number;
   /** Checks whether a key has a cached refusal, even an expired one. */
   has(key: string): boolean;
-  keep(key: string, forMs: number): void;
+  set(key: string, forMs: number): void;
   clear(): void;
   size(): number;
 }
@@ -30,7 +30,7 @@ export function createRefusalCache({
   return {
     refusedForMs: leftMs,
     has: (key) => until.has(key),
-    keep(key, forMs) {
+    set(key, forMs) {
       until.set(key, now() + forMs);
       if (until.size > capacity) until.delete([...until.keys()].reduce(isOverFirst));
     },

@@ -14,7 +14,7 @@ export type Decision =
   | { readonly kind: 'failed'; readonly why: string };
 
 export interface DeciderDeps {
-  readonly live: () => LiveConfig;
+  readonly getLiveConfig: () => LiveConfig;
   readonly store: LimitStore;
   readonly cache: RefusalCache;
   readonly counts: RecentCounters<LimiterCounter>;
@@ -28,7 +28,7 @@ export interface DeciderDeps {
  * When a refusal expires, one call queries Redis while the others for that key wait. Querying all at once would slow
  * Redis down, so refusals would expire before they were cached.
  */
-export function createDecider({ live, store, cache, counts, clock }: DeciderDeps) {
+export function createDecider({ getLiveConfig, store, cache, counts, clock }: DeciderDeps) {
   const renewals = new Map<string, Promise<Decision>>();
 
   async function decide(key: string): Promise<Decision> {
@@ -42,7 +42,7 @@ export function createDecider({ live, store, cache, counts, clock }: DeciderDeps
   }
 
   async function ask(key: string): Promise<Decision> {
-    const { window, limits } = live();
+    const { window, limits } = getLiveConfig();
     const { limit, windowMs } = getLimit(limits, key);
     const askedAt = clock();
     counts.add('redisCalls');
@@ -51,7 +51,7 @@ export function createDecider({ live, store, cache, counts, clock }: DeciderDeps
       randomUUID(),
     ]);
     if (mayPass === 1) return { kind: 'allowed' };
-    cache.keep(key, askedAt + retryMs - clock());
+    cache.set(key, askedAt + retryMs - clock());
     return { kind: 'refused', retryMs };
   }
 

@@ -51,20 +51,20 @@ const CACHE_CAPACITY = 64;
 exitWithLabd();
 const now = () => performance.now();
 const cache = createRefusalCache({ capacity: CACHE_CAPACITY, now });
-const live = watchLiveConfig(values.lab, { onChange: cache.clear });
+const getLiveConfig = watchLiveConfig(values.lab, { onChange: cache.clear });
 const counts = createRecentCounters(LIMITER_COUNTERS, now);
 const offsetMs = Number(values['clock-offset-ms']);
 const clock = () => Date.now() + offsetMs;
 const pairs = values.links.split(',').map((pair) => pair.split('=').map(Number) as [number, number]);
 const store = connectStore({ sentinels: values.sentinels.split(',').map(Number), links: new Map(pairs) });
-const decide = createDecider({ live, store, cache, counts, clock });
+const decide = createDecider({ getLiveConfig, store, cache, counts, clock });
 const status = () => ({
   name: values.name,
-  revision: live().revision,
+  revision: getLiveConfig().revision,
   clock: clock(),
   lately: counts.sums(),
-  changedLimits: diffLimits(live().deployed, live().limits),
+  changedLimits: diffLimits(getLiveConfig().deployed, getLiveConfig().limits),
   cache: { entries: cache.size(), capacity: CACHE_CAPACITY },
 });
 createServer(createApi({ decide, status, clearCache: cache.clear })).listen(Number(values.listen), '127.0.0.1');
-process.stdout.write(`${new Date().toISOString()} ${values.name} decides by revision ${live().revision}\n`);
+process.stdout.write(`${new Date().toISOString()} ${values.name} decides by revision ${getLiveConfig().revision}\n`);

@@ -10,7 +10,7 @@ export const CHECKER_NOT_FOUND = json('[PD:checker:ErrCheckerNotFound]checker no
 /** `GET /checker/{name}` */
 export function handleGetChecker(view: PdView, name: string): PdResponse {
   if (!isChecker(name)) return CHECKER_NOT_FOUND;
-  return json({ paused: view.pauses.at(getCheckerPauseKey(name), view.nowNs) !== null });
+  return json({ paused: view.pauses.getActivePause(getCheckerPauseKey(name), view.nowNs) !== null });
 }
 
 export function isChecker(name: string): boolean {

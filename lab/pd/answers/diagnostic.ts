@@ -35,7 +35,7 @@ function getDiagnosticStatus(
   { name, counts }: { readonly name: string; readonly counts: 'leader' | 'region' },
 ): Status {
   if (findEnabledEntry(view.state.schedulers, name) === undefined) return 'disabled';
-  if (view.pauses.at(name, view.nowNs) !== null) return 'paused';
+  if (view.pauses.getActivePause(name, view.nowNs) !== null) return 'paused';
   const setting = (key: string) => getTtlSetting(view, `schedule.${key}`) ?? getSectionSettings(view, 'schedule')[key];
   if (String(setting('halt-scheduling')) === 'true') return 'halted';
   const { operators } = view.schedule;

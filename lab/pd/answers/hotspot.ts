@@ -82,7 +82,7 @@ function getFlowByStore(view: PdView, of: (view: PdView, storeId: number) => Flo
 
 /** Returns a store's write rate. Every replica of a region writes the same data as its leader. */
 function getWriteFlow(view: PdView, storeId: number): Flow {
-  const here = view.regions.onStore(storeId);
+  const here = view.regions.listByStore(storeId);
   return toFlowPerSecond(view, {
     bytes: sum(here, (one) => one.writtenBytes),
     keys: sum(here, (one) => one.writtenKeys),
@@ -90,7 +90,7 @@ function getWriteFlow(view: PdView, storeId: number): Flow {
 }
 
 function getReadFlow(view: PdView, storeId: number): Flow {
-  const led = view.regions.onStore(storeId).filter((report: RegionReport) => report.leader?.storeId === storeId);
+  const led = view.regions.listByStore(storeId).filter((report: RegionReport) => report.leader?.storeId === storeId);
   return toFlowPerSecond(view, { bytes: sum(led, (one) => one.readBytes), keys: sum(led, (one) => one.readKeys) });
 }
 

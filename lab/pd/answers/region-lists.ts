@@ -43,7 +43,7 @@ export function handleGetTopRegions(
 
 /** Handles `GET /region/key/{key}`. The key is raw bytes, escaped in the path. */
 export function handleGetRegionByKey(view: PdView, key: string): PdResponse {
-  const report = view.regions.at(toHexKey(key));
+  const report = view.regions.findByKey(toHexKey(key));
   return octetStreamResponse(report === undefined ? UNKNOWN_REGION : buildRegionInfo(report));
 }
 

@@ -24,7 +24,7 @@ export function handleGetRegion(view: PdView, id: string): PdResponse {
 /** Handles `GET /regions/store/{id}`. Returns an empty list for an unknown store. */
 export function handleGetStoreRegions(view: PdView, id: string, query: URLSearchParams): PdResponse {
   if (!/^\d+$/.test(id)) return json(formatStrconvError('ParseUint', id), 400);
-  const here = view.regions.onStore(Number(id));
+  const here = view.regions.listByStore(Number(id));
   const leadersOnly = query.get('type') === 'leader';
   return buildRegionListResponse(leadersOnly ? here.filter(({ leader }) => leader?.storeId === Number(id)) : here);
 }

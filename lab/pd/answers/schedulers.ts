@@ -29,7 +29,7 @@ export function handleGetSchedulers(view: PdView, query: URLSearchParams): PdRes
 
 function listPausedSchedulers(view: PdView): { name: string; pause: Pause }[] {
   return listRunningSchedulers(view).flatMap((name) => {
-    const pause = view.pauses.at(name, view.nowNs);
+    const pause = view.pauses.getActivePause(name, view.nowNs);
     return pause === null ? [] : [{ name, pause }];
   });
 }

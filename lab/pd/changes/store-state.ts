@@ -37,7 +37,7 @@ export function setStoreState(view: PdView, id: string, state: string): RouteOut
 /** Handles `DELETE /stores/remove-tombstone`, which deletes the records of Tombstone stores. */
 export function removeTombstones({ state, regions }: PdView): RouteOutcome {
   const gone = Object.values(state.stores).filter((store) => store.state === 'Tombstone');
-  const storeIds = gone.map(({ id }) => id).filter((id) => regions.onStore(id).length === 0);
+  const storeIds = gone.map(({ id }) => id).filter((id) => regions.listByStore(id).length === 0);
   const answer = json('Remove tombstone successfully.');
   return storeIds.length === 0 ? answer : { commands: [{ kind: 'forget-stores', storeIds }], answer };
 }
@@ -47,7 +47,7 @@ export function checkStoreStates({ state, regions }: Pick<PdView, 'state' | 'reg
   return Object.values(state.stores).flatMap((store): Command[] => {
     const storeId = store.id;
     if (store.nodeState === 'Preparing') return [{ kind: 'store-node-state', storeId, nodeState: 'Serving' }];
-    if (store.state !== 'Offline' || regions.onStore(storeId).length > 0) return [];
+    if (store.state !== 'Offline' || regions.listByStore(storeId).length > 0) return [];
     return [{ kind: 'change-store', storeId, change: { state: 'Tombstone', nodeState: 'Removed' } }];
   });
 }

@@ -22,7 +22,7 @@ export interface RpcOptions {
 
 /** PD's gRPC server, which receives its connections from the shared port. */
 export interface RpcServer {
-  take(socket: Socket): void;
+  accept(socket: Socket): void;
   close(): void;
 }
 
@@ -41,7 +41,7 @@ export function createRpcServer({ node, keepAliveMs }: RpcOptions): RpcServer {
   } satisfies UntypedServiceImplementation);
   const injector = server.createConnectionInjector(ServerCredentials.createInsecure());
   return {
-    take: (socket) => injector.injectConnection(socket),
+    accept: (socket) => injector.injectConnection(socket),
     close: () => server.forceShutdown(),
   };
 }

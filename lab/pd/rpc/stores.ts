@@ -83,7 +83,7 @@ export function storeHeartbeat(node: PdNode, { stats }: StoreHeartbeatRequest): 
   if (store?.state === 'Tombstone') return { header: buildResponseHeader(node, TOMBSTONE) };
   if (store === undefined)
     return { header: buildResponseHeader(node, unknownError(`store ${stats.store_id} not found`)) };
-  node.hearStore(store.id, statsFromWire(stats));
+  node.handleStoreHeartbeat(store.id, statsFromWire(stats));
   return { header: buildResponseHeader(node), cluster_version: state.clusterVersion, state: store.nodeState };
 }
 

@@ -45,15 +45,15 @@ export function serveRegionHeartbeats(
   };
   const refuse = (error: HeaderError) => write({ header: buildResponseHeader(node, error) });
   const orders: StoreCommandStream = {
-    tell: (order) => write({ header: buildResponseHeader(node), ...storeCommandToWire(order) }),
+    send: (order) => write({ header: buildResponseHeader(node), ...storeCommandToWire(order) }),
   };
   let bound: Binding | null = null;
   const keepAlive = setInterval(() => {
     if (bound !== null && node.view().isLeader) write({ header: buildResponseHeader(node) });
   }, options.keepAliveMs);
   onMessages(stream, {
-    over: () => clearInterval(keepAlive),
-    take: (heartbeat) => {
+    onEnd: () => clearInterval(keepAlive),
+    onMessage: (heartbeat) => {
       // Ignore heartbeats that were in flight when the stream ended. Writing now would break the stream, and the store
       // would never be notified.
       if (stream.writableEnded) return;
@@ -86,8 +86,8 @@ export function serveTso(node: PdNode, stream: ServerDuplexStream<TsoRequest, ob
     stream.write({ header: buildResponseHeader(node), count, timestamp });
   };
   onMessages(stream, {
-    over: () => undefined,
-    take: (request) => {
+    onEnd: () => undefined,
+    onMessage: (request) => {
       queue = queue.then(() => answer(request)).catch((error: unknown) => failStream(stream, error));
     },
   });
@@ -95,19 +95,19 @@ export function serveTso(node: PdNode, stream: ServerDuplexStream<TsoRequest, ob
 
 function onMessages<Request>(
   stream: ServerDuplexStream<Request, object>,
-  { take, over }: { readonly take: (request: Request) => void; readonly over: () => void },
+  { onMessage, onEnd }: { readonly onMessage: (request: Request) => void; readonly onEnd: () => void },
 ): void {
   stream.on('data', (request: Request) => {
     try {
-      take(request);
+      onMessage(request);
     } catch (error) {
       failStream(stream, error);
     }
   });
   stream.on('end', () => stream.end());
-  stream.on('close', over);
-  stream.on('cancelled', over);
-  stream.on('error', over);
+  stream.on('close', onEnd);
+  stream.on('cancelled', onEnd);
+  stream.on('error', onEnd);
 }
 
 function failStream<Request>(stream: ServerDuplexStream<Request, object>, error: unknown): void {
@@ -127,6 +127,6 @@ function applyHeartbeat(node: PdNode, heartbeat: WireRegionHeartbeat): string | 
   const { region } = heartbeat;
   if (region === null || region.id === '0') return 'invalid request region, it has no id';
   if (region.peers.length === 0) return `invalid region, zero region peer count: id:${region.id}`;
-  const acceptance = node.hearRegion(reportFromWire(heartbeat, region));
+  const acceptance = node.handleRegionHeartbeat(reportFromWire(heartbeat, region));
   return acceptance.accepted ? null : acceptance.stale;
 }

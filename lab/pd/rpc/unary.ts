@@ -56,7 +56,7 @@ export const UNARY_HANDLERS = {
 
   GetRegion: withFollowerReads<WithHeader & { readonly region_key: Buffer }>((node, { region_key }) => {
     if (!isBootstrapped(node)) return { header: buildResponseHeader(node, NOT_BOOTSTRAPPED) };
-    const found = node.view().regions.at(toHexKey(region_key));
+    const found = node.view().regions.findByKey(toHexKey(region_key));
     return { header: buildResponseHeader(node), ...(found === undefined ? {} : reportToWire(found)) };
   }),
 

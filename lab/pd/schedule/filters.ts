@@ -36,7 +36,7 @@ export interface PeerFilterContext {
 /** Checks whether a peer may be moved off the store. Dead stores are also eligible. */
 export function checkPeerSource(store: StoreSnapshot, { survey, limits }: PeerFilterContext): FilterReason | null {
   if (store.stats?.isBusy === true) return 'StoreBusy';
-  if (!limits.hasRoom(store.id, 'remove-peer')) return 'StoreLimitExceeded';
+  if (!limits.hasCapacity(store.id, 'remove-peer')) return 'StoreLimitExceeded';
   return hasTooManySnapshots(store, survey) ? 'StoreSnapshotThrottled' : null;
 }
 
@@ -44,7 +44,7 @@ export function checkPeerSource(store: StoreSnapshot, { survey, limits }: PeerFi
 export function checkLongTermPeerTarget(store: StoreSnapshot, survey: ClusterSnapshot): FilterReason | null {
   if (store.meta.state !== 'Up') return 'StoreRemoving';
   if (store.hearing === 'down') return 'StoreDown';
-  return isLowOnSpace(store, survey.number('low-space-ratio')) ? 'StoreLowSpace' : null;
+  return isLowOnSpace(store, survey.getNumericSetting('low-space-ratio')) ? 'StoreLowSpace' : null;
 }
 
 /** Checks whether the store may receive a peer right now. */
@@ -52,9 +52,9 @@ export function checkPeerTarget(store: StoreSnapshot, { survey, limits }: PeerFi
   const lasting = checkLongTermPeerTarget(store, survey) ?? checkLiveness(store.hearing);
   if (lasting !== null) return lasting;
   if (store.stats?.isBusy === true) return 'StoreBusy';
-  if (!limits.hasRoom(store.id, 'add-peer')) return 'StoreLimitExceeded';
+  if (!limits.hasCapacity(store.id, 'add-peer')) return 'StoreLimitExceeded';
   if (hasTooManySnapshots(store, survey)) return 'StoreSnapshotThrottled';
-  const mostPending = survey.number('max-pending-peer-count');
+  const mostPending = survey.getNumericSetting('max-pending-peer-count');
   return mostPending > 0 && store.totals.pendingPeerCount > mostPending ? 'StorePendingPeerThrottled' : null;
 }
 
@@ -64,6 +64,6 @@ function checkLiveness(hearing: StoreSnapshot['hearing']): FilterReason | null {
 }
 
 function hasTooManySnapshots({ stats }: StoreSnapshot, survey: ClusterSnapshot): boolean {
-  const most = survey.number('max-snapshot-count');
+  const most = survey.getNumericSetting('max-snapshot-count');
   return stats !== null && (stats.sendingSnapCount > most || stats.receivingSnapCount > most);
 }

@@ -34,7 +34,7 @@ export function buildManualDraft(round: SchedulingRound, wish: ManualOperatorReq
     case 'transfer-leader':
       return transferLeader(named('admin-transfer-leader', ['admin', 'leader']), wish);
     case 'add-peer': {
-      const peerId = round.peerId();
+      const peerId = round.allocatePeerId();
       if (peerId === null) return null;
       return addPeer(named(getAddPeerDesc(wish.role)), { storeId: wish.to, peerId, role: wish.role });
     }
@@ -44,13 +44,13 @@ export function buildManualDraft(round: SchedulingRound, wish: ManualOperatorReq
         newLeader: selectNextLeader(round, report, wish.from),
       });
     case 'move-peer': {
-      const peerId = round.peerId();
+      const peerId = round.allocatePeerId();
       if (peerId === null) return null;
       return movePeer(named('admin-move-peer'), {
         from: wish.from,
         to: { storeId: wish.to, peerId },
         newLeader: selectNextLeader(round, report, wish.from),
-        joint: round.survey.isOn('enable-joint-consensus') ? 'on' : 'off',
+        joint: round.survey.isEnabled('enable-joint-consensus') ? 'on' : 'off',
       });
     }
   }

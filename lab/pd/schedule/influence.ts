@@ -15,7 +15,7 @@ const NO_INFLUENCE: Influence = { leaders: 0, sizeMib: 0 };
 export class Influences {
   readonly #byStore = new Map<number, Influence>();
 
-  of(storeId: number): Influence {
+  get(storeId: number): Influence {
     return this.#byStore.get(storeId) ?? NO_INFLUENCE;
   }
 
@@ -38,7 +38,7 @@ export class Influences {
   }
 
   #add(storeId: number, { leaders, sizeMib }: Influence): void {
-    const known = this.of(storeId);
+    const known = this.get(storeId);
     this.#byStore.set(storeId, { leaders: known.leaders + leaders, sizeMib: known.sizeMib + sizeMib });
   }
 }

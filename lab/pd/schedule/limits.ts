@@ -44,12 +44,12 @@ export class StoreLimits {
    * Checks whether the bucket has enough tokens for a full-size region. If not, the store cannot be the source or
    * target of a move.
    */
-  hasRoom(storeId: number, kind: LimitKind): boolean {
+  hasCapacity(storeId: number, kind: LimitKind): boolean {
     return this.#hasTokens(storeId, kind, REGION_COST);
   }
 
   /** Charges the cost of a draft atomically. If any store has too few tokens, nothing is charged. */
-  take({ steps, report }: OperatorDraft): boolean {
+  tryCharge({ steps, report }: OperatorDraft): boolean {
     const cost = getTokenCost(report.approximateSize);
     const charges = steps.map(getChargedLimit).filter((charge) => charge !== null);
     if (!charges.every(({ storeId, kind }) => this.#hasTokens(storeId, kind, cost))) return false;

@@ -87,7 +87,7 @@ export class OperatorController {
     const refusal = this.#refusal(draft);
     if (refusal !== null) return refusal;
     const { nowNs, times, limits, onChange } = this.#options;
-    if (!limits.take(draft)) return 'store-limited';
+    if (!limits.tryCharge(draft)) return 'store-limited';
     const regionId = draft.report.region.id;
     this.#end(regionId, { status: 'REPLACE', reason: 'replaced by another operator' });
     const operator = startOperator(draft, { nowNs: nowNs(), secondMs: times.secondMs });
@@ -98,7 +98,7 @@ export class OperatorController {
   }
 
   /** Handles a region heartbeat by advancing or ending the region's operator. */
-  hear(report: RegionReport): void {
+  handleHeartbeat(report: RegionReport): void {
     this.#look(report, 'heartbeat');
   }
 

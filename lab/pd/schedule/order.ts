@@ -27,7 +27,7 @@ export interface StoreCommand {
 /** A stream for sending commands to a store. */
 export interface StoreCommandStream {
   /** Sends a command. Does nothing if the stream has ended. */
-  tell(order: StoreCommand): void;
+  send(order: StoreCommand): void;
 }
 
 /** Builds the command for a step. Returns `null` if the region has no leader or the step's peers no longer exist. */

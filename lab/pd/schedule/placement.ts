@@ -35,7 +35,7 @@ export function selectStoreToAdd(
   const open = places
     .filter((store) => computeDistinctScore(labels, store, others) === best)
     .filter((store) => checkPeerTarget(store, { survey, limits }) === null);
-  const score = (store: StoreSnapshot) => computeWeightedRegionScore(store, round.influences.of(store.id).sizeMib);
+  const score = (store: StoreSnapshot) => computeWeightedRegionScore(store, round.influences.get(store.id).sizeMib);
   return open.sort((a, b) => score(a) - score(b))[0] ?? null;
 }
 
@@ -57,7 +57,7 @@ export function selectStoreWithFewestLeaders(
   report: RegionReport,
   from: number,
 ): number | null {
-  const count = ({ id, totals }: StoreSnapshot) => totals.leaderCount + round.influences.of(id).leaders;
+  const count = ({ id, totals }: StoreSnapshot) => totals.leaderCount + round.influences.get(id).leaders;
   return listLeaderCandidates(round, report, from).sort((a, b) => count(a) - count(b))[0]?.id ?? null;
 }
 

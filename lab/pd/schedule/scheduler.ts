@@ -11,11 +11,11 @@ export interface SchedulingRound {
   readonly influences: Influences;
   readonly limits: StoreLimits;
   /** Returns the store's leader count from the previous round. */
-  readonly leadersBefore: (storeId: number) => number;
+  readonly previousLeaderCount: (storeId: number) => number;
   /** Checks whether the region has an operator. */
   readonly isBusy: (regionId: number) => boolean;
   /** Returns an ID for a new peer, or `null` during the few milliseconds when none is reserved. */
-  readonly peerId: () => number | null;
+  readonly allocatePeerId: () => number | null;
   /** Returns a random number in [0, 1). */
   readonly random: () => number;
 }

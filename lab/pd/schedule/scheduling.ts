@@ -28,7 +28,7 @@ export class SlowStoreWatch {
   #sinceNs = 0n;
 
   /** Returns the command that starts or ends an eviction, or `null` if nothing should change. */
-  look(survey: ClusterSnapshot, { recoveryMs }: ScheduleTimes): Command | null {
+  check(survey: ClusterSnapshot, { recoveryMs }: ScheduleTimes): Command | null {
     const entry = findEnabledEntry(survey.scene.state.schedulers, EVICT_SLOW_STORE);
     if (entry === undefined) return null;
     const restMs = entry.recoverySeconds === undefined ? recoveryMs : entry.recoverySeconds * 1_000;
@@ -58,11 +58,11 @@ class SchedulerBackoff {
     this.#times = times;
   }
 
-  isResting(name: string, nowMs: number): boolean {
+  isBackingOff(name: string, nowMs: number): boolean {
     return nowMs < (this.#rests.get(name)?.untilMs ?? 0);
   }
 
-  note(name: string, { found, nowMs }: { readonly found: boolean; readonly nowMs: number }): void {
+  recordRound(name: string, { found, nowMs }: { readonly found: boolean; readonly nowMs: number }): void {
     const { roundMs, longestRestMs } = this.#times;
     const ms = found
       ? 0
@@ -79,14 +79,14 @@ const PREPARED_RATIO = 0.8;
 
 export interface SchedulingOptions {
   /** Returns the leader's current view of the cluster. */
-  readonly scene: () => SchedulingInput;
+  readonly getClusterView: () => SchedulingInput;
   /** Returns an ID for a new peer, or `null` while none is reserved. */
-  readonly peerId: () => number | null;
+  readonly allocatePeerId: () => number | null;
   /** Returns a random number in [0, 1). */
   readonly random: () => number;
   readonly send: (order: StoreCommand) => void;
   /** Proposes a command on a best-effort basis. A lost command is proposed again in the next round. */
-  readonly suggest: (command: Command) => void;
+  readonly tryPropose: (command: Command) => void;
   /** Called when an operator starts or ends. */
   readonly onChange: (operator: Operator) => void;
 }
@@ -106,22 +106,22 @@ export class Scheduling implements ScheduleView {
   #survey: ClusterSnapshot | null = null;
 
   constructor(options: SchedulingOptions) {
-    const { scene, send, onChange } = options;
+    const { getClusterView, send, onChange } = options;
     this.#options = options;
-    this.#times = getScheduleTimings(scene().times);
-    this.#sinceNs = scene().nowNs;
+    this.#times = getScheduleTimings(getClusterView().times);
+    this.#sinceNs = getClusterView().nowNs;
     this.#rests = new SchedulerBackoff(this.#times);
     this.#limits = new StoreLimits({
       minuteMs: this.#times.limitMinuteMs,
-      state: () => scene().state,
+      state: () => getClusterView().state,
       nowMs: () => this.#nowMs(),
     });
     this.#operators = new OperatorController({
       times: this.#times,
       limits: this.#limits,
-      region: (id) => scene().regions.get(id),
+      region: (id) => getClusterView().regions.get(id),
       isAlive: (storeId) => isAlive(this.#lately(), storeId),
-      nowNs: () => scene().nowNs,
+      nowNs: () => getClusterView().nowNs,
       send,
       onChange: (operator) => {
         this.#survey = null;
@@ -139,15 +139,15 @@ export class Scheduling implements ScheduleView {
   }
 
   get prepared(): boolean {
-    const { nowNs, regions, times } = this.#options.scene();
+    const { nowNs, regions, times } = this.#options.getClusterView();
     const ledForMs = Number((nowNs - this.#sinceNs) / 1_000_000n);
     this.#isPrepared ||= isReadyToSchedule(regions, { ledForMs, coldStartMs: times.coldStartMs });
     return this.#isPrepared;
   }
 
   /** Handles an accepted region heartbeat. Advances the region's operator, or runs the checkers if it has none. */
-  hear(report: RegionReport): void {
-    this.#operators.hear(report);
+  handleHeartbeat(report: RegionReport): void {
+    this.#operators.handleHeartbeat(report);
     if (this.#operators.has(report.region.id)) return;
     const round = this.#round(this.#lately());
     if (this.#acts(round.survey)) this.#check(round, report);
@@ -165,7 +165,7 @@ export class Scheduling implements ScheduleView {
   }
 
   /** Starts a manually requested operator, even while schedulers are paused. */
-  byHand(wish: ManualOperatorRequest): AddOperatorResult | 'not-built' {
+  addManualOperator(wish: ManualOperatorRequest): AddOperatorResult | 'not-built' {
     const draft = buildManualDraft(this.#round(this.#lookAround()), wish);
     return draft === null ? 'not-built' : this.#operators.add(draft);
   }
@@ -176,7 +176,7 @@ export class Scheduling implements ScheduleView {
   }
 
   #acts(survey: ClusterSnapshot): boolean {
-    return this.prepared && !survey.isOn('halt-scheduling');
+    return this.prepared && !survey.isEnabled('halt-scheduling');
   }
 
   #check(round: SchedulingRound, report: RegionReport): void {
@@ -185,27 +185,30 @@ export class Scheduling implements ScheduleView {
     const joint = this.#isPaused(survey, getCheckerPauseKey('joint-state')) ? null : checkJointState(round, report);
     if (joint !== null) return void this.#operators.add(joint);
     if (this.#isPaused(survey, getCheckerPauseKey('rule'))) return;
-    if (this.#operators.count('replica') >= survey.number('replica-schedule-limit')) return;
+    if (this.#operators.count('replica') >= survey.getNumericSetting('replica-schedule-limit')) return;
     const draft = checkRule(round, report);
     if (draft !== null) this.#operators.add(draft);
   }
 
   #run({ name, counts, rests, run }: RunningScheduler, survey: ClusterSnapshot): void {
-    if (this.#isPaused(survey, name) || this.#operators.count(counts) >= survey.number(`${counts}-schedule-limit`))
+    if (
+      this.#isPaused(survey, name) ||
+      this.#operators.count(counts) >= survey.getNumericSetting(`${counts}-schedule-limit`)
+    )
       return;
-    if (rests === 'when-idle' && this.#rests.isResting(name, this.#nowMs())) return;
+    if (rests === 'when-idle' && this.#rests.isBackingOff(name, this.#nowMs())) return;
     const added = run(this.#round(survey)).filter((draft) => this.#operators.add(draft) === 'added');
-    this.#rests.note(name, { found: added.length > 0, nowMs: this.#nowMs() });
+    this.#rests.recordRound(name, { found: added.length > 0, nowMs: this.#nowMs() });
   }
 
   #watchSlowStore(survey: ClusterSnapshot): void {
     if (this.#isPaused(survey, EVICT_SLOW_STORE)) return;
-    const command = this.#slowStore.look(survey, this.#times);
-    if (command !== null) this.#options.suggest(command);
+    const command = this.#slowStore.check(survey, this.#times);
+    if (command !== null) this.#options.tryPropose(command);
   }
 
   #lookAround(): ClusterSnapshot {
-    this.#survey = new ClusterSnapshot(this.#options.scene());
+    this.#survey = new ClusterSnapshot(this.#options.getClusterView());
     return this.#survey;
   }
 
@@ -214,7 +217,7 @@ export class Scheduling implements ScheduleView {
    * changed.
    */
   #lately(): ClusterSnapshot {
-    const { state } = this.#options.scene();
+    const { state } = this.#options.getClusterView();
     return this.#survey !== null && this.#survey.scene.state === state ? this.#survey : this.#lookAround();
   }
 
@@ -223,19 +226,19 @@ export class Scheduling implements ScheduleView {
       survey,
       influences: this.#operators.influences(),
       limits: this.#limits,
-      leadersBefore: (id) => this.#leaders.get(id) ?? survey.store(id)?.totals.leaderCount ?? 0,
+      previousLeaderCount: (id) => this.#leaders.get(id) ?? survey.store(id)?.totals.leaderCount ?? 0,
       isBusy: (regionId) => this.#operators.has(regionId),
-      peerId: this.#options.peerId,
+      allocatePeerId: this.#options.allocatePeerId,
       random: this.#options.random,
     };
   }
 
   #isPaused({ scene }: ClusterSnapshot, name: string): boolean {
-    return scene.pauses.at(name, scene.nowNs) !== null;
+    return scene.pauses.getActivePause(name, scene.nowNs) !== null;
   }
 
   #nowMs(): number {
-    return Number(this.#options.scene().nowNs / 1_000_000n);
+    return Number(this.#options.getClusterView().nowNs / 1_000_000n);
   }
 }
 

@@ -78,11 +78,11 @@ export class ClusterSnapshot {
   }
 
   /** Returns a numeric setting from the `schedule` section. A temporary (TTL) value takes precedence. */
-  number(name: string): number {
+  getNumericSetting(name: string): number {
     return Number(getTtlSetting(this.scene, `schedule.${name}`) ?? this.schedule[name]);
   }
 
-  isOn(name: string): boolean {
+  isEnabled(name: string): boolean {
     return String(getTtlSetting(this.scene, `schedule.${name}`) ?? this.schedule[name]) === 'true';
   }
 
@@ -101,7 +101,7 @@ export class ClusterSnapshot {
       hearing: silentMs > silence.storeDownMs ? 'down' : silentMs > silence.disconnectedMs ? 'disconnected' : 'heard',
       stats: heartbeats.stats(meta.id) ?? null,
       totals: computeStoreTotals(regions, meta.id),
-      sizeMib: sum(regions.onStore(meta.id), getRegionSizeMib),
+      sizeMib: sum(regions.listByStore(meta.id), getRegionSizeMib),
       weight: state.weights[meta.id] ?? DEFAULT_WEIGHT,
       refusesLeaders: listEvictedStoreIds(this.scene).includes(meta.id),
     };

@@ -9,7 +9,7 @@ it('counts a stale route as a failure only after the first successful request', 
   const route = { id: '2', epoch: {}, startKey: none, endKey: none, peers: [{ address: 'kv:1' }], leader: 'kv:1' };
   const counted: (string | null)[] = [];
   const end = startLoad({
-    client: { ask: async () => answers.shift() ?? { kind: 'ok' } },
+    client: { request: async () => answers.shift() ?? { kind: 'ok' } },
     readRoutes: async () => [route],
     tally: { add: ({ failure }) => counted.push(failure) },
     perSecond: 40,

@@ -26,6 +26,6 @@ describe('a client of an unresponsive store', () => {
   it('drops the connection and sends the next request over a new one immediately', async () => {
     const address = `127.0.0.1:${(silent.address() as AddressInfo).port}`;
     for (let again = 0; again < 3; again += 1)
-      expect(await client.ask(address, ASK, 30)).toEqual({ kind: 'failed', why: 'timeout' });
+      expect(await client.request(address, ASK, 30)).toEqual({ kind: 'failed', why: 'timeout' });
   });
 });

@@ -14,12 +14,12 @@ describe('labctl', () => {
   let lab: Lab;
   let launched: LaunchedLab;
   beforeAll(async () => {
-    ({ lab, launched } = await labs.up({ dir: labs.folder(), pds: 1, stores: 3 }));
+    ({ lab, launched } = await labs.up({ dir: labs.createFolder(), pds: 1, stores: 3 }));
     await until('tikv-0 runs its script', async () =>
       (await lab.logs('tikv-0')).join().includes('starts as') ? lab : undefined,
     );
   });
-  afterAll(() => labs.end());
+  afterAll(() => labs.close());
 
   const labctl = (...args: string[]) =>
     new Promise<{ exit: number | string; out: string; err: string }>((resolve) => {

@@ -41,11 +41,11 @@ describe('labd', () => {
   const blockers: Server[] = [];
   afterEach(async () => {
     for (const blocker of blockers.splice(0)) blocker.close();
-    await labs.end();
+    await labs.close();
   });
 
   it('exits with all nodes within 2 s of SIGTERM, even if one is frozen', async () => {
-    const { lab, launched } = await labs.up({ dir: labs.folder(), ...SMALL });
+    const { lab, launched } = await labs.up({ dir: labs.createFolder(), ...SMALL });
     const nodes = await processesOf(lab);
     expect(nodes).toHaveLength(4);
     process.kill(nodes[2]?.pid ?? 0, 'SIGSTOP');
@@ -56,7 +56,7 @@ describe('labd', () => {
   });
 
   it('exits with all nodes within 2 s when its stdin closes, as happens when its parent dies', async () => {
-    const { lab, launched } = await labs.up({ dir: labs.folder(), ...SMALL });
+    const { lab, launched } = await labs.up({ dir: labs.createFolder(), ...SMALL });
     const nodes = await processesOf(lab);
     launched.process.stdin?.end();
     await until('labd ended', () => launched.process.exitCode ?? undefined, { deadlineMs: 2_000 });
@@ -64,7 +64,7 @@ describe('labd', () => {
   });
 
   it('leaves no node behind within 5 s of kill -9', async () => {
-    const { lab, launched } = await labs.up({ dir: labs.folder(), ...SMALL });
+    const { lab, launched } = await labs.up({ dir: labs.createFolder(), ...SMALL });
     await allStarted(lab);
     const nodes = await processesOf(lab);
     launched.process.kill('SIGKILL');
@@ -72,7 +72,7 @@ describe('labd', () => {
   });
 
   it('leaves no node behind within 5 s of kill -9 even if a node is frozen', async () => {
-    const { lab, launched } = await labs.up({ dir: labs.folder(), ...SMALL });
+    const { lab, launched } = await labs.up({ dir: labs.createFolder(), ...SMALL });
     await allStarted(lab);
     const nodes = await processesOf(lab);
     process.kill(nodes[1]?.pid ?? 0, 'SIGSTOP');
@@ -81,7 +81,7 @@ describe('labd', () => {
   });
 
   it('keeps running when detached, until the lab in its directory is shut down', async () => {
-    const { lab, launched } = await labs.up({ dir: labs.folder(), ...SMALL, leash: 'none' });
+    const { lab, launched } = await labs.up({ dir: labs.createFolder(), ...SMALL, leash: 'none' });
     expect(launched.process.stdin).toBeNull();
     expect((await lab.identity()).pid).toBe(launched.process.pid);
     const nodes = await processesOf(lab);
@@ -91,7 +91,7 @@ describe('labd', () => {
   });
 
   it('reuses the data, ports and start counts of an earlier run in its directory', async () => {
-    const dir = labs.folder();
+    const dir = labs.createFolder();
     const first = await labs.up({ dir, ...SMALL });
     await allStarted(first.lab);
     const before = first.lab.topology();
@@ -107,7 +107,7 @@ describe('labd', () => {
   });
 
   it('restarts only the running nodes after kill -9, not those that had crashed or were stopped', async () => {
-    const dir = labs.folder();
+    const dir = labs.createFolder();
     const first = await labs.up({ dir, ...SMALL });
     await first.lab.stop('tikv-0');
     process.kill((await first.lab.inspect('tikv-1')).pid ?? 0, 'SIGKILL');
@@ -124,7 +124,7 @@ describe('labd', () => {
   });
 
   it('moves to other ports when another process has taken one of its own, and keeps the data', async () => {
-    const dir = labs.folder();
+    const dir = labs.createFolder();
     const first = await labs.up({ dir, ...SMALL });
     const kept = readLabFile(dir)?.basePort ?? 0;
     await first.launched.stop();
@@ -139,14 +139,14 @@ describe('labd', () => {
     await new Promise<void>((listening) => blocker.listen(0, '127.0.0.1', listening));
     blockers.push(blocker);
     const { port } = blocker.address() as { port: number };
-    await expect(labs.up({ dir: labs.folder(), ...SMALL, basePort: port })).rejects.toMatchObject({
+    await expect(labs.up({ dir: labs.createFolder(), ...SMALL, basePort: port })).rejects.toMatchObject({
       code: 'MEDIC_PORT_TAKEN',
       message: expect.stringContaining(`the ports ${port}-${port + 31} of --base-port ${port} are not all free`),
     });
   });
 
   it('rejects a directory in which a lab is already running, and leaves that lab alone', async () => {
-    const { lab, launched } = await labs.up({ dir: labs.folder(), ...SMALL });
+    const { lab, launched } = await labs.up({ dir: labs.createFolder(), ...SMALL });
     await expect(labs.up({ dir: lab.dir })).rejects.toMatchObject({
       code: 'MEDIC_LAB_RUNNING',
       message: expect.stringContaining(`labd ${launched.process.pid} already runs the lab in ${lab.dir}`),
@@ -155,7 +155,7 @@ describe('labd', () => {
   });
 
   it('rejects a cluster size that differs from the existing data', async () => {
-    const dir = labs.folder();
+    const dir = labs.createFolder();
     const { launched } = await labs.up({ dir, ...SMALL });
     await launched.stop();
     await expect(labs.up({ dir, stores: 4 })).rejects.toMatchObject({
@@ -165,7 +165,7 @@ describe('labd', () => {
   });
 
   it('rejects requests without its token, which only the owner can read', async () => {
-    const { lab } = await labs.up({ dir: labs.folder(), ...SMALL });
+    const { lab } = await labs.up({ dir: labs.createFolder(), ...SMALL });
     const file = readLabFile(lab.dir);
     const stop = `http://127.0.0.1:${file?.basePort}/v1/nodes/tikv-0/stop`;
     const answers = await Promise.all([
@@ -178,7 +178,7 @@ describe('labd', () => {
   });
 
   it('passes only PATH, HOME, TMPDIR and TZ from its environment to a node', async () => {
-    const { lab } = await labs.up({ dir: labs.folder(), ...SMALL });
+    const { lab } = await labs.up({ dir: labs.createFolder(), ...SMALL });
     const { pid } = await lab.inspect('tikv-0');
     const names = readFileSync(`/proc/${pid}/environ`, 'utf8')
       .split('\0')
@@ -188,7 +188,7 @@ describe('labd', () => {
   });
 
   it('is reachable by an existing client after a restart', async () => {
-    const dir = labs.folder();
+    const dir = labs.createFolder();
     const first = await labs.up({ dir, ...SMALL });
     await first.launched.stop();
     await expect(first.lab.ps()).rejects.toMatchObject({ code: 'MEDIC_LAB_NOT_RUNNING' });
@@ -197,7 +197,7 @@ describe('labd', () => {
   });
 
   it('cannot be connected to in a directory without a lab', () => {
-    const dir = labs.folder();
+    const dir = labs.createFolder();
     expect(() => connectLab(dir)).toThrow(`no lab was made in ${dir}`);
   });
 });

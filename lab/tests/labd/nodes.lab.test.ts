@@ -10,10 +10,10 @@ describe('a node under labd', () => {
   const labs = createListenerLabs();
   let lab: Lab;
   beforeAll(async () => {
-    ({ lab } = await labs.up({ dir: labs.folder(), pds: 1, stores: 5 }));
+    ({ lab } = await labs.up({ dir: labs.createFolder(), pds: 1, stores: 5 }));
     await Promise.all((await lab.ps()).map(({ name }) => started(name)));
   });
-  afterAll(() => labs.end());
+  afterAll(() => labs.close());
 
   /** Waits for the node's start message. Before that, the node does not handle signals. */
   const started = (name: string, times = 1) =>

@@ -86,11 +86,11 @@ describe('the whole lab', () => {
       journal: openChaosJournal(journalDir),
     });
     expect(confirmation.confirmed).toBe(true);
-    expect(await (await getInjectedFault(injection)).truth(injection)).toBe('present');
+    expect(await (await getInjectedFault(injection)).checkPresence(injection)).toBe('present');
     await writeAll('two');
     await lab.start(injection.target);
     await healthy(30_000, 'anywhere');
-    expect(await (await getInjectedFault(injection)).truth(injection)).toBe('gone');
+    expect(await (await getInjectedFault(injection)).checkPresence(injection)).toBe('gone');
     expect(await readAll()).toEqual(regions.map(() => 'two'));
   }, 60_000);
 

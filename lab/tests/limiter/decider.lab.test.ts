@@ -9,11 +9,11 @@ async function tenCalls(kept: readonly (readonly [string, number])[], run: () =>
   let at = 0;
   const now = () => at;
   const cache = createRefusalCache({ capacity: 1, now });
-  for (const [key, forMs] of kept) cache.keep(key, forMs);
+  for (const [key, forMs] of kept) cache.set(key, forMs);
   at = 1_000;
   const counts = createRecentCounters(LIMITER_COUNTERS, now);
-  const live = () => ({ window: '', limits: { keys: { a: { limit: 5, windowMs: 1_000 } } } }) as never;
-  const decide = createDecider({ live, store: { run }, cache, counts, clock: now });
+  const getLiveConfig = () => ({ window: '', limits: { keys: { a: { limit: 5, windowMs: 1_000 } } } }) as never;
+  const decide = createDecider({ getLiveConfig, store: { run }, cache, counts, clock: now });
   await Promise.all(Array.from({ length: 10 }, () => decide('a')));
   return counts.sums();
 }

@@ -7,18 +7,18 @@ describe('the client service statistics', () => {
   it('cover the time since the last read, and list wrong responses by client', () => {
     const served = createServedCounter();
     const ended = (end: 'allowed' | 'failed', ms: number) =>
-      served.answered({ end, sentAt: 100, answeredAt: 100 + ms });
+      served.recordResponse({ end, sentAt: 100, answeredAt: 100 + ms });
     for (let ms = 1; ms <= 99; ms += 1) ended('allowed', ms);
     ended('failed', 700);
-    served.wrong('acme', 'over');
-    served.wrong('acme', 'over');
-    expect(served.take()).toEqual({
+    served.recordWrongAnswer('acme', 'over');
+    served.recordWrongAnswer('acme', 'over');
+    expect(served.takeReport()).toEqual({
       asked: 100,
       failed: 1,
       p99Ms: 99,
       wrong: [{ key: 'acme', trouble: 'over', times: 2 }],
     });
-    expect(served.take()).toEqual({ asked: 0, failed: 0, p99Ms: null, wrong: [] });
+    expect(served.takeReport()).toEqual({ asked: 0, failed: 0, p99Ms: null, wrong: [] });
   });
 });
 

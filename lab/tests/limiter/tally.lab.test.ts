@@ -20,8 +20,8 @@ function play(
     passed = passed.filter((one) => one > at - TENANT.windowMs);
     const mayPass = passed.length < limit;
     if (mayPass) passed = [...passed, at];
-    tally.sent();
-    tally.answered({ sentAt, answeredAt: at + backMs, end: mayPass ? 'allowed' : 'refused' });
+    tally.recordRequest();
+    tally.recordResponse({ sentAt, answeredAt: at + backMs, end: mayPass ? 'allowed' : 'refused' });
     sentAt = at + backMs;
   }
   return counts.sums();

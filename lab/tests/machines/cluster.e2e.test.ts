@@ -32,8 +32,8 @@ describeMachines('a cluster on machines', () => {
   const shape = { ...DEFAULT_SHAPE, pds: 1, stores: 3 };
   let lab: Lab;
   beforeAll(async () => {
-    const tell = (what: string) => void process.stderr.write(`${what}\n`);
-    lab = await launchMachines({ dir, wish: { profile: 'fast', shape }, leash: 'pipe', tell });
+    const onProgress = (what: string) => void process.stderr.write(`${what}\n`);
+    lab = await launchMachines({ dir, wish: { profile: 'fast', shape }, leash: 'pipe', onProgress });
     expect(await lab.waitHealthy({ deadlineMs: 90_000, leaders: 'anywhere' })).toMatchObject({ healthy: true });
   }, START_TIMEOUT_MS);
   afterAll(async () => {
@@ -104,11 +104,13 @@ describeMachines('a cluster on machines', () => {
       const before = await takeTikvSnapshot(lab);
       const target = { pick: 'seeded', seed: 7 } as const;
       const { injection } = await injectFault({ fault, labDir: dir, target, journal });
-      expect(await (await getInjectedFault(injection)).truth(injection)).toBe('present');
+      expect(await (await getInjectedFault(injection)).checkPresence(injection)).toBe('present');
       expect(await healInjection({ injection, journal })).toMatchObject({ outcome: 'healed' });
-      const { truth } = await getInjectedFault(injection);
+      const { checkPresence } = await getInjectedFault(injection);
       // A newly started process takes a moment to respond.
-      await until('its end', async () => (await truth(injection)) === 'gone' || undefined, { deadlineMs: 30_000 });
+      await until('its end', async () => (await checkPresence(injection)) === 'gone' || undefined, {
+        deadlineMs: 30_000,
+      });
       const now = () => takeTikvSnapshot(lab).catch((error: Error) => error.message);
       await until('everything to be as before', async () => ((await now()) === before ? true : undefined), {
         deadlineMs: 60_000,

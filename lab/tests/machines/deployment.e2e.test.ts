@@ -37,15 +37,16 @@ describeMachines(
         seen: () => seen,
       });
     };
-    const loseCache = (port: number) => medic.on('caches', `systemctl kill --signal=KILL redis-server@${port} || true`);
+    const loseCache = (port: number) =>
+      medic.runScript('caches', `systemctl kill --signal=KILL redis-server@${port} || true`);
     const startsOf = async (port: number) =>
-      (await medic.on('caches', 'cat /var/lib/starts')).split('\n').filter((line) => line === `${port}`).length;
+      (await medic.runScript('caches', 'cat /var/lib/starts')).split('\n').filter((line) => line === `${port}`).length;
     const repairBegins = (port: number) =>
       until('the repair to begin', async () => (await startsOf(port)) === 2 || undefined, { deadlineMs: 240_000 });
     /** Returns the worker that is running a command on the cache machine. */
     async function repairer(): Promise<Worker> {
-      const peers = await medic.on('caches', "ss -Htn state established '( sport = :22 )'");
-      const names = await medic.on('caches', 'cat /etc/hosts');
+      const peers = await medic.runScript('caches', "ss -Htn state established '( sport = :22 )'");
+      const names = await medic.runScript('caches', 'cat /etc/hosts');
       const found = WORKERS.find((name) => peers.includes(`${new RegExp(`^(\\S+) ${name}$`, 'm').exec(names)?.[1]}:`));
       if (!found) throw new Error(`no worker is connected: ${peers}`);
       return found;
@@ -53,7 +54,7 @@ describeMachines(
     /** Asserts that the cache was repaired with exactly one restart and that operators were notified. */
     async function expectRepairedOnce(port: number): Promise<void> {
       const ticket = `cache-${port}/1`;
-      const told = () => medic.told().filter((notice) => notice.ticket === ticket);
+      const told = () => medic.listNotifications().filter((notice) => notice.ticket === ticket);
       const closed = await until(`${ticket} to be closed`, () => told().find(({ kind }) => kind === 'closed'), {
         deadlineMs: 360_000,
         seen: () => told().map(({ title }) => title),
@@ -64,8 +65,8 @@ describeMachines(
     const toldOfStore = (over: boolean) =>
       until(
         `people to hear ${over ? 'that the store is back' : 'of the store'}`,
-        () => medic.told().find((notice) => notice.about === 'store' && (notice.over ?? false) === over),
-        { deadlineMs: 120_000, seen: () => medic.told().map(({ title }) => title) },
+        () => medic.listNotifications().find((notice) => notice.about === 'store' && (notice.over ?? false) === over),
+        { deadlineMs: 120_000, seen: () => medic.listNotifications().map(({ title }) => title) },
       );
 
     beforeAll(async () => {
@@ -76,7 +77,7 @@ describeMachines(
     }, START_TIMEOUT_MS);
     afterAll(async () => {
       await temporal?.connection.close();
-      await medic?.end();
+      await medic?.stop();
       rmSync(dir, { recursive: true, force: true });
     }, 60_000);
 
@@ -85,31 +86,33 @@ describeMachines(
       await repairBegins(6379);
       const lost = await repairer();
       const [killed, left] = WORKERS.filter((name) => name !== lost) as [Worker, Worker];
-      await medic.fill(left);
+      await medic.fillDisk(left);
       const lostMs = Date.now();
-      await Promise.all([medic.cut(lost), medic.kill(killed)]);
+      await Promise.all([medic.partition(lost), medic.kill(killed)]);
       const isNew = ({ by, since }: Watcher) => by?.endsWith(`@${left}`) || Date.parse(since ?? '') > lostMs;
       await allWatched(TAKEN_OVER_MS, isNew);
       await expectRepairedOnce(6379);
-      const postMortems = await Promise.all(WORKERS.map((name) => medic.on(name, 'find /etc/medic/knowledge -type f')));
+      const postMortems = await Promise.all(
+        WORKERS.map((name) => medic.runScript(name, 'find /etc/medic/knowledge -type f')),
+      );
       expect(postMortems.join('\n')).toContain('cache-6379');
-      await Promise.all([medic.join(lost), medic.makeRoom(left)]);
+      await Promise.all([medic.reconnect(lost), medic.freeDisk(left)]);
     }, 900_000);
 
     it("keep working when Temporal and the store run out of space, are killed and are partitioned, and notify operators of the store's outage and recovery", async () => {
       const both = ['temporal', 'store'] as const;
       await loseCache(6380);
-      await Promise.all(both.map(medic.fill));
+      await Promise.all(both.map(medic.fillDisk));
       await sleep(10_000);
-      await Promise.all(both.map(medic.makeRoom));
+      await Promise.all(both.map(medic.freeDisk));
       // After a full disk, SeaweedFS accepts no writes until it is restarted.
       await Promise.all(both.map(medic.kill));
       await repairBegins(6380);
-      await Promise.all(both.map(medic.cut));
+      await Promise.all(both.map(medic.partition));
       await sleep(15_000);
-      await medic.join('temporal');
+      await medic.reconnect('temporal');
       await toldOfStore(false);
-      await medic.join('store');
+      await medic.reconnect('store');
       await toldOfStore(true);
       await expectRepairedOnce(6380);
     }, 900_000);
@@ -121,14 +124,14 @@ describeMachines(
 
     it('keep working when the database runs out of space, is killed, and is partitioned during a repair', async () => {
       await loseCache(6381);
-      await medic.fill('postgres');
+      await medic.fillDisk('postgres');
       await sleep(20_000);
-      await medic.makeRoom('postgres');
+      await medic.freeDisk('postgres');
       await medic.kill('postgres');
       await repairBegins(6381);
-      await medic.cut('postgres');
+      await medic.partition('postgres');
       await sleep(15_000);
-      await medic.join('postgres');
+      await medic.reconnect('postgres');
       await expectRepairedOnce(6381);
     }, 900_000);
   },

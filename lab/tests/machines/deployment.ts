@@ -47,18 +47,18 @@ export interface Deployment {
   /** `host:port` of Temporal. */
   readonly address: string;
   /** Returns the notifications sent to operators, in order. */
-  told(): readonly Notification[];
+  listNotifications(): readonly Notification[];
   /** Kills the service with SIGKILL. systemd restarts it. */
   kill(part: DeploymentComponent): Promise<void>;
   /** Partitions the machine from all others. Its processes keep running. */
-  cut(part: DeploymentComponent): Promise<void>;
-  join(part: DeploymentComponent): Promise<void>;
+  partition(part: DeploymentComponent): Promise<void>;
+  reconnect(part: DeploymentComponent): Promise<void>;
   /** Fills the machine's disk. */
-  fill(part: DeploymentComponent): Promise<void>;
-  makeRoom(part: DeploymentComponent): Promise<void>;
+  fillDisk(part: DeploymentComponent): Promise<void>;
+  freeDisk(part: DeploymentComponent): Promise<void>;
   /** Runs a shell script as root and returns its output. */
-  on(machine: DeploymentComponent | 'caches', script: string): Promise<string>;
-  end(): Promise<void>;
+  runScript(machine: DeploymentComponent | 'caches', script: string): Promise<string>;
+  stop(): Promise<void>;
 }
 
 /**
@@ -87,22 +87,23 @@ export async function startDeployment({ dir, network, caches }: DeploymentOption
       files: [{ path: '/etc/hosts', text: `127.0.0.1 localhost\n${hosts.join('')}` }, ...files],
     };
   });
-  const end = await startMachines({ dir, network, machines, tell: (what) => process.stderr.write(`${what}\n`) });
+  const end = await startMachines({ dir, network, machines, onProgress: (what) => process.stderr.write(`${what}\n`) });
   const people = await startReceiver(undefined, hook);
-  const on: Deployment['on'] = (machine, script) => runInMachine(dir, machine, ['bash', '-c', script]);
+  const runScript: Deployment['runScript'] = (machine, script) => runInMachine(dir, machine, ['bash', '-c', script]);
   const ballast = (part: DeploymentComponent) => `${SERVICE_LOCATIONS[part].disk}/ballast`;
-  const run = async (part: DeploymentComponent, script: string) => void (await on(part, script));
+  const run = async (part: DeploymentComponent, script: string) => void (await runScript(part, script));
   return {
     address: `${addressOf('temporal')}:${TEMPORAL_PORT}`,
-    told: () => people.received.map(({ body }) => JSON.parse(body).value),
+    listNotifications: () => people.received.map(({ body }) => JSON.parse(body).value),
     // `systemctl kill` prints a complaint about cgroup v1, which is ignored.
     kill: (part) => run(part, `systemctl kill --signal=KILL ${SERVICE_LOCATIONS[part].unit} 2> /dev/null || true`),
-    cut: (part) => run(part, 'iptables --wait -I INPUT ! -i lo -j DROP && iptables --wait -I OUTPUT ! -o lo -j DROP'),
-    join: (part) => run(part, 'iptables --wait -F INPUT && iptables --wait -F OUTPUT'),
-    fill: (part) => run(part, `! dd if=/dev/zero of=${ballast(part)} bs=4k 2> /dev/null`),
-    makeRoom: (part) => run(part, `rm ${ballast(part)}`),
-    on,
-    async end() {
+    partition: (part) =>
+      run(part, 'iptables --wait -I INPUT ! -i lo -j DROP && iptables --wait -I OUTPUT ! -o lo -j DROP'),
+    reconnect: (part) => run(part, 'iptables --wait -F INPUT && iptables --wait -F OUTPUT'),
+    fillDisk: (part) => run(part, `! dd if=/dev/zero of=${ballast(part)} bs=4k 2> /dev/null`),
+    freeDisk: (part) => run(part, `rm ${ballast(part)}`),
+    runScript,
+    async stop() {
       await people.close();
       await end();
     },

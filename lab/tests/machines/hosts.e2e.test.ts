@@ -120,7 +120,7 @@ describeMachines('a host transport', () => {
 
   beforeAll(async () => {
     const machines = [{ name: 'kv', address, files: FILES }];
-    end = await startMachines({ dir, network, machines, tell: (what) => process.stderr.write(`${what}\n`) });
+    end = await startMachines({ dir, network, machines, onProgress: (what) => process.stderr.write(`${what}\n`) });
     root(SETTLE);
     const lab = `Include "${getSshConfigPath(dir)}"\n`;
     // The local 127.0.0.1 has no port 2222. This address is resolved on the jump host.

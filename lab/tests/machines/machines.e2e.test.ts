@@ -19,7 +19,8 @@ describeMachines('machines', () => {
   const dir = mkdtempSync(join(tmpdir(), 'medic machines, '));
   const network = planNetwork(dir);
   const machines = ['one', 'two'].map((name, index) => ({ name, address: `${network.prefix}.${10 + index}` }));
-  const start = () => startMachines({ dir, network, machines, tell: (what) => process.stderr.write(`${what}\n`) });
+  const start = () =>
+    startMachines({ dir, network, machines, onProgress: (what) => process.stderr.write(`${what}\n`) });
   const on = (name: string, command: string) =>
     execFileSync('ssh', ['-F', getSshConfigPath(dir), name, command], { encoding: 'utf8' }).trim();
   /** Lists everything on this machine that exists only for the lab. */

@@ -66,7 +66,7 @@ describeMachines('an Ansible play over SSH', () => {
     ansible = await ensureAnsible(ansibleSearch(process.env), () => {});
     here = hereWith(ansible, process.env);
     const machines = [{ name: 'kv', address: `${network.prefix}.10` }];
-    end = await startMachines({ dir, network, machines, tell: (what) => process.stderr.write(`${what}\n`) });
+    end = await startMachines({ dir, network, machines, onProgress: (what) => process.stderr.write(`${what}\n`) });
   }, START_TIMEOUT_MS);
   afterAll(async () => {
     await end?.();

@@ -19,9 +19,9 @@ class Leader {
   #state: PdState = buildClusterState(4);
   readonly #turns = new ChangeQueue({
     propose: (command) => this.#propose(command),
-    pause: (order) => this.pauses.take(order, this.view.nowNs),
-    forgetRegion: () => undefined,
-    operate: () => Promise.resolve('done'),
+    pause: (order) => this.pauses.apply(order, this.view.nowNs),
+    dropCachedRegion: () => undefined,
+    handleOperatorRequest: () => Promise.resolve('done'),
   });
 
   constructor(readonly waitFor: (command: Command) => Promise<void> = () => Promise.resolve()) {
@@ -35,7 +35,7 @@ class Leader {
   }
 
   async ask(request: string, body?: unknown): Promise<[number, unknown]> {
-    const answer = await this.#turns.inTurn(() => routeRequest(this.view, request, body));
+    const answer = await this.#turns.runSerially(() => routeRequest(this.view, request, body));
     return [answer.status, JSON.parse(answer.body) as unknown];
   }
 

@@ -90,9 +90,11 @@ describe.each(SCENARIOS)('the recorded responses of a real PD: %s', (scenario) =
     const cluster = clusterOf(scenario);
     for (const each of covered) {
       EVENTS[each.name]?.(cluster, each);
-      cluster.feed(recordings.filter((other) => getMomentLabel(other) === getMomentLabel(each) && feeds(each, other)));
-      if (each.request.path === '/metrics') cluster.beat(each);
-      answers.set(each.name, cluster.ask(each, getMembershipAt(each)));
+      cluster.applyHeartbeats(
+        recordings.filter((other) => getMomentLabel(other) === getMomentLabel(each) && feeds(each, other)),
+      );
+      if (each.request.path === '/metrics') cluster.recordStoreHeartbeats(each);
+      answers.set(each.name, cluster.request(each, getMembershipAt(each)));
     }
   });
 
@@ -186,7 +188,11 @@ function clusterOf(scenario: Scenario): RecordedCluster {
   const cluster = new RecordedCluster(scenario, getTimings(scenario));
   const { stores, without } = SETUPS[scenario];
   if (stores !== null) {
-    cluster.join({ stores: getRecording(stores), regions: getRecording('healthy/GET_pd.api.v1.regions'), without });
+    cluster.registerStores({
+      stores: getRecording(stores),
+      regions: getRecording('healthy/GET_pd.api.v1.regions'),
+      without,
+    });
   }
   return cluster;
 }

@@ -10,8 +10,8 @@ function group() {
   const proposals: Command[] = [];
   return {
     proposals,
-    end: () => state.idEnd,
-    endMs: () => state.tsoEndMs,
+    getReservedEnd: () => state.idEnd,
+    getReservedEndMs: () => state.tsoEndMs,
     propose: async (command: Command) => {
       proposals.push(command);
       const outcome = applyCommand(state, command);

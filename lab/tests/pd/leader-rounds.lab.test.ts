@@ -14,8 +14,8 @@ function pd0(known: PdState | null) {
     times: { storeHeartbeatMs: 1, pdPriorityCheckMs: 2 },
     regions: new RegionCache(),
     state: () => known,
-    others: () => ['pd-1', 'pd-2'],
-    suggest: (command) => void suggested.push(command),
+    listOtherMembers: () => ['pd-1', 'pd-2'],
+    tryPropose: (command) => void suggested.push(command),
     transfer: (to) => void transfers.push(to),
     every: (_ms, run) => void rounds.push(run),
   });

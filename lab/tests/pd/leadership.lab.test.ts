@@ -14,17 +14,17 @@ const pd0 = () => new Leadership({ self: 'pd-0', times: PROFILES.real.cluster })
 /** Returns pd-0 after it acquired the leader key at time 0. */
 function holder(): { leadership: Leadership; at: (sight: Partial<LeadershipInput>) => LeadershipInput } {
   const leadership = pd0();
-  const wish = leadership.wish({ ...LEADS, nowMs: 0, key: null });
+  const wish = leadership.getNextKeyChange({ ...LEADS, nowMs: 0, key: null });
   if (wish.kind !== 'take') throw new Error(`wished ${wish.kind}`);
-  leadership.took(wish.key, 0);
+  leadership.recordAcquired(wish.key, 0);
   return { leadership, at: (sight) => ({ ...LEADS, nowMs: 0, key: wish.key, ...sight }) };
 }
 
 describe("PD's leadership", () => {
   it('is sought only by the Raft leader, and only while no member holds the key', () => {
-    expect(pd0().wish({ ...LEADS, nowMs: 0, key: null }).kind).toBe('take');
-    expect(pd0().wish({ ...FOLLOWS, nowMs: 0, key: null }).kind).toBe('nothing');
-    expect(pd0().wish({ ...LEADS, nowMs: 0, key: OTHERS_KEY }).kind).toBe('nothing');
+    expect(pd0().getNextKeyChange({ ...LEADS, nowMs: 0, key: null }).kind).toBe('take');
+    expect(pd0().getNextKeyChange({ ...FOLLOWS, nowMs: 0, key: null }).kind).toBe('nothing');
+    expect(pd0().getNextKeyChange({ ...LEADS, nowMs: 0, key: OTHERS_KEY }).kind).toBe('nothing');
   });
 
   it.each(['real', 'fast'] as ProfileName[])(
@@ -32,13 +32,13 @@ describe("PD's leadership", () => {
     (name) => {
       const times = PROFILES[name].cluster;
       const leadership = new Leadership({ self: 'pd-0', times });
-      const wishAt = (nowMs: number) => leadership.wish({ ...LEADS, nowMs, key: OTHERS_KEY }).kind;
+      const wishAt = (nowMs: number) => leadership.getNextKeyChange({ ...LEADS, nowMs, key: OTHERS_KEY }).kind;
       // A follower starts an election after one to two election timeouts of silence.
       const [soonest, latest] = [times.pdElectionMs, 2 * times.pdElectionMs].map((elected) => {
         const other = new Leadership({ self: 'pd-0', times });
-        other.wish({ ...LEADS, nowMs: elected, key: OTHERS_KEY });
+        other.getNextKeyChange({ ...LEADS, nowMs: elected, key: OTHERS_KEY });
         const named = Array.from({ length: 20_000 }, (_, ms) => ms).find(
-          (ms) => ms >= elected && other.wish({ ...LEADS, nowMs: ms, key: OTHERS_KEY }).kind === 'leave',
+          (ms) => ms >= elected && other.getNextKeyChange({ ...LEADS, nowMs: ms, key: OTHERS_KEY }).kind === 'leave',
         );
         return (named ?? Number.NaN) / (name === 'real' ? 1 : 0.2);
       });
@@ -49,34 +49,36 @@ describe("PD's leadership", () => {
 
   it('ends when the lease expires without a quorum, and the member stops naming itself as leader', () => {
     const { leadership, at } = holder();
-    expect(leadership.serves(at({ ...ALONE, nowMs: pdLeaseMs - 1 }))).toBe(true);
-    expect(leadership.serves(at({ ...ALONE, nowMs: pdLeaseMs }))).toBe(false);
-    expect(leadership.named(at({ ...ALONE, nowMs: pdLeaseMs }))).toBeNull();
+    expect(leadership.isServing(at({ ...ALONE, nowMs: pdLeaseMs - 1 }))).toBe(true);
+    expect(leadership.isServing(at({ ...ALONE, nowMs: pdLeaseMs }))).toBe(false);
+    expect(leadership.getReportedLeader(at({ ...ALONE, nowMs: pdLeaseMs }))).toBeNull();
   });
 
   it('is extended by a renewal, counted from when the renewal was requested', () => {
     const { leadership, at } = holder();
-    leadership.renewed(2_000);
-    expect(leadership.serves(at({ nowMs: 2_000 + pdLeaseMs - 1 }))).toBe(true);
-    expect(leadership.serves(at({ nowMs: 2_000 + pdLeaseMs }))).toBe(false);
-    leadership.renewed(2_000 + pdLeaseMs);
-    expect(leadership.serves(at({ nowMs: 2_000 + pdLeaseMs }))).toBe(false);
+    leadership.renewLease(2_000);
+    expect(leadership.isServing(at({ nowMs: 2_000 + pdLeaseMs - 1 }))).toBe(true);
+    expect(leadership.isServing(at({ nowMs: 2_000 + pdLeaseMs }))).toBe(false);
+    leadership.renewLease(2_000 + pdLeaseMs);
+    expect(leadership.isServing(at({ nowMs: 2_000 + pdLeaseMs }))).toBe(false);
   });
 
   it('ends immediately when another member leads the Raft group, and releases the key', () => {
     const { leadership, at } = holder();
-    expect(leadership.serves(at({ ...FOLLOWS, nowMs: 1 }))).toBe(false);
-    expect(leadership.wish(at({ ...FOLLOWS, nowMs: 1 })).kind).toBe('leave');
+    expect(leadership.isServing(at({ ...FOLLOWS, nowMs: 1 }))).toBe(false);
+    expect(leadership.getNextKeyChange(at({ ...FOLLOWS, nowMs: 1 })).kind).toBe('leave');
   });
 
   it('does not trust its own key from before a restart', () => {
     const key = { member: 'pd-0', lease: 'before the restart' };
-    expect(pd0().named({ ...FOLLOWS, nowMs: 0, key })).toBeNull();
-    expect(pd0().wish({ ...LEADS, nowMs: 0, key })).toEqual({ kind: 'leave', key });
+    expect(pd0().getReportedLeader({ ...FOLLOWS, nowMs: 0, key })).toBeNull();
+    expect(pd0().getNextKeyChange({ ...LEADS, nowMs: 0, key })).toEqual({ kind: 'leave', key });
   });
 
   it('lets followers report a dead leader for as long as its key exists', () => {
     const leadership = pd0();
-    expect(leadership.named({ ...ALONE, nowMs: 10 * (pdLeaseMs + pdElectionMs), key: OTHERS_KEY })).toBe('pd-1');
+    expect(leadership.getReportedLeader({ ...ALONE, nowMs: 10 * (pdLeaseMs + pdElectionMs), key: OTHERS_KEY })).toBe(
+      'pd-1',
+    );
   });
 });

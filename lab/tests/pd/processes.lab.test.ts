@@ -35,14 +35,14 @@ describe('three PD processes', () => {
       await waitFor({
         what: `${leader} named by ${name}`,
         withinMs: PATIENCE,
-        look: () => pds.leaderBy(name),
+        poll: () => pds.getReportedLeader(name),
         until: (seen) => seen === leader,
       });
       const overHttp = parseExact((await pds.get(name, '/pd/api/v1/members')).body) as {
         header: { cluster_id: bigint };
         leader: { name: string };
       };
-      const overGrpc = (await rpc(name).ask('GetMembers', {})) as RpcResponse;
+      const overGrpc = (await rpc(name).call('GetMembers', {})) as RpcResponse;
       expect(overGrpc.header).toEqual({ cluster_id: String(overHttp.header.cluster_id), error: null });
       expect(overGrpc.leader).toMatchObject({ name: leader });
       expect(overHttp.leader.name).toBe(leader);
@@ -105,7 +105,7 @@ describe('three PD processes', () => {
     const [complaint] = await waitFor({
       what: 'complaint',
       withinMs: PATIENCE,
-      look: () => answers,
+      poll: () => answers,
       until: (seen) => seen.length > 0,
     });
     expect(complaint).toMatchObject({
@@ -133,14 +133,14 @@ describe('three PD processes', () => {
     });
     const header = await headerOf(follower);
     expect(
-      await rpc(follower).ask('GetRegionByID', { header, region_id: 2 }, { 'pd-allow-follower-handle': 'true' }),
+      await rpc(follower).call('GetRegionByID', { header, region_id: 2 }, { 'pd-allow-follower-handle': 'true' }),
     ).toMatchObject({ region: { id: '2' } });
     const { stream, answers, ends } = openStream(follower);
     stream.write(await regionHeartbeat(follower));
     await waitFor({
       what: 'end of the stream',
       withinMs: PATIENCE,
-      look: () => ends,
+      poll: () => ends,
       until: (seen) => seen.length > 0,
     });
     expect(answers).toMatchObject([{ header: { error: { type: 'NOT_BOOTSTRAPPED' } } }]);
@@ -150,7 +150,7 @@ describe('three PD processes', () => {
   it('reject a different cluster ID', async () => {
     const leader = await anyLeader();
     const { cluster_id } = await headerOf(leader);
-    expect(await rpc(leader).ask('AllocID', { header: { cluster_id: '7' } })).toEqual({
+    expect(await rpc(leader).call('AllocID', { header: { cluster_id: '7' } })).toEqual({
       code: 9,
       details: `mismatch cluster id, need ${cluster_id} but got 7`,
     });
@@ -168,7 +168,7 @@ describe('three PD processes', () => {
     await waitFor({
       what: 'two timestamps',
       withinMs: PATIENCE,
-      look: () => answers,
+      poll: () => answers,
       until: (seen) => seen.length === 2,
     });
     stream.end();
@@ -186,8 +186,8 @@ describe('three PD processes', () => {
     const next = await waitFor({
       what: 'new leader',
       withinMs: PATIENCE,
-      look: async () => {
-        const answer = await pds.leaderBy(follower);
+      poll: async () => {
+        const answer = await pds.getReportedLeader(follower);
         seen.add(answer);
         return answer;
       },
@@ -200,7 +200,7 @@ describe('three PD processes', () => {
     await waitFor({
       what: 'the store to be Disconnected by its old heartbeat',
       withinMs: PATIENCE,
-      look: () => stateOf(next as PdName),
+      poll: () => stateOf(next as PdName),
       until: (state) => state === 'Disconnected',
     });
     expect(JSON.parse((await pds.get(next as PdName, '/pd/api/v1/regions/count')).body)).toEqual({
@@ -212,7 +212,7 @@ describe('three PD processes', () => {
     await waitFor({
       what: 'the restarted member following',
       withinMs: PATIENCE,
-      look: () => pds.leaderBy(leader),
+      poll: () => pds.getReportedLeader(leader),
       until: (answer) => answer === next,
     });
   });
@@ -225,7 +225,7 @@ describe('three PD processes', () => {
     await waitFor({
       what: `${to} as leader`,
       withinMs: PATIENCE,
-      look: () => pds.leaderBy(leader),
+      poll: () => pds.getReportedLeader(leader),
       until: (seen) => seen === to,
     });
     const refused = await pds.get(to, '/pd/api/v1/leader/transfer/nosuch', { method: 'POST' });
@@ -250,7 +250,7 @@ describe('three PD processes', () => {
     await waitFor({
       what: `${follower} as leader`,
       withinMs: PATIENCE,
-      look: () => pds.leaderBy(leader),
+      poll: () => pds.getReportedLeader(leader),
       until: (seen) => seen === follower,
     });
     for (const name of pds.names) expect(await changesSeenBy(name)).toEqual(CHANGES);
@@ -264,7 +264,7 @@ describe('three PD processes', () => {
     const gone = await waitFor({
       what: '503',
       withinMs: PATIENCE,
-      look: () => pds.get(leader, '/pd/api/v1/leader'),
+      poll: () => pds.get(leader, '/pd/api/v1/leader'),
       until: ({ status }) => status === 503,
     });
     expect(gone.body).toBe('[PD:apiutil:ErrRedirectNoLeader]redirect finds no leader\n');
@@ -291,7 +291,7 @@ describe('three PD processes', () => {
       what: 'regions on every disk',
       withinMs: PATIENCE,
       everyMs: 100,
-      look: () => {
+      poll: () => {
         stream.write(heartbeat);
         return pds.names.filter((name) => existsSync(join(pds.dir, name, 'regions.json')));
       },
@@ -345,7 +345,7 @@ describe('a removed member', () => {
       await waitFor({
         what: `end of ${gone}`,
         withinMs: PATIENCE,
-        look: () => three.log(gone),
+        poll: () => three.log(gone),
         until: (log) => log.includes('the member has been permanently removed from the cluster'),
       });
       await three.kill(stays);
@@ -365,7 +365,7 @@ describe('one of three PDs, started alone', () => {
       await waitFor({
         what: 'open port',
         withinMs: PATIENCE,
-        look: () => lonely.log('pd-0'),
+        poll: () => lonely.log('pd-0'),
         until: (log) => log.includes('Welcome'),
       });
       const { status, body } = await lonely.get('pd-0', '/pd/api/v1/status', { withinMs: 1_500 });
@@ -389,8 +389,8 @@ async function leaderOf(group: PdProcesses): Promise<PdName> {
   const named = await waitFor({
     what: 'leader that serves',
     withinMs: PATIENCE,
-    look: async () => {
-      const answers = await Promise.all(group.names.map((name) => group.leaderBy(name)));
+    poll: async () => {
+      const answers = await Promise.all(group.names.map((name) => group.getReportedLeader(name)));
       return [...new Set(answers)];
     },
     until: (answers) => answers.length === 1 && isName(answers[0]!),
@@ -405,12 +405,12 @@ function rpc(name: PdName): RpcClient {
 }
 
 async function headerOf(name: PdName): Promise<{ cluster_id: string }> {
-  const { header } = (await rpc(name).ask('GetMembers', {})) as RpcResponse;
+  const { header } = (await rpc(name).call('GetMembers', {})) as RpcResponse;
   return { cluster_id: header.cluster_id };
 }
 
-async function ask(name: PdName, method: string, request: object): ReturnType<RpcClient['ask']> {
-  return rpc(name).ask(method, { header: await headerOf(name), ...request });
+async function ask(name: PdName, method: string, request: object): ReturnType<RpcClient['call']> {
+  return rpc(name).call(method, { header: await headerOf(name), ...request });
 }
 
 /** The manual changes made in the tests above. */

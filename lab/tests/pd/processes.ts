@@ -98,7 +98,7 @@ export class PdProcesses {
   }
 
   /** Returns the PD leader according to this member, or the member's error response. */
-  async leaderBy(name: PdName): Promise<string> {
+  async getReportedLeader(name: PdName): Promise<string> {
     const { status, body } = await this.get(name, '/pd/api/v1/leader');
     return status === 200 ? (parseExact(body) as { name: string }).name : `${status} ${body.trim()}`;
   }

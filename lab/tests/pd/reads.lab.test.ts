@@ -24,11 +24,11 @@ function pd0(sight: Partial<Sight>, others: readonly string[] = ['pd-1', 'pd-2']
   const send = (to: string, body: PeerBody) => void sent.push({ to, ...body });
   const reads = new LinearizableReads({
     raft: raft as unknown as RaftMember,
-    others: () => others,
+    listOtherMembers: () => others,
     send,
     nowMs: () => 1_000,
   });
-  const hear = (message: PeerMessage) => reads.hear(message);
+  const hear = (message: PeerMessage) => reads.handleMessage(message);
   return { raft, reads, sent, hear };
 }
 
@@ -62,7 +62,7 @@ describe('linearizable reads', () => {
   it('need no confirmation in a group of one', async () => {
     const { reads, sent } = pd0({}, []);
     expect(await reads.confirm()).toEqual({ askedAtMs: 1_000, index: 9 });
-    expect(await reads.read(60_000)).toBe(true);
+    expect(await reads.waitForReadIndex(60_000)).toBe(true);
     expect(sent).toEqual([]);
   });
 
@@ -86,7 +86,7 @@ describe('linearizable reads', () => {
 
   it("complete on a follower once it has applied the leader's commit index", async () => {
     const { raft, reads, sent, hear } = pd0({ role: 'follower', leader: 'pd-1', appliedIndex: 8 });
-    const read = reads.read(60_000);
+    const read = reads.waitForReadIndex(60_000);
     expect(sent).toEqual([{ to: 'pd-1', kind: 'read', id: 0 }]);
     hear({ from: 'pd-1', kind: 'read-at', id: 0, index: 9 });
     expect(await answered(read)).toBe(false);
@@ -97,7 +97,7 @@ describe('linearizable reads', () => {
 
   it('are retried by a follower against the next leader', () => {
     const { raft, reads, sent } = pd0({ role: 'follower', leader: 'pd-1' });
-    const read = reads.read(1);
+    const read = reads.waitForReadIndex(1);
     raft.leader = 'pd-2';
     reads.retry();
     expect(sent.map(({ to }) => to)).toEqual(['pd-1', 'pd-2']);

@@ -87,7 +87,7 @@ export class RecordedCluster {
   }
 
   /** Registers the stores and reports the regions shown in the `/stores` and `/regions` recordings of `source`. */
-  join(source: {
+  registerStores(source: {
     readonly stores: Recording;
     readonly regions: Recording;
     readonly without?: readonly number[] | undefined;
@@ -100,11 +100,11 @@ export class RecordedCluster {
       if (index === 0) this.#bootstrap(store);
       this.#state = applyCommand(this.#state, { kind: 'put-store', store }).state;
     }
-    this.feed([source.stores, source.regions]);
+    this.applyHeartbeats([source.stores, source.regions]);
   }
 
   /** Applies the heartbeats shown in the responses of these recordings. */
-  feed(recordings: readonly Recording[]): void {
+  applyHeartbeats(recordings: readonly Recording[]): void {
     for (const { response } of recordings) {
       for (const region of extractRegions(response.body)) this.#hear(toRegionReport(region));
       for (const { store, status } of extractStores(response.body)) {
@@ -118,25 +118,25 @@ export class RecordedCluster {
   }
 
   /** Removes the store's remaining replicas, then runs PD's periodic store check. */
-  emptied(storeId: number): void {
-    for (const report of this.regions.onStore(storeId)) {
+  drainStore(storeId: number): void {
+    for (const report of this.regions.listByStore(storeId)) {
       const { region } = report;
       const peers = region.peers.filter((peer) => peer.storeId !== storeId);
       const epoch = { ...region.epoch, confVer: region.epoch.confVer + 1 };
       this.regions.accept({ ...report, region: { ...region, peers, epoch }, leader: peers[0] ?? null });
     }
-    this.round();
+    this.runStoreChecks();
   }
 
   /** Moves a region's leader to another store, for moves that the scenario's responses imply but do not show. */
-  lead(regionId: number, storeId: number): void {
+  moveLeader(regionId: number, storeId: number): void {
     const report = this.regions.get(regionId);
     const leader = report?.region.peers.find((peer) => peer.storeId === storeId);
     if (report !== undefined && leader !== undefined) this.#hear({ ...report, leader });
   }
 
   /** Adds a peer to a region, or changes a peer's role. */
-  gain(regionId: number, { peer, data }: { readonly peer: Peer; readonly data: 'whole' | 'pending' }): void {
+  addPeer(regionId: number, { peer, data }: { readonly peer: Peer; readonly data: 'whole' | 'pending' }): void {
     this.#changePeers(regionId, (report) => ({
       ...report,
       region: withPeers(report.region, [...report.region.peers.filter(({ id }) => id !== peer.id), peer]),
@@ -145,7 +145,7 @@ export class RecordedCluster {
   }
 
   /** Removes a region's peer on the given store. */
-  lose(regionId: number, storeId: number): void {
+  removePeer(regionId: number, storeId: number): void {
     this.#changePeers(regionId, (report) => ({
       ...report,
       region: withPeers(
@@ -161,28 +161,28 @@ export class RecordedCluster {
   }
 
   /** Runs the slow-store scheduler's check at the time of the recording. */
-  watchSlowStore({ recordedAt }: Recording): void {
+  checkSlowStore({ recordedAt }: Recording): void {
     this.#nowNs = getRecordingTimeNs(recordedAt);
-    const command = this.#slowStore.look(new ClusterSnapshot(this.#scene()), getScheduleTimings(this.times));
+    const command = this.#slowStore.check(new ClusterSnapshot(this.#scene()), getScheduleTimings(this.times));
     if (command !== null) this.#state = applyCommand(this.#state, command).state;
   }
 
   /** Runs PD's periodic store check. */
-  round(): void {
+  runStoreChecks(): void {
     for (const command of checkStoreStates({ state: this.#state, regions: this.regions })) {
       this.#state = applyCommand(this.#state, command).state;
     }
   }
 
   /** Records a heartbeat from every store just before the time of the recording. */
-  beat({ recordedAt }: Recording): void {
+  recordStoreHeartbeats({ recordedAt }: Recording): void {
     this.#nowNs = getRecordingTimeNs(recordedAt);
     const atNs = BigInt(Date.parse(recordedAt)) * 1_000_000n;
     for (const [id, { stats }] of this.#heard) this.#heard.set(id, { atNs, stats });
   }
 
   /** Returns the response of the queried member, including any forwarding. */
-  ask(recording: Recording, moment: MembershipSnapshot): PdResponse {
+  request(recording: Recording, moment: MembershipSnapshot): PdResponse {
     const url = new URL(recording.request.path, 'http://pd');
     const headers = Object.entries(recording.request.headers ?? {}).map(([key, value]) => [key.toLowerCase(), value]);
     const request = {
@@ -228,31 +228,32 @@ export class RecordedCluster {
   #done(outcome: RouteOutcome, nowNs: bigint): PdResponse {
     if (!isChange(outcome)) return outcome;
     for (const command of outcome.commands) this.#state = applyCommand(this.#state, command).state;
-    for (const pause of outcome.pauses ?? []) this.#pauses.take(pause, nowNs);
-    for (const id of outcome.forgottenRegions ?? []) this.regions.forget(id);
+    for (const pause of outcome.pauses ?? []) this.#pauses.apply(pause, nowNs);
+    for (const id of outcome.forgottenRegions ?? []) this.regions.remove(id);
     const refused = (outcome.operators ?? []).some((order) => !this.#operate(order));
     return refused ? (outcome.refusedAnswer ?? outcome.answer) : outcome.answer;
   }
 
   #operate(order: OperatorRequest): boolean {
     if (order.kind === 'cancel') return this.#schedule().cancel(order.regionId);
-    return this.#schedule().byHand(order.wish) === 'added';
+    return this.#schedule().addManualOperator(order.wish) === 'added';
   }
 
   /** Applies a region heartbeat. Only regions with an operator are passed to scheduling, which otherwise stays idle. */
   #hear(report: RegionReport): void {
     const { accepted } = this.regions.accept(report);
     const operators = this.#scheduling?.operators ?? [];
-    if (accepted && operators.some(({ regionId }) => regionId === report.region.id)) this.#scheduling?.hear(report);
+    if (accepted && operators.some(({ regionId }) => regionId === report.region.id))
+      this.#scheduling?.handleHeartbeat(report);
   }
 
   #schedule(): Scheduling {
     this.#scheduling ??= new Scheduling({
-      scene: () => this.#scene(),
-      peerId: () => ++this.#lastPeerId,
+      getClusterView: () => this.#scene(),
+      allocatePeerId: () => ++this.#lastPeerId,
       random: () => 0,
       send: () => undefined,
-      suggest: () => undefined,
+      tryPropose: () => undefined,
       onChange: () => undefined,
     });
     return this.#scheduling;
@@ -271,7 +272,7 @@ export class RecordedCluster {
 
   #heartbeats(): StoreHeartbeats {
     const heartbeats = new StoreHeartbeats();
-    for (const [id, { atNs, stats }] of this.#heard) heartbeats.hear(id, stats, atNs);
+    for (const [id, { atNs, stats }] of this.#heard) heartbeats.record(id, stats, atNs);
     return heartbeats;
   }
 

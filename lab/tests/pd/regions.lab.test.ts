@@ -60,8 +60,8 @@ describe("PD's region cache", () => {
       buildRegionReport({ id: 2, range: ['40', '80'], version: 2 }),
       buildRegionReport({ id: 3, range: ['80', ''], version: 2 }),
     );
-    expect(cache.at('40')?.region.id).toBe(2);
-    expect(cache.at('FF')?.region.id).toBe(3);
+    expect(cache.findByKey('40')?.region.id).toBe(2);
+    expect(cache.findByKey('FF')?.region.id).toBe(3);
     const ids = (range: Parameters<RegionCache['scan']>[0]) => cache.scan(range).map(({ region }) => region.id);
     expect(ids({ startKey: '7F', endKey: '', limit: 0 })).toEqual([2, 3]);
     expect(ids({ startKey: '', endKey: '', limit: 2 })).toEqual([1, 2]);

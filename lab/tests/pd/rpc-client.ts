@@ -42,7 +42,7 @@ export class RpcClient {
   }
 
   /** Resolves with the response, or with `{code, details}` if the gRPC status is not OK. */
-  ask(
+  call(
     method: string,
     request: object,
     metadata: Record<string, string> = {},

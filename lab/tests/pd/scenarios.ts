@@ -83,29 +83,29 @@ function getMembershipDuringKill(asked: Recording): MembershipSnapshot {
 
 /** Store events that happened before a request and that a later response depends on. */
 export const EVENTS: Readonly<Record<string, (cluster: RecordedCluster, asked: Recording) => void>> = {
-  'admin/POST_pd.api.v1.admin.unsafe.remove-failed-stores~3': (cluster, asked) => cluster.beat(asked),
-  'operators/POST_pd.api.v1.operators~transfer-leader': (cluster) => cluster.lead(11, 4),
-  'operators/POST_pd.api.v1.operators~remove-peer': (cluster) => cluster.lead(19, 2),
-  'operators/POST_pd.api.v1.operators~remove-peer-leader': (cluster, asked) => cluster.beat(asked),
+  'admin/POST_pd.api.v1.admin.unsafe.remove-failed-stores~3': (cluster, asked) => cluster.recordStoreHeartbeats(asked),
+  'operators/POST_pd.api.v1.operators~transfer-leader': (cluster) => cluster.moveLeader(11, 4),
+  'operators/POST_pd.api.v1.operators~remove-peer': (cluster) => cluster.moveLeader(19, 2),
+  'operators/POST_pd.api.v1.operators~remove-peer-leader': (cluster, asked) => cluster.recordStoreHeartbeats(asked),
   // The new peer has its data and is a voter. The rule checker finds one peer too many.
   'operators/GET_pd.api.v1.operators.15~add-peer-done': (cluster, asked) => {
-    cluster.beat(asked);
-    cluster.gain(15, { peer: { id: 117, storeId: 2, role: 'Voter' }, data: 'whole' });
-    cluster.lose(15, 2);
+    cluster.recordStoreHeartbeats(asked);
+    cluster.addPeer(15, { peer: { id: 117, storeId: 2, role: 'Voter' }, data: 'whole' });
+    cluster.removePeer(15, 2);
   },
   // The peer is gone. The rule checker finds one missing.
   'operators/GET_pd.api.v1.operators.19~remove-peer': (cluster, asked) => {
-    cluster.beat(asked);
-    cluster.lose(19, 4);
+    cluster.recordStoreHeartbeats(asked);
+    cluster.removePeer(19, 4);
   },
   // The learner requested with add-learner exists but does not have its data yet.
   'operators/POST_pd.api.v1.operators~merge-not-adjacent': (cluster) =>
-    cluster.gain(31, { peer: { id: 120, storeId: 2, role: 'Learner' }, data: 'pending' }),
+    cluster.addPeer(31, { peer: { id: 120, storeId: 2, role: 'Learner' }, data: 'pending' }),
   'store-slow-and-full/GET_pd.api.v1.scheduler-config.evict-slow-store-scheduler.list~evicted': (cluster, asked) =>
-    cluster.watchSlowStore(asked),
+    cluster.checkSlowStore(asked),
   'store-slow-and-full/GET_pd.api.v1.scheduler-config.evict-slow-store-scheduler.list~back': (cluster, asked) =>
-    cluster.watchSlowStore(asked),
-  'store-join/GET_pd.api.v1.store.207~node-state-1': (cluster) => cluster.round(),
-  'store-offline/GET_pd.api.v1.store.4~tombstone': (cluster) => cluster.emptied(4),
-  'store-force-remove/GET_pd.api.v1.store.3~tombstone': (cluster) => cluster.emptied(3),
+    cluster.checkSlowStore(asked),
+  'store-join/GET_pd.api.v1.store.207~node-state-1': (cluster) => cluster.runStoreChecks(),
+  'store-offline/GET_pd.api.v1.store.4~tombstone': (cluster) => cluster.drainStore(4),
+  'store-force-remove/GET_pd.api.v1.store.3~tombstone': (cluster) => cluster.drainStore(3),
 };

@@ -26,14 +26,14 @@ describe('a store as PD sees it', () => {
     const heartbeats = new StoreHeartbeats();
     const store = buildStoreMeta({ id: 1, lastHeartbeatNs: '5' });
     expect([heartbeats.lastHeartbeatNs(store), heartbeats.stats(1)]).toEqual([5n, undefined]);
-    heartbeats.hear(1, STATS, 9n);
+    heartbeats.record(1, STATS, 9n);
     expect([heartbeats.lastHeartbeatNs(store), heartbeats.stats(1)]).toEqual([9n, STATS]);
   });
 
   it('has its first heartbeat persisted, and then one every 5 minutes', () => {
     const heartbeats = new StoreHeartbeats();
     const turns = [0, 10, 299, 300, 310, 600].filter((at) =>
-      heartbeats.takeSaveTurn(1, seconds(at), SILENCE.storeHeartbeatMs),
+      heartbeats.claimSaveIfDue(1, seconds(at), SILENCE.storeHeartbeatMs),
     );
     expect(turns).toEqual([0, 300, 600]);
   });

@@ -24,7 +24,7 @@ describe('a membership change', () => {
     cluster.join('d');
     expect(change(leader, learn('d'))).toEqual({ ok: true, index: 7, term: 1 });
     expect(leader.membership).toEqual({ voters: THREE });
-    cluster.work('a');
+    cluster.processReady('a');
     cluster.deliver(cluster.wire.splice(0));
     for (const message of cluster.wire.splice(0)) leader.step(message);
     const ready = leader.ready();
@@ -50,7 +50,7 @@ describe('a membership change', () => {
   it("shows in the leader's progress once applied by all members, so that a removed member can leave", () => {
     const { cluster, leader } = group();
     change(leader, remove('c'));
-    cluster.settle();
+    cluster.deliverAll();
     expect(leader.progress().get('b')?.applied).toBeLessThan(7);
     cluster.tick(4);
     expect(leader.progress().get('b')?.applied).toBe(7);
@@ -58,14 +58,14 @@ describe('a membership change', () => {
 
   it('is refused while an earlier change may still be unapplied', () => {
     const { cluster, leader } = group();
-    cluster.lost = () => true;
+    cluster.shouldDrop = () => true;
     expect(change(leader, learn('d'))).toMatchObject({ ok: true });
     expect(change(leader, learn('e'))).toEqual({ ok: false, reason: 'not-ready' });
   });
 
   it("waits for an entry from the leader's own term", () => {
     const cluster = new Cluster(THREE, { disks: buildInitialDisks(THREE) });
-    cluster.lost = ({ type }) => type === 'append';
+    cluster.shouldDrop = ({ type }) => type === 'append';
     const leader = cluster.elect('a');
     expect(leader.role).toBe('leader');
     expect(change(leader, learn('d'))).toEqual({ ok: false, reason: 'not-ready' });
@@ -75,7 +75,7 @@ describe('a membership change', () => {
     const { cluster, leader } = group();
     expect(change(cluster.node('b'), learn('d'))).toEqual({ ok: false, reason: 'not-leader' });
     expect(change(leader, remove('z'))).toEqual({ ok: false, reason: 'no-effect' });
-    cluster.cutOff('c');
+    cluster.partition('c');
     leader.transferLeader('c');
     expect(change(leader, learn('d'))).toEqual({ ok: false, reason: 'transfer-in-progress' });
     const without = new Cluster(THREE).elect('a');
@@ -89,10 +89,10 @@ describe('a membership change', () => {
     cluster.tick(4);
     cluster.restart('b');
     expect(cluster.node('b').membership).toEqual({ voters: THREE });
-    cluster.settle();
+    cluster.deliverAll();
     expect(cluster.node('b').membership).toEqual({ voters: THREE, learners: ['d'] });
     leader.compact(leader.appliedIndex, 'state');
-    cluster.settle();
+    cluster.deliverAll();
     cluster.restart('a');
     expect(cluster.node('a').membership).toEqual({ voters: THREE, learners: ['d'] });
   });
@@ -102,9 +102,9 @@ describe('a membership change', () => {
     cluster.join('d');
     leader.propose('x');
     change(leader, learn('d'));
-    cluster.settle();
+    cluster.deliverAll();
     leader.compact(7, 'state at 7');
-    cluster.settle();
+    cluster.deliverAll();
     expect(cluster.disk('a').snapshot).toEqual({ index: 7, term: 1, voters: THREE, data: 'state at 7' });
   });
 });
@@ -120,7 +120,7 @@ describe('a learner', () => {
 
   it("does not count towards commits, the lease or the leader's quorum check", () => {
     const { cluster, leader } = withLearner();
-    cluster.cutOff('b', 'c');
+    cluster.partition('b', 'c');
     const before = leader.commitIndex;
     leader.propose('x');
     cluster.tick(ELECTION_TICKS - 2);
@@ -134,9 +134,9 @@ describe('a learner', () => {
   it('starts no election, is not asked to vote and cannot receive leadership', () => {
     const { cluster, leader } = withLearner();
     expect(leader.transferLeader('d')).toEqual({ ok: false, reason: 'not-voter' });
-    cluster.cutOff('a');
+    cluster.partition('a');
     const asked: Message[] = [];
-    cluster.lost = (message) => {
+    cluster.shouldDrop = (message) => {
       if (message.to === 'd' && message.type.endsWith('vote')) asked.push(message);
       return message.from === 'a' || message.to === 'a';
     };
@@ -149,34 +149,34 @@ describe('a learner', () => {
 
   it('responds to vote requests before it learns of its promotion, so that the others can elect a leader', () => {
     const { cluster, leader } = withLearner(['a']);
-    cluster.lost = ({ type, to, from }) => to === 'd' && from === 'a' && type === 'append';
+    cluster.shouldDrop = ({ type, to, from }) => to === 'd' && from === 'a' && type === 'append';
     cluster.join('b');
     change(leader, add('b'));
     cluster.tick(4);
     expect(cluster.node('d').membership).toEqual({ voters: ['a'], learners: ['d'] });
     const question = { from: 'b', to: 'd', term: 9, lastIndex: 99, lastTerm: 8, commit: 5, commitTerm: 0 } as const;
     cluster.node('d').step({ type: 'pre-vote', ...question });
-    cluster.work('d');
+    cluster.processReady('d');
     expect(cluster.wire).toMatchObject([{ type: 'pre-vote-reply', from: 'd', to: 'b', term: 1, granted: false }]);
     cluster.wire = [];
-    cluster.lost = () => true;
+    cluster.shouldDrop = () => true;
     cluster.tick(ELECTION_TICKS, ['d']);
     cluster.reconnect();
     cluster.node('d').step({ type: 'vote', ...question, handover: false });
-    cluster.work('d');
+    cluster.processReady('d');
     expect(cluster.wire).toMatchObject([{ type: 'vote-reply', from: 'd', to: 'b', term: 9, granted: true }]);
   });
 
   it('counts towards quorum once promoted', () => {
     const { cluster, leader } = withLearner();
     change(leader, add('d'));
-    cluster.settle();
-    cluster.cutOff('b', 'c');
+    cluster.deliverAll();
+    cluster.partition('b', 'c');
     leader.propose('x');
-    cluster.settle();
+    cluster.deliverAll();
     expect(leader.commitIndex).toBe(leader.lastIndex - 1);
     cluster.reconnect();
-    cluster.lost = ({ to }) => to === 'c';
+    cluster.shouldDrop = ({ to }) => to === 'c';
     cluster.tick(4);
     expect(leader.commitIndex).toBe(leader.lastIndex);
   });
@@ -192,7 +192,7 @@ describe('a joint configuration', () => {
       cluster.tick(4);
     }
     expect(change(leader, add('d'), add('e'), remove('b'), learn('c'))).toMatchObject({ ok: true });
-    cluster.settle();
+    cluster.deliverAll();
     return made;
   }
 
@@ -203,7 +203,7 @@ describe('a joint configuration', () => {
   ])('without %j commits %d of 1 entries, because both halves need a majority', (missing, committed) => {
     const { cluster, leader } = joint();
     const before = leader.commitIndex;
-    cluster.cutOff(...missing);
+    cluster.partition(...missing);
     leader.propose('x');
     cluster.tick(4);
     expect(leader.commitIndex).toBe(before + committed);
@@ -213,7 +213,7 @@ describe('a joint configuration', () => {
     const { cluster, leader } = joint();
     cluster.tick(4);
     expect(leader.leaseValid()).toBe(true);
-    cluster.cutOff(...missing);
+    cluster.partition(...missing);
     cluster.tick(ELECTION_TICKS + 1);
     expect(leader.readIndex()).toBeNull();
     expect(leader.role).toBe('follower');
@@ -226,7 +226,7 @@ describe('a joint configuration', () => {
   ])('elects a leader with only %j alive: %s', (alive, elected) => {
     const { cluster } = joint();
     cluster.tick(2);
-    cluster.lost = ({ from, to }) => !(alive.includes(from) && alive.includes(to));
+    cluster.shouldDrop = ({ from, to }) => !(alive.includes(from) && alive.includes(to));
     cluster.tick(6 * ELECTION_TICKS, alive);
     expect(alive.some((id) => cluster.node(id).role === 'leader')).toBe(elected);
   });
@@ -252,9 +252,9 @@ describe('a joint configuration', () => {
 describe('a removed leader', () => {
   it('leads until the removal is committed, notifies the others and steps down', () => {
     const { cluster, leader } = group();
-    cluster.cutOff('b', 'c');
+    cluster.partition('b', 'c');
     change(leader, remove('a'));
-    cluster.settle();
+    cluster.deliverAll();
     expect(leader.role).toBe('leader');
     cluster.reconnect();
     cluster.tick(2);
@@ -268,7 +268,7 @@ describe('a removed leader', () => {
   it('also steps down when demoted', () => {
     const { cluster, leader } = group();
     change(leader, learn('a'));
-    cluster.settle();
+    cluster.deliverAll();
     expect(leader).toMatchObject({ role: 'follower', membership: { voters: ['b', 'c'], learners: ['a'] } });
   });
 
@@ -279,7 +279,7 @@ describe('a removed leader', () => {
     cluster.tick(4);
     expect(leader).toMatchObject({ role: 'leader', membership: { voters: ['b', 'c', 'd'], outgoing: THREE } });
     change(leader);
-    cluster.settle();
+    cluster.deliverAll();
     expect(leader).toMatchObject({ role: 'follower', membership: { voters: ['b', 'c', 'd'] } });
   });
 });
@@ -293,13 +293,13 @@ describe('a lagging member', () => {
     change(leader, add('d'), remove('a'), remove('b'));
     cluster.tick(4);
     change(leader);
-    cluster.work('a');
+    cluster.processReady('a');
     leader.propose('x');
     // `d` receives the entry that makes it the only member, and nothing after that.
-    cluster.lost = ({ to, type }) => to === 'd' && type !== 'append';
+    cluster.shouldDrop = ({ to, type }) => to === 'd' && type !== 'append';
     cluster.deliver(cluster.wire.splice(0));
-    cluster.lost = ({ to }) => to === 'd';
-    cluster.settle();
+    cluster.shouldDrop = ({ to }) => to === 'd';
+    cluster.deliverAll();
     expect(leader).toMatchObject({ role: 'follower', membership: { voters: ['d'] } });
     expect(cluster.node('d').membership).toMatchObject({ outgoing: ['a', 'b'] });
     expect(leader.lastIndex).toBeGreaterThan(cluster.node('d').lastIndex);
@@ -311,14 +311,14 @@ describe('a lagging member', () => {
   it('does not campaign until it has applied a change that it knows is committed', () => {
     const { cluster, leader } = group();
     change(leader, remove('c'));
-    cluster.settle();
+    cluster.deliverAll();
     const b = cluster.node('b');
     cluster.restart('b');
     expect(b.membership).toEqual({ voters: ['a', 'b'] });
     const again = cluster.node('b');
     for (let tick = 0; tick < 3 * ELECTION_TICKS; tick += 1) again.tick();
     expect(again.role).toBe('follower');
-    cluster.settle();
+    cluster.deliverAll();
     expect(again.membership).toEqual({ voters: ['a', 'b'] });
     for (let tick = 0; tick < 2 * ELECTION_TICKS; tick += 1) again.tick();
     expect(again.role).toBe('pre-candidate');
@@ -326,10 +326,10 @@ describe('a lagging member', () => {
 
   it('no longer blocks proposals as a transfer target once a change removes it', () => {
     const { cluster, leader } = group();
-    cluster.cutOff('c');
+    cluster.partition('c');
     change(leader, remove('c'));
     leader.transferLeader('c');
-    cluster.settle();
+    cluster.deliverAll();
     expect(leader.membership).toEqual({ voters: ['a', 'b'] });
     expect(leader.propose('x')).toMatchObject({ ok: true });
   });

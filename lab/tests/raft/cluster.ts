@@ -26,7 +26,7 @@ export class Cluster {
   /** Messages sent but not yet delivered. */
   wire: Message[] = [];
   /** Selects the messages to drop. */
-  lost: (message: Message) => boolean = () => false;
+  shouldDrop: (message: Message) => boolean = () => false;
   readonly ids: NodeId[];
   private readonly seats = new Map<NodeId, ClusterMember>();
 
@@ -36,7 +36,7 @@ export class Cluster {
     ids.forEach((id, at) => {
       const random = () => at / ids.length;
       const all = { id, voters: ids, electionTicks: ELECTION_TICKS, heartbeatTicks: 2, random, ...options };
-      this.sit(id, all, disks?.[id] ?? createEmptyRestored());
+      this.createMember(id, all, disks?.[id] ?? createEmptyRestored());
     });
   }
 
@@ -44,31 +44,31 @@ export class Cluster {
   join(id: NodeId): void {
     this.ids.push(id);
     const options = { id, voters: [], electionTicks: ELECTION_TICKS, heartbeatTicks: 2, random: () => 0.9 };
-    this.sit(id, options, createEmptyRestored());
+    this.createMember(id, options, createEmptyRestored());
   }
 
   node(id: NodeId): RaftNode {
-    return this.seat(id).node;
+    return this.getMember(id).node;
   }
 
   applied(id: NodeId): string[] {
-    return this.seat(id).applied.flatMap(({ data }) => data || []);
+    return this.getMember(id).applied.flatMap(({ data }) => data || []);
   }
 
   installed(id: NodeId): Snapshot[] {
-    return this.seat(id).installed;
+    return this.getMember(id).installed;
   }
 
   disk(id: NodeId): RaftRestored {
-    return this.seat(id).disk;
+    return this.getMember(id).disk;
   }
 
   /** Does all of one member's local work: persists, applies and sends its messages. */
-  work(id: NodeId): void {
-    const { node, disk, applied, installed } = this.seat(id);
+  processReady(id: NodeId): void {
+    const { node, disk, applied, installed } = this.getMember(id);
     for (let ready = node.ready(); ready; ready = node.ready()) {
       persist(disk, ready);
-      this.wire.push(...ready.messages.filter((message) => !this.lost(message)));
+      this.wire.push(...ready.messages.filter((message) => !this.shouldDrop(message)));
       if (ready.snapshot) installed.push(ready.snapshot);
       applied.push(...ready.committed);
       node.advance();
@@ -76,15 +76,15 @@ export class Cluster {
   }
 
   /** Delivers messages until none remain. */
-  settle(): void {
-    for (const id of this.ids) this.work(id);
+  deliverAll(): void {
+    for (const id of this.ids) this.processReady(id);
     while (this.wire.length > 0) this.deliver(this.wire.splice(0));
   }
 
   deliver(messages: Message[]): void {
     for (const message of messages) {
       this.node(message.to).step(message);
-      this.work(message.to);
+      this.processReady(message.to);
     }
   }
 
@@ -92,35 +92,35 @@ export class Cluster {
   tick(times: number, ids: NodeId[] = this.ids): void {
     for (let at = 0; at < times; at += 1) {
       for (const id of ids) this.node(id).tick();
-      this.settle();
+      this.deliverAll();
     }
   }
 
   /** Makes `id` the first leader. */
   elect(id: NodeId): RaftNode {
     this.node(id).campaign();
-    this.settle();
+    this.deliverAll();
     return this.node(id);
   }
 
-  cutOff(...ids: NodeId[]): void {
-    this.lost = ({ from, to }) => ids.includes(from) !== ids.includes(to);
+  partition(...ids: NodeId[]): void {
+    this.shouldDrop = ({ from, to }) => ids.includes(from) !== ids.includes(to);
   }
 
   reconnect(): void {
-    this.lost = () => false;
+    this.shouldDrop = () => false;
   }
 
   restart(id: NodeId): void {
-    const { options, disk } = this.seat(id);
-    this.sit(id, options, disk);
+    const { options, disk } = this.getMember(id);
+    this.createMember(id, options, disk);
   }
 
-  private sit(id: NodeId, options: RaftOptions, disk: RaftRestored): void {
+  private createMember(id: NodeId, options: RaftOptions, disk: RaftRestored): void {
     this.seats.set(id, { options, disk, node: new RaftNode(options, disk), applied: [], installed: [] });
   }
 
-  private seat(id: NodeId): ClusterMember {
+  private getMember(id: NodeId): ClusterMember {
     const seat = this.seats.get(id);
     if (!seat) throw new RangeError(`no member ${id}`);
     return seat;

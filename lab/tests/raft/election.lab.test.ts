@@ -17,14 +17,14 @@ describe('an election', () => {
     const cluster = new Cluster(['only']);
     cluster.tick(ELECTION_TICKS);
     cluster.node('only').propose('x');
-    cluster.settle();
+    cluster.deliverAll();
     expect(cluster.applied('only')).toEqual(['x']);
   });
 
   it('starts automatically after a period of silence', () => {
     const cluster = new Cluster(THREE);
     cluster.elect('a');
-    cluster.cutOff('a');
+    cluster.partition('a');
     cluster.tick(3 * ELECTION_TICKS);
     expect([cluster.node('b').role, cluster.node('c').role]).toContain('leader');
     expect(cluster.node('a').role).not.toBe('leader');
@@ -32,7 +32,7 @@ describe('an election', () => {
 
   it('needs only one campaign call, even if the other members start slightly later', () => {
     const cluster = new Cluster(THREE);
-    cluster.cutOff('a');
+    cluster.partition('a');
     cluster.elect('a');
     expect(cluster.node('a').role).toBe('pre-candidate');
     cluster.reconnect();
@@ -43,7 +43,7 @@ describe('an election', () => {
   it('is not triggered when a partitioned member returns', () => {
     const cluster = new Cluster(THREE);
     cluster.elect('a');
-    cluster.cutOff('c');
+    cluster.partition('c');
     cluster.tick(10 * ELECTION_TICKS);
     cluster.reconnect();
     cluster.tick(2 * ELECTION_TICKS);
@@ -61,7 +61,7 @@ describe('an election', () => {
   it('timeout makes a leader step down if it has not heard from a majority', () => {
     const cluster = new Cluster(THREE);
     cluster.elect('a');
-    cluster.cutOff('a');
+    cluster.partition('a');
     cluster.tick(ELECTION_TICKS, ['a']);
     expect(cluster.node('a')).toMatchObject({ role: 'follower', leader: null });
   });
@@ -75,13 +75,13 @@ describe('a voter', () => {
   };
   const voter = () => {
     const cluster = new Cluster(THREE, { disks: { a: structuredClone(disk) } });
-    cluster.lost = ({ type }) => !type.endsWith('vote-reply');
+    cluster.shouldDrop = ({ type }) => !type.endsWith('vote-reply');
     cluster.tick(ELECTION_TICKS, ['a']);
     return cluster;
   };
   const ask = (cluster: Cluster, question: Partial<typeof vote> & { from: string }) => {
     cluster.node('a').step({ ...vote, to: 'a', ...question } as typeof vote & { from: string; to: string });
-    cluster.work('a');
+    cluster.processReady('a');
     return cluster.wire.splice(0).map((answer) => 'granted' in answer && answer.granted);
   };
 
@@ -121,7 +121,7 @@ describe('a voter', () => {
     cluster
       .node('b')
       .step({ type: 'pre-vote', from: 'c', to: 'b', term: 2, lastIndex: 1, lastTerm: 1, commit: 0, commitTerm: 0 });
-    cluster.work('b');
+    cluster.processReady('b');
     expect(cluster.wire).toEqual([
       { type: 'pre-vote-reply', from: 'b', to: 'c', term: 1, granted: false, commit: 1, commitTerm: 1 },
     ]);

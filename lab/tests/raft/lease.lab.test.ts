@@ -16,7 +16,7 @@ describe('a lease', () => {
 
   it("does not start until an entry from the leader's own term is committed", () => {
     const cluster = new Cluster(THREE);
-    cluster.lost = ({ type }) => type === 'append';
+    cluster.shouldDrop = ({ type }) => type === 'append';
     const leader = cluster.elect('a');
     expect(leader.role).toBe('leader');
     expect(leader.readIndex()).toBeNull();
@@ -32,7 +32,7 @@ describe('a lease', () => {
   it('expires before any voter would elect another leader', () => {
     const cluster = new Cluster(THREE);
     const leader = cluster.elect('a');
-    cluster.cutOff('a');
+    cluster.partition('a');
     cluster.tick(LEASE_TICKS - 1, ['a']);
     expect(leader.leaseValid()).toBe(true);
     cluster.tick(1, ['a']);
@@ -44,9 +44,9 @@ describe('a lease', () => {
     const cluster = new Cluster(THREE);
     const leader = cluster.elect('a');
     const late: Message[] = [];
-    cluster.lost = (message) => message.type === 'heartbeat-reply' && late.push(message) > 0;
+    cluster.shouldDrop = (message) => message.type === 'heartbeat-reply' && late.push(message) > 0;
     cluster.tick(2);
-    cluster.cutOff('a');
+    cluster.partition('a');
     cluster.tick(LEASE_TICKS, ['a']);
     cluster.deliver(late);
     expect(leader.leaseValid()).toBe(false);
@@ -55,7 +55,7 @@ describe('a lease', () => {
   it('is shorter if clocks may drift further apart', () => {
     const cluster = new Cluster(THREE, { maxClockDrift: 2 });
     const leader = cluster.elect('a');
-    cluster.cutOff('a');
+    cluster.partition('a');
     cluster.tick(4, ['a']);
     expect(leader.leaseValid()).toBe(false);
   });
@@ -65,7 +65,7 @@ describe('a leadership transfer', () => {
   it("makes the target leader immediately, overriding the voters' lease promise", () => {
     const cluster = new Cluster(THREE);
     expect(cluster.elect('a').transferLeader('c')).toEqual({ ok: true });
-    cluster.settle();
+    cluster.deliverAll();
     expect(cluster.node('c')).toMatchObject({ role: 'leader', term: 2 });
     expect(cluster.node('a')).toMatchObject({ role: 'follower', leader: 'c' });
   });
@@ -73,23 +73,23 @@ describe('a leadership transfer', () => {
   it('waits until the target has the whole log', () => {
     const cluster = new Cluster(THREE);
     const leader = cluster.elect('a');
-    cluster.cutOff('c');
+    cluster.partition('c');
     leader.propose('x');
-    cluster.settle();
+    cluster.deliverAll();
     leader.transferLeader('c');
-    cluster.settle();
+    cluster.deliverAll();
     expect(leader.role).toBe('leader');
     cluster.reconnect();
     cluster.tick(2);
     expect(cluster.node('c').role).toBe('leader');
-    cluster.settle();
+    cluster.deliverAll();
     expect(cluster.applied('c')).toEqual(['x']);
   });
 
   it('blocks reads and writes on the old leader while in progress', () => {
     const cluster = new Cluster(THREE);
     const leader = cluster.elect('a');
-    cluster.cutOff('c');
+    cluster.partition('c');
     leader.transferLeader('c');
     expect(leader.propose('x')).toEqual({ ok: false, leader: null });
     expect(leader.readIndex()).toBeNull();
@@ -99,13 +99,13 @@ describe('a leadership transfer', () => {
   it('is abandoned after an election timeout, and reads resume once the sealing no-op commits', () => {
     const cluster = new Cluster(THREE);
     const leader = cluster.elect('a');
-    cluster.lost = ({ type }) => type === 'timeout-now';
+    cluster.shouldDrop = ({ type }) => type === 'timeout-now';
     leader.transferLeader('c');
     cluster.tick(ELECTION_TICKS - 1);
     expect(leader.leaseValid()).toBe(false);
     leader.tick();
     expect(leader.leaseValid()).toBe(false);
-    cluster.settle();
+    cluster.deliverAll();
     expect(leader.readIndex()).toBe(2);
   });
 
@@ -113,14 +113,14 @@ describe('a leadership transfer', () => {
     const cluster = new Cluster(THREE);
     const leader = cluster.elect('a');
     const late: Message[] = [];
-    cluster.lost = (message) => message.type === 'timeout-now' && late.push(message) > 0;
+    cluster.shouldDrop = (message) => message.type === 'timeout-now' && late.push(message) > 0;
     leader.transferLeader('c');
     // The target also misses the sealing entry, so it will campaign. The others must reject it.
     cluster.tick(ELECTION_TICKS - 1);
-    cluster.lost = ({ to, type }) => to === 'c' && type === 'append';
+    cluster.shouldDrop = ({ to, type }) => to === 'c' && type === 'append';
     cluster.tick(1);
     expect(leader.leaseValid()).toBe(true);
-    cluster.lost = ({ from, to }) => from === 'c' && to === 'a';
+    cluster.shouldDrop = ({ from, to }) => from === 'c' && to === 'a';
     cluster.deliver(late.slice(0, 1));
     expect(cluster.node('c').role).toBe('candidate');
     cluster.deliver(cluster.wire.splice(0));
@@ -132,7 +132,7 @@ describe('a leadership transfer', () => {
     const cluster = new Cluster(THREE);
     const leader = cluster.elect('a');
     const late: Message[] = [];
-    cluster.lost = (message) => message.type === 'timeout-now' && late.push(message) > 0;
+    cluster.shouldDrop = (message) => message.type === 'timeout-now' && late.push(message) > 0;
     leader.transferLeader('c');
     cluster.tick(ELECTION_TICKS);
     expect(leader.leaseValid()).toBe(true);

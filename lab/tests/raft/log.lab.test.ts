@@ -49,7 +49,7 @@ describe('a log', () => {
           if (merge.ok) break;
           rounds += 1;
           const index = Math.min(merge.hint.index, prevIndex - 1);
-          prevIndex = source.agreement({ index, term: merge.hint.term }).index;
+          prevIndex = source.findConflictByTerm({ index, term: merge.hint.term }).index;
         }
         expect(contentOf(follower)).toEqual(leader);
         expect(rounds).toBeLessThanOrEqual(new Set([...own, ...leader].map(({ term }) => term)).size + 1);

@@ -108,7 +108,7 @@ describe('counting', () => {
   it('uses the value reached by a majority of both halves, ignoring learners', () => {
     const electorate = new QuorumConfig({ voters: ['a', 'd', 'e'], outgoing: ['a', 'b', 'c'], learners: ['l'] });
     const reached: Record<NodeId, number> = { a: 9, d: 8, e: 7, b: 3, c: 2, l: 9 };
-    expect(electorate.agreed((id) => reached[id] ?? 0)).toBe(3);
+    expect(electorate.getQuorumValue((id) => reached[id] ?? 0)).toBe(3);
   });
 
   it('wins with a majority of both halves, and loses as soon as one half cannot be won', () => {
@@ -124,7 +124,7 @@ describe('counting', () => {
     fc.assert(
       fc.property(fc.array(fc.nat(9), { minLength: 1, maxLength: 7 }), (values) => {
         const electorate = new QuorumConfig({ voters: values.map((_, at) => `${at}`) });
-        const least = electorate.agreed((id) => values[Number(id)]!);
+        const least = electorate.getQuorumValue((id) => values[Number(id)]!);
         const holders = values.filter((value) => value >= least).length;
         const more = values.filter((value) => value > least).length;
         expect(2 * holders > values.length && 2 * more <= values.length).toBe(true);

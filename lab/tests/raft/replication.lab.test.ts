@@ -17,7 +17,7 @@ describe('replication', () => {
     const leader = cluster.elect('a');
     expect(leader.propose('x')).toEqual({ ok: true, index: 2, term: 1 });
     expect(leader.propose('y')).toEqual({ ok: true, index: 3, term: 1 });
-    cluster.settle();
+    cluster.deliverAll();
     expect(THREE.map((id) => cluster.applied(id))).toEqual([
       ['x', 'y'],
       ['x', 'y'],
@@ -29,7 +29,7 @@ describe('replication', () => {
     const cluster = new Cluster(THREE);
     const leader = cluster.elect('a');
     for (const data of ['x', 'y', 'z']) leader.propose(data);
-    cluster.work('a');
+    cluster.processReady('a');
     expect(cluster.wire.map((message) => message.type === 'append' && message.entries.length)).toEqual([3, 3]);
   });
 
@@ -70,7 +70,7 @@ describe('replication', () => {
     const cluster = new Cluster(['a', 'b'], { disks: { a, b } });
     cluster.tick(ELECTION_TICKS, ['b']);
     let refusals = 0;
-    cluster.lost = (message) => {
+    cluster.shouldDrop = (message) => {
       if (message.type === 'append-reply' && message.outcome === 'refused') refusals += 1;
       return false;
     };
@@ -83,10 +83,10 @@ describe('replication', () => {
   it('recovers from lost appends without new writes', () => {
     const cluster = new Cluster(THREE);
     const leader = cluster.elect('a');
-    cluster.lost = ({ type, to }) => type === 'append' && to === 'c';
+    cluster.shouldDrop = ({ type, to }) => type === 'append' && to === 'c';
     leader.propose('x');
     leader.propose('y');
-    cluster.settle();
+    cluster.deliverAll();
     cluster.reconnect();
     cluster.tick(4);
     expect(cluster.applied('c')).toEqual(['x', 'y']);
@@ -97,7 +97,7 @@ describe('replication', () => {
     const cluster = new Cluster(THREE, { disks, maxEntriesPerMessage: 1 });
     cluster.tick(ELECTION_TICKS, ['b', 'c']);
     // The entry from term 2 reaches every member. The new leader's no-op after it reaches none.
-    cluster.lost = (message) =>
+    cluster.shouldDrop = (message) =>
       message.type === 'append' &&
       message.entries.some(({ data }) => data === '') &&
       cluster.node(message.to).lastIndex === 2;
@@ -149,7 +149,7 @@ describe("a leader's progress", () => {
   it('shows which members are silent and how far each has replicated', () => {
     const cluster = new Cluster(THREE);
     const leader = cluster.elect('a');
-    cluster.cutOff('c');
+    cluster.partition('c');
     leader.propose('x');
     cluster.tick(ELECTION_TICKS);
     expect(leader.progress().get('b')).toEqual({
@@ -166,7 +166,7 @@ describe("a leader's progress", () => {
   it('has no match index for a dead member after a leader change', () => {
     const cluster = new Cluster(THREE);
     cluster.elect('a');
-    cluster.cutOff('a');
+    cluster.partition('a');
     cluster.tick(3 * ELECTION_TICKS, ['b', 'c']);
     const leader = THREE.map((id) => cluster.node(id)).find(({ role, id }) => role === 'leader' && id !== 'a');
     expect(leader?.progress().get('a')).toMatchObject({ match: 0, state: 'probe' });
@@ -184,11 +184,11 @@ describe('a snapshot', () => {
   const behind = (trailingEntries: number) => {
     const cluster = new Cluster(THREE, { trailingEntries });
     const leader = cluster.elect('a');
-    cluster.cutOff('c');
+    cluster.partition('c');
     for (const data of ['x', 'y', 'z']) leader.propose(data);
-    cluster.settle();
+    cluster.deliverAll();
     leader.compact(4, 'state at 4');
-    cluster.settle();
+    cluster.deliverAll();
     cluster.reconnect();
     return { cluster, leader };
   };
@@ -198,7 +198,7 @@ describe('a snapshot', () => {
     expect(cluster.disk('a')).toMatchObject({ entries: [], snapshot: { index: 4, term: 1, data: 'state at 4' } });
     expect(leader.snapshotIndex).toBe(4);
     leader.propose('later');
-    cluster.settle();
+    cluster.deliverAll();
     cluster.restart('a');
     expect(cluster.node('a')).toMatchObject({ lastIndex: 5, appliedIndex: 4, commitIndex: 5 });
   });
@@ -208,7 +208,7 @@ describe('a snapshot', () => {
     cluster.tick(4);
     expect(cluster.installed('c')).toEqual([{ index: 4, term: 1, voters: THREE, data: 'state at 4' }]);
     leader.propose('later');
-    cluster.settle();
+    cluster.deliverAll();
     expect(cluster.applied('c')).toEqual(['later']);
   });
 
@@ -221,7 +221,7 @@ describe('a snapshot', () => {
 
   it('is resent when lost', () => {
     const { cluster, leader } = behind(0);
-    cluster.lost = ({ type }) => type === 'snapshot';
+    cluster.shouldDrop = ({ type }) => type === 'snapshot';
     cluster.tick(4);
     expect(leader.progress().get('c')?.state).toBe('snapshot');
     cluster.reconnect();
@@ -233,7 +233,7 @@ describe('a snapshot', () => {
     const { cluster, leader } = behind(0);
     expect(() => leader.compact(9, 'state')).toThrow('cannot compact to 9: applied is 4');
     leader.compact(3, 'older');
-    cluster.settle();
+    cluster.deliverAll();
     expect(leader.snapshotIndex).toBe(4);
   });
 });

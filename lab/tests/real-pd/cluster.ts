@@ -33,9 +33,9 @@ export interface Cluster {
   get<T>(path: string): Promise<T>;
   /** Sends a change and returns the response status and text. */
   send(method: 'POST' | 'DELETE', path: string, body?: object): Promise<string>;
-  listed(): Promise<readonly ListedStore[]>;
+  listStores(): Promise<readonly ListedStore[]>;
   /** Waits until the store list satisfies `is`. Throws at the deadline with the last list seen. */
-  settled(
+  waitForStores(
     what: string,
     is: (stores: readonly ListedStore[]) => boolean,
     deadlineMs?: number,
@@ -96,7 +96,7 @@ export function withCluster(): Cluster {
     if (response.status !== 200) throw new Error(`GET ${path}: ${response.status} ${text}`);
     return JSON.parse(text) as T;
   }
-  const listed = async () => (await get<{ stores: ListedStore[] }>('stores')).stores;
+  const listStores = async () => (await get<{ stores: ListedStore[] }>('stores')).stores;
 
   return {
     get pd() {
@@ -109,15 +109,15 @@ export function withCluster(): Cluster {
       return requireStarted(client);
     },
     get,
-    listed,
+    listStores,
     async send(method, path, body) {
       const response = await fetch(url(path), { method, body: body && JSON.stringify(body) });
       return `${response.status} ${(await response.text()).trim()}`;
     },
-    async settled(what, is, deadlineMs = WAIT_TIMEOUT_MS) {
+    async waitForStores(what, is, deadlineMs = WAIT_TIMEOUT_MS) {
       let seen: readonly ListedStore[] = [];
       const look = async () => {
-        seen = await listed().catch(() => []);
+        seen = await listStores().catch(() => []);
         return is(seen) ? seen : undefined;
       };
       return until(what, look, {

@@ -10,7 +10,7 @@ describe("the lab's stores and PD", () => {
   it(
     'form a cluster in which one of four stores bootstraps, all register, and all are Up',
     async () => {
-      const stores = await cluster.settled(
+      const stores = await cluster.waitForStores(
         'four stores Up',
         (seen) => seen.length === 4 && seen.every(({ store }) => store.state_name === 'Up'),
       );
@@ -26,7 +26,7 @@ describe("the lab's stores and PD", () => {
   it(
     'exchange region heartbeats that cover the key space without gaps',
     async () => {
-      await cluster.settled(
+      await cluster.waitForStores(
         'all regions led',
         (seen) => sumOf(seen.map(({ status }) => status.leader_count)) === REGIONS,
       );
@@ -51,7 +51,7 @@ describe("the lab's stores and PD", () => {
   it(
     'agree on the total peer and leader counts',
     async () => {
-      const stores = await cluster.settled(
+      const stores = await cluster.waitForStores(
         'every peer counted',
         (seen) => sumOf(seen.map(({ status }) => status.region_count)) === 3 * REGIONS,
       );
@@ -65,10 +65,13 @@ describe("the lab's stores and PD", () => {
     async () => {
       const heard = async () =>
         new Map(
-          (await cluster.listed()).map(({ store, status }) => [store.id, Date.parse(status.last_heartbeat_ts ?? '')]),
+          (await cluster.listStores()).map(({ store, status }) => [
+            store.id,
+            Date.parse(status.last_heartbeat_ts ?? ''),
+          ]),
         );
       const before = await heard();
-      await cluster.settled('a younger heartbeat of each', (seen) =>
+      await cluster.waitForStores('a younger heartbeat of each', (seen) =>
         seen.every(({ store, status }) => Date.parse(status.last_heartbeat_ts ?? '') > before.get(store.id)!),
       );
     },

@@ -19,7 +19,7 @@ const allLed = (stores: readonly ListedStore[]) => stores.reduce((sum, one) => s
 const regions = async () => (await cluster.get<{ regions: ListedRegion[] }>('regions')).regions;
 
 beforeAll(async () => {
-  await cluster.settled('four stores Up with all regions led', (seen) => {
+  await cluster.waitForStores('four stores Up with all regions led', (seen) => {
     return seen.length === 4 && seen.every(({ store }) => store.state_name === 'Up') && allLed(seen);
   });
 }, scaleDuration(120_000));
@@ -32,7 +32,7 @@ describe("PD with the lab's stores", () => {
       expect(await cluster.send('POST', 'schedulers', { name: 'evict-leader-scheduler', store_id: id })).toMatch(
         /^200 /,
       );
-      const stores = await cluster.settled(
+      const stores = await cluster.waitForStores(
         'no leader on it',
         (seen) => allLed(seen) && leadersOf(byId(seen, id)!) === 0,
       );
@@ -45,15 +45,15 @@ describe("PD with the lab's stores", () => {
   it(
     'rebalances 24 leaders once the eviction is removed',
     async () => {
-      const [spared, ...others] = (await cluster.listed()).map(({ store }) => store.id);
+      const [spared, ...others] = (await cluster.listStores()).map(({ store }) => store.id);
       for (const store_id of others)
         await cluster.send('POST', 'schedulers', { name: 'evict-leader-scheduler', store_id });
       const held = (await regions()).filter(({ peers }) => peers.some(({ store_id }) => store_id === spared)).length;
-      await cluster.settled('all it can lead on one store', (seen) => leadersOf(byId(seen, spared!)!) === held);
+      await cluster.waitForStores('all it can lead on one store', (seen) => leadersOf(byId(seen, spared!)!) === held);
       expect(await cluster.send('DELETE', 'schedulers/evict-leader-scheduler')).toMatch(/^200 /);
       const spread = (seen: readonly ListedStore[]) =>
         Math.max(...seen.map(leadersOf)) - Math.min(...seen.map(leadersOf));
-      await cluster.settled('leaders spread', (seen) => allLed(seen) && spread(seen) <= TOLERANCE);
+      await cluster.waitForStores('leaders spread', (seen) => allLed(seen) && spread(seen) <= TOLERANCE);
     },
     scaleDuration(240_000),
   );
@@ -65,22 +65,22 @@ describe("PD with the lab's stores", () => {
       const node = cluster.stores.nodes[0]!;
       const isIn = (state: string) => (seen: readonly ListedStore[]) =>
         byAddress(seen, node.address)?.store.state_name === state;
-      const dead = byAddress(await cluster.listed(), node.address)!.store.id;
-      await cluster.stores.end(node, 'SIGKILL');
-      await cluster.settled('Disconnected', isIn('Disconnected'));
+      const dead = byAddress(await cluster.listStores(), node.address)!.store.id;
+      await cluster.stores.kill(node, 'SIGKILL');
+      await cluster.waitForStores('Disconnected', isIn('Disconnected'));
 
       const putBack = await lowerDownTime();
       try {
-        await cluster.settled('Down', isIn('Down'));
+        await cluster.waitForStores('Down', isIn('Down'));
         await rebuiltWithout(dead);
-        expect(byId(await cluster.listed(), dead)!.store.state_name).toBe('Down');
+        expect(byId(await cluster.listStores(), dead)!.store.state_name).toBe('Down');
         expect(await readKeys()).toEqual(KEYS.map((key) => [key, `kept-${key}`]));
       } finally {
         await putBack();
       }
 
       cluster.stores.start(node);
-      await cluster.settled('Up', isIn('Up'));
+      await cluster.waitForStores('Up', isIn('Up'));
     },
     scaleDuration(240_000),
   );
@@ -90,7 +90,7 @@ describe("PD with the lab's stores", () => {
     async () => {
       const id = await fullestId();
       expect(await cluster.send('DELETE', `store/${id}`)).toMatch(/^200 "The store is set as Offline\."/);
-      await cluster.settled('three stores listed', (seen) => seen.length === 3 && byId(seen, id) === undefined);
+      await cluster.waitForStores('three stores listed', (seen) => seen.length === 3 && byId(seen, id) === undefined);
       expect(byId((await cluster.get<{ stores: ListedStore[] }>('stores?state=2')).stores, id)!.store.state_name).toBe(
         'Tombstone',
       );
@@ -144,9 +144,9 @@ async function rebuiltWithout(storeId: number): Promise<void> {
 
 async function fullestId(): Promise<number> {
   const held = ({ status }: ListedStore) => status.region_count ?? 0;
-  return (await cluster.listed()).toSorted((a, b) => held(b) - held(a))[0]!.store.id;
+  return (await cluster.listStores()).toSorted((a, b) => held(b) - held(a))[0]!.store.id;
 }
 
 async function anyId(): Promise<number> {
-  return (await cluster.listed())[1]!.store.id;
+  return (await cluster.listStores())[1]!.store.id;
 }

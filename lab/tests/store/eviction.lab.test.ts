@@ -13,8 +13,8 @@ async function waited({ leaders, listens = () => true, timeoutMs = 60_000 }: Cas
   const lines: string[] = [];
   let told = 0;
   await waitForEviction({
-    leaders: () => leaders(told),
-    tellPd: async () => {
+    countLeaders: () => leaders(told),
+    notifyPd: async () => {
       told += 1;
       return listens(told);
     },

@@ -22,7 +22,7 @@ beforeEach(() => {
 function inspectorIn(profile: ProfileName): Inspector {
   return createInspector({
     storeId: 1,
-    others: () => [2],
+    listOtherStores: () => [2],
     ping: (_, seq) => answers(seq),
     linkState: () => state,
     times: getProbeTimings(PROFILES[profile].cluster),
@@ -38,7 +38,7 @@ function seconds(count: number): void {
 function rounds(count: number, everyMs: number): void {
   for (let round = 0; round < count; round += 1) {
     now += everyMs;
-    inspector.round();
+    inspector.runRound();
   }
 }
 

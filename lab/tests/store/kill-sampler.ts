@@ -10,7 +10,7 @@ export interface SamplerOptions {
 
 /** Observes a store from outside, through PD's store list, its status port, its peers' metrics and its clients. */
 export interface Sampler {
-  look(s: number): Promise<KillRow>;
+  sample(s: number): Promise<KillRow>;
   heartbeatAgeMs(): Promise<number>;
 }
 
@@ -51,7 +51,7 @@ export function createSampler({ pd, load, stores, target }: SamplerOptions): Sam
   }
 
   return {
-    async look(s) {
+    async sample(s) {
       const [all, status] = await Promise.all([listed(), probeStatusPort(`http://${self.statusAddress}/status`)]);
       const { store, status: stats } = ofTarget(all);
       const failuresNow = await failuresOfPeers(store.id);

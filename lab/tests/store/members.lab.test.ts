@@ -17,33 +17,33 @@ afterEach(() => stores.stop());
 
 const on = (storeId: number, id: number) => ({ id, storeId });
 const addLearner = async (storeId: number, id: number) => {
-  await stores.change(REGION, [{ kind: 'add-learner', peer: on(storeId, id) }]);
-  await stores.settled(REGION, ['1:Voter', '2:Voter', '3:Voter', `${storeId}:Learner`]);
+  await stores.changePeers(REGION, [{ kind: 'add-learner', peer: on(storeId, id) }]);
+  await stores.waitForMembers(REGION, ['1:Voter', '2:Voter', '3:Voter', `${storeId}:Learner`]);
 };
 const hasData = (storeId: number, value: string) =>
   until(
     `store ${storeId} has ${value}`,
     () => stores.peer(storeId, REGION)?.state.get(stores.key(REGION, '-a')) === value || undefined,
-    { deadlineMs: 10_000, seen: () => stores.show(REGION) },
+    { deadlineMs: 10_000, seen: () => stores.describeRegion(REGION) },
   );
 const isGone = (storeId: number) =>
   until(`store ${storeId} has no peer`, () => stores.peer(storeId, REGION) === undefined || undefined, {
     deadlineMs: 10_000,
-    seen: () => stores.show(REGION),
+    seen: () => stores.describeRegion(REGION),
   });
 const replace = async (from: number, oldId: number, to: number, newId: number) => {
   await addLearner(to, newId);
   await hasData(to, 'before');
-  await stores.change(REGION, [
+  await stores.changePeers(REGION, [
     { kind: 'add-voter', peer: on(to, newId) },
     { kind: 'add-learner', peer: on(from, oldId) },
   ]);
   const stay = [1, 2, 3].filter((id) => id !== from).map((id) => `${id}:Voter`);
-  await stores.settled(REGION, [...stay, `${from}:DemotingVoter`, `${to}:IncomingVoter`]);
-  await stores.change(REGION, []);
-  await stores.settled(REGION, [...stay, `${from}:Learner`, `${to}:Voter`]);
-  await stores.change(REGION, [{ kind: 'remove', peer: on(from, oldId) }]);
-  await stores.settled(REGION, [...stay, `${to}:Voter`]);
+  await stores.waitForMembers(REGION, [...stay, `${from}:DemotingVoter`, `${to}:IncomingVoter`]);
+  await stores.changePeers(REGION, []);
+  await stores.waitForMembers(REGION, [...stay, `${from}:Learner`, `${to}:Voter`]);
+  await stores.changePeers(REGION, [{ kind: 'remove', peer: on(from, oldId) }]);
+  await stores.waitForMembers(REGION, [...stay, `${to}:Voter`]);
 };
 
 describe('a region whose members change', () => {
@@ -93,27 +93,27 @@ describe('a region whose members change', () => {
 
   it('re-adds a store under a new peer ID after the old peer is gone', async () => {
     await replace(3, 13, 4, 1001);
-    await stores.change(REGION, [{ kind: 'add-learner', peer: on(3, 1002) }]);
-    await stores.settled(REGION, ['1:Voter', '2:Voter', '4:Voter', '3:Learner']);
+    await stores.changePeers(REGION, [{ kind: 'add-learner', peer: on(3, 1002) }]);
+    await stores.waitForMembers(REGION, ['1:Voter', '2:Voter', '4:Voter', '3:Learner']);
     await until('peer 1002', () => stores.peer(3, REGION)?.peerId === 1002 || undefined, {
       deadlineMs: 10_000,
-      seen: () => stores.show(REGION),
+      seen: () => stores.describeRegion(REGION),
     });
     await hasData(3, 'before');
   });
 
   it('destroys a peer that was removed while its store was down', async () => {
     stores.crash(3);
-    await stores.change(REGION, [{ kind: 'remove', peer: on(3, 13) }]);
-    await stores.settled(REGION, ['1:Voter', '2:Voter']);
+    await stores.changePeers(REGION, [{ kind: 'remove', peer: on(3, 13) }]);
+    await stores.waitForMembers(REGION, ['1:Voter', '2:Voter']);
     stores.boot(3);
     await isGone(3);
   });
 
   it('keeps a removed peer while a voter may still need it', async () => {
     stores.cutOff.add(2);
-    await stores.change(REGION, [{ kind: 'remove', peer: on(3, 13) }]);
-    await stores.settled(REGION, ['1:Voter', '2:Voter']);
+    await stores.changePeers(REGION, [{ kind: 'remove', peer: on(3, 13) }]);
+    await stores.waitForMembers(REGION, ['1:Voter', '2:Voter']);
     // The other voter is partitioned and has not seen the change. On its own it would need peer 13 to get elected.
     await until('store 3 asks', () => stores.peer(3, REGION)?.isMember === false || undefined);
     const asked = stores.questions;
@@ -124,16 +124,16 @@ describe('a region whose members change', () => {
   });
 
   it('replaces an old peer with a newer one once PD confirms it, even while a voter may still need the old one', async () => {
-    await stores.change(REGION, [{ kind: 'add-voter', peer: on(4, 1001) }]);
+    await stores.changePeers(REGION, [{ kind: 'add-voter', peer: on(4, 1001) }]);
     await hasData(4, 'before');
-    await stores.change(REGION, [{ kind: 'add-voter', peer: on(5, 1002) }]);
+    await stores.changePeers(REGION, [{ kind: 'add-voter', peer: on(5, 1002) }]);
     await hasData(5, 'before');
     for (const id of [2, 3]) stores.cutOff.add(id);
-    await stores.change(REGION, [{ kind: 'remove', peer: on(3, 13) }]);
-    await stores.settled(REGION, ['1:Voter', '2:Voter', '4:Voter', '5:Voter']);
+    await stores.changePeers(REGION, [{ kind: 'remove', peer: on(3, 13) }]);
+    await stores.waitForMembers(REGION, ['1:Voter', '2:Voter', '4:Voter', '5:Voter']);
     stores.cutOff.delete(3);
-    await stores.change(REGION, [{ kind: 'add-learner', peer: on(3, 1003) }]);
-    await stores.settled(REGION, ['1:Voter', '2:Voter', '4:Voter', '5:Voter', '3:Learner']);
+    await stores.changePeers(REGION, [{ kind: 'add-learner', peer: on(3, 1003) }]);
+    await stores.waitForMembers(REGION, ['1:Voter', '2:Voter', '4:Voter', '5:Voter', '3:Learner']);
     const asked = stores.questions;
     await until('twenty more questions', () => stores.questions >= asked + 20 || undefined);
     expect(stores.peer(3, REGION)?.peerId).toBe(13);
@@ -141,15 +141,15 @@ describe('a region whose members change', () => {
     stores.pd = () => meta;
     await until('peer 1003', () => stores.peer(3, REGION)?.peerId === 1003 || undefined, {
       deadlineMs: 5_000,
-      seen: () => stores.show(REGION),
+      seen: () => stores.describeRegion(REGION),
     });
     await hasData(3, 'before');
   });
 
   it('drops a leaderless peer when PD reports that the region no longer includes it', async () => {
     stores.cutOff.add(3);
-    await stores.change(REGION, [{ kind: 'remove', peer: on(3, 13) }]);
-    await stores.settled(REGION, ['1:Voter', '2:Voter']);
+    await stores.changePeers(REGION, [{ kind: 'remove', peer: on(3, 13) }]);
+    await stores.waitForMembers(REGION, ['1:Voter', '2:Voter']);
     expect(stores.peer(3, REGION)).toBeDefined();
     const { meta } = await stores.leader(REGION);
     stores.pd = () => meta;
@@ -173,7 +173,7 @@ describe('a region whose members change', () => {
   it('keeps a peer that is waiting for its data when PD does not know of it yet', async () => {
     const { meta: before } = await stores.leader(REGION);
     let asked = 0;
-    await stores.change(REGION, [{ kind: 'add-learner', peer: on(4, 1001) }]);
+    await stores.changePeers(REGION, [{ kind: 'add-learner', peer: on(4, 1001) }]);
     await until('the peer is made', () => stores.onDisk(4, REGION) !== undefined || undefined, { everyMs: 1 });
     stores.crash(4);
     for (const id of [1, 2, 3]) stores.cutOff.add(id);
@@ -189,7 +189,7 @@ describe('a region whose members change', () => {
   });
 
   it('keeps a consistent membership when all stores crash during a change', async () => {
-    await stores.change(REGION, [{ kind: 'add-learner', peer: on(4, 1001) }]);
+    await stores.changePeers(REGION, [{ kind: 'add-learner', peer: on(4, 1001) }]);
     for (const id of [1, 2, 3, 4]) stores.crash(id);
     for (const id of [1, 2, 3, 4]) stores.boot(id);
     const { meta } = await stores.leader(REGION);
@@ -214,11 +214,11 @@ describe('a command from PD', () => {
       version: meta.version,
       leader: 11,
     };
-    stores.raft(1).obey({ ...order, confVer: 2 });
-    stores.raft(1).obey({ ...order, version: 99 });
-    stores.raft(1).obey({ ...order, leader: 12 });
-    stores.raft(2).obey(order);
-    stores.raft(1).obey({ ...order, regionId: 99 });
+    stores.raft(1).executeOperatorStep({ ...order, confVer: 2 });
+    stores.raft(1).executeOperatorStep({ ...order, version: 99 });
+    stores.raft(1).executeOperatorStep({ ...order, leader: 12 });
+    stores.raft(2).executeOperatorStep(order);
+    stores.raft(1).executeOperatorStep({ ...order, regionId: 99 });
     const refusals = (id: number) =>
       stores.log(id).flatMap((line) => /failed to change peer.*\[err="?([^"\]]+)/.exec(line)?.[1] ?? []);
     expect(refusals(1)).toEqual(['epoch not match', 'epoch not match', 'mismatch peer id', 'region not found']);
@@ -245,9 +245,9 @@ describe('a command from PD', () => {
   it('does not let peers without data become the majority', async () => {
     for (const id of [4, 5]) stores.cutOff.add(id);
     await addLearner(4, 1001);
-    await stores.change(REGION, [{ kind: 'add-learner', peer: on(5, 1002) }]);
-    await stores.settled(REGION, ['1:Voter', '2:Voter', '3:Voter', '4:Learner', '5:Learner']);
-    await stores.change(REGION, [
+    await stores.changePeers(REGION, [{ kind: 'add-learner', peer: on(5, 1002) }]);
+    await stores.waitForMembers(REGION, ['1:Voter', '2:Voter', '3:Voter', '4:Learner', '5:Learner']);
+    await stores.changePeers(REGION, [
       { kind: 'add-voter', peer: on(4, 1001) },
       { kind: 'add-voter', peer: on(5, 1002) },
       { kind: 'add-learner', peer: on(2, 12) },

@@ -47,13 +47,13 @@ export interface MiniPd {
   /** Number of leader lookups received. */
   readonly looks: number;
   /** Reports `url` as the leader from now on. A member that is not the leader refuses all requests. */
-  lead(url: string | null): void;
+  setLeader(url: string | null): void;
   /** Refuses region heartbeats, like a member that has lost leadership, while still serving unary calls. */
   refuseStreams(refuse: boolean): void;
   /** Sends the message on every open stream. */
   push(message: object): void;
   /** Treats the store as a tombstone from now on. */
-  bury(storeId: number): void;
+  markTombstone(storeId: number): void;
   /** Number of open region heartbeat streams. */
   readonly streams: number;
   close(): Promise<void>;
@@ -217,13 +217,13 @@ export async function startMiniPd({
     get looks() {
       return looks;
     },
-    lead(url) {
+    setLeader(url) {
       leader = url;
     },
     refuseStreams(refuse) {
       refusing = refuse;
     },
-    bury: (storeId) => void buried.add(storeId),
+    markTombstone: (storeId) => void buried.add(storeId),
     get streams() {
       return streams.size;
     },

@@ -103,8 +103,9 @@ class Trouble {
     const raft = this.stores.raft(storeId);
     const at = { ...meta, regionId, leader: peerId };
     const others = meta.peers.filter(({ id }) => id !== peerId);
-    if (this.random() < 0.2) return raft.obey({ ...at, kind: 'transfer leader', targets: [this.#any(others)] });
-    raft.obey({ ...at, kind: 'change peer', changes: this.#wish(meta, others) });
+    if (this.random() < 0.2)
+      return raft.executeOperatorStep({ ...at, kind: 'transfer leader', targets: [this.#any(others)] });
+    raft.executeOperatorStep({ ...at, kind: 'change peer', changes: this.#wish(meta, others) });
   }
 
   /** Picks a random peer change. It need not be sensible, because a refused change does no harm. */
@@ -174,7 +175,7 @@ describe('stores that are killed and partitioned while their peers move', () => 
             const isSame = new Set(views.map((view) => JSON.stringify(view))).size === 1;
             return (isSame && members.join() === holders.join()) || undefined;
           },
-          { ...wait, seen: () => all.show(meta.id) },
+          { ...wait, seen: () => all.describeRegion(meta.id) },
         );
       }
       expect(all.fatal).toEqual([]);

@@ -32,7 +32,7 @@ beforeEach(async () => {
   cutOff.clear();
   for (const storeId of [1, 2, 3]) stores.set(storeId, await startOne(storeId));
   const firstLeaders = new Map(layout.map(({ meta, firstLeader }) => [meta.id, firstLeader.id]));
-  for (const store of stores.values()) store.settle(firstLeaders);
+  for (const store of stores.values()) store.runInitialElections(firstLeaders);
   await until('both regions are led as laid out', () => (serves(1, first) && serves(2, second)) || undefined);
 });
 
@@ -64,8 +64,8 @@ async function startOne(storeId: number): Promise<MultiRaft> {
     random: Math.random,
     onTick: () => undefined,
     onChange: () => undefined,
-    onMembers: () => undefined,
-    onStranded: () => undefined,
+    onMembershipChange: () => undefined,
+    onLeaderMissing: () => undefined,
     onFatal: (error) => {
       throw error;
     },
@@ -76,7 +76,7 @@ async function startOne(storeId: number): Promise<MultiRaft> {
 
 function deliver({ from, to, letter }: { from: number; to: number; letter: RaftEnvelope }): void {
   delivered += 1;
-  if (cutOff.has(from) || cutOff.has(to)) return stores.get(from)!.unreachable(to);
+  if (cutOff.has(from) || cutOff.has(to)) return stores.get(from)!.reportUnreachable(to);
   setImmediate(() => stores.get(to)!.step(letter, from));
 }
 
@@ -93,7 +93,7 @@ describe('many regions in one store', () => {
     cutOff.clear();
     await until('store 1 follows', () => stores.get(1)!.region(first)!.node.leader ?? undefined);
     expect(serves(heir, first)).toBe(true);
-    stores.get(heir)!.settle(new Map([[first, layout[0]!.firstLeader.id]]));
+    stores.get(heir)!.runInitialElections(new Map([[first, layout[0]!.firstLeader.id]]));
     await until('store 1 leads again', () => serves(1, first) || undefined);
   });
 
@@ -158,7 +158,13 @@ describe('many regions in one store', () => {
     await until('the follower truncated', () => stores.get(2)!.region(first)!.node.snapshotIndex > 250 || undefined);
     const { meta } = leader.region(first)!;
     const [leads, follows] = meta.peers as [PeerMeta, PeerMeta];
-    leader.obey({ ...meta, regionId: first, leader: leads.id, kind: 'transfer leader', targets: [follows] });
+    leader.executeOperatorStep({
+      ...meta,
+      regionId: first,
+      leader: leads.id,
+      kind: 'transfer leader',
+      targets: [follows],
+    });
     await until('store 2 leads', () => serves(2, first) || undefined);
     cutOff.clear();
     const returned = stores.get(3)!.region(first)!;

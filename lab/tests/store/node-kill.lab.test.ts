@@ -43,7 +43,7 @@ beforeAll(async () => {
       everyMs: 40,
       seen: () => rows.slice(-3),
     });
-  rows.push(await sampler.look(-1));
+  rows.push(await sampler.sample(-1));
   process.kill((await test.lab.inspect(TARGET)).pid!, 'SIGKILL');
   await watch('dead, with all leaders gone', ({ state, leaders }) => state === 'Disconnected' && leaders === 0, 30_000);
   await until('labd saw it exit', async () => (await test.lab.inspect(TARGET)).state === 'exited' || undefined);
@@ -64,7 +64,7 @@ async function isFresh(): Promise<true | undefined> {
 }
 
 async function sample(realSeconds: () => number): Promise<KillRow> {
-  const row = await sampler.look(realSeconds());
+  const row = await sampler.sample(realSeconds());
   rows.push(row);
   return row;
 }

@@ -70,7 +70,7 @@ afterEach(async () => {
 });
 
 function lead(leader: MiniPd | null): void {
-  for (const pd of [first, second]) pd.lead(leader?.url ?? null);
+  for (const pd of [first, second]) pd.setLeader(leader?.url ?? null);
 }
 
 function join() {
@@ -101,8 +101,8 @@ async function start({ storeHeartbeatMs = 200 } = {}): Promise<void> {
         now: new Date(),
       }),
     ledRegions: () => [report(10), report(14)],
-    onOrder: (order) => orders.push(order),
-    onSplitOrder: () => {
+    onCommand: (order) => orders.push(order),
+    onSplitRequest: () => {
       splitOrders += 1;
     },
     clock: systemClock,
@@ -190,7 +190,7 @@ describe('a session with PD', () => {
 
   it('moves to a new PD leader when the old one died', async () => {
     await start();
-    second.lead(second.url);
+    second.setLeader(second.url);
     await first.close();
     await until('both regions at the new leader', () => second.regions.size === 2 || undefined, {
       seen: () => second.calls,
@@ -210,10 +210,10 @@ describe('a session with PD', () => {
 
   it('survives a leaderless period in which PD still reports the dead leader', async () => {
     await start();
-    second.lead(first.url);
+    second.setLeader(first.url);
     await first.close();
     await until('several looks in vain', () => second.looks >= 3 || undefined);
-    second.lead(second.url);
+    second.setLeader(second.url);
     await until('both regions at the new leader', () => second.regions.size === 2 || undefined, {
       seen: () => second.calls,
     });
@@ -231,7 +231,7 @@ describe('a session with PD', () => {
 
   it('stops all heartbeats and logs it when PD reports the store as a tombstone', async () => {
     await start();
-    first.bury(1);
+    first.markTombstone(1);
     await until('the end of the heartbeats', () => logged.find((line) => line.includes('StoreTombstone')));
     await until('the end of the stream', () => first.streams === 0 || undefined, { seen: () => first.streams });
   });

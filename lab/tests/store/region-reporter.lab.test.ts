@@ -58,7 +58,7 @@ describe('region heartbeats', () => {
     pass(1_000);
     sent = [];
     led = [report(10, { pending: [voter(12, 2)] }), report(20)];
-    for (let i = 0; i < 5; i += 1) reporter.notice();
+    for (let i = 0; i < 5; i += 1) reporter.notifyChange();
     pass(100);
     expect(sent).toEqual([10]);
   });
@@ -66,9 +66,9 @@ describe('region heartbeats', () => {
   it('are sent immediately for a change that PD is waiting for, and not repeated afterwards', () => {
     pass(1_000);
     sent = [];
-    reporter.notice();
+    reporter.notifyChange();
     led = [report(10, { meta: { ...report(10).meta, confVer: 4 } }), report(20)];
-    reporter.urge();
+    reporter.notifyUrgentChange();
     expect(sent).toEqual([10]);
     pass(1_000);
     expect(sent).toEqual([10]);
@@ -77,7 +77,7 @@ describe('region heartbeats', () => {
   it('are not sent for a notification without changes', () => {
     pass(1_000);
     sent = [];
-    reporter.notice();
+    reporter.notifyChange();
     pass(500);
     expect(sent).toEqual([]);
   });
@@ -95,7 +95,7 @@ describe('region heartbeats', () => {
     pass(1_000);
     sent = [];
     led = [report(10), report(20)];
-    reporter.notice();
+    reporter.notifyChange();
     pass(100);
     expect(sent).toEqual([10]);
   });

@@ -22,7 +22,7 @@ export interface Stores {
   /**
    * Sends the signal and waits for the process to exit. Resolves with the exit code, or `null` if a signal killed it.
    */
-  end(node: StoreNode, signal: 'SIGKILL' | 'SIGTERM'): Promise<number | null>;
+  kill(node: StoreNode, signal: 'SIGKILL' | 'SIGTERM'): Promise<number | null>;
   /** Closes the store's stdin, as happens when its parent dies. */
   closeStdin(node: StoreNode): Promise<number | null>;
   /** Kills any running stores and removes the data. */
@@ -88,7 +88,7 @@ export async function createStoreProcesses({
       child.stderr.on('data', (chunk: Buffer) => node.output.push(...chunk.toString().split('\n').filter(Boolean)));
       node.child = child;
     },
-    async end(node, signal) {
+    async kill(node, signal) {
       node.child?.kill(signal);
       return ended(node);
     },

@@ -139,7 +139,7 @@ describe('four stores and a PD', () => {
   it('fail over when one store is killed, with one pending peer for each lost leader', async () => {
     const [node] = stores.nodes as [StoreNode];
     const id = idOf(node);
-    await stores.end(node, 'SIGKILL');
+    await stores.kill(node, 'SIGKILL');
     await until(
       'no leader on the dead store',
       holds(() => seedRegions().every((region) => region.leaderStore !== id)),
@@ -214,7 +214,7 @@ describe('four stores and a PD', () => {
   });
 
   it('keep every acknowledged write when all are killed at once', async () => {
-    await Promise.all(stores.nodes.map((node) => stores.end(node, 'SIGKILL')));
+    await Promise.all(stores.nodes.map((node) => stores.kill(node, 'SIGKILL')));
     for (const node of stores.nodes) stores.start(node);
     for (let index = 0; index < 24; index += 1) {
       const value = index === 0 ? 'written while one store is dead' : `value-${index}`;
@@ -278,7 +278,7 @@ describe('four stores and a PD', () => {
     frozen.child!.kill('SIGCONT');
     await serve();
     const dead = leaderOfFirst();
-    await stores.end(dead, 'SIGKILL');
+    await stores.kill(dead, 'SIGKILL');
     await ledElsewhere(dead);
     stores.start(dead);
     await serve();
@@ -297,7 +297,7 @@ describe('four stores and a PD', () => {
     const id = idOf(first);
     const led = () => leadersOf(first);
     expect(led().length).toBeGreaterThan(0);
-    const ended = stores.end(first, 'SIGTERM');
+    const ended = stores.kill(first, 'SIGTERM');
     await until('it says that it is stopping', () => pd.heartbeats.find(({ stats }) => stats.is_stopping), { seen });
     await until(
       'no leaders',

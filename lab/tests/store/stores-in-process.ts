@@ -68,7 +68,7 @@ export class StoresInProcess {
       stores.boot(storeId);
     }
     const firstLeaders = new Map(stores.layout.map(({ meta, firstLeader }) => [meta.id, firstLeader.id]));
-    for (const { raft } of stores.#running.values()) raft.settle(firstLeaders);
+    for (const { raft } of stores.#running.values()) raft.runInitialElections(firstLeaders);
     return stores;
   }
 
@@ -89,8 +89,8 @@ export class StoresInProcess {
       isReachable: (other) => this.#running.has(other) && !this.cutOff.has(other),
       onTick: () => undefined,
       onChange: () => undefined,
-      onMembers: ({ regionId, meta }) => this.urged.push(`${regionId}:${meta.confVer}`),
-      onStranded: (region) => void this.#askPd(storeId, region),
+      onMembershipChange: ({ regionId, meta }) => this.urged.push(`${regionId}:${meta.confVer}`),
+      onLeaderMissing: (region) => void this.#askPd(storeId, region),
       onFatal: (error) => this.fatal.push(error),
       log: createLog({ now: () => new Date(), write: (line) => log.push(line) }),
       metrics: createStoreMetrics({ version: 'test' }),
@@ -113,7 +113,7 @@ export class StoresInProcess {
   /** Delivers a message unless either store is partitioned. Tests call this directly to send late messages. */
   deliver({ from, to, letter }: Envelope): void {
     if (this.cutOff.has(from) || this.cutOff.has(to) || !this.#running.has(to)) {
-      this.#running.get(from)?.raft.unreachable(to);
+      this.#running.get(from)?.raft.reportUnreachable(to);
       return;
     }
     if (letter.message.type === 'am-i-member') this.questions += 1;
@@ -152,7 +152,7 @@ export class StoresInProcess {
     return until(`region ${regionId} is led`, serving, {
       deadlineMs: 20_000,
       everyMs: 5,
-      seen: () => this.show(regionId),
+      seen: () => this.describeRegion(regionId),
     });
   }
 
@@ -162,14 +162,21 @@ export class StoresInProcess {
   }
 
   /** Sends one membership change step to the leader, as PD does. */
-  async change(regionId: number, changes: readonly PeerChange[]): Promise<void> {
+  async changePeers(regionId: number, changes: readonly PeerChange[]): Promise<void> {
     const leader = await this.leader(regionId);
     const { confVer, version } = leader.meta;
     const toldTerms = new Set<number>();
     const tell = ({ node, peerId, storeId }: RegionPeer) => {
       if (toldTerms.has(node.term)) return;
       toldTerms.add(node.term);
-      this.raft(storeId).obey({ regionId, confVer, version, leader: peerId, kind: 'change peer', changes });
+      this.raft(storeId).executeOperatorStep({
+        regionId,
+        confVer,
+        version,
+        leader: peerId,
+        kind: 'change peer',
+        changes,
+      });
     };
     this.#lastSteps.set(regionId, tell);
     tell(leader);
@@ -178,7 +185,7 @@ export class StoresInProcess {
   async transfer(regionId: number, toStores: readonly number[]): Promise<void> {
     const { meta, peerId, storeId } = await this.leader(regionId);
     const targets = meta.peers.filter((peer) => toStores.includes(peer.storeId));
-    this.raft(storeId).obey({ ...meta, regionId, leader: peerId, kind: 'transfer leader', targets });
+    this.raft(storeId).executeOperatorStep({ ...meta, regionId, leader: peerId, kind: 'transfer leader', targets });
   }
 
   /** Returns the region's peers as `store:role`, according to its leader. */
@@ -190,7 +197,7 @@ export class StoresInProcess {
    * Waits until the leader shows exactly these members. Like PD, resends the last step to a new leader, because a pause
    * of this process triggers an election.
    */
-  async settled(regionId: number, members: readonly string[]): Promise<void> {
+  async waitForMembers(regionId: number, members: readonly string[]): Promise<void> {
     const look = async () => {
       const leader = await this.leader(regionId);
       const isSettled = hasSameItems(listPeerRoles(leader), members);
@@ -200,7 +207,7 @@ export class StoresInProcess {
     await until(`region ${regionId} is ${members}`, look, {
       deadlineMs: 20_000,
       everyMs: 5,
-      seen: () => this.show(regionId),
+      seen: () => this.describeRegion(regionId),
     });
   }
 
@@ -213,7 +220,7 @@ export class StoresInProcess {
         const { storeId } = await this.leader(regionId);
         return (await this.raft(storeId).write(regionId, { key, value })).ok || undefined;
       },
-      { deadlineMs: 20_000, everyMs: 5, seen: () => this.show(regionId) },
+      { deadlineMs: 20_000, everyMs: 5, seen: () => this.describeRegion(regionId) },
     );
   }
 
@@ -227,7 +234,7 @@ export class StoresInProcess {
         const read = await this.raft(storeId).read(regionId, key);
         return read.ok ? read : undefined;
       },
-      { deadlineMs: 20_000, everyMs: 5, seen: () => this.show(regionId) },
+      { deadlineMs: 20_000, everyMs: 5, seen: () => this.describeRegion(regionId) },
     );
   }
 
@@ -239,7 +246,7 @@ export class StoresInProcess {
   }
 
   /** Describes the region on every store, for the error message of a failed wait. */
-  show(regionId: number): object {
+  describeRegion(regionId: number): object {
     return [...this.#disks.keys()].map((id) => {
       const peer = this.peer(id, regionId);
       const disk = this.onDisk(id, regionId)?.note;
@@ -265,7 +272,7 @@ export class StoresInProcess {
   async #askPd(storeId: number, region: RegionPeer): Promise<void> {
     const known = this.pd?.(region.regionId, storeId) ?? null;
     const link = { call: async () => ({ region: known && toPdRegion(known) }) } as unknown as Pick<PdLink, 'call'>;
-    if (await isPeerRemoved(region, link)) this.#running.get(storeId)?.raft.dismiss(region.regionId, region.peerId);
+    if (await isPeerRemoved(region, link)) this.#running.get(storeId)?.raft.destroyPeer(region.regionId, region.peerId);
   }
 }
 

@@ -50,8 +50,8 @@ export function readJunit({ name, text }: InputFile): ParsedJunit | null {
   const parser = sax.parser(false, { lowercase: true });
   parser.onopentag = ({ name: tag, attributes }) =>
     report.open(stripNamespace(tag), normaliseAttributes(attributes as Record<string, string>));
-  parser.ontext = (words) => report.say(words);
-  parser.oncdata = (words) => report.say(words);
+  parser.ontext = (words) => report.appendText(words);
+  parser.oncdata = (words) => report.appendText(words);
   parser.onclosetag = (tag) => report.close(stripNamespace(tag));
   // Skip malformed XML.
   parser.onerror = () => parser.resume();
@@ -92,7 +92,7 @@ class ReportBuilder {
     if (this.current && outcome) this.current = applyOutcome(this.current, outcome, given.message ?? given.type ?? '');
   }
 
-  say(words: string): void {
+  appendText(words: string): void {
     if (this.words.length < MAX_TEXT_CHARS) this.words += words;
   }
 

@@ -37,7 +37,7 @@ export function examineCosts(material: readonly InputFile[]): AgentReport {
       ...rises.map(recommendNextStep),
       ...(isOver
         ? [
-            `decide by ${forecast.reached(budget)}: reduce spending, or raise the budget to ${formatMoney(forecast.total)}`,
+            `decide by ${forecast.getDateReaching(budget)}: reduce spending, or raise the budget to ${formatMoney(forecast.total)}`,
           ]
         : []),
     ],
@@ -100,7 +100,7 @@ interface Forecast {
   /** Projected total for the month, if each remaining day costs the average of the last seven. */
   readonly total: number;
   /** Returns the date on which spending reaches `budget`. */
-  readonly reached: (budget: number) => string;
+  readonly getDateReaching: (budget: number) => string;
 }
 
 function forecastMonth(all: DailyCosts): Forecast {
@@ -110,8 +110,8 @@ function forecastMonth(all: DailyCosts): Forecast {
   const daily = mean(all.days.slice(-7));
   const [year = 0, number = 0] = month.split('-').map(Number);
   const left = new Date(Date.UTC(year, number, 0)).getUTCDate() - Number(formatDay(all, last).slice(8));
-  const reached = (budget: number) => formatDay(all, last + Math.max(0, Math.ceil((budget - spent) / daily)));
-  return { month, spent, total: spent + daily * left, reached };
+  const getDateReaching = (budget: number) => formatDay(all, last + Math.max(0, Math.ceil((budget - spent) / daily)));
+  return { month, spent, total: spent + daily * left, getDateReaching };
 }
 
 const formatMoney = (amount: number): string => amount.toFixed(2);
@@ -124,13 +124,13 @@ const describeIncrease = ({ usual, now }: CostIncrease): string =>
     ? `cost ${(now / usual).toFixed(1)} times as much as usual`
     : `cost ${formatMoney(now)} a day, up from zero`;
 
-const overBudgetFinding = ({ month, spent, reached }: Forecast, budget: number): Finding => ({
+const overBudgetFinding = ({ month, spent, getDateReaching }: Forecast, budget: number): Finding => ({
   kind: 'budget',
   about: `${month}: ${formatMoney(spent)} of ${formatMoney(budget)} spent`,
   because: [
     spent > budget
       ? 'the budget is already exceeded'
-      : `the budget runs out on ${reached(budget)} if spending continues at the rate of the last 7 days`,
+      : `the budget runs out on ${getDateReaching(budget)} if spending continues at the rate of the last 7 days`,
   ],
 });
 

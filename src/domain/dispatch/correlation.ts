@@ -67,12 +67,12 @@ export function correlate(tickets: readonly OpenTicket[], report: Report, rules:
   const plan = new DispatchBuilder(tickets, report.at, { storms, routesWorseSymptoms });
   for (const { ticket, violations, isQuiet } of worsened) if (!isQuiet) plan.attach(ticket, violations);
   for (const target of targets)
-    plan.place(
+    plan.assign(
       target,
       fresh.filter((v) => v.target === target),
     );
   const untargeted = fresh.filter((v) => v.target === null);
-  if (untargeted.length > 0) plan.placeSymptoms(untargeted);
+  if (untargeted.length > 0) plan.assignSymptoms(untargeted);
   return {
     ...plan.result(),
     clear: [
@@ -120,9 +120,10 @@ class DispatchBuilder {
     private readonly rules: Required<CorrelationRules>,
   ) {}
 
-  place(target: Target, violations: readonly Violation[]): void {
+  assign(target: Target, violations: readonly Violation[]): void {
     const ticket =
-      this.candidatesFor(violations).find((t) => t.target === target) ?? this.recentSymptomTicket(violations);
+      this.listCandidateTickets(violations).find((t) => t.target === target) ??
+      this.findRecentSymptomTicket(violations);
     if (!ticket) {
       this.opened.push({ target, violations: [...violations] });
       return;
@@ -131,10 +132,10 @@ class DispatchBuilder {
     this.attach(ticket.id, violations);
   }
 
-  placeSymptoms(violations: readonly Violation[]): void {
-    const ticket = this.recent(violations).at(0);
+  assignSymptoms(violations: readonly Violation[]): void {
+    const ticket = this.listRecentTickets(violations).at(0);
     const [first] = this.opened;
-    const old = this.candidatesFor(violations).find((t) => t.target === null);
+    const old = this.listCandidateTickets(violations).find((t) => t.target === null);
     if (ticket) this.attach(ticket.id, violations);
     else if (first) first.violations.push(...violations);
     else if (old) this.attach(old.id, violations);
@@ -150,29 +151,31 @@ class DispatchBuilder {
   }
 
   /** A quiet ticket only takes symptoms of the fault that it was closed with, never a worse one. */
-  private candidatesFor(violations: readonly Violation[]): readonly OpenTicket[] {
+  private listCandidateTickets(violations: readonly Violation[]): readonly OpenTicket[] {
     const hides = ({ quiet, active }: OpenTicket) =>
       quiet === true &&
       violations.some(
         (v) => takesPriority(v, active) || active.every(({ severity }) => isMoreSevere(v.severity, severity)),
       );
-    return this.openFirst().filter((ticket) => !this.rules.routesWorseSymptoms || !hides(ticket));
+    return this.sortOpenFirst().filter((ticket) => !this.rules.routesWorseSymptoms || !hides(ticket));
   }
 
-  private recent(violations: readonly Violation[]): readonly OpenTicket[] {
-    return this.candidatesFor(violations).filter((ticket) => msBetween(ticket.openedAt, this.at) <= SYMPTOM_WINDOW_MS);
+  private listRecentTickets(violations: readonly Violation[]): readonly OpenTicket[] {
+    return this.listCandidateTickets(violations).filter(
+      (ticket) => msBetween(ticket.openedAt, this.at) <= SYMPTOM_WINDOW_MS,
+    );
   }
 
   /** Sorts open tickets before quiet ones, oldest first. */
-  private openFirst(): readonly OpenTicket[] {
+  private sortOpenFirst(): readonly OpenTicket[] {
     return [...this.tickets].sort(
       (a, b) => Number(a.quiet ?? false) - Number(b.quiet ?? false) || a.openedAt.localeCompare(b.openedAt),
     );
   }
 
-  private recentSymptomTicket(violations: readonly Violation[]): OpenTicket | undefined {
+  private findRecentSymptomTicket(violations: readonly Violation[]): OpenTicket | undefined {
     const isOpen = ({ active }: OpenTicket) => this.rules.storms === 'together' || active.length < STORM_THRESHOLD;
-    return this.recent(violations).find(
+    return this.listRecentTickets(violations).find(
       (ticket) => ticket.target === null && !this.adopted.has(ticket.id) && isOpen(ticket),
     );
   }

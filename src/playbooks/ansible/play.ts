@@ -29,7 +29,7 @@ interface DefinitionLocation {
  */
 export function readPlay(path: string, project: Project): readonly Task[] {
   const reader = new PlayReader(project);
-  reader.plays(relative(project.folder, path).split(sep).join('/'));
+  reader.readPlays(relative(project.folder, path).split(sep).join('/'));
   reader.checkLookups();
   return reader.tasks;
 }
@@ -59,12 +59,12 @@ class PlayReader {
     this.#project = project;
   }
 
-  plays(file: string): void {
+  readPlays(file: string): void {
     const plays = this.#parse(file);
     if (!Array.isArray(plays) || plays.length === 0) return this.#refuse({ file }, 'the file is not a list of plays');
     for (const play of plays.map(asRecord)) {
       const imported = findField(play, ['import_playbook']);
-      if (imported) this.plays(this.#beside({ file }, imported.value));
+      if (imported) this.readPlays(this.#beside({ file }, imported.value));
       else this.#play(play, { file });
     }
   }

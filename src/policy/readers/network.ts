@@ -26,7 +26,7 @@ export const NETWORK_READERS: Readonly<Record<string, ReadOnlySpec>> = {
     least: 1,
     most: 1,
     needs: 'c',
-    seconds: durationFromOptions('c', 'i', 1),
+    getWaitSeconds: durationFromOptions('c', 'i', 1),
   },
   traceroute: { flags: 'nITU46', values: { 'm q w p': 60 }, operands: ['host'], least: 1, most: 1 },
   tracepath: { flags: 'n46b', values: { 'm p': 60 }, operands: ['host'], least: 1, most: 1 },
@@ -38,7 +38,7 @@ export const NETWORK_READERS: Readonly<Record<string, ReadOnlySpec>> = {
     least: 1,
     most: 1,
     needs: 'c',
-    only: ({ given }) =>
+    checkOptions: ({ given }) =>
       given.some(({ name }) => /^(r|report|w|report-wide)$/.test(name)) ? 'reads' : { ask: 'it does not end' },
   },
   dig: { flags: '46', values: { x: 'host', t: 'text', p: PORTS }, operands: [checkDigOperand] },
@@ -84,7 +84,7 @@ export const NETWORK_READERS: Readonly<Record<string, ReadOnlySpec>> = {
     },
     operands: [/^(x509|s_client|verify|version|crl)$/, 'file'],
     least: 1,
-    only: ({ operands, given }) =>
+    checkOptions: ({ operands, given }) =>
       operands[0]?.text === 's_client' && !given.some(({ name }) => name === 'connect') ? 'unknown' : 'reads',
   },
 };
@@ -107,7 +107,7 @@ function buildFirewallListSpec(): ReadOnlySpec {
     values: { t: 'text' },
     operands: ['text'],
     most: 1,
-    only: ({ given }: ParsedArguments): Finding =>
+    checkOptions: ({ given }: ParsedArguments): Finding =>
       given.some(({ name }) => /^[LS]$/.test(name)) ? 'reads' : 'unknown',
   };
 }

@@ -66,8 +66,8 @@ export interface ReadOnlySpec extends Omit<OptionSpec, 'valued' | 'longValued'> 
   /** Options that make the program read its file operands recursively as folders. */
   readonly descends?: readonly string[];
   /** Returns how long the program waits, in seconds, or `Infinity` if it never terminates. */
-  readonly seconds?: (options: ParsedArguments) => number;
-  readonly only?: (options: ParsedArguments) => Finding;
+  readonly getWaitSeconds?: (options: ParsedArguments) => number;
+  readonly checkOptions?: (options: ParsedArguments) => Finding;
   /** The program never shows file contents, whatever its arguments, so they may be decided at run time. */
   readonly harmless?: true;
 }
@@ -103,14 +103,14 @@ export function classifyBySpec(
     ...checkValues(options, reader, inventory),
     ...checkOperands(options, reader, { inventory, folder }),
   ];
-  findings.push(reader.only?.(options) ?? 'reads');
+  findings.push(reader.checkOptions?.(options) ?? 'reads');
   if (reader.must && !hasOption(options, reader.must)) return null;
   if (findings.includes('unknown')) return null;
   const asked = findings.find((finding) => typeof finding === 'object');
   if (asked) return restrictedQuery(asked.ask);
   if (options.given.some(({ name }) => reader.endless?.includes(name))) return restrictedQuery(NEVER_ENDS_REASON);
   if (reader.needs && !hasOption(options, reader.needs)) return restrictedQuery(NEVER_ENDS_REASON);
-  const seconds = reader.seconds?.(options) ?? 0;
+  const seconds = reader.getWaitSeconds?.(options) ?? 0;
   if (!(seconds <= MAX_WAIT_SECONDS))
     return restrictedQuery(seconds === Number.POSITIVE_INFINITY ? NEVER_ENDS_REASON : TOO_LONG_REASON);
   return seconds > 0 ? { kind: 'read', seconds } : READ;

@@ -143,7 +143,7 @@ function runTurnExchange(deps: ClaudeDeps, { digest, tools, prompt, turns, openi
     opening,
     toolbox: prompt.toolbox,
     body,
-    ask: (messages, room) =>
+    requestResponse: (messages, room) =>
       makePaidCall(deps, {
         request: buildModelRequest(deps, { prompt, room, messages: [...before, ...messages] }),
         payer: {
@@ -153,7 +153,7 @@ function runTurnExchange(deps: ClaudeDeps, { digest, tools, prompt, turns, openi
         },
         promptSha: prompt.sha256,
         signal,
-        remember: (call) => attempt.calls.push(call),
+        recordCall: (call) => attempt.calls.push(call),
       }),
   });
 }

@@ -23,7 +23,7 @@ export interface ExchangeOptions {
   readonly toolbox: Toolbox;
   readonly body: ReasonerTools['body'];
   /** Requests the model's next response after this turn's messages. `room` multiplies the usual token limit. */
-  readonly ask: (messages: readonly MessageParam[], room: number) => Promise<Message>;
+  readonly requestResponse: (messages: readonly MessageParam[], room: number) => Promise<Message>;
 }
 
 export interface ExchangeResult {
@@ -39,14 +39,19 @@ export interface ExchangeResult {
  * Runs one turn with the model. Within limits, it may read evidence and correct its responses until it decides on a
  * step.
  */
-export async function runExchange({ opening, toolbox, body, ask }: ExchangeOptions): Promise<ExchangeResult> {
+export async function runExchange({
+  opening,
+  toolbox,
+  body,
+  requestResponse,
+}: ExchangeOptions): Promise<ExchangeResult> {
   const messages: MessageParam[] = [opening];
   const updates: HypothesisUpdate[] = [];
   let reads = 0;
   let returns = 0;
   let cuts = 0;
   for (;;) {
-    const message = await ask(messages, 2 ** cuts);
+    const message = await requestResponse(messages, 2 ** cuts);
     if (message.stop_reason === 'refusal') throw new ModelFailure('refusal', `${message.model} declined to answer`);
     if (message.stop_reason === 'model_context_window_exceeded')
       throw new ModelFailure('final', `${message.model}: the conversation is larger than its context window`);

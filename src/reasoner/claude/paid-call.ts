@@ -28,7 +28,7 @@ export interface PaidCall {
   readonly promptSha: string;
   readonly signal: AbortSignal | undefined;
   /** Receives the record of the call, even if it failed. */
-  readonly remember: (call: ModelCall) => void;
+  readonly recordCall: (call: ModelCall) => void;
 }
 
 const NO_TOKENS: TokenCounts = { input: 0, output: 0, cacheRead: 0, cacheWrite: 0 };
@@ -59,7 +59,7 @@ export async function makePaidCall(deps: PaidCallDeps, call: PaidCall): Promise<
 
   const over = async (outcome: Settlement['outcome'], part: Pick<ModelCall, 'requestId' | 'tokens' | 'stop'>) => {
     await deps.settle({ id: payer.id, outcome });
-    call.remember({
+    call.recordCall({
       model: request.model,
       pricesOf: price.from,
       promptSha: call.promptSha,

@@ -42,7 +42,7 @@ export function parseModelResponse(message: Message, toolbox: Toolbox): ParsedRe
       wrong: [],
       also: 'no tool was called: respond with tool calls only, and end with exactly one next step',
     });
-  const asked = uses.map((use) => ({ use, asked: toolbox.read(use.name, use.input) }));
+  const asked = uses.map((use) => ({ use, asked: toolbox.parseCall(use.name, use.input) }));
   const wrong = asked.flatMap((one) =>
     one.asked.kind === 'wrong' ? [{ id: one.use.id, words: one.asked.words }] : [],
   );
@@ -84,7 +84,7 @@ function handleTruncatedResponse({ usage }: Message, uses: readonly ToolUse[], t
     const goOn = `${words} Your reasoning so far is kept: continue from there, and end with exactly one next step.`;
     return { kind: 'cut', updates: [], results: [{ type: 'text', text: goOn }] };
   }
-  const read = uses.slice(0, -1).map((use) => ({ use, asked: toolbox.read(use.name, use.input) }));
+  const read = uses.slice(0, -1).map((use) => ({ use, asked: toolbox.parseCall(use.name, use.input) }));
   const whole = new Set(read.flatMap(({ use, asked }) => (asked.kind === 'update' ? [use.id] : [])));
   const results = uses.map((use) =>
     whole.has(use.id)

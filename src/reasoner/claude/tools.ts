@@ -33,13 +33,13 @@ export interface Toolbox {
    * Validates input against the schema from which its tool was defined. A `wrong` result contains an error message for
    * the model.
    */
-  read(name: string, input: unknown): ToolRequest | { readonly kind: 'wrong'; readonly words: string };
+  parseCall(name: string, input: unknown): ToolRequest | { readonly kind: 'wrong'; readonly words: string };
 }
 
 interface ToolSpec {
   readonly description: string;
   readonly schema: z.ZodType;
-  readonly asked: (input: never) => ToolRequest;
+  readonly toRequest: (input: never) => ToolRequest;
 }
 
 export function createToolbox(catalogue: Catalogue): Toolbox {
@@ -50,13 +50,13 @@ export function createToolbox(catalogue: Catalogue): Toolbox {
   });
   return {
     definitions,
-    read(name, input) {
+    parseCall(name, input) {
       const spec = specs.get(name);
       if (!spec)
         return { kind: 'wrong', words: `unknown tool ${name}; available tools: ${[...specs.keys()].join(', ')}` };
       const parsed = parseIgnoringCase(spec.schema, input);
       return parsed.success
-        ? spec.asked(parsed.data as never)
+        ? spec.toRequest(parsed.data as never)
         : { kind: 'wrong', words: `${name}: ${formatValidationErrors(parsed.error)}` };
     },
   };
@@ -170,7 +170,7 @@ function buildToolSpecs(catalogue: Catalogue) {
     update_hypotheses: defineTool({
       description: 'Updates the hypotheses. Creates one for any cause that has none yet.',
       schema: z.strictObject({ updates: z.array(Update).min(1).max(12) }),
-      asked: ({ updates }) => ({ kind: 'update', updates }),
+      toRequest: ({ updates }) => ({ kind: 'update', updates }),
     }),
     read_evidence: defineTool({
       description: 'Shows the text of one piece of evidence: a range of lines, or the lines that contain a given text.',
@@ -179,7 +179,7 @@ function buildToolSpecs(catalogue: Catalogue) {
         range: z.strictObject({ from: z.int().min(1), to: z.int().min(1) }).nullable(),
         grep: z.string().min(1).max(200).nullable(),
       }),
-      asked: (read) => ({ kind: 'read', read }),
+      toRequest: (read) => ({ kind: 'read', read }),
     }),
     look: defineTool({
       description: `Runs up to ${MAX_CALLS_PER_QUERY} read-only queries in parallel.`,
@@ -190,7 +190,7 @@ function buildToolSpecs(catalogue: Catalogue) {
           .min(1)
           .max(MAX_CALLS_PER_QUERY),
       }),
-      asked: ({ why, calls }) => toStepRequest({ kind: 'look', why, calls: calls.map(toCall) }),
+      toRequest: ({ why, calls }) => toStepRequest({ kind: 'look', why, calls: calls.map(toCall) }),
     }),
     wait: defineTool({
       description:
@@ -202,24 +202,24 @@ function buildToolSpecs(catalogue: Catalogue) {
           .min(1)
           .max(MAX_WAIT_MS / 1000),
       }),
-      asked: ({ why, seconds }) => toStepRequest({ kind: 'wait', why, forMs: seconds * 1000 }),
+      toRequest: ({ why, seconds }) => toStepRequest({ kind: 'wait', why, forMs: seconds * 1000 }),
     }),
     propose: defineTool({
       description:
         'Proposes a repair for the leading hypothesis. Policy decides whether it runs, and may require approval from a person.',
       schema: Proposal,
-      asked: ({ steps, ...proposal }) =>
+      toRequest: ({ steps, ...proposal }) =>
         toStepRequest({ kind: 'propose', proposal: { ...proposal, steps: steps.map(toStepDraft) } }),
     }),
     ask: defineTool({
       description: 'Asks a person a question that no query can answer. The ticket waits for the reply.',
       schema: z.strictObject({ question: Text }),
-      asked: ({ question }) => toStepRequest({ kind: 'ask', question }),
+      toRequest: ({ question }) => toStepRequest({ kind: 'ask', question }),
     }),
     conclude: defineTool({
       description: 'Closes the ticket because nothing needs repair. Medic checks this claim in code.',
       schema: Conclude,
-      asked: ({ expectation, of, ...step }) =>
+      toRequest: ({ expectation, of, ...step }) =>
         toStepRequest({
           kind: 'conclude',
           ...step,
@@ -231,7 +231,7 @@ function buildToolSpecs(catalogue: Catalogue) {
       description:
         'Hands the ticket to a person. State what is wrong, what is ruled out, and what would settle the cause.',
       schema: z.strictObject({ why: Text }),
-      asked: ({ why }) => toStepRequest({ kind: 'escalate', why }),
+      toRequest: ({ why }) => toStepRequest({ kind: 'escalate', why }),
     }),
   };
 }
@@ -240,7 +240,7 @@ function buildToolSpecs(catalogue: Catalogue) {
 function defineTool<S extends z.ZodType>(tool: {
   readonly description: string;
   readonly schema: S;
-  readonly asked: (input: z.output<S>) => ToolRequest;
+  readonly toRequest: (input: z.output<S>) => ToolRequest;
 }): ToolSpec {
   return tool as ToolSpec;
 }

@@ -13,7 +13,7 @@ export interface LimiterObserverOptions {
   readonly nodes: readonly { readonly name: Target; readonly address: string; readonly isSpare: boolean }[];
   readonly clients: { readonly name: Target; readonly address: string };
   readonly redis: SubjectObserver<RedisState>;
-  readonly askHosts: () => Promise<ProcessStatusLookup>;
+  readonly queryHosts: () => Promise<ProcessStatusLookup>;
   readonly profile: ProfileName;
   /** Returns milliseconds since the epoch. */
   readonly clock: () => number;
@@ -21,7 +21,7 @@ export interface LimiterObserverOptions {
 
 /** Creates an observer for the limiter nodes, their clients' report and the Redis behind them. */
 export function createLimiterObserver(options: LimiterObserverOptions): SubjectObserver<LimiterState> {
-  const { nodes, clients, redis, askHosts, profile, clock } = options;
+  const { nodes, clients, redis, queryHosts, profile, clock } = options;
   const { requestMs } = WATCH_TIMINGS[profile];
   const asking = (
     one: { readonly name: Target; readonly address: string },
@@ -37,7 +37,7 @@ export function createLimiterObserver(options: LimiterObserverOptions): SubjectO
     async observe(tier, signal) {
       const at = instant(clock());
       const [statusOf, looks, served, state] = await Promise.all([
-        askHosts(),
+        queryHosts(),
         Promise.all(nodes.map((node) => observeNode(asking(node, signal)))),
         observeClients(asking(clients, signal)),
         redis.observe(tier, signal),

@@ -6,24 +6,24 @@ import type { Connection } from './connection.js';
 
 export interface CommandClientOptions {
   /** Returns the latest cluster state, or `null` if there is none yet. */
-  readonly picture: () => RedisState | null;
-  readonly connectionAt: (address: string) => Connection | undefined;
+  readonly getState: () => RedisState | null;
+  readonly getConnection: (address: string) => Connection | undefined;
 }
 
 /**
  * Creates a client that runs query and repair commands on the named server, or on any responding server if none is
  * named. The client never throws.
  */
-export function createCommandClient({ picture, connectionAt }: CommandClientOptions) {
+export function createCommandClient({ getState, getConnection }: CommandClientOptions) {
   return async ({ api, node, path }: HttpCall, signal?: AbortSignal): Promise<HttpResult> => {
     if (api !== 'redis') return buildFailureResult(`unknown API ${api}; the only API is redis`);
-    const seen = picture();
+    const seen = getState();
     const all = seen ? [...seen.servers, ...seen.sentinels] : [];
     const asked = all.find(({ name, reach }) => (node ? name === node : reach.known && reach.value.kind === 'answers'));
-    const connection = asked && connectionAt(asked.address);
+    const connection = asked && getConnection(asked.address);
     if (!connection)
       return buildFailureResult(node ? `${node} is not a server in this Redis deployment` : 'no server is responding');
-    const reply = await connection.ask(parseCommandPath(path), { signal });
+    const reply = await connection.send(parseCommandPath(path), { signal });
     if (reply.kind === 'value') return { status: 200, body: formatReply(reply.value), node: asked.name };
     if (reply.kind === 'error') return { status: 400, body: reply.text, node: asked.name };
     return { ...buildFailureResult(reply.why), node: asked.name, ...(reply.sent ? {} : { sent: false }) };

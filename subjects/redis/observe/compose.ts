@@ -17,9 +17,9 @@ export interface NodeIdentity {
 export interface DiscoveredNodes {
   readonly nodes: readonly DiscoveredNode[];
   /** Returns the name of the node at an address. An unknown node is named after its address. */
-  readonly nameAt: (address: string) => Target;
+  readonly getNameByAddress: (address: string) => Target;
   /** Returns a replica's primary as reported by other nodes, or `null` if none reports it as a replica. */
-  readonly followedBy: (address: string) => string | null;
+  readonly getReportedPrimary: (address: string) => string | null;
 }
 
 type DiscoveredNode = Omit<NodeObservation, 'kind'> &
@@ -30,7 +30,7 @@ type DiscoveredNode = Omit<NodeObservation, 'kind'> &
 
 export interface NamingOptions {
   readonly given: readonly string[];
-  readonly nameOf: (address: string) => Target;
+  readonly getNodeName: (address: string) => Target;
 }
 
 /**
@@ -39,7 +39,7 @@ export interface NamingOptions {
  */
 export function mergeNodeObservations(
   looks: readonly NodeObservation[],
-  { given, nameOf }: NamingOptions,
+  { given, getNodeName }: NamingOptions,
 ): DiscoveredNodes {
   const mentions = looks.flatMap(({ names }) => names);
   const named = new Set(mentions.map(({ address }) => address));
@@ -49,27 +49,31 @@ export function mergeNodeObservations(
   const first = new Map<string, NodeObservation>();
   for (const look of [...looks].sort((a, b) => Number(named.has(b.address)) - Number(named.has(a.address))))
     if (!first.has(idOf(look))) first.set(idOf(look), look);
-  const names = new Map(looks.map((look) => [look.address, nameOf((first.get(idOf(look)) ?? look).address)]));
+  const names = new Map(looks.map((look) => [look.address, getNodeName((first.get(idOf(look)) ?? look).address)]));
   const nodes = [...first.values()].map((look) => ({
     ...look,
-    name: nameOf(look.address),
+    name: getNodeName(look.address),
     kind: look.kind ?? ('server' as const),
     isStranger: look.kind === null && !given.includes(look.address) && !down.has(look.address),
   }));
   return {
     nodes: nodes.sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true })),
-    nameAt: (address) => names.get(address) ?? nameOf(address),
-    followedBy: (address) => followed.get(address) ?? null,
+    getNameByAddress: (address) => names.get(address) ?? getNodeName(address),
+    getReportedPrimary: (address) => followed.get(address) ?? null,
   };
 }
 
 /** Builds the input for {@link createReplicaSetGrouper}. */
-export const listReplicationMembers = ({ nodes, nameAt, followedBy }: DiscoveredNodes): readonly ReplicationMember[] =>
+export const listReplicationMembers = ({
+  nodes,
+  getNameByAddress,
+  getReportedPrimary,
+}: DiscoveredNodes): readonly ReplicationMember[] =>
   nodes
     .filter(({ kind }) => kind === 'server')
     .map(({ name, address, info, streams }) => {
-      const primary = info.known ? info.value.primary?.address : followedBy(address);
-      return { name, streams: info.known ? streams : [], primary: primary ? nameAt(primary) : null };
+      const primary = info.known ? info.value.primary?.address : getReportedPrimary(address);
+      return { name, streams: info.known ? streams : [], primary: primary ? getNameByAddress(primary) : null };
     });
 
 export interface ComposeInput extends DiscoveredNodes {
@@ -98,7 +102,7 @@ function buildServer(node: DiscoveredNode, found: ComposeInput): Server {
 function buildSentinel(node: DiscoveredNode, found: ComposeInput): Sentinel {
   const watched = mapReading(node.watched, (list) =>
     list.map(({ address, ...one }) => {
-      const primary = found.nameAt(address);
+      const primary = found.getNameByAddress(address);
       return { ...one, primary, set: found.sets.get(primary) ?? primary };
     }),
   );

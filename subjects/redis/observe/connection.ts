@@ -22,7 +22,7 @@ export type Reply =
 /** A single connection to a server or Sentinel, which reconnects after a failure. */
 export interface Connection {
   /** Sends a command. Concurrent commands are pipelined. Never throws. */
-  ask(words: readonly string[], options?: RequestOptions): Promise<Reply>;
+  send(words: readonly string[], options?: RequestOptions): Promise<Reply>;
   close(): void;
 }
 
@@ -39,7 +39,7 @@ export interface ConnectionOptions {
    * Returns the credentials to try. The first that the server accepts is used. Called for each new connection, because
    * passwords and certificates rotate.
    */
-  readonly access: () => readonly RedisAccess[];
+  readonly getCredentials: () => readonly RedisAccess[];
   readonly timeoutMs: number;
 }
 
@@ -68,7 +68,7 @@ export function createRedisConnection(options: ConnectionOptions): Connection {
 
   return {
     close: drop,
-    async ask(words, { timeoutMs = options.timeoutMs, signal } = {}) {
+    async send(words, { timeoutMs = options.timeoutMs, signal } = {}) {
       let sentAt = responsiveNow();
       const ms = () => Math.round(responsiveNow() - sentAt);
       let sent = false;
@@ -125,7 +125,7 @@ function buildClient(address: string, { tls, ...credentials }: RedisAccess, sign
 
 /** Tries each login in turn, because a Sentinel often has a different login from the servers, or none. */
 async function connectWithAnyLogin(options: ConnectionOptions): Promise<Client> {
-  const [first = {}, ...others] = options.access();
+  const [first = {}, ...others] = options.getCredentials();
   let refusal: unknown;
   for (const access of [first, ...others])
     try {

@@ -46,7 +46,7 @@ export interface StoredNode {
 
 export interface NodePoller {
   readonly connection: Connection;
-  look(tier: ObservationTier, signal?: AbortSignal): Promise<NodeObservation>;
+  poll(tier: ObservationTier, signal?: AbortSignal): Promise<NodeObservation>;
 }
 
 export interface NodePollerOptions {
@@ -67,7 +67,7 @@ export function createNodePoller({ kept, connection, times, clock }: NodePollerO
   let usualMs = Number.POSITIVE_INFINITY;
   let silentSince: Instant | null = null;
   const seen = () => ({ at: instant(clock()), source: address });
-  const ask = async (signal: AbortSignal | undefined, ...words: string[]) => connection.ask(words, { signal });
+  const ask = async (signal: AbortSignal | undefined, ...words: string[]) => connection.send(words, { signal });
 
   function reachOf(reply: Reply): Reachability {
     if (reply.kind === 'silence') {
@@ -127,7 +127,7 @@ export function createNodePoller({ kept, connection, times, clock }: NodePollerO
 
   return {
     connection,
-    async look(tier, signal) {
+    async poll(tier, signal) {
       const reply = await ask(signal, 'INFO');
       const reach = reachOf(reply);
       const fields = reply.kind === 'value' ? parseInfoFields(String(reply.value)) : null;

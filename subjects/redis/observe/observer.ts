@@ -17,22 +17,22 @@ export interface RedisObserverOptions {
   /** The `host:port` of some servers or Sentinels. The rest are discovered through them. */
   readonly addresses: readonly string[];
   /** Returns the credentials to try. The first that a node accepts is used. If omitted, no password or TLS is used. */
-  readonly access?: () => readonly RedisAccess[];
+  readonly getCredentials?: () => readonly RedisAccess[];
   /** If omitted, each node is named after its address. */
-  readonly nameOf?: (address: string) => Target;
+  readonly getNodeName?: (address: string) => Target;
   readonly profile: ProfileName;
   /** Queries the hosts for the status of the nodes' processes. */
-  readonly askHosts: (
+  readonly queryHosts: (
     nodes: readonly NodeIdentity[],
     tier: ObservationTier,
     signal?: AbortSignal,
   ) => Promise<ProcessStatusLookup>;
   /** Returns the services that run the nodes. See `RedisState.units`. If omitted, `labctl` runs them. */
-  readonly unitsOf?: (nodes: readonly NodeIdentity[]) => readonly Service[];
+  readonly listUnits?: (nodes: readonly NodeIdentity[]) => readonly Service[];
   /** Node data saved by Medic's previous run. */
   readonly kept?: readonly StoredNode[];
   /** Called with the node data to save whenever it changes. */
-  readonly keep?: (kept: readonly StoredNode[]) => Promise<void>;
+  readonly saveNodes?: (kept: readonly StoredNode[]) => Promise<void>;
   /** Returns milliseconds since the epoch. */
   readonly clock: () => number;
   /** Tracks how busy this machine is, and is closed with the observer. If omitted, a new measurement is started. */
@@ -43,43 +43,43 @@ export interface RedisObserverOptions {
  * Creates a Redis observer. It remembers counters, settings and known nodes, so it should live as long as the process.
  */
 export function createRedisObserver(options: RedisObserverOptions): SubjectObserver<RedisState> {
-  const { addresses: given, access = () => [{}], nameOf = (address: string) => address } = options;
-  const { profile, clock, askHosts, unitsOf, kept = [], slowdown = startSlowdownWatch() } = options;
+  const { addresses: given, getCredentials = () => [{}], getNodeName = (address: string) => address } = options;
+  const { profile, clock, queryHosts, listUnits, kept = [], slowdown = startSlowdownWatch() } = options;
   const { requestMs, sampleMs } = PROFILES[profile].watch;
   const roster = createRoster({
     given,
     kept,
     clock,
-    watch: (one) =>
+    createPoller: (one) =>
       createNodePoller({
         kept: one,
         clock,
-        connection: createRedisConnection({ address: one.address, access, timeoutMs: requestMs }),
+        connection: createRedisConnection({ address: one.address, getCredentials, timeoutMs: requestMs }),
         times: { countsMs: 2 * sampleMs, syncsMs: 60 * sampleMs },
       }),
   });
   const setsOf = createReplicaSetGrouper();
-  const remember = createNodeSaver(options.keep);
+  const remember = createNodeSaver(options.saveNodes);
   let last: RedisState | null = null;
 
   return {
     async observe(tier, signal) {
       const at = instant(clock());
-      const looks = await roster.look(tier, signal);
-      const found = mergeNodeObservations(looks, { given, nameOf });
-      const statusOf = await askHosts(found.nodes, tier, signal);
+      const looks = await roster.poll(tier, signal);
+      const found = mergeNodeObservations(looks, { given, getNodeName });
+      const statusOf = await queryHosts(found.nodes, tier, signal);
       const slower = slowdown.worst();
       last = {
         at,
         profile,
         ...composeTopology({ ...found, at, statusOf, sets: setsOf(listReplicationMembers(found)) }),
-        ...(unitsOf && { units: unitsOf(found.nodes) }),
+        ...(listUnits && { units: listUnits(found.nodes) }),
         ...(isTooSlowFor(profile, slower) && { busy: describeSlowdown(slower) }),
       };
       await remember(looks);
       return last;
     },
-    http: createCommandClient({ picture: () => last, connectionAt: (address) => roster.node(address)?.connection }),
+    http: createCommandClient({ getState: () => last, getConnection: (address) => roster.node(address)?.connection }),
     async close() {
       roster.close();
       slowdown.close();
@@ -88,7 +88,9 @@ export function createRedisObserver(options: RedisObserverOptions): SubjectObser
 }
 
 /** Saves node data when it changes. Counters change on every observation, so they do not trigger a write. */
-function createNodeSaver(keep: RedisObserverOptions['keep']): (looks: readonly NodeObservation[]) => Promise<void> {
+function createNodeSaver(
+  keep: RedisObserverOptions['saveNodes'],
+): (looks: readonly NodeObservation[]) => Promise<void> {
   let written = '';
   return async (looks) => {
     const kept = looks.flatMap(({ address, kind, before, settings }) =>

@@ -6,7 +6,7 @@ export interface RosterOptions {
   /** Addresses from medic.yaml, which are never forgotten. */
   readonly given: readonly string[];
   readonly kept: readonly StoredNode[];
-  readonly watch: (kept: StoredNode) => NodePoller;
+  readonly createPoller: (kept: StoredNode) => NodePoller;
   /** Returns milliseconds since the epoch. */
   readonly clock: () => number;
 }
@@ -14,7 +14,7 @@ export interface RosterOptions {
 /** The known nodes, which are the configured addresses and every node that they report. */
 export interface Roster {
   /** Queries all known nodes, and then any nodes that are newly discovered. */
-  look(tier: ObservationTier, signal?: AbortSignal): Promise<readonly NodeObservation[]>;
+  poll(tier: ObservationTier, signal?: AbortSignal): Promise<readonly NodeObservation[]>;
   node(address: string): NodePoller | undefined;
   close(): void;
 }
@@ -26,11 +26,11 @@ const MAX_NODES = 1_000;
 /** A server is considered decommissioned once it has been unresponsive for this long and no node reports it. */
 const FORGOTTEN_AFTER_MS = 24 * 3_600_000;
 
-export function createRoster({ given, kept, watch, clock }: RosterOptions): Roster {
+export function createRoster({ given, kept, createPoller, clock }: RosterOptions): Roster {
   const nodes = new Map<string, NodePoller>();
   const meet = (address: string) => {
     if (nodes.has(address) || nodes.size >= MAX_NODES || !/^\S+:\d+$/.test(address)) return;
-    nodes.set(address, watch(kept.find((one) => one.address === address) ?? buildUnknownNode(address)));
+    nodes.set(address, createPoller(kept.find((one) => one.address === address) ?? buildUnknownNode(address)));
   };
   for (const address of [...given, ...kept.map((one) => one.address)]) meet(address);
 
@@ -46,12 +46,12 @@ export function createRoster({ given, kept, watch, clock }: RosterOptions): Rost
 
   return {
     node: (address) => nodes.get(address),
-    async look(tier, signal) {
+    async poll(tier, signal) {
       const looks = new Map<string, NodeObservation>();
       for (let round = 0; round < MAX_DISCOVERY_ROUNDS; round += 1) {
         const due = [...nodes].filter(([address]) => !looks.has(address));
         if (due.length === 0) break;
-        const fresh = await Promise.all(due.map(([, node]) => node.look(tier, signal)));
+        const fresh = await Promise.all(due.map(([, node]) => node.poll(tier, signal)));
         for (const look of fresh) looks.set(look.address, look);
         for (const { address } of fresh.flatMap(({ names }) => names)) meet(address);
       }

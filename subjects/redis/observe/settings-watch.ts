@@ -33,7 +33,7 @@ export function watchSettings(first: Settings | null, startMs: number): Settings
     changes: () => changes,
     async read(connection, { atMs, isDue }) {
       if (!isDue && atMs - readAt < READ_INTERVAL_MS) return;
-      const replies = await Promise.all(SETTINGS.map((name) => connection.ask(['CONFIG', 'GET', name])));
+      const replies = await Promise.all(SETTINGS.map((name) => connection.send(['CONFIG', 'GET', name])));
       if (replies.some(({ kind }) => kind === 'silence')) return;
       readAt = atMs;
       const at = instant(atMs);

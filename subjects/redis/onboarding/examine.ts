@@ -65,7 +65,11 @@ async function runConnectionChecks(
   const server = found.find(({ info }) => info.known && info.value.role === 'primary') ?? found[0];
   if (!server) return [];
   const { requestMs } = PROFILES.real.watch;
-  const connection = createRedisConnection({ address: server.address, access: () => access, timeoutMs: requestMs });
+  const connection = createRedisConnection({
+    address: server.address,
+    getCredentials: () => access,
+    timeoutMs: requestMs,
+  });
   try {
     return [
       await checkPermissions(`${name} permissions`, server.name, connection),
@@ -101,7 +105,7 @@ function checkPersistence(name: string, state: RedisState): readonly Finding[] {
  * failover.
  */
 async function checkUnknownSentinels(check: string, connection: Connection): Promise<readonly Finding[]> {
-  const reply = await connection.ask(['CLIENT', 'LIST', 'TYPE', 'normal']);
+  const reply = await connection.send(['CLIENT', 'LIST', 'TYPE', 'normal']);
   if (reply.kind !== 'value') return [];
   const lines = String(reply.value)
     .split('\n')

@@ -22,11 +22,11 @@ export async function observeRedisOnce(
   const silent = gap('the hosts were not queried', { at: instant(now()), source: 'hosts' });
   const observer = createRedisObserver({
     addresses: redis.endpoints,
-    access: () => access,
-    nameOf: createNodeNamer(hosts),
+    getCredentials: () => access,
+    getNodeName: createNodeNamer(hosts),
     profile: 'real',
     clock: now,
-    askHosts: async () => () => silent,
+    queryHosts: async () => () => silent,
   });
   try {
     const state = await observer.observe('placement');

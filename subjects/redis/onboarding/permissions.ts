@@ -34,7 +34,7 @@ const REQUIRED_PERMISSIONS = REQUIRED_COMMANDS.map(({ right }) => `+${right}`).j
  */
 export async function checkPermissions(check: string, server: string, connection: Connection): Promise<Finding> {
   const replies = await Promise.all(
-    REQUIRED_COMMANDS.map(async (asked) => ({ ...asked, reply: await connection.ask(asked.words) })),
+    REQUIRED_COMMANDS.map(async (asked) => ({ ...asked, reply: await connection.send(asked.words) })),
   );
   const refused = replies.filter(({ reply }) => isRefused(reply, /^NOPERM/));
   const user = await fetchUserName(connection);
@@ -66,7 +66,7 @@ const isRefused = (reply: Reply, why: RegExp): boolean => reply.kind === 'error'
 
 /** Returns the connection's user name, or `null` if the server does not reveal it. */
 async function fetchUserName(connection: Connection): Promise<string | null> {
-  const whoami = await connection.ask(['ACL', 'WHOAMI']);
+  const whoami = await connection.send(['ACL', 'WHOAMI']);
   if (whoami.kind === 'value') return String(whoami.value);
   // From version 7, the error message itself names the user.
   return whoami.kind === 'error' ? (/\bUser (\S+) has no permissions/.exec(whoami.text)?.[1] ?? null) : null;

@@ -27,14 +27,14 @@ export async function openRedis(settings: RedisSettings, deps: OpenDeps): Promis
   let last: RedisState | null = null;
   const observer = createRedisObserver({
     addresses: redis.endpoints,
-    access: access.current,
-    nameOf: createNodeNamer(known),
+    getCredentials: access.current,
+    getNodeName: createNodeNamer(known),
     profile,
     clock: now,
     kept: getStoredNodes(await memory.read()),
-    keep: memory.write,
-    unitsOf: (nodes) => mapNodesToUnits(nodes, known),
-    askHosts: (nodes, tier, signal) =>
+    saveNodes: memory.write,
+    listUnits: (nodes) => mapNodesToUnits(nodes, known),
+    queryHosts: (nodes, tier, signal) =>
       observeProcesses({
         manager: createServicesManager(() => (tier === 'placement' ? mapNodesToUnits(nodes, known) : [])),
         hosts,

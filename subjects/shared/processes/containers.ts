@@ -38,18 +38,18 @@ export function createContainerManager({ services, programs }: ContainerManagerO
       const service = services().find((one) => one.node === node);
       return service ? commandsFor(service) : null;
     },
-    everyNode: () =>
+    listStatusQueries: () =>
       [...new Set(services().map(({ host }) => host))].map((host) => ({
         kind: 'shell',
         host,
         command: show(containersOn(host)),
       })),
-    looks: () =>
+    listExampleQueries: () =>
       [...new Set(services().map(getEngineCommand))].flatMap((engine) => [
         `${engine} ps --all`,
         `${engine} logs --tail 50 CONTAINER`,
       ]),
-    read({ host, command }, output) {
+    parseOutput({ host, command }, output) {
       const here = containersOn(host);
       if (here.some((service) => commandsFor(service).log.command === command))
         return { kind: 'log', end: { lines: splitNonEmptyLines(output), restarts: 0 } };

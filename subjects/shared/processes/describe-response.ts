@@ -4,7 +4,7 @@ import { describeProcessStatus } from './status.js';
 
 /** Summarises the response to a status or log query in one line. Returns `null` for any other query. */
 export function describeProcessResponse(manager: ProcessManager, call: ShellCall, body: string): string | null {
-  const answer = manager.read(call, body);
+  const answer = manager.parseOutput(call, body);
   if (answer?.kind === 'status')
     return typeof answer.status === 'string' ? answer.status : `${answer.node} ${describeProcessStatus(answer.status)}`;
   return answer?.kind === 'log' ? (answer.end.lines.at(-1) ?? 'its log is empty') : null;

@@ -22,9 +22,9 @@ export const LABCTL: ProcessManager = {
     resume: buildLabHostCall(`labctl unpause ${node}`),
     stop: buildLabHostCall(`labctl stop ${node}`),
   }),
-  everyNode: () => [buildLabHostCall('labctl ps --json')],
-  looks: () => ['labctl ps --json', 'labctl inspect NODE', 'labctl logs NODE --tail 50'],
-  read: parseOutput,
+  listStatusQueries: () => [buildLabHostCall('labctl ps --json')],
+  listExampleQueries: () => ['labctl ps --json', 'labctl inspect NODE', 'labctl logs NODE --tail 50'],
+  parseOutput: parseOutput,
   rows: [{ program: 'labctl', classify }],
 };
 

@@ -12,16 +12,16 @@ export interface ProcessManager {
   /** Returns the commands for a node, or `null` if this manager does not run it. */
   commands(node: Target): ProcessCommands | null;
   /** Returns one query per host. Together they cover the status of every node. */
-  everyNode(): readonly ShellCall[];
+  listStatusQueries(): readonly ShellCall[];
   /**
    * Lists other read-only commands for a reasoner that chooses its own queries. Placeholders for node and unit names
    * are in capitals.
    */
-  looks(): readonly string[];
+  listExampleQueries(): readonly string[];
   /**
    * Parses the output of one of this manager's queries. Returns `null` for any other query or for unrecognised output.
    */
-  read(question: ShellCall, output: string): ProcessQueryResult | null;
+  parseOutput(question: ShellCall, output: string): ProcessQueryResult | null;
   /** Classifiers for the effect of this manager's commands on nodes. */
   readonly rows: readonly CommandClassifier[];
 }
@@ -72,9 +72,9 @@ export interface Service {
 /** Combines several managers into one. Each handles the nodes that it runs. */
 export const combineManagers = (managers: readonly ProcessManager[]): ProcessManager => ({
   commands: (node) => findFirstResult(managers, (manager) => manager.commands(node)),
-  everyNode: () => managers.flatMap((manager) => manager.everyNode()),
-  looks: () => managers.flatMap((manager) => manager.looks()),
-  read: (question, output) => findFirstResult(managers, (manager) => manager.read(question, output)),
+  listStatusQueries: () => managers.flatMap((manager) => manager.listStatusQueries()),
+  listExampleQueries: () => managers.flatMap((manager) => manager.listExampleQueries()),
+  parseOutput: (question, output) => findFirstResult(managers, (manager) => manager.parseOutput(question, output)),
   rows: managers.flatMap(({ rows }) => rows),
 });
 

@@ -28,7 +28,7 @@ export async function observeProcesses(look: ProcessQuery): Promise<ProcessStatu
   const { manager, otherwise, clock } = look;
   const told = new Map(
     await Promise.all(
-      manager.everyNode().map(async (question) => [question.host, await queryHost(look, question)] as const),
+      manager.listStatusQueries().map(async (question) => [question.host, await queryHost(look, question)] as const),
     ),
   );
   const seen = { at: instant(clock()), source: 'hosts' };
@@ -50,7 +50,7 @@ async function queryHost(look: ProcessQuery, question: ShellCall): Promise<Proce
   const seen = { at: instant(clock()), source: host };
   const failure = explainMissingExitCode(outcome);
   if (failure !== null) return () => gap(failure, seen);
-  const answer = manager.read(question, output);
+  const answer = manager.parseOutput(question, output);
   return (node) => {
     const status = extractStatus(answer, node);
     if (status !== undefined && typeof status !== 'string') return known(status, seen);

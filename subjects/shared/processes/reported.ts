@@ -66,7 +66,7 @@ function parseHostResponse<P>(
   const answer = facts.getResponse(question);
   if (!answer) return { value: null, id: null, why: 'the host has not been queried yet' };
   const { id, exit, failure } = answer.evidence;
-  const value = exit === null ? null : manager.read(question, answer.body);
+  const value = exit === null ? null : manager.parseOutput(question, answer.body);
   const isTold = value !== null && (exit === 0 || value.kind !== 'log');
   if (isTold) return { value, id, why: '' };
   const why =

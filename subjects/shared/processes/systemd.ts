@@ -18,7 +18,7 @@ export interface SystemdOptions {
    * Returns the programs that the units run, as `ps` names them. `ps` is needed because systemd does not know which
    * processes are paused.
    */
-  readonly programsOf: (units: readonly Service[]) => readonly string[];
+  readonly getPrograms: (units: readonly Service[]) => readonly string[];
   readonly logFileOf: LogFileResolver;
   /** Also queries when a unit was last asked to start, which reveals a start that failed before the main process ran. */
   readonly detectsFailedStarts?: true;
@@ -26,10 +26,10 @@ export interface SystemdOptions {
 
 /** Creates a process manager for systemd units. Supports systemd 219 and later. */
 export function createSystemdManager(options: SystemdOptions): ProcessManager {
-  const { services, programsOf, logFileOf } = options;
+  const { services, getPrograms, logFileOf } = options;
   const extra = options.detectsFailedStarts ? [START_ATTEMPT_PROPERTY] : [];
   const show = (units: readonly Service[], properties: readonly string[]) =>
-    buildShowUnitsCommand({ units, programs: programsOf(units), properties: [...properties, ...extra] });
+    buildShowUnitsCommand({ units, programs: getPrograms(units), properties: [...properties, ...extra] });
   const commandsFor = (service: Service): ProcessCommands => {
     const { host, name, sudo } = service;
     const on = (command: string): ShellCall => ({ kind: 'shell', host, command });
@@ -46,7 +46,7 @@ export function createSystemdManager(options: SystemdOptions): ProcessManager {
   const unitsOn = (host: string) => services().filter((service) => service.host === host);
   const everyUnitOn = (host: string) => show(unitsOn(host), [...PROPERTIES, ...START_PROPERTIES]);
 
-  function read({ host, command }: ShellCall, output: string): ProcessQueryResult | null {
+  function parseOutput({ host, command }: ShellCall, output: string): ProcessQueryResult | null {
     const here = unitsOn(host);
     if (here.some((service) => command.endsWith(buildJournalCommand(service))))
       return { kind: 'log', end: parseLogTail(output) };
@@ -62,18 +62,18 @@ export function createSystemdManager(options: SystemdOptions): ProcessManager {
       const service = services().find((one) => one.node === node);
       return service ? commandsFor(service) : null;
     },
-    everyNode: () =>
+    listStatusQueries: () =>
       [...new Set(services().map(({ host }) => host))].map((host) => ({
         kind: 'shell',
         host,
         command: everyUnitOn(host),
       })),
-    looks: () =>
+    listExampleQueries: () =>
       [...new Set(services().map(getUserFlag))].flatMap((manager) => [
         `systemctl${manager} show UNIT -p ${PROPERTIES.join()}`,
         `journalctl${manager} -q -n 50 --no-pager -u UNIT`,
       ]),
-    read,
+    parseOutput,
     rows: buildSystemctlClassifiers(services),
   };
 }

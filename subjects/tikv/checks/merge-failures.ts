@@ -2,8 +2,8 @@ import type { CheckResult, Severity } from '../../../src/domain/monitor/violatio
 import type { Store } from '../state.js';
 
 interface MergeOptions {
-  readonly isHit: (store: Store) => boolean;
-  readonly words: (count: number) => string;
+  readonly isAffected: (store: Store) => boolean;
+  readonly formatMessage: (count: number) => string;
   /** @default 'critical' */
   readonly severity?: Severity;
 }
@@ -18,11 +18,11 @@ const MIN_STORES_TO_MERGE = 3;
 export function mergeWidespreadFailures(
   check: CheckResult,
   stores: readonly Store[],
-  { isHit, words, severity = 'critical' }: MergeOptions,
+  { isAffected, formatMessage, severity = 'critical' }: MergeOptions,
 ): CheckResult {
-  const hit = stores.filter(isHit).map(({ name }) => name);
+  const hit = stores.filter(isAffected).map(({ name }) => name);
   if (hit.length < MIN_STORES_TO_MERGE || 2 * hit.length <= stores.length) return check;
-  const whole = { target: 'cluster', severity, message: words(hit.length) };
+  const whole = { target: 'cluster', severity, message: formatMessage(hit.length) };
   return {
     ...check,
     broken: [whole, ...check.broken.filter(({ target }) => target === null || !hit.includes(target))],

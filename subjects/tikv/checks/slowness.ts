@@ -72,11 +72,12 @@ export const storeNotSlowCheck: HealthCheck<TikvState> = {
         ? broken('medium', `slow_score of ${name} rose from ${rise.value.from} to ${rise.value.to}`)
         : PASSED;
     });
-    const isHit = ({ name }: Store) => getValueOrNull(getSlowScoreRise(state, name)) !== null;
-    const words = (count: number) => `${count} of ${stores.length} stores have an elevated slow_score at the same time`;
+    const isAffected = ({ name }: Store) => getValueOrNull(getSlowScoreRise(state, name)) !== null;
+    const formatMessage = (count: number) =>
+      `${count} of ${stores.length} stores have an elevated slow_score at the same time`;
     return check.broken.length === 0
       ? check
-      : mergeWidespreadFailures(check, stores, { isHit, words, severity: 'high' });
+      : mergeWidespreadFailures(check, stores, { isAffected, formatMessage, severity: 'high' });
   },
 };
 

@@ -23,11 +23,11 @@ export const storeReachableCheck: HealthCheck<TikvState> = {
   optional: true,
   check: (state) => {
     const isDeaf = ({ reach }: Store) => reach.known && !isResponding(reach.value);
-    const words = (count: number) => `none of the ${count} stores is responding on its status port`;
+    const formatMessage = (count: number) => `none of the ${count} stores is responding on its status port`;
     return mergeWidespreadFailures(
       checkEach('store-reachable', state.vitals.stores, (store) => checkReachable(state, store)),
       state.vitals.stores,
-      { isHit: isDeaf, words },
+      { isAffected: isDeaf, formatMessage },
     );
   },
 };
@@ -63,8 +63,8 @@ export const storeUpCheck: HealthCheck<TikvState> = {
       checkEach('store-up', state.vitals.stores, (store) => checkStoreUp(state, store)),
       state.vitals.stores,
       {
-        isHit: (store) => isMissingHeartbeats(state, store),
-        words: (count) => describeDisconnectedStores(state, count),
+        isAffected: (store) => isMissingHeartbeats(state, store),
+        formatMessage: (count) => describeDisconnectedStores(state, count),
       },
     ),
 };

@@ -28,8 +28,8 @@ async function requestPd(
   signal?: AbortSignal,
 ): Promise<HttpResult> {
   const question = { method, path, body, signal };
-  if (node !== undefined) return toHttpResult(node, await pd.askMember(node, question));
-  const answer = await pd.ask(question);
+  if (node !== undefined) return toHttpResult(node, await pd.requestMember(node, question));
+  const answer = await pd.request(question);
   if (answer.kind === 'answered') return { status: answer.status, body: answer.body, node: answer.node };
   const last = answer.attempts.findLast(({ outcome }) => outcome.kind === 'answered');
   if (last) return toHttpResult(last.node, last.outcome);

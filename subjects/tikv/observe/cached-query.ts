@@ -1,13 +1,13 @@
 import type { ObservationTier } from '../../../src/subject/observer.js';
 
 export interface CachedQueryOptions<T> {
-  readonly look: (signal?: AbortSignal) => Promise<T>;
+  readonly query: (signal?: AbortSignal) => Promise<T>;
   /** Cache lifetime of a complete result. */
   readonly everyMs: number;
   /** Returns the current time in epoch milliseconds. */
   readonly clock: () => number;
   /** Checks whether a result is complete. Incomplete results are not cached. */
-  readonly isWhole: (seen: T) => boolean;
+  readonly isComplete: (seen: T) => boolean;
 }
 
 /** A query made for a cluster state of the given tier. */
@@ -17,13 +17,13 @@ export type TieredQuery<T> = (tier: ObservationTier, signal?: AbortSignal) => Pr
  * Caches a query for data that rarely changes. The monitor reuses the last result, with its original timestamp, until
  * it expires. Tickets always get fresh data, because they decide, act and verify based on it.
  */
-export function createCachedQuery<T>({ look, everyMs, clock, isWhole }: CachedQueryOptions<T>): TieredQuery<T> {
+export function createCachedQuery<T>({ query, everyMs, clock, isComplete }: CachedQueryOptions<T>): TieredQuery<T> {
   let last: { readonly at: number; readonly seen: T } | null = null;
   return async (tier, signal) => {
     const now = clock();
     if (tier === 'vitals' && last && now - last.at < everyMs) return last.seen;
-    const seen = await look(signal);
-    last = isWhole(seen) ? { at: now, seen } : null;
+    const seen = await query(signal);
+    last = isComplete(seen) ? { at: now, seen } : null;
     return seen;
   };
 }

@@ -22,7 +22,7 @@ export interface FleetObserverOptions {
     clusterId: string | null,
   ) => SubjectObserver<TikvState>;
   /** Called with each new inventory. */
-  readonly onFound: (found: KnownCluster) => Promise<void>;
+  readonly onDiscovered: (found: KnownCluster) => Promise<void>;
   /** Called with an explanation when a different cluster responds at the old address and is not adopted. */
   readonly warn: (why: string) => void;
   /** Returns the current time in epoch milliseconds. */
@@ -35,7 +35,7 @@ export interface FleetObserverOptions {
 export interface FleetObserver extends SubjectObserver<TikvState> {
   inventory(): TikvInventory;
   /** Returns the latest cluster state, or `null` if there is none yet. */
-  last(): TikvState | null;
+  lastState(): TikvState | null;
 }
 
 /**
@@ -43,7 +43,7 @@ export interface FleetObserver extends SubjectObserver<TikvState> {
  * known one. A membership change resets the history of scores and leaders.
  */
 export function createFleetObserver(options: FleetObserverOptions): FleetObserver {
-  const { first, discover, openObserver, onFound, warn, clock, everyMs } = options;
+  const { first, discover, openObserver, onDiscovered, warn, clock, everyMs } = options;
   let found = first;
   const ports = createPortMemory(clock);
   let observer = openObserver(found.inventory, ports, found.clusterId);
@@ -65,12 +65,12 @@ export function createFleetObserver(options: FleetObserverOptions): FleetObserve
     const old = observer;
     observer = openObserver(inventory, ports, clusterId);
     await old.close();
-    await onFound(found);
+    await onDiscovered(found);
   }
 
   return {
     inventory: () => found.inventory,
-    last: () => last,
+    lastState: () => last,
     async observe(tier, signal, proving) {
       await lookAround();
       const state = await observer.observe(tier, signal, proving);

@@ -43,7 +43,7 @@ export interface TikvObserverOptions {
    * Fetches the process status of the nodes in `units` from their hosts, or of all nodes if `units` is omitted. `tier`
    * is the tier of the cluster state being collected.
    */
-  readonly askHosts: (
+  readonly fetchProcessStatus: (
     tier: ObservationTier,
     signal?: AbortSignal,
     units?: readonly Service[],
@@ -51,7 +51,7 @@ export interface TikvObserverOptions {
   /**
    * Inspects the hosts for faults, for use in tickets. See `TikvState.hosts`. If omitted, hosts are not inspected.
    */
-  readonly lookOnHosts?: (units: readonly Service[], signal?: AbortSignal) => Promise<TikvState['hosts']>;
+  readonly inspectHosts?: (units: readonly Service[], signal?: AbortSignal) => Promise<TikvState['hosts']>;
   /** The services that run the nodes. See `TikvState.units`. */
   readonly units?: readonly Service[];
   /** Probe that runs in the background. Its owner starts and closes it. */
@@ -83,7 +83,7 @@ export function createTikvObserver(options: TikvObserverOptions): SubjectObserve
   const {
     inventory,
     profile,
-    askHosts,
+    fetchProcessStatus,
     units,
     probe,
     clients,
@@ -92,7 +92,7 @@ export function createTikvObserver(options: TikvObserverOptions): SubjectObserve
     gently,
     ports = EVERY_PORT_IS_OPEN,
   } = options;
-  const { isBeside, isOnDemand, lookOnHosts, slowdown = startSlowdownWatch() } = options;
+  const { isBeside, isOnDemand, inspectHosts, slowdown = startSlowdownWatch() } = options;
   const { requestMs } = profile.watch;
   const given = gently?.endpoints ?? [];
   const endpoints = gently ? listPdEndpoints(inventory.pd, given) : inventory.pd;
@@ -121,14 +121,14 @@ export function createTikvObserver(options: TikvObserverOptions): SubjectObserve
     const at = instant(clock());
     const stalledBeforeMs = totalStallMs();
     const [witnessOf, members, told, met, hosts] = await Promise.all([
-      askHosts(tier, signal, few?.processes ?? units),
+      fetchProcessStatus(tier, signal, few?.processes ?? units),
       lookAtMembers(tier, signal),
       lookAtPd(tier, signal),
       observeStorePorts(
         { inventory, requestMs, clock, access, ports, goodForMs: tier === 'vitals' ? gently?.portsMs : 0 },
         signal,
       ),
-      tier === 'placement' ? lookOnHosts?.(few?.hosts ?? units ?? [], signal) : undefined,
+      tier === 'placement' ? inspectHosts?.(few?.hosts ?? units ?? [], signal) : undefined,
     ]);
     const { listed, stores, regions, scheduling, held } = told;
     const entries = mapReading(stores, (list) => list.stores);

@@ -50,9 +50,9 @@ export type PdResponse =
 /** PD client that fails over between members. */
 export interface PdClient {
   /** Tries the member that responded last, then the others. */
-  ask(question: PdRequest): Promise<PdResponse>;
+  request(question: PdRequest): Promise<PdResponse>;
   /** Sends the request to this member only. Use it for endpoints that each member serves itself. */
-  askMember(node: string, question: PdRequest): Promise<HttpOutcome>;
+  requestMember(node: string, question: PdRequest): Promise<HttpOutcome>;
 }
 
 /** Creates the client. It keeps no connections open. */
@@ -76,7 +76,7 @@ export function createPdClient({
   }
 
   return {
-    async ask(question) {
+    async request(question) {
       const nodes = filterUsableEndpoints(endpoints, access?.()).map(({ name }) => name);
       const order = [...nodes.filter((node) => node === preferred), ...nodes.filter((node) => node !== preferred)];
       const round = { order, question, requestMs: deadlineOf(question), attempt };
@@ -84,7 +84,7 @@ export function createPdClient({
       if (answer.kind === 'answered') preferred = answer.node;
       return answer;
     },
-    async askMember(node, question) {
+    async requestMember(node, question) {
       return (await attempt(node, question, deadlineOf(question))).outcome;
     },
   };

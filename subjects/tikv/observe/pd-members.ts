@@ -65,16 +65,16 @@ export function createMemberQuery(
   { everyMs, ports, isGiven }: MemberQueryOptions,
 ) {
   const startedAt = createCachedQuery({
-    look: async (signal) => {
+    query: async (signal) => {
       const { outcome, seen } = await queryMemberDirectly(reader, { name, path: STATUS_PATH, signal });
       return parseStartTime(outcome, seen);
     },
     everyMs,
     clock: reader.clock,
-    isWhole: () => true,
+    isComplete: () => true,
   });
   return async (tier: ObservationTier, signal?: AbortSignal): Promise<Omit<PdMember, 'witness'>> => {
-    const look = async (): Promise<Reading<MemberHealth>> => {
+    const query = async (): Promise<Reading<MemberHealth>> => {
       const { outcome, seen } = await queryMemberDirectly(reader, { name, path: HEALTH_PATH, signal });
       const quorum = parseEtcdHealth(outcome, seen);
       const reach = toReachability(outcome);
@@ -83,7 +83,7 @@ export function createMemberQuery(
       return known({ reach: isItself ? { ...reach, status: 200 } : reach, quorum }, seen);
     };
     const isOpen = ({ reach }: MemberHealth) => isResponding(reach);
-    const pulse = isGiven ? await look() : await ports.ask({ port: `pd ${clientUrl}`, look, isOpen });
+    const pulse = isGiven ? await query() : await ports.query({ port: `pd ${clientUrl}`, query, isOpen });
     if (!pulse.known) return { name, clientUrl, reach: pulse, startedAt: pulse, quorum: pulse };
     const { reach, quorum } = pulse.value;
     const start =
@@ -120,7 +120,7 @@ async function queryMemberDirectly(
   { pd, clock }: PdReader,
   { name, path, signal }: { readonly name: string; readonly path: string; readonly signal?: AbortSignal | undefined },
 ) {
-  const outcome = await pd.askMember(name, { method: 'GET', path, signal });
+  const outcome = await pd.requestMember(name, { method: 'GET', path, signal });
   return { outcome, seen: { at: instant(clock()), source: `${name} GET ${path}` } };
 }
 

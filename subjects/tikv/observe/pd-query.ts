@@ -58,7 +58,7 @@ export function createPdQuery({ reader, everyMs, gently, doors }: PdQueryOptions
     if (!listed.known) return buildUnreadableObservation(listed);
     const leader = listed.value.leader ?? null;
     const [counted, scheduling] = await Promise.all([
-      countGently(tier, { leader: leader?.name ?? null, stores: () => stores(signal) }, signal),
+      countGently(tier, { leader: leader?.name ?? null, fetchStores: () => stores(signal) }, signal),
       lookAtScheduling(tier, signal),
     ]);
     const version = leader?.binary_version ?? null;

@@ -28,7 +28,7 @@ export async function readPd<T>(
   { pd, clock }: PdReader,
   { path, schema, signal }: PdReadOptions<T>,
 ): Promise<Reading<T>> {
-  const answer = await pd.ask({ method: 'GET', path, signal });
+  const answer = await pd.request({ method: 'GET', path, signal });
   const at = instant(clock());
   if (answer.kind === 'unanswered') return gap(answer.reason, { at, source: `pd GET ${path}` });
   const seen = { at, source: `${answer.node} GET ${path}` };

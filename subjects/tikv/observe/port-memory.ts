@@ -5,7 +5,7 @@ import { type Gap, gap, type Reading } from '../../../src/domain/monitor/reading
 export interface PortQuery<T> {
   /** Kind and address of the port, such as `status 10.0.1.4:20180`. */
   readonly port: string;
-  readonly look: () => Promise<Reading<T>>;
+  readonly query: () => Promise<Reading<T>>;
   readonly isOpen: (value: T) => boolean;
   /** Cache lifetime of a successful response. If omitted, nothing is cached. */
   readonly goodForMs?: number;
@@ -15,7 +15,7 @@ const STAGGER_SLOTS = 10;
 
 /** Tracks which ports have ever responded to Medic. */
 export interface PortMemory {
-  ask<T>(port: PortQuery<T>): Promise<Reading<T>>;
+  query<T>(port: PortQuery<T>): Promise<Reading<T>>;
 }
 
 /** After a failure, the cache is bypassed for this long, which gives the problem time to clear. */
@@ -36,13 +36,13 @@ export function createPortMemory(clock: () => number): PortMemory {
   let turn = 0;
   const closed = new Map<string, { readonly at: number; readonly gap: Gap }>();
   return {
-    async ask<T>({ port, look, isOpen, goodForMs = 0 }: PortQuery<T>): Promise<Reading<T>> {
+    async query<T>({ port, query, isOpen, goodForMs = 0 }: PortQuery<T>): Promise<Reading<T>> {
       const kept = good.get(port);
       if (kept && goodForMs > 0 && clock() < kept.until) return kept.reading as Reading<T>;
       good.delete(port);
       const last = closed.get(port);
       if (last && clock() - last.at < RETRY_INTERVAL_MS) return last.gap;
-      const reading = await look();
+      const reading = await query();
       if (reading.known && isOpen(reading.value)) {
         opened.add(port);
         closed.delete(port);
@@ -62,4 +62,4 @@ export function createPortMemory(clock: () => number): PortMemory {
 }
 
 /** Port tracker for a lab, where every port is expected to be reachable. */
-export const EVERY_PORT_IS_OPEN: PortMemory = { ask: ({ look }) => look() };
+export const EVERY_PORT_IS_OPEN: PortMemory = { query: ({ query }) => query() };

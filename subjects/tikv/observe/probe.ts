@@ -31,7 +31,7 @@ export interface ServiceProbeOptions {
   readonly inFlight: number;
   readonly clock: () => number;
   /** Returns the name of the store with this client address, or `null` if it is unknown. */
-  readonly storeAt: (address: string) => string | null;
+  readonly getStoreName: (address: string) => string | null;
 }
 
 /** Probe that writes and reads keys in the background, independently of samples. */
@@ -103,14 +103,14 @@ export function startServiceProbe(options: ServiceProbeOptions): ServiceProbe {
 }
 
 /** Writes a key and reads it back. An acknowledged write must be readable. */
-async function probeKey({ client, clock, storeAt }: ServiceProbeOptions, key: string): Promise<ProbeAttempt> {
+async function probeKey({ client, clock, getStoreName }: ServiceProbeOptions, key: string): Promise<ProbeAttempt> {
   const startedAt = responsiveNow();
   // A client that throws is broken, but that must not crash the monitoring process.
   const { failure, store } = await writeAndRead(client, key, String(clock())).catch((error: Error) =>
     buildFailure(error.name),
   );
   const ms = Math.round(responsiveNow() - startedAt);
-  return { at: clock(), ms, failure, store: store === null ? null : storeAt(store) };
+  return { at: clock(), ms, failure, store: store === null ? null : getStoreName(store) };
 }
 
 /** In this result, `store` is an address rather than a name. */

@@ -10,10 +10,10 @@ import { countSchema, isLearner, type PdPeer, regionStatsSchema, unhealthyPeersS
  */
 export const createRegionCounts = (reader: PdReader, everyMs: number): TieredQuery<Regions> =>
   createCachedQuery({
-    look: (signal) => countRegions(reader, signal),
+    query: (signal) => countRegions(reader, signal),
     everyMs,
     clock: reader.clock,
-    isWhole: (regions) => Object.values(regions).every(({ known }) => known),
+    isComplete: (regions) => Object.values(regions).every(({ known }) => known),
   });
 
 async function countRegions(reader: PdReader, signal?: AbortSignal): Promise<Regions> {

@@ -25,7 +25,7 @@ export interface RegionTotalsQuery {
   /** Name of the PD leader, or `null` if there is none. */
   readonly leader: string | null;
   /** Fetches the stores. Called after the region count is known, so that the leader counts are not older than it. */
-  readonly stores: () => Promise<Reading<PdStores>>;
+  readonly fetchStores: () => Promise<Reading<PdStores>>;
 }
 
 /**
@@ -36,10 +36,10 @@ export function createRegionTotals({ reader, everyMs, doors }: RegionTotalsOptio
   const { clock } = reader;
   const isKnown = (reading: Reading<unknown>) => reading.known;
   const countAll = createCachedQuery({
-    look: (signal) => readPd(reader, { path: '/pd/api/v1/regions/count', schema: countSchema, signal }),
+    query: (signal) => readPd(reader, { path: '/pd/api/v1/regions/count', schema: countSchema, signal }),
     everyMs,
     clock,
-    isWhole: isKnown,
+    isComplete: isKnown,
   });
   const askLeader = createLeaderMetrics(reader, doors);
   let last: Pick<Regions, 'total' | 'withLeader'> | null = null;
@@ -60,9 +60,9 @@ export function createRegionTotals({ reader, everyMs, doors }: RegionTotalsOptio
     return amiss.peers;
   }
 
-  return async (tier: ObservationTier, { leader, stores }: RegionTotalsQuery, signal?: AbortSignal) => {
+  return async (tier: ObservationTier, { leader, fetchStores }: RegionTotalsQuery, signal?: AbortSignal) => {
     const total = mapReading(await countAll(tier, signal), ({ count }) => count);
-    const [listed, peers] = await Promise.all([stores(), amissNow(tier, leader, total, signal)]);
+    const [listed, peers] = await Promise.all([fetchStores(), amissNow(tier, leader, total, signal)]);
     if (last?.total.observedAt !== total.observedAt || !last.withLeader.known)
       last = { total, withLeader: mapReading(listed, countLeaders) };
     return {
@@ -118,7 +118,7 @@ function createLeaderMetrics({ pd, clock }: PdReader, endpoints: readonly string
     const order = [...new Set([toldBy, leader, ...endpoints].filter((node) => node !== null))].slice(0, MAX_ATTEMPTS);
     let refusals = 0;
     for (const node of order) {
-      const outcome = await pd.askMember(node, { method: 'GET', path: '/metrics', signal });
+      const outcome = await pd.requestMember(node, { method: 'GET', path: '/metrics', signal });
       const counts = outcome.kind === 'answered' && outcome.status === 200 ? parseRegionCounts(outcome.body) : null;
       if (outcome.kind === 'answered' && BLOCKED_STATUS_CODES.includes(outcome.status)) refusals += 1;
       if (counts === null) continue;

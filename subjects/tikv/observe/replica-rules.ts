@@ -13,10 +13,10 @@ const REFRESH_INTERVAL_MS = 60_000;
 /** Creates the cached query for PD's replication settings and placement rules. */
 export const createReplicaRulesQuery = (reader: PdReader): TieredQuery<Reading<ReplicaRules>> =>
   createCachedQuery({
-    look: (signal) => observeReplicaRules(reader, signal),
+    query: (signal) => observeReplicaRules(reader, signal),
     everyMs: REFRESH_INTERVAL_MS,
     clock: reader.clock,
-    isWhole: () => true,
+    isComplete: () => true,
   });
 
 async function observeReplicaRules(reader: PdReader, signal?: AbortSignal): Promise<Reading<ReplicaRules>> {

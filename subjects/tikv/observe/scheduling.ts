@@ -18,10 +18,10 @@ import { createReplicaRulesQuery } from './replica-rules.js';
 export function createSchedulingQuery(reader: PdReader, everyMs: number): TieredQuery<Scheduling> {
   const lookAtCopies = createReplicaRulesQuery(reader);
   const lookAtOrders = createCachedQuery({
-    look: (signal) => fetchSchedulerConfig(reader, signal),
+    query: (signal) => fetchSchedulerConfig(reader, signal),
     everyMs,
     clock: reader.clock,
-    isWhole: (orders) => Object.values(orders).every(({ known }) => known),
+    isComplete: (orders) => Object.values(orders).every(({ known }) => known),
   });
   return async (tier, signal) => {
     const [orders, copies] = await Promise.all([lookAtOrders(tier, signal), lookAtCopies(tier, signal)]);

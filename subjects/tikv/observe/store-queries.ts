@@ -59,7 +59,7 @@ function queryStatusPort(
   { name, statusAddress }: InventoryStore,
   signal?: AbortSignal,
 ): Promise<Reading<Reachability>> {
-  const look = async () => {
+  const query = async () => {
     const endpoint = getStatusEndpoint(statusAddress, access?.());
     const outcome = await sendHttpRequest({
       ...endpoint,
@@ -70,7 +70,7 @@ function queryStatusPort(
     });
     return known(toReachability(outcome), { at: instant(clock()), source: `${name} GET /status` });
   };
-  return ports.ask({ port: `status ${statusAddress}`, look, isOpen: isResponding, goodForMs });
+  return ports.query({ port: `status ${statusAddress}`, query, isOpen: isResponding, goodForMs });
 }
 
 function queryClientPort(
@@ -78,7 +78,7 @@ function queryClientPort(
   { name, address, statusAddress }: InventoryStore,
   signal?: AbortSignal,
 ): Promise<Reading<ClientPort>> {
-  const look = async () => {
+  const query = async () => {
     const endpoint = await probeClientPort({
       address: resolveReachableAddress(address, statusAddress),
       deadlineMs: requestMs,
@@ -86,7 +86,7 @@ function queryClientPort(
     });
     return known(endpoint, { at: instant(clock()), source: `${name} client port` });
   };
-  return ports.ask({ port: `client ${address}`, look, isOpen: ({ kind }) => kind === 'open', goodForMs });
+  return ports.query({ port: `client ${address}`, query, isOpen: ({ kind }) => kind === 'open', goodForMs });
 }
 
 export interface StoreFacts {

@@ -74,7 +74,7 @@ export async function openCluster(settings: TikvSettings, deps: OpenDeps): Promi
     noHostReason,
     endpoints: () => buildEndpointMap(observer.inventory()),
     findNodeAt: (address) => findNodeByAddress(observer.inventory(), address),
-    getAlertTarget: (alert) => resolveAlertTarget(alert, observer.last()),
+    getAlertTarget: (alert) => resolveAlertTarget(alert, observer.lastState()),
   };
 }
 
@@ -109,7 +109,7 @@ async function openObserver(
       ...(clusterId !== null && { clusterId }),
       profile,
       units,
-      askHosts: (tier, signal, services = []) =>
+      fetchProcessStatus: (tier, signal, services = []) =>
         observeProcesses({
           manager: createServicesManager(() => (tier === 'placement' ? services : [])),
           ...reached,
@@ -121,7 +121,7 @@ async function openObserver(
         }).then((statusOf) => withMemberData(statusOf, members, { ...reached, signal })),
       probe: { reading: () => told()?.probe ?? { ...silent, observedAt: instant(now()) } },
       ...(clients && { clients: { reading: () => told()?.clients ?? silent } }),
-      lookOnHosts: (services, signal) =>
+      inspectHosts: (services, signal) =>
         observeHostStates({
           ...reached,
           ...listConnections(inventory, units),
@@ -150,7 +150,7 @@ async function openObserver(
     },
     discover: (before) => discover({ before, endpoints, access: access.current, requestMs, clock: now, hostNames }),
     openObserver: openOn,
-    onFound: memory.write,
+    onDiscovered: memory.write,
     warn,
     clock: now,
     everyMs: DISCOVERY_INTERVAL_MS,
@@ -174,7 +174,7 @@ const withSafeguards = (observer: FleetObserver, access: Refreshable<HttpAccess>
     return observer.observe(tier, signal, proving);
   },
   http: (call, signal) =>
-    isExpensiveQuery(call, observer.last()) ? Promise.resolve(TOO_EXPENSIVE_RESULT) : observer.http(call, signal),
+    isExpensiveQuery(call, observer.lastState()) ? Promise.resolve(TOO_EXPENSIVE_RESULT) : observer.http(call, signal),
 });
 
 /** Up to this many regions, PD's region lists are small enough to fetch. */

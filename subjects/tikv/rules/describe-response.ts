@@ -18,7 +18,7 @@ export const createResponseDescriber =
     if (iptables) return describeDropRules('iptables', iptables);
     const nftables = call.command.endsWith(LIST_NFT) ? parseNftables(body) : null;
     if (nftables?.size) return describeDropRules('nftables', nftables);
-    const answer = manager.read(call, body);
+    const answer = manager.parseOutput(call, body);
     switch (answer?.kind) {
       case 'status':
         return describeNode(answer.node, answer.status);

@@ -32,7 +32,7 @@ export function listUpstreamCandidates(state: TikvState): readonly CandidateCaus
 }
 
 function buildSingleHostQuery(state: TikvState) {
-  const [question, ...others] = getProcessManager(state).everyNode();
+  const [question, ...others] = getProcessManager(state).listStatusQueries();
   return question && others.length === 0 ? question : null;
 }
 

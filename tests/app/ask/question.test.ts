@@ -41,8 +41,8 @@ function inquiryInto(state: TikvState, think?: Inquiry['think'], isFrozen = fals
   return {
     subjectContexts: new Map([['tikv', context]]),
     evidence: store,
-    look: (_, call) => add(call, simulateReply(call, state)),
-    async lookAtPicture() {
+    query: (_, call) => add(call, simulateReply(call, state)),
+    async observeState() {
       const evidence = await add(null, { exit: 0, body: JSON.stringify(state) });
       return {
         run: 'r',

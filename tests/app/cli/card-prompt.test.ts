@@ -50,7 +50,7 @@ async function sit({ lines, view = CARD, failure, next = CARD }: Sitting) {
       decide: (kind, reason, seen) => answer(kind, reason, seen.status.pending.basisHash),
       amend: (reason, seen) => answer('amend', reason, seen.status.pending.basisHash),
       hint: (text) => answer('hint', text),
-      take: (reason) => answer('take', reason),
+      takeOver: (reason) => answer('take', reason),
       reread: async () => next,
     },
   });

@@ -14,14 +14,14 @@ type Answer = readonly TimelineEvent[] | Error;
 function bookOf(answers: readonly Answer[]): { book: TicketRepository; asked: number[] } {
   const asked: number[] = [];
   const unasked = () => Promise.reject(new Error('not asked'));
-  const trail = async (_id: unknown, after = 0) => {
+  const timeline = async (_id: unknown, after = 0) => {
     const answer = answers[asked.push(after) - 1] ?? new Error('asked too often');
     if (answer instanceof Error) throw answer;
     return answer;
   };
   return {
     asked,
-    book: { resolve: unasked, list: unasked, status: unasked, ticket: unasked, archived: unasked, trail },
+    book: { resolve: unasked, list: unasked, status: unasked, ticket: unasked, archived: unasked, timeline },
   };
 }
 

@@ -10,11 +10,11 @@ const AT = '2026-01-02T03:04:05.000Z';
 describe('a screen', () => {
   it('ends an unfinished line before writing anything else to stdout or stderr', () => {
     const { screen, out, err } = createMockScreen();
-    screen.part('●');
-    screen.part('●');
+    screen.writePartial('●');
+    screen.writePartial('●');
     expect(screen.isLineOpen).toBe(true);
     screen.err('worker died');
-    screen.part('●');
+    screen.writePartial('●');
     screen.out('next');
     expect([out(), err()]).toEqual([['●●', '●', 'next'], ['worker died']]);
     screen.endLine();
@@ -44,7 +44,7 @@ describe('a screen', () => {
     const harmless = '\\u001b[8mhidden\\u202e\\u009b2J\\u0007 [redacted] password=[redacted]';
     screen.out(theirs);
     screen.out(screen.paint.red(theirs));
-    screen.part(theirs);
+    screen.writePartial(theirs);
     screen.err(theirs);
     expect(out()).toEqual([harmless, `\u001b[31m${harmless}\u001b[39m`, harmless]);
     expect(err()).toEqual([harmless]);

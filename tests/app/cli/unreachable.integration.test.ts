@@ -80,11 +80,11 @@ async function expectWordsOf(address: string, more: readonly [string[], RegExp][
 describe('an unresponsive Temporal server', () => {
   it('frozen or gone, keeps no verb from showing what the archive has, and each says what it did not reach', async () => {
     const [frozen, gone] = [await startSilentServer(), await startSilentServer()];
-    gone.end();
+    gone.close();
     try {
       await Promise.all([expectWordsOf(frozen.address, [REPLAY]), expectWordsOf(gone.address)]);
     } finally {
-      frozen.end();
+      frozen.close();
     }
   });
 });

@@ -22,11 +22,11 @@ describe('connecting to Temporal', () => {
   });
 
   it('times out on a server that accepts the connection but never responds', async () => {
-    const { address, end } = await startSilentServer();
+    const { address, close } = await startSilentServer();
     await expect(connectClient({ address, namespace: 'default', withinMs: 500 })).rejects.toMatchObject({
       code: 'MEDIC_TEMPORAL_UNREACHABLE',
     });
-    end();
+    close();
   });
 
   it('distinguishes an existing namespace from a missing one', async () => {

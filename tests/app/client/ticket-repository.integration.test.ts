@@ -18,7 +18,7 @@ describe('the list of open tickets', () => {
       const archive = createArchive({ home });
       const deps = { client, evidence: createFileStore({ home }), secrets: [], now: Date.now };
       const id = await startAgentRun(
-        { ...deps, nextNumber: archive.nextNumber, waits: async () => DEFAULT_WAITS },
+        { ...deps, nextNumber: archive.nextNumber, getWaitTimeouts: async () => DEFAULT_WAITS },
         { agent: { name: 'router', limits: NOTHING }, material: [], title: 'a red build', askedBy: null },
       );
       const book = createTicketRepository({ client, archive });

@@ -53,6 +53,6 @@ it('retries invalid trials, except those that no lab can run', () => {
   files.save(buildScoredTrial({ trial: a }));
   files.save({ ...nothing, trial: b });
   files.save({ ...nothing, trial: c, isImpossible: true });
-  files.reopenVoids();
+  files.requeueInvalidTrials();
   expect(files.records().map(({ trial }) => trial.number)).toEqual([1, 3]);
 });

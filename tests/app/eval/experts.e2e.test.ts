@@ -29,7 +29,7 @@ it.each(cases.filter(({ fault }) => isWanted(fault)))(
         operator: createScriptedOperator(folder, expertOperator),
         folder,
         demand: 'steady',
-        tell: () => undefined,
+        reportStep: () => undefined,
         openSite: ({ wants = {} }) => openSite({ type, campaign, shape: wants, folder }),
       },
     );

@@ -37,7 +37,10 @@ it('reports the causes of all tickets, and the symptoms that each had before its
     ],
   };
   const tickets = [resolved('tikv/1', 'process-dead/tikv-2'), resolved('tikv/2', 'packet-filter/tikv-1')];
-  const { claim } = await deriveOutcome(tickets, { book: { trail: async (id) => trails[id] }, about: { since: at } });
+  const { claim } = await deriveOutcome(tickets, {
+    book: { timeline: async (id) => trails[id] },
+    about: { since: at },
+  });
   expect(claim).toEqual({
     end: 'repaired',
     cause: 'process-dead/tikv-2',

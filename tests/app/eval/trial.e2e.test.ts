@@ -32,7 +32,7 @@ async function tryOn(fault: string, operator: Operator): Promise<ScoredTrial> {
       operator,
       folder,
       demand: 'steady',
-      tell: () => undefined,
+      reportStep: () => undefined,
       async openSite() {
         for (const { name, state } of await test.lab.ps()) if (state === 'exited') await test.lab.start(name);
         await test.lab.waitHealthy({ deadlineMs: 60_000, leaders: 'anywhere' });
@@ -42,7 +42,7 @@ async function tryOn(fault: string, operator: Operator): Promise<ScoredTrial> {
           lab: test.lab,
           profile: 'fast',
           configFile: null,
-          end: async () => {},
+          stop: async () => {},
         };
       },
     },
@@ -123,6 +123,6 @@ it("builds a lab that matches the size and PD settings of a user's cluster", asy
     settings: { [limit]: 8, 'max-replicas': 3 },
   });
   await order(4);
-  await TIKV_LAB.adopt?.(test.dir, like?.settings ?? {});
+  await TIKV_LAB.applySettings?.(test.dir, like?.settings ?? {});
   expect(await readPd(topology, '/config/schedule')).toMatchObject({ [limit]: 8 });
 }, 30_000);

@@ -33,13 +33,13 @@ function room() {
   const at = { isDeskAway: false, news: [] as AlertUpdate[], kept: [] as number[] };
   const open = ({ isShared = false } = {}) =>
     createAlertTracker({
-      memory: () => memory,
+      getStateStore: () => memory,
       isShared,
       report: async (_subject, news) => {
         if (at.isDeskAway) throw new Error('deadline exceeded');
         at.news.push(news);
       },
-      keep: async (lines) => {
+      storeAlertList: async (lines) => {
         at.kept.push(lines.length);
         return KEPT;
       },

@@ -23,7 +23,7 @@ beforeAll(async () => {
       letters.push(letter);
       return { because: 'heard' };
     },
-    ofServices: async (alerts) => alerts.filter(({ labels }) => labels.alertname === 'NodeDown'),
+    filterServiceAlerts: async (alerts) => alerts.filter(({ labels }) => labels.alertname === 'NodeDown'),
     log: () => {},
   });
 });

@@ -50,10 +50,10 @@ describe("a worker's view of the fleet", () => {
           now: () => clock.now,
           onUnwatched: (alone) => told.push(alone),
         });
-        expect(await view.isMine()).toBe(false);
-        expect(await view.unwatched()).toEqual([]);
+        expect(await view.isFleetMonitor()).toBe(false);
+        expect(await view.listUnwatched()).toEqual([]);
         clock.now += 50_000;
-        expect(await view.unwatched()).toEqual(['west']);
+        expect(await view.listUnwatched()).toEqual(['west']);
         expect(told).toEqual([[], [], ['west']]);
       }),
     60_000,
@@ -70,7 +70,7 @@ describe("a worker's view of the fleet", () => {
           now: Date.now,
           onUnwatched: () => {},
         });
-        expect(await view.isMine()).toBe(true);
+        expect(await view.isFleetMonitor()).toBe(true);
       }),
     60_000,
   );

@@ -9,7 +9,13 @@ async function watchingSix(
   use: (share: WatchLoadBalancer, clock: { now: number }) => Promise<void>,
 ): Promise<void> {
   const clock = { now: 1_000_000 };
-  const share = createWatchLoadBalancer({ subjects: 6, workers, onChange: () => {}, now: () => clock.now, everyMs: 1 });
+  const share = createWatchLoadBalancer({
+    subjects: 6,
+    countWorkers: workers,
+    onChange: () => {},
+    now: () => clock.now,
+    everyMs: 1,
+  });
   for (const subject of ['a', 'b', 'c', 'd', 'e', 'f']) share.begin(subject);
   const end = new AbortController();
   const running = share.run(end.signal);
@@ -24,13 +30,13 @@ async function watchingSix(
 describe("a worker's share of subjects", () => {
   it('shrinks to an even share once the number of workers is stable', () =>
     watchingSix({ workers: async () => 3 }, async (share, clock) => {
-      await until('some looks', () => (share.isOneTooMany() ? undefined : true));
+      await until('some looks', () => (share.isOverloaded() ? undefined : true));
       clock.now += 91_000;
       const ends: (() => void)[] = ['a', 'b', 'c', 'd'].map((subject) => () => share.begin(subject)());
-      await until('a watch may end', () => share.isOneTooMany() || undefined);
+      await until('a watch may end', () => share.isOverloaded() || undefined);
       for (const end of ends) end();
       clock.now += 91_000;
-      await until('two of six are its share', () => (share.isOneTooMany() ? undefined : true));
+      await until('two of six are its share', () => (share.isOverloaded() ? undefined : true));
       expect(['a', 'b', 'c', 'd', 'e', 'f'].filter((subject) => share.has(subject))).toEqual(['e', 'f']);
     }));
 
@@ -38,6 +44,6 @@ describe("a worker's share of subjects", () => {
     watchingSix({ workers: () => Promise.reject(new Error('no answer')) }, async (share, clock) => {
       clock.now += 91_000;
       await sleep(20);
-      expect(share.isOneTooMany()).toBe(false);
+      expect(share.isOverloaded()).toBe(false);
     }));
 });

@@ -50,10 +50,10 @@ beforeEach(() => {
   route = createRouting({
     known: ['correct-horse'],
     agents,
-    deploys: async () => deploys,
+    loadDeployRules: async () => deploys,
     now: () => 0,
     tickets: memory('routed'),
-    builds: createBuildRecorder(memory),
+    recordBuild: createBuildRecorder(memory),
     start: async (asked) => {
       started.push(asked);
       return `${asked.agent.name}/${started.length}` as TicketId;

@@ -31,16 +31,16 @@ async function room(kept: { value: unknown }) {
   const told: Partial<Notification>[] = [];
   const oversight = createSelfMonitor({
     subjects: ['east', 'west'],
-    failures: async () => {
+    countTaskFailures: async () => {
       it.looks += 1;
       it.each();
       return it.failures;
     },
-    stuck: async () => it.stuck,
-    store: { trouble: () => it.store },
+    findStuckWorkflows: async () => it.stuck,
+    store: { getProblem: () => it.store },
     budget: async () => ({ total: { state: it.state }, agents: [] }) as unknown as BudgetView,
     outbox: {
-      leave: async ({ kind, about, over, text }) => {
+      enqueue: async ({ kind, about, over, text }) => {
         told.push({ kind, text: text.split('\n')[0], ...(about && { about }), ...(over && { over }) });
       },
     },

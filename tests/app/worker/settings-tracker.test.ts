@@ -31,14 +31,14 @@ describe('the settings history', () => {
     const open = () =>
       createSettingsTracker({
         subjectContexts: new Map([['lamp', dimmed(dimmer)]]),
-        memory: (subject) => ({
+        getStateStore: (subject) => ({
           read: async () => kept.get(subject) ?? null,
           write: async (value) => void kept.set(subject, structuredClone(value)),
         }),
-        whoChanged: async (setting) => (setting === 'dimmer' ? 'Ana on 2026-12-24: save power' : null),
+        describeLastChange: async (setting) => (setting === 'dimmer' ? 'Ana on 2026-12-24: save power' : null),
         now: () => now,
       });
-    expect(await open().odd('lamp')).toEqual([]);
+    expect(await open().listNonDefault('lamp')).toEqual([]);
     dimmer.value = '20';
     now += 3_600_000;
     const changed = {
@@ -48,10 +48,10 @@ describe('the settings history', () => {
       history:
         'changed between 2026-12-24T09:00:00.000Z and 2026-12-24T10:00:00.000Z; committed to the repository by Ana on 2026-12-24: save power',
     };
-    expect(await open().odd('lamp')).toEqual([changed]);
+    expect(await open().listNonDefault('lamp')).toEqual([changed]);
     now += 3_600_000;
-    expect(await open().odd('lamp')).toEqual([changed]);
+    expect(await open().listNonDefault('lamp')).toEqual([changed]);
     dimmer.value = null;
-    expect(await open().odd('lamp')).toEqual([]);
+    expect(await open().listNonDefault('lamp')).toEqual([]);
   });
 });

@@ -19,13 +19,13 @@ describe("a worker's probe of the shared store", () => {
     await nextLook();
     nowMs = 29_000;
     await nextLook();
-    expect(store.trouble()).toBeNull();
+    expect(store.getProblem()).toBeNull();
     nowMs = 30_000;
     await nextLook();
-    expect(store.trouble()).toMatchObject({ about: 'store', text: expect.stringContaining('connection refused') });
+    expect(store.getProblem()).toMatchObject({ about: 'store', text: expect.stringContaining('connection refused') });
     isAway = false;
     await nextLook();
-    expect(store.trouble()).toBeNull();
+    expect(store.getProblem()).toBeNull();
     end.abort();
     await running;
   });

@@ -13,7 +13,7 @@ import { until } from '../../support/until.js';
 
 describe('node_kill', () => {
   const labs = createListenerLabs();
-  afterEach(() => labs.end());
+  afterEach(() => labs.close());
 
   const answers = async (lab: Lab, store: number) => {
     const { statusAddress } = lab.topology().stores[store] ?? {};
@@ -25,7 +25,7 @@ describe('node_kill', () => {
 
   /** Starts a lab with responding stores and a PD that reports the given leader counts. */
   const upWithLeaders = async (leaders: readonly number[]) => {
-    const { lab, launched } = await labs.up({ dir: labs.folder(), pds: 1, stores: leaders.length });
+    const { lab, launched } = await labs.up({ dir: labs.createFolder(), pds: 1, stores: leaders.length });
     const list = lab
       .topology()
       .stores.map(({ address }, i) => ({ store: { address }, status: { leader_count: leaders[i] } }));
@@ -35,7 +35,7 @@ describe('node_kill', () => {
       'pd-0 answers',
       async () => (await fetch(`${lab.topology().pd[0]?.clientUrl}/`).catch(() => undefined)) && true,
     );
-    return { lab, launched, journal: openChaosJournal(labs.folder()) };
+    return { lab, launched, journal: openChaosJournal(labs.createFolder()) };
   };
 
   const kill = async ({ lab, journal }: Awaited<ReturnType<typeof upWithLeaders>>, name = 'tikv-1') => {
@@ -76,9 +76,11 @@ describe('node_kill', () => {
   it('is present while the store is dead, and gone once a new process responds', async () => {
     const up = await upWithLeaders([1, 1, 1]);
     const { injection } = await kill(up);
-    expect(await nodeKill.truth(injection)).toBe('present');
+    expect(await nodeKill.checkPresence(injection)).toBe('present');
     await up.lab.start('tikv-1');
-    await until('the fault is gone', async () => ((await nodeKill.truth(injection)) === 'gone' ? true : undefined));
+    await until('the fault is gone', async () =>
+      (await nodeKill.checkPresence(injection)) === 'gone' ? true : undefined,
+    );
   });
 
   it('is still present while the new process is not responding on its status port', async () => {
@@ -90,7 +92,7 @@ describe('node_kill', () => {
       readFileSync(join(up.lab.dir, 'data', 'tikv-1', 'starts'), 'utf8') === 'xx' ? true : undefined,
     );
     expect((await up.lab.inspect('tikv-1')).state).toBe('running');
-    expect(await nodeKill.truth(injection)).toBe('present');
+    expect(await nodeKill.checkPresence(injection)).toBe('present');
   });
 
   it('is not confirmed for a store that is still running', async () => {
@@ -110,17 +112,17 @@ describe('node_kill', () => {
       confirmed: false,
       seen: `tikv-0 is still running as pid ${pid}; its status port responds`,
     });
-    expect(await nodeKill.truth(wrong)).toBe('present');
+    expect(await nodeKill.checkPresence(wrong)).toBe('present');
   });
 
   it('is unknown when labd is unreachable, and in a different lab in the same directory', async () => {
     const up = await upWithLeaders([1, 1, 1]);
     const { injection } = await kill(up);
     await up.launched.stop();
-    expect(await nodeKill.truth(injection)).toBe('unknown');
+    expect(await nodeKill.checkPresence(injection)).toBe('unknown');
     rmSync(join(up.lab.dir, 'lab.json'));
     await labs.up({ dir: up.lab.dir, pds: 1, stores: 3 });
-    expect(await nodeKill.truth(injection)).toBe('unknown');
+    expect(await nodeKill.checkPresence(injection)).toBe('unknown');
     await expect(nodeKill.heal(injection)).rejects.toMatchObject({
       code: 'MEDIC_CHAOS_TARGET',
       message: expect.stringContaining('cannot heal: the lab containing tikv-1 cannot be queried'),
@@ -162,13 +164,13 @@ describe('node_kill', () => {
 
 describe('chaos', () => {
   const labs = createListenerLabs();
-  afterEach(() => labs.end());
-  const journal = () => openChaosJournal(labs.folder());
+  afterEach(() => labs.close());
+  const journal = () => openChaosJournal(labs.createFolder());
   const inject = (labDir: string) =>
     injectFault({ fault: 'node_kill', labDir, target: { pick: 'named', name: 'tikv-0' }, journal: journal() });
 
   it('refuses a directory that is not a Medic lab', async () => {
-    const dir = labs.folder();
+    const dir = labs.createFolder();
     await expect(inject(dir)).rejects.toMatchObject({
       code: 'MEDIC_CHAOS_NOT_OURS',
       message: `${dir} is not a lab that Medic created`,
@@ -176,8 +178,8 @@ describe('chaos', () => {
   });
 
   it('refuses a lab file that was copied elsewhere, and harms nothing', async () => {
-    const { lab } = await labs.up({ dir: labs.folder(), pds: 1, stores: 3 });
-    const copy = labs.folder();
+    const { lab } = await labs.up({ dir: labs.createFolder(), pds: 1, stores: 3 });
+    const copy = labs.createFolder();
     writeFileSync(join(copy, 'lab.json'), readFileSync(join(lab.dir, 'lab.json')));
     await expect(inject(copy)).rejects.toMatchObject({
       code: 'MEDIC_CHAOS_NOT_OURS',
@@ -187,7 +189,7 @@ describe('chaos', () => {
   });
 
   it('refuses a lab with a wrong token, and harms nothing', async () => {
-    const { lab } = await labs.up({ dir: labs.folder(), pds: 1, stores: 3 });
+    const { lab } = await labs.up({ dir: labs.createFolder(), pds: 1, stores: 3 });
     const file = join(lab.dir, 'lab.json');
     const text = readFileSync(file, 'utf8');
     writeFileSync(file, text.replace(/"token": "./, '"token": "?'));
@@ -198,7 +200,12 @@ describe('chaos', () => {
 
   it('refuses an unknown fault and suggests the closest name', async () => {
     await expect(
-      injectFault({ fault: 'node_kil', labDir: labs.folder(), target: { pick: 'most-leaders' }, journal: journal() }),
+      injectFault({
+        fault: 'node_kil',
+        labDir: labs.createFolder(),
+        target: { pick: 'most-leaders' },
+        journal: journal(),
+      }),
     ).rejects.toMatchObject({
       code: 'MEDIC_CHAOS_UNKNOWN_FAULT',
       message: 'unknown fault node_kil. Did you mean node_kill?',

@@ -17,12 +17,12 @@ describe('two setup runs in one checkout', () => {
     const isSecondWaiting = new Promise<void>((resolve) => {
       note = resolve;
     });
-    const slow = withSetupLock({ root, tell: quiet }, async () => {
+    const slow = withSetupLock({ root, logger: quiet }, async () => {
       order.push('first begins');
       await isSecondWaiting;
       order.push('first ends');
     });
-    const second = withSetupLock({ root, tell: { note } }, async () => order.push('second begins'));
+    const second = withSetupLock({ root, logger: { note } }, async () => order.push('second begins'));
     await Promise.all([slow, second]);
     expect(order).toEqual(['first begins', 'first ends', 'second begins']);
   });
@@ -31,22 +31,22 @@ describe('two setup runs in one checkout', () => {
     const root = rootWithCache();
     writeFileSync(join(root, '.cache/setup.lock'), JSON.stringify({ pid: 999_999_999, startTime: '123' }));
     const notes: string[] = [];
-    const tell = { note: (text: string) => notes.push(text) };
-    await expect(withSetupLock({ root, tell }, async () => 'ran')).resolves.toBe('ran');
+    const logger = { note: (text: string) => notes.push(text) };
+    await expect(withSetupLock({ root, logger }, async () => 'ran')).resolves.toBe('ran');
     expect(notes).toEqual([]);
   });
 
   it('take over the lock of a killed run whose PID has been reused', async () => {
     const root = rootWithCache();
     writeFileSync(join(root, '.cache/setup.lock'), JSON.stringify({ pid: process.pid, startTime: '1' }));
-    await expect(withSetupLock({ root, tell: quiet }, async () => 'ran')).resolves.toBe('ran');
+    await expect(withSetupLock({ root, logger: quiet }, async () => 'ran')).resolves.toBe('ran');
   });
 
   it('leave no lock after a failure', async () => {
     const root = rootWithCache();
-    const failing = withSetupLock({ root, tell: quiet }, async () => Promise.reject(new Error('no')));
+    const failing = withSetupLock({ root, logger: quiet }, async () => Promise.reject(new Error('no')));
     await expect(failing).rejects.toThrow('no');
-    await expect(withSetupLock({ root, tell: quiet }, async () => 'ran')).resolves.toBe('ran');
+    await expect(withSetupLock({ root, logger: quiet }, async () => 'ran')).resolves.toBe('ran');
   });
 
   it.each(['SIGINT', 'SIGTERM', 'SIGHUP'] as const)(

@@ -95,10 +95,10 @@ describe('the archive of closed tickets', () => {
       });
       // The second run was imported while still open, and continued afterwards.
       await archive.save(run('second', 'a part', 2));
-      for (const earlier of [run('first', 'all', 1), run('second', 'all', 3)]) await archive.saveEarlier(earlier);
+      for (const earlier of [run('first', 'all', 1), run('second', 'all', 3)]) await archive.saveEarlierRun(earlier);
       await archive.save(run('third', 'all', 4));
       const id = ticketId('tikv', 42);
-      for (const name of ['first', 'second', 'third']) expect(await archive.historyOf(id, name)).toBe('all');
+      for (const name of ['first', 'second', 'third']) expect(await archive.getRunHistory(id, name)).toBe('all');
     }));
 
   it('compresses the history', () =>

@@ -41,7 +41,7 @@ describe('a full disk', () => {
       await expect(store.put(BODY)).rejects.toMatchObject(FULL);
       expect(await filesOf(disk)).toEqual([before.sha256.slice(2)]);
       expect(await store.get(before.sha256)).toBe('seen before');
-      disk.makeRoom();
+      disk.freeSpace();
       const { sha256 } = await store.put(BODY);
       expect(await store.get(sha256)).toBe(BODY);
     },
@@ -56,7 +56,7 @@ describe('a full disk', () => {
     await expect(archive.save(long)).rejects.toMatchObject(FULL);
     expect(await archive.load(KILLED_STORE.id)).toMatchObject({ report: '# resolved' });
     expect(await filesOf(disk)).toEqual(files);
-    disk.makeRoom();
+    disk.freeSpace();
     await archive.save(long);
     expect(await archive.load(KILLED_STORE.id)).toMatchObject({ report: BODY });
   });
@@ -70,7 +70,7 @@ describe('a full disk', () => {
       const again = archived({ run: 'run-2', report: BODY });
       await expect(archive.save(again)).rejects.toMatchObject(FULL);
       expect(await archive.load(KILLED_STORE.id)).toMatchObject({ run: 'run-1', report: '# resolved' });
-      disk.makeRoom();
+      disk.freeSpace();
       await archive.save(again);
       expect(await archive.load(KILLED_STORE.id)).toMatchObject({ run: 'run-2', report: BODY });
       expect(await readdir(join(disk.home, 'tickets', 'earlier'))).toHaveLength(2);
@@ -85,7 +85,7 @@ describe('a full disk', () => {
     disk.fill();
     // There is only space for the start of a line.
     await expect(journal.write(line('x'.repeat(8_192)))).rejects.toMatchObject(FULL);
-    disk.makeRoom();
+    disk.freeSpace();
     await journal.write(line('second'));
     expect(await journal.read(at)).toEqual([line('first'), line('second')]);
   });

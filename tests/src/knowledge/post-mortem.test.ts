@@ -117,13 +117,15 @@ describe('a post-mortem draft', () => {
 describe('a manual edit to a draft', () => {
   it("is kept when the ticket closes again, and overrides Medic's version", () =>
     withKnowledge({}, async (knowledge) => {
-      const { file } = await knowledge.learn(ended());
-      expect(await knowledge.learn(ended())).toMatchObject({ note: 'draft post-mortem, ready for you to edit' });
+      const { file } = await knowledge.draftPostMortem(ended());
+      expect(await knowledge.draftPostMortem(ended())).toMatchObject({
+        note: 'draft post-mortem, ready for you to edit',
+      });
       const edited = (await readFile(file!, 'utf8'))
         .replace('cause: process-dead/tikv-2', 'cause: disk-full/tikv-2')
         .replace('- Nothing.', '- It died because the disk was full.');
       await writeFile(file!, edited);
-      expect(await knowledge.learn(ended())).toMatchObject({
+      expect(await knowledge.draftPostMortem(ended())).toMatchObject({
         note: 'the file already exists and has been edited, so it was left unchanged',
       });
       expect(await readFile(file!, 'utf8')).toBe(edited);

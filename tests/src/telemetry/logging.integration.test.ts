@@ -125,7 +125,7 @@ describe('a log on a full disk', () => {
     };
     disk.fill();
     await say('lost');
-    disk.makeRoom();
+    disk.freeSpace();
     await say('kept');
     const kept = () => readFileSync(file, 'utf8').includes('kept') || undefined;
     await until('the log to go on', kept, { seen: () => speaker.exitCode });

@@ -37,13 +37,13 @@ describe('the metrics endpoint', () => {
 
   it('counts transitions, policy decisions, queries, actions, reports and model failures', () =>
     served(async ({ metrics, scrape }) => {
-      metrics.ticketMoved({ subject: 'tikv', to: 'investigating' });
-      metrics.ticketMoved({ subject: 'tikv', to: 'investigating' });
-      metrics.ruled('pre-approved');
-      metrics.looked();
-      metrics.acted('unknown');
-      metrics.reported();
-      metrics.modelFailed({ model: 'claude-test', kind: 'final' });
+      metrics.recordTransition({ subject: 'tikv', to: 'investigating' });
+      metrics.recordTransition({ subject: 'tikv', to: 'investigating' });
+      metrics.recordPolicyDecision('pre-approved');
+      metrics.recordQuery();
+      metrics.recordAction('unknown');
+      metrics.recordReport();
+      metrics.recordModelFailure({ model: 'claude-test', kind: 'final' });
       const text = await scrape();
       expect(text).toContain('medic_ticket_moves_total{subject="tikv",to="investigating"} 2\n');
       expect(text).toContain('medic_rulings_total{kind="pre-approved"} 1\n');
@@ -55,8 +55,8 @@ describe('the metrics endpoint', () => {
 
   it('records the times to detect, repair and verify as histograms in seconds', () =>
     served(async ({ metrics, scrape }) => {
-      metrics.took({ subject: 'tikv', what: 'detect', ms: 3_200 });
-      metrics.took({ subject: 'tikv', what: 'prove', ms: 14_900 });
+      metrics.recordDuration({ subject: 'tikv', what: 'detect', ms: 3_200 });
+      metrics.recordDuration({ subject: 'tikv', what: 'prove', ms: 14_900 });
       const text = await scrape();
       expect(text).toContain('medic_seconds_to_detect_bucket{le="2",subject="tikv"} 0\n');
       expect(text).toContain('medic_seconds_to_detect_bucket{le="4",subject="tikv"} 1\n');
@@ -66,8 +66,8 @@ describe('the metrics endpoint', () => {
 
   it('reports the age of the last observation at scrape time', () =>
     served(async ({ metrics, scrape, clock }) => {
-      metrics.observed({ subject: 'tikv', at: new Date(NOON).toISOString() });
-      metrics.observed({ subject: 'tikv', at: new Date(NOON - 60_000).toISOString() });
+      metrics.recordSample({ subject: 'tikv', at: new Date(NOON).toISOString() });
+      metrics.recordSample({ subject: 'tikv', at: new Date(NOON - 60_000).toISOString() });
       clock.ms = NOON + 1_500;
       expect(await scrape()).toContain('medic_last_observation_age_seconds{subject="tikv"} 1.5\n');
       clock.ms = NOON + 90_000;
@@ -77,9 +77,9 @@ describe('the metrics endpoint', () => {
   it('reports the health checks that a running monitor cannot evaluate', () =>
     served(async ({ metrics, scrape }) => {
       const at = new Date(NOON).toISOString();
-      metrics.observed({ subject: 'tikv', at, unknown: ['store-up'] });
+      metrics.recordSample({ subject: 'tikv', at, unknown: ['store-up'] });
       expect(await scrape()).toContain('medic_check_unknown{subject="tikv",check="store-up"} 1\n');
-      metrics.observed({ subject: 'tikv', at, unknown: [] });
+      metrics.recordSample({ subject: 'tikv', at, unknown: [] });
       expect(await scrape()).toContain('medic_check_unknown{subject="tikv",check="store-up"} 0\n');
     }));
 
@@ -115,7 +115,7 @@ describe('the metrics endpoint', () => {
 
   it('bounds label cardinality when there are many subjects', () =>
     served(async ({ metrics, scrape }) => {
-      for (let i = 0; i < 500; i++) metrics.ticketMoved({ subject: `s${i}`, to: 'filed' });
+      for (let i = 0; i < 500; i++) metrics.recordTransition({ subject: `s${i}`, to: 'filed' });
       const series = (await scrape()).match(/^medic_ticket_moves_total\{/gm) ?? [];
       expect(series).toHaveLength(51);
       expect(await scrape()).toContain('medic_ticket_moves_total{subject="other",to="filed"} 450\n');

@@ -16,7 +16,7 @@ export interface ApiServer {
   /** Path of the CA certificate. */
   readonly ca: string;
   /** Sends a request as the administrator. Throws if the server rejects it. */
-  ask(method: string, path: string, body?: object): Promise<Record<string, unknown>>;
+  request(method: string, path: string, body?: object): Promise<Record<string, unknown>>;
 }
 
 const SERVER_ARCHIVE = {
@@ -47,7 +47,7 @@ export async function withApiServer(work: (server: ApiServer) => Promise<void>):
   const [client, peer, port] = [await findFreePort(), await findFreePort(), await findFreePort()];
   const [store, url, admin] = [`http://127.0.0.1:${client}`, `https://127.0.0.1:${port}`, randomUUID()];
   const agent = new Agent({ connect: { rejectUnauthorized: false } });
-  const ask: ApiServer['ask'] = async (method, path, body) => {
+  const request: ApiServer['request'] = async (method, path, body) => {
     const kind = method === 'PATCH' ? 'application/merge-patch+json' : 'application/json';
     const headers = { authorization: `Bearer ${admin}`, 'content-type': kind };
     const answer = await fetch(`${url}${path}`, { method, headers, body: JSON.stringify(body), dispatcher: agent });
@@ -76,12 +76,12 @@ export async function withApiServer(work: (server: ApiServer) => Promise<void>):
       '--service-cluster-ip-range=10.0.0.0/24',
     ]);
     const isReady = () =>
-      ask('GET', '/api/v1/namespaces/default').then(
+      request('GET', '/api/v1/namespaces/default').then(
         () => true,
         () => undefined,
       );
     await until('the API server is ready', isReady, { deadlineMs: 120_000, everyMs: 250 });
-    await work({ url, ca: join(folder, 'certificates', 'apiserver.crt'), ask });
+    await work({ url, ca: join(folder, 'certificates', 'apiserver.crt'), request });
   } finally {
     for (const end of ends) end();
     await agent.destroy();

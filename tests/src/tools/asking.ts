@@ -30,8 +30,8 @@ export function createQueryHelpers(tools: ToolsConfig) {
     evidence,
     secrets: [],
     now: Date.now,
-    refuses: createReadOnlyCheck(EMPTY_SELF_SCOPE),
-    onLook: () => {},
+    getRefusalReason: createReadOnlyCheck(EMPTY_SELF_SCOPE),
+    onQuery: () => {},
   });
   const ask = (call: Call): Promise<Evidence> =>
     runInActivityContext('run', () => look({ ticket: ticketId('tikv', 1), id: evidenceId(1), call }));

@@ -26,11 +26,11 @@ const manifests = parseAllDocuments(readFileSync(join(packageRoot(), 'deploy/kub
 );
 
 /** Creates a resource as `kubectl apply` would, but rejects fields that the server does not know. */
-async function apply({ ask }: ApiServer, manifest: Manifest): Promise<void> {
+async function apply({ request }: ApiServer, manifest: Manifest): Promise<void> {
   const { kind, apiVersion, metadata } = manifest;
   const root = apiVersion.includes('/') ? `/apis/${apiVersion}` : `/api/${apiVersion}`;
   const path = `${root}/namespaces/${metadata.namespace ?? 'default'}/${kind.toLowerCase()}s`;
-  await ask('POST', `${path}?fieldValidation=Strict`, manifest);
+  await request('POST', `${path}?fieldValidation=Strict`, manifest);
 }
 
 /**
@@ -71,20 +71,20 @@ const CRASHED = {
   ],
 };
 
-async function populate({ ask }: ApiServer): Promise<void> {
-  await ask('POST', '/api/v1/namespaces', { metadata: { name: NAMESPACE } });
+async function populate({ request }: ApiServer): Promise<void> {
+  await request('POST', '/api/v1/namespaces', { metadata: { name: NAMESPACE } });
   const containers = [{ name: 'tikv', image: 'tikv', env: [{ name: 'PASSWORD', value: 'hunter2' }] }];
-  await ask('POST', PODS, { metadata: { name: 'basic-tikv-2' }, spec: { containers } });
-  await ask('PATCH', `${PODS}/basic-tikv-2/status`, { status: CRASHED });
+  await request('POST', PODS, { metadata: { name: 'basic-tikv-2' }, spec: { containers } });
+  await request('PATCH', `${PODS}/basic-tikv-2/status`, { status: CRASHED });
   const involvedObject = { kind: 'Pod', name: 'basic-tikv-2', namespace: NAMESPACE };
   const event = { type: 'Warning', reason: 'BackOff', message: 'Back-off restarting failed container', involvedObject };
-  await ask('POST', `/api/v1/namespaces/${NAMESPACE}/events`, { metadata: { name: 'e1' }, ...event });
-  await ask(
+  await request('POST', `/api/v1/namespaces/${NAMESPACE}/events`, { metadata: { name: 'e1' }, ...event });
+  await request(
     'POST',
     '/apis/apiextensions.k8s.io/v1/customresourcedefinitions',
     definitionOf('pingcap.com', ['tidbclusters', 'TidbCluster']),
   );
-  await ask(
+  await request(
     'POST',
     '/apis/apiextensions.k8s.io/v1/customresourcedefinitions',
     definitionOf('core.pingcap.com', ['tikvgroups', 'TiKVGroup']),
@@ -99,7 +99,7 @@ describe('a Kubernetes', () => {
         await populate(server);
         for (const manifest of manifests) await apply(server, manifest);
         const account = '/api/v1/namespaces/default/serviceaccounts/medic/token';
-        const { status } = await server.ask('POST', account, {
+        const { status } = await server.request('POST', account, {
           apiVersion: 'authentication.k8s.io/v1',
           kind: 'TokenRequest',
         });
@@ -119,7 +119,7 @@ describe('a Kubernetes', () => {
         const group = { metadata: { name: 'tikv' }, status: { conditions: [{ type: 'Ready', status: 'False' }] } };
         const groups = `/apis/core.pingcap.com/v1alpha1/namespaces/${NAMESPACE}/tikvgroups`;
         const kind = { apiVersion: 'core.pingcap.com/v1alpha1', kind: 'TiKVGroup' };
-        await server.ask('POST', groups, { ...kind, ...group });
+        await server.request('POST', groups, { ...kind, ...group });
         expect(await tell(`kubernetes GET ${groups}`)).toContain('-> 1 tikvgroup: tikv False (see kubectl get');
         const pod = await ask({ kind: 'http', api: 'kubernetes', method: 'GET', path: `${PODS}/basic-tikv-2` });
         expect(pod.head).toMatch(/^NAME +READY +STATUS/);

@@ -51,12 +51,12 @@ describe('the observer of a real Redis', () => {
   it(
     'waits for Sentinel after a primary dies, and refuses to start it empty before failover',
     () =>
-      withServers(async ({ start, sentinel, observer }) => {
+      withServers(async ({ start, startSentinel, createObserver }) => {
         const primary = await start();
         const replica = await start({ replicaof: primary.address.replace(':', ' ') });
-        const watcher = await sentinel(primary);
-        await primary.ask('SET', 'a', '1');
-        const { observe } = observer([watcher.address], { askHosts: hostOf([primary, replica, watcher]) });
+        const watcher = await startSentinel(primary);
+        await primary.send('SET', 'a', '1');
+        const { observe } = createObserver([watcher.address], { queryHosts: hostOf([primary, replica, watcher]) });
         const calm = await until(
           'the replica follows',
           async () => {
@@ -96,7 +96,7 @@ describe('the observer of a real Redis', () => {
         );
         expect(brokenIn(after)).toContain(silence(primary));
         expect(startServer.precondition(after, primary.address).verdict).toBe('yes');
-        expect(await replica.ask('GET', 'a')).toBe('1');
+        expect(await replica.send('GET', 'a')).toBe('1');
       }),
     MINUTE,
   );
@@ -104,19 +104,19 @@ describe('the observer of a real Redis', () => {
   it(
     'finds the setting that causes refused writes and restores it',
     () =>
-      withServers(async ({ start, observer }) => {
-        const { address, ask } = await start();
-        const { observe, http } = observer([address]);
+      withServers(async ({ start, createObserver }) => {
+        const { address, send } = await start();
+        const { observe, http } = createObserver([address]);
         expect(brokenIn(await observe('placement'))).toEqual([]);
-        await ask('CONFIG', 'SET', 'maxmemory', '100000');
-        await expect(ask('SET', 'a', 'b')).rejects.toThrow('OOM command not allowed');
+        await send('CONFIG', 'SET', 'maxmemory', '100000');
+        await expect(send('SET', 'a', 'b')).rejects.toThrow('OOM command not allowed');
         const full = await observe('placement');
         expect(brokenIn(full)).toEqual([`takes-writes ${address}`]);
 
         const target = `${address} maxmemory`;
         expect(restoreSetting.precondition(full, target).reason).toBe(`${target} changed from \`0\` to \`100000\``);
         expect(await http(restoreSetting.call(target, full) as never)).toMatchObject({ status: 200, body: 'OK' });
-        expect(await ask('SET', 'a', 'b')).toBe('OK');
+        expect(await send('SET', 'a', 'b')).toBe('OK');
         expect(restoreSetting.isDone(await observe('placement'), target).verdict).toBe('yes');
       }),
     MINUTE,
@@ -126,8 +126,8 @@ describe('the observer of a real Redis', () => {
     'prints an ACL command that is sufficient to grant the missing permissions',
     () =>
       withServers(async ({ start }) => {
-        const { address, ask } = await start();
-        await ask('ACL', 'SETUSER', 'medic', 'on', '>pw', '-@all', '+ping', '+info');
+        const { address, send } = await start();
+        await send('ACL', 'SETUSER', 'medic', 'on', '>pw', '-@all', '+ping', '+info');
         const redis = REDIS_SETTINGS.redis.parse({ endpoints: [address], username: 'medic', password: { env: 'PW' } });
         const rights = async () => {
           const found = await examineRedis(
@@ -142,7 +142,7 @@ describe('the observer of a real Redis', () => {
           'fix',
           'ACL SETUSER medic +config|get +slowlog|get +latency|latest +client|list +cluster|info +cluster|nodes',
         ]);
-        await ask(...line.split(' '));
+        await send(...line.split(' '));
         expect(await rights()).toMatchObject({
           state: 'ok',
           seen: expect.stringMatching(/^Medic has the permissions it needs for queries/),
@@ -154,11 +154,11 @@ describe('the observer of a real Redis', () => {
   it(
     "works with CONFIG disabled, and then refuses a start that could lose a replica's data",
     () =>
-      withServers(async ({ start, observer }) => {
+      withServers(async ({ start, createObserver }) => {
         const primary = await start({ 'rename-command': 'CONFIG ' });
-        await primary.ask('SET', 'a', '1');
+        await primary.send('SET', 'a', '1');
         const replica = await start({ replicaof: primary.address.replace(':', ' ') });
-        const { observe } = observer([replica.address], { askHosts: hostOf([primary, replica]) });
+        const { observe } = createObserver([replica.address], { queryHosts: hostOf([primary, replica]) });
         await until(
           'the replica has the key',
           async () => {
@@ -189,7 +189,7 @@ describe('the observer of a real Redis', () => {
   it(
     'supports TLS and reports certificate errors',
     () =>
-      withServers(async ({ start, observer }) => {
+      withServers(async ({ start, createObserver }) => {
         const file = (name: string) => `${process.cwd()}/tests/fixtures/tls/${name}.pem`;
         const [ca, other] = ['ca', 'other-ca'].map((name) => readFileSync(file(name), 'utf8'));
         const tls = { ca, servername: 'pd.medic.test' };
@@ -202,10 +202,12 @@ describe('the observer of a real Redis', () => {
           },
           { tls },
         );
-        expect(brokenIn(await observer([address], { access: () => [{ tls }] }).observe('vitals'))).toEqual([]);
-        const stranger = await observer([address], { access: () => [{ tls: { ...tls, ca: other } }] }).observe(
-          'vitals',
-        );
+        expect(
+          brokenIn(await createObserver([address], { getCredentials: () => [{ tls }] }).observe('vitals')),
+        ).toEqual([]);
+        const stranger = await createObserver([address], {
+          getCredentials: () => [{ tls: { ...tls, ca: other } }],
+        }).observe('vitals');
         expect(REDIS.summary(stranger).join()).toMatch(/is not responding \(.*certificate/);
       }),
     MINUTE,
@@ -214,10 +216,10 @@ describe('the observer of a real Redis', () => {
   it(
     'counts cluster slots that have no owner',
     () =>
-      withServers(async ({ start, observer }) => {
-        const { address, ask } = await start({ 'cluster-enabled': 'yes' });
-        await ask('CLUSTER', 'ADDSLOTSRANGE', '0', '16000');
-        const { observe } = observer([address]);
+      withServers(async ({ start, createObserver }) => {
+        const { address, send } = await start({ 'cluster-enabled': 'yes' });
+        await send('CLUSTER', 'ADDSLOTSRANGE', '0', '16000');
+        const { observe } = createObserver([address]);
         const state = await observe('vitals');
         const { broken } = REDIS.checks.find(({ name }) => name === 'slots-covered')?.check(state) ?? {};
         expect(broken).toEqual([
@@ -230,7 +232,7 @@ describe('the observer of a real Redis', () => {
   it(
     'waits for the replica of a lost shard, and reports the lost slots of a shard without a replica',
     () =>
-      withServers(async ({ start, observer }) => {
+      withServers(async ({ start, createObserver }) => {
         const settings = {
           'cluster-enabled': 'yes',
           'cluster-node-timeout': '1500',
@@ -239,13 +241,13 @@ describe('the observer of a real Redis', () => {
         const [first, second, third, spare] = (await Promise.all([1, 2, 3, 4].map(() => start(settings)))) as [
           ...[TestServer, TestServer, TestServer, TestServer],
         ];
-        for (const { address } of [second, third, spare]) await first.ask('CLUSTER', 'MEET', ...address.split(':'));
-        await first.ask('CLUSTER', 'ADDSLOTSRANGE', '0', '5460');
-        await second.ask('CLUSTER', 'ADDSLOTSRANGE', '5461', '10922');
-        await third.ask('CLUSTER', 'ADDSLOTSRANGE', '10923', '16383');
-        const id = String(await first.ask('CLUSTER', 'MYID'));
-        await until('the spare follows', () => spare.ask('CLUSTER', 'REPLICATE', id).catch(() => undefined), PATIENT);
-        const { observe } = observer([second.address]);
+        for (const { address } of [second, third, spare]) await first.send('CLUSTER', 'MEET', ...address.split(':'));
+        await first.send('CLUSTER', 'ADDSLOTSRANGE', '0', '5460');
+        await second.send('CLUSTER', 'ADDSLOTSRANGE', '5461', '10922');
+        await third.send('CLUSTER', 'ADDSLOTSRANGE', '10923', '16383');
+        const id = String(await first.send('CLUSTER', 'MYID'));
+        await until('the spare follows', () => spare.send('CLUSTER', 'REPLICATE', id).catch(() => undefined), PATIENT);
+        const { observe } = createObserver([second.address]);
         const lost = async (owner: TestServer) =>
           brokenIn(await observe('vitals')).includes(`slots-covered ${owner.address}`) ? true : undefined;
         const whole = async () => {
@@ -256,7 +258,7 @@ describe('the observer of a real Redis', () => {
         first.process.kill('SIGKILL');
         await until(
           'the spare took over',
-          async () => (String(await spare.ask('ROLE')).startsWith('master') ? true : undefined),
+          async () => (String(await spare.send('ROLE')).startsWith('master') ? true : undefined),
           PATIENT,
         );
         expect(await lost(first)).toBeUndefined();
@@ -269,9 +271,9 @@ describe('the observer of a real Redis', () => {
   it(
     'sends any read-only command given as a path, and reports server errors',
     () =>
-      withServers(async ({ start, observer }) => {
+      withServers(async ({ start, createObserver }) => {
         const { address } = await start();
-        const { observe, http } = observer([address]);
+        const { observe, http } = createObserver([address]);
         await observe('vitals');
         expect(await http(buildRedisCall(address, 'CONFIG', 'GET', 'maxclients'))).toMatchObject({
           status: 200,

@@ -19,7 +19,7 @@ export interface TestServer {
   readonly address: string;
   readonly process: ChildProcess;
   /** Sends a command. Throws if the server returns an error. */
-  ask(...words: readonly string[]): Promise<unknown>;
+  send(...words: readonly string[]): Promise<unknown>;
 }
 
 /** Offset from a server's client port to its cluster bus port. */
@@ -35,8 +35,8 @@ export interface Servers {
    * @param access - Connection options for the test itself. With `tls`, the server accepts only TLS.
    */
   start(settings?: Settings, access?: RedisAccess): Promise<TestServer>;
-  sentinel(primary: TestServer): Promise<TestServer>;
-  observer(
+  startSentinel(primary: TestServer): Promise<TestServer>;
+  createObserver(
     addresses: readonly string[],
     options?: Partial<RedisObserverOptions>,
   ): ReturnType<typeof createRedisObserver>;
@@ -51,17 +51,17 @@ export async function withServers(run: (servers: Servers) => Promise<void>): Pro
   async function launch(program: readonly string[], address: string, access: RedisAccess = {}): Promise<TestServer> {
     const [file = '', ...args] = program;
     const process = spawn(file, args, { stdio: 'ignore', cwd: folder });
-    const connection = createRedisConnection({ address, access: () => [access], timeoutMs: 5_000 });
+    const connection = createRedisConnection({ address, getCredentials: () => [access], timeoutMs: 5_000 });
     ends.push(() => process.kill('SIGKILL'));
     ends.push(() => connection.close());
-    const ask = (...words: readonly string[]) => sendCommand(connection, words);
+    const send = (...words: readonly string[]) => sendCommand(connection, words);
     const answers = () =>
-      ask('PING').then(
+      send('PING').then(
         () => true,
         () => undefined,
       );
     await until(`${address} answers`, answers, { deadlineMs: 20_000 });
-    return { address, process, ask };
+    return { address, process, send };
   }
 
   try {
@@ -74,7 +74,7 @@ export async function withServers(run: (servers: Servers) => Promise<void>): Pro
         const options = all.flatMap(([name, value]) => [`--${name}`, ...value.split(' ')]);
         return launch([server, ...options], `127.0.0.1:${port}`, access);
       },
-      async sentinel({ address }) {
+      async startSentinel({ address }) {
         const port = await findFreePort();
         const file = join(await mkdtemp(join(folder, 'sentinel-')), 'sentinel.conf');
         await writeFile(
@@ -90,12 +90,12 @@ export async function withServers(run: (servers: Servers) => Promise<void>): Pro
         );
         return launch([server, file, '--sentinel'], `127.0.0.1:${port}`);
       },
-      observer(addresses, options = {}) {
+      createObserver(addresses, options = {}) {
         const observer = createRedisObserver({
           addresses,
           profile: 'real',
           clock: Date.now,
-          askHosts: async () => () =>
+          queryHosts: async () => () =>
             gap('not available: no host is asked', { at: instant(Date.now()), source: 'hosts' }),
           slowdown: { worst: () => 1, close() {} },
           ...options,
@@ -111,7 +111,7 @@ export async function withServers(run: (servers: Servers) => Promise<void>): Pro
 }
 
 async function sendCommand(connection: Connection, words: readonly string[]): Promise<unknown> {
-  const reply = await connection.ask(words);
+  const reply = await connection.send(words);
   if (reply.kind === 'value') return reply.value;
   throw new Error(reply.kind === 'error' ? reply.text : reply.why);
 }

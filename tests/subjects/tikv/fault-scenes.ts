@@ -18,7 +18,7 @@ import {
 
 /** A lab fault as a ticket sees it, reproduced without a lab. */
 export interface FaultScenario {
-  readonly picture: (since: { readonly waits: number }) => TikvState;
+  readonly getState: (since: { readonly waits: number }) => TikvState;
   /** Expected repair steps. Empty if an operator must repair the fault or it recovers by itself. */
   readonly cure: readonly string[];
 }
@@ -61,10 +61,10 @@ export const MACHINE_ONLY_FAULTS: readonly string[] = [
 
 /** Scenes by fault name. If a repair has no effect, the cluster state stays the same. */
 export const FAULT_SCENARIOS: Readonly<Record<string, FaultScenario>> = {
-  node_kill: { picture: () => justKilled(), cure: ['start-store tikv-2'] },
-  process_pause: { picture: frozenStoreState, cure: ['resume-process tikv-2'] },
+  node_kill: { getState: () => justKilled(), cure: ['start-store tikv-2'] },
+  process_pause: { getState: frozenStoreState, cure: ['resume-process tikv-2'] },
   pd_leader_kill: {
-    picture: () =>
+    getState: () =>
       withPd(healthy({ leadership: leadership({ leader: 'pd-2', etcdLeader: 'pd-2' }) }), 'pd-1', {
         reach: REFUSED,
         witness: buildKilledStatus(),
@@ -72,26 +72,26 @@ export const FAULT_SCENARIOS: Readonly<Record<string, FaultScenario>> = {
       }),
     cure: ['start-pd-member pd-1'],
   },
-  two_pds_down: { picture: twoPdsDead, cure: ['start-pd-member pd-0', 'start-pd-member pd-1'] },
-  crash_loop: { picture: () => justKilled(), cure: [] },
-  pd_quorum_beyond_restart: { picture: twoPdsDead, cure: [] },
+  two_pds_down: { getState: twoPdsDead, cure: ['start-pd-member pd-0', 'start-pd-member pd-1'] },
+  crash_loop: { getState: () => justKilled(), cure: [] },
+  pd_quorum_beyond_restart: { getState: twoPdsDead, cure: [] },
   scheduler_paused: {
-    picture: () => withScheduling({ paused: fact(['balance-leader-scheduler']) }),
+    getState: () => withScheduling({ paused: fact(['balance-leader-scheduler']) }),
     cure: ['resume-scheduler balance-leader-scheduler'],
   },
   store_offline_by_mistake: {
-    picture: () => withStore(healthy(), 'tikv-2', { pd: pdStore('3', { state: 'Offline' }) }),
+    getState: () => withStore(healthy(), 'tikv-2', { pd: pdStore('3', { state: 'Offline' }) }),
     cure: ['cancel-removal tikv-2'],
   },
   store_limit_strangled: {
-    picture: () => {
+    getState: () => {
       const stores = { '3': { 'add-peer': 0.1, 'remove-peer': 0.1 } };
       return withScheduling({ limits: limits({ stores }) });
     },
     cure: ['restore-add-peer-limit tikv-2', 'restore-remove-peer-limit tikv-2'],
   },
   leader_concentration: {
-    picture: () =>
+    getState: () =>
       withScheduling({
         schedulers: fact([...BALANCE_SCHEDULERS, 'evict-leader-scheduler']),
         held: fact({ 'evict-leader-scheduler': ['1', '2'] }),
@@ -99,7 +99,7 @@ export const FAULT_SCENARIOS: Readonly<Record<string, FaultScenario>> = {
     cure: ['remove-scheduler evict-leader-scheduler-1', 'remove-scheduler evict-leader-scheduler-2'],
   },
   leader_concentration_grant: {
-    picture: () =>
+    getState: () =>
       withScheduling({
         schedulers: fact([...BALANCE_SCHEDULERS, 'grant-leader-scheduler']),
         paused: fact(['balance-leader-scheduler']),
@@ -108,8 +108,8 @@ export const FAULT_SCENARIOS: Readonly<Record<string, FaultScenario>> = {
     cure: ['remove-scheduler grant-leader-scheduler-3', 'resume-scheduler balance-leader-scheduler'],
   },
   leader_concentration_weight: {
-    picture: () => withStore(healthy(), 'tikv-2', { pd: pdStore('3', { weights: { leader: 0, region: 1 } }) }),
+    getState: () => withStore(healthy(), 'tikv-2', { pd: pdStore('3', { weights: { leader: 0, region: 1 } }) }),
     cure: ['restore-leader-weight tikv-2'],
   },
-  transient_pause: { picture: ({ waits }) => (waits === 0 ? frozenStoreState() : healthy()), cure: [] },
+  transient_pause: { getState: ({ waits }) => (waits === 0 ? frozenStoreState() : healthy()), cure: [] },
 };

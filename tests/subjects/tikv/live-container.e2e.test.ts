@@ -14,7 +14,7 @@ describeContainers('a store in a container', () => {
   let own: IsolatedPodman | undefined;
   // Runs before the lab's cleanup, because the container has the lab's files mounted.
   afterAll(() => {
-    own?.end();
+    own?.close();
     rmSync(home, { recursive: true, force: true });
   }, 60_000);
   const test = withLab({ healthyWithinMs: 90_000 });

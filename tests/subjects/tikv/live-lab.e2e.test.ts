@@ -58,12 +58,12 @@ describe('the observer of a live lab', () => {
       roundMs: watch.sampleMs,
       inFlight: keys.length,
       clock: Date.now,
-      storeAt: () => null,
+      getStoreName: () => null,
     });
     const inventory = { subject: 'tikv', pd: topology.pd, stores: topology.stores } as const;
     const nodes = () => test.lab.ps({ timeoutMs: watch.sampleMs });
-    const askHosts = () => observeLabHost({ nodes, source: 'lab labd', clock: Date.now });
-    observer = createTikvObserver({ inventory, profile: PROFILES.fast, askHosts, probe, clock: Date.now });
+    const fetchProcessStatus = () => observeLabHost({ nodes, source: 'lab labd', clock: Date.now });
+    observer = createTikvObserver({ inventory, profile: PROFILES.fast, fetchProcessStatus, probe, clock: Date.now });
     patrol = startPatrol(observer);
   });
 
@@ -101,7 +101,7 @@ describe('the observer of a live lab', () => {
     const outside = createTikvObserver({
       inventory,
       profile: PROFILES.fast,
-      askHosts: async () => () => gap(`${NOT_AVAILABLE}nobody`, { at, source: 'hosts' }),
+      fetchProcessStatus: async () => () => gap(`${NOT_AVAILABLE}nobody`, { at, source: 'hosts' }),
       probe: { reading: () => gap(`${NOT_AVAILABLE}nothing is written`, { at, source: 'probe' }) },
       clock: Date.now,
       gently: computePollingBudget(PROFILES.fast, { members: inventory.pd.length, endpoints }),

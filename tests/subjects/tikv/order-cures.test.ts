@@ -115,7 +115,7 @@ describe('the upstream causes checked before a scheduler configuration change', 
   const nodes = (state: 'running' | 'exited') =>
     JSON.stringify(['pd-0', 'tikv-0'].map((name) => ({ name, ...buildProcessStatus({ state }).value })));
   const answers = (state: 'running' | 'exited' = 'running'): Reply[] => [
-    { call: LABCTL.everyNode()[0]!, exit: 0, body: nodes(state) },
+    { call: LABCTL.listStatusQueries()[0]!, exit: 0, body: nodes(state) },
     { call: buildStoresQuery(), exit: 200, body: '{}' },
     { call: buildPdMembersQuery(), exit: 200, body: '{}' },
   ];

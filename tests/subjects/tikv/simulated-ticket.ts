@@ -82,7 +82,7 @@ export async function simulateTicket(scene: FaultScenario, origin: string): Prom
   };
 
   for (let turn = 1; turn <= 12; turn += 1) {
-    const state = scene.picture({ waits });
+    const state = scene.getState({ waits });
     const violations = listViolations(state);
     const cause = () => getLeadingHypothesis(board)?.cause.class ?? null;
     if (violations.length === 0 && turn > 1) return { kind: 'self-cleared', steps, cause: cause(), turns: turn - 1 };

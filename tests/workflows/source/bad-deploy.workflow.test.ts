@@ -22,7 +22,7 @@ describe('a deploy that broke a service', () => {
     const [before, now] = [good.slice(0, 12), bad.slice(0, 12)];
     await withTicket(temporal, service, async (ticket) => {
       const { proposal, ruling, basisHash } = await waitForApprovalRequest(ticket);
-      expect(service.runs()).toBe(bad);
+      expect(service.deployedRevision()).toBe(bad);
       expect(ruling?.kind).toBe('needs-approval');
       expect(proposal).toMatchObject({
         title: `roll back to ${before}`,
@@ -49,7 +49,7 @@ describe('a deploy that broke a service', () => {
       const decision = { proposal: proposal.id, basisHash, answer: 'approve', by: 'ana', note: 'go back' };
       await ticket.executeUpdate(MESSAGES.decide, { args: [decision] });
       await waitForPhase(ticket, 'resolved');
-      expect(service.runs()).toBe(good);
+      expect(service.deployedRevision()).toBe(good);
       expect(listTransitions(await queryTimeline(ticket))).toEqual(
         expect.arrayContaining(['permitted', 'acted', 'proven']),
       );
@@ -63,7 +63,7 @@ describe('a deploy that broke a service', () => {
       expect(brief).toContain(
         'The deploy changed the schema (limiter/schema/2.sql), so a person must decide whether the older revision can read the data',
       );
-      expect(service.runs()).toBe(service.bad);
+      expect(service.deployedRevision()).toBe(service.bad);
       await closeManually(ticket);
     });
   });

@@ -133,7 +133,7 @@ describe('a patch', () => {
       await approve(ticket, first);
       const again = await question(ticket, ({ changes = [] }) => changes.length > 0);
       expect(again.changes?.join('\n')).toContain(`currently running ${short}`);
-      expect(service.runs()).toBe(bad);
+      expect(service.deployedRevision()).toBe(bad);
 
       writeFileSync(join(repository.beside, 'x.patch'), step?.patch?.diff ?? '');
       repository.git('apply', '--recount', join(repository.beside, 'x.patch'));

@@ -109,7 +109,7 @@ async function verified(
           ...shared,
           client: temporal.client,
           nextNumber: async () => 1,
-          waits: async () => DEFAULT_WAITS,
+          getWaitTimeouts: async () => DEFAULT_WAITS,
         };
         const id = await startAgentRun(deps, asked);
         const ticket = temporal.client.workflow.getHandle(`ticket/${id}`) as TicketHandle;
@@ -126,7 +126,7 @@ describe('a deploy that an agent would roll back', () => {
   it('is rolled back by its pre-approved playbook, and the rollback is verified', async () => {
     const preApproved = (sha256: string) => [approved({ sha256: sha256.slice(0, 12) })];
     await verified({ preApproved }, 'resolved', async ({ ticket, state }) => {
-      expect(service.runs()).toBe(service.good);
+      expect(service.deployedRevision()).toBe(service.good);
       expect(listTransitions(await queryTimeline(ticket))).toEqual([
         'dispatched',
         'proposed',
@@ -155,7 +155,7 @@ describe('a deploy that an agent would roll back', () => {
     ],
   ])('only gets a plan that shows what would run when %s', async (_why, preApproved, reason) => {
     await verified({ preApproved }, 'escalated', async ({ ticket, state }) => {
-      expect(service.runs()).toBe(service.bad);
+      expect(service.deployedRevision()).toBe(service.bad);
       expect((await queryTimeline(ticket)).filter(({ type }) => type === 'gate' || type === 'acted')).toEqual([]);
       expect(state.report?.plan[0]).toContain(`: would run \`app-1$ deploy-limiter ${service.good}\``);
       expect(state.report?.plan[0]).toContain(reason);
@@ -166,7 +166,7 @@ describe('a deploy that an agent would roll back', () => {
   it('is escalated when the playbook fails, with the error next to the step', async () => {
     const source = { deploy: 'deploy-nothing {{revision}}' };
     await verified({ source, preApproved: (sha256) => [approved({ sha256 })] }, 'escalated', async ({ state }) => {
-      expect(service.runs()).toBe(service.bad);
+      expect(service.deployedRevision()).toBe(service.bad);
       expect(state.report?.plan[0]).toMatch(
         /^redeploy the revision that ran before [0-9a-f]+: roll back .*failed: .*deploy-nothing/,
       );
@@ -177,7 +177,7 @@ describe('a deploy that an agent would roll back', () => {
   it('is left to an operator when it also changed the schema, regardless of pre-approvals', async () => {
     const also = { 'limiter/schema/2.sql': 'ALTER TABLE calls ADD COLUMN cost int;\n' };
     await verified({ also, preApproved: (sha256) => [approved({ sha256 })] }, 'escalated', async ({ state }) => {
-      expect(service.runs()).toBe(service.bad);
+      expect(service.deployedRevision()).toBe(service.bad);
       expect(state.report?.plan[0]).toContain('the deploy changed the schema (limiter/schema/2.sql)');
     });
   });

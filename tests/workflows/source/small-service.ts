@@ -80,7 +80,7 @@ export interface SmallService {
   readonly good: string;
   readonly bad: string;
   deploy(revision: string): void;
-  runs(): string;
+  deployedRevision(): string;
   close(): void;
 }
 
@@ -107,7 +107,7 @@ export async function setUpBadDeploy(options: ServiceOptions = {}): Promise<Smal
   });
   const current = join(repository.beside, 'current');
   const deploy = (revision: string) => writeFileSync(current, revision);
-  const runs = () => readFileSync(current, 'utf8').trim();
+  const deployedRevision = () => readFileSync(current, 'utf8').trim();
   const program = join(repository.beside, 'deploy-limiter');
   writeFileSync(program, `#!/bin/sh\nprintf %s "$1" > ${current}\n`);
   chmodSync(program, 0o755);
@@ -119,7 +119,7 @@ export async function setUpBadDeploy(options: ServiceOptions = {}): Promise<Smal
     observer: {
       observe: async (): Promise<ServiceState> => ({
         at: new Date().toISOString(),
-        admitted: countAdmittedCalls(repository.git('show', `${runs()}:limiter/window.js`)),
+        admitted: countAdmittedCalls(repository.git('show', `${deployedRevision()}:limiter/window.js`)),
       }),
       http: async () => ({ status: null, body: '', failure: 'it has no API', node: null }),
       close: async () => {},
@@ -163,7 +163,7 @@ export async function setUpBadDeploy(options: ServiceOptions = {}): Promise<Smal
     good,
     bad,
     deploy,
-    runs,
+    deployedRevision,
     close: repository.close,
     activities: createActivities(room, repository.beside, options.preApproved),
     input: buildTicketInput(input, found.subject),
@@ -202,14 +202,14 @@ function createActivities(
   const store = createFileStore({ home: folder });
   const journalDir = join(folder, 'journal');
   const ruling: PolicyDecisionDeps = {
-    desk: { recentRuns: async () => 0 },
+    desk: { countRecentRuns: async () => 0 },
     policy: async () => ({ version: 1, environment: 'lab', autonomy: 'playbooks', preApproved }),
     agent: async (name) => ({ ...AGENT, name, actions: ['roll-back'] }),
     authority: async () => EMPTY_AUTHORITY,
     self: EMPTY_SELF_SCOPE,
     now: Date.now,
   };
-  const refuses: Parameters<typeof createQueryActivities>[0]['refuses'] = (of, call) => {
+  const getRefusalReason: Parameters<typeof createQueryActivities>[0]['getRefusalReason'] = (of, call) => {
     const { kind, reason } = evaluateQueryPolicy(call, getClassifierRules(of, EMPTY_SELF_SCOPE));
     return kind === 'read' ? null : reason;
   };
@@ -226,13 +226,13 @@ function createActivities(
       evidence: store,
       secrets: [],
       now: Date.now,
-      onLook: () => {},
-      refuses,
+      onQuery: () => {},
+      getRefusalReason,
     }),
     ...createSampleActivities({ subjectContexts, now: Date.now }),
     ...createPlaybookActivities({ subjectContexts, policy: ruling.policy }),
     ...createReasoningActivities({ subjectContexts, evidence: store }),
-    ...createPolicyActivities({ ...ruling, subjectContexts, onRuling: () => {}, secrets: [] }),
+    ...createPolicyActivities({ ...ruling, subjectContexts, onPolicyDecision: () => {}, secrets: [] }),
     ...createAuthoriseActivities(ruling),
     ...createActActivities({
       ...ruling,

@@ -58,7 +58,7 @@ function replaceByOrphan(round: SchedulingRound, { report, fit }: RegionFitConte
 function addMissingPeer(round: SchedulingRound, { report, fit }: RegionFitContext): OperatorDraft | null {
   if (fit.missing === 0) return null;
   const store = selectStoreToAdd(round, report);
-  const peerId = store === null ? null : round.peerId();
+  const peerId = store === null ? null : round.allocatePeerId();
   if (store === null || peerId === null) return null;
   return addPeer(buildRepairDraftBase(report, 'add-rule-peer'), { storeId: store.id, peerId, role: 'Voter' });
 }
@@ -94,7 +94,7 @@ function promoteLearner({ report, fit }: RegionFitContext): OperatorDraft | null
 function improveIsolation(round: SchedulingRound, { report, fit }: RegionFitContext): OperatorDraft | null {
   const { survey } = round;
   const labels = getLocationLabels(survey);
-  if (labels.length === 0 || !survey.isOn('enable-location-replacement') || !isHealthy(report)) return null;
+  if (labels.length === 0 || !survey.isEnabled('enable-location-replacement') || !isHealthy(report)) return null;
   const apart = ({ storeId }: Peer) => {
     const store = survey.store(storeId);
     return store === undefined
@@ -125,7 +125,7 @@ function moveToBestStore(
   { report, peer, desc }: Pick<Replacement, 'report' | 'peer'> & { readonly desc: string },
 ): OperatorDraft | null {
   const store = selectStoreToAdd(round, report, { replaces: peer.storeId });
-  const peerId = store === null ? null : round.peerId();
+  const peerId = store === null ? null : round.allocatePeerId();
   if (store === null || peerId === null) return null;
   return movePeer(buildRepairDraftBase(report, desc), {
     from: peer.storeId,
@@ -136,7 +136,7 @@ function moveToBestStore(
 }
 
 function getJointMode({ survey }: SchedulingRound): 'on' | 'off' {
-  return survey.isOn('enable-joint-consensus') ? 'on' : 'off';
+  return survey.isEnabled('enable-joint-consensus') ? 'on' : 'off';
 }
 
 function isDownOrPending({ downPeers, pendingPeers }: RegionReport, { id }: Peer): boolean {

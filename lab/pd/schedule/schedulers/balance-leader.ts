@@ -57,19 +57,19 @@ function buildTransferDraft(report: OperatorDraft['report'], to: number): Operat
   return transferLeader({ desc: BALANCE_LEADER, kinds: ['leader'], priority: 'balance', report }, { to });
 }
 
-function getAdjustedLeaderScore({ influences, leadersBefore }: SchedulingRound, store: StoreSnapshot): number {
-  return computeLeaderScore(store, leadersBefore(store.id) + influences.of(store.id).leaders);
+function getAdjustedLeaderScore({ influences, previousLeaderCount }: SchedulingRound, store: StoreSnapshot): number {
+  return computeLeaderScore(store, previousLeaderCount(store.id) + influences.get(store.id).leaders);
 }
 
 /** Checks whether moving a leader would improve the balance (PD: `solver.shouldBalance`). */
 function shouldMove(
-  { survey, influences, leadersBefore }: SchedulingRound,
+  { survey, influences, previousLeaderCount }: SchedulingRound,
   source: StoreSnapshot,
   target: StoreSnapshot,
 ): boolean {
-  const tolerance = Math.trunc(survey.number('tolerant-size-ratio') || TOLERANCE);
-  const giving = -Math.abs(influences.of(source.id).leaders) - tolerance;
-  const taking = Math.abs(influences.of(target.id).leaders) + tolerance;
-  const [left, right] = [leadersBefore(source.id) + giving, leadersBefore(target.id) + taking];
+  const tolerance = Math.trunc(survey.getNumericSetting('tolerant-size-ratio') || TOLERANCE);
+  const giving = -Math.abs(influences.get(source.id).leaders) - tolerance;
+  const taking = Math.abs(influences.get(target.id).leaders) + tolerance;
+  const [left, right] = [previousLeaderCount(source.id) + giving, previousLeaderCount(target.id) + taking];
   return computeLeaderScore(source, left) > computeLeaderScore(target, right);
 }

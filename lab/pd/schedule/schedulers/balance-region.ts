@@ -68,7 +68,7 @@ function buildMoveDraft(round: SchedulingRound, { report, source, targets }: Mov
   const target = targets.find(
     (store) => isValidTarget(round, { report, source, store }) && shouldMove(round, source, store),
   );
-  const peerId = target === undefined ? null : round.peerId();
+  const peerId = target === undefined ? null : round.allocatePeerId();
   if (target === undefined || peerId === null) return null;
   return movePeer(
     { desc: BALANCE_REGION, kinds: ['region'], priority: 'balance', report },
@@ -76,7 +76,7 @@ function buildMoveDraft(round: SchedulingRound, { report, source, targets }: Mov
       from: source.id,
       to: { storeId: target.id, peerId },
       newLeader: selectNextLeader(round, report, source.id),
-      joint: round.survey.isOn('enable-joint-consensus') ? 'on' : 'off',
+      joint: round.survey.isEnabled('enable-joint-consensus') ? 'on' : 'off',
     },
   );
 }
@@ -97,15 +97,15 @@ function isValidTarget(
 }
 
 function getAdjustedRegionScore({ influences }: SchedulingRound, store: StoreSnapshot): number {
-  return computeWeightedRegionScore(store, influences.of(store.id).sizeMib);
+  return computeWeightedRegionScore(store, influences.get(store.id).sizeMib);
 }
 
 /** Checks whether moving a peer would improve the balance by size (PD: `solver.shouldBalance`). */
 function shouldMove({ survey, influences }: SchedulingRound, source: StoreSnapshot, target: StoreSnapshot): boolean {
   const most = Math.max(...survey.stores.map(({ totals }) => totals.regionCount));
-  const ratio = survey.number('tolerant-size-ratio') || Math.max(1, most * TOLERANCE_RATIO);
+  const ratio = survey.getNumericSetting('tolerant-size-ratio') || Math.max(1, most * TOLERANCE_RATIO);
   const tolerance = Math.trunc(survey.averageRegionMib * ratio);
-  const giving = -Math.abs(influences.of(source.id).sizeMib) * INFLUENCE_AMPLIFICATION - tolerance;
-  const taking = Math.abs(influences.of(target.id).sizeMib) * INFLUENCE_AMPLIFICATION + tolerance;
+  const giving = -Math.abs(influences.get(source.id).sizeMib) * INFLUENCE_AMPLIFICATION - tolerance;
+  const taking = Math.abs(influences.get(target.id).sizeMib) * INFLUENCE_AMPLIFICATION + tolerance;
   return computeWeightedRegionScore(source, giving) > computeWeightedRegionScore(target, taking);
 }

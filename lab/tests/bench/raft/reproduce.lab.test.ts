@@ -23,7 +23,7 @@ describe('reproduce', () => {
 
   it('logs events in chronological order', () => {
     const told: [number, string][] = [];
-    simulate({ schedule: buildSchedule(3), tell: (at, what) => told.push([at, what]) });
+    simulate({ schedule: buildSchedule(3), onTrace: (at, what) => told.push([at, what]) });
     expect(told.map(([at]) => at)).toEqual(told.map(([at]) => at).sort((a, b) => a - b));
     expect(told.map(([, what]) => what).join('\n')).toMatch(/n\d leads term \d+; since entry 5 the group is n1/);
   });

@@ -3,7 +3,7 @@ import { compareSequences, listDifferences } from '../../../../bench/lab/sequenc
 import type { SequenceEvent } from '../../../../bench/lab/sequences/events.js';
 import type { EventOccurrence } from '../../../../bench/lab/sequences/sequence.js';
 
-const named = (name: string): SequenceEvent => ({ name, toleranceS: 3, holds: () => true });
+const named = (name: string): SequenceEvent => ({ name, toleranceS: 3, matches: () => true });
 const during = (name: string, s: number): EventOccurrence => ({ phase: 'during', event: named(name), s });
 const healed = (name: string, s: number): EventOccurrence => ({ ...during(name, s), phase: 'after' });
 const differences = (real: EventOccurrence[], standIn: EventOccurrence[]) =>

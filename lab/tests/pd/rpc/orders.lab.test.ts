@@ -17,7 +17,7 @@ const bound = new Map<number, StoreCommandStream>();
 /** A mock leader that accepts every heartbeat and records which stream belongs to which store. */
 const node = {
   view: () => view,
-  hearRegion: () => ({ accepted: true, moved: false }),
+  handleRegionHeartbeat: () => ({ accepted: true, moved: false }),
   bindStream: (storeId, stream) => void bound.set(storeId, stream),
   isBound: (storeId) => bound.has(storeId),
 } as Partial<PdNode> as PdNode;
@@ -28,7 +28,7 @@ let client: RpcClient;
 
 beforeAll(async () => {
   rpc = createRpcServer({ node, keepAliveMs: 60_000 });
-  port = createServer((socket) => rpc.take(socket));
+  port = createServer((socket) => rpc.accept(socket));
   await new Promise<void>((done) => port.listen(0, '127.0.0.1', done));
   const address = port.address() as { readonly port: number };
   client = new RpcClient(`http://127.0.0.1:${address.port}`);
@@ -56,7 +56,7 @@ async function streamOf(storeId: number): Promise<RpcResponse[]> {
   await waitFor({
     what: `stream of store ${storeId} bound`,
     withinMs: 5_000,
-    look: () => bound.get(storeId),
+    poll: () => bound.get(storeId),
     until: (seen) => seen !== undefined,
   });
   return answers;
@@ -71,7 +71,7 @@ async function heard(answers: RpcResponse[]): Promise<RpcResponse> {
   const seen = await waitFor({
     what: 'order',
     withinMs: 5_000,
-    look: () => answers,
+    poll: () => answers,
     until: ({ length }) => length > 0,
   });
   return seen.at(-1)!;
@@ -81,7 +81,7 @@ describe("PD's commands on a heartbeat stream", () => {
   it('identify the region, its epoch and its leader, and request one operation', async () => {
     const answers = await streamOf(1);
     const peer = { id: 22, storeId: 2, role: 'Voter' } as const;
-    bound.get(1)?.tell(order({ kind: 'transfer-leader', peer, peers: [peer] }));
+    bound.get(1)?.send(order({ kind: 'transfer-leader', peer, peers: [peer] }));
     expect(await heard(answers)).toMatchObject({
       header: { cluster_id: CLUSTER, error: null },
       region_id: '2',
@@ -96,20 +96,20 @@ describe("PD's commands on a heartbeat stream", () => {
   it('change peers singly or jointly, and distinguish an empty list from a missing one', async () => {
     const answers = await streamOf(1);
     const peer = { id: 99, storeId: 4, role: 'Learner' } as const;
-    bound.get(1)?.tell(order({ kind: 'change-peers', changes: [{ type: 'AddLearnerNode', peer }] }));
+    bound.get(1)?.send(order({ kind: 'change-peers', changes: [{ type: 'AddLearnerNode', peer }] }));
     expect(await heard(answers)).toMatchObject({
       change_peer_v2: { changes: [{ change_type: 'AddLearnerNode', peer: { id: '99', role: 'Learner' } }] },
       transfer_leader: null,
     });
     answers.length = 0;
-    bound.get(1)?.tell(order({ kind: 'change-peers', changes: [] }));
+    bound.get(1)?.send(order({ kind: 'change-peers', changes: [] }));
     expect(await heard(answers)).toMatchObject({ change_peer_v2: { changes: [] } });
   });
 
   it('go to the most recently bound stream', async () => {
     const first = await streamOf(1);
     const second = await streamOf(1);
-    bound.get(1)?.tell(order({ kind: 'change-peers', changes: [] }));
+    bound.get(1)?.send(order({ kind: 'change-peers', changes: [] }));
     await heard(second);
     expect(first).toEqual([]);
   });

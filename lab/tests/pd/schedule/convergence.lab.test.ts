@@ -14,14 +14,17 @@ const CONCENTRATED: Layout = Array.from({ length: 24 }, (_, index) => {
 });
 
 function withScheduler(cluster: ModelCluster, type: string, storeIds: readonly number[]): void {
-  cluster.change({
+  cluster.applyCommands({
     kind: 'schedule',
     schedulers: [...cluster.state.schedulers.filter((each) => each.type !== type), { type, disable: false, storeIds }],
   });
 }
 
 function without(cluster: ModelCluster, type: string): void {
-  cluster.change({ kind: 'schedule', schedulers: cluster.state.schedulers.filter((each) => each.type !== type) });
+  cluster.applyCommands({
+    kind: 'schedule',
+    schedulers: cluster.state.schedulers.filter((each) => each.type !== type),
+  });
 }
 
 /** Creates a cluster without balance-region, so that only leaders move. */
@@ -32,14 +35,14 @@ function concentrated(layout = CONCENTRATED): ModelCluster {
 }
 
 const set = (cluster: ModelCluster, settings: Record<string, string | number>) =>
-  cluster.change({ kind: 'set', settings });
+  cluster.applyCommands({ kind: 'set', settings });
 
 describe('a healthy cluster with the seed layout', () => {
   it('is left alone', () => {
     const cluster = new ModelCluster({ layout: SEED });
-    cluster.pass(60 * SECOND);
+    cluster.advanceTime(60 * SECOND);
     expect(cluster.started).toEqual([]);
-    expect([cluster.leaders(), cluster.peers()]).toEqual([
+    expect([cluster.leaderCounts(), cluster.peerCounts()]).toEqual([
       [6, 6, 6, 6],
       [18, 18, 18, 18],
     ]);
@@ -48,40 +51,40 @@ describe('a healthy cluster with the seed layout', () => {
   it('is left alone when a store returns after losing its 6 leaders, which is within the tolerance', () => {
     const cluster = new ModelCluster({ layout: SEED });
     cluster.kill(1);
-    cluster.pass(30 * SECOND);
+    cluster.advanceTime(30 * SECOND);
     cluster.revive(1);
-    cluster.pass(60 * SECOND);
+    cluster.advanceTime(60 * SECOND);
     expect(cluster.started).toEqual([]);
-    expect(cluster.leaders()[0]).toBe(0);
+    expect(cluster.leaderCounts()[0]).toBe(0);
   });
 });
 
 describe('balance-leader', () => {
   it('spreads 24 leaders from one store until no two stores differ by more than twice the tolerance', () => {
     const cluster = concentrated();
-    cluster.pass(60 * SECOND);
-    const leaders = cluster.leaders();
+    cluster.advanceTime(60 * SECOND);
+    const leaders = cluster.leaderCounts();
     expect(Math.max(...leaders) - Math.min(...leaders)).toBeLessThanOrEqual(10);
     expect(leaders[0]).toBeLessThanOrEqual(14);
     expect(leaders[0]).toBeGreaterThanOrEqual(9);
     const settled = cluster.started.length;
-    cluster.pass(30 * SECOND);
+    cluster.advanceTime(30 * SECOND);
     expect(cluster.started).toHaveLength(settled);
   });
 
   it('continues until the stores are nearly even with a tolerance of 1', () => {
     const cluster = concentrated();
     set(cluster, { 'schedule.tolerant-size-ratio': 1 });
-    cluster.pass(60 * SECOND);
-    expect(Math.max(...cluster.leaders()) - Math.min(...cluster.leaders())).toBeLessThanOrEqual(2);
+    cluster.advanceTime(60 * SECOND);
+    expect(Math.max(...cluster.leaderCounts()) - Math.min(...cluster.leaderCounts())).toBeLessThanOrEqual(2);
   });
 
   it('moves only the few leaders that exceed the tolerance in a 14, 8, 2, 0 distribution', () => {
     const cluster = concentrated(
       Array.from({ length: 24 }, (_, index) => (index < 14 ? [1, 4, 3] : index < 22 ? [2, 1, 3] : [3, 1, 2])),
     );
-    expect(cluster.leaders()).toEqual([14, 8, 2, 0]);
-    cluster.pass(60 * SECOND);
+    expect(cluster.leaderCounts()).toEqual([14, 8, 2, 0]);
+    cluster.advanceTime(60 * SECOND);
     expect(cluster.started.every(({ brief }) => brief === 'transfer leader: store 1 to 4')).toBe(true);
     expect(cluster.started.length).toBeGreaterThanOrEqual(2);
     expect(cluster.started.length).toBeLessThanOrEqual(5);
@@ -93,27 +96,27 @@ describe('balance-leader', () => {
     [
       'it rests',
       ({ pauses, nowMs }: ModelCluster) =>
-        pauses.take({ name: 'balance-leader-scheduler', seconds: 600 }, BigInt(nowMs) * 1_000_000n),
+        pauses.apply({ name: 'balance-leader-scheduler', seconds: 600 }, BigInt(nowMs) * 1_000_000n),
     ],
     ['it was removed', (cluster: ModelCluster) => without(cluster, 'balance-leader')],
   ])('does nothing while %s', (_why, prepare) => {
     const cluster = concentrated();
     prepare(cluster);
-    cluster.pass(20 * SECOND);
-    expect(cluster.leaders()).toEqual([24, 0, 0, 0]);
+    cluster.advanceTime(20 * SECOND);
+    expect(cluster.leaderCounts()).toEqual([24, 0, 0, 0]);
   });
 
   it('gives no leaders to busy or silent stores, and moves leaders off a store with weight 0', () => {
     const cluster = concentrated();
     cluster.stats.set(2, { ...STATS, isBusy: true });
     cluster.kill(3);
-    cluster.pass(25 * SECOND);
-    const before = cluster.leaders();
+    cluster.advanceTime(25 * SECOND);
+    const before = cluster.leaderCounts();
     expect(before.slice(1, 3)).toEqual([0, 0]);
     expect(before[3]).toBeGreaterThan(0);
-    cluster.change({ kind: 'weigh-store', storeId: 1, weight: { leader: 0, region: 1 } });
+    cluster.applyCommands({ kind: 'weigh-store', storeId: 1, weight: { leader: 0, region: 1 } });
     cluster.stats.set(2, STATS);
-    cluster.pass(60 * SECOND);
+    cluster.advanceTime(60 * SECOND);
     expect(
       cluster.regions.filter(({ leader, region }) => leader === 1 && region.peers.some(({ storeId }) => storeId === 2)),
     ).toEqual([]);
@@ -124,28 +127,28 @@ describe('evict-leader', () => {
   it('drains a store immediately and keeps it drained until the scheduler is removed', () => {
     const cluster = new ModelCluster({ layout: SEED });
     withScheduler(cluster, 'evict-leader', [1]);
-    cluster.pass(3 * SECOND);
-    expect(cluster.leaders()[0]).toBe(0);
+    cluster.advanceTime(3 * SECOND);
+    expect(cluster.leaderCounts()[0]).toBe(0);
     expect(cluster.started[0]?.brief).toMatch(
       /^evict leader: from store 1 to one in \[\d \d\], or to \d \(for compatibility\)$/,
     );
-    cluster.pass(60 * SECOND);
-    expect(cluster.leaders()[0]).toBe(0);
+    cluster.advanceTime(60 * SECOND);
+    expect(cluster.leaderCounts()[0]).toBe(0);
   });
 
   it('on all stores but one moves every possible leader to the remaining store', () => {
     const cluster = new ModelCluster({ layout: SEED });
     withScheduler(cluster, 'evict-leader', [2, 3, 4]);
-    cluster.pass(10 * SECOND);
-    expect(cluster.leaders()[0]).toBe(18);
+    cluster.advanceTime(10 * SECOND);
+    expect(cluster.leaderCounts()[0]).toBe(18);
   });
 
   it('moves nothing while the leader limit is 0', () => {
     const cluster = new ModelCluster({ layout: SEED });
     set(cluster, { 'schedule.leader-schedule-limit': 0 });
     withScheduler(cluster, 'evict-leader', [1]);
-    cluster.pass(20 * SECOND);
-    expect(cluster.leaders()).toEqual([6, 6, 6, 6]);
+    cluster.advanceTime(20 * SECOND);
+    expect(cluster.leaderCounts()).toEqual([6, 6, 6, 6]);
   });
 });
 
@@ -154,16 +157,16 @@ describe('grant-leader', () => {
     const cluster = concentrated(CONCENTRATED.map(([a = 0, b = 0, c = 0]) => [b, a, c]));
     without(cluster, 'balance-leader');
     withScheduler(cluster, 'grant-leader', [1]);
-    cluster.pass(30 * SECOND);
-    expect(cluster.leaders()[0]).toBe(24);
+    cluster.advanceTime(30 * SECOND);
+    expect(cluster.leaderCounts()[0]).toBe(24);
   });
 
   it('fights with balance-leader unless that is disabled', () => {
     const cluster = concentrated(CONCENTRATED.map(([a = 0, b = 0, c = 0]) => [b, a, c]));
     withScheduler(cluster, 'grant-leader', [1]);
-    cluster.pass(60 * SECOND);
+    cluster.advanceTime(60 * SECOND);
     const before = cluster.started.length;
-    cluster.pass(60 * SECOND);
+    cluster.advanceTime(60 * SECOND);
     const later = cluster.started.slice(before).map(({ desc }) => desc);
     expect(new Set(later)).toEqual(new Set(['grant-leader-scheduler', 'balance-leader-scheduler']));
   });
@@ -177,13 +180,13 @@ describe('a slow store', () => {
   it('loses its leaders at a score of 100, and stays evicted until it has recovered and 30 minutes have passed', () => {
     const cluster = new ModelCluster({ layout: SEED });
     slow(cluster, 2, 100);
-    cluster.pass(5 * SECOND);
-    expect([cluster.leaders()[1], held(cluster)]).toEqual([0, [2]]);
+    cluster.advanceTime(5 * SECOND);
+    expect([cluster.leaderCounts()[1], held(cluster)]).toEqual([0, [2]]);
     slow(cluster, 2, 1);
-    cluster.skip(1_700 * SECOND);
-    cluster.pass(5 * SECOND);
+    cluster.skipTime(1_700 * SECOND);
+    cluster.advanceTime(5 * SECOND);
     expect(held(cluster)).toEqual([2]);
-    cluster.skip(120 * SECOND);
+    cluster.skipTime(120 * SECOND);
     expect(held(cluster)).toEqual([]);
   });
 
@@ -191,28 +194,28 @@ describe('a slow store', () => {
     const cluster = new ModelCluster({ layout: SEED });
     slow(cluster, 2, 100);
     slow(cluster, 3, 80);
-    cluster.pass(5 * SECOND);
+    cluster.advanceTime(5 * SECOND);
     slow(cluster, 3, 1);
     slow(cluster, 2, 99);
-    cluster.pass(5 * SECOND);
-    expect([cluster.leaders(), held(cluster)]).toEqual([[6, 6, 6, 6], []]);
+    cluster.advanceTime(5 * SECOND);
+    expect([cluster.leaderCounts(), held(cluster)]).toEqual([[6, 6, 6, 6], []]);
   });
 });
 
 it('moves leaders off a store that reports it is about to stop', () => {
   const cluster = new ModelCluster({ layout: SEED });
   cluster.stats.set(4, { ...STATS, isStopping: true });
-  cluster.pass(5 * SECOND);
-  expect(cluster.leaders()[3]).toBe(0);
+  cluster.advanceTime(5 * SECOND);
+  expect(cluster.leaderCounts()[3]).toBe(0);
   expect(cluster.started[0]?.desc).toBe('evict-stopping-store-scheduler');
 });
 
 describe('a store that is being removed', () => {
   it('transfers its leaders, moves all its peers to the other stores, and becomes Tombstone', () => {
     const cluster = new ModelCluster({ layout: SEED });
-    cluster.change({ kind: 'change-store', storeId: 4, change: { state: 'Offline', nodeState: 'Removing' } });
-    cluster.pass(10 * SECOND);
-    expect(cluster.peers()).toEqual([24, 24, 24, 0]);
+    cluster.applyCommands({ kind: 'change-store', storeId: 4, change: { state: 'Offline', nodeState: 'Removing' } });
+    cluster.advanceTime(10 * SECOND);
+    expect(cluster.peerCounts()).toEqual([24, 24, 24, 0]);
     expect(cluster.store(4).state).toBe('Tombstone');
     expect(new Set(cluster.started.map(({ desc }) => desc))).toEqual(
       new Set(['replace-rule-offline-peer', 'replace-rule-offline-leader-peer']),
@@ -222,22 +225,22 @@ describe('a store that is being removed', () => {
 
   it('moves large regions 3 peers at a time, one per target, every 4 seconds', () => {
     const cluster = new ModelCluster({ layout: SEED, sizeMib: 96 });
-    cluster.change(
+    cluster.applyCommands(
       { kind: 'change-store', storeId: 4, change: { state: 'Offline', nodeState: 'Removing' } },
       { kind: 'limit-store', storeId: 4, limit: { 'remove-peer': 1e8 } },
     );
-    cluster.pass(3 * SECOND);
+    cluster.advanceTime(3 * SECOND);
     expect(cluster.started).toHaveLength(3);
-    cluster.pass(4 * SECOND);
+    cluster.advanceTime(4 * SECOND);
     expect(cluster.started).toHaveLength(6);
   });
 
   it('keeps its peers while the replica limit is 0', () => {
     const cluster = new ModelCluster({ layout: SEED });
     set(cluster, { 'schedule.replica-schedule-limit': 0 });
-    cluster.change({ kind: 'change-store', storeId: 4, change: { state: 'Offline', nodeState: 'Removing' } });
-    cluster.pass(10 * SECOND);
-    expect(cluster.peers()[3]).toBe(18);
+    cluster.applyCommands({ kind: 'change-store', storeId: 4, change: { state: 'Offline', nodeState: 'Removing' } });
+    cluster.advanceTime(10 * SECOND);
+    expect(cluster.peerCounts()[3]).toBe(18);
   });
 
   it('keeps its peers if no other store can take them', () => {
@@ -245,8 +248,8 @@ describe('a store that is being removed', () => {
       layout: SEED.map((_, index) => [1, 2, 3].map((id) => ((id + index) % 3) + 1)),
       stores: 3,
     });
-    cluster.change({ kind: 'change-store', storeId: 3, change: { state: 'Offline', nodeState: 'Removing' } });
-    cluster.pass(10 * SECOND);
+    cluster.applyCommands({ kind: 'change-store', storeId: 3, change: { state: 'Offline', nodeState: 'Removing' } });
+    cluster.advanceTime(10 * SECOND);
     expect(cluster.started).toEqual([]);
   });
 });
@@ -255,22 +258,22 @@ describe('the peers of a dead store', () => {
   it('are rebuilt elsewhere once the store is Down and the region leaders report them as down', () => {
     const cluster = new ModelCluster({ layout: SEED });
     cluster.kill(2);
-    cluster.pass(25 * SECOND);
-    cluster.skip(storeDownMs - 35 * SECOND);
+    cluster.advanceTime(25 * SECOND);
+    cluster.skipTime(storeDownMs - 35 * SECOND);
     cluster.reportDown(2);
-    cluster.pass(5 * SECOND);
+    cluster.advanceTime(5 * SECOND);
     expect(cluster.started).toEqual([]);
-    cluster.pass(60 * SECOND);
-    expect(cluster.peers()).toEqual([24, 0, 24, 24]);
+    cluster.advanceTime(60 * SECOND);
+    expect(cluster.peerCounts()).toEqual([24, 0, 24, 24]);
     expect(new Set(cluster.started.map(({ desc }) => desc))).toEqual(new Set(['replace-rule-down-peer']));
   });
 
   it('stay in place while only PD considers the store Down', () => {
     const cluster = new ModelCluster({ layout: SEED });
     cluster.kill(2);
-    cluster.pass(25 * SECOND);
-    cluster.skip(storeDownMs);
-    cluster.pass(25 * SECOND);
+    cluster.advanceTime(25 * SECOND);
+    cluster.skipTime(storeDownMs);
+    cluster.advanceTime(25 * SECOND);
     expect(cluster.started).toEqual([]);
   });
 });
@@ -278,8 +281,8 @@ describe('the peers of a dead store', () => {
 describe('balance-region', () => {
   it.each([0, 1, 15])('fills a new store, with regions of %i MiB (0 means unknown)', (sizeMib) => {
     const cluster = new ModelCluster({ layout: SEED.map(() => [1, 2, 3]), stores: 4, sizeMib });
-    cluster.pass(120 * SECOND);
-    const peers = cluster.peers();
+    cluster.advanceTime(120 * SECOND);
+    const peers = cluster.peerCounts();
     expect(Math.max(...peers) - Math.min(...peers)).toBeLessThanOrEqual(3);
     expect(cluster.started.some(({ desc }) => desc === 'balance-region-scheduler')).toBe(true);
   });
@@ -287,7 +290,7 @@ describe('balance-region', () => {
   it('moves nothing to a store that is low on space', () => {
     const cluster = new ModelCluster({ layout: SEED.map(() => [1, 2, 3]), stores: 4 });
     cluster.stats.set(4, { ...STATS, available: 7 * 2 ** 30 });
-    cluster.pass(60 * SECOND);
-    expect(cluster.peers()[3]).toBe(0);
+    cluster.advanceTime(60 * SECOND);
+    expect(cluster.peerCounts()[3]).toBe(0);
   });
 });

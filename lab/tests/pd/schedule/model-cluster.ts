@@ -35,7 +35,7 @@ export interface ModelOptions {
   /** Size of every region, in MiB. */
   readonly sizeMib?: number;
   /** Decides whether a store carries out a command. If omitted, all commands are carried out. */
-  readonly obeys?: (order: StoreCommand) => boolean;
+  readonly shouldExecute?: (order: StoreCommand) => boolean;
   readonly random?: () => number;
 }
 
@@ -67,7 +67,7 @@ export class ModelCluster {
     this.#beat();
     for (const [index, on] of layout.entries()) this.#create(index, on);
     this.scheduling = new Scheduling({
-      scene: () => ({
+      getClusterView: () => ({
         nowNs: BigInt(this.nowMs) * 1_000_000n,
         times: TIMES,
         state: this.#state,
@@ -75,10 +75,10 @@ export class ModelCluster {
         regions: this.cache,
         pauses: this.pauses,
       }),
-      peerId: () => ++this.#nextId,
+      allocatePeerId: () => ++this.#nextId,
       random,
       send: (order) => this.#inbox.push(order),
-      suggest: (command) => this.change(command),
+      tryPropose: (command) => this.applyCommands(command),
       onChange: (operator) => {
         if (operator.status === 'STARTED') this.started.push(operator);
       },
@@ -103,7 +103,7 @@ export class ModelCluster {
     return [...this.#silent];
   }
 
-  change(...commands: readonly Command[]): void {
+  applyCommands(...commands: readonly Command[]): void {
     for (const command of commands) this.#state = applyCommand(this.#state, command).state;
   }
 
@@ -112,12 +112,12 @@ export class ModelCluster {
   }
 
   /** Returns the leader count per store. */
-  leaders(): number[] {
+  leaderCounts(): number[] {
     return this.storeIds.map((id) => this.regions.filter(({ leader }) => leader === id).length);
   }
 
   /** Returns the peer count per store. */
-  peers(): number[] {
+  peerCounts(): number[] {
     return this.storeIds.map(
       (id) => this.regions.filter(({ region }) => findPeerOnStore(region, id) !== undefined).length,
     );
@@ -146,13 +146,13 @@ export class ModelCluster {
   }
 
   /** Moves a region's leader manually. */
-  lead(regionId: number, storeId: number): void {
+  moveLeader(regionId: number, storeId: number): void {
     const known = this.#regions.get(regionId)!;
     this.#put({ ...known, leader: storeId, term: known.term + 1 });
   }
 
   /** Advances time, running heartbeats, PD's scheduling rounds and the stores' responses to PD's commands. */
-  pass(ms: number): void {
+  advanceTime(ms: number): void {
     const end = this.nowMs + ms;
     while (this.nowMs < end) {
       this.nowMs += roundMs;
@@ -160,19 +160,19 @@ export class ModelCluster {
       this.#obey();
       this.scheduling.tick();
     }
-    for (const command of checkStoreStates({ state: this.#state, regions: this.cache })) this.change(command);
+    for (const command of checkStoreStates({ state: this.#state, regions: this.cache })) this.applyCommands(command);
   }
 
   /** Jumps ahead in time. PD and the stores do nothing in the skipped interval. */
-  skip(ms: number): void {
+  skipTime(ms: number): void {
     this.nowMs += ms - roundMs;
-    this.pass(roundMs);
+    this.advanceTime(roundMs);
   }
 
   #beat(): void {
     for (const id of this.storeIds) {
       if (this.#silent.has(id)) continue;
-      this.heartbeats.hear(id, this.stats.get(id) ?? STATS, BigInt(this.nowMs) * 1_000_000n);
+      this.heartbeats.record(id, this.stats.get(id) ?? STATS, BigInt(this.nowMs) * 1_000_000n);
     }
   }
 
@@ -181,7 +181,7 @@ export class ModelCluster {
     this.#inbox = [];
     for (const order of orders) {
       this.orders.push(order);
-      if (this.#silent.has(order.storeId) || this.options.obeys?.(order) === false) continue;
+      if (this.#silent.has(order.storeId) || this.options.shouldExecute?.(order) === false) continue;
       this.#carryOut(order);
     }
   }
@@ -192,7 +192,7 @@ export class ModelCluster {
     if (known === undefined || known.leader !== storeId) return;
     if (command.kind === 'transfer-leader') {
       const wanted = [...command.peers, command.peer].find((peer) => !this.#silent.has(peer.storeId));
-      if (wanted !== undefined && wanted.storeId !== storeId) this.lead(regionId, wanted.storeId);
+      if (wanted !== undefined && wanted.storeId !== storeId) this.moveLeader(regionId, wanted.storeId);
       return;
     }
     if (epoch.confVer !== known.region.epoch.confVer) return;
@@ -225,7 +225,7 @@ export class ModelCluster {
       downPeers: down === undefined ? [] : [{ peer: down, downSeconds: 600 }],
       pendingPeers: region.peers.filter(({ storeId }) => this.#silent.has(storeId)),
     };
-    if (this.cache.accept(report).accepted) this.scheduling.hear(report);
+    if (this.cache.accept(report).accepted) this.scheduling.handleHeartbeat(report);
   }
 
   #create(index: number, stores: readonly number[]): void {

@@ -52,7 +52,7 @@ function hear({
     leader: peers.find(({ storeId }) => storeId === leader) ?? null,
     pendingPeers: peers.filter(({ storeId }) => pending.includes(storeId)),
   };
-  operators.hear(known);
+  operators.handleHeartbeat(known);
 }
 
 function pass(ms: number): void {
@@ -279,27 +279,27 @@ describe('store limits', () => {
 
   it('allow one large region, and the next after 4 s', () => {
     const bucket = limits();
-    expect([bucket.take(sized(96)), bucket.take(sized(96)), bucket.hasRoom(4, 'add-peer')]).toEqual([
+    expect([bucket.tryCharge(sized(96)), bucket.tryCharge(sized(96)), bucket.hasCapacity(4, 'add-peer')]).toEqual([
       true,
       false,
       false,
     ]);
     nowMs += 3_900;
-    expect(bucket.take(sized(96))).toBe(false);
+    expect(bucket.tryCharge(sized(96))).toBe(false);
     nowMs += 200;
-    expect(bucket.take(sized(96))).toBe(true);
+    expect(bucket.tryCharge(sized(96))).toBe(true);
   });
 
   it('allow five regions of up to 20 MiB instead, and do not count empty ones', () => {
     const bucket = limits();
-    expect(Array.from({ length: 6 }, () => bucket.take(sized(20)))).toEqual([true, true, true, true, true, false]);
-    expect(bucket.take(sized(1))).toBe(true);
+    expect(Array.from({ length: 6 }, () => bucket.tryCharge(sized(20)))).toEqual([true, true, true, true, true, false]);
+    expect(bucket.tryCharge(sized(1))).toBe(true);
   });
 
   it('reset when changed, and allow a burst of 3 at 200 per minute', () => {
     const bucket = limits();
-    expect([bucket.take(sized(96)), bucket.take(sized(96))]).toEqual([true, false]);
+    expect([bucket.tryCharge(sized(96)), bucket.tryCharge(sized(96))]).toEqual([true, false]);
     perMinute = 200;
-    expect(Array.from({ length: 4 }, () => bucket.take(sized(96)))).toEqual([true, true, true, false]);
+    expect(Array.from({ length: 4 }, () => bucket.tryCharge(sized(96)))).toEqual([true, true, true, false]);
   });
 });

@@ -40,7 +40,7 @@ describe('reports from 80% of all regions', () => {
   it('are not enough while one store is below that share for its own regions', () => {
     const cache = cacheOf({ reported: 9 });
     const lonely = buildRegionReport({ id: 109, range: ['09', ''], version: 1, on: [7] });
-    cache.forget(109);
+    cache.remove(109);
     cache.load([lonely.region]);
     expect(isReadyToSchedule(cache, COLD)).toBe(false);
     cache.accept(lonely);

@@ -35,7 +35,7 @@ describe('scheduling under any sequence of events', () => {
     fc.assert(
       fc.property(story, ({ seed, deaf, events }) => {
         const random = createSeededRandom(seed);
-        const cluster = new ModelCluster({ layout: SEED, stores: 5, random, obeys: () => random() >= deaf });
+        const cluster = new ModelCluster({ layout: SEED, stores: 5, random, shouldExecute: () => random() >= deaf });
         const breaches: string[] = [];
         cluster.onRegion = (region) => breaches.push(...faultsOf(region));
         for (const each of events) {
@@ -44,7 +44,7 @@ describe('scheduling under any sequence of events', () => {
           if (new Set(regions).size !== regions.length) breaches.push(`two operators: ${regions.join()}`);
         }
         const before = BigInt(cluster.nowMs) * 1_000_000n;
-        for (let steps = 0; steps <= MOST_STEPS; steps += 1) cluster.skip(700 * SECOND);
+        for (let steps = 0; steps <= MOST_STEPS; steps += 1) cluster.skipTime(700 * SECOND);
         const endless = cluster.scheduling.operators.filter(({ createdNs }) => createdNs <= before);
         expect([breaches, endless]).toEqual([[], []]);
       }),
@@ -77,7 +77,7 @@ function faultsOf({ region, leader }: ModelRegion): string[] {
 function happen(cluster: ModelCluster, each: Event): void {
   switch (each.kind) {
     case 'pass':
-      return cluster.pass(each.seconds * SECOND);
+      return cluster.advanceTime(each.seconds * SECOND);
     case 'kill':
       if (cluster.dead.length === 0) cluster.kill(each.store);
       return;
@@ -85,18 +85,18 @@ function happen(cluster: ModelCluster, each: Event): void {
       return cluster.revive(each.store);
     case 'report-down':
       if (!cluster.dead.includes(each.store)) return;
-      cluster.skip(1_900 * SECOND);
+      cluster.skipTime(1_900 * SECOND);
       return cluster.reportDown(each.store);
     case 'busy':
       return void cluster.stats.set(each.store, { ...STATS, isBusy: !cluster.stats.get(each.store)?.isBusy });
     case 'evict':
-      return cluster.change({
+      return cluster.applyCommands({
         kind: 'schedule',
         schedulers: [...cluster.state.schedulers, { type: 'evict-leader', disable: false, storeIds: [each.store] }],
       });
     case 'offline':
     case 'up':
-      return cluster.change(...lifeOf(cluster, { kind: each.kind, store: each.store }));
+      return cluster.applyCommands(...lifeOf(cluster, { kind: each.kind, store: each.store }));
   }
 }
 

@@ -67,7 +67,7 @@ describe('medic doctor', () => {
         state: 'absent',
         seen: `the file ${join(home, 'ca.pem')} is missing here; it must be present where Medic runs`,
       });
-      expect([code, found.instance, pd.requests()]).toEqual([0, undefined, 0]);
+      expect([code, found.instance, pd.requestCount()]).toEqual([0, undefined, 0]);
       await pd.close();
       writeFileSync(join(home, 'ca.pem'), '-----BEGIN RSA PRIVATE KEY-----\nx\n-----END RSA PRIVATE KEY-----\n');
       expect(await examine(home, '--offline', '--config', path)).toMatchObject({

@@ -20,7 +20,7 @@ describe('a recorded ticket played back with its recorded responses', () => {
   it.each(histories)("matches Temporal's replay of %s, event by event", async (name) => {
     const events: TimelineEvent[] = [];
     const text = readFileSync(join(folder, name), 'utf8');
-    await replay({ text, source: name, workflowId: 'x', tell: (_ticket, event) => events.push(event) });
+    await replay({ text, source: name, workflowId: 'x', onEvent: (_ticket, event) => events.push(event) });
     expect(events.length).toBeGreaterThan(0);
     expect(await replayTimeline(text)).toEqual(events);
   });

@@ -43,8 +43,8 @@ const run = (part: Partial<WhatIfOptions> & Pick<WhatIfOptions, 'turn'>) =>
     evidence: createOverlayStore({ bodies: record.bodies }),
     bodies: new Map(),
     answer: null,
-    thinking: { stands: () => true, reasoner: createRulesReasoner(TIKV), tries: 1 },
-    rule: { when: 'unrecorded', judge: async () => ({ kind: 'cannot-tell', why: 'the test has no policy' }) },
+    thinking: { canReuse: () => true, reasoner: createRulesReasoner(TIKV), tries: 1 },
+    rule: { when: 'unrecorded', reevaluate: async () => ({ kind: 'cannot-tell', why: 'the test has no policy' }) },
     secrets: [],
     run: 'whatif-test',
     ...part,
@@ -55,7 +55,10 @@ async function ruled(change: Partial<PolicyFile>, missing: readonly string[] = [
   const files = contentFiles();
   const [{ policy }, agent] = await Promise.all([loadPolicy(files.policyFile), loadAgent(files.agentFile)]);
   const runs = async () => ({ acts: [], missing });
-  return { when: 'always', judge: (ask) => reevaluateProposal(ask, { policy: { ...policy, ...change }, agent, runs }) };
+  return {
+    when: 'always',
+    reevaluate: (ask) => reevaluateProposal(ask, { policy: { ...policy, ...change }, agent, runs }),
+  };
 }
 
 const NOBODY: Reasoner = {
@@ -84,7 +87,7 @@ describe('a what-if run of a recorded ticket', () => {
   it('follows the recording without calling a reasoner when nothing is changed', async () => {
     const { recorded, now, divergence, stopped, common } = await run({
       turn: 1,
-      thinking: { stands: () => true, reasoner: NOBODY, tries: 1 },
+      thinking: { canReuse: () => true, reasoner: NOBODY, tries: 1 },
     });
     expect({ recorded, now, divergence, stopped }).toEqual({ recorded: [], now: [], divergence: null, stopped: null });
     expect(common[0]).toMatchObject({ type: 'turn', turn: 1 });
@@ -92,7 +95,7 @@ describe('a what-if run of a recorded ticket', () => {
   });
 
   it('follows the recording when the rules and the same policy are rerun', async () => {
-    const thinking = { stands: () => false, reasoner: createRulesReasoner(TIKV), tries: 1 };
+    const thinking = { canReuse: () => false, reasoner: createRulesReasoner(TIKV), tries: 1 };
     const again = await run({ turn: 1, thinking, rule: await ruled({}) });
     expect(again).toMatchObject({ divergence: null, stopped: null, now: [], recorded: [] });
   });
@@ -144,7 +147,7 @@ function oldHistory(text: string): string {
 describe('a what-if run with a different reasoner', () => {
   it('diverges at the first different step, and answers queries from the recording', async () => {
     const call = { kind: 'shell', host: 'lab', command: 'labctl inspect tikv-0' } as const;
-    const thinking = { stands: () => false, reasoner: says({ kind: 'look', why: 'again', calls: [call] }), tries: 1 };
+    const thinking = { canReuse: () => false, reasoner: says({ kind: 'look', why: 'again', calls: [call] }), tries: 1 };
     const { divergence, now, stopped } = await run({ turn: 2, thinking });
     expect(divergence).toMatchObject({
       turn: 2,
@@ -164,7 +167,7 @@ describe('a what-if run with a different reasoner', () => {
 
   it('stops at a query that was never recorded', async () => {
     const call = { kind: 'shell', host: 'lab', command: 'labctl inspect tikv-3' } as const;
-    const thinking = { stands: () => false, reasoner: says({ kind: 'look', why: 'hm', calls: [call] }), tries: 1 };
+    const thinking = { canReuse: () => false, reasoner: says({ kind: 'look', why: 'hm', calls: [call] }), tries: 1 };
     const { stopped, now } = await run({ turn: 2, thinking });
     expect(stopped).toBe('turn 2 needs lab$ labctl inspect tikv-3: not in the recording');
     expect(types(now)).not.toContain('looked');
@@ -172,7 +175,7 @@ describe('a what-if run with a different reasoner', () => {
 
   it('stops before making a paid model call that the user did not request', async () => {
     const bodies = new Map([[evidenceId(2), '{"name":"tikv-0","state":"paused"}']]);
-    const { stopped } = await run({ turn: 2, bodies, thinking: { stands: () => true, reasoner: null, tries: 1 } });
+    const { stopped } = await run({ turn: 2, bodies, thinking: { canReuse: () => true, reasoner: null, tries: 1 } });
     expect(stopped).toContain('turn 2 needs a new model response (choose a reasoner with --reasoner)');
   });
 });

@@ -13,7 +13,7 @@ it("detects a lost write in every region through the trial's clients", async () 
   };
   const clients = startRegisterClients(forgetful, 'steady');
   await until('a write to each', () => written.size === 24 || undefined, { seen: () => [...written] }).finally(
-    clients.end,
+    clients.stop,
   );
-  expect(await clients.end()).toHaveLength(24);
+  expect(await clients.stop()).toHaveLength(24);
 });

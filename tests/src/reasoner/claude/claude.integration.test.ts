@@ -167,7 +167,7 @@ describe.each([
     await until('the model was asked', () => api?.requests.length || undefined);
     abort.abort();
     expect(await failureOf(thinking)).toMatchObject({ message: 'claude-test: the request was aborted' });
-    await until('the connection is closed', () => api?.abandoned() || undefined);
+    await until('the connection is closed', () => api?.countAbandoned() || undefined);
   });
 });
 

@@ -39,7 +39,7 @@ describeContainers('containers', () => {
       own.run(name, ['/bin/bash:/tikv-server:ro'], ['/tikv-server', '-c', serve]);
   }, 120_000);
   afterAll(() => {
-    own?.end();
+    own?.close();
     rmSync(folder, { recursive: true, force: true });
   }, 60_000);
 

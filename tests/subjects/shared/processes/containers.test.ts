@@ -45,7 +45,8 @@ describe('the classification of container engine commands', () => {
   });
 
   it('treats status polling and the commands suggested to the model as read-only', () => {
-    for (const { command, host } of MANAGER.everyNode()) expect(judged(command, host)).toEqual({ kind: 'read' });
+    for (const { command, host } of MANAGER.listStatusQueries())
+      expect(judged(command, host)).toEqual({ kind: 'read' });
     const looks = exampleHostCommands?.() ?? [];
     expect(looks).toContain('sudo -n podman logs --tail 50 CONTAINER');
     for (const look of looks) expect(judged(look.replace('CONTAINER', 'tikv-20160'))).toEqual({ kind: 'read' });
@@ -84,7 +85,7 @@ describe('a container', () => {
       policy,
       ...more,
     };
-    const answer = MANAGER.read(question, `  149 Tsl\n${JSON.stringify(line)}\n`);
+    const answer = MANAGER.parseOutput(question, `  149 Tsl\n${JSON.stringify(line)}\n`);
     return answer?.kind === 'status' ? answer.status : answer;
   };
   const withPolicy = (Name: string, MaximumRetryCount = 0) => ({ policy: { Name, MaximumRetryCount } });
@@ -121,7 +122,7 @@ describe('a container', () => {
 
   it('is reported as such if it never ran or does not exist', () => {
     expect(told({ Status: 'created', StartedAt: '0001-01-01T00:00:00Z' })).toBe('its container was never started');
-    const answer = MANAGER.read(question, 'Error: inspecting object: no such container tikv-20160');
+    const answer = MANAGER.parseOutput(question, 'Error: inspecting object: no such container tikv-20160');
     expect(answer).toMatchObject({ kind: 'status', status: 'container tikv-20160 does not exist' });
   });
 });

@@ -42,7 +42,7 @@ describe('the classification of systemctl commands', () => {
       one.node,
     )!;
     const { status, log } = SYSTEMD.commands(one.node)!;
-    for (const { command } of [status, log, logged.log, ...SYSTEMD.everyNode()])
+    for (const { command } of [status, log, logged.log, ...SYSTEMD.listStatusQueries()])
       expect(judged(command, one.host)).toEqual({ kind: 'read' });
   });
 

@@ -20,7 +20,7 @@ const service = (name: string, more: Partial<Service> = {}): Service => ({
 const askedOf = (name: string) => {
   const manager = createServicesManager(() => [service(name)]);
   return (output: string) => {
-    const answer = manager.read(manager.commands(name)!.status, output);
+    const answer = manager.parseOutput(manager.commands(name)!.status, output);
     return answer?.kind === 'status' ? answer.status : answer;
   };
 };
@@ -67,8 +67,8 @@ describe('a systemd unit', () => {
 describe('units created by TiUP', () => {
   const SERVICES = [20160, 20161, 20162, 20163, 20164].map((port) => service(`tikv-${port}`));
   const manager = createServicesManager(() => SERVICES);
-  const [question] = manager.everyNode();
-  const answer = manager.read(question!, printed('tiup.txt'));
+  const [question] = manager.listStatusQueries();
+  const answer = manager.parseOutput(question!, printed('tiup.txt'));
   const told = answer?.kind === 'statuses' ? answer.statuses : new Map();
 
   it.each([
@@ -93,7 +93,7 @@ describe('units created by TiUP', () => {
     expect(logFile).toBe('/tidb-deploy/tikv-20160/log/tikv.log');
     const { log } = createServicesManager(() => [service('tikv-20160', { logFile })]).commands('tikv-20160')!;
     expect(log.command).toBe(`tail -n 20 ${logFile}; journalctl -q -n 20 --no-pager -u tikv-20160`);
-    expect(manager.read(log, 'one\n\ntwo\n')).toMatchObject({
+    expect(manager.parseOutput(log, 'one\n\ntwo\n')).toMatchObject({
       kind: 'log',
       end: { lines: ['one', 'two'], restarts: 0 },
     });
@@ -111,7 +111,7 @@ describe('units created by TiUP', () => {
     const shown = printed('tiup.txt')
       .replace(/argv\[\]=\S+ -c \S+/, () => `argv[]=${command}`)
       .replace('WorkingDirectory=', 'WorkingDirectory=/srv/tikv');
-    const again = manager.read(question!, shown);
+    const again = manager.parseOutput(question!, shown);
     expect(again?.kind === 'statuses' && again.statuses.get('tikv-20160')).toMatchObject({ state: 'running' });
     expect(again?.kind === 'statuses' && (again.statuses.get('tikv-20160') as { logFile?: string }).logFile).toBe(
       logFile,

@@ -79,7 +79,7 @@ describe('a PD that requires mutual TLS', () => {
       requestMs: 30_000,
       access,
     });
-    expect(await pd.ask({ method: 'GET', path: '/pd/api/v1/members' })).toMatchObject({ kind: 'answered' });
+    expect(await pd.request({ method: 'GET', path: '/pd/api/v1/members' })).toMatchObject({ kind: 'answered' });
     expect(seen.at(-1)).toMatchObject({ path: '/pd/api/v1/members', authorization: 'Bearer s3' });
 
     const inventory = {

@@ -155,7 +155,7 @@ function fleet(first: KnownCluster, told: Reading<DiscoveredCluster>[]) {
         close: async () => void closed.push(inventory),
       };
     },
-    onFound: async (found) => void kept.push(found),
+    onDiscovered: async (found) => void kept.push(found),
     warn: (why) => warnings.push(why),
     clock: () => now,
     everyMs: 60_000,

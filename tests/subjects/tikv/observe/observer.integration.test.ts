@@ -28,7 +28,7 @@ beforeEach(async () => {
   observer = createTikvObserver({
     inventory: cluster.inventory,
     profile: PROFILE,
-    askHosts: () => observeLabHost({ nodes, source: 'lab labd', clock: () => now }),
+    fetchProcessStatus: () => observeLabHost({ nodes, source: 'lab labd', clock: () => now }),
     probe: { reading: () => gap('no probe here', { at: NOW.toISOString(), source: 'test' }) },
     clock: () => now,
   });

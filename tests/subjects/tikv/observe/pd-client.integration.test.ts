@@ -39,7 +39,7 @@ const GET = { method: 'GET', path: '/pd/api/v1/stores' } as const;
 describe('a PD read request', () => {
   it('tries the next member when one refuses the connection', async () => {
     const pd = client(await refusingServer(), await serving(says(200, '{}')));
-    expect(await pd.ask(GET)).toEqual({ kind: 'answered', node: 'pd-1', status: 200, body: '{}' });
+    expect(await pd.request(GET)).toEqual({ kind: 'answered', node: 'pd-1', status: 200, body: '{}' });
   });
 
   it('tries the next member when one cannot forward to a leader', async () => {
@@ -48,24 +48,24 @@ describe('a PD read request', () => {
       await serving(says(503, '[PD:apiutil:ErrRedirectNoLeader]redirect finds no leader\n')),
       await serving(says(200, '[]')),
     );
-    expect(await pd.ask(GET)).toMatchObject({ node: 'pd-2', body: '[]' });
+    expect(await pd.request(GET)).toMatchObject({ node: 'pd-2', body: '[]' });
   });
 
   it('accepts a 404 as final, because the leader knows that there is no such store', async () => {
     const pd = client(await serving(says(404, '"store 99 not found"')), await serving(says(200, 'wrong')));
-    expect(await pd.ask(GET)).toMatchObject({ node: 'pd-0', status: 404 });
+    expect(await pd.request(GET)).toMatchObject({ node: 'pd-0', status: 404 });
   });
 
   it('queries the next member in parallel when one accepts the connection but does not respond', async () => {
     const pd = client(await silent(), await serving(says(200, '{}')));
-    const result = await pd.ask(GET);
+    const result = await pd.request(GET);
     expect(result).toMatchObject({ kind: 'answered', node: 'pd-1' });
   });
 
   it('queries the next member in parallel when one stalls in the middle of its response', async () => {
     const stalls = await serving((_, response) => response.writeHead(200).write('{"count":'));
     const pd = client(stalls, await serving(says(200, '{}')));
-    expect(await pd.ask(GET)).toMatchObject({ kind: 'answered', node: 'pd-1' });
+    expect(await pd.request(GET)).toMatchObject({ kind: 'answered', node: 'pd-1' });
   });
 
   it('starts with the member that responded last', async () => {
@@ -75,9 +75,9 @@ describe('a PD read request', () => {
       response.writeHead(500).end('redirect failed');
     });
     const pd = client(first, await serving(says(200, '{}')));
-    await pd.ask(GET);
-    await pd.ask(GET);
-    await pd.ask(GET);
+    await pd.request(GET);
+    await pd.request(GET);
+    await pd.request(GET);
     expect(asked).toBe(1);
   });
 
@@ -85,7 +85,7 @@ describe('a PD read request', () => {
     const failsLate: Answer = (request, response) =>
       void setTimeout(says(500, 'redirect failed\n'), 100, request, response);
     const pd = client(await refusingServer(), await serving(failsLate), await silent());
-    const result = await pd.ask(GET);
+    const result = await pd.request(GET);
     expect(result).toMatchObject({
       kind: 'unanswered',
       reason: expect.stringMatching(
@@ -101,7 +101,7 @@ describe('a PD read request', () => {
     const endpoints = [{ name: 'pd-0', clientUrl: (await silent()).origin }];
     const pd = createPdClient({ endpoints, requestMs: 3_600_000 });
     const giveUp = new AbortController();
-    const asked = pd.ask({ ...GET, signal: giveUp.signal });
+    const asked = pd.request({ ...GET, signal: giveUp.signal });
     giveUp.abort();
     expect(await asked).toMatchObject({ kind: 'unanswered' });
   });
@@ -112,7 +112,7 @@ describe('a PD write request', () => {
 
   it('is retried on another member after a refused connection', async () => {
     const pd = client(await refusingServer(), await serving(says(200, '"ok"')));
-    expect(await pd.ask(POST)).toMatchObject({ kind: 'answered', node: 'pd-1' });
+    expect(await pd.request(POST)).toMatchObject({ kind: 'answered', node: 'pd-1' });
   });
 
   it('is never sent to a second member if the first may have received it', async () => {
@@ -121,9 +121,9 @@ describe('a PD write request', () => {
       seen += 1;
       response.end('"ok"');
     });
-    expect(await client(await silent(), second).ask(POST)).toMatchObject({ kind: 'unanswered' });
+    expect(await client(await silent(), second).request(POST)).toMatchObject({ kind: 'unanswered' });
     const refuses = await serving(says(500, 'redirect failed'));
-    expect(await client(refuses, second).ask(POST)).toMatchObject({ kind: 'unanswered' });
+    expect(await client(refuses, second).request(POST)).toMatchObject({ kind: 'unanswered' });
     expect(seen).toBe(0);
   });
 });

@@ -40,7 +40,7 @@ async function watched({ members = 3, dead = 0 }: { members?: number; dead?: num
       })),
     },
     profile: PROFILES.real,
-    askHosts: async () => () => gap('not available', { at: '', source: 'test' }),
+    fetchProcessStatus: async () => () => gap('not available', { at: '', source: 'test' }),
     probe: { reading: () => gap('no probe here', { at: '', source: 'test' }) },
     clock: () => now,
     ports: createPortMemory(() => now),
@@ -70,17 +70,17 @@ describe('rate-limited polling of a production cluster', () => {
   it.each([3, 7])('sends at most two requests per second to a PD with %d members', async (members) => {
     const { pd, samples } = await watched({ members });
     await samples(THREE_MINUTES);
-    expect(pd.requests()).toBeGreaterThan(THREE_MINUTES * members);
-    expect(pd.requests()).toBeLessThanOrEqual(MOST);
+    expect(pd.requestCount()).toBeGreaterThan(THREE_MINUTES * members);
+    expect(pd.requestCount()).toBeLessThanOrEqual(MOST);
   });
 
   it('keeps to that limit when PD has no leader or a member is dead', async () => {
     const leaderless = await watched();
     await leaderless.samples(2);
     leaderless.pd.mood = 'leaderless';
-    const before = leaderless.pd.requests();
+    const before = leaderless.pd.requestCount();
     const state = await leaderless.samples(A_MINUTE);
-    expect(leaderless.pd.requests() - before).toBeLessThanOrEqual(MOST / 3);
+    expect(leaderless.pd.requestCount() - before).toBeLessThanOrEqual(MOST / 3);
     expect(state.vitals.leadership.known).toBe(false);
     expect(state.vitals.pd[0]).toMatchObject({
       reach: { value: { kind: 'answers', status: 200 } },
@@ -89,7 +89,7 @@ describe('rate-limited polling of a production cluster', () => {
 
     const lame = await watched({ dead: 1 });
     await lame.samples(A_MINUTE);
-    expect(lame.pd.requests()).toBeLessThanOrEqual(MOST / 3);
+    expect(lame.pd.requestCount()).toBeLessThanOrEqual(MOST / 3);
   });
 
   it('polls stores in rotation when there are hundreds of clusters or hundreds of stores', () => {
@@ -114,7 +114,7 @@ describe('rate-limited polling of a production cluster', () => {
     );
     expect((await samples(2)).vitals.regions.total.observedAt > first.vitals.regions.total.observedAt).toBe(true);
     expect((await observer.observe('placement')).placement.known).toBe(true);
-    expect(pd.paths()['/pd/api/v1/regions']).toBeUndefined();
+    expect(pd.requestsByPath()['/pd/api/v1/regions']).toBeUndefined();
   });
 
   it('fetches fresh data for a ticket, because a decision will depend on it', async () => {
@@ -139,8 +139,8 @@ describe('rate-limited polling of a production cluster', () => {
       downPeer: { value: 0 },
       missingPeer: { value: 0 },
     });
-    expect(Object.keys(pd.paths()).filter((path) => /regions(\/check|$)/.test(path))).toEqual([]);
-    expect(pd.paths()['/metrics']).toBe(3);
+    expect(Object.keys(pd.requestsByPath()).filter((path) => /regions(\/check|$)/.test(path))).toEqual([]);
+    expect(pd.requestsByPath()['/metrics']).toBe(3);
   });
 
   it('does not report a failure for a port that was never reachable', async () => {

@@ -9,9 +9,9 @@ function port(goodForMs?: number) {
   const memory = createPortMemory(() => now);
   return {
     ask: () =>
-      memory.ask({
+      memory.query({
         port: 'status 10.0.1.4:20180',
-        look: async () => {
+        query: async () => {
           tries += 1;
           return known(isOpen, { at: '2026-11-30T14:00:00.000Z', source: 'test' });
         },

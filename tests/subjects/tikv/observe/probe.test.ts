@@ -3,7 +3,7 @@ import { type ProbeClient, type ServiceProbe, startServiceProbe } from '../../..
 import { until } from '../../../support/until.js';
 
 const ADDRESS = '127.0.0.1:20160';
-const storeAt = (address: string) => (address === ADDRESS ? 'tikv-0' : null);
+const getStoreName = (address: string) => (address === ADDRESS ? 'tikv-0' : null);
 const KEYS = ['t00-probe', 't01-probe', 't02-probe', 't03-probe'];
 
 /** Builds an in-memory store whose keys can be made to fail. */
@@ -41,7 +41,7 @@ afterEach(() => {
 });
 
 function start(client: ProbeClient): ServiceProbe {
-  const probe = startServiceProbe({ client, keys: KEYS, roundMs: 40, inFlight: 2, clock: Date.now, storeAt });
+  const probe = startServiceProbe({ client, keys: KEYS, roundMs: 40, inFlight: 2, clock: Date.now, getStoreName });
   open.push(probe);
   return probe;
 }

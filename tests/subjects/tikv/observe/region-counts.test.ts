@@ -14,13 +14,13 @@ interface Recorded {
  */
 function recordedPd(changed: Readonly<Record<string, unknown>> = {}): PdClient {
   return {
-    ask: async ({ path }) => {
+    request: async ({ path }) => {
       const name = path.slice('/pd/api/v1/'.length);
       const file = `${SILENT}/GET_pd.api.v1.${name.replaceAll('/', '.')}~down.json`;
       const { response } = JSON.parse(readFileSync(file, 'utf8')) as Recorded;
       return { kind: 'answered', node: 'pd-0', status: 200, body: JSON.stringify(changed[name] ?? response.body) };
     },
-    askMember: async () => ({ kind: 'broken', why: 'not asked here' }),
+    requestMember: async () => ({ kind: 'broken', why: 'not asked here' }),
   };
 }
 

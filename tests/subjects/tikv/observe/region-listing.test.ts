@@ -18,7 +18,7 @@ const region = (key: number) => ({
 function pdWith(total: number, { readsHex = true } = {}) {
   const asked: string[] = [];
   const pd: PdClient = {
-    ask: async ({ path }) => {
+    request: async ({ path }) => {
       asked.push(path);
       const { pathname, searchParams } = new URL(path, 'http://pd');
       if (/\/(store|check)\//.test(pathname)) return answer({ regions: [region(7)] });
@@ -29,7 +29,7 @@ function pdWith(total: number, { readsHex = true } = {}) {
       const count = Math.min(Number(searchParams.get('limit')), total - from);
       return answer({ regions: Array.from({ length: count }, (_, index) => region(from + index)) });
     },
-    askMember: async () => ({ kind: 'refused', why: 'refused' }),
+    requestMember: async () => ({ kind: 'refused', why: 'refused' }),
   };
   return { pd, asked };
 }
@@ -136,8 +136,8 @@ describe('the region placement', () => {
 describe('the placement rules', () => {
   const rules = (list: unknown) => {
     const pd: PdClient = {
-      ask: async ({ path }) => answer((path.endsWith('/rules') ? list : { 'max-replicas': 5 }) as object),
-      askMember: async () => ({ kind: 'refused', why: 'refused' }),
+      request: async ({ path }) => answer((path.endsWith('/rules') ? list : { 'max-replicas': 5 }) as object),
+      requestMember: async () => ({ kind: 'refused', why: 'refused' }),
     };
     return createReplicaRulesQuery({ pd, clock: () => 0 })('vitals');
   };

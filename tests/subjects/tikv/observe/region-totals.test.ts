@@ -15,12 +15,12 @@ const metricsOf = (counts: Readonly<Record<string, number>>, isLeader = true): s
 function pdWith(metrics: Readonly<Record<string, string>>, total: number) {
   const asked: string[] = [];
   const pd: PdClient = {
-    ask: async ({ path }) => {
+    request: async ({ path }) => {
       asked.push(path);
       const body = JSON.stringify(path.endsWith('/count') ? { count: total } : { count: 0, regions: [] });
       return { kind: 'answered', node: 'pd-0', status: 200, body };
     },
-    askMember: async (node, { path }) => {
+    requestMember: async (node, { path }) => {
       asked.push(`${node} ${path}`);
       const body = metrics[node];
       return body === undefined ? { kind: 'refused', why: 'refused' } : { kind: 'answered', status: 200, ms: 1, body };
@@ -36,7 +36,10 @@ function pdWith(metrics: Readonly<Record<string, string>>, total: number) {
   return {
     asked,
     look: async () => {
-      const { regions } = await count('vitals', { leader: 'pd-1', stores: async () => known({ stores: [] }, seen) });
+      const { regions } = await count('vitals', {
+        leader: 'pd-1',
+        fetchStores: async () => known({ stores: [] }, seen),
+      });
       now += 5_000;
       return regions;
     },

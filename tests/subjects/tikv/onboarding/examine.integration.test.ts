@@ -91,6 +91,6 @@ describe('doctor on a cluster', () => {
     expect(found).toMatchObject([
       { check: 'prod access', state: 'fix', seen: expect.stringContaining('the file /etc/medic/ca.pem') },
     ]);
-    expect(pd.requests()).toBe(0);
+    expect(pd.requestCount()).toBe(0);
   });
 });

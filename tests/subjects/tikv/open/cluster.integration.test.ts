@@ -52,7 +52,7 @@ describe('an external cluster', () => {
       pd.instead.set('/pd/api/v1/regions/count', { count: 100_000, regions: null });
       await cluster.observer.observe('placement');
       expect(await cluster.observer.http(check)).toMatchObject(heavy);
-      expect(pd.paths()['/pd/api/v1/regions']).toBeUndefined();
+      expect(pd.requestsByPath()['/pd/api/v1/regions']).toBeUndefined();
       expect(warnings).toEqual([]);
       await cluster.observer.close();
       await pd.close();
