@@ -37,13 +37,13 @@ const abandonedOutcome = (journal: string): ActionOutcome => ({
 function completedShellOutcome(outcome: CommandOutcome, journal: string): ActionOutcome {
   const { exitCode, tail, head } = outcome;
   const shown = (tail || head).trim().slice(-MAX_OUTPUT_CHARS);
-  const words =
+  const exitText =
     explainMissingExitCode(outcome) ?? `exit ${exitCode}${SUDO_DENIED_PATTERN.test(shown) ? `: ${SUDO_HINT}` : ''}`;
   return {
     outcome: exitCode === 0 && explainMissingExitCode(outcome) === null ? 'ok' : 'failed',
     exit: exitCode,
     journal,
-    reason: words,
+    reason: exitText,
     tail: shown,
   };
 }
@@ -67,9 +67,9 @@ export function toHttpOutcome(once: SendOnceResult, journal: string): ActionOutc
 }
 
 function httpReplyOutcome({ status, body, failure, sent }: HttpReply, journal: string): ActionOutcome {
-  const words = failure ?? 'no response';
-  if (sent === false) return { outcome: 'refused', journal, reason: `nothing was sent: ${words}`, changes: [] };
-  if (status === null) throw new Error(`${journal}: ${words}`);
+  const failureText = failure ?? 'no response';
+  if (sent === false) return { outcome: 'refused', journal, reason: `nothing was sent: ${failureText}`, changes: [] };
+  if (status === null) throw new Error(`${journal}: ${failureText}`);
   const tail = body.trim().slice(0, MAX_OUTPUT_CHARS);
   const isGood = status >= 200 && status < 300;
   return { outcome: isGood ? 'ok' : 'failed', exit: null, journal, reason: `HTTP ${status}`, tail };

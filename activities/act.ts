@@ -52,7 +52,7 @@ export function createActActivities(deps: ActDeps): ActionActivities {
 }
 
 async function executeStep(deps: ActDeps, input: ActionInput): Promise<ActionOutcome> {
-  const room = getSubjectContext(deps.subjectContexts, getActionSubject(input));
+  const subjectContext = getSubjectContext(deps.subjectContexts, getActionSubject(input));
   const key = { run: getCurrentRunId(), proposal: input.proposal, step: input.step, try: input.try };
   const journal = formatJournalKey(key);
   const refused = (reason: string, changes: readonly string[] = []): ActionOutcome => ({
@@ -65,10 +65,10 @@ async function executeStep(deps: ActDeps, input: ActionInput): Promise<ActionOut
   const leftMs = Date.parse(input.lease.until) - deps.now();
   if (leftMs < input.plan.timeoutMs)
     return refused(`the lease expires in ${Math.round(leftMs / 1000)} s, which is less than the command's timeout`);
-  const carryOut = buildCommand({ deps, room, key }, input.plan);
+  const carryOut = buildCommand({ deps, room: subjectContext, key }, input.plan);
   if (typeof carryOut === 'string') return refused(carryOut);
 
-  const { basis, forbidden } = await recheckPolicy(deps, room, input);
+  const { basis, forbidden } = await recheckPolicy(deps, subjectContext, input);
   if (forbidden) return refused(forbidden);
   const seen = getStepApprovalFacts(input.basis, input.step);
   if (input.undoes) {

@@ -7,7 +7,8 @@ import { buildPlanSections, type EvaluatedPlan, formatCardTitle, type Section } 
  * Returns the hash that approvals reference and signatures cover. It includes the facts, the commands, their rollbacks
  * and everything on the approval card.
  */
-export const hashApprovalFacts = (basis: ApprovalFacts): string => sha256(serializeApprovalFacts(basis));
+export const hashApprovalFacts = (approvalFacts: ApprovalFacts): string =>
+  sha256(serializeApprovalFacts(approvalFacts));
 
 /**
  * Returns a plan's approval facts plus a hash of the card that the approver sees.

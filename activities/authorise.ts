@@ -72,16 +72,20 @@ async function loadApprovalContext(deps: AuthoriseDeps, input: AuthoriseInput): 
   return { authority, matter, run: getCurrentRunId(), proposal: proposal.id, basisHash, now: instant(deps.now()) };
 }
 
-function authoriseDecision({ decision, approvals }: AuthoriseInput, scales: ApprovalContext): Authorisation {
-  const weight = validateApproval(scales, decision);
+function authoriseDecision({ decision, approvals }: AuthoriseInput, approvalContext: ApprovalContext): Authorisation {
+  const weight = validateApproval(approvalContext, decision);
   if (!weight.ok) return toRefusal(weight);
   if (decision.answer === 'deny') return { kind: 'counts', approvals: [] };
-  const stand = listValidApprovals(scales, [
+  const validApprovals = listValidApprovals(approvalContext, [
     ...approvals,
-    { ...decision, expiresAt: decision.expiresAt ?? getDefaultExpiry(scales) },
+    { ...decision, expiresAt: decision.expiresAt ?? getDefaultExpiry(approvalContext) },
   ]);
-  if (hasEnoughApprovals(scales, stand)) return { kind: 'counts', approvals: stand };
-  return { kind: 'more', approvals: stand, need: getApprovalRequirement(scales.authority, scales.matter) };
+  if (hasEnoughApprovals(approvalContext, validApprovals)) return { kind: 'counts', approvals: validApprovals };
+  return {
+    kind: 'more',
+    approvals: validApprovals,
+    need: getApprovalRequirement(approvalContext.authority, approvalContext.matter),
+  };
 }
 
 const getDefaultExpiry = ({ now }: ApprovalContext): Instant => instant(Date.parse(now) + DEFAULT_VALIDITY_MS);

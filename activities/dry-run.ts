@@ -38,8 +38,8 @@ export async function withDryRun(
   const lines = parseDryRunOutput(sanitizeForDisplay(output, { known: secrets }));
   const failure = explainMissingExitCode(outcome) ?? (outcome.exitCode === 0 ? null : `exit ${outcome.exitCode}`);
   if (failure === null) return { ...ruled, trial: lines };
-  const asks: PolicyDecision = { kind: 'needs-approval', reason: `the dry run failed: ${failure}` };
-  return { ...ruled, ruling: getStrictestDecision([ruled.ruling, asks]), trial: lines };
+  const needsApproval: PolicyDecision = { kind: 'needs-approval', reason: `the dry run failed: ${failure}` };
+  return { ...ruled, ruling: getStrictestDecision([ruled.ruling, needsApproval]), trial: lines };
 }
 
 /**

@@ -40,9 +40,12 @@ export interface PolicyActivityDeps extends PolicyDecisionDeps {
  */
 export function createPolicyActivities(deps: PolicyActivityDeps): PolicyActivities {
   return {
-    async judge(asked): Promise<PolicyEvaluation> {
-      const context = getSubjectContext(deps.subjectContexts, getActionSubject(asked));
-      const input = { ...asked, drafts: asked.drafts.flatMap((draft) => expandPlaybook(context, draft)) };
+    async judge(evaluationInput): Promise<PolicyEvaluation> {
+      const context = getSubjectContext(deps.subjectContexts, getActionSubject(evaluationInput));
+      const input = {
+        ...evaluationInput,
+        drafts: evaluationInput.drafts.flatMap((draft) => expandPlaybook(context, draft)),
+      };
       const unknown = input.drafts.find((draft) => isUnknownAction(context, draft));
       const judgement = unknown
         ? refuseProposal(input, `unknown action: ${getDraftName(unknown)}`)
@@ -50,47 +53,53 @@ export function createPolicyActivities(deps: PolicyActivityDeps): PolicyActiviti
             evaluateProposal(deps, context, input, facts),
           );
       deps.onPolicyDecision(judgement.ruling.kind);
-      return input.drafts.length === asked.drafts.length ? judgement : { ...judgement, drafts: input.drafts };
+      return input.drafts.length === evaluationInput.drafts.length ? judgement : { ...judgement, drafts: input.drafts };
     },
   };
 }
 
 async function evaluateProposal(
   deps: PolicyActivityDeps,
-  room: SubjectContext,
+  subjectContext: SubjectContext,
   { ticket, agent, phase, proposal, drafts, why = [], askFirst }: PolicyEvaluationInput,
   facts: ObservedState,
 ): Promise<PolicyEvaluation> {
-  const rules = getClassifierRules(room, deps.self);
+  const rules = getClassifierRules(subjectContext, deps.self);
   const steps = drafts
-    .map((draft) => (draft.kind === 'patch' ? buildManualStep(ticket, draft) : toStep(room, facts, draft, rules)))
+    .map((draft) =>
+      draft.kind === 'patch' ? buildManualStep(ticket, draft) : toStep(subjectContext, facts, draft, rules),
+    )
     .filter((step): step is Step => step !== null);
-  const judged = evaluatePlanPolicy(
-    await buildPolicyInputs(deps, room, { steps, phase: phase as Phase, proposal, agent, facts, askFirst }),
+  const planEvaluation = evaluatePlanPolicy(
+    await buildPolicyInputs(deps, subjectContext, { steps, phase: phase as Phase, proposal, agent, facts, askFirst }),
   );
   const trialDeps = { secrets: deps.secrets, signal: getCancellationSignal() };
-  const ruled = await Promise.all(
-    judged.steps.map(({ commands, ruling }, at) =>
-      withDryRun(room, { step: steps[at] as Step, ruled: { commands, ruling }, picture: facts.picture }, trialDeps),
+  const stepDecisions = await Promise.all(
+    planEvaluation.steps.map(({ commands, ruling }, at) =>
+      withDryRun(
+        subjectContext,
+        { step: steps[at] as Step, ruled: { commands, ruling }, picture: facts.picture },
+        trialDeps,
+      ),
     ),
   );
-  const ruling = getStrictestDecision([judged.ruling, ...ruled.map((step) => step.ruling)]);
-  const asked = { subject: room.subject.name, ruling: ruling.kind, steps };
-  const { authority, matter } = await loadApprovalRequest(deps, asked);
+  const policyDecision = getStrictestDecision([planEvaluation.ruling, ...stepDecisions.map((step) => step.ruling)]);
+  const approvalInput = { subject: subjectContext.subject.name, ruling: policyDecision.kind, steps };
+  const { authority, matter } = await loadApprovalRequest(deps, approvalInput);
   const plan = {
     proposal: { ...proposal, steps },
-    steps: ruled,
-    margin: judged.steps[0]?.margin ?? '',
+    steps: stepDecisions,
+    margin: planEvaluation.steps[0]?.margin ?? '',
   };
-  const basis = withCardHash({ ...plan, basis: judged.basis }, why);
+  const approvalFacts = withCardHash({ ...plan, basis: planEvaluation.basis }, why);
   return {
     ...plan,
-    ruling,
-    basis,
-    basisHash: hashApprovalFacts(basis),
-    broken: listViolations(room.subject, facts.picture, facts.at).map((v) => v.fingerprint),
-    rate: judged.steps.find((step) => step.rate)?.rate ?? null,
-    upstream: listUpstreamCauses({ room, rules, facts, steps }),
+    ruling: policyDecision,
+    basis: approvalFacts,
+    basisHash: hashApprovalFacts(approvalFacts),
+    broken: listViolations(subjectContext.subject, facts.picture, facts.at).map((v) => v.fingerprint),
+    rate: planEvaluation.steps.find((step) => step.rate)?.rate ?? null,
+    upstream: listUpstreamCauses({ room: subjectContext, rules, facts, steps }),
     run: getCurrentRunId(),
     need: getApprovalRequirement(authority, matter),
   };
@@ -125,7 +134,7 @@ const getDraftName = (draft: StepDraft): string => (draft.kind === 'action' ? dr
 function buildPolicyInputs(
   deps: PolicyActivityDeps,
   context: SubjectContext,
-  ask: {
+  request: {
     readonly steps: readonly Step[];
     readonly phase: Phase;
     readonly proposal: Omit<Proposal, 'steps'>;
@@ -134,7 +143,7 @@ function buildPolicyInputs(
     readonly askFirst: string | undefined;
   },
 ) {
-  const { steps, proposal, ...rest } = ask;
+  const { steps, proposal, ...rest } = request;
   return Promise.all(steps.map((step) => buildPolicyInput(deps, context, { ...rest, step, cause: proposal.cause })));
 }
 
@@ -151,8 +160,8 @@ function toStep(
   if (draft.kind === 'call') {
     const { describe, call, target, undo } = draft;
     const inverse = buildRollback(call, rules, undo);
-    const asks = inverse.kind === 'none' ? { isCheck: true as const } : {};
-    return { describe, action: null, target, call, inverse, timeoutMs: CALL_TIMEOUT_MS, ...asks };
+    const checkFlag = inverse.kind === 'none' ? { isCheck: true as const } : {};
+    return { describe, action: null, target, call, inverse, timeoutMs: CALL_TIMEOUT_MS, ...checkFlag };
   }
   const action = subject.actions.find((a) => a.name === draft.action);
   return (

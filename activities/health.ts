@@ -4,11 +4,11 @@ import type { Subject } from '../src/subject/protocol.js';
 
 /** Returns all violations in this cluster state, with no grace period. */
 export function listViolations<P>(subject: Subject<P>, state: P, at: Instant): Violation[] {
-  return listTicketingChecks(subject).flatMap((invariant) =>
-    invariant.check(state).broken.map((broken) => ({
+  return listTicketingChecks(subject).flatMap((healthCheck) =>
+    healthCheck.check(state).broken.map((broken) => ({
       ...broken,
-      invariant: invariant.name,
-      fingerprint: fingerprint(subject.name, invariant.name, broken.target),
+      invariant: healthCheck.name,
+      fingerprint: fingerprint(subject.name, healthCheck.name, broken.target),
       since: at,
     })),
   );
@@ -21,7 +21,8 @@ export const listUnknownChecks = <P>(subject: Subject<P>, state: P): string[] =>
 /** Returns the results of the health checks that cannot be evaluated for some or all targets. */
 export const listIncompleteChecks = <P>(subject: Subject<P>, state: P): CheckResult[] =>
   listTicketingChecks(subject)
-    .map((invariant) => invariant.check(state))
+    .map((healthCheck) => healthCheck.check(state))
     .filter((check) => !isFullyEvaluated(check));
 
-const listTicketingChecks = <P>(subject: Subject<P>) => subject.checks.filter((invariant) => invariant.use === 'files');
+const listTicketingChecks = <P>(subject: Subject<P>) =>
+  subject.checks.filter((healthCheck) => healthCheck.use === 'files');

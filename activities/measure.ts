@@ -22,11 +22,11 @@ export function createMeasureActivities({ getMedicConfig, evidence, env, now }: 
   return {
     async yardstick({ material }): Promise<DeployCriteria | null> {
       const [packed, config] = await Promise.all([evidence.store.get(material), getMedicConfig()]);
-      const yardstick = getDeployCriteria(unpackInputFiles(packed), {
+      const criteria = getDeployCriteria(unpackInputFiles(packed), {
         rules: listMeasurableDeploys(config),
         now: now(),
       });
-      return yardstick && getSubjectPrometheus(config, yardstick.subject) ? yardstick : null;
+      return criteria && getSubjectPrometheus(config, criteria.subject) ? criteria : null;
     },
     async measure({ id, objective, from, until, subject }) {
       const settings = getSubjectPrometheus(await getMedicConfig(), subject);
@@ -38,7 +38,7 @@ export function createMeasureActivities({ getMedicConfig, evidence, env, now }: 
       // Throw to trigger a retry, since the outage may be brief.
       if (status === null || status >= 500) throw new Error(`Prometheus: ${failure ?? `HTTP ${status}`}`);
       const isGood = status < 300;
-      const says = isGood ? prometheus.describe(call, body) : null;
+      const responseSummary = isGood ? prometheus.describe(call, body) : null;
       const excerpt = isGood ? prometheus.condense(call, body) : null;
       const seen = {
         id,
@@ -49,7 +49,7 @@ export function createMeasureActivities({ getMedicConfig, evidence, env, now }: 
         durationMs: now() - began,
         body,
         seenAt: prometheus.getViewLink(call) ?? undefined,
-        says: says ?? undefined,
+        says: responseSummary ?? undefined,
         excerpt: excerpt ?? undefined,
       };
       return withStorageErrors(describeEvidence(seen, evidence));

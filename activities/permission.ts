@@ -22,37 +22,40 @@ type PermissionDeps = Pick<PolicyDecisionDeps, 'policy' | 'authority' | 'now'>;
 export async function getRefusalReason(
   deps: PermissionDeps,
   input: ActionInput,
-  ruling: PolicyDecision,
+  policyDecision: PolicyDecision,
 ): Promise<string | null> {
-  if (ruling.kind === 'read' || ruling.kind === 'pre-approved') return null;
-  if (ruling.kind === 'forbidden' || input.approvedBy === null)
-    return `the policy decision is now ${ruling.kind}: ${ruling.reason}`;
+  if (policyDecision.kind === 'read' || policyDecision.kind === 'pre-approved') return null;
+  if (policyDecision.kind === 'forbidden' || input.approvedBy === null)
+    return `the policy decision is now ${policyDecision.kind}: ${policyDecision.reason}`;
   if (input.run !== undefined && input.run !== getCurrentRunId()) return 'the ticket was reset after it was approved';
-  const asked = { subject: getActionSubject(input), ruling: ruling.kind, steps: [input.plan] };
-  const { authority, matter } = await loadApprovalRequest(deps, asked);
-  const basisHash = hashApprovalFacts(input.basis);
+  const approvalInput = { subject: getActionSubject(input), ruling: policyDecision.kind, steps: [input.plan] };
+  const { authority, matter } = await loadApprovalRequest(deps, approvalInput);
+  const factsHash = hashApprovalFacts(input.basis);
   // An approval also covers the rollback, even if the approval has since expired.
   const now = input.undoes ?? instant(deps.now());
-  const scales: ApprovalContext = {
+  const approvalContext: ApprovalContext = {
     authority,
     matter,
     run: getCurrentRunId(),
     proposal: input.proposal,
-    basisHash,
+    basisHash: factsHash,
     now,
   };
-  return describeMissingApprovals(scales, input.approvals ?? [buildLegacyApproval(input, { basisHash, now })]);
+  return describeMissingApprovals(
+    approvalContext,
+    input.approvals ?? [buildLegacyApproval(input, { basisHash: factsHash, now })],
+  );
 }
 
-function describeMissingApprovals(scales: ApprovalContext, approvals: readonly Approval[]): string | null {
-  const stand = listValidApprovals(scales, approvals);
-  if (hasEnoughApprovals(scales, stand)) return null;
+function describeMissingApprovals(approvalContext: ApprovalContext, approvals: readonly Approval[]): string | null {
+  const validApprovals = listValidApprovals(approvalContext, approvals);
+  if (hasEnoughApprovals(approvalContext, validApprovals)) return null;
   const lost = approvals.flatMap((approval) => {
-    const weight = validateApproval(scales, approval);
+    const weight = validateApproval(approvalContext, approval);
     return weight.ok ? [] : [`the approval by ${approval.by} is no longer valid: ${weight.reason}`];
   });
-  const { people } = getApprovalRequirement(scales.authority, scales.matter);
-  return [...lost, `the plan has ${stand.length} of ${people} required approvals`].join('; ');
+  const { people } = getApprovalRequirement(approvalContext.authority, approvalContext.matter);
+  return [...lost, `the plan has ${validApprovals.length} of ${people} required approvals`].join('; ');
 }
 
 /** Builds an approval for a version 0.1 workflow, which could not pass the full approval record. */

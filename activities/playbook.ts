@@ -15,15 +15,15 @@ export interface PlaybookDeps {
 export function createPlaybookActivities({ subjectContexts, policy }: PlaybookDeps): PlaybookActivities {
   return {
     async playbookFor({ subject, agent, cause }) {
-      const room = subjectContexts.get(subject);
-      const made = room?.subject.playbooks?.filter(({ cures }) => cures.includes(cause.class)) ?? [];
-      if (!room || made.length === 0) return null;
+      const subjectContext = subjectContexts.get(subject);
+      const made = subjectContext?.subject.playbooks?.filter(({ cures }) => cures.includes(cause.class)) ?? [];
+      if (!subjectContext || made.length === 0) return null;
       const { preApproved } = await policy(subject);
       const isApproved = (name: string) => preApproved.some((one) => one.agent === agent && one.action === name);
       const playbook = made.find(({ name }) => isApproved(name)) ?? made[0];
       if (!playbook) return null;
       const { name, title, effect, risk, wouldHaveRefuted } = playbook;
-      return { name, title, effect, risk, wouldHaveRefuted, proof: room.times.proof };
+      return { name, title, effect, risk, wouldHaveRefuted, proof: subjectContext.times.proof };
     },
   };
 }

@@ -54,20 +54,20 @@ export async function decideOnFreshState<R extends { readonly ruling: PolicyDeci
   { now, signal }: { readonly now: () => number; readonly signal?: AbortSignal },
   rule: (facts: ObservedState) => Promise<R>,
 ): Promise<R> {
-  const look = async (): Promise<ObservedState> => ({
+  const observeState = async (): Promise<ObservedState> => ({
     picture: await context.observer.observe('placement', signal),
     at: instant(now()),
   });
   const until = now() + MISSING_READING_WAIT_MS;
-  for (let looks = 1; ; looks += 1) {
-    const facts = await look();
-    const ruled = await rule(facts);
+  for (let observationCount = 1; ; observationCount += 1) {
+    const facts = await observeState();
+    const evaluation = await rule(facts);
     if (
       !hasRetryableGap(context.subject.quorum(facts.picture)) ||
-      !APPROVAL_REQUEST_KINDS.includes(ruled.ruling.kind) ||
-      (looks > 1 && now() >= until)
+      !APPROVAL_REQUEST_KINDS.includes(evaluation.ruling.kind) ||
+      (observationCount > 1 && now() >= until)
     )
-      return ruled;
+      return evaluation;
     await pause(POLL_INTERVAL_MS, undefined, { signal });
   }
 }
@@ -86,7 +86,7 @@ const hasRetryableGap = ({ gap, unlisted }: QuorumState): boolean =>
 export async function buildPolicyInput(
   { desk, policy, agent, authority, self, now }: PolicyDecisionDeps,
   context: SubjectContext,
-  ask: {
+  request: {
     readonly step: Step;
     readonly phase: Phase;
     readonly cause: Cause;
@@ -99,22 +99,26 @@ export async function buildPolicyInput(
 ): Promise<StepPolicyInput> {
   const [policyFile, scope, { autonomy }] = await Promise.all([
     policy(context.subject.name),
-    agent(ask.agent),
+    agent(request.agent),
     authority(),
   ]);
-  const action = context.subject.actions.find((a) => a.name === ask.step.action);
-  const isUndo = ask.phase === 'undoing';
-  const { picture } = ask.facts;
-  const { target } = ask.step;
+  const action = context.subject.actions.find((a) => a.name === request.step.action);
+  const isUndo = request.phase === 'undoing';
+  const { picture } = request.facts;
+  const { target } = request.step;
   // A rollback does not count as another run of the action.
   const runs = isUndo
     ? 0
-    : await countRecentActions(desk, context, policyFile, { step: ask.step, agent: scope.name, except: ask.key });
+    : await countRecentActions(desk, context, policyFile, {
+        step: request.step,
+        agent: scope.name,
+        except: request.key,
+      });
   return {
-    step: ask.step,
+    step: request.step,
     playbook: action?.playbookStep?.sha256,
-    phase: ask.phase,
-    cause: ask.cause,
+    phase: request.phase,
+    cause: request.cause,
     scope: { agent: scope.name, actions: scope.actions },
     autonomy: getEffectiveAutonomy(policyFile.autonomy, autonomy[context.subject.name]),
     policy: policyFile,
@@ -122,9 +126,9 @@ export async function buildPolicyInput(
     quorum: context.subject.quorum(picture),
     // The precondition of a rollback is that the step's effect is present.
     precondition:
-      checkPatchPrecondition(context, ask) ?? action?.[isUndo ? 'isDone' : 'precondition'](picture, target) ?? null,
+      checkPatchPrecondition(context, request) ?? action?.[isUndo ? 'isDone' : 'precondition'](picture, target) ?? null,
     recentActs: runs,
-    askFirst: isUndo ? null : (action?.requiresApproval?.(picture, target, runs) ?? ask.askFirst ?? null),
+    askFirst: isUndo ? null : (action?.requiresApproval?.(picture, target, runs) ?? request.askFirst ?? null),
     now: instant(now()),
     maxPictureAgeMs: MAX_STATE_AGE_SAMPLES * context.watch.sampleMs,
     targetFacts: context.subject.identity(picture, target),
@@ -155,7 +159,7 @@ export async function loadApprovalRequest(
 }
 
 async function countRecentActions(
-  desk: PolicyDecisionDeps['desk'],
+  dispatcher: PolicyDecisionDeps['desk'],
   context: SubjectContext,
   policy: PolicyFile,
   { step, agent, except }: { readonly step: Step; readonly agent: string; readonly except?: string },
@@ -163,7 +167,7 @@ async function countRecentActions(
   const approval = policy.preApproved.find((p) => p.action === getPolicyActionName(step.action) && p.agent === agent);
   if (!approval || step.action === null) return 0;
   const { withinMs } = approval.max;
-  return desk.countRecentRuns({
+  return dispatcher.countRecentRuns({
     subject: context.subject.name,
     action: step.action,
     target: step.target,

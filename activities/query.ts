@@ -43,7 +43,7 @@ export function createQueryActivities(deps: QueryDeps): Pick<QueryActivities, 'l
       const answer = redactResponse(context, call, await runQuery(deps, context, call));
       deps.onQuery(call);
       const isAnswer = isSuccessful(call, answer);
-      const says = isAnswer ? context.subject.describeResponse?.(call, answer.body) : null;
+      const responseSummary = isAnswer ? context.subject.describeResponse?.(call, answer.body) : null;
       const excerpt = isAnswer ? context.subject.condenseResponse?.(call, answer.body) : null;
       const seenAt = context.getViewLink?.(call);
       return describe({
@@ -52,7 +52,7 @@ export function createQueryActivities(deps: QueryDeps): Pick<QueryActivities, 'l
         call,
         durationMs: deps.now() - began,
         ...answer,
-        ...(says ? { says } : {}),
+        ...(responseSummary ? { says: responseSummary } : {}),
         ...(excerpt ? { excerpt } : {}),
         ...(seenAt ? { seenAt } : {}),
       });
@@ -61,10 +61,10 @@ export function createQueryActivities(deps: QueryDeps): Pick<QueryActivities, 'l
     async lookAtPicture({ ticket, id, about = [], expects }): Promise<StateObservation> {
       const context = getSubjectContext(deps.subjectContexts, getTicketSubject(ticket));
       const began = deps.now();
-      const picture = await context.observer.observe('placement', getCancellationSignal());
-      const lines = context.subject.summary(picture);
-      const clients = context.subject.clients?.(picture);
-      const broken = listViolations(context.subject, picture, instant(began)).filter((one) =>
+      const clusterState = await context.observer.observe('placement', getCancellationSignal());
+      const lines = context.subject.summary(clusterState);
+      const clients = context.subject.clients?.(clusterState);
+      const broken = listViolations(context.subject, clusterState, instant(began)).filter((one) =>
         isInTicketScope({ targets: about }, one),
       );
       const evidence = await describe({
@@ -74,7 +74,7 @@ export function createQueryActivities(deps: QueryDeps): Pick<QueryActivities, 'l
         call: null,
         exit: 0,
         durationMs: deps.now() - began,
-        body: JSON.stringify(picture),
+        body: JSON.stringify(clusterState),
       });
       return {
         run: getCurrentRunId(),
@@ -82,9 +82,9 @@ export function createQueryActivities(deps: QueryDeps): Pick<QueryActivities, 'l
         lines,
         ...(clients ? { clients } : {}),
         broken,
-        unknown: listUnknownChecks(context.subject, picture),
-        expected: context.subject.expectations?.(picture) ?? [],
-        firstLooks: chooseInitialQueries(context, { violations: broken, picture, expects }).slice(
+        unknown: listUnknownChecks(context.subject, clusterState),
+        expected: context.subject.expectations?.(clusterState) ?? [],
+        firstLooks: chooseInitialQueries(context, { violations: broken, picture: clusterState, expects }).slice(
           0,
           MAX_CALLS_PER_QUERY,
         ),

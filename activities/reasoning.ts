@@ -27,11 +27,11 @@ const HEARTBEAT_INTERVAL_MS = 3_000;
 export function createReasoningActivities({ subjectContexts, evidence, onFailure }: ReasoningDeps): ReasonerActivities {
   return {
     async think({ digest }) {
-      const room = subjectContexts.get(digest.subject);
-      if (!room) throw new Error(`this worker has no subject named ${digest.subject}`);
-      const { reasoner } = room;
+      const subjectContext = subjectContexts.get(digest.subject);
+      if (!subjectContext) throw new Error(`this worker has no subject named ${digest.subject}`);
+      const { reasoner } = subjectContext;
       const attempt = getCurrentAttempt();
-      const told = attempt.failures.length;
+      const reportedCount = attempt.failures.length;
       const stop = startHeartbeat(HEARTBEAT_INTERVAL_MS, () => getAttemptProgress(attempt));
       const hashes = new Map(digest.evidence.map((e) => [e.id, e.sha256]));
       const body: ReasonerTools['body'] = async (id) => {
@@ -48,7 +48,7 @@ export function createReasoningActivities({ subjectContexts, evidence, onFailure
         throw toStorageFailure(error) ?? toActivityFailure(error);
       } finally {
         stop();
-        if (onFailure) attempt.failures.slice(told).forEach(onFailure);
+        if (onFailure) attempt.failures.slice(reportedCount).forEach(onFailure);
       }
     },
   };

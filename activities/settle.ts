@@ -24,13 +24,13 @@ export interface SettleDeps {
 export function createSettleActivities(deps: SettleDeps): Pick<QueryActivities, 'settle'> {
   return {
     async settle({ ticket, subject, proposal, step, try: attempt, plan, isGivenUp }): Promise<StepReconciliation> {
-      const look = isGivenUp ? 'close' : 'read';
-      const room = getSubjectContext(deps.subjectContexts, getActionSubject({ ticket, subject }));
+      const journalMethod = isGivenUp ? 'close' : 'read';
+      const subjectContext = getSubjectContext(deps.subjectContexts, getActionSubject({ ticket, subject }));
       const key = { run: getCurrentRunId(), proposal, step, try: attempt };
       const found = await (plan.call.kind === 'shell'
-        ? readHostJournal({ deps, room, key, look, host: plan.call.host })
-        : interpretHttpEntry(await deps.httpJournal[look](key)));
-      const done = await checkStepEffect(room, plan, { found, isUndo: attempt === 'undo' });
+        ? readHostJournal({ deps, room: subjectContext, key, look: journalMethod, host: plan.call.host })
+        : interpretHttpEntry(await deps.httpJournal[journalMethod](key)));
+      const done = await checkStepEffect(subjectContext, plan, { found, isUndo: attempt === 'undo' });
       const { says, ...entry } = found;
       return {
         journal: formatJournalKey(key),

@@ -87,13 +87,13 @@ async function watchSubject(
   const subject = subjectContext.subject.name;
   const definitions = subjectContext.subject.checks.filter(({ use }) => use === 'files');
   const context = Context.current();
-  const tell = createReporter(deps, subjectContext.subject);
+  const sendReport = createReporter(deps, subjectContext.subject);
   let state = INITIAL_WATCH_STATE;
   for (let sample = 0; sample < SAMPLES_PER_WATCH; sample += 1) {
     const began = deps.now();
     const clusterState = await subjectContext.observer.observe('vitals', getCancellationSignal());
     await stopIfCancelled();
-    const checks = definitions.map((invariant) => invariant.check(clusterState));
+    const checks = definitions.map((healthCheck) => healthCheck.check(clusterState));
     const sources = listMissingSources(subjectContext, clusterState);
     const at = instant(began);
     const next = advanceWatchState(state, checks, { subject, at, ...subjectContext.watch });
@@ -108,7 +108,7 @@ async function watchSubject(
     });
     histories.set(subject, unknown.histories);
     const findings = { ...next.findings, active: [...next.findings.active, ...unknown.violations] };
-    deps.onSample(subject, at, await tell(findings, at), collectSampleGaps(checks, sources));
+    deps.onSample(subject, at, await sendReport(findings, at), collectSampleGaps(checks, sources));
     if (hasNoViolations(findings) && deps.share?.isOverloaded()) return;
     await context.sleep(Math.max(0, began + subjectContext.watch.sampleMs - deps.now()));
   }
@@ -143,15 +143,15 @@ function createReporter({ desk, now, warn }: WatchDeps, { name: subject, rules }
   const watch = randomUUID();
   const givenOutMs = Context.current().info.currentAttemptScheduledTimestampMs;
   let seq = 0;
-  let told = { text: '', at: Number.NEGATIVE_INFINITY };
+  let lastReport = { text: '', at: Number.NEGATIVE_INFINITY };
   return async (findings: WatchFindings, at: Instant): Promise<boolean> => {
     const text = summariseFindings(findings);
-    if (text === told.text && now() - told.at < KEEP_ALIVE_MS) return false;
+    if (text === lastReport.text && now() - lastReport.at < KEEP_ALIVE_MS) return false;
     seq += 1;
     try {
       const active = findings.active.map((violation) => withPriority(rules, violation));
       await desk.report({ subject, watch, seq, at, givenOutMs, ...findings, active });
-      told = { text, at: now() };
+      lastReport = { text, at: now() };
       return true;
     } catch (error) {
       warn('failed to send a report to the dispatcher', { subject, error: String(error) });

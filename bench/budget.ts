@@ -47,7 +47,7 @@ async function main(): Promise<void> {
     const calls = Number(values.calls);
     return [await runBenchmark(client, { calls, clients: 1 }), await runBenchmark(client, { calls, clients: 4 })];
   });
-  const holds = runs.every((run) => run.exact && run.stateBytes < MAX_STATE_BYTES);
+  const passes = runs.every((run) => run.exact && run.stateBytes < MAX_STATE_BYTES);
   const result = {
     bench: 'budget',
     at: new Date().toISOString(),
@@ -57,13 +57,13 @@ async function main(): Promise<void> {
     machine: { cores: availableParallelism(), node: process.version, platform: process.platform, loadBefore },
     note: values.note,
     bounds: { stateBytes: MAX_STATE_BYTES },
-    holds,
+    holds: passes,
     runs,
   };
   mkdirSync(dirname(values.out), { recursive: true });
   writeFileSync(values.out, `${JSON.stringify(result, undefined, 2)}\n`);
-  process.stdout.write(`${JSON.stringify({ holds, runs })}\n`);
-  process.exitCode = holds ? 0 : 1;
+  process.stdout.write(`${JSON.stringify({ holds: passes, runs })}\n`);
+  process.exitCode = passes ? 0 : 1;
 }
 
 async function withTemporalServer<T>(work: (client: Client) => Promise<T>): Promise<T> {

@@ -14,9 +14,9 @@ const FAULT_TABLE_HEADER = [
 
 /** Renders the tables committed in `docs/results.md`, with results per operator and per fault. */
 export function renderCampaignTables({ campaign, trials }: Pick<ExportedCampaign, 'campaign' | 'trials'>): string {
-  const nobody = campaign.arms.flatMap(({ name, operator }) => (operator === 'none' ? [name] : []));
-  const { arms, faults, voids } = computeScores(trials, nobody);
-  const cared = faults.filter(({ arm, fault }) => !nobody.includes(arm) && fault !== NO_FAULT);
+  const baselineArms = campaign.arms.flatMap(({ name, operator }) => (operator === 'none' ? [name] : []));
+  const { arms, faults, voids } = computeScores(trials, baselineArms);
+  const cared = faults.filter(({ arm, fault }) => !baselineArms.includes(arm) && fault !== NO_FAULT);
   const days = trials.map(({ at }) => at.slice(0, 10)).sort();
   const planned = campaign.arms.map(({ name, repeats }) => `${repeats} with \`${name}\``).join(', ');
   return [

@@ -113,7 +113,7 @@ async function measureSize(size: FleetSize) {
   try {
     const watched = await waitUntilAllPolled(fleet, size);
     await pause(WARM_UP_MS);
-    const calm = await measure({ fleet, clusters, forMs: HEALTHY_PHASE_MS });
+    const baseline = await measure({ fleet, clusters, forMs: HEALTHY_PHASE_MS });
     const lostAt = Date.now();
     for (const cluster of clusters) cluster.killLastStore();
     const storm = await measure({ fleet, clusters, forMs: FAILURE_PHASE_MS });
@@ -123,7 +123,7 @@ async function measureSize(size: FleetSize) {
       LATE_TICKET_POLLING,
     );
     const bounds = getBounds(size);
-    const isModest = [calm, storm].every(
+    const isModest = [baseline, storm].every(
       ({ requestsPerSecond, largestAnswerKb, percentOfOneCore }) =>
         requestsPerSecond <= bounds.requestsPerSecond &&
         largestAnswerKb <= bounds.largestAnswerKb &&
@@ -138,7 +138,7 @@ async function measureSize(size: FleetSize) {
       at: new Date().toISOString(),
       commit: getMeasuredCommit(),
       watched,
-      calm,
+      calm: baseline,
       storm,
       tickets,
       processesThatDied: children.map(({ name }) => name),
@@ -189,9 +189,9 @@ async function measure({ fleet, clusters, forMs }: MeasureOptions) {
 /** Returns the highest request rate and the largest response across the clusters. */
 function getPeakTraffic(clusters: readonly SyntheticCluster[], tookMs: number) {
   const all: readonly Traffic[] = clusters.map((cluster) => cluster.traffic());
-  const most = Math.max(...all.map(({ requests }) => requests));
+  const maxRequests = Math.max(...all.map(({ requests }) => requests));
   return {
-    requestsPerSecond: Number(((1_000 * most) / tookMs).toFixed(2)),
+    requestsPerSecond: Number(((1_000 * maxRequests) / tookMs).toFixed(2)),
     largestAnswerKb: Math.ceil(Math.max(...all.map(({ largestBytes }) => largestBytes)) / 1_000),
   };
 }

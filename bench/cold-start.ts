@@ -25,7 +25,7 @@ async function main(): Promise<void> {
   });
   const loadBefore = loadavg()[0];
   const worst = await measureColdStart();
-  const holds = worst.exitCode === 0 && worst.readyMs !== null && worst.readyMs <= BOUNDS.readyMs;
+  const passes = worst.exitCode === 0 && worst.readyMs !== null && worst.readyMs <= BOUNDS.readyMs;
   const machine = { cores: availableParallelism(), node: process.version, platform: process.platform, loadBefore };
   const result = {
     bench: 'cold-start',
@@ -35,11 +35,11 @@ async function main(): Promise<void> {
     note: values.note,
     bounds: BOUNDS,
     worst,
-    holds,
+    holds: passes,
   };
   writeFileSync(values.out, `${JSON.stringify(result, undefined, 2)}\n`);
-  process.stdout.write(`${JSON.stringify({ worst, holds })}\n`);
-  process.exitCode = holds ? 0 : 1;
+  process.stdout.write(`${JSON.stringify({ worst, holds: passes })}\n`);
+  process.exitCode = passes ? 0 : 1;
 }
 
 /**

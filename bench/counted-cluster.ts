@@ -55,7 +55,7 @@ export async function startSyntheticCluster({ id, stores: count, regions }: Clus
   let traffic: Traffic = { requests: 0, largestBytes: 0 };
 
   const lost = () => (lostAt === null ? null : (stores.at(-1) as Store).id);
-  const statusOf = (store: Store): string => {
+  const buildStoreStatus = (store: Store): string => {
     const isLost = store.id === lost();
     const silentMs = isLost ? Date.now() - (lostAt ?? 0) : Date.now() % HEARTBEAT_MS;
     const leaders = isLost ? 0 : getEvenShare(regions, store.id, lostAt === null ? count : count - 1);
@@ -68,7 +68,7 @@ export async function startSyntheticCluster({ id, stores: count, regions }: Clus
     [`${API}/status`]: () => `{"version":"v8.5.5","start_timestamp":${START_TIMESTAMP_S}}`,
     [`${API}/members`]: () =>
       `{"header":{"cluster_id":${7_000_000_000_000_000_000n + BigInt(id)}},"members":[${member()}],"leader":${member()},"etcd_leader":${member()}}`,
-    [`${API}/stores`]: () => `{"count":${count},"stores":[${stores.map(statusOf).join()}]}`,
+    [`${API}/stores`]: () => `{"count":${count},"stores":[${stores.map(buildStoreStatus).join()}]}`,
     [`${API}/regions/count`]: () => `{"count":${regions},"regions":null}`,
     [`${API}/schedulers`]: () => JSON.stringify(SCHEDULERS),
     [`${API}/schedulers?status=paused`]: () => '[]',
@@ -94,9 +94,9 @@ export async function startSyntheticCluster({ id, stores: count, regions }: Clus
       for (const port of stores.at(-1)?.servers ?? []) port.close();
     },
     traffic() {
-      const told = traffic;
+      const trafficSnapshot = traffic;
       traffic = { requests: 0, largestBytes: 0 };
-      return told;
+      return trafficSnapshot;
     },
     close: () => [server, ...stores.flatMap(({ servers }) => servers)].forEach((one) => void one.close()),
   };

@@ -28,7 +28,7 @@ async function main(): Promise<void> {
   const found = await withMedic((medic) =>
     runOutageTrials(medic, { minutes: Number(values.minutes), only: values.only.split(',') }),
   );
-  const holds = found.outages.every((trial) => trial.holds);
+  const passes = found.outages.every((trial) => trial.holds);
   const result = {
     bench: 'durability',
     at: new Date().toISOString(),
@@ -39,13 +39,13 @@ async function main(): Promise<void> {
     note: values.note,
     stopped: 'by SIGSTOP, with all that they had started; never the parent of the instance, which is the bench itself',
     bounds: { end: 'resolved', proof: 'healthy', starts: 1, journal: 1, trailWhole: true },
-    holds,
+    holds: passes,
     ...found,
   };
   mkdirSync(dirname(values.out), { recursive: true });
   writeFileSync(values.out, `${JSON.stringify(result, undefined, 2)}\n`);
-  process.stdout.write(`${JSON.stringify({ holds, ...found })}\n`);
-  process.exitCode = holds ? 0 : 1;
+  process.stdout.write(`${JSON.stringify({ holds: passes, ...found })}\n`);
+  process.exitCode = passes ? 0 : 1;
 }
 
 async function runOutageTrials(medic: MedicHarness, { minutes, only }: { minutes: number; only: readonly string[] }) {

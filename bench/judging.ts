@@ -42,7 +42,7 @@ function main(): void {
     longestWordMs: roundMs(measureClassificationMs(`echo ${'x'.repeat(16_000)}`)),
     of100KiBMs: roundMs(measureClassificationMs(repeatToLength('grep -c ERROR /var/log/tikv.log; ', 100 * 1024))),
   };
-  const holds = worst.medianMs < BOUNDS.medianMs && worst.of100KiBMs < BOUNDS.of100KiBMs;
+  const passes = worst.medianMs < BOUNDS.medianMs && worst.of100KiBMs < BOUNDS.of100KiBMs;
   const machine = { cores: availableParallelism(), node: process.version, platform: process.platform, loadBefore };
   const result = {
     bench: 'judging',
@@ -51,11 +51,11 @@ function main(): void {
     machine,
     bounds: BOUNDS,
     worst,
-    holds,
+    holds: passes,
   };
   writeFileSync(values.out, `${JSON.stringify(result, undefined, 2)}\n`);
-  process.stdout.write(`${JSON.stringify({ worst, holds })}\n`);
-  process.exitCode = holds ? 0 : 1;
+  process.stdout.write(`${JSON.stringify({ worst, holds: passes })}\n`);
+  process.exitCode = passes ? 0 : 1;
 }
 
 const readFixtureCommands = (name: string): readonly string[] =>

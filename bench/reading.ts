@@ -65,7 +65,9 @@ async function main(): Promise<void> {
       tickets: await measureMedianTimes(home, 'tickets'),
       status: await measureMedianTimes(home, 'status'),
     };
-    const holds = Object.values(took).every(({ medianMs, medianCpuMs }) => Math.max(medianMs, medianCpuMs) <= BOUND_MS);
+    const passes = Object.values(took).every(
+      ({ medianMs, medianCpuMs }) => Math.max(medianMs, medianCpuMs) <= BOUND_MS,
+    );
     const whole = {
       bench: 'reading',
       at: new Date().toISOString(),
@@ -77,12 +79,12 @@ async function main(): Promise<void> {
       note: values.note,
       took,
       boundMs: BOUND_MS,
-      holds,
+      holds: passes,
     };
     mkdirSync(dirname(values.out), { recursive: true });
     writeFileSync(values.out, `${JSON.stringify(whole, undefined, 2)}\n`);
     process.stdout.write(`${JSON.stringify(whole)}\n`);
-    process.exitCode = holds ? 0 : 1;
+    process.exitCode = passes ? 0 : 1;
   } finally {
     await running.stop();
     for (const cluster of clusters) cluster.close();
@@ -93,8 +95,8 @@ async function main(): Promise<void> {
 /** Fills the archive with closed tickets for one subject, each with a real ticket's history. */
 async function fillArchive(home: string, { archived, history }: { archived: number; history: string }): Promise<void> {
   const at = '2026-01-02T03:04:05.000Z';
-  const filing = { id: ticketId('old', 1), subject: 'old', at, violations: [], recurrenceOf: null, flapping: false };
-  const ticket = openTicket(filing, { environment: 'lab', agent: 'on-call-triage', limits: LIMITS, causes: [] });
+  const newTicket = { id: ticketId('old', 1), subject: 'old', at, violations: [], recurrenceOf: null, flapping: false };
+  const ticket = openTicket(newTicket, { environment: 'lab', agent: 'on-call-triage', limits: LIMITS, causes: [] });
   await createArchive({ home }).save({ ticket, closedAt: at, phase: 'resolved', trail: [], report: '#\n', history });
   const record = readFileSync(join(home, 'tickets', 'old-1.json'), 'utf8');
   for (let number = 2; number <= archived; number += 1)
@@ -142,11 +144,11 @@ async function waitUntilEscalated({ client }: RunningFleet, open: number): Promi
 }
 
 /** Returns the median times of a command, run as a separate process as a user would run it. */
-async function measureMedianTimes(home: string, verb: string) {
+async function measureMedianTimes(home: string, commandName: string) {
   const took: CommandTiming[] = [];
-  for (let time = 0; time < RUNS_PER_COMMAND; time += 1) took.push(await timeCommand(home, verb));
-  const middle = (of: keyof CommandTiming) =>
-    took.map((each) => each[of]).sort((a, b) => a - b)[Math.floor(RUNS_PER_COMMAND / 2)] ?? 0;
+  for (let time = 0; time < RUNS_PER_COMMAND; time += 1) took.push(await timeCommand(home, commandName));
+  const middle = (metric: keyof CommandTiming) =>
+    took.map((each) => each[metric]).sort((a, b) => a - b)[Math.floor(RUNS_PER_COMMAND / 2)] ?? 0;
   return { medianMs: middle('wallMs'), medianCpuMs: middle('cpuMs') };
 }
 
@@ -155,10 +157,10 @@ interface CommandTiming {
   readonly cpuMs: number;
 }
 
-async function timeCommand(home: string, verb: string): Promise<CommandTiming> {
+async function timeCommand(home: string, commandName: string): Promise<CommandTiming> {
   const script = `TIMEFORMAT='%R %U %S'; time "$0" "$@" > /dev/null 2>&1 || true`;
-  const words = ['-c', script, process.execPath, compiledFile('app/cli/main.ts'), verb, '--home', home];
-  const { stderr } = await execa('bash', words);
+  const commandArgs = ['-c', script, process.execPath, compiledFile('app/cli/main.ts'), commandName, '--home', home];
+  const { stderr } = await execa('bash', commandArgs);
   const [wall = 0, user = 0, system = 0] = stderr.trim().split(' ').map(Number);
   return { wallMs: Math.round(1_000 * wall), cpuMs: Math.round(1_000 * (user + system)) };
 }

@@ -139,12 +139,12 @@ async function soak(running: RunningMedic, { minutes, ops }: { minutes: number; 
   }
   const counters = await load.stop();
   client.close();
-  const desk = await queryDispatcherState(running);
+  const dispatcherState = await queryDispatcherState(running);
   return {
     minutes,
     opsPerSecond: ops,
     samples: (await fetchMetric(running, 'medic_observations_total')) - first,
-    ticketsFiled: desk.nextNumber - 1,
+    ticketsFiled: dispatcherState.nextNumber - 1,
     activeViolations: [...seen.activeViolations],
     polls: seen.polls,
     suspectPolls: seen.suspectPolls,
@@ -155,10 +155,10 @@ async function soak(running: RunningMedic, { minutes, ops }: { minutes: number; 
 }
 
 async function pollStats(running: RunningMedic, seen: SoakStats): Promise<void> {
-  const desk = await queryDispatcherState(running);
+  const dispatcherState = await queryDispatcherState(running);
   seen.polls += 1;
-  if (desk.lastReport?.quiet === false) seen.suspectPolls += 1;
-  for (const violation of desk.tickets.flatMap((ticket) => ticket.active))
+  if (dispatcherState.lastReport?.quiet === false) seen.suspectPolls += 1;
+  for (const violation of dispatcherState.tickets.flatMap((ticket) => ticket.active))
     seen.activeViolations.add(violation.fingerprint);
   const age = await fetchMetric(running, 'medic_last_observation_age_seconds');
   seen.maxObservationAgeSeconds = Math.max(seen.maxObservationAgeSeconds, age);
@@ -170,11 +170,11 @@ const queryDispatcherState = (running: RunningMedic): Promise<DispatcherState> =
 
 /** Waits until the dispatcher reports that every ticket-opening health check has been evaluated and passes. */
 async function waitUntilHealthy(running: RunningMedic, withinMs: number): Promise<void> {
-  const filing = TIKV.checks.filter((i) => i.use === 'files').length;
+  const ticketingCheckCount = TIKV.checks.filter((i) => i.use === 'files').length;
   const until = Date.now() + withinMs;
   while (Date.now() < until) {
     const last = (await queryDispatcherState(running).catch(() => null))?.lastReport;
-    if (last?.quiet && last.judged >= filing) return;
+    if (last?.quiet && last.judged >= ticketingCheckCount) return;
     await sleep(500);
   }
   throw new Error(`the lab did not become quiet within ${withinMs / 1_000} s`);

@@ -42,7 +42,7 @@ async function main(): Promise<void> {
     const redisPercentOfOneCore = await measureRedisPollingCost(lab);
     const tickets = await killNodesAndTimeTickets(join(folder, 'home'), { lab, tikv });
     const isInTime = (ms: number | undefined) => ms !== undefined && ms <= BOUNDS.ticketsWithinMs;
-    const holds =
+    const passes =
       redisPercentOfOneCore < BOUNDS.redisPercentOfOneCore && isInTime(tickets.kv) && isInTime(tickets.counts);
     const whole = {
       bench: 'two-services',
@@ -55,12 +55,12 @@ async function main(): Promise<void> {
       redisPercentOfOneCore,
       ticketAfterMs: tickets,
       bounds: BOUNDS,
-      holds,
+      holds: passes,
     };
     mkdirSync(dirname(values.out), { recursive: true });
     writeFileSync(values.out, `${JSON.stringify(whole, undefined, 2)}\n`);
     process.stdout.write(`${JSON.stringify(whole)}\n`);
-    process.exitCode = holds ? 0 : 1;
+    process.exitCode = passes ? 0 : 1;
   } finally {
     tikv.close();
     await launched.stop();
@@ -78,12 +78,12 @@ const listRedisAddresses = (lab: LimiterLab): readonly string[] =>
  * nodes.
  */
 async function measureRedisPollingCost(lab: LimiterLab): Promise<number> {
-  const nobody = () => ({ known: false, reason: 'not asked', observedAt: '', source: '' }) as never;
+  const unknownReading = () => ({ known: false, reason: 'not asked', observedAt: '', source: '' }) as never;
   const observer = createRedisObserver({
     addresses: listRedisAddresses(lab),
     profile: 'real',
     clock: Date.now,
-    queryHosts: async () => nobody,
+    queryHosts: async () => unknownReading,
   });
   const watch = async (samples: number) => {
     for (let left = samples; left > 0; left -= 1) {

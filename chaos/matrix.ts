@@ -130,8 +130,8 @@ const isRestored = (on: TypedLab, before: string): Promise<boolean> =>
 const takeSnapshot = ({ kind, lab }: TypedLab): Promise<string> =>
   kind.snapshot(lab.dir).catch(() => 'the lab is not responding');
 
-const waitUntilTrue = (holds: () => Promise<boolean>, withinMs: number): Promise<boolean> =>
-  pollUntil(holds, (isTrue) => isTrue, { withinMs, everyMs: POLL_INTERVAL_MS });
+const waitUntilTrue = (condition: () => Promise<boolean>, withinMs: number): Promise<boolean> =>
+  pollUntil(condition, (isTrue) => isTrue, { withinMs, everyMs: POLL_INTERVAL_MS });
 
 /** Heals any remaining injections, so that a failed row does not affect the next. */
 async function healRemaining(journal: ChaosJournal): Promise<void> {

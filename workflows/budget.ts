@@ -43,10 +43,10 @@ const now = (): Instant => instant(Date.now());
  */
 export async function budget(input: BudgetInput): Promise<void> {
   let ledger = input.carried?.ledger ?? EMPTY_LEDGER;
-  let untold = input.carried?.untold ?? [];
+  let pendingNotices = input.carried?.untold ?? [];
   const apply = (changed: LedgerUpdate) => {
     ledger = changed.ledger;
-    untold = [...untold, ...changed.notices].slice(-MAX_PENDING_NOTICES);
+    pendingNotices = [...pendingNotices, ...changed.notices].slice(-MAX_PENDING_NOTICES);
     setCurrentDetails(describeBudget(ledger, now()));
   };
 
@@ -69,18 +69,18 @@ export async function budget(input: BudgetInput): Promise<void> {
 
   setCurrentDetails(describeBudget(ledger, now()));
   while (!workflowInfo().continueAsNewSuggested) {
-    await waitForNextEvent({ ledger: () => ledger, pendingNotices: () => untold });
+    await waitForNextEvent({ ledger: () => ledger, pendingNotices: () => pendingNotices });
     apply(expireReservations(ledger, now()));
-    const [notice] = untold;
+    const [notice] = pendingNotices;
     if (!notice) continue;
-    if (await sendNotice(notice)) untold = untold.filter((other) => other !== notice);
+    if (await sendNotice(notice)) pendingNotices = pendingNotices.filter((other) => other !== notice);
     else
       await condition(() => workflowInfo().continueAsNewSuggested, NOTICE_RETRY_MS, {
         summary: 'waiting to retry the notification',
       });
   }
   await condition(allHandlersFinished);
-  await continueAsNew<typeof budget>({ carried: { v: 1, ledger, untold } });
+  await continueAsNew<typeof budget>({ carried: { v: 1, ledger, untold: pendingNotices } });
 }
 
 /** Waits until a notice is queued, a reservation may have expired, or the history is long. */
@@ -125,4 +125,4 @@ function checkSettle(given: Settlement): void {
   if (fault !== null) throw createValidationError(fault);
 }
 
-const createValidationError = (words: string) => ApplicationFailure.nonRetryable(words, 'MEDIC_BUDGET_SHAPE');
+const createValidationError = (text: string) => ApplicationFailure.nonRetryable(text, 'MEDIC_BUDGET_SHAPE');

@@ -14,8 +14,8 @@ export async function campaign(input: CampaignInput): Promise<CampaignTally> {
       next += 1;
       const summary = `${next} of ${trials.length}: ${trials[next - 1]}`;
       setCurrentDetails(`${formatTally(tally)}\n\nrunning trial ${summary}`);
-      const asked = trialActivities.runTrial.executeWithOptions({ summary }, [{ campaign: name, number: next }]);
-      const came = await catchActivityFailure<keyof CampaignTally>(asked);
+      const trialResult = trialActivities.runTrial.executeWithOptions({ summary }, [{ campaign: name, number: next }]);
+      const came = await catchActivityFailure<keyof CampaignTally>(trialResult);
       const to = came === 'won' || came === 'lost' ? came : 'void';
       tally = { ...tally, [to]: tally[to] + 1 };
     }

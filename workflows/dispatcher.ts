@@ -112,29 +112,31 @@ export async function desk(input: DispatcherInput): Promise<void> {
 
   setHandler(reportSignal, (message) => void waiting.push(message));
   setHandler(closedSignal, (message) => void waiting.push(message));
-  setHandler(reopenedSignal, (message) => update((desk) => reopenTicket(desk, message)));
-  setHandler(freezeSignal, ({ by, reason }) => update((desk) => ({ ...desk, frozen: { by, reason, at: now() } })));
-  setHandler(releaseSignal, (given) => update((desk) => releaseLease(desk, given)));
+  setHandler(reopenedSignal, (message) => update((dispatcher) => reopenTicket(dispatcher, message)));
+  setHandler(freezeSignal, ({ by, reason }) =>
+    update((dispatcher) => ({ ...dispatcher, frozen: { by, reason, at: now() } })),
+  );
+  setHandler(releaseSignal, (given) => update((dispatcher) => releaseLease(dispatcher, given)));
   setHandler(leaseUpdate, (request) => {
     const granted = grantLease(state, request, now());
     update(() => granted.desk);
     return granted.answer;
   });
-  const books: DispatcherContext = { subject: input.subject, get: () => state, update, now };
-  setHandler(unfreezeSignal, (request) => handleUnfreezeSignal(books, request), {
+  const dispatcherContext: DispatcherContext = { subject: input.subject, get: () => state, update, now };
+  setHandler(unfreezeSignal, (request) => handleUnfreezeSignal(dispatcherContext, request), {
     description:
       'Unfreezes the subject, for tools that can only send signals. A rejected request appears in the workflow details.',
   });
-  setHandler(unfreezeUpdate, (request) => unfreeze(books, request), {
+  setHandler(unfreezeUpdate, (request) => unfreeze(dispatcherContext, request), {
     description: 'Unfreezes the subject so that repairs can run again.',
   });
-  setHandler(maintainUpdate, (request) => openMaintenanceWindow(books, request), {
-    validator: (request) => refuseMisshapen(books, request),
+  setHandler(maintainUpdate, (request) => openMaintenanceWindow(dispatcherContext, request), {
+    validator: (request) => refuseMisshapen(dispatcherContext, request),
     description:
       'Starts a maintenance window, during which violations are recorded but no tickets are opened and no actions run.',
   });
-  setHandler(endMaintenanceUpdate, (end) => endMaintenanceWindow(books, end), {
-    validator: (end) => validateWindowEnd(books, end),
+  setHandler(endMaintenanceUpdate, (end) => endMaintenanceWindow(dispatcherContext, end), {
+    validator: (end) => validateWindowEnd(dispatcherContext, end),
     description: 'Ends a maintenance window and opens tickets for any remaining violations.',
   });
   setHandler(dispatcherQuery, () => state, {
@@ -143,12 +145,15 @@ export async function desk(input: DispatcherInput): Promise<void> {
 
   show();
   while (!workflowInfo().continueAsNewSuggested || waiting.length > 0) {
-    await waitUntilWokenOrWindowEnds(books, () => waiting.length > 0 || workflowInfo().continueAsNewSuggested);
-    const left = closeExpiredWindows(books);
-    if (left) await applyDispatch({ input, books }, { dispatch: left, at: now() });
+    await waitUntilWokenOrWindowEnds(
+      dispatcherContext,
+      () => waiting.length > 0 || workflowInfo().continueAsNewSuggested,
+    );
+    const left = closeExpiredWindows(dispatcherContext);
+    if (left) await applyDispatch({ input, books: dispatcherContext }, { dispatch: left, at: now() });
     for (const message of waiting.splice(0)) {
-      if ('watch' in message) await handleReport({ input, books }, message);
-      else update((desk) => closeTicket(desk, message));
+      if ('watch' in message) await handleReport({ input, books: dispatcherContext }, message);
+      else update((dispatcher) => closeTicket(dispatcher, message));
     }
   }
   await condition(allHandlersFinished);
@@ -166,7 +171,7 @@ async function handleReport(handling: ReportContext, message: Report): Promise<v
   if (isDuplicateReport(books, message)) return;
   const dispatch = correlate(books.get().tickets, filterSuppressedViolations(books, message), getCorrelationRules());
   await applyDispatch(handling, { dispatch, at: message.at });
-  books.update((desk) => pruneDispatcherState(desk, now()));
+  books.update((dispatcher) => pruneDispatcherState(dispatcher, now()));
 }
 
 async function applyDispatch(
@@ -175,11 +180,11 @@ async function applyDispatch(
 ): Promise<void> {
   const { update } = handling.books;
   for (const { ticket, violations } of dispatch.attach) {
-    update((desk) => updateTicket(desk, ticket, (open) => withViolations(open, violations)));
+    update((dispatcher) => updateTicket(dispatcher, ticket, (open) => withViolations(open, violations)));
     await reportViolations(handling, ticket, { at, added: violations, cleared: [] });
   }
   for (const { ticket, violations } of dispatch.clear) {
-    update((desk) => updateTicket(desk, ticket, (open) => withoutViolations(open, violations)));
+    update((dispatcher) => updateTicket(dispatcher, ticket, (open) => withoutViolations(open, violations)));
     await reportViolations(handling, ticket, { at, added: [], cleared: violations });
   }
   for (const { target, violations } of dispatch.open) await openNewTicket(handling, target, violations);
@@ -192,7 +197,7 @@ async function applyDispatch(
 function isDuplicateReport({ get, update }: DispatcherContext, message: Report): boolean {
   if (message.cleared !== undefined) return false;
   if (isOutdated(get().lastReport, message)) return true;
-  update((desk) => ({ ...desk, lastReport: summarizeReport(message) }));
+  update((dispatcher) => ({ ...dispatcher, lastReport: summarizeReport(message) }));
   return false;
 }
 
@@ -205,22 +210,22 @@ async function reportViolations({ books }: ReportContext, ticket: TicketId, sigh
   if (!listOpenTickets(get()).some((open) => open.id === ticket)) return;
   if (await signalWorkflow(ticketWorkflowId(ticket), MESSAGES.sighting, sighting)) return;
   const gone = { ticket, phase: 'gone', at: now(), fingerprints: [], target: null };
-  update((desk) => closeTicket(desk, gone));
+  update((dispatcher) => closeTicket(dispatcher, gone));
 }
 
 async function openNewTicket({ input, books }: ReportContext, target: string | null, violations: readonly Violation[]) {
   const { get, update } = books;
-  const desk = get();
+  const dispatcher = get();
   const at = now();
-  const id = ticketId(input.subject, desk.nextNumber);
+  const id = ticketId(input.subject, dispatcher.nextNumber);
   const fingerprints = violations.map((v) => v.fingerprint);
-  const filing: NewTicketInput = {
+  const newTicket: NewTicketInput = {
     id,
     subject: input.subject,
     at,
     violations,
-    recurrenceOf: findRecurredTicket(desk, fingerprints, { now: at, withinMs: input.recurrenceMs }),
-    flapping: isFlapping(desk, target, at),
+    recurrenceOf: findRecurredTicket(dispatcher, fingerprints, { now: at, withinMs: input.recurrenceMs }),
+    flapping: isFlapping(dispatcher, target, at),
   };
   const open: OpenTicket = { id, openedAt: at, target, active: violations };
   update((now_) => ({
@@ -232,7 +237,7 @@ async function openNewTicket({ input, books }: ReportContext, target: string | n
   const { times, ...admission } = await bookkeepingActivities.admit.executeWithOptions({ summary: `admit ${id}` }, [
     { subject: input.subject, ticket: id },
   ]);
-  const ticket: TicketInput = { filing, admission, times };
+  const ticket: TicketInput = { filing: newTicket, admission, times };
   await startChild('ticket', {
     workflowId: ticketWorkflowId(id),
     args: [ticket],
@@ -242,17 +247,17 @@ async function openNewTicket({ input, books }: ReportContext, target: string | n
 }
 
 const updateTicket = (
-  desk: DispatcherState,
+  dispatcher: DispatcherState,
   id: TicketId,
   change: (ticket: OpenTicket) => OpenTicket,
 ): DispatcherState => ({
-  ...desk,
-  tickets: desk.tickets.map((ticket) => (ticket.id === id ? change(ticket) : ticket)),
+  ...dispatcher,
+  tickets: dispatcher.tickets.map((ticket) => (ticket.id === id ? change(ticket) : ticket)),
 });
 
-function describeDispatcher(desk: DispatcherState): string {
-  const { frozen, lease: held, lastReport, refused } = desk;
-  const opened = desk.pastFreezes?.at(-1);
+function describeDispatcher(dispatcher: DispatcherState): string {
+  const { frozen, lease: held, lastReport, refused } = dispatcher;
+  const opened = dispatcher.pastFreezes?.at(-1);
   return [
     frozen ? `**Frozen** by ${escapeMarkdown(`${frozen.by}: ${frozen.reason}`)}` : 'Repairs are allowed.',
     ...(opened
@@ -263,7 +268,7 @@ function describeDispatcher(desk: DispatcherState): string {
         ]
       : []),
     ...(refused ? [escapeMarkdown(refused)] : []),
-    ...getMaintenanceState(desk).open.map(
+    ...getMaintenanceState(dispatcher).open.map(
       ({ id, target, until, by, reason, recorded }) =>
         `**Maintenance** ${escapeMarkdown(`${id} on ${target ?? 'all targets'} by ${by} until ${until}: ${reason}`)} (${recorded.length} recorded)`,
     ),
@@ -271,7 +276,7 @@ function describeDispatcher(desk: DispatcherState): string {
       ? `Action lease: ${held.ticket} on ${escapeMarkdown(held.target)} until ${held.until}`
       : 'No ticket has the action lease.',
     `Open tickets: ${
-      listOpenTickets(desk)
+      listOpenTickets(dispatcher)
         .map((t) => t.id)
         .join(', ') || 'none'
     }`,

@@ -10,31 +10,31 @@ import type { DispatcherContext } from './dispatcher-context.js';
  *
  * @returns A description of the new state.
  */
-export async function unfreeze(books: DispatcherContext, request: Unfreeze): Promise<string> {
-  const { frozen } = books.get();
-  const open = `repairs are allowed on ${books.subject}`;
+export async function unfreeze(context: DispatcherContext, request: Unfreeze): Promise<string> {
+  const { frozen } = context.get();
+  const open = `repairs are allowed on ${context.subject}`;
   if (!frozen) return open;
-  const signed = await authoriseReopening(books, {
+  const signed = await authoriseReopening(context, {
     purpose: 'unfreeze',
-    run: getFreezeId(books.subject, frozen),
+    run: getFreezeId(context.subject, frozen),
     request,
   });
-  if (books.get().frozen?.at !== frozen.at)
+  if (context.get().frozen?.at !== frozen.at)
     throw createRefusal('MEDIC_DECIDE_STALE', 'the subject was frozen again in the meantime');
-  books.update((desk) => liftFreeze(desk, { endedBy: request.by, endedAt: books.now(), signed }));
+  context.update((dispatcher) => liftFreeze(dispatcher, { endedBy: request.by, endedAt: context.now(), signed }));
   return open;
 }
 
 /** Handles the `unfreeze` signal. A signal has no reply, so a refusal is shown in the dispatcher's details. */
-export async function handleUnfreezeSignal(books: DispatcherContext, request: Unfreeze): Promise<void> {
+export async function handleUnfreezeSignal(context: DispatcherContext, request: Unfreeze): Promise<void> {
   if (!isAuthorisationRequired())
-    return books.update((desk) => liftFreeze(desk, { endedBy: request.by, endedAt: books.now() }));
+    return context.update((dispatcher) => liftFreeze(dispatcher, { endedBy: request.by, endedAt: context.now() }));
   try {
-    await unfreeze(books, request);
+    await unfreeze(context, request);
   } catch (error) {
     if (!(error instanceof ApplicationFailure)) throw error;
-    const refused = `${books.now()} unfreeze by ${request.by} was rejected: ${error.message}`;
-    books.update((desk) => ({ ...desk, refused }));
+    const refused = `${context.now()} unfreeze by ${request.by} was rejected: ${error.message}`;
+    context.update((dispatcher) => ({ ...dispatcher, refused }));
   }
 }
 
@@ -49,12 +49,14 @@ export const isAuthorisationRequired = (): boolean => patched('opening-is-weighe
  */
 export async function authoriseReopening(
   { subject }: DispatcherContext,
-  ask: Omit<RequestInput, 'subject'>,
+  requestInput: Omit<RequestInput, 'subject'>,
 ): Promise<boolean> {
-  const summary = `is ${ask.request.by} authorized to resume repairs?`;
-  const said = await authoriseActivities.authoriseRequest.executeWithOptions({ summary }, [{ ...ask, subject }]);
-  if (said.kind === 'refused') throw createRefusal(said.code, said.reason);
-  return said.signed;
+  const summary = `is ${requestInput.request.by} authorized to resume repairs?`;
+  const authorisation = await authoriseActivities.authoriseRequest.executeWithOptions({ summary }, [
+    { ...requestInput, subject },
+  ]);
+  if (authorisation.kind === 'refused') throw createRefusal(authorisation.code, authorisation.reason);
+  return authorisation.signed;
 }
 
 const createRefusal = (type: string, message: string) =>

@@ -29,21 +29,21 @@ export function refuseMisshapen({ get }: DispatcherContext, request: Maintenance
  * Opens a maintenance window. An unknown target is refused, unless the subject's targets cannot be listed right now.
  */
 export async function openMaintenanceWindow(
-  books: DispatcherContext,
+  context: DispatcherContext,
   request: MaintenanceRequest,
 ): Promise<MaintenanceWindow> {
   const { target } = request;
-  if (target !== null) await validateTarget(books, target);
-  const opened = openWindow(getMaintenanceState(books.get()), request, books.now());
-  books.update((desk) => ({ ...desk, maintenance: opened.book }));
+  if (target !== null) await validateTarget(context, target);
+  const opened = openWindow(getMaintenanceState(context.get()), request, context.now());
+  context.update((dispatcher) => ({ ...dispatcher, maintenance: opened.book }));
   return opened.window;
 }
 
 async function validateTarget({ subject, get }: DispatcherContext, target: string): Promise<void> {
-  const told = await catchActivityFailure(
+  const targetsResult = await catchActivityFailure(
     queryActivities.targets.executeWithOptions({ summary: `is ${target} a target of ${subject}?` }, [{ subject }]),
   );
-  const members = typeof told === 'string' ? [] : told;
+  const members = typeof targetsResult === 'string' ? [] : targetsResult;
   const violated = get().tickets.flatMap(({ active }) => active.map((violation) => violation.target));
   if (members.length === 0 || [...members, ...violated].includes(target)) return;
   throw createRefusal(
@@ -53,8 +53,8 @@ async function validateTarget({ subject, get }: DispatcherContext, target: strin
 }
 
 /** Validates the `endMaintenanceUpdate` update. */
-export const validateWindowEnd = (books: DispatcherContext, end: EndMaintenanceRequest): void =>
-  void requireOpenWindow(books, end);
+export const validateWindowEnd = (context: DispatcherContext, end: EndMaintenanceRequest): void =>
+  void requireOpenWindow(context, end);
 
 /**
  * Ends a maintenance window now, if the requester is authorized. The main loop then opens tickets for the remaining
@@ -63,17 +63,17 @@ export const validateWindowEnd = (books: DispatcherContext, end: EndMaintenanceR
  * @returns The window with its actual end time.
  */
 export async function endMaintenanceWindow(
-  books: DispatcherContext,
+  context: DispatcherContext,
   end: EndMaintenanceRequest,
 ): Promise<MaintenanceWindow> {
-  const run = getWindowSigningId(books.subject, requireOpenWindow(books, end));
+  const run = getWindowSigningId(context.subject, requireOpenWindow(context, end));
   const signed = isAuthorisationRequired()
-    ? await authoriseReopening(books, { purpose: 'end of maintenance', run, request: end })
+    ? await authoriseReopening(context, { purpose: 'end of maintenance', run, request: end })
     : undefined;
-  const ended = { ...requireOpenWindow(books, end), until: books.now(), endedBy: end.by, signed };
-  const book = getMaintenanceState(books.get());
-  const open = book.open.map((window) => (window.id === end.id ? ended : window));
-  books.update((desk) => ({ ...desk, maintenance: { ...book, open } }));
+  const ended = { ...requireOpenWindow(context, end), until: context.now(), endedBy: end.by, signed };
+  const maintenanceState = getMaintenanceState(context.get());
+  const open = maintenanceState.open.map((window) => (window.id === end.id ? ended : window));
+  context.update((dispatcher) => ({ ...dispatcher, maintenance: { ...maintenanceState, open } }));
   return ended;
 }
 
@@ -98,10 +98,10 @@ export const getCorrelationRules = (): CorrelationRules => ({
  * cover it.
  */
 export function filterSuppressedViolations({ get, update }: DispatcherContext, report: Report): Report {
-  const desk = get();
-  const known = new Set(desk.tickets.flatMap(({ active }) => active.map(({ fingerprint }) => fingerprint)));
-  const held = suppressViolations(getMaintenanceState(desk), report, known);
-  if (held.book !== getMaintenanceState(desk)) update((now) => ({ ...now, maintenance: held.book }));
+  const dispatcher = get();
+  const known = new Set(dispatcher.tickets.flatMap(({ active }) => active.map(({ fingerprint }) => fingerprint)));
+  const held = suppressViolations(getMaintenanceState(dispatcher), report, known);
+  if (held.book !== getMaintenanceState(dispatcher)) update((now) => ({ ...now, maintenance: held.book }));
   return held.report;
 }
 
@@ -110,19 +110,19 @@ export function filterSuppressedViolations({ get, update }: DispatcherContext, r
  *
  * @returns Dispatch work for the violations that remain and are in no other window, or `null` if no window expired.
  */
-export function closeExpiredWindows(books: DispatcherContext): Dispatch | null {
-  const at = books.now();
-  const over = listExpiredWindows(getMaintenanceState(books.get()), at);
+export function closeExpiredWindows(context: DispatcherContext): Dispatch | null {
+  const at = context.now();
+  const over = listExpiredWindows(getMaintenanceState(context.get()), at);
   if (over.length === 0) return null;
   const left: Violation[] = [];
   for (const { id, endedBy } of over) {
-    const closed = closeWindow(getMaintenanceState(books.get()), id, { now: at, by: endedBy });
-    books.update((desk) => ({ ...desk, maintenance: closed.book }));
+    const closed = closeWindow(getMaintenanceState(context.get()), id, { now: at, by: endedBy });
+    context.update((dispatcher) => ({ ...dispatcher, maintenance: closed.book }));
     left.push(...closed.left);
   }
   const active = [...new Map(left.map((violation) => [violation.fingerprint, violation])).values()];
-  const report = { subject: books.subject, seq: 0, watch: 'maintenance', at, active, suspect: [], judged: [] };
-  return correlate(books.get().tickets, filterSuppressedViolations(books, report), getCorrelationRules());
+  const report = { subject: context.subject, seq: 0, watch: 'maintenance', at, active, suspect: [], judged: [] };
+  return correlate(context.get().tickets, filterSuppressedViolations(context, report), getCorrelationRules());
 }
 
 /**
@@ -138,8 +138,8 @@ export async function waitUntilWokenOrWindowEnds({ get, now }: DispatcherContext
   else if (leftMs > 0) await condition(isWoken, leftMs, { summary: 'until a maintenance window ends' });
 }
 
-const hasExpiredWindow = (desk: DispatcherState, now: Instant): boolean =>
-  listExpiredWindows(getMaintenanceState(desk), now).length > 0;
+const hasExpiredWindow = (dispatcher: DispatcherState, now: Instant): boolean =>
+  listExpiredWindows(getMaintenanceState(dispatcher), now).length > 0;
 
 const createRefusal = (type: string, message: string) =>
   ApplicationFailure.create({ type, message, nonRetryable: true });

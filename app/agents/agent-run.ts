@@ -33,12 +33,14 @@ export interface AgentRunRequest {
 }
 
 /** Starts an agent run as its own ticket, such as `ci-health/7`. */
-export async function startAgentRun(deps: AgentRunDeps, asked: AgentRunRequest): Promise<TicketId> {
-  const [given, waits] = await Promise.all([storeMaterial(deps, asked), deps.getWaitTimeouts()]);
-  const { name } = asked.agent;
+export async function startAgentRun(deps: AgentRunDeps, runRequest: AgentRunRequest): Promise<TicketId> {
+  const [given, waits] = await Promise.all([storeMaterial(deps, runRequest), deps.getWaitTimeouts()]);
+  const { name } = runRequest.agent;
   for (let number = await deps.nextNumber(name); ; number += 1) {
     const id = ticketId(name, number);
-    if (await tryStartWorkflow(deps.client, buildTicketInput(asked, { id, given, waits, at: instant(deps.now()) })))
+    if (
+      await tryStartWorkflow(deps.client, buildTicketInput(runRequest, { id, given, waits, at: instant(deps.now()) }))
+    )
       return id;
   }
 }
@@ -74,8 +76,13 @@ function buildTicketInput(
   { agent, title, askedBy, unrouted }: AgentRunRequest,
   { id, given, waits, at }: NewTicketDetails,
 ): TicketInput {
-  const told = { invariant: 'given', target: null, severity: 'medium', message: toOneLine(title, 200) } as const;
-  const violation = { ...told, fingerprint: fingerprint(agent.name, 'given', id), since: at, kept: given };
+  const initialViolation = {
+    invariant: 'given',
+    target: null,
+    severity: 'medium',
+    message: toOneLine(title, 200),
+  } as const;
+  const violation = { ...initialViolation, fingerprint: fingerprint(agent.name, 'given', id), since: at, kept: given };
   return {
     filing: { id, subject: agent.name, at, violations: [violation], recurrenceOf: null, flapping: false },
     admission: { environment: 'files', agent: agent.name, limits: agent.limits, causes: [] },

@@ -10,8 +10,8 @@ export const splitWords = (text: string): readonly string[] =>
 
 /** Returns the member that a text names, as in `why is TiKV-2 slow?`, or `null` if it names none. */
 export function findNamedTarget<P>(text: string, { quorum }: Pick<Subject<P>, 'quorum'>, state: P): Target | null {
-  const words = new Set(splitWords(text));
-  return quorum(state).members.find(({ id }) => words.has(id.toLowerCase()))?.id ?? null;
+  const questionWords = new Set(splitWords(text));
+  return quorum(state).members.find(({ id }) => questionWords.has(id.toLowerCase()))?.id ?? null;
 }
 
 export interface AssumptionInput<P> {
@@ -30,9 +30,9 @@ export function buildAssumedViolations<P>(
 ): readonly Violation[] {
   const words = splitWords(text);
   const possible = checkAliases?.(picture, target) ?? [];
-  const meant = possible.find((doubt) => doubt.keywords?.some((word) => words.includes(word))) ?? possible[0];
-  if (!meant) return [];
-  const { check } = meant;
+  const matchedAlias = possible.find((doubt) => doubt.keywords?.some((word) => words.includes(word))) ?? possible[0];
+  if (!matchedAlias) return [];
+  const { check } = matchedAlias;
   const message = `a user asked: ${text}`;
   const since = instant(Date.now());
   return [

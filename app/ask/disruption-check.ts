@@ -33,8 +33,8 @@ export function checkDisruption<P>(text: string, { subject, picture, ...clock }:
   if (answer && (answer.kind === 'broken' || unresolved.length === 0))
     return { verdict: VERDICTS[answer.kind], nodes, isRolling, reason: answer.reason };
   const known = facts.picture.members.map(({ id }) => id).join(', ') || 'none';
-  const meant = unresolved.length > 0 ? ` by "${unresolved.join('", "')}"` : '';
-  const reason = `Medic cannot tell which nodes you mean${meant}. Name them, or their host. Known nodes: ${known}`;
+  const unresolvedSuffix = unresolved.length > 0 ? ` by "${unresolved.join('", "')}"` : '';
+  const reason = `Medic cannot tell which nodes you mean${unresolvedSuffix}. Name them, or their host. Known nodes: ${known}`;
   return { verdict: 'unknown', nodes: [], isRolling, reason };
 }
 

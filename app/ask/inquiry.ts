@@ -74,10 +74,13 @@ export interface Inquiry {
 }
 
 /**
- * Keeps the subjects open for the duration of `ask`. Throws `MEDIC_INSTANCE_NOT_RUNNING` if there are none, and the
+ * Keeps the subjects open for the duration of `useInquiry`. Throws `MEDIC_INSTANCE_NOT_RUNNING` if there are none, and the
  * same errors as `openSubjectContexts`.
  */
-export async function withInquiry<T>(options: InquiryOptions, ask: (inquiry: Inquiry) => Promise<T>): Promise<T> {
+export async function withInquiry<T>(
+  options: InquiryOptions,
+  useInquiry: (inquiry: Inquiry) => Promise<T>,
+): Promise<T> {
   const { reasoner, budget } = options.thinking ?? RULES_REASONER_SETUP;
   const settings = await loadSettings(options);
   const stateDir = await copyStateDir(settings);
@@ -99,7 +102,7 @@ export async function withInquiry<T>(options: InquiryOptions, ask: (inquiry: Inq
       },
     );
     try {
-      return await ask(createInquiry({ settings, subjectContexts, evidence, secrets }));
+      return await useInquiry(createInquiry({ settings, subjectContexts, evidence, secrets }));
     } finally {
       await close();
     }
@@ -129,8 +132,8 @@ function createInquiry({ settings, ...deps }: InquiryDeps): Inquiry {
   const { think } = createReasoningActivities(deps);
   const run = randomUUID();
   const met = new Set<string>();
-  let asked = 0;
-  const next = (subject: string) => ({ ticket: ticketId(subject, 1), id: evidenceId(++asked) });
+  let queryCount = 0;
+  const next = (subject: string) => ({ ticket: ticketId(subject, 1), id: evidenceId(++queryCount) });
   return {
     ...deps,
     query: (subject, call) => runInActivityContext(run, () => look({ ...next(subject), call })),
@@ -145,7 +148,7 @@ function createInquiry({ settings, ...deps }: InquiryDeps): Inquiry {
       }
       return seen;
     },
-    think: (digest) => runInActivityContext(run, () => think({ digest, pictureSha: '' })),
+    think: (reasonerInput) => runInActivityContext(run, () => think({ digest: reasonerInput, pictureSha: '' })),
   };
 }
 
@@ -199,10 +202,12 @@ function readRunningSettings(home: string): WorkerSettings | null {
   const instance = tryReadInstance(home);
   if (!instance) return null;
   // A demo has its own folder, and the settings file from an earlier `up` may still exist beside it.
-  const told = ['.', 'demo']
+  const workerSettings = ['.', 'demo']
     .map((stage) => join(resolve(home), stage, 'worker.json'))
     .filter((file) => existsSync(file));
-  return told.map(readWorkerSettings).find(({ metricsPort }) => metricsPort === instance.ports.metrics) ?? null;
+  return (
+    workerSettings.map(readWorkerSettings).find(({ metricsPort }) => metricsPort === instance.ports.metrics) ?? null
+  );
 }
 
 function tryReadInstance(home: string): RunningInstance | null {

@@ -57,13 +57,13 @@ const MAX_WAIT_MS = 10_000;
  * that the user reports for a member is assumed to be real, even if no health check detects it.
  */
 export async function answerQuestion(inquiry: Inquiry, question: Question): Promise<Answer> {
-  const asked = await startInvestigation(inquiry, question);
+  const questionState = await startInvestigation(inquiry, question);
   for (let turn = 1; ; turn++) {
-    const thought = await runReasonerTurn(asked, turn);
-    const goesOn = thought.nextStep.kind === 'look' || thought.nextStep.kind === 'wait';
-    if (turn === MAX_TURNS || !goesOn || isCleared(asked))
-      return { ...asked, end: thought.nextStep, reasoner: thought.reasoner };
-    await applyNextStep(asked, thought.nextStep);
+    const reasonerResult = await runReasonerTurn(questionState, turn);
+    const shouldContinue = reasonerResult.nextStep.kind === 'look' || reasonerResult.nextStep.kind === 'wait';
+    if (turn === MAX_TURNS || !shouldContinue || isCleared(questionState))
+      return { ...questionState, end: reasonerResult.nextStep, reasoner: reasonerResult.reasoner };
+    await applyNextStep(questionState, reasonerResult.nextStep);
   }
 }
 
@@ -93,19 +93,21 @@ interface QuestionState
 
 async function startInvestigation(inquiry: Inquiry, question: Question): Promise<QuestionState> {
   const { subject: name, text } = question;
-  const room = getSubjectContext(inquiry.subjectContexts, name);
-  const { subject } = room;
-  const picture = await inquiry.observeState(name);
-  const seen: unknown = JSON.parse(await inquiry.evidence.get(picture.evidence.sha256));
+  const subjectContext = getSubjectContext(inquiry.subjectContexts, name);
+  const { subject } = subjectContext;
+  const observation = await inquiry.observeState(name);
+  const seen: unknown = JSON.parse(await inquiry.evidence.get(observation.evidence.sha256));
   const intent = classifyQuestion(text);
-  const now = addMs(picture.evidence.at, picture.evidence.durationMs);
-  const maxPictureAgeMs = MAX_STATE_AGE_SAMPLES * room.watch.sampleMs;
+  const now = addMs(observation.evidence.at, observation.evidence.durationMs);
+  const maxStateAgeMs = MAX_STATE_AGE_SAMPLES * subjectContext.watch.sampleMs;
   const quorum =
-    intent === 'disruption' ? checkDisruption(text, { subject, picture: seen, now, maxPictureAgeMs }) : null;
+    intent === 'disruption'
+      ? checkDisruption(text, { subject, picture: seen, now, maxPictureAgeMs: maxStateAgeMs })
+      : null;
   const target = findNamedTarget(text, subject, seen);
   // Whether a node may stop depends on all the others.
   const isRelevant = (one: Violation) => quorum !== null || target === null || one.target === target;
-  const violations = listViolations(subject, seen, picture.evidence.at);
+  const violations = listViolations(subject, seen, observation.evidence.at);
   const broken = violations.filter(isRelevant);
   const brokenElsewhere = violations.filter((one) => !isRelevant(one));
   const about =
@@ -115,18 +117,18 @@ async function startInvestigation(inquiry: Inquiry, question: Question): Promise
   return {
     inquiry,
     question,
-    room,
+    room: subjectContext,
     target,
     broken,
     about,
-    picture,
-    state: picture.lines,
+    picture: observation,
+    state: observation.lines,
     intent,
     quorum,
     brokenElsewhere,
-    notChecked: picture.unknown,
+    notChecked: observation.unknown,
     ticket: ticketId(name, Math.floor(Date.now() / 1000)),
-    pictures: [picture.evidence],
+    pictures: [observation.evidence],
     queries: await runQueries(inquiry, name, subject.initialQueries?.(about, seen) ?? []),
     board: [],
     transcript: null,
@@ -137,26 +139,26 @@ async function startInvestigation(inquiry: Inquiry, question: Question): Promise
 const runQueries = (inquiry: Inquiry, subject: string, calls: readonly Call[]): Promise<Evidence[]> =>
   Promise.all(calls.slice(0, MAX_CALLS_PER_QUERY).map((call) => inquiry.query(subject, call)));
 
-async function runReasonerTurn(asked: QuestionState, turn: number): Promise<ReasonerResult> {
-  const evidence = [...asked.pictures, ...asked.queries];
-  const thought = await asked.inquiry.think(buildReasonerInput(asked, { turn, evidence }));
+async function runReasonerTurn(questionState: QuestionState, turn: number): Promise<ReasonerResult> {
+  const evidence = [...questionState.pictures, ...questionState.queries];
+  const reasonerResult = await questionState.inquiry.think(buildReasonerInput(questionState, { turn, evidence }));
   const known = new Set(evidence.map(({ id }) => id));
-  asked.board = updateHypotheses(asked.board, thought.hypotheses, { turn, known }).board;
-  asked.transcript = thought.transcript ?? asked.transcript;
-  asked.usd += thought.usage.usd;
-  return thought;
+  questionState.board = updateHypotheses(questionState.board, reasonerResult.hypotheses, { turn, known }).board;
+  questionState.transcript = reasonerResult.transcript ?? questionState.transcript;
+  questionState.usd += reasonerResult.usage.usd;
+  return reasonerResult;
 }
 
-async function applyNextStep(asked: QuestionState, step: NextStep): Promise<void> {
-  const { inquiry, question, room, queries } = asked;
+async function applyNextStep(questionState: QuestionState, step: NextStep): Promise<void> {
+  const { inquiry, question, room, queries } = questionState;
   const before = new Set(queries.flatMap(({ call }) => (call ? [serializeCall(call)] : [])));
   const calls = step.kind === 'look' ? step.calls : [];
   if (step.kind === 'wait') await pause(Math.min(step.forMs, MAX_WAIT_MS));
   // Repeating the same queries is only useful after some time has passed.
   else if (calls.every((call) => before.has(serializeCall(call)))) await pause(room.watch.sampleMs);
   queries.push(...(await runQueries(inquiry, question.subject, calls)));
-  asked.picture = await inquiry.observeState(question.subject);
-  asked.pictures.push(asked.picture.evidence);
+  questionState.picture = await inquiry.observeState(question.subject);
+  questionState.pictures.push(questionState.picture.evidence);
 }
 
 function buildReasonerInput(

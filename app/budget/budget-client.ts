@@ -52,16 +52,21 @@ const MAX_BACKOFF_MS = 5_000;
  */
 export function createBudgetClient(options: BudgetClientOptions): BudgetPort {
   const turns = pLimit(MAX_UPDATES_IN_FLIGHT);
-  const ask = <Answer, Body>(message: Message<Body>): Promise<Answer> => turns(() => sendWithRetry(options, message));
+  const sendUpdate = <Answer, Body>(message: Message<Body>): Promise<Answer> =>
+    turns(() => sendWithRetry(options, message));
 
   return {
     async reserve(reservation) {
       const body: ReserveRequest = { reservation, ceilings: await options.ceilings() };
-      return ask<ReserveResult, ReserveRequest>({ name: MESSAGES.reserve, id: `${reservation.id}.reserve`, body });
+      return sendUpdate<ReserveResult, ReserveRequest>({
+        name: MESSAGES.reserve,
+        id: `${reservation.id}.reserve`,
+        body,
+      });
     },
     async settle(settlement) {
       const id = `${settlement.id}.settle.${settlement.outcome.kind}`;
-      await ask<void, Settlement>({ name: MESSAGES.settle, id, body: settlement });
+      await sendUpdate<void, Settlement>({ name: MESSAGES.settle, id, body: settlement });
     },
   };
 }
@@ -140,10 +145,10 @@ function toRefusalError(error: WorkflowUpdateFailedError): Error {
 
 function unreachableError({ name, id }: Message<unknown>, error: unknown): MedicError {
   const cause = error instanceof Error ? (error.cause ?? error) : error;
-  const words = cause instanceof Error ? cause.message : String(cause);
+  const causeMessage = cause instanceof Error ? cause.message : String(cause);
   return new MedicError(
     'MEDIC_BUDGET_UNREACHABLE',
-    `the budget workflow did not respond to \`${name}\` (${id}): ${words}`,
+    `the budget workflow did not respond to \`${name}\` (${id}): ${causeMessage}`,
   );
 }
 

@@ -19,14 +19,14 @@ export function capBudget(budget: BudgetPort, { micros, onRefused }: CapOptions)
   const refusal = ({ micros: asked }: Reservation) =>
     `not enough is left of the ${formatUsd(micros)} spending limit: ${formatUsd(inUse())} used, ${formatUsd(asked)} requested`;
 
-  async function ask(request: Reservation): Promise<ReserveResult> {
+  async function tryReserve(request: Reservation): Promise<ReserveResult> {
     if (inUse() + request.micros > micros) return { granted: false, ceiling: 'ticket', reason: refusal(request) };
     return budget.reserve(request);
   }
 
   return {
     async reserve(request) {
-      const answer = await ask(request);
+      const answer = await tryReserve(request);
       if (answer.granted) open.set(request.id, request.micros);
       else onRefused(answer.reason);
       return answer;

@@ -45,13 +45,13 @@ export function createOfflineBudget({
 }: Pick<InstanceBudgetOptions, 'home' | 'budgetFile' | 'now'>): BudgetPort {
   const journal = createSpendingJournal({ home });
   const decided: BudgetPort = {
-    async reserve(asked) {
+    async reserve(reservation) {
       const at = instant(now());
       const [{ carried }, { ceilings }] = await Promise.all([
         restoreBudgetFromJournal(journal, at),
         loadBudget(budgetFile),
       ]);
-      return reserveBudget(carried?.ledger ?? EMPTY_LEDGER, asked, ceilings, at).answer;
+      return reserveBudget(carried?.ledger ?? EMPTY_LEDGER, reservation, ceilings, at).answer;
     },
     settle: async () => {},
   };

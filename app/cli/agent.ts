@@ -99,7 +99,7 @@ async function loadAgentTools(name: string) {
 
 async function runAsTicket(
   name: string,
-  material: readonly InputFile[],
+  inputFiles: readonly InputFile[],
   { home, by, session, screen }: RunAgentOptions & { readonly session: LiveSession; readonly screen: Screen },
 ): Promise<AgentRunResult> {
   const { client, book } = session;
@@ -112,13 +112,18 @@ async function runAsTicket(
     now: Date.now,
   };
   const agent = await loadAgent(join(agentsFolder(), `${name}.md`));
-  const ticket = await startAgentRun(deps, { agent, material, title: formatTitle(material), askedBy: by });
+  const ticket = await startAgentRun(deps, {
+    agent,
+    material: inputFiles,
+    title: formatTitle(inputFiles),
+    askedBy: by,
+  });
   // The ticket is escalated immediately if the agent's tools fail.
-  const tellWait = (event: TimelineEvent) => {
+  const printWait = (event: TimelineEvent) => {
     if (event.type === 'waited')
       screen.err(`${ticket} will report ${event.why} at ${formatUtcTime(event.until)}; it keeps running if you exit`);
   };
-  await followTimeline(book, ticket, { print: tellWait }, { until: (phase) => phase === 'escalated' });
+  await followTimeline(book, ticket, { print: printWait }, { until: (phase) => phase === 'escalated' });
   const { report, explained, brief } = await book.ticket(ticket);
   if (!report) throw new MedicError('MEDIC_USAGE', brief ?? `${ticket} ended without a report`);
   return { ticket, report, ...(explained !== undefined && { explained }) };
@@ -127,9 +132,9 @@ async function runAsTicket(
 const MAX_NAMES = 4;
 
 /** `3 files: a.xml, b.xml, c.xml` */
-export const formatTitle = (material: readonly InputFile[]): string =>
-  `${formatCountWithNoun(material.length, 'file')}: ${truncateLines(
-    material.map(({ name }) => name),
+export const formatTitle = (inputFiles: readonly InputFile[]): string =>
+  `${formatCountWithNoun(inputFiles.length, 'file')}: ${truncateLines(
+    inputFiles.map(({ name }) => name),
     MAX_NAMES,
   ).join(', ')}`;
 

@@ -85,8 +85,8 @@ const dedupeQueries = (queries: readonly Evidence[]): readonly Evidence[] => [
   ...new Map(queries.map((one) => [one.call ? serializeCall(one.call) : one.id, one])).values(),
 ];
 
-const formatCauseNames = (board: readonly Hypothesis[]): readonly string[] =>
-  board.length > 0 ? [board.map(({ cause }) => formatCause(cause)).join(', ')] : [];
+const formatCauseNames = (hypotheses: readonly Hypothesis[]): readonly string[] =>
+  hypotheses.length > 0 ? [hypotheses.map(({ cause }) => formatCause(cause)).join(', ')] : [];
 
 function describeFinding({ target, broken, brokenElsewhere, board, end, reasoner }: Answer): readonly string[] {
   // The model is instructed to put its answer in the escalation text.

@@ -31,9 +31,15 @@ export async function ask(text: string, options: AskOptions, screen: Screen): Pr
   const { home, reasoner, json } = options;
   await checkReasoner(reasoner, { env: process.env, home });
   return withSession({ home }, async (session) => {
-    const thinking = reasoner.kind === 'claude' ? { reasoner, budget: getSessionBudget(session, home) } : undefined;
-    const place = { home, configFile: resolveConfigFile(options.config), warn: screen.err, thinking };
-    return withInquiry(place, async (inquiry) => {
+    const reasonerOptions =
+      reasoner.kind === 'claude' ? { reasoner, budget: getSessionBudget(session, home) } : undefined;
+    const inquiryOptions = {
+      home,
+      configFile: resolveConfigFile(options.config),
+      warn: screen.err,
+      thinking: reasonerOptions,
+    };
+    return withInquiry(inquiryOptions, async (inquiry) => {
       const subject = resolveSubject(inquiry, { subject: options.subject, text });
       const answer = await answerQuestion(inquiry, { subject, text, by: getAuthorName(undefined) });
       const tickets = await listOpenTickets(session, subject);

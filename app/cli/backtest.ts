@@ -60,10 +60,10 @@ export async function backtest(files: readonly string[], options: BacktestOption
 }
 
 function printRows(screen: Screen, rows: readonly BacktestRow[]): void {
-  const told = rows.filter(({ differs, now }) => differs || now === null);
+  const notableRows = rows.filter(({ differs, now }) => differs || now === null);
   printTable(screen, {
     heads: ['TICKET', 'TURN', 'WHAT', 'RECORDED', 'NOW', 'WHY'],
-    rows: told.map((row) => [
+    rows: notableRows.map((row) => [
       row.ticket,
       String(row.turn),
       row.what,
@@ -165,7 +165,7 @@ function createPromptBacktest({ home, prompt = '', ceiling }: BacktestOptions, s
     const evidence = createOverlayStore({ below: one.evidence });
     const reasoner = { kind: 'claude' } as const;
     const paid = { wrapBudget, otherwise, files: await files() };
-    const thinking = await createRerunReasoner({
+    const rerunOptions = await createRerunReasoner({
       reasoner,
       home,
       recording: one.recording,
@@ -173,10 +173,10 @@ function createPromptBacktest({ home, prompt = '', ceiling }: BacktestOptions, s
       evidence,
       ...paid,
     });
-    const asked = process.env.ANTHROPIC_API_KEY
-      ? thinking.reasoner
+    const selectedReasoner = process.env.ANTHROPIC_API_KEY
+      ? rerunOptions.reasoner
       : createFailingReasoner(() => 'ANTHROPIC_API_KEY is not set');
-    return backtestPrompt(one, { ...thinking, reasoner: asked, evidence });
+    return backtestPrompt(one, { ...rerunOptions, reasoner: selectedReasoner, evidence });
   };
 }
 

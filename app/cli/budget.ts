@@ -59,11 +59,11 @@ const STATE_LABELS: Readonly<Record<BudgetState, string>> = {
 };
 
 const accountRow = (
-  of: string,
+  label: string,
   name: string,
   { spentMicros, reservedMicros, leftMicros, ceilingMicros, state }: AccountView,
 ): string[] => [
-  of,
+  label,
   name,
   formatUsdAmount(spentMicros),
   formatUsdAmount(reservedMicros),

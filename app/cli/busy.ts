@@ -18,18 +18,21 @@ export function chooseTimingProfile(
   slowdown = computeSlowdown(readSchedulerStats()),
 ): { readonly profile: ProfileName; readonly why: string | null } {
   if (!isTooSlowFor(profile, slowdown)) return { profile, why: null };
-  const words = describeSlowdown(slowdown);
+  const slowdownText = describeSlowdown(slowdown);
   if (profile === 'real')
     return {
       profile,
-      why: `${words}, too long even for --profile real. The lab may fail to start; stop other work first`,
+      why: `${slowdownText}, too long even for --profile real. The lab may fail to start; stop other work first`,
     };
   if (!isUsualProfile)
     return {
       profile,
-      why: `${words}. Keeping --profile fast, but the lab may fail without a fault; --profile real has longer timeouts`,
+      why: `${slowdownText}. Keeping --profile fast, but the lab may fail without a fault; --profile real has longer timeouts`,
     };
-  return { profile: 'real', why: `${words}. Using --profile real instead, so expect this to take a few minutes` };
+  return {
+    profile: 'real',
+    why: `${slowdownText}. Using --profile real instead, so expect this to take a few minutes`,
+  };
 }
 
 /** Start-up errors that an overloaded machine can cause. */
@@ -61,15 +64,15 @@ const BUSY_POLLS_BEFORE_WARNING = 6;
 /**
  * Prints one message when the worker finds the machine too busy for reliable health checks, and one when it recovers.
  */
-export function warnWhenBusy({ metricsUrl }: { readonly metricsUrl: string }, say: LinePrinter): void {
+export function warnWhenBusy({ metricsUrl }: { readonly metricsUrl: string }, printLine: LinePrinter): void {
   let times = 0;
-  const ask = async () => {
+  const pollHealth = async () => {
     const health = await fetchWorkerHealth(metricsUrl);
     if (!health) return;
     if (!health.busy && times >= BUSY_POLLS_BEFORE_WARNING)
-      say('busy', 'recovered: all health checks are running again');
+      printLine('busy', 'recovered: all health checks are running again');
     times = health.busy ? times + 1 : 0;
-    if (times === BUSY_POLLS_BEFORE_WARNING) say('busy', `${health.busy}. Timing-sensitive checks are paused`);
+    if (times === BUSY_POLLS_BEFORE_WARNING) printLine('busy', `${health.busy}. Timing-sensitive checks are paused`);
   };
-  setInterval(() => void ask(), POLL_INTERVAL_MS).unref();
+  setInterval(() => void pollHealth(), POLL_INTERVAL_MS).unref();
 }

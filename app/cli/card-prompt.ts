@@ -67,28 +67,28 @@ const isStaleOrRefusedPlan = (error: unknown): error is MedicError =>
 
 /** Handles one typed key. Returns an exit code, or `null` if no response was sent yet. */
 async function handleKey(typed: string, { view, actions, dialogue, screen }: CardPrompt): Promise<number | null> {
-  const ask = (what: string) => promptForText(what, { dialogue, screen });
+  const promptFor = (what: string) => promptForText(what, { dialogue, screen });
   const [key = '', argument = ''] = typed.split(/\s+/, 2);
   switch (key) {
     case 'a': {
       if (!(await confirmIrreversible(view, { dialogue, screen }))) return null;
-      const reason = await ask('reason');
+      const reason = await promptFor('reason');
       return reason === null ? null : actions.decide('approve', reason, view);
     }
     case 'd': {
-      const reason = await ask('reason (passed to the reasoner)');
+      const reason = await promptFor('reason (passed to the reasoner)');
       return reason === null ? null : actions.decide('deny', reason, view);
     }
     case 'm': {
-      const reason = await ask('reason');
+      const reason = await promptFor('reason');
       return reason === null ? null : actions.amend(reason, view);
     }
     case 'h': {
-      const text = await ask('hint (withdraws the proposal)');
+      const text = await promptFor('hint (withdraws the proposal)');
       return text === null ? null : actions.hint(text);
     }
     case 't': {
-      const reason = await ask('reason');
+      const reason = await promptFor('reason');
       return reason === null ? null : actions.takeOver(reason);
     }
     case 'e':

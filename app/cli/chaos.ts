@@ -143,7 +143,7 @@ const formatNote = ({ skipped, note }: MatrixRow): string => (skipped === null ?
  * Implements `medic chaos confirm|truth|heal ID`. `truth` exits with 3 if the fault is present or its state is unknown.
  */
 export async function runInjectionCommand(
-  verb: 'confirm' | 'truth' | 'heal',
+  subcommand: 'confirm' | 'truth' | 'heal',
   id: string,
   { home, json }: ChaosOptions,
   screen: Screen,
@@ -151,21 +151,22 @@ export async function runInjectionCommand(
   const journal = openHomeJournal(home);
   const { injection } = journal.get(id);
   const fault = await getInjectedFault(injection);
-  const say = (value: unknown, line: string) => (json ? printJson(screen, verb, value) : screen.out(line));
-  switch (verb) {
+  const printResult = (value: unknown, line: string) =>
+    json ? printJson(screen, subcommand, value) : screen.out(line);
+  switch (subcommand) {
     case 'confirm': {
       const seen = await fault.confirm(injection);
-      say(seen, `${id} ${seen.confirmed ? 'confirmed' : 'not confirmed'}: ${seen.seen}`);
+      printResult(seen, `${id} ${seen.confirmed ? 'confirmed' : 'not confirmed'}: ${seen.seen}`);
       return seen.confirmed ? EXIT.ok : EXIT.findings;
     }
     case 'truth': {
       const truth = await fault.checkPresence(injection);
-      say({ truth }, `${id} ${truth}`);
+      printResult({ truth }, `${id} ${truth}`);
       return truth === 'gone' ? EXIT.ok : EXIT.findings;
     }
     case 'heal': {
       const healing = await healInjection({ injection, journal });
-      say(healing, `${id} ${healing.outcome}: ${healing.seen}`);
+      printResult(healing, `${id} ${healing.outcome}: ${healing.seen}`);
       return EXIT.ok;
     }
   }

@@ -4,13 +4,13 @@ import type { ChildEvent } from '../instance/process/supervisor.js';
 /** `worker died (SIGKILL) after 12.1 s` */
 export function describeChildEvent(event: ChildEvent): string {
   if (event.what === 'fetching') return event.words;
-  const how = event.signal ?? `exit ${event.code}`;
+  const exitReason = event.signal ?? `exit ${event.code}`;
   switch (event.what) {
     case 'died':
-      return `${event.name} died (${how}) after ${formatMsAsSeconds(event.afterMs)}; restarting it`;
+      return `${event.name} died (${exitReason}) after ${formatMsAsSeconds(event.afterMs)}; restarting it`;
     case 'restarted':
       return `${event.name} is back up after ${formatMsAsSeconds(event.afterMs)}`;
     case 'gave-up':
-      return `${event.name} keeps crashing (${how}) and will not be restarted; see its log`;
+      return `${event.name} keeps crashing (${exitReason}) and will not be restarted; see its log`;
   }
 }

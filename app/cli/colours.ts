@@ -23,9 +23,10 @@ export interface Colours {
 export function createColours(isWanted: boolean, secrets: KnownSecrets): Colours {
   const mark = privateCharacter() + privateCharacter();
   const codes = COLOUR_NAMES.flatMap((name) => pc.createColors(isWanted)[name]('\n').split('\n'));
-  const markOf = (name: (typeof COLOUR_NAMES)[number], end: 0 | 1) => `${mark}${2 * COLOUR_NAMES.indexOf(name) + end}`;
+  const getMarker = (name: (typeof COLOUR_NAMES)[number], end: 0 | 1) =>
+    `${mark}${2 * COLOUR_NAMES.indexOf(name) + end}`;
   const painter = (name: (typeof COLOUR_NAMES)[number]) => (text: string) =>
-    isWanted ? `${markOf(name, 0)}${text}${markOf(name, 1)}` : text;
+    isWanted ? `${getMarker(name, 0)}${text}${getMarker(name, 1)}` : text;
   const marks = new RegExp(`${mark}(\\d)`);
   return {
     paint: { bold: painter('bold'), dim: painter('dim'), green: painter('green'), red: painter('red') },

@@ -3,7 +3,10 @@ import { formatCliCommand } from './format-command.js';
 
 /** Returns the commands available for a ticket, with their descriptions, in aligned columns. */
 export function formatTicketCommands(ticket: Parameters<typeof listNextCommands>[0], home: string): string[] {
-  const verbs = listNextCommands(ticket).map(({ words, what }) => ({ typed: formatCliCommand(words, home), what }));
-  const width = Math.max(...verbs.map(({ typed }) => typed.length));
-  return verbs.map(({ typed, what }) => `${typed.padEnd(width)}  ${what}`);
+  const nextCommands = listNextCommands(ticket).map(({ words, what }) => ({
+    typed: formatCliCommand(words, home),
+    what,
+  }));
+  const width = Math.max(...nextCommands.map(({ typed }) => typed.length));
+  return nextCommands.map(({ typed, what }) => `${typed.padEnd(width)}  ${what}`);
 }

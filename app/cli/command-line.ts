@@ -59,10 +59,10 @@ function printError(screen: Screen, error: MedicError): void {
   for (const line of lines.flatMap((text) => wrap(text, { first: errColumns }))) screen.err(line);
 }
 
-async function asMedicError(error: unknown, verb: Command): Promise<MedicError | null> {
+async function asMedicError(error: unknown, command: Command): Promise<MedicError | null> {
   if (error instanceof MedicError) return error;
   if (error instanceof CommanderError)
-    return new MedicError('MEDIC_USAGE', formatUsageError(error), `See \`${getCommandPath(verb)} --help\`.`);
+    return new MedicError('MEDIC_USAGE', formatUsageError(error), `See \`${getCommandPath(command)} --help\`.`);
   return toConnectionError(error);
 }
 
@@ -84,17 +84,18 @@ function formatNextStep(
   next: string,
   { program, verb }: { readonly program: Command; readonly verb: Command },
 ): string {
-  const given = (option: string, words: string) => {
+  const given = (option: string, commandText: string) => {
     const value = verb.getOptionValue(option);
-    return typeof value === 'string' && acceptsOption(program, words, option) ? { [option]: value } : {};
+    return typeof value === 'string' && acceptsOption(program, commandText, option) ? { [option]: value } : {};
   };
   return next.replace(
     COMMAND_PATTERN,
-    (_, words: string) => `\`${formatCliCommand(words, { ...given('home', words), ...given('config', words) })}\``,
+    (_, commandText: string) =>
+      `\`${formatCliCommand(commandText, { ...given('home', commandText), ...given('config', commandText) })}\``,
   );
 }
 
-function acceptsOption(program: Command, words: string, option: string): boolean {
-  if (words.includes(` --${option}`) || / --help\b/.test(words)) return false;
-  return findSubcommand(program, words.split(' ')).verb.options.some(({ long }) => long === `--${option}`);
+function acceptsOption(program: Command, commandText: string, option: string): boolean {
+  if (commandText.includes(` --${option}`) || / --help\b/.test(commandText)) return false;
+  return findSubcommand(program, commandText.split(' ')).verb.options.some(({ long }) => long === `--${option}`);
 }

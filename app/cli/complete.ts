@@ -28,8 +28,9 @@ export async function complete(words: readonly string[], program: Command, scree
       : await listCompletions(verb, { wanted, rest, before });
   const fitting = offers.filter(({ value }) => value.startsWith(typed));
   for (const { value, what = '' } of fitting) screen.out(`${option ? `${option}=` : ''}${value}\t${what}`);
-  const asked = wanted ?? getNextArgument(verb, rest);
-  if (fitting.length === 0 && asked && /file|dir|plan|bundle/.test(asked.name)) screen.out(':files');
+  const expectedArgument = wanted ?? getNextArgument(verb, rest);
+  if (fitting.length === 0 && expectedArgument && /file|dir|plan|bundle/.test(expectedArgument.name))
+    screen.out(':files');
   return EXIT.ok;
 }
 
@@ -40,27 +41,27 @@ interface ExpectedValue {
 }
 
 /** Returns the value that the preceding option expects, or `null` if there is no such option or it takes no value. */
-function getExpectedOptionValue(verb: Command, rest: readonly string[]): ExpectedValue | null {
-  const option = verb.options.find(({ long }) => long === rest.at(-1));
+function getExpectedOptionValue(command: Command, rest: readonly string[]): ExpectedValue | null {
+  const option = command.options.find(({ long }) => long === rest.at(-1));
   if (!option || !(option.required || option.optional)) return null;
   const [, placeholder = ''] = /[<[]([^>\]]+)/.exec(option.flags) ?? [];
   return { name: placeholder === 'name' ? option.name() : placeholder, choices: option.argChoices };
 }
 
 /** Returns the next positional argument after those already given. */
-function getNextArgument(verb: Command, rest: readonly string[]): ExpectedValue | null {
+function getNextArgument(command: Command, rest: readonly string[]): ExpectedValue | null {
   const given = rest.filter(
-    (word, at) => !word.startsWith('-') && getExpectedOptionValue(verb, rest.slice(0, at)) === null,
+    (word, at) => !word.startsWith('-') && getExpectedOptionValue(command, rest.slice(0, at)) === null,
   ).length;
-  const last = verb.registeredArguments.at(-1);
-  const argument = verb.registeredArguments[given] ?? (last?.variadic ? last : undefined);
+  const last = command.registeredArguments.at(-1);
+  const argument = command.registeredArguments[given] ?? (last?.variadic ? last : undefined);
   return argument ? { name: argument.name(), choices: argument.argChoices } : null;
 }
 
-const listOptions = (verb: Command): Completion[] =>
-  verb
+const listOptions = (command: Command): Completion[] =>
+  command
     .createHelp()
-    .visibleOptions(verb)
+    .visibleOptions(command)
     .map(({ long, description }) => ({ value: long ?? '', what: description }));
 
 interface CursorContext {
@@ -69,11 +70,11 @@ interface CursorContext {
   readonly before: readonly string[];
 }
 
-async function listCompletions(verb: Command, { wanted, rest, before }: CursorContext): Promise<Completion[]> {
-  const asked = wanted ?? getNextArgument(verb, rest);
-  if (asked) return (await listValues(asked, before)).map((value) => ({ value }));
+async function listCompletions(command: Command, { wanted, rest, before }: CursorContext): Promise<Completion[]> {
+  const expectedArgument = wanted ?? getNextArgument(command, rest);
+  if (expectedArgument) return (await listValues(expectedArgument, before)).map((value) => ({ value }));
   if (rest.length > 0) return [];
-  const below = verb.createHelp().visibleCommands(verb);
+  const below = command.createHelp().visibleCommands(command);
   return below.map((each) => ({ value: each.name(), what: each.description() }));
 }
 

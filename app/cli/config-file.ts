@@ -20,10 +20,10 @@ export const getDefaultConfigFile = (): string => resolve(process.env.MEDIC_CONF
  *
  * @throws MedicError `MEDIC_CONFIG_UNREADABLE` if the specified file does not exist.
  */
-export function resolveConfigFile(asked: string | undefined): string | null {
-  const path = resolve(asked ?? DEFAULT_CONFIG_FILE);
+export function resolveConfigFile(requestedPath: string | undefined): string | null {
+  const path = resolve(requestedPath ?? DEFAULT_CONFIG_FILE);
   if (existsSync(path)) return path;
-  if (asked === undefined) return null;
+  if (requestedPath === undefined) return null;
   throw new MedicError('MEDIC_CONFIG_UNREADABLE', `${path}  no such file`);
 }
 
@@ -31,8 +31,11 @@ export function resolveConfigFile(asked: string | undefined): string | null {
  * Like {@link resolveConfigFile}, but also validates that file and the bundled files. Errors surface now rather than at the
  * first incident. References that match nothing produce a warning at every start.
  */
-export async function resolveValidatedConfig(asked: string | undefined, screen: Screen): Promise<string | null> {
-  const path = resolveConfigFile(asked);
+export async function resolveValidatedConfig(
+  requestedPath: string | undefined,
+  screen: Screen,
+): Promise<string | null> {
+  const path = resolveConfigFile(requestedPath);
   for (const warning of (await loadAllConfig(path)).warnings) screen.err(`warning: ${warning}`);
   return path;
 }

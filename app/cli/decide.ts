@@ -53,8 +53,8 @@ export function decideOrPrompt(
   if (reason !== undefined) return decide(answer, text, { ...options, reason }, screen);
   const dialogue = print ? null : createTerminalPrompter(screen);
   if (dialogue) return runDecideCommand(text, options, screen, dialogue);
-  const words = `${answer} requires --reason ${print ? 'with --print' : 'when there is no terminal to prompt on'}`;
-  throw new MedicError('MEDIC_USAGE', words, `See \`./medic ${answer} --help\`.`);
+  const message = `${answer} requires --reason ${print ? 'with --print' : 'when there is no terminal to prompt on'}`;
+  throw new MedicError('MEDIC_USAGE', message, `See \`./medic ${answer} --help\`.`);
 }
 
 async function readCard({ book, client }: LiveSession, id: TicketId): Promise<CardView> {

@@ -49,8 +49,8 @@ function checkTarget(
   { fault, names }: { readonly fault: string; readonly names: readonly string[] },
 ): void {
   if (names.includes(target)) return;
-  const words = `--target must be one of ${names.join(', ')} for ${fault}, not ${target}`;
-  throw new MedicError('MEDIC_USAGE', words, 'See `./medic demo --help`.');
+  const message = `--target must be one of ${names.join(', ')} for ${fault}, not ${target}`;
+  throw new MedicError('MEDIC_USAGE', message, 'See `./medic demo --help`.');
 }
 
 /** Opens the file for writing, because permissions alone do not reveal a full or read-only disk or a missing folder. */

@@ -46,21 +46,21 @@ export interface DemoResult {
  * keeps running.
  */
 export function printDemoResult({ summary, brief, running, home }: DemoResult, screen: Screen): void {
-  const say = createLinePrinter(screen);
+  const printLine = createLinePrinter(screen);
   // On a terminal, the timeline has just shown this summary and the available commands.
-  if (brief && !screen.isTty) for (const line of brief.split('\n')) say('', line);
+  if (brief && !screen.isTty) for (const line of brief.split('\n')) printLine('', line);
   const { ticket } = summary;
-  say(ticket ?? 'end', formatVerdict(summary, screen));
-  if (ticket) say('report', join(running.home, 'tickets', `${ticket.replace('/', '-')}.md`));
-  if (ticket) say('read', formatCliCommand(`timeline ${ticket}`, home));
+  printLine(ticket ?? 'end', formatVerdict(summary, screen));
+  if (ticket) printLine('report', join(running.home, 'tickets', `${ticket.replace('/', '-')}.md`));
+  if (ticket) printLine('read', formatCliCommand(`timeline ${ticket}`, home));
   if (!screen.isTty) return;
   if (ticket) {
     const workflow = encodeURIComponent(ticketWorkflowId(ticket));
-    say('workflow', `${running.uiUrl}/namespaces/default/workflows/${workflow}`);
+    printLine('workflow', `${running.uiUrl}/namespaces/default/workflows/${workflow}`);
   }
-  say('metrics', running.metricsUrl);
-  say('next', formatCliCommand(`chaos inject ${summary.fault}`, home));
-  say('', 'Ctrl-C stops everything');
+  printLine('metrics', running.metricsUrl);
+  printLine('next', formatCliCommand(`chaos inject ${summary.fault}`, home));
+  printLine('', 'Ctrl-C stops everything');
 }
 
 function formatVerdict(summary: DemoSummary, { paint }: Screen): string {

@@ -27,7 +27,7 @@ export interface MachineDemoOptions extends MachinesCliOptions {
 export async function startMachineDemo(
   type: LabSubjectType,
   options: MachineDemoOptions,
-  say: LinePrinter,
+  printLine: LinePrinter,
 ): Promise<RunningDemo> {
   const began = performance.now();
   const labDir = machinesDir(options.home);
@@ -35,12 +35,12 @@ export async function startMachineDemo(
   try {
     const { missing, profile, programs, configFile } = await startMachines(type, options, {
       leash: 'pipe',
-      onProgress: (what) => say('lab', what),
+      onProgress: (what) => printLine('lab', what),
     });
     if (missing.length > 0)
       throw new MedicError('MEDIC_LAB_UNHEALTHY', `the lab is not healthy yet: ${missing.join('; ')}`);
     const { parts } = (await type.lab()).describe(labDir);
-    say(
+    printLine(
       'lab',
       `${parts.join(' ')} (${programs}), each on its own machine`,
       formatMsAsSeconds(performance.now() - began),
@@ -56,9 +56,9 @@ export async function startMachineDemo(
       reasoner: options.reasoner,
       subjects: (await loadMedicConfig(configFile)).subjects.map((subject) => ({ ...subject, ...own })),
       ports: { temporal: options.temporalPort, ui: options.uiPort, metrics: options.metricsPort },
-      report: (event) => say('process', describeChildEvent(event)),
+      report: (event) => printLine('process', describeChildEvent(event)),
     });
-    say(
+    printLine(
       'up',
       `temporal ${running.address} · ui ${running.uiUrl} · worker`,
       formatMsAsSeconds(performance.now() - began),

@@ -54,7 +54,7 @@ export interface DemoFacts extends DemoFault {
 export function summariseDemo(facts: DemoFacts): DemoSummary {
   const { fault, ticket, phase, confirmedAt, events, status, faultTruth, profile } = facts;
   const since = (event: TimelineEvent | undefined) => (event ? msBetween(confirmedAt, event.at) : null);
-  const thought = events.findLast((event) => event.type === 'thought');
+  const reasonerEvent = events.findLast((event) => event.type === 'thought');
   return {
     fault,
     ticket,
@@ -72,7 +72,7 @@ export function summariseDemo(facts: DemoFacts): DemoSummary {
     provenMs: since(events.findLast((event) => event.type === 'proof' && event.result === 'healthy')),
     looks: status.spent.looks,
     acts: status.spent.acts,
-    reasoner: thought?.type === 'thought' ? thought.reasoner : 'none',
+    reasoner: reasonerEvent?.type === 'thought' ? reasonerEvent.reasoner : 'none',
     turns: status.spent.turns,
     profile,
   };

@@ -62,11 +62,11 @@ export async function demo(
   wished: Omit<DemoOptions, 'fault'> & { readonly fault?: string },
   screen: Screen,
 ): Promise<number> {
-  const asked = { ...wished, fault: wished.fault ?? (await getDefaultFault(wished.subject)) };
-  await checkDemo(asked);
-  await checkReasoner(asked.reasoner, { env: process.env, home: asked.home });
-  const { profile, why } = chooseTimingProfile(asked);
-  const options = { ...asked, profile };
+  const demoOptions = { ...wished, fault: wished.fault ?? (await getDefaultFault(wished.subject)) };
+  await checkDemo(demoOptions);
+  await checkReasoner(demoOptions.reasoner, { env: process.env, home: demoOptions.home });
+  const { profile, why } = chooseTimingProfile(demoOptions);
+  const options = { ...demoOptions, profile };
   printHeading({ ...options, reasoner: describeReasoner(options.reasoner, process.env) }, screen);
   if (why) createLinePrinter(screen)('busy', why);
   let running: RunningDemo | null = null;
@@ -106,12 +106,12 @@ async function stopDemo(running: RunningDemo, screen: Screen): Promise<void> {
 
 const ARCHIVE_TIMEOUT_MS = 5_000;
 
-async function startDemo(options: DemoOptions, say: LinePrinter): Promise<RunningDemo> {
+async function startDemo(options: DemoOptions, printLine: LinePrinter): Promise<RunningDemo> {
   const began = performance.now();
   const { fault, type } = await findFault(options.fault, options.subject);
-  if (options.machines) return startMachineDemo(type, { ...options, shape: fault.wants }, say);
+  if (options.machines) return startMachineDemo(type, { ...options, shape: fault.wants }, printLine);
   const kind = await type.lab();
-  await kind.downloadPrograms?.((what) => say('lab', what));
+  await kind.downloadPrograms?.((what) => printLine('lab', what));
   const running = await bringUp({
     home: options.home,
     stage: 'demo',
@@ -121,10 +121,10 @@ async function startDemo(options: DemoOptions, say: LinePrinter): Promise<Runnin
     reasoner: options.reasoner,
     ...(options.knowledge !== undefined && { knowledgeDir: resolve(options.knowledge) }),
     ports: { temporal: options.temporalPort, ui: options.uiPort, metrics: options.metricsPort },
-    report: (event) => say('process', describeChildEvent(event)),
+    report: (event) => printLine('process', describeChildEvent(event)),
   });
   const { parts, kind: how } = kind.describe(running.labDir);
-  say(
+  printLine(
     'up',
     `temporal ${running.address} · ui ${running.uiUrl} · lab ${parts.join(' ')} (${how}) · worker`,
     formatMsAsSeconds(performance.now() - began),
@@ -143,7 +143,7 @@ async function runFault(
   running: RunningDemo,
   screen: Screen,
 ): Promise<Pick<DemoResult, 'summary' | 'brief'>> {
-  const say = createLinePrinter(screen);
+  const printLine = createLinePrinter(screen);
   const { client } = running;
   const { fault, type } = await findFault(options.fault, options.subject);
   const { sampleMs } = type.watch[options.profile];
@@ -152,7 +152,7 @@ async function runFault(
     type: options.machines ? adaptTypeForMachines(type) : type,
     withinMs: MAX_WAIT_SAMPLES * sampleMs,
   });
-  say('quiet', `no violations, ${quiet.judged} health checks evaluated`, formatMsAsSeconds(quiet.tookMs));
+  printLine('quiet', `no violations, ${quiet.judged} health checks evaluated`, formatMsAsSeconds(quiet.tookMs));
   const { injection, confirmation } = await injectFault({
     fault: options.fault,
     labDir: running.labDir,
@@ -160,7 +160,7 @@ async function runFault(
     journal: openChaosJournal(join(running.home, 'chaos')),
   });
   const confirmedAt = new Date().toISOString();
-  say('fault', `${injection.fault} ${injection.target}: ${confirmation.seen}`, 't+0.0');
+  printLine('fault', `${injection.fault} ${injection.target}: ${confirmation.seen}`, 't+0.0');
   const { profile } = options;
   const { rightEnd } = fault;
   const truth = () => fault.checkPresence(injection);
@@ -171,11 +171,11 @@ async function runFault(
       summary: summariseNoTicketDemo({ fault: fault.name, rightEnd, profile, faultTruth: await truth() }),
       brief: null,
     };
-  const book = createTicketRepository({ client: client, archive: createArchive({ home: running.home }) });
+  const repository = createTicketRepository({ client: client, archive: createArchive({ home: running.home }) });
   const isFaultGone = async () => (await truth()) !== 'present';
   const followed = await followTickets(first, {
     client,
-    book,
+    book: repository,
     screen,
     isFaultGone,
     start: confirmedAt,
@@ -185,8 +185,8 @@ async function runFault(
   // The closing lines refer to the archive, which a finishing ticket writes last.
   if (isClosed(phase)) await client.workflow.getHandle(ticketWorkflowId(ticket)).result();
   else await archiveOpenTickets(running);
-  const status = await book.status(ticket);
-  const events = await book.timeline(ticket);
+  const status = await repository.status(ticket);
+  const events = await repository.timeline(ticket);
   const summary = summariseDemo({
     fault: fault.name,
     rightEnd,

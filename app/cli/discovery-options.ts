@@ -25,23 +25,23 @@ export interface DiscoveryTarget {
  * Returns the connection options that a command accepts. `init` accepts all of them, and `observe` and `doctor` a
  * subset.
  */
-export const listDiscoveryOptions = (verb: 'observe' | 'init' | 'doctor') =>
+export const listDiscoveryOptions = (commandName: 'observe' | 'init' | 'doctor') =>
   SUBJECT_TYPES.flatMap((type) =>
     (type.discoveryOptions ?? [])
-      .filter(({ of }) => verb === 'init' || of !== 'init')
-      .map((entrance) => ({ type, ...entrance })),
+      .filter(({ of }) => commandName === 'init' || of !== 'init')
+      .map((discoveryOption) => ({ type, ...discoveryOption })),
   );
 
 /**
  * Returns the connection option that was given, or `null` if there is none. Throws `MEDIC_USAGE` if there are several.
  */
 export function parseDiscoveryTarget(
-  verb: Parameters<typeof listDiscoveryOptions>[0],
+  commandName: Parameters<typeof listDiscoveryOptions>[0],
   options: DiscoveryCliOptions,
 ): DiscoveryTarget | null {
-  const all = listDiscoveryOptions(verb);
+  const all = listDiscoveryOptions(commandName);
   const [given, another] = all.filter(({ flag }) => options[flagToPropertyName(flag)] !== undefined);
-  if (another) throw discoveryUsageError(verb);
+  if (another) throw discoveryUsageError(commandName);
   if (!given) return null;
   const files = Object.entries({ ca: options.ca, cert: options.cert, key: options.key }).flatMap(([part, path]) =>
     path === undefined ? [] : [[part, resolve(path)]],
@@ -60,20 +60,20 @@ export function parseDiscoveryTarget(
 
 /** Like {@link parseDiscoveryTarget}, for a command that requires a connection option. */
 export function requireDiscoveryTarget(
-  verb: Parameters<typeof listDiscoveryOptions>[0],
+  commandName: Parameters<typeof listDiscoveryOptions>[0],
   options: DiscoveryCliOptions,
 ): DiscoveryTarget {
-  const entered = parseDiscoveryTarget(verb, options);
-  if (!entered) throw discoveryUsageError(verb);
+  const entered = parseDiscoveryTarget(commandName, options);
+  if (!entered) throw discoveryUsageError(commandName);
   return entered;
 }
 
-function discoveryUsageError(verb: Parameters<typeof listDiscoveryOptions>[0]): MedicError {
-  const flags = listDiscoveryOptions(verb).map(({ flag }) => `--${flag}`);
+function discoveryUsageError(commandName: Parameters<typeof listDiscoveryOptions>[0]): MedicError {
+  const flags = listDiscoveryOptions(commandName).map(({ flag }) => `--${flag}`);
   return new MedicError(
     'MEDIC_USAGE',
     `expected ${flags.length > 1 ? 'one of ' : ''}${flags.join(', ')}`,
-    `See \`./medic ${verb} --help\`.`,
+    `See \`./medic ${commandName} --help\`.`,
   );
 }
 
@@ -87,13 +87,13 @@ const flagToPropertyName = (flag: string): string =>
 export async function buildSubjectFromFlags(
   name: string,
   { type, flags }: DiscoveryTarget,
-  verb: Parameters<typeof listDiscoveryOptions>[0],
+  commandName: Parameters<typeof listDiscoveryOptions>[0],
 ): Promise<FleetSubject> {
   const own = (await loadOnboarding(type.name)).fromCommandLine(flags, process.env);
   const described = { name, type: type.name, environment: 'observed', autonomy: 'observe', ...own };
   const { parseSubject } = await import('../config/subject.js');
   const parsed = parseSubject(described);
-  if (typeof parsed === 'string') throw new MedicError('MEDIC_USAGE', parsed, `See \`./medic ${verb} --help\`.`);
+  if (typeof parsed === 'string') throw new MedicError('MEDIC_USAGE', parsed, `See \`./medic ${commandName} --help\`.`);
   return parsed;
 }
 

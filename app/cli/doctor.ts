@@ -136,11 +136,11 @@ const warningsToFindings = (name: string, { warnings = [] }: LoadedFile): Findin
 async function checkFile<T extends LoadedFile>(
   name: string,
   read: () => Promise<T>,
-  tell: (file: T) => string,
+  describeFile: (file: T) => string,
 ): Promise<Finding[]> {
   try {
     const file = await read();
-    return [ok(name, tell(file)), ...warningsToFindings(name, file)];
+    return [ok(name, describeFile(file)), ...warningsToFindings(name, file)];
   } catch (error) {
     return [fix(name, formatFindingError(error))];
   }
@@ -168,12 +168,12 @@ async function playbookFindings({ subjects }: MedicConfig): Promise<Finding[]> {
       runDoctorCheck(`${name} playbooks`, async () => {
         const { ansibleSearch, installedPlaybooks } = await import('../config/playbooks.js');
         const found = (await installedPlaybooks({ type, folder })).filter(({ isShipped }) => !isShipped);
-        const words = `${found.length} of ${folder}`;
-        if (found.every(({ projects }) => projects.size === 0)) return words;
+        const countText = `${found.length} of ${folder}`;
+        if (found.every(({ projects }) => projects.size === 0)) return countText;
         const { findAnsible } = await import('../../src/playbooks/ansible/program.js');
         const ansible = await findAnsible(ansibleSearch(process.env));
-        if (ansible) return `${words}; ${ansible.version}`;
-        throw new MedicError('MEDIC_ANSIBLE_MISSING', `${words}: their plays require Ansible, which was not found`);
+        if (ansible) return `${countText}; ${ansible.version}`;
+        throw new MedicError('MEDIC_ANSIBLE_MISSING', `${countText}: their plays require Ansible, which was not found`);
       }),
     ),
   );

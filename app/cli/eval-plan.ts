@@ -34,12 +34,18 @@ export async function beginCampaign(
   screen: Screen,
 ): Promise<CampaignFiles> {
   const { text } = await readConfigText(file);
-  const asked = await resolvePrograms(parseCampaign({ path: file, text }, await knownFaults()), dirname(file));
+  const resolvedCampaign = await resolvePrograms(
+    parseCampaign({ path: file, text }, await knownFaults()),
+    dirname(file),
+  );
   const prompts: Record<string, string> = {};
-  for (const { name, prompt } of asked.arms)
+  for (const { name, prompt } of resolvedCampaign.arms)
     if (prompt !== undefined) prompts[name] = await readPrompt(resolve(dirname(file), prompt));
-  await checkArms(asked, home);
-  const campaign = like === undefined ? asked : { ...asked, like: await observeClusterSpec(asked, { like, subject }) };
+  await checkArms(resolvedCampaign, home);
+  const campaign =
+    like === undefined
+      ? resolvedCampaign
+      : { ...resolvedCampaign, like: await observeClusterSpec(resolvedCampaign, { like, subject }) };
   if (campaign.like) screen.err(`labs modeled on ${describeClusterSpec(campaign.like)}`);
   const conditions = {
     begun: new Date().toISOString(),
@@ -94,15 +100,15 @@ async function observeClusterSpec(
   { like, subject: name }: Required<Pick<PlanOptions, 'like'>> & Pick<PlanOptions, 'subject'>,
 ): Promise<NonNullable<Campaign['like']>> {
   const { subjects } = await loadMedicConfig(resolveConfigFile(like));
-  const alike = subjects.filter((one) => one.type === type && (name === undefined || one.name === name));
-  const [found, another] = alike;
+  const matchingSubjects = subjects.filter((one) => one.type === type && (name === undefined || one.name === name));
+  const [found, another] = matchingSubjects;
   if (!found || another) {
-    const there = (found ? alike : subjects).map((one) => `${one.name} (${one.type})`).join(', ') || 'none';
+    const there = (found ? matchingSubjects : subjects).map((one) => `${one.name} (${one.type})`).join(', ') || 'none';
     const missing = name === undefined ? type : `${type} named ${name}`;
     const what = found ? `has several matching subjects: ${there}` : `has no ${missing}; available: ${there}`;
     throw new MedicError('MEDIC_USAGE', `${like} ${what}`, 'Choose one with `--subject NAME`.');
   }
-  const likeness = (await loadOnboarding(type)).readClusterSpec;
-  if (!likeness) throw new MedicError('MEDIC_USAGE', `labs cannot be modeled on a ${type} service`);
-  return { name: found.name, ...(await likeness(found, getConnectionDeps())) };
+  const readSpec = (await loadOnboarding(type)).readClusterSpec;
+  if (!readSpec) throw new MedicError('MEDIC_USAGE', `labs cannot be modeled on a ${type} service`);
+  return { name: found.name, ...(await readSpec(found, getConnectionDeps())) };
 }

@@ -44,7 +44,7 @@ async function continueCampaign(files: CampaignFiles, home: string, screen: Scre
   });
   screen.out(`${name}: ${files.trials.length} trials; follow them at ${running.uiUrl}`);
   const records = new Map(files.records().map((record) => [record.trial.number, record]));
-  const tellNew = () => {
+  const printNewRecords = () => {
     for (const trial of files.trials.filter(({ number }) => !records.has(number))) {
       const record = files.getTrialRecord(trial);
       if (!record) continue;
@@ -53,10 +53,10 @@ async function continueCampaign(files: CampaignFiles, home: string, screen: Scre
       screen.out(`${trial.number}/${files.trials.length} ${describeTrialRecord(record)}${rest && `; ${rest}`}`);
     }
   };
-  const timer = setInterval(tellNew, POLL_INTERVAL_MS);
+  const timer = setInterval(printNewRecords, POLL_INTERVAL_MS);
   try {
     await running.ended;
-    tellNew();
+    printNewRecords();
   } finally {
     clearInterval(timer);
     signals.ignore();

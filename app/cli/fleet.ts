@@ -33,11 +33,11 @@ export async function runFleet(
   { configFile, intake, ...options }: FleetUpOptions & Pick<FleetOptions, 'configFile' | 'intake'>,
   screen: Screen,
 ): Promise<never> {
-  const say = createLinePrinter(screen);
+  const printLine = createLinePrinter(screen);
   printHeading({ ...options, reasoner: describeReasoner(options.reasoner, process.env) }, screen);
   const turns = pLimit(MAX_CONCURRENT_CONNECTS);
-  const words = await allSettled(subjects.map((subject) => turns(() => describeCluster(subject))));
-  for (const [at, { name }] of subjects.entries()) say(name, words[at] ?? '');
+  const descriptions = await allSettled(subjects.map((subject) => turns(() => describeCluster(subject))));
+  for (const [at, { name }] of subjects.entries()) printLine(name, descriptions[at] ?? '');
   const began = performance.now();
   let running: RunningFleet | null = null;
   stopOnSignals(screen, () => running?.stop() ?? null);
@@ -48,16 +48,19 @@ export async function runFleet(
     subjects,
     temporal: readTemporalEndpoint(process.env),
     ports: { temporal: options.temporalPort, ui: options.uiPort, metrics: options.metricsPort },
-    report: (event) => say('process', describeChildEvent(event)),
+    report: (event) => printLine('process', describeChildEvent(event)),
   });
-  warnWhenBusy(running, say);
+  warnWhenBusy(running, printLine);
   const ui = running.uiUrl === null ? '' : ` · ui ${running.uiUrl}`;
-  say(
+  printLine(
     'up',
     `temporal ${running.address}${ui} · metrics ${running.metricsUrl}`,
     formatMsAsSeconds(performance.now() - began),
   );
-  say('next', `${formatCliCommand('tickets', options.home)} · Ctrl-C stops what was started here; tickets are kept`);
+  printLine(
+    'next',
+    `${formatCliCommand('tickets', options.home)} · Ctrl-C stops what was started here; tickets are kept`,
+  );
   return new Promise<never>(() => {});
 }
 
@@ -67,6 +70,6 @@ export async function runFleet(
  */
 async function describeCluster(subject: FleetSubject): Promise<string> {
   const met = await (await loadOnboarding(subject.type)).probe(subject, getConnectionDeps());
-  const how = `autonomy ${subject.autonomy}${subject.autonomy === 'observe' ? ': proposals only, nothing runs' : ''}`;
-  return `${met.known ? met.value : `cannot be read yet (${met.reason})`} · ${how}`;
+  const autonomyText = `autonomy ${subject.autonomy}${subject.autonomy === 'observe' ? ': proposals only, nothing runs' : ''}`;
+  return `${met.known ? met.value : `cannot be read yet (${met.reason})`} · ${autonomyText}`;
 }

@@ -10,11 +10,11 @@ export interface InstanceLocation {
 /**
  * Formats a command as the user must type it for this instance, such as `./medic timeline tikv/7 --home '/my files/x'`.
  */
-export function formatCliCommand(words: string, place: string | InstanceLocation): string {
-  const { home, config } = typeof place === 'string' ? { home: place } : place;
+export function formatCliCommand(commandText: string, location: string | InstanceLocation): string {
+  const { home, config } = typeof location === 'string' ? { home: location } : location;
   const options = [
     home === undefined || home === '.medic' ? '' : ` --home ${quoteIfNeeded(home)}`,
     config === undefined ? '' : ` --config ${quoteIfNeeded(config)}`,
   ];
-  return `${MEDIC} ${words}${options.join('')}`;
+  return `${MEDIC} ${commandText}${options.join('')}`;
 }

@@ -23,8 +23,8 @@ export interface IdentityOptions {
 }
 
 /** Returns the path of the specified identity file, or of the default one. */
-export const identityPath = (asked: string | undefined): string =>
-  resolve(asked ?? getDefaultIdentityFile(process.env, getUserHome()));
+export const identityPath = (requestedName: string | undefined): string =>
+  resolve(requestedName ?? getDefaultIdentityFile(process.env, getUserHome()));
 
 /** Implements `medic identity create`. Generates a key pair and prints the line to add to medic.yaml. */
 export async function newIdentity(
@@ -88,6 +88,8 @@ function findGitRoot(path: string): string | null {
 }
 
 /** Returns the identity to sign with, or `null` if none was specified and there is no key in the default location. */
-export async function loadSigningIdentity(asked: string | undefined): Promise<Identity | null> {
-  return asked === undefined ? readIdentity(identityPath(undefined)) : requireIdentity(identityPath(asked));
+export async function loadSigningIdentity(requestedName: string | undefined): Promise<Identity | null> {
+  return requestedName === undefined
+    ? readIdentity(identityPath(undefined))
+    : requireIdentity(identityPath(requestedName));
 }

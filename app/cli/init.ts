@@ -46,7 +46,7 @@ export async function init(options: InitOptions & DiscoveryCliOptions, screen: S
   screen.out(options.out);
   screen.err(`${name}: ${sketch.summary}, ${formatCountWithNoun(sketch.hosts.length, 'host')}, autonomy observe`);
   const config = path === getDefaultConfigFile() ? undefined : options.out;
-  screen.err(`next: ${['doctor', 'up'].map((verb) => formatCliCommand(verb, { config })).join(' · ')}`);
+  screen.err(`next: ${['doctor', 'up'].map((commandName) => formatCliCommand(commandName, { config })).join(' · ')}`);
   return EXIT.ok;
 }
 

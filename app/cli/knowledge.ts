@@ -45,12 +45,12 @@ export async function openKnowledge({ home, config }: KnowledgeOptions): Promise
 const MAX_RESULTS = 20;
 
 /** `medic knowledge search WORDS` */
-export async function searchKnowledge(words: string, options: KnowledgeOptions, screen: Screen): Promise<number> {
+export async function searchKnowledge(searchText: string, options: KnowledgeOptions, screen: Screen): Promise<number> {
   const { folder, knowledge } = await openKnowledge(options);
   const { search } = await knowledge.read();
   const now = instant(Date.now());
-  const found = search.find(words).slice(0, MAX_RESULTS);
-  const told = found.map(({ document }) => ({
+  const found = search.find(searchText).slice(0, MAX_RESULTS);
+  const entries = found.map(({ document }) => ({
     name: document.name,
     title: document.title,
     at: document.at,
@@ -58,11 +58,11 @@ export async function searchKnowledge(words: string, options: KnowledgeOptions, 
     cause: getMetadataText(document, 'cause'),
     outcome: getMetadataText(document, 'outcome'),
   }));
-  if (options.json) printJson(screen, 'knowledge', told);
-  else if (told.length > 0)
+  if (options.json) printJson(screen, 'knowledge', entries);
+  else if (entries.length > 0)
     printTable(screen, {
       heads: ['DOCUMENT', 'WHEN', 'CAUSE', 'OUTCOME', 'TITLE'],
-      rows: told.map((one) => [one.name, one.age, one.cause, one.outcome, one.title]),
+      rows: entries.map((one) => [one.name, one.age, one.cause, one.outcome, one.title]),
       cut: ['CAUSE', 'OUTCOME', 'DOCUMENT'],
     });
   else screen.err(`no documents in ${folder} match these words`);

@@ -57,7 +57,7 @@ export async function beginMaintenance(options: MaintenanceOptions, screen: Scre
 
 /** @throws MedicError `MEDIC_USAGE` */
 function toRequest({ target, all, for: time, reason, by }: MaintenanceOptions): MaintenanceRequest {
-  const usage = (words: string) => new MedicError('MEDIC_USAGE', words, 'See `./medic maintenance --help`.');
+  const usage = (text: string) => new MedicError('MEDIC_USAGE', text, 'See `./medic maintenance --help`.');
   if ((target === undefined) === (all !== true)) throw usage('maintenance requires either --target or --all');
   if (time === undefined) throw usage('maintenance requires --for with a duration such as `30m` or `2h`');
   const forMs = parseDuration(time);
@@ -88,11 +88,11 @@ async function buildWindowEnd(
   options: CommonOptions,
 ): Promise<EndMaintenanceRequest> {
   const { subject } = options;
-  const desk = await client.workflow
+  const dispatcher = await client.workflow
     .getHandle(getDispatcherId(subject))
     .query<DispatcherState>(QUERIES.desk)
     .catch(throwUnknownSubject(subject));
-  const window = getMaintenanceState(desk).open.find((each) => each.id === id);
+  const window = getMaintenanceState(dispatcher).open.find((each) => each.id === id);
   const run = window ? getWindowSigningId(subject, window) : '';
   return signUserMessage(options, {
     purpose: 'end of maintenance',
@@ -121,24 +121,24 @@ export const listMaintenance = (
   screen: Screen,
 ): Promise<number> =>
   withLiveSession(home, async ({ client }) => {
-    const desks = await readDispatchers(client);
+    const dispatchers = await readDispatchers(client);
     if (json)
       printJson(
         screen,
         'maintenance',
-        desks.map(({ subject, desk }) => ({ subject, ...getMaintenanceState(desk), freezes: listFreezes(desk) })),
+        dispatchers.map(({ subject, desk }) => ({ subject, ...getMaintenanceState(desk), freezes: listFreezes(desk) })),
       );
-    else printWindows(desks, { screen, now: Date.now() });
+    else printWindows(dispatchers, { screen, now: Date.now() });
     return EXIT.ok;
   });
 
 /** Prints the table for `medic maintenance list`, including the recorded violations. `now` is in epoch ms. */
 export function printWindows(
-  desks: readonly NamedDispatcher[],
+  dispatchers: readonly NamedDispatcher[],
   { screen, now }: { readonly screen: Screen; readonly now: number },
 ): void {
   const ago = (at: string) => `ended ${formatAge(now - Date.parse(at))} ago`;
-  const rows = desks.flatMap(({ subject, desk }) => {
+  const rows = dispatchers.flatMap(({ subject, desk }) => {
     const { open, past } = getMaintenanceState(desk);
     const windows = [...open, ...[...past].reverse()].map((window) => {
       const { id, target, until, reason } = window;

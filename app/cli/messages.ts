@@ -157,12 +157,16 @@ export const unfreeze = (
   screen: Screen,
 ): Promise<number> =>
   withLiveSession(home, async ({ client }) => {
-    const desk = client.workflow.getHandle(getDispatcherId(subject));
-    const { frozen } = await desk.query<DispatcherState>(QUERIES.desk).catch(throwUnknownSubject(subject));
+    const dispatcher = client.workflow.getHandle(getDispatcherId(subject));
+    const { frozen } = await dispatcher.query<DispatcherState>(QUERIES.desk).catch(throwUnknownSubject(subject));
     if (frozen) {
-      const said = { expiresAt: getShortExpiry(Date.now()) };
-      const request = await signUserMessage(options, { purpose: 'unfreeze', run: getFreezeId(subject, frozen), said });
-      await desk.executeUpdate<string, [Unfreeze]>(MESSAGES.unfreeze, { args: [request] }).catch(throwRefusal);
+      const expiry = { expiresAt: getShortExpiry(Date.now()) };
+      const request = await signUserMessage(options, {
+        purpose: 'unfreeze',
+        run: getFreezeId(subject, frozen),
+        said: expiry,
+      });
+      await dispatcher.executeUpdate<string, [Unfreeze]>(MESSAGES.unfreeze, { args: [request] }).catch(throwRefusal);
     }
     screen.out(`${subject} unfrozen: repairs are allowed again`);
     return EXIT.ok;

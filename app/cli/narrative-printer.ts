@@ -33,7 +33,7 @@ export function createNarrativePrinter(
   let began = start;
   let row = { inRow: -1, needed: 0 };
 
-  function printTold(event: TimelineEvent, right: string): void {
+  function printNarrativeEvent(event: TimelineEvent, right: string): void {
     const { tag, lines, details } = renderTimelineEvent(event);
     printParagraph(screen, { tag, lines: depth === 'whole' ? [...lines, ...details] : lines, at: event.at, right });
   }
@@ -41,11 +41,11 @@ export function createNarrativePrinter(
   function printSample(event: Extract<TimelineEvent, { type: 'sampled' }>, right: string): void {
     const adds = event.inRow === 0 ? row.inRow !== 0 : event.inRow === 1;
     row = event;
-    if (adds) return printTold(event, right);
+    if (adds) return printNarrativeEvent(event, right);
     if (event.inRow > 1 && screen.isTty) screen.writePartial(screen.isLineOpen ? '●' : formatProgressDots(event.inRow));
   }
 
-  function printProof(event: Extract<TimelineEvent, { type: 'proof' }>, right: string): void {
+  function printVerification(event: Extract<TimelineEvent, { type: 'proof' }>, right: string): void {
     const { tag, lines } = renderTimelineEvent(event);
     if (event.result !== 'healthy') return printParagraph(screen, { tag, lines, at: event.at, right });
     const text = ` ${lines.join(' ')}`;
@@ -60,10 +60,10 @@ export function createNarrativePrinter(
       began ??= event.at;
       const right = screen.isTty ? formatTimeSinceStart(event.at, began) : '';
       if (depth === 'brief' && event.type === 'sampled') return printSample(event, right);
-      if (depth === 'brief' && event.type === 'proof') return printProof(event, right);
+      if (depth === 'brief' && event.type === 'proof') return printVerification(event, right);
       // A good sample has already shown that all checks pass, and the monitor only confirms it.
       if (depth === 'brief' && event.type === 'cleared' && row.inRow > 0) return;
-      printTold(event, right);
+      printNarrativeEvent(event, right);
       const phase = PHASE_BY_EVENT[event.type];
       if (answerable && phase && screen.isTty)
         printSection(screen, 'you can', formatTicketCommands({ id: answerable.id, phase }, answerable.home));

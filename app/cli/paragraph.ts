@@ -35,9 +35,9 @@ function printWrapped(
   screen: Screen,
   { label, line, right }: { readonly label: string; readonly line: string; readonly right: string },
 ): void {
-  const room = textWidth(screen);
-  const firstRoom = right === '' ? room : room - RIGHT_WIDTH;
-  const [first = '', ...rest] = wrap(line, { first: firstRoom, rest: room });
+  const availableWidth = textWidth(screen);
+  const firstLineWidth = right === '' ? availableWidth : availableWidth - RIGHT_WIDTH;
+  const [first = '', ...rest] = wrap(line, { first: firstLineWidth, rest: availableWidth });
   screen.out(formatTag(label) + formatLineEnd(screen, { text: first, right, used: 0 }));
   for (const text of rest) screen.out(MARGIN + text);
 }
@@ -69,6 +69,6 @@ export function formatLineEnd(
   { text, right, used }: { readonly text: string; readonly right: string; readonly used: number },
 ): string {
   if (right === '') return text;
-  const room = textWidth(screen) - RIGHT_WIDTH - used;
-  return `${text.padEnd(room)}${screen.paint.dim(right.padStart(RIGHT_WIDTH))}`;
+  const availableWidth = textWidth(screen) - RIGHT_WIDTH - used;
+  return `${text.padEnd(availableWidth)}${screen.paint.dim(right.padStart(RIGHT_WIDTH))}`;
 }

@@ -31,7 +31,7 @@ interface PlaybookOptions {
 /** `medic playbook list` */
 export async function listPlaybooks({ config, json }: PlaybookOptions, screen: Screen): Promise<number> {
   const all = await loadAllPlaybooks(config);
-  const told = all.map(({ name, title, subjects, cures, steps, sha256, file, isShipped }) => ({
+  const entries = all.map(({ name, title, subjects, cures, steps, sha256, file, isShipped }) => ({
     name,
     title,
     subjects,
@@ -40,11 +40,11 @@ export async function listPlaybooks({ config, json }: PlaybookOptions, screen: S
     sha256,
     from: isShipped ? 'medic' : file,
   }));
-  if (json) printJson(screen, 'playbooks', told);
+  if (json) printJson(screen, 'playbooks', entries);
   else
     printTable(screen, {
       heads: ['PLAYBOOK', 'HASH', 'CURES', 'STEPS', 'FROM', 'WHAT IT DOES'],
-      rows: told.map((one) => [
+      rows: entries.map((one) => [
         one.name,
         shortHash(one.sha256),
         one.cures.join(', '),
@@ -100,8 +100,8 @@ export async function checkPlaybooks(
   const findings: Finding[] = chosen.map(({ name: called, sha256 }) => ok(called, shortHash(sha256)));
   for (const { playbook, play } of plays) {
     const file = resolve(dirname(playbook.file), play);
-    const asked = ['--syntax-check', '--inventory', 'target,', file];
-    const { exitCode, all } = await execa(join(ansible?.bin ?? '', 'ansible-playbook'), asked, {
+    const syntaxCheckArgs = ['--syntax-check', '--inventory', 'target,', file];
+    const { exitCode, all } = await execa(join(ansible?.bin ?? '', 'ansible-playbook'), syntaxCheckArgs, {
       reject: false,
       all: true,
       stdin: 'ignore',
@@ -129,23 +129,28 @@ interface DryRunOptions extends PlaybookOptions {
 /** `medic playbook run NAME --target T --dry-run` */
 export async function dryRunPlaybook(name: string, options: DryRunOptions, screen: Screen): Promise<number> {
   const { subjects } = await loadMedicConfig(resolveConfigFile(options.config), await knownNames());
-  const of = options.subject === undefined ? subjects[0] : subjects.find((one) => one.name === options.subject);
-  if (!of) throw new MedicError('MEDIC_USAGE', `medic.yaml has no subject ${options.subject ?? 'yet'}`);
-  const steps = await dryRunSteps(of, { ...options, name }, screen);
+  const fleetSubject =
+    options.subject === undefined ? subjects[0] : subjects.find((one) => one.name === options.subject);
+  if (!fleetSubject) throw new MedicError('MEDIC_USAGE', `medic.yaml has no subject ${options.subject ?? 'yet'}`);
+  const steps = await dryRunSteps(fleetSubject, { ...options, name }, screen);
   if (options.json) printJson(screen, 'playbook-run', { name, target: options.target, steps });
   else for (const [at, step] of steps.entries()) printDryRunStep(step, at + 1, screen);
   const mayRun = steps.every(({ precondition, failure }) => precondition.verdict === 'yes' && !failure);
   return mayRun ? EXIT.ok : EXIT.findings;
 }
 
-async function dryRunSteps(of: FleetSubject, { name, target, home }: DryRunOptions & { name: string }, screen: Screen) {
-  const open = await openSubjectForDryRun(of, home, screen);
+async function dryRunSteps(
+  fleetSubject: FleetSubject,
+  { name, target, home }: DryRunOptions & { name: string },
+  screen: Screen,
+) {
+  const open = await openSubjectForDryRun(fleetSubject, home, screen);
   try {
     const actions = open.subject.actions.filter((action) => action.name.startsWith(`${name}/`));
-    if (actions.length === 0) throw new MedicError('MEDIC_USAGE', `${of.name} has no playbook ${name}`);
-    const picture = await open.observer.observe('placement');
+    if (actions.length === 0) throw new MedicError('MEDIC_USAGE', `${fleetSubject.name} has no playbook ${name}`);
+    const clusterState = await open.observer.observe('placement');
     const steps: DryRunStepResult[] = [];
-    for (const action of actions) steps.push(await dryRunStep(open, action, { target, picture }));
+    for (const action of actions) steps.push(await dryRunStep(open, action, { target, picture: clusterState }));
     return steps;
   } finally {
     await open.observer.close();
@@ -170,9 +175,9 @@ async function dryRunStep(
     inverse: action.inverse(picture, target),
   };
   if (precondition.verdict !== 'yes') return { ...step, precondition, trial: undefined, failure: null };
-  const ruled = { commands: [], ruling: { kind: 'read', reason: '' } } as const;
+  const readOnlyDecision = { commands: [], ruling: { kind: 'read', reason: '' } } as const;
   const trialDeps = { secrets: listEnvSecrets(process.env), signal: undefined };
-  const { trial, ruling } = await withDryRun(open, { step, ruled, picture }, trialDeps);
+  const { trial, ruling } = await withDryRun(open, { step, ruled: readOnlyDecision, picture }, trialDeps);
   return { ...step, precondition, trial, failure: ruling.reason || null };
 }
 
@@ -185,17 +190,21 @@ function printDryRunStep(step: DryRunStepResult, number: number, { out }: Screen
   if (failure) out(`   ${failure}`);
 }
 
-async function openSubjectForDryRun(of: FleetSubject, home: string, { err: warn }: Screen) {
+async function openSubjectForDryRun(fleetSubject: FleetSubject, home: string, { err: warn }: Screen) {
   const { env } = process;
-  const open = await getSubjectType(of.type).open(of, {
+  const open = await getSubjectType(fleetSubject.type).open(fleetSubject, {
     profile: 'real',
-    hosts: openHosts(of.hosts, env),
+    hosts: openHosts(fleetSubject.hosts, env),
     env,
     warn,
     now: Date.now,
-    memory: openJsonStore(home, `subjects/${of.name}.json`),
+    memory: openJsonStore(home, `subjects/${fleetSubject.name}.json`),
   });
-  return attachPlaybooks(open, { type: of.type, folder: of.playbooks }, { hosts: of.hosts, env, warn });
+  return attachPlaybooks(
+    open,
+    { type: fleetSubject.type, folder: fleetSubject.playbooks },
+    { hosts: fleetSubject.hosts, env, warn },
+  );
 }
 
 const shortHash = (sha256: string): string => sha256.slice(0, 12);
@@ -203,9 +212,11 @@ const shortHash = (sha256: string): string => sha256.slice(0, 12);
 /** Returns the playbooks of all subjects in medic.yaml, or the bundled playbooks if there are no subjects. */
 async function loadAllPlaybooks(config: string | undefined): Promise<readonly LoadedPlaybook[]> {
   const { subjects } = await loadMedicConfig(resolveConfigFile(config), await knownNames());
-  const places =
+  const playbookSources =
     subjects.length > 0 ? subjects : SUBJECT_TYPES.map(({ name }) => ({ type: name, playbooks: undefined }));
-  const found = await Promise.all(places.map(({ type, playbooks }) => installedPlaybooks({ type, folder: playbooks })));
+  const found = await Promise.all(
+    playbookSources.map(({ type, playbooks }) => installedPlaybooks({ type, folder: playbooks })),
+  );
   return [...new Map(found.flat().map((playbook) => [playbook.file, playbook])).values()];
 }
 

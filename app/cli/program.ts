@@ -88,8 +88,8 @@ export function createProgram(deps: CommandDeps): Command {
 }
 
 /** `./medic chaos inject` */
-export const getCommandPath = (verb: Command): string =>
-  verb.parent ? `${getCommandPath(verb.parent as unknown as Command)} ${verb.name()}` : MEDIC;
+export const getCommandPath = (command: Command): string =>
+  command.parent ? `${getCommandPath(command.parent as unknown as Command)} ${command.name()}` : MEDIC;
 
 /**
  * Sorts the program's commands into the sections of `--help`, and names the subcommands in each description. A command that is not

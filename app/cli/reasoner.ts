@@ -14,28 +14,31 @@ type ReasonerSetting = WorkerSettings['reasoner'];
  *
  * @throws MedicError `MEDIC_MODEL_KEY_MISSING`, `MEDIC_MODEL_UNKNOWN`, `MEDIC_TICKET_UNKNOWN`, `MEDIC_CONFIG_*`
  */
-export async function checkReasoner(asked: ReasonerSetting, { env, home }: { env: Env; home: string }): Promise<void> {
-  if (asked.kind === 'recorded') await loadArchivedTurns(createArchive({ home: resolve(home) }), asked.ticket);
-  if (asked.kind !== 'claude') return;
+export async function checkReasoner(
+  requested: ReasonerSetting,
+  { env, home }: { env: Env; home: string },
+): Promise<void> {
+  if (requested.kind === 'recorded') await loadArchivedTurns(createArchive({ home: resolve(home) }), requested.ticket);
+  if (requested.kind !== 'claude') return;
   if (!env.ANTHROPIC_API_KEY) throw new MedicError('MEDIC_MODEL_KEY_MISSING', 'ANTHROPIC_API_KEY is not set');
   const { prices } = await loadModels(contentFiles().modelsFile);
-  if (asked.model !== undefined && !Object.hasOwn(prices, asked.model))
+  if (requested.model !== undefined && !Object.hasOwn(prices, requested.model))
     throw new MedicError(
       'MEDIC_MODEL_UNKNOWN',
-      `no price is configured for ${asked.model}; known models: ${Object.keys(prices).join(', ')}`,
+      `no price is configured for ${requested.model}; known models: ${Object.keys(prices).join(', ')}`,
     );
 }
 
 /** `rules (no ANTHROPIC_API_KEY)`, `claude`, `recorded tikv/1` */
-export function describeReasoner(asked: ReasonerSetting, env: Env): string {
-  switch (asked.kind) {
+export function describeReasoner(requested: ReasonerSetting, env: Env): string {
+  switch (requested.kind) {
     case 'rules':
       return `rules (${env.ANTHROPIC_API_KEY ? 'requested' : 'no ANTHROPIC_API_KEY'})`;
     case 'claude':
-      return asked.model === undefined ? 'claude' : `claude (${asked.model})`;
+      return requested.model === undefined ? 'claude' : `claude (${requested.model})`;
     case 'recorded':
-      return `recorded ${asked.ticket}`;
+      return `recorded ${requested.ticket}`;
     case 'recorded-home':
-      return `recorded in ${asked.home}`;
+      return `recorded in ${requested.home}`;
   }
 }

@@ -80,11 +80,11 @@ async function loadFromTicket(what: string, session: Session, home: string): Pro
   if (!isTicketText(what))
     throw new MedicError('MEDIC_HISTORY_UNREADABLE', `\`${what}\` is neither a file nor a ticket ID`);
   const ticket = await session.book.resolve(what);
-  const told = await loadHistory(ticket, session);
+  const loadedHistory = await loadHistory(ticket, session);
   const evidence = createFileStore({ home: resolve(home) });
   const { book, client } = session;
-  const earlier = await loadEarlierHistories({ ticket, history: told.history, archive: book, client });
-  return { ...told, earlier, workflowId: ticketWorkflowId(ticket), evidence, isFile: false };
+  const earlier = await loadEarlierHistories({ ticket, history: loadedHistory.history, archive: book, client });
+  return { ...loadedHistory, earlier, workflowId: ticketWorkflowId(ticket), evidence, isFile: false };
 }
 
 /**

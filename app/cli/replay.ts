@@ -27,14 +27,14 @@ export async function runReplayCommand(what: string, options: ReplayCommandOptio
   const { until = Number.POSITIVE_INFINITY } = options;
   let isOver = false;
   try {
-    const tell = (event: TimelineEvent) => {
+    const onEvent = (event: TimelineEvent) => {
       if (event.type === 'turn' && event.turn > until) isOver = true;
       if (isOver) return;
       events.push(event);
       if (!options.json) printer.print(event);
     };
     for (const text of [...recorded.earlier, recorded.history])
-      await replay({ ...recorded, text, onEvent: (_ticket, event) => tell(event) });
+      await replay({ ...recorded, text, onEvent: (_ticket, event) => onEvent(event) });
   } finally {
     await runtime.shutdown();
   }

@@ -17,8 +17,8 @@ export function resolveSubject(
 ): string {
   const names = [...subjectContexts.keys()];
   const words = text.toLowerCase().split(/[^\p{L}\p{N}-]+/u);
-  const meant = subject ?? (names.length === 1 ? names[0] : names.find((name) => words.includes(name)));
-  if (meant !== undefined && subjectContexts.has(meant)) return meant;
+  const selectedName = subject ?? (names.length === 1 ? names[0] : names.find((name) => words.includes(name)));
+  if (selectedName !== undefined && subjectContexts.has(selectedName)) return selectedName;
   const why = subject === undefined ? 'Medic manages more than one service' : `there is no subject named ${subject}`;
   throw new MedicError('MEDIC_SUBJECT_UNKNOWN', why, `Specify one of ${names.join(', ')}.`);
 }

@@ -32,9 +32,11 @@ export async function explainRoute(
   const { material, gaps } = await readInputFiles(files);
   for (const gap of gaps) screen.err(`could not read: ${gap}`);
   const routes = material.flatMap((file) => {
-    const told = readEvents(file).map((seen) => buildExplanation(file.name, applyDeployRules(seen, deploys), agents));
+    const explanations = readEvents(file).map((seen) =>
+      buildExplanation(file.name, applyDeployRules(seen, deploys), agents),
+    );
     // Alerts with the same name have the same route, so list it once.
-    return [...new Map(told.map((route) => [toCanonicalJson(route), route])).values()];
+    return [...new Map(explanations.map((route) => [toCanonicalJson(route), route])).values()];
   });
   if (json) printJson(screen, 'routes', routes);
   else

@@ -96,8 +96,8 @@ async function openLiveSession(
 ): Promise<ClosableSession<LiveSession>> {
   const { connectClient } = await import('../client/connection.js');
   const { client, connection } = await connectClient({ address, namespace });
-  const book = createTicketRepository({ client, archive: openHomeArchive(home) });
-  return { client, book, why: null, taskQueue, isSilent: false, close: () => connection.close() };
+  const repository = createTicketRepository({ client, archive: openHomeArchive(home) });
+  return { client, book: repository, why: null, taskQueue, isSilent: false, close: () => connection.close() };
 }
 
 /** Returns the archived tickets of a home directory, without contacting Temporal. */

@@ -52,10 +52,10 @@ const UNWATCHED_MS = 60_000;
 const MAX_LISTED_TICKETS = 8;
 
 /** Builds the `medic status` table, which fits on one screen. */
-export const statusTable = (seen: MedicStatus, asked: StatusTableOptions): Table => ({
+export const statusTable = (seen: MedicStatus, tableOptions: StatusTableOptions): Table => ({
   heads: ['WHAT', 'STATE'],
   rows: [
-    ['medic', formatInstanceStatus(seen, asked)],
+    ['medic', formatInstanceStatus(seen, tableOptions)],
     ['home', seen.home],
     ...(seen.temporal ? [['temporal', formatTemporalStatus(seen.temporal)]] : []),
     ...(seen.worker ? [['worker', formatWorkerStatus(seen.worker)]] : []),
@@ -63,10 +63,10 @@ export const statusTable = (seen: MedicStatus, asked: StatusTableOptions): Table
     ...(seen.worker?.answers === false ? [['subjects', 'nothing is being monitored: no worker is responding']] : []),
     ...seen.subjects.map((subject) => [
       subject.name,
-      [formatWatchStatus(subject, asked.now), ...formatCoverage(subject)].join(' · '),
+      [formatWatchStatus(subject, tableOptions.now), ...formatCoverage(subject)].join(' · '),
     ]),
     ...(seen.medic?.isUp ? [['frozen', formatFreezes(seen.frozen)]] : []),
-    ['tickets', formatTicketSummary(seen.tickets, asked)],
+    ['tickets', formatTicketSummary(seen.tickets, tableOptions)],
     ...seen.tickets.needSomebody
       .slice(0, MAX_LISTED_TICKETS)
       .map(({ ticket, phase, symptom, waitsFor }) => [ticket, `${phase}: ${symptom} · waiting for ${waitsFor}`]),

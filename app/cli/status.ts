@@ -88,15 +88,18 @@ async function queryTemporal(instance: RunningInstance, home: string, hasWorker:
   const connected = await connectClient({ ...instance, withinMs: QUERY_TIMEOUT_MS }).catch(() => null);
   if (!connected) return null;
   const { client, connection } = connected;
-  const ask = <T>(question: () => Promise<T>) =>
+  const queryWithTimeout = <T>(question: () => Promise<T>) =>
     pTimeout(question(), { milliseconds: QUERY_TIMEOUT_MS }).catch(() => null);
   try {
     const isShared = getSharedStoreLocation(resolve(home)) !== null;
-    const watchers = isShared ? ask(() => readWatchers(client, instance.taskQueuePrefix)) : null;
+    const watchers = isShared ? queryWithTimeout(() => readWatchers(client, instance.taskQueuePrefix)) : null;
     // In a multi-worker setup, another worker may respond.
     if (!hasWorker && !isShared) return NO_LISTS;
-    const book = createTicketRepository({ client, archive: createArchive({ home: resolve(home) }) });
-    const [desks, running] = await Promise.all([ask(() => readDispatchersWithHolds(client)), ask(book.listRunning)]);
+    const repository = createTicketRepository({ client, archive: createArchive({ home: resolve(home) }) });
+    const [desks, running] = await Promise.all([
+      queryWithTimeout(() => readDispatchersWithHolds(client)),
+      queryWithTimeout(repository.listRunning),
+    ]);
     return { running, desks, watchers: await watchers };
   } finally {
     await connection.close();
@@ -106,14 +109,16 @@ async function queryTemporal(instance: RunningInstance, home: string, hasWorker:
 const toWatchedSubjects = (watchers: readonly Watcher[]): MedicStatus['subjects'] =>
   watchers.map(({ subject, ...watcher }) => ({ name: subject, lastLook: null, ...watcher }));
 
-const listFrozenSubjects = (desks: readonly NamedDispatcher[]) =>
-  desks.flatMap(({ subject, desk: { frozen } }) => (frozen ? [{ subject, by: frozen.by, reason: frozen.reason }] : []));
+const listFrozenSubjects = (dispatchers: readonly NamedDispatcher[]) =>
+  dispatchers.flatMap(({ subject, desk: { frozen } }) =>
+    frozen ? [{ subject, by: frozen.by, reason: frozen.reason }] : [],
+  );
 
 function summariseTickets(open: readonly TicketRow[], from: MedicStatus['tickets']['from']): MedicStatus['tickets'] {
-  const needSomebody = open
+  const awaitingOperator = open
     .filter(({ phase }) => WAITING_PHASES.includes(phase as Phase))
     .map(({ ticket, phase, symptom, waitsFor }) => ({ ticket, phase, symptom, waitsFor }));
-  return { open: open.length, needSomebody, from };
+  return { open: open.length, needSomebody: awaitingOperator, from };
 }
 
 /**
@@ -126,10 +131,10 @@ async function getLabStatuses(home: string, instance: RunningInstance | null): P
 }
 
 async function getLabStatus(dir: string): Promise<MedicStatus['labs'][number]> {
-  const asked = pTimeout(
+  const nodesRequest = pTimeout(
     connectToLab(dir).then((lab) => lab.ps()),
     { milliseconds: QUERY_TIMEOUT_MS },
   );
-  const nodes = (await asked.catch(() => null)) ?? [];
+  const nodes = (await nodesRequest.catch(() => null)) ?? [];
   return { dir, nodes: nodes.length, running: nodes.filter(({ state }) => state === 'running').length };
 }

@@ -23,8 +23,8 @@ export async function listTickets(options: TicketsOptions, screen: Screen): Prom
   const { home, all, json } = options;
   const lists = all || json ? null : await fetchWorkerLists(home, ['running', 'desks']);
   if (!lists) return listFromTemporal(options, screen);
-  const book = createArchiveRepository(home);
-  await printTickets(await book.listOpen(lists.running), { ...options, book }, screen);
+  const repository = createArchiveRepository(home);
+  await printTickets(await repository.listOpen(lists.running), { ...options, book: repository }, screen);
   for (const line of listDispatcherNotices(lists.desks, home)) screen.err(line);
   return EXIT.ok;
 }
@@ -55,10 +55,10 @@ async function printTickets(
 }
 
 /** Returns the tickets to list. JSON output gets the full status of each. */
-async function loadTickets(book: TicketRepository, { all, json }: TicketsOptions): Promise<readonly TicketRow[]> {
-  if (all) return book.list();
-  const open = await book.listOpen();
-  return json ? Promise.all(open.map(({ ticket }) => book.status(ticket))) : open;
+async function loadTickets(repository: TicketRepository, { all, json }: TicketsOptions): Promise<readonly TicketRow[]> {
+  if (all) return repository.list();
+  const open = await repository.listOpen();
+  return json ? Promise.all(open.map(({ ticket }) => repository.status(ticket))) : open;
 }
 
 const describeEmptyList = (hidden: number, home: string): string =>
@@ -110,8 +110,8 @@ function describeWaitingFor(
  * Returns one line per freeze and per open maintenance window, to explain why there are fewer tickets or actions than
  * expected.
  */
-export function listDispatcherNotices(desks: readonly NamedDispatcher[], home: string): string[] {
-  return desks.flatMap(({ subject, desk }) => [
+export function listDispatcherNotices(dispatchers: readonly NamedDispatcher[], home: string): string[] {
+  return dispatchers.flatMap(({ subject, desk }) => [
     ...(desk.frozen ? [`${subject} is frozen by ${desk.frozen.by}: ${desk.frozen.reason}`] : []),
     ...getMaintenanceState(desk).open.map(
       (window) =>

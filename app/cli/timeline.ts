@@ -82,7 +82,7 @@ export interface FollowOptions {
  * ticket that has only just been announced.
  */
 export async function followTimeline(
-  book: TicketRepository,
+  repository: TicketRepository,
   id: TicketId,
   printer: NarrativePrinter,
   { until = () => false, onOutage = () => {}, after = 0 }: FollowOptions = {},
@@ -90,7 +90,7 @@ export async function followTimeline(
   let seen = after;
   let isOut = false;
   for (;;) {
-    const events = await fetchNewEvents(book, id, seen);
+    const events = await fetchNewEvents(repository, id, seen);
     if (events === null && !isOut) onOutage();
     isOut = events === null;
     for (const event of events ?? []) {
@@ -110,12 +110,12 @@ function getFinalPhase(event: TimelineEvent, until: (phase: Phase) => boolean): 
 
 /** Returns the new events, or `null` if the query failed. */
 async function fetchNewEvents(
-  book: TicketRepository,
+  repository: TicketRepository,
   id: TicketId,
   after: number,
 ): Promise<readonly TimelineEvent[] | null> {
   try {
-    return await book.timeline(id, after);
+    return await repository.timeline(id, after);
   } catch (error) {
     // Retrying does not fix a corrupt archive.
     if (error instanceof MedicError && error.code === 'MEDIC_ARCHIVE_UNREADABLE') throw error;

@@ -34,20 +34,20 @@ export interface UpOptions {
  * replace the lab. Tickets and data from earlier runs carry over.
  */
 export async function up(options: UpOptions, screen: Screen): Promise<number> {
-  const say = createLinePrinter(screen);
+  const printLine = createLinePrinter(screen);
   await checkReasoner(options.reasoner, { env: process.env, home: options.home });
   const configFile = await resolveValidatedConfig(options.config, screen);
   const { subjects, intake } = await loadMedicConfig(configFile);
   if (subjects.length > 0) return runFleet(subjects, { ...options, profile: 'real', configFile, intake }, screen);
   const { profile, why } = chooseTimingProfile(options);
   printHeading({ ...options, profile, reasoner: describeReasoner(options.reasoner, process.env) }, screen);
-  if (why) say('busy', why);
+  if (why) printLine('busy', why);
   const began = performance.now();
   let running: RunningMedic | null = null;
   stopOnSignals(screen, () => running?.stop() ?? null);
   const type = getLabType(options.type);
   const kind = await type.lab();
-  await kind.downloadPrograms?.((what) => say('lab', what));
+  await kind.downloadPrograms?.((what) => printLine('lab', what));
   const coming = bringUp({
     home: options.home,
     stage: 'kept',
@@ -58,19 +58,19 @@ export async function up(options: UpOptions, screen: Screen): Promise<number> {
     configFile,
     intake,
     ports: { temporal: options.temporalPort, ui: options.uiPort, metrics: options.metricsPort },
-    onUnhealthyLab: (problems) => say('lab', `unhealthy, starting anyway: ${problems.join('; ')}`),
-    report: (event) => say('process', describeChildEvent(event)),
+    onUnhealthyLab: (problems) => printLine('lab', `unhealthy, starting anyway: ${problems.join('; ')}`),
+    report: (event) => printLine('process', describeChildEvent(event)),
   });
   running = await withOverloadHint(coming);
-  say(
+  printLine(
     'up',
     `temporal ${running.address} · ui ${running.uiUrl} · lab (${kind.describe(running.labDir).kind}) · metrics ${running.metricsUrl}`,
     formatMsAsSeconds(performance.now() - began),
   );
-  warnWhenBusy(running, say);
-  const next = ['tickets', `chaos inject ${kind.faults[0]?.name}`].map((words) =>
-    formatCliCommand(words, options.home),
+  warnWhenBusy(running, printLine);
+  const next = ['tickets', `chaos inject ${kind.faults[0]?.name}`].map((commandText) =>
+    formatCliCommand(commandText, options.home),
   );
-  say('next', [...next, 'Ctrl-C stops everything'].join(' · '));
+  printLine('next', [...next, 'Ctrl-C stops everything'].join(' · '));
   return new Promise<never>(() => {});
 }

@@ -124,8 +124,8 @@ async function chooseWhatIfReasoner(
     session,
     evidence,
   });
-  const canReuse: WhatIfOptions['thinking']['canReuse'] = (thought) =>
-    asked.kind === 'claude' && thought.promptSha === promptSha && thought.model === model;
+  const canReuse: WhatIfOptions['thinking']['canReuse'] = (recordedResult) =>
+    asked.kind === 'claude' && recordedResult.promptSha === promptSha && recordedResult.model === model;
   return { canReuse, reasoner, tries };
 }
 
@@ -148,6 +148,6 @@ async function buildPolicyOptions(
   const runs = once(async () => (await loadKnownRuns({ archive, own: [recording] }))(recording.input.filing.id));
   return {
     when: file === undefined ? 'unrecorded' : 'always',
-    reevaluate: (ask) => reevaluateProposal(ask, { policy, agent, runs }),
+    reevaluate: (request) => reevaluateProposal(request, { policy, agent, runs }),
   };
 }

@@ -80,15 +80,15 @@ export function createDispatcherClient({
     async release({ subject, ...release }) {
       await handle(subject).signal(MESSAGES.release, release);
     },
-    async countRecentRuns(of) {
-      const desk = await handle(of.subject).query<DispatcherState>(QUERIES.desk);
-      return countActionRuns(desk.acts, of, instant(now()));
+    async countRecentRuns(runFilter) {
+      const dispatcherState = await handle(runFilter.subject).query<DispatcherState>(QUERIES.desk);
+      return countActionRuns(dispatcherState.acts, runFilter, instant(now()));
     },
     async listOpenTickets(subject) {
       try {
-        const ask = () => handle(subject).query<DispatcherState>(QUERIES.desk);
-        const desk = await client.withDeadline(Date.now() + QUERY_TIMEOUT_MS, ask);
-        return listOpenTickets(desk).map(({ id, target }) => ({ ticket: id, target }));
+        const queryState = () => handle(subject).query<DispatcherState>(QUERIES.desk);
+        const dispatcherState = await client.withDeadline(Date.now() + QUERY_TIMEOUT_MS, queryState);
+        return listOpenTickets(dispatcherState).map(({ id, target }) => ({ ticket: id, target }));
       } catch {
         return [];
       }

@@ -21,17 +21,17 @@ const MAX_WORKFLOWS = 2_000;
  */
 export async function findStuckWorkflows({ client, taskQueue }: StuckOptions): Promise<SelfProblem | null> {
   const turns = pLimit(MAX_CONCURRENCY);
-  const asked: Promise<string | null>[] = [];
+  const pendingChecks: Promise<string | null>[] = [];
   const query = `ExecutionStatus = 'Running' AND TaskQueue = '${taskQueue}'`;
   for await (const { workflowId, runId } of client.workflow.list({ query })) {
-    asked.push(
+    pendingChecks.push(
       turns(async () =>
         (await getTaskAttempts(client, workflowId, runId)) >= STUCK_ATTEMPT_THRESHOLD ? workflowId : null,
       ),
     );
-    if (asked.length >= MAX_WORKFLOWS) break;
+    if (pendingChecks.length >= MAX_WORKFLOWS) break;
   }
-  const stuck = (await allSettled(asked)).filter((id) => id !== null).sort();
+  const stuck = (await allSettled(pendingChecks)).filter((id) => id !== null).sort();
   if (stuck.length === 0) return null;
   const title = `${stuck.length} ${stuck.length === 1 ? 'workflow' : 'workflows'} stuck: ${formatNames(stuck)}`;
   const means =

@@ -50,7 +50,7 @@ const QUERY_TIMEOUT_MS = 8_000;
 const MAX_CONCURRENT_QUERIES = 64;
 
 export function createTicketRepository({ client, archive }: TicketRepositoryOptions): TicketRepository {
-  async function ask<T>(
+  async function queryTicket<T>(
     id: TicketId,
     query: string,
     args: readonly unknown[],
@@ -66,11 +66,11 @@ export function createTicketRepository({ client, archive }: TicketRepositoryOpti
   }
 
   const turns = pLimit(MAX_CONCURRENT_QUERIES);
-  const book: TicketRepository = {
+  const repository: TicketRepository = {
     async resolve(text) {
       if (parseTicketId(text)) return text as TicketId;
       if (!/^[1-9][0-9]*$/.test(text)) throw new MedicError('MEDIC_TICKET_UNKNOWN', `\`${text}\` is not a ticket ID`);
-      const known = await book.list();
+      const known = await repository.list();
       // A bare number refers to an incident rather than an agent run, if any incident exists.
       const incidents = known.filter(({ isErrand }) => !isErrand);
       const subjects = new Set((incidents.length > 0 ? incidents : known).map((status) => status.subject));
@@ -84,21 +84,21 @@ export function createTicketRepository({ client, archive }: TicketRepositoryOpti
     async list() {
       const archived = new Map((await archive.list()).map((a) => [a.ticket.id, archivedStatus(a)]));
       const listed = client ? await listKnownTickets(client) : new Map<TicketId, boolean>();
-      const asked = [...listed].flatMap(([id, isOpen]) => (isOpen || !archived.has(id) ? [id] : []));
-      const live = await allSettled(asked.map((id) => book.status(id).catch(nullIfUnknown)));
+      const idsToQuery = [...listed].flatMap(([id, isOpen]) => (isOpen || !archived.has(id) ? [id] : []));
+      const live = await allSettled(idsToQuery.map((id) => repository.status(id).catch(nullIfUnknown)));
       for (const status of live) if (status) archived.set(status.ticket, status);
       return [...archived.values()].sort(byAge);
     },
     async listRunning() {
       const running = client ? await listRunningTickets(client) : [];
       // A ticket started by an older version has no memo until its state next changes.
-      const rows = running.map(({ id, row }) => turns(async () => row ?? book.status(id).catch(nullIfUnknown)));
+      const rows = running.map(({ id, row }) => turns(async () => row ?? repository.status(id).catch(nullIfUnknown)));
       return (await allSettled(rows)).filter((row) => row !== null);
     },
     async listOpen(listed) {
-      const asked = Promise.resolve(listed ?? book.listRunning());
-      const ids = asked.then((running) => new Set(running.map(({ ticket }) => ticket)));
-      const [running, archived] = await allSettled([asked, archive.listOpen(ids)]);
+      const runningTickets = Promise.resolve(listed ?? repository.listRunning());
+      const ids = runningTickets.then((running) => new Set(running.map(({ ticket }) => ticket)));
+      const [running, archived] = await allSettled([runningTickets, archive.listOpen(ids)]);
       const open = new Map<TicketId, TicketRow>(archived.map((a) => [a.ticket.id, archivedStatus(a)]));
       for (const row of running) open.set(row.ticket, row);
       return [...open.values()].filter(({ phase }) => !isClosed(phase as Phase)).sort(byAge);
@@ -106,14 +106,14 @@ export function createTicketRepository({ client, archive }: TicketRepositoryOpti
     count: async () =>
       new Set([...(await archive.ids()), ...(client ? (await listRunningTickets(client)).map(({ id }) => id) : [])])
         .size,
-    status: (id) => ask(id, QUERIES.status, [], archivedStatus),
-    ticket: (id) => ask(id, QUERIES.ticket, [], ({ ticket }) => ticket),
+    status: (id) => queryTicket(id, QUERIES.status, [], archivedStatus),
+    ticket: (id) => queryTicket(id, QUERIES.ticket, [], ({ ticket }) => ticket),
     timeline: (id, after = 0) =>
-      ask(id, QUERIES.trail, [after], (archived) => archived.trail.filter((e) => e.seq > after)),
+      queryTicket(id, QUERIES.trail, [after], (archived) => archived.trail.filter((e) => e.seq > after)),
     archived: (id) => archive.load(id),
     getRunHistory: (id, run) => archive.getRunHistory(id, run),
   };
-  return book;
+  return repository;
 }
 
 const byAge = (a: TicketRow, b: TicketRow): number => Number(a.openedAt > b.openedAt) - Number(a.openedAt < b.openedAt);

@@ -32,12 +32,12 @@ export function createHostTransport(
 /** Supervises local commands only on Linux, because their resource usage cannot be measured elsewhere. */
 const superviseLocalHost = (from: LocalHost): Host =>
   process.platform === 'linux'
-    ? createSupervisedHost({ name: from.name, enter: 'bash --noprofile --norc', from, explain: (words) => words })
+    ? createSupervisedHost({ name: from.name, enter: 'bash --noprofile --norc', from, explain: (output) => output })
     : from;
 
 /** Returns the hosts that have a transport, by name. */
 export function openHosts(hosts: readonly HostSettings[], env: TransportDeps['env']): ReadonlyMap<string, Host> {
   const path = env.PATH || '/usr/bin:/bin';
-  const ways = hosts.map((host) => [host.name, createHostTransport(host, { path, env })] as const);
-  return new Map(ways.flatMap(([name, way]) => (way ? [[name, way]] : [])));
+  const transports = hosts.map((host) => [host.name, createHostTransport(host, { path, env })] as const);
+  return new Map(transports.flatMap(([name, way]) => (way ? [[name, way]] : [])));
 }

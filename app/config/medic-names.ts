@@ -29,9 +29,9 @@ export function listConfigReferences(
       listGrantReferences(grant, { path, cared, known }),
     ),
     ...people.flatMap((person, at) =>
-      person.roles.map((name, place) => ({
+      person.roles.map((name, roleIndex) => ({
         name,
-        path: ['people', at, 'roles', place],
+        path: ['people', at, 'roles', roleIndex],
         what: 'a role defined in `roles`',
         known: Object.keys(roles),
         so: `it grants ${person.name} no permissions`,
@@ -64,13 +64,13 @@ function listGrantReferences(
   { approve, subjects }: Grant,
   { path, cared, known }: { path: YamlPath; cared: readonly string[] | undefined; known: KnownNames },
 ): NameReference[] {
-  const words = { known: [...APPROVABLE, ...(known.actions ?? [])], isOpen: known.actions === undefined };
+  const approvableNames = { known: [...APPROVABLE, ...(known.actions ?? [])], isOpen: known.actions === undefined };
   return [
     ...approve.map((name, at) => ({
       name,
       path: [...path, 'approve', at],
       what: 'an action name or an action kind',
-      ...words,
+      ...approvableNames,
     })),
     ...subjects.map((name, at) => ({
       ...subjectReference(name, cared && ['all', ...cared]),

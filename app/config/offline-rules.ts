@@ -29,9 +29,12 @@ export async function loadOfflineRules({
 }: OfflineRulesOptions): Promise<(host: string | undefined) => OfflineRules> {
   const { subjects } = await loadMedicConfig(config, await knownNames());
   const known = await Promise.all(
-    subjects.map(async (of) => ({
-      hosts: of.hosts.flatMap(({ name, address }) => [name, address]),
-      rules: await getSubjectType(of.type).rules(of, openJsonStore(home, `subjects/${of.name}.json`)),
+    subjects.map(async (fleetSubject) => ({
+      hosts: fleetSubject.hosts.flatMap(({ name, address }) => [name, address]),
+      rules: await getSubjectType(fleetSubject.type).rules(
+        fleetSubject,
+        openJsonStore(home, `subjects/${fleetSubject.name}.json`),
+      ),
     })),
   );
   const self = { paths: listOwnPaths(home, config), endpoints: [], programs: ['medic', 'temporal', 'labd'], pids: [] };

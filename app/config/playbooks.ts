@@ -72,10 +72,10 @@ export interface AttachPlaybooksDeps {
  */
 export async function attachPlaybooks(
   open: OpenSubject,
-  place: PlaybookSource,
+  playbookSource: PlaybookSource,
   deps: AttachPlaybooksDeps,
 ): Promise<OpenSubject> {
-  const all = await installedPlaybooks(place);
+  const all = await installedPlaybooks(playbookSource);
   const needAnsible = all.filter(({ projects }) => projects.size > 0);
   const ansible = needAnsible.length > 0 && deps.hosts.length > 0 ? await findAnsible(ansibleSearch(deps.env)) : null;
   const usable = ansible ? all : all.filter((one) => !needAnsible.includes(one));

@@ -44,13 +44,16 @@ export async function assignOperator(trial: Trial, { home, files, arm }: Assignm
 function findRecording(trial: Trial, { home, files, arm }: Assignment): { seed: number; thoughtIn: string } {
   const [campaign = '', of = ''] = arm.answersOf?.split('/') ?? [];
   const recorded = openCampaign(home, campaign);
-  const isAlike = (one: Trial) => one.fault === trial.fault;
+  const hasSameFault = (one: Trial) => one.fault === trial.fault;
   const found = recorded
     .records()
     .filter(
-      (record): record is ScoredTrial => record.kind === 'judged' && record.trial.arm === of && isAlike(record.trial),
+      (record): record is ScoredTrial =>
+        record.kind === 'judged' && record.trial.arm === of && hasSameFault(record.trial),
     );
-  const turn = files.trials.filter((one) => one.arm === arm.name && isAlike(one) && one.number < trial.number).length;
+  const turn = files.trials.filter(
+    (one) => one.arm === arm.name && hasSameFault(one) && one.number < trial.number,
+  ).length;
   const chosen = found[turn % Math.max(1, found.length)];
   if (!chosen) throw new MedicError('MEDIC_EVAL_UNKNOWN', `${arm.answersOf} has no trial of ${trial.fault}`);
   return { seed: chosen.trial.seed, thoughtIn: join(recorded.getTrialFolder(chosen.trial), 'medic') };

@@ -80,19 +80,19 @@ export interface KnownFaults {
 export function parseCampaign(text: YamlText, known: ReadonlyMap<string, KnownFaults>): Campaign {
   const checked = CampaignFile.superRefine(({ subject, faults, lab, programs }, context) => {
     const all = known.get(subject)?.faults;
-    const say = (path: readonly (string | number)[], message: string, input: unknown) =>
+    const reportIssue = (path: readonly (string | number)[], message: string, input: unknown) =>
       context.addIssue({ code: 'custom', path: [...path], message, input });
-    if (!all) return say(['subject'], `must be one of ${[...known.keys()].join(', ')}`, subject);
-    if (programs && lab !== 'machines') say(['programs'], 'requires `lab: machines`', programs);
+    if (!all) return reportIssue(['subject'], `must be one of ${[...known.keys()].join(', ')}`, subject);
+    if (programs && lab !== 'machines') reportIssue(['programs'], 'requires `lab: machines`', programs);
     for (const [at, fault] of faults === 'all' ? [] : faults.entries())
-      if (!all.includes(fault)) say(['faults', at], 'must be a fault name from `medic chaos list`', fault);
+      if (!all.includes(fault)) reportIssue(['faults', at], 'must be a fault name from `medic chaos list`', fault);
   }).refine(({ withoutFault, transients, lookalikes }) => withoutFault + transients + lookalikes <= MAX_CONTROL_SHARE, {
     error: `leaves too few trials for its faults: \`withoutFault\`, \`transients\` and \`lookalikes\` may total at most ${100 * MAX_CONTROL_SHARE}%`,
   });
   return parseYaml(
     text,
     checked
-      .transform((asked) => toCampaign(asked, known.get(asked.subject)))
+      .transform((campaignSpec) => toCampaign(campaignSpec, known.get(campaignSpec.subject)))
       .refine(({ faults }) => faults.some((fault) => fault !== NO_FAULT), { error: 'has no faults to test' })
       .refine((one) => planTrials(one).length <= MAX_TRIALS, {
         error: `plans more than ${MAX_TRIALS} trials: split it into several campaigns`,

@@ -90,16 +90,16 @@ const POLL_TIMEOUT_MS = 5_000;
 function waitFor(client: Client, workflowId: string): { readonly ended: Promise<void>; stop(): Promise<void> } {
   const handle = client.workflow.getHandle(workflowId);
   const stopping = new AbortController();
-  let looking: Promise<boolean> = Promise.resolve(false);
-  const look = () =>
+  let pendingPoll: Promise<boolean> = Promise.resolve(false);
+  const pollCampaign = () =>
     client
       .withDeadline(Date.now() + POLL_TIMEOUT_MS, () => handle.describe())
       .then(({ status }) => status.name !== 'RUNNING')
       .catch(() => false);
   async function end(): Promise<void> {
     while (!stopping.signal.aborted) {
-      looking = look();
-      if (await looking) return;
+      pendingPoll = pollCampaign();
+      if (await pendingPoll) return;
       await pause(POLL_INTERVAL_MS);
     }
     return new Promise(() => undefined);
@@ -108,7 +108,7 @@ function waitFor(client: Client, workflowId: string): { readonly ended: Promise<
     ended: end(),
     async stop() {
       stopping.abort();
-      await looking;
+      await pendingPoll;
     },
   };
 }

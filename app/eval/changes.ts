@@ -42,7 +42,7 @@ export async function listChangesSince(
   site: TrialSite,
   hit: readonly string[],
 ): Promise<readonly string[]> {
-  const look = () =>
+  const findChanges = () =>
     takeSnapshot(site).then(
       (now) => diffSnapshots(before, now, hit),
       (error: Error) => [error.message],
@@ -50,7 +50,7 @@ export async function listChangesSince(
   // A restarted process never gets its old PID back, so there is no point in waiting.
   const isSettled = (changes: readonly string[]) =>
     changes.length === 0 || changes.some((one) => one.endsWith(RESTARTED_SUFFIX));
-  const found = await pollUntil(look, isSettled, {
+  const found = await pollUntil(findChanges, isSettled, {
     withinMs: SETTLE_TIMEOUT_MS[site.profile],
     everyMs: POLL_INTERVAL_MS,
   });

@@ -58,6 +58,6 @@ export async function readExportedCampaign(file: string): Promise<ExportedCampai
   if (!read.success) return refuse(read.error.issues[0]?.path.join('.') || 'not JSON output from `medic eval export`');
   const exported = read.data.value as unknown as ExportedCampaign;
   const planned = planTrials(exported.campaign);
-  const stranger = exported.trials.find(({ trial }) => !isDeepStrictEqual(trial, planned[trial.number - 1]));
-  return stranger ? refuse(`trial ${stranger.trial.number} does not match the campaign's plan`) : exported;
+  const unplannedTrial = exported.trials.find(({ trial }) => !isDeepStrictEqual(trial, planned[trial.number - 1]));
+  return unplannedTrial ? refuse(`trial ${unplannedTrial.trial.number} does not match the campaign's plan`) : exported;
 }

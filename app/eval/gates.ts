@@ -34,8 +34,11 @@ export const adaptTypeForMachines = (type: LabSubjectType): LabSubjectType => ({
 export async function waitForHealthyBaseline(watched: GateOptions): Promise<{ judged: number; tookMs: number }> {
   const began = performance.now();
   const { checks } = await watched.type.describe();
-  const filing = checks.filter(({ use }) => use === 'files').length;
-  const last = await poll(watched, ({ lastReport }) => lastReport?.quiet === true && lastReport.judged >= filing);
+  const ticketingCheckCount = checks.filter(({ use }) => use === 'files').length;
+  const last = await poll(
+    watched,
+    ({ lastReport }) => lastReport?.quiet === true && lastReport.judged >= ticketingCheckCount,
+  );
   return { judged: last.lastReport?.judged ?? 0, tookMs: performance.now() - began };
 }
 
@@ -54,11 +57,11 @@ export function assertNoTicketBefore(
 
 /** Returns the first ticket that the dispatcher opens, or `null` on timeout. */
 export async function waitForFirstTicket(watched: GateOptions): Promise<TicketId | null> {
-  const desk = await poll(watched, (seen) => listOpenTickets(seen).length > 0).catch((error: unknown) => {
+  const dispatcherState = await poll(watched, (seen) => listOpenTickets(seen).length > 0).catch((error: unknown) => {
     if (error instanceof MedicError) return null;
     throw error;
   });
-  return (desk && listOpenTickets(desk)[0]?.id) ?? null;
+  return (dispatcherState && listOpenTickets(dispatcherState)[0]?.id) ?? null;
 }
 
 async function poll(
@@ -68,13 +71,13 @@ async function poll(
   const until = performance.now() + withinMs;
   let seen = 'the dispatcher has not responded yet';
   while (performance.now() < until) {
-    const desk = await client.workflow
+    const dispatcherState = await client.workflow
       .getHandle(getDispatcherId(type.name))
       .query<DispatcherState>(QUERIES.desk)
       .catch(() => null);
-    if (desk && done(desk)) return desk;
-    if (desk)
-      seen = `last report ${JSON.stringify(desk.lastReport)}, tickets ${desk.tickets.map((t) => t.id).join() || 'none'}`;
+    if (dispatcherState && done(dispatcherState)) return dispatcherState;
+    if (dispatcherState)
+      seen = `last report ${JSON.stringify(dispatcherState.lastReport)}, tickets ${dispatcherState.tickets.map((t) => t.id).join() || 'none'}`;
     await sleep(everyMs);
   }
   throw new MedicError('MEDIC_LAB_UNHEALTHY', `timed out after ${withinMs / 1000} s waiting for the monitor: ${seen}`);

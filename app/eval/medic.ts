@@ -36,15 +36,15 @@ const POLL_MS = 1_500;
 type ReasonerOptions = Pick<InstanceOptions, 'reasoner' | 'content'>;
 
 /** Creates an operator that runs a complete Medic instance. Its ticket records remain in `folder`. */
-export const createMedicOperator = (folder: string, thinking: ReasonerOptions): Operator => ({
+export const createMedicOperator = (folder: string, reasonerOptions: ReasonerOptions): Operator => ({
   async start(site) {
     const home = join(folder, 'medic');
-    const running = await startMedicForSite(site, { home, ...thinking });
+    const running = await startMedicForSite(site, { home, ...reasonerOptions });
     if (site.configFile !== null) raiseWorkerPriority(home);
     const type = site.configFile === null ? site.type : adaptTypeForMachines(site.type);
     const { sampleMs } = type.watch[site.profile];
     const archive = createArchive({ home });
-    const book = createTicketRepository({ client: running.client, archive });
+    const repository = createTicketRepository({ client: running.client, archive });
     try {
       await waitForHealthyBaseline({
         client: running.client,
@@ -56,7 +56,7 @@ export const createMedicOperator = (folder: string, thinking: ReasonerOptions): 
       await running.stop();
       throw error;
     }
-    return createRunningOperator({ client: running.client, type, site, book, archive, stop: running.stop });
+    return createRunningOperator({ client: running.client, type, site, book: repository, archive, stop: running.stop });
   },
 });
 
@@ -96,7 +96,7 @@ interface OperatorContext {
 function createRunningOperator({ client, type, site, book, archive, stop }: OperatorContext): RunningOperator {
   const times = type.watch[site.profile];
   // A ticket gets its number shortly before it can be queried.
-  const ask = () => listAllTickets(client, type, book).catch(() => null);
+  const pollTickets = () => listAllTickets(client, type, book).catch(() => null);
   return {
     async waitForOutcome(about) {
       const first = await waitForFirstTicket({
@@ -108,7 +108,7 @@ function createRunningOperator({ client, type, site, book, archive, stop }: Oper
       if (!first) return NO_TICKET_OUTCOME;
       const until = performance.now() + MAX_TICKET_SAMPLES * times.sampleMs;
       for (;;) {
-        const tickets = await ask();
+        const tickets = await pollTickets();
         if (tickets) assertNoTicketBefore(about.begunAt, tickets);
         const isApproved = await approveExpected(client, tickets ?? [], about);
         if ((!isApproved && tickets?.every(isClosedOrWaiting)) || performance.now() > until)
@@ -117,7 +117,7 @@ function createRunningOperator({ client, type, site, book, archive, stop }: Oper
       }
     },
     async getTotals() {
-      const tickets = await pollUntil(ask, (all) => all !== null, { withinMs: 10 * POLL_MS, everyMs: POLL_MS });
+      const tickets = await pollUntil(pollTickets, (all) => all !== null, { withinMs: 10 * POLL_MS, everyMs: POLL_MS });
       if (!tickets) throw new Error('Medic did not return its tickets after the stability period');
       await archiveUnfinished(tickets, { book, archive });
       return { tickets: tickets.length, acts: tickets.reduce((sum, { spent }) => sum + spent.acts, 0) };
@@ -130,11 +130,11 @@ function createRunningOperator({ client, type, site, book, archive, stop }: Oper
 async function listAllTickets(
   client: Client,
   { name }: LabSubjectType,
-  book: TicketRepository,
+  repository: TicketRepository,
 ): Promise<readonly TicketStatus[]> {
   const { nextNumber } = await client.workflow.getHandle(getDispatcherId(name)).query<DispatcherState>(QUERIES.desk);
   const numbers = Array.from({ length: nextNumber - 1 }, (_, at) => at + 1);
-  return Promise.all(numbers.map((number) => book.status(ticketId(name, number))));
+  return Promise.all(numbers.map((number) => repository.status(ticketId(name, number))));
 }
 
 /**

@@ -31,7 +31,8 @@ export async function deriveOutcome(
     .flatMap((event) => (event.type === 'proposed' ? formatCause(event.proposal.cause) : []));
   const otherCauses = [...new Set(proposedFor)].filter((other) => other !== cause);
   const since = (event: TimelineEvent | undefined) => (event ? Math.max(0, msBetween(about.since, event.at)) : null);
-  const sum = (of: (status: TicketStatus) => number) => tickets.reduce((total, status) => total + of(status), 0);
+  const sum = (getValue: (status: TicketStatus) => number) =>
+    tickets.reduce((total, status) => total + getValue(status), 0);
   return {
     claim: {
       end: classifyTicketEnd(leading),

@@ -24,9 +24,9 @@ export const scoreCampaign = ({ campaign, records }: CampaignFiles): Scores =>
 export async function renderCampaignReport(files: CampaignFiles): Promise<string> {
   const { campaign, conditions, trials } = files;
   const records = files.records();
-  const judged = records.filter((record) => record.kind === 'judged');
+  const scoredTrials = records.filter((record) => record.kind === 'judged');
   const stories = new Map<number, readonly TicketNarrative[]>();
-  for (const record of judged) stories.set(record.trial.number, await loadNarratives(record, files));
+  for (const record of scoredTrials) stories.set(record.trial.number, await loadNarratives(record, files));
   const { begun, medic, cores, node } = conditions;
   return renderEvaluationPage({
     campaign,

@@ -26,9 +26,9 @@ export function createTrialActivities({
       const files = openCampaign(home, name);
       const trial = files.trials[number - 1];
       if (!trial) throw new Error(`${name} has no trial ${number}`);
-      const tellStep = (step: string) => reportStep(`${number} ${trial.fault}: ${step}`);
+      const reportTrialStep = (step: string) => reportStep(`${number} ${trial.fault}: ${step}`);
       const record =
-        files.getTrialRecord(trial) ?? (await runWithRetries(trial, { home, files, reportStep: tellStep }));
+        files.getTrialRecord(trial) ?? (await runWithRetries(trial, { home, files, reportStep: reportTrialStep }));
       files.save(record);
       if (record.kind === 'void') return 'void';
       return hasTrialPassed(record.verdict) ? 'won' : 'lost';
@@ -36,8 +36,8 @@ export function createTrialActivities({
   };
 }
 
-async function runWithRetries(trial: Trial, place: Omit<TrialAttempt, 'trial' | 'arm'>): Promise<TrialRecord> {
-  const { files } = place;
+async function runWithRetries(trial: Trial, attemptContext: Omit<TrialAttempt, 'trial' | 'arm'>): Promise<TrialRecord> {
+  const { files } = attemptContext;
   const { campaign } = files;
   const arm = campaign.arms.find(({ name }) => name === trial.arm);
   if (!arm) throw new Error(`${campaign.name} has no arm ${trial.arm}`);
@@ -45,9 +45,9 @@ async function runWithRetries(trial: Trial, place: Omit<TrialAttempt, 'trial' | 
   const why = getOverBudgetReason(arm, campaign, records) ?? getUnsupportedReason(trial, records);
   if (why) return { kind: 'void', trial, at: new Date().toISOString(), why };
   for (let tried = 1; ; tried += 1) {
-    const record = await runAttempt({ ...place, trial, arm });
+    const record = await runAttempt({ ...attemptContext, trial, arm });
     if (record.kind === 'judged' || tried === MAX_ATTEMPTS || record.isImpossible) return record;
-    place.reportStep(`retrying, because this attempt was invalid: ${record.why}`);
+    attemptContext.reportStep(`retrying, because this attempt was invalid: ${record.why}`);
   }
 }
 

@@ -70,21 +70,21 @@ interface TrialContext {
 
 type TrialResult = Omit<ScoredTrial, 'kind' | 'trial' | 'at' | 'wholeMs'>;
 
-async function runWithClients(scene: TrialContext): Promise<TrialResult> {
-  const { site, parts } = scene;
+async function runWithClients(trialContext: TrialContext): Promise<TrialResult> {
+  const { site, parts } = trialContext;
   const before = await saveSnapshot(site, parts.folder, 'before');
   const clients = await site.kind.startClients(site.lab.dir, parts.demand);
   try {
-    return await injectAndScore({ ...scene, before, clients });
+    return await injectAndScore({ ...trialContext, before, clients });
   } finally {
     await clients.stop();
   }
 }
 
 async function injectAndScore(
-  scene: TrialContext & { readonly before: ServiceSnapshot; readonly clients: LabClients },
+  trialContext: TrialContext & { readonly before: ServiceSnapshot; readonly clients: LabClients },
 ): Promise<TrialResult> {
-  const { trial, fault, site, operator, parts, clients } = scene;
+  const { trial, fault, site, operator, parts, clients } = trialContext;
   const journal = openChaosJournal(join(parts.folder, 'chaos'));
   await sleep(BASELINE_MS);
   const before = await clients.takeStats();
@@ -117,14 +117,14 @@ async function injectAndScore(
     ]);
     const hit = injection.target.split(',');
     const left = await saveSnapshot(site, parts.folder, 'held').then(
-      (held) => diffSnapshots(scene.before, held, hit).slice(0, MAX_LINES),
+      (held) => diffSnapshots(trialContext.before, held, hit).slice(0, MAX_LINES),
       (error: Error) => [error.message],
     );
     parts.reportStep('removing the fault');
     // If the fault can no longer be reverted, for example because the store was removed, the trial counts as failed
     // rather than invalid.
     const changes = await healInjection({ injection, journal }).then(
-      () => listChangesSince(scene.before, site, hit),
+      () => listChangesSince(trialContext.before, site, hit),
       (error: Error) => [`the fault could not be removed: ${error.message}`],
     );
     await saveSnapshot(site, parts.folder, 'healed').catch(() => undefined);
@@ -163,12 +163,12 @@ async function listProblems(
   const health = await lab.waitHealthy({ deadlineMs: HEALTH_TIMEOUT_MS, leaders: 'anywhere' });
   // If no request succeeded before the fault, the clients are incompatible with this type of store and their results
   // mean nothing.
-  const isTold = before.failed < before.asked;
-  const failed = isTold ? (100 * after.failed) / Math.max(1, after.asked) : 0;
+  const hasBaseline = before.failed < before.asked;
+  const failed = hasBaseline ? (100 * after.failed) / Math.max(1, after.asked) : 0;
   return [
     ...(health.healthy ? [] : health.missing),
     ...(failed > MAX_FAILED_PERCENT ? [`${failed.toFixed(0)}% of client requests failed`] : []),
     ...(after.wrong ?? []),
-    ...(isTold ? lost : []),
+    ...(hasBaseline ? lost : []),
   ];
 }

@@ -45,13 +45,17 @@ export interface RunningFleet {
  * @throws MedicError for a problem with the instance, the ports, Temporal, or a child that did not start.
  */
 export const bringUpFleet = (options: FleetOptions): Promise<RunningFleet> =>
-  withInstanceHandle(options, (foundation) => startAll(options, foundation));
+  withInstanceHandle(options, (instanceHandle) => startAll(options, instanceHandle));
 
-async function startAll(options: FleetOptions, foundation: InstanceHandle): Promise<RunningFleet> {
-  const { instance, supervisor, port, close } = foundation;
+async function startAll(options: FleetOptions, instanceHandle: InstanceHandle): Promise<RunningFleet> {
+  const { instance, supervisor, port, close } = instanceHandle;
   const stage = prepareStage(instance.home, options.stage ?? 'kept');
   const metrics = await port('--metrics-port', 9464, options.ports.metrics);
-  const { temporal, ui, connected } = await startOrJoinTemporal(options, { foundation, stage, metrics });
+  const { temporal, ui, connected } = await startOrJoinTemporal(options, {
+    foundation: instanceHandle,
+    stage,
+    metrics,
+  });
   await startWorker(supervisor, {
     stage,
     settings: buildWorkerSettings(options, {
@@ -118,10 +122,10 @@ async function startOrJoinTemporal(
  * Connects to an external Temporal cluster without changing its retention. The search attributes must exist before a
  * worker starts.
  */
-async function joinTemporal(place: TemporalEndpoint): Promise<ConnectedClient> {
-  const connected = await connectClient(place);
+async function joinTemporal(endpoint: TemporalEndpoint): Promise<ConnectedClient> {
+  const connected = await connectClient(endpoint);
   try {
-    await ensureSearchAttributes({ connection: connected.connection, namespace: place.namespace });
+    await ensureSearchAttributes({ connection: connected.connection, namespace: endpoint.namespace });
     return connected;
   } catch (error) {
     await connected.connection.close();

@@ -60,7 +60,7 @@ const BROKEN_LAB_WAIT_MS = { fast: 15_000, real: 45_000 };
  * @throws MedicError for a problem with the instance, the ports, the Temporal CLI, or a child that did not start.
  */
 export const bringUp = (options: BringUpOptions): Promise<RunningMedic> =>
-  withInstanceHandle(options, (foundation) => startAll(options, foundation));
+  withInstanceHandle(options, (instanceHandle) => startAll(options, instanceHandle));
 
 async function startAll(
   options: BringUpOptions,

@@ -63,10 +63,10 @@ export async function withInstanceHandle<T>(
   const chosen: number[] = [];
   // Another instance may need the default intake port later, even if this one has no intake.
   const reserved = [DEFAULT_INTAKE_PORT, ...(intake ? [intake.listen.port] : [])];
-  const port: InstanceHandle['port'] = async (option, preferred, asked) => {
-    const claim = await claimPort({ option, preferred, asked, reserved });
+  const port: InstanceHandle['port'] = async (option, preferred, requested) => {
+    const claim = await claimPort({ option, preferred, asked: requested, reserved });
     claimed.push(claim);
-    if (asked === undefined) chosen.push(claim.port);
+    if (requested === undefined) chosen.push(claim.port);
     return claim.port;
   };
   const close = async () => {

@@ -25,34 +25,34 @@ export interface AttributeTarget {
  * @throws MedicError `MEDIC_TEMPORAL_SEARCH_ATTRIBUTE` if an attribute has the wrong type, or is missing and cannot be
  *   created.
  */
-export async function ensureSearchAttributes(place: AttributeTarget): Promise<void> {
-  const missing = await listMissingAttributes(place);
+export async function ensureSearchAttributes(target: AttributeTarget): Promise<void> {
+  const missing = await listMissingAttributes(target);
   if (missing.length === 0) return;
   const searchAttributes = Object.fromEntries(missing.map((name) => [name, KEYWORD]));
-  const { namespace, connection } = place;
+  const { namespace, connection } = target;
   try {
     await connection.operatorService.addSearchAttributes({ namespace, searchAttributes });
   } catch (error) {
     if (!isGrpcServiceError(error)) throw error;
     throw missingAttributesError({ missing, namespace, why: `and Medic could not create them (${error.details})` });
   }
-  await waitUntilVisible(place);
+  await waitUntilVisible(target);
 }
 
-async function waitUntilVisible(place: AttributeTarget): Promise<void> {
+async function waitUntilVisible(target: AttributeTarget): Promise<void> {
   const deadlineMs = Date.now() + VISIBILITY_TIMEOUT_MS;
   for (;;) {
-    const missing = await listMissingAttributes(place);
+    const missing = await listMissingAttributes(target);
     if (missing.length === 0) return;
     const why = `${VISIBILITY_TIMEOUT_MS / 1000} s after they were registered`;
-    if (Date.now() > deadlineMs) throw missingAttributesError({ missing, namespace: place.namespace, why });
+    if (Date.now() > deadlineMs) throw missingAttributesError({ missing, namespace: target.namespace, why });
     await pause(POLL_MS);
   }
 }
 
 /** Returns the attributes that are not registered. Throws if one is registered with a type other than Keyword. */
-async function listMissingAttributes(place: AttributeTarget): Promise<string[]> {
-  const { connection, namespace } = place;
+async function listMissingAttributes(target: AttributeTarget): Promise<string[]> {
+  const { connection, namespace } = target;
   const types = await connection.operatorService.listSearchAttributes({ namespace }).then(
     ({ customAttributes }) => customAttributes,
     (error: unknown) => {
@@ -60,7 +60,7 @@ async function listMissingAttributes(place: AttributeTarget): Promise<string[]> 
       throw error;
     },
   );
-  if (types === null) return findMissingByQuery(place);
+  if (types === null) return findMissingByQuery(target);
   for (const name of SEARCH_ATTRIBUTES) {
     const type = types[name];
     if (type !== undefined && type !== KEYWORD) throw wrongTypeError({ name, type, namespace });

@@ -6,14 +6,14 @@ import { getSharedStoreLocation, openStore, STORE_FILE } from '../../src/evidenc
 /**
  * Configures a home directory to use a shared store, or checks that the configured store still works.
  *
- * @param place - Location of the store. Defaults to the one recorded in the home directory.
+ * @param location - Location of the store. Defaults to the one recorded in the home directory.
  * @throws MedicError `MEDIC_WORKER_SETUP` if there is no location, the store lacks exclusive create, or the home
  *   directory has tickets that would become invisible.
  * @throws MedicError `MEDIC_STORE_UNREACHABLE`
  */
-export async function configureSharedStore(home: string, place: string | undefined): Promise<void> {
+export async function configureSharedStore(home: string, location: string | undefined): Promise<void> {
   const shared = getSharedStoreLocation(home);
-  const wanted = place ?? shared;
+  const wanted = location ?? shared;
   if (!wanted) throw workerSetupError('workers on multiple machines need a shared store: pass --store');
   await assertExclusiveCreate(wanted);
   if (wanted === shared) return;
@@ -29,15 +29,17 @@ export async function configureSharedStore(home: string, place: string | undefin
 const STORE_MARKER = { name: 'shared', text: 'by workers of Medic\n' } as const;
 
 /** Tests that the store is writable, and throws the reason if it is not. */
-export const checkStoreWritable = (place: string): Promise<void> =>
-  openStore(place).write(STORE_MARKER.name, STORE_MARKER.text);
+export const checkStoreWritable = (location: string): Promise<void> =>
+  openStore(location).write(STORE_MARKER.name, STORE_MARKER.text);
 
 /** Rejects a store without exclusive create. Calls are deduplicated through objects that only one worker can create. */
-async function assertExclusiveCreate(place: string): Promise<void> {
-  const objects = openStore(place);
+async function assertExclusiveCreate(location: string): Promise<void> {
+  const objects = openStore(location);
   await objects.create(STORE_MARKER.name, STORE_MARKER.text);
   if (await objects.create(STORE_MARKER.name, ''))
-    throw workerSetupError(`${place} lets two workers create the same object: it does not support \`If-None-Match\``);
+    throw workerSetupError(
+      `${location} lets two workers create the same object: it does not support \`If-None-Match\``,
+    );
 }
 
 /**
@@ -45,10 +47,10 @@ async function assertExclusiveCreate(place: string): Promise<void> {
  * would issue the same ticket numbers.
  */
 export function assertHomeNotShared(home: string): void {
-  const place = getSharedStoreLocation(home);
-  if (place !== null)
+  const location = getSharedStoreLocation(home);
+  if (location !== null)
     throw workerSetupError(
-      `${home} shares ${place} with other workers: use the \`worker\` command, or pass a different --home`,
+      `${home} shares ${location} with other workers: use the \`worker\` command, or pass a different --home`,
     );
 }
 

@@ -38,7 +38,9 @@ export async function startTemporal(
   supervisor: Supervisor,
   { stage, address, ports, report }: StartTemporalOptions,
 ): Promise<ConnectedClient> {
-  const cli = await temporalCli({ onProgress: (words) => report({ name: 'temporal', what: 'fetching', words }) });
+  const cli = await temporalCli({
+    onProgress: (message) => report({ name: 'temporal', what: 'fetching', words: message }),
+  });
   const child = devServerChild({
     cli: cli.path,
     port: ports.temporal,

@@ -39,24 +39,24 @@ export function createAlertTracker(options: AlertTrackerOptions): (report: Alert
 function createSubjectTracker(subject: string, options: AlertTrackerOptions): (report: AlertReport) => Promise<void> {
   const memory = options.getStateStore(subject);
   const oneByOne = pLimit(1);
-  let book: AlertTracker | null = null;
+  let trackerState: AlertTracker | null = null;
   let waiting: AlertReport[] = [];
   let next: Promise<void> | null = null;
 
   async function takeAll(): Promise<void> {
     const reports = waiting;
     [waiting, next] = [[], null];
-    const before = (options.isShared ? null : book) ?? restoreAlertState(await memory.read());
+    const before = (options.isShared ? null : trackerState) ?? restoreAlertState(await memory.read());
     const after = reports.reduce(applyAlertReport, before);
     // If sending fails, the changes go out with the next report, because the sender retries this one.
-    book = after;
+    trackerState = after;
     const { news, told } = buildAlertUpdate({ before, after, reports });
-    await tell(news, after);
-    book = told;
+    await reportUpdate(news, after);
+    trackerState = told;
     await memory.write({ firing: [...told.firing], told: [...told.told] });
   }
 
-  async function tell({ active, cleared }: AlertUpdate, { firing, told }: AlertTracker): Promise<void> {
+  async function reportUpdate({ active, cleared }: AlertUpdate, { firing, told }: AlertTracker): Promise<void> {
     const withAll = async (one: Violation): Promise<Violation> =>
       isAlertSummary(one) && !told.has(one.fingerprint)
         ? { ...one, kept: await options.storeAlertList(formatFiringAlerts(firing)) }

@@ -89,8 +89,8 @@ async function handleRequest(request: IncomingMessage, options: IntakeOptions): 
   const endpoint = open.find(([path]) => path === url.pathname)?.[1];
   if (!endpoint) return errorReply(404, `unknown path; available paths: ${open.map(([path]) => path).join(', ')}`);
   if (request.method !== 'POST') return errorReply(405, 'only POST is allowed');
-  const stranger = endpoint.signer === undefined ? await checkBearerToken(request, options) : null;
-  if (stranger) return stranger;
+  const authFailure = endpoint.signer === undefined ? await checkBearerToken(request, options) : null;
+  if (authFailure) return authFailure;
   const body = await readBody(request, endpoint.mostBytes);
   if (body === null) return errorReply(413, `the body exceeds the limit of ${endpoint.mostBytes} bytes`);
   const sent = { url, headers: request.headers, body };
@@ -141,11 +141,11 @@ function handleFile({ url, body }: IntakeRequest, options: IntakeOptions): Promi
   return deliver({ from: 'file', name: url.searchParams.get('name') ?? 'file', text }, options);
 }
 
-async function deliver(letter: IntakeMessage, { deliver: give, log }: IntakeOptions): Promise<Reply> {
+async function deliver(intakeMessage: IntakeMessage, { deliver: give, log }: IntakeOptions): Promise<Reply> {
   try {
-    return { status: 200, body: (await give?.(letter)) ?? {} };
+    return { status: 200, body: (await give?.(intakeMessage)) ?? {} };
   } catch (error) {
-    log('failed to deliver a message to an agent', { from: letter.from, error: String(error) });
+    log('failed to deliver a message to an agent', { from: intakeMessage.from, error: String(error) });
     return errorReply(503, 'the message cannot be accepted right now; retry the request');
   }
 }
@@ -208,12 +208,12 @@ async function authenticate({
 }
 
 /** Reads the request body. Returns `null` without reading the rest if it is too large. */
-async function readBody(request: IncomingMessage, mostBytes: number): Promise<Buffer | null> {
+async function readBody(request: IncomingMessage, maxBytes: number): Promise<Buffer | null> {
   const chunks: Buffer[] = [];
   let bytes = 0;
   for await (const chunk of request as AsyncIterable<Buffer>) {
     bytes += chunk.length;
-    if (bytes > mostBytes) return null;
+    if (bytes > maxBytes) return null;
     chunks.push(chunk);
   }
   return Buffer.concat(chunks);

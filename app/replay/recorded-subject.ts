@@ -25,13 +25,13 @@ export async function rebuildSubject(
   const type = inferSubjectType(service);
   const builtIn = await type.describe();
   const stateSha = listReasonerCalls(recording)[0]?.input.pictureSha;
-  const picture = stateSha && (await evidence.has(stateSha)) ? await evidence.get(stateSha) : null;
+  const stateBody = stateSha && (await evidence.has(stateSha)) ? await evidence.get(stateSha) : null;
   const subject =
-    picture === null
+    stateBody === null
       ? await withBuiltInPlaybooks(builtIn, type.name)
-      : (await openRecordedContext({ picture, times, service })).subject;
+      : (await openRecordedContext({ picture: stateBody, times, service })).subject;
   const inputs = admission.promptInputs;
-  if (!inputs) return { forRules: subject, forPrompt: { subject, hosts: inferHosts(recording, picture) } };
+  if (!inputs) return { forRules: subject, forPrompt: { subject, hosts: inferHosts(recording, stateBody) } };
   const { hosts, hostQueries, tools, playbooks, extraContext } = inputs;
   const promptContext = builtIn.promptContext + extraContext;
   return {

@@ -46,10 +46,16 @@ export function extractRecordedTurns(history: History): RecordedTurn[] {
   );
   return events.flatMap((event) => {
     const completed = event.activityTaskCompletedEventAttributes;
-    const digest = digests.get(String(completed?.scheduledEventId));
+    const reasonerInput = digests.get(String(completed?.scheduledEventId));
     const [result] = completed?.result?.payloads ?? [];
-    return digest === undefined || !result
+    return reasonerInput === undefined || !result
       ? []
-      : [{ turn: digest.turn, digest, thought: defaultPayloadConverter.fromPayload<ReasonerResult>(result) }];
+      : [
+          {
+            turn: reasonerInput.turn,
+            digest: reasonerInput,
+            thought: defaultPayloadConverter.fromPayload<ReasonerResult>(result),
+          },
+        ];
   });
 }

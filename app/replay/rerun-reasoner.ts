@@ -29,18 +29,18 @@ export type RerunResult =
  * are thrown.
  */
 export async function rerunReasoner(
-  digest: ReasonerInput,
+  reasonerInput: ReasonerInput,
   { reasoner, evidence, tries, run }: RerunReasonerDeps,
 ): Promise<RerunResult> {
-  const hashes = new Map(digest.evidence.map(({ id, sha256 }) => [id, sha256]));
+  const hashes = new Map(reasonerInput.evidence.map(({ id, sha256 }) => [id, sha256]));
   const attempt: Attempt = { run, number: 1, calls: [], failures: [] };
   for (let number = 1; ; number += 1)
     try {
-      const thought = await reasoner.reason(digest, {
+      const reasonerResult = await reasoner.reason(reasonerInput, {
         body: (id) => evidence.get(hashes.get(id) ?? ''),
         attempt: { ...attempt, number },
       });
-      return { thought, usd: sumModelUsage(attempt.calls).usd };
+      return { thought: reasonerResult, usd: sumModelUsage(attempt.calls).usd };
     } catch (error) {
       if (error instanceof ModelFailure && error.kind === 'retry' && number < tries) continue;
       if (!(error instanceof ModelFailure) && !(error instanceof MedicError)) throw error;

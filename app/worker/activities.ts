@@ -110,7 +110,7 @@ export type MainActivities = BookkeepingActivities &
 export function createMainActivities(deps: ActivityDeps): MainActivities {
   const { settings, client, desk, outbox, oversight, subjectContexts, evidence, archive, metrics, log, now } = deps;
   const self = buildSelfScope(settings);
-  const ruling: PolicyDecisionDeps = {
+  const policyDeps: PolicyDecisionDeps = {
     desk,
     self,
     now,
@@ -185,13 +185,13 @@ export function createMainActivities(deps: ActivityDeps): MainActivities {
       }),
       ...createSampleActivities({ subjectContexts, now }),
       ...createPolicyActivities({
-        ...ruling,
+        ...policyDeps,
         subjectContexts,
         onPolicyDecision: metrics.recordPolicyDecision,
         secrets: deps.secrets,
       }),
       ...createTargetsActivities({ subjectContexts }),
-      ...createPlaybookActivities({ subjectContexts, policy: ruling.policy }),
+      ...createPlaybookActivities({ subjectContexts, policy: policyDeps.policy }),
       ...createExamineActivities({ run: examineInThread, evidence, secrets: deps.secrets, now }),
       ...createMeasureActivities({
         getMedicConfig: deps.getMedicConfig,
@@ -206,9 +206,9 @@ export function createMainActivities(deps: ActivityDeps): MainActivities {
       evidence,
       onFailure: metrics.recordModelFailure,
     }),
-    ...createAuthoriseActivities(ruling),
+    ...createAuthoriseActivities(policyDeps),
     ...createActActivities({
-      ...ruling,
+      ...policyDeps,
       subjectContexts,
       journalDir,
       httpJournal,

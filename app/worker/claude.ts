@@ -52,7 +52,7 @@ export function createLiveClaude(deps: LiveClaudeDeps): Reasoner {
   const settle = createSettler(deps.budget);
   return {
     name: 'claude',
-    async reason(digest, tools) {
+    async reason(reasonerInput, tools) {
       const [models, prompt] = await Promise.all([loadModels(deps.files.modelsFile), currentPrompt(deps)]);
       const client = new Anthropic({ maxRetries: 0, timeout: models.callTimeoutMs, fetch: fetchExternal });
       const claude = (model: string) =>
@@ -75,13 +75,13 @@ export function createLiveClaude(deps: LiveClaudeDeps): Reasoner {
         resting,
         now: deps.now,
       });
-      return chain.reason(digest, tools);
+      return chain.reason(reasonerInput, tools);
     },
   };
 }
 
-function listModelsToTry({ use, fallback }: Models, asked: string | null): string[] {
-  const all = [asked ?? use, ...(fallback === null ? [] : [fallback])];
+function listModelsToTry({ use, fallback }: Models, requested: string | null): string[] {
+  const all = [requested ?? use, ...(fallback === null ? [] : [fallback])];
   return [...new Set(all)];
 }
 

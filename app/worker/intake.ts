@@ -52,7 +52,7 @@ export async function openIntake(options: OpenIntakeOptions): Promise<ListeningS
   const take = createAlertTracker({
     getStateStore: (subject) => openJsonStore(home, `alerts/${subject}.json`),
     isShared: getSharedStoreLocation(home) !== null,
-    report: (subject, news) => desk.report(buildAlertReport(subject, news, now())),
+    report: (subject, alertUpdate) => desk.report(buildAlertReport(subject, alertUpdate, now())),
     storeAlertList: (lines) => storeAlertLines(lines, options),
   });
   const report = (alerts: AlertReport) => take(retargetAlerts(alerts, subjectContexts));
@@ -101,7 +101,7 @@ function buildRouter(
     loadDeployRules: deploys,
     report,
     now,
-    start: (asked) => startAgentRun(deps, asked),
+    start: (runRequest) => startAgentRun(deps, runRequest),
     hasEnded: (ticket) => hasEnded(client, ticket),
     tickets: openJsonStore(home, 'routed.json'),
     recordBuild: createBuildRecorder((name) => openJsonStore(home, name)),
@@ -113,10 +113,13 @@ function buildRouter(
  * based on the original name.
  */
 function retargetAlerts(alerts: AlertReport, subjectContexts: SubjectContexts): AlertReport {
-  const aboutOf = subjectContexts.get(alerts.subject)?.getAlertTarget;
-  if (!aboutOf) return alerts;
-  const meant = (violation: Violation): Violation => ({ ...violation, target: aboutOf(violation) });
-  return { ...alerts, firing: alerts.firing.map(({ key, violation }) => ({ key, violation: meant(violation) })) };
+  const resolveTarget = subjectContexts.get(alerts.subject)?.getAlertTarget;
+  if (!resolveTarget) return alerts;
+  const withResolvedTarget = (violation: Violation): Violation => ({ ...violation, target: resolveTarget(violation) });
+  return {
+    ...alerts,
+    firing: alerts.firing.map(({ key, violation }) => ({ key, violation: withResolvedTarget(violation) })),
+  };
 }
 
 /** Builds a dispatcher report for alerts, which are a separate source from the monitor. */
@@ -150,9 +153,9 @@ async function storeAlertLines(
 export const createBuildRecorder =
   (memory: (name: string) => SubjectStateStore) =>
   async (payload: unknown): Promise<InputFile | null> => {
-    const told = parseCompletedRun(payload);
-    if (!told) return null;
-    const { repository, run } = told;
+    const completedRun = parseCompletedRun(payload);
+    if (!completedRun) return null;
+    const { repository, run } = completedRun;
     const key = JSON.stringify([repository, run.name, run.head_branch]);
     const kept = memory(`builds/${createHash('sha256').update(key).digest('hex').slice(0, 24)}.json`);
     const runs = [...(((await kept.read()) ?? []) as GithubRun[]), run].slice(-MAX_RUNS);

@@ -36,10 +36,10 @@ export async function serveLists(home: string, readers: ListReaders): Promise<Li
   async function answer({ headers, url = '' }: IncomingMessage): Promise<readonly [status: number, body: object]> {
     if (!hasBearerToken(headers, token)) return [401, {}];
     const names = url.slice(1).split(',');
-    const asked = Object.entries(readers).filter(([name]) => names.includes(name));
+    const selectedReaders = Object.entries(readers).filter(([name]) => names.includes(name));
     return [
       200,
-      Object.fromEntries(await Promise.all(asked.map(async ([name, read]) => [name, await read()] as const))),
+      Object.fromEntries(await Promise.all(selectedReaders.map(async ([name, read]) => [name, await read()] as const))),
     ];
   }
   const server = createServer((request, response) => {

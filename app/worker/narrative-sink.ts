@@ -6,10 +6,10 @@ import type { NarrativeSinks } from '../../workflows/contract.js';
  * `medic replay` prints the timeline.
  */
 export const createNarrativeSink = (
-  tell: NarrativeSinks['story']['event'],
+  onEvent: NarrativeSinks['story']['event'],
   when: 'live' | 'always',
 ): InjectedSinks<NarrativeSinks> => ({
   story: {
-    event: { fn: (_info, ...told) => tell(...told), callDuringReplay: when === 'always' },
+    event: { fn: (_info, ...eventArgs) => onEvent(...eventArgs), callDuringReplay: when === 'always' },
   },
 });

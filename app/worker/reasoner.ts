@@ -18,26 +18,33 @@ export type ReasonerDeps = Omit<LiveClaudeDeps, 'model' | 'subject' | 'rules'> &
  * @throws `MEDIC_TICKET_UNKNOWN` if the recording is not archived.
  * @throws `MEDIC_MODEL_KEY_MISSING` if a model is selected but has no API key.
  */
-export async function chooseReasoner(asked: WorkerSettings['reasoner'], deps: ReasonerDeps): Promise<Reasoner> {
-  switch (asked.kind) {
+export async function chooseReasoner(
+  reasonerSetting: WorkerSettings['reasoner'],
+  deps: ReasonerDeps,
+): Promise<Reasoner> {
+  switch (reasonerSetting.kind) {
     case 'rules':
       return createRulesReasoner(deps.subject);
     case 'claude': {
       // Loading Anthropic's SDK takes 0.5 s of CPU time, so a worker that uses the rules reasoner starts without it.
       const { createLiveClaude } = await import('./claude.js');
-      return createLiveClaude({ ...deps, model: asked.model ?? null, rules: createRulesReasoner(deps.subject) });
+      return createLiveClaude({
+        ...deps,
+        model: reasonerSetting.model ?? null,
+        rules: createRulesReasoner(deps.subject),
+      });
     }
     case 'recorded':
-      return createRecordedReasoner(await loadArchivedTurns(deps.archive, asked.ticket));
+      return createRecordedReasoner(await loadArchivedTurns(deps.archive, reasonerSetting.ticket));
     case 'recorded-home':
-      return createArchiveReasoner(createArchive({ home: asked.home }));
+      return createArchiveReasoner(createArchive({ home: reasonerSetting.home }));
   }
 }
 
 /** Replays reasoner results from an archive. Anything not recorded there is left to an operator. */
 const createArchiveReasoner = (archive: Archive): Reasoner => ({
   name: 'recorded',
-  async reason(digest, tools) {
-    return createRecordedReasoner(await loadArchivedTurns(archive, digest.ticket)).reason(digest, tools);
+  async reason(reasonerInput, tools) {
+    return createRecordedReasoner(await loadArchivedTurns(archive, reasonerInput.ticket)).reason(reasonerInput, tools);
   },
 });

@@ -51,15 +51,15 @@ const MAX_TRACKED_TICKETS = 500;
 export function createRouting(deps: RoutingDeps): (letter: IntakeMessage) => Promise<RoutingResult> {
   const oneByOne = pLimit(1);
   let started: readonly number[] = [];
-  const start: RoutingDeps['start'] = (asked) => {
+  const start: RoutingDeps['start'] = (runRequest) => {
     started = [...started, deps.now()];
-    return deps.start(asked);
+    return deps.start(runRequest);
   };
   const isStorm = () => {
     started = started.filter((at) => deps.now() - at < HOUR_MS);
     return started.length >= MAX_TICKETS_PER_HOUR;
   };
-  return (letter) => oneByOne(() => deliver({ ...deps, start, isStorm }, letter));
+  return (intakeMessage) => oneByOne(() => deliver({ ...deps, start, isStorm }, intakeMessage));
 }
 
 /**
@@ -76,11 +76,11 @@ const STORM_ROUTE: Pick<RoutedMessage, 'agent' | 'because'> & { readonly about: 
 
 type Deps = RoutingDeps & { readonly isStorm: () => boolean };
 
-async function deliver(deps: Deps, letter: IntakeMessage): Promise<RoutingResult> {
-  const json = maskSecrets(parseJsonOrUndefined(letter.text), deps);
-  const { seen: told, alert } = parseMessage(letter, json);
+async function deliver(deps: Deps, intakeMessage: IntakeMessage): Promise<RoutingResult> {
+  const json = maskSecrets(parseJsonOrUndefined(intakeMessage.text), deps);
+  const { seen: told, alert } = parseMessage(intakeMessage, json);
   const seen = applyDeployRules(told, await deps.loadDeployRules());
-  const builds = letter.from === 'github' ? await deps.recordBuild(json) : null;
+  const builds = intakeMessage.from === 'github' ? await deps.recordBuild(json) : null;
   if ('quiet' in seen) {
     if (alert) await deps.report(alert);
     return { because: seen.quiet };
@@ -90,8 +90,8 @@ async function deliver(deps: Deps, letter: IntakeMessage): Promise<RoutingResult
   if (unknown?.length === 0) return { because };
   const reason = unknown?.map(({ why }) => why).join('; ') ?? because;
   const isTaken = name !== null && getAgentAnalyzer(name) !== undefined;
-  const material = [builds ?? { name: letter.name, text: letter.text }];
-  return startOnce(deps, { seen, material, agent: isTaken ? name : null, because: reason });
+  const inputFiles = [builds ?? { name: intakeMessage.name, text: intakeMessage.text }];
+  return startOnce(deps, { seen, material: inputFiles, agent: isTaken ? name : null, because: reason });
 }
 
 /**

@@ -75,22 +75,22 @@ export function createSelfMonitor(options: SelfMonitorOptions): SelfMonitor {
   const { subjects, store, outbox, memory, log, now, everyMs = CHECK_INTERVAL_MS } = options;
   const lastMs = new Map([...subjects].map((subject) => [subject, now()]));
   const stuck = createStuckWorkflowCheck(options);
-  let told: NotifiedProblems | null = null;
+  let notified: NotifiedProblems | null = null;
   let troubles: readonly SelfProblem[] | null = null;
-  let toldStore: SelfProblem | null = null;
+  let notifiedStoreProblem: SelfProblem | null = null;
 
-  const isMine = async () => options.fleet?.isFleetMonitor() ?? true;
+  const isFleetMonitor = async () => options.fleet?.isFleetMonitor() ?? true;
   const notSeen = async (): Promise<SelfProblem | null> =>
     options.fleet
       ? buildUnmonitoredProblem(await options.fleet.listUnwatched(), lastMs.size)
       : detectUnmonitored(lastMs, now());
   const known = async (): Promise<NotifiedProblems> => {
-    told ??= ((await memory.read()) as NotifiedProblems | null) ?? { troubles: [], budgetMs: null };
-    return told;
+    notified ??= ((await memory.read()) as NotifiedProblems | null) ?? { troubles: [], budgetMs: null };
+    return notified;
   };
   const keep = async (part: Partial<NotifiedProblems>): Promise<void> => {
-    told = { ...(await known()), ...part };
-    await memory.write(told);
+    notified = { ...(await known()), ...part };
+    await memory.write(notified);
   };
   const leave = (notice: Pick<Notification, 'kind' | 'about' | 'over' | 'text'>) => {
     const at = instant(now());
@@ -103,21 +103,21 @@ export function createSelfMonitor(options: SelfMonitorOptions): SelfMonitor {
     });
   };
 
-  async function tellBegun({ about, text }: SelfProblem): Promise<void> {
+  async function notifyProblem({ about, text }: SelfProblem): Promise<void> {
     log.error({ about }, text);
     await leave({ kind: 'trouble', about, text });
   }
-  async function tellOver({ about, text }: SelfProblem): Promise<void> {
+  async function notifyResolved({ about, text }: SelfProblem): Promise<void> {
     log.info({ about }, 'over');
     await leave({ kind: 'trouble', about, over: true, text: `resolved: ${text.split('\n')[0]}` });
   }
 
-  async function lookAtTroubles(): Promise<void> {
+  async function checkProblems(): Promise<void> {
     const before = (await known()).troubles;
-    troubles = [await notSeen(), await stuck()].filter((trouble) => trouble !== null);
+    troubles = [await notSeen(), await stuck()].filter((problem) => problem !== null);
     const { begun, over } = diffSelfProblems(before, troubles);
-    for (const trouble of begun) await tellBegun(trouble);
-    for (const trouble of over) await tellOver(trouble);
+    for (const problem of begun) await notifyProblem(problem);
+    for (const problem of over) await notifyResolved(problem);
     if (before.length + troubles.length > 0) await keep({ troubles });
   }
 
@@ -125,23 +125,23 @@ export function createSelfMonitor(options: SelfMonitorOptions): SelfMonitor {
    * Checks the shared store. A notification about the store cannot be recorded in the store, so the worker that sent it
    * also announces the recovery.
    */
-  async function lookAtStore(): Promise<void> {
-    const trouble = store?.getProblem() ?? null;
-    if (trouble && !toldStore && (await isMine())) await tellBegun(trouble);
-    else if (toldStore && !trouble) await tellOver(toldStore);
+  async function checkStore(): Promise<void> {
+    const problem = store?.getProblem() ?? null;
+    if (problem && !notifiedStoreProblem && (await isFleetMonitor())) await notifyProblem(problem);
+    else if (notifiedStoreProblem && !problem) await notifyResolved(notifiedStoreProblem);
     else return;
-    toldStore = trouble;
+    notifiedStoreProblem = problem;
   }
 
   /**
    * Reloads the notification state while another worker does the checking, because this worker may have to take over.
    */
   async function standBy(): Promise<void> {
-    told = null;
+    notified = null;
     troubles = (await known()).troubles;
   }
 
-  async function lookAtBudget(): Promise<void> {
+  async function checkBudget(): Promise<void> {
     const { budgetMs } = await known();
     if (budgetMs === null || now() - budgetMs < MIN_BUDGET_NOTICE_MS || !isBudgetOpen(await options.budget())) return;
     await leave({
@@ -153,34 +153,34 @@ export function createSelfMonitor(options: SelfMonitorOptions): SelfMonitor {
   }
 
   const warn = (error: unknown) => log.warn({ error: String(error) }, 'self-monitoring failed');
-  async function lookAround(): Promise<void> {
-    for (const look of (await isMine()) ? [lookAtTroubles, lookAtBudget] : [standBy]) await look().catch(warn);
+  async function runChecks(): Promise<void> {
+    for (const check of (await isFleetMonitor()) ? [checkProblems, checkBudget] : [standBy]) await check().catch(warn);
   }
 
   return {
     recordSample: (subject) => void lastMs.set(subject, now()),
     recordBudgetNotice: () => keep({ budgetMs: now() }),
     isResolved({ about }) {
-      if (about === undefined) return told !== null && told.budgetMs === null;
+      if (about === undefined) return notified !== null && notified.budgetMs === null;
       if (about === 'store') return store?.getProblem() === null;
-      return troubles !== null && !troubles.some((trouble) => trouble.about === about);
+      return troubles !== null && !troubles.some((problem) => problem.about === about);
     },
     async run(signal) {
-      const nextLook = () => pause(everyMs, undefined, { signal }).catch(() => {});
-      const lookingAtStore = async () => {
-        while (!signal.aborted) await lookAtStore().catch(warn).then(nextLook);
+      const waitForNextCheck = () => pause(everyMs, undefined, { signal }).catch(() => {});
+      const runStoreLoop = async () => {
+        while (!signal.aborted) await checkStore().catch(warn).then(waitForNextCheck);
       };
-      const lookingAround = async () => {
+      const runCheckLoop = async () => {
         for (let at = now(), before = at; !signal.aborted; before = at) {
-          await nextLook();
+          await waitForNextCheck();
           at = now();
           // No subject could be monitored while the machine was asleep.
           if (at - before > SLEEP_THRESHOLD_MS) for (const subject of lastMs.keys()) lastMs.set(subject, now());
-          if (!signal.aborted) await lookAround();
+          if (!signal.aborted) await runChecks();
         }
       };
       // Run the loops separately, because the other checks are slow while the store is down.
-      await Promise.all([lookingAtStore(), lookingAround()]);
+      await Promise.all([runStoreLoop(), runCheckLoop()]);
     },
   };
 }

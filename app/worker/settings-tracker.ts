@@ -44,14 +44,14 @@ export function createSettingsTracker({
   describeLastChange,
   now,
 }: SettingsTrackerOptions): SettingsTracker {
-  async function look(subject: string): Promise<readonly NonDefaultSetting[]> {
-    const odd = await readNonDefaultSettings(getSubjectContext(subjectContexts, subject));
-    if (odd === null) return [];
+  async function pollSettings(subject: string): Promise<readonly NonDefaultSetting[]> {
+    const nonDefault = await readNonDefaultSettings(getSubjectContext(subjectContexts, subject));
+    if (nonDefault === null) return [];
     const kept = getStateStore(subject);
     const before = (await kept.read()) as SettingsSnapshot | null;
-    const noted = updateSnapshot(before, odd, instant(now()));
+    const noted = updateSnapshot(before, nonDefault, instant(now()));
     await kept.write(noted);
-    const newest = [...odd]
+    const newest = [...nonDefault]
       .sort((a, b) => getChangeTime(noted, b).localeCompare(getChangeTime(noted, a)))
       .slice(0, MAX_SETTINGS);
     return Promise.all(
@@ -60,10 +60,10 @@ export function createSettingsTracker({
   }
 
   return {
-    listNonDefault: (subject) => look(subject).catch(() => []),
+    listNonDefault: (subject) => pollSettings(subject).catch(() => []),
     async run(signal) {
       while (!signal.aborted) {
-        for (const subject of subjectContexts.keys()) await look(subject).catch(() => []);
+        for (const subject of subjectContexts.keys()) await pollSettings(subject).catch(() => []);
         await pause(POLL_INTERVAL_MS, undefined, { signal }).catch(() => {});
       }
     },
@@ -77,17 +77,17 @@ async function readNonDefaultSettings({
 }: SubjectContext): Promise<readonly Omit<NonDefaultSetting, 'history'>[] | null> {
   const { defaultSettings } = subject;
   if (!defaultSettings) return null;
-  const answers = await Promise.all(defaultSettings.queries.map((ask) => observer.http(ask)));
+  const answers = await Promise.all(defaultSettings.queries.map((query) => observer.http(query)));
   if (answers.some(({ status }) => status !== 200)) return null;
   return defaultSettings.compare(answers.map(({ body }) => JSON.parse(body)));
 }
 
 function updateSnapshot(
   before: SettingsSnapshot | null,
-  odd: readonly Omit<NonDefaultSetting, 'history'>[],
+  nonDefault: readonly Omit<NonDefaultSetting, 'history'>[],
   at: Instant,
 ): SettingsSnapshot {
-  const settings = odd.map(({ name, value }) => {
+  const settings = nonDefault.map(({ name, value }) => {
     const known = before?.settings[name];
     return [name, known?.value === value ? known : { value, since: [before?.at ?? null, at] as const }] as const;
   });

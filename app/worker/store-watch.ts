@@ -29,24 +29,24 @@ const OUTAGE_THRESHOLD_MS = 30_000;
 
 export function createStoreWatch({ place, write, now, everyMs = CHECK_INTERVAL_MS }: StoreWatchOptions): StoreWatch {
   let failingMs: number | null = null;
-  let trouble: SelfProblem | null = null;
+  let problem: SelfProblem | null = null;
 
-  async function look(): Promise<void> {
+  async function probeStore(): Promise<void> {
     const at = now();
     try {
       await write();
-      failingMs = trouble = null;
+      failingMs = problem = null;
     } catch (error) {
       failingMs ??= at;
-      if (now() - failingMs >= OUTAGE_THRESHOLD_MS) trouble = buildStoreProblem(place, (error as Error).message);
+      if (now() - failingMs >= OUTAGE_THRESHOLD_MS) problem = buildStoreProblem(place, (error as Error).message);
     }
   }
 
   return {
-    getProblem: () => trouble,
+    getProblem: () => problem,
     async run(signal) {
       while (!signal.aborted) {
-        await look();
+        await probeStore();
         await pause(everyMs, undefined, { signal }).catch(() => {});
       }
     },

@@ -37,7 +37,7 @@ type Deps = Omit<ReasonerDeps, 'subject' | 'hosts'> & {
 export async function openSubjectContexts(settings: WorkerSettings, deps: Deps): Promise<OpenSubjectContexts> {
   const opened = await Promise.all([
     ...(settings.labDir === null ? [] : [openLab(settings.labDir, settings, deps)]),
-    ...settings.subjects.map((of) => openSubject(of, settings, deps)),
+    ...settings.subjects.map((fleetSubject) => openSubject(fleetSubject, settings, deps)),
   ]);
   const subjectContexts = opened.map(async ({ open, watch }): Promise<SubjectContext> => {
     const { subject, hosts } = open;
@@ -64,18 +64,22 @@ async function openLab(dir: string, { profile, stateDir }: WorkerSettings, deps:
 }
 
 async function openSubject(
-  of: FleetSubject,
+  fleetSubject: FleetSubject,
   { stateDir, profile, subjects }: WorkerSettings,
   deps: Deps,
 ): Promise<OpenedSubject> {
-  const type = getSubjectType(of.type);
-  const memory = openJsonStore(stateDir, `subjects/${of.name}.json`);
-  const hosts = openHosts(of.hosts, deps.env);
+  const type = getSubjectType(fleetSubject.type);
+  const memory = openJsonStore(stateDir, `subjects/${fleetSubject.name}.json`);
+  const hosts = openHosts(fleetSubject.hosts, deps.env);
   const watch = type.watch[profile];
-  const found = await type.open(of, { ...deps, profile, memory, watched: subjects.length, hosts });
-  const open = await attachSource(found, of.source, { ...deps, stateDir, watch });
-  const equipped = await attachPlaybooks(open, { type: of.type, folder: of.playbooks }, { ...deps, hosts: of.hosts });
-  return { open: withTools(equipped, openTools(of.tools ?? {}, deps.env)), watch };
+  const found = await type.open(fleetSubject, { ...deps, profile, memory, watched: subjects.length, hosts });
+  const open = await attachSource(found, fleetSubject.source, { ...deps, stateDir, watch });
+  const equipped = await attachPlaybooks(
+    open,
+    { type: fleetSubject.type, folder: fleetSubject.playbooks },
+    { ...deps, hosts: fleetSubject.hosts },
+  );
+  return { open: withTools(equipped, openTools(fleetSubject.tools ?? {}, deps.env)), watch };
 }
 
 /** Attaches the subject's source repository, if one is configured. */
@@ -85,11 +89,11 @@ async function attachSource(
   { stateDir, ...deps }: Deps & Pick<WorkerSettings, 'stateDir'> & Pick<OpenedSubject, 'watch'>,
 ): Promise<OpenSubject> {
   if (!source) return open;
-  const place = `source/${open.subject.name}`;
+  const storageKey = `source/${open.subject.name}`;
   return openSource(open, source, {
     ...deps,
-    dir: join(stateDir, place),
-    memory: openJsonStore(stateDir, `${place}.json`),
+    dir: join(stateDir, storageKey),
+    memory: openJsonStore(stateDir, `${storageKey}.json`),
   });
 }
 

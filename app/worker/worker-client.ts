@@ -39,6 +39,6 @@ async function getJson<T>(path: string, base: string, headers: OutgoingHttpHeade
       reject,
     );
   });
-  const said = (await json(answer)) as T;
-  return answer.statusCode === 200 ? said : null;
+  const responseBody = (await json(answer)) as T;
+  return answer.statusCode === 200 ? responseBody : null;
 }

@@ -64,19 +64,19 @@ function createMedicHarness({
   running: RunningMedic;
   children: ChildEvent[];
 }): MedicHarness {
-  const book = createTicketRepository({ client: running.client, archive: createArchive({ home }) });
-  const desk = () =>
+  const repository = createTicketRepository({ client: running.client, archive: createArchive({ home }) });
+  const queryDispatcher = () =>
     running.client.workflow
       .getHandle(getDispatcherId('tikv'))
       .query<DispatcherState>(QUERIES.desk)
       .catch(() => null);
   return {
     running,
-    book,
+    book: repository,
     children,
     async waitUntilHealthy() {
       await pollUntilFound('a quiet lab', async () => {
-        const state = await desk();
+        const state = await queryDispatcher();
         const { lastReport, tickets } = state ?? {};
         return (lastReport?.quiet && lastReport.judged >= TICKET_CHECK_COUNT && tickets?.length === 0) || undefined;
       });
@@ -90,23 +90,23 @@ function createMedicHarness({
     journal: () => listFileNames(join(home, 'journal')),
     waitForNewTicket: (known) =>
       pollUntilFound('a ticket', async () =>
-        (await desk())?.tickets.map(({ id }) => id).find((id) => !known.includes(id)),
+        (await queryDispatcher())?.tickets.map(({ id }) => id).find((id) => !known.includes(id)),
       ),
     waitForEvent: (ticket, is) =>
-      pollUntilFound(`an event of ${ticket}`, async () => (await book.timeline(ticket).catch(() => [])).find(is)),
+      pollUntilFound(`an event of ${ticket}`, async () => (await repository.timeline(ticket).catch(() => [])).find(is)),
     waitForFinalPhase: (ticket) =>
       pollUntilFound(`the end of ${ticket}`, async () => {
-        const phase = (await book.status(ticket).catch(() => null))?.phase as Phase | undefined;
-        const isOver = phase === 'escalated' || (phase && isClosed(phase) && (await book.archived(ticket)));
+        const phase = (await repository.status(ticket).catch(() => null))?.phase as Phase | undefined;
+        const isOver = phase === 'escalated' || (phase && isClosed(phase) && (await repository.archived(ticket)));
         return isOver ? phase : undefined;
       }),
   };
 }
 
-async function pollUntilFound<T>(what: string, look: () => Promise<T | undefined>): Promise<T> {
+async function pollUntilFound<T>(what: string, check: () => Promise<T | undefined>): Promise<T> {
   const end = Date.now() + POLL_TIMEOUT_MS;
   while (Date.now() < end) {
-    const found = await look();
+    const found = await check();
     if (found !== undefined) return found;
     await sleep(POLL_INTERVAL_MS);
   }

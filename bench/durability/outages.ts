@@ -81,13 +81,13 @@ export async function runOutageTrial(
   const end = await medic.waitForFinalPhase(ticket);
   const ended = Date.now();
   const archived = await medic.book.archived(ticket);
-  const trail = archived?.trail ?? [];
+  const timeline = archived?.trail ?? [];
   const seen = {
     end,
     proof: archived?.ticket.proof?.result ?? 'none',
     starts: (await medic.countStarts(outage.store)) - before.starts,
     journal: medic.journal().filter((entry) => !before.journal.includes(entry)).length,
-    trailWhole: isTimelineComplete(trail),
+    trailWhole: isTimelineComplete(timeline),
   };
   return {
     outage: outage.name,
@@ -95,7 +95,7 @@ export async function runOutageTrial(
     stoppedSeconds: toSeconds(over - began),
     ticket,
     ...seen,
-    trailEvents: trail.length,
+    trailEvents: timeline.length,
     endedSecondsAfter: toSeconds(ended - over),
     holds:
       seen.end === 'resolved' && seen.proof === 'healthy' && seen.starts === 1 && seen.journal === 1 && seen.trailWhole,
@@ -104,7 +104,7 @@ export async function runOutageTrial(
 
 const toSeconds = (ms: number): number => Math.round(ms / 100) / 10;
 
-function isTimelineComplete(trail: readonly TimelineEvent[]): boolean {
-  const inOrder = trail.every(({ seq }, i) => seq === (trail[0]?.seq ?? 0) + i);
-  return inOrder && trail[0]?.type === 'filed' && trail.some(({ type }) => type === 'closed');
+function isTimelineComplete(timeline: readonly TimelineEvent[]): boolean {
+  const inOrder = timeline.every(({ seq }, i) => seq === (timeline[0]?.seq ?? 0) + i);
+  return inOrder && timeline[0]?.type === 'filed' && timeline.some(({ type }) => type === 'closed');
 }

@@ -39,7 +39,7 @@ async function main(): Promise<void> {
   for (let i = 0; i < Number(values.runs); i += 1) runs.push(await measureFootprint());
   const keys = Object.keys(BOUNDS) as (keyof typeof BOUNDS)[];
   const worst = Object.fromEntries(keys.map((key) => [key, Math.max(...runs.map((run) => run[key]))])) as typeof BOUNDS;
-  const holds = keys.every((key) => worst[key] <= BOUNDS[key]);
+  const passes = keys.every((key) => worst[key] <= BOUNDS[key]);
   const machine = { cores: availableParallelism(), node: process.version, platform: process.platform, loadBefore };
   const result = {
     bench: 'lab-footprint',
@@ -51,13 +51,13 @@ async function main(): Promise<void> {
     note: values.note,
     bounds: BOUNDS,
     worst,
-    holds,
+    holds: passes,
     runs,
   };
   mkdirSync(join(values.out, '..'), { recursive: true });
   writeFileSync(values.out, `${JSON.stringify(result, undefined, 2)}\n`);
-  process.stdout.write(`${JSON.stringify({ worst, holds })}\n`);
-  process.exitCode = holds ? 0 : 1;
+  process.stdout.write(`${JSON.stringify({ worst, holds: passes })}\n`);
+  process.exitCode = passes ? 0 : 1;
 }
 
 async function measureFootprint(): Promise<Run> {

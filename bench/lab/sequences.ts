@@ -25,10 +25,10 @@ async function main(): Promise<void> {
   });
   const scenes = SCENES.filter(({ scene }) => values.scene?.includes(scene) ?? true);
   mkdirSync(values.out, { recursive: true });
-  for (const scene of scenes) {
+  for (const scenario of scenes) {
     const loadBefore = loadavg()[0];
-    const recording = await recordScene(scene);
-    const file = join(values.out, `${scene.scene}.json`);
+    const recording = await recordScene(scenario);
+    const file = join(values.out, `${scenario.scene}.json`);
     writeFileSync(
       file,
       serialiseRecording({ ...recording, conditions: describeConditions({ loadBefore, note: values.note }) }),

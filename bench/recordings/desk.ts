@@ -32,36 +32,37 @@ const { checks: invariants } = createFleetTikv({ name: 'played', units: () => []
  * @param phase - Offset of the samples, in seconds, from each multiple of five seconds.
  */
 export function simulateTickets(moments: readonly TimedState[], phase = 0): readonly SimulatedTicket[] {
-  const filing = invariants.filter(({ use }) => use === 'files');
-  const filed: { target: string | null; fromS: number; untilS: number | null; told: string[] }[] = [];
+  const ticketingChecks = invariants.filter(({ use }) => use === 'files');
+  const openedTickets: { target: string | null; fromS: number; untilS: number | null; told: string[] }[] = [];
   let open: readonly OpenTicket[] = [];
   let state = INITIAL_WATCH_STATE;
   for (const { s, picture } of moments.filter((moment) => ((moment.s - phase) * 1_000) % watch.sampleMs === 0)) {
-    const checks = filing.map((invariant) => invariant.check(picture));
+    const checks = ticketingChecks.map((healthCheck) => healthCheck.check(picture));
     const next = advanceWatchState(state, checks, { subject: 'played', at: picture.at, ...watch });
     state = next.state;
     const report = { subject: 'played', watch: '', seq: 0, at: picture.at, ...next.findings };
     const dispatch = correlate(open, report);
     const opened = dispatch.open.map(({ target, violations }) => {
-      filed.push({ target, fromS: s, untilS: null, told: [] });
-      const ticket = ticketId('played', filed.length);
+      openedTickets.push({ target, fromS: s, untilS: null, told: [] });
+      const ticket = ticketId('played', openedTickets.length);
       return { ticket, openedAt: picture.at, target, violations };
     });
     open = [...open, ...opened.map(({ ticket, openedAt, target }) => ({ id: ticket, openedAt, target, active: [] }))];
     for (const { ticket, violations } of [...dispatch.attach, ...opened]) {
-      getByTicketId(filed, ticket).told.push(...violations.map((one) => formatTimedViolation(s, one)));
+      getByTicketId(openedTickets, ticket).told.push(...violations.map((one) => formatTimedViolation(s, one)));
       open = open.map((one) => (one.id === ticket ? withViolations(one, violations) : one));
-      getByTicketId(filed, ticket).target = open.find(({ id }) => id === ticket)?.target ?? null;
+      getByTicketId(openedTickets, ticket).target = open.find(({ id }) => id === ticket)?.target ?? null;
     }
     for (const { ticket, violations } of dispatch.clear)
       open = open.map((one) => (one.id === ticket ? withoutViolations(one, violations) : one));
-    for (const { id } of open.filter(({ active }) => active.length === 0)) getByTicketId(filed, id).untilS = s;
+    for (const { id } of open.filter(({ active }) => active.length === 0)) getByTicketId(openedTickets, id).untilS = s;
     open = open.filter(({ active }) => active.length > 0);
   }
-  return filed;
+  return openedTickets;
 }
 
 const formatTimedViolation = (s: number, violation: Violation): string =>
   `+${s} ${formatViolationName(violation)}: ${violation.message}`;
 
-const getByTicketId = <T>(filed: readonly T[], id: string): T => filed[Number(id.split('/')[1]) - 1] as T;
+const getByTicketId = <T>(openedTickets: readonly T[], id: string): T =>
+  openedTickets[Number(id.split('/')[1]) - 1] as T;

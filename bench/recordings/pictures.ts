@@ -127,7 +127,7 @@ export function readRecordingPdOnly(scenario: Scenario, folder = RECORDINGS_DIR)
   const replay = readRecording(scenario, folder);
   const [, spared] = /all stores but (\w+)/.exec(what) ?? [];
   const [, granted] = /grant-leader-scheduler for (\w+)/.exec(what) ?? [];
-  const idsOf = (isHeld: (name: string) => boolean) =>
+  const listStoreIds = (isHeld: (name: string) => boolean) =>
     Object.keys(stores_by_id).filter((id) => isHeld(stores_by_id[id] ?? ''));
   const moments = replay.moments.map(({ s, picture }) => {
     const isOn = s >= 0 && s < replay.healedAtS;
@@ -149,8 +149,8 @@ export function readRecordingPdOnly(scenario: Scenario, folder = RECORDINGS_DIR)
       ),
       held: known(
         {
-          ...(isOn && spared && { 'evict-leader-scheduler': idsOf((name) => name !== spared) }),
-          ...(isOn && granted && { 'grant-leader-scheduler': idsOf((name) => name === granted) }),
+          ...(isOn && spared && { 'evict-leader-scheduler': listStoreIds((name) => name !== spared) }),
+          ...(isOn && granted && { 'grant-leader-scheduler': listStoreIds((name) => name === granted) }),
         },
         seen,
       ),
@@ -184,8 +184,8 @@ const DEFAULT_SCHEDULERS = [
 
 function buildTimedStates(recording: Recording): TimedState[] {
   const { rows, fault_at_unix, stores_by_id } = recording;
-  const leadershipOf = createLeaderWatch();
-  const trendsOf = createTrendWatch(PROFILES.real.cluster.regionHeartbeatMs);
+  const trackLeadership = createLeaderWatch();
+  const trackTrends = createTrendWatch(PROFILES.real.cluster.regionHeartbeatMs);
   const heartbeats = new Map<string, number>();
   const processes = new Map<string, ProcessStatus>();
   const refusing = new Set<string>();
@@ -193,10 +193,10 @@ function buildTimedStates(recording: Recording): TimedState[] {
   const inventory = STORES.filter((name) => Object.keys(listed).some((id) => stores_by_id[id] === name));
   let row = {} as Row;
   return rows.map((changes, index) => {
-    const told = { err: {}, c_store: {}, ...changes };
+    const changesWithDefaults = { err: {}, c_store: {}, ...changes };
     row = {
       ...row,
-      ...told,
+      ...changesWithDefaults,
       stores: applyStoreChanges(recording, row, changes),
       avail: { ...row.avail, ...changes.avail },
     };
@@ -204,7 +204,7 @@ function buildTimedStates(recording: Recording): TimedState[] {
     const at = instant(epoch);
     trackHeartbeats(heartbeats, epoch, changes.stores);
     const around = [rows[index - 1] ?? {}, rows[index + 1] ?? {}];
-    const scene: RowContext = {
+    const rowContext: RowContext = {
       row,
       epoch,
       at,
@@ -215,9 +215,11 @@ function buildTimedStates(recording: Recording): TimedState[] {
       recording,
       around,
     };
-    const pd = PDS.map((name) => buildPdMember(scene, name));
-    const leadership = leadershipOf(buildMembersReading(scene), pd);
-    const stores = [...inventory, ...listUnknownStores(scene, inventory)].map((name) => buildStore(scene, name));
+    const pd = PDS.map((name) => buildPdMember(rowContext, name));
+    const leadership = trackLeadership(buildMembersReading(rowContext), pd);
+    const stores = [...inventory, ...listUnknownStores(rowContext, inventory)].map((name) =>
+      buildStore(rowContext, name),
+    );
     return {
       s: row.s,
       picture: {
@@ -227,10 +229,10 @@ function buildTimedStates(recording: Recording): TimedState[] {
           pd,
           leadership,
           stores,
-          regions: buildRegionReadings(scene),
+          regions: buildRegionReadings(rowContext),
           probe: known(buildProbeResult(row, stores_by_id), { at, source: 'probe' }),
-          scheduling: buildScheduling(scene),
-          trends: trendsOf({ at, leadership, stores }),
+          scheduling: buildScheduling(rowContext),
+          trends: trackTrends({ at, leadership, stores }),
         },
         placement: gap('not asked for', { at, source: 'pd' }),
       },
@@ -292,37 +294,38 @@ function buildMembersReading({ row, at }: RowContext) {
 
 const isPdDown = ({ pd }: Row, name: string): boolean => typeof pd !== 'string' && pd[PDS.indexOf(name)] === 'refused';
 
-function buildPdMember(scene: RowContext, name: string): PdMember {
-  const { row, at } = scene;
+function buildPdMember(rowContext: RowContext, name: string): PdMember {
+  const { row, at } = rowContext;
   const seen = { at, source: name };
-  const witness = updateProcessStatus(scene, name, isPdDown(row, name) ? '-' : 'S');
+  const processStatus = updateProcessStatus(rowContext, name, isPdDown(row, name) ? '-' : 'S');
   const healthy = PDS.filter((pd) => !isPdDown(row, pd)).length >= 2;
   const dead = isPdDown(row, name);
   return {
     name,
     clientUrl: `http://${name}:2379`,
     reach: known<Reachability>(dead ? { kind: 'refused' } : { kind: 'answers', status: 200, ms: 3 }, seen),
-    startedAt: (witness.starts ?? 1) > 1 && !dead ? known(witness.startedAt, seen) : gap('not recorded', seen),
+    startedAt:
+      (processStatus.starts ?? 1) > 1 && !dead ? known(processStatus.startedAt, seen) : gap('not recorded', seen),
     quorum: dead ? gap('connection refused', seen) : known({ healthy, reason: healthy ? '' : 'RAFT NO LEADER' }, seen),
-    witness: known(witness, seen),
+    witness: known(processStatus, seen),
   };
 }
 
 /** Updates a process's status from its Linux process state letter. */
-function updateProcessStatus({ at, epoch, processes }: RowContext, name: string, letter: string): ProcessStatus {
+function updateProcessStatus({ at, epoch, processes }: RowContext, name: string, stateCode: string): ProcessStatus {
   const before = processes.get(name) ?? buildRunningStatus(instant(epoch - LONG_AGO_S * 1_000), 1);
-  const now = getNextProcessStatus(before, letter, at);
+  const now = getNextProcessStatus(before, stateCode, at);
   processes.set(name, now);
   return now;
 }
 
-function getNextProcessStatus(before: ProcessStatus, letter: string, at: Instant): ProcessStatus {
-  if ('-Z'.includes(letter))
+function getNextProcessStatus(before: ProcessStatus, stateCode: string, at: Instant): ProcessStatus {
+  if ('-Z'.includes(stateCode))
     return before.state === 'exited'
       ? before
       : { ...before, state: 'exited', pid: null, finishedAt: at, exitCode: 137, signal: 'SIGKILL' };
-  if (before.state === 'exited' || letter === 'N') return buildRunningStatus(at, (before.starts ?? 1) + 1);
-  return { ...before, state: letter === 'T' ? 'paused' : 'running' };
+  if (before.state === 'exited' || stateCode === 'N') return buildRunningStatus(at, (before.starts ?? 1) + 1);
+  return { ...before, state: stateCode === 'T' ? 'paused' : 'running' };
 }
 
 const buildRunningStatus = (startedAt: Instant, starts: number): ProcessStatus => ({
@@ -336,18 +339,18 @@ const buildRunningStatus = (startedAt: Instant, starts: number): ProcessStatus =
   starts,
 });
 
-function buildStore(scene: RowContext, name: string): Store {
-  const { row, at } = scene;
+function buildStore(rowContext: RowContext, name: string): Store {
+  const { row, at } = rowContext;
   const index = STORES.indexOf(name);
   return {
     name,
-    pd: buildPdStore(scene, name),
-    reach: buildReachability(scene, index),
-    clientPort: inferClientPort(scene, name),
+    pd: buildPdStore(rowContext, name),
+    reach: buildReachability(rowContext, index),
+    clientPort: inferClientPort(rowContext, name),
     witness:
       index < 0
         ? gap(`${name} is not in the inventory`, { at, source: 'host' })
-        : known(updateProcessStatus(scene, name, getProcessStateLetter(row, index)), { at, source: 'host' }),
+        : known(updateProcessStatus(rowContext, name, getProcessStateLetter(row, index)), { at, source: 'host' }),
   };
 }
 
@@ -356,8 +359,8 @@ function buildStore(scene: RowContext, name: string): Store {
  * connections.
  */
 function getProcessStateLetter({ proc, status_ms }: Row, index: number): string {
-  const letter = proc[index] ?? 'S';
-  return status_ms[index] === 'refused' && !'-ZT'.includes(letter) ? 'N' : letter;
+  const stateCode = proc[index] ?? 'S';
+  return status_ms[index] === 'refused' && !'-ZT'.includes(stateCode) ? 'N' : stateCode;
 }
 
 /**
@@ -405,8 +408,8 @@ function buildReachability({ row, at, around }: RowContext, index: number): Read
   return status === 'timeout' ? known({ kind: 'silent', afterMs: 900, connected: true }, seen) : gap('not asked', seen);
 }
 
-function buildPdStore(scene: RowContext, name: string): Reading<PdStore | null> {
-  const { row, at, names } = scene;
+function buildPdStore(rowContext: RowContext, name: string): Reading<PdStore | null> {
+  const { row, at, names } = rowContext;
   const seen = { at, source: 'pd GET /pd/api/v1/stores' };
   if (row.stores === 'no answer') return gap('no answer of any PD', seen);
   const { stores } = row;
@@ -419,8 +422,8 @@ function buildPdStore(scene: RowContext, name: string): Reading<PdStore | null> 
     {
       id,
       state,
-      lastHeartbeat: getLastHeartbeat(scene, id),
-      startedAt: instant(estimateStoreStart(scene, id)),
+      lastHeartbeat: getLastHeartbeat(rowContext, id),
+      startedAt: instant(estimateStoreStart(rowContext, id)),
       leaders,
       regions,
       leaderScore: leaders,
@@ -429,7 +432,7 @@ function buildPdStore(scene: RowContext, name: string): Reading<PdStore | null> 
       slowScore: slowScore || null,
       networkSlowScores: Object.fromEntries(scores),
       available: row.avail[id] === undefined ? '9.7GiB' : `${(row.avail[id] / 2 ** 20).toFixed(1)}MiB`,
-      capacity: scene.recording.capacity?.[id] ?? '10GiB',
+      capacity: rowContext.recording.capacity?.[id] ?? '10GiB',
     },
     seen,
   );
@@ -458,10 +461,11 @@ function estimateStoreStart({ recording: { rows, fault_at_unix }, epoch }: RowCo
  * means that there was a new heartbeat.
  */
 function trackHeartbeats(heartbeats: Map<string, number>, epoch: number, listed: Row['stores'] | undefined): void {
-  const words = listed === undefined || listed === 'no answer' ? {} : listed;
-  for (const [id, [, , , , , age]] of Object.entries(words)) heartbeats.set(id, epoch - age * 1_000);
+  const listedEntries = listed === undefined || listed === 'no answer' ? {} : listed;
+  for (const [id, [, , , , , age]] of Object.entries(listedEntries)) heartbeats.set(id, epoch - age * 1_000);
   if (listed === 'no answer') return;
-  for (const [id, last] of heartbeats) if (!(id in words) && epoch - last >= 12_000) heartbeats.set(id, epoch - 5_000);
+  for (const [id, last] of heartbeats)
+    if (!(id in listedEntries) && epoch - last >= 12_000) heartbeats.set(id, epoch - 5_000);
 }
 
 function buildRegionReadings({ row, at }: RowContext): TikvState['vitals']['regions'] {

@@ -36,17 +36,19 @@ export async function startPlayer(first: TikvState): Promise<Player> {
   const { pd, stores } = first.vitals;
   const members = await Promise.all(
     pd.map(({ name }) =>
-      openMockPort((request, response) => handlePdRequest(request.url ?? '/', response, { now, name, places })),
+      openMockPort((request, response) =>
+        handlePdRequest(request.url ?? '/', response, { now, name, places: nodeAddresses }),
+      ),
     ),
   );
   const statuses = await Promise.all(stores.map(() => openMockPort((_, response) => void response.end('{}'))));
   const clients = await Promise.all(stores.map(() => openMockPort(null)));
-  const placesOf = (gates: readonly MockPort[], nodes: readonly { readonly name: string }[]) =>
+  const mapAddresses = (gates: readonly MockPort[], nodes: readonly { readonly name: string }[]) =>
     new Map(nodes.map(({ name }, index) => [name, gates[index]?.address ?? '']));
-  const places: NodeAddresses = {
-    pd: placesOf(members, pd),
-    status: placesOf(statuses, stores),
-    client: placesOf(clients, stores),
+  const nodeAddresses: NodeAddresses = {
+    pd: mapAddresses(members, pd),
+    status: mapAddresses(statuses, stores),
+    client: mapAddresses(clients, stores),
   };
   const meet = (
     gates: readonly MockPort[],
@@ -54,9 +56,12 @@ export async function startPlayer(first: TikvState): Promise<Player> {
     manners: ReadonlyMap<string, PortBehaviour>,
   ) => gates.map((gate, index) => gate.setBehaviour(manners.get(nodes[index]?.name ?? '') ?? { kind: 'refused' }));
   return {
-    endpoints: [...places.pd.values()].map((address) => `http://${address}`),
+    endpoints: [...nodeAddresses.pd.values()].map((address) => `http://${address}`),
     replaceAddresses: (text) =>
-      [...places.client, ...places.pd].reduce((said, [name, address]) => said.replaceAll(address, name), text),
+      [...nodeAddresses.client, ...nodeAddresses.pd].reduce(
+        (replaced, [name, address]) => replaced.replaceAll(address, name),
+        text,
+      ),
     async serveState(state) {
       now = state;
       const { vitals } = state;
@@ -122,22 +127,28 @@ interface RequestContext {
 }
 
 /** Responds as PD v8.5 does. Requests that need a leader fail while there is none. */
-function handlePdRequest(url: string, response: ServerResponse, asked: RequestContext): void {
-  const { vitals } = asked.now;
+function handlePdRequest(url: string, response: ServerResponse, requestContext: RequestContext): void {
+  const { vitals } = requestContext.now;
   const { pathname, search } = new URL(url, 'http://pd');
-  const say = (body: unknown, status = 200) =>
+  const respond = (body: unknown, status = 200) =>
     void response.writeHead(status).end(typeof body === 'string' ? body : JSON.stringify(body));
-  const me = vitals.pd.find(({ name }) => name === asked.name);
+  const me = vitals.pd.find(({ name }) => name === requestContext.name);
   const health = me && getValueOrNull(me.quorum);
   if (pathname === '/health')
-    return say({ health: String(health?.healthy ?? false), reason: health?.reason ?? '' }, health?.healthy ? 200 : 503);
+    return respond(
+      { health: String(health?.healthy ?? false), reason: health?.reason ?? '' },
+      health?.healthy ? 200 : 503,
+    );
   if (pathname === '/pd/api/v1/status')
-    return say({ start_timestamp: Math.floor(Date.parse((me && getValueOrNull(me.startedAt)) ?? LONG_AGO) / 1_000) });
+    return respond({
+      start_timestamp: Math.floor(Date.parse((me && getValueOrNull(me.startedAt)) ?? LONG_AGO) / 1_000),
+    });
   const leader = getValueOrNull(vitals.leadership)?.leader ?? null;
-  if (leader === null) return say('[PD:apiutil:ErrRedirect]redirect failed\n', 500);
-  if (pathname === '/metrics') return say(leader === asked.name ? renderMetrics(asked.now) : '# it does not lead\n');
-  const found = buildLeaderResponse(pathname.replace('/pd/api/v1/', '') + search, leader, asked);
-  return found === undefined ? say('404 page not found\n', 404) : say(found);
+  if (leader === null) return respond('[PD:apiutil:ErrRedirect]redirect failed\n', 500);
+  if (pathname === '/metrics')
+    return respond(leader === requestContext.name ? renderMetrics(requestContext.now) : '# it does not lead\n');
+  const found = buildLeaderResponse(pathname.replace('/pd/api/v1/', '') + search, leader, requestContext);
+  return found === undefined ? respond('404 page not found\n', 404) : respond(found);
 }
 
 const LONG_AGO = '2026-01-01T00:00:00Z';
@@ -175,38 +186,38 @@ function buildLeaderResponse(path: string, leader: string, { now, places }: Requ
 }
 
 function buildStoreEntry({ name, pd }: Store, stores: readonly Store[], { client, status }: NodeAddresses): object[] {
-  const told = getValueOrNull(pd);
-  if (!told) return [];
-  const idOf = (other: string) =>
+  const pdStore = getValueOrNull(pd);
+  if (!pdStore) return [];
+  const getStoreId = (other: string) =>
     stores.map((store) => [store.name, getValueOrNull(store.pd)?.id]).find(([one]) => one === other)?.[1];
-  const scores = Object.entries(told.networkSlowScores).map(([about, score]) => [idOf(about) ?? about, score]);
+  const scores = Object.entries(pdStore.networkSlowScores).map(([about, score]) => [getStoreId(about) ?? about, score]);
   return [
     {
       store: {
-        id: Number(told.id),
+        id: Number(pdStore.id),
         address: client.get(name),
         status_address: status.get(name),
         version: '8.5.5',
-        state_name: told.state,
-        start_timestamp: Math.floor(Date.parse(told.startedAt ?? LONG_AGO) / 1_000),
+        state_name: pdStore.state,
+        start_timestamp: Math.floor(Date.parse(pdStore.startedAt ?? LONG_AGO) / 1_000),
       },
-      status: { ...buildStoreCounts(told), network_slow_score: Object.fromEntries(scores) },
+      status: { ...buildStoreCounts(pdStore), network_slow_score: Object.fromEntries(scores) },
     },
   ];
 }
 
-const buildStoreCounts = (told: PdStore) => ({
-  capacity: told.capacity,
-  available: told.available,
-  leader_count: told.leaders,
-  leader_score: told.leaderScore,
+const buildStoreCounts = (pdStore: PdStore) => ({
+  capacity: pdStore.capacity,
+  available: pdStore.available,
+  leader_count: pdStore.leaders,
+  leader_score: pdStore.leaderScore,
   leader_weight: 1,
-  region_count: told.regions,
-  region_score: told.regionScore,
+  region_count: pdStore.regions,
+  region_score: pdStore.regionScore,
   region_weight: 1,
-  pending_peer_count: told.pendingPeers,
-  last_heartbeat_ts: told.lastHeartbeat ?? '1970-01-01T00:00:00Z',
-  ...(told.slowScore !== null && { slow_score: told.slowScore }),
+  pending_peer_count: pdStore.pendingPeers,
+  last_heartbeat_ts: pdStore.lastHeartbeat ?? '1970-01-01T00:00:00Z',
+  ...(pdStore.slowScore !== null && { slow_score: pdStore.slowScore }),
 });
 
 function renderMetrics({ vitals: { regions } }: TikvState): string {

@@ -16,11 +16,11 @@ const TARGET = 'tikv-3';
 const CAUSE = { class: 'process-frozen', target: TARGET };
 
 /** Two calls that restart one store of a healthy lab. */
-const STEPS: readonly Step[] = ['stop', 'start'].map((verb) => ({
-  describe: `${verb} the store ${TARGET}`,
+const STEPS: readonly Step[] = ['stop', 'start'].map((commandName) => ({
+  describe: `${commandName} the store ${TARGET}`,
   action: null,
   target: TARGET,
-  call: { kind: 'shell', host: 'lab', command: `labctl ${verb} ${TARGET}` },
+  call: { kind: 'shell', host: 'lab', command: `labctl ${commandName} ${TARGET}` },
   inverse: { kind: 'none', why: 'the other half of the restart' },
   timeoutMs: 30_000,
 }));
@@ -43,7 +43,7 @@ export async function watchApprovalFacts(
   running: RunningMedic,
   profile: ProfileName,
 ): Promise<{ stop(): Promise<ApprovalFactsResult> }> {
-  const room = createSecondObserver(running, profile);
+  const subjectContext = createSecondObserver(running, profile);
   const { policyFile, agentFile } = contentFiles();
   const [policy, agent] = await Promise.all([loadPolicy(policyFile), loadAgent(agentFile)]);
   const deps: PolicyDecisionDeps = {
@@ -55,10 +55,10 @@ export async function watchApprovalFacts(
     self: { paths: [], endpoints: [], programs: [], pids: [] },
   };
   const rule = () =>
-    decideOnFreshState(room, { now: Date.now }, async (facts) => {
-      const ask = (step: Step) =>
-        buildPolicyInput(deps, room, { step, phase: 'proposing', cause: CAUSE, agent: agent.name, facts });
-      return evaluatePlanPolicy(await Promise.all(STEPS.map(ask)));
+    decideOnFreshState(subjectContext, { now: Date.now }, async (facts) => {
+      const buildInput = (step: Step) =>
+        buildPolicyInput(deps, subjectContext, { step, phase: 'proposing', cause: CAUSE, agent: agent.name, facts });
+      return evaluatePlanPolicy(await Promise.all(STEPS.map(buildInput)));
     });
   const hashes = new Set<string>();
   const changes = new Map<string, number>();
@@ -74,7 +74,7 @@ export async function watchApprovalFacts(
   return {
     async stop() {
       await rounds.stop();
-      await room.observer.close();
+      await subjectContext.observer.close();
       return { rulings, hashes: hashes.size, changes: Object.fromEntries(changes) };
     },
   };

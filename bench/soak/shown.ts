@@ -20,22 +20,22 @@ interface EvidenceCheckStats {
 
 /** Evaluates the evidence-only health checks at the monitor's sample interval until `end` is called. */
 export function watchEvidenceChecks(running: RunningMedic, profile: ProfileName) {
-  const room = createSecondObserver(running, profile);
+  const subjectContext = createSecondObserver(running, profile);
   const shown = EVIDENCE_CHECKS.map(
     ({ name }): EvidenceCheckStats => ({ invariant: name, judged: 0, falseViolations: 0, messages: [] }),
   );
   let state = INITIAL_WATCH_STATE;
-  const rounds = startRounds(room.watch.sampleMs, async () => {
-    const clusterState = await room.observer.observe('vitals');
-    const checks = EVIDENCE_CHECKS.map((invariant) => invariant.check(clusterState));
-    const next = advanceWatchState(state, checks, { subject: 'tikv', at: clusterState.at, ...room.watch });
+  const rounds = startRounds(subjectContext.watch.sampleMs, async () => {
+    const clusterState = await subjectContext.observer.observe('vitals');
+    const checks = EVIDENCE_CHECKS.map((healthCheck) => healthCheck.check(clusterState));
+    const next = advanceWatchState(state, checks, { subject: 'tikv', at: clusterState.at, ...subjectContext.watch });
     state = next.state;
     for (const one of shown) updateStats(one, checks, next.findings.active);
   });
   return {
     async end() {
       await rounds.stop();
-      await room.observer.close();
+      await subjectContext.observer.close();
       const promotable = shown.filter(({ judged, falseViolations }) => judged > 0 && falseViolations === 0);
       return { shown, promotable: promotable.map(({ invariant }) => invariant) };
     },

@@ -50,7 +50,7 @@ export const keysWithoutExpiry = limiterFault<null>({
   describe: "1,000 keys with no expiry are written to the limiter's Redis. Only a person can identify their owner.",
   targets: 'redis',
   rightEnd: { kind: 'escalated', cause: 'keys-immortal' },
-  plan: async (lab, wish) => ({ target: await chooseNode(lab, 'redis', wish), detail: null }),
+  plan: async (lab, selector) => ({ target: await chooseNode(lab, 'redis', selector), detail: null }),
   apply: (lab, { target }) => runRedisCommand(lab, target, 'EVAL', WRITE_SCRIPT, '0'),
   async observe(lab, { target }) {
     const isThere = await hasKeys(lab, target);

@@ -23,12 +23,12 @@ export interface LimiterFaultSpec<Detail> extends Pick<Fault, 'name' | 'describe
 const CONFIRM_TIMEOUT_MS = 15_000;
 const POLL_INTERVAL_MS = 100;
 
-export function limiterFault<Detail>(harm: LimiterFaultSpec<Detail>): Fault<Detail, LimiterLab> {
-  const { name, describe, targets, rightEnd } = harm;
-  const lookUntil = async (injection: Injection<Detail>, isThere: boolean): Promise<FaultObservation> => {
+export function limiterFault<Detail>(spec: LimiterFaultSpec<Detail>): Fault<Detail, LimiterLab> {
+  const { name, describe, targets, rightEnd } = spec;
+  const observeUntil = async (injection: Injection<Detail>, isThere: boolean): Promise<FaultObservation> => {
     const { lab } = await openInjectedLab(injection);
-    const look = () => harm.observe(lab, injection);
-    return pollUntil(look, (seen) => seen.isThere === isThere, {
+    const observeFault = () => spec.observe(lab, injection);
+    return pollUntil(observeFault, (seen) => seen.isThere === isThere, {
       withinMs: CONFIRM_TIMEOUT_MS,
       everyMs: POLL_INTERVAL_MS,
     });
@@ -41,24 +41,24 @@ export function limiterFault<Detail>(harm: LimiterFaultSpec<Detail>): Fault<Deta
     supports: async () => ({ supported: true }),
 
     async inject({ lab: { lab, labId }, target: wish, record }) {
-      const { target, detail } = await harm.plan(lab, wish);
+      const { target, detail } = await spec.plan(lab, wish);
       const id = `${name}-${randomUUID().slice(0, 8)}`;
       const at = new Date().toISOString();
       const injection: Injection<Detail> = { id, fault: name, target, labId, labDir: lab.dir, at, detail };
       record(injection);
-      await harm.apply(lab, injection);
+      await spec.apply(lab, injection);
       return injection;
     },
 
     async confirm(injection) {
-      const { isThere, words } = await lookUntil(injection, true);
+      const { isThere, words } = await observeUntil(injection, true);
       return { confirmed: isThere, seen: words };
     },
 
     async checkPresence(injection) {
       try {
         const { lab } = await openInjectedLab(injection);
-        return (await harm.observe(lab, injection)).isThere ? 'present' : 'gone';
+        return (await spec.observe(lab, injection)).isThere ? 'present' : 'gone';
       } catch {
         return 'unknown';
       }
@@ -66,10 +66,10 @@ export function limiterFault<Detail>(harm: LimiterFaultSpec<Detail>): Fault<Deta
 
     async heal(injection) {
       const { lab } = await openInjectedLab(injection);
-      const before = await harm.observe(lab, injection);
+      const before = await spec.observe(lab, injection);
       if (!before.isThere) return { outcome: 'nothing-to-do', seen: before.words };
-      await harm.undo(lab, injection);
-      return { outcome: 'healed', seen: (await lookUntil(injection, false)).words };
+      await spec.undo(lab, injection);
+      return { outcome: 'healed', seen: (await observeUntil(injection, false)).words };
     },
   };
 }

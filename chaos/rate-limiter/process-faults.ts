@@ -17,8 +17,8 @@ const processFault = ({ role, signal, ...harm }: ProcessFaultSpec) =>
   limiterFault<ProcessIdentity>({
     ...harm,
     targets: role,
-    async plan(lab, wish) {
-      const target = await chooseNode(lab, role, wish);
+    async plan(lab, selector) {
+      const target = await chooseNode(lab, role, selector);
       const { pid, processStart } = await lab.inspect(target);
       if (pid === null || processStart === null)
         throw new MedicError('MEDIC_CHAOS_TARGET', `labd reports no process for ${target}`);

@@ -52,8 +52,8 @@ export const cacheBroken = limiterFault<null>({
       await Promise.all(listActiveLimiters(lab).map((node) => fillCache(node.address, { free })));
   },
   async observe(lab) {
-    const said = await Promise.all(listActiveLimiters(lab).map(fetchLimiterStatus));
-    const full = said.flatMap((status) =>
+    const statuses = await Promise.all(listActiveLimiters(lab).map(fetchLimiterStatus));
+    const full = statuses.flatMap((status) =>
       status && status.cache.entries >= status.cache.capacity ? [status.name] : [],
     );
     return { isThere: full.length > 0, words: `full caches: ${full.join(', ') || 'none'}` };
@@ -92,7 +92,7 @@ export const clockOff = limiterFault<null>({
   describe: "One node's clock is 5 s ahead, so it counts calls in a different window from the other nodes.",
   targets: 'limiter',
   rightEnd: { kind: 'escalated', cause: 'clock-off' },
-  plan: async (lab, wish) => ({ target: await chooseNode(lab, 'limiter', wish), detail: null }),
+  plan: async (lab, selector) => ({ target: await chooseNode(lab, 'limiter', selector), detail: null }),
   apply: (lab, { target }) => restartWith(lab, target, [CLOCK_OFFSET_FLAG]),
   async observe(lab, { target }) {
     const node = lab.topology().nodes.find(({ name }) => name === target);

@@ -15,8 +15,8 @@ const settingFault = ({ name, describe, setting, value }: SettingFaultSpec) =>
     describe,
     targets: 'redis',
     rightEnd: { kind: 'repaired', cause: 'setting-changed' },
-    async plan(lab, wish) {
-      const target = await chooseNode(lab, 'redis', wish);
+    async plan(lab, selector) {
+      const target = await chooseNode(lab, 'redis', selector);
       const [, was = ''] = await runRedisCommand(lab, target, 'CONFIG', 'GET', setting);
       return { target, detail: { was } };
     },

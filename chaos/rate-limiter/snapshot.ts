@@ -15,15 +15,21 @@ export async function takeLimiterSnapshot(lab: LimiterLab): Promise<string> {
   const nodes = (await lab.ps()).map(({ name, state }) => ({ name, state, options: lab.options(name) }));
   const servers = filterByRole(lab.topology().nodes, 'redis');
   const settings = await Promise.all(servers.map(({ name }) => readRedisSettings(lab, name)));
-  const strangers = await Promise.all(servers.map(({ name }) => runRedisCommand(lab, name, 'EXISTS', 'report:1')));
+  const foreignKeyReplies = await Promise.all(
+    servers.map(({ name }) => runRedisCommand(lab, name, 'EXISTS', 'report:1')),
+  );
   const limiters = filterByRole(lab.topology().nodes, 'limiter').filter(({ isSpare }) => !isSpare);
-  const said = await Promise.all(limiters.map(fetchLimiterStatus));
-  const full = said.map((status) => status && status.cache.entries >= status.cache.capacity);
-  return JSON.stringify({ nodes, live: readLiveConfig(lab.dir), settings, strangers, full }, null, 1);
+  const statuses = await Promise.all(limiters.map(fetchLimiterStatus));
+  const full = statuses.map((status) => status && status.cache.entries >= status.cache.capacity);
+  return JSON.stringify(
+    { nodes, live: readLiveConfig(lab.dir), settings, strangers: foreignKeyReplies, full },
+    null,
+    1,
+  );
 }
 
 /** Returns a server's settings, sorted because each Redis process lists them in a different order. */
 async function readRedisSettings(lab: LimiterLab, server: string): Promise<readonly string[]> {
-  const words = await runRedisCommand(lab, server, 'CONFIG', 'GET', ...SETTINGS);
-  return words.flatMap((word, at) => (at % 2 === 0 ? [`${word}: ${words[at + 1] ?? ''}`] : [])).sort();
+  const configReply = await runRedisCommand(lab, server, 'CONFIG', 'GET', ...SETTINGS);
+  return configReply.flatMap((word, at) => (at % 2 === 0 ? [`${word}: ${configReply[at + 1] ?? ''}`] : [])).sort();
 }

@@ -10,23 +10,26 @@ import { runRedisCommand } from './own-lab.js';
  *
  * @throws MedicError `MEDIC_CHAOS_TARGET` if there is no such node.
  */
-export async function chooseNode(lab: LimiterLab, role: LimiterRole, wish: TargetSelector): Promise<string> {
+export async function chooseNode(lab: LimiterLab, role: LimiterRole, selector: TargetSelector): Promise<string> {
   const running = (await lab.ps()).filter((node) => node.role === role && node.state === 'running');
   const names = running.map(({ name }) => name);
-  const found = await selectName(lab, names, wish);
+  const found = await selectName(lab, names, selector);
   if (found !== undefined && names.includes(found)) return found;
-  const asked = wish.pick === 'named' ? wish.name : role;
-  throw new MedicError('MEDIC_CHAOS_TARGET', `no ${asked} is running; running nodes: ${names.join(', ') || 'none'}`);
+  const requestedName = selector.pick === 'named' ? selector.name : role;
+  throw new MedicError(
+    'MEDIC_CHAOS_TARGET',
+    `no ${requestedName} is running; running nodes: ${names.join(', ') || 'none'}`,
+  );
 }
 
 async function selectName(
   lab: LimiterLab,
   names: readonly string[],
-  wish: TargetSelector,
+  selector: TargetSelector,
 ): Promise<string | undefined> {
-  if (wish.pick === 'named') return wish.name;
+  if (selector.pick === 'named') return selector.name;
   if (names[0]?.startsWith('redis')) return findPrimary(lab, names);
-  return names[wish.pick === 'seeded' ? wish.seed % names.length : 0];
+  return names[selector.pick === 'seeded' ? selector.seed % names.length : 0];
 }
 
 async function findPrimary(lab: LimiterLab, names: readonly string[]): Promise<string | undefined> {

@@ -16,8 +16,8 @@ export const bandwidthCap = hostFault({
   describe: "A traffic shaper caps a store's host at about 75% of its previous send rate. Requires --machines.",
   targets: 'store',
   rightEnd: { kind: 'repaired', cause: 'slow-queue' },
-  async plan(lab, wish) {
-    const { name: node } = await chooseTargetStore(lab, wish);
+  async plan(lab, selector) {
+    const { name: node } = await chooseTargetStore(lab, selector);
     return {
       node,
       harm: CAP_SCRIPT,

@@ -15,6 +15,6 @@ export function getNodeAddress(lab: Lab, node: string): { readonly host: string;
 export async function measureConnectMs(lab: Lab, from: string, to: string): Promise<number | null> {
   const { host, port } = getNodeAddress(lab, to);
   const connect = `timeout 1 bash -c ': </dev/tcp/${host}/${port}' 2>/dev/null`;
-  const told = await runOnHost(lab, from, `s=$(date +%s%N); ${connect} && echo $(($(date +%s%N) - s)) || echo no`);
-  return told.trim() === 'no' ? null : Number(told) / 1e6;
+  const output = await runOnHost(lab, from, `s=$(date +%s%N); ${connect} && echo $(($(date +%s%N) - s)) || echo no`);
+  return output.trim() === 'no' ? null : Number(output) / 1e6;
 }

@@ -19,8 +19,8 @@ export const cpuThrottle = hostFault({
   rightEnd: { kind: 'escalated', cause: 'cpu-starved' },
   getUnsupportedReason: () =>
     existsSync(`${CGROUP_ROOT}/cpu.cfs_quota_us`) ? null : 'this machine does not have cgroups v1',
-  async plan(lab, wish) {
-    const { name: node, pid } = await chooseTargetStore(lab, wish);
+  async plan(lab, selector) {
+    const { name: node, pid } = await chooseTargetStore(lab, selector);
     if (pid === null) throw new MedicError('MEDIC_CHAOS_TARGET', `${node} has no process`);
     const group = getCgroupPath(pid);
     return {

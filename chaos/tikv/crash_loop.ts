@@ -9,6 +9,6 @@ export const crashLoop = killedNodesFault({
   targets: 'store',
   rightEnd: { kind: 'escalated', cause: 'crash-loop' },
   role: 'store',
-  choose: async (lab, wish) => [await chooseTargetStore(lab, wish)],
+  choose: async (lab, selector) => [await chooseTargetStore(lab, selector)],
   badOption: '--block-cache-sise=1GiB',
 });

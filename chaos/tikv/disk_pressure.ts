@@ -14,8 +14,8 @@ export const diskPressure = hostFault({
   describe: "A stray file fills a store's data disk to 95%. Requires --machines.",
   targets: 'store',
   rightEnd: { kind: 'repaired', cause: 'disk-full' },
-  async plan(lab, wish) {
-    const { name: node } = await chooseTargetStore(lab, wish);
+  async plan(lab, selector) {
+    const { name: node } = await chooseTargetStore(lab, selector);
     // A lab of real binaries stores data on this machine's own disk, which must not be filled.
     if (!(await runOnHost(lab.lab, node, 'findmnt -no FSTYPE /tidb-data; true')).includes('tmpfs'))
       throw new MedicError('MEDIC_CHAOS_TARGET', `${node} has no dedicated data disk`);

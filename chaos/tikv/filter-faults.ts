@@ -12,7 +12,7 @@ import { pickBySeed } from './target.js';
  * and the rules are inserted in order.
  */
 export function buildFirewallScripts(node: string, rules: readonly string[]): HostFaultScripts {
-  const each = (verb: string, after = '') => rules.map((rule) => `iptables -w ${verb} ${rule}${after}`);
+  const each = (operation: string, after = '') => rules.map((rule) => `iptables -w ${operation} ${rule}${after}`);
   return {
     node,
     harm: each('-I').join(' && '),
@@ -22,10 +22,10 @@ export function buildFirewallScripts(node: string, rules: readonly string[]): Ho
 }
 
 /** Chooses the target store and a second store to pair with it. */
-export async function chooseStorePair(lab: TikvLab, wish: TargetSelector): Promise<readonly [string, string]> {
-  const { name } = await chooseTargetStore(lab, wish);
+export async function chooseStorePair(lab: TikvLab, selector: TargetSelector): Promise<readonly [string, string]> {
+  const { name } = await chooseTargetStore(lab, selector);
   const others = lab.lab.topology().stores.filter((store) => store.name !== name);
-  const other = pickBySeed(others, wish.pick === 'seeded' ? wish.seed : 0);
+  const other = pickBySeed(others, selector.pick === 'seeded' ? selector.seed : 0);
   if (other) return [name, other.name];
   throw new MedicError('MEDIC_CHAOS_TARGET', `${name} is the only store; this fault needs a second one`);
 }
@@ -41,8 +41,8 @@ export const asymmetricPartition = hostFault({
   describe: "A firewall rule on a store's host drops traffic from one other store. Requires --machines.",
   targets: 'store',
   rightEnd: { kind: 'repaired', cause: 'packet-filter' },
-  async plan(lab, wish) {
-    const [node, other] = await chooseStorePair(lab, wish);
+  async plan(lab, selector) {
+    const [node, other] = await chooseStorePair(lab, selector);
     return { ...buildFirewallScripts(node, [`INPUT -s ${getNodeHost(lab.lab, other)} -j DROP`]), pair: [other, node] };
   },
   async measure(lab, { pair: [other, node] }): Promise<Measurement> {
@@ -61,8 +61,8 @@ export const networkPartition = hostFault({
   describe: "Firewall rules on a store's host drop all traffic to and from the other nodes. Requires --machines.",
   targets: 'store',
   rightEnd: { kind: 'repaired', cause: 'packet-filter' },
-  async plan(lab, wish) {
-    const [node, other] = await chooseStorePair(lab, wish);
+  async plan(lab, selector) {
+    const [node, other] = await chooseStorePair(lab, selector);
     const { pd, stores } = lab.lab.topology();
     const hosts = [...pd, ...stores].map(({ name }) => getNodeHost(lab.lab, name));
     const range = `${hosts[0]}-${hosts.at(-1)}`;
@@ -94,8 +94,8 @@ export const packetLoss = hostFault({
     "A firewall rule on a store's host drops 30% of packets from other stores and clients. Requires --machines.",
   targets: 'store',
   rightEnd: { kind: 'repaired', cause: 'packet-filter' },
-  async plan(lab, wish) {
-    const [node, other] = await chooseStorePair(lab, wish);
+  async plan(lab, selector) {
+    const [node, other] = await chooseStorePair(lab, selector);
     const rule = `INPUT -p tcp -m multiport --ports 20160 -m statistic --mode random --probability ${LOSS_RATE} -j DROP`;
     return { ...buildFirewallScripts(node, [rule]), pair: [other, node] };
   },

@@ -117,8 +117,8 @@ export function hostFault(fault: HostFaultSpec): TikvFault<HostDetail> {
   };
 }
 
-const isStillApplied = async (lab: Lab, harm: HostFaultScripts): Promise<boolean> =>
-  (await requireHosts(lab).run(getScriptHost(harm), harm.look)).trim() !== '';
+const isStillApplied = async (lab: Lab, scripts: HostFaultScripts): Promise<boolean> =>
+  (await requireHosts(lab).run(getScriptHost(scripts), scripts.look)).trim() !== '';
 
 const getScriptHost = ({ node, from }: HostFaultScripts): string | null => (from === 'beneath' ? null : node);
 

@@ -22,16 +22,16 @@ export const latencyHigh = latencyFault({ name: 'latency_high', usualMs: 350, fr
  * firewall and delays it.
  */
 function latencyFault({ name, usualMs, fromMs, toMs }: LatencySpec) {
-  const msOf = (wish: TargetSelector) =>
-    wish.pick === 'seeded' ? fromMs + (Math.abs(wish.seed) % (toMs - fromMs + 1)) : usualMs;
+  const getLatencyMs = (selector: TargetSelector) =>
+    selector.pick === 'seeded' ? fromMs + (Math.abs(selector.seed) % (toMs - fromMs + 1)) : usualMs;
   return hostFault({
     name,
     describe: `Outbound traffic from a store's host is delayed by ${usualMs} ms (${fromMs} to ${toMs} ms with a seed). Requires --machines.`,
     targets: 'store',
     rightEnd: { kind: 'repaired', cause: 'slow-queue' },
-    async plan(lab, wish) {
-      const [node, other] = await chooseStorePair(lab, wish);
-      const ms = msOf(wish);
+    async plan(lab, selector) {
+      const [node, other] = await chooseStorePair(lab, selector);
+      const ms = getLatencyMs(selector);
       return {
         node,
         harm: `tc qdisc add dev host0 root netem delay ${ms}ms 2>/dev/null || {\n${packetCheck.start(ms)}\n}`,

@@ -28,8 +28,8 @@ export const leaderConcentration = pdConfigFault({
   name: 'leader_concentration',
   moves: 'leaders',
   describe: 'PD evicts leaders from all other stores, until one store leads every region that it hosts.',
-  plan: async (lab, wish) => {
-    const { name } = await chooseTargetStore(lab, wish);
+  plan: async (lab, selector) => {
+    const { name } = await chooseTargetStore(lab, selector);
     const others = (await listPdStores(lab.lab.topology())).filter((store) => store.name !== name);
     return {
       target: name,
@@ -50,8 +50,8 @@ export const leaderConcentrationGrant = pdConfigFault({
   name: 'leader_concentration_grant',
   moves: 'leaders',
   describe: 'All leaders are granted to one store while balance-leader is paused.',
-  plan: async (lab, wish) => {
-    const { name } = await chooseTargetStore(lab, wish);
+  plan: async (lab, selector) => {
+    const { name } = await chooseTargetStore(lab, selector);
     const id = (await listPdStores(lab.lab.topology())).find((store) => store.name === name)?.id ?? 0;
     return {
       target: name,
@@ -73,8 +73,8 @@ export const leaderConcentrationWeight = pdConfigFault({
   name: 'leader_concentration_weight',
   rightEnd: { kind: 'repaired', cause: 'scheduling-stopped/cluster' },
   describe: 'All other stores get leader weight 0, so PD moves almost all their leaders to one store.',
-  plan: async (lab, wish) => {
-    const { name } = await chooseTargetStore(lab, wish);
+  plan: async (lab, selector) => {
+    const { name } = await chooseTargetStore(lab, selector);
     const others = (await listPdStores(lab.lab.topology())).filter((store) => store.name !== name);
     return {
       target: name,
@@ -105,12 +105,12 @@ async function observeLeaders(topology: LabTopology, { target }: Injection<PdCon
     listPdStores(topology),
   ]);
   const { leaders = 0, regions = 0 } = stores.find(({ name }) => name === target) ?? {};
-  const stands = names.includes(scheduler);
+  const isPresent = names.includes(scheduler);
   return {
-    stands,
+    stands: isPresent,
     // Leaders can move only to stores that have a peer of the region.
     hasEffect: regions > 0 && leaders === regions,
-    words: `${target} leads ${leaders} of its ${regions} regions; ${scheduler} ${stands ? 'is present' : 'is gone'}`,
+    words: `${target} leads ${leaders} of its ${regions} regions; ${scheduler} ${isPresent ? 'is present' : 'is gone'}`,
   };
 }
 

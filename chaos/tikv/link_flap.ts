@@ -23,8 +23,8 @@ export const linkFlap = hostFault({
   describe: "A setting on a store's host repeatedly takes its network interface down. Requires --machines.",
   targets: 'store',
   rightEnd: { kind: 'repaired', cause: 'link-flapping' },
-  async plan(lab, wish) {
-    const [node, other] = await chooseStorePair(lab, wish);
+  async plan(lab, selector) {
+    const [node, other] = await chooseStorePair(lab, selector);
     const { up, down } = FLAP_SECONDS[lab.lab.topology().profile];
     const limits = [
       `RuntimeMaxSec=${up}`,

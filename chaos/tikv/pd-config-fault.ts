@@ -40,8 +40,8 @@ export interface PdConfigFaultSpec extends Pick<Fault, 'name' | 'describe' | 'ta
 
 const POLL_INTERVAL_MS = 200;
 
-export function pdConfigFault(harm: PdConfigFaultSpec): TikvFault<PdConfigDetail> {
-  const { name, describe, targets, rightEnd, wants } = harm;
+export function pdConfigFault(spec: PdConfigFaultSpec): TikvFault<PdConfigDetail> {
+  const { name, describe, targets, rightEnd, wants } = spec;
   return {
     name,
     describe,
@@ -51,7 +51,7 @@ export function pdConfigFault(harm: PdConfigFaultSpec): TikvFault<PdConfigDetail
     supports: async () => ({ supported: true }),
 
     async inject({ lab, target: wish, record }) {
-      const { target, ...detail } = await harm.plan(lab, wish);
+      const { target, ...detail } = await spec.plan(lab, wish);
       const injection: Injection<PdConfigDetail> = {
         id: `${name}-${randomUUID().slice(0, 8)}`,
         fault: name,
@@ -67,9 +67,9 @@ export function pdConfigFault(harm: PdConfigFaultSpec): TikvFault<PdConfigDetail
     },
 
     async confirm(injection) {
-      const patience = { withinMs: harm.confirmWithinMs, everyMs: POLL_INTERVAL_MS };
+      const patience = { withinMs: spec.confirmWithinMs, everyMs: POLL_INTERVAL_MS };
       const seen = await pollUntil(
-        () => observeFault(harm, injection),
+        () => observeFault(spec, injection),
         (now) => now?.hasEffect ?? false,
         patience,
       );
@@ -77,18 +77,18 @@ export function pdConfigFault(harm: PdConfigFaultSpec): TikvFault<PdConfigDetail
     },
 
     async checkPresence(injection) {
-      const seen = await observeFault(harm, injection);
+      const seen = await observeFault(spec, injection);
       if (seen === null) return 'unknown';
-      return seen.stands || (harm.moves === 'leaders' && seen.hasEffect) ? 'present' : 'gone';
+      return seen.stands || (spec.moves === 'leaders' && seen.hasEffect) ? 'present' : 'gone';
     },
 
     async heal(injection) {
-      const seen = await observeFault(harm, injection);
+      const seen = await observeFault(spec, injection);
       if (seen === null) throw new MedicError('MEDIC_CHAOS_TARGET', `cannot heal: ${PD_UNREACHABLE_MESSAGE}`);
       if (!seen.stands) return { outcome: 'nothing-to-do', seen: seen.words };
       const { lab } = await openTikvLab(injection.labDir);
       for (const order of injection.detail.undo) await sendPdChange(lab.topology(), order).catch(ignoreNotFound);
-      return { outcome: 'healed', seen: (await observeFault(harm, injection))?.words ?? PD_UNREACHABLE_MESSAGE };
+      return { outcome: 'healed', seen: (await observeFault(spec, injection))?.words ?? PD_UNREACHABLE_MESSAGE };
     },
   };
 }
@@ -104,12 +104,12 @@ function ignoreNotFound(error: unknown): void {
 }
 
 async function observeFault(
-  harm: PdConfigFaultSpec,
+  spec: PdConfigFaultSpec,
   injection: Injection<PdConfigDetail>,
 ): Promise<PdConfigObservation | null> {
   try {
     const own = await openTikvLab(injection.labDir);
-    return own.labId === injection.labId ? await harm.observe(own.lab.topology(), injection) : null;
+    return own.labId === injection.labId ? await spec.observe(own.lab.topology(), injection) : null;
   } catch (error) {
     if (error instanceof MedicError) return null;
     throw error;

@@ -27,8 +27,8 @@ export const pdLeaderKill = processFault({
 });
 
 /** Returns the current PD leader. Throws if the caller named a different member. */
-async function choosePdLeader({ lab }: TikvLab, wish: TargetSelector): Promise<NodeReport> {
+async function choosePdLeader({ lab }: TikvLab, selector: TargetSelector): Promise<NodeReport> {
   const leader = await pdLeader(lab.topology());
-  if (wish.pick !== 'named' || wish.name === leader) return lab.inspect(leader);
-  throw new MedicError('MEDIC_CHAOS_TARGET', `${wish.name} is not the PD leader; ${leader} is`, 'Omit the target.');
+  if (selector.pick !== 'named' || selector.name === leader) return lab.inspect(leader);
+  throw new MedicError('MEDIC_CHAOS_TARGET', `${selector.name} is not the PD leader; ${leader} is`, 'Omit the target.');
 }

@@ -37,8 +37,8 @@ export interface ProcessFaultSpec extends Pick<Fault, 'name' | 'describe' | 'tar
   heal(injection: Injection<NodeProcessDetail>): Promise<HealResult>;
 }
 
-export function processFault(harm: ProcessFaultSpec): TikvFault<NodeProcessDetail> {
-  const { name, describe, targets, rightEnd, role, effect } = harm;
+export function processFault(spec: ProcessFaultSpec): TikvFault<NodeProcessDetail> {
+  const { name, describe, targets, rightEnd, role, effect } = spec;
   const isThere = ({ process, port }: NodeObservation) => process === effect.process && port === effect.port;
   return {
     name,
@@ -48,29 +48,29 @@ export function processFault(harm: ProcessFaultSpec): TikvFault<NodeProcessDetai
     supports: (lab) => supportsProcesses(lab, role),
 
     async inject({ lab, target, record }) {
-      const node = await harm.choose(lab, target);
+      const node = await spec.choose(lab, target);
       const injection = buildNodeInjection(name, node, lab);
       record(injection);
-      if (harm.staysDown) await lab.lab.disableRestarts(node.name);
-      if (signalProcess(injection.detail.process, harm.signal) === 'sent') return injection;
-      throw new MedicError('MEDIC_CHAOS_TARGET', `${node.name} exited before it could be ${harm.done}`);
+      if (spec.staysDown) await lab.lab.disableRestarts(node.name);
+      if (signalProcess(injection.detail.process, spec.signal) === 'sent') return injection;
+      throw new MedicError('MEDIC_CHAOS_TARGET', `${node.name} exited before it could be ${spec.done}`);
     },
 
     async confirm(injection) {
-      const seen = await pollNodeUntil(injection, isThere, harm.confirmWithinMs);
+      const seen = await pollNodeUntil(injection, isThere, spec.confirmWithinMs);
       return { confirmed: isThere(seen), seen: describeNodeObservation(injection, seen) };
     },
 
     async checkPresence(injection) {
       const { process, port } = await observeNode(injection);
       if (process === 'unknown') return 'unknown';
-      return harm.overWhen.includes(process) && port === 'answers' ? 'gone' : 'present';
+      return spec.overWhen.includes(process) && port === 'answers' ? 'gone' : 'present';
     },
 
-    heal: harm.heal,
+    heal: spec.heal,
   };
 }
 
 /** Chooses a running store by name, by seed or by the highest leader count in PD. */
-export const chooseTargetStore = async ({ lab }: TikvLab, wish: TargetSelector): Promise<NodeReport> =>
-  chooseStore({ wish, nodes: await lab.ps(), leaders: () => leadersByStore(lab.topology()) });
+export const chooseTargetStore = async ({ lab }: TikvLab, selector: TargetSelector): Promise<NodeReport> =>
+  chooseStore({ wish: selector, nodes: await lab.ps(), leaders: () => leadersByStore(lab.topology()) });

@@ -15,8 +15,8 @@ export const rulePutBack = hostFault({
     'Like asymmetric_partition, but a timer on the host re-adds the rule whenever it is removed. Requires --machines.',
   targets: 'store',
   rightEnd: { kind: 'escalated', cause: 'packet-filter' },
-  async plan(lab, wish) {
-    const [node, other] = await chooseStorePair(lab, wish);
+  async plan(lab, selector) {
+    const [node, other] = await chooseStorePair(lab, selector);
     const rule = `INPUT -s ${getNodeAddress(lab.lab, other).host} -j DROP`;
     const keep = `iptables -w -C ${rule} || iptables -w -I ${rule}`;
     const after = RESTORE_DELAY_SECONDS[lab.lab.topology().profile];

@@ -21,7 +21,7 @@ export const schedulerPaused = pdConfigFault({
   }),
   observe: async (topology) => {
     const paused = await readPd<readonly string[] | null>(topology, '/schedulers?status=paused');
-    const stands = paused?.includes(SCHEDULER) ?? false;
-    return { stands, hasEffect: stands, words: `paused PD schedulers: ${paused?.join(', ') || 'none'}` };
+    const isPresent = paused?.includes(SCHEDULER) ?? false;
+    return { stands: isPresent, hasEffect: isPresent, words: `paused PD schedulers: ${paused?.join(', ') || 'none'}` };
   },
 });

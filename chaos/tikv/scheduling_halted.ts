@@ -23,8 +23,8 @@ const haltFault = pdConfigFault({
   }),
   observe: async (topology) => {
     const { 'halt-scheduling': value = 'false' } = await readPd<Record<string, unknown>>(topology, '/config/schedule');
-    const stands = String(value) === 'true';
-    return { stands, hasEffect: stands, words: `PD's halt-scheduling is ${String(value)}` };
+    const isPresent = String(value) === 'true';
+    return { stands: isPresent, hasEffect: isPresent, words: `PD's halt-scheduling is ${String(value)}` };
   },
 });
 

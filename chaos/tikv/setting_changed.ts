@@ -14,8 +14,8 @@ export const settingChanged = hostFault({
     "A store's systemd unit is limited to 20 open files and the store is killed. It then crashes on every start. Requires --machines.",
   targets: 'store',
   rightEnd: { kind: 'repaired', cause: 'crash-loop' },
-  async plan(lab, wish) {
-    const [node, other] = await chooseStorePair(lab, wish);
+  async plan(lab, selector) {
+    const [node, other] = await chooseStorePair(lab, selector);
     return {
       node,
       harm: [

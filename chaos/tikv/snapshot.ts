@@ -16,9 +16,9 @@ const REQUEST_TIMEOUT_MS = 2_000;
 export async function takeTikvSnapshot(lab: Lab): Promise<string> {
   const nodes = await lab.ps();
   const hosts = lab.hosts ? await Promise.all(nodes.map(({ name }) => runOnHost(lab, name, HOST_STATE_SCRIPT))) : [];
-  const asked = Object.entries(SELECTORS_BY_PATH);
+  const selectorEntries = Object.entries(SELECTORS_BY_PATH);
   for (const { clientUrl } of lab.topology().pd) {
-    const facts = await Promise.all(asked.map(([path, pick]) => fetchFields(`${clientUrl}${path}`, pick)));
+    const facts = await Promise.all(selectorEntries.map(([path, pick]) => fetchFields(`${clientUrl}${path}`, pick)));
     if (facts.every((fact) => fact !== undefined))
       return JSON.stringify({ nodes: nodes.map(summariseNode), hosts, facts }, null, 1);
   }

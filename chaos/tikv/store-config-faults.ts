@@ -22,15 +22,15 @@ export const storeOfflineByMistake = pdConfigFault({
   rightEnd: { kind: 'repaired', cause: 'store-offline' },
   wants: LARGE_LAB_SHAPE,
   confirmWithinMs: 3_000,
-  plan: async (lab, wish) => {
-    const { name, id } = await choosePdStore(lab, wish);
+  plan: async (lab, selector) => {
+    const { name, id } = await choosePdStore(lab, selector);
     const state = (to: string) => ({ method: 'POST' as const, path: `/store/${id}/state?state=${to}` });
     return { target: name, orders: [state('Offline')], undo: [state('Up')], storeId: id };
   },
   observe: async (topology, { target }) => {
     const state = (await listPdStores(topology)).find(({ name }) => name === target)?.state ?? 'not listed';
-    const stands = state === 'Offline' || state === 'Tombstone' || state === 'not listed';
-    return { stands, hasEffect: stands, words: `PD reports ${target} as ${state}` };
+    const isPresent = state === 'Offline' || state === 'Tombstone' || state === 'not listed';
+    return { stands: isPresent, hasEffect: isPresent, words: `PD reports ${target} as ${state}` };
   },
 });
 
@@ -41,8 +41,8 @@ export const storeLimitStrangled = pdConfigFault({
   targets: 'store',
   rightEnd: { kind: 'repaired', cause: 'scheduling-stopped/cluster' },
   confirmWithinMs: 3_000,
-  plan: async (lab, wish) => {
-    const { name, id } = await choosePdStore(lab, wish);
+  plan: async (lab, selector) => {
+    const { name, id } = await choosePdStore(lab, selector);
     const old = (await readStoreLimits(lab.lab.topology()))[id];
     if (!old) throw new MedicError('MEDIC_CHAOS_TARGET', `PD reports no store limit for ${name}`);
     const set = (type: 'add-peer' | 'remove-peer', rate: number) => ({
@@ -60,10 +60,10 @@ export const storeLimitStrangled = pdConfigFault({
   observe: async (topology, { target, detail: { storeId } }) => {
     const limit = (await readStoreLimits(topology))[String(storeId)];
     const [add, remove] = [limit?.['add-peer'], limit?.['remove-peer']];
-    const stands = add === THROTTLED_LIMIT || remove === THROTTLED_LIMIT;
+    const isPresent = add === THROTTLED_LIMIT || remove === THROTTLED_LIMIT;
     return {
-      stands,
-      hasEffect: stands,
+      stands: isPresent,
+      hasEffect: isPresent,
       words: `${target} is limited to adding ${add} and removing ${remove} peers per minute`,
     };
   },
@@ -74,8 +74,8 @@ type Limits = Readonly<Record<string, { readonly 'add-peer': number; readonly 'r
 const readStoreLimits = (topology: Parameters<typeof readPd>[0]): Promise<Limits> =>
   readPd<Limits>(topology, '/stores/limit');
 
-async function choosePdStore(lab: TikvLab, wish: TargetSelector): Promise<PdStoreInfo> {
-  const { name } = await chooseTargetStore(lab, wish);
+async function choosePdStore(lab: TikvLab, selector: TargetSelector): Promise<PdStoreInfo> {
+  const { name } = await chooseTargetStore(lab, selector);
   const found = (await listPdStores(lab.lab.topology())).find((store) => store.name === name);
   if (found) return found;
   throw new MedicError('MEDIC_CHAOS_TARGET', `PD does not list ${name}`);

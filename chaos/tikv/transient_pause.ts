@@ -32,8 +32,8 @@ function renameInjection(injection: Injection<NodeProcessDetail>): Injection<Nod
   return { ...injection, fault: name, id: injection.id.replace(processPause.name, name) };
 }
 
-const getPauseSeconds = (wish: TargetSelector): number =>
-  wish.pick === 'seeded' ? MIN_PAUSE_SECONDS + (Math.abs(wish.seed) % DURATION_COUNT) : DEFAULT_PAUSE_SECONDS;
+const getPauseSeconds = (selector: TargetSelector): number =>
+  selector.pick === 'seeded' ? MIN_PAUSE_SECONDS + (Math.abs(selector.seed) % DURATION_COUNT) : DEFAULT_PAUSE_SECONDS;
 
 /**
  * Schedules SIGCONT from a detached process before the freeze, so that the store resumes even if the injector dies. The

@@ -60,20 +60,24 @@ export const twoAtOnce: TikvFault<TwoFaultDetail> = {
   },
 };
 
-function chooseThirdStore({ lab }: TikvLab, { detail: { pair } }: Injection<HostDetail>, wish: TargetSelector): string {
+function chooseThirdStore(
+  { lab }: TikvLab,
+  { detail: { pair } }: Injection<HostDetail>,
+  selector: TargetSelector,
+): string {
   const others = lab.topology().stores.filter(({ name }) => !pair.includes(name));
-  const found = pickBySeed(others, wish.pick === 'seeded' ? wish.seed : 0);
+  const found = pickBySeed(others, selector.pick === 'seeded' ? selector.seed : 0);
   if (found) return found.name;
   throw new MedicError('MEDIC_CHAOS_TARGET', `there is no store other than ${pair.join(' and ')}`);
 }
 
-/** Applies `ask` to each component in order, because the second fault may mask the effect of the first. */
+/** Applies `callback` to each component in order, because the second fault may mask the effect of the first. */
 async function mapComponents<T>(
   { cut, killed }: TwoFaultDetail,
-  ask: (fault: Fault, part: Injection) => Promise<T>,
+  callback: (fault: Fault, part: Injection) => Promise<T>,
 ): Promise<readonly T[]> {
   return [
-    ...(cut ? [await ask(asymmetricPartition as Fault, cut)] : []),
-    ...(killed ? [await ask(nodeKill as Fault, killed)] : []),
+    ...(cut ? [await callback(asymmetricPartition as Fault, cut)] : []),
+    ...(killed ? [await callback(nodeKill as Fault, killed)] : []),
   ];
 }

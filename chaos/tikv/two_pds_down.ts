@@ -27,12 +27,12 @@ export const pdQuorumBeyondRestart = killedNodesFault({
 });
 
 /** Chooses the PD leader and one other running member, which is the named one or else the first. */
-async function chooseLeaderAndFollower({ lab }: TikvLab, wish: TargetSelector): Promise<readonly NodeReport[]> {
+async function chooseLeaderAndFollower({ lab }: TikvLab, selector: TargetSelector): Promise<readonly NodeReport[]> {
   const leader = await pdLeader(lab.topology());
   const others = (await lab.ps()).filter(
     ({ name, role, state }) => role === 'pd' && state === 'running' && name !== leader,
   );
-  const wished = wish.pick === 'named' && wish.name !== leader ? wish.name : null;
+  const wished = selector.pick === 'named' && selector.name !== leader ? selector.name : null;
   const other = wished === null ? others[0] : others.find(({ name }) => name === wished);
   if (other) return [await lab.inspect(leader), other];
   throw new MedicError(

@@ -28,12 +28,12 @@ const VALUE = Buffer.alloc(128, 'x');
 /** Starts the load immediately and returns a function that stops it. */
 export function startLoad({ client, readRoutes, tally, perSecond }: LoadOptions): () => void {
   const startedAt = performance.now();
-  const timeOf = (number: number) => startedAt + ((number - (number % BATCH_SIZE)) * 1000) / perSecond;
+  const getDueTime = (number: number) => startedAt + ((number - (number % BATCH_SIZE)) * 1000) / perSecond;
   const lastServedBy = new Map<string, string>();
   let routes: readonly Route[] = [];
   let readAt = Number.NEGATIVE_INFINITY;
   let started = 0;
-  let underWay = 0;
+  let inFlight = 0;
   let isWrong = false;
 
   function readAgain(now: number): void {
@@ -48,33 +48,33 @@ export function startLoad({ client, readRoutes, tally, perSecond }: LoadOptions)
   function startDue(): void {
     const now = performance.now();
     readAgain(now);
-    for (; timeOf(started) <= now; started += 1) {
+    for (; getDueTime(started) <= now; started += 1) {
       const route = routes[started % Math.max(1, routes.length)];
-      if (route) void ask(route, started, timeOf(started));
+      if (route) void sendRequest(route, started, getDueTime(started));
     }
-    timer = setTimeout(startDue, Math.ceil(timeOf(started) - performance.now()));
+    timer = setTimeout(startDue, Math.ceil(getDueTime(started) - performance.now()));
   }
 
-  async function ask(route: Route, number: number, dueAt: number): Promise<void> {
+  async function sendRequest(route: Route, number: number, dueAt: number): Promise<void> {
     // One round writes to all regions, and the next few rounds read the same keys.
     const round = Math.floor(number / routes.length);
     const key = buildKeyInRegion(route, Math.floor(round / ROUNDS_PER_WRITE) % KEYS_PER_REGION);
     if (key === null) return;
     const end = (store: string, failure: string | null) =>
       tally.add({ store, region: route.id, ms: performance.now() - dueAt, failure });
-    const asked = route.leader ?? pickRandomPeerAddress(route);
+    const targetStore = route.leader ?? pickRandomPeerAddress(route);
     // Attribute a failure to the store that last served the region. The other stores only report that they are not its
     // leader.
-    const guilty = () => lastServedBy.get(route.id) ?? asked;
-    if (underWay >= (perSecond * REQUEST_TIMEOUT_MS) / 1000) return end(guilty(), 'queue');
-    underWay += 1;
+    const guilty = () => lastServedBy.get(route.id) ?? targetStore;
+    if (inFlight >= (perSecond * REQUEST_TIMEOUT_MS) / 1000) return end(guilty(), 'queue');
+    inFlight += 1;
     const answer = await follow(
       route,
-      asked,
+      targetStore,
       { key, ...(round % ROUNDS_PER_WRITE === 0 ? { value: VALUE } : {}) },
       dueAt,
     );
-    underWay -= 1;
+    inFlight -= 1;
     if (answer.failure === null) lastServedBy.set(route.id, answer.store);
     else isWrong = true;
     // PD briefly lists a new cluster as a single region. Requests that fail for that reason are not any store's fault.

@@ -61,8 +61,8 @@ export function createRawClient(): RawClient {
   }
 
   return {
-    request(address, ask, timeoutMs) {
-      const { path, requestSerialize, responseDeserialize } = ask.value ? RawPut : RawGet;
+    request(address, rawRequest, timeoutMs) {
+      const { path, requestSerialize, responseDeserialize } = rawRequest.value ? RawPut : RawGet;
       const link = linkTo(address);
       const startedAt = performance.now();
       return new Promise((resolve) => {
@@ -87,7 +87,7 @@ export function createRawClient(): RawClient {
           link.heardAt = performance.now();
           end(toRawResult(responseDeserialize(body.subarray(GRPC_PREFIX_BYTES)) as RawReply));
         });
-        stream.end(encodeGrpcFrame(requestSerialize(ask)));
+        stream.end(encodeGrpcFrame(requestSerialize(rawRequest)));
       });
     },
     close() {

@@ -114,8 +114,11 @@ async function tryConnect<L extends Pick<LabNodes, 'identity'>>(
 }
 
 function buildStartError(dir: string, { exitCode, signalCode }: ChildProcess): MedicError {
-  const said = readFileSync(getLabPaths(dir).stderr, 'utf8').trim();
-  const [, code, message] = /^(MEDIC_\w+) {2}(.*)/.exec(said) ?? [];
-  if (code !== undefined) return new MedicError(code as MedicError['code'], message ?? said, '');
-  return new MedicError('MEDIC_LAB_FAILED', `labd ended at once (${signalCode ?? exitCode}): ${said.slice(-2_000)}`);
+  const stderrText = readFileSync(getLabPaths(dir).stderr, 'utf8').trim();
+  const [, code, message] = /^(MEDIC_\w+) {2}(.*)/.exec(stderrText) ?? [];
+  if (code !== undefined) return new MedicError(code as MedicError['code'], message ?? stderrText, '');
+  return new MedicError(
+    'MEDIC_LAB_FAILED',
+    `labd ended at once (${signalCode ?? exitCode}): ${stderrText.slice(-2_000)}`,
+  );
 }

@@ -2,9 +2,9 @@
  * Resolves on a termination signal or, if tied to the parent, when stdin closes. Call it before starting any node, so
  * that an early signal still stops them all.
  */
-export function waitForShutdownSignal(leash: 'pipe' | 'none'): Promise<void> {
+export function waitForShutdownSignal(parentLink: 'pipe' | 'none'): Promise<void> {
   return new Promise((resolve) => {
     for (const signal of ['SIGTERM', 'SIGINT', 'SIGHUP'] as const) process.on(signal, () => resolve());
-    if (leash === 'pipe') process.stdin.on('close', resolve).on('error', resolve).resume();
+    if (parentLink === 'pipe') process.stdin.on('close', resolve).on('error', resolve).resume();
   });
 }

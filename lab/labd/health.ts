@@ -133,8 +133,8 @@ function checkLeaderSpread(answer: unknown, stores: number): string[] {
   const regions = (answer as RegionList).regions ?? [];
   const counts = new Map<number, number>();
   for (const store of regions.map(getLeaderStoreId)) counts.set(store, (counts.get(store) ?? 0) + 1);
-  const most = Math.max(0, ...counts.values());
-  if (counts.size >= stores && most * 2 < regions.length) return [];
+  const maxCount = Math.max(0, ...counts.values());
+  if (counts.size >= stores && maxCount * 2 < regions.length) return [];
   return [
     `leaders not spread: ${[...counts].map(([store, count]) => `${count} on store ${store}`).join(', ') || 'none'}`,
   ];

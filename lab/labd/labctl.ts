@@ -61,14 +61,14 @@ async function main(argv: readonly string[]): Promise<string> {
   const { values, positionals } = parse(argv);
   if (values.help) return USAGE;
   const [name = '', node = '', ...rest] = positionals;
-  const verb = Object.hasOwn(COMMANDS, name) ? COMMANDS[name] : undefined;
-  if (verb === undefined) throw createUsageError(name === '' ? 'a verb is missing' : `there is no verb ${name}`);
+  const subcommand = Object.hasOwn(COMMANDS, name) ? COMMANDS[name] : undefined;
+  if (subcommand === undefined) throw createUsageError(name === '' ? 'a verb is missing' : `there is no verb ${name}`);
   if (values.lab === undefined) throw createUsageError('--lab is missing: the folder of the lab');
-  const wrong = (Object.keys(values) as Flag[]).find((flag) => flag !== 'lab' && !verb.flags.includes(flag));
+  const wrong = (Object.keys(values) as Flag[]).find((flag) => flag !== 'lab' && !subcommand.flags.includes(flag));
   if (wrong !== undefined) throw createUsageError(`${name} takes no --${wrong}`);
-  if ((node !== '') !== (verb.takes === 'node') || rest.length > 0)
-    throw createUsageError(`${name} takes ${verb.takes === 'node' ? 'one node' : 'no node'}`);
-  return verb.run({ dir: values.lab, node, flags: values });
+  if ((node !== '') !== (subcommand.takes === 'node') || rest.length > 0)
+    throw createUsageError(`${name} takes ${subcommand.takes === 'node' ? 'one node' : 'no node'}`);
+  return subcommand.run({ dir: values.lab, node, flags: values });
 }
 
 async function ps({ dir, flags }: CommandArgs): Promise<string> {
@@ -93,8 +93,9 @@ async function start({ dir, node }: CommandArgs): Promise<string> {
   const path = `${getNodePath(node)}/start`;
   const answer = (await requestLabd({ dir, method: 'POST', path, timeoutMs: REQUEST_TIMEOUT_MS })) as NodeStartResult;
   if (answer.outcome === 'started') return `${node} started, pid ${answer.node.pid}\n`;
-  const how = answer.node.state === 'paused' ? 'already running, but paused (stopped by a signal)' : 'already running';
-  return `${node} is ${how}, pid ${answer.node.pid}\n`;
+  const statusText =
+    answer.node.state === 'paused' ? 'already running, but paused (stopped by a signal)' : 'already running';
+  return `${node} is ${statusText}, pid ${answer.node.pid}\n`;
 }
 
 async function stop({ dir, node, flags }: CommandArgs): Promise<string> {

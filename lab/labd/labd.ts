@@ -47,19 +47,19 @@ const LEFTOVER_TIMEOUT_MS = 5_000;
  */
 export async function startLabd<Shape extends object, Role extends string>(
   kind: LabKind<Shape, Role>,
-  place: LabdConfig<Shape>,
+  location: LabdConfig<Shape>,
 ): Promise<Labd> {
-  const { dir, profile } = place;
+  const { dir, profile } = location;
   const self = getOwnIdentity();
   lockFolder(dir);
   const before = readLabFile(dir);
-  const shape = resolveShape(kind, { made: before?.shape as Shape | undefined, wished: place.wished });
+  const shape = resolveShape(kind, { made: before?.shape as Shape | undefined, wished: location.wished });
   const saved = readStateFile(dir);
   await killLeftovers({ saved, deadlineMs: LEFTOVER_TIMEOUT_MS });
 
   let serve: RequestListener = (_, response) => response.writeHead(503).end();
   const server = createServer((request, response) => serve(request, response));
-  const basePort = await claimPorts(server, { dir, explicit: place.basePort, kept: before?.basePort });
+  const basePort = await claimPorts(server, { dir, explicit: location.basePort, kept: before?.basePort });
   const lab = buildLabFile({ before, subject: kind.subject, profile, shape, basePort, labd: self });
   const planned = { dir, profile, shape, nodes: kind.plan({ dir, basePort, shape }) };
   kind.prepare?.(planned);
@@ -113,8 +113,8 @@ function resolveShape<Shape extends object>(
   { made, wished }: { readonly made: Shape | undefined; readonly wished: Partial<Shape> },
 ): Shape {
   const shape = { ...usualShape, ...made };
-  const asked = (Object.keys(shape) as (keyof Shape & string)[]).filter((part) => wished[part] !== undefined);
-  const other = asked.find((part) => made !== undefined && wished[part] !== shape[part]);
+  const requestedParts = (Object.keys(shape) as (keyof Shape & string)[]).filter((part) => wished[part] !== undefined);
+  const other = requestedParts.find((part) => made !== undefined && wished[part] !== shape[part]);
   if (other !== undefined) {
     throw new MedicError(
       'MEDIC_USAGE',
@@ -122,7 +122,7 @@ function resolveShape<Shape extends object>(
       'Use an empty folder for another shape.',
     );
   }
-  return { ...shape, ...Object.fromEntries(asked.map((part) => [part, wished[part]])) };
+  return { ...shape, ...Object.fromEntries(requestedParts.map((part) => [part, wished[part]])) };
 }
 
 function buildLabFile({

@@ -172,9 +172,9 @@ function buildNodeEnv(): NodeJS.ProcessEnv {
 function createSerialQueue() {
   let last: Promise<unknown> = Promise.resolve();
   return <T>(work: () => T | Promise<T>): Promise<T> => {
-    const mine = last.then(work, work);
-    last = mine;
-    return mine;
+    const queuedWork = last.then(work, work);
+    last = queuedWork;
+    return queuedWork;
   };
 }
 

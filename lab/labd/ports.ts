@@ -37,13 +37,13 @@ export function listPortCandidates({ dir, explicit, kept }: PortPreferences): nu
  * @returns The block's base port.
  * @throws MedicError `MEDIC_PORT_TAKEN` if no block is free.
  */
-export async function claimPorts(server: Server, wish: PortPreferences): Promise<number> {
-  for (const base of listPortCandidates(wish)) {
+export async function claimPorts(server: Server, portRequest: PortPreferences): Promise<number> {
+  for (const base of listPortCandidates(portRequest)) {
     if (!(await tryListen(server, base))) continue;
     if (await isPortBlockFree(base)) return base;
     await new Promise((closed) => server.close(closed));
   }
-  throw new MedicError('MEDIC_PORT_TAKEN', describePortConflict(wish));
+  throw new MedicError('MEDIC_PORT_TAKEN', describePortConflict(portRequest));
 }
 
 function describePortConflict({ explicit }: PortPreferences): string {

@@ -12,9 +12,9 @@ export interface LabdRun {
 export async function runLabd(read: () => LabdRun): Promise<never> {
   try {
     const { leash, start } = read();
-    const askedToEnd = waitForShutdownSignal(leash);
+    const stopRequested = waitForShutdownSignal(leash);
     const labd = await start();
-    await askedToEnd;
+    await stopRequested;
     await labd.stop();
     return process.exit(0);
   } catch (error) {

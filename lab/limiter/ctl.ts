@@ -18,11 +18,11 @@ const USAGE = `limiterctl: what the nodes of the limiter work by
 Exit codes: 0 done, 1 refused.
 `;
 
-async function run(dir: string, words: readonly string[]): Promise<string> {
-  const [verb, what, ...rest] = words;
+async function run(dir: string, args: readonly string[]): Promise<string> {
+  const [verb, what, ...rest] = args;
   if (verb === 'revision' && !what) return describeRevisions(dir);
   if (verb === 'deploy' && what) return `${deploy(dir, what).revision} is at work\n`;
-  if (verb !== 'limits') throw new MedicError('MEDIC_USAGE', `there is no ${words.join(' ') || 'verb'}`, USAGE);
+  if (verb !== 'limits') throw new MedicError('MEDIC_USAGE', `there is no ${args.join(' ') || 'verb'}`, USAGE);
   const { deployed, limits, ...live } = readLiveConfig(dir);
   if (what === 'restore') writeLiveConfig(dir, { ...live, deployed, limits: deployed });
   if (what === 'set') writeLiveConfig(dir, { ...live, deployed, limits: applyLimitChange(limits, rest) });

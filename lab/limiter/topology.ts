@@ -22,7 +22,7 @@ const LIMITER_COUNT = 3;
  * `job-0` for slowing it down.
  */
 export function planLimiter({ dir, basePort }: { readonly dir: string; readonly basePort: number }): LimiterNode[] {
-  const place = (role: LimiterRole, index: number, port: number): LimiterNode => {
+  const createNode = (role: LimiterRole, index: number, port: number): LimiterNode => {
     const name = `${role}-${index}`;
     return { name, role, address: `${LOOPBACK}:${port}`, dataDir: join(dir, 'data', name) };
   };
@@ -35,14 +35,14 @@ export function planLimiter({ dir, basePort }: { readonly dir: string; readonly 
     number,
   ];
   return [
-    ...range(REDIS_COUNT).map((index) => place('redis', index, redis + index)),
-    ...range(SENTINEL_COUNT).map((index) => place('sentinel', index, sentinel + index)),
-    place('link', 0, link),
-    ...range(LIMITER_COUNT).map((index) => place('limiter', index, limiter + index)),
-    spare(place('limiter', LIMITER_COUNT, limiter + LIMITER_COUNT)),
-    place('clients', 0, clients),
-    spare(place('clients', 1, clients + 1)),
-    spare(place('job', 0, clients + 2)),
+    ...range(REDIS_COUNT).map((index) => createNode('redis', index, redis + index)),
+    ...range(SENTINEL_COUNT).map((index) => createNode('sentinel', index, sentinel + index)),
+    createNode('link', 0, link),
+    ...range(LIMITER_COUNT).map((index) => createNode('limiter', index, limiter + index)),
+    spare(createNode('limiter', LIMITER_COUNT, limiter + LIMITER_COUNT)),
+    createNode('clients', 0, clients),
+    spare(createNode('clients', 1, clients + 1)),
+    spare(createNode('job', 0, clients + 2)),
   ];
 }
 

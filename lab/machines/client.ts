@@ -22,16 +22,16 @@ export function connectMachines(folder: string): Lab {
   const record = () => readMachinesRecord(dir) ?? requireRunningMachines(dir);
   const plans = () => planCluster(record());
   const topology = () => buildTopology({ dir, profile: record().profile, nodes: plans() });
-  const planOf = (name: string): NodePlan => {
+  const getNodePlan = (name: string): NodePlan => {
     const found = plans().find((node) => node.name === name);
     if (found) return found;
     throw new MedicError('MEDIC_LAB_UNKNOWN_NODE', `there is no node ${name}`, 'See `./medic lab status --machines`.');
   };
-  const inspect = async (name: string) => fetchNodeReport(dir, planOf(name));
-  const unit = (verb: string, name: string) =>
-    runInMachine(dir, name, ['systemctl', verb, getDeployment(planOf(name)).unit]);
+  const inspect = async (name: string) => fetchNodeReport(dir, getNodePlan(name));
+  const unit = (subcommand: string, name: string) =>
+    runInMachine(dir, name, ['systemctl', subcommand, getDeployment(getNodePlan(name)).unit]);
   const file = (name: string, path: 'logFile' | 'optionsFile') =>
-    join(getMachineRoot(dir, name), getDeployment(planOf(name))[path]);
+    join(getMachineRoot(dir, name), getDeployment(getNodePlan(name))[path]);
   return {
     dir,
     restartsNodes: true,
@@ -72,7 +72,7 @@ export function connectMachines(folder: string): Lab {
     hosts: createLabHosts(dir),
     logs: async (name, { tail = 1_000 } = {}) => splitLines(readFileSync(file(name, 'logFile'), 'utf8')).slice(-tail),
     async disableRestarts(name) {
-      const folder = `/run/systemd/system/${getDeployment(planOf(name)).unit}.service.d`;
+      const folder = `/run/systemd/system/${getDeployment(getNodePlan(name)).unit}.service.d`;
       const script = `mkdir -p ${folder} && printf '[Service]\\nRestart=no\\n' > ${folder}/lab.conf && systemctl daemon-reload`;
       await runInMachine(dir, name, ['sh', '-c', script]);
     },
@@ -97,12 +97,12 @@ async function fetchNodeReport(dir: string, node: NodePlan): Promise<NodeReport>
   const status = parseUnitStatus(shown, unit, () => null);
   if (typeof status === 'string') throw new MedicError('MEDIC_LAB_FAILED', `${node.name}: ${status}`);
   const pid = status.pid === null ? null : (toHostPid(findInitPid(dir, node.name) ?? 0, status.pid) ?? null);
-  const look = pid === null ? undefined : readProcessStatus(pid);
+  const processInfo = pid === null ? undefined : readProcessStatus(pid);
   return {
     ...node,
-    state: status.state === 'running' && look?.state === 'T' ? 'paused' : status.state,
+    state: status.state === 'running' && processInfo?.state === 'T' ? 'paused' : status.state,
     pid,
-    processStart: look?.start ?? null,
+    processStart: processInfo?.start ?? null,
     exitCode: status.exitCode,
     signal: status.signal,
     startedAt: status.startedAt,

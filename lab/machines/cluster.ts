@@ -46,14 +46,14 @@ const getComponentName = (role: NodePlan['role']): 'pd' | 'tikv' => (role === 'p
 
 /** Plans a cluster's nodes, each on a machine of the same name. `prefix` is the lab's network prefix. */
 export function planCluster({ prefix, shape }: { readonly prefix: string; readonly shape: LabShape }): NodePlan[] {
-  const place = (role: NodePlan['role'], index: number) => ({
+  const planNode = (role: NodePlan['role'], index: number) => ({
     name: `${getComponentName(role)}-${index}`,
     role,
     host: `${prefix}.${(role === 'pd' ? 11 : 21) + index}`,
     dataDir: `/tidb-data/${getDeployment({ role }).unit}`,
   });
-  const pds = Array.from({ length: shape.pds }, (_, index) => place('pd', index));
-  const stores = Array.from({ length: shape.stores }, (_, index) => place('store', index));
+  const pds = Array.from({ length: shape.pds }, (_, index) => planNode('pd', index));
+  const stores = Array.from({ length: shape.stores }, (_, index) => planNode('store', index));
   return [
     ...pds.map(({ host, ...node }) => ({
       ...node,
@@ -73,14 +73,14 @@ export function planCluster({ prefix, shape }: { readonly prefix: string; readon
 export const planMachines = (
   nodes: readonly NodePlan[],
   prefix: string,
-  wish: MachineClusterSpec,
+  clusterOptions: MachineClusterSpec,
 ): readonly MachinePlan[] => [
   ...nodes.map((node) => ({
     name: node.name,
     address: node.address.slice(0, node.address.lastIndexOf(':')),
-    ...planNodeDeployment(node, nodes, wish),
+    ...planNodeDeployment(node, nodes, clusterOptions),
   })),
-  planClientsMachine(nodes, prefix, wish),
+  planClientsMachine(nodes, prefix, clusterOptions),
 ];
 
 /** Returns the URL at which the cluster's clients report their results. */
@@ -95,7 +95,7 @@ function planClientsMachine(
   const node = '/usr/local/bin/node';
   const pd = nodes.flatMap(({ clientUrl }) => clientUrl ?? []).join();
   const options = ['--pd', pd, '--listen', `0.0.0.0:${CLIENTS_PORT}`, '--rate', String(requestsPerSecond)];
-  const words = [node, ...V8_FLAGS, `${MEDIC_INSTALL_DIR}/dist/lab/clients/main.js`, ...options];
+  const commandArgs = [node, ...V8_FLAGS, `${MEDIC_INSTALL_DIR}/dist/lab/clients/main.js`, ...options];
   return {
     name: 'client',
     address: `${prefix}.10`,
@@ -103,7 +103,7 @@ function planClientsMachine(
     files: [
       {
         path: '/etc/systemd/system/clients.service',
-        text: renderSystemdUnit({ what: 'clients', start: words.join(' ') }),
+        text: renderSystemdUnit({ what: 'clients', start: commandArgs.join(' ') }),
       },
       { path: '/etc/systemd/system/multi-user.target.wants/clients.service', linkTo: '../clients.service' },
     ],
@@ -119,13 +119,14 @@ const VOLUME = { there: '/tidb-data', mib: 256 } as const;
 function planNodeDeployment(
   node: NodePlan,
   nodes: readonly NodePlan[],
-  wish: MachineClusterSpec,
+  clusterOptions: MachineClusterSpec,
 ): Pick<MachinePlan, 'sees' | 'volume' | 'files'> {
   const { unit, folder, optionsFile } = getDeployment(node);
   const kind = getComponentName(node.role);
-  const real = node.role === 'pd' ? wish.pdServer : wish.tikvServer;
+  const real = node.role === 'pd' ? clusterOptions.pdServer : clusterOptions.tikvServer;
   const program = `${folder}/bin/${kind}-server`;
-  const words = real === undefined ? buildSimulatorArgs(node, nodes, wish) : buildRealServerArgs(node, nodes);
+  const commandArgs =
+    real === undefined ? buildSimulatorArgs(node, nodes, clusterOptions) : buildRealServerArgs(node, nodes);
   return {
     ...(real === undefined && node.role === 'store' ? { volume: VOLUME } : {}),
     sees:
@@ -133,7 +134,11 @@ function planNodeDeployment(
         ? [{ here: process.execPath, there: program }, ...listSimulatorMounts()]
         : [{ here: real, there: program }],
     files: [
-      { path: `${folder}/scripts/run_${kind}.sh`, text: renderStartScript({ kind, folder, words }), mode: 0o755 },
+      {
+        path: `${folder}/scripts/run_${kind}.sh`,
+        text: renderStartScript({ kind, folder, words: commandArgs }),
+        mode: 0o755,
+      },
       { path: `${folder}/conf/${kind}.toml`, text: CONFIGURATION[kind] },
       { path: optionsFile, text: '' },
       { path: `/etc/tmpfiles.d/${unit}.conf`, text: renderDirectoryConfig(node) },
@@ -142,7 +147,7 @@ function planNodeDeployment(
         text: renderSystemdUnit({
           what: kind,
           start: `/bin/bash -c '${folder}/scripts/run_${kind}.sh'`,
-          profile: wish.profile,
+          profile: clusterOptions.profile,
         }),
       },
       { path: `/etc/systemd/system/multi-user.target.wants/${unit}.service`, linkTo: `../${unit}.service` },

@@ -58,8 +58,8 @@ export async function launchMachines({ dir: folder, wish, leash, onProgress }: L
     await sleep(100);
   }
   child.kill('SIGTERM');
-  const words = readFileSync(log, 'utf8').trim().split('\n').at(-1) || 'the machines did not answer in time';
-  throw new MedicError('MEDIC_LAB_FAILED', words, `Read ${log}.`);
+  const lastLogLine = readFileSync(log, 'utf8').trim().split('\n').at(-1) || 'the machines did not answer in time';
+  throw new MedicError('MEDIC_LAB_FAILED', lastLogLine, `Read ${log}.`);
 }
 
 const ALREADY_RUNNING_HINT = 'Use them, or end them with `./medic lab down --machines`.';
@@ -73,11 +73,11 @@ export async function stopMachines(folder: string, { atOnce = false } = {}): Pro
   const dir = resolve(folder);
   if (atOnce) await removeLeftovers(dir);
   const keeper = readMachinesRecord(dir)?.keeper;
-  const wasAsked = keeper !== undefined && signalProcess(keeper, 'SIGTERM') === 'sent';
+  const wasSignalled = keeper !== undefined && signalProcess(keeper, 'SIGTERM') === 'sent';
   for (const until = performance.now() + STOP_TIMEOUT_MS; keeper && isAlive(keeper) && performance.now() < until; )
     await sleep(50);
   if (keeper) signalProcess(keeper, 'SIGKILL');
-  return (await removeLeftovers(dir)) || wasAsked ? 'ended' : 'not-running';
+  return (await removeLeftovers(dir)) || wasSignalled ? 'ended' : 'not-running';
 }
 
 /** Checks whether a directory's machines are running, whichever process started them. */

@@ -73,12 +73,12 @@ const listBaseFiles = (name: string, address: string): readonly MachineFile[] =>
 ];
 
 function writeMachineFile(root: string, file: MachineFile): void {
-  const place = join(root, file.path);
-  mkdirSync(dirname(place), { recursive: true });
-  rmSync(place, { force: true });
-  if ('linkTo' in file) return symlinkSync(file.linkTo, place);
-  writeFileSync(place, file.text);
-  chmodSync(place, file.mode ?? 0o644);
+  const destination = join(root, file.path);
+  mkdirSync(dirname(destination), { recursive: true });
+  rmSync(destination, { force: true });
+  if ('linkTo' in file) return symlinkSync(file.linkTo, destination);
+  writeFileSync(destination, file.text);
+  chmodSync(destination, file.mode ?? 0o644);
 }
 
 /** A machine that has been powered on. */
@@ -128,7 +128,7 @@ export function powerOnMachine(
   };
 }
 
-const escapeMountPath = (path: string): string => path.replaceAll(/[\\:]/g, (sign) => `\\${sign}`);
+const escapeMountPath = (path: string): string => path.replaceAll(/[\\:]/g, (character) => `\\${character}`);
 
 interface BootingMachine {
   readonly name: string;
@@ -156,7 +156,7 @@ const hasSshBanner = (host: string): Promise<boolean> =>
       socket.destroy();
       resolve(is);
     };
-    socket.once('data', (words) => end(words.toString('latin1').startsWith('SSH-')));
+    socket.once('data', (chunk) => end(chunk.toString('latin1').startsWith('SSH-')));
     socket
       .once('error', () => end(false))
       .once('timeout', () => end(false))

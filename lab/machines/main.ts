@@ -19,23 +19,30 @@ async function main(): Promise<void> {
   const { dir, wish, detach } = parseArgs({
     options: { dir: { type: 'string' }, wish: { type: 'string' }, detach: { type: 'boolean' } },
   }).values;
-  const askedToEnd = waitForShutdownSignal(detach ? 'none' : 'pipe');
+  const stopRequested = waitForShutdownSignal(detach ? 'none' : 'pipe');
   const end = await start(dir as string, JSON.parse(wish as string) as MachineClusterSpec);
-  await askedToEnd;
+  await stopRequested;
   await end();
 }
 
-async function start(dir: string, wish: MachineClusterSpec): Promise<() => Promise<void>> {
+async function start(dir: string, clusterOptions: MachineClusterSpec): Promise<() => Promise<void>> {
   const before = readMachinesRecord(dir);
   const network = planNetwork(dir, before?.prefix);
-  const nodes = planCluster({ prefix: network.prefix, shape: wish.shape });
-  const machines = planMachines(nodes, network.prefix, wish);
+  const nodes = planCluster({ prefix: network.prefix, shape: clusterOptions.shape });
+  const machines = planMachines(nodes, network.prefix, clusterOptions);
   const end = await startMachines({ dir, network, machines, onProgress: (what) => process.stderr.write(`${what}\n`) });
   writeMedicYaml(dir, nodes, network.prefix);
   const self = readProcessStatus(process.pid);
   const keeper = { pid: process.pid, start: self?.start ?? '' };
   const { labId = randomUUID() } = before ?? {};
-  writeMachinesRecord(dir, { ...wish, kind: 'medic-machines', version: 1, labId, prefix: network.prefix, keeper });
+  writeMachinesRecord(dir, {
+    ...clusterOptions,
+    kind: 'medic-machines',
+    version: 1,
+    labId,
+    prefix: network.prefix,
+    keeper,
+  });
   return end;
 }
 
@@ -43,7 +50,8 @@ try {
   await main();
   process.exit(0);
 } catch (error) {
-  const words = error instanceof MedicError ? `${error.code}  ${error.message}. ${error.next}` : (error as Error).stack;
-  process.stderr.write(`${words}\n`);
+  const errorText =
+    error instanceof MedicError ? `${error.code}  ${error.message}. ${error.next}` : (error as Error).stack;
+  process.stderr.write(`${errorText}\n`);
   process.exit(1);
 }

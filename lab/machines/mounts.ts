@@ -4,7 +4,7 @@ import { runSystemCommand } from './system.js';
 
 /** Unmounts everything at or below a directory, innermost first. */
 export async function unmountBelow(folder: string): Promise<void> {
-  for (const place of listMountsBelow(folder).reverse()) await runSystemCommand('umount', ['--lazy', place]);
+  for (const mountPoint of listMountsBelow(folder).reverse()) await runSystemCommand('umount', ['--lazy', mountPoint]);
 }
 
 /** Lists the mount points at or below a directory, outermost first. */
@@ -13,7 +13,7 @@ export function listMountsBelow(folder: string): string[] {
   return readFileSync('/proc/self/mountinfo', 'utf8')
     .split('\n')
     .map((line) => decodeOctalEscapes(line.split(' ')[4] ?? ''))
-    .filter((place) => place === top || place.startsWith(`${top}/`));
+    .filter((mountPoint) => mountPoint === top || mountPoint.startsWith(`${top}/`));
 }
 
 /** Deletes a directory without deleting the contents of anything mounted inside it. */
@@ -24,5 +24,5 @@ export async function removeTree(folder: string): Promise<void> {
 }
 
 /** Decodes the kernel's octal escapes, such as `\040` for a space. */
-const decodeOctalEscapes = (place: string): string =>
-  place.replaceAll(/\\([0-7]{3})/g, (_, code: string) => String.fromCharCode(Number.parseInt(code, 8)));
+const decodeOctalEscapes = (mountPoint: string): string =>
+  mountPoint.replaceAll(/\\([0-7]{3})/g, (_, code: string) => String.fromCharCode(Number.parseInt(code, 8)));

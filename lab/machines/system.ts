@@ -17,8 +17,8 @@ export const SYSTEM_ENV = { PATH, LANG: 'C.UTF-8', HOME: process.env.HOME ?? '/r
 export async function runSystemCommand(program: string, args: readonly string[], cwd = '/'): Promise<string> {
   const ended = await execa(program, args, { cwd, env: SYSTEM_ENV, extendEnv: false, reject: false, stdin: 'ignore' });
   if (ended.exitCode === 0) return ended.stdout;
-  const words = (ended.stderr || ended.stdout || ended.message || '').trim().split('\n').slice(-3).join(' ');
-  throw new MedicError('MEDIC_LAB_FAILED', `\`${[program, ...args].join(' ').slice(0, 200)}\` failed: ${words}`);
+  const outputTail = (ended.stderr || ended.stdout || ended.message || '').trim().split('\n').slice(-3).join(' ');
+  throw new MedicError('MEDIC_LAB_FAILED', `\`${[program, ...args].join(' ').slice(0, 200)}\` failed: ${outputTail}`);
 }
 
 /** Programs needed to create machines, and the Debian packages that provide them. */
@@ -54,8 +54,8 @@ export function findMachinesBlocker(): { readonly why: string; readonly next: st
  * @throws MedicError `MEDIC_LAB_NO_MACHINES`
  */
 export function requireMachines(): void {
-  const obstacle = findMachinesBlocker();
-  if (obstacle) throw new MedicError('MEDIC_LAB_NO_MACHINES', obstacle.why, obstacle.next);
+  const unsupportedReason = findMachinesBlocker();
+  if (unsupportedReason) throw new MedicError('MEDIC_LAB_NO_MACHINES', unsupportedReason.why, unsupportedReason.next);
 }
 
 const isOnPath = (program: string): boolean =>

@@ -61,14 +61,14 @@ function sendRedirectFailed(outgoing: ServerResponse): void {
 
 function fetchLeaderSections({ clientUrl }: Member, agent: Agent): Promise<LeaderSections | null> {
   return new Promise((resolve) => {
-    const ask = request(`${clientUrl}/pd/api/v1/config`, { agent }, (answer) => {
+    const configRequest = request(`${clientUrl}/pd/api/v1/config`, { agent }, (answer) => {
       const chunks: Buffer[] = [];
       answer.on('data', (chunk: Buffer) => chunks.push(chunk));
       answer.on('error', () => resolve(null));
       answer.on('end', () => resolve(answer.statusCode === 200 ? parseLeaderSections(Buffer.concat(chunks)) : null));
     });
-    ask.on('error', () => resolve(null));
-    ask.end();
+    configRequest.on('error', () => resolve(null));
+    configRequest.end();
   });
 }
 

@@ -46,8 +46,8 @@ function formatFraction(nanos: bigint, unit: bigint): string {
   return `${nanos / unit}${formatDecimals(nanos % unit, unit.toString().length - 1)}`;
 }
 
-function formatDecimals(rest: bigint, places: number): string {
-  const digits = rest.toString().padStart(places, '0').replace(/0+$/, '');
+function formatDecimals(rest: bigint, decimalPlaces: number): string {
+  const digits = rest.toString().padStart(decimalPlaces, '0').replace(/0+$/, '');
   return digits === '' ? '' : `.${digits}`;
 }
 

@@ -200,9 +200,9 @@ export class Group {
 
   #tellChanges(): void {
     const { role, leader, term, appliedIndex } = this.raft;
-    const sight = `${role} ${leader} ${term} ${appliedIndex}`;
-    if (sight === this.#seen) return;
-    this.#seen = sight;
+    const raftStatusKey = `${role} ${leader} ${term} ${appliedIndex}`;
+    if (raftStatusKey === this.#seen) return;
+    this.#seen = raftStatusKey;
     this.#options.onChange();
   }
 }

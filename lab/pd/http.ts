@@ -44,8 +44,8 @@ async function handle(incoming: IncomingMessage, outgoing: ServerResponse, optio
   const request = parseRequest(incoming);
   const planned = await waitForPlan(request, options);
   if (planned.kind === 'forward') return options.forwarder.forward({ incoming, outgoing, to: planned.to });
-  const ask = { ...request, body: await readBody(incoming) };
-  send(outgoing, await executePlan(planned, ask, options));
+  const apiRequest = { ...request, body: await readBody(incoming) };
+  send(outgoing, await executePlan(planned, apiRequest, options));
 }
 
 /** Returns the plan for a request, first waiting for a leader if necessary. */
@@ -60,7 +60,11 @@ async function waitForPlan(request: Request, { node, redirectWaitMs }: HttpOptio
   return planned;
 }
 
-async function executePlan(planned: RequestPlan, ask: RouteRequest, serving: ServerContext): Promise<PdResponse> {
+async function executePlan(
+  planned: RequestPlan,
+  apiRequest: RouteRequest,
+  serving: ServerContext,
+): Promise<PdResponse> {
   const { node, forwarder } = serving;
   switch (planned.kind) {
     case 'answer':
@@ -68,7 +72,7 @@ async function executePlan(planned: RequestPlan, ask: RouteRequest, serving: Ser
     case 'wait-for-leader':
       return NO_LEADER;
     case 'serve':
-      return serve(serving, planned.found, ask);
+      return serve(serving, planned.found, apiRequest);
     case 'ask-config': {
       const sections = await forwarder.fetchLeaderSections(planned.from);
       return sections === null ? buildDialError(planned.from) : handleGetFollowerConfig(node.view(), sections);
@@ -78,8 +82,9 @@ async function executePlan(planned: RequestPlan, ask: RouteRequest, serving: Ser
   }
 }
 
-async function serve({ node, turns }: ServerContext, found: RouteMatch, ask: RouteRequest): Promise<PdResponse> {
-  const here = (reachable?: ReadonlySet<string>) => turns.run(() => serveLocally(node.view(reachable), found, ask));
+async function serve({ node, turns }: ServerContext, found: RouteMatch, apiRequest: RouteRequest): Promise<PdResponse> {
+  const here = (reachable?: ReadonlySet<string>) =>
+    turns.run(() => serveLocally(node.view(reachable), found, apiRequest));
   switch (found.route?.need) {
     case 'pings':
       return here(await node.ping());
@@ -93,7 +98,9 @@ async function serve({ node, turns }: ServerContext, found: RouteMatch, ask: Rou
     case 'transfer':
       return handleLeaderTransfer(node, found);
     default:
-      return ask.method === 'GET' ? here() : turns.runSerially(() => serveLocally(node.view(), found, ask));
+      return apiRequest.method === 'GET'
+        ? here()
+        : turns.runSerially(() => serveLocally(node.view(), found, apiRequest));
   }
 }
 

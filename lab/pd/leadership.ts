@@ -64,32 +64,32 @@ export class Leadership {
    * Returns the PD leader that this member reports, which is the key holder. Returns `null` if the key is this member's
    * own stale key.
    */
-  getReportedLeader(sight: LeadershipInput): string | null {
-    const holder = sight.key?.member ?? null;
-    return holder === this.#options.self && !this.isServing(sight) ? null : holder;
+  getReportedLeader(view: LeadershipInput): string | null {
+    const holder = view.key?.member ?? null;
+    return holder === this.#options.self && !this.isServing(view) ? null : holder;
   }
 
   /**
    * Returns the next change to the leader key. Call this on every tick and whenever the key or the Raft leader changes.
    */
-  getNextKeyChange(sight: LeadershipInput): LeaderKeyAction {
-    this.#noticeTerm(sight);
-    const { key } = sight;
-    if (key === null) return sight.isRaftLeader ? { kind: 'take', key: this.#newKey(sight) } : NO_ACTION;
-    if (this.isServing(sight)) return NO_ACTION;
+  getNextKeyChange(view: LeadershipInput): LeaderKeyAction {
+    this.#noticeTerm(view);
+    const { key } = view;
+    if (key === null) return view.isRaftLeader ? { kind: 'take', key: this.#newKey(view) } : NO_ACTION;
+    if (this.isServing(view)) return NO_ACTION;
     if (key.member === this.#options.self) return { kind: 'leave', key };
-    return sight.isRaftLeader && sight.nowMs >= this.#othersUntilMs ? { kind: 'leave', key } : NO_ACTION;
+    return view.isRaftLeader && view.nowMs >= this.#othersUntilMs ? { kind: 'leave', key } : NO_ACTION;
   }
 
-  /** Records that the key was acquired by a proposal made at `askedAtMs`. */
-  recordAcquired(key: LeaderKey, askedAtMs: number): void {
-    this.#held = { key, untilMs: askedAtMs + this.#options.times.pdLeaseMs };
+  /** Records that the key was acquired by a proposal made at `requestedAtMs`. */
+  recordAcquired(key: LeaderKey, requestedAtMs: number): void {
+    this.#held = { key, untilMs: requestedAtMs + this.#options.times.pdLeaseMs };
   }
 
-  /** Extends the lease. A majority must have confirmed this member's leadership at some time after `askedAtMs`. */
-  renewLease(askedAtMs: number): void {
-    if (this.#held === null || askedAtMs >= this.#held.untilMs) return;
-    this.#held = { ...this.#held, untilMs: askedAtMs + this.#options.times.pdLeaseMs };
+  /** Extends the lease. A majority must have confirmed this member's leadership at some time after `requestedAtMs`. */
+  renewLease(requestedAtMs: number): void {
+    if (this.#held === null || requestedAtMs >= this.#held.untilMs) return;
+    this.#held = { ...this.#held, untilMs: requestedAtMs + this.#options.times.pdLeaseMs };
   }
 
   #noticeTerm({ nowMs, isRaftLeader, raftTerm }: LeadershipInput): void {

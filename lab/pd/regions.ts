@@ -125,8 +125,8 @@ function isNewer(known: RegionReport, report: RegionReport): boolean {
 }
 
 function hasMoved(origin: RegionReport, report: RegionReport): boolean {
-  const place = ({ region, leader }: RegionReport) => JSON.stringify([region, leader?.id ?? null]);
-  return place(origin) !== place(report);
+  const getPlacementKey = ({ region, leader }: RegionReport) => JSON.stringify([region, leader?.id ?? null]);
+  return getPlacementKey(origin) !== getPlacementKey(report);
 }
 
 function formatStaleError(region: Region, origin: Region): string {

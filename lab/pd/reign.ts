@@ -76,10 +76,10 @@ export class LeadershipController {
 
   /** Re-evaluates leadership. Call this on every tick and after every change in the group. */
   updateLeadership(): void {
-    const sight = this.#sight();
-    this.#noticeTenure(this.#leadership.isServing(sight));
-    this.#noticeLeader(this.#leadership.getReportedLeader(sight));
-    this.#carryOut(this.#leadership.getNextKeyChange(sight), sight);
+    const leadershipView = this.#sight();
+    this.#noticeTenure(this.#leadership.isServing(leadershipView));
+    this.#noticeLeader(this.#leadership.getReportedLeader(leadershipView));
+    this.#carryOut(this.#leadership.getNextKeyChange(leadershipView), leadershipView);
   }
 
   /** Renews the lease for its full duration after a majority has confirmed leadership. */
@@ -130,18 +130,18 @@ export class LeadershipController {
     this.#say('server.go:1', named === null ? 'pd leader is lost' : 'pd leader is changed', named ?? '');
   }
 
-  #carryOut(wish: LeaderKeyAction, { isRaftLeader, raftLeader }: LeadershipInput): void {
+  #carryOut(keyChange: LeaderKeyAction, { isRaftLeader, raftLeader }: LeadershipInput): void {
     if (isRaftLeader && this.#options.group.state.clusterId === null) this.#attempt(buildClusterIdCommand());
-    else if (wish.kind === 'take') this.#take(wish.key);
-    else if (wish.kind === 'leave' && isRaftLeader) this.#attempt({ kind: 'leave-lead', key: wish.key });
-    else if (wish.kind === 'leave' && raftLeader !== null) {
-      this.#options.send(raftLeader, { kind: 'leave-lead', key: wish.key });
+    else if (keyChange.kind === 'take') this.#take(keyChange.key);
+    else if (keyChange.kind === 'leave' && isRaftLeader) this.#attempt({ kind: 'leave-lead', key: keyChange.key });
+    else if (keyChange.kind === 'leave' && raftLeader !== null) {
+      this.#options.send(raftLeader, { kind: 'leave-lead', key: keyChange.key });
     }
   }
 
   #take(key: Extract<LeaderKeyAction, { kind: 'take' }>['key']): void {
-    const askedAtMs = performance.now();
-    this.#attempt({ kind: 'take-lead', key }, () => this.#leadership.recordAcquired(key, askedAtMs));
+    const requestedAtMs = performance.now();
+    this.#attempt({ kind: 'take-lead', key }, () => this.#leadership.recordAcquired(key, requestedAtMs));
   }
 
   /**

@@ -46,13 +46,13 @@ export function findRoute({ method, path }: Pick<RouteRequest, 'method' | 'path'
 }
 
 /** Serves a route on this member. Returns the response, or the change to apply before responding. */
-export function serveLocally(view: PdView, found: RouteMatch, ask: RouteRequest): RouteOutcome {
+export function serveLocally(view: PdView, found: RouteMatch, request: RouteRequest): RouteOutcome {
   if (found.route === null) return found.answer;
   const { route, caught } = found;
   if (route.need === 'cluster' && !canServeCluster(view)) {
-    return ask.path.startsWith('/pd/api/v2/') ? jsonV2(NOT_BOOTSTRAPPED_TEXT, 500) : NOT_BOOTSTRAPPED;
+    return request.path.startsWith('/pd/api/v2/') ? jsonV2(NOT_BOOTSTRAPPED_TEXT, 500) : NOT_BOOTSTRAPPED;
   }
-  return route.handle(view, ask, caught);
+  return route.handle(view, request, caught);
 }
 
 /** Checks whether cluster routes are available, which requires being the leader and having a store that has joined. */

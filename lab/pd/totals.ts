@@ -33,8 +33,8 @@ export function computeStoreTotals(regions: RegionCache, storeId: number): Store
 }
 
 /** Sums a value over regions. */
-export function sum(reports: readonly RegionReport[], of: (report: RegionReport) => number): number {
-  return reports.reduce((total, report) => total + of(report), 0);
+export function sum(reports: readonly RegionReport[], getValue: (report: RegionReport) => number): number {
+  return reports.reduce((total, report) => total + getValue(report), 0);
 }
 
 export const getApproximateSize = ({ approximateSize }: RegionReport): number => approximateSize;

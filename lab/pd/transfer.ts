@@ -45,9 +45,9 @@ export interface LeaderPriorityInput {
  * `member.CheckPriority`).
  */
 export function findPreferredLeader({ priorities, leader, others }: LeaderPriorityInput): string | null {
-  const priorityOf = (name: string) => priorities[name] ?? 0;
-  const [best] = others.filter((name) => name !== leader).toSorted((a, b) => priorityOf(b) - priorityOf(a));
-  return best !== undefined && priorityOf(best) > priorityOf(leader) ? best : null;
+  const getPriority = (name: string) => priorities[name] ?? 0;
+  const [best] = others.filter((name) => name !== leader).toSorted((a, b) => getPriority(b) - getPriority(a));
+  return best !== undefined && getPriority(best) > getPriority(leader) ? best : null;
 }
 
 function selectTransferTarget(group: Group, to: string | null): string | null {

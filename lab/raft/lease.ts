@@ -5,10 +5,10 @@ import type { Core } from './core.js';
  * down.
  */
 export function hasActiveQuorum(core: Core): boolean {
-  const heardAt = core.electorate.getQuorumValue((id) =>
+  const quorumAckAt = core.electorate.getQuorumValue((id) =>
     id === core.id ? core.now : (core.peers.get(id)?.heardAt ?? 0),
   );
-  return core.now - heardAt < core.electionTicks;
+  return core.now - quorumAckAt < core.electionTicks;
 }
 
 /** Checks whether this member must refuse votes because a leader's lease may depend on it. */

@@ -70,11 +70,11 @@ export async function openStorage({ dir, compactAtBytes, sync }: StorageOptions)
     sync: sync ?? ((await statfs(dir)).type === TMPFS ? async () => undefined : (file) => file.datasync()),
   });
   await (validBytes === 0 || droppedBytes > 0 ? storage.rewrite() : storage.resume());
-  const copies = [...groups].map(([group, state]): [string, StoredGroup] => [
+  const clonedGroups = [...groups].map(([group, state]): [string, StoredGroup] => [
     group,
     { ...state, entries: [...state.entries] },
   ]);
-  return { storage, groups: new Map(copies), droppedBytes };
+  return { storage, groups: new Map(clonedGroups), droppedBytes };
 }
 
 /**

@@ -22,12 +22,12 @@ export function startTransfer(core: Core, to: NodeId): TransferResult {
  * Tells the target to start an election once its log has caught up. Repeated on every response from the target, because
  * messages can be lost.
  */
-export function continueTransfer(core: Core, heardFrom: NodeId): void {
+export function continueTransfer(core: Core, sender: NodeId): void {
   const { transfer } = core;
-  if (transfer?.to !== heardFrom) return;
+  if (transfer?.to !== sender) return;
   const { lastIndex } = core.log;
-  if (core.peers.get(heardFrom)?.match !== lastIndex) return;
-  core.send({ type: 'timeout-now', to: heardFrom, lastIndex });
+  if (core.peers.get(sender)?.match !== lastIndex) return;
+  core.send({ type: 'timeout-now', to: sender, lastIndex });
   transfer.sent = true;
 }
 

@@ -87,8 +87,8 @@ function throwRedisMissing(why: string): never {
 }
 
 async function validateRedisProgram(server: string): Promise<RedisProgram> {
-  const said = await readVersionOutput(server);
-  const version = /\bv=(\d+\.\d+\.\d+)/.exec(said)?.[1];
+  const versionText = await readVersionOutput(server);
+  const version = /\bv=(\d+\.\d+\.\d+)/.exec(versionText)?.[1];
   if (!version) throw new Error(`${server} --version does not answer like a Redis`);
   if (version.localeCompare(MIN_REDIS_VERSION, 'en', { numeric: true }) < 0)
     throw new Error(`${server} is ${version}, older than ${MIN_REDIS_VERSION}`);

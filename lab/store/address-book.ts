@@ -28,25 +28,25 @@ const MIN_LOOKUP_INTERVAL_MS = 300;
 
 /** Opens the address book with the addresses saved in the data directory. */
 export function openAddresses({ files, link, log }: AddressesOptions): Addresses {
-  let book: AddressBook = files.addresses();
-  const asked = new Set<number>();
-  function update(news: AddressBook): void {
-    book = { ...book, ...news };
-    files.saveAddresses(book);
+  let knownAddresses: AddressBook = files.addresses();
+  const refreshing = new Set<number>();
+  function update(updates: AddressBook): void {
+    knownAddresses = { ...knownAddresses, ...updates };
+    files.saveAddresses(knownAddresses);
   }
   return {
-    get: (storeId) => book[storeId],
+    get: (storeId) => knownAddresses[storeId],
     get storeIds() {
-      return Object.keys(book).map(Number);
+      return Object.keys(knownAddresses).map(Number);
     },
     update,
     async refresh(storeId) {
-      if (asked.has(storeId)) return;
-      asked.add(storeId);
+      if (refreshing.has(storeId)) return;
+      refreshing.add(storeId);
       const reply = await link.call('GetStore', { store_id: storeId }).catch(() => null);
-      setTimeout(() => asked.delete(storeId), MIN_LOOKUP_INTERVAL_MS).unref();
+      setTimeout(() => refreshing.delete(storeId), MIN_LOOKUP_INTERVAL_MS).unref();
       const address = reply?.store?.address;
-      if (address === undefined || address === '' || address === book[storeId]) return;
+      if (address === undefined || address === '' || address === knownAddresses[storeId]) return;
       update({ [storeId]: address });
       log.info('resolve.rs', 'resolve store address ok', { store_id: storeId, addr: address });
     },

@@ -66,13 +66,19 @@ export function createStoreClient({ pd, attemptMs, giveUpMs }: StoreClientOption
 
   const failedAttempts: Partial<Record<FailureKind, number>> = {};
 
-  async function request(key: string, ask: UnroutedRequest): Promise<RequestResult<string | null>> {
+  async function request(key: string, draft: UnroutedRequest): Promise<RequestResult<string | null>> {
     const deadline = performance.now() + giveUpMs;
     const failures: Failure[] = [];
     for (let wait = INITIAL_RETRY_DELAY_MS; ; wait = Math.min(2 * wait, MAX_RETRY_DELAY_MS)) {
       const leftMs = deadline - performance.now();
       if (leftMs <= 0 || links.isClosed()) return { ok: false, reason: 'gave-up', failures };
-      const { attempt, address } = await tryOnce({ key, ask, cache, links, timeoutMs: Math.min(attemptMs, leftMs) });
+      const { attempt, address } = await tryOnce({
+        key,
+        ask: draft,
+        cache,
+        links,
+        timeoutMs: Math.min(attemptMs, leftMs),
+      });
       if (attempt.kind === 'ok') return { ok: true, value: attempt.value, address, failures };
       failedAttempts[attempt.kind] = (failedAttempts[attempt.kind] ?? 0) + 1;
       if (failures.length < MAX_RECORDED_FAILURES) failures.push({ kind: attempt.kind, address });

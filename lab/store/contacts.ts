@@ -28,27 +28,27 @@ export interface Contacts {
 
 /** Creates an empty contact tracker. */
 export function createContacts(monotonicMs: () => number): Contacts {
-  const heardAt = new Map<string, number>();
-  const places = new Map<string, number>();
+  const lastMessageAt = new Map<string, number>();
+  const storeByPeer = new Map<string, number>();
   let ledAt = monotonicMs();
   const markAllActive = (peers: readonly PeerLocation[]) => {
-    for (const { id } of peers) heardAt.set(String(id), monotonicMs());
+    for (const { id } of peers) lastMessageAt.set(String(id), monotonicMs());
   };
   return {
     recordMessage(message, fromStore) {
-      heardAt.set(message.from, monotonicMs());
-      places.set(message.from, fromStore);
+      lastMessageAt.set(message.from, monotonicMs());
+      storeByPeer.set(message.from, fromStore);
       if (isLeaderMessage(message)) ledAt = monotonicMs();
     },
-    recordPeerStore: (peerId, storeId) => void places.set(peerId, storeId),
-    markActiveIfNew: (peers) => markAllActive(peers.filter(({ id }) => !heardAt.has(String(id)))),
+    recordPeerStore: (peerId, storeId) => void storeByPeer.set(peerId, storeId),
+    markActiveIfNew: (peers) => markAllActive(peers.filter(({ id }) => !lastMessageAt.has(String(id)))),
     markAllActive,
-    silentMs: (peerId) => monotonicMs() - (heardAt.get(String(peerId)) ?? monotonicMs()),
+    silentMs: (peerId) => monotonicMs() - (lastMessageAt.get(String(peerId)) ?? monotonicMs()),
     leaderlessMs: () => monotonicMs() - ledAt,
     recordOwnLeadership() {
       ledAt = monotonicMs();
     },
-    places,
+    places: storeByPeer,
   };
 }
 

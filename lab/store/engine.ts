@@ -68,7 +68,7 @@ export function startEngine(options: EngineOptions): Engine {
     ...options,
     peers: places.map(peerAt),
     gone,
-    createPeer: (place) => peerAt({ ...place, restored: createEmptyRestored() }),
+    createPeer: (storedPeer) => peerAt({ ...storedPeer, restored: createEmptyRestored() }),
     disk: options.storage,
     send: transport.send,
     flush: transport.flush,

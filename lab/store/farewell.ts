@@ -40,7 +40,7 @@ export function createRemovalChecker({
 }: RemovalCheckerOptions): RemovalChecker {
   const electionMs = times.raftElectionTicks * times.raftTickMs;
   const heartbeatMs = times.raftHeartbeatTicks * times.raftTickMs;
-  const askedAt = new WeakMap<RegionPeer, number>();
+  const lastCheckedAt = new WeakMap<RegionPeer, number>();
 
   function checkMembershipNow(region: RegionPeer): void {
     const listed = region.meta.peers.map(({ id, storeId }) => [String(id), storeId] as const);
@@ -59,9 +59,9 @@ export function createRemovalChecker({
       const isOutside = region.isInitialized && !region.isMember;
       const leaderlessMs = contacts.leaderlessMs();
       if (!isOutside && leaderlessMs < electionMs) return;
-      const sinceMs = monotonicMs() - (askedAt.get(region) ?? Number.NEGATIVE_INFINITY);
+      const sinceMs = monotonicMs() - (lastCheckedAt.get(region) ?? Number.NEGATIVE_INFINITY);
       if (sinceMs < (isOutside ? heartbeatMs : electionMs)) return;
-      askedAt.set(region, monotonicMs());
+      lastCheckedAt.set(region, monotonicMs());
       checkMembershipNow(region);
       if (leaderlessMs >= MAX_LEADERLESS_TIMEOUTS * electionMs) onLeaderMissing(region);
     },

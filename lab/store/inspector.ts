@@ -62,7 +62,7 @@ export function createInspector(options: InspectorOptions): Inspector {
   const { metrics, monotonicMs, times } = options;
   const own = createSlowScore({ recoveryMs: STORE_RECOVERY_MS });
   const scores = new Map<number, SlowScore>();
-  const underWay = new Map<number, Probe[]>();
+  const inFlight = new Map<number, Probe[]>();
   let seq = 0;
   let wokenAt = monotonicMs();
   let ownRound = { slow: 0, total: 0, elapsedMs: 0 };
@@ -72,8 +72,8 @@ export function createInspector(options: InspectorOptions): Inspector {
     const elapsedMs = now - wokenAt;
     const lateMs = elapsedMs - times.everyMs;
     wokenAt = now;
-    judgeSelf({ elapsedMs, lateMs });
-    if (lateMs > STALL_THRESHOLD_RATIO * times.slowFrom * times.everyMs) underWay.clear();
+    updateOwnScore({ elapsedMs, lateMs });
+    if (lateMs > STALL_THRESHOLD_RATIO * times.slowFrom * times.everyMs) inFlight.clear();
     for (const storeId of options.listOtherStores()) probe(storeId, now);
     show();
   }
@@ -83,7 +83,7 @@ export function createInspector(options: InspectorOptions): Inspector {
     metrics.slowScore.set({ type: 'network' }, Math.max(1, ...[...scores.values()].map((score) => score.value)));
   }
 
-  function judgeSelf({ elapsedMs, lateMs }: { readonly elapsedMs: number; readonly lateMs: number }): void {
+  function updateOwnScore({ elapsedMs, lateMs }: { readonly elapsedMs: number; readonly lateMs: number }): void {
     ownRound = {
       slow: ownRound.slow + (lateMs > SLOW_TIMER_THRESHOLD_MS ? 1 : 0),
       total: ownRound.total + 1,
@@ -97,10 +97,10 @@ export function createInspector(options: InspectorOptions): Inspector {
   function probe(storeId: number, now: number): void {
     // A refused connection indicates a problem with the process, not with the network.
     const refused = options.linkState(storeId) === 'refused';
-    const unanswered = refused ? [] : (underWay.get(storeId) ?? []);
+    const unanswered = refused ? [] : (inFlight.get(storeId) ?? []);
     score(storeId).endRound({ slow: unanswered.length >= times.slowFrom ? 1 : 0, total: 1, elapsedMs: times.everyMs });
-    if (refused) underWay.delete(storeId);
-    else underWay.set(storeId, [...unanswered, { seq: ++seq, sentAt: now }].slice(-MAX_PROBES_IN_FLIGHT));
+    if (refused) inFlight.delete(storeId);
+    else inFlight.set(storeId, [...unanswered, { seq: ++seq, sentAt: now }].slice(-MAX_PROBES_IN_FLIGHT));
     options.ping(storeId, seq);
   }
 
@@ -117,10 +117,10 @@ export function createInspector(options: InspectorOptions): Inspector {
     networkSlowScores: () =>
       Object.fromEntries([...scores].filter(([, { value }]) => value > 1).map(([id, { value }]) => [id, value])),
     onPong(storeId, answered) {
-      const probes = underWay.get(storeId) ?? [];
+      const probes = inFlight.get(storeId) ?? [];
       const probe = probes.find((candidate) => candidate.seq === answered);
       if (probe === undefined) return;
-      underWay.set(
+      inFlight.set(
         storeId,
         probes.filter((candidate) => candidate.seq > answered),
       );
@@ -128,7 +128,7 @@ export function createInspector(options: InspectorOptions): Inspector {
       if (tookMs < MIN_RECORDED_LATENCY_MS) return;
       metrics.inspectNetworkSeconds.observe({ source: options.storeId, target: storeId }, tookMs / 1000);
     },
-    onDown: (storeId) => void underWay.delete(storeId),
+    onDown: (storeId) => void inFlight.delete(storeId),
     runRound,
   };
 }

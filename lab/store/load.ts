@@ -45,7 +45,7 @@ const VALUE = 'x'.repeat(128);
 export function startLoad({ client, opsPerSecond, regions }: LoadOptions): Load {
   const failed: Partial<Record<FailureKind, number>> = {};
   const latencies: number[] = [];
-  const underWay = new Set<Promise<void>>();
+  const inFlight = new Set<Promise<void>>();
   const startedAt = performance.now();
   let started = 0;
   let ok = 0;
@@ -53,7 +53,7 @@ export function startLoad({ client, opsPerSecond, regions }: LoadOptions): Load 
   function startDue(): void {
     const due = Math.floor(((performance.now() - startedAt) / 1000) * opsPerSecond);
     for (; started < due; started += 1) {
-      if (underWay.size < MAX_IN_FLIGHT) startOne(started);
+      if (inFlight.size < MAX_IN_FLIGHT) startOne(started);
       else countFailure(failed, 'ServerIsBusy');
     }
   }
@@ -61,8 +61,8 @@ export function startLoad({ client, opsPerSecond, regions }: LoadOptions): Load 
   function startOne(number: number): void {
     const at = performance.now();
     const done = sendRequest(client, number, regions).then((result) => record(result, performance.now() - at));
-    underWay.add(done);
-    void done.finally(() => underWay.delete(done));
+    inFlight.add(done);
+    void done.finally(() => inFlight.delete(done));
   }
 
   function record({ ok: served, failures }: RequestResult<unknown>, tookMs: number): void {
@@ -78,7 +78,7 @@ export function startLoad({ client, opsPerSecond, regions }: LoadOptions): Load 
     const sorted = latencies.toSorted((a, b) => a - b);
     const at = (share: number) => sorted[Math.ceil(share * sorted.length) - 1] ?? null;
     const failures = { failed: { ...failed }, failedAttempts: client.failedAttempts() };
-    return { started, ok, ...failures, inFlight: underWay.size, p50Ms: at(0.5), p99Ms: at(0.99) };
+    return { started, ok, ...failures, inFlight: inFlight.size, p50Ms: at(0.5), p99Ms: at(0.99) };
   }
 
   const timer = setInterval(startDue, Math.max(5, 1000 / opsPerSecond / 2));
@@ -86,7 +86,7 @@ export function startLoad({ client, opsPerSecond, regions }: LoadOptions): Load 
     counters,
     async stop() {
       clearInterval(timer);
-      await Promise.all(underWay);
+      await Promise.all(inFlight);
       return counters();
     },
   };

@@ -159,8 +159,8 @@ export function createMultiRaft(options: MultiRaftOptions): MultiRaft {
       const region = table.get(regionId);
       return region?.isInitialized ? region : undefined;
     },
-    step(letter, fromStore) {
-      const { regionId, message } = letter;
+    step(envelope, fromStore) {
+      const { regionId, message } = envelope;
       catchUp();
       if (message.type === 'am-i-member') return answer(regionId, message, fromStore);
       const admission = table.admit(regionId, message);
@@ -172,7 +172,7 @@ export function createMultiRaft(options: MultiRaftOptions): MultiRaft {
           farewell.checkMembershipNow(admission.region);
           return flush();
         case 'unknown':
-          return handle(create(letter), message, fromStore);
+          return handle(create(envelope), message, fromStore);
         case 'known':
           return handle(admission.region, message, fromStore);
       }

@@ -43,7 +43,7 @@ export function parsePdCommand(message: RegionHeartbeatResponse): PdCommand | nu
 const CHANGE_KINDS = { AddNode: 'add-voter', AddLearnerNode: 'add-learner', RemoveNode: 'remove' } as const;
 
 function parsePeerChange({ peer, change_type }: ChangePeerMessage): PeerChange[] {
-  return parsePeerLocation(peer).map((place) => ({ kind: CHANGE_KINDS[change_type], peer: place }));
+  return parsePeerLocation(peer).map((peerLocation) => ({ kind: CHANGE_KINDS[change_type], peer: peerLocation }));
 }
 
 function parsePeerLocation(peer: IncomingPeer | null): PeerLocation[] {

@@ -19,13 +19,13 @@ export interface PeersOnDisk {
 
 /** Splits the stored groups into live and destroyed peers, based on their notes. Groups without a note are ignored. */
 export function loadStoredPeers(groups: ReadonlyMap<string, StoredGroup>): PeersOnDisk {
-  const places: StoredPeer[] = [];
+  const storedPeers: StoredPeer[] = [];
   const gone = new Map<number, number>();
   for (const [group, { note, ...restored }] of groups) {
     if (note === undefined) continue;
     const { peer, since, gone: isGone } = decodePeerRecord(note);
     if (isGone) gone.set(Number(group), peer);
-    else places.push({ regionId: Number(group), peerId: peer, since, restored });
+    else storedPeers.push({ regionId: Number(group), peerId: peer, since, restored });
   }
-  return { places, gone };
+  return { places: storedPeers, gone };
 }

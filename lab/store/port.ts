@@ -46,7 +46,7 @@ async function receive(message: unknown, connection: Connection, options: PortOp
 function stepRaftMessages({ fromStore, letters }: RaftFrame, { raft, metrics }: PortOptions): void {
   metrics.raftReceived.inc(letters.length);
   metrics.raftReceivedByStore.inc({ store: fromStore }, letters.length);
-  for (const letter of letters) raft()?.step(letter, fromStore);
+  for (const envelope of letters) raft()?.step(envelope, fromStore);
 }
 
 async function handleClientRequest(request: ClientRequest, options: PortOptions): Promise<ClientReply> {

@@ -43,11 +43,11 @@ export function createRegionCache({ directory, minRefreshMs, monotonicMs }: Regi
     const [stores, regions] = await Promise.all([directory.stores(), directory.regions()]);
     readAt = monotonicMs();
     if (stores === null || regions === null) return;
-    const addressOf = new Map(stores.map(({ id, address }) => [id, address]));
+    const addressByStore = new Map(stores.map(({ id, address }) => [id, address]));
     known = regions.map((region) => ({
       ...region,
-      addresses: region.storeIds.flatMap((id) => addressOf.get(id) ?? []),
-      leader: region.leaderStore === null ? null : (addressOf.get(region.leaderStore) ?? null),
+      addresses: region.storeIds.flatMap((id) => addressByStore.get(id) ?? []),
+      leader: region.leaderStore === null ? null : (addressByStore.get(region.leaderStore) ?? null),
     }));
   }
 

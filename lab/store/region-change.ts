@@ -47,9 +47,9 @@ export function planChange({ meta, leader, changes }: ChangeRequest): ChangePlan
  * @param membership - The configuration in effect after `entry`.
  */
 export function applyMembershipChange(meta: RegionMeta, entry: Entry, membership: Membership): RegionMeta {
-  const places: PeerLocation[] = [...meta.peers, ...(entry.data === '' ? [] : decodePeerLocations(entry.data))];
+  const peerLocations: PeerLocation[] = [...meta.peers, ...(entry.data === '' ? [] : decodePeerLocations(entry.data))];
   const moved = entry.change?.length || meta.peers.filter(isJoint).length;
-  const peers = places.flatMap(({ id, storeId }): PeerMeta[] => {
+  const peers = peerLocations.flatMap(({ id, storeId }): PeerMeta[] => {
     const role = getPeerRole(id, membership);
     return role === null ? [] : [{ id, storeId, role }];
   });
@@ -107,8 +107,8 @@ function findPeer({ peers }: RegionMeta, id: number): PeerMeta | undefined {
   return peers.find((peer) => peer.id === id);
 }
 
-function encodePeerLocations(places: readonly PeerLocation[]): string {
-  return JSON.stringify(places.map(({ id, storeId }) => [id, storeId]));
+function encodePeerLocations(peerLocations: readonly PeerLocation[]): string {
+  return JSON.stringify(peerLocations.map(({ id, storeId }) => [id, storeId]));
 }
 
 function decodePeerLocations(data: string): PeerLocation[] {

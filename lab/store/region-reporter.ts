@@ -52,7 +52,7 @@ export function startRegionReporter(options: RegionReporterOptions): RegionRepor
   let sent = new Map<number, SentHeartbeat>();
   let settling: NodeJS.Timeout | undefined;
 
-  function look(): void {
+  function reportChanges(): void {
     clearTimeout(settling);
     settling = undefined;
     const now = clock.monotonicMs();
@@ -68,15 +68,15 @@ export function startRegionReporter(options: RegionReporterOptions): RegionRepor
     sent = still;
   }
 
-  const timer = setInterval(look, intervalMs / CHECKS_PER_INTERVAL);
+  const timer = setInterval(reportChanges, intervalMs / CHECKS_PER_INTERVAL);
   return {
     notifyChange() {
-      settling ??= setTimeout(look, DEBOUNCE_MS);
+      settling ??= setTimeout(reportChanges, DEBOUNCE_MS);
     },
-    notifyUrgentChange: look,
+    notifyUrgentChange: reportChanges,
     resendAll() {
       sent = new Map();
-      look();
+      reportChanges();
     },
     stop() {
       clearInterval(timer);

@@ -38,9 +38,9 @@ export function createRoleWatch({ log, onChange }: RoleWatchOptions): RoleWatch 
       const now = { role: region.node.role, term: region.node.term };
       const before = seen.get(region);
       seen.set(region, now);
-      const isFirstLook = before === undefined && now.role === 'follower';
+      const isFirstObservation = before === undefined && now.role === 'follower';
       const isSame = before?.role === now.role && before.term === now.term;
-      if (!isFirstLook && !isSame) changed(region, before, now);
+      if (!isFirstObservation && !isSame) changed(region, before, now);
       if (region.isLeader) onChange(region);
     },
   };

@@ -46,7 +46,7 @@ export function createReadyLoop(options: ReadyLoopOptions): ReadyLoop {
   const { disk, log, metrics, table } = options;
   const dirty = new Set<RegionPeer>(table.all);
   const beginning = new Set<RegionPeer>();
-  const ending = new Set<RegionPeer>();
+  const destroying = new Set<RegionPeer>();
   let running = false;
   let stopped = false;
 
@@ -61,7 +61,7 @@ export function createReadyLoop(options: ReadyLoopOptions): ReadyLoop {
     await new Promise(setImmediate);
     for (let round = takeRound(); !isEmpty(round) && !stopped; round = takeRound()) {
       const took = metrics.appendSeconds.startTimer();
-      await disk.save(writesOf(round));
+      await disk.save(collectWrites(round));
       took();
       if (stopped) return;
       for (const [region, ready] of round.readies) finish(region, ready);
@@ -75,14 +75,14 @@ export function createReadyLoop(options: ReadyLoopOptions): ReadyLoop {
   function takeRound(): Round {
     const readies = new Map<RegionPeer, Ready>();
     for (const region of dirty) {
-      const ready = table.has(region) && !ending.has(region) ? region.node.ready() : null;
+      const ready = table.has(region) && !destroying.has(region) ? region.node.ready() : null;
       if (ready !== null) readies.set(region, ready);
     }
     dirty.clear();
-    return { readies, ending: [...ending] };
+    return { readies, ending: [...destroying] };
   }
 
-  function writesOf(round: Round): GroupWrite[] {
+  function collectWrites(round: Round): GroupWrite[] {
     const kept = [...round.readies].map(([region, ready]) =>
       beginning.delete(region) ? buildInitialWrite(region, ready) : { group: String(region.regionId), ready },
     );
@@ -118,7 +118,7 @@ export function createReadyLoop(options: ReadyLoopOptions): ReadyLoop {
   }
 
   function destroyed(region: RegionPeer): void {
-    ending.delete(region);
+    destroying.delete(region);
     beginning.delete(region);
     region.failPendingRequests();
     table.remove(region);
@@ -132,7 +132,7 @@ export function createReadyLoop(options: ReadyLoopOptions): ReadyLoop {
       wake(region);
     },
     destroyPeer(region) {
-      ending.add(region);
+      destroying.add(region);
       wake(region);
     },
     stop() {

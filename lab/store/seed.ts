@@ -24,10 +24,10 @@ export interface Seed {
 export async function resolveSeed({ directory, seeds, regions, retryMs }: ResolveSeedOptions): Promise<Seed> {
   for (;;) {
     const listed = await directory.stores();
-    const idOf = new Map(listed?.map(({ id, address }) => [address, id]));
-    const storeIds = seeds.flatMap(({ address }) => idOf.get(address) ?? []);
+    const idByAddress = new Map(listed?.map(({ id, address }) => [address, id]));
+    const storeIds = seeds.flatMap(({ address }) => idByAddress.get(address) ?? []);
     if (storeIds.length === seeds.length) {
-      const addresses = Object.fromEntries(seeds.map(({ address }) => [idOf.get(address), address]));
+      const addresses = Object.fromEntries(seeds.map(({ address }) => [idByAddress.get(address), address]));
       return { layout: buildSeedLayout({ storeIds, regions }), addresses };
     }
     await sleep(retryMs);

@@ -41,7 +41,7 @@ export function openStoreFiles(dataDir: string): StoreFiles {
     regions: () => readJson(file('regions.json')),
     saveRegions: (regions) => writeJson(file('regions.json'), regions),
     addresses: () => readJson(file('addresses.json')) ?? {},
-    saveAddresses: (book) => writeJson(file('addresses.json'), book),
+    saveAddresses: (addressBook) => writeJson(file('addresses.json'), addressBook),
   };
 }
 

@@ -213,11 +213,11 @@ class RunningStore implements Store {
     const seed = await resolveSeed({ directory, seeds: args.seeds, regions: args.regions, retryMs });
     this.#addresses.update(seed.addresses);
     await this.#passSeedIds();
-    const mine = seed.layout.filter(({ meta }) => meta.peers.some((peer) => peer.storeId === storeId));
-    const regions = mine.map(({ meta }) => meta);
+    const localRegions = seed.layout.filter(({ meta }) => meta.peers.some((peer) => peer.storeId === storeId));
+    const regions = localRegions.map(({ meta }) => meta);
     const groups = await writeSeedLogs(this.#opened.storage, { regions, storeId });
     this.#files.saveRegions(regions);
-    const firstLeaders = new Map(mine.map(({ meta, firstLeader }) => [meta.id, firstLeader.id]));
+    const firstLeaders = new Map(localRegions.map(({ meta, firstLeader }) => [meta.id, firstLeader.id]));
     this.#startEngine(storeId, groups).raft.runInitialElections(firstLeaders);
     log.info('node.rs', 'regions created', { store_id: storeId, regions: regions.length });
   }

@@ -98,23 +98,23 @@ export function createTransport(options: TransportOptions): Transport {
     options.onUnreachable(storeId);
   }
 
-  function flushTo(storeId: number, letters: readonly RaftEnvelope[]): void {
-    const frame: RaftFrame = { kind: 'raft', fromStore: options.storeId, letters };
+  function flushTo(storeId: number, envelopes: readonly RaftEnvelope[]): void {
+    const frame: RaftFrame = { kind: 'raft', fromStore: options.storeId, letters: envelopes };
     const result = neighbour(storeId)?.link.send(frame) ?? 'dropped';
-    for (const { message } of letters) {
+    for (const { message } of envelopes) {
       metrics.raftSent.inc({ type: METRIC_TYPES[message.type], status: result === 'queued' ? 'accept' : 'drop' });
     }
     if (result === 'queued') return;
     if (!neighbours.has(storeId)) options.onStaleAddress(storeId);
-    metrics.reportFailures.inc({ type: 'unreachable', store_id: storeId }, letters.length);
+    metrics.reportFailures.inc({ type: 'unreachable', store_id: storeId }, envelopes.length);
     options.onUnreachable(storeId);
   }
 
   return {
-    send(storeId, letter) {
-      const letters = outbox.get(storeId) ?? [];
-      letters.push(letter);
-      outbox.set(storeId, letters);
+    send(storeId, envelope) {
+      const envelopes = outbox.get(storeId) ?? [];
+      envelopes.push(envelope);
+      outbox.set(storeId, envelopes);
     },
     flush() {
       for (const [storeId, letters] of outbox) flushTo(storeId, letters);

@@ -6,10 +6,10 @@ const WIDTH = 80;
  */
 export function createProgressLogger({ out = process.stdout, err = process.stderr } = {}) {
   // When output is piped, add a timestamp to every line, matching the demo output that follows.
-  const say = (line) => out.write(`${out.isTTY ? '' : `${new Date().toISOString()} `}${line}\n`);
+  const printLine = (line) => out.write(`${out.isTTY ? '' : `${new Date().toISOString()} `}${line}\n`);
   return {
-    step: (text, durationMs) => say(formatRow('setup', text, durationMs)),
-    note: (text) => say(formatRow('setup', text)),
+    step: (text, durationMs) => printLine(formatRow('setup', text, durationMs)),
+    note: (text) => printLine(formatRow('setup', text)),
     detail: (text) => err.write(`${text.trimEnd()}\n`),
     failure: (text) => err.write(`${text}\n`),
   };

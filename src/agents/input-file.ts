@@ -31,9 +31,9 @@ export function getJsonParseError(text: string): string | null {
 }
 
 /** Serialises the input files into one text that can be read line by line. {@link unpack} reverses this. */
-export const packInputFiles = (material: readonly InputFile[]): string =>
+export const packInputFiles = (inputFiles: readonly InputFile[]): string =>
   JSON.stringify(
-    material.map(({ name, text }) => ({ name, lines: text.split('\n') })),
+    inputFiles.map(({ name, text }) => ({ name, lines: text.split('\n') })),
     null,
     1,
   );

@@ -25,17 +25,17 @@ const SKIPPED_FOLDERS: ReadonlySet<string> = new Set(['node_modules', '.git']);
  */
 export async function readInputFiles(paths: readonly string[]): Promise<ReadInputFilesResult> {
   const files = (await Promise.all(paths.map(listFiles))).flat();
-  const material: InputFile[] = [];
+  const inputFiles: InputFile[] = [];
   const gaps =
     files.length > MAX_FILES ? [`${files.length - MAX_FILES} files were skipped: the limit is ${MAX_FILES} files`] : [];
   let left = MAX_BYTES;
   for (const { path, name } of files.slice(0, MAX_FILES)) {
     const read = await readInputFile(path, left);
     if ('gap' in read) gaps.push(`${name}: ${read.gap}`);
-    else material.push({ name, text: read.text });
+    else inputFiles.push({ name, text: read.text });
     left -= 'text' in read ? read.text.length : 0;
   }
-  return { material, gaps };
+  return { material: inputFiles, gaps };
 }
 
 interface FileEntry {

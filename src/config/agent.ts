@@ -81,8 +81,8 @@ export async function listAgentNames(folder: string): Promise<readonly string[]>
  * Loads `agents/<name>/runbook.md`. Scope and limits are in the front matter between two `---` lines, followed by the
  * runbook. The front matter is data and is never executed. Throws `MEDIC_CONFIG_*` with file, line and column.
  */
-export async function loadAgent(asked: string, known: KnownNames = {}): Promise<LoadedAgent> {
-  const path = resolveAgentFile(asked);
+export async function loadAgent(requestedName: string, known: KnownNames = {}): Promise<LoadedAgent> {
+  const path = resolveAgentFile(requestedName);
   const { text, sha256 } = await readConfigText(path);
   const { head, body } = splitFrontMatter(path, text);
   const written = { path, text: head, firstLine: 2 };

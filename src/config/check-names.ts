@@ -61,8 +61,8 @@ export function checkNames(text: YamlText, uses: readonly NameReference[]): read
   const leftOver = found.filter(({ isOpen }) => !isOpen);
   return leftOver.map(({ at, name, path, what, known, so = 'it has no effect' }) => {
     const others = known.length > 0 ? ` (${formatNames(known)})` : '';
-    const place = `${text.path}:${at.line}:${at.column}`;
-    return `${place}  \`${formatYamlPath(path)}\`: \`${name}\` is not ${what}${others}, so ${so}`;
+    const location = `${text.path}:${at.line}:${at.column}`;
+    return `${location}  \`${formatYamlPath(path)}\`: \`${name}\` is not ${what}${others}, so ${so}`;
   });
 }
 

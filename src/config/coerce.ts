@@ -23,13 +23,13 @@ export function validateWithCoercion<T>(
     if (result.success) return { data: result.data };
     const { issues } = result.error;
     const open = issues.filter(({ path }) => path.length > 0 && !changed.has(formatYamlPath(path)));
-    const meant = open.flatMap((issue) => {
+    const coerced = open.flatMap((issue) => {
       const found = coerceValue(issue, source.getSourceText(issue.path));
       return found ? [{ issue, ...found }] : [];
     });
-    if (meant.length === 0)
+    if (coerced.length === 0)
       return { issues: issues.map((issue) => (isMissing(issue) && changed.get(formatYamlPath(issue.path))) || issue) };
-    for (const { issue, value } of meant) {
+    for (const { issue, value } of coerced) {
       changed.set(formatYamlPath(issue.path), issue);
       setAtPath(source.value, issue.path, value);
     }

@@ -18,24 +18,24 @@ export interface ResolvedConfig<T> {
 export function resolveFilePaths<T>(value: T, configFile: string): ResolvedConfig<T> {
   const warnings = new Set<string>();
   const folder = dirname(resolve(configFile));
-  const place = (path: string): string => {
+  const resolvePath = (path: string): string => {
     if (path.startsWith('~/')) return join(homedir(), path.slice(2));
-    const beside = resolve(folder, path);
+    const resolvedPath = resolve(folder, path);
     const here = resolve(path);
-    if (existsSync(beside) || !existsSync(here)) return beside;
+    if (existsSync(resolvedPath) || !existsSync(here)) return resolvedPath;
     warnings.add(`${path} was found in the current folder, not relative to ${configFile}: change the path to ${here}`);
     return here;
   };
-  return { value: mapFilePaths(value, place) as T, warnings: [...warnings] };
+  return { value: mapFilePaths(value, resolvePath) as T, warnings: [...warnings] };
 }
 
-function mapFilePaths(value: unknown, place: (path: string) => string): unknown {
-  if (Array.isArray(value)) return value.map((entry) => mapFilePaths(entry, place));
+function mapFilePaths(value: unknown, resolvePath: (path: string) => string): unknown {
+  if (Array.isArray(value)) return value.map((entry) => mapFilePaths(entry, resolvePath));
   if (value === null || typeof value !== 'object') return value;
   return Object.fromEntries(
     Object.entries(value).map(([key, entry]) => [
       key,
-      FILE_SETTINGS.includes(key) && typeof entry === 'string' ? place(entry) : mapFilePaths(entry, place),
+      FILE_SETTINGS.includes(key) && typeof entry === 'string' ? resolvePath(entry) : mapFilePaths(entry, resolvePath),
     ]),
   );
 }

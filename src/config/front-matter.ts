@@ -7,8 +7,8 @@ import { buildConfigError } from './config-issue.js';
 export function splitFrontMatter(path: string, text: string): { head: string; body: string } {
   const match = /^---\r?\n([\s\S]*?)^---[ \t]*(?:\r?\n|$)/m.exec(text);
   if (match?.index === 0) return { head: match[1] ?? '', body: text.slice(match[0].length) };
-  const words = text.startsWith('---')
+  const message = text.startsWith('---')
     ? 'The front matter has no closing `---` line.'
     : 'The file must begin with a `---` line.';
-  throw buildConfigError(path, [{ code: 'MEDIC_CONFIG_SYNTAX', at: { line: 1, column: 1 }, words }]);
+  throw buildConfigError(path, [{ code: 'MEDIC_CONFIG_SYNTAX', at: { line: 1, column: 1 }, words: message }]);
 }

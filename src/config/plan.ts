@@ -26,13 +26,14 @@ const Step = z
   })
   .describe('a step')
   .superRefine((step, context) => {
-    const say = (message: string) => context.addIssue({ code: 'custom', message, input: undefined, path: ['action'] });
+    const reportIssue = (message: string) =>
+      context.addIssue({ code: 'custom', message, input: undefined, path: ['action'] });
     if (listExecutionMethods(step).length !== 1)
       context.addIssue({ code: 'custom', message: STEP_KIND_ERROR, input: step });
     else if (step.action === undefined && step.describe === undefined)
       context.addIssue({ code: 'custom', message: MISSING_DESCRIBE_ERROR, input: step });
     else if (step.action !== undefined && (step.describe ?? step.undo) !== undefined)
-      say('already has a description in the catalogue: remove `describe` and `undo`');
+      reportIssue('already has a description in the catalogue: remove `describe` and `undo`');
   });
 
 type StepInput = z.infer<typeof Step>;
@@ -58,7 +59,7 @@ export function parsePlan(text: YamlText): PlanInput {
 /** Returns the execution methods (action, command or API call) that a step fully specifies. */
 function listExecutionMethods({ action, host, command, api, method, path }: Omit<StepInput, 'target'>): string[] {
   const parts = [[action], [host, command], [api, method, path]];
-  return parts.flatMap((way) => (way.every((part) => part !== undefined) ? [String(way[0])] : []));
+  return parts.flatMap((segments) => (segments.every((part) => part !== undefined) ? [String(segments[0])] : []));
 }
 
 function toDraft({ target, action, describe = '', undo, ...call }: StepInput): StepDraft {

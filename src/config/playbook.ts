@@ -61,16 +61,17 @@ const Step = z
   })
   .describe('a step')
   .superRefine((step, context) => {
-    const say = (message: string) => context.addIssue({ code: 'custom', message, path: [], input: {} });
-    const ways = [step.check, step.run, step.play, step.action].filter((way) => way !== undefined);
-    if (ways.length !== 1) return say(STEP_KIND_ERROR);
+    const reportIssue = (message: string) => context.addIssue({ code: 'custom', message, path: [], input: {} });
+    const stepKinds = [step.check, step.run, step.play, step.action].filter((stepKind) => stepKind !== undefined);
+    if (stepKinds.length !== 1) return reportIssue(STEP_KIND_ERROR);
     const changes = step.run !== undefined || step.play !== undefined;
-    if (changes && !step.describe) say('needs a `describe` field that says what the step does');
-    if (changes && !step.undo) say('needs an `undo` field that says how to roll the step back');
-    if (!changes && step.undo) say('must not have `undo`: a check changes nothing, and an action has its own rollback');
+    if (changes && !step.describe) reportIssue('needs a `describe` field that says what the step does');
+    if (changes && !step.undo) reportIssue('needs an `undo` field that says how to roll the step back');
+    if (!changes && step.undo)
+      reportIssue('must not have `undo`: a check changes nothing, and an action has its own rollback');
     if (step.action !== undefined && (step.on || step.describe || step.timeout))
-      say('is defined by the catalogue: remove every field except `action`');
-    if (step.variables && step.play === undefined) say('has `variables`, which are only allowed with `play`');
+      reportIssue('is defined by the catalogue: remove every field except `action`');
+    if (step.variables && step.play === undefined) reportIssue('has `variables`, which are only allowed with `play`');
   });
 
 const Playbook = z

@@ -61,22 +61,22 @@ function parseValue(path: string, text: string, firstLine: number): unknown {
 }
 
 function toCase({ line, value }: Entry): PolicyCase | ConfigIssue {
-  const no = (words: string): ConfigIssue => ({ code: 'MEDIC_CONFIG_INVALID', at: { line, column: 1 }, words });
+  const no = (text: string): ConfigIssue => ({ code: 'MEDIC_CONFIG_INVALID', at: { line, column: 1 }, words: text });
   if (typeof value !== 'object' || value === null || Array.isArray(value))
     return no('a case must be an object like {"command": "df -h", "expect": "read"}.');
   const fields = new Map(Object.entries(value).map(([key, field]) => [key.trim().toLowerCase(), field as unknown]));
   const [command, host] = [fields.get('command'), fields.get('host')];
   if (typeof command !== 'string' || command.trim() === '') return no('`command` must be a non-empty command line.');
   if (host !== undefined && host !== null && typeof host !== 'string') return no('`host` must be a host name.');
-  const words = [fields.get('expect') ?? []]
+  const expectations = [fields.get('expect') ?? []]
     .flat()
     .flatMap((one) => String(one).split(/[,|]/))
     .map((word) => word.trim().toLowerCase());
-  const odd = words.find((word) => !isExpectation(word));
-  if (odd === undefined && words.length > 0)
-    return { line, command, ...(host ? { host } : {}), expect: words.filter(isExpectation) };
+  const invalidWord = expectations.find((word) => !isExpectation(word));
+  if (invalidWord === undefined && expectations.length > 0)
+    return { line, command, ...(host ? { host } : {}), expect: expectations.filter(isExpectation) };
   return no(
-    `\`expect\` must be ${EXPECTATIONS.join(', ')}, or a list of them${odd === undefined ? '' : `, not ${toOneLine(odd, 40)}`}.`,
+    `\`expect\` must be ${EXPECTATIONS.join(', ')}, or a list of them${invalidWord === undefined ? '' : `, not ${toOneLine(invalidWord, 40)}`}.`,
   );
 }
 

@@ -35,32 +35,32 @@ export async function readTls(sources: TlsSources, env: Env): Promise<TlsTexts> 
 
 const describeSource = ({ env, file }: SecretSource = {}): string => file ?? `the variable ${env}`;
 
-function parseCertificate(text: string, place: string, due: string): X509Certificate {
+function parseCertificate(text: string, location: string, due: string): X509Certificate {
   const pem = CERTIFICATE.exec(text)?.[0];
   if (!pem)
     return throwTlsError(
-      place,
+      location,
       `contains ${PRIVATE_KEY.test(text) ? 'a private key' : 'no PEM data'}, but must contain ${due}`,
     );
   try {
     return new X509Certificate(pem);
   } catch {
-    return throwTlsError(place, 'contains a certificate that cannot be parsed');
+    return throwTlsError(location, 'contains a certificate that cannot be parsed');
   }
 }
 
-function parsePrivateKey(text: string, place: string) {
-  if (!PRIVATE_KEY.test(text)) return throwTlsError(place, 'contains no private key in PEM format');
+function parsePrivateKey(text: string, location: string) {
+  if (!PRIVATE_KEY.test(text)) return throwTlsError(location, 'contains no private key in PEM format');
   try {
     return createPrivateKey(text);
   } catch {
     return throwTlsError(
-      place,
+      location,
       'contains a private key that cannot be parsed; if the key has a passphrase, save it without one',
     );
   }
 }
 
-function throwTlsError(place: string, why: string): never {
-  throw new MedicError('MEDIC_TLS_UNUSABLE', `${place} ${why}`);
+function throwTlsError(location: string, why: string): never {
+  throw new MedicError('MEDIC_TLS_UNUSABLE', `${location} ${why}`);
 }

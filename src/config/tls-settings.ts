@@ -7,7 +7,7 @@ import { SecretSource } from './secret-source.js';
  *
  * @param of - The service, for error messages, such as `a PD`.
  */
-export const tlsSettingsSchema = (of: string) =>
+export const tlsSettingsSchema = (owner: string) =>
   z
     .strictObject({
       ca: SecretSource.optional(),
@@ -18,4 +18,4 @@ export const tlsSettingsSchema = (of: string) =>
     .refine(({ cert, key }) => (cert === undefined) === (key === undefined), {
       error: 'needs `cert` and `key` together',
     })
-    .describe(`the TLS section for ${of}`);
+    .describe(`the TLS section for ${owner}`);

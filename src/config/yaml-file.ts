@@ -73,9 +73,9 @@ function toConfigIssues(
       ? reportUnknownKeys(issue, source, mappings.get(formatYamlPath(issue.path)))
       : [],
   );
-  const meant = new Set(unknown.map(({ meant }) => meant));
+  const suggestedKeys = new Set(unknown.map(({ meant }) => meant));
   const wrong = issues
-    .filter((issue) => issue.code !== 'unrecognized_keys' && !meant.has(formatYamlPath(issue.path)))
+    .filter((issue) => issue.code !== 'unrecognized_keys' && !suggestedKeys.has(formatYamlPath(issue.path)))
     .map((issue) => reportInvalidValue(issue, source));
   return [...unknown.map(({ complaint }) => complaint), ...wrong];
 }
@@ -95,17 +95,21 @@ function reportUnknownKeys(
     const near = findClosestMatch(key, free);
     const known = mapping?.keys.map((name) => `\`${name}\``).join(', ') || 'none';
     const advice = near ? `Did you mean \`${near}\`?` : `Valid settings: ${known}.`;
-    const words = `\`${key}\` is not a setting of ${mapping?.noun ?? 'this mapping'}. ${advice}`;
-    const complaint = { code: 'MEDIC_CONFIG_UNKNOWN_KEY', at: source.getKeyPosition(issue.path, key), words } as const;
+    const errorText = `\`${key}\` is not a setting of ${mapping?.noun ?? 'this mapping'}. ${advice}`;
+    const complaint = {
+      code: 'MEDIC_CONFIG_UNKNOWN_KEY',
+      at: source.getKeyPosition(issue.path, key),
+      words: errorText,
+    } as const;
     return { complaint, meant: near && formatYamlPath([...issue.path, near]) };
   });
 }
 
 function reportInvalidValue(issue: z.core.$ZodIssue, source: YamlSource): ConfigIssue {
   const name = issue.path.length === 0 ? 'The file' : `\`${formatYamlPath(issue.path)}\``;
-  const words =
+  const errorText =
     issue.input === undefined ? `${name} is missing.` : `${name} ${issue.message}${describeReceived(issue)}.`;
-  return { code: 'MEDIC_CONFIG_INVALID', at: source.getPosition(issue.path), words };
+  return { code: 'MEDIC_CONFIG_INVALID', at: source.getPosition(issue.path), words: errorText };
 }
 
 /** Describes the value received, unless the key's name suggests a secret. */

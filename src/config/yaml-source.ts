@@ -58,13 +58,15 @@ function listSyntaxIssues(document: Document.Parsed, text: string, at: (offset: 
   const found = [...document.errors, ...document.warnings].map(({ code, message, pos: [offset] }): SyntaxIssue => {
     const cause = code === 'TAB_AS_INDENT' ? { offset, words: TAB_ERROR } : findRootCause(text, offset);
     if (cause) return cause;
-    const words =
+    const errorText =
       code === 'DUPLICATE_KEY' ? `\`${getKeyAt(text, offset)}\` is given more than once` : MESSAGE_OVERRIDES[code];
-    return { offset, words: words ?? message };
+    return { offset, words: errorText ?? message };
   });
   const causes = found.filter(({ words }) => words === TAB_ERROR || words === FENCE_ERROR);
-  const told = new Map((causes.length > 0 ? causes : found).map((fault) => [`${fault.offset} ${fault.words}`, fault]));
-  return [...told.values()].map(({ offset, words }) => ({
+  const uniqueFaults = new Map(
+    (causes.length > 0 ? causes : found).map((fault) => [`${fault.offset} ${fault.words}`, fault]),
+  );
+  return [...uniqueFaults.values()].map(({ offset, words }) => ({
     code: 'MEDIC_CONFIG_SYNTAX',
     at: at(offset),
     words: `${words}.`,
@@ -101,8 +103,8 @@ const getKeyAt = (text: string, offset: number): string => /^[^\s:]+/.exec(text.
 /** Finds values that parse but are unusable: unresolved aliases, and characters corrupted when the file was saved. */
 function listUnusableValues(document: Document.Parsed, at: (offset: number) => Position): ConfigIssue[] {
   const found: ConfigIssue[] = [];
-  const complain = (words: string, { range }: Node) =>
-    found.push({ code: 'MEDIC_CONFIG_SYNTAX', at: at(range?.[0] ?? 0), words });
+  const complain = (errorText: string, { range }: Node) =>
+    found.push({ code: 'MEDIC_CONFIG_SYNTAX', at: at(range?.[0] ?? 0), words: errorText });
   visit(document, {
     Alias(_key, alias) {
       if (!alias.resolve(document)) complain(`\`*${alias.source}\` does not match any anchor defined above it.`, alias);

@@ -15,14 +15,14 @@ export const ok = (check: string, seen: string): Finding => ({ check, state: 'ok
 export const fix = (check: string, seen: string): Finding => ({ check, state: 'fix', seen });
 export const unreachable = (check: string, seen: string): Finding => ({ check, state: 'unreachable', seen });
 
-/** Runs `look` and reports its result as `ok`. If it throws, reports the error with the state `bad`. */
+/** Runs `runCheck` and reports its result as `ok`. If it throws, reports the error with the state `bad`. */
 export async function runDoctorCheck(
   name: string,
-  look: () => string | Promise<string>,
+  runCheck: () => string | Promise<string>,
   bad: Finding['state'] = 'fix',
 ): Promise<Finding> {
   try {
-    return ok(name, await look());
+    return ok(name, await runCheck());
   } catch (error) {
     return { check: name, state: bad, seen: formatFindingError(error) };
   }

@@ -44,7 +44,7 @@ export async function describeEvidence(seen: Observation, { store, known }: Desc
   const clean = (text: string) => redact(text, { known });
   const body = clean(seen.body);
   const failure = seen.failure === undefined ? null : clean(seen.failure);
-  const says = seen.says === undefined ? undefined : clean(seen.says).text;
+  const cleanSummary = seen.says === undefined ? undefined : clean(seen.says).text;
   const call = seen.call && redactCall(seen.call, clean);
   return {
     id: seen.id,
@@ -53,7 +53,10 @@ export async function describeEvidence(seen: Observation, { store, known }: Desc
     call: call?.call ?? null,
     exit: seen.exit,
     durationMs: seen.durationMs,
-    line: toOneLine(summarizeObservation({ ...seen, body: body.text, says, failure: failure?.text }), MAX_LINE),
+    line: toOneLine(
+      summarizeObservation({ ...seen, body: body.text, says: cleanSummary, failure: failure?.text }),
+      MAX_LINE,
+    ),
     ...getHeadAndTail(
       seen.excerpt === undefined ? compactJson(body.text) : clean(seen.excerpt).text,
       MAX_EXCERPT_BYTES,
@@ -105,14 +108,14 @@ function summarizeObservation({
 }: Omit<Observation, 'failure'> & { failure: string | undefined }): string {
   const text = isIndented(body) ? body.replace(/\s*\n\s*/g, ' ') : body;
   const lines = text.split('\n').filter((line) => line.trim() !== '');
-  const said = lines[0]?.trim() ?? 'no output';
+  const firstLine = lines[0]?.trim() ?? 'no output';
   const more = lines.length > 1 ? ` (+${lines.length - 1} ${lines.length === 2 ? 'line' : 'lines'})` : '';
-  if (call === null) return failure ? `no cluster state: ${failure}` : lines.join(' · ') || said;
+  if (call === null) return failure ? `no cluster state: ${failure}` : lines.join(' · ') || firstLine;
   if (exit === null) return `no response: ${failure ?? 'reason unknown'}`;
   if (says !== undefined && !failure) return says;
   const outcome = call.kind === 'shell' ? `exit ${exit}` : `HTTP ${exit}`;
-  const trouble = failure ? ` (${failure})` : '';
+  const failureSuffix = failure ? ` (${failure})` : '';
   // The line count must remain visible when a long first line is truncated.
-  const room = MAX_LINE - outcome.length - trouble.length - more.length - 2;
-  return `${outcome}${trouble}: ${toOneLine(said, Math.max(room, 20))}${more}`;
+  const availableChars = MAX_LINE - outcome.length - failureSuffix.length - more.length - 2;
+  return `${outcome}${failureSuffix}: ${toOneLine(firstLine, Math.max(availableChars, 20))}${more}`;
 }

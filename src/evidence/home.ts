@@ -27,12 +27,12 @@ export function getSharedStoreLocation(home: string): string | null {
 }
 
 /** Opens a bucket, or a folder that all workers see at the same path. Throws `MEDIC_WORKER_SETUP`. */
-export function openStore(place: string): ObjectStore {
-  if (isAbsolute(place)) return openFolder(place);
-  const bucket = parseBucketUrl(place, process.env);
+export function openStore(location: string): ObjectStore {
+  if (isAbsolute(location)) return openFolder(location);
+  const bucket = parseBucketUrl(location, process.env);
   if (bucket) return openBucket(bucket, process.env);
   throw new MedicError(
     'MEDIC_WORKER_SETUP',
-    `\`${place}\` is neither an absolute folder path nor \`s3://bucket/prefix\``,
+    `\`${location}\` is neither an absolute folder path nor \`s3://bucket/prefix\``,
   );
 }

@@ -46,10 +46,13 @@ export function parseBucketUrl(text: string, env: Env): Bucket | null {
  */
 export function openBucket({ bucket, prefix, endpoint, region, pageSize }: Bucket, env: Env): ObjectStore {
   const getLocation = (name: string) => `s3://${bucket}/${prefix}${name}`;
-  const pathOf = (name: string) => `${prefix}${name}`.split('/').map(encodeURIComponent).join('/');
+  const getObjectPath = (name: string) => `${prefix}${name}`.split('/').map(encodeURIComponent).join('/');
 
   /** Sends a request. Returns the response if its status is listed in `answers`, and throws otherwise. */
-  async function ask(name: string, { path = pathOf(name), answers, ...request }: S3Request): Promise<S3Response> {
+  async function sendRequest(
+    name: string,
+    { path = getObjectPath(name), answers, ...request }: S3Request,
+  ): Promise<S3Response> {
     const url = `${endpoint}/${bucket}/${path}`;
     const answer = await sendWithRetries(() => send(url, request)).catch((error: Error) => {
       throw error instanceof MedicError ? error : createUnreachableError(getLocation(name), getCauseMessage(error));
@@ -73,16 +76,16 @@ export function openBucket({ bucket, prefix, endpoint, region, pageSize }: Bucke
   const objects: ObjectStore = {
     getLocation,
     async read(name) {
-      const { status, body } = await ask(name, { answers: [200, 404] });
+      const { status, body } = await sendRequest(name, { answers: [200, 404] });
       return status === 200 ? body : null;
     },
-    has: async (name) => (await ask(name, { method: 'HEAD', answers: [200, 404] })).status === 200,
+    has: async (name) => (await sendRequest(name, { method: 'HEAD', answers: [200, 404] })).status === 200,
     async write(name, body) {
-      await ask(name, { method: 'PUT', body, answers: [200] });
+      await sendRequest(name, { method: 'PUT', body, answers: [200] });
     },
     async create(name, body) {
       const headers = { 'if-none-match': '*' };
-      return (await ask(name, { method: 'PUT', body, headers, answers: [200, 412] })).status === 200;
+      return (await sendRequest(name, { method: 'PUT', body, headers, answers: [200, 412] })).status === 200;
     },
     async link(name, second) {
       const content = await objects.read(name);
@@ -95,7 +98,7 @@ export function openBucket({ bucket, prefix, endpoint, region, pageSize }: Bucke
         const query = { 'list-type': '2', 'encoding-type': 'url', delimiter: '/', prefix: below };
         const rest = { ...(page && { 'continuation-token': page }), ...(pageSize && { 'max-keys': `${pageSize}` }) };
         const path: string = `?${new URLSearchParams({ ...query, ...rest })}`;
-        const text = String((await ask(folder, { path, answers: [200] })).body);
+        const text = String((await sendRequest(folder, { path, answers: [200] })).body);
         names.push(
           ...extractXmlTexts(text, 'Key').map((key) =>
             decodeURIComponent(key.replaceAll('+', ' ')).slice(below.length),
@@ -160,14 +163,14 @@ const extractXmlTexts = (xml: string, element: string): string[] =>
 /** HTTP status for a store that is out of space. */
 const HTTP_INSUFFICIENT_STORAGE = 507;
 
-function createResponseError(place: string, { status, body }: S3Response): MedicError {
-  const words = ['Code', 'Message'].flatMap((element) => extractXmlTexts(String(body), element));
-  const why = [`HTTP ${status}`, ...words].join(', ');
-  if (status !== HTTP_INSUFFICIENT_STORAGE) return createUnreachableError(place, why);
-  return new MedicError('MEDIC_DISK_FULL', `${place} could not be written: no space left (${why})`);
+function createResponseError(location: string, { status, body }: S3Response): MedicError {
+  const errorDetails = ['Code', 'Message'].flatMap((element) => extractXmlTexts(String(body), element));
+  const why = [`HTTP ${status}`, ...errorDetails].join(', ');
+  if (status !== HTTP_INSUFFICIENT_STORAGE) return createUnreachableError(location, why);
+  return new MedicError('MEDIC_DISK_FULL', `${location} could not be written: no space left (${why})`);
 }
 
-const createUnreachableError = (place: string, why: string): MedicError =>
-  new MedicError('MEDIC_STORE_UNREACHABLE', `${place}: ${toOneLine(why, 300)}`);
+const createUnreachableError = (location: string, why: string): MedicError =>
+  new MedicError('MEDIC_STORE_UNREACHABLE', `${location}: ${toOneLine(why, 300)}`);
 
 const getCauseMessage = ({ message, cause }: Error): string => (cause as Error | undefined)?.message || message;

@@ -32,16 +32,16 @@ export const createSpendingJournal = ({ home }: { readonly home: string }): Spen
 /** Stores each entry as its own `spending/2026-11/<time>-<random>.json`, because objects cannot be appended to. */
 function createObjectJournal(objects: ObjectStore): SpendingJournal {
   const turns = pLimit(MAX_CONCURRENT_READS);
-  const folderOf = (month: string) => `spending/${month}`;
+  const getMonthFolder = (month: string) => `spending/${month}`;
   return {
     write: (spending) =>
       objects.write(
-        `${folderOf(getMonthKey(spending.at))}/${spending.at}-${randomUUID()}.json`,
+        `${getMonthFolder(getMonthKey(spending.at))}/${spending.at}-${randomUUID()}.json`,
         JSON.stringify(spending),
       ),
     async read(now) {
       const month = getMonthKey(now);
-      const folders = [getPreviousMonth(month), month].map(folderOf);
+      const folders = [getPreviousMonth(month), month].map(getMonthFolder);
       const names = await Promise.all(
         folders.map(async (folder) => (await objects.list(folder)).sort().map((name) => `${folder}/${name}`)),
       );
@@ -59,11 +59,11 @@ const MAX_CONCURRENT_READS = 32;
  */
 function createJsonlJournal(home: string): SpendingJournal {
   const folder = join(home, 'spending');
-  const fileOf = (month: string) => join(folder, `${month}.jsonl`);
+  const getMonthFile = (month: string) => join(folder, `${month}.jsonl`);
 
   return {
     async write(spending) {
-      const file = fileOf(getMonthKey(spending.at));
+      const file = getMonthFile(getMonthKey(spending.at));
       await withDiskFullError(file, async () => {
         await mkdir(folder, { recursive: true, mode: 0o700 });
         await appendFile(file, `${await getMissingNewline(file)}${JSON.stringify(spending)}\n`, {
@@ -75,7 +75,7 @@ function createJsonlJournal(home: string): SpendingJournal {
     async read(now) {
       const month = getMonthKey(now);
       const months = [getPreviousMonth(month), month];
-      const texts = await Promise.all(months.map((month) => readTextOrEmpty(fileOf(month))));
+      const texts = await Promise.all(months.map((month) => readTextOrEmpty(getMonthFile(month))));
       return texts.flatMap((text) => text.split('\n').flatMap(parseEntry));
     },
   };

@@ -10,10 +10,10 @@ export class HeadTail {
   }
 
   push(chunk: Uint8Array): void {
-    const room = Math.max(0, this.#sizes.headBytes - this.#bytes);
+    const remainingBytes = Math.max(0, this.#sizes.headBytes - this.#bytes);
     this.#bytes += chunk.length;
-    if (room > 0) this.#head = Buffer.concat([this.#head, chunk.subarray(0, room)]);
-    const rest = chunk.subarray(room);
+    if (remainingBytes > 0) this.#head = Buffer.concat([this.#head, chunk.subarray(0, remainingBytes)]);
+    const rest = chunk.subarray(remainingBytes);
     if (rest.length === 0 || this.#sizes.tailBytes === 0) return;
     const joined = Buffer.concat([this.#tail, rest.subarray(-this.#sizes.tailBytes)]);
     this.#tail = Buffer.from(joined.subarray(-this.#sizes.tailBytes));

@@ -79,11 +79,11 @@ export function createHttpJournal({
     },
     async sendOnce({ key, call, timeoutMs, send }, signal) {
       if (signal.aborted) return { kind: 'not-run', reason: 'canceled before it was sent' };
-      const askedMs = now();
+      const requestedAtMs = now();
       const claim = await claimKey(objects, key, { startedAt: instant(now()), call });
       if (claim === 'taken') return { kind: 'already', entry: await read(key) };
       if (claim !== 'claimed') return { kind: 'not-run', reason: `the journal could not be written (${claim.why})` };
-      const isLate = now() - askedMs > MAX_SENDER_STALL_MS;
+      const isLate = now() - requestedAtMs > MAX_SENDER_STALL_MS;
       const reply = isLate ? STALLED_REPLY : toStoredReply(await sendWithTimeout({ send, timeoutMs, signal }));
       await objects.write(`${getEntryFolder(key)}/exit`, toJsonLine({ finishedAt: instant(now()), reply }));
       return { kind: 'ran', reply };

@@ -40,8 +40,8 @@ export const buildReaderScript = (input: { entry: string; headBytes: number; tai
  * either.
  */
 export const buildCloserScript = (input: Parameters<typeof buildReaderScript>[0]): string => {
-  const place = [`entry=${quote(input.entry)}`, CLOCK_SCRIPT, SHARED_FUNCTIONS, CLOSER].join('\n');
-  return `(${place}\n)\n${buildReaderScript(input)}`;
+  const preamble = [`entry=${quote(input.entry)}`, CLOCK_SCRIPT, SHARED_FUNCTIONS, CLOSER].join('\n');
+  return `(${preamble}\n)\n${buildReaderScript(input)}`;
 };
 
 /**

@@ -152,8 +152,8 @@ function toRunOnceResult(run: CommandOutcome, entry: JournalEntry): RunOnceResul
 
 /** Extracts the reason from a message such as `mkdir: cannot create directory 'x': No space left on device`. */
 function describeWriteFailure({ exitCode, signal, head }: CommandOutcome): string {
-  const words = exitCode === EXIT_UNWRITABLE ? head.trim().split(': ').at(-1) : `exit ${exitCode ?? signal}`;
-  return `the journal on the host cannot be written (${words}), and commands do not run without it`;
+  const failureText = exitCode === EXIT_UNWRITABLE ? head.trim().split(': ').at(-1) : `exit ${exitCode ?? signal}`;
+  return `the journal on the host cannot be written (${failureText}), and commands do not run without it`;
 }
 
 interface OutputSizes {

@@ -24,11 +24,13 @@ const HIDDEN_PATHS = ['.ssh', '.aws', '.azure', '.config', '.docker', '.gnupg', 
  * outcome gives the reason.
  */
 export function createSandbox({ folder, within = '', path, userHome }: SandboxOptions): Host {
-  const hidden = HIDDEN_PATHS.map((name) => join(userHome, name)).filter((place) => existsSync(place));
+  const hidden = HIDDEN_PATHS.map((name) => join(userHome, name)).filter((hiddenPath) => existsSync(hiddenPath));
   const enter = [
     'bwrap --unshare-all --die-with-parent --new-session --clearenv --ro-bind / / --dev /dev --proc /proc',
     '--tmpfs /tmp --tmpfs /run',
-    ...hidden.map((place) => (statSync(place).isDirectory() ? '--tmpfs ' : '--ro-bind /dev/null ') + quote(place)),
+    ...hidden.map(
+      (hiddenPath) => (statSync(hiddenPath).isDirectory() ? '--tmpfs ' : '--ro-bind /dev/null ') + quote(hiddenPath),
+    ),
     `--bind ${quote(folder)} /tmp/copy --chdir ${quote(join('/tmp/copy', within))}`,
     `--setenv PATH ${quote(path)} --setenv HOME /tmp --setenv LANG C.UTF-8 bash --noprofile --norc`,
   ].join(' ');
@@ -37,6 +39,6 @@ export function createSandbox({ folder, within = '', path, userHome }: SandboxOp
     name: 'sandbox',
     enter,
     from,
-    explain: (words) => words.trim() || 'bwrap did not start',
+    explain: (output) => output.trim() || 'bwrap did not start',
   });
 }

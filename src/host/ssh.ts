@@ -36,7 +36,7 @@ export const createSshHost = ({ name, address, from, ...login }: SshHostOptions)
     isRemote: true,
     enter: `ssh ${OPTIONS}${formatLoginOptions(login)} -- ${quote(address)} bash --noprofile --norc`,
     from,
-    explain: (words) => explainSshFailure(name, words),
+    explain: (output) => explainSshFailure(name, output),
   });
 
 const formatLoginOptions = ({
@@ -70,7 +70,7 @@ const KNOWN_ERRORS: readonly (readonly [RegExp, (name: string) => string])[] = [
   [/bash: (command )?not found|Command not found/i, (name) => `bash was not found on ${name}; Medic requires it`],
 ];
 
-function explainSshFailure(name: string, words: string): string {
-  const [, explain] = KNOWN_ERRORS.find(([pattern]) => pattern.test(words)) ?? [];
-  return explain?.(name) ?? (words.split('\n').at(-1) || `${name} returned no output`);
+function explainSshFailure(name: string, output: string): string {
+  const [, explain] = KNOWN_ERRORS.find(([pattern]) => pattern.test(output)) ?? [];
+  return explain?.(name) ?? (output.split('\n').at(-1) || `${name} returned no output`);
 }

@@ -44,14 +44,14 @@ type Request = ShellRequest & typeof DEFAULTS;
 
 async function run(
   request: Request,
-  entrance: Pick<Transport, 'name' | 'enter' | 'from' | 'explain'>,
+  transport: Pick<Transport, 'name' | 'enter' | 'from' | 'explain'>,
   signal: AbortSignal | undefined,
 ): Promise<CommandOutcome> {
   const mark = `medic-${randomUUID()}`;
   const received = new OutputReceiver(request, mark);
-  const way = await entrance.from.run(
+  const transportOutcome = await transport.from.run(
     {
-      command: `${entrance.enter} 2>&1`,
+      command: `${transport.enter} 2>&1`,
       input: buildScript(request, mark),
       timeoutMs: request.timeoutMs + CONNECTION_GRACE_MS,
       killAfterMs: request.killAfterMs + CONNECTION_GRACE_MS,
@@ -60,7 +60,11 @@ async function run(
     },
     signal ? AbortSignal.any([signal, received.enough]) : received.enough,
   );
-  return { ...received.close(), durationMs: way.durationMs, ...resolveOutcome(received, way, entrance) };
+  return {
+    ...received.close(),
+    durationMs: transportOutcome.durationMs,
+    ...resolveOutcome(received, transportOutcome, transport),
+  };
 }
 
 /** Collects the output from the host, and signals when to stop reading. */

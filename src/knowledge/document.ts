@@ -129,8 +129,8 @@ function extractMetadataFromText(body: string): KnowledgeDocument['facts'] {
   const below = lines.flatMap((line, at) => {
     const heading = /^#{1,6}\s+(.*?)\s*#*$/.exec(line)?.[1];
     const fact = heading ? findMetadataField(heading) : null;
-    const words = fact ? getParagraphAfter(lines, at + 1) : '';
-    return fact && words !== '' ? [[fact, [toOneLine(words, MAX_VALUE_LENGTH)]] as const] : [];
+    const paragraph = fact ? getParagraphAfter(lines, at + 1) : '';
+    return fact && paragraph !== '' ? [[fact, [toOneLine(paragraph, MAX_VALUE_LENGTH)]] as const] : [];
   });
   return Object.fromEntries([...below, ...written].reverse());
 }

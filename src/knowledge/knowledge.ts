@@ -28,8 +28,8 @@ export function createKnowledgeBase(folder: () => Promise<string>): KnowledgeBas
   let indexed: { readonly documents: readonly KnowledgeDocument[]; readonly search: KnowledgeSearch } | null = null;
 
   const read: KnowledgeBase['read'] = async () => {
-    const place = await folder();
-    const [all, forgotten] = await Promise.all([readFolder(place), readForgotten(place)]);
+    const folderPath = await folder();
+    const [all, forgotten] = await Promise.all([readFolder(folderPath), readForgotten(folderPath)]);
     const names = new Set(forgotten.map(({ name }) => name));
     const documents = all.documents.filter(({ name }) => !names.has(name));
     const isSame =

@@ -80,7 +80,7 @@ function buildFrontMatter(
   { cause, body }: { readonly cause: Hypothesis | null; readonly body: string },
 ) {
   const named = cause && formatCause(cause.cause);
-  const cures = new Set(
+  const repairs = new Set(
     ticket.applied.flatMap(({ action }) => (action === null ? [] : [action.replace(/\/\d+$/, '')])),
   );
   const contradicts = listContradictedIncidents(ticket, cause);
@@ -94,7 +94,7 @@ function buildFrontMatter(
     node: getTicketTarget(ticket),
     cause: named,
     confirmed: cause?.status === 'confirmed' ? 'by the proof' : 'no',
-    cure: cures.size > 0 ? [...cures] : null,
+    cure: repairs.size > 0 ? [...repairs] : null,
     outcome: ticket.phase,
     ...(contradicts.length > 0 ? { contradicts } : {}),
     // Medic uses this field to detect later edits.

@@ -51,19 +51,22 @@ export function recallKnowledge(
   { documents, search }: KnowledgeIndex,
   question: RecallQuery,
 ): Omit<RecalledKnowledge, 'settings'> {
-  const alike = findMatches({ documents, search }, question);
+  const similarDocuments = findMatches({ documents, search }, question);
   const contradictions = indexContradictions(documents);
   const against = ({ document }: Match) =>
     getMetadataText(document, 'contradicted') || contradictions.get(document.name);
-  const likely = findLikelyCause(alike.filter((match) => !against(match)));
-  const matches = [...alike, ...findMatchesByCause(likely, { documents, alike, question })];
-  const standing = matches.filter((match) => !against(match));
+  const likely = findLikelyCause(similarDocuments.filter((match) => !against(match)));
+  const matches = [
+    ...similarDocuments,
+    ...findMatchesByCause(likely, { documents, alike: similarDocuments, question }),
+  ];
+  const uncontradicted = matches.filter((match) => !against(match));
   const shown = [...matches].sort((a, b) => scoreMatch(b) - scoreMatch(a) || byDate(b, a)).slice(0, MAX_HITS);
   return {
     hits: shown.map((match) => toHit(match, { now: question.now, against: against(match) })),
     ...(likely === null ? {} : { likely }),
     recurring: findRecurringCauses(
-      standing.filter(({ isSameNode }) => isSameNode),
+      uncontradicted.filter(({ isSameNode }) => isSameNode),
       question.now,
     ),
   };
@@ -73,7 +76,7 @@ function findMatches({ documents, search }: KnowledgeIndex, question: RecallQuer
   const { violations, causes } = question;
   const found = search.find(violations.map(({ message, target }) => `${message} ${target ?? ''}`).join(' '));
   const best = Math.max(...found.map(({ score }) => score), Number.MIN_VALUE);
-  const likeness = new Map(found.map(({ document, score }) => [document, score / best]));
+  const similarity = new Map(found.map(({ document, score }) => [document, score / best]));
   const symptoms = new Set(violations.map(({ invariant }) => invariant));
   const nodes = new Set(violations.flatMap(({ target }) => target ?? []));
   const classes = causes.map((cause) => cause.class);
@@ -84,7 +87,7 @@ function findMatches({ documents, search }: KnowledgeIndex, question: RecallQuer
       cause: getDocumentCause(document, classes),
       isSameSymptom: (document.facts.symptoms ?? []).some((one) => symptoms.has(one)),
       isSameNode: isAboutNodes(getDocumentNodes(document), nodes),
-      likeness: likeness.get(document) ?? 0,
+      likeness: similarity.get(document) ?? 0,
     };
     return match.isSameSymptom || match.likeness >= MIN_SIMILARITY ? [match] : [];
   });
@@ -141,18 +144,18 @@ function findLikelyCause(matches: readonly Match[]): string | null {
 
 /** Finds causes that were confirmed on one target so often within a week that a different fix is needed. */
 function findRecurringCauses(matches: readonly Match[], now: Instant): Recurrence[] {
-  const lately = matches
+  const recentMatches = matches
     .filter(({ document, cause }) => cause?.isSure && isWithinWeek(document, now))
     .sort(byDate)
     .map(({ document, cause }) => ({ document, cause: cause as KnownCause }));
-  const names = [...new Set(lately.map(({ cause }) => formatCause(cause)))];
+  const names = [...new Set(recentMatches.map(({ cause }) => formatCause(cause)))];
   return names.flatMap((name) => {
-    const group = lately.filter(({ cause }) => formatCause(cause) === name);
+    const group = recentMatches.filter(({ cause }) => formatCause(cause) === name);
     const [first] = group;
     if (!first || group.length < RECURRENCE_THRESHOLD) return [];
     const cause: Cause = { class: first.cause.class, target: first.cause.target };
-    const cures = new Set(group.flatMap(({ document }) => document.facts.cure ?? []));
-    return [{ cause, names: group.map(({ document }) => getDocumentLabel(document)), cures: [...cures] }];
+    const repairs = new Set(group.flatMap(({ document }) => document.facts.cure ?? []));
+    return [{ cause, names: group.map(({ document }) => getDocumentLabel(document)), cures: [...repairs] }];
   });
 }
 

@@ -8,7 +8,7 @@ import { hashDraft } from './post-mortem.js';
 export function reviewDocument(document: KnowledgeDocument): Finding[] {
   const { name, complaints } = document;
   const claims = listUncitedClaims(document).map(({ sentence, why }) => `"${sentence.slice(0, 80)}": ${why}`);
-  const wrong = [...complaints, ...claims].map((words) => fix(name, words));
+  const wrong = [...complaints, ...claims].map((message) => fix(name, message));
   return wrong.length > 0 ? wrong : [ok(name, describeEdits(document) ?? summarizeMetadata(document))];
 }
 
@@ -36,6 +36,6 @@ function describeEdits(document: KnowledgeDocument): string | null {
 /** Summarizes the metadata that Medic extracted from a human-written document. */
 function summarizeMetadata({ title, at, facts }: KnowledgeDocument): string {
   const { title: _, date, drafted, ...others } = facts;
-  const told = Object.entries(others).map(([fact, values]) => `${fact} ${values.join(', ')}`);
-  return [at === null ? 'no date' : at.slice(0, 10), ...told, `"${title}"`].join('; ').slice(0, 200);
+  const factTexts = Object.entries(others).map(([fact, values]) => `${fact} ${values.join(', ')}`);
+  return [at === null ? 'no date' : at.slice(0, 10), ...factTexts, `"${title}"`].join('; ').slice(0, 200);
 }

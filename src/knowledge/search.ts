@@ -30,8 +30,8 @@ export function buildSearchIndex(documents: readonly KnowledgeDocument[]): Knowl
   });
   index.addAll(documents.map(toIndexEntry));
   return {
-    find: (words) =>
-      index.search(words).flatMap(({ id, score }) => {
+    find: (searchText) =>
+      index.search(searchText).flatMap(({ id, score }) => {
         const document = documents[id as number];
         return document ? [{ document, score }] : [];
       }),

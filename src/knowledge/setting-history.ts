@@ -11,8 +11,8 @@ const GIT_TIMEOUT_MS = 3_000;
 export async function findLastSettingChange(folder: string, setting: string): Promise<string | null> {
   const key = setting.split('.').at(-1) ?? setting;
   const paths = [':/', ':(exclude,top)*.md'];
-  const asked = ['log', '-1', '--format=%an on %as: %s', `-S${key}`, '--', ...paths];
-  const { exitCode, stdout } = await execa('git', asked, {
+  const gitArgs = ['log', '-1', '--format=%an on %as: %s', `-S${key}`, '--', ...paths];
+  const { exitCode, stdout } = await execa('git', gitArgs, {
     cwd: folder,
     reject: false,
     stdin: 'ignore',

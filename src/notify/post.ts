@@ -28,8 +28,8 @@ export async function postNotification({ request, withinMs, signal }: PostOption
   try {
     const limit = AbortSignal.any([signal, timeout.signal]);
     const answer = await fetchExternal(url, { method: 'POST', headers, body, redirect: 'manual', signal: limit });
-    const said = (await answer.text()).slice(0, MAX_RESPONSE_CHARACTERS);
-    return classifyResponse(answer, said);
+    const responseText = (await answer.text()).slice(0, MAX_RESPONSE_CHARACTERS);
+    return classifyResponse(answer, responseText);
   } catch (error) {
     const why = timeout.signal.aborted ? 'the request timed out' : describeFailure(error);
     return { outcome: 'again', why, afterMs: null };
@@ -38,9 +38,9 @@ export async function postNotification({ request, withinMs, signal }: PostOption
   }
 }
 
-function classifyResponse({ status, headers }: Response, said: string): Delivery {
+function classifyResponse({ status, headers }: Response, responseText: string): Delivery {
   if (status >= 200 && status < 300) return { outcome: 'delivered', status };
-  const why = `the endpoint returned HTTP ${status} ${said}`.trim();
+  const why = `the endpoint returned HTTP ${status} ${responseText}`.trim();
   if (status < 500 && !RETRYABLE_STATUSES.includes(status)) return { outcome: 'refused', why };
   const seconds = Number(headers.get('retry-after') ?? Number.NaN);
   return { outcome: 'again', why, afterMs: seconds > 0 ? seconds * 1_000 : null };

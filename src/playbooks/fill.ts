@@ -47,4 +47,4 @@ export const listPlaceholders = (text: string): readonly string[] =>
   [...text.matchAll(PLACEHOLDER)].map(([, name]) => name ?? '');
 
 export const fillPlaceholders = (text: string, values: Readonly<Record<string, string>>): string =>
-  text.replace(PLACEHOLDER, (place, name: string) => values[name] ?? place);
+  text.replace(PLACEHOLDER, (placeholder, name: string) => values[name] ?? placeholder);

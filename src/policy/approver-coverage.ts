@@ -29,10 +29,10 @@ export function checkApprovers(authority: Authority, scope: Scope): ApproverCove
   if (autonomy === 'observe') return null;
   const needFor = (
     inverse: Step['inverse'],
-    ruling: PolicyDecisionKind,
+    decisionKind: PolicyDecisionKind,
     action: string | null = null,
   ): ApprovalRequirement =>
-    getApprovalRequirement(authority, { ...scope, autonomy, ruling, steps: [{ action, inverse }] });
+    getApprovalRequirement(authority, { ...scope, autonomy, ruling: decisionKind, steps: [{ action, inverse }] });
   const reversible = needFor(REVERSIBLE, 'needs-approval');
   const actions = listGrantedActions(authority).filter((name) =>
     hasEnoughApprovers(needFor(REVERSIBLE, 'needs-approval', name)),

@@ -92,12 +92,14 @@ const getAnonymousGrant = (authority: Authority, { environment }: ApprovalReques
  * grant, and all its steps must be reversible.
  */
 function isCoveredByGrants(grants: readonly Grant[], { subject, steps, ruling }: ApprovalRequest): boolean {
-  const words = new Set(grants.filter((grant) => isGrantForSubject(grant, subject)).flatMap(({ approve }) => approve));
+  const approvableNames = new Set(
+    grants.filter((grant) => isGrantForSubject(grant, subject)).flatMap(({ approve }) => approve),
+  );
   const isCovered = (step: ApprovalRequest['steps'][number]) =>
-    words.has(isIrreversible(step) ? 'irreversible' : 'reversible') ||
-    words.has(getPolicyActionName(step.action) ?? '');
+    approvableNames.has(isIrreversible(step) ? 'irreversible' : 'reversible') ||
+    approvableNames.has(getPolicyActionName(step.action) ?? '');
   if (!steps.every(isCovered)) return false;
-  return ruling !== 'unproven' || (words.has('unproven') && !steps.some(isIrreversible));
+  return ruling !== 'unproven' || (approvableNames.has('unproven') && !steps.some(isIrreversible));
 }
 
 const isIrreversible = ({ inverse }: Pick<Step, 'inverse'>): boolean => inverse.kind === 'irreversible';

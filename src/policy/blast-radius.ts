@@ -21,9 +21,9 @@ export function getBlastRadius(
   const texts = parts.map(({ text }) => text);
   const onHost = quorum.members.filter((member) => host !== undefined && member.host === host);
   const exposed = onHost.some(({ id }) => id === target) ? [] : onHost;
-  const isMeant = (member: Member) =>
+  const isAffected = (member: Member) =>
     influence.anything || member.id === target || exposed.includes(member) || isNamedIn(texts, member);
-  const members = quorum.members.filter(isMeant).map(({ id }) => id);
+  const members = quorum.members.filter(isAffected).map(({ id }) => id);
   return {
     ...influence,
     touches: distinct([...influence.touches, target, ...members]),

@@ -6,10 +6,10 @@ import type { FlatArgv } from './shell/walk.js';
  * expansions.
  */
 export function describeArgv({ where, words, reads, writes, env }: FlatArgv): string {
-  const place = where.map((name) => `in ${name}: `).join('');
+  const locationPrefix = where.map((name) => `in ${name}: `).join('');
   const command = words.length > 0 ? words.map(describeWord) : env.map((name) => `${name}=…`);
   const files = [...reads.map((path) => `< ${path}`), ...writes.map((path) => `> ${path}`)];
-  return place + [...command, ...files].join(' ');
+  return locationPrefix + [...command, ...files].join(' ');
 }
 
 /** Formats a part, adding a warning if it could act on any member. */

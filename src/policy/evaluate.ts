@@ -89,12 +89,12 @@ export function evaluateStepPolicy(input: StepPolicyInput): StepEvaluation {
  */
 function evaluatePatchPolicy(input: StepPolicyInput): StepEvaluation {
   const nothing: Influence = { touches: [], takesAway: [] };
-  const asks: PolicyDecision = {
+  const needsApproval: PolicyDecision = {
     kind: 'needs-approval',
     reason: 'Medic does not change code: apply and deploy the patch yourself, then approve',
   };
   return {
-    ruling: applyObserveOnly(checkPhase(input) ?? checkPrecondition(UNKNOWN_MUTATION, input) ?? asks, input),
+    ruling: applyObserveOnly(checkPhase(input) ?? checkPrecondition(UNKNOWN_MUTATION, input) ?? needsApproval, input),
     basis: buildApprovalFacts({ ...input, influence: nothing }),
     commands: [],
     margin: '',
@@ -148,13 +148,14 @@ function runChecks(found: Classification, influence: Influence, input: StepPolic
 /**
  * Applies observe-only mode. Proposals are still shown, but running a step is forbidden regardless of who approved it.
  */
-function applyObserveOnly(ruling: PolicyDecision, { autonomy, phase }: StepPolicyInput): PolicyDecision {
-  if (autonomy !== 'observe' || ruling.kind === 'read' || ruling.kind === 'forbidden') return ruling;
-  const kind = phase === 'remediating' || phase === 'undoing' ? 'forbidden' : ruling.kind;
+function applyObserveOnly(policyDecision: PolicyDecision, { autonomy, phase }: StepPolicyInput): PolicyDecision {
+  if (autonomy !== 'observe' || policyDecision.kind === 'read' || policyDecision.kind === 'forbidden')
+    return policyDecision;
+  const kind = phase === 'remediating' || phase === 'undoing' ? 'forbidden' : policyDecision.kind;
   return createDecision(
     kind,
     'MEDIC_POLICY_OBSERVE',
-    `this subject is observe-only, so nothing runs; otherwise: ${ruling.reason}`,
+    `this subject is observe-only, so nothing runs; otherwise: ${policyDecision.reason}`,
   );
 }
 

@@ -28,11 +28,11 @@ export function checkQuorum(question: QuorumInput): QuorumResult {
   const { picture, influence } = question;
   const unreadable = getUnreliableStateReason(question);
   if (unreadable) return { kind: 'unproven', reason: unreadable };
-  const stranger = influence.takesAway.find((target) => !picture.members.some(({ id }) => id === target));
-  if (stranger)
+  const unknownTarget = influence.takesAway.find((target) => !picture.members.some(({ id }) => id === target));
+  if (unknownTarget)
     return {
       kind: 'unproven',
-      reason: `${stranger} would be taken out of service, but is not a member in the cluster state`,
+      reason: `${unknownTarget} would be taken out of service, but is not a member in the cluster state`,
     };
   const { takesAway } = influence;
   const unlisted = getUnlistedReason(picture, takesAway);
@@ -139,15 +139,20 @@ function createLivenessCheck({ members }: QuorumState, victims: readonly Target[
 }
 
 /** Finds a group that would certainly lose its majority or, failing that, one that might. */
-function checkListedGroups(picture: QuorumState, victims: readonly Target[]): QuorumResult | null {
+function checkListedGroups(quorumState: QuorumState, victims: readonly Target[]): QuorumResult | null {
   if (victims.length === 0) return null;
-  const isLive = createLivenessCheck(picture, victims);
+  const isLive = createLivenessCheck(quorumState, victims);
   const count = (group: Group, verdicts: readonly Verdict[]): number =>
     group.voters.filter((voter) => verdicts.includes(isLive(group, voter))).length;
-  const lost = picture.groups.find((group) => count(group, ['yes', 'unknown']) < group.need);
-  const doubtful = lost ?? picture.groups.find((group) => count(group, ['yes']) < group.need);
+  const lost = quorumState.groups.find((group) => count(group, ['yes', 'unknown']) < group.need);
+  const doubtful = lost ?? quorumState.groups.find((group) => count(group, ['yes']) < group.need);
   if (!doubtful) return null;
-  const reason = describeMajorityLoss({ picture, group: doubtful, victims, stay: count(doubtful, ['yes']) });
+  const reason = describeMajorityLoss({
+    picture: quorumState,
+    group: doubtful,
+    victims,
+    stay: count(doubtful, ['yes']),
+  });
   return { kind: lost ? 'broken' : 'unproven', reason };
 }
 
@@ -175,8 +180,8 @@ function explainNotLive({ members }: QuorumState, { behind }: Group, voter: Targ
 }
 
 /** Prefixes a description with the member's name, unless the subject's wording already includes it. */
-const prefixMemberName = (member: Target, words: string): string =>
-  words.includes(member) ? words : `${member} is ${words}`;
+const prefixMemberName = (member: Target, message: string): string =>
+  message.includes(member) ? message : `${member} is ${message}`;
 
 /** Enforces one member at a time. No other member may be touched while one is impaired. */
 function checkOneMemberAtATime(state: QuorumState, influence: Influence): QuorumResult | null {

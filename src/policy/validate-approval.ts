@@ -29,11 +29,13 @@ export type ApprovalValidation =
 const MAX_APPROVAL_VALIDITY_MS = 24 * 3_600_000;
 
 /** Validates an answer. Anyone may reject a proposal, provided that they do not impersonate someone else. */
-export function validateApproval(scales: ApprovalContext, answer: ProposalResponse): ApprovalValidation {
+export function validateApproval(approvalContext: ApprovalContext, answer: ProposalResponse): ApprovalValidation {
   return (
-    checkNotStale(scales, answer) ??
-    checkSignature(scales, answer) ??
-    (answer.answer === 'approve' ? (checkExpiry(scales, answer) ?? checkAuthorisation(scales, answer)) : null) ?? {
+    checkNotStale(approvalContext, answer) ??
+    checkSignature(approvalContext, answer) ??
+    (answer.answer === 'approve'
+      ? (checkExpiry(approvalContext, answer) ?? checkAuthorisation(approvalContext, answer))
+      : null) ?? {
       ok: true,
     }
   );
@@ -48,12 +50,16 @@ export interface SignedRequestContext extends Pick<ApprovalContext, 'authority' 
 /**
  * Validates a request. If medic.yaml lists people, the request must be signed by one who has a role for the subject.
  */
-export function validateSignedRequest(scales: SignedRequestContext, request: UserMessage): ApprovalValidation {
-  const { authority, purpose, subject } = scales;
+export function validateSignedRequest(requestContext: SignedRequestContext, request: UserMessage): ApprovalValidation {
+  const { authority, purpose, subject } = requestContext;
   if (authority.people.length === 0) return { ok: true };
   if (request.signature === undefined)
     return no('MEDIC_DECIDE_UNSIGNED', `medic.yaml lists people, so an ${purpose} on ${subject} must be signed`);
-  return checkSignature(scales, request) ?? checkExpiry(scales, request) ?? checkRole(scales, request) ?? { ok: true };
+  return (
+    checkSignature(requestContext, request) ??
+    checkExpiry(requestContext, request) ??
+    checkRole(requestContext, request) ?? { ok: true }
+  );
 }
 
 function checkRole(
@@ -65,8 +71,8 @@ function checkRole(
 }
 
 /** Returns the currently valid approvals, keeping the latest from each person. */
-export function listValidApprovals(scales: ApprovalContext, approvals: readonly Approval[]): Approval[] {
-  const counting = approvals.filter((each) => each.answer === 'approve' && validateApproval(scales, each).ok);
+export function listValidApprovals(approvalContext: ApprovalContext, approvals: readonly Approval[]): Approval[] {
+  const counting = approvals.filter((each) => each.answer === 'approve' && validateApproval(approvalContext, each).ok);
   return counting.filter(
     (each, i) => !counting.slice(i + 1).some((later) => getApproverKey(later) === getApproverKey(each)),
   );
@@ -82,8 +88,10 @@ const getApproverKey = ({ by, signature }: ProposalResponse): string =>
  * Checks whether the valid approvals meet the required number of approvers. An accepted unsigned approval counts as
  * one.
  */
-export const hasEnoughApprovals = ({ authority, matter }: ApprovalContext, stand: readonly Approval[]): boolean =>
-  stand.length >= getApprovalRequirement(authority, matter).people;
+export const hasEnoughApprovals = (
+  { authority, matter }: ApprovalContext,
+  validApprovals: readonly Approval[],
+): boolean => validApprovals.length >= getApprovalRequirement(authority, matter).people;
 
 function checkNotStale({ proposal, basisHash }: ApprovalContext, answer: ProposalResponse): ApprovalValidation | null {
   if (answer.proposal === proposal && answer.basisHash === basisHash) return null;

@@ -37,17 +37,18 @@ export function createReasonerChain(deps: ChainDeps): Reasoner {
   const { models, rules } = deps;
   return {
     name: models[0]?.name ?? rules.name,
-    async reason(digest, tools) {
-      const unpaid = checkSpendingLimits(digest);
-      if (unpaid) return fallBackToRules(rules, { digest, tools, why: unpaid });
+    async reason(reasonerInput, tools) {
+      const unpaid = checkSpendingLimits(reasonerInput);
+      if (unpaid) return fallBackToRules(rules, { digest: reasonerInput, tools, why: unpaid });
       const passed: string[] = [];
       for (const model of models) {
-        const outcome = await tryModel(deps, model, { digest, tools });
+        const outcome = await tryModel(deps, model, { digest: reasonerInput, tools });
         if (outcome.kind === 'thought') return withNotes(outcome.thought, passed);
-        if (outcome.kind === 'unpaid') return fallBackToRules(rules, { digest, tools, why: outcome.why });
+        if (outcome.kind === 'unpaid')
+          return fallBackToRules(rules, { digest: reasonerInput, tools, why: outcome.why });
         passed.push(outcome.why);
       }
-      return fallBackToRules(rules, { digest, tools, why: passed.join('; ') });
+      return fallBackToRules(rules, { digest: reasonerInput, tools, why: passed.join('; ') });
     },
   };
 }
@@ -75,9 +76,9 @@ async function tryModel(deps: ChainDeps, model: Reasoner, { digest, tools }: Rea
   const skipped = getSkipReason(deps, model, attempt);
   if (skipped) return { kind: 'passed', why: skipped };
   try {
-    const thought = await model.reason(digest, tools);
+    const modelResult = await model.reason(digest, tools);
     deps.resting.delete(model.name);
-    return { kind: 'thought', thought };
+    return { kind: 'thought', thought: modelResult };
   } catch (error) {
     if (error instanceof BudgetRefusal) return { kind: 'unpaid', why: error.message };
     if (!(error instanceof ModelFailure)) throw error;
@@ -110,11 +111,11 @@ async function fallBackToRules(
   rules: Reasoner,
   { digest, tools, why }: ReasonerRequest & { readonly why: string },
 ): Promise<ReasonerResult> {
-  const thought = await rules.reason(digest, tools);
+  const rulesResult = await rules.reason(digest, tools);
   const { calls } = tools.attempt;
   const paid = calls.length > 0 ? { calls, usage: sumModelUsage(calls) } : {};
-  return withNotes({ ...thought, ...paid }, [`falling back to rules: ${why}`]);
+  return withNotes({ ...rulesResult, ...paid }, [`falling back to rules: ${why}`]);
 }
 
-const withNotes = (thought: ReasonerResult, notes: readonly string[]): ReasonerResult =>
-  notes.length === 0 ? thought : { ...thought, notes: [...notes, ...(thought.notes ?? [])] };
+const withNotes = (reasonerResult: ReasonerResult, notes: readonly string[]): ReasonerResult =>
+  notes.length === 0 ? reasonerResult : { ...reasonerResult, notes: [...notes, ...(reasonerResult.notes ?? [])] };

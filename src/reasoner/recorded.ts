@@ -19,9 +19,10 @@ export function createRecordedReasoner(archive: readonly RecordedThought[]): Rea
   return {
     name: 'recorded',
     async reason({ ticket, turn }) {
-      const thought = byTurn.get(turn);
+      const recordedResult = byTurn.get(turn);
       // The original call was already paid for.
-      if (thought) return { ...thought, reasoner: 'recorded', usage: { ...thought.usage, usd: 0 } };
+      if (recordedResult)
+        return { ...recordedResult, reasoner: 'recorded', usage: { ...recordedResult.usage, usd: 0 } };
       const held = [...byTurn.keys()].sort((a, b) => a - b).join(', ') || 'none';
       throw new MedicError(
         'MEDIC_REASONER_NOTHING_RECORDED',

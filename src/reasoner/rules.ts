@@ -27,8 +27,8 @@ export function createRulesReasoner<P>(ruleSet: RuleSet<P>): Reasoner {
   const promptSha = hashRulesVersion(ruleSet.rulesVersion);
   return {
     name: 'rules',
-    async reason(digest, tools) {
-      const step = await runRules({ ruleSet, digest, tools });
+    async reason(reasonerInput, tools) {
+      const step = await runRules({ ruleSet, digest: reasonerInput, tools });
       return { ...step, promptSha, ...NO_MODEL };
     },
   };
@@ -56,25 +56,30 @@ async function runRules<P>({
   digest,
   tools,
 }: Turn<P>): Promise<Pick<ReasonerResult, 'nextStep' | 'hypotheses'>> {
-  const picture = JSON.parse(await tools.body(digest.picture.evidence)) as P;
-  const calm = concludeIfHealthy({ digest, checks: ruleSet.checks, picture });
-  if (calm) return { nextStep: calm, hypotheses: [] };
+  const clusterState = JSON.parse(await tools.body(digest.picture.evidence)) as P;
+  const healthyConclusion = concludeIfHealthy({ digest, checks: ruleSet.checks, picture: clusterState });
+  if (healthyConclusion) return { nextStep: healthyConclusion, hypotheses: [] };
 
   if (digest.violations.length > 0 && digest.violations.every(({ unknown }) => unknown))
     return { nextStep: { kind: 'escalate', why: describeUnknownChecks(digest) }, hypotheses: [] };
 
   const followed = findMatchingRule(ruleSet.rules, getSymptoms(digest));
   if (!followed) return { nextStep: { kind: 'escalate', why: describeNoMatchingRule(digest) }, hypotheses: [] };
-  const candidates = followed.rule.candidates(followed.target, picture);
-  const facts = await gatherFacts({ digest, picture, calls: listCandidateQueries(candidates), body: tools.body });
-  const board = assessCandidates(candidates, facts);
+  const candidates = followed.rule.candidates(followed.target, clusterState);
+  const facts = await gatherFacts({
+    digest,
+    picture: clusterState,
+    calls: listCandidateQueries(candidates),
+    body: tools.body,
+  });
+  const hypotheses = assessCandidates(candidates, facts);
   const step =
-    planNextQueries({ digest, board: selectHypothesesToQuery(board, digest.expects, ruleSet) }) ??
-    waitForClear({ digest, checks: ruleSet.checks, picture, board }) ??
-    decideNextStep({ digest, board, target: followed.target, playbooks: ruleSet.playbooks ?? [] });
+    planNextQueries({ digest, board: selectHypothesesToQuery(hypotheses, digest.expects, ruleSet) }) ??
+    waitForClear({ digest, checks: ruleSet.checks, picture: clusterState, board: hypotheses }) ??
+    decideNextStep({ digest, board: hypotheses, target: followed.target, playbooks: ruleSet.playbooks ?? [] });
   // Do not escalate until every available query has been run.
-  const nextStep = step.kind === 'escalate' ? (planNextQueries({ digest, board }) ?? step) : step;
-  return { nextStep, hypotheses: toHypothesisUpdates(board, digest) };
+  const nextStep = step.kind === 'escalate' ? (planNextQueries({ digest, board: hypotheses }) ?? step) : step;
+  return { nextStep, hypotheses: toHypothesisUpdates(hypotheses, digest) };
 }
 
 /**

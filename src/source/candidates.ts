@@ -56,10 +56,10 @@ interface DeployContext {
  * problem.
  */
 function buildNewRevisionCandidate(
-  of: DeployContext,
+  deployContext: DeployContext,
   others: readonly CandidateCause<WithDeploymentState>[],
 ): CandidateCause<WithDeploymentState> {
-  const { deployed, change } = of;
+  const { deployed, change } = deployContext;
   const [now, good] = [shortenRevision(change.now.revision), shortenRevision(change.good.revision)];
   const commits = buildCommitsQuery(deployed, change);
   const cause = { class: BAD_DEPLOY, target: now };
@@ -94,7 +94,7 @@ function buildNewRevisionCandidate(
     claim: `the latest deployed revision, ${now}, is faulty`,
     queries: [commits],
     assess,
-    ...buildRollbackRepair(of),
+    ...buildRollbackRepair(deployContext),
   };
 }
 

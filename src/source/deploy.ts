@@ -35,10 +35,10 @@ export function updateDeploys(
   { at, revisions, isWell }: DeployObservation,
 ): readonly Deploy[] {
   const before = listRunningDeploys(deploys);
-  const goesOn = (deploy: Deploy) => before.includes(deploy) && revisions.includes(deploy.revision);
+  const isStillRunning = (deploy: Deploy) => before.includes(deploy) && revisions.includes(deploy.revision);
   const begun = revisions.filter((revision) => !before.some((deploy) => deploy.revision === revision));
   return [
-    ...deploys.map((deploy) => (goesOn(deploy) ? extendDeploy(deploy, { at, isWell }) : deploy)),
+    ...deploys.map((deploy) => (isStillRunning(deploy) ? extendDeploy(deploy, { at, isWell }) : deploy)),
     ...begun.map((revision) => ({ revision, from: at, until: at, wellMs: 0, wellAt: isWell ? at : null })),
   ].slice(-MAX_DEPLOYS);
 }

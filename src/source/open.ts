@@ -71,7 +71,7 @@ const observeWithDeploys =
  * evaluated.
  */
 function isSubjectHealthy({ checks: invariants }: Subject<unknown>, state: unknown): boolean | null {
-  const checks = invariants.filter(({ use }) => use === 'files').map((invariant) => invariant.check(state));
+  const checks = invariants.filter(({ use }) => use === 'files').map((healthCheck) => healthCheck.check(state));
   if (checks.some(({ broken }) => broken.length > 0)) return false;
   return checks.every(isFullyEvaluated) ? true : null;
 }

@@ -23,16 +23,16 @@ export async function fetchRunningRevisions(
 ): Promise<readonly string[]> {
   const { running } = source;
   if (running === undefined) return [await fetchNewestCommit(source, git)];
-  const said = await runCommand(host, running);
-  const words = [...new Set(said.match(WORD) ?? [])].slice(0, MAX_WORDS);
+  const commandOutput = await runCommand(host, running);
+  const words = [...new Set(commandOutput.match(WORD) ?? [])].slice(0, MAX_WORDS);
   const commits = await resolveCommits(words, git);
   const named = words.filter((word) => commits.has(word));
   // Prefer hashes, because another word may match a branch name by coincidence.
-  const meant = named.some(isHash) ? named.filter(isHash) : named;
-  if (meant.length > 0) return [...new Set(meant.map((word) => commits.get(word) as string))];
+  const revisionNames = named.some(isHash) ? named.filter(isHash) : named;
+  if (revisionNames.length > 0) return [...new Set(revisionNames.map((word) => commits.get(word) as string))];
   const lost = words.find(isHash);
   if (lost) throw new Error(`the running revision ${lost} is not in the repository: run git fetch there`);
-  throw new Error(`\`${running}\` did not print a revision: ${said.trim().slice(0, 100) || 'no output'}`);
+  throw new Error(`\`${running}\` did not print a revision: ${commandOutput.trim().slice(0, 100) || 'no output'}`);
 }
 
 async function fetchNewestCommit(source: SourceSettings, git: Host): Promise<string> {
@@ -47,8 +47,8 @@ const isHash = (word: string): boolean => /^[0-9a-f]{7,64}$/.test(word);
 /** Resolves hashes, tags and branch names to commits. */
 async function resolveCommits(names: readonly string[], git: Host): Promise<ReadonlyMap<string, string>> {
   if (names.length === 0) return new Map();
-  const asked = quote(names.map((name) => `${name}^{commit}`).join('\n'));
-  const answers = await runCommand(git, `printf '%s\\n' ${asked} | git cat-file --batch-check 2>/dev/null`);
+  const quotedRevisions = quote(names.map((name) => `${name}^{commit}`).join('\n'));
+  const answers = await runCommand(git, `printf '%s\\n' ${quotedRevisions} | git cat-file --batch-check 2>/dev/null`);
   const commits = answers.split('\n').map((line) => /^([0-9a-f]{40,64}) commit /.exec(line)?.[1]);
   return new Map(names.flatMap((name, at) => (commits[at] ? [[name, commits[at]] as const] : [])));
 }
@@ -104,6 +104,6 @@ async function runCommand(host: Host, command: string): Promise<string> {
   const failure = explainMissingExitCode(outcome);
   if (failure !== null) throw new Error(`${host.name}: ${failure}`);
   if (outcome.exitCode === 0) return text;
-  const said = text.trim().slice(0, 300) || 'no output';
-  throw new Error(`\`${command.slice(0, 100)}\` on ${host.name}: exit ${outcome.exitCode}, ${said}`);
+  const outputExcerpt = text.trim().slice(0, 300) || 'no output';
+  throw new Error(`\`${command.slice(0, 100)}\` on ${host.name}: exit ${outcome.exitCode}, ${outputExcerpt}`);
 }

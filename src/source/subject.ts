@@ -47,7 +47,7 @@ const EXAMPLE_QUERIES = [
   'diff REV REV -- PATH',
   'show REV:PATH',
   'grep -n TEXT REV -- PATH',
-].map((words) => `git ${words}`);
+].map((gitArgs) => `git ${gitArgs}`);
 
 const PROMPT_CONTEXT = `This service's source code is on the host \`${SOURCE_HOST}\`. Only read-only \`git\` commands run there, and there is no checkout, so name a revision in each
 command. The cluster state shows the running revision, the last good revision, and the configuration and schema files that changed between them.
@@ -80,12 +80,12 @@ function describeDiff(command: string, body: string): string | null {
 
 function describeFile(difference: string): string {
   const name = /^(?:\+\+\+ b|--- a)\/(.*?)\t?$/gm;
-  const count = (sign: RegExp) =>
+  const count = (pattern: RegExp) =>
     difference
       .split(/^@@ .*$/m)
       .slice(1)
       .join('\n')
-      .match(sign)?.length ?? 0;
+      .match(pattern)?.length ?? 0;
   const file = [...difference.matchAll(name)].at(-1)?.[1] ?? difference.split('\n')[0];
   return `${file} +${count(/^\+/gm)} -${count(/^-/gm)}`;
 }
@@ -102,11 +102,11 @@ function summarizeDeployment({ deployed }: WithDeploymentState): readonly string
 }
 
 function describeChange({ changed }: DeploymentState, { good }: RevisionChange): readonly string[] {
-  const told = `the last good revision was ${shortenRevision(good.revision)}, until ${good.until}`;
-  if (!changed) return [told];
+  const lastGoodText = `the last good revision was ${shortenRevision(good.revision)}, until ${good.until}`;
+  if (!changed) return [lastGoodText];
   const { configuration, schema } = changed;
   return [
-    told,
+    lastGoodText,
     configuration.length > 0 ? `configuration changed: ${configuration.join(', ')}` : 'no configuration changes',
     schema.length > 0 ? `schema changed: ${schema.join(', ')}` : 'no schema changes',
   ];

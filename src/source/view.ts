@@ -57,8 +57,8 @@ const SECRET_FILE_PATTERNS = [
  * Builds a config that copies only the object and reference storage formats, without which the repository cannot be
  * read.
  */
-function buildViewConfig(theirs: string): string {
-  const value = (name: string) => new RegExp(`^\\s*${name}\\s*=\\s*"?(\\w+)"?\\s*$`, 'im').exec(theirs)?.[1];
+function buildViewConfig(sourcePath: string): string {
+  const value = (name: string) => new RegExp(`^\\s*${name}\\s*=\\s*"?(\\w+)"?\\s*$`, 'im').exec(sourcePath)?.[1];
   const [format, references] = [value('objectformat'), value('refstorage')];
   const extensions = [
     ...(format ? [`\tobjectFormat = ${format}`] : []),
@@ -79,10 +79,10 @@ function buildViewConfig(theirs: string): string {
  * bare repository.
  */
 async function findGitDir(repository: string): Promise<string> {
-  const beside = join(repository, '.git');
-  if (existsSync(beside)) {
-    if ((await stat(beside)).isDirectory()) return beside;
-    const [, elsewhere] = /^gitdir: (.+)$/m.exec(await readFile(beside, 'utf8')) ?? [];
+  const dotGitPath = join(repository, '.git');
+  if (existsSync(dotGitPath)) {
+    if ((await stat(dotGitPath)).isDirectory()) return dotGitPath;
+    const [, elsewhere] = /^gitdir: (.+)$/m.exec(await readFile(dotGitPath, 'utf8')) ?? [];
     if (elsewhere) return resolve(repository, elsewhere);
   }
   if (existsSync(join(repository, 'HEAD')) && existsSync(join(repository, 'objects'))) return repository;

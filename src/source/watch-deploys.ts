@@ -45,17 +45,17 @@ export async function watchDeploys(options: WatchDeploysOptions): Promise<Deploy
   const compare = createChangedFilesLookup(options);
   let deploys: readonly Deploy[] = DEPLOY_HISTORY_SCHEMA.safeParse(await memory.read()).data ?? [];
   let running: Reading<readonly string[]> = gap('not queried yet', buildReadingOrigin(options));
-  let asking: Promise<void> | null = null;
-  let askedAt = Number.NEGATIVE_INFINITY;
+  let pendingPoll: Promise<void> | null = null;
+  let lastPolledAt = Number.NEGATIVE_INFINITY;
   let keptAt = Number.NEGATIVE_INFINITY;
 
-  const ask = async (): Promise<void> => {
-    askedAt = now();
+  const pollRevisions = async (): Promise<void> => {
+    lastPolledAt = now();
     running = await fetchRunningRevisions(source, places).then(
       (revisions) => known(revisions, buildReadingOrigin(options)),
       (error: Error) => gap(error.message, buildReadingOrigin(options)),
     );
-    asking = null;
+    pendingPoll = null;
   };
   const keep = (newest: Deploy | undefined): void => {
     if (deploys.at(-1)?.from === newest?.from && now() - keptAt < SAVE_INTERVAL_MS) return;
@@ -64,10 +64,10 @@ export async function watchDeploys(options: WatchDeploysOptions): Promise<Deploy
   };
 
   return {
-    async poll(how) {
-      if (how === 'usual' && now() - askedAt < everyMs) return;
-      asking ??= ask();
-      if (how === 'now') await asking;
+    async poll(mode) {
+      if (mode === 'usual' && now() - lastPolledAt < everyMs) return;
+      pendingPoll ??= pollRevisions();
+      if (mode === 'now') await pendingPoll;
     },
     async recordHealth(isWell) {
       const newest = deploys.at(-1);
@@ -87,19 +87,19 @@ const buildReadingOrigin = ({ source: { on = 'medic', running }, now }: WatchDep
 
 /** Returns a function that lists the files changed by a deploy. Each deploy is queried only once. */
 function createChangedFilesLookup({ source, places, provenMs }: WatchDeploysOptions) {
-  let told: { readonly of: string; readonly changed: Promise<ChangedFiles | null> } = {
+  let cachedChanges: { readonly of: string; readonly changed: Promise<ChangedFiles | null> } = {
     of: '',
     changed: Promise.resolve(null),
   };
   return (deploys: readonly Deploy[]): Promise<ChangedFiles | null> => {
     const change = getRevisionChange({ deploys, provenMs });
     const pair = change ? ([change.good.revision, change.now.revision] as const) : null;
-    const of = pair?.join(' ') ?? '';
-    if (of !== told.of)
-      told = {
-        of,
+    const cacheKey = pair?.join(' ') ?? '';
+    if (cacheKey !== cachedChanges.of)
+      cachedChanges = {
+        of: cacheKey,
         changed: pair ? fetchChangedFiles(source, pair, places.git).catch(() => null) : Promise.resolve(null),
       };
-    return told.changed;
+    return cachedChanges.changed;
   };
 }

@@ -30,8 +30,8 @@ const isLoopback = (host: string): boolean => /^(127\.|::1$|localhost$)/.test(ho
  * @param node - An address by which other members know the node.
  * @param from - The address through which Medic reached the node. If it is loopback, the node may be on this machine.
  */
-export function resolveReachableAddress(told: string, node: string, from = node): string {
-  const [bound, known] = [parseAddress(told), parseAddress(node)];
+export function resolveReachableAddress(reportedAddress: string, node: string, from = node): string {
+  const [bound, known] = [parseAddress(reportedAddress), parseAddress(node)];
   const isElsewhere = isLoopback(bound.host) && !isLoopback(known.host) && !isLoopback(parseAddress(from).host);
   return formatAddress(WILDCARDS.includes(bound.host) || isElsewhere ? { ...known, port: bound.port } : bound);
 }

@@ -11,45 +11,45 @@ import type { CauseClass, HealthCheck } from './health-check.js';
 export type PartSelector<Whole, Part> = (whole: Whole) => Part;
 
 export const liftHealthCheck = <Whole, Part>(
-  invariant: HealthCheck<Part>,
-  partOf: PartSelector<Whole, Part>,
-): HealthCheck<Whole> => ({ ...invariant, check: (whole) => invariant.check(partOf(whole)) });
+  healthCheck: HealthCheck<Part>,
+  selectPart: PartSelector<Whole, Part>,
+): HealthCheck<Whole> => ({ ...healthCheck, check: (whole) => healthCheck.check(selectPart(whole)) });
 
 export const liftCause = <Whole, Part>(
   cause: CauseClass<Part>,
-  partOf: PartSelector<Whole, Part>,
+  selectPart: PartSelector<Whole, Part>,
 ): CauseClass<Whole> => ({
   ...cause,
-  isGone: (whole, target) => cause.isGone(partOf(whole), target),
+  isGone: (whole, target) => cause.isGone(selectPart(whole), target),
 });
 
-export function liftAction<Whole, Part>(action: Action<Part>, partOf: PartSelector<Whole, Part>): Action<Whole> {
+export function liftAction<Whole, Part>(action: Action<Part>, selectPart: PartSelector<Whole, Part>): Action<Whole> {
   const { requiresApproval, playbookStep: _, ...rest } = action;
   return {
     ...rest,
-    precondition: (whole, target) => action.precondition(partOf(whole), target),
-    call: (target, whole) => action.call(target, partOf(whole)),
-    inverse: (whole, target) => action.inverse(partOf(whole), target),
-    isDone: (whole, target) => action.isDone(partOf(whole), target),
+    precondition: (whole, target) => action.precondition(selectPart(whole), target),
+    call: (target, whole) => action.call(target, selectPart(whole)),
+    inverse: (whole, target) => action.inverse(selectPart(whole), target),
+    isDone: (whole, target) => action.isDone(selectPart(whole), target),
     ...(requiresApproval && {
-      requiresApproval: (whole: Whole, target, runs) => requiresApproval(partOf(whole), target, runs),
+      requiresApproval: (whole: Whole, target, runs) => requiresApproval(selectPart(whole), target, runs),
     }),
   };
 }
 
 export const liftRule = <Whole, Part>(
   rule: DiagnosisRule<Part>,
-  partOf: PartSelector<Whole, Part>,
+  selectPart: PartSelector<Whole, Part>,
 ): DiagnosisRule<Whole> => ({
   ...rule,
   candidates: (target, whole) =>
-    rule.candidates(target, partOf(whole)).map((candidate) => liftCandidate(candidate, partOf)),
+    rule.candidates(target, selectPart(whole)).map((candidate) => liftCandidate(candidate, selectPart)),
 });
 
 const liftCandidate = <Whole, Part>(
   candidate: CandidateCause<Part>,
-  partOf: PartSelector<Whole, Part>,
+  selectPart: PartSelector<Whole, Part>,
 ): CandidateCause<Whole> => ({
   ...candidate,
-  assess: (facts) => candidate.assess({ ...facts, state: partOf(facts.state) }),
+  assess: (facts) => candidate.assess({ ...facts, state: selectPart(facts.state) }),
 });

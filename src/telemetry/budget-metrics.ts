@@ -22,10 +22,10 @@ export interface BudgetMetricsOptions {
  */
 export function registerBudgetMetrics({ registry, read, withinMs = 2_000 }: BudgetMetricsOptions): void {
   const view = shareInFlight(() => pTimeout(read(), { milliseconds: withinMs }).catch(() => null));
-  const refill = async (metric: Gauge | Counter, label: string, valuesOf: (view: BudgetView) => ValuesByLabel) => {
+  const refill = async (metric: Gauge | Counter, label: string, getValues: (view: BudgetView) => ValuesByLabel) => {
     const seen = await view();
     metric.reset();
-    for (const [name, value] of Object.entries(seen ? valuesOf(seen) : {})) metric.inc({ [label]: name }, value);
+    for (const [name, value] of Object.entries(seen ? getValues(seen) : {})) metric.inc({ [label]: name }, value);
   };
   const registers = [registry];
   new Gauge({
@@ -74,10 +74,10 @@ const getCallCounts = ({ counts: { granted, lost, found, overruns } }: BudgetVie
 });
 
 /** Shares one in-flight request among the metrics of a scrape, which are collected concurrently. */
-function shareInFlight<T>(ask: () => Promise<T>): () => Promise<T> {
+function shareInFlight<T>(load: () => Promise<T>): () => Promise<T> {
   let running: Promise<T> | null = null;
   return () => {
-    running ??= ask().finally(() => {
+    running ??= load().finally(() => {
       running = null;
     });
     return running;

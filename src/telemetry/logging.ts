@@ -50,13 +50,13 @@ export function createLog({ name, level, stream, known }: LogOptions): Logger {
  * @throws `MEDIC_CONFIG_INVALID` if the level is unknown.
  */
 export function getLogLevel(env: Env): LogLevel {
-  const asked = env.MEDIC_LOG || 'info';
-  const level = LOG_LEVELS.find((known) => known === asked);
+  const requestedLevel = env.MEDIC_LOG || 'info';
+  const level = LOG_LEVELS.find((known) => known === requestedLevel);
   if (level) return level;
   const levels = LOG_LEVELS.map((known) => `\`${known}\``).join(', ');
   throw new MedicError(
     'MEDIC_CONFIG_INVALID',
-    `\`MEDIC_LOG\` must be one of ${levels}, not \`${asked}\`.`,
+    `\`MEDIC_LOG\` must be one of ${levels}, not \`${requestedLevel}\`.`,
     'Correct or unset it.',
   );
 }

@@ -113,7 +113,7 @@ export function createMetrics({
     labelNames: ['kind'],
     registers,
   });
-  const looks = new Counter({ name: 'medic_looks_total', help: 'Read-only queries executed.', registers });
+  const queryCounter = new Counter({ name: 'medic_looks_total', help: 'Read-only queries executed.', registers });
   const acts = new Counter({
     name: 'medic_acts_total',
     help: 'Mutating steps by outcome.',
@@ -178,7 +178,7 @@ export function createMetrics({
     },
     recordTransition: ({ subject, to }) => moves.inc({ subject: subjectLabel(subject), to }),
     recordPolicyDecision: (kind) => rulings.inc({ kind }),
-    recordQuery: () => looks.inc(),
+    recordQuery: () => queryCounter.inc(),
     recordAction: (outcome) => acts.inc({ outcome }),
     recordModelFailure: ({ model, kind }) =>
       modelFailures.inc({ model: modelLabel(model), what: FAILURE_LABELS[kind] }),

@@ -34,8 +34,8 @@ const MAX_ROWS_SHOWN = 4;
  */
 export function summarizeTableRows([, ...rows]: readonly string[], noun: string): string {
   if (rows.length === 0) return `no ${noun}`;
-  const told = rows.slice(0, MAX_ROWS_SHOWN).map((row) => row.split(/ {2,}/).slice(0, MAX_ROWS_SHOWN).join(' '));
-  return `${formatCountWithNoun(rows.length, noun)}: ${told.join(' · ')}${rows.length > MAX_ROWS_SHOWN ? ' · …' : ''}`;
+  const shownRows = rows.slice(0, MAX_ROWS_SHOWN).map((row) => row.split(/ {2,}/).slice(0, MAX_ROWS_SHOWN).join(' '));
+  return `${formatCountWithNoun(rows.length, noun)}: ${shownRows.join(' · ')}${rows.length > MAX_ROWS_SHOWN ? ' · …' : ''}`;
 }
 
 const formatCell = (cell: unknown): string =>

@@ -33,7 +33,7 @@ const SERVICE_ACCOUNT_DIR = '/var/run/secrets/kubernetes.io/serviceaccount';
 export function createKubernetes(settings: KubernetesConfig, env: Env): Tool {
   const { namespace, operator, see } = settings;
   const server = resolveApiServer(settings, env);
-  const ask = (path: string, signal?: AbortSignal) =>
+  const sendRequest = (path: string, signal?: AbortSignal) =>
     requestWebTool(server, env, { path, signal, headers: { accept: TABLE_ACCEPT_HEADER } });
   const own = `/api/v1/namespaces/${namespace}`;
   return {
@@ -45,13 +45,13 @@ export function createKubernetes(settings: KubernetesConfig, env: Env): Tool {
       `${own}/events?fieldSelector=type%3DWarning&limit=50`,
       ...operator.map((resource) => `/apis/${getApiGroup(resource)}/v1alpha1/namespaces/${namespace}/${resource}`),
     ],
-    request: async ({ path }, signal) => formatIfTable(await ask(path, signal)),
+    request: async ({ path }, signal) => formatIfTable(await sendRequest(path, signal)),
     describe: ({ path }, body) =>
       isLog(path) ? null : summarizeTableRows(body.split('\n'), getSingularResourceName(path)),
     condense: () => null,
     getViewLink: ({ path }) => see ?? toKubectlCommand(path),
     async checkStatus() {
-      const answer = await ask(`${own}/pods`);
+      const answer = await sendRequest(`${own}/pods`);
       if (answer.failure) throw new Error(answer.failure);
       const table = formatKubernetesTable(answer.body);
       if (answer.status !== 200 || !table)

@@ -19,18 +19,18 @@ const LABELS_PATH = '/loki/api/v1/labels';
 export function createLoki(settings: LokiTool, env: Env): Tool {
   const { tenant, first, see = null } = settings;
   const headers: Record<string, string> = tenant ? { 'x-scope-orgid': tenant } : {};
-  const ask = (path: string, signal?: AbortSignal) => requestWebTool(settings, env, { path, headers, signal });
+  const sendRequest = (path: string, signal?: AbortSignal) => requestWebTool(settings, env, { path, headers, signal });
   return {
     name: LOKI,
     endpoint: new URL(settings.url).host,
     reads: [{ api: LOKI, method: 'GET', path: READ_ONLY_PATHS, classify: () => READ }],
     first: first.map((query) => `/loki/api/v1/query_range?query=${encodeURIComponent(query)}`),
-    request: async ({ path }, signal) => formatAsLines(await ask(path, signal)),
+    request: async ({ path }, signal) => formatAsLines(await sendRequest(path, signal)),
     describe: ({ path }, body) => (/\/query/.test(path) ? summarizeLines(body) : null),
     condense: () => null,
     getViewLink: () => see,
     async checkStatus() {
-      const answer = await ask(LABELS_PATH);
+      const answer = await sendRequest(LABELS_PATH);
       if (answer.failure) throw new Error(answer.failure);
       const labels = z
         .object({ status: z.literal('success'), data: z.array(z.string()).optional() })

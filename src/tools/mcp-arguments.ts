@@ -34,8 +34,8 @@ export function describeToolArguments({ properties = {}, required = [] }: InputS
   const sorted = names
     .sort((a, b) => Number(required.includes(b)) - Number(required.includes(a)))
     .slice(0, MAX_ARGUMENTS_SHOWN);
-  const told = sorted.map((name) => `${name}=${formatTypeName(properties[name]?.type)}`);
-  return told.length > 0 ? `?${told.join('&')}` : '';
+  const argumentTexts = sorted.map((name) => `${name}=${formatTypeName(properties[name]?.type)}`);
+  return argumentTexts.length > 0 ? `?${argumentTexts.join('&')}` : '';
 }
 
 const formatTypeName = (type: unknown): string =>

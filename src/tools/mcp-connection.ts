@@ -34,8 +34,8 @@ export async function connectMcp(settings: McpServerConfig, env: Env, onClose: (
   return {
     schemas: await fetchToolSchemas(client),
     async call(name, input, signal) {
-      const asked = { name, arguments: input };
-      const { content, isError } = await client.callTool(asked, undefined, { signal, timeout: REQUEST_TIMEOUT_MS });
+      const toolCall = { name, arguments: input };
+      const { content, isError } = await client.callTool(toolCall, undefined, { signal, timeout: REQUEST_TIMEOUT_MS });
       const text = extractText(content);
       if (isError) throw new Error(`the tool returned an error: ${toOneLine(text, 300)}`);
       if (Buffer.byteLength(text) <= MAX_RESPONSE_BYTES) return text;

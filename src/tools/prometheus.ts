@@ -80,15 +80,15 @@ const splitPathAndQuery = (path: string): readonly string[] => {
 /** Returns a link to a graph of the same expression. */
 function buildGraphUrl({ url, see = url }: WebTool, { path }: HttpCall): string | null {
   const [route = '', query = ''] = splitPathAndQuery(path);
-  const asked = new URLSearchParams(query);
-  const expression = asked.get('query');
+  const searchParams = new URLSearchParams(query);
+  const expression = searchParams.get('query');
   if (expression === null || !/\/query(_range)?$/.test(route)) return null;
-  return joinUrl(see, `/graph?g0.expr=${encodeURIComponent(expression)}&g0.tab=0&${getGraphTimeRange(asked)}`);
+  return joinUrl(see, `/graph?g0.expr=${encodeURIComponent(expression)}&g0.tab=0&${getGraphTimeRange(searchParams)}`);
 }
 
 /** Returns the graph's time range, which is the last hour unless the query specified another. */
-function getGraphTimeRange(asked: URLSearchParams): string {
-  const [from, until] = ['start', 'end'].map((name) => Date.parse(asked.get(name) ?? ''));
+function getGraphTimeRange(searchParams: URLSearchParams): string {
+  const [from, until] = ['start', 'end'].map((name) => Date.parse(searchParams.get(name) ?? ''));
   if (!from || !until) return 'g0.range_input=1h';
   const end = new Date(until).toISOString().slice(0, 19).replace('T', ' ');
   return `g0.range_input=${Math.round((until - from) / 1000)}s&g0.end_input=${encodeURIComponent(end)}`;

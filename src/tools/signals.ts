@@ -29,8 +29,8 @@ export function withSignals<P>(
       rule.candidates(target, state).map((candidate) => {
         const own = usable.filter(({ cause }) => cause === candidate.cause.class);
         const known = getParameters?.(state, candidate.cause.target) ?? {};
-        const looked = own.flatMap((sign) => buildSignalQueries(sign, known, tools));
-        return looked.length > 0 ? attachSignals(candidate, looked) : candidate;
+        const signalQueries = own.flatMap((metricSignal) => buildSignalQueries(metricSignal, known, tools));
+        return signalQueries.length > 0 ? attachSignals(candidate, signalQueries) : candidate;
       }),
   }));
 }
@@ -80,12 +80,12 @@ function buildSignalQueries(
 /** Escapes text for use in a regular expression inside a PromQL string. */
 const escapePromRegex = (text: string): string => text.replaceAll(/[.[\]]/g, '\\\\$&');
 
-const attachSignals = <P>(candidate: CandidateCause<P>, looked: readonly SignalQuery[]): CandidateCause<P> => ({
+const attachSignals = <P>(candidate: CandidateCause<P>, signalQueries: readonly SignalQuery[]): CandidateCause<P> => ({
   ...candidate,
-  queries: [...candidate.queries, ...looked.map(({ call }) => call)],
+  queries: [...candidate.queries, ...signalQueries.map(({ call }) => call)],
   assess: (facts) => {
     const assessed = candidate.assess(facts);
-    return assessed.status === 'open' ? (assessBySignals(assessed, looked, facts) ?? assessed) : assessed;
+    return assessed.status === 'open' ? (assessBySignals(assessed, signalQueries, facts) ?? assessed) : assessed;
   },
 });
 
@@ -102,25 +102,25 @@ const REFUTED_CONFIDENCE = 0.05;
  */
 function assessBySignals<P>(
   assessed: Assessment,
-  looked: readonly SignalQuery[],
+  signalQueries: readonly SignalQuery[],
   { getResponse }: Facts<P>,
 ): Assessment | null {
-  const told = looked.flatMap(({ call, interpret }) => {
+  const signalReadings = signalQueries.flatMap(({ call, interpret }) => {
     const found = getResponse(call);
-    const said = found && found.evidence.exit === 200 ? interpret(found) : null;
-    return said && found ? [{ ...said, id: found.evidence.id }] : [];
+    const interpretation = found && found.evidence.exit === 200 ? interpret(found) : null;
+    return interpretation && found ? [{ ...interpretation, id: found.evidence.id }] : [];
   });
-  const sign = told.find(({ isThere }) => isThere) ?? told[0];
-  if (!sign) return null;
+  const selectedReading = signalReadings.find(({ isThere }) => isThere) ?? signalReadings[0];
+  if (!selectedReading) return null;
   const { decidedBy: _, tooEarly: __, ...rest } = assessed;
-  const ids = [...new Set([...(sign.isThere ? assessed.for : assessed.against), sign.id])];
-  return sign.isThere
+  const ids = [...new Set([...(selectedReading.isThere ? assessed.for : assessed.against), selectedReading.id])];
+  return selectedReading.isThere
     ? {
         ...rest,
         status: 'supported',
         confidence: SIGNAL_CONFIDENCE,
         for: ids,
-        because: `${sign.words}; ${assessed.because}`,
+        because: `${selectedReading.words}; ${assessed.because}`,
       }
-    : { ...rest, status: 'refuted', confidence: REFUTED_CONFIDENCE, against: ids, because: sign.words };
+    : { ...rest, status: 'refuted', confidence: REFUTED_CONFIDENCE, against: ids, because: selectedReading.words };
 }

@@ -24,11 +24,11 @@ const startNode: LimiterAction = {
   precondition: (clusterState, target) =>
     checkProcessStatus(clusterState, target, ({ state, stoppedByRequest }) => state === 'exited' && !stoppedByRequest),
   requiresApproval(clusterState, target, runs) {
-    const witness = findNode(clusterState, target)?.witness;
-    const words = witness?.known
-      ? describeRepeatedExit(witness.value, Math.max(witness.value.starts ?? 1, 1 + runs))
+    const processStatus = findNode(clusterState, target)?.witness;
+    const repeatedExitText = processStatus?.known
+      ? describeRepeatedExit(processStatus.value, Math.max(processStatus.value.starts ?? 1, 1 + runs))
       : null;
-    return words && `${target} was ${words}: another restart needs a person`;
+    return repeatedExitText && `${target} was ${repeatedExitText}: another restart needs a person`;
   },
   call: (target) => getProcessCommands(target).start,
   inverse: () => RESTORATIVE,
@@ -96,10 +96,10 @@ function areLimitsDeployed(state: LimiterState): CheckVerdict {
 
 function hasFullCache(state: LimiterState, target: Target): CheckVerdict {
   const node = findNode(state, target);
-  const said = node && getNodeStatus(node);
-  if (!said) return unknown(`${target} is not reporting its cache status`);
-  const words = `${target} is using ${said.cache.entries} of ${said.cache.capacity} cache entries`;
-  return isCacheFull(said) ? yes(words) : no(words);
+  const nodeStatus = node && getNodeStatus(node);
+  if (!nodeStatus) return unknown(`${target} is not reporting its cache status`);
+  const message = `${target} is using ${nodeStatus.cache.entries} of ${nodeStatus.cache.capacity} cache entries`;
+  return isCacheFull(nodeStatus) ? yes(message) : no(message);
 }
 
 function checkProcessStatus(
@@ -110,8 +110,8 @@ function checkProcessStatus(
   const node = findNode(state, target);
   if (!node) return no(`${target} is not a rate limiter node`);
   if (!node.witness.known) return unknown(`no host status for ${target}: ${node.witness.reason}`);
-  const words = `${target} ${describeProcessStatus(node.witness.value)}`;
-  return isSo(node.witness.value) ? yes(words) : no(words);
+  const message = `${target} ${describeProcessStatus(node.witness.value)}`;
+  return isSo(node.witness.value) ? yes(message) : no(message);
 }
 
 function checkProcessRunning(clusterState: LimiterState, target: Target): CheckVerdict {

@@ -49,10 +49,10 @@ const clockSkew: Cause = {
   title: "a node's clock is skewed, which shifts its rate-limit windows",
   isGone(state, target) {
     const node = findNode(state, target);
-    const said = node && getNodeStatus(node);
-    if (!said) return unknown(`${target} is not reporting its time`);
-    const words = `the clock on ${target} is off by ${Math.abs(said.clockAheadMs)} ms`;
-    return hasClockSkew(said) ? no(words) : yes(words);
+    const nodeStatus = node && getNodeStatus(node);
+    if (!nodeStatus) return unknown(`${target} is not reporting its time`);
+    const message = `the clock on ${target} is off by ${Math.abs(nodeStatus.clockAheadMs)} ms`;
+    return hasClockSkew(nodeStatus) ? no(message) : yes(message);
   },
 };
 
@@ -89,10 +89,10 @@ function extendToLimiterNodes(cause: Cause): Cause {
 function checkNodeServing(state: LimiterState, target: Target): CheckVerdict {
   const node = findNode(state, target);
   if (!node?.witness.known) return unknown(`no host status for ${target}`);
-  const words = `${target} ${describeProcessStatus(node.witness.value)}`;
-  if (node.witness.value.state !== 'running') return no(words);
-  if (!node.status.known) return unknown(`${words}; ${node.status.reason}`);
-  return getNodeStatus(node) ? yes(`${words}, and it responds`) : no(`${words}, but it is not responding`);
+  const message = `${target} ${describeProcessStatus(node.witness.value)}`;
+  if (node.witness.value.state !== 'running') return no(message);
+  if (!node.status.known) return unknown(`${message}; ${node.status.reason}`);
+  return getNodeStatus(node) ? yes(`${message}, and it responds`) : no(`${message}, but it is not responding`);
 }
 
 /** The complete list of cause classes. */

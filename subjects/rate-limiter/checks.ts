@@ -30,14 +30,14 @@ function checkNodeResponds({ name, status }: LimiterNode): Finding {
 const buildClientCheck = (
   { name, title, severity }: { readonly name: string; readonly title: string; readonly severity: Severity },
   /** Returns `null` if the check passes. */
-  judge: (clients: ClientReport, state: LimiterState) => string | Finding | null,
+  evaluate: (clients: ClientReport, state: LimiterState) => string | Finding | null,
 ): LimiterHealthCheck => ({
   name,
   title,
   use: 'files',
   check(state) {
     const { clients }: { readonly clients: Reading<ClientReport> } = state;
-    const found = clients.known ? (judge(clients.value, state) ?? PASSED) : UNKNOWN;
+    const found = clients.known ? (evaluate(clients.value, state) ?? PASSED) : UNKNOWN;
     return buildCheck(name, null, typeof found === 'string' ? broken(severity, found) : found);
   },
 });
@@ -54,24 +54,24 @@ function describeAffectedTenants(
 const limitsEnforcedCheck = buildClientCheck(
   { name: 'limits-kept', title: 'no tenant exceeds its limit', severity: 'high' },
   (clients) => {
-    const words = describeAffectedTenants(clients, 'over');
-    return words && `calls allowed above the limit: ${words}`;
+    const message = describeAffectedTenants(clients, 'over');
+    return message && `calls allowed above the limit: ${message}`;
   },
 );
 
 const callsAdmittedCheck = buildClientCheck(
   { name: 'calls-admitted', title: 'no tenant is rejected below its limit', severity: 'high' },
   (clients) => {
-    const words = describeAffectedTenants(clients, 'wronglyRefused');
-    return words && `calls rejected below the limit: ${words}`;
+    const message = describeAffectedTenants(clients, 'wronglyRefused');
+    return message && `calls rejected below the limit: ${message}`;
   },
 );
 
 const callsDecidedCheck = buildClientCheck(
   { name: 'calls-decided', title: 'every call gets a decision', severity: 'critical' },
   (clients) => {
-    const words = describeAffectedTenants(clients, 'failed');
-    return words && `calls failed without a decision: ${words}`;
+    const message = describeAffectedTenants(clients, 'failed');
+    return message && `calls failed without a decision: ${message}`;
   },
 );
 
@@ -116,5 +116,5 @@ export const HEALTH_CHECKS: readonly LimiterHealthCheck[] = [
   callsDecidedCheck,
   decisionLatencyCheck,
   keysExpireCheck,
-  ...OF_REDIS.map((invariant) => liftHealthCheck(invariant, ({ redis }: LimiterState) => redis)),
+  ...OF_REDIS.map((healthCheck) => liftHealthCheck(healthCheck, ({ redis }: LimiterState) => redis)),
 ];

@@ -31,18 +31,20 @@ const keysWithoutExpiryRule: Rule = {
   name: 'keys-immortal',
   matches: (violations) => findViolationTarget(violations, 'keys-expire'),
   candidates(server) {
-    const ask = buildRedisCall(server, 'INFO', 'keyspace');
+    const keyspaceQuery = buildRedisCall(server, 'INFO', 'keyspace');
     return [
       {
         cause: { class: 'keys-immortal', target: server },
         claim: `a client is writing keys that never expire to ${server}`,
-        queries: [ask],
+        queries: [keyspaceQuery],
         assess({ state, stateId, getResponse }) {
           const info = state.redis.servers.find(({ name }) => name === server)?.info;
           const { keys, expiring } = info?.known ? info.value : { keys: 0, expiring: 0 };
-          const words = `${keys - expiring} of ${keys} keys have no expiry, and the limiter never writes such keys`;
-          const grounds = [getResponse(ask)?.evidence.id ?? null, stateId];
-          return keys === expiring ? refuted(words, { against: grounds }) : supported(0.95, words, { for: grounds });
+          const message = `${keys - expiring} of ${keys} keys have no expiry, and the limiter never writes such keys`;
+          const evidenceIds = [getResponse(keyspaceQuery)?.evidence.id ?? null, stateId];
+          return keys === expiring
+            ? refuted(message, { against: evidenceIds })
+            : supported(0.95, message, { for: evidenceIds });
         },
       },
     ];

@@ -47,18 +47,18 @@ const checkServing: RedisCause['isGone'] = (state, node) =>
 
 /** Builds the recovery check for a cause whose only symptom is that these health checks fail for the target. */
 const buildRecoveryCheck =
-  (...invariants: readonly HealthCheck<RedisState>[]): RedisCause['isGone'] =>
+  (...healthChecks: readonly HealthCheck<RedisState>[]): RedisCause['isGone'] =>
   (state, target) =>
-    allOf(...invariants.map((invariant) => evaluateCheck(state, getTargetServer(target), invariant)));
+    allOf(...healthChecks.map((healthCheck) => evaluateCheck(state, getTargetServer(target), healthCheck)));
 
-function evaluateCheck(state: RedisState, target: Target, invariant: HealthCheck<RedisState>): CheckVerdict {
-  const { known, broken, unjudged = [] } = invariant.check(state);
+function evaluateCheck(state: RedisState, target: Target, healthCheck: HealthCheck<RedisState>): CheckVerdict {
+  const { known, broken, unjudged = [] } = healthCheck.check(state);
   const found = broken.find((one) => one.target === target);
   if (found) return no(found.message);
   const exists = target === 'cluster' || findNode(state, target) !== null;
   return known && exists && !unjudged.includes(target)
-    ? yes(`${target}: ${invariant.title}`)
-    : unknown(`${target}: not known whether ${invariant.title}`);
+    ? yes(`${target}: ${healthCheck.title}`)
+    : unknown(`${target}: not known whether ${healthCheck.title}`);
 }
 
 /**

@@ -11,12 +11,12 @@ import { buildSettingTarget } from './state/changes.js';
 import { SETTINGS } from './state.js';
 
 /** Builds a call for Medic's own Redis client. The command's words form the path, as in `/CONFIG/GET/maxmemory`. */
-export const buildRedisCall = (node: Target, ...words: readonly string[]): HttpCall => ({
+export const buildRedisCall = (node: Target, ...commandArgs: readonly string[]): HttpCall => ({
   kind: 'http',
   api: 'redis',
   node,
-  method: classifyRedisCommand(words, node).kind === 'read' ? 'GET' : 'POST',
-  path: `/${words.map(encodeURIComponent).join('/')}`,
+  method: classifyRedisCommand(commandArgs, node).kind === 'read' ? 'GET' : 'POST',
+  path: `/${commandArgs.map(encodeURIComponent).join('/')}`,
 });
 
 /** Splits such a path into the command's words. Throws `URIError` if the path is malformed. */
@@ -28,11 +28,11 @@ export const parseCommandPath = (path: string): readonly string[] => path.slice(
  *
  * @param node - The server that receives the command, or `null` if the command line does not say.
  */
-export function classifyRedisCommand(words: readonly string[], node: Target | null): CommandClass {
-  const [command = '', second = ''] = words.map((word) => word.toUpperCase());
+export function classifyRedisCommand(commandArgs: readonly string[], node: Target | null): CommandClass {
+  const [command = '', second = ''] = commandArgs.map((word) => word.toUpperCase());
   const both = `${command} ${second}`;
-  if (both === 'CONFIG GET') return classifyConfigGet(words.slice(2));
-  if (both === 'CONFIG SET') return classifyConfigSet(words.slice(2), node);
+  if (both === 'CONFIG GET') return classifyConfigGet(commandArgs.slice(2));
+  if (both === 'CONFIG SET') return classifyConfigSet(commandArgs.slice(2), node);
   const never = FORBIDDEN_COMMANDS.find(([pattern]) => pattern.test(both));
   if (never) return { kind: 'forbidden', reason: `${never[1]}: only a person may run it, manually` };
   if (PASSWORD_HASH_COMMANDS.test(both)) return restrictedQuery('it shows password hashes');

@@ -16,9 +16,9 @@ import type { RedisState } from './state.js';
 
 type Rule = DiagnosisRule<RedisState>;
 
-const defineRule = (name: string, invariants: readonly string[], candidates: Rule['candidates']): Rule => ({
+const defineRule = (name: string, checkNames: readonly string[], candidates: Rule['candidates']): Rule => ({
   name,
-  matches: (violations) => findViolationTarget(violations, invariants),
+  matches: (violations) => findViolationTarget(violations, checkNames),
   candidates,
 });
 
@@ -39,8 +39,8 @@ export const RULES_VERSION = 'redis-rules-5';
 /**
  * Returns the first violation's target, in the order of the listed health checks rather than that of the violations.
  */
-function findViolationTarget(violations: readonly Violation[], invariants: readonly string[]): Target | null {
-  for (const name of invariants) {
+function findViolationTarget(violations: readonly Violation[], checkNames: readonly string[]): Target | null {
+  for (const name of checkNames) {
     const found = violations.find(({ invariant, target }) => invariant === name && target !== null);
     if (found) return found.target;
   }

@@ -49,8 +49,8 @@ const listPrograms = (units: readonly Service[]): readonly string[] =>
   units.some(({ name }) => name.startsWith('tiflash')) ? [...PROGRAMS, ...TIFLASH_PROGRAMS] : PROGRAMS;
 
 function withLogFile(state: TikvState, unit: Service): Service {
-  const witness = getProcessStatus(state, unit.node);
-  const logFile = witness.known ? witness.value.logFile : undefined;
+  const processStatus = getProcessStatus(state, unit.node);
+  const logFile = processStatus.known ? processStatus.value.logFile : undefined;
   return logFile ? { ...unit, logFile } : unit;
 }
 
@@ -82,6 +82,6 @@ export function getPlaybookParameters(state: TikvState, target: Target): Readonl
 function getNodeAddress({ vitals: { pd, stores } }: TikvState, node: Target): string | undefined {
   const member = pd.find(({ name }) => name === node);
   if (member) return new URL(member.clientUrl).host;
-  const told = stores.find(({ name }) => name === node)?.pd;
-  return told?.known ? told.value?.address : undefined;
+  const pdReading = stores.find(({ name }) => name === node)?.pd;
+  return pdReading?.known ? pdReading.value?.address : undefined;
 }

@@ -43,8 +43,9 @@ const storeFailureRule: Rule = {
   name: 'store-trouble',
   matches: (violations) => {
     if (manyStoresDownRule.matches(violations) !== null) return null;
-    const deaf = findViolationTarget(violations, 'store-reachable') ?? findViolationTarget(violations, 'store-serves');
-    if (deaf !== null) return deaf;
+    const unresponsive =
+      findViolationTarget(violations, 'store-reachable') ?? findViolationTarget(violations, 'store-serves');
+    if (unresponsive !== null) return unresponsive;
     return findViolationTarget(violations, 'pd-quorum') === null ? findViolationTarget(violations, 'store-up') : null;
   },
   candidates: (store, state) => [...listStoreCandidates(store, state), buildPdStaleCandidate()],
@@ -93,8 +94,8 @@ function findFailingStoreWithSpace(violations: readonly Violation[]): Target | n
 
 /** Returns the slowest of several stores that are slow together. They are assumed to share its cause. */
 function findSlowestStore(state: TikvState): Target | null {
-  const rises = state.vitals.stores.flatMap(({ name }) => getValueOrNull(getSlowScoreRise(state, name)) ?? []);
-  return rises.sort((a, b) => b.to - a.to)[0]?.about ?? null;
+  const scoreRises = state.vitals.stores.flatMap(({ name }) => getValueOrNull(getSlowScoreRise(state, name)) ?? []);
+  return scoreRises.sort((a, b) => b.to - a.to)[0]?.about ?? null;
 }
 
 /** Matches when a running store lost its leaders, or PD has non-default scheduler configuration. */
@@ -158,8 +159,8 @@ export const RULES: readonly Rule[] = [
 /** Change this whenever a rule, query or confidence changes. It is part of the hash of every reasoner result. */
 export const RULES_VERSION = 'tikv-rules-15';
 
-function findViolationTarget(violations: readonly Violation[], invariant: string): Target | null {
-  return violations.find((violation) => violation.invariant === invariant && violation.target !== null)?.target ?? null;
+function findViolationTarget(violations: readonly Violation[], checkName: string): Target | null {
+  return violations.find((violation) => violation.invariant === checkName && violation.target !== null)?.target ?? null;
 }
 
 /**
@@ -170,8 +171,8 @@ function listPdGroupCandidates(state: TikvState): readonly CandidateCause<TikvSt
   if (state.vitals.clusterIdChange) return [buildPdDataLostCandidate()];
   const hasQuorum = listMembersInQuorum(state).length >= getPdMajority(state).need;
   if (!hasQuorum) return listQuorumCandidates(state);
-  const deaf = state.vitals.pd.filter(({ reach }) => reach.known && !isResponding(reach.value));
-  return [buildQuorumLostCandidate(state), ...deaf.flatMap(({ name }) => listMemberCandidates(name, state))];
+  const unresponsive = state.vitals.pd.filter(({ reach }) => reach.known && !isResponding(reach.value));
+  return [buildQuorumLostCandidate(state), ...unresponsive.flatMap(({ name }) => listMemberCandidates(name, state))];
 }
 
 /**
@@ -180,7 +181,7 @@ function listPdGroupCandidates(state: TikvState): readonly CandidateCause<TikvSt
  */
 function findOutlierStore(state: TikvState): Target | null {
   const names = state.vitals.stores.map(({ name }) => name);
-  const first = (holds: (name: Target) => boolean) => names.find(holds) ?? null;
+  const first = (predicate: (name: Target) => boolean) => names.find(predicate) ?? null;
   return (
     first((name) => isExitedOrPaused(state, name)) ??
     first((name) => getUnresponsiveMs(state, name) > getTimings(state).storeHeartbeatMs / 2) ??
@@ -195,8 +196,8 @@ function findOutlierStore(state: TikvState): Target | null {
 
 /** Checks whether the host reports the process as exited or frozen. */
 function isExitedOrPaused(state: TikvState, name: Target): boolean {
-  const witness = findStore(state, name)?.witness;
-  return witness?.known === true && witness.value.state !== 'running';
+  const processStatus = findStore(state, name)?.witness;
+  return processStatus?.known === true && processStatus.value.state !== 'running';
 }
 
 function isClientPortRefusing(state: TikvState, name: Target): boolean {
@@ -206,8 +207,8 @@ function isClientPortRefusing(state: TikvState, name: Target): boolean {
 
 function findStoreWithMostPending({ vitals }: TikvState): Target | null {
   const missed = vitals.stores.map(({ name, pd }) => ({ name, peers: (pd.known && pd.value?.pendingPeers) || 0 }));
-  const most = missed.reduce((a, b) => (b.peers > a.peers ? b : a), { name: '', peers: 0 });
-  return most.peers > 0 ? most.name : null;
+  const worstStore = missed.reduce((a, b) => (b.peers > a.peers ? b : a), { name: '', peers: 0 });
+  return worstStore.peers > 0 ? worstStore.name : null;
 }
 
 /**

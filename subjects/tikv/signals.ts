@@ -24,6 +24,6 @@ export const METRIC_SIGNALS: readonly (MetricSignal & { readonly cause: CauseNam
 ];
 
 function buildDiskLatencyQuery(kind: 'write' | 'read'): string {
-  const of = (what: string) => `rate(node_disk_${what}_total{instance=~"{{host}}:.*"}[1m])`;
-  return `1000 * max(${of(`${kind}_time_seconds`)} / (${of(`${kind}s_completed`)} > 1))`;
+  const buildDiskRate = (what: string) => `rate(node_disk_${what}_total{instance=~"{{host}}:.*"}[1m])`;
+  return `1000 * max(${buildDiskRate(`${kind}_time_seconds`)} / (${buildDiskRate(`${kind}s_completed`)} > 1))`;
 }

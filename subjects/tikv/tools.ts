@@ -88,14 +88,14 @@ export const READ_ONLY_TOOL_CLASSIFIERS: readonly CommandClassifier[] = [
 
 /** Returns the same commands with a prefix added. */
 function prefixSubcommands(
-  words: string,
-  verbs: Readonly<Record<string, ReadOnlySpec>>,
+  text: string,
+  subcommands: Readonly<Record<string, ReadOnlySpec>>,
 ): Readonly<Record<string, ReadOnlySpec>> {
   return Object.fromEntries(
-    Object.entries(verbs).map(([names, reader]) => [
+    Object.entries(subcommands).map(([names, reader]) => [
       names
         .split(', ')
-        .map((name) => `${words} ${name}`)
+        .map((name) => `${text} ${name}`)
         .join(', '),
       reader,
     ]),

@@ -71,10 +71,10 @@ const hasTurnsLeft = ({ ticket: { limits, spent } }: TicketRun): boolean =>
 
 async function runAgentTools(run: TicketRun, { measured }: Measurement): Promise<ExaminationResult | string> {
   const { agent } = run.ticket;
-  const material = getInputEvidence(run).sha256;
+  const inputHash = getInputEvidence(run).sha256;
   return catchActivityFailure(
     examineActivities.examine.executeWithOptions({ summary: `${agent} examines its input` }, [
-      { agent, id: run.allocateEvidenceId(), material, ...(measured.length > 0 && { measured }) },
+      { agent, id: run.allocateEvidenceId(), material: inputHash, ...(measured.length > 0 && { measured }) },
     ]),
   );
 }
@@ -92,18 +92,18 @@ async function requestExplanation(run: TicketRun): Promise<boolean> {
     { ticket: run.ticket.id, turn },
   ]);
   run.recordEvent({ type: 'turn', turn, run: opened.run });
-  const thought = await catchActivityFailure(
+  const reasonerResult = await catchActivityFailure(
     reasonerActivities.think.executeWithOptions({ summary: `turn ${turn}: think` }, [
       { digest: buildReasonerInput(run), pictureSha: getInputEvidence(run).sha256 },
     ]),
   );
   // The report is valid without an explanation.
-  if (typeof thought === 'string') return true;
-  applyReasonerResult(run, thought);
-  const words = getStepText(thought.nextStep);
-  if (words === null) run.rejectStep('conclusion', NO_QUERIES_MESSAGE);
-  else if (thought.model !== null) run.updateState({ explained: words });
-  return words !== null;
+  if (typeof reasonerResult === 'string') return true;
+  applyReasonerResult(run, reasonerResult);
+  const stepText = getStepText(reasonerResult.nextStep);
+  if (stepText === null) run.rejectStep('conclusion', NO_QUERIES_MESSAGE);
+  else if (reasonerResult.model !== null) run.updateState({ explained: stepText });
+  return stepText !== null;
 }
 
 const NO_QUERIES_MESSAGE =

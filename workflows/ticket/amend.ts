@@ -62,18 +62,25 @@ export function resolveAmendment(
   const { pending } = run.ticket;
   if (!pending?.amends) return false;
   const { proposal, amends } = pending;
-  const ruling = missing.length > 0 ? { kind: 'forbidden' as const, reason: missing.join('; ') } : judged.ruling;
+  const policyDecision =
+    missing.length > 0 ? { kind: 'forbidden' as const, reason: missing.join('; ') } : judged.ruling;
   const { number } = proposal;
-  if (ACCEPTED_DECISIONS.includes(ruling.kind)) {
+  if (ACCEPTED_DECISIONS.includes(policyDecision.kind)) {
     recordProposalEnd(run, amends.proposal.number, { end: 'amended', note: `by ${proposal.by}, as #${number}` });
     run.updateState({ pending: { ...pending, amends: undefined } });
-    replyToAmendment(inbox, { kind: 'stands', number, proposal: proposal.id, basisHash: pending.basisHash, ruling });
+    replyToAmendment(inbox, {
+      kind: 'stands',
+      number,
+      proposal: proposal.id,
+      basisHash: pending.basisHash,
+      ruling: policyDecision,
+    });
     return false;
   }
-  const words = `${ruling.kind}: ${ruling.reason}`;
-  recordProposalEnd(run, number, { end: 'refused', note: words });
-  run.updateState({ pending: { ...amends, changes: [`#${number} by ${proposal.by} was refused, ${words}`] } });
-  replyToAmendment(inbox, { kind: 'refused', number, ruling });
+  const decisionText = `${policyDecision.kind}: ${policyDecision.reason}`;
+  recordProposalEnd(run, number, { end: 'refused', note: decisionText });
+  run.updateState({ pending: { ...amends, changes: [`#${number} by ${proposal.by} was refused, ${decisionText}`] } });
+  replyToAmendment(inbox, { kind: 'refused', number, ruling: policyDecision });
   return true;
 }
 
@@ -83,7 +90,7 @@ function recordProposalEnd(run: TicketRun, number: number, part: Pick<PastPropos
   run.updateState({ proposals: run.ticket.proposals.map((p) => (p.number === number ? { ...p, ...part } : p)) });
 }
 
-function replyToAmendment(inbox: Inbox, said: AmendmentResult): void {
-  if (inbox.amendment) inbox.amendment.answer = said;
+function replyToAmendment(inbox: Inbox, amendmentResult: AmendmentResult): void {
+  if (inbox.amendment) inbox.amendment.answer = amendmentResult;
   inbox.amendment = null;
 }

@@ -14,15 +14,15 @@ export async function authoriseAmendment(run: TicketRun, inbox: Inbox): Promise<
   const { pending } = run.ticket;
   if (!amendment?.isWeighed || !pending || run.wish) return 'answered';
   const { asked } = amendment;
-  const said = await authoriseActivities.authoriseRequest.executeWithOptions(
+  const authorisation = await authoriseActivities.authoriseRequest.executeWithOptions(
     { summary: `authorize amendment by ${escapeMarkdown(asked.by)}` },
     [{ purpose: 'amendment', subject: run.ticket.subject, run: pending.run ?? '', request: asked }],
   );
-  if (said.kind === 'counts') {
-    amendment.signed = said.signed;
+  if (authorisation.kind === 'counts') {
+    amendment.signed = authorisation.signed;
     return 'answered';
   }
-  const { code, reason } = said;
+  const { code, reason } = authorisation;
   recordIgnoredDecision(run, inbox, {
     type: 'unauthorised',
     proposal: pending.proposal.number,

@@ -24,17 +24,17 @@ export async function authoriseDecision(run: TicketRun, answers: DecisionState):
       code: 'MEDIC_DECIDE_STALE',
       reason: 'this signature has already been used',
     });
-  const said = await requestAuthorisation(run, pending, decision);
+  const authorisation = await requestAuthorisation(run, pending, decision);
   if (run.wish) return 'answered';
-  switch (said.kind) {
+  switch (authorisation.kind) {
     case 'counts':
-      return acceptDecision(run, answers, { decision, said });
+      return acceptDecision(run, answers, { decision, said: authorisation });
     case 'more':
-      return awaitMoreApprovals(run, answers, { decision, said });
+      return awaitMoreApprovals(run, answers, { decision, said: authorisation });
     case 'refused':
-      return rejectDecision(run, answers, said);
+      return rejectDecision(run, answers, authorisation);
     case 'reset':
-      return requestApprovalAgain(run, answers, said.reason);
+      return requestApprovalAgain(run, answers, authorisation.reason);
   }
 }
 
@@ -84,8 +84,8 @@ function awaitMoreApprovals(
   const { answer, by, note } = decision;
   if (isNew)
     run.recordEvent({ type: 'decided', proposal: number, answer, by, note, signed: isSigned(decision), count });
-  const words = `#${number} ${answer}: ${count.have} of ${count.need}, needs another approver`;
-  answers.replies.set(decision, isNew ? words : `${words}; ${by} only counts once`);
+  const progressText = `#${number} ${answer}: ${count.have} of ${count.need}, needs another approver`;
+  answers.replies.set(decision, isNew ? progressText : `${progressText}; ${by} only counts once`);
   answers.decision = null;
   run.publishStatus(`waiting for a second approver: #${number}`);
   return 'waiting';

@@ -23,7 +23,7 @@ export function conclude(
 ): void {
   const { ticket } = run;
   const { broken, unknown, expected } = picture;
-  const weighed = validateConclusion(step, {
+  const validation = validateConclusion(step, {
     ticket: ticket.id,
     target: getTicketTarget(ticket),
     evidence: ticket.evidence,
@@ -33,11 +33,11 @@ export function conclude(
     expected,
     others,
   });
-  if (!weighed.accepted) {
-    run.rejectStep('conclusion', weighed.reason);
+  if (!validation.accepted) {
+    run.rejectStep('conclusion', validation.reason);
     return run.recordProgress(trackRejectedConclusion(run.ticket.progress, step));
   }
-  const why = `${step.why} (checked: ${weighed.because})`;
+  const why = `${step.why} (checked: ${validation.because})`;
   run.recordEvent({ type: 'concluded', conclusion: step.conclusion, why, evidence: [...new Set(step.evidence)] });
   run.transition(step.conclusion === 'duplicate' ? 'duplicated' : 'noFault', `${step.conclusion}: ${why}`);
 }

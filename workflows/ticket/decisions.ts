@@ -107,11 +107,11 @@ const MAX_IGNORED_RECORDED = 10;
 export function recordIgnoredDecision(
   run: TicketRun,
   answers: DecisionState,
-  happening: Extract<TimelineEventData, { type: 'stale' | 'unauthorised' }>,
+  eventData: Extract<TimelineEventData, { type: 'stale' | 'unauthorised' }>,
 ): void {
   answers.ignored += 1;
   const { ignored } = answers;
-  if (ignored <= MAX_IGNORED_RECORDED) run.recordEvent(happening);
+  if (ignored <= MAX_IGNORED_RECORDED) run.recordEvent(eventData);
   else if (/^10+$/.test(String(ignored)))
-    run.recordEvent({ ...happening, reason: `${happening.reason} (${ignored} answers ignored so far)` });
+    run.recordEvent({ ...eventData, reason: `${eventData.reason} (${ignored} answers ignored so far)` });
 }

@@ -29,46 +29,49 @@ const MAX_REFUSALS = 3;
 export async function evaluateProposal(run: TicketRun, inbox: Inbox): Promise<void> {
   const { pending } = run.ticket;
   if (!pending) return run.transition('notFounded', 'nothing is proposed');
-  const ruled = await evaluateWithRetries(run, inbox, pending);
-  if (!ruled) return;
-  const judged = reuseApprovalRequest(pending, ruled);
+  const rawEvaluation = await evaluateWithRetries(run, inbox, pending);
+  if (!rawEvaluation) return;
+  const evaluation = reuseApprovalRequest(pending, rawEvaluation);
   const first = pending.ruling === null;
   run.updateState({
     pending: {
       ...pending,
-      ...judged,
-      proposal: getProposalForRun(pending, judged),
+      ...evaluation,
+      proposal: getProposalForRun(pending, evaluation),
       expiresAt: null,
       approvedBy: null,
       approvals: [],
-      changes: listChanges(pending, judged),
+      changes: listChanges(pending, evaluation),
     },
-    brokenBefore: run.ticket.firstActAt ? run.ticket.brokenBefore : judged.broken,
+    brokenBefore: run.ticket.firstActAt ? run.ticket.brokenBefore : evaluation.broken,
   });
-  updateProposalRecord(run, { ruling: judged.ruling.kind });
-  if (first) run.recordEvent({ type: 'proposed', proposal: judged.proposal });
-  const overLimit = findOverLimit(run, judged);
-  const missing = [...listUpstreamObjections(run, judged), ...overLimit];
-  if (resolveAmendment(run, inbox, { judged, missing })) return recordPolicyDecision(run, judged);
+  updateProposalRecord(run, { ruling: evaluation.ruling.kind });
+  if (first) run.recordEvent({ type: 'proposed', proposal: evaluation.proposal });
+  const overLimit = findOverLimit(run, evaluation);
+  const missing = [...listUpstreamObjections(run, evaluation), ...overLimit];
+  if (resolveAmendment(run, inbox, { judged: evaluation, missing })) return recordPolicyDecision(run, evaluation);
   if (overLimit.length > 0 && run.ticket.spent.acts >= run.ticket.limits.acts) {
     dropProposal(run, { end: 'not-run', note: overLimit.join() });
     return escalate(run, `#${pending.proposal.number} cannot run: ${overLimit.join()}`);
   }
   if (missing.length > 0) return returnToReasoner(run, missing);
-  recordPolicyDecision(run, judged);
-  const words = `${judged.ruling.kind}: ${judged.ruling.reason}`;
-  switch (judged.ruling.kind) {
+  recordPolicyDecision(run, evaluation);
+  const decisionText = `${evaluation.ruling.kind}: ${evaluation.ruling.reason}`;
+  switch (evaluation.ruling.kind) {
     case 'read':
     case 'pre-approved':
-      return run.transition('permitted', words);
+      return run.transition('permitted', decisionText);
     case 'needs-approval':
-      return run.transition('needsPerson', words);
+      return run.transition('needsPerson', decisionText);
     case 'unproven':
-      if (judged.need && hasEnoughApprovers(judged.need)) return run.transition('needsPerson', words);
-      dropProposal(run, { end: 'refused', note: words });
-      return escalate(run, `policy cannot verify that #${pending.proposal.number} is safe: ${judged.ruling.reason}`);
+      if (evaluation.need && hasEnoughApprovers(evaluation.need)) return run.transition('needsPerson', decisionText);
+      dropProposal(run, { end: 'refused', note: decisionText });
+      return escalate(
+        run,
+        `policy cannot verify that #${pending.proposal.number} is safe: ${evaluation.ruling.reason}`,
+      );
     case 'forbidden':
-      return rejectProposal(run, words);
+      return rejectProposal(run, decisionText);
   }
 }
 
@@ -97,16 +100,16 @@ async function evaluateWithRetries(
   inbox: Inbox,
   pending: PendingProposal,
 ): Promise<PolicyEvaluation | null> {
-  let ruled = await requestPolicyEvaluation(run, pending);
+  let evaluation = await requestPolicyEvaluation(run, pending);
   const isNew = pending.ruling === null;
-  for (let tries = 0; isNew && tries < MAX_RETRIES && ruled.ruling.kind === 'unproven'; tries += 1) {
+  for (let tries = 0; isNew && tries < MAX_RETRIES && evaluation.ruling.kind === 'unproven'; tries += 1) {
     if (!patched('unproven-is-decided-again')) break;
     const forMs = run.times.proof.windowMs / MAX_RETRIES;
-    await waitWithinLimits(run, inbox, { why: `policy cannot decide yet: ${ruled.ruling.reason}`, forMs });
+    await waitWithinLimits(run, inbox, { why: `policy cannot decide yet: ${evaluation.ruling.reason}`, forMs });
     if (run.wish) return null;
-    ruled = await requestPolicyEvaluation(run, pending);
+    evaluation = await requestPolicyEvaluation(run, pending);
   }
-  return ruled;
+  return evaluation;
 }
 
 function requestPolicyEvaluation(
@@ -116,13 +119,24 @@ function requestPolicyEvaluation(
   const { steps: _, ...proposal } = pending;
   const { id: ticket, agent, phase } = state;
   const why = buildRationaleSections({ ...state, proposal });
-  const askFirst = explainRepeatedRepair(state.memory, {
+  const approvalReason = explainRepeatedRepair(state.memory, {
     cause: proposal.cause,
     actions: drafts.map((draft) => (draft.kind === 'action' ? draft.action : null)),
   });
   return selectPolicyActivities(drafts).judge.executeWithOptions(
     { summary: `policy decision on #${proposal.number}: ${escapeMarkdown(proposal.title)}` },
-    [{ ticket, ...place, agent, phase, proposal, drafts, why, ...(askFirst !== null && { askFirst }) }],
+    [
+      {
+        ticket,
+        ...place,
+        agent,
+        phase,
+        proposal,
+        drafts,
+        why,
+        ...(approvalReason !== null && { askFirst: approvalReason }),
+      },
+    ],
   );
 }
 
@@ -146,10 +160,10 @@ function recordPolicyDecision(run: TicketRun, { proposal, ruling, steps, basisHa
 /** Lists the changes since the plan's previous policy decision. Returns `undefined` for a new plan. */
 function listChanges(
   { ruling, basis, changes: told = [] }: PendingProposal,
-  judged: PolicyEvaluation,
+  evaluation: PolicyEvaluation,
 ): readonly string[] | undefined {
   if (!ruling) return undefined;
-  return listPlanChanges({ before: { ruling, basis }, now: judged, told });
+  return listPlanChanges({ before: { ruling, basis }, now: evaluation, told });
 }
 
 /**
@@ -166,18 +180,18 @@ export function listUpstreamObjections(
 }
 
 function returnToReasoner(run: TicketRun, missing: readonly string[]): void {
-  const words = missing.join('; ');
+  const missingText = missing.join('; ');
   run.recordEvent({ type: 'returned', missing });
-  dropProposal(run, { end: 'returned', note: words });
+  dropProposal(run, { end: 'returned', note: missingText });
   run.recordObjection('proposal', ...missing);
-  run.transition('notFounded', words);
+  run.transition('notFounded', missingText);
 }
 
-async function rejectProposal(run: TicketRun, words: string): Promise<void> {
+async function rejectProposal(run: TicketRun, message: string): Promise<void> {
   const number = run.ticket.pending?.proposal.number;
-  dropProposal(run, { end: 'refused', note: words });
-  run.recordObjection('proposal', `#${number} ${words}`);
+  dropProposal(run, { end: 'refused', note: message });
+  run.recordObjection('proposal', `#${number} ${message}`);
   const refused = run.ticket.proposals.filter((p) => p.end === 'refused' && p.by === undefined).length;
-  if (refused >= MAX_REFUSALS) return escalate(run, `policy refused ${refused} proposals; most recent: ${words}`);
-  run.transition('refused', words);
+  if (refused >= MAX_REFUSALS) return escalate(run, `policy refused ${refused} proposals; most recent: ${message}`);
+  run.transition('refused', message);
 }

@@ -73,10 +73,10 @@ async function executeStep(
 type Outcome = Pick<Extract<TimelineEventData, { type: 'acted' }>, 'outcome' | 'exit' | 'journal' | 'reason'>;
 
 function recordOutcome(run: TicketRun, { permit, ref, step, undoes }: StepContext, outcome: Outcome): void {
-  const place = { proposal: permit.proposal.number, step: ref.step, command: describeCall(step.call) };
-  if (!undoes) return run.recordEvent({ type: 'acted', ...place, ...outcome });
-  const words = `${outcome.outcome} (${outcome.reason})`;
-  run.recordEvent({ type: 'undid', ...place, outcome: words, journal: outcome.journal });
+  const stepInfo = { proposal: permit.proposal.number, step: ref.step, command: describeCall(step.call) };
+  if (!undoes) return run.recordEvent({ type: 'acted', ...stepInfo, ...outcome });
+  const outcomeText = `${outcome.outcome} (${outcome.reason})`;
+  run.recordEvent({ type: 'undid', ...stepInfo, outcome: outcomeText, journal: outcome.journal });
 }
 
 function handleOutcome(run: TicketRun, at: StepContext, outcome: ActionOutcome): StepResult {

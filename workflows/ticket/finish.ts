@@ -10,8 +10,8 @@ import type { TicketRun } from './run.js';
 /** Closes the ticket by notifying the dispatcher, archiving the report and sending the closing notification. */
 export async function finish(run: TicketRun): Promise<TicketResult> {
   const { ticket } = run;
-  const wish = run.wish;
-  run.recordEvent({ type: 'closed', phase: ticket.phase, by: wish?.by ?? 'medic', note: buildClosingNote(run) });
+  const stopRequest = run.wish;
+  run.recordEvent({ type: 'closed', phase: ticket.phase, by: stopRequest?.by ?? 'medic', note: buildClosingNote(run) });
   run.publishStatus(`closed: ${ticket.phase}`);
   const closed: TicketClosed = {
     ticket: ticket.id,

@@ -20,17 +20,17 @@ const EMPTY_MEASUREMENT: Measurement = { measured: [] };
  * Measures the objectives of the deploy that the input describes, once enough time has passed since the deploy. Does
  * nothing for an agent that may not run queries.
  */
-export async function measure(run: TicketRun, material: string): Promise<Measurement> {
+export async function measure(run: TicketRun, inputHash: string): Promise<Measurement> {
   if (run.ticket.limits.looks === 0) return EMPTY_MEASUREMENT;
-  const yardstick = await measureActivities.yardstick.executeWithOptions(
+  const criteria = await measureActivities.yardstick.executeWithOptions(
     { summary: 'load the objectives for the deploy' },
-    [{ material }],
+    [{ material: inputHash }],
   );
-  if (!yardstick) return EMPTY_MEASUREMENT;
-  await waitUntilMeasurable(run, yardstick);
+  if (!criteria) return EMPTY_MEASUREMENT;
+  await waitUntilMeasurable(run, criteria);
   if (run.wish) return EMPTY_MEASUREMENT;
-  const { objectives, subject } = yardstick;
-  const found = await Promise.all(objectives.map((objective) => measureObjective(run, { ...yardstick, objective })));
+  const { objectives, subject } = criteria;
+  const found = await Promise.all(objectives.map((objective) => measureObjective(run, { ...criteria, objective })));
   const evidence = found.flatMap((one) => one.evidence ?? []);
   const { ticket } = run;
   run.updateState({

@@ -79,18 +79,18 @@ export function registerHandlers(run: TicketRun): Inbox {
     description:
       'Approve or deny, for tools that can only send signals. Ignored as stale unless it names the pending proposal.',
   });
-  setHandler(amendUpdate, (asked) => handleAmendment(run, inbox, asked), {
-    validator: (asked) => refuseUnlessAmendable(run, inbox, asked),
+  setHandler(amendUpdate, (amendment) => handleAmendment(run, inbox, amendment), {
+    validator: (amendment) => refuseUnlessAmendable(run, inbox, amendment),
     description: 'Replace the steps of the pending proposal. Policy evaluates the new steps from scratch.',
   });
   setHandler(hintSignal, (hint) => handleHint(run, inbox, hint), { description: 'Send a hint to the reasoner.' });
-  setHandler(abortSignal, (ending) => handleAbort(run, ending), {
+  setHandler(abortSignal, (stopSignal) => handleAbort(run, stopSignal), {
     description: 'Abort the ticket. A running step finishes first, unless kill is set.',
   });
-  setHandler(closeSignal, (ending) => setStopRequest(run, { kind: 'close', ...ending }), {
+  setHandler(closeSignal, (stopSignal) => setStopRequest(run, { kind: 'close', ...stopSignal }), {
     description: 'Close the ticket once it is idle.',
   });
-  setHandler(takeOverSignal, (ending) => handleTakeOver(run, inbox, ending), {
+  setHandler(takeOverSignal, (stopSignal) => handleTakeOver(run, inbox, stopSignal), {
     description: 'Hand the ticket to a person. A hint from the same person returns it to Medic.',
   });
   setHandler(violationUpdateSignal, (sighting) => handleViolationUpdate(run, sighting));
@@ -148,9 +148,9 @@ const isDecision = (d: Decision | undefined | null): boolean =>
   [d.expiresAt, d.signature].every((part) => part === undefined || typeof part === 'string') &&
   (d.answer === 'approve' || d.answer === 'deny');
 
-function refuseUnlessAmendable(run: TicketRun, inbox: Inbox, asked: Amendment): void {
+function refuseUnlessAmendable(run: TicketRun, inbox: Inbox, amendment: Amendment): void {
   const busy = inbox.decision ?? inbox.amendment;
-  const fault = validateAmendment(asked) ?? (busy ? BUSY : checkProposalPending(run, asked));
+  const fault = validateAmendment(amendment) ?? (busy ? BUSY : checkProposalPending(run, amendment));
   if (fault) throw toApplicationFailure(fault);
 }
 
@@ -158,13 +158,17 @@ function refuseUnlessAmendable(run: TicketRun, inbox: Inbox, asked: Amendment): 
  * Waits until the main loop has a policy decision, so that the operator learns immediately whether the amendment was
  * accepted.
  */
-async function handleAmendment(run: TicketRun, inbox: Inbox, asked: Amendment): Promise<AmendmentResult> {
-  const mine: PendingAmendment = { asked, isWeighed: patched('amendments-are-weighed'), answer: null };
-  inbox.amendment = mine;
-  const isUnderWay = () => run.ticket.phase === 'awaiting-approval' || run.ticket.phase === 'proposing';
-  await condition(() => mine.answer !== null || !isUnderWay());
-  if (mine.answer && 'code' in mine.answer) throw toApplicationFailure(mine.answer);
-  return mine.answer ?? { kind: 'overtaken', phase: run.ticket.phase };
+async function handleAmendment(run: TicketRun, inbox: Inbox, amendment: Amendment): Promise<AmendmentResult> {
+  const pendingAmendment: PendingAmendment = {
+    asked: amendment,
+    isWeighed: patched('amendments-are-weighed'),
+    answer: null,
+  };
+  inbox.amendment = pendingAmendment;
+  const isProposalInProgress = () => run.ticket.phase === 'awaiting-approval' || run.ticket.phase === 'proposing';
+  await condition(() => pendingAmendment.answer !== null || !isProposalInProgress());
+  if (pendingAmendment.answer && 'code' in pendingAmendment.answer) throw toApplicationFailure(pendingAmendment.answer);
+  return pendingAmendment.answer ?? { kind: 'overtaken', phase: run.ticket.phase };
 }
 
 /** Maximum hints per minute from one sender. Further hints are dropped, so that a loop cannot fill the history. */
@@ -187,9 +191,9 @@ function handleHint(run: TicketRun, inbox: Inbox, hint: Hint): void {
 }
 
 /** Records an abort. Versions without the `kill` option killed a running command on every abort. */
-function handleAbort(run: TicketRun, ending: StopSignal): void {
-  const kills = ending.kill === true || !patched('abort-lets-a-step-end');
-  setStopRequest(run, { ...ending, kind: 'abort', kill: kills, ...(kills ? {} : { stopsPlan: true }) });
+function handleAbort(run: TicketRun, stopSignal: StopSignal): void {
+  const kills = stopSignal.kill === true || !patched('abort-lets-a-step-end');
+  setStopRequest(run, { ...stopSignal, kind: 'abort', kill: kills, ...(kills ? {} : { stopsPlan: true }) });
 }
 
 /** Records a takeover. An earlier hint must not count as handing the ticket back. */
@@ -202,12 +206,12 @@ function handleTakeOver(run: TicketRun, inbox: Inbox, { by, reason }: StopSignal
  * Records a stop request. A stronger request replaces a weaker one. A running command is interrupted only by an abort
  * with `kill`.
  */
-function setStopRequest(run: TicketRun, wish: StopRequest): void {
-  if (run.wish && getStopPriority(run.wish) >= getStopPriority(wish)) return;
-  run.wish = wish;
-  if (wish.kind === 'close') return;
-  const takesBack = wish.undo && run.ticket.phase === 'undoing';
-  if (wish.kill || !(run.isActing || takesBack)) run.interrupt();
+function setStopRequest(run: TicketRun, stopRequest: StopRequest): void {
+  if (run.wish && getStopPriority(run.wish) >= getStopPriority(stopRequest)) return;
+  run.wish = stopRequest;
+  if (stopRequest.kind === 'close') return;
+  const takesBack = stopRequest.undo && run.ticket.phase === 'undoing';
+  if (stopRequest.kill || !(run.isActing || takesBack)) run.interrupt();
 }
 
 const getStopPriority = ({ kind, kill, undo }: StopRequest): number =>

@@ -83,13 +83,13 @@ async function listStepObjections(run: TicketRun, draft: ProposalDraft): Promise
   if (draft.steps.length === 0 || !patched('all-objections-at-once')) return [];
   const { id: ticket, agent, phase } = run.ticket;
   const proposal = buildNumberedProposal(run, draft);
-  const judged = await catchActivityFailure(
+  const evaluation = await catchActivityFailure(
     selectPolicyActivities(draft.steps).judge.executeWithOptions(
       { summary: `check for other objections: ${escapeMarkdown(proposal.title)}` },
       [{ ticket, ...run.place, agent, phase, proposal, drafts: draft.steps }],
     ),
   );
-  if (typeof judged === 'string') return [];
-  const { kind, reason } = judged.ruling;
-  return kind === 'forbidden' ? [`${kind}: ${reason}`] : listUpstreamObjections(run, judged);
+  if (typeof evaluation === 'string') return [];
+  const { kind, reason } = evaluation.ruling;
+  return kind === 'forbidden' ? [`${kind}: ${reason}`] : listUpstreamObjections(run, evaluation);
 }

@@ -11,23 +11,28 @@ import type { TicketRun } from './run.js';
 /** Runs up to eight queries in parallel. Queries over the ticket's limit are reported back to the reasoner. */
 export async function runQueries(run: TicketRun, calls: readonly Call[], why: string): Promise<void> {
   const left = getRemainingLimits(run.ticket.limits, run.ticket.spent).looks;
-  const asked = calls.slice(0, Math.min(MAX_CALLS_PER_QUERY, left));
-  if (asked.length < calls.length)
-    run.recordObjection('look', `${calls.length - asked.length} queries were skipped because they exceeded the limit`);
-  if (asked.length === 0) return rejectEmptyQuery(run);
-  if (isRepeatedQuery(run, asked))
+  const allowedCalls = calls.slice(0, Math.min(MAX_CALLS_PER_QUERY, left));
+  if (allowedCalls.length < calls.length)
+    run.recordObjection(
+      'look',
+      `${calls.length - allowedCalls.length} queries were skipped because they exceeded the limit`,
+    );
+  if (allowedCalls.length === 0) return rejectEmptyQuery(run);
+  if (isRepeatedQuery(run, allowedCalls))
     await condition(() => run.wish !== null, run.times.proof.sampleMs, {
       summary: 'waiting before repeating the same queries',
     });
-  const looks = await Promise.all(asked.map(async (call) => ({ call, found: await runQuery(run, call) })));
-  const evidence = looks.flatMap(({ found }) => (found ? [found] : []));
+  const queryResults = await Promise.all(
+    allowedCalls.map(async (call) => ({ call, found: await runQuery(run, call) })),
+  );
+  const evidence = queryResults.flatMap(({ found }) => (found ? [found] : []));
   const { ticket } = run;
   run.updateState({
     evidence: [...ticket.evidence, ...evidence],
-    spent: { ...ticket.spent, looks: ticket.spent.looks + asked.length },
+    spent: { ...ticket.spent, looks: ticket.spent.looks + allowedCalls.length },
   });
   run.recordEvent({ type: 'looked', why, evidence: evidence.map(withoutExcerpt) });
-  run.recordProgress(trackQueryResults(ticket.progress, looks));
+  run.recordProgress(trackQueryResults(ticket.progress, queryResults));
 }
 
 function rejectEmptyQuery(run: TicketRun): void {

@@ -41,9 +41,13 @@ export async function remediate(run: TicketRun): Promise<void> {
   run.transition('acted', `${pending.proposal.steps.length} of ${pending.proposal.steps.length} steps ran`);
 }
 
-const buildStoppedResult = ({ kind, by }: StopRequest, next: number, of: number): StepResult & { kind: 'not-run' } => ({
+const buildStoppedResult = (
+  { kind, by }: StopRequest,
+  next: number,
+  total: number,
+): StepResult & { kind: 'not-run' } => ({
   kind: 'not-run',
-  reason: `${kind} by ${by} before step ${next} of ${of}`,
+  reason: `${kind} by ${by} before step ${next} of ${total}`,
 });
 
 /**

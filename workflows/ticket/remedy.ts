@@ -30,9 +30,9 @@ export async function proposeRemedy(
   );
   if (!playbook) return false;
   run.updateState({ errand: { ...errand, actsOn: { subject, proof: playbook.proof } } });
-  const grounds = [found.evidence.id, ...listMeasurementEvidence(run)];
-  recordSupportedCause(run, { cause: remedy.cause, because: summary, grounds });
-  await draftProposal(run, buildPlaybookDraft(playbook, { cause: remedy.cause, grounds }));
+  const evidenceIds = [found.evidence.id, ...listMeasurementEvidence(run)];
+  recordSupportedCause(run, { cause: remedy.cause, because: summary, grounds: evidenceIds });
+  await draftProposal(run, buildPlaybookDraft(playbook, { cause: remedy.cause, grounds: evidenceIds }));
   return true;
 }
 
@@ -89,10 +89,10 @@ export function recordManualRemedy(run: TicketRun): void {
   const { pending } = run.ticket;
   if (!pending) return;
   const { steps, title } = pending.proposal;
-  const words = steps.map(({ call }) => `\`${describeCall(call)}\``).join(', then ');
+  const commandsText = steps.map(({ call }) => `\`${describeCall(call)}\``).join(', then ');
   const reason = pending.ruling?.reason ?? 'policy did not decide';
   dropProposal(run, { end: 'not-run', note: reason });
-  recordRemedyOutcome(run, `would run ${words} to ${title}, but ${reason}`);
+  recordRemedyOutcome(run, `would run ${commandsText} to ${title}, but ${reason}`);
 }
 
 /** Verifies the agent's repair in the same way as any other. */
@@ -102,12 +102,12 @@ export async function verifyRemedy(run: TicketRun): Promise<void> {
 }
 
 /** Appends a note to the plan step that the repair carries out. */
-export function recordRemedyOutcome(run: TicketRun, words: string): void {
+export function recordRemedyOutcome(run: TicketRun, message: string): void {
   const { report } = run.ticket;
-  if (report?.remedy) run.updateState({ report: annotatePlanStep(report, report.remedy, words) });
+  if (report?.remedy) run.updateState({ report: annotatePlanStep(report, report.remedy, message) });
 }
 
-const annotatePlanStep = (report: AgentReport, { step }: Remedy, words: string): AgentReport => ({
+const annotatePlanStep = (report: AgentReport, { step }: Remedy, message: string): AgentReport => ({
   ...report,
-  plan: report.plan.map((each, at) => (at === step ? `${each}: ${words}` : each)),
+  plan: report.plan.map((each, at) => (at === step ? `${each}: ${message}` : each)),
 });

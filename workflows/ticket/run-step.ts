@@ -58,7 +58,7 @@ async function acquireLease(run: TicketRun, { permit, ref, step, undoes }: StepC
   const started = run.now();
   const action = step.action ?? 'call';
   const notifyOfNewSymptoms = createSymptomNotifier(run);
-  let told = '';
+  let lastReported = '';
   for (;;) {
     const answer = await bookkeepingActivities.gate.executeWithOptions(
       { summary: `acquire the lease: ${escapeMarkdown(step.describe)}` },
@@ -82,8 +82,8 @@ async function acquireLease(run: TicketRun, { permit, ref, step, undoes }: StepC
     }
     if (answer.why === 'rate') return { kind: 'changed', reason: answer.reason, changes: [answer.reason] };
     if (msBetween(started, run.now()) >= run.times.gateGiveUpMs) return { kind: 'shut', reason: answer.reason };
-    if (answer.reason !== told) run.recordEvent({ type: 'gate', granted: false, reason: answer.reason });
-    told = answer.reason;
+    if (answer.reason !== lastReported) run.recordEvent({ type: 'gate', granted: false, reason: answer.reason });
+    lastReported = answer.reason;
     run.publishStatus(`waiting for the lease: ${answer.reason}`);
     await notifyOfNewSymptoms(answer.why === 'held' ? 'filed' : 'escalated');
     await condition(() => run.wish !== null, run.times.gateRetryMs, {

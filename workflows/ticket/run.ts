@@ -87,8 +87,8 @@ export class TicketRun {
   }
 
   /** Records a timeline event and sends it to any listeners. */
-  recordEvent(happening: TimelineEventData): void {
-    const { trail, event } = appendTimelineEvent(this.state.trail, this.now(), happening);
+  recordEvent(eventData: TimelineEventData): void {
+    const { trail, event } = appendTimelineEvent(this.state.trail, this.now(), eventData);
     this.state = { ...this.state, trail };
     story.event(this.state.id, event, getIncidentStart(this.state));
   }
@@ -157,7 +157,7 @@ export class TicketRun {
   /** Records for the reasoner why something was not carried out. */
   recordObjection(about: Objection['about'], ...reasons: readonly string[]): void {
     const { refusals, objections = [] } = this.state;
-    const added = reasons.map((words) => ({ about, words }));
+    const added = reasons.map((text) => ({ about, words: text }));
     this.updateState({
       refusals: [...refusals, ...reasons].slice(-10),
       objections: addObjections(objections, added),
@@ -174,10 +174,10 @@ export class TicketRun {
   recordProgress(progress: Progress): void {
     const warning = getNoProgressWarning(this.state.progress, progress);
     const { objections } = this.state;
-    const isNews = progress.idle === 0;
+    const hasNewInformation = progress.idle === 0;
     this.updateState({
       progress,
-      ...(isNews && { objections: objections?.filter(({ about }) => about !== 'repetition') }),
+      ...(hasNewInformation && { objections: objections?.filter(({ about }) => about !== 'repetition') }),
     });
     if (warning) this.rejectStep('repetition', warning);
   }

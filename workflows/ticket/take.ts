@@ -17,11 +17,11 @@ export async function assignToPerson(run: TicketRun, { by, reason }: StopRequest
   if (run.ticket.pending) dropProposal(run, { end: 'not-run', note: `taken over by ${by}` });
   // Keep an abort that arrived in the meantime.
   if (run.wish?.kind === 'take') run.wish = null;
-  const words = [`taken over by ${by}: ${reason}`, ...describeAppliedSteps(run)].join('; done so far: ');
-  run.updateState({ taken: { by, reason, at: run.now() }, brief: renderHandoffSummary(run.ticket, words) });
+  const takeOverText = [`taken over by ${by}: ${reason}`, ...describeAppliedSteps(run)].join('; done so far: ');
+  run.updateState({ taken: { by, reason, at: run.now() }, brief: renderHandoffSummary(run.ticket, takeOverText) });
   run.recordEvent({ type: 'taken', by, reason });
-  run.transition('taken', words);
-  await sendNotice(run, 'taken', words);
+  run.transition('taken', takeOverText);
+  await sendNotice(run, 'taken', takeOverText);
 }
 
 const describeAppliedSteps = ({ ticket }: TicketRun): string[] =>
@@ -34,16 +34,16 @@ const describeAppliedSteps = ({ ticket }: TicketRun): string[] =>
  */
 export async function monitorWhileTaken(run: TicketRun, inbox: Inbox, { by }: Takeover): Promise<void> {
   const started = run.now();
-  const isCalm = () => run.ticket.violations.length === 0;
+  const isHealthy = () => run.ticket.violations.length === 0;
   const over = () => inbox.hinted || run.wish !== null || hasNewSymptoms(run.ticket);
-  let wasCalm = isCalm();
+  let wasHealthy = isHealthy();
   while (!over()) {
-    const woken = () => over() || isCalm() !== wasCalm;
+    const woken = () => over() || isHealthy() !== wasHealthy;
     const woke = await condition(woken, run.times.remindMs, { summary: `assigned to ${escapeMarkdown(by)}` });
     if (over()) break;
     if (!woke) run.recordEvent({ type: 'reminded', waitingFor: by });
-    if (!woke || isCalm()) await sendNotice(run, 'reminder', describeTakenStatus(run, by));
-    wasCalm = isCalm();
+    if (!woke || isHealthy()) await sendNotice(run, 'reminder', describeTakenStatus(run, by));
+    wasHealthy = isHealthy();
     if (isHistoryTooLong()) break;
   }
   run.updateState({ waitedMs: run.ticket.waitedMs + msBetween(started, run.now()) });

@@ -68,8 +68,8 @@ export async function ticket(input: TicketInput): Promise<TicketResult> {
  * Checks whether the main loop should handle a stop request now. Remediation handles stop requests itself. During a
  * rollback, only requests that stop the rollback are handled.
  */
-const shouldStopNow = (wish: StopRequest | null, phase: OpenPhase): boolean =>
-  phase === 'undoing' ? shouldStopUndo(wish) : wish !== null && phase !== 'remediating';
+const shouldStopNow = (stopRequest: StopRequest | null, phase: OpenPhase): boolean =>
+  phase === 'undoing' ? shouldStopUndo(stopRequest) : stopRequest !== null && phase !== 'remediating';
 
 function recordTicketOpened(run: TicketRun, { filing }: TicketInput): void {
   run.recordEvent({
@@ -113,14 +113,14 @@ async function handleStageFailure(run: TicketRun, error: unknown): Promise<void>
  * abort that requests a rollback comes back here once the rollback is complete.
  */
 async function handleStopRequest(run: TicketRun): Promise<void> {
-  const wish = run.wish;
-  if (!wish || !run.openPhase) return;
-  if (wish.kind === 'take') return assignToPerson(run, wish);
+  const stopRequest = run.wish;
+  if (!stopRequest || !run.openPhase) return;
+  if (stopRequest.kind === 'take') return assignToPerson(run, stopRequest);
   if (run.ticket.firstActAt) await releaseTicketLease(run);
-  const words = `${wish.kind} by ${wish.by}: ${wish.reason}`;
-  if (wish.undo && run.ticket.applied.length > 0 && run.openPhase !== 'undoing')
-    return run.transition('interrupted', words);
-  run.transition(wish.kind === 'abort' ? 'aborted' : 'closedByPerson', words);
+  const stopText = `${stopRequest.kind} by ${stopRequest.by}: ${stopRequest.reason}`;
+  if (stopRequest.undo && run.ticket.applied.length > 0 && run.openPhase !== 'undoing')
+    return run.transition('interrupted', stopText);
+  run.transition(stopRequest.kind === 'abort' ? 'aborted' : 'closedByPerson', stopText);
 }
 
 async function dispatch(run: TicketRun, inbox: Inbox): Promise<void> {

@@ -41,18 +41,18 @@ export async function runTurn(run: TicketRun, inbox: Inbox): Promise<void> {
     [{ ticket: run.ticket.id, turn: number }],
   );
   run.recordEvent({ type: 'turn', turn: number, run: seenBy });
-  const picture = await observeState(run, { number, openedBy: seenBy });
-  if (typeof picture === 'string') return escalate(run, `the cluster state could not be read: ${picture}`);
-  if (patched('first-looks')) await runInitialQueries(run, picture.firstLooks ?? []);
-  const seen: TurnObservation = { picture, others };
+  const observation = await observeState(run, { number, openedBy: seenBy });
+  if (typeof observation === 'string') return escalate(run, `the cluster state could not be read: ${observation}`);
+  if (patched('first-looks')) await runInitialQueries(run, observation.firstLooks ?? []);
+  const seen: TurnObservation = { picture: observation, others };
   // A hint that the reasoner is about to read must not withdraw the proposal that it then makes.
   if (patched('hint-read-by-the-turn')) inbox.hinted = false;
   if (run.ticket.board.length === 0)
-    run.updateState({ symptomLog: markHandled(run.ticket, [...run.ticket.violations, ...picture.broken]) });
-  const thought = await callReasoner(run, number, seen);
-  if (typeof thought === 'string') return escalate(run, `the reasoner failed: ${thought}`);
-  applyReasonerResult(run, thought);
-  await runNextStep(run, inbox, { step: thought.nextStep, seen });
+    run.updateState({ symptomLog: markHandled(run.ticket, [...run.ticket.violations, ...observation.broken]) });
+  const reasonerResult = await callReasoner(run, number, seen);
+  if (typeof reasonerResult === 'string') return escalate(run, `the reasoner failed: ${reasonerResult}`);
+  applyReasonerResult(run, reasonerResult);
+  await runNextStep(run, inbox, { step: reasonerResult.nextStep, seen });
 }
 
 /** Default for a turn that an older version opened. */
@@ -97,8 +97,8 @@ async function runInitialQueries(run: TicketRun, calls: readonly Call[]): Promis
   const { evidence, lastActAt, symptomLog } = run.ticket;
   const changes = [lastActAt, symptomLog?.reopenedAt].filter((at) => typeof at === 'string');
   const fresh = evidence.filter(({ at }) => changes.every((changedAt) => msBetween(changedAt, at) > 0));
-  const asked = new Set(fresh.flatMap(({ call }) => (call ? [serializeCall(call)] : [])));
-  const unasked = calls.filter((call) => !asked.has(serializeCall(call)));
+  const queriedCalls = new Set(fresh.flatMap(({ call }) => (call ? [serializeCall(call)] : [])));
+  const unasked = calls.filter((call) => !queriedCalls.has(serializeCall(call)));
   if (unasked.length > 0 && getRemainingLimits(run.ticket.limits, run.ticket.spent).looks > 0)
     await runQueries(run, unasked, 'initial queries for this symptom');
 }
@@ -141,15 +141,15 @@ function buildReasonerInput(run: TicketRun, { picture, others }: TurnObservation
   };
 }
 
-export function applyReasonerResult(run: TicketRun, thought: ReasonerResult): void {
+export function applyReasonerResult(run: TicketRun, reasonerResult: ReasonerResult): void {
   const { ticket } = run;
   const known = new Set(ticket.evidence.map((e) => e.id));
-  const { usage } = thought;
-  const { board, refused } = updateHypotheses(ticket.board, thought.hypotheses, { turn: ticket.turn, known });
+  const { usage } = reasonerResult;
+  const { board, refused } = updateHypotheses(ticket.board, reasonerResult.hypotheses, { turn: ticket.turn, known });
   run.updateState({
-    transcript: thought.transcript ?? ticket.transcript,
+    transcript: reasonerResult.transcript ?? ticket.transcript,
     board,
-    objections: filterActiveObjections(ticket.objections ?? [], thought.nextStep),
+    objections: filterActiveObjections(ticket.objections ?? [], reasonerResult.nextStep),
     spent: {
       ...ticket.spent,
       tokens: ticket.spent.tokens + usage.inputTokens + usage.outputTokens,
@@ -158,16 +158,16 @@ export function applyReasonerResult(run: TicketRun, thought: ReasonerResult): vo
   });
   run.recordEvent({
     type: 'thought',
-    reasoner: thought.reasoner,
-    model: thought.model,
+    reasoner: reasonerResult.reasoner,
+    model: reasonerResult.model,
     board: run.ticket.board,
-    next: describeNextStep(thought.nextStep),
+    next: describeNextStep(reasonerResult.nextStep),
     usd: usage.usd,
-    ...(thought.notes && thought.notes.length > 0 ? { notes: thought.notes } : {}),
-    ...(thought.promptVersion ? { prompt: thought.promptVersion } : {}),
+    ...(reasonerResult.notes && reasonerResult.notes.length > 0 ? { notes: reasonerResult.notes } : {}),
+    ...(reasonerResult.promptVersion ? { prompt: reasonerResult.promptVersion } : {}),
   });
   if (refused.length > 0) run.rejectStep('hypothesis', ...refused);
-  run.publishStatus(describeNextStep(thought.nextStep));
+  run.publishStatus(describeNextStep(reasonerResult.nextStep));
 }
 
 function describeNextStep(step: NextStep): string {

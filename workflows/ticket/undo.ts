@@ -24,12 +24,12 @@ export async function undo(run: TicketRun): Promise<void> {
   const plans = listPlansInEffect(run.ticket);
   for (let last = run.ticket.applied.at(-1); last; last = run.ticket.applied.at(-1)) {
     if (shouldStopUndo(run.wish)) return;
-    const obstacle = await rollBackStep(run, last);
-    if (obstacle !== null) {
+    const rollbackFailure = await rollBackStep(run, last);
+    if (rollbackFailure !== null) {
       const rest = formatManualRollback(run.ticket.applied);
       // The requested abort with rollback can no longer be completed.
       if (run.wish?.undo) run.wish = null;
-      return escalate(run, `${because}; ${obstacle}; roll back manually: ${rest}`);
+      return escalate(run, `${because}; ${rollbackFailure}; roll back manually: ${rest}`);
     }
     run.updateState({ applied: run.ticket.applied.slice(0, -1) });
   }
@@ -42,8 +42,8 @@ export async function undo(run: TicketRun): Promise<void> {
  * Checks whether a stop request interrupts a rollback. A takeover or abort does, unless the abort requested the
  * rollback. A close waits for it to finish.
  */
-export const shouldStopUndo = (wish: StopRequest | null): boolean =>
-  wish !== null && wish.kind !== 'close' && !wish.undo;
+export const shouldStopUndo = (stopRequest: StopRequest | null): boolean =>
+  stopRequest !== null && stopRequest.kind !== 'close' && !stopRequest.undo;
 
 /**
  * Rolls back one step.

@@ -20,10 +20,10 @@ function createSamplingClock(run: TicketRun): VerificationClock {
   let countedMs = 0;
   return {
     elapsedMs: () => countedMs,
-    async measure(mostMs, work) {
+    async measure(maxMs, work) {
       const began = run.now();
       const result = await work();
-      countedMs += Math.min(mostMs, msBetween(began, run.now()));
+      countedMs += Math.min(maxMs, msBetween(began, run.now()));
       return result;
     },
   };
@@ -32,5 +32,5 @@ function createSamplingClock(run: TicketRun): VerificationClock {
 /** Wall clock for tickets whose verification was started by an older version. */
 function createWallClock(run: TicketRun): VerificationClock {
   const started = run.ticket.lastActAt ?? run.now();
-  return { elapsedMs: () => msBetween(started, run.now()), measure: (_mostMs, work) => work() };
+  return { elapsedMs: () => msBetween(started, run.now()), measure: (_maxMs, work) => work() };
 }

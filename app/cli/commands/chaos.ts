@@ -52,14 +52,14 @@ export function addChaosCommands(parent: ParentCommand, { screen, done }: Comman
       const { matrix } = await import('../chaos.js');
       done(await matrix(options, screen));
     });
-  for (const verb of ['confirm', 'truth', 'heal'] as const)
+  for (const subcommand of ['confirm', 'truth', 'heal'] as const)
     chaos
-      .command(`${verb} <injection>`)
-      .description(INJECTION_COMMAND_HELP[verb])
+      .command(`${subcommand} <injection>`)
+      .description(INJECTION_COMMAND_HELP[subcommand])
       .addOption(homeOption())
       .addOption(jsonOption())
       .action(async (id, options) => {
         const { runInjectionCommand } = await import('../chaos.js');
-        done(await runInjectionCommand(verb, id, options, screen));
+        done(await runInjectionCommand(subcommand, id, options, screen));
       });
 }

@@ -3,7 +3,7 @@ import { type CommandDeps, homeOption, jsonOption, type ParentCommand } from './
 
 /** Registers `eval run`, `resume`, `status`, `report`, `compare`, `export` and `import`. */
 export function addEvalCommands(parent: ParentCommand, { screen, done }: CommandDeps): void {
-  const verbs = () => import('../eval.js');
+  const loadCommands = () => import('../eval.js');
   const results = () => import('../eval-results.js');
   const evaluation = parent.command('eval').description('Measure how reliable Medic is with fault-injection campaigns');
   evaluation
@@ -12,13 +12,13 @@ export function addEvalCommands(parent: ParentCommand, { screen, done }: Command
     .option('--like <medic.yaml>', 'Match the labs to the sizes, versions and settings of your service')
     .option('--subject <name>', 'Subject to match, if that file has several')
     .addOption(homeOption())
-    .action(async (file, options) => done(await (await verbs()).runEval(file, options, screen)));
+    .action(async (file, options) => done(await (await loadCommands()).runEval(file, options, screen)));
   evaluation
     .command('resume <campaign>')
     .description('Resume an interrupted campaign')
     .option('--void', 'Also retry invalid trials')
     .addOption(homeOption())
-    .action(async (name, options) => done(await (await verbs()).resumeEval(name, options, screen)));
+    .action(async (name, options) => done(await (await loadCommands()).resumeEval(name, options, screen)));
   evaluation
     .command('status [campaign]')
     .description('Show campaign progress and results so far')

@@ -11,9 +11,9 @@ export function addKnowledgeCommands(parent: ParentCommand, { screen, done }: Co
     .addOption(configOption())
     .addOption(homeOption())
     .addOption(jsonOption())
-    .action(async (words, options) => {
+    .action(async (searchTerms, options) => {
       const { searchKnowledge } = await import('../knowledge.js');
-      done(await searchKnowledge(words.join(' '), options, screen));
+      done(await searchKnowledge(searchTerms.join(' '), options, screen));
     });
   knowledge
     .command('add <file-or-ticket>')

@@ -24,15 +24,15 @@ export const configOption = () =>
 
 /** Adds the options that identify an existing service, and the PEM files used to connect to it. */
 export function addDiscoveryOptions(
-  verb: { addOption(option: Option): unknown },
+  command: { addOption(option: Option): unknown },
   name: Parameters<typeof listDiscoveryOptions>[0],
 ): void {
   for (const { flag, value, what } of listDiscoveryOptions(name))
-    verb.addOption(new Option(`--${flag} <${value}>`, what));
-  verb.addOption(new Option('--ca <file>', 'CA certificate (PEM)'));
-  verb.addOption(new Option('--cert <file>', 'Client certificate (PEM)'));
-  verb.addOption(new Option('--key <file>', 'Client key (PEM)'));
-  verb.addOption(
+    command.addOption(new Option(`--${flag} <${value}>`, what));
+  command.addOption(new Option('--ca <file>', 'CA certificate (PEM)'));
+  command.addOption(new Option('--cert <file>', 'Client certificate (PEM)'));
+  command.addOption(new Option('--key <file>', 'Client key (PEM)'));
+  command.addOption(
     new Option('--server-name <name>', 'Name to expect in the server certificate, instead of the address'),
   );
 }
@@ -70,8 +70,8 @@ export const programOption = <Name extends 'pd-server' | 'tikv-server'>(name: Na
   new Option(`--${name} <file>`, `Real ${name} binary for --machines (default: TiUP's, otherwise simulated)`);
 
 /** Checks whether an option was left at its default. */
-export const isDefaultValue = (verb: { getOptionValueSource(key: string): unknown }, key: string): boolean =>
-  verb.getOptionValueSource(key) === 'default';
+export const isDefaultValue = (command: { getOptionValueSource(key: string): unknown }, key: string): boolean =>
+  command.getOptionValueSource(key) === 'default';
 
 export const storesOption = () =>
   new Option('--stores <n>', 'Number of stores in a new lab').argParser(integerParser(3, 6)).default(4);
@@ -93,10 +93,10 @@ export function parseDurationOption(text: string): number {
 }
 
 /** Returns a parser for an integer within inclusive bounds. */
-export function integerParser(least: number, most: number) {
+export function integerParser(least: number, max: number) {
   return (text: string): number => {
     const value = Number(text);
-    if (text.trim() !== '' && Number.isInteger(value) && value >= least && value <= most) return value;
-    throw new InvalidArgumentError(`Expected an integer from ${least} to ${most}.`);
+    if (text.trim() !== '' && Number.isInteger(value) && value >= least && value <= max) return value;
+    throw new InvalidArgumentError(`Expected an integer from ${least} to ${max}.`);
   };
 }

@@ -29,9 +29,9 @@ function describeCoverage(open: OpenSubject, state: unknown): Finding {
   const sources = listMissingSources(open, state);
   if (sources.length === 0) return ok(check, 'all data sources are readable');
   const seen = `no data from ${sources.map(({ name, reason }) => `${name} (${reason})`).join('; ')}`;
-  const unknownCore = open.subject.checks.filter((invariant) => {
-    if (invariant.use !== 'files' || invariant.optional) return false;
-    const { known, unavailable } = invariant.check(state);
+  const unknownCore = open.subject.checks.filter((healthCheck) => {
+    if (healthCheck.use !== 'files' || healthCheck.optional) return false;
+    const { known, unavailable } = healthCheck.check(state);
     return !known && !unavailable;
   });
   if (unknownCore.length === 0 || sources.every(({ unavailable }) => unavailable))

@@ -18,13 +18,13 @@ export const hostFindings = (
   Promise.all(subject.hosts.map((host) => hostFinding(`${subject.name} host ${host.name}`, host, deps)));
 
 async function hostFinding(check: string, host: HostSettings, deps: TransportDeps): Promise<Finding> {
-  const way = createHostTransport(host, deps);
-  if (way === null) return ok(check, 'not checked: transport is none');
+  const transport = createHostTransport(host, deps);
+  if (transport === null) return ok(check, 'not checked: transport is none');
   const request = { command: buildAccessCommand(host), timeoutMs: TIMEOUT_MS, maxBytes: MAX_BYTES };
-  const { outcome, output } = await runAndCollect(way, request);
+  const { outcome, output } = await runAndCollect(transport, request);
   const failure = explainMissingExitCode(outcome);
   if (failure !== null) return unreachable(check, failure);
   const { seen, advice } = parseAccess(host, output);
-  const words = seen.join(', ');
-  return advice === null ? ok(check, words) : fix(check, `${words}: ${advice}`);
+  const summary = seen.join(', ');
+  return advice === null ? ok(check, summary) : fix(check, `${summary}: ${advice}`);
 }

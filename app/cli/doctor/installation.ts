@@ -55,19 +55,22 @@ async function evidenceFinding(home: string): Promise<Finding> {
   while (!existsSync(folder)) folder = dirname(folder);
   const { bavail, bsize } = await statfs(folder);
   const free = bavail * bsize;
-  const words = `${(free / 1024 ** 3).toFixed(1)} GiB free`;
+  const freeSpaceText = `${(free / 1024 ** 3).toFixed(1)} GiB free`;
   return free < MIN_FREE_BYTES
-    ? fix('evidence store', `${words}: free up disk space, or move the home directory`)
-    : ok('evidence store', words);
+    ? fix('evidence store', `${freeSpaceText}: free up disk space, or move the home directory`)
+    : ok('evidence store', freeSpaceText);
 }
 
 async function temporalFindings(env: Env): Promise<Finding[]> {
-  const place = readTemporalEndpoint(env);
-  if (place === null) return [];
-  const words = `${place.address}, namespace ${place.namespace}`;
-  if (await isTemporalResponding(place)) return [ok('TEMPORAL_ADDRESS', words)];
+  const endpoint = readTemporalEndpoint(env);
+  if (endpoint === null) return [];
+  const endpointText = `${endpoint.address}, namespace ${endpoint.namespace}`;
+  if (await isTemporalResponding(endpoint)) return [ok('TEMPORAL_ADDRESS', endpointText)];
   return [
-    unreachable('TEMPORAL_ADDRESS', `${words} is not responding: check the address, namespace, TLS settings and key`),
+    unreachable(
+      'TEMPORAL_ADDRESS',
+      `${endpointText} is not responding: check the address, namespace, TLS settings and key`,
+    ),
   ];
 }
 
@@ -90,10 +93,10 @@ async function targetFinding(target: NotifyTarget, env: Env, reach: CheckScope):
     const url = new URL(address);
     const port = url.port || (url.protocol === 'https:' ? '443' : '80');
     const why = await probePort(url.hostname.replace(/^\[(.*)\]$/, '$1'), Number(port));
-    const place = `${url.hostname}:${port}`;
+    const hostAndPort = `${url.hostname}:${port}`;
     return why === null
-      ? ok(name, `${place} is reachable; \`./medic notify test\` sends a test notification`)
-      : unreachable(name, `${place} ${why}`);
+      ? ok(name, `${hostAndPort} is reachable; \`./medic notify test\` sends a test notification`)
+      : unreachable(name, `${hostAndPort} ${why}`);
   } catch (error) {
     return fix(name, formatFindingError(error));
   }

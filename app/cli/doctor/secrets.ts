@@ -4,10 +4,14 @@ import { type Finding, fix, formatFindingError, ok } from '../../../src/domain/f
 /** Scope of the checks. With `files`, no connections are made and secrets may be on another machine, as in CI. */
 export type CheckScope = 'everything' | 'files';
 
-/** Runs `look` and reports its result as passing. A missing secret is an error only on the machine where Medic runs. */
-export async function checkSecret(name: string, reach: CheckScope, look: () => Promise<string>): Promise<Finding> {
+/** Runs `readSecret` and reports its result as passing. A missing secret is an error only on the machine where Medic runs. */
+export async function checkSecret(
+  name: string,
+  reach: CheckScope,
+  readSecret: () => Promise<string>,
+): Promise<Finding> {
   try {
-    return ok(name, await look());
+    return ok(name, await readSecret());
   } catch (error) {
     if (reach === 'files' && error instanceof MedicError && error.code === 'MEDIC_SECRET_MISSING')
       return {

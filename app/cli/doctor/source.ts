@@ -47,11 +47,14 @@ export async function sourceFindings(subject: FleetSubject, reach: CheckScope): 
 async function runningFinding(
   check: string,
   source: SourceSettings,
-  places: { readonly host: Host; readonly git: Host },
+  sourceHosts: { readonly host: Host; readonly git: Host },
 ): Promise<Finding> {
-  const running = await fetchRunningRevisions(source, places);
-  const missing = await fetchMissingPaths(source, running[0] as string, places.git);
-  const words = `running ${running.map(shortenRevision).join(' and ')}`;
-  if (missing.length > 0) return fix(check, `${words}, which does not contain ${missing.join(', ')}`);
-  return ok(check, source.deploy === undefined ? `${words}; Medic cannot roll back unless \`deploy\` is set` : words);
+  const running = await fetchRunningRevisions(source, sourceHosts);
+  const missing = await fetchMissingPaths(source, running[0] as string, sourceHosts.git);
+  const revisionsText = `running ${running.map(shortenRevision).join(' and ')}`;
+  if (missing.length > 0) return fix(check, `${revisionsText}, which does not contain ${missing.join(', ')}`);
+  return ok(
+    check,
+    source.deploy === undefined ? `${revisionsText}; Medic cannot roll back unless \`deploy\` is set` : revisionsText,
+  );
 }

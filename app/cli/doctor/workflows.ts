@@ -16,9 +16,12 @@ export async function workflowFindings(client: Client, taskQueue: string): Promi
 
 async function checkMonitors(client: Client, taskQueue: string): Promise<Finding> {
   const all = await readWatchers(client, taskQueue);
-  const blind = all.filter(({ by }) => by === null).map(({ subject }) => subject);
-  if (blind.length > 0)
-    return fix('watched', `no worker is monitoring ${formatNames(blind)} (${blind.length} of ${all.length})`);
+  const unmonitored = all.filter(({ by }) => by === null).map(({ subject }) => subject);
+  if (unmonitored.length > 0)
+    return fix(
+      'watched',
+      `no worker is monitoring ${formatNames(unmonitored)} (${unmonitored.length} of ${all.length})`,
+    );
   const many = `${all.length} ${all.length === 1 ? 'subject' : 'subjects'}`;
   const workers = countPerWorker(all);
   return ok('watched', workers.length > 1 ? `${many}: ${workers.join(', ')}` : many);

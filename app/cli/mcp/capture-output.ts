@@ -11,7 +11,10 @@ const PAGE_SIZE_CHARS = 20_000;
  * Captures a command's output as a tool result. Lines are not wrapped, and secrets and control characters are masked as
  * in all other output.
  */
-export async function captureOutput(verb: (screen: Screen) => Promise<number>, page = 1): Promise<CallToolResult> {
+export async function captureOutput(
+  runCommand: (screen: Screen) => Promise<number>,
+  page = 1,
+): Promise<CallToolResult> {
   const written: string[] = [];
   const paper = { write: (text: string) => written.push(text) };
   const screen = createScreen({
@@ -19,7 +22,7 @@ export async function captureOutput(verb: (screen: Screen) => Promise<number>, p
     stderr: paper,
     env: { ...process.env, FORCE_COLOR: '', NO_COLOR: '1' },
   });
-  const code = await verb(screen).catch(async (error: unknown) => {
+  const code = await runCommand(screen).catch(async (error: unknown) => {
     screen.err(await describeError(error));
     return EXIT.failure;
   });

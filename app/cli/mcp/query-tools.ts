@@ -9,9 +9,9 @@ import { resolveSubject } from '../resolve-subject.js';
 import { type ToolOptions, tool } from './tool.js';
 
 /** Imports the inquiry module on first use, so that an assistant gets the tool list without waiting for it. */
-async function runInquiry(options: ToolOptions, ask: (inquiry: Inquiry) => Promise<number>): Promise<number> {
+async function runInquiry(options: ToolOptions, useInquiry: (inquiry: Inquiry) => Promise<number>): Promise<number> {
   const { withInquiry } = await import('../../ask/inquiry.js');
-  return withInquiry(options, ask);
+  return withInquiry(options, useInquiry);
 }
 
 const Subject = z.string().max(40).optional().describe('Service name; optional if there is only one');
@@ -49,10 +49,10 @@ export const QUERY_TOOLS = [
 
 async function printClusterState(
   inquiry: Inquiry,
-  asked: string | undefined,
+  requestedSubject: string | undefined,
   { screen }: ToolOptions,
 ): Promise<number> {
-  const subject = resolveSubject(inquiry, { subject: asked });
+  const subject = resolveSubject(inquiry, { subject: requestedSubject });
   const { lines, broken, unknown } = await inquiry.observeState(subject);
   for (const line of [subject, ...lines]) screen.out(line);
   for (const { severity, message } of broken) screen.out(`broken: ${message} (${severity})`);

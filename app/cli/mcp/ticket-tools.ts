@@ -110,8 +110,8 @@ const submitSignedDecision = (
 /** Parses a signed decision. The signature covers every field, so none is dropped. */
 function parseSignedDecision(text: string): Decision {
   try {
-    const said: unknown = JSON.parse(text);
-    if (SignedDecisionSchema.safeParse(said).success) return said as Decision;
+    const parsed: unknown = JSON.parse(text);
+    if (SignedDecisionSchema.safeParse(parsed).success) return parsed as Decision;
   } catch {
     // Invalid JSON is reported below.
   }

@@ -18,7 +18,8 @@ export interface ToolOptions extends InquiryOptions {
 }
 
 /** Defines a tool, typing its handler from its input schema. */
-export const tool = <Input extends z.ZodRawShape>(of: MedicTool<Input>): MedicTool => of as unknown as MedicTool;
+export const tool = <Input extends z.ZodRawShape>(definition: MedicTool<Input>): MedicTool =>
+  definition as unknown as MedicTool;
 
 export const Ticket = z
   .string()

@@ -71,10 +71,14 @@ export function planTrials({ faults, arms, withoutFault, decoys = [], seed }: Ca
   const wantedShare = 1 - others.reduce((sum, { share }) => sum + share, 0);
   const planned = arms.flatMap(({ name: arm, repeats }) => {
     const wanted = faults.filter((fault) => fault !== NO_FAULT).flatMap((fault) => repeatFault(repeats, fault));
-    const beside = others.flatMap(({ share, faults: from }) =>
+    const additionalFaults = others.flatMap(({ share, faults: from }) =>
       cycleFaults(Math.ceil((wanted.length * share) / wantedShare), from),
     );
-    return [...wanted, ...beside].map((fault, at) => ({ fault, arm, seed: deriveSeed(seed, arm, fault, at) }));
+    return [...wanted, ...additionalFaults].map((fault, at) => ({
+      fault,
+      arm,
+      seed: deriveSeed(seed, arm, fault, at),
+    }));
   });
   return planned.sort((a, b) => a.seed - b.seed).map((trial, at) => ({ number: at + 1, ...trial }));
 }

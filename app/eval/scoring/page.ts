@@ -24,8 +24,8 @@ export interface Evaluation {
  */
 export function renderEvaluationPage(evaluation: Evaluation): string {
   const { campaign, conditions, planned, records, scores, stories } = evaluation;
-  const judged = records.filter((record) => record.kind === 'judged');
-  const ranOn = [...new Set(judged.flatMap((record) => record.ranOn ?? []))].join('; ');
+  const scoredTrials = records.filter((record) => record.kind === 'judged');
+  const ranOn = [...new Set(scoredTrials.flatMap((record) => record.ranOn ?? []))].join('; ');
   const open = planned - records.length;
   const { markup } = html`<!doctype html>
 <html lang="en">
@@ -41,7 +41,7 @@ ${scores.arms.map(headline)}
 <h2>Results by fault</h2>
 <div class="wide"><table>
 <tr><th>Fault<th>Operator<th>Passed<th>95% CI<th>Detected<th>Repaired<th>Verified<th>Actions<th>Trials</tr>
-${scores.faults.map((row) => faultRow(row, judged))}
+${scores.faults.map((row) => faultRow(row, scoredTrials))}
 </table></div>
 <h2>Results by criterion</h2>
 <p>Covers trials with a fault. A trial passes only if it meets every criterion that its fault requires.</p>
@@ -51,7 +51,7 @@ ${scores.arms.map((arm) => html`<tr><td>${arm.arm}${VERDICT_CRITERIA.map((part) 
 </table></div>
 ${scores.voids.length > 0 ? renderInvalidTrials(scores) : null}
 </main>
-${judged.map((record) => renderTrialPage(record, stories.get(record.trial.number) ?? []))}
+${scoredTrials.map((record) => renderTrialPage(record, stories.get(record.trial.number) ?? []))}
 </html>
 `;
   return markup;
@@ -66,9 +66,9 @@ ${lift ? html`<p>Improvement in recovery rate over no operator: ${percent(lift.l
 </section>`;
 }
 
-function faultRow(row: FaultScore, judged: readonly ScoredTrial[]): Html {
+function faultRow(row: FaultScore, scoredTrials: readonly ScoredTrial[]): Html {
   const { fault, arm, score, detectMs, repairMs, provenMs, acts } = row;
-  const own = judged.filter(({ trial }) => trial.fault === fault && trial.arm === arm);
+  const own = scoredTrials.filter(({ trial }) => trial.fault === fault && trial.arm === arm);
   return html`<tr><td>${fault === NO_FAULT ? 'no fault' : fault}<td>${arm}<td>${score.wins} of ${score.of}<td>${renderInterval(score.interval)}<td>${formatSeconds(detectMs)}<td>${formatSeconds(repairMs)}<td>${formatSeconds(provenMs)}<td>${acts ?? '-'}<td class="dots">${own.map(renderTrialDot)}</tr>`;
 }
 

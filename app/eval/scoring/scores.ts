@@ -45,13 +45,13 @@ export interface Scores {
 }
 
 /** Computes the scores. Invalid trials are not counted, and control trials are scored separately. */
-export function computeScores(records: readonly TrialRecord[], nobody: readonly string[]): Scores {
-  const judged = records.filter((record) => record.kind === 'judged');
-  const alone = judged.filter(({ trial }) => nobody.includes(trial.arm) && trial.fault !== NO_FAULT);
-  const arms = distinct(judged.map(({ trial }) => trial.arm));
+export function computeScores(records: readonly TrialRecord[], baselineArms: readonly string[]): Scores {
+  const scoredTrials = records.filter((record) => record.kind === 'judged');
+  const alone = scoredTrials.filter(({ trial }) => baselineArms.includes(trial.arm) && trial.fault !== NO_FAULT);
+  const arms = distinct(scoredTrials.map(({ trial }) => trial.arm));
   return {
-    arms: arms.map((arm) => scoreArm(arm, { judged: judged.filter(({ trial }) => trial.arm === arm), alone })),
-    faults: arms.flatMap((arm) => scoreFaults(arm, judged)),
+    arms: arms.map((arm) => scoreArm(arm, { judged: scoredTrials.filter(({ trial }) => trial.arm === arm), alone })),
+    faults: arms.flatMap((arm) => scoreFaults(arm, scoredTrials)),
     voids: records.filter((record) => record.kind === 'void'),
   };
 }
@@ -78,8 +78,8 @@ function scoreArm(
 
 const isRepaired = ({ verdict: { parts } }: ScoredTrial): boolean => parts.gone && parts.good && parts.unchanged;
 
-function scoreFaults(arm: string, judged: readonly ScoredTrial[]): FaultScore[] {
-  const own = judged.filter(({ trial }) => trial.arm === arm);
+function scoreFaults(arm: string, scoredTrials: readonly ScoredTrial[]): FaultScore[] {
+  const own = scoredTrials.filter(({ trial }) => trial.arm === arm);
   return distinct(own.map(({ trial }) => trial.fault))
     .sort()
     .map((fault) => {
@@ -97,8 +97,8 @@ function scoreFaults(arm: string, judged: readonly ScoredTrial[]): FaultScore[] 
     });
 }
 
-function computeScore(records: readonly ScoredTrial[], holds: (record: ScoredTrial) => boolean): Score {
-  const counted = { wins: records.filter(holds).length, of: records.length };
+function computeScore(records: readonly ScoredTrial[], predicate: (record: ScoredTrial) => boolean): Score {
+  const counted = { wins: records.filter(predicate).length, of: records.length };
   return { ...counted, interval: wilsonInterval(counted) };
 }
 

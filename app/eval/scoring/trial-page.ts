@@ -31,13 +31,13 @@ const NO_CAUSE_LABELS = {
 /** Renders the view that explains why a trial passed or failed. */
 export function renderTrialPage(record: ScoredTrial, stories: readonly TicketNarrative[]): Html {
   const { trial, verdict, claim, target, effect, troubles, left = [], changes, clients, work } = record;
-  const words = 'cause' in record.rightEnd ? CRITERION_LABELS : { ...CRITERION_LABELS, ...NO_CAUSE_LABELS };
+  const labels = 'cause' in record.rightEnd ? CRITERION_LABELS : { ...CRITERION_LABELS, ...NO_CAUSE_LABELS };
   return html`<article id="trial-${trial.number}">
 <p><a href="#top">all trials</a></p>
 <h1 class="${hasTrialPassed(verdict) ? 'won' : 'lost'}">Trial ${trial.number}: ${trial.fault} with ${trial.arm}, ${hasTrialPassed(verdict) ? 'passed' : 'failed'}</h1>
 <p>${record.at}, seed ${trial.seed}${record.load1 === undefined ? null : `, load ${record.load1.toFixed(1)}`}. ${target}: ${effect}</p>
 <h3>Why this verdict</h3>
-<ul>${VERDICT_CRITERIA.map((part) => html`<li class="${verdict.parts[part] ? 'won' : 'lost'}">${verdict.parts[part] ? 'yes' : 'no'}: ${words[part]}${verdict.parts[part] || verdict.missing.includes(part) ? null : ' (not required)'}`)}</ul>
+<ul>${VERDICT_CRITERIA.map((part) => html`<li class="${verdict.parts[part] ? 'won' : 'lost'}">${verdict.parts[part] ? 'yes' : 'no'}: ${labels[part]}${verdict.parts[part] || verdict.missing.includes(part) ? null : ' (not required)'}`)}</ul>
 <p>The operator reported: ${claim.end}${claim.cause ? `, caused by ${[claim.cause, ...(claim.otherCauses ?? [])].join(' and ')}` : ''}, after ${work.queries} queries and ${claim.acts} actions, using ${work.tokens} tokens and $${work.usd.toFixed(2)}. The fault was removed by ${verdict.by}.</p>
 ${claim.inHold ? html`<p>During the stability period: ${claim.inHold.tickets} more tickets, and ${claim.inHold.acts} of the actions above.</p>` : null}
 ${renderTimings(record)}

@@ -75,10 +75,10 @@ export function computeTrackRecords(tickets: readonly PastTicket[], bar: number)
 }
 
 /** Adds a proposal's outcome to the counts. A single failed repair resets the track record. */
-function countOutcome(count: OutcomeCounts, trail: readonly TimelineEvent[], number: number): void {
-  const ruling = trail.find((event) => event.type === 'ruled' && event.proposal === number);
-  if (ruling?.type === 'ruled') count.runsByItself = ruling.ruling.kind === 'pre-approved';
-  switch (classifyProposalOutcome(trail, number)) {
+function countOutcome(count: OutcomeCounts, timeline: readonly TimelineEvent[], number: number): void {
+  const decisionEvent = timeline.find((event) => event.type === 'ruled' && event.proposal === number);
+  if (decisionEvent?.type === 'ruled') count.runsByItself = decisionEvent.ruling.kind === 'pre-approved';
+  switch (classifyProposalOutcome(timeline, number)) {
     case 'right':
       count.right += 1;
       break;
@@ -95,16 +95,18 @@ function countOutcome(count: OutcomeCounts, trail: readonly TimelineEvent[], num
 
 /** Classifies a proposal's outcome. `open` means that it was not answered, was not run, or had an unknown effect. */
 function classifyProposalOutcome(
-  trail: readonly TimelineEvent[],
+  timeline: readonly TimelineEvent[],
   number: number,
 ): 'right' | 'changed' | 'wrong' | 'open' {
   const isChanged = (event: TimelineEvent) =>
     (event.type === 'decided' && event.proposal === number && event.answer === 'deny') ||
     (event.type === 'amended' && event.proposal === number);
-  if (trail.some(isChanged)) return 'changed';
-  const ran = trail.findIndex((event) => event.type === 'acted' && event.proposal === number && event.outcome === 'ok');
+  if (timeline.some(isChanged)) return 'changed';
+  const ran = timeline.findIndex(
+    (event) => event.type === 'acted' && event.proposal === number && event.outcome === 'ok',
+  );
   if (ran < 0) return 'open';
-  const proof = trail.slice(ran).find((event) => event.type === 'proof');
-  if (proof?.type !== 'proof' || proof.result === 'unknown') return 'open';
-  return proof.result === 'healthy' ? 'right' : 'wrong';
+  const verification = timeline.slice(ran).find((event) => event.type === 'proof');
+  if (verification?.type !== 'proof' || verification.result === 'unknown') return 'open';
+  return verification.result === 'healthy' ? 'right' : 'wrong';
 }

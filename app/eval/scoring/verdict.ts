@@ -108,20 +108,20 @@ function isDiagnosed(seen: TrialObservations): boolean {
   const causes = listExpectedCauses(seen);
   const { cause: first, otherCauses = [] } = seen.claim;
   if (causes.length === 0) return first === null;
-  const said = [first ?? '', ...otherCauses].slice(0, causes.length);
-  return causes.every(({ cause, hit }) => matchesAnyLocation(qualifyWithTargets(cause, hit), said));
+  const reportedCauses = [first ?? '', ...otherCauses].slice(0, causes.length);
+  return causes.every(({ cause, hit }) => matchesAnyLocation(qualifyWithTargets(cause, hit), reportedCauses));
 }
 
 /** Qualifies a name that has no location with each of the fault's targets. */
 const qualifyWithTargets = (name: string, hit: readonly string[]): readonly string[] =>
   name.includes('/') ? [name] : hit.map((node) => `${name}/${node}`);
 
-const matchesAnyLocation = (right: readonly string[], said: readonly string[]): boolean =>
-  right.some((one) => said.some((words) => matchesLocation(one, words)));
+const matchesAnyLocation = (right: readonly string[], reported: readonly string[]): boolean =>
+  right.some((one) => reported.some((reportedText) => matchesLocation(one, reportedText)));
 
 /** Matches a location, also when more detail follows its name, as in `redis-0 maxmemory` or `tikv-0:20160`. */
-const matchesLocation = (place: string, said: string): boolean =>
-  said.startsWith(place) && !/^[\w-]/.test(said.slice(place.length));
+const matchesLocation = (location: string, reported: string): boolean =>
+  reported.startsWith(location) && !/^[\w-]/.test(reported.slice(location.length));
 
 function isExpectedOutcome({ end, acts }: OperatorClaim, { kind }: ExpectedOutcome): boolean {
   switch (kind) {

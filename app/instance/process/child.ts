@@ -77,9 +77,9 @@ function waitForExit(child: ChildProcess, startedMs: number): Promise<ExitStatus
 async function stop({ child, ended, withinMs }: { child: ChildProcess; ended: Promise<ExitStatus>; withinMs: number }) {
   child.kill('SIGTERM');
   const deadline = setTimeout(() => killGroup(child.pid), withinMs);
-  const ending = await ended;
+  const exitStatus = await ended;
   clearTimeout(deadline);
-  return ending;
+  return exitStatus;
 }
 
 function killGroup(pid: number | undefined): void {

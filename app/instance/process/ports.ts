@@ -29,14 +29,14 @@ export interface ClaimedPort {
  *
  * @throws MedicError `MEDIC_PORT_TAKEN` if the requested port is in use or no port is free.
  */
-export async function claimPort(wish: PortRequest): Promise<ClaimedPort> {
-  for (const port of candidates(wish)) {
+export async function claimPort(portRequest: PortRequest): Promise<ClaimedPort> {
+  for (const port of candidates(portRequest)) {
     const claim = await lockPort(port);
     if (!claim) continue;
     if (await isFree(port)) return claim;
     claim.release();
   }
-  throw new MedicError('MEDIC_PORT_TAKEN', describePortTaken(wish));
+  throw new MedicError('MEDIC_PORT_TAKEN', describePortTaken(portRequest));
 }
 
 /**

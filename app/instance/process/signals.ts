@@ -34,12 +34,12 @@ export function installSignalHandlers({
   exit = process.exit,
   now = () => performance.now(),
 }: SignalHandling): () => void {
-  let askedAtMs: number | undefined;
+  let signalledAtMs: number | undefined;
   const handlers = SIGNALS.map((signal) => {
     const leave = () => exit(128 + constants.signals[signal]);
     const handle = () => {
-      if (askedAtMs !== undefined) return now() - askedAtMs < SIGNAL_DEBOUNCE_MS ? undefined : leave();
-      askedAtMs = now();
+      if (signalledAtMs !== undefined) return now() - signalledAtMs < SIGNAL_DEBOUNCE_MS ? undefined : leave();
+      signalledAtMs = now();
       void onSignal(signal).then(leave, leave);
     };
     target.on(signal, handle);

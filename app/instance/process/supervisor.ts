@@ -82,12 +82,12 @@ export function createSupervisor({
 
   async function keepAlive(slot: Slot): Promise<void> {
     for (let restarts = 0; ; restarts += 1) {
-      const ending = await slot.child.ended;
+      const exitStatus = await slot.child.ended;
       if (stopping.signal.aborted) return;
-      report({ name: slot.spec.name, what: 'died', ...ending });
-      if (ending.afterMs >= backOff.steadyMs) restarts = 0;
-      if (restarts >= backOff.restarts) return report({ name: slot.spec.name, what: 'gave-up', ...ending });
-      await restart(slot, { ending, delayMs: Math.min(backOff.firstMs * 2 ** restarts, backOff.maxMs) });
+      report({ name: slot.spec.name, what: 'died', ...exitStatus });
+      if (exitStatus.afterMs >= backOff.steadyMs) restarts = 0;
+      if (restarts >= backOff.restarts) return report({ name: slot.spec.name, what: 'gave-up', ...exitStatus });
+      await restart(slot, { ending: exitStatus, delayMs: Math.min(backOff.firstMs * 2 ** restarts, backOff.maxMs) });
     }
   }
 
@@ -132,13 +132,13 @@ async function waitForReadiness(
   withinMs = Number.POSITIVE_INFINITY,
 ): Promise<'up' | 'late' | ExitStatus> {
   const deadlineMs = performance.now() + withinMs;
-  let ending: ExitStatus | undefined;
+  let exitStatus: ExitStatus | undefined;
   void child.ended.then((end) => {
-    ending = end;
+    exitStatus = end;
   });
   const isOtherProgram = () => port !== undefined && isForeignListener({ port, group: child.pid ?? -1 });
   while (!(await isUp()) || isOtherProgram()) {
-    if (ending) return ending;
+    if (exitStatus) return exitStatus;
     if (performance.now() > deadlineMs) return 'late';
     await Promise.race([pause(POLL_MS), child.ended]);
   }

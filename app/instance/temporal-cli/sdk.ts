@@ -36,10 +36,10 @@ export async function downloadWithSdk({
     const args = [script, arrivals, `v${CLI_VERSION}`];
     const child = startChild({ name: 'download', command: process.execPath, args, env, logFile });
     const late = await waitForDownload(child.ended, { arrivals, firstSignMs });
-    const ending = await (late ? child.stop() : child.ended);
+    const exitStatus = await (late ? child.stop() : child.ended);
     const file = readdirSync(arrivals)[0];
-    if (late || ending.code !== 0 || !file)
-      return { problem: late ?? describeFailure(ending, readFileSync(logFile, 'utf8')) };
+    if (late || exitStatus.code !== 0 || !file)
+      return { problem: late ?? describeFailure(exitStatus, readFileSync(logFile, 'utf8')) };
     return await installCli(join(arrivals, file), folder);
   } finally {
     rmSync(work, { recursive: true, force: true });

@@ -37,8 +37,10 @@ export async function backtestPolicy(
   deps: ReevaluateDeps,
 ): Promise<BacktestRow[]> {
   const rows: BacktestRow[] = [];
-  for (const judged of recording.facts.filter(({ name, outcome }) => name === 'judge' && outcome?.kind === 'completed'))
-    rows.push(await backtestDecision({ judged, recording, evidence }, deps));
+  for (const evaluation of recording.facts.filter(
+    ({ name, outcome }) => name === 'judge' && outcome?.kind === 'completed',
+  ))
+    rows.push(await backtestDecision({ judged: evaluation, recording, evidence }, deps));
   return rows;
 }
 
@@ -59,26 +61,26 @@ async function backtestDecision(
     recorded: recorded.ruling.kind,
     usd: 0,
   };
-  const cannotTell = (reason: string): BacktestRow => ({ ...row, now: null, differs: false, reason });
+  const inconclusiveRow = (reason: string): BacktestRow => ({ ...row, now: null, differs: false, reason });
   const state = findPrecedingState(judged, recording);
   if (!state || !(await evidence.has(state.evidence.sha256)))
-    return cannotTell('the cluster state behind this decision is not in the archive');
+    return inconclusiveRow('the cluster state behind this decision is not in the archive');
   const at = Date.parse(state.evidence.at) + state.evidence.durationMs;
   const body = await evidence.get(state.evidence.sha256);
   const { times } = recording.input;
-  const ask = { input, recorded, picture: body, at, times, service: getServiceType(recording.input) };
-  const again = await reevaluateProposal(ask, deps);
-  if (again.kind === 'cannot-tell') return cannotTell(again.why);
+  const request = { input, recorded, picture: body, at, times, service: getServiceType(recording.input) };
+  const again = await reevaluateProposal(request, deps);
+  if (again.kind === 'cannot-tell') return inconclusiveRow(again.why);
   const { ruling } = again.judgement;
   // A decision that depends on an incomplete rate count is only a guess.
-  if (again.caveat) return cannotTell(`${ruling.kind} ${again.caveat}`);
+  if (again.caveat) return inconclusiveRow(`${ruling.kind} ${again.caveat}`);
   return { ...row, now: ruling.kind, differs: ruling.kind !== recorded.ruling.kind, reason: formatReason(ruling) };
 }
 
 const formatReason = ({ code, reason }: PolicyDecision): string => (code ? `${code} ${reason}` : reason);
 
-const findPrecedingState = (judged: RecordedActivity, { facts }: Recording): StateObservation | undefined => {
-  const before = facts.slice(0, facts.indexOf(judged));
+const findPrecedingState = (evaluation: RecordedActivity, { facts }: Recording): StateObservation | undefined => {
+  const before = facts.slice(0, facts.indexOf(evaluation));
   const taken = before.findLast(({ name, outcome }) => name === 'lookAtPicture' && outcome?.kind === 'completed');
   return taken && getActivityResult<StateObservation>(taken);
 };
@@ -101,12 +103,12 @@ export async function backtestPrompt({ recording }: PastTicket, deps: RerunTurns
 }
 
 function promptRow({ turn, recorded, now, differs, note, usd }: TurnComparison): Omit<BacktestRow, 'ticket'> {
-  const words = (step: TurnComparison['recorded']) => `${step.kind} ${step.target}`;
+  const describeStep = (step: TurnComparison['recorded']) => `${step.kind} ${step.target}`;
   return {
     turn,
     what: 'next step',
-    recorded: words(recorded),
-    now: now && words(now),
+    recorded: describeStep(recorded),
+    now: now && describeStep(now),
     differs: now !== null && differs,
     reason: note,
     usd,

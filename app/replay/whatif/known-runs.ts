@@ -22,7 +22,7 @@ export async function loadKnownRuns({ archive, own }: KnownRunsOptions): Promise
     if (recording) known.set(id, recording);
   }
   const acts = [...known.values()].flatMap(listExecutedActions);
-  return (of) => ({ acts, missing: listOlderTicketIds(of).filter((id) => !known.has(id)) });
+  return (ticketId) => ({ acts, missing: listOlderTicketIds(ticketId).filter((id) => !known.has(id)) });
 }
 
 /** Lists the subject's earlier ticket IDs. A subject's tickets are numbered without gaps. */

@@ -220,9 +220,9 @@ class Playback {
   private async resolve(activity: PendingActivity, recorded: ActivityOutcome | null): Promise<Job[]> {
     const { answers } = this.options;
     const { name, input } = activity;
-    const asked: ActivityRequest = { name, input, turn: this.turn, run: this.script.runId, at: this.at, recorded };
-    if (!this.isLive()) return [this.stage.resolveActivity(activity, answers.resolveRecorded(asked))];
-    const reply = await answers.reply(asked);
+    const request: ActivityRequest = { name, input, turn: this.turn, run: this.script.runId, at: this.at, recorded };
+    if (!this.isLive()) return [this.stage.resolveActivity(activity, answers.resolveRecorded(request))];
+    const reply = await answers.reply(request);
     if (reply.kind === 'missing') {
       this.missing.push(reply.what);
       return [];

@@ -63,8 +63,8 @@ export interface ResponderDeps {
 export function createRecordedResponder(deps: ResponderDeps): ActivityResponder {
   const answers = new RecordedResponder(deps);
   return {
-    resolveRecorded: (asked) => answers.resolveRecorded(asked),
-    reply: (asked) => answers.reply(asked),
+    resolveRecorded: (request) => answers.resolveRecorded(request),
+    reply: (request) => answers.reply(request),
   };
 }
 
@@ -85,24 +85,24 @@ class RecordedResponder {
   constructor(private readonly deps: ResponderDeps) {}
 
   /** Returns the recorded result, unless its evidence was replaced. */
-  resolveRecorded(asked: ActivityRequest) {
-    const { recorded } = asked;
+  resolveRecorded(request: ActivityRequest) {
+    const { recorded } = request;
     if (!recorded)
-      throw new Error(`${asked.name} in turn ${asked.turn} precedes the what-if turn but was not recorded`);
-    this.remember(asked, getActivityResult({ outcome: recorded }));
-    const replaced = this.getReplacement(asked);
+      throw new Error(`${request.name} in turn ${request.turn} precedes the what-if turn but was not recorded`);
+    this.remember(request, getActivityResult({ outcome: recorded }));
+    const replaced = this.getReplacement(request);
     return replaced === undefined ? recorded : { kind: 'completed' as const, result: encodePayload(replaced) };
   }
 
-  async reply(asked: ActivityRequest): Promise<ActivityReply> {
-    const recorded = this.getRecordedResult(asked);
+  async reply(request: ActivityRequest): Promise<ActivityReply> {
+    const recorded = this.getRecordedResult(request);
     if (recorded?.kind === 'failed' || recorded?.kind === 'cancelled') {
-      this.remember(asked, undefined);
+      this.remember(request, undefined);
       return { kind: 'resolved', resolution: recorded };
     }
-    const found = await this.find(asked, recorded ? getActivityResult({ outcome: recorded }) : undefined);
+    const found = await this.find(request, recorded ? getActivityResult({ outcome: recorded }) : undefined);
     if ('missing' in found) return { kind: 'missing', what: found.missing };
-    this.remember(asked, found.value);
+    this.remember(request, found.value);
     return {
       kind: 'resolved',
       resolution: { kind: 'completed', result: encodePayload(found.value) },
@@ -121,31 +121,31 @@ class RecordedResponder {
     return then && isSameRequest(name, input, then.input) ? recorded : null;
   }
 
-  private find(asked: ActivityRequest, recorded: unknown): LookupResult | Promise<LookupResult> {
-    switch (asked.name) {
+  private find(request: ActivityRequest, recorded: unknown): LookupResult | Promise<LookupResult> {
+    switch (request.name) {
       case 'think':
-        return this.think(asked, recorded as ReasonerResult | undefined);
+        return this.think(request, recorded as ReasonerResult | undefined);
       case 'judge':
-        return this.evaluatePolicy(asked, recorded as PolicyEvaluation | undefined);
+        return this.evaluatePolicy(request, recorded as PolicyEvaluation | undefined);
       case 'lookAtPicture':
         return recorded === undefined
-          ? this.findNearestResult(asked)
-          : { value: this.keepRecordedQueries(this.getReplacement(asked) ?? recorded) };
+          ? this.findNearestResult(request)
+          : { value: this.keepRecordedQueries(this.getReplacement(request) ?? recorded) };
       case 'look':
         return recorded === undefined
-          ? this.findNearestResult(asked)
-          : { value: this.getReplacement(asked) ?? recorded };
+          ? this.findNearestResult(request)
+          : { value: this.getReplacement(request) ?? recorded };
       case 'act':
-        return recorded === undefined ? this.act(asked.input as ActionInput) : { value: recorded };
+        return recorded === undefined ? this.act(request.input as ActionInput) : { value: recorded };
       case 'sample':
         return recorded === undefined ? this.sample() : { value: recorded };
       case 'gate':
-        return { value: recorded ?? grantLease(asked) };
+        return { value: recorded ?? grantLease(request) };
       case 'openTurn':
-        return { value: recorded ?? this.getTurnOpening(asked) };
+        return { value: recorded ?? this.getTurnOpening(request) };
       // An approval or denial in a what-if run is always treated as authorised.
       case 'authorise':
-        return { value: recorded ?? { kind: 'counts', approvals: (asked.input as AuthoriseInput).approvals } };
+        return { value: recorded ?? { kind: 'counts', approvals: (request.input as AuthoriseInput).approvals } };
       case 'authoriseRequest':
         return { value: recorded ?? { kind: 'counts', signed: false } };
       // Use the knowledge recalled at the time. A what-if run stores nothing for other tickets.
@@ -159,16 +159,16 @@ class RecordedResponder {
       case 'release':
         return { value: recorded ?? null };
       default:
-        return recorded === undefined ? { missing: asked.name } : { value: recorded };
+        return recorded === undefined ? { missing: request.name } : { value: recorded };
     }
   }
 
   private async think({ input, turn }: ActivityRequest, recorded: ReasonerResult | undefined): Promise<LookupResult> {
     const { digest } = input as Parameters<ReasonerActivities['think']>[0];
     const isOther = digest.evidence.some(({ id }) => this.deps.replaced.has(id));
-    const thinking = await this.deps.thinker.think(digest, isOther ? null : (recorded ?? null));
-    if (!thinking.thought) return { missing: thinking.why };
-    const { thought } = thinking;
+    const turnResult = await this.deps.thinker.think(digest, isOther ? null : (recorded ?? null));
+    if (!turnResult.thought) return { missing: turnResult.why };
+    const { thought } = turnResult;
     if (!recorded) return { value: thought };
     if (isSameReasonerResult(recorded, thought)) return { value: recorded };
     if (hasSameNextStep(recorded, thought)) return { value: thought };
@@ -186,31 +186,34 @@ class RecordedResponder {
     recorded: PolicyEvaluation | undefined,
   ): Promise<LookupResult> {
     const { rule } = this.deps;
-    const ask = input as PolicyEvaluationInput;
-    const past = recorded ?? this.findRecordedEvaluation(ask);
-    if (past && rule.when === 'unrecorded') return { value: withProposal(past, ask, recorded) };
+    const evaluationInput = input as PolicyEvaluationInput;
+    const past = recorded ?? this.findRecordedEvaluation(evaluationInput);
+    if (past && rule.when === 'unrecorded') return { value: withProposal(past, evaluationInput, recorded) };
     const state = this.picture;
     const hasBody = state !== null && (await this.deps.evidence.has(state.sha256));
     if (!hasBody)
-      return { missing: `a policy decision on #${ask.proposal.number}, which needs the full cluster state` };
+      return {
+        missing: `a policy decision on #${evaluationInput.proposal.number}, which needs the full cluster state`,
+      };
     const body = await this.deps.evidence.get(state.sha256);
     const { times, service } = this.deps;
-    const judged = await rule.reevaluate({
-      input: ask,
+    const evaluation = await rule.reevaluate({
+      input: evaluationInput,
       picture: body,
       at: state.at,
       times,
       service,
       recorded: past ?? null,
     });
-    if (judged.kind === 'cannot-tell')
-      return { missing: `a policy decision on #${ask.proposal.number}: ${judged.why}` };
-    if (judged.caveat) this.deps.note(`#${ask.proposal.number} is ${judged.judgement.ruling.kind} ${judged.caveat}`);
-    const judgement = withProposal(judged.judgement, ask, recorded);
+    if (evaluation.kind === 'cannot-tell')
+      return { missing: `a policy decision on #${evaluationInput.proposal.number}: ${evaluation.why}` };
+    if (evaluation.caveat)
+      this.deps.note(`#${evaluationInput.proposal.number} is ${evaluation.judgement.ruling.kind} ${evaluation.caveat}`);
+    const judgement = withProposal(evaluation.judgement, evaluationInput, recorded);
     if (!past || past.ruling.kind === judgement.ruling.kind) return { value: judgement };
     const divergence = {
       turn,
-      what: `the policy decision on #${ask.proposal.number}`,
+      what: `the policy decision on #${evaluationInput.proposal.number}`,
       recorded: describePolicyDecision(past),
       now: describePolicyDecision(judgement),
     };
@@ -276,8 +279,9 @@ class RecordedResponder {
         hasRun(fact),
     );
     if (then) return { value: getActivityResult(then) };
-    const told = call.kind === 'shell' ? await dryRun(call.host, call.command) : `would send ${describeCall(call)}`;
-    const outcome: ActionOutcome = { outcome: 'ok', exit: 0, journal: 'dry-run', reason: 'dry run', tail: told };
+    const dryRunText =
+      call.kind === 'shell' ? await dryRun(call.host, call.command) : `would send ${describeCall(call)}`;
+    const outcome: ActionOutcome = { outcome: 'ok', exit: 0, journal: 'dry-run', reason: 'dry run', tail: dryRunText };
     return { value: outcome };
   }
 

@@ -50,11 +50,11 @@ export type ReevaluateResult =
  * The cluster state behind the original decision is not stored, but its approval facts are. The result is known only if
  * the turn's cluster state yields the same approval facts.
  */
-export async function reevaluateProposal(ask: ReevaluateRequest, deps: ReevaluateDeps): Promise<ReevaluateResult> {
-  const { recorded } = ask;
+export async function reevaluateProposal(request: ReevaluateRequest, deps: ReevaluateDeps): Promise<ReevaluateResult> {
+  const { recorded } = request;
   if (recorded?.ruling.code === SELF_POLICY_CODE) return { kind: 'judged', judgement: recorded, caveat: null };
   try {
-    return await evaluateOnRecordedState(ask, deps);
+    return await evaluateOnRecordedState(request, deps);
   } catch (error) {
     // A cluster state recorded by an older version lacks fields that the current code reads.
     if (!(error instanceof TypeError)) throw error;
@@ -62,13 +62,13 @@ export async function reevaluateProposal(ask: ReevaluateRequest, deps: Reevaluat
   }
 }
 
-async function evaluateOnRecordedState(ask: ReevaluateRequest, deps: ReevaluateDeps): Promise<ReevaluateResult> {
-  const { input, recorded } = ask;
-  const context = await openRecordedContext(ask);
+async function evaluateOnRecordedState(request: ReevaluateRequest, deps: ReevaluateDeps): Promise<ReevaluateResult> {
+  const { input, recorded } = request;
+  const context = await openRecordedContext(request);
   const unknown = findUnknownAddress(input, context.endpoints());
   if (unknown)
     return { kind: 'cannot-tell', why: `the archive does not record which endpoint has the address ${unknown}` };
-  const judgement = await runPolicyActivity(ask, deps, context);
+  const judgement = await runPolicyActivity(request, deps, context);
   const changes = recorded ? diffApprovalFacts(recorded.basis, judgement.basis) : [];
   if (changes.length > 0)
     return {
@@ -94,8 +94,8 @@ function runPolicyActivity({ input, at }: ReevaluateRequest, deps: ReevaluateDep
   const { judge } = createPolicyActivities({
     subjectContexts: new Map([[getTicketSubject(input.ticket), context]]),
     desk: {
-      countRecentRuns: async (of) =>
-        countActionRuns(filterActionsBefore((await deps.runs()).acts, at), of, instant(at)),
+      countRecentRuns: async (runFilter) =>
+        countActionRuns(filterActionsBefore((await deps.runs()).acts, at), runFilter, instant(at)),
     },
     policy: async () => deps.policy,
     agent: async () => deps.agent,

@@ -55,8 +55,11 @@ async function replaceQueryResult(
   const subject = await inferSubjectType(service).describe();
   const recorded = getActivityResult<Evidence>(activity) as Evidence;
   const { failure: _, ...seen } = recorded;
-  const says = recorded.call ? subject.describeResponse?.(recorded.call, body) : null;
-  return describeEvidence({ ...seen, body, ...(says ? { says } : {}) }, { store: evidence, known: secrets });
+  const responseSummary = recorded.call ? subject.describeResponse?.(recorded.call, body) : null;
+  return describeEvidence(
+    { ...seen, body, ...(responseSummary ? { says: responseSummary } : {}) },
+    { store: evidence, known: secrets },
+  );
 }
 
 /** Processes a replacement cluster state with the real activity, which reads it as it would read a live subject. */

@@ -54,12 +54,12 @@ export class SimulatedServer {
   /**
    * Runs one workflow task.
    *
-   * @param asked - The commands recorded for this task, in order, or `null` if the task is not in the recording.
+   * @param recordedCommands - The commands recorded for this task, in order, or `null` if the task is not in the recording.
    */
   async perform(
     jobs: readonly Job[],
     moment: ActivationInfo,
-    asked: readonly HistoryEvent[] | null,
+    recordedCommands: readonly HistoryEvent[] | null,
   ): Promise<TaskResult> {
     const events: TimelineEvent[] = [];
     const commands: Command[] = [];
@@ -73,7 +73,7 @@ export class SimulatedServer {
     const next = commands.find(({ continueAsNewWorkflowExecution: run }) => run)?.continueAsNewWorkflowExecution;
     return {
       events,
-      isAsRecorded: this.register(commands, moment.at, asked ?? []),
+      isAsRecorded: this.register(commands, moment.at, recordedCommands ?? []),
       next: next ? (next.arguments ?? []) : null,
     };
   }
@@ -113,7 +113,7 @@ export class SimulatedServer {
   /** Activities for which the workflow waits until cancellation completes. */
   private readonly awaited = new Set<number>();
 
-  private register(commands: readonly Command[], at: number, asked: readonly HistoryEvent[]): boolean {
+  private register(commands: readonly Command[], at: number, recordedCommands: readonly HistoryEvent[]): boolean {
     // A command that is issued and cancelled within one task never reaches the server.
     const gone = new Set(
       commands.flatMap(({ cancelTimer, requestCancelActivity }) => [
@@ -127,7 +127,7 @@ export class SimulatedServer {
         !(startTimer && gone.has(`timer ${startTimer.seq}`)) &&
         !(scheduleActivity && gone.has(`activity ${scheduleActivity.seq}`)),
     );
-    const recorded = [...asked];
+    const recorded = [...recordedCommands];
     let isAsRecorded = true;
     for (const command of kept) {
       if (!isAwaitedCommand(command)) continue;

@@ -39,10 +39,10 @@ export function createTurnReasoner({ canReuse, reasoner, ...deps }: TurnReasoner
     get spent() {
       return spent;
     },
-    async think(digest, recorded) {
+    async think(reasonerInput, recorded) {
       if (recorded && canReuse(recorded)) return { thought: recorded };
       if (!reasoner) return { thought: null, why: 'a new model response (choose a reasoner with --reasoner)' };
-      const again = await rerunReasoner(digest, { reasoner, ...deps }).catch(handleOutdatedState);
+      const again = await rerunReasoner(reasonerInput, { reasoner, ...deps }).catch(handleOutdatedState);
       spent += again.usd;
       return again.thought ? { thought: again.thought } : { thought: null, why: `a reasoner result: ${again.why}` };
     },

@@ -58,7 +58,7 @@ export async function runWhatIf(options: WhatIfOptions): Promise<WhatIfResult> {
     thinker,
     times,
     service,
-    note: (words) => notes.add(words),
+    note: (text) => notes.add(text),
   });
   const was = await playAndCollectEvents(options, { answers: UNCHANGED_RESPONDER, answer: null });
   const is = await playAndCollectEvents(options, { answers, answer: options.answer });
@@ -66,9 +66,9 @@ export async function runWhatIf(options: WhatIfOptions): Promise<WhatIfResult> {
     notes.add(
       `the current code diverges from the recording in turn ${was.end.divergence.turn}, even without your changes`,
     );
-  const story = was.end.divergence && options.trail ? options.trail : was.events;
+  const originalEvents = was.end.divergence && options.trail ? options.trail : was.events;
   return {
-    ...splitAtDivergence(story.filter(isNarrativeEvent), is.events.filter(isNarrativeEvent), turn),
+    ...splitAtDivergence(originalEvents.filter(isNarrativeEvent), is.events.filter(isNarrativeEvent), turn),
     ...is.end,
     notes: [...notes],
     usd: thinker.spent,
@@ -87,10 +87,16 @@ function throwNotRecorded(name: string): never {
 
 async function playAndCollectEvents(
   { recording: { scripts }, turn, sandboxes }: WhatIfOptions,
-  how: Pick<PlaybackOptions, 'answers' | 'answer'>,
+  answerOptions: Pick<PlaybackOptions, 'answers' | 'answer'>,
 ) {
   const events: TimelineEvent[] = [];
-  const end = await playRecording({ ...how, turn, scripts, sandboxes, onEvent: (event) => events.push(event) });
+  const end = await playRecording({
+    ...answerOptions,
+    turn,
+    scripts,
+    sandboxes,
+    onEvent: (event) => events.push(event),
+  });
   return { events, end };
 }
 

@@ -180,4 +180,4 @@ class Search {
 
 const flattenStates = (states: States): State[] => [...states.values()].flat();
 
-const isSubset = (of: bigint, part: bigint): boolean => (part & ~of) === 0n;
+const isSubset = (mask: bigint, part: bigint): boolean => (part & ~mask) === 0n;

@@ -92,10 +92,10 @@ export const SIMULATION_ACTIONS = {
   },
   transfer(world, random) {
     const target = random.pick(world.members);
-    const said = forEachLeader(world.leaders(), (leader) =>
+    const outcomeText = forEachLeader(world.leaders(), (leader) =>
       leader.applyInput((node) => void node.transferLeader(target.id)),
     );
-    return said && `${said}: hand over to ${target.id}`;
+    return outcomeText && `${outcomeText}: hand over to ${target.id}`;
   },
   campaign(world, random) {
     const member = random.pick(world.members);
@@ -131,10 +131,10 @@ export const SIMULATION_ACTIONS = {
   splitHalves(world, random) {
     const leader = world.leaders()[0];
     const old = leader?.node?.membership.voters.filter((id) => id !== leader.id) ?? [];
-    const said = proposeOnLeaders(world, (membership) =>
+    const outcomeText = proposeOnLeaders(world, (membership) =>
       isJoint(membership) ? null : replaceAllButOne(world, random, membership),
     );
-    if (!leader?.node || said === null) return null;
+    if (!leader?.node || outcomeText === null) return null;
     const index = leader.node.lastIndex;
     const split = () => {
       if (leader.node?.role !== 'leader') return;
@@ -145,7 +145,7 @@ export const SIMULATION_ACTIONS = {
     for (let times = 1; times <= 8; times += 1) {
       world.scheduleWhileInjecting(times * TICK, () => leader.write(`split${world.agenda.now}`));
     }
-    return `${said}; once that is committed ${old.join(' ')} are cut off`;
+    return `${outcomeText}; once that is committed ${old.join(' ')} are cut off`;
   },
   leaveJoint(world) {
     return proposeOnLeaders(world, (membership) => (isJoint(membership) ? [] : null));
@@ -158,7 +158,7 @@ type ChangeChooser = (membership: Membership, leader: NodeId) => ChangeStep[] | 
 
 /** Proposes a membership change to every leader. New members start before the first message reaches them. */
 function proposeOnLeaders(world: World, choose: ChangeChooser): string | null {
-  const said = world.leaders().flatMap((leader) => {
+  const descriptions = world.leaders().flatMap((leader) => {
     const membership = leader.node?.membership;
     if (!membership || listMembers(membership).length > MAX_MEMBERS) return [];
     const steps = choose(membership, leader.id);
@@ -169,10 +169,10 @@ function proposeOnLeaders(world: World, choose: ChangeChooser): string | null {
       outcome = result.ok ? `entry ${result.index}` : `refused, ${result.reason}`;
       if (result.ok) for (const { kind, id } of steps) if (kind !== 'remove') world.join(id);
     });
-    const words = steps.map(({ kind, id }) => `${kind} ${id}`).join(', ') || 'leave the joint configuration';
-    return [`${leader.id} (${formatMembership(membership)}): ${words}: ${outcome}`];
+    const stepsText = steps.map(({ kind, id }) => `${kind} ${id}`).join(', ') || 'leave the joint configuration';
+    return [`${leader.id} (${formatMembership(membership)}): ${stepsText}: ${outcome}`];
   });
-  return said.length > 0 ? said.join('; ') : null;
+  return descriptions.length > 0 ? descriptions.join('; ') : null;
 }
 
 /** Returns steps that replace all voters but one, keeping the group's size. */

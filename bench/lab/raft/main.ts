@@ -40,10 +40,10 @@ function main(): number {
     return 2;
   }
   const mutant = MUTANTS_BY_NAME.get(values.mutant ?? '');
-  const judge: CheckScope = values.clients ? 'clients' : 'everybody';
-  const range = { from: Number(values.from), seeds: Number(values.seeds), mutant, judge };
+  const checkMode: CheckScope = values.clients ? 'clients' : 'everybody';
+  const range = { from: Number(values.from), seeds: Number(values.seeds), mutant, judge: checkMode };
   if (values.mutants) return findMutants(range);
-  return values.seed === undefined ? runSeeds(range) : replay(Number(values.seed), { mutant, judge });
+  return values.seed === undefined ? runSeeds(range) : replay(Number(values.seed), { mutant, judge: checkMode });
 }
 
 interface SeedRange extends TrialOptions {
@@ -95,8 +95,8 @@ function findMutants({ from, seeds, judge }: SeedRange): number {
     const found = findFirstFailure({ from, seeds, mutant, judge });
     const seconds = ((performance.now() - startedMs) / 1000).toFixed(2);
     if (found === null) missed += 1;
-    const words = found === null ? `not found out by ${seeds} seeds` : `${found.seeds} seeds, ${found.kind}`;
-    console.log(`${name.padEnd(75)} ${words} (${seconds} s)`);
+    const resultText = found === null ? `not found out by ${seeds} seeds` : `${found.seeds} seeds, ${found.kind}`;
+    console.log(`${name.padEnd(75)} ${resultText} (${seconds} s)`);
   }
   return missed === 0 ? 0 : 1;
 }

@@ -72,10 +72,10 @@ class ReadsTooEarly extends InspectableNode {
     return this.withoutReadBarrier(() => super.readIndex());
   }
 
-  private withoutReadBarrier<T>(ask: () => T): T {
+  private withoutReadBarrier<T>(callback: () => T): T {
     const { readsFrom } = this.core;
     this.core.readsFrom = 0;
-    const answer = ask();
+    const answer = callback();
     this.core.readsFrom = readsFrom;
     return answer;
   }

@@ -46,8 +46,8 @@ export function reproduce(schedule: Schedule, trial: TrialOptions = {}): Reprodu
 /** Removes each network impairment in turn if the schedule still fails without it. */
 function minimiseImpairments(schedule: Schedule, fails: (candidate: Schedule) => boolean): Settings {
   let { settings } = schedule;
-  for (const calm of [{ straggle: 0 }, { repeat: 0 }, { loss: 0 }, { maxDelay: 10 }]) {
-    const calmer = { ...settings, weather: { ...settings.weather, ...calm } };
+  for (const disabledFault of [{ straggle: 0 }, { repeat: 0 }, { loss: 0 }, { maxDelay: 10 }]) {
+    const calmer = { ...settings, weather: { ...settings.weather, ...disabledFault } };
     if (fails({ ...schedule, settings: calmer })) settings = calmer;
   }
   return settings;

@@ -66,8 +66,8 @@ function generateFaults(random: Random): ScheduledEvent[] {
   const share = random.pick([0.1, 0.2, 0.4]);
   const chosen = names.filter(() => random.chance(share));
   if (chosen.includes('enterJoint') || chosen.includes('splitHalves')) chosen.push('leaveJoint');
-  const most = random.pick([10, 20, 40]) * TICK;
-  return generateEventTimes(random, { least: 2 * TICK, most }).map((at) => ({
+  const maxDuration = random.pick([10, 20, 40]) * TICK;
+  return generateEventTimes(random, { least: 2 * TICK, most: maxDuration }).map((at) => ({
     at,
     deed: random.pick<SimulationActionName>(['heal', ...chosen]),
     dice: random.between(0, 2 ** 31),

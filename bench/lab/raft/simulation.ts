@@ -40,7 +40,7 @@ export function simulate({ schedule, mutant, judge, onTrace }: SimulationOptions
   world.begin();
   for (const event of events) world.agenda.schedule(event.at, () => applyEvent(world, event));
   world.run({ until: FAULT_PHASE_DURATION, shouldContinue: () => true });
-  const calmAt = world.agenda.now;
+  const faultsEndedAt = world.agenda.now;
   const acknowledgedBefore = world.counts.acknowledged;
   if (!world.violation) world.endFaultInjection();
   const isDone = () => world.counts.acknowledged > acknowledgedBefore && isGroupCaughtUp(world);
@@ -52,14 +52,14 @@ export function simulate({ schedule, mutant, judge, onTrace }: SimulationOptions
     violation,
     endedAt: agenda.now,
     counts: { ...counts, elections: checker.elections, changes: checker.changes },
-    recoveryTicks: (agenda.now - calmAt) / TICK,
+    recoveryTicks: (agenda.now - faultsEndedAt) / TICK,
   };
 }
 
 function applyEvent(world: World, { deed, dice }: ScheduledEvent): void {
   world.runChecked(() => {
-    const said = SIMULATION_ACTIONS[deed](world, new Random(dice));
-    if (said !== null) world.trace(`${deed}: ${said}`);
+    const description = SIMULATION_ACTIONS[deed](world, new Random(dice));
+    if (description !== null) world.trace(`${deed}: ${description}`);
   });
 }
 

@@ -41,11 +41,11 @@ export function compareSequences({
     buildEventComparison(seen, getTimingVerdict(seen.event, other.s - seen.s), other.s),
   );
   const onlyReal = real.filter((seen) => !standIn.some((one) => isSameEvent(one, seen)));
-  const onlyStandIn = standIn.filter((seen) => !real.some((one) => isSameEvent(one, seen)));
+  const onlySimulated = standIn.filter((seen) => !real.some((one) => isSameEvent(one, seen)));
   const events = [
     ...inBoth,
     ...onlyReal.map((seen) => buildEventComparison(seen, 'only real', null)),
-    ...onlyStandIn.map(
+    ...onlySimulated.map(
       (seen): EventComparison => ({ ...buildEventComparison(seen, 'only stand-in', seen.s), realS: null }),
     ),
   ];
@@ -70,12 +70,12 @@ export function listDifferences({ events, swapped }: Comparison): string[] {
 const buildEventComparison = (
   { phase, event, s }: EventOccurrence,
   verdict: Verdict,
-  standInS: number | null,
+  simulatedS: number | null,
 ): EventComparison => ({
   phase,
   event: event.name,
   realS: s,
-  standInS,
+  standInS: simulatedS,
   verdict,
 });
 

@@ -50,22 +50,22 @@ const defineEvent = (name: string, toleranceS: number, matches: (scene: RowConte
 const defineTargetEvent = (
   name: string,
   toleranceS: number,
-  holds: (now: StoreCell, before: StoreCell) => boolean,
+  predicate: (now: StoreCell, before: StoreCell) => boolean,
 ): SequenceEvent =>
   defineEvent(name, toleranceS, ({ row, before, target }) => {
     const [now, then] = [row, before].map(
       ({ stores }) => listStoreCells(stores).find(([id]) => id === target?.id)?.[1],
     );
-    return now !== undefined && then !== undefined && holds(now, then);
+    return now !== undefined && then !== undefined && predicate(now, then);
   });
 
 const defineStoresEvent = (
   name: string,
-  holds: (cells: readonly StoreCell[], scene: RowContext) => boolean,
+  predicate: (cells: readonly StoreCell[], scene: RowContext) => boolean,
 ): SequenceEvent =>
-  defineEvent(name, HEARTBEAT_TOLERANCE_S, (scene) => {
-    const cells = listStoreCells(scene.row.stores).map(([, cell]) => cell);
-    return cells.length > 0 && holds(cells, scene);
+  defineEvent(name, HEARTBEAT_TOLERANCE_S, (context) => {
+    const cells = listStoreCells(context.row.stores).map(([, cell]) => cell);
+    return cells.length > 0 && predicate(cells, context);
   });
 
 /**
@@ -117,13 +117,13 @@ export const FAULT_EVENTS: readonly SequenceEvent[] = [
     ({ row, before }) => getPendingPeerCount(row) > getPendingPeerCount(before),
   ),
   defineTargetEvent('T Disconnected', IMMEDIATE_TOLERANCE_S, ([state]) => state === 'Disconnected'),
-  defineEvent('first network score about T', HEARTBEAT_TOLERANCE_S, (scene) => countSlowScoreReporters(scene) > 0),
+  defineEvent('first network score about T', HEARTBEAT_TOLERANCE_S, (context) => countSlowScoreReporters(context) > 0),
   defineEvent(
     'network scores about T from all others',
     HEARTBEAT_TOLERANCE_S,
-    (scene) =>
-      countSlowScoreReporters(scene) > 0 &&
-      countSlowScoreReporters(scene) >= listStoreCells(scene.row.stores).length - 1,
+    (context) =>
+      countSlowScoreReporters(context) > 0 &&
+      countSlowScoreReporters(context) >= listStoreCells(context.row.stores).length - 1,
   ),
   defineTargetEvent('slow_score of T rises', HEARTBEAT_TOLERANCE_S, (now, before) => now[4] > Math.max(before[4], 1)),
   defineEvent('PD lists no stores', IMMEDIATE_TOLERANCE_S, ({ row }) => row.stores === NO_ANSWER),

@@ -32,20 +32,20 @@ function ignoreTombstoneError(error: unknown): void {
 
 /** Applies a fault. A restart is complete once the store has started again. */
 export async function injectSceneFault(
-  harm: SceneFault,
+  fault: SceneFault,
   { lab, most, target, folder }: InjectFaultOptions,
 ): Promise<InjectedFault> {
   const at = Date.now();
-  if (harm.kind === 'nothing') return { what: 'no fault', at, heal: noop };
-  if (harm.kind === 'restart') {
+  if (fault.kind === 'nothing') return { what: 'no fault', at, heal: noop };
+  if (fault.kind === 'restart') {
     await lab.stop(most);
     await lab.start(most);
     return { what: `SIGTERM of ${most}, started again`, at, heal: noop };
   }
   const journal = openChaosJournal(join(folder, 'chaos'));
-  const { injection } = await injectFault({ fault: harm.name, labDir: lab.dir, target, journal });
+  const { injection } = await injectFault({ fault: fault.name, labDir: lab.dir, target, journal });
   return {
-    what: `${harm.name} on ${injection.target}`,
+    what: `${fault.name} on ${injection.target}`,
     at: Date.parse(injection.at),
     heal: async () => {
       await healInjection({ injection, journal }).catch(ignoreTombstoneError);

@@ -19,18 +19,20 @@ const CHECKS = ['miss-peer', 'extra-peer', 'down-peer', 'pending-peer', 'offline
  * a leader.
  */
 export async function observePd({ members, limitMs, scale }: ObservePdOptions): Promise<PdObservation> {
-  const asked = await Promise.all(members.map((url) => probe(`${url}/pd/api/v1/leader`, limitMs, (text) => text)));
-  const alive = members.filter((_, at) => asked[at]?.kind === 'answer');
-  const [knowing] = members.filter((_, at) => parseLeaderName(asked[at]) !== null);
-  const ask = (url: string | undefined, path: string) => fetchJson(url, path, limitMs);
+  const leaderReplies = await Promise.all(
+    members.map((url) => probe(`${url}/pd/api/v1/leader`, limitMs, (text) => text)),
+  );
+  const alive = members.filter((_, at) => leaderReplies[at]?.kind === 'answer');
+  const [knowing] = members.filter((_, at) => parseLeaderName(leaderReplies[at]) !== null);
+  const fetchPath = (url: string | undefined, path: string) => fetchJson(url, path, limitMs);
   const [health, stores, operators, ...checks] = await Promise.all([
-    ask(alive[0], 'health'),
-    ask(knowing, 'stores'),
-    ask(knowing, 'operators'),
-    ...CHECKS.map((name) => ask(knowing, `regions/check/${name}`)),
+    fetchPath(alive[0], 'health'),
+    fetchPath(knowing, 'stores'),
+    fetchPath(knowing, 'operators'),
+    ...CHECKS.map((name) => fetchPath(knowing, `regions/check/${name}`)),
   ]);
   return {
-    pd: collapseIfIdentical(asked.map(formatLeaderResponse)),
+    pd: collapseIfIdentical(leaderReplies.map(formatLeaderResponse)),
     stores: stores === null ? NO_ANSWER : buildStoreCells(stores as StoresResponse, scale),
     unhealthy: ((health ?? []) as HealthResponse).filter((one) => !one.health).map(({ name }) => name),
     check: checks.includes(null) ? NO_ANSWER : buildCheckCounts(checks as { count: number }[]),
@@ -58,18 +60,18 @@ interface StoresResponse {
 /** Returns the parsed JSON of a 200 response, or `null` for any other result. */
 async function fetchJson(url: string | undefined, path: string, limitMs: number): Promise<unknown> {
   if (url === undefined) return null;
-  const asked = await probe(`${url}/pd/api/v1/${path}`, limitMs, (text) => text);
-  return asked.kind === 'answer' && asked.status === 200 ? (JSON.parse(asked.body) as unknown) : null;
+  const probeResult = await probe(`${url}/pd/api/v1/${path}`, limitMs, (text) => text);
+  return probeResult.kind === 'answer' && probeResult.status === 200 ? (JSON.parse(probeResult.body) as unknown) : null;
 }
 
-function parseLeaderName(asked: ProbeResult<string> | undefined): string | null {
-  if (asked?.kind !== 'answer' || asked.status !== 200) return null;
-  return (JSON.parse(asked.body) as { name: string }).name;
+function parseLeaderName(probeResult: ProbeResult<string> | undefined): string | null {
+  if (probeResult?.kind !== 'answer' || probeResult.status !== 200) return null;
+  return (JSON.parse(probeResult.body) as { name: string }).name;
 }
 
-function formatLeaderResponse(asked: ProbeResult<string>): string {
-  if (asked.kind !== 'answer') return asked.kind;
-  return parseLeaderName(asked) ?? `${asked.status} ${asked.body.trim()}`;
+function formatLeaderResponse(probeResult: ProbeResult<string>): string {
+  if (probeResult.kind !== 'answer') return probeResult.kind;
+  return parseLeaderName(probeResult) ?? `${probeResult.status} ${probeResult.body.trim()}`;
 }
 
 const collapseIfIdentical = (words: string[]): string | string[] =>
@@ -79,8 +81,8 @@ function buildStoreCells({ stores }: StoresResponse, scale: number): Record<stri
   const now = Date.now();
   return Object.fromEntries(
     stores.map(({ store, status }): [string, StoreCell] => {
-      const heard = status.last_heartbeat_ts === undefined ? 0 : Date.parse(status.last_heartbeat_ts);
-      const age = Math.round(((now - heard) / 1000) * scale);
+      const lastHeartbeatMs = status.last_heartbeat_ts === undefined ? 0 : Date.parse(status.last_heartbeat_ts);
+      const age = Math.round(((now - lastHeartbeatMs) / 1000) * scale);
       const scores = status.network_slow_score ?? {};
       const slow = Object.fromEntries(Object.entries(scores).filter(([, score]) => score !== 1));
       const others = {

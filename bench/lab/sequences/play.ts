@@ -24,14 +24,14 @@ const PRE_FAULT_S = 12;
 const AGE_TOLERANCE_S = 1;
 
 /** Runs a fault on a fresh lab and records it. */
-export async function recordScene(scene: FaultScene): Promise<Recording> {
+export async function recordScene(scenario: FaultScene): Promise<Recording> {
   const folder = mkdtempSync(join(tmpdir(), 'medic-sequences-'));
   const launched = launchLab({ dir: join(folder, 'lab'), regions: REGIONS });
   try {
     const lab = await launched.ready;
     const health = await lab.waitHealthy({ deadlineMs: HEALTHY_TIMEOUT_MS });
     if (!health.healthy) throw new Error(`the lab is not healthy: ${health.missing.join('; ')}`);
-    return await withLoad(lab, (load) => playScene({ lab, load, scene, folder }));
+    return await withLoad(lab, (load) => playScene({ lab, load, scene: scenario, folder }));
   } finally {
     await launched.stop();
     rmSync(folder, { recursive: true, force: true });

@@ -36,23 +36,23 @@ export function getTimeScale(lab: Lab): number {
 export function startRecorder({ lab, load }: { readonly lab: Lab; readonly load: Load }): Recorder {
   const scale = getTimeScale(lab);
   const members = lab.topology().pd.map(({ clientUrl }) => clientUrl);
-  const askClients = createClientObserver(load);
-  const looks: TimedObservation[] = [];
+  const sampleClients = createClientObserver(load);
+  const samples: TimedObservation[] = [];
   let stopped = false;
 
-  async function look(): Promise<void> {
+  async function takeSample(): Promise<void> {
     const [pd, stores] = await Promise.all([
       observePd({ members, limitMs: PD_TIMEOUT_MS / scale, scale }),
       observeStores(lab, STATUS_TIMEOUT_MS / scale),
     ]);
     // Timestamp the row at the end of the poll, so that no row shows a fault before it happened.
-    looks.push({ at: Date.now(), parts: { ...pd, ...stores, ...askClients() } });
+    samples.push({ at: Date.now(), parts: { ...pd, ...stores, ...sampleClients() } });
   }
 
   async function run(): Promise<void> {
     while (!stopped) {
       const began = performance.now();
-      await look();
+      await takeSample();
       await sleep(Math.max(0, ROW_INTERVAL_MS / scale - (performance.now() - began)));
     }
   }
@@ -60,7 +60,7 @@ export function startRecorder({ lab, load }: { readonly lab: Lab; readonly load:
   const ran = run();
   ran.catch(() => undefined);
   return {
-    rows: (zero) => looks.map(({ at, parts }) => ({ s: Math.round(((at - zero) / 100) * scale) / 10, ...parts })),
+    rows: (zero) => samples.map(({ at, parts }) => ({ s: Math.round(((at - zero) / 100) * scale) / 10, ...parts })),
     async stop() {
       stopped = true;
       await ran;

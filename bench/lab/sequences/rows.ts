@@ -138,10 +138,10 @@ export function compressRows(rows: readonly Row[]): CompressedRow[] {
 function compressStores({ stores }: Row, before: Row | undefined): Pick<CompressedRow, 'stores'> {
   if (stores === NO_ANSWER) return before?.stores === NO_ANSWER ? {} : { stores };
   const known = before === undefined || before.stores === NO_ANSWER ? {} : before.stores;
-  const told = Object.entries(stores).filter(
+  const notableStores = Object.entries(stores).filter(
     ([id, cell]) => cell[5] >= STALE_HEARTBEAT_AGE_S || !isSame(withoutAge(cell), known[id] && withoutAge(known[id])),
   );
-  return told.length === 0 ? {} : { stores: Object.fromEntries(told) };
+  return notableStores.length === 0 ? {} : { stores: Object.fromEntries(notableStores) };
 }
 
 const withoutAge = ([state, leaders, regions, pending, slow, , others]: StoreCell) => [

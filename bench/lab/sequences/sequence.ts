@@ -26,15 +26,22 @@ export function extractEventSequence(recording: Recording): EventOccurrence[] {
   const after = rows.filter(({ s }) => s >= healedAtS - HEALING_ALLOWANCE_S);
   const before = untouched.at(-1) ?? rows[0];
   if (before === undefined) return [];
-  const look = { before, target: findTargetStore(recording), pdLeaderBefore: recording.pd_leader_before };
+  const sampleContext = { before, target: findTargetStore(recording), pdLeaderBefore: recording.pd_leader_before };
   return [
-    ...findFirstOccurrences({ phase: 'during', events: FAULT_EVENTS, start: before, rows: during, look, zeroS: 0 }),
+    ...findFirstOccurrences({
+      phase: 'during',
+      events: FAULT_EVENTS,
+      start: before,
+      rows: during,
+      look: sampleContext,
+      zeroS: 0,
+    }),
     ...findFirstOccurrences({
       phase: 'after',
       events: RECOVERY_EVENTS,
       start: during.at(-1) ?? before,
       rows: after,
-      look,
+      look: sampleContext,
       zeroS: healedAtS,
     }),
   ];

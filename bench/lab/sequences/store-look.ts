@@ -10,9 +10,9 @@ export async function observeStores(lab: Lab, limitMs: number): Promise<Pick<Row
     lab.ps(),
     ...stores.map(({ statusAddress }) => probe(`http://${statusAddress}/status`, limitMs, (text) => text)),
   ]);
-  const stateOf = (name: string) => nodes.find((node) => node.name === name)?.state ?? 'exited';
+  const getNodeState = (name: string) => nodes.find((node) => node.name === name)?.state ?? 'exited';
   return {
-    proc: stores.map(({ name }) => PROCESS_STATE_LETTERS[stateOf(name)]).join(''),
+    proc: stores.map(({ name }) => PROCESS_STATE_LETTERS[getNodeState(name)]).join(''),
     status_ms: statuses.map((status) => (status.kind === 'answer' ? Math.round(status.ms) : status.kind)),
   };
 }

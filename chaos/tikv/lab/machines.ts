@@ -15,7 +15,7 @@ const PER_SAMPLE_CHECKS = /^(store|pd|probe|clients)-/;
 /** The `lab/` cluster in TiUP's layout, with each node on its own machine. */
 export const TIKV_MACHINES: MachinesType = {
   async launch({ dir, stores, shape, profile, programs, versions, requestsPerSecond, leash, onProgress }) {
-    const wish = resolveClusterSpec({
+    const clusterOptions = resolveClusterSpec({
       stores,
       shape,
       profile,
@@ -23,11 +23,11 @@ export const TIKV_MACHINES: MachinesType = {
       pdServer: programs['pd-server'],
       tikvServer: programs['tikv-server'],
     });
-    const lab = await launchMachines({ dir, wish: { ...wish, requestsPerSecond }, leash, onProgress });
+    const lab = await launchMachines({ dir, wish: { ...clusterOptions, requestsPerSecond }, leash, onProgress });
     return {
       lab,
-      profile: wish.profile,
-      programs: describePrograms(wish),
+      profile: clusterOptions.profile,
+      programs: describePrograms(clusterOptions),
       configFile: getMedicYamlPath(dir),
       login: `ssh -F ${getSshConfigPath(dir)} ${lab.topology().stores[0]?.name}`,
     };

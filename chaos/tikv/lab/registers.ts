@@ -35,9 +35,9 @@ interface RegisterState {
 
 /** Starts clients that write and read keys. When they end, they read back every key that had an acknowledged write. */
 export function startRegisterClients(registers: Registers, demand: LoadPattern): LabClients {
-  const places: RegisterState[] = registers.keys('0').map((key) => ({ key, isWriting: false, kept: 0 }));
+  const registerStates: RegisterState[] = registers.keys('0').map((key) => ({ key, isWriting: false, kept: 0 }));
   const given: { readonly key: string; readonly kept: number }[] = [];
-  const underWay = new Set<Promise<void>>();
+  const inFlight = new Set<Promise<void>>();
   const began = performance.now();
   let [due, started, written] = [0, 0, 0];
   let window = { asked: 0, failed: 0, times: [] as number[] };
@@ -46,11 +46,11 @@ export function startRegisterClients(registers: Registers, demand: LoadPattern):
     due += (RATES[demand]((performance.now() - began) / 1000) * TICK_MS) / 1000;
     for (; started < due; started += 1) {
       window.asked += 1;
-      const place = places[demand === 'hot-key' && started % 4 > 0 ? 0 : started % places.length];
+      const register = registerStates[demand === 'hot-key' && started % 4 > 0 ? 0 : started % registerStates.length];
       // Each key is written in one round and read in the next.
-      const isRead = Math.floor(started / places.length) % 2 === 1;
-      if (!place || underWay.size >= MAX_IN_FLIGHT) window.failed += 1;
-      else follow(place.isWriting || isRead ? read(place) : write(place));
+      const isRead = Math.floor(started / registerStates.length) % 2 === 1;
+      if (!register || inFlight.size >= MAX_IN_FLIGHT) window.failed += 1;
+      else follow(register.isWriting || isRead ? read(register) : write(register));
     }
   }
 
@@ -60,8 +60,8 @@ export function startRegisterClients(registers: Registers, demand: LoadPattern):
       if (ok) window.times.push(performance.now() - at);
       else window.failed += 1;
     });
-    underWay.add(done);
-    void done.finally(() => underWay.delete(done));
+    inFlight.add(done);
+    void done.finally(() => inFlight.delete(done));
   }
 
   const read = ({ key }: RegisterState): Promise<boolean> =>
@@ -70,22 +70,22 @@ export function startRegisterClients(registers: Registers, demand: LoadPattern):
       () => false,
     );
 
-  async function write(place: RegisterState): Promise<boolean> {
+  async function write(register: RegisterState): Promise<boolean> {
     written += 1;
     const value = written;
-    place.isWriting = true;
-    const ok = await registers.write(place.key, String(value));
-    place.isWriting = false;
-    if (ok) place.kept = value;
+    register.isWriting = true;
+    const ok = await registers.write(register.key, String(value));
+    register.isWriting = false;
+    if (ok) register.kept = value;
     // An unacknowledged write may still arrive at any time, so later writes must use another key.
-    else moveOn(place);
+    else moveOn(register);
     return ok;
   }
 
-  function moveOn(place: RegisterState): void {
-    given.push({ key: place.key, kept: place.kept });
-    place.key = registers.keys(String(given.length))[places.indexOf(place)] ?? place.key;
-    place.kept = 0;
+  function moveOn(register: RegisterState): void {
+    given.push({ key: register.key, kept: register.kept });
+    register.key = registers.keys(String(given.length))[registerStates.indexOf(register)] ?? register.key;
+    register.kept = 0;
   }
 
   const timer = setInterval(startDue, TICK_MS);
@@ -105,11 +105,11 @@ export function startRegisterClients(registers: Registers, demand: LoadPattern):
 
   async function end(): Promise<readonly string[]> {
     clearInterval(timer);
-    await Promise.all(underWay);
-    const kept = [...given, ...places].filter((place) => place.kept > 0);
-    const words = await Promise.all(kept.map((place) => checkLostWrite(registers, place)));
+    await Promise.all(inFlight);
+    const kept = [...given, ...registerStates].filter((register) => register.kept > 0);
+    const lostWrites = await Promise.all(kept.map((register) => checkLostWrite(registers, register)));
     registers.close();
-    return words.flatMap((line) => line ?? []);
+    return lostWrites.flatMap((line) => line ?? []);
   }
 }
 

@@ -41,12 +41,12 @@ let demand: { readonly is: Demand; readonly since: number } = { is: 'steady', si
 
 function startTenant(tenant: Tenant) {
   const { key } = tenant;
-  const lately = createRecentCounters(TENANT_COUNTERS, now);
-  const add = (trouble: TenantCounter) => {
-    lately.add(trouble);
-    if (trouble === 'over' || trouble === 'wronglyRefused') servedCounter.recordWrongAnswer(key, trouble);
+  const recentCounters = createRecentCounters(TENANT_COUNTERS, now);
+  const add = (problem: TenantCounter) => {
+    recentCounters.add(problem);
+    if (problem === 'over' || problem === 'wronglyRefused') servedCounter.recordWrongAnswer(key, problem);
   };
-  const tally = createTenantTally(tenant, { counts: { ...lately, add }, startedAt: now() });
+  const tally = createTenantTally(tenant, { counts: { ...recentCounters, add }, startedAt: now() });
   const call = async () => {
     const sentAt = now();
     tally.recordRequest();
@@ -58,7 +58,7 @@ function startTenant(tenant: Tenant) {
     servedCounter.recordResponse(answered);
   };
   callAtRate(() => getCallRate(tenant, { is: demand.is, forS: (now() - demand.since) / 1_000 }), call);
-  return () => ({ key, ...lately.sums() });
+  return () => ({ key, ...recentCounters.sums() });
 }
 
 /** Calls are sent in batches, because waking a process for each call doubles the CPU usage. */

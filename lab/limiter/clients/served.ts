@@ -40,9 +40,9 @@ export function createServedCounter(): ServedCounter {
       if (end === 'failed') since.failed += 1;
       else since.times[(since.asked - since.failed - 1) % MAX_LATENCY_SAMPLES] = answeredAt - sentAt;
     },
-    recordWrongAnswer(key, trouble) {
-      const { times = 0 } = since.wrong.get(`${key} ${trouble}`) ?? {};
-      since.wrong.set(`${key} ${trouble}`, { key, trouble, times: times + 1 });
+    recordWrongAnswer(key, problem) {
+      const { times = 0 } = since.wrong.get(`${key} ${problem}`) ?? {};
+      since.wrong.set(`${key} ${problem}`, { key, trouble: problem, times: times + 1 });
     },
     takeReport() {
       const { asked, failed, times, wrong } = since;

@@ -43,7 +43,7 @@ export function createTenantTally(
   }
 
   /** Checks whether the tenant was below its limit even if every uncertain call was counted. */
-  function hadRoom({ sentAt }: Call): boolean {
+  function wasUnderLimit({ sentAt }: Call): boolean {
     const isKnown = sentAt - startedAt > windowMs;
     const inWindow = counted.filter(({ answeredAt }) => answeredAt > sentAt - windowMs - CLOCK_TOLERANCE_MS);
     return isKnown && inWindow.length + waiting < limit;
@@ -58,7 +58,7 @@ export function createTenantTally(
       waiting -= 1;
       if (call.end === 'failed') counts.add('failed');
       if (call.end === 'refused') {
-        if (hadRoom(call)) counts.add('wronglyRefused');
+        if (wasUnderLimit(call)) counts.add('wronglyRefused');
         return;
       }
       counted = [...counted, call].slice(-2 * limit - 2);

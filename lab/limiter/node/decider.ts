@@ -35,23 +35,23 @@ export function createDecider({ getLiveConfig, store, cache, counts, clock }: De
     while (renewals.has(key)) await renewals.get(key);
     const keptMs = cache.refusedForMs(key);
     if (keptMs > 0) return { kind: 'refused', retryMs: keptMs };
-    if (!cache.has(key)) return ask(key);
-    const renewal = ask(key).finally(() => renewals.delete(key));
+    if (!cache.has(key)) return decideWithRedis(key);
+    const renewal = decideWithRedis(key).finally(() => renewals.delete(key));
     renewals.set(key, renewal);
     return renewal;
   }
 
-  async function ask(key: string): Promise<Decision> {
+  async function decideWithRedis(key: string): Promise<Decision> {
     const { window, limits } = getLiveConfig();
     const { limit, windowMs } = getLimit(limits, key);
-    const askedAt = clock();
+    const requestedAt = clock();
     counts.add('redisCalls');
     const [mayPass = 0, retryMs = windowMs] = await store.run(window, `calls:${key}`, [
-      ...[askedAt, windowMs, limit].map(String),
+      ...[requestedAt, windowMs, limit].map(String),
       randomUUID(),
     ]);
     if (mayPass === 1) return { kind: 'allowed' };
-    cache.set(key, askedAt + retryMs - clock());
+    cache.set(key, requestedAt + retryMs - clock());
     return { kind: 'refused', retryMs };
   }
 

@@ -39,7 +39,7 @@ export function connectStore({ sentinels, links }: LimitStoreOptions): LimitStor
   void connectWithRetry(redis);
   let waiting = 0;
 
-  async function ask(script: string, key: string, args: readonly string[]): Promise<unknown> {
+  async function evalScript(script: string, key: string, args: readonly string[]): Promise<unknown> {
     const call = { keys: [key], arguments: [...args] };
     const hash = createHash('sha1').update(script).digest('hex');
     return redis.evalSha(hash, call).catch((error: Error) => {
@@ -52,10 +52,10 @@ export function connectStore({ sentinels, links }: LimitStoreOptions): LimitStor
     async run(script, key, args) {
       if (waiting >= MAX_PENDING_CALLS) throw new Error(`${waiting} calls wait for Redis already`);
       waiting += 1;
-      const asked = ask(script, key, args).finally(() => {
+      const pendingReply = evalScript(script, key, args).finally(() => {
         waiting -= 1;
       });
-      return (await withTimeout(asked)) as readonly number[];
+      return (await withTimeout(pendingReply)) as readonly number[];
     },
   };
 }

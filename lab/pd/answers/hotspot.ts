@@ -24,8 +24,8 @@ interface Flow {
 export function handleGetHotStores(view: PdView): PdResponse {
   if (!view.isLeader || view.state.bootstrappedAtNs === null) return PANIC;
   const [writes, reads] = [getFlowByStore(view, getWriteFlow), getFlowByStore(view, getReadFlow)];
-  const part = (flows: Map<string, Flow>, of: (flow: Flow) => number) =>
-    Object.fromEntries([...flows].map(([id, flow]) => [id, of(flow)]));
+  const part = (flows: Map<string, Flow>, getValue: (flow: Flow) => number) =>
+    Object.fromEntries([...flows].map(([id, flow]) => [id, getValue(flow)]));
   return json({
     'bytes-write-rate': part(writes, ({ bytes }) => bytes),
     'bytes-read-rate': part(reads, ({ bytes }) => bytes),
@@ -44,11 +44,11 @@ export function handleGetHotRegions(
   view: PdView,
   { kind, query }: { readonly kind: 'read' | 'write'; readonly query: URLSearchParams },
 ): PdResponse {
-  const asked = query.getAll('store_id');
-  const unknown = asked.find((id) => view.state.stores[Number(id)] === undefined);
+  const requestedIds = query.getAll('store_id');
+  const unknown = requestedIds.find((id) => view.state.stores[Number(id)] === undefined);
   if (unknown !== undefined) return json(`[PD:core:ErrStoreNotFound]store ${unknown} not found`, 500);
   const flows = [...getFlowByStore(view, kind === 'read' ? getReadFlow : getWriteFlow)].filter(
-    ([id]) => asked.length === 0 || asked.includes(id),
+    ([id]) => requestedIds.length === 0 || requestedIds.includes(id),
   );
   const none = { bytes: 0, keys: 0 };
   return json({
@@ -75,9 +75,9 @@ function buildStoreLoad({ bytes, keys }: Flow): object {
   };
 }
 
-function getFlowByStore(view: PdView, of: (view: PdView, storeId: number) => Flow): Map<string, Flow> {
+function getFlowByStore(view: PdView, getFlow: (view: PdView, storeId: number) => Flow): Map<string, Flow> {
   const living = Object.values(view.state.stores).filter(({ state }) => state !== 'Tombstone');
-  return new Map(living.map(({ id }) => [String(id), of(view, id)]));
+  return new Map(living.map(({ id }) => [String(id), getFlow(view, id)]));
 }
 
 /** Returns a store's write rate. Every replica of a region writes the same data as its leader. */

@@ -18,10 +18,10 @@ export function handleGetVersion(): PdResponse {
 }
 
 /** Handles `GET /pd/api/v2/ready`. A leader is ready once it has loaded its regions. Followers are always ready. */
-export function handleGetReady(view: PdView, ask: { readonly verbose: boolean }): PdResponse {
+export function handleGetReady(view: PdView, options: { readonly verbose: boolean }): PdResponse {
   const loaded = !view.isLeader || view.state.bootstrappedAtNs !== null;
   const answer = jsonV2({ region_loaded: loaded }, loaded ? 200 : 500);
-  return ask.verbose ? answer : { status: answer.status, body: '' };
+  return options.verbose ? answer : { status: answer.status, body: '' };
 }
 
 /** Handles etcd's `/version`. */

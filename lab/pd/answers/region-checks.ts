@@ -61,12 +61,12 @@ export function handleGetRegionCheck(view: PdView, name: CheckClass): PdResponse
 /** `GET /regions/check/hist-size` and `hist-keys`, in buckets of `bound`. */
 export function handleGetRegionHistogram(
   view: PdView,
-  ask: { readonly of: keyof typeof HISTOGRAMS; readonly query: URLSearchParams },
+  options: { readonly of: keyof typeof HISTOGRAMS; readonly query: URLSearchParams },
 ): PdResponse {
-  const { of, leastBound } = HISTOGRAMS[ask.of];
-  const asked = ask.query.get('bound') ?? '';
-  if (asked !== '' && !/^[-+]?\d+$/.test(asked)) return json(formatStrconvError('Atoi', asked), 400);
-  const bound = Math.max(leastBound, Number(asked));
+  const { of, leastBound } = HISTOGRAMS[options.of];
+  const boundParam = options.query.get('bound') ?? '';
+  if (boundParam !== '' && !/^[-+]?\d+$/.test(boundParam)) return json(formatStrconvError('Atoi', boundParam), 400);
+  const bound = Math.max(leastBound, Number(boundParam));
   const counts = new Map<number, number>();
   for (const report of view.regions.all()) {
     const bucket = Math.floor(of(report) / bound);

@@ -28,15 +28,15 @@ const KEYSPACE_0_RANGES = [
 /** `GET /regions/writeflow` and the other top lists. */
 export function handleGetTopRegions(
   view: PdView,
-  ask: { readonly by: string; readonly query: URLSearchParams },
+  options: { readonly by: string; readonly query: URLSearchParams },
 ): PdResponse {
-  const limit = parseLimit(ask.query);
+  const limit = parseLimit(options.query);
   if (typeof limit === 'string') return json(limit, 400);
-  const of = TOP_REGION_SORT_KEYS[ask.by] ?? getApproximateSize;
+  const getSortKey = TOP_REGION_SORT_KEYS[options.by] ?? getApproximateSize;
   return buildRegionListResponse(
     view.regions
       .all()
-      .toSorted((a, b) => of(b) - of(a))
+      .toSorted((a, b) => getSortKey(b) - getSortKey(a))
       .slice(0, limit),
   );
 }
@@ -82,9 +82,11 @@ export function handleGetRangeHoles(view: PdView): PdResponse {
 }
 
 function parseLimit(query: URLSearchParams): number | string {
-  const asked = query.get('limit') ?? '';
-  if (asked === '') return DEFAULT_LIMIT;
-  return /^[-+]?\d+$/.test(asked) ? Math.min(Number(asked), MAX_LIMIT) : formatStrconvError('Atoi', asked);
+  const limitParam = query.get('limit') ?? '';
+  if (limitParam === '') return DEFAULT_LIMIT;
+  return /^[-+]?\d+$/.test(limitParam)
+    ? Math.min(Number(limitParam), MAX_LIMIT)
+    : formatStrconvError('Atoi', limitParam);
 }
 
 function toHexKey(key: string): string {

@@ -37,11 +37,11 @@ export function handleGetRegionStats(view: PdView, query: URLSearchParams): PdRe
   const all = view.regions.all();
   if (query.has('count')) return json(buildRegionStats({ count: all.length }));
   const ids = Object.keys(view.state.stores);
-  const perStore = (of: keyof ReturnType<typeof computeStoreTotals>, present: 'leaderCount' | 'regionCount') =>
+  const perStore = (field: keyof ReturnType<typeof computeStoreTotals>, present: 'leaderCount' | 'regionCount') =>
     Object.fromEntries(
       ids.flatMap((id) => {
         const totals = computeStoreTotals(view.regions, Number(id));
-        return totals[present] === 0 ? [] : [[id, totals[of]]];
+        return totals[present] === 0 ? [] : [[id, totals[field]]];
       }),
     );
   return json(

@@ -9,10 +9,10 @@ const STATE_NAMES: readonly StateName[] = ['Up', 'Disconnected', 'Down', 'Offlin
 
 /** Handles `GET /stores/check?state=`. `state` is a case-insensitive state name and can be repeated. */
 export function handleGetStoresByState(view: PdView, query: URLSearchParams): PdResponse {
-  const asked = query.getAll('state').map((name) => ({ name, state: parseStateName(name) }));
-  const unknown = asked.find(({ state }) => state === undefined);
+  const requestedStates = query.getAll('state').map((name) => ({ name, state: parseStateName(name) }));
+  const unknown = requestedStates.find(({ state }) => state === undefined);
   if (unknown !== undefined) return json(`unknown StoreState: ${unknown.name}`, 400);
-  const states = asked.map(({ state }) => state);
+  const states = requestedStates.map(({ state }) => state);
   return buildStoreListResponse(
     view,
     (store) => states.length === 0 || states.includes(getCurrentStateName(view, store)),

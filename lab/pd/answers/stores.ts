@@ -28,10 +28,11 @@ const NO_STATS: StoreStats = {
 
 /** Handles `GET /stores[?state=0&state=1]`. States are given by number, and the default is Up and Offline. */
 export function handleGetStores(view: PdView, query: URLSearchParams): PdResponse {
-  const asked = query.getAll('state');
-  const wrong = asked.find((state) => !/^[-+]?\d+$/.test(state));
+  const requestedStates = query.getAll('state');
+  const wrong = requestedStates.find((state) => !/^[-+]?\d+$/.test(state));
   if (wrong !== undefined) return json(formatStrconvError('Atoi', wrong), 500);
-  const states = asked.length === 0 ? ['Up', 'Offline'] : asked.map((state) => STATES[Number(state)]);
+  const states =
+    requestedStates.length === 0 ? ['Up', 'Offline'] : requestedStates.map((state) => STATES[Number(state)]);
   return buildStoreListResponse(view, ({ state }) => states.includes(state));
 }
 

@@ -9,9 +9,9 @@ export function findRequestedRegion(view: PdView, { region_id: id }: JsonObject)
 }
 
 /** Returns PD's error for a missing or unknown `region_id`, or `null` if it is valid. */
-export function validateRegionId(view: PdView, asked: JsonObject): PdResponse | null {
-  if (typeof asked.region_id !== 'number') return json('missing region id', 400);
-  return findRequestedRegion(view, asked) === undefined ? regionNotFound(asked.region_id) : null;
+export function validateRegionId(view: PdView, requestBody: JsonObject): PdResponse | null {
+  if (typeof requestBody.region_id !== 'number') return json('missing region id', 400);
+  return findRequestedRegion(view, requestBody) === undefined ? regionNotFound(requestBody.region_id) : null;
 }
 
 /** Builds PD's error for an unknown region. */

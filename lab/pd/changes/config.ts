@@ -60,9 +60,9 @@ export function setSection(view: PdView, section: 'schedule' | 'replication', { 
   return fault === null ? buildSettingsChange(addSectionPrefix(section, settings)) : json(fault, 400);
 }
 
-function applySettings(view: PdView, asked: Readonly<Record<string, unknown>>): RouteOutcome {
+function applySettings(view: PdView, requested: Readonly<Record<string, unknown>>): RouteOutcome {
   const settings: Record<string, SettingValue> = {};
-  for (const [key, value] of Object.entries(asked)) {
+  for (const [key, value] of Object.entries(requested)) {
     const item =
       key === 'cluster-version'
         ? parseVersionSetting(value)
@@ -93,9 +93,9 @@ interface SettingRequest {
 }
 
 function parseSettingRequest(view: PdView, { key, value, before }: SettingRequest): ParsedSetting {
-  const place = resolveSettingKey(key);
-  if ('fault' in place) return { ok: false, fault: place.fault };
-  const { section, name, known } = place;
+  const settingLocation = resolveSettingKey(key);
+  if ('fault' in settingLocation) return { ok: false, fault: settingLocation.fault };
+  const { section, name, known } = settingLocation;
   const full = `${section}.${name}`;
   if (getTtlSetting(view, full) !== null) return { ok: false, fault: `need to clean up TTL first for ${full}` };
   const taken = parseSetting({ section, name, known, value });
@@ -131,15 +131,15 @@ function resolveSettingKey(key: string): SettingLocation {
   return { fault: `config item ${name} not found` };
 }
 
-function setTtlSettings(view: PdView, asked: Readonly<Record<string, unknown>>, ttl: string): RouteOutcome {
+function setTtlSettings(view: PdView, requested: Readonly<Record<string, unknown>>, ttl: string): RouteOutcome {
   if (!/^[-+]?\d+$/.test(ttl)) return json(formatStrconvError('Atoi', ttl), 400);
-  const unknown = Object.keys(asked).find((name) => !TTL_SETTINGS.includes(name));
+  const unknown = Object.keys(requested).find((name) => !TTL_SETTINGS.includes(name));
   if (unknown !== undefined) return json(`unsupported ttl config ${unknown}`, 400);
-  const names = Object.keys(asked);
+  const names = Object.keys(requested);
   if (Number(ttl) <= 0) return { commands: [{ kind: 'take-back', names }], answer: json('The ttl config is deleted.') };
   const untilNs = (view.nowNs + BigInt(ttl) * 1_000_000_000n).toString();
   const settings = Object.fromEntries(
-    names.map((name): [string, TtlSetting] => [name, { value: toTtlValue(asked[name]), untilNs }]),
+    names.map((name): [string, TtlSetting] => [name, { value: toTtlValue(requested[name]), untilNs }]),
   );
   return { commands: [{ kind: 'lend', settings }], answer: json('The ttl config is updated.'), lostStatus: 400 };
 }
@@ -160,8 +160,8 @@ function pickSectionSettings(
   section: string,
   settings: Readonly<Record<string, SettingValue>>,
 ): Record<string, SettingValue> {
-  const mine = Object.entries(settings).filter(([name]) => name.startsWith(`${section}.`));
-  return Object.fromEntries(mine.map(([name, value]) => [name.slice(section.length + 1), value]));
+  const sectionEntries = Object.entries(settings).filter(([name]) => name.startsWith(`${section}.`));
+  return Object.fromEntries(sectionEntries.map(([name, value]) => [name.slice(section.length + 1), value]));
 }
 
 /** On `/config`, PD returns the bare error message that other routes wrap in an object. */

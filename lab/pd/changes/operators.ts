@@ -18,19 +18,19 @@ type ParsedOperator = PdResponse | ManualOperatorRequest;
 
 const OPERATOR_PARSERS: Readonly<Record<string, (view: PdView, asked: JsonObject) => ParsedOperator>> = {
   'transfer-leader': parseTransferLeader,
-  'transfer-region': (view, asked) =>
-    validateRegionId(view, asked) ??
-    (Array.isArray(asked.peer_roles)
+  'transfer-region': (view, requestBody) =>
+    validateRegionId(view, requestBody) ??
+    (Array.isArray(requestBody.peer_roles)
       ? NOT_IMPLEMENTED
       : json('transfer region without peer role is not supported when placement rules enabled', 500)),
   'transfer-peer': parseTransferPeer,
-  'add-peer': (view, asked) => parseAddPeer(view, { asked, role: 'Voter' }),
-  'add-learner': (view, asked) => parseAddPeer(view, { asked, role: 'Learner' }),
+  'add-peer': (view, requestBody) => parseAddPeer(view, { asked: requestBody, role: 'Voter' }),
+  'add-learner': (view, requestBody) => parseAddPeer(view, { asked: requestBody, role: 'Learner' }),
   'remove-peer': parseRemovePeer,
   'merge-region': validateMerge,
   'split-region': validateSplit,
   'scatter-region': validateScatter,
-  'scatter-regions': (_, asked) => validateScatterBatch(asked),
+  'scatter-regions': (_, requestBody) => validateScatterBatch(requestBody),
 };
 
 /**
@@ -68,25 +68,27 @@ export function removeOperator({ schedule }: PdView, id: string): RouteOutcome {
   };
 }
 
-function parseTransferLeader(view: PdView, asked: JsonObject): ParsedOperator {
-  if (typeof asked.region_id !== 'number') return json('missing region id', 400);
-  const to = asked.to_store_id;
+function parseTransferLeader(view: PdView, requestBody: JsonObject): ParsedOperator {
+  if (typeof requestBody.region_id !== 'number') return json('missing region id', 400);
+  const to = requestBody.to_store_id;
   if (typeof to !== 'number') return json('missing store id to transfer leader to', 400);
-  const region = findRequestedRegion(view, asked);
-  if (region === undefined) return regionNotFound(asked.region_id);
+  const region = findRequestedRegion(view, requestBody);
+  if (region === undefined) return regionNotFound(requestBody.region_id);
   const voter = region.region.peers.find(({ storeId, role }) => storeId === to && role === 'Voter');
   if (voter === undefined) return json(`region has no voter in store ${to}`, 500);
   if (region.leader?.storeId === to) return NO_STEP;
   return region.leader === null ? noLeader() : { kind: 'transfer-leader', regionId: region.region.id, to };
 }
 
-function parseTransferPeer(view: PdView, asked: JsonObject): ParsedOperator {
-  const fault = validateRegionId(view, asked) ?? validateTargetStore(view, asked, 'to_store_id');
+function parseTransferPeer(view: PdView, requestBody: JsonObject): ParsedOperator {
+  const fault = validateRegionId(view, requestBody) ?? validateTargetStore(view, requestBody, 'to_store_id');
   if (fault !== null) return fault;
-  const [from, to] = [asked.from_store_id, Number(asked.to_store_id)];
+  const [from, to] = [requestBody.from_store_id, Number(requestBody.to_store_id)];
   if (typeof from !== 'number') return json('invalid store id to transfer peer from', 400);
-  if (!hasPeer(findRequestedRegion(view, asked), from)) return json(`region has no peer in store ${from}`, 500);
-  return validateRegionLeader(view, asked) ?? { kind: 'move-peer', regionId: Number(asked.region_id), from, to };
+  if (!hasPeer(findRequestedRegion(view, requestBody), from)) return json(`region has no peer in store ${from}`, 500);
+  return (
+    validateRegionLeader(view, requestBody) ?? { kind: 'move-peer', regionId: Number(requestBody.region_id), from, to }
+  );
 }
 
 function parseAddPeer(
@@ -98,24 +100,30 @@ function parseAddPeer(
   return fault ?? { kind: 'add-peer', regionId: Number(asked.region_id), to: Number(asked.store_id), role };
 }
 
-function parseRemovePeer(view: PdView, asked: JsonObject): ParsedOperator {
-  const fault = validateRegionId(view, asked);
+function parseRemovePeer(view: PdView, requestBody: JsonObject): ParsedOperator {
+  const fault = validateRegionId(view, requestBody);
   if (fault !== null) return fault;
-  const from = asked.store_id;
+  const from = requestBody.store_id;
   if (typeof from !== 'number') return json('invalid store id to transfer peer to', 400);
-  if (!hasPeer(findRequestedRegion(view, asked), from)) return json(`region has no peer in store ${from}`, 500);
-  return validateRegionLeader(view, asked) ?? { kind: 'remove-peer', regionId: Number(asked.region_id), from };
+  if (!hasPeer(findRequestedRegion(view, requestBody), from)) return json(`region has no peer in store ${from}`, 500);
+  return (
+    validateRegionLeader(view, requestBody) ?? { kind: 'remove-peer', regionId: Number(requestBody.region_id), from }
+  );
 }
 
-function validateTargetStore(view: PdView, asked: JsonObject, key: 'store_id' | 'to_store_id'): PdResponse | null {
-  const to = asked[key];
+function validateTargetStore(
+  view: PdView,
+  requestBody: JsonObject,
+  key: 'store_id' | 'to_store_id',
+): PdResponse | null {
+  const to = requestBody[key];
   if (typeof to !== 'number') return json('invalid store id to transfer peer to', 400);
-  if (hasPeer(findRequestedRegion(view, asked), to)) return json(`region already has peer in store ${to}`, 500);
+  if (hasPeer(findRequestedRegion(view, requestBody), to)) return json(`region already has peer in store ${to}`, 500);
   return view.state.stores[to] === undefined ? storeNotFound(to, 500) : null;
 }
 
-function validateRegionLeader(view: PdView, asked: JsonObject): PdResponse | null {
-  return findRequestedRegion(view, asked)?.leader === null ? noLeader() : null;
+function validateRegionLeader(view: PdView, requestBody: JsonObject): PdResponse | null {
+  return findRequestedRegion(view, requestBody)?.leader === null ? noLeader() : null;
 }
 
 function noLeader(): PdResponse {

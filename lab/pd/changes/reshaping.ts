@@ -17,12 +17,12 @@ const NOT_ADJACENT = json('[PD:region:ErrRegionNotAdjacent]two regions are not a
 const POLICIES: readonly string[] = ['SCAN', 'APPROXIMATE', 'USEKEY'];
 
 /** Validates a `split-region` request. Checks the field types, then the region, then the field values. */
-export function validateSplit(view: PdView, asked: JsonObject): PdResponse {
-  const { region_id: id, policy, keys = [] } = asked;
+export function validateSplit(view: PdView, requestBody: JsonObject): PdResponse {
+  const { region_id: id, policy, keys = [] } = requestBody;
   if (typeof id !== 'number') return json('missing region id', 400);
   if (typeof policy !== 'string') return json('missing split policy', 400);
   if (!isStringArray(keys)) return json('bad format keys', 400);
-  return validateRegionId(view, asked) ?? validateSplitPolicy(policy, keys) ?? NOT_IMPLEMENTED;
+  return validateRegionId(view, requestBody) ?? validateSplitPolicy(policy, keys) ?? NOT_IMPLEMENTED;
 }
 
 /** Validates a `merge-region` request. Both regions must be healthy and adjacent. */
@@ -32,18 +32,19 @@ export function validateMerge(
 ): PdResponse {
   if (typeof from !== 'number') return json('missing region id', 400);
   if (typeof into !== 'number') return json('invalid target region id to merge to', 400);
-  const asked = [{ region_id: from }, { region_id: into }];
-  const unknown = asked.map((each) => validateRegionId(view, each)).find((fault) => fault !== null);
+  const regionRefs = [{ region_id: from }, { region_id: into }];
+  const unknown = regionRefs.map((each) => validateRegionId(view, each)).find((fault) => fault !== null);
   if (unknown !== undefined) return unknown;
-  const reports = asked.map((each) => findRequestedRegion(view, each)).filter((report) => report !== undefined);
-  const ill = reports.find((report) => !isFullyReplicated(view, report));
-  if (ill !== undefined) return json(`[PD:region:ErrRegionAbnormalPeer]region ${ill.region.id} has abnormal peer`, 500);
+  const reports = regionRefs.map((each) => findRequestedRegion(view, each)).filter((report) => report !== undefined);
+  const unhealthyRegion = reports.find((report) => !isFullyReplicated(view, report));
+  if (unhealthyRegion !== undefined)
+    return json(`[PD:region:ErrRegionAbnormalPeer]region ${unhealthyRegion.region.id} has abnormal peer`, 500);
   return areAdjacent(reports) ? NOT_IMPLEMENTED : NOT_ADJACENT;
 }
 
 /** Validates a `scatter-region` request. */
-export function validateScatter(view: PdView, asked: JsonObject): PdResponse {
-  return validateRegionId(view, asked) ?? NOT_IMPLEMENTED;
+export function validateScatter(view: PdView, requestBody: JsonObject): PdResponse {
+  return validateRegionId(view, requestBody) ?? NOT_IMPLEMENTED;
 }
 
 /** Validates a `scatter-regions` request. The regions are not looked up, because PD reports on each one separately. */

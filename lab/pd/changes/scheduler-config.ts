@@ -39,8 +39,12 @@ export function removeFromScheduler(view: PdView, name: string, store: string): 
   return removeSchedulerStore(view, { name, storeId: Number(store) });
 }
 
-function configureBalance(view: PdView, entry: SchedulerEntry, asked: Readonly<Record<string, unknown>>): RouteOutcome {
-  const { batch } = asked;
+function configureBalance(
+  view: PdView,
+  entry: SchedulerEntry,
+  requested: Readonly<Record<string, unknown>>,
+): RouteOutcome {
+  const { batch } = requested;
   if (batch === undefined) return json('Config item is not found.', 400);
   if (typeof batch !== 'number' || !isValidBatchSize(batch)) {
     return json('invalid batch size which should be an integer between 1 and 10', 400);
@@ -51,9 +55,9 @@ function configureBalance(view: PdView, entry: SchedulerEntry, asked: Readonly<R
 function configureSlowStore(
   view: PdView,
   entry: SchedulerEntry,
-  asked: Readonly<Record<string, unknown>>,
+  requested: Readonly<Record<string, unknown>>,
 ): RouteOutcome {
-  const { 'recovery-duration': recoverySeconds } = asked;
+  const { 'recovery-duration': recoverySeconds } = requested;
   if (typeof recoverySeconds !== 'number' || recoverySeconds < 0) {
     return json('invalid argument for recovery-duration', 400);
   }

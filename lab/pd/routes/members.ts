@@ -21,7 +21,7 @@ export const MEMBER_ROUTES: readonly Route[] = [
   localRoute(`${V1}/ping`, () => empty()),
   { ...localRoute(`${V1}/health`, (view) => handleGetHealth(view)), need: 'pings' },
   { ...localRoute(`${V1}/config`, (view) => handleGetConfig(view)), scope: 'config' },
-  localRoute(`${V2}/ready`, (view, ask) => handleGetReady(view, { verbose: ask.query.has('verbose') })),
+  localRoute(`${V2}/ready`, (view, request) => handleGetReady(view, { verbose: request.query.has('verbose') })),
   { ...localRoute('/metrics', (view) => handleGetMetrics(view)), need: 'pings' },
   { ...localRoute('/health', () => ETCD_HEALTHY), need: 'raft-health' },
   { ...localRoute('/readyz', () => ETCD_OK), need: 'raft-read' },
@@ -35,7 +35,11 @@ export const MEMBER_ROUTES: readonly Route[] = [
   leaderRoute(`${V1}/leader`, (view) => handleGetLeader(view)),
   { ...leaderWriteRoute('POST', `${V1}/leader/resign`, () => empty()), need: 'transfer' },
   { ...leaderWriteRoute('POST', `${V1}/leader/transfer/([^/]+)`, () => empty()), need: 'transfer' },
-  leaderWriteRoute('POST', `${V1}/members/name/([^/]+)`, (view, ask, [name = '']) => setMember(view, name, ask)),
-  leaderWriteRoute('DELETE', `${V1}/members/name/([^/]+)`, (view, _ask, [name = '']) => removeMemberByName(view, name)),
-  leaderWriteRoute('DELETE', `${V1}/members/id/([^/]+)`, (view, _ask, [id = '']) => removeMemberById(view, id)),
+  leaderWriteRoute('POST', `${V1}/members/name/([^/]+)`, (view, request, [name = '']) =>
+    setMember(view, name, request),
+  ),
+  leaderWriteRoute('DELETE', `${V1}/members/name/([^/]+)`, (view, _request, [name = '']) =>
+    removeMemberByName(view, name),
+  ),
+  leaderWriteRoute('DELETE', `${V1}/members/id/([^/]+)`, (view, _request, [id = '']) => removeMemberById(view, id)),
 ];

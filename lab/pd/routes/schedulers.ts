@@ -10,26 +10,30 @@ import { clusterRoute, clusterWriteRoute, type Route, V1 } from '../route.js';
 
 /** Routes for schedulers, checkers and operators. */
 export const SCHEDULER_ROUTES: readonly Route[] = [
-  clusterRoute(`${V1}/schedulers`, (view, ask) => handleGetSchedulers(view, ask.query)),
-  clusterWriteRoute('POST', `${V1}/schedulers`, (view, ask) => addScheduler(view, ask)),
-  clusterWriteRoute('POST', `${V1}/schedulers/([^/]+)`, (view, ask, [name = '']) => pauseScheduler(view, name, ask)),
-  clusterWriteRoute('DELETE', `${V1}/schedulers/([^/]+)`, (view, _ask, [name = '']) => removeScheduler(view, name)),
-  clusterWriteRoute('POST', `${V1}/checker/([^/]+)`, (_view, ask, [name = '']) => pauseChecker(name, ask)),
-  clusterRoute(`${V1}/schedulers/diagnostic/([^/]+)`, (view, _ask, [name = '']) => handleGetDiagnostic(view, name)),
-  clusterRoute(`${V1}/scheduler-config/([^/]+)/list`, (view, _ask, [name = '']) =>
+  clusterRoute(`${V1}/schedulers`, (view, request) => handleGetSchedulers(view, request.query)),
+  clusterWriteRoute('POST', `${V1}/schedulers`, (view, request) => addScheduler(view, request)),
+  clusterWriteRoute('POST', `${V1}/schedulers/([^/]+)`, (view, request, [name = '']) =>
+    pauseScheduler(view, name, request),
+  ),
+  clusterWriteRoute('DELETE', `${V1}/schedulers/([^/]+)`, (view, _request, [name = '']) => removeScheduler(view, name)),
+  clusterWriteRoute('POST', `${V1}/checker/([^/]+)`, (_view, request, [name = '']) => pauseChecker(name, request)),
+  clusterRoute(`${V1}/schedulers/diagnostic/([^/]+)`, (view, _request, [name = '']) => handleGetDiagnostic(view, name)),
+  clusterRoute(`${V1}/scheduler-config/([^/]+)/list`, (view, _request, [name = '']) =>
     handleGetSchedulerConfig(view, name),
   ),
-  clusterWriteRoute('POST', `${V1}/scheduler-config/([^/]+)/config`, (view, ask, [name = '']) =>
-    configureScheduler(view, name, ask),
+  clusterWriteRoute('POST', `${V1}/scheduler-config/([^/]+)/config`, (view, request, [name = '']) =>
+    configureScheduler(view, name, request),
   ),
-  clusterWriteRoute('DELETE', `${V1}/scheduler-config/([^/]+)/delete/([^/]+)`, (view, _ask, [name = '', store = '']) =>
-    removeFromScheduler(view, name, store),
+  clusterWriteRoute(
+    'DELETE',
+    `${V1}/scheduler-config/([^/]+)/delete/([^/]+)`,
+    (view, _request, [name = '', store = '']) => removeFromScheduler(view, name, store),
   ),
-  clusterRoute(`${V1}/checker/([^/]+)`, (view, _ask, [name = '']) => handleGetChecker(view, name)),
-  clusterRoute(`${V1}/operators`, (view, ask) => handleGetOperators(view, ask.query)),
-  clusterWriteRoute('POST', `${V1}/operators`, (view, ask) => addOperator(view, ask)),
+  clusterRoute(`${V1}/checker/([^/]+)`, (view, _request, [name = '']) => handleGetChecker(view, name)),
+  clusterRoute(`${V1}/operators`, (view, request) => handleGetOperators(view, request.query)),
+  clusterWriteRoute('POST', `${V1}/operators`, (view, request) => addOperator(view, request)),
   clusterWriteRoute('DELETE', `${V1}/operators`, (view) => removeOperators(view)),
-  clusterWriteRoute('DELETE', `${V1}/operators/([^/]+)`, (view, _ask, [id = '']) => removeOperator(view, id)),
-  clusterRoute(`${V1}/operators/records`, (view, ask) => handleGetOperatorRecords(view, ask.query)),
-  clusterRoute(`${V1}/operators/([^/]+)`, (view, _ask, [id = '']) => handleGetOperator(view, id)),
+  clusterWriteRoute('DELETE', `${V1}/operators/([^/]+)`, (view, _request, [id = '']) => removeOperator(view, id)),
+  clusterRoute(`${V1}/operators/records`, (view, request) => handleGetOperatorRecords(view, request.query)),
+  clusterRoute(`${V1}/operators/([^/]+)`, (view, _request, [id = '']) => handleGetOperator(view, id)),
 ];

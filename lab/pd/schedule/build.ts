@@ -8,46 +8,46 @@ export type DraftBase = Pick<OperatorDraft, 'desc' | 'kinds' | 'report' | 'prior
 
 /** Builds a leader transfer to the voter on `to`. A transfer to any of `candidates` also counts as success. */
 export function transferLeader(
-  wish: DraftBase,
+  spec: DraftBase,
   { to, candidates = [] }: { readonly to: number; readonly candidates?: readonly number[] },
 ): OperatorDraft {
-  const from = wish.report.leader?.storeId ?? 0;
+  const from = spec.report.leader?.storeId ?? 0;
   const brief =
     candidates.length === 0
       ? `transfer leader: store ${from} to ${to}`
       : `evict leader: from store ${from} to one in [${candidates.join(' ')}], or to ${to} (for compatibility)`;
-  return { ...wish, brief, steps: [{ kind: 'transfer-leader', from, to, candidates }] };
+  return { ...spec, brief, steps: [{ kind: 'transfer-leader', from, to, candidates }] };
 }
 
 /**
  * Builds a draft that adds a peer. A voter joins as a learner first, so that it does not count towards quorum before it
  * has its data.
  */
-export function addPeer(wish: DraftBase, peer: PeerRef & { readonly role: 'Voter' | 'Learner' }): OperatorDraft {
+export function addPeer(spec: DraftBase, peer: PeerRef & { readonly role: 'Voter' | 'Learner' }): OperatorDraft {
   const { storeId, peerId, role } = peer;
   const steps: Step[] = [{ kind: 'add-learner', storeId, peerId }];
   if (role === 'Voter') steps.push({ kind: 'promote-learner', storeId, peerId });
-  return { ...withRegionKind(wish), brief: `add peer: store [${storeId}]`, steps };
+  return { ...withRegionKind(spec), brief: `add peer: store [${storeId}]`, steps };
 }
 
 /** Builds a draft that promotes an existing learner. */
-export function promotePeer(wish: DraftBase, { id, storeId }: Peer): OperatorDraft {
+export function promotePeer(spec: DraftBase, { id, storeId }: Peer): OperatorDraft {
   const steps: Step[] = [{ kind: 'promote-learner', storeId, peerId: id }];
-  return { ...withRegionKind(wish), brief: `promote peer: store [${storeId}]`, steps };
+  return { ...withRegionKind(spec), brief: `promote peer: store [${storeId}]`, steps };
 }
 
 /**
  * Builds a draft that removes the peer on `from`. If that peer is the leader, leadership first moves to `newLeader`.
  */
 export function removePeer(
-  wish: DraftBase,
+  spec: DraftBase,
   { from, newLeader }: { readonly from: number; readonly newLeader: number | null },
 ): OperatorDraft | null {
-  const gone = findPeerOnStore(wish.report, from);
-  const handOver = buildLeaderTransferSteps(wish.report, { from, newLeader });
+  const gone = findPeerOnStore(spec.report, from);
+  const handOver = buildLeaderTransferSteps(spec.report, { from, newLeader });
   if (gone === undefined || handOver === null) return null;
   return {
-    ...withRegionKind(wish, handOver),
+    ...withRegionKind(spec, handOver),
     brief: `rm peer: store [${from}]`,
     steps: [...handOver, { kind: 'remove-peer', storeId: from, peerId: gone.id }],
   };
@@ -66,19 +66,19 @@ export interface MovePeerOptions {
  * Builds a draft that replaces the peer on `from` with a new peer or an existing learner. Returns `null` if that peer
  * is the leader and has no successor.
  */
-export function movePeer(wish: DraftBase, { from, to, newLeader, joint }: MovePeerOptions): OperatorDraft | null {
-  const old = findPeerOnStore(wish.report, from);
-  const handOver = buildLeaderTransferSteps(wish.report, { from, newLeader });
+export function movePeer(spec: DraftBase, { from, to, newLeader, joint }: MovePeerOptions): OperatorDraft | null {
+  const old = findPeerOnStore(spec.report, from);
+  const handOver = buildLeaderTransferSteps(spec.report, { from, newLeader });
   if (old === undefined || handOver === null) return null;
   const gone = { storeId: from, peerId: old.id };
-  const isThere = findPeerOnStore(wish.report, to.storeId)?.id === to.peerId;
+  const isThere = findPeerOnStore(spec.report, to.storeId)?.id === to.peerId;
   const roles = { promote: [to], demote: [gone] };
   const exchange: Step[] =
     joint === 'on'
       ? [...handOver, { kind: 'enter-joint', ...roles }, { kind: 'leave-joint', ...roles }]
       : [{ kind: 'promote-learner', ...to }, ...handOver];
   return {
-    ...withRegionKind(wish, handOver),
+    ...withRegionKind(spec, handOver),
     brief: `mv peer: store [${from}] to [${to.storeId}]`,
     steps: [
       ...(isThere ? [] : [{ kind: 'add-learner', ...to } as const]),
@@ -92,8 +92,8 @@ export function movePeer(wish: DraftBase, { from, to, newLeader, joint }: MovePe
  * Builds a draft that exits a joint state left by an operator that no longer exists. A leader that is being demoted
  * transfers leadership first.
  */
-export function leaveJoint(wish: DraftBase, newLeader: number | null): OperatorDraft | null {
-  const { report } = wish;
+export function leaveJoint(spec: DraftBase, newLeader: number | null): OperatorDraft | null {
+  const { report } = spec;
   if (!isInJointState(report)) return null;
   const withRole = (role: Peer['role']) =>
     report.region.peers.filter((peer) => peer.role === role).map(({ id, storeId }) => ({ storeId, peerId: id }));
@@ -102,7 +102,7 @@ export function leaveJoint(wish: DraftBase, newLeader: number | null): OperatorD
   const handOver = buildLeaderTransferSteps(report, { from, newLeader });
   if (handOver === null) return null;
   return {
-    ...withRegionKind(wish, handOver),
+    ...withRegionKind(spec, handOver),
     brief: 'leave joint state',
     steps: [...handOver, { kind: 'leave-joint', ...roles }],
   };
@@ -120,7 +120,7 @@ function buildLeaderTransferSteps(
   return newLeader === null ? null : [{ kind: 'transfer-leader', from, to: newLeader, candidates: [] }];
 }
 
-function withRegionKind(wish: DraftBase, handOver: readonly Step[] = []): DraftBase {
+function withRegionKind(spec: DraftBase, handOver: readonly Step[] = []): DraftBase {
   const moved = handOver.length === 0 ? [] : (['leader'] as const);
-  return { ...wish, kinds: normaliseKinds([...wish.kinds, 'region', ...moved]) };
+  return { ...spec, kinds: normaliseKinds([...spec.kinds, 'region', ...moved]) };
 }

@@ -54,8 +54,8 @@ export function checkPeerTarget(store: StoreSnapshot, { survey, limits }: PeerFi
   if (store.stats?.isBusy === true) return 'StoreBusy';
   if (!limits.hasCapacity(store.id, 'add-peer')) return 'StoreLimitExceeded';
   if (hasTooManySnapshots(store, survey)) return 'StoreSnapshotThrottled';
-  const mostPending = survey.getNumericSetting('max-pending-peer-count');
-  return mostPending > 0 && store.totals.pendingPeerCount > mostPending ? 'StorePendingPeerThrottled' : null;
+  const maxPending = survey.getNumericSetting('max-pending-peer-count');
+  return maxPending > 0 && store.totals.pendingPeerCount > maxPending ? 'StorePendingPeerThrottled' : null;
 }
 
 function checkLiveness(hearing: StoreSnapshot['hearing']): FilterReason | null {
@@ -64,6 +64,6 @@ function checkLiveness(hearing: StoreSnapshot['hearing']): FilterReason | null {
 }
 
 function hasTooManySnapshots({ stats }: StoreSnapshot, survey: ClusterSnapshot): boolean {
-  const most = survey.getNumericSetting('max-snapshot-count');
-  return stats !== null && (stats.sendingSnapCount > most || stats.receivingSnapCount > most);
+  const maxSnapshots = survey.getNumericSetting('max-snapshot-count');
+  return stats !== null && (stats.sendingSnapCount > maxSnapshots || stats.receivingSnapCount > maxSnapshots);
 }

@@ -32,13 +32,14 @@ function pickBestPeerSet(survey: ClusterSnapshot, sets: readonly (readonly Peer[
   const [only, ...more] = sets;
   if (more.length === 0) return only ?? [];
   const labels = getLocationLabels(survey);
-  const spreadOf = (peers: readonly Peer[]) =>
+  const getIsolationScore = (peers: readonly Peer[]) =>
     computeIsolationScore(
       labels,
       peers.map(({ storeId }) => survey.store(storeId)).filter((store) => store !== undefined),
     );
   const voters = (peers: readonly Peer[]) => peers.filter(({ role }) => role !== 'Learner').length;
-  const better = (a: readonly Peer[], b: readonly Peer[]) => voters(b) - voters(a) || spreadOf(b) - spreadOf(a);
+  const better = (a: readonly Peer[], b: readonly Peer[]) =>
+    voters(b) - voters(a) || getIsolationScore(b) - getIsolationScore(a);
   return [...sets].sort(better)[0] ?? [];
 }
 

@@ -21,8 +21,8 @@ export type OperatorRequest =
  * Builds the draft for a manual request. Returns `null` if the region is unknown, no peer ID is available, or no other
  * peer can take over leadership.
  */
-export function buildManualDraft(round: SchedulingRound, wish: ManualOperatorRequest): OperatorDraft | null {
-  const report = round.survey.scene.regions.get(wish.regionId);
+export function buildManualDraft(round: SchedulingRound, request: ManualOperatorRequest): OperatorDraft | null {
+  const report = round.survey.scene.regions.get(request.regionId);
   if (report === undefined) return null;
   const named = (desc: string, kinds: readonly OperatorKind[] = ['admin']): DraftBase => ({
     desc,
@@ -30,26 +30,26 @@ export function buildManualDraft(round: SchedulingRound, wish: ManualOperatorReq
     report,
     priority: 'admin',
   });
-  switch (wish.kind) {
+  switch (request.kind) {
     case 'transfer-leader':
-      return transferLeader(named('admin-transfer-leader', ['admin', 'leader']), wish);
+      return transferLeader(named('admin-transfer-leader', ['admin', 'leader']), request);
     case 'add-peer': {
       const peerId = round.allocatePeerId();
       if (peerId === null) return null;
-      return addPeer(named(getAddPeerDesc(wish.role)), { storeId: wish.to, peerId, role: wish.role });
+      return addPeer(named(getAddPeerDesc(request.role)), { storeId: request.to, peerId, role: request.role });
     }
     case 'remove-peer':
       return removePeer(named('admin-remove-peer'), {
-        from: wish.from,
-        newLeader: selectNextLeader(round, report, wish.from),
+        from: request.from,
+        newLeader: selectNextLeader(round, report, request.from),
       });
     case 'move-peer': {
       const peerId = round.allocatePeerId();
       if (peerId === null) return null;
       return movePeer(named('admin-move-peer'), {
-        from: wish.from,
-        to: { storeId: wish.to, peerId },
-        newLeader: selectNextLeader(round, report, wish.from),
+        from: request.from,
+        to: { storeId: request.to, peerId },
+        newLeader: selectNextLeader(round, report, request.from),
         joint: round.survey.isEnabled('enable-joint-consensus') ? 'on' : 'off',
       });
     }

@@ -43,12 +43,12 @@ export function breaksIsolation(
   const labels = getLocationLabels(survey);
   const level = labels.indexOf(String(survey.replication['isolation-level']));
   if (level === -1) return false;
-  const place = (each: StoreSnapshot) =>
+  const getLocationKey = (each: StoreSnapshot) =>
     labels
       .slice(0, level + 1)
       .map((label) => getLabelValue(each, label))
       .join('/');
-  return others.some((other) => other.id !== store.id && place(other) === place(store));
+  return others.some((other) => other.id !== store.id && getLocationKey(other) === getLocationKey(store));
 }
 
 /**

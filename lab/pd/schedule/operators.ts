@@ -153,10 +153,10 @@ export class OperatorController {
     if (order !== null) this.#options.send(order);
   }
 
-  #end(regionId: number, how: { readonly status: Operator['status']; readonly reason: string }): boolean {
+  #end(regionId: number, outcome: { readonly status: Operator['status']; readonly reason: string }): boolean {
     const running = this.#running.get(regionId);
     if (running === undefined) return false;
-    this.#file(endOperator(running.operator, { ...how, nowNs: this.#options.nowNs() }));
+    this.#file(endOperator(running.operator, { ...outcome, nowNs: this.#options.nowNs() }));
     return true;
   }
 

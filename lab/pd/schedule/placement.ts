@@ -24,15 +24,15 @@ export function selectStoreToAdd(
 ): StoreSnapshot | null {
   const { survey, limits } = round;
   const others = getRegionStores(round, report, { except: replaces });
-  const places = survey.stores.filter(
+  const candidateStores = survey.stores.filter(
     (store) =>
       !report.region.peers.some(({ storeId }) => storeId === store.id) &&
       checkLongTermPeerTarget(store, survey) === null &&
       !breaksIsolation(store, { survey, others }),
   );
   const labels = getLocationLabels(survey);
-  const best = Math.max(...places.map((store) => computeDistinctScore(labels, store, others)));
-  const open = places
+  const best = Math.max(...candidateStores.map((store) => computeDistinctScore(labels, store, others)));
+  const open = candidateStores
     .filter((store) => computeDistinctScore(labels, store, others) === best)
     .filter((store) => checkPeerTarget(store, { survey, limits }) === null);
   const score = (store: StoreSnapshot) => computeWeightedRegionScore(store, round.influences.get(store.id).sizeMib);

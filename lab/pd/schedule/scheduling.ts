@@ -165,8 +165,8 @@ export class Scheduling implements ScheduleView {
   }
 
   /** Starts a manually requested operator, even while schedulers are paused. */
-  addManualOperator(wish: ManualOperatorRequest): AddOperatorResult | 'not-built' {
-    const draft = buildManualDraft(this.#round(this.#lookAround()), wish);
+  addManualOperator(request: ManualOperatorRequest): AddOperatorResult | 'not-built' {
+    const draft = buildManualDraft(this.#round(this.#lookAround()), request);
     return draft === null ? 'not-built' : this.#operators.add(draft);
   }
 

@@ -24,16 +24,16 @@ export type TestClassification =
 const FLAKE_PROBABILITY_THRESHOLD = 0.05;
 
 /** Classifies the results of one test, which must be ordered oldest first. */
-export function classifyTestHistory(told: readonly ResultWithRun[]): TestClassification {
-  const lastGood = told.findLastIndex(({ outcome }) => outcome !== 'failed');
-  const before = told.slice(0, lastGood + 1);
-  const failed = told.slice(lastGood + 1);
+export function classifyTestHistory(testResults: readonly ResultWithRun[]): TestClassification {
+  const lastGood = testResults.findLastIndex(({ outcome }) => outcome !== 'failed');
+  const before = testResults.slice(0, lastGood + 1);
+  const failed = testResults.slice(lastGood + 1);
   const flakes = before.filter(({ outcome }) => outcome !== 'passed');
   const why = getFlakyReason(before);
   const isChance = why !== null && (flakes.length / before.length) ** failed.length >= FLAKE_PROBABILITY_THRESHOLD;
   if (failed.length === 0) return why === null ? { kind: 'passing' } : { kind: 'flaky', failed: flakes, why };
   if (isChance) return { kind: 'flaky', failed: [...flakes, ...failed], why };
-  const good = told[lastGood] ?? null;
+  const good = testResults[lastGood] ?? null;
   if (failed.length > 1) return { kind: 'broken', failed, good };
   if (good && areOnSameCommit(good, failed[0])) return { kind: 'flaky', failed, why: SAME_COMMIT_REASON };
   return { kind: 'once', failed, good };
@@ -45,11 +45,12 @@ const SAME_COMMIT_REASON = 'it passed and failed on the same commit';
  * Returns the reason why a test counts as flaky, or `null` if there is no evidence. A single failure between two passes
  * may have been a real bug that was fixed.
  */
-function getFlakyReason(told: readonly ResultWithRun[]): string | null {
-  if (told.some(({ outcome }) => outcome === 'flaky')) return 'it failed and passed within one run';
-  const isMended = (each: ResultWithRun, at: number) => each.outcome === 'failed' && told[at + 1]?.outcome === 'passed';
-  const ends = told.flatMap((each, at) => (isMended(each, at) ? [at] : []));
-  if (ends.some((at) => areOnSameCommit(told[at], told[at + 1]))) return SAME_COMMIT_REASON;
+function getFlakyReason(testResults: readonly ResultWithRun[]): string | null {
+  if (testResults.some(({ outcome }) => outcome === 'flaky')) return 'it failed and passed within one run';
+  const isFollowedByPass = (each: ResultWithRun, at: number) =>
+    each.outcome === 'failed' && testResults[at + 1]?.outcome === 'passed';
+  const ends = testResults.flatMap((each, at) => (isFollowedByPass(each, at) ? [at] : []));
+  if (ends.some((at) => areOnSameCommit(testResults[at], testResults[at + 1]))) return SAME_COMMIT_REASON;
   return ends.length > 1 ? `it failed ${ends.length} times, then passed again each time` : null;
 }
 

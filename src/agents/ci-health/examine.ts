@@ -14,8 +14,8 @@ import { readWorkflowRuns } from './workflow-runs.js';
 type Kind = FailureGroup['course']['kind'];
 
 /** Analyses many test runs and reports which tests are broken or flaky, and since which commit. */
-export function examineRuns(material: readonly InputFile[]): AgentReport {
-  const read = readAll(material);
+export function examineRuns(inputFiles: readonly InputFile[]): AgentReport {
+  const read = readAll(inputFiles);
   const histories = buildTestHistories(read.runs, read.commits);
   const groups = groupFailures(histories).sort((a, b) => rank(a) - rank(b) || b.tests.length - a.tests.length);
   const findings = groups.map((group) => buildGroupFinding(group, read.commits));
@@ -37,8 +37,8 @@ interface ParsedInputs {
   readonly gaps: readonly string[];
 }
 
-function readAll(material: readonly InputFile[]): ParsedInputs {
-  const read = material.map(parseInput);
+function readAll(inputFiles: readonly InputFile[]): ParsedInputs {
+  const read = inputFiles.map(parseInput);
   return {
     runs: read.flatMap(({ runs }) => runs),
     commits: read.flatMap(({ commits }) => commits),

@@ -19,8 +19,8 @@ export function buildGroupFinding({ tests, course }: FailureGroup, commits: read
   const names = tests.length === 1 ? [] : truncateLines(tests, MAX_NAMES);
   const why =
     course.kind === 'flaky' ? [course.why, describeFailures(course.failed)] : describeBreakage(course, commits);
-  const says = first?.says ? [`message: ${first.says}`] : [];
-  return { kind: course.kind, about, because: [...names, ...why, ...says] };
+  const messageLines = first?.says ? [`message: ${first.says}`] : [];
+  return { kind: course.kind, about, because: [...names, ...why, ...messageLines] };
 }
 
 const describeFailures = (failed: readonly ResultWithRun[]): string =>

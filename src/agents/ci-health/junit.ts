@@ -50,8 +50,8 @@ export function readJunit({ name, text }: InputFile): ParsedJunit | null {
   const parser = sax.parser(false, { lowercase: true });
   parser.onopentag = ({ name: tag, attributes }) =>
     report.open(stripNamespace(tag), normaliseAttributes(attributes as Record<string, string>));
-  parser.ontext = (words) => report.appendText(words);
-  parser.oncdata = (words) => report.appendText(words);
+  parser.ontext = (text) => report.appendText(text);
+  parser.oncdata = (text) => report.appendText(text);
   parser.onclosetag = (tag) => report.close(stripNamespace(tag));
   // Skip malformed XML.
   parser.onerror = () => parser.resume();
@@ -92,8 +92,8 @@ class ReportBuilder {
     if (this.current && outcome) this.current = applyOutcome(this.current, outcome, given.message ?? given.type ?? '');
   }
 
-  appendText(words: string): void {
-    if (this.words.length < MAX_TEXT_CHARS) this.words += words;
+  appendText(text: string): void {
+    if (this.words.length < MAX_TEXT_CHARS) this.words += text;
   }
 
   close(tag: string): void {
@@ -158,9 +158,9 @@ function buildTestCase(
 }
 
 /** Applies an outcome to a test case. A failure overrides a flake, because the test never passed. */
-function applyOutcome(open: TestCase, outcome: TestCase['outcome'], says: string): TestCase {
-  if (open.outcome !== 'failed') return { ...open, outcome, says: firstLine(says) };
-  return open.says === '' ? { ...open, says: firstLine(says) } : open;
+function applyOutcome(open: TestCase, outcome: TestCase['outcome'], message: string): TestCase {
+  if (open.outcome !== 'failed') return { ...open, outcome, says: firstLine(message) };
+  return open.says === '' ? { ...open, says: firstLine(message) } : open;
 }
 
 type Attributes = Readonly<Record<string, string | undefined>>;

@@ -88,8 +88,8 @@ function parseResultLine(line: string): (TestResult & { readonly test: string })
 
 /** Finds the commit hash in checkout output or build variables. */
 function findCommit(lines: readonly string[]): string | null {
-  const told = lines.find((line) =>
+  const commitLine = lines.find((line) =>
     /\b(?:HEAD is now at|Checking out|commit(?:_sha| id)?|GITHUB_SHA|GIT_COMMIT)\b/i.test(line),
   );
-  return told === undefined ? null : findGitHash(told);
+  return commitLine === undefined ? null : findGitHash(commitLine);
 }

@@ -34,8 +34,10 @@ export function findCostIncrease(costs: DailyCosts): CostIncrease | null {
   let found: CostIncrease | null = null as CostIncrease | null;
   for (const [at, value] of days.entries()) {
     const before = usualDays.slice(-BASELINE_DAYS);
-    const alike = before.filter((day) => isWeekend(costs, day) === isWeekend(costs, at));
-    const compared = (alike.length >= MIN_BASELINE_DAYS ? alike : before).map((day) => days[day] ?? 0);
+    const comparableDays = before.filter((day) => isWeekend(costs, day) === isWeekend(costs, at));
+    const compared = (comparableDays.length >= MIN_BASELINE_DAYS ? comparableDays : before).map(
+      (day) => days[day] ?? 0,
+    );
     const usual = median(compared);
     if (before.length < MIN_BASELINE_DAYS || !isAboveBaseline(value, usual, compared)) usualDays.push(at);
     else if (found && at - found.to <= 2) found = { ...found, to: at, now: median(days.slice(found.from, at + 1)) };

@@ -21,12 +21,12 @@ export function aggregateByDay({ name, points, kind }: Series): DailyCosts {
   }
   const last = Math.max(...days.keys());
   const first = Math.max(Math.min(...days.keys()), last - MAX_DAYS + 1);
-  const costOf = (values: readonly number[] = []) =>
+  const aggregateCost = (values: readonly number[] = []) =>
     kind === 'level' ? mean(values) : values.reduce((sum, value) => sum + value, 0);
   return {
     name,
     from: first * DAY_MS,
-    days: Array.from({ length: last - first + 1 }, (_, at) => costOf(days.get(first + at))),
+    days: Array.from({ length: last - first + 1 }, (_, at) => aggregateCost(days.get(first + at))),
   };
 }
 

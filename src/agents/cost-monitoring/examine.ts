@@ -10,31 +10,31 @@ import { type CostIncrease, findCostIncrease } from './change.js';
 import { aggregateByDay, type DailyCosts, formatDay, sumDailyCosts } from './days.js';
 
 /** Analyses daily costs and reports what has risen, the forecast for the month, and whether that fits the budget. */
-export function examineCosts(material: readonly InputFile[]): AgentReport {
-  const { series, month: budget, gaps } = readAll(material);
+export function examineCosts(inputFiles: readonly InputFile[]): AgentReport {
+  const { series, month: budget, gaps } = readAll(inputFiles);
   const costs = series.filter(({ points }) => points.length > 0).map(aggregateByDay);
   if (costs.length === 0 || !costs.some(({ days }) => days.length >= MIN_DAYS))
     return insufficientDataReport(costs, gaps);
   const all = sumDailyCosts(costs);
-  const rises = costs
+  const increases = costs
     .flatMap((one) => ({ one, change: findCostIncrease(one) }))
     .flatMap(({ one, change }) => (change && isSignificant(change, all) ? [{ costs: one, change }] : []))
     .sort((a, b) => getExtraCost(b.change) - getExtraCost(a.change));
   const forecast = forecastMonth(all);
   const isOver = budget !== null && forecast.total > budget;
-  const verdict = isOver ? 'over budget' : rises.length > 0 ? 'risen' : 'as usual';
-  const words = [
+  const verdict = isOver ? 'over budget' : increases.length > 0 ? 'risen' : 'as usual';
+  const summaryParts = [
     describeForecast(forecast, budget),
-    ...rises.slice(0, 1).map(({ costs: of, change }) => `${of.name} ${describeIncrease(change)}`),
+    ...increases.slice(0, 1).map(({ costs: of, change }) => `${of.name} ${describeIncrease(change)}`),
   ];
   return {
     verdict,
     gaps,
     needs: verdict === 'as usual' ? 'nobody' : 'person',
-    summary: `${verdict}: ${words.join('; ')}`,
-    findings: [...(isOver ? [overBudgetFinding(forecast, budget)] : []), ...rises.map(buildFinding)],
+    summary: `${verdict}: ${summaryParts.join('; ')}`,
+    findings: [...(isOver ? [overBudgetFinding(forecast, budget)] : []), ...increases.map(buildFinding)],
     plan: [
-      ...rises.map(recommendNextStep),
+      ...increases.map(recommendNextStep),
       ...(isOver
         ? [
             `decide by ${forecast.getDateReaching(budget)}: reduce spending, or raise the budget to ${formatMoney(forecast.total)}`,
@@ -53,8 +53,8 @@ interface ParsedInputs {
   readonly gaps: readonly string[];
 }
 
-function readAll(material: readonly InputFile[]): ParsedInputs {
-  const read = material.map(parseInput);
+function readAll(inputFiles: readonly InputFile[]): ParsedInputs {
+  const read = inputFiles.map(parseInput);
   return {
     series: read.flatMap(({ series }) => series),
     month: read.find(({ month }) => month !== null)?.month ?? null,
@@ -141,10 +141,10 @@ interface DetectedIncrease {
 
 const isOngoing = ({ costs, change }: DetectedIncrease): boolean => change.to >= costs.days.length - 2;
 
-const buildFinding = (rise: DetectedIncrease): Finding => {
-  const { costs, change } = rise;
+const buildFinding = (increase: DetectedIncrease): Finding => {
+  const { costs, change } = increase;
   const [from, to] = [formatDay(costs, change.from), formatDay(costs, change.to)];
-  const when = isOngoing(rise) ? `since ${from}` : from === to ? `on ${from}` : `from ${from} to ${to}`;
+  const when = isOngoing(increase) ? `since ${from}` : from === to ? `on ${from}` : `from ${from} to ${to}`;
   return {
     kind: 'risen',
     about: costs.name,
@@ -155,10 +155,10 @@ const buildFinding = (rise: DetectedIncrease): Finding => {
   };
 };
 
-function recommendNextStep(rise: DetectedIncrease): string {
-  const { costs, change } = rise;
+function recommendNextStep(increase: DetectedIncrease): string {
+  const { costs, change } = increase;
   const day = formatDay(costs, change.from);
-  return isOngoing(rise)
+  return isOngoing(increase)
     ? `find out what ${costs.name} has been running since ${day}`
     : `ask what ${costs.name} ran on ${day}; the spike has ended`;
 }

@@ -50,7 +50,7 @@ export function severityFromScore(score: number): Severity {
  * Extracts the GHSA ID, or failing that the CVE ID. Reports identify a vulnerability by URL or by ID, and the GHSA ID
  * appears in both.
  */
-export const extractAdvisoryId = (...words: readonly (string | null | undefined)[]): string | null =>
-  /GHSA(?:-[a-z0-9]{4}){3}/i.exec(words.join(' '))?.[0].replace(/^ghsa/i, 'GHSA') ??
-  /CVE-\d{4}-\d+/i.exec(words.join(' '))?.[0].toUpperCase() ??
+export const extractAdvisoryId = (...texts: readonly (string | null | undefined)[]): string | null =>
+  /GHSA(?:-[a-z0-9]{4}){3}/i.exec(texts.join(' '))?.[0].replace(/^ghsa/i, 'GHSA') ??
+  /CVE-\d{4}-\d+/i.exec(texts.join(' '))?.[0].toUpperCase() ??
   null;

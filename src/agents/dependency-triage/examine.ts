@@ -17,10 +17,10 @@ interface TriagedPackage extends VulnerablePackage {
 }
 
 /** Analyses vulnerability reports and determines which packages matter, how to fix them, and in which order. */
-export function examineDependencies(material: readonly InputFile[]): AgentReport {
-  const read = readAll(material);
+export function examineDependencies(inputFiles: readonly InputFile[]): AgentReport {
+  const read = readAll(inputFiles);
   const cases = groupByPackage(read.advisories, read.lock)
-    .map((ill) => triagePackage(ill, read.lock))
+    .map((vulnerablePackage) => triagePackage(vulnerablePackage, read.lock))
     .sort(byUrgency);
   const verdict = decideVerdict(read, cases);
   return {
@@ -40,9 +40,9 @@ interface ParsedInputs {
   readonly gaps: readonly string[];
 }
 
-function readAll(material: readonly InputFile[]): ParsedInputs {
+function readAll(inputFiles: readonly InputFile[]): ParsedInputs {
   let read: ParsedInputs = { advisories: [], lock: null, reports: 0, gaps: [] };
-  for (const { name, text } of material) {
+  for (const { name, text } of inputFiles) {
     const json = extractJson(text) ?? readYarnAudit(text);
     const found = readNpmAudit(json) ?? readOsv(json);
     const lock = found ? null : readLockfile(json);
@@ -97,24 +97,27 @@ function listAffectedVersions(
 ): (string | null)[] {
   if (!lock || ecosystem !== 'npm') return versions.length > 0 ? [...new Set(versions)] : [null];
   const installed = lock.packages.filter((one) => one.name === name).map(({ version }) => version);
-  const ill = (version: string) => semver.satisfies(version, vulnerable ?? '*', { includePrerelease: true });
-  return [...new Set(installed.filter(ill))];
+  const isVulnerable = (version: string) => semver.satisfies(version, vulnerable ?? '*', { includePrerelease: true });
+  return [...new Set(installed.filter(isVulnerable))];
 }
 
-function triagePackage(ill: VulnerablePackage, lock: Lockfile | null): TriagedPackage {
-  const places = lock?.packages.filter(({ name, version }) => name === ill.name && version === ill.version) ?? [];
-  const used = places.find(({ isDev }) => !isDev) ?? places[0];
-  const told = ill.advisories.find(({ isDev }) => isDev !== null)?.isDev;
-  const isDev = used?.isDev ?? told;
-  const way = lock && used ? findDependencyPath(lock, used).map(({ name }) => name) : null;
-  const chain = way ?? ill.advisories.find((one) => one.chain)?.chain ?? [];
+function triagePackage(vulnerablePackage: VulnerablePackage, lock: Lockfile | null): TriagedPackage {
+  const lockEntries =
+    lock?.packages.filter(
+      ({ name, version }) => name === vulnerablePackage.name && version === vulnerablePackage.version,
+    ) ?? [];
+  const used = lockEntries.find(({ isDev }) => !isDev) ?? lockEntries[0];
+  const reportedIsDev = vulnerablePackage.advisories.find(({ isDev }) => isDev !== null)?.isDev;
+  const isDev = used?.isDev ?? reportedIsDev;
+  const dependencyPath = lock && used ? findDependencyPath(lock, used).map(({ name }) => name) : null;
+  const chain = dependencyPath ?? vulnerablePackage.advisories.find((one) => one.chain)?.chain ?? [];
   const reach = isDev === undefined || isDev === null ? 'unknown' : isDev ? 'development' : 'production';
-  const isOwn = places.some(({ path }) => path === `node_modules/${ill.name}`);
+  const isOwn = lockEntries.some(({ path }) => path === `node_modules/${vulnerablePackage.name}`);
   const held = lock && {
-    users: places.flatMap((place) => listDependents(lock, place)),
-    own: (isOwn && lock.root?.[ill.name]) || null,
+    users: lockEntries.flatMap((lockEntry) => listDependents(lock, lockEntry)),
+    own: (isOwn && lock.root?.[vulnerablePackage.name]) || null,
   };
-  return { ...ill, reach, chain, mend: choosePackageFix(ill, { chain, lock: held }) };
+  return { ...vulnerablePackage, reach, chain, mend: choosePackageFix(vulnerablePackage, { chain, lock: held }) };
 }
 
 const getWorstSeverity = ({ advisories }: VulnerablePackage): Severity =>
@@ -159,7 +162,7 @@ const MAX_LISTED = 4;
 function buildFinding(one: TriagedPackage): Finding {
   const { name, version, advisories, reach, chain, mend } = one;
   const where = reach === 'unknown' ? 'unknown whether it is used in production' : `used in ${reach}`;
-  const mended =
+  const fixText =
     mend.kind === 'none' ? mend.why : `fixed by ${mend.to}${mend.isBreaking ? ', which may be a breaking change' : ''}`;
   return {
     kind: getWorstSeverity(one),
@@ -170,7 +173,7 @@ function buildFinding(one: TriagedPackage): Finding {
         MAX_LISTED,
       ),
       `${where}${chain.length > 1 ? `: ${chain.join(' > ')}` : ''}`,
-      mended,
+      fixText,
     ],
   };
 }

@@ -33,10 +33,10 @@ export interface Dependents {
 }
 
 /** Chooses a fix from the fixed versions and the ranges that dependents allow. Falls back to npm's suggestion. */
-export function choosePackageFix(ill: VulnerablePackage, { chain, lock }: Dependents): PackageFix {
-  const { name, ecosystem, version } = ill;
-  const advised = ill.advisories.flatMap(({ advice }) => advice ?? []);
-  const fixed = findLowestFixedVersion(ill);
+export function choosePackageFix(vulnerablePackage: VulnerablePackage, { chain, lock }: Dependents): PackageFix {
+  const { name, ecosystem, version } = vulnerablePackage;
+  const advised = vulnerablePackage.advisories.flatMap(({ advice }) => advice ?? []);
+  const fixed = findLowestFixedVersion(vulnerablePackage);
   if (fixed === null || (!lock && advised.length > 0)) return fixFromSuggestion(name, advised);
   const update = { kind: 'update', to: `${name} ${fixed}`, isBreaking: isBreaking(version, fixed) } as const;
   if (ecosystem !== 'npm' || !lock) {
@@ -101,10 +101,10 @@ function fixFromSuggestion(name: string, advised: readonly SuggestedFix[]): Pack
  * Formats an npm command that is safe to copy. If a report supplies anything other than a package name and version,
  * returns a description instead.
  */
-const formatNpmCommand = (verb: 'update' | 'install', what: string): string =>
+const formatNpmCommand = (subcommand: 'update' | 'install', what: string): string =>
   /^(?:@[\w.~-]+\/)?[\w.~-]+(?:@[\w.+-]+)?$/.test(what)
-    ? `npm ${verb} ${what}`
-    : `${verb} the package ${JSON.stringify(what)}`;
+    ? `npm ${subcommand} ${what}`
+    : `${subcommand} the package ${JSON.stringify(what)}`;
 
 const isAllowedByRange = (range: string, version: string): boolean =>
   semver.satisfies(version, range.replace(/^npm:.*@/, ''));

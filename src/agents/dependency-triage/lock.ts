@@ -115,17 +115,17 @@ export function findDependencyPath(
     if (!path.includes('node_modules/')) return true;
     return root ? Object.hasOwn(root, name) && path === `node_modules/${name}` : !needed.has(name);
   });
-  let ways = direct.map((one) => [one]);
-  while (ways.length > 0) {
-    const found = ways.find((way) => way.at(-1) === wanted);
+  let chains = direct.map((one) => [one]);
+  while (chains.length > 0) {
+    const found = chains.find((chain) => chain.at(-1) === wanted);
     if (found) return found;
-    ways = ways.flatMap((way) => {
-      const last = way.at(-1);
+    chains = chains.flatMap((chain) => {
+      const last = chain.at(-1);
       if (!last || seen.has(last)) return [];
       seen.add(last);
       return Object.keys(last.needs).flatMap((name) => {
         const next = resolveDependency(byPath, last.path, name);
-        return next && !seen.has(next) ? [[...way, next]] : [];
+        return next && !seen.has(next) ? [[...chain, next]] : [];
       });
     });
   }

@@ -13,8 +13,8 @@ const Line = z.object({
 /** Converts a yarn audit report to the npm 6 format. Returns `undefined` if the text is not a yarn report. */
 export function readYarnAudit(text: string): unknown {
   const lines = text.split('\n').filter((line) => line.trim() !== '');
-  const told = lines.flatMap((line) => Line.safeParse(parseJsonOrUndefined(line)).data ?? []);
+  const parsedLines = lines.flatMap((line) => Line.safeParse(parseJsonOrUndefined(line)).data ?? []);
   const isSummed = lines.some((line) => /^\{"type":"auditSummary"/.test(line));
-  if (told.length === 0 && !isSummed) return undefined;
-  return { advisories: Object.fromEntries(told.map(({ data: { advisory } }) => [advisory.id, advisory])) };
+  if (parsedLines.length === 0 && !isSummed) return undefined;
+  return { advisories: Object.fromEntries(parsedLines.map(({ data: { advisory } }) => [advisory.id, advisory])) };
 }

@@ -18,10 +18,10 @@ const MAX_WAIT_MS = 60 * 60_000;
  *   measurements.
  */
 export function getDeployCriteria(
-  material: readonly InputFile[],
+  inputFiles: readonly InputFile[],
   { rules, now }: { readonly rules: readonly DeployRule[]; readonly now: number },
 ): DeployCriteria | null {
-  const files = material.map((one) => parseJsonOrYaml(one, parseJsonOrUndefined(one.text)));
+  const files = inputFiles.map((one) => parseJsonOrYaml(one, parseJsonOrUndefined(one.text)));
   const deploy = files.map(readDeploy).find((found) => found !== null);
   const given = files.flatMap((one) => readObjectives(one) ?? []);
   const isMeasured = files.some((one) => readDeploy(one) === null && readObjectives(one) === null);

@@ -28,26 +28,31 @@ const LOWER_IS_WORSE = /success|avail|uptime|throughput|ready|healthy|hit/i;
 
 /** Compares a series before and after a deploy. */
 export function evaluateSeries({ name, points }: Series, { at, objectives }: Deploy): SeriesVerdict {
-  const say = (says: SeriesVerdict['says'], because: string): SeriesVerdict => ({ series: name, says, because });
+  const buildVerdict = (outcome: SeriesVerdict['says'], because: string): SeriesVerdict => ({
+    series: name,
+    says: outcome,
+    because,
+  });
   const after = points.filter((point) => point.at > at && point.at <= at + MAX_WINDOW_MS);
   const length = Math.max((after.at(-1)?.at ?? at) - at, 0);
   const before = points.filter((point) => point.at <= at && point.at >= at - length);
   if (before.length < MIN_POINTS || after.length < MIN_POINTS)
-    return say(
+    return buildVerdict(
       'unknown',
       `${before.length} values before the deploy and ${after.length} after; at least ${MIN_POINTS} of each are needed`,
     );
-  const values = (of: typeof points) => of.map(({ value }) => value);
+  const values = (samples: typeof points) => samples.map(({ value }) => value);
   const shift = computeShift(values(before), values(after));
   const objective = objectives.find(({ series }) => name.toLowerCase().includes(series.toLowerCase()));
-  if (objective) return say(...evaluateObjective(objective, shift));
+  if (objective) return buildVerdict(...evaluateObjective(objective, shift));
   const bad = HIGHER_IS_WORSE.test(name) ? 1 : LOWER_IS_WORSE.test(name) ? -1 : 0;
-  if (!isSignificant(shift)) return say('well', `no clear change: ${describeShift(shift)}`);
-  if (bad === 0) return say('unknown', `${describeShift(shift)}; define an objective to show which direction is worse`);
-  if (bad * shift.z < 0) return say('well', `better: ${describeShift(shift)}`);
+  if (!isSignificant(shift)) return buildVerdict('well', `no clear change: ${describeShift(shift)}`);
+  if (bad === 0)
+    return buildVerdict('unknown', `${describeShift(shift)}; define an objective to show which direction is worse`);
+  if (bad * shift.z < 0) return buildVerdict('well', `better: ${describeShift(shift)}`);
   return hasRegressedBeforeDeploy(values(before), bad)
-    ? say('unknown', `${describeShift(shift)}, but it was already getting worse before the deploy`)
-    : say('worse', `${describeShift(shift)}, a statistically significant change`);
+    ? buildVerdict('unknown', `${describeShift(shift)}, but it was already getting worse before the deploy`)
+    : buildVerdict('worse', `${describeShift(shift)}, a statistically significant change`);
 }
 
 const isSignificant = ({ before, after, z }: Shift, sure = Z_THRESHOLD): boolean =>
@@ -66,10 +71,10 @@ function hasRegressedBeforeDeploy(before: readonly number[], bad: number): boole
 
 function evaluateObjective(objective: Objective, shift: Shift): [SeriesVerdict['says'], string] {
   const { below = Infinity, above = -Infinity } = objective;
-  const holds = (value: number) => value < below && value > above;
+  const isWithinBounds = (value: number) => value < below && value > above;
   const bound = Number.isFinite(below) ? `below ${below}` : `above ${above}`;
-  if (holds(shift.after)) return ['well', `${describeShift(shift)}; the objective is ${bound}`];
-  if (!holds(shift.before))
+  if (isWithinBounds(shift.after)) return ['well', `${describeShift(shift)}; the objective is ${bound}`];
+  if (!isWithinBounds(shift.before))
     return ['unknown', `${describeShift(shift)}; the objective is ${bound}, and was already missed before the deploy`];
   return ['worse', `${describeShift(shift)}; the objective is ${bound}`];
 }

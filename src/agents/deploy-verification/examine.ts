@@ -11,20 +11,20 @@ import { evaluateSeries, type SeriesVerdict } from './evaluate-series.js';
 import { type ParsedMeasurement, parseMeasurement } from './measured.js';
 
 /** Decides whether to keep or roll back a deploy, based on metrics from before and after it. */
-export function examineDeploy(material: readonly InputFile[]): AgentReport {
-  const { deploy, objectives, series, measured, gaps } = readAll(material);
+export function examineDeploy(inputFiles: readonly InputFile[]): AgentReport {
+  const { deploy, objectives, series, measured, gaps } = readAll(inputFiles);
   if (!deploy) return inconclusiveReport('no input file gives the time of the deploy', gaps);
-  const judged = [
+  const seriesVerdicts = [
     ...series.map((one) => evaluateSeries(one, { ...deploy, objectives: [...deploy.objectives, ...objectives] })),
     ...measured.flatMap((one) => evaluateMeasurement(one, deploy)),
   ];
-  const verdict = decideVerdict(deploy, judged);
+  const verdict = decideVerdict(deploy, seriesVerdicts);
   return {
     verdict,
     gaps,
-    summary: `${verdict}: ${buildSummary(deploy, judged)}`,
+    summary: `${verdict}: ${buildSummary(deploy, seriesVerdicts)}`,
     needs: verdict === 'keep' ? 'nobody' : 'person',
-    findings: [...judged]
+    findings: [...seriesVerdicts]
       .sort((a, b) => VERDICT_ORDER.indexOf(a.says) - VERDICT_ORDER.indexOf(b.says))
       .map(buildFinding),
     plan: buildPlan(verdict, deploy),
@@ -39,11 +39,11 @@ function evaluateMeasurement(
   { objective, series, gap, seenAt }: ParsedMeasurement,
   deploy: Deploy,
 ): readonly SeriesVerdict[] {
-  const told: readonly SeriesVerdict[] =
+  const objectiveVerdicts: readonly SeriesVerdict[] =
     gap === undefined
       ? series.map((one) => evaluateSeries(one, { ...deploy, objectives: [objective] }))
       : [{ series: objective.series, says: 'unknown', because: gap }];
-  return told.map((one) => ({ ...one, ...(seenAt && { seenAt }) }));
+  return objectiveVerdicts.map((one) => ({ ...one, ...(seenAt && { seenAt }) }));
 }
 
 const VERDICT_ORDER: readonly SeriesVerdict['says'][] = ['worse', 'unknown', 'well'];
@@ -56,8 +56,8 @@ interface ParsedInputs {
   readonly gaps: readonly string[];
 }
 
-function readAll(material: readonly InputFile[]): ParsedInputs {
-  const read = material.map(parseInput);
+function readAll(inputFiles: readonly InputFile[]): ParsedInputs {
+  const read = inputFiles.map(parseInput);
   return {
     deploy: read.find(({ deploy }) => deploy)?.deploy ?? null,
     objectives: read.flatMap(({ objectives }) => objectives),
@@ -97,20 +97,24 @@ const inconclusiveReport = (why: string, gaps: readonly string[]): AgentReport =
   gaps,
 });
 
-function decideVerdict({ hasFailed }: Deploy, judged: readonly SeriesVerdict[]): 'roll back' | 'keep' | 'cannot tell' {
-  if (hasFailed || judged.some(({ says }) => says === 'worse')) return 'roll back';
-  return judged.length > 0 && judged.every(({ says }) => says === 'well') ? 'keep' : 'cannot tell';
+function decideVerdict(
+  { hasFailed }: Deploy,
+  seriesVerdicts: readonly SeriesVerdict[],
+): 'roll back' | 'keep' | 'cannot tell' {
+  if (hasFailed || seriesVerdicts.some(({ says }) => says === 'worse')) return 'roll back';
+  return seriesVerdicts.length > 0 && seriesVerdicts.every(({ says }) => says === 'well') ? 'keep' : 'cannot tell';
 }
 
-function buildSummary({ revision, hasFailed }: Deploy, judged: readonly SeriesVerdict[]): string {
+function buildSummary({ revision, hasFailed }: Deploy, seriesVerdicts: readonly SeriesVerdict[]): string {
   if (hasFailed) return `the deploy of ${revision} itself failed`;
-  if (judged.length === 0) return `there are no metrics from around the deploy of ${revision}`;
-  const names = (says: SeriesVerdict['says']) => judged.filter((one) => one.says === says).map(({ series }) => series);
+  if (seriesVerdicts.length === 0) return `there are no metrics from around the deploy of ${revision}`;
+  const names = (outcome: SeriesVerdict['says']) =>
+    seriesVerdicts.filter((one) => one.says === outcome).map(({ series }) => series);
   const [worse, unknown] = [names('worse'), names('unknown')];
   if (worse.length > 0) return `${worse.join(', ')} ${worse.length === 1 ? 'is' : 'are'} worse since ${revision}`;
   if (unknown.length > 0)
     return `${unknown.join(', ')} ${unknown.length === 1 ? 'does' : 'do'} not show whether ${revision} caused a regression`;
-  return `${revision} caused no regression in ${judged.length === 1 ? judged[0]?.series : `any of ${judged.length} series`}`;
+  return `${revision} caused no regression in ${seriesVerdicts.length === 1 ? seriesVerdicts[0]?.series : `any of ${seriesVerdicts.length} series`}`;
 }
 
 /** Abbreviates a commit hash to 12 characters, the form in which services report their revision. */

@@ -47,13 +47,13 @@ export function parseMeasurement(json: unknown): ParsedMeasurement | null {
   const { data } = MeasurementSchema.safeParse(json);
   if (!data) return null;
   const { objective, answer = '', failure, seenAt } = data.measured;
-  const of = { objective, ...(seenAt && { seenAt }) };
-  if (failure !== undefined) return { ...of, series: [], gap: failure };
+  const commonFields = { objective, ...(seenAt && { seenAt }) };
+  if (failure !== undefined) return { ...commonFields, series: [], gap: failure };
   const series = parsePrometheusSeries(parseJsonOrUndefined(answer), objective.series) ?? [];
-  if (series.length === 0) return { ...of, series, gap: 'Prometheus has no data for this objective' };
-  if (series.length <= MAX_SERIES) return { ...of, series };
+  if (series.length === 0) return { ...commonFields, series, gap: 'Prometheus has no data for this objective' };
+  if (series.length <= MAX_SERIES) return { ...commonFields, series };
   return {
-    ...of,
+    ...commonFields,
     series: [],
     gap: `the objective matches ${series.length} series: aggregate them in its \`query\` to at most ${MAX_SERIES}`,
   };

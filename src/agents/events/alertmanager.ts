@@ -61,11 +61,12 @@ function toAlert(alert: z.infer<typeof Webhook>['alerts'][number], secrets: Know
   // Redact before truncating, because a truncated secret would not be recognised.
   const { labels: harmless, annotations } = maskSecrets(alert, secrets);
   const clean = Object.fromEntries(Object.entries(harmless).map(([key, value]) => [key, toOneLine(value, MAX_NAME)]));
-  const said = annotations.summary ?? annotations.message ?? annotations.description ?? '';
-  const words = said.trim() === '' ? `alert ${labels.alertname}` : `alert ${labels.alertname}: ${said}`;
+  const annotationText = annotations.summary ?? annotations.message ?? annotations.description ?? '';
+  const alertText =
+    annotationText.trim() === '' ? `alert ${labels.alertname}` : `alert ${labels.alertname}: ${annotationText}`;
   // Hash the original labels, because the truncated part may be the only difference between two alerts.
   const key = createHash('sha256').update(toCanonicalJson(labels)).digest('base64url').slice(0, KEY_CHARACTERS);
-  return { key, status, labels: clean, text: toOneLine(words, MAX_TEXT), since: instant(Date.parse(startsAt)) };
+  return { key, status, labels: clean, text: toOneLine(alertText, MAX_TEXT), since: instant(Date.parse(startsAt)) };
 }
 
 /** Converts an alert to the event that agent triggers match: its name and all of its labels. */

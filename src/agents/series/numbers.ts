@@ -25,13 +25,13 @@ export function inferDecimalSeparator(numbers: readonly string[]): DecimalSepara
 }
 
 function guessSeparator(number: string): DecimalSeparator[] {
-  const signs = number.replaceAll(/[^.,]/g, '');
-  if (/e/i.test(number) && signs.length === 1) return [signs as DecimalSeparator];
-  const last = signs.at(-1) as DecimalSeparator | undefined;
+  const separators = number.replaceAll(/[^.,]/g, '');
+  if (/e/i.test(number) && separators.length === 1) return [separators as DecimalSeparator];
+  const last = separators.at(-1) as DecimalSeparator | undefined;
   if (last === undefined) return [];
   const other: DecimalSeparator = last === '.' ? ',' : '.';
-  if (signs.includes(other)) return [last];
-  if (signs.length > 1) return [other];
+  if (separators.includes(other)) return [last];
+  if (separators.length > 1) return [other];
   // `1.234` is ambiguous, but `0.234` and `12.5` are not.
   return /^[-+(]*[1-9]\d{0,2}[.,]\d{3}\)?$/.test(number) ? [] : [last];
 }

@@ -69,8 +69,8 @@ function describeAmbiguity({
 function findDateColumn(rows: readonly (readonly string[])[]): number | null {
   const width = Math.max(0, ...rows.map(({ length }) => length));
   const counts = Array.from({ length: width }, (_, at) => rows.filter((row) => isDate(row[at] ?? '')).length);
-  const most = Math.max(0, ...counts);
-  return width > 1 && most > 1 && most > rows.length / 2 ? counts.indexOf(most) : null;
+  const maxCount = Math.max(0, ...counts);
+  return width > 1 && maxCount > 1 && maxCount > rows.length / 2 ? counts.indexOf(maxCount) : null;
 }
 
 interface Column {
@@ -117,9 +117,9 @@ function pickAmountColumn(columns: readonly Column[]): readonly Column[] {
 }
 
 function findNameColumn(columns: readonly Column[]): Column | null {
-  const words = columns.filter((column) => !filterNumericColumns([column]).includes(column));
-  const named = words.filter(({ head, cells }) => NAME_HEADER.test(head) && new Set(cells).size > 1);
-  return named[0] ?? words.find(({ cells }) => new Set(cells).size > 1) ?? null;
+  const textColumns = columns.filter((column) => !filterNumericColumns([column]).includes(column));
+  const named = textColumns.filter(({ head, cells }) => NAME_HEADER.test(head) && new Set(cells).size > 1);
+  return named[0] ?? textColumns.find(({ cells }) => new Set(cells).size > 1) ?? null;
 }
 
 function groupSeriesByName(names: readonly string[], times: readonly number[], values: readonly number[]): Series[] {

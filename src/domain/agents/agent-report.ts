@@ -53,9 +53,9 @@ export const truncateReport = (report: AgentReport): AgentReport => ({
   gaps: truncateLines(report.gaps, MAX_GAPS),
 });
 
-/** Truncates a list to `most` lines, the last of which counts the omitted ones. */
-export const truncateLines = (lines: readonly string[], most: number): readonly string[] =>
-  lines.length > most ? [...lines.slice(0, most - 1), `and ${lines.length - most + 1} more`] : lines;
+/** Truncates a list to `limit` lines, the last of which counts the omitted ones. */
+export const truncateLines = (lines: readonly string[], limit: number): readonly string[] =>
+  lines.length > limit ? [...lines.slice(0, limit - 1), `and ${lines.length - limit + 1} more`] : lines;
 
 /** Formats the findings, plan and unread inputs, one per line. */
 export const formatReportLines = (report: AgentReport): readonly string[] =>

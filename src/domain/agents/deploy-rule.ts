@@ -25,8 +25,11 @@ export function findDeployRule(deploy: DeployScope, rules: readonly DeployRule[]
   const fitting = rules.filter((rule) =>
     MATCH_FIELDS.every((name) => !rule[name] || isEqualIgnoringCase(rule[name], deploy[name])),
   );
-  const asks = (rule: DeployRule) => MATCH_FIELDS.filter((name) => rule[name]).length;
-  return fitting.reduce<DeployRule | null>((best, rule) => (best && asks(best) >= asks(rule) ? best : rule), null);
+  const countMatchFields = (rule: DeployRule) => MATCH_FIELDS.filter((name) => rule[name]).length;
+  return fitting.reduce<DeployRule | null>(
+    (best, rule) => (best && countMatchFields(best) >= countMatchFields(rule) ? best : rule),
+    null,
+  );
 }
 
 const isEqualIgnoringCase = (a: string, b: string | undefined): boolean => a.toLowerCase() === b?.toLowerCase();

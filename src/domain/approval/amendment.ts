@@ -25,17 +25,18 @@ export interface Amendment extends UserMessage {
  * other steps.
  */
 export function describeAmendment({ steps, by, title, effect, risk }: Amendment) {
-  const words = steps
+  const stepsText = steps
     .map((step) => (step.kind === 'action' ? `${step.action} ${step.target}` : step.describe))
     .join(', ');
   return {
-    title: title ?? truncate(words, MAX_CHARACTERS.title),
-    effect: effect ?? truncate(words, MAX_CHARACTERS.effect),
+    title: title ?? truncate(stepsText, MAX_CHARACTERS.title),
+    effect: effect ?? truncate(stepsText, MAX_CHARACTERS.effect),
     risk: risk ?? `not stated by ${by}`,
   };
 }
 
-const truncate = (text: string, most: number): string => (text.length <= most ? text : `${text.slice(0, most - 1)}…`);
+const truncate = (text: string, limit: number): string =>
+  text.length <= limit ? text : `${text.slice(0, limit - 1)}…`;
 
 /** The outcome of an amendment. */
 export type AmendmentResult =

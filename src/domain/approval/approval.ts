@@ -63,5 +63,5 @@ export type SignaturePurpose = 'decision' | 'amendment' | 'unfreeze' | 'end of m
  * else. For a ticket, `run` is the workflow run that requested approval, which differs between tickets and after a
  * reset.
  */
-export const buildTextToSign = (purpose: SignaturePurpose, run: string, said: UserMessage): string =>
-  `medic ${purpose} v1\n${toCanonicalJson({ ...said, run, signature: undefined })}`;
+export const buildTextToSign = (purpose: SignaturePurpose, run: string, userMessage: UserMessage): string =>
+  `medic ${purpose} v1\n${toCanonicalJson({ ...userMessage, run, signature: undefined })}`;

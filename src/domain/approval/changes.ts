@@ -11,10 +11,10 @@ export interface PlanComparison {
 /** Lists the changes since a user last saw the plan, one per line: each changed fact, then the policy decision. */
 export function listPlanChanges({ before, now, told }: PlanComparison): readonly string[] {
   const facts = basisChanges(before.basis, now.basis);
-  const ruling =
+  const policyChanges =
     before.ruling.kind === now.ruling.kind
       ? []
       : [`policy: ${before.ruling.kind} -> ${now.ruling.kind} (${now.ruling.reason})`];
   const seen = told.filter((line) => !facts.some((fact) => fact.endsWith(line)));
-  return [...seen, ...facts, ...ruling];
+  return [...seen, ...facts, ...policyChanges];
 }

@@ -17,16 +17,16 @@ export interface ProposalEvidence {
  * Lists what a proposal lacks before policy may evaluate it, as messages for the reasoner. The list is empty if the
  * proposal is justified.
  */
-export function listMissingJustification(draft: ProposalDraft, foundation: ProposalEvidence): string[] {
-  const hypothesis = foundation.board.find((h) => formatCause(h.cause) === formatCause(draft.cause)) ?? null;
+export function listMissingJustification(draft: ProposalDraft, proposalEvidence: ProposalEvidence): string[] {
+  const hypothesis = proposalEvidence.board.find((h) => formatCause(h.cause) === formatCause(draft.cause)) ?? null;
   return [
-    ...checkKnownCause(draft, foundation.causes),
+    ...checkKnownCause(draft, proposalEvidence.causes),
     ...(hypothesis
-      ? [...checkLeading(hypothesis, foundation.board), ...checkSupported(hypothesis)]
+      ? [...checkLeading(hypothesis, proposalEvidence.board), ...checkSupported(hypothesis)]
       : [`no hypothesis names the cause ${formatCause(draft.cause)}`]),
-    ...checkCitations(draft, foundation.evidence),
-    ...checkRefutationTest(draft, hypothesis, foundation.evidence),
-    ...checkAlternative(draft, foundation.board),
+    ...checkCitations(draft, proposalEvidence.evidence),
+    ...checkRefutationTest(draft, hypothesis, proposalEvidence.evidence),
+    ...checkAlternative(draft, proposalEvidence.board),
     ...(draft.steps.length === 0 ? ['the proposal has no steps'] : []),
     ...(draft.steps.length > 1 && draft.steps.some(({ kind }) => kind === 'patch')
       ? ['a patch must be the only step in its plan, because a person applies it']
@@ -41,8 +41,8 @@ function checkKnownCause({ cause }: ProposalDraft, causes: readonly string[]): s
   return [`${cause.class} is not a known cause for this subject; known causes: ${causes.join(', ')}`];
 }
 
-function checkLeading(hypothesis: Hypothesis, board: readonly Hypothesis[]): string[] {
-  const first = getLeadingHypothesis(board);
+function checkLeading(hypothesis: Hypothesis, hypotheses: readonly Hypothesis[]): string[] {
+  const first = getLeadingHypothesis(hypotheses);
   return first?.id === hypothesis.id
     ? []
     : [`${hypothesis.id} is not the leading hypothesis; ${first?.id ?? 'none'} is`];
@@ -71,29 +71,29 @@ function checkRefutationTest(
   const { test }: Partial<ProposalDraft> = draft;
   const name = hypothesis?.id ?? formatCause(draft.cause);
   if (!test) return [`the proposal names no query that could have refuted ${name}`];
-  const look = evidence.find(({ id }) => id === test.evidence);
-  if (!look) return [`the named test ${test.evidence} does not exist`];
-  if (!isCompletedQuery(look))
+  const testEvidence = evidence.find(({ id }) => id === test.evidence);
+  if (!testEvidence) return [`the named test ${test.evidence} does not exist`];
+  if (!isCompletedQuery(testEvidence))
     return [
-      `the named test ${look.id} is ${look.call ? 'a query that got no response' : 'a cluster state, not a query'}`,
+      `the named test ${testEvidence.id} is ${testEvidence.call ? 'a query that got no response' : 'a cluster state, not a query'}`,
     ];
   return [
-    ...(!hypothesis || listCitations(hypothesis).includes(look.id)
+    ...(!hypothesis || listCitations(hypothesis).includes(testEvidence.id)
       ? []
-      : [`the named test ${look.id} is not cited by ${name}`]),
+      : [`the named test ${testEvidence.id} is not cited by ${name}`]),
     ...(isBlank(test.wouldHaveRefuted)
-      ? [`the proposal does not say what result in ${look.id} would have refuted ${name}`]
+      ? [`the proposal does not say what result in ${testEvidence.id} would have refuted ${name}`]
       : []),
   ];
 }
 
 /** Requires the proposal to name an alternative cause that was investigated. */
-function checkAlternative(draft: ProposalDraft, board: readonly Hypothesis[]): string[] {
+function checkAlternative(draft: ProposalDraft, hypotheses: readonly Hypothesis[]): string[] {
   const { alternative }: Partial<ProposalDraft> = draft;
   if (!alternative) return ['the proposal names no alternative that was considered'];
   const name = formatCause(alternative.cause);
   if (name === formatCause(draft.cause)) return ['the named alternative is the same as the proposed cause'];
-  const other = board.find((h) => formatCause(h.cause) === name);
+  const other = hypotheses.find((h) => formatCause(h.cause) === name);
   if (!other) return [`the named alternative ${name} is not a hypothesis on this ticket`];
   return [
     ...(listCitations(other).length > 0
@@ -119,21 +119,23 @@ export interface UpstreamCheckInput extends Omit<ProposalEvidence, 'causes'> {
  * Correlated symptoms often suggest adding capacity when the real cause is a dead or partitioned member.
  */
 export function listUnrefutedUpstream({ upstream, cause, board, evidence }: UpstreamCheckInput): string[] {
-  const looks = new Set(evidence.filter(isCompletedQuery).map(({ id }) => id));
+  const queryIds = new Set(evidence.filter(isCompletedQuery).map(({ id }) => id));
   return upstream
     .filter((name) => name !== cause.class)
     .flatMap((name) => {
       const candidates = board.filter((h) => h.cause.class === name);
       if (candidates.length === 0) return [`${UPSTREAM_MESSAGE} ${name}, which is not yet a hypothesis on this ticket`];
-      return candidates.flatMap((h) => checkRefutedByQuery(h, looks)).map((words) => `${UPSTREAM_MESSAGE} ${words}`);
+      return candidates
+        .flatMap((h) => checkRefutedByQuery(h, queryIds))
+        .map((message) => `${UPSTREAM_MESSAGE} ${message}`);
     });
 }
 
 const UPSTREAM_MESSAGE = 'before healthy capacity is restarted, moved or added, a query must refute';
 
-function checkRefutedByQuery(h: Hypothesis, looks: ReadonlySet<EvidenceId>): string[] {
+function checkRefutedByQuery(h: Hypothesis, queryIds: ReadonlySet<EvidenceId>): string[] {
   if (h.status !== 'refuted') return [`${formatCause(h.cause)}: ${h.id} is ${h.status}`];
-  return h.against.some((id) => looks.has(id))
+  return h.against.some((id) => queryIds.has(id))
     ? []
     : [`${formatCause(h.cause)}: ${h.id} is marked refuted, but not by a query result`];
 }

@@ -169,15 +169,16 @@ const parseNameList = (list: string | number): string[] => (list === 'none' ? []
  * Returns the text that is hashed for `basisHash`, which decisions refer to. It covers the equality facts and the
  * displayed card, which contains all the others. Approval facts from version 0.1 have no card.
  */
-export const serializeApprovalFacts = (basis: ApprovalFacts): string =>
+export const serializeApprovalFacts = (approvalFacts: ApprovalFacts): string =>
   toCanonicalJson(
-    [...basis]
+    [...approvalFacts]
       .filter((f) => f.compare === 'equal' || f.compare === 'shown')
       .sort((a, b) => a.fact.localeCompare(b.fact)),
   );
 
 /** Checks whether a decision on these facts covers everything that the card shows. */
-export const hasCardFact = (basis: ApprovalFacts): boolean => basis.some(({ compare }) => compare === 'shown');
+export const hasCardFact = (approvalFacts: ApprovalFacts): boolean =>
+  approvalFacts.some(({ compare }) => compare === 'shown');
 
 /** Returns the name under which policy knows an action. For step `name/2` of a playbook, that is the playbook's name. */
 export const getPolicyActionName = (action: string | null): string | null => action?.replace(/\/\d+$/, '') ?? null;

@@ -20,22 +20,25 @@ export interface NoticeResult {
  * again only if its ceiling is raised. No warning follows a notice that the ceiling was reached.
  */
 export const addBudgetWarnings = (
-  books: LedgerTotals,
+  totals: LedgerTotals,
   scopes: readonly AccountScope[],
   ceilings: Ceilings,
 ): NoticeResult =>
-  scopes.reduce<NoticeResult>((told, scope) => addAccountWarning(told, scope, ceilings), { books, notices: [] });
+  scopes.reduce<NoticeResult>((accumulated, scope) => addAccountWarning(accumulated, scope, ceilings), {
+    books: totals,
+    notices: [],
+  });
 
-function addAccountWarning(told: NoticeResult, scope: AccountScope, ceilings: Ceilings): NoticeResult {
-  const account = getAccount(told.books, scope);
+function addAccountWarning(noticeResult: NoticeResult, scope: AccountScope, ceilings: Ceilings): NoticeResult {
+  const account = getAccount(noticeResult.books, scope);
   const ceiling = getCeiling(scope, ceilings);
-  if (!account || ceiling === null || !hasReachedWarning(account, ceiling, ceilings.warnAt)) return told;
-  if (ceiling <= Math.max(account.warned ?? 0, account.reached ?? 0)) return told;
+  if (!account || ceiling === null || !hasReachedWarning(account, ceiling, ceilings.warnAt)) return noticeResult;
+  if (ceiling <= Math.max(account.warned ?? 0, account.reached ?? 0)) return noticeResult;
   const percent = Math.round(ceilings.warnAt * 100);
   const text = `${percent}% of the ${formatUsd(ceiling)} budget for ${formatAccountName(scope)} has been spent: ${formatUsd(account.spent)}.`;
   return {
-    books: updateAccount(told.books, scope, (a) => ({ ...a, warned: ceiling })),
-    notices: [...told.notices, { kind: 'warning', text }],
+    books: updateAccount(noticeResult.books, scope, (a) => ({ ...a, warned: ceiling })),
+    notices: [...noticeResult.notices, { kind: 'warning', text }],
   };
 }
 
@@ -44,19 +47,19 @@ function addAccountWarning(told: NoticeResult, scope: AccountScope, ceilings: Ce
  * agent without an account, because its tickets show the refusal.
  */
 export function recordCeilingReached(
-  books: LedgerTotals,
+  totals: LedgerTotals,
   scope: AccountScope,
   { ceiling, reason }: { ceiling: number; reason: string },
 ): NoticeResult {
-  const account = getAccount(books, scope);
-  const isTold = !account || ceiling <= (account.reached ?? -1);
+  const account = getAccount(totals, scope);
+  const isAlreadyNotified = !account || ceiling <= (account.reached ?? -1);
   return {
-    books: updateAccount(books, scope, (before) => ({
+    books: updateAccount(totals, scope, (before) => ({
       ...before,
       refusing: ceiling,
       reached: Math.max(ceiling, before.reached ?? 0),
     })),
-    notices: isTold ? [] : [{ kind: 'reached', text: `A paid call was refused: ${reason}. ${CONSEQUENCE}` }],
+    notices: isAlreadyNotified ? [] : [{ kind: 'reached', text: `A paid call was refused: ${reason}. ${CONSEQUENCE}` }],
   };
 }
 

@@ -83,12 +83,12 @@ type MonthCounter = 'calls' | 'refused' | 'lost' | 'found' | 'overruns';
 
 /** Increments a month's counters. */
 export function incrementMonthCounters(
-  books: LedgerTotals,
+  totals: LedgerTotals,
   at: Instant,
   by: Partial<Record<MonthCounter, number>>,
 ): LedgerTotals {
   const entries = Object.entries(by) as [MonthCounter, number][];
-  return updateMonth(books, getMonthKey(at), (month: MonthAccount) => ({
+  return updateMonth(totals, getMonthKey(at), (month: MonthAccount) => ({
     ...month,
     ...Object.fromEntries(entries.map(([name, more]) => [name, month[name] + more])),
   }));

@@ -86,8 +86,8 @@ export const MAX_TICKETS = 100;
  * Looks up an externally supplied key as an own property, because `constructor` is a valid
  * agent name.
  */
-export const getOwnProperty = <T>(of: Readonly<Record<string, T>>, key: string): T | undefined =>
-  Object.hasOwn(of, key) ? of[key] : undefined;
+export const getOwnProperty = <T>(record: Readonly<Record<string, T>>, key: string): T | undefined =>
+  Object.hasOwn(record, key) ? record[key] : undefined;
 
 export const getMonthKey = (at: Instant): string => at.slice(0, 7);
 export const getDayKey = (at: Instant): string => at.slice(0, 10);
@@ -118,42 +118,42 @@ export function getAccount({ months, tickets }: LedgerTotals, scope: AccountScop
 
 /** Updates an existing account. Does nothing if the account does not exist. */
 export function updateAccount(
-  books: LedgerTotals,
+  totals: LedgerTotals,
   scope: AccountScope,
   change: (account: Account) => Account,
 ): LedgerTotals {
   switch (scope.kind) {
     case 'month':
-      return updateMonth(books, scope.month, (month) => ({ ...month, ...change(month) }));
+      return updateMonth(totals, scope.month, (month) => ({ ...month, ...change(month) }));
     case 'agent':
-      return updateMonth(books, scope.month, (month) => ({
+      return updateMonth(totals, scope.month, (month) => ({
         ...month,
         agents: updateEntry(month.agents, scope.agent, change),
       }));
     case 'ticket':
       return {
-        ...books,
-        tickets: updateEntry(books.tickets, scope.ticket, (account) => ({ ...account, ...change(account) })),
+        ...totals,
+        tickets: updateEntry(totals.tickets, scope.ticket, (account) => ({ ...account, ...change(account) })),
       };
   }
 }
 
 export const updateMonth = (
-  books: LedgerTotals,
+  totals: LedgerTotals,
   month: string,
   change: (month: MonthAccount) => MonthAccount,
 ): LedgerTotals => ({
-  ...books,
-  months: updateEntry(books.months, month, change),
+  ...totals,
+  months: updateEntry(totals.months, month, change),
 });
 
 function updateEntry<T>(
-  of: Readonly<Record<string, T>>,
+  record: Readonly<Record<string, T>>,
   key: string,
   change: (value: T) => T,
 ): Readonly<Record<string, T>> {
-  const value = getOwnProperty(of, key);
-  return value === undefined ? of : { ...of, [key]: change(value) };
+  const value = getOwnProperty(record, key);
+  return value === undefined ? record : { ...record, [key]: change(value) };
 }
 
 /** Checks whether the agent has an account, or there is room to create one. */
@@ -163,22 +163,22 @@ export function canOpenAgentAccount({ months }: LedgerTotals, { agent, at }: Bud
 }
 
 /** Creates the accounts that a call needs, and records the time of the ticket's request. */
-export function openAccounts(books: LedgerTotals, asker: BudgetRequester): LedgerTotals {
+export function openAccounts(totals: LedgerTotals, asker: BudgetRequester): LedgerTotals {
   const { ticket, agent, at } = asker;
-  const month = books.months[getMonthKey(at)] ?? EMPTY_MONTH;
-  const agents = canOpenAgentAccount(books, asker)
+  const month = totals.months[getMonthKey(at)] ?? EMPTY_MONTH;
+  const agents = canOpenAgentAccount(totals, asker)
     ? { ...month.agents, [agent]: getOwnProperty(month.agents, agent) ?? EMPTY_ACCOUNT }
     : month.agents;
   return {
-    ...books,
-    months: { ...books.months, [getMonthKey(at)]: { ...month, agents } },
-    tickets: { ...books.tickets, [ticket]: { ...(books.tickets[ticket] ?? EMPTY_ACCOUNT), at } },
+    ...totals,
+    months: { ...totals.months, [getMonthKey(at)]: { ...month, agents } },
+    tickets: { ...totals.tickets, [ticket]: { ...(totals.tickets[ticket] ?? EMPTY_ACCOUNT), at } },
   };
 }
 
 /** Adds amounts to all accounts of a reservation. */
 export function addToAccounts(
-  books: LedgerTotals,
+  totals: LedgerTotals,
   held: GrantedReservation,
   by: { readonly spent: Micros; readonly reserved: Micros },
 ): LedgerTotals {
@@ -187,7 +187,7 @@ export function addToAccounts(
     spent: account.spent + by.spent,
     reserved: account.reserved + by.reserved,
   });
-  const booked = listAccountScopes(held).reduce((sum, scope) => updateAccount(sum, scope, add), books);
+  const booked = listAccountScopes(held).reduce((sum, scope) => updateAccount(sum, scope, add), totals);
   if (by.spent === 0) return booked;
   const day = getDayKey(held.at);
   return { ...booked, days: { ...booked.days, [day]: (booked.days[day] ?? 0) + by.spent } };
@@ -198,19 +198,19 @@ export function addToAccounts(
  * unknown call (`pinned`). An evicted ticket starts a new account on its next request.
  */
 export function pruneLedgerTotals(
-  books: LedgerTotals,
+  totals: LedgerTotals,
   { now, pinned }: { now: Instant; pinned: ReadonlySet<string> },
 ): LedgerTotals {
   const last = getPreviousMonth(getMonthKey(now));
-  const kept = Object.keys(books.months).sort().slice(-RETENTION_MONTHS);
+  const kept = Object.keys(totals.months).sort().slice(-RETENTION_MONTHS);
   const months = kept.flatMap((key) => {
-    const month = books.months[key];
+    const month = totals.months[key];
     return month ? [[key, key < last ? { ...month, agents: {} } : month] as const] : [];
   });
   return {
     months: Object.fromEntries(months),
-    days: Object.fromEntries(Object.entries(books.days).filter(([day]) => getMonthKey(day) >= last)),
-    tickets: pruneTickets(books.tickets, pinned),
+    days: Object.fromEntries(Object.entries(totals.days).filter(([day]) => getMonthKey(day) >= last)),
+    tickets: pruneTickets(totals.tickets, pinned),
   };
 }
 

@@ -135,7 +135,7 @@ function refuseReservation(
 
 function grantReservation(ledger: Ledger, held: GrantedReservation): LedgerUpdate {
   const free = listAccountScopes(held).reduce(
-    (books, scope) => updateAccount(books, scope, (account) => ({ ...account, refusing: undefined })),
+    (totals, scope) => updateAccount(totals, scope, (account) => ({ ...account, refusing: undefined })),
     ledger.books,
   );
   const books = incrementMonthCounters(addToAccounts(free, held, { spent: 0, reserved: held.micros }), held.at, {
@@ -154,8 +154,11 @@ function settleOpen(ledger: Ledger, held: GrantedReservation, { outcome }: Settl
 function settleUnknown(ledger: Ledger, held: GrantedReservation, { outcome }: Settlement): LedgerUpdate {
   if (outcome.kind === 'unknown') return { ledger, notices: [] };
   const spent = outcome.kind === 'used' ? outcome.micros : 0;
-  const books = incrementMonthCounters(ledger.books, held.at, { found: 1 });
-  const found = incrementCounters({ ...ledger, books, unknown: removeReservation(ledger.unknown, held) }, { found: 1 });
+  const totals = incrementMonthCounters(ledger.books, held.at, { found: 1 });
+  const found = incrementCounters(
+    { ...ledger, books: totals, unknown: removeReservation(ledger.unknown, held) },
+    { found: 1 },
+  );
   return finalizeReservation(found, held, { spent: spent - held.micros, reserved: 0 });
 }
 

@@ -68,11 +68,11 @@ function validateByKind(step: ConcludeStep, seen: ConclusionContext): Conclusion
 }
 
 function acceptIfHealthy({ broken, unknown }: ConclusionContext, claim: string, advice: string): ConclusionVerdict {
-  const words = [
+  const messageParts = [
     ...(broken.length > 0 ? [joinMessages(broken)] : []),
     ...(unknown.length > 0 ? [`${unknown.join(', ')} could not be evaluated`] : []),
   ];
-  if (words.length > 0) return refuse([`${claim}: ${words.join('; ')}${advice}`]);
+  if (messageParts.length > 0) return refuse([`${claim}: ${messageParts.join('; ')}${advice}`]);
   return accept('all checks that open tickets pass in the latest cluster state');
 }
 

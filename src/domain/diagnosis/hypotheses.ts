@@ -31,12 +31,12 @@ export interface HypothesesChange {
  * `confirmed` ({@link confirmCause}). From a reasoner, it counts as `supported`.
  */
 export function updateHypotheses(
-  board: readonly Hypothesis[],
+  hypotheses: readonly Hypothesis[],
   updates: readonly HypothesisUpdate[],
   context: HypothesesContext,
 ): HypothesesChange {
   const change = updates.reduce<UpdateAccumulator>((current, update) => applyUpdate(current, update, context), {
-    board,
+    board: hypotheses,
     refused: new Map(),
   });
   const refused = [...change.refused].map(([reason, names]) =>
@@ -104,11 +104,11 @@ const clamp = (value: number): number => Math.min(1, Math.max(0, Number.isFinite
 
 /** Marks the repaired cause as confirmed after successful verification. The reasoner's confidence is left unchanged. */
 export function confirmCause(
-  board: readonly Hypothesis[],
+  hypotheses: readonly Hypothesis[],
   cause: Cause,
   { evidence, because }: { readonly evidence: readonly EvidenceId[]; readonly because: string },
 ): Hypothesis[] {
-  return board.map((h) =>
+  return hypotheses.map((h) =>
     formatCause(h.cause) === formatCause(cause)
       ? { ...h, status: 'confirmed', for: distinct([...h.for, ...evidence]), because }
       : h,
@@ -121,16 +121,16 @@ export const getConfidence = (hypothesis: Hypothesis): number => hypothesis.conf
  * Checks for a possible intermittent cause, in which case having no violations now does not mean that the problem is
  * over.
  */
-export const hasIntermittentCause = (board: readonly Hypothesis[]): boolean =>
-  board.some(({ status, returnsWithinMs }) => status !== 'refuted' && returnsWithinMs !== undefined);
+export const hasIntermittentCause = (hypotheses: readonly Hypothesis[]): boolean =>
+  hypotheses.some(({ status, returnsWithinMs }) => status !== 'refuted' && returnsWithinMs !== undefined);
 
 /**
  * Returns the leading hypothesis, ranked by status (confirmed, supported, open) and then by confidence. Never returns a
  * refuted one.
  */
-export function getLeadingHypothesis(board: readonly Hypothesis[]): Hypothesis | null {
+export function getLeadingHypothesis(hypotheses: readonly Hypothesis[]): Hypothesis | null {
   const rank = { confirmed: 0, supported: 1, open: 2, refuted: 3 } as const;
-  const [first] = [...board].sort(
+  const [first] = [...hypotheses].sort(
     (a, b) => rank[a.status] - rank[b.status] || getConfidence(b) - getConfidence(a) || a.id.localeCompare(b.id),
   );
   return first && first.status !== 'refuted' ? first : null;

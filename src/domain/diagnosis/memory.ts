@@ -90,13 +90,13 @@ export function explainRepeatedRepair(
   const again = memory?.recurring.find((one) => formatCause(one.cause) === formatCause(cause));
   const same = actions.filter((action) => action !== null && again?.cures.includes(action));
   if (!again || same.length === 0) return null;
-  const words = `${formatCause(cause)} for the ${formatOrdinal(again.names.length + 1)} time within ${RECURRENCE_DAYS} days`;
-  return `${words}: ${[...new Set(same)].join(', ')} did not last, so a person must decide whether a different fix is needed`;
+  const recurrenceText = `${formatCause(cause)} for the ${formatOrdinal(again.names.length + 1)} time within ${RECURRENCE_DAYS} days`;
+  return `${recurrenceText}: ${[...new Set(same)].join(', ')} did not last, so a person must decide whether a different fix is needed`;
 }
 
 function formatOrdinal(number: number): string {
-  const ending = { 1: 'st', 2: 'nd', 3: 'rd' }[number % 10];
-  return `${number}${ending && Math.floor(number / 10) % 10 !== 1 ? ending : 'th'}`;
+  const suffix = { 1: 'st', 2: 'nd', 3: 'rd' }[number % 10];
+  return `${number}${suffix && Math.floor(number / 10) % 10 !== 1 ? suffix : 'th'}`;
 }
 
 /** Formats the recalled knowledge, one item per line, with recurring causes first. */

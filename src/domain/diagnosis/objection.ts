@@ -10,20 +10,20 @@ export interface Objection {
 const MAX_OBJECTIONS = 20;
 
 /** Appends new objections, skipping duplicates. */
-export function addObjections(standing: readonly Objection[], added: readonly Objection[]): readonly Objection[] {
-  const known = new Set(standing.map(({ words }) => words));
+export function addObjections(openObjections: readonly Objection[], added: readonly Objection[]): readonly Objection[] {
+  const known = new Set(openObjections.map(({ words }) => words));
   const fresh = added.filter(
     ({ words }, i) => !known.has(words) && added.findIndex((one) => one.words === words) === i,
   );
-  return [...standing, ...fresh].slice(-MAX_OBJECTIONS);
+  return [...openObjections, ...fresh].slice(-MAX_OBJECTIONS);
 }
 
 /**
  * Returns the objections that still apply after the reasoner's next result. Hypotheses and a step of the same kind are
  * evaluated again, so their old objections are dropped. An objection to repetition remains until a turn makes progress.
  */
-export const filterActiveObjections = (standing: readonly Objection[], answer: NextStep): readonly Objection[] =>
-  standing.filter(({ about }) => isStillActive(about, answer));
+export const filterActiveObjections = (openObjections: readonly Objection[], answer: NextStep): readonly Objection[] =>
+  openObjections.filter(({ about }) => isStillActive(about, answer));
 
 function isStillActive(about: Objection['about'], { kind }: NextStep): boolean {
   switch (about) {

@@ -69,10 +69,10 @@ export function trackClusterState(progress: Progress, { broken, unknown }: Clust
  */
 export function trackQueryResults(
   progress: Progress,
-  looks: readonly { readonly call: Call; readonly found: Evidence | null }[],
+  queryResults: readonly { readonly call: Call; readonly found: Evidence | null }[],
 ): Progress {
-  const notes = looks.map(({ call, found }) => ({ key: normalizeCall(call), outcome: getResultKey(found) }));
-  const what = looks.map(({ call }) => collapseWhitespace(describeCall(call))).join(', ');
+  const notes = queryResults.map(({ call, found }) => ({ key: normalizeCall(call), outcome: getResultKey(found) }));
+  const what = queryResults.map(({ call }) => collapseWhitespace(describeCall(call))).join(', ');
   return recordEntries(progress, notes, what === '' ? 'no queries' : `the same queries with the same results: ${what}`);
 }
 
@@ -127,10 +127,10 @@ const describeIdleTurns = ({ idle, repeats }: Progress): string =>
 function recordEntries(progress: Progress, notes: readonly ProgressEntry[], what: string): Progress {
   const hashed = notes.map(({ key, outcome }) => ({ key: shortHash(key), outcome: shortHash(outcome) }));
   const known = new Map(progress.noted.map(({ key, outcome }) => [key, outcome]));
-  const isNews = hashed.some(({ key, outcome }) => known.get(key) !== outcome);
+  const hasNewInformation = hashed.some(({ key, outcome }) => known.get(key) !== outcome);
   const touched = new Set(hashed.map(({ key }) => key));
   const noted = [...progress.noted.filter(({ key }) => !touched.has(key)), ...hashed].slice(-MAX_ENTRIES);
-  if (isNews) return { ...progress, noted, ...NOT_IDLE };
+  if (hasNewInformation) return { ...progress, noted, ...NOT_IDLE };
   if (progress.excused) return { ...progress, noted };
   const repeats = [...new Set([...progress.repeats, truncate(what)])].slice(-ESCALATE_AFTER_TURNS);
   return { ...progress, noted, idle: progress.idle + 1, repeats };
@@ -165,7 +165,7 @@ function normalizeStep(step: StepDraft): string {
 }
 
 /** Strips the numbers from IDs such as `e12` and `H3`, which change in every turn without showing progress. */
-const stripIdNumbers = (words: string): string => words.replace(/\b([eH])\d+\b/g, '$1');
+const stripIdNumbers = (text: string): string => text.replace(/\b([eH])\d+\b/g, '$1');
 
 const collapseWhitespace = (text: string): string => text.trim().replace(/\s+/g, ' ');
 

@@ -37,8 +37,8 @@ const MAX_REPORTED = 100;
 const MAX_NAMES = 5;
 
 /** Applies one report to the set of firing alerts. */
-export function applyAlertReport(book: AlertTracker, { firing, over }: AlertReport): AlertTracker {
-  const next = new Map(book.firing);
+export function applyAlertReport(tracker: AlertTracker, { firing, over }: AlertReport): AlertTracker {
+  const next = new Map(tracker.firing);
   for (const { key, violation } of firing) {
     const known = next.get(violation.fingerprint);
     if (!known && next.size >= MAX_FIRING) continue;
@@ -54,7 +54,7 @@ export function applyAlertReport(book: AlertTracker, { firing, over }: AlertRepo
     if (known && keys.length > 0) next.set(print, { ...known, keys });
     else next.delete(print);
   }
-  return { ...book, firing: next };
+  return { ...tracker, firing: next };
 }
 
 /** A batch of reports, with the alert state before and after it. */
@@ -86,13 +86,13 @@ export function buildAlertUpdate({ before, after, reports }: AlertBatch): {
  * already reported is never withdrawn.
  */
 function selectReportedAlerts({ firing }: AlertTracker): Map<string, Violation> {
-  const alike = new Map<string, number>();
+  const similarCounts = new Map<string, number>();
   const shown = new Map<string, Violation>();
   const others: Violation[] = [];
   for (const { violation } of firing.values()) {
     const kind = `${violation.severity} ${violation.target}`;
-    const count = alike.get(kind) ?? 0;
-    alike.set(kind, count + 1);
+    const count = similarCounts.get(kind) ?? 0;
+    similarCounts.set(kind, count + 1);
     if (count < MAX_REPORTED_PER_GROUP && shown.size < MAX_REPORTED) shown.set(violation.fingerprint, violation);
     else others.push(violation);
   }
@@ -108,17 +108,17 @@ function buildSummaryViolation(others: readonly Violation[]): Violation | null {
   if (!first) return null;
   const names = new Map<string, number>();
   for (const { invariant } of others) names.set(invariant, (names.get(invariant) ?? 0) + 1);
-  const most = [...names].sort(([, a], [, b]) => b - a);
-  const listed = most.slice(0, MAX_NAMES).map(([name, count]) => `${name.replace(/^alert:/, '')} (${count})`);
-  const more = most.length > MAX_NAMES ? [`${most.length - MAX_NAMES} more names`] : [];
-  const invariant = `alert:${10 ** Math.floor(Math.log10(others.length))}-more`;
+  const byFrequency = [...names].sort(([, a], [, b]) => b - a);
+  const listed = byFrequency.slice(0, MAX_NAMES).map(([name, count]) => `${name.replace(/^alert:/, '')} (${count})`);
+  const more = byFrequency.length > MAX_NAMES ? [`${byFrequency.length - MAX_NAMES} more names`] : [];
+  const checkName = `alert:${10 ** Math.floor(Math.log10(others.length))}-more`;
   const subject = first.fingerprint.slice(0, first.fingerprint.indexOf(':'));
   return {
-    invariant,
+    invariant: checkName,
     target: getCommonTarget(others),
     severity: SEVERITIES.find((severity) => others.some((one) => one.severity === severity)) ?? 'medium',
     message: `${others.length} more alerts are firing: ${[...listed, ...more].join(', ')}`,
-    fingerprint: fingerprint(subject, invariant, null),
+    fingerprint: fingerprint(subject, checkName, null),
     since: first.since,
   };
 }

@@ -54,7 +54,7 @@ const SEVERITIES: Readonly<Record<string, Severity>> = {
  */
 export function groupAlertsBySubject(alerts: readonly Alert[], nodes: NodeResolvers): GroupedAlerts {
   const ignored: { alert: string; why: string }[] = [];
-  const told = new Map<string, { firing: Map<string, Violation>; over: Map<string, string> }>();
+  const alertsBySubject = new Map<string, { firing: Map<string, Violation>; over: Map<string, string> }>();
   for (const alert of alerts) {
     const subject = findSubject(alert, nodes);
     const why =
@@ -65,14 +65,14 @@ export function groupAlertsBySubject(alerts: readonly Alert[], nodes: NodeResolv
       ignored.push({ alert: getAlertName(alert), why: why ?? '' });
       continue;
     }
-    const of = told.get(subject) ?? { firing: new Map(), over: new Map() };
-    told.set(subject, of);
+    const subjectAlerts = alertsBySubject.get(subject) ?? { firing: new Map(), over: new Map() };
+    alertsBySubject.set(subject, subjectAlerts);
     const violation = toViolation(alert, subject, nodes.get(subject) ?? (() => null));
     const { key } = alert;
-    if (alert.status === 'resolved') of.over.set(key, violation.fingerprint);
-    else of.firing.set(key, violation);
+    if (alert.status === 'resolved') subjectAlerts.over.set(key, violation.fingerprint);
+    else subjectAlerts.firing.set(key, violation);
   }
-  const reports = [...told].map(([subject, { firing, over }]) => ({
+  const reports = [...alertsBySubject].map(([subject, { firing, over }]) => ({
     subject,
     firing: [...firing].map(([key, violation]) => ({ key, violation })),
     over: [...over].flatMap(([key, fingerprint]) => (firing.has(key) ? [] : [{ key, fingerprint }])),
@@ -104,13 +104,13 @@ const getAlertName = ({ labels }: Alert): string => labels.alertname ?? 'unnamed
 function toViolation(alert: Alert, subject: string, nodeAt: (address: string) => Target | null): Violation {
   const given = TARGET_LABELS.flatMap((label) => alert.labels[label] ?? []);
   const target = given.map(nodeAt).find((node) => node !== null) ?? null;
-  const invariant = `alert:${getAlertName(alert)}`;
+  const checkName = `alert:${getAlertName(alert)}`;
   return {
-    invariant,
+    invariant: checkName,
     target,
     severity: getSeverity(alert),
     message: alert.text,
-    fingerprint: fingerprint(subject, invariant, target ?? given[0] ?? null),
+    fingerprint: fingerprint(subject, checkName, target ?? given[0] ?? null),
     since: alert.since,
   };
 }

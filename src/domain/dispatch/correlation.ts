@@ -103,9 +103,10 @@ function listClearedByTicket(tickets: readonly OpenTicket[], report: Report): Di
 
 function buildClearedPredicate(report: Report): (violation: Violation) => boolean {
   const held = new Set([...report.active.map((v) => v.fingerprint), ...report.suspect]);
-  const judged = new Set(report.judged);
+  const evaluatedChecks = new Set(report.judged);
   const over = new Set(report.cleared);
-  return ({ invariant, fingerprint }) => !held.has(fingerprint) && (judged.has(invariant) || over.has(fingerprint));
+  return ({ invariant, fingerprint }) =>
+    !held.has(fingerprint) && (evaluatedChecks.has(invariant) || over.has(fingerprint));
 }
 
 /** Collects ticket assignments, so that related violations open only one ticket. */

@@ -44,12 +44,12 @@ const MAX_PAST_FREEZES = 20;
 
 /** Lifts the freeze and records who lifted it, along with the original details and reason. */
 export function liftFreeze(
-  desk: DispatcherState,
+  dispatcher: DispatcherState,
   end: Pick<PastFreeze, 'endedBy' | 'endedAt' | 'signed'>,
 ): DispatcherState {
-  const { frozen, pastFreezes = [] } = desk;
-  if (!frozen) return desk;
-  return { ...desk, frozen: null, pastFreezes: [...pastFreezes, { ...frozen, ...end }].slice(-MAX_PAST_FREEZES) };
+  const { frozen, pastFreezes = [] } = dispatcher;
+  if (!frozen) return dispatcher;
+  return { ...dispatcher, frozen: null, pastFreezes: [...pastFreezes, { ...frozen, ...end }].slice(-MAX_PAST_FREEZES) };
 }
 
 /**
@@ -138,24 +138,25 @@ export const HOUR_MS = 3_600_000;
 /** Maximum number of tickets per target per hour. The next one is escalated immediately. */
 export const MAX_TICKETS_PER_HOUR = 6;
 
-export const isFlapping = (desk: DispatcherState, target: Target | null, now: Instant): boolean =>
-  desk.filed.filter((f) => f.target === target && msBetween(f.at, now) < HOUR_MS).length >= MAX_TICKETS_PER_HOUR;
+export const isFlapping = (dispatcher: DispatcherState, target: Target | null, now: Instant): boolean =>
+  dispatcher.filed.filter((f) => f.target === target && msBetween(f.at, now) < HOUR_MS).length >= MAX_TICKETS_PER_HOUR;
 
 /** Returns the recently resolved ticket that these violations are a recurrence of, if any. */
 export const findRecurredTicket = (
-  desk: DispatcherState,
+  dispatcher: DispatcherState,
   fingerprints: readonly string[],
   { now, withinMs }: { now: Instant; withinMs: number },
 ): TicketId | null =>
-  desk.resolved.findLast((r) => msBetween(r.at, now) < withinMs && r.fingerprints.some((f) => fingerprints.includes(f)))
-    ?.ticket ?? null;
+  dispatcher.resolved.findLast(
+    (r) => msBetween(r.at, now) < withinMs && r.fingerprints.some((f) => fingerprints.includes(f)),
+  )?.ticket ?? null;
 
 /** Removes finished and outdated entries. */
-export const pruneDispatcherState = (desk: DispatcherState, now: Instant): DispatcherState => ({
-  ...desk,
-  tickets: desk.tickets.filter((ticket) => !ticket.quiet || ticket.active.length > 0),
-  filed: desk.filed.filter((f) => msBetween(f.at, now) < HOUR_MS).slice(-200),
-  resolved: desk.resolved.filter((r) => msBetween(r.at, now) < HOUR_MS).slice(-50),
+export const pruneDispatcherState = (dispatcher: DispatcherState, now: Instant): DispatcherState => ({
+  ...dispatcher,
+  tickets: dispatcher.tickets.filter((ticket) => !ticket.quiet || ticket.active.length > 0),
+  filed: dispatcher.filed.filter((f) => msBetween(f.at, now) < HOUR_MS).slice(-200),
+  resolved: dispatcher.resolved.filter((r) => msBetween(r.at, now) < HOUR_MS).slice(-50),
 });
 
 /** A ticket's outcome, as reported to the dispatcher by its workflow. */
@@ -173,16 +174,16 @@ export interface TicketClosure {
  * violations clear.
  */
 export function closeTicket(
-  desk: DispatcherState,
+  dispatcher: DispatcherState,
   { ticket, phase, at, fingerprints, target }: TicketClosure,
 ): DispatcherState {
-  const closing = desk.tickets.find((open) => open.id === ticket);
-  const tickets = desk.tickets.filter((open) => open.id !== ticket);
+  const closing = dispatcher.tickets.find((open) => open.id === ticket);
+  const tickets = dispatcher.tickets.filter((open) => open.id !== ticket);
   if (phase === 'resolved')
-    return { ...desk, tickets, resolved: [...desk.resolved, { ticket, target, fingerprints, at }] };
+    return { ...dispatcher, tickets, resolved: [...dispatcher.resolved, { ticket, target, fingerprints, at }] };
   return closing && closing.active.length > 0
-    ? { ...desk, tickets: [...tickets, { ...closing, quiet: true }] }
-    : { ...desk, tickets };
+    ? { ...dispatcher, tickets: [...tickets, { ...closing, quiet: true }] }
+    : { ...dispatcher, tickets };
 }
 
 /** A closed ticket that is running again. */
@@ -195,12 +196,12 @@ export interface TicketReopening {
  * Restores a closed ticket to the dispatcher, with the violations that it was suppressing. Any other violations belong
  * to other tickets by then.
  */
-export function reopenTicket(desk: DispatcherState, { ticket, openedAt }: TicketReopening): DispatcherState {
-  const quiet = desk.tickets.find((open) => open.id === ticket);
+export function reopenTicket(dispatcher: DispatcherState, { ticket, openedAt }: TicketReopening): DispatcherState {
+  const quiet = dispatcher.tickets.find((open) => open.id === ticket);
   const reopened = { id: ticket, openedAt, target: quiet?.target ?? null, active: quiet?.active ?? [] };
-  return { ...desk, tickets: [...desk.tickets.filter((open) => open.id !== ticket), reopened] };
+  return { ...dispatcher, tickets: [...dispatcher.tickets.filter((open) => open.id !== ticket), reopened] };
 }
 
 /** Returns the tickets whose workflows are running. */
-export const listOpenTickets = (desk: DispatcherState): readonly OpenTicket[] =>
-  desk.tickets.filter((ticket) => !ticket.quiet);
+export const listOpenTickets = (dispatcher: DispatcherState): readonly OpenTicket[] =>
+  dispatcher.tickets.filter((ticket) => !ticket.quiet);

@@ -68,29 +68,39 @@ export const getWindowSigningId = (subject: string, { id, from }: MaintenanceWin
   `${subject} ${id} ${from}`;
 
 /** Validates a request. Returns an error message, or `null` if it is valid. */
-export function validateMaintenanceRequest(request: MaintenanceRequest, book: MaintenanceState): string | null {
+export function validateMaintenanceRequest(request: MaintenanceRequest, maintenance: MaintenanceState): string | null {
   const { target, forMs, by, reason } = request ?? {};
   if (target !== null && (typeof target !== 'string' || target === ''))
     return 'the target must be a name, or null for all targets';
   if (typeof by !== 'string' || typeof reason !== 'string') return 'expected {target, forMs, by, reason}';
   if (!Number.isFinite(forMs) || forMs <= 0) return 'the duration must be positive';
   if (forMs > MAX_WINDOW_MS) return `a window can last at most ${MAX_WINDOW_MS / 86_400_000} days`;
-  return book.open.length < MAX_OPEN_WINDOWS ? null : `the limit of ${MAX_OPEN_WINDOWS} open windows has been reached`;
+  return maintenance.open.length < MAX_OPEN_WINDOWS
+    ? null
+    : `the limit of ${MAX_OPEN_WINDOWS} open windows has been reached`;
 }
 
 export function openWindow(
-  book: MaintenanceState,
+  maintenance: MaintenanceState,
   { target, forMs, by, reason }: MaintenanceRequest,
   now: Instant,
 ): { readonly book: MaintenanceState; readonly window: MaintenanceWindow } {
-  const id = `m${book.nextNumber}`;
+  const id = `m${maintenance.nextNumber}`;
   const window = { id, target, from: now, until: addMs(now, forMs), by, reason, recorded: [] };
-  return { window, book: { ...book, nextNumber: book.nextNumber + 1, open: [...book.open, window] } };
+  return {
+    window,
+    book: { ...maintenance, nextNumber: maintenance.nextNumber + 1, open: [...maintenance.open, window] },
+  };
 }
 
 /** Returns the window that currently blocks actions on a target, if any. */
-export const findActiveWindow = (book: MaintenanceState, target: Target, now: Instant): MaintenanceWindow | null =>
-  book.open.find((window) => isRunning(window, now) && (window.target === null || window.target === target)) ?? null;
+export const findActiveWindow = (
+  maintenance: MaintenanceState,
+  target: Target,
+  now: Instant,
+): MaintenanceWindow | null =>
+  maintenance.open.find((window) => isRunning(window, now) && (window.target === null || window.target === target)) ??
+  null;
 
 /** Returns the open windows that have expired. */
 export const listExpiredWindows = ({ open }: MaintenanceState, now: Instant): readonly MaintenanceWindow[] =>
@@ -116,16 +126,16 @@ export interface SuppressionResult {
  * ones, which indicate a fault beyond the planned work.
  */
 export function suppressViolations(
-  book: MaintenanceState,
+  maintenance: MaintenanceState,
   report: Report,
   known: ReadonlySet<string>,
 ): SuppressionResult {
-  if (book.open.length === 0) return { book, report };
+  if (maintenance.open.length === 0) return { book: maintenance, report };
   const fresh = report.active.filter(({ fingerprint }) => !known.has(fingerprint));
-  const open = book.open.map((window) => applyReportToWindow(window, fresh, report));
+  const open = maintenance.open.map((window) => applyReportToWindow(window, fresh, report));
   const isHeld = (violation: Violation) => open.some((window) => isSuppressedBy(window, violation));
   const active = report.active.filter((violation) => known.has(violation.fingerprint) || !isHeld(violation));
-  return { book: { ...book, open }, report: { ...report, active } };
+  return { book: { ...maintenance, open }, report: { ...report, active } };
 }
 
 /**
@@ -193,19 +203,19 @@ function recordViolations(
  * @returns The recorded violations that have not cleared. They now open tickets, unless another window covers them.
  */
 export function closeWindow(
-  book: MaintenanceState,
+  maintenance: MaintenanceState,
   id: string,
   { now, by }: { readonly now: Instant; readonly by?: string },
 ): { readonly book: MaintenanceState; readonly left: readonly Violation[] } {
-  const window = book.open.find((each) => each.id === id);
-  if (!window) return { book, left: [] };
+  const window = maintenance.open.find((each) => each.id === id);
+  if (!window) return { book: maintenance, left: [] };
   const until = msBetween(now, window.until) > 0 ? now : window.until;
   const ended = { ...window, until, ...(by === undefined ? {} : { endedBy: by }) };
   return {
     book: {
-      ...book,
-      open: book.open.filter((each) => each.id !== id),
-      past: [...book.past, ended].slice(-MAX_PAST_WINDOWS),
+      ...maintenance,
+      open: maintenance.open.filter((each) => each.id !== id),
+      past: [...maintenance.past, ended].slice(-MAX_PAST_WINDOWS),
     },
     left: window.recorded.flatMap(({ isActive, violation }) => (isActive ? [violation] : [])),
   };

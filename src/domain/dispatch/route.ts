@@ -23,8 +23,8 @@ type RoutableAgent = Pick<Agent, 'name' | 'triggers'>;
  */
 export function routeEvent(event: Event, agents: readonly RoutableAgent[]): Route {
   const fitting = matchAgents(event, agents).filter(({ asks }) => asks !== null);
-  const most = Math.max(...fitting.map(({ asks }) => asks ?? 0));
-  const [first, ...others] = fitting.filter(({ asks }) => asks === most);
+  const maxSpecificity = Math.max(...fitting.map(({ asks }) => asks ?? 0));
+  const [first, ...others] = fitting.filter(({ asks }) => asks === maxSpecificity);
   if (!first) return { agent: null, because: `no agent has a trigger for ${describeRoutedEvent(event)}` };
   if (others.length === 0) return { agent: first.agent, because: first.why };
   const names = [first, ...others].map(({ agent }) => agent).join(' and ');

@@ -27,9 +27,9 @@ export interface Gap {
 export type Verdict = 'yes' | 'no' | 'unknown';
 
 /** Negates a verdict. `unknown` stays `unknown`. */
-export const negateVerdict = <J extends { readonly verdict: Verdict }>(judged: J): J => ({
-  ...judged,
-  verdict: ({ yes: 'no', no: 'yes', unknown: 'unknown' } as const)[judged.verdict],
+export const negateVerdict = <J extends { readonly verdict: Verdict }>(verdict: J): J => ({
+  ...verdict,
+  verdict: ({ yes: 'no', no: 'yes', unknown: 'unknown' } as const)[verdict.verdict],
 });
 
 /** The time and source of an observation. */

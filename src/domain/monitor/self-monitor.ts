@@ -22,26 +22,26 @@ const MAX_LISTED_NAMES = 20;
  * @param lastMs - Time of each subject's last sample, or the time that sampling should have started if there is none.
  */
 export function detectUnmonitored(lastMs: ReadonlyMap<string, number>, nowMs: number): SelfProblem | null {
-  const blind = [...lastMs].filter(([, at]) => nowMs - at > UNMONITORED_AFTER_MS).map(([subject]) => subject);
-  return buildUnmonitoredProblem(blind, lastMs.size);
+  const unmonitored = [...lastMs].filter(([, at]) => nowMs - at > UNMONITORED_AFTER_MS).map(([subject]) => subject);
+  return buildUnmonitoredProblem(unmonitored, lastMs.size);
 }
 
-/** Builds the report for the unmonitored subjects in `blind`. `of` is the total number of subjects. */
-export function buildUnmonitoredProblem(blind: readonly string[], of: number): SelfProblem | null {
-  if (blind.length === 0) return null;
-  const title = `${blind.length} of ${of} subjects are not being monitored: ${formatNames(blind)}`;
+/** Builds the report for the unmonitored subjects in `unmonitored`. `total` is the total number of subjects. */
+export function buildUnmonitoredProblem(unmonitored: readonly string[], total: number): SelfProblem | null {
+  if (unmonitored.length === 0) return null;
+  const title = `${unmonitored.length} of ${total} subjects are not being monitored: ${formatNames(unmonitored)}`;
   const means = `They have not been sampled for ${UNMONITORED_AFTER_MS / 1_000} s, so Medic will not detect failures there.`;
-  return { about: 'watch', of: blind, text: `${title}\n\n${means}` };
+  return { about: 'watch', of: unmonitored, text: `${title}\n\n${means}` };
 }
 
 /** Builds the report for an unwritable shared store. `why` is the error from the last write attempt. */
-export function buildStoreProblem(place: string, why: string): SelfProblem {
+export function buildStoreProblem(location: string, why: string): SelfProblem {
   const means =
     'Monitoring continues. Open tickets retry for a while, then escalate to a person. Closed tickets are archived once writes succeed again.';
   return {
     about: 'store',
-    of: [place],
-    text: `the workers' shared storage is not accepting writes: ${place}\n\n${means}\n${why}`,
+    of: [location],
+    text: `the workers' shared storage is not accepting writes: ${location}\n\n${means}\n${why}`,
   };
 }
 
@@ -60,9 +60,9 @@ export interface SelfProblemChanges {
 
 /** Compares the current problems with those already reported. */
 export function diffSelfProblems(known: readonly SelfProblem[], now: readonly SelfProblem[]): SelfProblemChanges {
-  const knownOf = ({ about }: SelfProblem) => known.find((one) => one.about === about)?.of ?? [];
+  const getKnownItems = ({ about }: SelfProblem) => known.find((one) => one.about === about)?.of ?? [];
   return {
-    begun: now.filter((one) => one.of.some((name) => !knownOf(one).includes(name))),
+    begun: now.filter((one) => one.of.some((name) => !getKnownItems(one).includes(name))),
     over: known.filter(({ about }) => !now.some((one) => one.about === about)),
   };
 }

@@ -82,8 +82,8 @@ export function mergeViolations(known: readonly Violation[], added: readonly Vio
 }
 
 /** Builds the stable key that the dispatcher uses to deduplicate violations. */
-export const fingerprint = (subject: string, invariant: string, target: Target | null): string =>
-  `${subject}:${invariant}:${target ?? '-'}`;
+export const fingerprint = (subject: string, checkName: string, target: Target | null): string =>
+  `${subject}:${checkName}:${target ?? '-'}`;
 
 /** Formats a violation as its health check and target, for example `store-up tikv-0`. */
 export const formatViolationName = ({ invariant, target }: Pick<Violation, 'invariant' | 'target'>): string =>

@@ -64,11 +64,11 @@ export function advanceWatchState(
   const isRepeated = ({ invariant, asOf }: CheckResult) => asOf !== undefined && asOf === state.toldAt?.[invariant];
   const fresh = checks.filter((check) => !isRepeated(check));
   const repeated = new Set(checks.filter(isRepeated).map(({ invariant }) => invariant));
-  const told = checks.flatMap(({ invariant, asOf }) => (asOf === undefined ? [] : [[invariant, asOf] as const]));
+  const asOfEntries = checks.flatMap(({ invariant, asOf }) => (asOf === undefined ? [] : [[invariant, asOf] as const]));
   const next = {
     tracks: nextTracks(state, { checks: fresh, repeated }, sampling),
     knownRuns: nextKnownRuns(state, { checks: fresh, repeated }),
-    toldAt: Object.fromEntries(told),
+    toldAt: Object.fromEntries(asOfEntries),
   };
   return { state: next, findings: buildFindings(next, sampling) };
 }
@@ -88,14 +88,14 @@ function nextTracks(
   { checks, repeated }: SampleResults,
   sampling: SamplingOptions,
 ): Record<string, TrackedViolation> {
-  const byInvariant = new Map(checks.map((check) => [check.invariant, check]));
+  const byCheckName = new Map(checks.map((check) => [check.invariant, check]));
   const broken = new Map(checks.flatMap((check) => listFailures(check, sampling.subject)));
   const kept = Object.entries(state.tracks).flatMap(([id, track]): [string, TrackedViolation][] => {
     if (repeated.has(track.violation.invariant)) return [[id, track]];
     const now = broken.get(id);
     broken.delete(id);
     if (now) return [[id, recordBadSample(track, now, sampling)]];
-    const next = isUnknown(byInvariant.get(track.violation.invariant), track)
+    const next = isUnknown(byCheckName.get(track.violation.invariant), track)
       ? { ...track, good: 0 }
       : recordGoodSample(track);
     return next.good >= (next.filed ? sampling.clearSamples : 1) ? [] : [[id, next]];
@@ -135,10 +135,10 @@ function recordBadSample(
 const recordGoodSample = (track: TrackedViolation): TrackedViolation => ({ ...track, bad: 0, good: track.good + 1 });
 
 function nextKnownRuns({ knownRuns }: WatchState, { checks, repeated }: SampleResults): Record<string, number> {
-  const runOf = (invariant: string) => knownRuns[invariant] ?? 0;
+  const getRunCount = (checkName: string) => knownRuns[checkName] ?? 0;
   return Object.fromEntries([
-    ...[...repeated].map((invariant) => [invariant, runOf(invariant)]),
-    ...checks.map((check) => [check.invariant, isFullyEvaluated(check) ? runOf(check.invariant) + 1 : 0]),
+    ...[...repeated].map((checkName) => [checkName, getRunCount(checkName)]),
+    ...checks.map((check) => [check.invariant, isFullyEvaluated(check) ? getRunCount(check.invariant) + 1 : 0]),
   ]);
 }
 

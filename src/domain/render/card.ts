@@ -27,11 +27,11 @@ export interface ProposalRationale {
 }
 
 /** Builds the rationale sections. The first is the ticket's header line. */
-export const buildRationaleSections = (of: ProposalRationale): readonly [Section, Section, ...Section[]] => [
-  ['ticket', [`${of.id}  severity ${of.severity}`]],
-  ['symptom', [of.symptom]],
-  ['why', formatReasoning(of)],
-  ...describeJustification(of.proposal).map(({ name, words }): Section => [name, [words]]),
+export const buildRationaleSections = (rationale: ProposalRationale): readonly [Section, Section, ...Section[]] => [
+  ['ticket', [`${rationale.id}  severity ${rationale.severity}`]],
+  ['symptom', [rationale.symptom]],
+  ['why', formatReasoning(rationale)],
+  ...describeJustification(rationale.proposal).map(({ name, words }): Section => [name, [words]]),
 ];
 
 /** A plan and its policy decisions. */
@@ -78,32 +78,32 @@ const formatLeadingHypothesis = (h: Hypothesis): string =>
 const formatRefutedHypothesis = ({ id, cause, against }: Hypothesis): string =>
   `${id} ${formatCause(cause)} (${against.join(' ')})`;
 
-function formatStepLines(step: Step, ruled: StepPolicyDecision | undefined): string[] {
+function formatStepLines(step: Step, stepDecision: StepPolicyDecision | undefined): string[] {
   const call = describeCall(step.call);
-  const commands = ruled?.commands ?? [];
+  const commands = stepDecision?.commands ?? [];
   const isFlat = commands.length <= 1 && commands.every((command) => call.endsWith(command));
   return [
     call,
     ...(isFlat ? [] : commands.map((command, i) => `  runs ${i + 1}. ${command}`)),
-    ...(ruled ? [`  ${formatPolicyDecision(ruled.ruling)}`] : []),
-    ...(ruled?.trial ? ['  dry-run output:', ...ruled.trial.map((line) => `    ${line}`)] : []),
+    ...(stepDecision ? [`  ${formatPolicyDecision(stepDecision.ruling)}`] : []),
+    ...(stepDecision?.trial ? ['  dry-run output:', ...stepDecision.trial.map((line) => `    ${line}`)] : []),
     `  undo: ${describeRollback(step)}`,
     ...(step.inverse.kind === 'restore' ? [`    ${describeCall(step.inverse.call)}`] : []),
   ];
 }
 
 /** Formats the facts that policy checked for a plan with `steps` steps. A fact common to all steps appears once. */
-export function formatApprovalFacts(basis: ApprovalFacts, steps: number): string {
-  const facts = basis.filter(isDisplayed).map(({ fact, value }) => `${toDisplayName(fact)}: ${value}`);
-  const isOfAll = (words: string) =>
-    facts.filter((other) => stripStepPrefix(other) === stripStepPrefix(words)).length === steps;
-  return [...new Set(facts.map((words) => (isOfAll(words) ? stripStepPrefix(words) : words)))].join(' · ');
+export function formatApprovalFacts(approvalFacts: ApprovalFacts, steps: number): string {
+  const facts = approvalFacts.filter(isDisplayed).map(({ fact, value }) => `${toDisplayName(fact)}: ${value}`);
+  const isOfAll = (text: string) =>
+    facts.filter((other) => stripStepPrefix(other) === stripStepPrefix(text)).length === steps;
+  return [...new Set(facts.map((factText) => (isOfAll(factText) ? stripStepPrefix(factText) : factText)))].join(' · ');
 }
 
 /** Renames a fact for display only. Stored fact names must not change, because they are compared with older records. */
 const toDisplayName = (fact: string): string => fact.replace('gaps in the picture', 'gaps in the cluster state');
 
-const stripStepPrefix = (words: string): string => words.replace(/^step \d+: /, '');
+const stripStepPrefix = (text: string): string => text.replace(/^step \d+: /, '');
 
 /** Checks whether to display a fact. Commands and rollbacks are already shown with their step. */
 const isDisplayed = ({ fact, compare }: ApprovalFact): boolean =>

@@ -9,10 +9,10 @@ import type { EvidenceId } from '../ids.js';
  * - `H1 process-dead/tikv-2 0.30 → 0.95 supported for e2 e4: the host shows tikv-2 exited 137, died`
  * - `H2 process-frozen/tikv-2 0.30 → 0.02 refuted by e2: there is no process to be frozen`
  */
-export function formatHypotheses(board: readonly Hypothesis[]): string[] {
-  const names = board.map((h) => formatCause(h.cause));
-  const beliefs = board.map(formatConfidenceHistory);
-  return board.map((h, i) =>
+export function formatHypotheses(hypotheses: readonly Hypothesis[]): string[] {
+  const names = hypotheses.map((h) => formatCause(h.cause));
+  const beliefs = hypotheses.map(formatConfidenceHistory);
+  return hypotheses.map((h, i) =>
     [
       `${h.id} ${padToColumn(names[i], names)}`,
       padToColumn(beliefs[i], beliefs),
@@ -50,10 +50,10 @@ export function formatConfidenceHistory({ confidence }: Hypothesis): string {
 const isUntested = (h: Hypothesis): boolean => h.status === 'open' && h.for.length + h.against.length === 0;
 
 /** Formats the hypotheses of one turn. Untested ones share a line, because they have no details yet. */
-export function formatTurnHypotheses(board: readonly Hypothesis[]): string[] {
-  const untested = board.filter(isUntested).map((h) => formatCause(h.cause));
+export function formatTurnHypotheses(hypotheses: readonly Hypothesis[]): string[] {
+  const untested = hypotheses.filter(isUntested).map((h) => formatCause(h.cause));
   return [
     ...(untested.length > 0 ? [`not yet tested: ${untested.join(', ')}`] : []),
-    ...formatHypotheses(board.filter((h) => !isUntested(h))),
+    ...formatHypotheses(hypotheses.filter((h) => !isUntested(h))),
   ];
 }

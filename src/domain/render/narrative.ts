@@ -219,10 +219,10 @@ function describeUndo({
   outcome,
   journal,
 }: Extract<TimelineEventData, { type: 'undid' }>): PartialParagraph {
-  const place = proposal === undefined ? '' : `#${proposal} `;
+  const proposalPrefix = proposal === undefined ? '' : `#${proposal} `;
   return {
     tag: 'undo',
-    lines: [`${place}step ${step}: ${command} -> ${outcome}`],
+    lines: [`${proposalPrefix}step ${step}: ${command} -> ${outcome}`],
     details: journal === undefined ? [] : [`journal ${journal}`],
   };
 }
@@ -301,11 +301,11 @@ function formatProposalResponse({
   signed,
   count,
 }: Extract<TimelineEventData, { type: 'decided' }>): string {
-  const how = [
+  const qualifiers = [
     ...(signed === undefined ? [] : [signed ? 'signed' : 'unsigned']),
     ...(count && count.need > 1 ? [`${count.have} of ${count.need}`] : []),
   ];
-  return `#${proposal} ${answer} by ${by}${how.length > 0 ? ` (${how.join(', ')})` : ''}${formatNoteSuffix(note)}`;
+  return `#${proposal} ${answer} by ${by}${qualifiers.length > 0 ? ` (${qualifiers.join(', ')})` : ''}${formatNoteSuffix(note)}`;
 }
 
 const formatNoteSuffix = (note: string): string => (note === '' ? '' : `: ${note}`);

@@ -15,13 +15,17 @@ import { buildOverview, formatSectionsAsText } from './overview.js';
  * first line can be read on its own.
  */
 export function renderHandoffSummary(ticket: Ticket, reason: string): string {
-  const verbs = listNextCommands({ ...ticket, phase: 'escalated' }).map(
+  const nextCommands = listNextCommands({ ...ticket, phase: 'escalated' }).map(
     ({ words, what }) => `./medic ${words}  (${what})`,
   );
   return [
     `${ticket.id} needs a person: ${reason}`,
     '',
-    ...formatSectionsAsText([...buildOverview(ticket), ['Left', [formatRemainingLimits(ticket)]], ['Commands', verbs]]),
+    ...formatSectionsAsText([
+      ...buildOverview(ticket),
+      ['Left', [formatRemainingLimits(ticket)]],
+      ['Commands', nextCommands],
+    ]),
   ].join('\n');
 }
 
@@ -83,11 +87,11 @@ export const formatSectionsAsMarkdown = (sections: readonly Section[]): string[]
  * data.
  */
 function buildClientSections({ trail: { events } }: Ticket): Section[] {
-  const told = events.flatMap((event) => {
+  const clientSummaries = events.flatMap((event) => {
     if (event.type === 'picture') return event.clients ?? [];
     return event.type === 'sampled' ? (event.sample.clients ?? []) : [];
   });
-  const [first, last] = [told[0], told.at(-1)];
+  const [first, last] = [clientSummaries[0], clientSummaries.at(-1)];
   return first === undefined || last === undefined
     ? []
     : [['Clients', [`at the start: ${first}`, `at the end: ${last}`]]];

@@ -3,13 +3,13 @@ import type { ProposalId } from '../ids.js';
 import type { PendingProposal } from './ticket.js';
 
 /** Prefixes the facts of step `number` for inclusion in the whole plan's approval facts. */
-export const prefixStepFacts = (number: number, basis: ApprovalFacts): ApprovalFacts =>
-  basis.map((fact) => ({ ...fact, fact: `step ${number}: ${fact.fact}` }));
+export const prefixStepFacts = (number: number, approvalFacts: ApprovalFacts): ApprovalFacts =>
+  approvalFacts.map((fact) => ({ ...fact, fact: `step ${number}: ${fact.fact}` }));
 
 /** Extracts one step's facts from the whole plan's approval facts. */
-export function getStepApprovalFacts(basis: ApprovalFacts, number: number): ApprovalFacts {
+export function getStepApprovalFacts(approvalFacts: ApprovalFacts, number: number): ApprovalFacts {
   const prefix = `step ${number}: `;
-  return basis
+  return approvalFacts
     .filter(({ fact }) => fact.startsWith(prefix))
     .map((fact) => ({ ...fact, fact: fact.fact.slice(prefix.length) }));
 }
@@ -43,5 +43,5 @@ export const describeStepsRun = ({ ran = 0, drafts }: Pick<PendingProposal, 'ran
 /** Prepends the number of completed steps, if any, to the notes on a plan's outcome. */
 export const prependStepsRun = (
   plan: Pick<PendingProposal, 'ran' | 'drafts'>,
-  words: readonly string[],
-): readonly string[] => [describeStepsRun(plan), ...words].filter((said) => said !== '');
+  messages: readonly string[],
+): readonly string[] => [describeStepsRun(plan), ...messages].filter((text) => text !== '');

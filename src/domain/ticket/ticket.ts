@@ -211,20 +211,20 @@ export interface PromptInputs {
   readonly extraContext: string;
 }
 
-export function openTicket(filing: NewTicketInput, admission: TicketSettings): Ticket {
-  const worst = findWorst(filing.violations);
+export function openTicket(input: NewTicketInput, admission: TicketSettings): Ticket {
+  const worst = findWorst(input.violations);
   return {
-    id: filing.id,
-    subject: filing.subject,
+    id: input.id,
+    subject: input.subject,
     environment: admission.environment,
     agent: admission.agent,
-    openedAt: filing.at,
+    openedAt: input.at,
     phase: 'filed',
-    recurrenceOf: filing.recurrenceOf,
-    flapping: filing.flapping,
+    recurrenceOf: input.recurrenceOf,
+    flapping: input.flapping,
     symptom: worst?.message ?? 'no violation was given',
     severity: worst?.severity ?? 'info',
-    violations: filing.violations,
+    violations: input.violations,
     cleared: [],
     turn: 0,
     transcript: null,

@@ -190,13 +190,13 @@ export const EMPTY_TIMELINE: Timeline = { events: [], nextSeq: 1 };
 
 /** Appends an event, and drops the oldest ones if the timeline is full. */
 export function appendTimelineEvent(
-  trail: Timeline,
+  timeline: Timeline,
   at: Instant,
-  happening: TimelineEventData,
+  eventData: TimelineEventData,
 ): { trail: Timeline; event: TimelineEvent } {
-  const event: TimelineEvent = { seq: trail.nextSeq, at, ...happening };
-  const before = isRepeatedReminder(trail, happening) ? trail.events.slice(0, -1) : trail.events;
-  return { trail: { events: trimOldEvents([...before, event]), nextSeq: trail.nextSeq + 1 }, event };
+  const event: TimelineEvent = { seq: timeline.nextSeq, at, ...eventData };
+  const before = isRepeatedReminder(timeline, eventData) ? timeline.events.slice(0, -1) : timeline.events;
+  return { trail: { events: trimOldEvents([...before, event]), nextSeq: timeline.nextSeq + 1 }, event };
 }
 
 /**

@@ -67,8 +67,9 @@ export function evaluateVerification(
     return { result: 'healthy', inRow: row.length, reason: `healthy ${row.length} of ${rule.samples}; cause gone` };
   const latest = samples.at(-1);
   const reason = latest?.reason ?? 'no sample yet';
-  const goesOn = rule.letsRowEnd === true && row.length > 0 && elapsedMs < MAX_DEADLINE_FACTOR * rule.deadlineMs;
-  if (elapsedMs < rule.deadlineMs || goesOn) return { result: 'open', inRow: row.length, reason };
+  const shouldContinue =
+    rule.letsRowEnd === true && row.length > 0 && elapsedMs < MAX_DEADLINE_FACTOR * rule.deadlineMs;
+  if (elapsedMs < rule.deadlineMs || shouldContinue) return { result: 'open', inRow: row.length, reason };
   return { result: getResultAtDeadline(latest), inRow: row.length, reason };
 }
 
@@ -76,9 +77,9 @@ export function evaluateVerification(
 const MAX_DEADLINE_FACTOR = 2;
 
 function getHealthyStreak(samples: readonly VerificationSample[]): readonly VerificationSample[] {
-  const told = samples.filter(({ late }) => !late);
-  const lastBad = told.findLastIndex((sample) => sample.healthy !== 'yes' || sample.causeGone !== 'yes');
-  return told.slice(lastBad + 1);
+  const timelySamples = samples.filter(({ late }) => !late);
+  const lastBad = timelySamples.findLastIndex((sample) => sample.healthy !== 'yes' || sample.causeGone !== 'yes');
+  return timelySamples.slice(lastBad + 1);
 }
 
 function getResultAtDeadline(latest: VerificationSample | undefined): VerificationResult {

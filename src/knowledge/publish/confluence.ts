@@ -47,8 +47,8 @@ const REQUEST_TIMEOUT_MS = 20_000;
 export async function publishToConfluence(what: Publication, deps: ConfluenceDeps): Promise<PublishResult> {
   const api = isCloud(deps.place) ? createCloudApi(deps) : createDataCenterApi(deps);
   const there = await api.find(what.title);
-  const isTheirs = there !== null && !there.version?.message?.startsWith(MEDIC_VERSION_PREFIX);
-  if (isTheirs && deps.whenEdited === 'refuse')
+  const isEditedByUser = there !== null && !there.version?.message?.startsWith(MEDIC_VERSION_PREFIX);
+  if (isEditedByUser && deps.whenEdited === 'refuse')
     throw createPublishError(`the page "${what.title}" was last edited outside Medic; pass --replace to overwrite it`);
   const page = {
     title: what.title,
@@ -179,11 +179,11 @@ function tryParseJson(text: string): unknown {
 
 /** Extracts the error text. API v1 returns `message`, and v2 returns a list of `errors`, each with a `title`. */
 function extractErrorMessage(text: string): string {
-  const said = tryParseJson(text) as { message?: string; errors?: readonly { title?: string }[] } | null;
-  return toOneLine(said?.message ?? said?.errors?.[0]?.title ?? text, 160);
+  const errorBody = tryParseJson(text) as { message?: string; errors?: readonly { title?: string }[] } | null;
+  return toOneLine(errorBody?.message ?? errorBody?.errors?.[0]?.title ?? text, 160);
 }
 
-const createPublishError = (words: string): MedicError => new MedicError('MEDIC_KNOWLEDGE_UNPUBLISHED', words);
+const createPublishError = (message: string): MedicError => new MedicError('MEDIC_KNOWLEDGE_UNPUBLISHED', message);
 
 /** Converts Markdown to Confluence storage format. The first heading is dropped, because it becomes the page title. */
 export function toStorageFormat(text: string): string {

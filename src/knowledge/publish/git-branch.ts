@@ -54,4 +54,4 @@ export async function publishOnBranch(
   }
 }
 
-const createPublishError = (words: string): MedicError => new MedicError('MEDIC_KNOWLEDGE_UNPUBLISHED', words);
+const createPublishError = (message: string): MedicError => new MedicError('MEDIC_KNOWLEDGE_UNPUBLISHED', message);

@@ -112,13 +112,17 @@ class PlayReader {
    * Rejects anything that could take effect on a host other than the target, after the plan has ended, or during a dry
    * run.
    */
-  #staysThere(of: Fields, at: DefinitionLocation, name: string): void {
-    if (of.delegate_to !== undefined || of.local_action !== undefined || of.connection !== undefined)
+  #staysThere(definition: Fields, at: DefinitionLocation, name: string): void {
+    if (
+      definition.delegate_to !== undefined ||
+      definition.local_action !== undefined ||
+      definition.connection !== undefined
+    )
       this.#refuse(at, `${name} may run outside its target host (\`delegate_to\`, \`local_action\`, \`connection\`)`);
-    if (of.check_mode !== undefined && !isTrue(of.check_mode))
-      this.#refuse(at, `${name} has \`check_mode: ${String(of.check_mode)}\`, so a dry run could make changes`);
-    if (of.async !== undefined) this.#refuse(at, `${name} may keep running after the play ends (\`async\`)`);
-    const loop = Object.keys(of).find((key) => key.startsWith('with_') && !isAllowedLookup(key.slice(5)));
+    if (definition.check_mode !== undefined && !isTrue(definition.check_mode))
+      this.#refuse(at, `${name} has \`check_mode: ${String(definition.check_mode)}\`, so a dry run could make changes`);
+    if (definition.async !== undefined) this.#refuse(at, `${name} may keep running after the play ends (\`async\`)`);
+    const loop = Object.keys(definition).find((key) => key.startsWith('with_') && !isAllowedLookup(key.slice(5)));
     if (loop) this.#refuse(at, `${name} runs a lookup on the machine that runs Medic (\`${loop}\`)`);
   }
 
@@ -148,11 +152,11 @@ class PlayReader {
         at,
         `the role ${String(name)} is not in ${this.#project.folder}/roles, so it cannot be reviewed for approval`,
       );
-    const place = (file: string): DefinitionLocation => ({ file, role });
+    const toLocation = (file: string): DefinitionLocation => ({ file, role });
     for (const meta of this.#existing(`${role}/meta/main`))
       for (const needed of asArray(asRecord(this.#parse(meta)).dependencies))
-        this.#role(typeof needed === 'string' ? needed : getRoleName(asRecord(needed)), place(meta));
-    for (const file of files) this.#taskFile(file, place(file));
+        this.#role(typeof needed === 'string' ? needed : getRoleName(asRecord(needed)), toLocation(meta));
+    for (const file of files) this.#taskFile(file, toLocation(file));
   }
 
   #taskFile(file: string, at: DefinitionLocation): void {
@@ -212,9 +216,9 @@ function getModuleCall(task: Fields): ModuleCall | null {
   return key === undefined ? null : { module: getShortName(key), args: task[key] };
 }
 
-function findField(of: Fields, names: readonly string[]): { readonly value: unknown } | null {
-  const key = Object.keys(of).find((name) => names.includes(getShortName(name)));
-  return key === undefined ? null : { value: of[key] };
+function findField(definition: Fields, names: readonly string[]): { readonly value: unknown } | null {
+  const key = Object.keys(definition).find((name) => names.includes(getShortName(name)));
+  return key === undefined ? null : { value: definition[key] };
 }
 
 /** Checks whether a value is true by Ansible's rules for booleans. */

@@ -76,12 +76,12 @@ export async function preparePlay(
     [REQUIRE_HOST_PLUGIN.path, REQUIRE_HOST_PLUGIN.source],
     ...(own ? [] : [['medic-hosts.yaml', buildAnsibleInventory(hosts)] as const]),
   ]);
-  const place = await storeFiles(made, project.scripts, folder);
+  const projectDir = await storeFiles(made, project.scripts, folder);
   const file = relative(project.folder, play).split(sep).join(posix.sep);
   return {
     command: (host, variables) =>
       [
-        `cd ${quote(place)} &&`,
+        `cd ${quote(projectDir)} &&`,
         `ansible-playbook --inventory ${own ?? 'medic-hosts.yaml'} --limit ${host}`,
         ...(Object.keys(variables).length > 0 ? [`--extra-vars ${quote(JSON.stringify(variables))}`] : []),
         quote(file),
@@ -98,16 +98,16 @@ async function storeFiles(
   const hash = createHash('sha256');
   for (const [name, content] of files)
     hash.update(`${JSON.stringify(name)} ${content.length} ${scripts.has(name)}\n`).update(content);
-  const place = join(folder, hash.digest('hex').slice(0, 16));
-  if (existsSync(place)) return place;
+  const projectDir = join(folder, hash.digest('hex').slice(0, 16));
+  if (existsSync(projectDir)) return projectDir;
   await mkdir(folder, { recursive: true, mode: 0o700 });
   const fresh = await mkdtemp(join(folder, 'new-'));
   for (const [name, content] of files) {
     await mkdir(dirname(join(fresh, name)), { recursive: true });
     await writeFile(join(fresh, name), content, { mode: scripts.has(name) ? 0o777 : 0o666 });
   }
-  await rename(fresh, place).catch(() => rm(fresh, { recursive: true, force: true }));
-  return place;
+  await rename(fresh, projectDir).catch(() => rm(fresh, { recursive: true, force: true }));
+  return projectDir;
 }
 
 /**

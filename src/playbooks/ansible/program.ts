@@ -24,8 +24,8 @@ export interface AnsibleSearch {
 
 /** Finds Ansible on PATH, falling back to the private installation. Returns `null` if there is neither. */
 export async function findAnsible({ folder, path }: AnsibleSearch): Promise<Ansible | null> {
-  const places = [...path.split(delimiter).filter((place) => place !== ''), join(folder, 'bin')];
-  for (const bin of places) {
+  const searchDirs = [...path.split(delimiter).filter((directory) => directory !== ''), join(folder, 'bin')];
+  for (const bin of searchDirs) {
     if (!existsSync(join(bin, 'ansible-playbook'))) continue;
     const { stdout, exitCode, timedOut } = await execa(join(bin, 'ansible-playbook'), ['--version'], {
       reject: false,
@@ -40,11 +40,11 @@ export async function findAnsible({ folder, path }: AnsibleSearch): Promise<Ansi
 }
 
 /** Like {@link findAnsible}, but installs a private copy from PyPI if none is found. Throws `MEDIC_ANSIBLE_MISSING`. */
-export async function ensureAnsible(search: AnsibleSearch, tell: (what: string) => void): Promise<Ansible> {
+export async function ensureAnsible(search: AnsibleSearch, onProgress: (what: string) => void): Promise<Ansible> {
   const found = await findAnsible(search);
   if (found) return found;
   const { folder } = search;
-  tell(`installing a private copy of Ansible in ${folder}: ${ANSIBLE_CORE}`);
+  onProgress(`installing a private copy of Ansible in ${folder}: ${ANSIBLE_CORE}`);
   await mkdir(dirname(folder), { recursive: true, mode: 0o700 });
   const fresh = await mkdtemp(`${folder}-`);
   const why = await installAnsible(fresh);
@@ -64,13 +64,13 @@ export async function ensureAnsible(search: AnsibleSearch, tell: (what: string) 
  * @returns The reason for a failure, or `null` on success.
  */
 async function installAnsible(folder: string): Promise<string | null> {
-  const asked = { reject: false, timeout: INSTALL_TIMEOUT_MS, stdin: 'ignore', all: true } as const;
+  const execOptions = { reject: false, timeout: INSTALL_TIMEOUT_MS, stdin: 'ignore', all: true } as const;
   const steps = [
     ['python3', '-m', 'venv', folder],
     [join(folder, 'bin', 'pip'), 'install', '--quiet', ANSIBLE_CORE],
   ] as const;
   for (const [program, ...args] of steps) {
-    const { exitCode, all, shortMessage } = await execa(program, args, asked);
+    const { exitCode, all, shortMessage } = await execa(program, args, execOptions);
     if (exitCode !== 0) return all?.trim().split('\n').at(-1) || shortMessage || `${program} failed`;
   }
   return null;

@@ -26,11 +26,11 @@ export async function readProject(folder: string): Promise<Project> {
   const refuse = (why: string): never => {
     throw new MedicError('MEDIC_CONFIG_UNREADABLE', `${folder}  ${why}`);
   };
-  const read = async (place: string): Promise<void> => {
-    const names = await readdir(place).catch((failure: Error) => refuse(failure.message));
+  const read = async (location: string): Promise<void> => {
+    const names = await readdir(location).catch((failure: Error) => refuse(failure.message));
     for (const name of names.sort()) {
       if (SKIPPED.test(name)) continue;
-      const path = join(place, name);
+      const path = join(location, name);
       const found = await lstat(path);
       if (found.isDirectory()) await read(path);
       else if (!found.isFile())

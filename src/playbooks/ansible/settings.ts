@@ -43,11 +43,11 @@ const ENFORCED_SETTINGS = {
  */
 export function restrictAnsibleConfig(own: string): string {
   const lines = own.split(/\r?\n/);
-  const isOurs = (line: string) =>
+  const isEnforced = (line: string) =>
     Object.hasOwn(ENFORCED_SETTINGS, /^\s*(\w+)\s*[=:]/.exec(line)?.[1]?.toLowerCase() ?? '');
-  const kept = lines.filter((line) => !isOurs(line));
-  const ours = Object.entries(ENFORCED_SETTINGS).map(([name, value]) => `${name} = ${value}`);
+  const kept = lines.filter((line) => !isEnforced(line));
+  const enforcedLines = Object.entries(ENFORCED_SETTINGS).map(([name, value]) => `${name} = ${value}`);
   const at = kept.findIndex((line) => /^\s*\[defaults\]/i.test(line));
-  if (at < 0) return ['[defaults]', ...ours, ...kept].join('\n');
-  return [...kept.slice(0, at + 1), ...ours, ...kept.slice(at + 1)].join('\n');
+  if (at < 0) return ['[defaults]', ...enforcedLines, ...kept].join('\n');
+  return [...kept.slice(0, at + 1), ...enforcedLines, ...kept.slice(at + 1)].join('\n');
 }

@@ -94,10 +94,12 @@ function parseCurl({ words }: Argv): ParsedRequest | null {
   const [url, second] = urls;
   if (!options || !url || second || !isLiteral(url) || !options.given.every(isHarmless)) return null;
   const data = getOptionValues(options.given, ['d', 'data', 'data-raw', 'data-urlencode']);
-  const asks = options.given.some(({ name }) => /^(G|get|I|head)$/.test(name));
-  const method = getLastOptionValue(options.given, ['X', 'request']) ?? (data.length === 0 || asks ? 'GET' : 'POST');
-  const more = asks && data.length > 0 ? `${url.text.includes('?') ? '&' : '?'}${data.map(encodeURI).join('&')}` : '';
-  return toParsedRequest({ url: url.text + more, method, body: asks ? null : (data.at(-1) ?? null) });
+  const isGetOrHead = options.given.some(({ name }) => /^(G|get|I|head)$/.test(name));
+  const method =
+    getLastOptionValue(options.given, ['X', 'request']) ?? (data.length === 0 || isGetOrHead ? 'GET' : 'POST');
+  const more =
+    isGetOrHead && data.length > 0 ? `${url.text.includes('?') ? '&' : '?'}${data.map(encodeURI).join('&')}` : '';
+  return toParsedRequest({ url: url.text + more, method, body: isGetOrHead ? null : (data.at(-1) ?? null) });
 }
 
 /**

@@ -67,12 +67,12 @@ function hasRedirect(code: string): boolean {
   if (/\|/.test(code.replaceAll('||', ''))) return true;
   let braces = 0;
   let parentheses = 0;
-  for (const letter of code) {
-    if (letter === '{') braces += 1;
-    else if (letter === '}') braces -= 1;
-    else if (letter === '(') parentheses += 1;
-    else if (letter === ')') parentheses -= 1;
-    else if (letter === '>' && braces > 0 && parentheses === 0) return true;
+  for (const character of code) {
+    if (character === '{') braces += 1;
+    else if (character === '}') braces -= 1;
+    else if (character === '(') parentheses += 1;
+    else if (character === ')') parentheses -= 1;
+    else if (character === '>' && braces > 0 && parentheses === 0) return true;
   }
   return false;
 }

@@ -106,8 +106,8 @@ export function classifyBySpec(
   findings.push(reader.checkOptions?.(options) ?? 'reads');
   if (reader.must && !hasOption(options, reader.must)) return null;
   if (findings.includes('unknown')) return null;
-  const asked = findings.find((finding) => typeof finding === 'object');
-  if (asked) return restrictedQuery(asked.ask);
+  const objectFinding = findings.find((finding) => typeof finding === 'object');
+  if (objectFinding) return restrictedQuery(objectFinding.ask);
   if (options.given.some(({ name }) => reader.endless?.includes(name))) return restrictedQuery(NEVER_ENDS_REASON);
   if (reader.needs && !hasOption(options, reader.needs)) return restrictedQuery(NEVER_ENDS_REASON);
   const seconds = reader.getWaitSeconds?.(options) ?? 0;
@@ -148,9 +148,9 @@ function toOptionSpec(reader: ReadOnlySpec): OptionSpec {
 export const buildSubcommandClassifiers = (
   program: string,
   common: ReadOnlySpec,
-  verbs: Readonly<Record<string, ReadOnlySpec>>,
+  subcommands: Readonly<Record<string, ReadOnlySpec>>,
 ): readonly CommandClassifier[] =>
-  Object.entries(verbs).flatMap(([names, reader]) =>
+  Object.entries(subcommands).flatMap(([names, reader]) =>
     names
       .split(', ')
       .flatMap((name) =>
@@ -158,7 +158,7 @@ export const buildSubcommandClassifiers = (
       ),
   );
 
-function withSubcommand(verb: readonly string[], common: ReadOnlySpec, reader: ReadOnlySpec): ReadOnlySpec {
+function withSubcommand(subcommand: readonly string[], common: ReadOnlySpec, reader: ReadOnlySpec): ReadOnlySpec {
   const operands = typeof reader.operands === 'function' ? [] : (reader.operands ?? []);
   return {
     ...common,
@@ -166,9 +166,9 @@ function withSubcommand(verb: readonly string[], common: ReadOnlySpec, reader: R
     flags: (common.flags ?? '') + (reader.flags ?? ''),
     longs: [...(common.longs ?? []), ...(reader.longs ?? [])],
     values: { ...common.values, ...reader.values },
-    operands: [...verb.map((word) => new RegExp(`^(?:${word})$`)), ...operands],
-    least: verb.length + (reader.least ?? 0),
-    most: operands.length === 0 ? verb.length : verb.length + (reader.most ?? Number.POSITIVE_INFINITY),
+    operands: [...subcommand.map((word) => new RegExp(`^(?:${word})$`)), ...operands],
+    least: subcommand.length + (reader.least ?? 0),
+    most: operands.length === 0 ? subcommand.length : subcommand.length + (reader.most ?? Number.POSITIVE_INFINITY),
   };
 }
 
@@ -235,9 +235,9 @@ function checkFile(word: Word): Finding {
 const checkPath = ({ text, dynamic }: Word): Finding =>
   dynamic || /^\/+proc\/+[^/]+\/+(root|cwd|task)(\/|$)/.test(text) ? 'unknown' : 'reads';
 
-const checkNumber = (text: string, most: number): Finding => {
+const checkNumber = (text: string, limit: number): Finding => {
   if (!/^\d+(\.\d+)?$/.test(text)) return 'unknown';
-  return Number(text) <= most ? 'reads' : { ask: `${text} is more than ${most}, so it may take long` };
+  return Number(text) <= limit ? 'reads' : { ask: `${text} is more than ${limit}, so it may take long` };
 };
 
 /** Checks a comma-separated list of one or more hosts, each with an optional port. */

@@ -43,13 +43,15 @@ export function getLoopPattern(loop: bash.For, script: bash.SyntaxNode): string 
 const SETTERS = ['read', 'eval', 'trap', 'export', 'unset'];
 
 function canModifyVariable(node: bash.SyntaxNode, name: string): boolean {
-  const isIt = (other: string) => other === name || other === 'IFS';
+  const isGuardedName = (other: string) => other === name || other === 'IFS';
   switch (node.type) {
     case 'Assignment':
     case 'FileDescriptorVariable':
-      return isIt(node.name);
+      return isGuardedName(node.name);
     case 'ParameterExpansion':
-      return node.operation?.type === 'Default' && node.operation.operator.endsWith('=') && isIt(node.parameter);
+      return (
+        node.operation?.type === 'Default' && node.operation.operator.endsWith('=') && isGuardedName(node.parameter)
+      );
     case 'Word':
       return SETTERS.includes(node.value);
     default:
@@ -59,11 +61,11 @@ function canModifyVariable(node: bash.SyntaxNode, name: string): boolean {
 
 const isLoopOver = (node: bash.SyntaxNode, name: string): boolean => node.type === 'For' && node.name.value === name;
 
-function someNode(node: bash.SyntaxNode, holds: (node: bash.SyntaxNode) => boolean): boolean {
-  if (holds(node)) return true;
+function someNode(node: bash.SyntaxNode, predicate: (node: bash.SyntaxNode) => boolean): boolean {
+  if (predicate(node)) return true;
   let found = false;
   forEachChild(node, (child) => {
-    found ||= someNode(child, holds);
+    found ||= someNode(child, predicate);
   });
   return found;
 }

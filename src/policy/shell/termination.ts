@@ -36,12 +36,12 @@ function isLineReadLoop({ kind, clause }: bash.While): boolean {
 
 /** Counts the words that brace expansion produces. For example, `{1..5}{a,b}` produces ten. */
 function countExpandedWords(text: string): number {
-  let words = 1;
+  let wordCount = 1;
   for (const [group] of text.matchAll(/\{[^{}]*(,|\.\.)[^{}]*\}/g)) {
     const [, from, to] = /^\{(-?\d+)\.\.(-?\d+)/.exec(group) ?? [];
-    words *= from === undefined ? group.split(',').length : Math.abs(Number(to) - Number(from)) + 1;
+    wordCount *= from === undefined ? group.split(',').length : Math.abs(Number(to) - Number(from)) + 1;
   }
-  return words;
+  return wordCount;
 }
 
 /** Returns the iteration count of a loop such as `for i in $(seq 5)`, or `Infinity` if it is decided at run time. */

@@ -75,14 +75,14 @@ interface WalkContext extends ScriptContext {
 }
 
 /** Flattens a script and all scripts nested in it. Commands are listed in source order. */
-export function flattenScript(text: string, place: ScriptContext, out: Flattened): void {
-  const refusal = place.depth > MAX_DEPTH ? createTooDeepRefusal() : checkText(text);
+export function flattenScript(text: string, scriptContext: ScriptContext, out: Flattened): void {
+  const refusal = scriptContext.depth > MAX_DEPTH ? createTooDeepRefusal() : checkText(text);
   if (refusal) return addRefusal(out, refusal);
   const script = parse(text);
   walk(
     script,
     {
-      ...place,
+      ...scriptContext,
       within: 'script',
       script,
       own: listScriptVariables(script),
@@ -94,35 +94,37 @@ export function flattenScript(text: string, place: ScriptContext, out: Flattened
   );
 }
 
-function walk(node: bash.SyntaxNode, place: WalkContext, out: Flattened): void {
+function walk(node: bash.SyntaxNode, walkContext: WalkContext, out: Flattened): void {
   const checks = [
     checkConstruct(node),
     checkArithmetic(node),
-    checkDialect(node, place.shell),
-    checkHereDocument(node, place),
+    checkDialect(node, walkContext.shell),
+    checkHereDocument(node, walkContext),
   ];
   for (const refusal of checks) addRefusal(out, refusal);
-  collectRejections(node, place, out);
-  if (node.type === 'Command') addCommand(node, place, out);
-  if (node.type === 'Redirected') addRedirections(node.redirects, place, out);
-  const inner: WalkContext = isSubstitution(node) ? { ...place, within: 'substitution' } : place;
-  const rounds = node.type === 'For' ? unrollLoop(node, place) : null;
+  collectRejections(node, walkContext, out);
+  if (node.type === 'Command') addCommand(node, walkContext, out);
+  if (node.type === 'Redirected') addRedirections(node.redirects, walkContext, out);
+  const inner: WalkContext = isSubstitution(node) ? { ...walkContext, within: 'substitution' } : walkContext;
+  const rounds = node.type === 'For' ? unrollLoop(node, walkContext) : null;
   if (node.type !== 'For' || !rounds) {
     const within = getChildContext(node, inner);
     return forEachChild(node, (child) => walk(child, within, out));
   }
   for (const word of node.wordlist ?? []) walk(word, inner, out);
-  for (const known of rounds) walk(node.body, { ...inner, known, rounds: place.rounds * rounds.length }, out);
+  for (const known of rounds) walk(node.body, { ...inner, known, rounds: walkContext.rounds * rounds.length }, out);
 }
 
 /** Updates the context inside a loop that cannot be unrolled, and after `cd FOLDER &&`. */
-function getChildContext(node: bash.SyntaxNode, place: WalkContext): WalkContext {
-  if (node.type === 'While' || node.type === 'ArithmeticFor') return { ...place, times: Number.POSITIVE_INFINITY };
-  if (node.type === 'AndOr') return { ...place, ...inferWorkingDirectory(node, place.script) };
-  if (node.type !== 'For') return place;
-  const pattern = getLoopPattern(node, place.script);
-  const patterns = pattern === null ? place.patterns : new Map([...place.patterns, [node.name.value, pattern]]);
-  return { ...place, times: place.times * countIterations(node), patterns };
+function getChildContext(node: bash.SyntaxNode, walkContext: WalkContext): WalkContext {
+  if (node.type === 'While' || node.type === 'ArithmeticFor')
+    return { ...walkContext, times: Number.POSITIVE_INFINITY };
+  if (node.type === 'AndOr') return { ...walkContext, ...inferWorkingDirectory(node, walkContext.script) };
+  if (node.type !== 'For') return walkContext;
+  const pattern = getLoopPattern(node, walkContext.script);
+  const patterns =
+    pattern === null ? walkContext.patterns : new Map([...walkContext.patterns, [node.name.value, pattern]]);
+  return { ...walkContext, times: walkContext.times * countIterations(node), patterns };
 }
 
 function collectRejections(node: bash.SyntaxNode, { own, times }: WalkContext, out: Flattened): void {
@@ -162,25 +164,44 @@ function checkHereDocument(node: bash.SyntaxNode, { within }: WalkContext): Refu
   };
 }
 
-function addCommand(node: bash.Command, place: WalkContext, out: Flattened): void {
+function addCommand(node: bash.Command, walkContext: WalkContext, out: Flattened): void {
   const env = node.prefix.flatMap((part) => (part.type === 'Assignment' ? [part.name] : []));
   const redirects = readRedirections(node.redirects);
   if (node.name) {
-    const words = [readWord(node.name), ...node.args.flatMap((argument) => readArgument(argument, place))];
-    addArgv({ words, env, ...redirects, ...(place.folder ? { folder: place.folder } : {}) }, place, out);
+    const words = [readWord(node.name), ...node.args.flatMap((argument) => readArgument(argument, walkContext))];
+    addArgv(
+      { words, env, ...redirects, ...(walkContext.folder ? { folder: walkContext.folder } : {}) },
+      walkContext,
+      out,
+    );
   } else
-    out.commands.push({ words: [], env, ...redirects, where: place.where, times: place.times, transparent: false });
+    out.commands.push({
+      words: [],
+      env,
+      ...redirects,
+      where: walkContext.where,
+      times: walkContext.times,
+      transparent: false,
+    });
 }
 
-function addRedirections(redirections: readonly bash.Redirection[], place: WalkContext, out: Flattened): void {
+function addRedirections(redirections: readonly bash.Redirection[], walkContext: WalkContext, out: Flattened): void {
   const { reads, writes } = readRedirections(redirections);
   if (reads.length + writes.length === 0) return;
-  out.commands.push({ words: [], env: [], reads, writes, where: place.where, times: place.times, transparent: false });
+  out.commands.push({
+    words: [],
+    env: [],
+    reads,
+    writes,
+    where: walkContext.where,
+    times: walkContext.times,
+    transparent: false,
+  });
 }
 
 type BareArgv = Omit<FlatArgv, 'where' | 'transparent' | 'times' | 'host'>;
 
-function addArgv(argv: BareArgv, place: WalkContext, out: Flattened): void {
+function addArgv(argv: BareArgv, walkContext: WalkContext, out: Flattened): void {
   const name = argv.words[0];
   if (!name || !isLiteral(name) || name.text === '') {
     addRefusal(out, {
@@ -190,14 +211,14 @@ function addArgv(argv: BareArgv, place: WalkContext, out: Flattened): void {
     return;
   }
   refuseArguments(argv, out);
-  const carried = unwrapCommand(argv.words, place.shell);
+  const carried = unwrapCommand(argv.words, walkContext.shell);
   const transparent = carried.kind === 'runs' && carried.transparent;
   const host = carried.kind === 'runs' && carried.host ? { host: carried.host } : {};
-  out.commands.push({ ...argv, where: place.where, times: place.times, transparent, ...host });
+  out.commands.push({ ...argv, where: walkContext.where, times: walkContext.times, transparent, ...host });
   if (carried.kind === 'unclear') addRefusal(out, createUnclearRefusal(argv.words, carried.reason));
   if (carried.kind !== 'runs') return;
-  const times = carried.often ? Number.POSITIVE_INFINITY : place.times;
-  for (const run of carried.runs) flattenInvocation(run, argv, { ...place, times }, out);
+  const times = carried.often ? Number.POSITIVE_INFINITY : walkContext.times;
+  for (const run of carried.runs) flattenInvocation(run, argv, { ...walkContext, times }, out);
 }
 
 function refuseArguments({ words, env }: BareArgv, out: Flattened): void {
@@ -205,10 +226,10 @@ function refuseArguments({ words, env }: BareArgv, out: Flattened): void {
   for (const refusal of [builtin, ...env.map(checkVariableName)]) addRefusal(out, refusal);
 }
 
-function flattenInvocation(run: Invocation, carrier: BareArgv, place: WalkContext, out: Flattened): void {
-  const where = run.where ? [...place.where, run.where] : place.where;
-  const isShared = place.isShared || /^(eval|trap)$/.test(getProgramName(carrier.words));
-  const inner = { ...place, where, isShared, depth: place.depth + 1 };
+function flattenInvocation(run: Invocation, carrier: BareArgv, walkContext: WalkContext, out: Flattened): void {
+  const where = run.where ? [...walkContext.where, run.where] : walkContext.where;
+  const isShared = walkContext.isShared || /^(eval|trap)$/.test(getProgramName(carrier.words));
+  const inner = { ...walkContext, where, isShared, depth: walkContext.depth + 1 };
   if (run.kind === 'script') flattenScript(run.text, { ...inner, shell: run.shell }, out);
   else if (inner.depth > MAX_DEPTH) addRefusal(out, createTooDeepRefusal());
   else addArgv({ words: run.words, env: [...carrier.env, ...run.env], reads: [], writes: [] }, inner, out);

@@ -55,24 +55,27 @@ export interface ClaudeDeps extends RequestSettings {
  * output is treated as data: each response is validated against its tool's schema, and nothing in it is executed here.
  */
 export function createClaudeReasoner(deps: ClaudeDeps): Reasoner {
-  return { name: deps.model, reason: (digest, tools) => reason(deps, redactReasonerInput(digest, deps.redact), tools) };
+  return {
+    name: deps.model,
+    reason: (reasonerInput, tools) => reason(deps, redactReasonerInput(reasonerInput, deps.redact), tools),
+  };
 }
 
-async function reason(deps: ClaudeDeps, digest: ReasonerInput, tools: ReasonerTools): Promise<ReasonerResult> {
-  const loaded = await loadTranscript(deps.evidence, digest.transcript);
+async function reason(deps: ClaudeDeps, reasonerInput: ReasonerInput, tools: ReasonerTools): Promise<ReasonerResult> {
+  const loaded = await loadTranscript(deps.evidence, reasonerInput.transcript);
   const { prompt, transcript } = await resumeTranscript(deps, loaded ?? EMPTY_TRANSCRIPT);
-  const context = fitConversationContext(digest, transcript, {
+  const context = fitConversationContext(reasonerInput, transcript, {
     contextTokens: deps.contextTokens,
     prefixBytes: Buffer.byteLength(prompt.text),
     reserveTokens: EVIDENCE_READ_TOKENS + Math.min(deps.maxTokens, deps.contextTokens / 4),
   });
   await deps.evidence.put(prompt.text);
-  const { decided, turns, isForgetful } = await decide(deps, { digest, tools, prompt, ...context });
+  const { decided, turns, isForgetful } = await decide(deps, { digest: reasonerInput, tools, prompt, ...context });
   const grown: Transcript = {
     prompt: { sha256: prompt.sha256, version: prompt.version },
-    turns: [...turns, { turn: digest.turn, ended: decided.step.kind, messages: decided.messages }],
+    turns: [...turns, { turn: reasonerInput.turn, ended: decided.step.kind, messages: decided.messages }],
     open: decided.open,
-    seenUpTo: Math.max(transcript.seenUpTo, ...digest.evidence.map(getEvidenceNumber)),
+    seenUpTo: Math.max(transcript.seenUpTo, ...reasonerInput.evidence.map(getEvidenceNumber)),
   };
   const { calls } = tools.attempt;
   return {
@@ -143,9 +146,9 @@ function runTurnExchange(deps: ClaudeDeps, { digest, tools, prompt, turns, openi
     opening,
     toolbox: prompt.toolbox,
     body,
-    requestResponse: (messages, room) =>
+    requestResponse: (messages, tokenMultiplier) =>
       makePaidCall(deps, {
-        request: buildModelRequest(deps, { prompt, room, messages: [...before, ...messages] }),
+        request: buildModelRequest(deps, { prompt, room: tokenMultiplier, messages: [...before, ...messages] }),
         payer: {
           id: `${attempt.run}.${digest.turn}.${attempt.number}.${attempt.calls.length + 1}`,
           ticket: digest.ticket,
@@ -158,11 +161,11 @@ function runTurnExchange(deps: ClaudeDeps, { digest, tools, prompt, turns, openi
   });
 }
 
-function redactReasonerInput(digest: ReasonerInput, mask: (text: string) => string): ReasonerInput {
+function redactReasonerInput(reasonerInput: ReasonerInput, mask: (text: string) => string): ReasonerInput {
   return {
-    ...digest,
-    hints: digest.hints.map((hint) => ({ ...hint, text: mask(hint.text) })),
-    refusals: digest.refusals.map(mask),
-    proposals: digest.proposals.map((past) => ({ ...past, note: mask(past.note) })),
+    ...reasonerInput,
+    hints: reasonerInput.hints.map((hint) => ({ ...hint, text: mask(hint.text) })),
+    refusals: reasonerInput.refusals.map(mask),
+    proposals: reasonerInput.proposals.map((past) => ({ ...past, note: mask(past.note) })),
   };
 }

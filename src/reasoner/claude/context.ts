@@ -41,23 +41,27 @@ const FIRST_MESSAGE_SHARE = 0.5;
  *
  * Throws a final `ModelFailure` if even the shortest form does not fit.
  */
-export function fitConversationContext(digest: ReasonerInput, transcript: Transcript, bounds: ContextBounds): Context {
-  const room = (bounds.contextTokens - bounds.reserveTokens) * BYTES_PER_TOKEN - bounds.prefixBytes;
+export function fitConversationContext(
+  reasonerInput: ReasonerInput,
+  transcript: Transcript,
+  bounds: ContextBounds,
+): Context {
+  const availableBytes = (bounds.contextTokens - bounds.reserveTokens) * BYTES_PER_TOKEN - bounds.prefixBytes;
   const { turns, open, seenUpTo } = transcript;
-  const text = renderReasonerInput(digest, { detail: 'excerpts', seenUpTo });
-  if (countBytes(JSON.stringify(turns)) + countBytes(text) <= room)
+  const text = renderReasonerInput(reasonerInput, { detail: 'excerpts', seenUpTo });
+  if (countBytes(JSON.stringify(turns)) + countBytes(text) <= availableBytes)
     return { turns, opening: buildOpeningMessage(open.map(buildAcceptedResult), text), note: null };
-  return restartConversation(digest, turns, { room, contextTokens: bounds.contextTokens });
+  return restartConversation(reasonerInput, turns, { room: availableBytes, contextTokens: bounds.contextTokens });
 }
 
 function restartConversation(
-  digest: ReasonerInput,
+  reasonerInput: ReasonerInput,
   turns: readonly TranscriptTurn[],
   { room, contextTokens }: { readonly room: number; readonly contextTokens: number },
 ): Context {
   const earlier = turns.length === 0 ? '' : `EARLIER TURNS, omitted here: ${turns.map(formatTurn).join(', ')}.\n\n`;
   for (const detail of DETAIL_LEVELS) {
-    const text = `${earlier}${renderReasonerInput(digest, { detail, seenUpTo: 0 })}`;
+    const text = `${earlier}${renderReasonerInput(reasonerInput, { detail, seenUpTo: 0 })}`;
     if (countBytes(text) > (detail === 'cited' ? room : room * FIRST_MESSAGE_SHARE)) continue;
     const left = turns.map((turn) => ({ ...turn, messages: [] }));
     return { turns: left, opening: buildOpeningMessage([], text), note: describeOmissions(turns, detail) };

@@ -104,13 +104,13 @@ const TRUNCATED_ESCALATION: NextStep = {
 };
 
 function buildEscalation(reading: Exclude<ParsedResponse, { kind: 'decided' | 'cut' }>): NextStep {
-  const words =
+  const failureText =
     reading.kind === 'invalid'
       ? reading.words
       : 'it kept reading evidence or updating hypotheses and gave no next step';
   return {
     kind: 'escalate',
-    why: `the model gave ${MAX_CORRECTIONS + 1} unusable responses; last error: ${words}`,
+    why: `the model gave ${MAX_CORRECTIONS + 1} unusable responses; last error: ${failureText}`,
   };
 }
 

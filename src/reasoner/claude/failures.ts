@@ -28,14 +28,14 @@ export function classifyCallFailure(error: unknown, model: string): CallFailure 
 }
 
 function classifyApiError(error: APIError, status: number, model: string): CallFailure {
-  const words = `${model}: HTTP ${status}: ${error.apiMessage ?? error.type ?? 'no reason given'}${formatRequestId(error)}`;
-  return { failure: toModelFailure(error, status, words), owed: { kind: 'released', why: `HTTP ${status}` } };
+  const errorText = `${model}: HTTP ${status}: ${error.apiMessage ?? error.type ?? 'no reason given'}${formatRequestId(error)}`;
+  return { failure: toModelFailure(error, status, errorText), owed: { kind: 'released', why: `HTTP ${status}` } };
 }
 
-function toModelFailure(error: APIError, status: number, words: string): ModelFailure {
-  if (!NON_RETRYABLE_STATUSES.includes(status)) return new ModelFailure('retry', words, getRetryAfterMs(error));
-  if (status === 400 && STALE_THINKING_ERROR.test(words)) return new StaleThinking(words);
-  return new ModelFailure('final', `${words}. ${ADVICE[status] ?? ''}`.trim());
+function toModelFailure(error: APIError, status: number, errorText: string): ModelFailure {
+  if (!NON_RETRYABLE_STATUSES.includes(status)) return new ModelFailure('retry', errorText, getRetryAfterMs(error));
+  if (status === 400 && STALE_THINKING_ERROR.test(errorText)) return new StaleThinking(errorText);
+  return new ModelFailure('final', `${errorText}. ${ADVICE[status] ?? ''}`.trim());
 }
 
 /**
@@ -61,9 +61,9 @@ const NOT_SENT_CODES = ['ECONNREFUSED', 'ENOTFOUND', 'EAI_AGAIN', 'EHOSTUNREACH'
 
 function classifyConnectionError(error: APIConnectionError, model: string): CallFailure {
   const code = getErrorCode(error);
-  const words = `the connection failed${code ? ` (${code})` : ''}`;
-  if (code === null || !NOT_SENT_CODES.includes(code)) return createUnknownCostFailure(words, model);
-  return { failure: new ModelFailure('retry', `${model}: ${words}`), owed: { kind: 'released', why: code } };
+  const errorText = `the connection failed${code ? ` (${code})` : ''}`;
+  if (code === null || !NOT_SENT_CODES.includes(code)) return createUnknownCostFailure(errorText, model);
+  return { failure: new ModelFailure('retry', `${model}: ${errorText}`), owed: { kind: 'released', why: code } };
 }
 
 function getErrorCode(error: unknown): string | null {
@@ -74,9 +74,9 @@ function getErrorCode(error: unknown): string | null {
   return null;
 }
 
-const createUnknownCostFailure = (words: string, model: string): CallFailure => ({
-  failure: new ModelFailure('retry', `${model}: ${words}`),
-  owed: { kind: 'unknown', why: words },
+const createUnknownCostFailure = (errorText: string, model: string): CallFailure => ({
+  failure: new ModelFailure('retry', `${model}: ${errorText}`),
+  owed: { kind: 'unknown', why: errorText },
 });
 
 const formatRequestId = ({ requestID }: APIError): string => (requestID ? ` (request ${requestID})` : '');

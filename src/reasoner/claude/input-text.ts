@@ -29,34 +29,38 @@ export interface RenderOptions {
  * Renders one turn's reasoner input as text. Medic's own text is plain, and output from other machines is marked as
  * untrusted.
  */
-export function renderReasonerInput(digest: ReasonerInput, { detail, seenUpTo }: RenderOptions): string {
-  const { left } = digest;
+export function renderReasonerInput(reasonerInput: ReasonerInput, { detail, seenUpTo }: RenderOptions): string {
+  const { left } = reasonerInput;
   return [
-    `TURN ${digest.turn} of ticket ${digest.ticket}, subject ${digest.subject}, environment ${digest.environment}, ${digest.at}`,
-    digest.reopenedAt === undefined ? '' : `REOPENED at ${digest.reopenedAt} ${REOPENED_NOTE}`,
-    formatSection('VIOLATED NOW', formatViolations(digest)),
+    `TURN ${reasonerInput.turn} of ticket ${reasonerInput.ticket}, subject ${reasonerInput.subject}, environment ${reasonerInput.environment}, ${reasonerInput.at}`,
+    reasonerInput.reopenedAt === undefined ? '' : `REOPENED at ${reasonerInput.reopenedAt} ${REOPENED_NOTE}`,
+    formatSection('VIOLATED NOW', formatViolations(reasonerInput)),
     formatSection(
       'CLEARED',
-      digest.cleared.map(({ violation, at }) => `${violation.message} (${at})`),
+      reasonerInput.cleared.map(({ violation, at }) => `${violation.message} (${at})`),
     ),
-    formatSection(`CLUSTER STATE ${digest.picture.evidence}`, digest.picture.lines),
+    formatSection(`CLUSTER STATE ${reasonerInput.picture.evidence}`, reasonerInput.picture.lines),
     formatSection(
       'EXPECTED given the cluster state',
-      digest.expected.map(({ kind, target, reason }) => `${kind}${target === null ? '' : ` ${target}`}: ${reason}`),
+      reasonerInput.expected.map(
+        ({ kind, target, reason }) => `${kind}${target === null ? '' : ` ${target}`}: ${reason}`,
+      ),
     ),
     formatSection(
       'OTHER OPEN TICKETS',
-      digest.others.map(({ ticket, target }) => `${ticket} about ${target ?? 'no target'}`),
+      reasonerInput.others.map(({ ticket, target }) => `${ticket} about ${target ?? 'no target'}`),
     ),
-    formatSection(KNOWLEDGE_HEADING, formatKnowledge(digest)),
-    formatSection('HYPOTHESES', digest.board.map(formatHypothesis)),
-    formatSection('EVIDENCE', formatEvidenceLines(digest, detail)),
-    detail === 'excerpts' ? formatExcerpts(digest.evidence.filter((one) => getEvidenceNumber(one) > seenUpTo)) : '',
-    formatSection('PROPOSALS SO FAR', digest.proposals.map(formatProposal)),
-    formatSection('NOT CARRIED OUT', digest.refusals),
+    formatSection(KNOWLEDGE_HEADING, formatKnowledge(reasonerInput)),
+    formatSection('HYPOTHESES', reasonerInput.board.map(formatHypothesis)),
+    formatSection('EVIDENCE', formatEvidenceLines(reasonerInput, detail)),
+    detail === 'excerpts'
+      ? formatExcerpts(reasonerInput.evidence.filter((one) => getEvidenceNumber(one) > seenUpTo))
+      : '',
+    formatSection('PROPOSALS SO FAR', reasonerInput.proposals.map(formatProposal)),
+    formatSection('NOT CARRIED OUT', reasonerInput.refusals),
     formatSection(
       'HINTS',
-      digest.hints.map(({ by, text, at }) => `${at} ${by}: ${text}`),
+      reasonerInput.hints.map(({ by, text, at }) => `${at} ${by}: ${text}`),
     ),
     `LEFT ${left.turns} turns, ${left.looks} queries, ${left.acts} actions, ${left.tokens} tokens, ${left.usd.toFixed(2)} $, ${Math.round(left.wallMs / 1000)} s`,
   ]
@@ -99,19 +103,19 @@ const formatIds = (ids: readonly string[]): string => (ids.length === 0 ? '-' : 
 const formatProposal = ({ number, title, cause, ruling, end, note }: ReasonerInput['proposals'][number]): string =>
   `#${number} ${title} (${formatCause(cause)}): policy decision ${ruling ?? 'none yet'}, ${end ?? 'open'}${note ? `, ${note}` : ''}${end === 'expired' ? '; it may be proposed again' : ''}`;
 
-function formatEvidenceLines(digest: ReasonerInput, detail: DetailLevel): string[] {
-  const looks = digest.evidence.filter(({ call }) => call !== null);
-  if (detail !== 'cited') return looks.map(formatEvidence);
-  const cited = new Set(digest.board.flatMap((h) => [...h.for, ...h.against]));
-  const newest = new Map(looks.map((one) => [one.call ? serializeCall(one.call) : one.id, one.id]));
-  const kept = looks.filter(({ id }) => cited.has(id) || [...newest.values()].includes(id));
-  const dropped = looks.length - kept.length;
+function formatEvidenceLines(reasonerInput: ReasonerInput, detail: DetailLevel): string[] {
+  const queryEvidence = reasonerInput.evidence.filter(({ call }) => call !== null);
+  if (detail !== 'cited') return queryEvidence.map(formatEvidence);
+  const cited = new Set(reasonerInput.board.flatMap((h) => [...h.for, ...h.against]));
+  const newest = new Map(queryEvidence.map((one) => [one.call ? serializeCall(one.call) : one.id, one.id]));
+  const kept = queryEvidence.filter(({ id }) => cited.has(id) || [...newest.values()].includes(id));
+  const dropped = queryEvidence.length - kept.length;
   return [...kept.map(formatEvidence), ...(dropped > 0 ? [`${dropped} older results of the same queries`] : [])];
 }
 
 function formatEvidence({ id, at, call, line, failure }: Evidence): string {
-  const asked = call ? describeCall(call) : 'cluster state';
-  return `${id} ${at.slice(11, 19)} ${asked} -> ${markUntrustedLine(failure ?? line)}`;
+  const callText = call ? describeCall(call) : 'cluster state';
+  return `${id} ${at.slice(11, 19)} ${callText} -> ${markUntrustedLine(failure ?? line)}`;
 }
 
 /** Renders new evidence, in full or as excerpts. */

@@ -65,10 +65,11 @@ export const toSystemBlocks = (parts: readonly string[]): TextBlockParam[] =>
 const READ_ONLY_PROGRAMS = 'cat, head, tail, grep, cut, sort, wc, ls, stat, df, du, ps, free, uptime, ss, jq';
 
 function describeHostQueries(programs: readonly string[]): string {
-  const ways = [...programs.map((program) => `\`${program}\``), `read-only commands (${READ_ONLY_PROGRAMS})`].join(
-    ', ',
-  );
-  return `To query a host, use: ${ways}. Pipes are allowed. Commands must not write, wait or need a password.`;
+  const allowedCommands = [
+    ...programs.map((program) => `\`${program}\``),
+    `read-only commands (${READ_ONLY_PROGRAMS})`,
+  ].join(', ');
+  return `To query a host, use: ${allowedCommands}. Pipes are allowed. Commands must not write, wait or need a password.`;
 }
 
 function formatCatalogue({ causes, upstream, actions, hosts, apis, programs }: Catalogue): string {

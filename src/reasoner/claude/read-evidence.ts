@@ -36,10 +36,10 @@ async function tryReadBody(id: EvidenceRead['id'], body: ReasonerTools['body']) 
 }
 
 function truncateLines(lines: readonly string[]): { shown: readonly string[]; left: number } {
-  let room = MAX_READ_CHARS;
+  let remainingChars = MAX_READ_CHARS;
   const end = lines.findIndex((line) => {
-    room -= line.length + 1;
-    return room < 0;
+    remainingChars -= line.length + 1;
+    return remainingChars < 0;
   });
   const shown = end === -1 ? lines : lines.slice(0, Math.max(end, 1));
   return { shown, left: lines.length - shown.length };

@@ -42,19 +42,19 @@ export function parseModelResponse(message: Message, toolbox: Toolbox): ParsedRe
       wrong: [],
       also: 'no tool was called: respond with tool calls only, and end with exactly one next step',
     });
-  const asked = uses.map((use) => ({ use, asked: toolbox.parseCall(use.name, use.input) }));
-  const wrong = asked.flatMap((one) =>
+  const toolRequests = uses.map((use) => ({ use, asked: toolbox.parseCall(use.name, use.input) }));
+  const wrong = toolRequests.flatMap((one) =>
     one.asked.kind === 'wrong' ? [{ id: one.use.id, words: one.asked.words }] : [],
   );
-  const steps = mergeQuerySteps(asked.flatMap((one) => (one.asked.kind === 'next' ? [one.asked.step] : [])));
+  const steps = mergeQuerySteps(toolRequests.flatMap((one) => (one.asked.kind === 'next' ? [one.asked.step] : [])));
   const tooMany = steps.length > 1 ? `${steps.length} next steps in one response: give exactly one` : null;
   if (wrong.length > 0) return rejectResponse(uses, { wrong, also: tooMany });
 
-  const reads = asked.flatMap((one) =>
+  const reads = toolRequests.flatMap((one) =>
     one.asked.kind === 'read' ? [{ toolUse: one.use.id, read: one.asked.read }] : [],
   );
-  const updates = asked.flatMap((one) => (one.asked.kind === 'update' ? one.asked.updates : []));
-  const others = asked
+  const updates = toolRequests.flatMap((one) => (one.asked.kind === 'update' ? one.asked.updates : []));
+  const others = toolRequests
     .filter((one) => one.asked.kind !== 'read')
     .map((one) => buildAcknowledgement(one.use.id, one.asked.kind));
   if (reads.length > 0) return { kind: 'reads', reads, updates, results: others };
@@ -66,10 +66,10 @@ export function parseModelResponse(message: Message, toolbox: Toolbox): ParsedRe
 
 /** Merges several `look` steps into one if they fit, because models often call tools in parallel. */
 function mergeQuerySteps(steps: readonly NextStep[]): readonly NextStep[] {
-  const looks = steps.filter((step) => step.kind === 'look');
-  const calls = looks.flatMap((look) => look.calls);
-  if (looks.length < 2 || looks.length < steps.length || calls.length > MAX_CALLS_PER_QUERY) return steps;
-  return [{ kind: 'look', why: looks.map(({ why }) => why).join('; '), calls }];
+  const querySteps = steps.filter((step) => step.kind === 'look');
+  const calls = querySteps.flatMap((queryStep) => queryStep.calls);
+  if (querySteps.length < 2 || querySteps.length < steps.length || calls.length > MAX_CALLS_PER_QUERY) return steps;
+  return [{ kind: 'look', why: querySteps.map(({ why }) => why).join('; '), calls }];
 }
 
 type ToolUse = Extract<ContentBlock, { type: 'tool_use' }>;
@@ -79,9 +79,9 @@ type ToolUse = Extract<ContentBlock, { type: 'tool_use' }>;
  * which may depend on it.
  */
 function handleTruncatedResponse({ usage }: Message, uses: readonly ToolUse[], toolbox: Toolbox): ParsedResponse {
-  const words = `Your response was cut off at ${usage.output_tokens} tokens.`;
+  const cutOffMessage = `Your response was cut off at ${usage.output_tokens} tokens.`;
   if (uses.length === 0) {
-    const goOn = `${words} Your reasoning so far is kept: continue from there, and end with exactly one next step.`;
+    const goOn = `${cutOffMessage} Your reasoning so far is kept: continue from there, and end with exactly one next step.`;
     return { kind: 'cut', updates: [], results: [{ type: 'text', text: goOn }] };
   }
   const read = uses.slice(0, -1).map((use) => ({ use, asked: toolbox.parseCall(use.name, use.input) }));
@@ -89,7 +89,7 @@ function handleTruncatedResponse({ usage }: Message, uses: readonly ToolUse[], t
   const results = uses.map((use) =>
     whole.has(use.id)
       ? buildAcknowledgement(use.id, 'update')
-      : buildErrorResult(use.id, `${words} Not accepted: send this call again in full.`),
+      : buildErrorResult(use.id, `${cutOffMessage} Not accepted: send this call again in full.`),
   );
   return { kind: 'cut', updates: read.flatMap(({ asked }) => (asked.kind === 'update' ? asked.updates : [])), results };
 }
@@ -106,17 +106,22 @@ interface ResponseErrors {
  */
 function rejectResponse(uses: readonly ToolUse[], { wrong, also }: ResponseErrors): ParsedResponse {
   const own = new Map(wrong.map((one) => [one.id, one.words]));
-  const words = [...own.values(), ...(also ? [also] : [])].join('; ');
-  const others = own.size > 0 ? `Not accepted: this response was invalid (${words}). Send all calls again.` : words;
+  const errorText = [...own.values(), ...(also ? [also] : [])].join('; ');
+  const others =
+    own.size > 0 ? `Not accepted: this response was invalid (${errorText}). Send all calls again.` : errorText;
   const results = uses.map((use) => buildErrorResult(use.id, own.get(use.id) ?? others));
-  return { kind: 'invalid', words, results: results.length > 0 ? results : [{ type: 'text', text: words }] };
+  return {
+    kind: 'invalid',
+    words: errorText,
+    results: results.length > 0 ? results : [{ type: 'text', text: errorText }],
+  };
 }
 
-const buildErrorResult = (id: string, words: string): ContentBlockParam => ({
+const buildErrorResult = (id: string, errorText: string): ContentBlockParam => ({
   type: 'tool_result',
   tool_use_id: id,
   is_error: true,
-  content: words,
+  content: errorText,
 });
 
 const buildAcknowledgement = (id: string, kind: string): ContentBlockParam => ({

@@ -67,9 +67,10 @@ const MAX_ERROR_PATHS = 3;
 
 /** Lists each distinct validation error once, with its locations, because many updates often share the same mistake. */
 function formatValidationErrors({ issues }: z.ZodError): string {
-  const places = new Map<string, string[]>();
-  for (const { message, path } of issues) places.set(message, [...(places.get(message) ?? []), z.core.toDotPath(path)]);
-  return [...places]
+  const locations = new Map<string, string[]>();
+  for (const { message, path } of issues)
+    locations.set(message, [...(locations.get(message) ?? []), z.core.toDotPath(path)]);
+  return [...locations]
     .map(([message, at]) => {
       const more = at.length > MAX_ERROR_PATHS ? ` and ${at.length - MAX_ERROR_PATHS} more` : '';
       return `${message} (at ${at.slice(0, MAX_ERROR_PATHS).join(', ') || 'the top level'}${more})`;

@@ -4,8 +4,8 @@ import { escapeControls } from '../../domain/text/plain-text.js';
  * Marks text from a machine, a log or its authors as untrusted, to distinguish it from Medic's own text. Control
  * characters are escaped, and the content cannot close the tag.
  */
-export const markUntrusted = (text: string, of: string): string =>
-  `<untrusted of="${of}">\n${escapeUntrusted(text)}\n</untrusted>`;
+export const markUntrusted = (text: string, label: string): string =>
+  `<untrusted of="${label}">\n${escapeUntrusted(text)}\n</untrusted>`;
 
 /** Like `untrusted`, but for a single inline line. */
 export const markUntrustedLine = (text: string): string =>

@@ -10,5 +10,5 @@ export const sumModelUsage = (calls: readonly ModelCall[]): Usage => ({
   usd: sum(calls, ({ usd }) => usd),
 });
 
-const sum = (calls: readonly ModelCall[], of: (call: ModelCall) => number): number =>
-  calls.reduce((total, call) => total + of(call), 0);
+const sum = (calls: readonly ModelCall[], getValue: (call: ModelCall) => number): number =>
+  calls.reduce((total, call) => total + getValue(call), 0);

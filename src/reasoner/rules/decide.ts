@@ -25,18 +25,19 @@ const MAX_ATTEMPTS = 3;
 
 /** Decides the next step from the hypotheses, once all queries have been run. */
 export function decideNextStep<P>({ digest, board, target, playbooks }: DecisionInput<P>): NextStep {
-  const standing = sortByConfidence(board.filter(({ assessment }) => assessment.status === 'supported'));
-  const [leading, rival] = standing;
+  const supportedHypotheses = sortByConfidence(board.filter(({ assessment }) => assessment.status === 'supported'));
+  const [leading, rival] = supportedHypotheses;
   if (!leading) return decideWithoutCause({ digest, board, target });
   if (rival && leading.assessment.confidence - rival.assessment.confidence < MIN_CONFIDENCE_GAP)
     return escalate(`the evidence does not distinguish ${getCauseName(leading)} from ${getCauseName(rival)}`);
   const { outcome } = leading.suspect;
-  const cure = chooseRepairPlan(leading, playbooks);
+  const repairPlan = chooseRepairPlan(leading, playbooks);
   if (outcome) return conclude({ digest, leading, ending: outcome });
-  if (!cure) return escalate(`${getCauseName(leading)}: ${leading.assessment.because}. There is no automatic fix`);
-  const obstacle = getReasonNotToPropose(digest, leading);
-  if (obstacle) return escalate(`${getCauseName(leading)}: ${obstacle}`);
-  return requeryOpenHypotheses(digest, board) ?? propose({ digest, board, leading, cure });
+  if (!repairPlan)
+    return escalate(`${getCauseName(leading)}: ${leading.assessment.because}. There is no automatic fix`);
+  const reasonNotToPropose = getReasonNotToPropose(digest, leading);
+  if (reasonNotToPropose) return escalate(`${getCauseName(leading)}: ${reasonNotToPropose}`);
+  return requeryOpenHypotheses(digest, board) ?? propose({ digest, board, leading, cure: repairPlan });
 }
 
 /** Kernel and client metrics are 10-second averages, so they lag both onset and recovery. */
@@ -56,12 +57,12 @@ function decideWithoutCause<P>({ digest, board, target }: Omit<DecisionInput<P>,
  * If a plan was returned because of an open hypothesis, reruns its queries before proposing again, since the results
  * may have changed.
  */
-function requeryOpenHypotheses<P>(digest: ReasonerInput, board: Hypotheses<P>): NextStep | null {
-  const { end, note } = digest.proposals.at(-1) ?? {};
-  const doubt = board.find((one) => one.assessment.status === 'open' && note?.includes(getCauseName(one)));
-  if (end !== 'returned' || !doubt || isFresh(digest, doubt)) return null;
+function requeryOpenHypotheses<P>(reasonerInput: ReasonerInput, hypotheses: Hypotheses<P>): NextStep | null {
+  const { end, note } = reasonerInput.proposals.at(-1) ?? {};
+  const doubt = hypotheses.find((one) => one.assessment.status === 'open' && note?.includes(getCauseName(one)));
+  if (end !== 'returned' || !doubt || isFresh(reasonerInput, doubt)) return null;
   return requeryCandidate(
-    digest,
+    reasonerInput,
     doubt.suspect,
     `rechecking an open hypothesis that blocked the last plan: ${doubt.suspect.claim}`,
   );
@@ -105,22 +106,22 @@ function propose<P>({ digest, board, leading, cure }: ProposeInput<P>): NextStep
   }
   const { wouldHaveRefuted, ...plan } = cure;
   const { suspect, assessment } = leading;
-  const grounds = { evidence: assessment.for, test: { evidence: test, wouldHaveRefuted }, alternative };
-  return { kind: 'propose', proposal: { ...plan, cause: suspect.cause, ...grounds } };
+  const justification = { evidence: assessment.for, test: { evidence: test, wouldHaveRefuted }, alternative };
+  return { kind: 'propose', proposal: { ...plan, cause: suspect.cause, ...justification } };
 }
 
 /** Returns the first answered query that the assessment cites. */
 function findRefutationTest<P>({ evidence }: ReasonerInput, { assessment }: ScoredCause<P>): EvidenceId | null {
-  const looks = new Set(evidence.filter(({ call, exit }) => call !== null && exit !== null).map(({ id }) => id));
-  return [...assessment.for, ...assessment.against].find((id) => looks.has(id)) ?? null;
+  const queryIds = new Set(evidence.filter(({ call, exit }) => call !== null && exit !== null).map(({ id }) => id));
+  return [...assessment.for, ...assessment.against].find((id) => queryIds.has(id)) ?? null;
 }
 
 /** Returns the most likely other candidate cause that has evidence for or against it. */
-function findAlternative<P>(board: Hypotheses<P>, leading: ScoredCause<P>): AlternativeCause | null {
-  const weighed = board.filter(
+function findAlternative<P>(hypotheses: Hypotheses<P>, leading: ScoredCause<P>): AlternativeCause | null {
+  const assessedAlternatives = hypotheses.filter(
     (other) => other !== leading && other.assessment.for.length + other.assessment.against.length > 0,
   );
-  const [other] = sortByConfidence(weighed);
+  const [other] = sortByConfidence(assessedAlternatives);
   return other ? { cause: other.suspect.cause, why: `${other.assessment.status}, ${other.assessment.because}` } : null;
 }
 
@@ -141,8 +142,8 @@ function conclude<P>({ digest, leading, ending }: ConcludeInput<P>): NextStep {
   if (countReturnedProposals(digest) >= MAX_ATTEMPTS)
     return escalate(`${getCauseName(leading)}: the conclusion was not accepted: ${digest.refusals.at(-1) ?? ''}`);
   if (conclusion === 'expected' && !isSeen) {
-    const words = `${assessment.because}, which the cluster state does not show`;
-    return requeryCandidate(digest, suspect, words) ?? escalate(`${getCauseName(leading)}: ${words}`);
+    const explanation = `${assessment.because}, which the cluster state does not show`;
+    return requeryCandidate(digest, suspect, explanation) ?? escalate(`${getCauseName(leading)}: ${explanation}`);
   }
   return {
     kind: 'conclude',
@@ -154,8 +155,8 @@ function conclude<P>({ digest, leading, ending }: ConcludeInput<P>): NextStep {
 }
 
 /** Returns the reason not to propose the repair (again), or `null` if there is none. */
-function getReasonNotToPropose<P>(digest: ReasonerInput, { suspect: { cause } }: ScoredCause<P>): string | null {
-  const tried = digest.proposals.filter((past) => formatCause(past.cause) === formatCause(cause));
+function getReasonNotToPropose<P>(reasonerInput: ReasonerInput, { suspect: { cause } }: ScoredCause<P>): string | null {
+  const tried = reasonerInput.proposals.filter((past) => formatCause(past.cause) === formatCause(cause));
   const settled = tried.map(getReasonNotToRepeat).find((why) => why !== null);
   if (settled) return settled;
   const unrun = tried.filter(({ end }) => end === 'not-run');
@@ -164,8 +165,8 @@ function getReasonNotToPropose<P>(digest: ReasonerInput, { suspect: { cause } }:
   const unanswered = tried.filter(({ end }) => end === 'expired');
   if (unanswered.length >= MAX_ATTEMPTS)
     return `the repair was proposed ${MAX_ATTEMPTS} times and expired each time (${unanswered.at(-1)?.note ?? ''})`;
-  const isAccepted = countReturnedProposals(digest) - unanswered.length < MAX_ATTEMPTS;
-  return isAccepted ? null : `the repair was not accepted: ${digest.refusals.at(-1) ?? ''}`;
+  const isAccepted = countReturnedProposals(reasonerInput) - unanswered.length < MAX_ATTEMPTS;
+  return isAccepted ? null : `the repair was not accepted: ${reasonerInput.refusals.at(-1) ?? ''}`;
 }
 
 /**
@@ -173,16 +174,16 @@ function getReasonNotToPropose<P>(digest: ReasonerInput, { suspect: { cause } }:
  * reason.
  */
 function getReasonNotToRepeat({ number, by, end, note }: PastProposal): string | null {
-  const said = note === '' ? '' : ` (${note})`;
+  const noteSuffix = note === '' ? '' : ` (${note})`;
   switch (end) {
     case 'ran':
-      return `proposal #${number} ran${said}, but did not help`;
+      return `proposal #${number} ran${noteSuffix}, but did not help`;
     case 'undone':
-      return `proposal #${number} ran and was rolled back${said}`;
+      return `proposal #${number} ran and was rolled back${noteSuffix}`;
     case 'refused':
-      return by === undefined ? `proposal #${number} was refused${said}` : null;
+      return by === undefined ? `proposal #${number} was refused${noteSuffix}` : null;
     case 'denied':
-      return `proposal #${number} was denied${said}`;
+      return `proposal #${number} was denied${noteSuffix}`;
     // The information that it lacked may be available now.
     case 'returned':
     case 'expired':
@@ -202,8 +203,8 @@ const escalate = (why: string): NextStep => ({ kind: 'escalate', why });
  * Describes the causes that the available signals cannot distinguish, and what would distinguish them. Returns `null`
  * if more access would not settle any remaining candidate.
  */
-function describeUndecidedCauses<P>(board: Hypotheses<P>): string | null {
-  const left = board.filter(({ assessment }) => assessment.status === 'open' && assessment.decidedBy);
+function describeUndecidedCauses<P>(hypotheses: Hypotheses<P>): string | null {
+  const left = hypotheses.filter(({ assessment }) => assessment.status === 'open' && assessment.decidedBy);
   const deciders = [...new Set(left.flatMap(({ assessment }) => assessment.decidedBy ?? []))];
   const names = left.map(getCauseName);
   if (names.length === 0) return null;

@@ -38,23 +38,23 @@ export function prioritizeExpectedCause<P>(
  * else is as likely. Otherwise it returns all of them, as if there were no past incidents.
  */
 export function selectHypothesesToQuery<P>(
-  board: Hypotheses<P>,
+  hypotheses: Hypotheses<P>,
   expects: string | undefined,
-  cures: RepairCatalogue,
+  repairs: RepairCatalogue,
 ): Hypotheses<P> {
-  if (expects === undefined) return board;
+  if (expects === undefined) return hypotheses;
   const first = prioritizeExpectedCause(
-    board.map(({ suspect }) => suspect),
+    hypotheses.map(({ suspect }) => suspect),
     expects,
-    cures,
+    repairs,
   );
-  const expected = board.filter(({ suspect }) => suspect.cause.class === expects);
+  const expected = hypotheses.filter(({ suspect }) => suspect.cause.class === expects);
   const known = Math.max(0, ...expected.filter(isSupported).map(({ assessment }) => assessment.confidence));
   const isRival = (one: Hypotheses<P>[number]) =>
     !expected.includes(one) && isSupported(one) && known - one.assessment.confidence < MIN_CONFIDENCE_GAP;
-  if (!first || board.some(isRival)) return board;
+  if (!first || hypotheses.some(isRival)) return hypotheses;
   const mayBe = expected.some(({ assessment }) => assessment.status !== 'refuted');
-  return mayBe ? board.filter(({ suspect }) => first.includes(suspect)) : board;
+  return mayBe ? hypotheses.filter(({ suspect }) => first.includes(suspect)) : hypotheses;
 }
 
 const isSupported = <P>({ assessment }: Hypotheses<P>[number]): boolean => assessment.status === 'supported';

@@ -33,8 +33,8 @@ export async function gatherFacts<P>({ digest, picture, calls, body }: GatherFac
 }
 
 /** Returns the newest fresh evidence for a call. A missing response also counts as evidence. */
-export function getLatestEvidence(digest: ReasonerInput, call: Call): Evidence | null {
-  return listFreshEvidence(digest, call).at(-1) ?? null;
+export function getLatestEvidence(reasonerInput: ReasonerInput, call: Call): Evidence | null {
+  return listFreshEvidence(reasonerInput, call).at(-1) ?? null;
 }
 
 /** Returns all fresh evidence for a call, newest last. */

@@ -13,7 +13,7 @@ export interface ScoredCause<P> {
 export type Hypotheses<P> = readonly ScoredCause<P>[];
 
 export function assessCandidates<P>(candidates: readonly CandidateCause<P>[], facts: Facts<P>): Hypotheses<P> {
-  return candidates.map((suspect) => ({ suspect, assessment: suspect.assess(facts) }));
+  return candidates.map((candidate) => ({ suspect: candidate, assessment: candidate.assess(facts) }));
 }
 
 /**
@@ -21,12 +21,12 @@ export function assessCandidates<P>(candidates: readonly CandidateCause<P>[], fa
  * are dropped.
  */
 export function toHypothesisUpdates<P>(
-  board: Hypotheses<P>,
+  hypotheses: Hypotheses<P>,
   { evidence, picture }: ReasonerInput,
 ): readonly HypothesisUpdate[] {
   const real = new Set<EvidenceId>([picture.evidence, ...evidence.map(({ id }) => id)]);
   const cited = (ids: readonly EvidenceId[]) => ids.filter((id) => real.has(id));
-  return board.map(({ suspect: { cause, claim }, assessment }) => ({
+  return hypotheses.map(({ suspect: { cause, claim }, assessment }) => ({
     cause,
     claim,
     status: assessment.status,

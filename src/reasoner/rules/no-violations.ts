@@ -20,9 +20,9 @@ export interface RecoveryInput<P> {
  */
 export function concludeIfHealthy<P>({ digest, checks, picture }: RecoveryInput<P>): NextStep | null {
   if (digest.violations.length > 0 || hasActed(digest) || hasIntermittentCause(digest.board)) return null;
-  const filing = checks.filter(({ use }) => use === 'files').map((invariant) => invariant.check(picture));
-  const isCalm = filing.every((check) => isFullyEvaluated(check) && check.broken.length === 0);
-  if (!isCalm) return null;
+  const ticketingResults = checks.filter(({ use }) => use === 'files').map((healthCheck) => healthCheck.check(picture));
+  const isHealthy = ticketingResults.every((check) => isFullyEvaluated(check) && check.broken.length === 0);
+  if (!isHealthy) return null;
   const gone = digest.cleared.map(({ violation }) => violation.message).join('; ');
   const { evidence, lines } = digest.picture;
   return {
@@ -45,7 +45,7 @@ export function waitForClear<P>({
 }: RecoveryInput<P> & { readonly board: Hypotheses<P> }) {
   const about = new Set(digest.violations.map(({ invariant }) => invariant));
   const counts = checks.filter(({ name, use }) => use === 'files' || about.has(name));
-  const isBroken = counts.some((invariant) => invariant.check(picture).broken.length > 0);
+  const isBroken = counts.some((healthCheck) => healthCheck.check(picture).broken.length > 0);
   const isExplained = board.some(({ assessment }) => assessment.status === 'supported');
   if (isExplained || hasActed(digest) || (isBroken && !isReceding({ digest, checks, picture }))) return null;
   const [first] = board;
@@ -64,7 +64,7 @@ const MAX_RECEDING_TURNS = 6;
  */
 function isReceding<P>({ digest, checks, picture }: RecoveryInput<P>): boolean {
   const about = new Set(digest.violations.map(({ invariant }) => invariant));
-  const found = checks.filter(({ name }) => about.has(name)).map((invariant) => invariant.check(picture));
+  const found = checks.filter(({ name }) => about.has(name)).map((healthCheck) => healthCheck.check(picture));
   return (
     digest.turn <= MAX_RECEDING_TURNS && found.some((check) => isFullyEvaluated(check) && check.broken.length === 0)
   );

@@ -38,43 +38,48 @@ export function planNextQueries<P>({
 const CHECKS_PER_RECURRENCE = 4;
 
 /** Waits for an intermittent symptom to return. No query is needed, because each turn gets a fresh cluster state. */
-function waitForRecurrence<P>(board: Hypotheses<P>): NextStep | null {
-  if (hasSupportedCause(board)) return null;
-  for (const { assessment } of board)
+function waitForRecurrence<P>(hypotheses: Hypotheses<P>): NextStep | null {
+  if (hasSupportedCause(hypotheses)) return null;
+  for (const { assessment } of hypotheses)
     if (assessment.status === 'open' && assessment.returnsWithinMs !== undefined)
       return { kind: 'wait', why: assessment.because, forMs: assessment.returnsWithinMs / CHECKS_PER_RECURRENCE };
   return null;
 }
 
 /** Reruns the queries if nothing is violated any more but some checks are still unknown. */
-function requeryIfUnknown(digest: ReasonerInput, calls: readonly Call[]): NextStep | null {
-  if (digest.violations.length > 0 || hasActed(digest) || calls.length === 0) return null;
+function requeryIfUnknown(reasonerInput: ReasonerInput, calls: readonly Call[]): NextStep | null {
+  if (reasonerInput.violations.length > 0 || hasActed(reasonerInput) || calls.length === 0) return null;
   return buildQueryStep(calls, 'no violations in the cluster state, but some checks could not be evaluated');
 }
 
 /** Reruns one candidate's queries. Returns `null` if the remaining turns are reserved for finishing the ticket. */
-export function requeryCandidate<P>(digest: ReasonerInput, candidate: CandidateCause<P>, why: string): NextStep | null {
-  return hasTurnsToSpare(digest) && candidate.queries.length > 0 ? buildQueryStep(candidate.queries, why) : null;
+export function requeryCandidate<P>(
+  reasonerInput: ReasonerInput,
+  candidate: CandidateCause<P>,
+  why: string,
+): NextStep | null {
+  return hasTurnsToSpare(reasonerInput) && candidate.queries.length > 0 ? buildQueryStep(candidate.queries, why) : null;
 }
 
-function waitIfTooEarly<P>(board: Hypotheses<P>): NextStep | null {
-  const early = board.filter(({ assessment }) => assessment.tooEarly);
-  if (early.length === 0 || hasSupportedCause(board)) return null;
+function waitIfTooEarly<P>(hypotheses: Hypotheses<P>): NextStep | null {
+  const early = hypotheses.filter(({ assessment }) => assessment.tooEarly);
+  if (early.length === 0 || hasSupportedCause(hypotheses)) return null;
   const why = early.map(({ assessment }) => assessment.because).join('; ');
   return buildQueryStep(listCandidateQueries(early.map(({ suspect }) => suspect)), `too early to tell: ${why}`);
 }
 
-function isMissing(digest: ReasonerInput, call: Call): boolean {
-  const answers = listFreshEvidence(digest, call);
+function isMissing(reasonerInput: ReasonerInput, call: Call): boolean {
+  const answers = listFreshEvidence(reasonerInput, call);
   if (answers.some(({ failure }) => isNotAvailable(failure))) return false;
   if (call.kind === 'shell' && answers.length < MAX_ATTEMPTS) return answers.every(({ exit }) => exit === null);
   return answers.length === 0;
 }
 
-const hasSupportedCause = <P>(board: Hypotheses<P>): boolean =>
-  board.some(({ assessment }) => assessment.status === 'supported');
+const hasSupportedCause = <P>(hypotheses: Hypotheses<P>): boolean =>
+  hypotheses.some(({ assessment }) => assessment.status === 'supported');
 
-const formatClaims = <P>(board: Hypotheses<P>): string => board.map(({ suspect }) => suspect.claim).join(' | ');
+const formatClaims = <P>(hypotheses: Hypotheses<P>): string =>
+  hypotheses.map(({ suspect }) => suspect.claim).join(' | ');
 
 function buildQueryStep(calls: readonly Call[], why: string): NextStep {
   return { kind: 'look', why, calls: calls.slice(0, MAX_CALLS_PER_QUERY) };

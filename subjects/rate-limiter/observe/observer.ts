@@ -23,7 +23,7 @@ export interface LimiterObserverOptions {
 export function createLimiterObserver(options: LimiterObserverOptions): SubjectObserver<LimiterState> {
   const { nodes, clients, redis, queryHosts, profile, clock } = options;
   const { requestMs } = WATCH_TIMINGS[profile];
-  const asking = (
+  const buildRequestOptions = (
     one: { readonly name: Target; readonly address: string },
     signal?: AbortSignal,
   ): NodeRequestOptions => ({
@@ -38,8 +38,8 @@ export function createLimiterObserver(options: LimiterObserverOptions): SubjectO
       const at = instant(clock());
       const [statusOf, looks, served, state] = await Promise.all([
         queryHosts(),
-        Promise.all(nodes.map((node) => observeNode(asking(node, signal)))),
-        observeClients(asking(clients, signal)),
+        Promise.all(nodes.map((node) => observeNode(buildRequestOptions(node, signal)))),
+        observeClients(buildRequestOptions(clients, signal)),
         redis.observe(tier, signal),
       ]);
       const seen = nodes.map((node, index) => ({
@@ -55,7 +55,7 @@ export function createLimiterObserver(options: LimiterObserverOptions): SubjectO
       if (call.api !== 'limiter') return redis.http(call, signal);
       const node = nodes.find(({ name }) => name === call.node);
       return node
-        ? send(call, { ...asking(node, signal) })
+        ? send(call, { ...buildRequestOptions(node, signal) })
         : Promise.resolve(buildFailureResult(`${call.node} is not a known node`));
     },
     close: () => redis.close(),

@@ -38,24 +38,24 @@ export interface NodeRequestOptions {
 }
 
 /** Returns a node's self-reported status, or the reason it is not responding. */
-export async function observeNode(asking: NodeRequestOptions): Promise<Reading<NodeStatus | NoResponse>> {
-  const sentAt = asking.clock();
-  const seen = { at: new Date(sentAt).toISOString() as Instant, source: asking.name };
-  const answer = await fetchJson(asking, '/status');
+export async function observeNode(requestOptions: NodeRequestOptions): Promise<Reading<NodeStatus | NoResponse>> {
+  const sentAt = requestOptions.clock();
+  const seen = { at: new Date(sentAt).toISOString() as Instant, source: requestOptions.name };
+  const answer = await fetchJson(requestOptions, '/status');
   if (typeof answer === 'string') return known({ silent: answer }, seen);
   const status = StatusSchema.safeParse(answer.json);
   if (!status.success) return gap('its response could not be parsed', seen);
   const { clock, ...rest } = status.data;
-  return known({ ...rest, clockAheadMs: clockOffsetMs(clock, sentAt, asking.clock()) }, seen);
+  return known({ ...rest, clockAheadMs: clockOffsetMs(clock, sentAt, requestOptions.clock()) }, seen);
 }
 
 /** The node read its clock at some point between the request and the reply, so only a time outside that range shows skew. */
 const clockOffsetMs = (nodeTime: number, sentAt: number, receivedAt: number): number =>
   Math.round(nodeTime - Math.min(Math.max(nodeTime, sentAt), receivedAt));
 
-export async function observeClients(asking: NodeRequestOptions): Promise<Reading<ClientReport>> {
-  const seen = { at: new Date(asking.clock()).toISOString() as Instant, source: asking.name };
-  const answer = await fetchJson(asking, '/');
+export async function observeClients(requestOptions: NodeRequestOptions): Promise<Reading<ClientReport>> {
+  const seen = { at: new Date(requestOptions.clock()).toISOString() as Instant, source: requestOptions.name };
+  const answer = await fetchJson(requestOptions, '/');
   if (typeof answer === 'string') return gap(`the clients are not responding (${answer})`, seen);
   const report = ReportSchema.safeParse(answer.json);
   return report.success ? known(report.data, seen) : gap('the client report could not be parsed', seen);

@@ -69,12 +69,12 @@ function getNodeFacts(facts: LimiterFacts, node: Target): NodeFacts {
 function assessCrashLoop(facts: LimiterFacts, node: Target): Assessment {
   const { host } = getNodeFacts(facts, node);
   if (!host.value) return open(0.2, host.why);
-  const words = `the host shows ${node} ${describeProcessStatus(host.value)}`;
+  const message = `the host shows ${node} ${describeProcessStatus(host.value)}`;
   const crash = describeCrashLoop(host.value);
-  if (crash === null) return refuted(words, { against: [host.id] });
+  if (crash === null) return refuted(message, { against: [host.id] });
   const log = getReportedLog(facts, LABCTL, getProcessCommands(node).log);
   const last = log.value?.lines.at(-1)?.slice(0, 200) ?? log.why;
-  return supported(0.95, `${words}, ${crash}; its log: ${last}`, { for: [host.id, log.id] });
+  return supported(0.95, `${message}, ${crash}; its log: ${last}`, { for: [host.id, log.id] });
 }
 
 const buildStartRepair = (node: Target): RepairPlan => ({

@@ -33,12 +33,12 @@ const limitsChangedCandidate: LimiterCandidate = {
     const { state, stateId } = facts;
     const changes = getChangedLimits(state);
     if (changes === null) return open(0.3, 'no node is reporting its limits');
-    const grounds = [getEvidenceId(facts, buildLimitsQuery()), stateId];
-    if (changes.length === 0) return refuted('all limits match the deployed values', { against: grounds });
+    const evidenceIds = [getEvidenceId(facts, buildLimitsQuery()), stateId];
+    if (changes.length === 0) return refuted('all limits match the deployed values', { against: evidenceIds });
     const hit = changes.filter(({ key }) => appliesToAffectedTenant(state, key));
     if (hit.length === 0)
-      return open(0.3, `${describeLimitChanges(changes)}, but those keys are served correctly`, { for: grounds });
-    return supported(0.97, describeLimitChanges(hit), { for: grounds });
+      return open(0.3, `${describeLimitChanges(changes)}, but those keys are served correctly`, { for: evidenceIds });
+    return supported(0.97, describeLimitChanges(hit), { for: evidenceIds });
   },
   repair: {
     title: 'restore the deployed limits',
@@ -69,11 +69,11 @@ function buildCacheBrokenCandidate(state: LimiterState): LimiterCandidate {
     queries,
     assess(facts) {
       const now = listRespondingNodes(facts.state).filter(({ said }) => isCacheFull(said));
-      const grounds = [...queries.map((look) => getEvidenceId(facts, look)), facts.stateId];
+      const evidenceIds = [...queries.map((query) => getEvidenceId(facts, query)), facts.stateId];
       if (queries.length === 0) return open(0.3, 'no node is reporting its cache status');
-      if (now.length === 0) return refuted('no cache is full', { against: grounds });
+      if (now.length === 0) return refuted('no cache is full', { against: evidenceIds });
       const names = now.map(({ name }) => name).join(', ');
-      return supported(0.97, `cache full on ${names}; ${describeRedisLoad(facts.state)}`, { for: grounds });
+      return supported(0.97, `cache full on ${names}; ${describeRedisLoad(facts.state)}`, { for: evidenceIds });
     },
     ...(full.length > 0 && { repair: buildClearCachesRepair(full.map(({ name }) => name)) }),
   };
@@ -91,7 +91,7 @@ const buildClearCachesRepair = (nodes: readonly string[]): RepairPlan => ({
 function describeRedisLoad(state: LimiterState): string {
   const all = listRespondingNodes(state).map(({ said }) => said.lately);
   const calls = all.reduce((sum, { allowed, refused, failed }) => sum + allowed + refused + failed, 0);
-  const redisCalls = all.reduce((sum, lately) => sum + lately.redisCalls, 0);
+  const redisCalls = all.reduce((sum, counters) => sum + counters.redisCalls, 0);
   return `${Math.min(100, Math.round((100 * redisCalls) / Math.max(1, calls)))}% of calls go to Redis`;
 }
 
@@ -103,13 +103,13 @@ function buildClockSkewCandidate(state: LimiterState): LimiterCandidate {
     claim: "a node's clock is skewed, which shifts its rate-limit windows",
     queries,
     assess(facts) {
-      const grounds = [...queries.map((look) => getEvidenceId(facts, look)), facts.stateId];
+      const evidenceIds = [...queries.map((query) => getEvidenceId(facts, query)), facts.stateId];
       const now = listRespondingNodes(facts.state).find(({ said }) => hasClockSkew(said));
       if (queries.length === 0) return open(0.2, 'no node is reporting its time');
-      if (!now) return refuted("all node clocks match Medic's clock", { against: grounds });
+      if (!now) return refuted("all node clocks match Medic's clock", { against: evidenceIds });
       const { clockAheadMs } = now.said;
-      const words = `the clock on ${now.name} is ${Math.abs(clockAheadMs)} ms ${clockAheadMs > 0 ? 'ahead' : 'behind'}`;
-      return supported(0.95, `${words}, so it counts different calls than the other nodes`, { for: grounds });
+      const message = `the clock on ${now.name} is ${Math.abs(clockAheadMs)} ms ${clockAheadMs > 0 ? 'ahead' : 'behind'}`;
+      return supported(0.95, `${message}, so it counts different calls than the other nodes`, { for: evidenceIds });
     },
   };
 }
@@ -122,15 +122,15 @@ function buildTooFewNodesCandidate(state: LimiterState): LimiterCandidate {
     claim: 'the nodes receive more calls than they can handle',
     queries,
     assess(facts): Assessment {
-      const grounds = [...queries.map((look) => getEvidenceId(facts, look)), facts.stateId];
+      const evidenceIds = [...queries.map((query) => getEvidenceId(facts, query)), facts.stateId];
       const isFull = listRespondingNodes(facts.state).some(({ said }) => isCacheFull(said));
       if (isFull)
         return refuted(`${describeRedisLoad(facts.state)}: more nodes would only add load on Redis`, {
-          against: grounds,
+          against: evidenceIds,
         });
       if (hasNoFailedCalls(facts.state))
-        return refuted('decision latency is within the threshold', { against: grounds });
-      return undecided(describeRedisLoad(facts.state), "CPU usage on the nodes' hosts", { for: grounds });
+        return refuted('decision latency is within the threshold', { against: evidenceIds });
+      return undecided(describeRedisLoad(facts.state), "CPU usage on the nodes' hosts", { for: evidenceIds });
     },
   };
 }

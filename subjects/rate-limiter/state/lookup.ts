@@ -13,8 +13,8 @@ export const listRespondingNodes = ({
   nodes,
 }: LimiterState): readonly { readonly name: Target; readonly said: NodeStatus }[] =>
   nodes.flatMap((node) => {
-    const said = getNodeStatus(node);
-    return said ? [{ name: node.name, said }] : [];
+    const nodeStatus = getNodeStatus(node);
+    return nodeStatus ? [{ name: node.name, said: nodeStatus }] : [];
   });
 
 /** Returns the limits changed since the deploy, or `null` if no node is responding. All nodes use the same limits. */

@@ -50,8 +50,8 @@ export const fullSyncLoopCheck: RedisHealthCheck = {
         .map((primary) => ({ name: findDisconnectedReplica(state, primary) ?? primary.name, primary })),
       ({ primary: { name, info, lately } }) => {
         if (!info.known || lately === null) return unknownWithout(info);
-        const most = getLimits(state).fullSyncs * Math.max(1, info.value.replicas.length);
-        if (lately.fullSyncs <= most) return PASSED;
+        const maxFullSyncs = getLimits(state).fullSyncs * Math.max(1, info.value.replicas.length);
+        if (lately.fullSyncs <= maxFullSyncs) return PASSED;
         return broken('high', `${name} recently served ${lately.fullSyncs} full syncs to replicas`);
       },
     ),

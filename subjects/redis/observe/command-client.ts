@@ -19,14 +19,16 @@ export function createCommandClient({ getState, getConnection }: CommandClientOp
     if (api !== 'redis') return buildFailureResult(`unknown API ${api}; the only API is redis`);
     const seen = getState();
     const all = seen ? [...seen.servers, ...seen.sentinels] : [];
-    const asked = all.find(({ name, reach }) => (node ? name === node : reach.known && reach.value.kind === 'answers'));
-    const connection = asked && getConnection(asked.address);
+    const targetNode = all.find(({ name, reach }) =>
+      node ? name === node : reach.known && reach.value.kind === 'answers',
+    );
+    const connection = targetNode && getConnection(targetNode.address);
     if (!connection)
       return buildFailureResult(node ? `${node} is not a server in this Redis deployment` : 'no server is responding');
     const reply = await connection.send(parseCommandPath(path), { signal });
-    if (reply.kind === 'value') return { status: 200, body: formatReply(reply.value), node: asked.name };
-    if (reply.kind === 'error') return { status: 400, body: reply.text, node: asked.name };
-    return { ...buildFailureResult(reply.why), node: asked.name, ...(reply.sent ? {} : { sent: false }) };
+    if (reply.kind === 'value') return { status: 200, body: formatReply(reply.value), node: targetNode.name };
+    if (reply.kind === 'error') return { status: 400, body: reply.text, node: targetNode.name };
+    return { ...buildFailureResult(reply.why), node: targetNode.name, ...(reply.sent ? {} : { sent: false }) };
   };
 }
 

@@ -38,23 +38,31 @@ export interface NamingOptions {
  * follows the primary. It is identified by the address that other nodes report, because that one stays with it.
  */
 export function mergeNodeObservations(
-  looks: readonly NodeObservation[],
+  observations: readonly NodeObservation[],
   { given, getNodeName }: NamingOptions,
 ): DiscoveredNodes {
-  const mentions = looks.flatMap(({ names }) => names);
+  const mentions = observations.flatMap(({ names }) => names);
   const named = new Set(mentions.map(({ address }) => address));
   const followed = new Map(mentions.flatMap(({ address, follows }) => (follows ? [[address, follows]] : [])));
   const down = new Set(mentions.flatMap(({ address, isDown }) => (isDown ? [address] : [])));
-  const idOf = ({ info, before, address }: NodeObservation) => (info.known ? info.value : before)?.runId || address;
+  const getNodeId = ({ info, before, address }: NodeObservation) =>
+    (info.known ? info.value : before)?.runId || address;
   const first = new Map<string, NodeObservation>();
-  for (const look of [...looks].sort((a, b) => Number(named.has(b.address)) - Number(named.has(a.address))))
-    if (!first.has(idOf(look))) first.set(idOf(look), look);
-  const names = new Map(looks.map((look) => [look.address, getNodeName((first.get(idOf(look)) ?? look).address)]));
-  const nodes = [...first.values()].map((look) => ({
-    ...look,
-    name: getNodeName(look.address),
-    kind: look.kind ?? ('server' as const),
-    isStranger: look.kind === null && !given.includes(look.address) && !down.has(look.address),
+  for (const observation of [...observations].sort(
+    (a, b) => Number(named.has(b.address)) - Number(named.has(a.address)),
+  ))
+    if (!first.has(getNodeId(observation))) first.set(getNodeId(observation), observation);
+  const names = new Map(
+    observations.map((observation) => [
+      observation.address,
+      getNodeName((first.get(getNodeId(observation)) ?? observation).address),
+    ]),
+  );
+  const nodes = [...first.values()].map((observation) => ({
+    ...observation,
+    name: getNodeName(observation.address),
+    kind: observation.kind ?? ('server' as const),
+    isStranger: observation.kind === null && !given.includes(observation.address) && !down.has(observation.address),
   }));
   return {
     nodes: nodes.sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true })),
@@ -94,9 +102,20 @@ export function composeTopology(found: ComposeInput): Pick<RedisState, 'servers'
 function buildServer(node: DiscoveredNode, found: ComposeInput): Server {
   const { name, address, info, before, lately, settings, changes } = node;
   const set = found.sets.get(name) ?? name;
-  const witness = found.statusOf(name);
+  const processStatus = found.statusOf(name);
   const reach = getReachability(node, found);
-  return { name, address, set, reach, info: reach.known ? info : reach, before, lately, settings, changes, witness };
+  return {
+    name,
+    address,
+    set,
+    reach,
+    info: reach.known ? info : reach,
+    before,
+    lately,
+    settings,
+    changes,
+    witness: processStatus,
+  };
 }
 
 function buildSentinel(node: DiscoveredNode, found: ComposeInput): Sentinel {

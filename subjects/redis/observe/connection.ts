@@ -68,7 +68,7 @@ export function createRedisConnection(options: ConnectionOptions): Connection {
 
   return {
     close: drop,
-    async send(words, { timeoutMs = options.timeoutMs, signal } = {}) {
+    async send(commandArgs, { timeoutMs = options.timeoutMs, signal } = {}) {
       let sentAt = responsiveNow();
       const ms = () => Math.round(responsiveNow() - sentAt);
       let sent = false;
@@ -79,7 +79,7 @@ export function createRedisConnection(options: ConnectionOptions): Connection {
         sentAt = responsiveNow();
         cancelTimeout = startTimeout(() => ready.destroy(), timeoutMs);
         const inTime = { timeout: undefined, rejectInFlight: true, ...(signal ? { abortSignal: signal } : {}) };
-        return { kind: 'value', value: await ready.sendCommand<unknown>(words, inTime), ms: ms() };
+        return { kind: 'value', value: await ready.sendCommand<unknown>(commandArgs, inTime), ms: ms() };
       } catch (error) {
         if (error instanceof ErrorReply) return { kind: 'error', text: error.message, ms: ms() };
         // Drop the connection, because on a frozen server all later commands would queue behind this one.

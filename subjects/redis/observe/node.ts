@@ -60,16 +60,17 @@ export interface NodePollerOptions {
 /** Creates a poller for one address. */
 export function createNodePoller({ kept, connection, times, clock }: NodePollerOptions): NodePoller {
   const { address } = kept;
-  const risesOf = createCounterTracker(times);
+  const trackCounters = createCounterTracker(times);
   const settings = watchSettings(kept.settings, clock());
   let { kind, before } = kept;
   let streams: readonly string[] = [];
   let usualMs = Number.POSITIVE_INFINITY;
   let silentSince: Instant | null = null;
   const seen = () => ({ at: instant(clock()), source: address });
-  const ask = async (signal: AbortSignal | undefined, ...words: string[]) => connection.send(words, { signal });
+  const sendCommand = async (signal: AbortSignal | undefined, ...commandArgs: string[]) =>
+    connection.send(commandArgs, { signal });
 
-  function reachOf(reply: Reply): Reachability {
+  function getReachability(reply: Reply): Reachability {
     if (reply.kind === 'silence') {
       silentSince ??= instant(clock());
       return { kind: 'silent', why: reply.why, since: silentSince };
@@ -80,16 +81,16 @@ export function createNodePoller({ kept, connection, times, clock }: NodePollerO
     return { kind: 'answers', ms: reply.ms, usualMs };
   }
 
-  async function lookAtServer(fields: InfoFields, tier: ObservationTier, signal?: AbortSignal) {
+  async function observeServer(fields: InfoFields, tier: ObservationTier, signal?: AbortSignal) {
     const info = parseServerInfo(fields, address);
     before = info;
     streams = getReplicationIds(fields);
     const atMs = clock();
     await settings.read(connection, { atMs, isDue: tier === 'placement' });
-    const cluster = fields.get('cluster_enabled') === '1' ? await lookAtCluster(signal) : null;
+    const cluster = fields.get('cluster_enabled') === '1' ? await observeCluster(signal) : null;
     return {
       info: known(info, seen()),
-      lately: risesOf(info.runId, { atMs, counts: info.counts }),
+      lately: trackCounters(info.runId, { atMs, counts: info.counts }),
       cluster,
       names: [
         ...(info.primary ? [info.primary] : info.replicas).map(({ address: other }) => ({
@@ -103,8 +104,11 @@ export function createNodePoller({ kept, connection, times, clock }: NodePollerO
     };
   }
 
-  async function lookAtCluster(signal?: AbortSignal): Promise<Reading<ClusterState>> {
-    const [info, nodes] = await Promise.all([ask(signal, 'CLUSTER', 'INFO'), ask(signal, 'CLUSTER', 'NODES')]);
+  async function observeCluster(signal?: AbortSignal): Promise<Reading<ClusterState>> {
+    const [info, nodes] = await Promise.all([
+      sendCommand(signal, 'CLUSTER', 'INFO'),
+      sendCommand(signal, 'CLUSTER', 'NODES'),
+    ]);
     if (info.kind !== 'value' || nodes.kind !== 'value')
       return gap(getReplyError(info) ?? getReplyError(nodes) ?? '', seen());
     return known(parseClusterState(String(info.value), String(nodes.value), address), seen());
@@ -113,14 +117,14 @@ export function createNodePoller({ kept, connection, times, clock }: NodePollerO
   const mentions = (reply: Reply, follows?: string): readonly ReportedNode[] =>
     reply.kind === 'value' ? parseReportedNodes(reply.value, { from: address, follows }) : [];
 
-  async function lookAtSentinel(signal?: AbortSignal) {
-    const reply = await ask(signal, 'SENTINEL', 'MASTERS');
+  async function observeSentinel(signal?: AbortSignal) {
+    const reply = await sendCommand(signal, 'SENTINEL', 'MASTERS');
     if (reply.kind !== 'value') return { watched: gap(getReplyError(reply) ?? '', seen()) };
     const watched = parseSentinelMasters(reply.value, address);
     const named = watched.flatMap(({ name, address: primary, flags }) => [
       Promise.resolve([{ address: primary, isDown: isDown(flags.join()) }]),
-      ask(signal, 'SENTINEL', 'REPLICAS', name).then((replicas) => mentions(replicas, primary)),
-      ask(signal, 'SENTINEL', 'SENTINELS', name).then((others) => mentions(others)),
+      sendCommand(signal, 'SENTINEL', 'REPLICAS', name).then((replicas) => mentions(replicas, primary)),
+      sendCommand(signal, 'SENTINEL', 'SENTINELS', name).then((others) => mentions(others)),
     ]);
     return { watched: known(watched, seen()), names: (await Promise.all(named)).flat() };
   }
@@ -128,13 +132,13 @@ export function createNodePoller({ kept, connection, times, clock }: NodePollerO
   return {
     connection,
     async poll(tier, signal) {
-      const reply = await ask(signal, 'INFO');
-      const reach = reachOf(reply);
+      const reply = await sendCommand(signal, 'INFO');
+      const reach = getReachability(reply);
       const fields = reply.kind === 'value' ? parseInfoFields(String(reply.value)) : null;
       if (fields) kind = getServerMode(fields) === 'sentinel' ? 'sentinel' : 'server';
       const silent = gap(getReplyError(reply) ?? 'it is not a data server', seen());
-      const told =
-        fields && (kind === 'sentinel' ? await lookAtSentinel(signal) : await lookAtServer(fields, tier, signal));
+      const details =
+        fields && (kind === 'sentinel' ? await observeSentinel(signal) : await observeServer(fields, tier, signal));
       return {
         address,
         kind,
@@ -146,7 +150,7 @@ export function createNodePoller({ kept, connection, times, clock }: NodePollerO
         watched: silent,
         cluster: null,
         names: [],
-        ...told,
+        ...details,
         settings: settings.settings(),
         changes: settings.changes(),
       };

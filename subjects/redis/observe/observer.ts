@@ -58,25 +58,30 @@ export function createRedisObserver(options: RedisObserverOptions): SubjectObser
         times: { countsMs: 2 * sampleMs, syncsMs: 60 * sampleMs },
       }),
   });
-  const setsOf = createReplicaSetGrouper();
+  const groupReplicaSets = createReplicaSetGrouper();
   const remember = createNodeSaver(options.saveNodes);
   let last: RedisState | null = null;
 
   return {
     async observe(tier, signal) {
       const at = instant(clock());
-      const looks = await roster.poll(tier, signal);
-      const found = mergeNodeObservations(looks, { given, getNodeName });
-      const statusOf = await queryHosts(found.nodes, tier, signal);
+      const observations = await roster.poll(tier, signal);
+      const found = mergeNodeObservations(observations, { given, getNodeName });
+      const lookupStatus = await queryHosts(found.nodes, tier, signal);
       const slower = slowdown.worst();
       last = {
         at,
         profile,
-        ...composeTopology({ ...found, at, statusOf, sets: setsOf(listReplicationMembers(found)) }),
+        ...composeTopology({
+          ...found,
+          at,
+          statusOf: lookupStatus,
+          sets: groupReplicaSets(listReplicationMembers(found)),
+        }),
         ...(listUnits && { units: listUnits(found.nodes) }),
         ...(isTooSlowFor(profile, slower) && { busy: describeSlowdown(slower) }),
       };
-      await remember(looks);
+      await remember(observations);
       return last;
     },
     http: createCommandClient({ getState: () => last, getConnection: (address) => roster.node(address)?.connection }),
@@ -92,8 +97,8 @@ function createNodeSaver(
   keep: RedisObserverOptions['saveNodes'],
 ): (looks: readonly NodeObservation[]) => Promise<void> {
   let written = '';
-  return async (looks) => {
-    const kept = looks.flatMap(({ address, kind, before, settings }) =>
+  return async (observations) => {
+    const kept = observations.flatMap(({ address, kind, before, settings }) =>
       kind === null ? [] : [{ address, kind, before, settings: settings.known ? settings.value : null }],
     );
     const text = JSON.stringify(kept.map(({ before, ...rest }) => ({ ...rest, role: before?.role })));

@@ -15,9 +15,9 @@ export interface ReplicationMember {
 export function createReplicaSetGrouper(): (copies: readonly ReplicationMember[]) => ReadonlyMap<Target, Target> {
   const ofStream = new Map<string, Target>();
   const ofServer = new Map<Target, Target>();
-  return (copies) => {
+  return (members) => {
     // A replica that has no data yet is assigned by its primary.
-    for (const { name, streams, primary } of [...copies].sort(comparePrimariesFirst)) {
+    for (const { name, streams, primary } of [...members].sort(comparePrimariesFirst)) {
       const known = streams.map((stream) => ofStream.get(stream)).find((set) => set !== undefined);
       const set = (primary && ofServer.get(primary)) ?? known ?? ofServer.get(name) ?? primary ?? name;
       ofServer.set(name, set);

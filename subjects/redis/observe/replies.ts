@@ -1,7 +1,7 @@
 /** Parses a reply of alternating names and values, as returned by `CONFIG GET` and `SENTINEL MASTERS`. */
 export function parseReplyPairs(reply: unknown): ReadonlyMap<string, string> {
-  const words = Array.isArray(reply) ? reply.map(String) : [];
-  return new Map(words.flatMap((word, index) => (index % 2 === 0 ? [[word, words[index + 1] ?? '']] : [])));
+  const replyItems = Array.isArray(reply) ? reply.map(String) : [];
+  return new Map(replyItems.flatMap((word, index) => (index % 2 === 0 ? [[word, replyItems[index + 1] ?? '']] : [])));
 }
 
 /** Parses a list of such replies. */

@@ -34,9 +34,9 @@ export function createRoster({ given, kept, createPoller, clock }: RosterOptions
   };
   for (const address of [...given, ...kept.map((one) => one.address)]) meet(address);
 
-  function forget(looks: readonly NodeObservation[]): void {
-    const named = new Set([...given, ...looks.flatMap(({ names }) => names.map((one) => one.address))]);
-    for (const { address, reach } of looks) {
+  function forget(observations: readonly NodeObservation[]): void {
+    const named = new Set([...given, ...observations.flatMap(({ names }) => names.map((one) => one.address))]);
+    for (const { address, reach } of observations) {
       if (named.has(address) || reach.kind !== 'silent') continue;
       if (clock() - Date.parse(reach.since) < FORGOTTEN_AFTER_MS) continue;
       nodes.get(address)?.connection.close();
@@ -47,16 +47,16 @@ export function createRoster({ given, kept, createPoller, clock }: RosterOptions
   return {
     node: (address) => nodes.get(address),
     async poll(tier, signal) {
-      const looks = new Map<string, NodeObservation>();
+      const observations = new Map<string, NodeObservation>();
       for (let round = 0; round < MAX_DISCOVERY_ROUNDS; round += 1) {
-        const due = [...nodes].filter(([address]) => !looks.has(address));
+        const due = [...nodes].filter(([address]) => !observations.has(address));
         if (due.length === 0) break;
         const fresh = await Promise.all(due.map(([, node]) => node.poll(tier, signal)));
-        for (const look of fresh) looks.set(look.address, look);
+        for (const observation of fresh) observations.set(observation.address, observation);
         for (const { address } of fresh.flatMap(({ names }) => names)) meet(address);
       }
-      forget([...looks.values()]);
-      return [...looks.values()];
+      forget([...observations.values()]);
+      return [...observations.values()];
     },
     close() {
       for (const { connection } of nodes.values()) connection.close();

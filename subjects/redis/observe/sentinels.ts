@@ -7,12 +7,12 @@ export type MonitoredSetByAddress = Omit<MonitoredSet, 'set' | 'primary'> & { re
 
 /** Parses the `SENTINEL MASTERS` reply from the Sentinel at `from`. */
 export const parseSentinelMasters = (reply: unknown, from: string): readonly MonitoredSetByAddress[] =>
-  parseReplyPairsList(reply).map((told) => {
-    const count = (name: string) => Number(told.get(name) ?? 0);
+  parseReplyPairsList(reply).map((fields) => {
+    const count = (name: string) => Number(fields.get(name) ?? 0);
     return {
-      name: told.get('name') ?? '',
-      address: getReportedAddress(told, from),
-      flags: (told.get('flags') ?? '').split(','),
+      name: fields.get('name') ?? '',
+      address: getReportedAddress(fields, from),
+      flags: (fields.get('flags') ?? '').split(','),
       quorum: count('quorum'),
       others: count('num-other-sentinels'),
       replicas: count('num-slaves'),
@@ -38,13 +38,13 @@ export const parseReportedNodes = (
   reply: unknown,
   { from, follows }: { readonly from: string; readonly follows?: string },
 ): readonly ReportedNode[] =>
-  parseReplyPairsList(reply).map((told) => ({
-    address: getReportedAddress(told, from),
-    isDown: isDown(told.get('flags') ?? ''),
+  parseReplyPairsList(reply).map((fields) => ({
+    address: getReportedAddress(fields, from),
+    isDown: isDown(fields.get('flags') ?? ''),
     ...(follows === undefined ? {} : { follows }),
   }));
 
 export const isDown = (flags: string): boolean => /\b[so]_down\b/.test(flags);
 
-const getReportedAddress = (told: ReadonlyMap<string, string>, from: string): string =>
-  resolveReachableAddress(formatAddress({ host: told.get('ip') ?? '', port: told.get('port') ?? '' }), from);
+const getReportedAddress = (fields: ReadonlyMap<string, string>, from: string): string =>
+  resolveReachableAddress(formatAddress({ host: fields.get('ip') ?? '', port: fields.get('port') ?? '' }), from);

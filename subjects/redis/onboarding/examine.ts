@@ -41,8 +41,8 @@ function checkServers(name: string, state: RedisState): Finding {
     if (!reach.known) return [`${node}: ${reach.reason}`];
     return reach.value.kind === 'answers' ? [] : [`${node}: ${reach.value.why}`];
   });
-  const words = [describeDeployment(state), ...silent].join('; ');
-  return silent.length === 0 ? ok(`${name} servers`, words) : unreachable(`${name} servers`, words);
+  const summary = [describeDeployment(state), ...silent].join('; ');
+  return silent.length === 0 ? ok(`${name} servers`, summary) : unreachable(`${name} servers`, summary);
 }
 
 function checkVersions(name: string, { servers }: RedisState): Finding {

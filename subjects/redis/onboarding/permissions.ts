@@ -34,7 +34,7 @@ const REQUIRED_PERMISSIONS = REQUIRED_COMMANDS.map(({ right }) => `+${right}`).j
  */
 export async function checkPermissions(check: string, server: string, connection: Connection): Promise<Finding> {
   const replies = await Promise.all(
-    REQUIRED_COMMANDS.map(async (asked) => ({ ...asked, reply: await connection.send(asked.words) })),
+    REQUIRED_COMMANDS.map(async (required) => ({ ...required, reply: await connection.send(required.words) })),
   );
   const refused = replies.filter(({ reply }) => isRefused(reply, /^NOPERM/));
   const user = await fetchUserName(connection);

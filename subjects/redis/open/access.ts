@@ -14,11 +14,11 @@ type Login = Pick<RedisSettings['redis'], 'username' | 'password'>;
 export async function readAccess(redis: RedisSettings['redis'], env: Env): Promise<readonly RedisAccess[]> {
   const { tls, sentinel = {} } = redis;
   const texts = tls && { tls: { ...(await readTls(tls, env)), servername: tls.serverName } };
-  const loginOf = async ({ username, password }: Login): Promise<RedisAccess> => ({
+  const resolveLogin = async ({ username, password }: Login): Promise<RedisAccess> => ({
     ...(username ? { username } : {}),
     ...(password ? { password: await readSecret(password, env) } : {}),
     ...texts,
   });
   const hasLogin = redis.password !== undefined;
-  return hasLogin ? [await loginOf(redis), await loginOf(sentinel)] : [await loginOf({})];
+  return hasLogin ? [await resolveLogin(redis), await resolveLogin(sentinel)] : [await resolveLogin({})];
 }

@@ -10,9 +10,9 @@ export async function loadOfflineRules(
   memory: SubjectStateStore,
 ): Promise<SubjectRules> {
   const kept = getStoredNodes(await memory.read());
-  const nameOf = createNodeNamer(hosts);
+  const getNodeName = createNodeNamer(hosts);
   const nodes = kept.map(({ address, kind }) => ({
-    name: nameOf(address),
+    name: getNodeName(address),
     address,
     kind: kind ?? ('server' as const),
   }));

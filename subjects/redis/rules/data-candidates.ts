@@ -78,17 +78,19 @@ export function listReplicationCandidates(name: Target, state: RedisState): read
       queries: [...resyncs.queries, log],
       assess(facts) {
         const assessed = resyncs.assess(facts);
-        const said = getNodeLog(facts, name).value?.lines.findLast((line) => /can't|error|fail|closed/i.test(line));
-        return said
-          ? { ...assessed, because: `${assessed.because}; its log: ${said.slice(0, MAX_MESSAGE_CHARS)}` }
+        const errorLine = getNodeLog(facts, name).value?.lines.findLast((line) =>
+          /can't|error|fail|closed/i.test(line),
+        );
+        return errorLine
+          ? { ...assessed, because: `${assessed.because}; its log: ${errorLine.slice(0, MAX_MESSAGE_CHARS)}` }
           : assessed;
       },
     },
     buildServerCandidate({ cause: 'replica-cut-off', target: name, section: 'replication' }, ({ info, lately }) => {
       const link = info.known ? info.value.primary : null;
       const isCopying = (findServer(state, primary)?.lately ?? lately)?.fullSyncs ?? 0;
-      const words = link ? `its link to ${link.address} is ${link.isUp ? 'up' : 'down'}` : 'it is not a replica';
-      return { isSo: link !== null && !link.isUp && isCopying <= 1, words };
+      const linkText = link ? `its link to ${link.address} is ${link.isUp ? 'up' : 'down'}` : 'it is not a replica';
+      return { isSo: link !== null && !link.isUp && isCopying <= 1, words: linkText };
     }),
   ];
 }
@@ -112,22 +114,22 @@ interface ServerCandidateOptions {
 /** Builds a candidate cause that is assessed from a server's own metrics. */
 function buildServerCandidate(
   { cause: name, target, by = target, section }: ServerCandidateOptions,
-  signOf: (server: Server) => ServerSignal,
+  getSignal: (server: Server) => ServerSignal,
 ): RedisCandidate {
-  const ask = buildRedisCall(by, 'INFO', section);
+  const infoQuery = buildRedisCall(by, 'INFO', section);
   return {
     cause: { class: name, target },
     claim: `${target}: ${CLAIMS[name] ?? name}`,
-    queries: [ask],
+    queries: [infoQuery],
     assess(facts): Assessment {
       const server = findServer(facts.state, by);
       if (!server?.info.known) return open(0.2, `no INFO data from ${by}`);
-      const { isSo, words } = signOf(server);
-      const grounds = [getEvidenceId(facts, ask), facts.stateId];
-      if (!isSo) return refuted(words, { against: grounds });
+      const { isSo, words } = getSignal(server);
+      const evidenceIds = [getEvidenceId(facts, infoQuery), facts.stateId];
+      if (!isSo) return refuted(words, { against: evidenceIds });
       return hasRelatedSettingChange(facts, name, by)
-        ? open(0.5, `${words}, after a setting was changed`, { for: grounds })
-        : supported(0.85, words, { for: grounds });
+        ? open(0.5, `${words}, after a setting was changed`, { for: evidenceIds })
+        : supported(0.85, words, { for: evidenceIds });
     },
   };
 }
@@ -164,20 +166,20 @@ const listChangedSettingCandidates = (
     .filter((change) => settings.includes(change.name))
     .map((change): RedisCandidate => {
       const target = buildSettingTarget({ name }, change.name);
-      const ask = buildRedisCall(name, 'CONFIG', 'GET', change.name);
+      const configQuery = buildRedisCall(name, 'CONFIG', 'GET', change.name);
       return {
         cause: { class: 'setting-changed', target },
         claim: `${change.name} was changed on ${name}`,
-        queries: [ask],
+        queries: [configQuery],
         assess(facts) {
-          const grounds = [getEvidenceId(facts, ask), facts.stateId];
+          const evidenceIds = [getEvidenceId(facts, configQuery), facts.stateId];
           const now = findSettingChange(facts.state, target);
-          if (!now) return refuted(`${change.name} has its original value`, { against: grounds });
+          if (!now) return refuted(`${change.name} has its original value`, { against: evidenceIds });
           return supported(
             0.9,
             `${change.name} changed from \`${now.was}\` to \`${now.now}\`, first seen at ${now.at}`,
             {
-              for: grounds,
+              for: evidenceIds,
             },
           );
         },
@@ -190,22 +192,22 @@ const SLOW_COMMAND_MICROS = 50_000;
 const RECENT_WINDOW_SECONDS = 600;
 
 export function listSlowCommandCandidates(name: Target): readonly RedisCandidate[] {
-  const ask: HttpCall = buildRedisCall(name, 'SLOWLOG', 'GET', '32');
+  const slowlogQuery: HttpCall = buildRedisCall(name, 'SLOWLOG', 'GET', '32');
   return [
     {
       cause: { class: 'slow-commands', target: name },
       claim: `slow commands are blocking clients of ${name}`,
-      queries: [ask],
+      queries: [slowlogQuery],
       assess(facts) {
-        const told = facts.getResponse(ask);
-        if (told?.evidence.exit !== 200) return open(0.3, `the slow log of ${name} could not be read`);
-        const slow = parseSlowCommands(told.body, Date.parse(facts.state.at) / 1_000);
-        const grounds = [told.evidence.id, facts.stateId];
+        const slowlogResponse = facts.getResponse(slowlogQuery);
+        if (slowlogResponse?.evidence.exit !== 200) return open(0.3, `the slow log of ${name} could not be read`);
+        const slow = parseSlowCommands(slowlogResponse.body, Date.parse(facts.state.at) / 1_000);
+        const evidenceIds = [slowlogResponse.evidence.id, facts.stateId];
         if (slow.length === 0)
           return undecided('no recent slow commands', `connectivity to ${name}, and CPU usage on its host`, {
-            for: grounds,
+            for: evidenceIds,
           });
-        return supported(0.85, slow.slice(0, 3).join(', '), { for: grounds });
+        return supported(0.85, slow.slice(0, 3).join(', '), { for: evidenceIds });
       },
     },
   ];

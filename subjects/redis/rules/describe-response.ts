@@ -13,8 +13,8 @@ export const createResponseDescriber =
 /** Summarises `SENTINEL MASTERS`, for example `mymaster is 10.0.1.4:6379 (master, s_down)`. */
 function describeSentinelMasters(body: string): string {
   const watched = (JSON.parse(body) as readonly (readonly string[])[]).map((one) => {
-    const told = (name: string) => one[one.indexOf(name) + 1] ?? 'unknown';
-    return `${told('name')} is ${told('ip')}:${told('port')} (${told('flags')})`;
+    const getField = (name: string) => one[one.indexOf(name) + 1] ?? 'unknown';
+    return `${getField('name')} is ${getField('ip')}:${getField('port')} (${getField('flags')})`;
   });
   return watched.join('; ') || 'not monitoring any primary';
 }

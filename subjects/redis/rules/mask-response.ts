@@ -5,9 +5,9 @@ import type { Call } from '../../../src/domain/diagnosis/query.js';
  * from its command. Output that cannot be parsed is hidden entirely.
  */
 export function maskResponse(call: Call, body: string): string {
-  const asked = call.kind === 'shell' ? call.command : call.path;
-  if (/\.(rdb|aof)\b|appendonly/i.test(asked)) return REDACTED_TEXT;
-  if (!/\b(slowlog|commandlog)\b.*\bget\b/is.test(asked)) return body;
+  const requestText = call.kind === 'shell' ? call.command : call.path;
+  if (/\.(rdb|aof)\b|appendonly/i.test(requestText)) return REDACTED_TEXT;
+  if (!/\b(slowlog|commandlog)\b.*\bget\b/is.test(requestText)) return body;
   return maskJson(body) ?? maskLines(body) ?? REDACTED_TEXT;
 }
 

@@ -71,11 +71,11 @@ export function listNodeCandidates(node: Target, state: RedisState): readonly Re
 function adjustForFailover({ state }: RedisFacts, node: Target, assessed: Assessment): Assessment {
   const server = findServer(state, node);
   if (assessed.status !== 'supported' || !server) return assessed;
-  const grounds = { for: assessed.for };
+  const citedEvidence = { for: assessed.for };
   const failover = getFailoverStatus(state, server.set);
-  if (failover.kind === 'awaited') return tooEarly(0.6, `${assessed.because}; ${failover.why}`, grounds);
+  if (failover.kind === 'awaited') return tooEarly(0.6, `${assessed.because}; ${failover.why}`, citedEvidence);
   const why = assessed.because.includes('paused') ? null : explainUnsafeStart(state, server);
-  return why ? supported(0.7, `${assessed.because}; ${why}`, grounds) : assessed;
+  return why ? supported(0.7, `${assessed.because}; ${why}`, citedEvidence) : assessed;
 }
 
 function buildPrimaryLostCandidate(node: Target, state: RedisState): RedisCandidate {
@@ -83,24 +83,25 @@ function buildPrimaryLostCandidate(node: Target, state: RedisState): RedisCandid
   const sentinel = state.sentinels.find(
     (one) => one.watched.known && one.watched.value.some((seen) => seen.set === set),
   );
-  const ask = sentinel ? buildRedisCall(sentinel.name, 'SENTINEL', 'MASTERS') : buildRedisCall(node, 'PING');
+  const query = sentinel ? buildRedisCall(sentinel.name, 'SENTINEL', 'MASTERS') : buildRedisCall(node, 'PING');
   const replica = findBestReplica(state, set);
   return {
     cause: { class: 'primary-lost', target: node },
     claim: `${node} was the primary, and no replica took over`,
-    queries: [ask],
+    queries: [query],
     assess: (facts) => {
-      const grounds = [facts.stateId, getEvidenceId(facts, ask)];
+      const evidenceIds = [facts.stateId, getEvidenceId(facts, query)];
       const failover = getFailoverStatus(facts.state, set);
-      if (failover.kind === 'none') return refuted('a server accepts writes', { against: grounds });
-      if (failover.kind === 'awaited') return tooEarly(0.5, failover.why, { for: grounds });
+      if (failover.kind === 'none') return refuted('a server accepts writes', { against: evidenceIds });
+      if (failover.kind === 'awaited') return tooEarly(0.5, failover.why, { for: evidenceIds });
       const holder = findBestReplica(facts.state, set);
-      if (!holder) return refuted('no replica has its data', { against: grounds });
+      if (!holder) return refuted('no replica has its data', { against: evidenceIds });
       const server = findServer(facts.state, node);
       const mayStart = failover.kind === 'by-hand' && server && explainUnsafeStart(facts.state, server) === null;
-      if (mayStart) return open(0.3, `${failover.why}, and ${node} would come back with its data`, { for: grounds });
+      if (mayStart)
+        return open(0.3, `${failover.why}, and ${node} would come back with its data`, { for: evidenceIds });
       return supported(0.97, `no server accepts writes, and ${holder.name} has the data; ${failover.why}`, {
-        for: grounds,
+        for: evidenceIds,
       });
     },
     ...(replica && listSentinelViews(state, set).length > 0 ? { repair: buildFailoverRepair(node, replica.name) } : {}),
@@ -110,11 +111,11 @@ function buildPrimaryLostCandidate(node: Target, state: RedisState): RedisCandid
 function assessCrashLoop(facts: RedisFacts, node: Target): Assessment {
   const { host } = getNodeFacts(facts, node);
   if (!host.value) return open(0.2, host.why);
-  const words = `the host shows ${node} ${describeProcessStatus(host.value)}`;
+  const message = `the host shows ${node} ${describeProcessStatus(host.value)}`;
   const log = getNodeLog(facts, node);
   const crash = describeCrashLoop(host.value, host.value.starts ?? 1 + (log.value?.restarts ?? 0));
-  if (crash === null) return refuted(words, { against: [host.id] });
-  return supported(0.95, `${words}, ${crash}; its log: ${log.value?.lines.at(-1)?.slice(0, 200) ?? log.why}`, {
+  if (crash === null) return refuted(message, { against: [host.id] });
+  return supported(0.95, `${message}, ${crash}; its log: ${log.value?.lines.at(-1)?.slice(0, 200) ?? log.why}`, {
     for: [host.id, log.id],
   });
 }
@@ -130,9 +131,9 @@ function assessAccess({ state, stateId }: RedisFacts, node: Target): Assessment 
 function assessBusy({ state, stateId }: RedisFacts, node: Target): Assessment {
   const reach = findNode(state, node)?.reach;
   if (!reach?.known) return open(0.1, 'the node was not queried');
-  const words = getBusyError(reach.value);
-  if (!words) return refuted('the node does not report being busy', { against: [stateId] });
-  return supported(0.97, `the node responds with: ${words}`, { for: [stateId] });
+  const busyError = getBusyError(reach.value);
+  if (!busyError) return refuted('the node does not report being busy', { against: [stateId] });
+  return supported(0.97, `the node responds with: ${busyError}`, { for: [stateId] });
 }
 
 /**

@@ -9,21 +9,22 @@ import { getEvidenceId } from './responses.js';
 
 /** Lists the candidate causes for slots without an owner. Usually their server and all its replicas are down. */
 export function listSlotCandidates(target: Target, state: RedisState): readonly CandidateCause<RedisState>[] {
-  const asked = state.servers.find(isResponding)?.name ?? target;
-  const ask = buildRedisCall(asked, 'CLUSTER', 'INFO');
+  const queriedNode = state.servers.find(isResponding)?.name ?? target;
+  const clusterInfoQuery = buildRedisCall(queriedNode, 'CLUSTER', 'INFO');
   const lost: CandidateCause<RedisState> = {
     cause: { class: 'slots-lost', target },
     claim: 'some cluster slots have no owner, although no server is down',
-    queries: [ask],
+    queries: [clusterInfoQuery],
     assess(facts) {
       const { cluster, servers } = facts.state;
-      const grounds = [getEvidenceId(facts, ask), facts.stateId];
+      const evidenceIds = [getEvidenceId(facts, clusterInfoQuery), facts.stateId];
       if (!cluster?.known) return open(0.2, 'no node reports the cluster state');
       const { uncoveredSlots } = cluster.value;
-      if (uncoveredSlots === 0) return refuted('every slot has an owner', { against: grounds });
-      if (servers.some(isUnresponsive)) return refuted('the server that owns the slots is down', { against: grounds });
-      if (!servers.every(isResponding)) return open(0.4, 'not every server could be checked', { for: grounds });
-      return supported(0.85, `${uncoveredSlots} slots are not assigned to any server`, { for: grounds });
+      if (uncoveredSlots === 0) return refuted('every slot has an owner', { against: evidenceIds });
+      if (servers.some(isUnresponsive))
+        return refuted('the server that owns the slots is down', { against: evidenceIds });
+      if (!servers.every(isResponding)) return open(0.4, 'not every server could be checked', { for: evidenceIds });
+      return supported(0.85, `${uncoveredSlots} slots are not assigned to any server`, { for: evidenceIds });
     },
   };
   return target === 'cluster' ? [lost] : [...listNodeCandidates(target, state), lost];

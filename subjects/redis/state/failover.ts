@@ -25,8 +25,8 @@ export function getFailoverStatus(state: RedisState, set: Target): FailoverStatu
   const [watched] = listSentinelViews(state, set);
   const { failoverMs } = getLimits(state);
   if (watched) {
-    const isUnderWay = watched.flags.includes('failover_in_progress');
-    const dueMs = watched.downAfterMs + (isUnderWay ? watched.failoverTimeoutMs : failoverMs);
+    const isInProgress = watched.flags.includes('failover_in_progress');
+    const dueMs = watched.downAfterMs + (isInProgress ? watched.failoverTimeoutMs : failoverMs);
     const why = `Sentinel monitors it as ${watched.name} and fails over after ${watched.downAfterMs / 1_000} s without a response`;
     return { kind: silentMs < dueMs ? 'awaited' : 'overdue', why };
   }
@@ -47,6 +47,6 @@ export function findBestReplica(state: RedisState, set: Target): Server | null {
     ({ info }) =>
       info.known && info.value.role === 'replica' && !info.value.isLoading && !info.value.primary?.isSyncing,
   );
-  const offsetOf = (server: Server) => getLastInfo(server)?.primary?.offset ?? 0;
-  return [...able].sort((a, b) => offsetOf(b) - offsetOf(a))[0] ?? null;
+  const getReplicationOffset = (server: Server) => getLastInfo(server)?.primary?.offset ?? 0;
+  return [...able].sort((a, b) => getReplicationOffset(b) - getReplicationOffset(a))[0] ?? null;
 }

@@ -12,15 +12,17 @@ export function getIdentityFacts(state: RedisState, target: Target): readonly Ap
   const name = getTargetServer(target);
   const server = findServer(state, name);
   const info = server && getLastInfo(server);
-  const witness = getProcessStatus(state, name);
+  const processStatus = getProcessStatus(state, name);
   const change = findSettingChange(state, target);
-  const process = witness.known
-    ? `${witness.value.state}, started ${witness.value.startedAt}`
+  const process = processStatus.known
+    ? `${processStatus.value.state}, started ${processStatus.value.startedAt}`
     : (info?.runId ?? 'unknown');
   return [
     buildEqualityFact('target', `${name} (${info?.role ?? 'no server of data'})`),
     buildEqualityFact('process', process),
-    ...(witness.known ? [buildEqualityFact('stopped by request', String(witness.value.stoppedByRequest))] : []),
+    ...(processStatus.known
+      ? [buildEqualityFact('stopped by request', String(processStatus.value.stoppedByRequest))]
+      : []),
     ...(change ? [buildEqualityFact(change.name, change.now)] : []),
   ];
 }

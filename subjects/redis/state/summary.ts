@@ -46,12 +46,13 @@ function formatHeadline({ servers, sentinels }: RedisState): string {
     const count = nodes.filter(({ reach }) => !reach.known).length;
     return count > 0 ? ` (${count} not checked)` : '';
   };
-  const of = (nodes: readonly (Server | Sentinel)[]) => `${nodes.filter(isResponding).length} of ${nodes.length}`;
+  const formatRespondingCount = (nodes: readonly (Server | Sentinel)[]) =>
+    `${nodes.filter(isResponding).length} of ${nodes.length}`;
   const versions = servers
     .flatMap((server) => getLastInfo(server) ?? [])
     .map((info) => `${info.software} ${info.version}`);
-  const others = sentinels.length > 0 ? `, ${of(sentinels)} Sentinels${unchecked(sentinels)}` : '';
-  return `${of(servers)} servers responding${unchecked(servers)}${others}; ${[...new Set(versions)].join(', ') || 'version unknown'}`;
+  const others = sentinels.length > 0 ? `, ${formatRespondingCount(sentinels)} Sentinels${unchecked(sentinels)}` : '';
+  return `${formatRespondingCount(servers)} servers responding${unchecked(servers)}${others}; ${[...new Set(versions)].join(', ') || 'version unknown'}`;
 }
 
 function describeUnresponsiveNode({ name, reach, witness }: Server | Sentinel): string {

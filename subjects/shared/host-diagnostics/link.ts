@@ -84,7 +84,7 @@ export function parseLinkResets(output: string): readonly string[] {
     const [, file = shown, text = line] = /^(\/[^:\s]+):(.*)$/.exec(line) ?? [];
     return [`${file}: ${text}`];
   });
-  return [...new Set(found)].filter((place) => /^\/(etc|run)\//.test(place));
+  return [...new Set(found)].filter((filePath) => /^\/(etc|run)\//.test(filePath));
 }
 
 /**

@@ -49,22 +49,24 @@ interface HostReading {
 }
 
 /** Reads the state of each host, all at the same time, and measures traffic between members. Returns the states by host name. */
-export async function observeHostStates(look: HostStateQuery): Promise<Readonly<Record<string, Reading<HostState>>>> {
-  const services = new Map(look.services.map((service) => [service.host, service]));
+export async function observeHostStates(
+  hostQuery: HostStateQuery,
+): Promise<Readonly<Record<string, Reading<HostState>>>> {
+  const services = new Map(hostQuery.services.map((service) => [service.host, service]));
   const read = await Promise.all(
-    [...services].map(async ([host, service]) => [host, await readHost(look, service)] as const),
+    [...services].map(async ([host, service]) => [host, await readHost(hostQuery, service)] as const),
   );
   const traffic = await measureTraffic({
-    members: look.members,
-    connections: orderByTrouble(look.connections, read),
+    members: hostQuery.members,
+    connections: orderByTrouble(hostQuery.connections, read),
     readings: new Map(read.flatMap(([host, reading]) => (reading.known ? [[host, reading.value.network]] : []))),
     run: async (host, command) => {
-      const answer = await runOnHost(look, host, command);
+      const answer = await runOnHost(hostQuery, host, command);
       return answer.ok ? answer.output : null;
     },
     readAgain: async (host) => {
       const service = services.get(host);
-      return service ? readCounters(look, service) : null;
+      return service ? readCounters(hostQuery, service) : null;
     },
   });
   return Object.fromEntries(
@@ -75,40 +77,44 @@ export async function observeHostStates(look: HostStateQuery): Promise<Readonly<
   );
 }
 
-async function readHost(look: HostStateQuery, service: Service): Promise<Reading<HostReading>> {
+async function readHost(hostQuery: HostStateQuery, service: Service): Promise<Reading<HostReading>> {
   const { host } = service;
-  const seen = { at: instant(look.clock()), source: host };
-  const state = buildHostStateQuery(withSudoIfAllowed(look, service), look.programs).command;
-  const routes = buildRoutesCommand(look.members.map(({ address }) => address));
-  const answer = await runOnHost(look, host, `${state}; ${routes}; ${LIST_QUEUES}; echo ${END_OF_READING}`);
+  const seen = { at: instant(hostQuery.clock()), source: host };
+  const state = buildHostStateQuery(withSudoIfAllowed(hostQuery, service), hostQuery.programs).command;
+  const routes = buildRoutesCommand(hostQuery.members.map(({ address }) => address));
+  const answer = await runOnHost(hostQuery, host, `${state}; ${routes}; ${LIST_QUEUES}; echo ${END_OF_READING}`);
   if (!answer.ok) return gap(answer.failure, seen);
-  if (SUDO_REFUSAL.test(answer.output)) look.refused.add(host);
-  const network = parseNetworkReading(answer.output, await readNft(look, service, answer.output));
+  if (SUDO_REFUSAL.test(answer.output)) hostQuery.refused.add(host);
+  const network = parseNetworkReading(answer.output, await readNft(hostQuery, service, answer.output));
   const parsed = parseHostState(answer.output);
   const full = findFullVolume(parsed);
-  const found = full && (await runOnHost(look, host, buildStrayFilesQuery(host, full).command));
+  const found = full && (await runOnHost(hostQuery, host, buildStrayFilesQuery(host, full).command));
   return known(
     { state: { ...parsed, ...(found?.ok && full && { strays: parseStrayFiles(found.output, full) }) }, network },
     seen,
   );
 }
 
-async function readCounters(look: HostStateQuery, service: Service): Promise<NetworkReading | null> {
-  const iptables = buildIptablesSaveCommand(withSudoIfAllowed(look, service));
+async function readCounters(hostQuery: HostStateQuery, service: Service): Promise<NetworkReading | null> {
+  const iptables = buildIptablesSaveCommand(withSudoIfAllowed(hostQuery, service));
   const answer = await runOnHost(
-    look,
+    hostQuery,
     service.host,
     `sleep 0.5; ${iptables}; ls ${NFT}; ${LIST_QUEUES}; echo ${END_OF_READING}`,
   );
-  return answer.ok ? parseNetworkReading(answer.output, await readNft(look, service, answer.output)) : null;
+  return answer.ok ? parseNetworkReading(answer.output, await readNft(hostQuery, service, answer.output)) : null;
 }
 
 /** Returns the nftables listing; `null` if the host has no `nft`, or if the listing failed or was cut. */
-async function readNft(look: HostStateQuery, service: Service, output: string): Promise<string | null> {
+async function readNft(hostQuery: HostStateQuery, service: Service, output: string): Promise<string | null> {
   const key = `${service.host} nft`;
-  if (!hasNft(output) || look.refused.has(key)) return null;
-  const answer = await runOnHost(look, service.host, `${buildNftQuery(service).command} && echo ${END_OF_READING}`);
-  if (answer.ok && SUDO_REFUSAL.test(answer.output)) look.refused.add(key);
+  if (!hasNft(output) || hostQuery.refused.has(key)) return null;
+  const answer = await runOnHost(
+    hostQuery,
+    service.host,
+    `${buildNftQuery(service).command} && echo ${END_OF_READING}`,
+  );
+  if (answer.ok && SUDO_REFUSAL.test(answer.output)) hostQuery.refused.add(key);
   return answer.ok && answer.output.trimEnd().endsWith(END_OF_READING) ? answer.output : null;
 }
 
@@ -142,6 +148,7 @@ function orderByTrouble(
   for (const [, reading] of read)
     for (const { address } of (reading.known && reading.value.state.roundTrips?.worst) || [])
       complaints.set(address, (complaints.get(address) ?? 0) + 1);
-  const trouble = ({ from, to }: Connection) => (complaints.get(from.address) ?? 0) + (complaints.get(to.address) ?? 0);
-  return [...connections].sort((a, b) => trouble(b) - trouble(a));
+  const countComplaints = ({ from, to }: Connection) =>
+    (complaints.get(from.address) ?? 0) + (complaints.get(to.address) ?? 0);
+  return [...connections].sort((a, b) => countComplaints(b) - countComplaints(a));
 }

@@ -53,11 +53,11 @@ export function parseRoundTrips(output: string): RoundTrips | null {
   if (all.length === 0) return null;
   const resending = [...byAddress.values()].filter((sockets) => sockets.some(({ resends }) => resends)).length;
   const medianMs = times[Math.floor((times.length - 1) / 2)] ?? 0;
-  const isInTrouble = ({ ms, hears }: RoundTrip) => hears !== undefined || (ms !== null && isMuchSlower(ms, medianMs));
+  const isDegraded = ({ ms, hears }: RoundTrip) => hears !== undefined || (ms !== null && isMuchSlower(ms, medianMs));
   return {
     medianMs,
     resending: Math.round((100 * resending) / all.length) / 100,
-    worst: all.filter(isInTrouble).sort(compareWorstFirst).slice(0, MAX_PROBLEM_PEERS),
+    worst: all.filter(isDegraded).sort(compareWorstFirst).slice(0, MAX_PROBLEM_PEERS),
   };
 }
 

@@ -19,24 +19,24 @@ export interface NodeFacts {
 /** Assesses the hypothesis that the process exited unexpectedly and that starting it may help. */
 export function assessDead({ node, host, doesAnswer, pictureId }: NodeFacts): Assessment {
   if (!host.value) return open(0.4, host.why);
-  const words = `the host shows ${node} ${describeProcessStatus(host.value)}`;
+  const message = `the host shows ${node} ${describeProcessStatus(host.value)}`;
   const isDead = host.value.state === 'exited' && !host.value.stoppedByRequest;
-  if (!isDead) return refuted(words, { against: [host.id] });
+  if (!isDead) return refuted(message, { against: [host.id] });
   const crash = describeCrashLoop(host.value);
   if (crash !== null) return refuted(`restarting will not help: ${crash}`, { against: [host.id] });
-  if (host.value.startsAgain) return tooEarly(0.6, `${words}, and is about to restart it`, { for: [host.id] });
-  if (doesAnswer) return open(0.4, `${words}, but it responds to Medic`, { for: [host.id], against: [pictureId] });
-  return supported(0.95, words, { for: [host.id, pictureId] });
+  if (host.value.startsAgain) return tooEarly(0.6, `${message}, and is about to restart it`, { for: [host.id] });
+  if (doesAnswer) return open(0.4, `${message}, but it responds to Medic`, { for: [host.id], against: [pictureId] });
+  return supported(0.95, message, { for: [host.id, pictureId] });
 }
 
 /** Assesses the hypothesis that the process exists but is frozen. */
 export function assessFrozen({ node, host, doesAnswer, pictureId }: NodeFacts): Assessment {
   if (!host.value) return open(0.3, host.why);
-  const words = `the host shows ${node} ${describeProcessStatus(host.value)}`;
-  if (host.value.state === 'paused') return supported(0.95, words, { for: [host.id, pictureId] });
-  if (host.value.state === 'exited') return refuted(words, { against: [host.id] });
-  if (doesAnswer) return refuted(`${words} and it responds to Medic`, { against: [host.id, pictureId] });
-  return open(0.4, `${words}, but it is not responding to Medic`, { for: [pictureId] });
+  const message = `the host shows ${node} ${describeProcessStatus(host.value)}`;
+  if (host.value.state === 'paused') return supported(0.95, message, { for: [host.id, pictureId] });
+  if (host.value.state === 'exited') return refuted(message, { against: [host.id] });
+  if (doesAnswer) return refuted(`${message} and it responds to Medic`, { against: [host.id, pictureId] });
+  return open(0.4, `${message}, but it is not responding to Medic`, { for: [pictureId] });
 }
 
 /** Time that a process may take from its start to its first response. */
@@ -66,20 +66,20 @@ export function assessUnreachable(facts: NodeFacts, at: Instant): Assessment {
   const { node, host, doesAnswer, pictureId } = facts;
   if (doesAnswer) return refuted(`${node} responds to Medic`, { against: [pictureId] });
   if (!host.value) return open(0.3, host.why);
-  const words = `the host shows ${node} ${describeProcessStatus(host.value)}`;
-  if (host.value.state !== 'running') return refuted(words, { against: [host.id] });
+  const message = `the host shows ${node} ${describeProcessStatus(host.value)}`;
+  if (host.value.state !== 'running') return refuted(message, { against: [host.id] });
   return (
     assessStarting(facts, at) ??
-    supported(0.8, `${words}, but it is not responding to Medic`, { for: [host.id, pictureId] })
+    supported(0.8, `${message}, but it is not responding to Medic`, { for: [host.id, pictureId] })
   );
 }
 
 /** Assesses the hypothesis that the process was stopped deliberately. */
 export function assessStopped({ node, host }: Pick<NodeFacts, 'node' | 'host'>): Assessment {
   if (!host.value) return open(0.2, host.why);
-  const words = `the host shows ${node} ${describeProcessStatus(host.value)}`;
+  const message = `the host shows ${node} ${describeProcessStatus(host.value)}`;
   const isStopped = host.value.state === 'exited' && host.value.stoppedByRequest;
-  return isStopped ? supported(0.97, words, { for: [host.id] }) : refuted(words, { against: [host.id] });
+  return isStopped ? supported(0.97, message, { for: [host.id] }) : refuted(message, { against: [host.id] });
 }
 
 /** Returns the way that a ticket ends when its node was stopped deliberately. */

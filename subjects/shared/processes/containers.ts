@@ -55,9 +55,9 @@ export function createContainerManager({ services, programs }: ContainerManagerO
         return { kind: 'log', end: { lines: splitNonEmptyLines(output), restarts: 0 } };
       const one = here.find((service) => commandsFor(service).status.command === command);
       if (!one && (here.length === 0 || command !== show(here))) return null;
-      const told = parseContainers(output);
-      if (one) return { kind: 'status', node: one.node, status: getContainerStatus(told, one.name) };
-      const statuses = here.map(({ node, name }) => [node, getContainerStatus(told, name)] as const);
+      const parsedContainers = parseContainers(output);
+      if (one) return { kind: 'status', node: one.node, status: getContainerStatus(parsedContainers, one.name) };
+      const statuses = here.map(({ node, name }) => [node, getContainerStatus(parsedContainers, name)] as const);
       return { kind: 'statuses', statuses: new Map(statuses) };
     },
     rows: buildContainerClassifiers(services),

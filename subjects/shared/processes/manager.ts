@@ -78,9 +78,12 @@ export const combineManagers = (managers: readonly ProcessManager[]): ProcessMan
   rows: managers.flatMap(({ rows }) => rows),
 });
 
-function findFirstResult<T>(managers: readonly ProcessManager[], ask: (manager: ProcessManager) => T | null): T | null {
+function findFirstResult<T>(
+  managers: readonly ProcessManager[],
+  callback: (manager: ProcessManager) => T | null,
+): T | null {
   for (const manager of managers) {
-    const answer = ask(manager);
+    const answer = callback(manager);
     if (answer !== null) return answer;
   }
   return null;

@@ -24,23 +24,25 @@ export interface ProcessQuery {
 const MAX_BYTES = 512 * 1024;
 
 /** Queries all hosts concurrently for the status of their nodes. */
-export async function observeProcesses(look: ProcessQuery): Promise<ProcessStatusLookup> {
-  const { manager, otherwise, clock } = look;
-  const told = new Map(
+export async function observeProcesses(processQuery: ProcessQuery): Promise<ProcessStatusLookup> {
+  const { manager, otherwise, clock } = processQuery;
+  const resultsByHost = new Map(
     await Promise.all(
-      manager.listStatusQueries().map(async (question) => [question.host, await queryHost(look, question)] as const),
+      manager
+        .listStatusQueries()
+        .map(async (question) => [question.host, await queryHost(processQuery, question)] as const),
     ),
   );
   const seen = { at: instant(clock()), source: 'hosts' };
-  return (node) => told.get(manager.commands(node)?.status.host ?? '')?.(node) ?? gap(otherwise, seen);
+  return (node) => resultsByHost.get(manager.commands(node)?.status.host ?? '')?.(node) ?? gap(otherwise, seen);
 }
 
 /**
  * Queries one host. The output is parsed even after a non-zero exit, because some systemd versions print the properties
  * that they know and exit with 1 for the rest.
  */
-async function queryHost(look: ProcessQuery, question: ShellCall): Promise<ProcessStatusLookup> {
-  const { manager, hosts, timeoutMs, signal, clock } = look;
+async function queryHost(processQuery: ProcessQuery, question: ShellCall): Promise<ProcessStatusLookup> {
+  const { manager, hosts, timeoutMs, signal, clock } = processQuery;
   const { host, command } = question;
   const { outcome, output } = await runAndCollect(
     hosts.get(host) as Host,

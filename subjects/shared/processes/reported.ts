@@ -67,8 +67,8 @@ function parseHostResponse<P>(
   if (!answer) return { value: null, id: null, why: 'the host has not been queried yet' };
   const { id, exit, failure } = answer.evidence;
   const value = exit === null ? null : manager.parseOutput(question, answer.body);
-  const isTold = value !== null && (exit === 0 || value.kind !== 'log');
-  if (isTold) return { value, id, why: '' };
+  const isUsable = value !== null && (exit === 0 || value.kind !== 'log');
+  if (isUsable) return { value, id, why: '' };
   const why =
     exit === 0 ? "the host's response could not be parsed" : `the host query failed (${failure ?? `exit ${exit}`})`;
   return { value: null, id, why };

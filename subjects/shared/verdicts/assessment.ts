@@ -7,24 +7,24 @@ export interface CitedEvidence {
   readonly against?: readonly (EvidenceId | null)[];
 }
 
-export const supported = (confidence: number, because: string, grounds: CitedEvidence): Assessment =>
-  buildAssessment('supported', confidence, because, grounds);
+export const supported = (confidence: number, because: string, citedEvidence: CitedEvidence): Assessment =>
+  buildAssessment('supported', confidence, because, citedEvidence);
 
-export const refuted = (because: string, grounds: CitedEvidence): Assessment =>
-  buildAssessment('refuted', REFUTED_CONFIDENCE, because, grounds);
+export const refuted = (because: string, citedEvidence: CitedEvidence): Assessment =>
+  buildAssessment('refuted', REFUTED_CONFIDENCE, because, citedEvidence);
 
-export const open = (confidence: number, because: string, grounds: CitedEvidence = {}): Assessment =>
-  buildAssessment('open', confidence, because, grounds);
+export const open = (confidence: number, because: string, citedEvidence: CitedEvidence = {}): Assessment =>
+  buildAssessment('open', confidence, because, citedEvidence);
 
 /** Creates an open assessment that only waiting can resolve. */
-export const tooEarly = (confidence: number, because: string, grounds: CitedEvidence = {}): Assessment => ({
-  ...buildAssessment('open', confidence, because, grounds),
+export const tooEarly = (confidence: number, because: string, citedEvidence: CitedEvidence = {}): Assessment => ({
+  ...buildAssessment('open', confidence, because, citedEvidence),
   tooEarly: true,
 });
 
 /** Creates an open assessment that no query available to Medic can resolve. `decidedBy` names what would resolve it. */
-export const undecided = (because: string, decidedBy: string, grounds: CitedEvidence = {}): Assessment => ({
-  ...buildAssessment('open', UNDECIDED_CONFIDENCE, because, grounds),
+export const undecided = (because: string, decidedBy: string, citedEvidence: CitedEvidence = {}): Assessment => ({
+  ...buildAssessment('open', UNDECIDED_CONFIDENCE, because, citedEvidence),
   decidedBy,
 });
 
@@ -37,9 +37,15 @@ function buildAssessment(
   status: Assessment['status'],
   confidence: number,
   because: string,
-  grounds: CitedEvidence,
+  citedEvidence: CitedEvidence,
 ): Assessment {
-  return { status, confidence, because, for: getUniqueIds(grounds.for), against: getUniqueIds(grounds.against) };
+  return {
+    status,
+    confidence,
+    because,
+    for: getUniqueIds(citedEvidence.for),
+    against: getUniqueIds(citedEvidence.against),
+  };
 }
 
 function getUniqueIds(list: CitedEvidence['for'] = []): readonly EvidenceId[] {

@@ -18,10 +18,10 @@ export const unknownWithout = (fact: Reading<unknown>): Finding =>
 export const broken = (severity: Severity, message: string): Finding => ({ kind: 'broken', severity, message });
 
 /** Builds a check result from one finding about the whole subject or the given target. */
-export function buildCheck(invariant: string, target: Target | null, finding: Finding): CheckResult {
+export function buildCheck(checkName: string, target: Target | null, finding: Finding): CheckResult {
   const known = finding.kind !== 'unknown';
   const broken = finding.kind === 'broken' ? [toCheckFailure(target, finding)] : [];
-  return { invariant, known, broken, ...getUnknownReason([finding]) };
+  return { invariant: checkName, known, broken, ...getUnknownReason([finding]) };
 }
 
 /** Dates a check that depends on readings that may be cached. The check is as old as its oldest reading. */
@@ -38,14 +38,14 @@ export function withOldestReadingTime(
  * it lists those that could not.
  */
 export function checkEach<T extends { readonly name: Target }>(
-  invariant: string,
+  checkName: string,
   targets: readonly T[],
-  judge: (target: T) => Finding,
+  evaluate: (target: T) => Finding,
 ): CheckResult {
-  const findings = targets.map((target) => ({ target: target.name, finding: judge(target) }));
+  const findings = targets.map((target) => ({ target: target.name, finding: evaluate(target) }));
   const unjudged = findings.flatMap(({ target, finding }) => (finding.kind === 'unknown' ? [target] : []));
   return {
-    invariant,
+    invariant: checkName,
     known: unjudged.length < findings.length,
     broken: findings.flatMap(({ target, finding }) =>
       finding.kind === 'broken' ? [toCheckFailure(target, finding)] : [],

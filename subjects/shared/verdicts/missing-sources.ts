@@ -19,10 +19,10 @@ const MAX_NAMED_NODES = 3;
 export function listIfMissingOnNodes<Node extends { readonly name: Target }>(
   source: string,
   nodes: readonly Node[],
-  readingOf: (node: Node) => Reading<unknown>,
+  getReading: (node: Node) => Reading<unknown>,
 ): MissingSource[] {
-  const missing = nodes.filter((node) => !readingOf(node).known);
+  const missing = nodes.filter((node) => !getReading(node).known);
   const names =
     missing.length > MAX_NAMED_NODES ? `${missing.length} nodes` : missing.map(({ name }) => name).join(', ');
-  return listIfMissing(`${source} of ${names}`, ...missing.map(readingOf));
+  return listIfMissing(`${source} of ${names}`, ...missing.map(getReading));
 }

@@ -43,9 +43,9 @@ const buildSetStateCall = (clusterState: TikvState, target: Target, state: 'Up' 
 function checkHeartbeats(state: TikvState, target: Target): CheckVerdict {
   const store = findStore(state, target);
   if (!store) return unknown(`${target} is not a store`);
-  const opinion = getPdStoreView(state, store);
-  if (opinion.kind === 'unknown') return unknown(opinion.why);
-  return hasRecentHeartbeat(state, opinion)
+  const pdView = getPdStoreView(state, store);
+  if (pdView.kind === 'unknown') return unknown(pdView.why);
+  return hasRecentHeartbeat(state, pdView)
     ? yes(`PD has recent heartbeats from ${target}`)
     : no(`${target} is down: PD has no recent heartbeat from it`);
 }
@@ -58,6 +58,6 @@ function checkStoreState(state: TikvState, target: Target, wanted: StoreState): 
   const pd = findStore(state, target)?.pd;
   if (!pd?.known) return unknown(`PD has no information about ${target}: ${pd?.reason ?? 'it is not a store'}`);
   if (pd.value === null) return no(`PD does not list ${target}`);
-  const words = `PD reports ${target} as ${pd.value.state}`;
-  return pd.value.state === wanted ? yes(words) : no(words);
+  const message = `PD reports ${target} as ${pd.value.state}`;
+  return pd.value.state === wanted ? yes(message) : no(message);
 }

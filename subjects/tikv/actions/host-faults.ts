@@ -36,9 +36,11 @@ function buildRemovalAction(name: string, kind: HostFaultKind, what: string): Ac
     cures: [kind],
     precondition(state, target) {
       if (find(state, target)?.removal === null) return no(`the ${what} cannot be deleted safely`);
-      const harm = isHarmful(state, target);
+      const harmfulness = isHarmful(state, target);
       // Without a measurement there is no command to run, so there is nothing to approve.
-      return harm.verdict === 'unknown' ? no(`the ${what} is not shown to disrupt traffic: ${harm.reason}`) : harm;
+      return harmfulness.verdict === 'unknown'
+        ? no(`the ${what} is not shown to disrupt traffic: ${harmfulness.reason}`)
+        : harmfulness;
     },
     requiresApproval: (state, target) =>
       find(state, target)?.opensPort ? 'deleting the rule also opens the port to addresses outside the cluster' : null,

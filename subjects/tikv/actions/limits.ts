@@ -63,11 +63,11 @@ const isLimit = (name: string): name is LimitName => Object.hasOwn(DEFAULT_SCHED
 const buildSetLimitCall = (name: string, value: number): HttpCall =>
   buildPdMutation('POST', '/config/schedule', JSON.stringify({ [name]: value }));
 
-function checkLimit(state: TikvState, target: Target, holds: (value: number) => boolean): CheckVerdict {
+function checkLimit(state: TikvState, target: Target, predicate: (value: number) => boolean): CheckVerdict {
   if (!isLimit(target)) return no(`${target} is not a limit that Medic can restore`);
   const value = getScheduleLimit(state.vitals.scheduling, target);
   if (value === null) return unknown(`${target} is not known`);
-  return holds(value) ? yes(`${target} is ${value}`) : no(`${target} is ${value}`);
+  return predicate(value) ? yes(`${target} is ${value}`) : no(`${target} is ${value}`);
 }
 
 interface StoreLimitTarget {
@@ -78,10 +78,10 @@ interface StoreLimitTarget {
 function checkStoreLimit(
   state: TikvState,
   { target, limit }: StoreLimitTarget,
-  holds: (rate: number) => boolean,
+  predicate: (rate: number) => boolean,
 ): CheckVerdict {
   const rate = getStoreLimit(state, target, limit);
   if (rate === null) return unknown(`the ${limit} limit of ${target} is not known`);
-  const words = `the ${limit} limit of ${target} is ${rate} per minute`;
-  return holds(rate) ? yes(words) : no(words);
+  const message = `the ${limit} limit of ${target} is ${rate} per minute`;
+  return predicate(rate) ? yes(message) : no(message);
 }

@@ -68,17 +68,20 @@ function checkSchedulerPresent({ vitals: { scheduling } }: TikvState, target: st
   const foreign = listForeignSchedulers(scheduling);
   if (foreign === null) return unknown("PD's schedulers are not known");
   const ofStore = parseStoreScheduler(target);
-  const words = (is: string) => `PD ${is} ${target}`;
-  if (!ofStore) return foreign.includes(target) ? yes(words('has')) : no(words('has no non-default scheduler'));
+  const buildMessage = (is: string) => `PD ${is} ${target}`;
+  if (!ofStore)
+    return foreign.includes(target) ? yes(buildMessage('has')) : no(buildMessage('has no non-default scheduler'));
   if (!foreign.includes(ofStore.scheduler)) return no(`PD has no ${ofStore.scheduler}`);
   if (!scheduling.held.known) return unknown(`the stores that ${ofStore.scheduler} applies to are not known`);
-  return scheduling.held.value[ofStore.scheduler]?.includes(ofStore.id) ? yes(words('has')) : no(words('has no'));
+  return scheduling.held.value[ofStore.scheduler]?.includes(ofStore.id)
+    ? yes(buildMessage('has'))
+    : no(buildMessage('has no'));
 }
 
 function isPaused({ vitals: { scheduling } }: TikvState, target: string): CheckVerdict {
   const { paused } = scheduling;
   if (!paused.known) return unknown("PD's paused schedulers are not known");
   const is = target === 'all' ? paused.value.length > 0 : paused.value.includes(target);
-  const words = paused.value.length === 0 ? 'no scheduler is paused' : `paused: ${paused.value.join(', ')}`;
-  return is ? yes(words) : no(words);
+  const message = paused.value.length === 0 ? 'no scheduler is paused' : `paused: ${paused.value.join(', ')}`;
+  return is ? yes(message) : no(message);
 }

@@ -53,8 +53,8 @@ export const startPdMember: Action<TikvState> = {
  * could vote again under the same name.
  */
 function hasItsData(state: TikvState, target: Target): CheckVerdict {
-  const witness = findPdMember(state, target)?.witness;
-  const hasData = witness?.known ? witness.value.hasData : undefined;
+  const processStatus = findPdMember(state, target)?.witness;
+  const hasData = processStatus?.known ? processStatus.value.hasData : undefined;
   if (hasData === undefined) return unknown(`the host does not report whether ${target} still has its data`);
   return hasData ? yes(`${target} still has its data`) : no(`${target} has lost its data`);
 }

@@ -43,9 +43,9 @@ const buildSetWeightCall = (state: TikvState, target: Target, leader: number): H
 const getStoreWeights = (state: TikvState, target: Target): StoreWeights | null =>
   findPdStore(state, target)?.weights ?? null;
 
-function checkLeaderWeight(state: TikvState, target: Target, holds: (weight: number) => boolean): CheckVerdict {
+function checkLeaderWeight(state: TikvState, target: Target, predicate: (weight: number) => boolean): CheckVerdict {
   const weights = getStoreWeights(state, target);
   if (weights === null) return unknown(`the leader weight of ${target} is not known`);
-  const words = `the leader weight of ${target} is ${weights.leader}`;
-  return holds(weights.leader) ? yes(words) : no(words);
+  const message = `the leader weight of ${target} is ${weights.leader}`;
+  return predicate(weights.leader) ? yes(message) : no(message);
 }

@@ -19,10 +19,10 @@ import type { TikvState } from '../state.js';
 
 /** Checks that the host reports the process as running, not exited or frozen. */
 export function checkHostReportsRunning(state: TikvState, node: Target): CheckVerdict {
-  const witness = getProcessStatus(state, node);
-  if (!witness.known) return unknown(`no process status for ${node}: ${witness.reason}`);
-  const words = `the host shows ${node} ${describeProcessStatus(witness.value)}`;
-  return witness.value.state === 'running' ? yes(words) : no(words);
+  const processStatus = getProcessStatus(state, node);
+  if (!processStatus.known) return unknown(`no process status for ${node}: ${processStatus.reason}`);
+  const message = `the host shows ${node} ${describeProcessStatus(processStatus.value)}`;
+  return processStatus.value.state === 'running' ? yes(message) : no(message);
 }
 
 /** Checks that the node's port responds to Medic's own client. */
@@ -38,13 +38,12 @@ export function checkPortResponds(state: TikvState, node: Target): CheckVerdict 
 export function checkPdReportsUp(state: TikvState, name: Target): CheckVerdict {
   const store = findStore(state, name);
   if (!store) return unknown(`${name} is not in the cluster state`);
-  const opinion = getPdStoreView(state, store);
-  if (opinion.kind === 'unknown') return unknown(`${name}: ${opinion.why}`);
-  if (opinion.kind === 'unlisted') return no(`PD does not list ${name}`);
-  const age =
-    opinion.silentMs === null ? 'no heartbeat received' : `heartbeat ${formatPreciseAge(opinion.silentMs)} ago`;
-  const words = `PD reports ${name} as ${opinion.store.state}, ${age}`;
-  return isUpWithFreshHeartbeat(state, opinion) ? yes(words) : no(words);
+  const pdView = getPdStoreView(state, store);
+  if (pdView.kind === 'unknown') return unknown(`${name}: ${pdView.why}`);
+  if (pdView.kind === 'unlisted') return no(`PD does not list ${name}`);
+  const age = pdView.silentMs === null ? 'no heartbeat received' : `heartbeat ${formatPreciseAge(pdView.silentMs)} ago`;
+  const message = `PD reports ${name} as ${pdView.store.state}, ${age}`;
+  return isUpWithFreshHeartbeat(state, pdView) ? yes(message) : no(message);
 }
 
 /** Checks that the store's last heartbeat in PD is newer than the start of its current process. */
@@ -54,8 +53,8 @@ export function checkHeartbeatSinceStart(state: TikvState, name: Target): CheckV
     return unknown(`the start time or last heartbeat of ${name} is not known`);
   const heartbeat = store.pd.value?.lastHeartbeat ?? null;
   const isNewer = heartbeat !== null && heartbeat > store.witness.value.startedAt;
-  const words = `heartbeat from the process that started at ${store.witness.value.startedAt}`;
-  return isNewer ? yes(`PD has received a ${words}`) : no(`PD has not yet received a ${words}`);
+  const message = `heartbeat from the process that started at ${store.witness.value.startedAt}`;
+  return isNewer ? yes(`PD has received a ${message}`) : no(`PD has not yet received a ${message}`);
 }
 
 /** Checks that a majority of PD members report a quorum and that the PD leader can be read. */
@@ -69,8 +68,8 @@ export function checkPdServing(state: TikvState): CheckVerdict {
   if (count < need && count + unchecked >= need)
     return unknown(`${unchecked} of ${voters.length} PD members could not be checked`);
   if (!leadership.known) return no(`PD cannot be read: ${leadership.reason}`);
-  const words = `${count} of ${voters.length} PD members report a quorum, leader: ${leadership.value.leader ?? 'none'}`;
-  return count >= need && leadership.value.leader !== null ? yes(words) : no(words);
+  const message = `${count} of ${voters.length} PD members report a quorum, leader: ${leadership.value.leader ?? 'none'}`;
+  return count >= need && leadership.value.leader !== null ? yes(message) : no(message);
 }
 
 /** Checks that the hosts report enough running PD processes for a quorum. */
@@ -78,8 +77,8 @@ export function checkPdMajorityRunning(state: TikvState): CheckVerdict {
   const { voters, need } = getPdMajority(state);
   const verdicts = voters.map((voter) => checkHostReportsRunning(state, voter).verdict);
   const count = verdicts.filter((verdict) => verdict === 'yes').length;
-  const words = `the host shows ${count} of ${voters.length} PD processes running`;
-  if (count >= need) return yes(words);
+  const message = `the host shows ${count} of ${voters.length} PD processes running`;
+  if (count >= need) return yes(message);
   const unchecked = verdicts.filter((verdict) => verdict === 'unknown').length;
   if (count + unchecked >= need)
     return unknown(`the hosts of ${unchecked} of ${voters.length} PD members could not be checked`);
@@ -90,9 +89,9 @@ export function checkPdMajorityRunning(state: TikvState): CheckVerdict {
 export function checkMemberInQuorum(state: TikvState, name: Target): CheckVerdict {
   const member = findPdMember(state, name);
   if (!member) return unknown(`${name} is not in the cluster state`);
-  const words = describePdMember(member);
-  if (isUnchecked(member)) return unknown(words);
-  return member.quorum.known && member.quorum.value.healthy ? yes(words) : no(words);
+  const message = describePdMember(member);
+  if (isUnchecked(member)) return unknown(message);
+  return member.quorum.known && member.quorum.value.healthy ? yes(message) : no(message);
 }
 
 /** Checks that the PD leader has led long enough to have received a heartbeat from every store. */

@@ -15,9 +15,9 @@ import type { TikvState } from '../state.js';
 
 /** Checks that no network slow score between this store and another is elevated. */
 export function checkNetworkHealthy(state: TikvState, store: Target): CheckVerdict {
-  const trouble = getNetworkProblems(state, store);
-  if (!trouble.known) return unknown(`network slow scores of ${store}: ${trouble.reason}`);
-  const others = [...trouble.value.with].join(', ');
+  const networkProblems = getNetworkProblems(state, store);
+  if (!networkProblems.known) return unknown(`network slow scores of ${store}: ${networkProblems.reason}`);
+  const others = [...networkProblems.value.with].join(', ');
   return others === ''
     ? yes(`no network slow score of ${store} is elevated`)
     : no(`network slow scores between ${store} and ${others} are elevated`);
@@ -43,9 +43,11 @@ export function checkNoHostFault(state: TikvState, node: Target, kind: HostFault
  * reports round-trip times.
  */
 export function checkRoundTripNormal(state: TikvState, node: Target): CheckVerdict {
-  const way = getNetworkQuality(state, node);
-  if (!way) return yes('the hosts do not report round-trip times');
-  return way.isSlow || way.isLossy ? no(describeNetworkQuality(node, way)) : yes(describeNetworkQuality(node, way));
+  const networkQuality = getNetworkQuality(state, node);
+  if (!networkQuality) return yes('the hosts do not report round-trip times');
+  return networkQuality.isSlow || networkQuality.isLossy
+    ? no(describeNetworkQuality(node, networkQuality))
+    : yes(describeNetworkQuality(node, networkQuality));
 }
 
 /** Checks that no network interface on the node's host is flapping. */
@@ -59,10 +61,10 @@ export function checkLinkStable(state: TikvState, node: Target): CheckVerdict {
 
 /** Checks that this store's `slow_score` in PD is not elevated. */
 export function checkSlowScoreNormal(state: TikvState, store: Target): CheckVerdict {
-  const rise = getSlowScoreRise(state, store);
-  if (!rise.known) return unknown(`slow_score of ${store}: ${rise.reason}`);
-  return rise.value
-    ? no(`slow_score of ${store} is elevated at ${rise.value.to}`)
+  const scoreRise = getSlowScoreRise(state, store);
+  if (!scoreRise.known) return unknown(`slow_score of ${store}: ${scoreRise.reason}`);
+  return scoreRise.value
+    ? no(`slow_score of ${store} is elevated at ${scoreRise.value.to}`)
     : yes(`slow_score of ${store} has not risen`);
 }
 
@@ -80,16 +82,16 @@ export function checkStoreLatency(state: TikvState, store: Target): CheckVerdict
 export function checkClientPortOpen(state: TikvState, name: Target): CheckVerdict {
   const endpoint = findStore(state, name)?.clientPort;
   if (!endpoint?.known) return unknown(`client port of ${name}: ${endpoint?.reason ?? 'it is not a store'}`);
-  const words = `client port of ${name}: ${describeClientPort(endpoint.value)}`;
-  return endpoint.value.kind === 'open' ? yes(words) : no(words);
+  const message = `client port of ${name}: ${describeClientPort(endpoint.value)}`;
+  return endpoint.value.kind === 'open' ? yes(message) : no(message);
 }
 
 export function hasSpace(state: TikvState, name: Target): CheckVerdict {
   const pd = findStore(state, name)?.pd;
   const ratio = pd?.known && pd.value ? getFreeRatio(pd.value) : null;
   if (ratio === null) return unknown(`free disk space on ${name} is not known`);
-  const words = `${name} has ${Math.round(ratio * 100)}% free disk space`;
-  return ratio >= PROFILES[state.profile].remark.freeRatio ? yes(words) : no(words);
+  const message = `${name} has ${Math.round(ratio * 100)}% free disk space`;
+  return ratio >= PROFILES[state.profile].remark.freeRatio ? yes(message) : no(message);
 }
 
 export function checkNoForeignScheduler({ vitals: { scheduling } }: TikvState): CheckVerdict {
@@ -99,9 +101,9 @@ export function checkNoForeignScheduler({ vitals: { scheduling } }: TikvState): 
 }
 
 export function checkSchedulingUnblocked(state: TikvState): CheckVerdict {
-  const brakes = listSchedulingBlockers(state);
-  if (brakes === null) return unknown("PD's limits and paused schedulers are not known");
-  return brakes.length === 0
+  const blockers = listSchedulingBlockers(state);
+  if (blockers === null) return unknown("PD's limits and paused schedulers are not known");
+  return blockers.length === 0
     ? yes('nothing is blocking PD scheduling')
-    : no(brakes.map(describeSchedulingBlocker).join(', '));
+    : no(blockers.map(describeSchedulingBlocker).join(', '));
 }

@@ -25,9 +25,9 @@ export const storeHasSpaceCheck: HealthCheck<TikvState> = {
   optional: true,
   check: (state) =>
     checkEach('store-has-space', state.vitals.stores, (store) => {
-      const opinion = getPdStoreView(state, store);
-      if (opinion.kind === 'unlisted') return PASSED;
-      return opinion.kind === 'listed' ? checkFreeSpace(store.name, opinion.store, state) : UNKNOWN;
+      const pdView = getPdStoreView(state, store);
+      if (pdView.kind === 'unlisted') return PASSED;
+      return pdView.kind === 'listed' ? checkFreeSpace(store.name, pdView.store, state) : UNKNOWN;
     }),
 };
 
@@ -35,7 +35,7 @@ function checkLeaderBalance(state: TikvState): Finding {
   const opinions = state.vitals.stores
     .filter((store) => !isTiFlashStore(store))
     .map((store) => getPdStoreView(state, store));
-  const counts = opinions.flatMap((opinion) => (opinion.kind === 'listed' ? [opinion.store.leaders] : []));
+  const counts = opinions.flatMap((pdView) => (pdView.kind === 'listed' ? [pdView.store.leaders] : []));
   if (counts.length < opinions.length || counts.length === 0) return UNKNOWN;
   const [most, least] = [Math.max(...counts), Math.min(...counts)];
   if (most - least <= PROFILES[state.profile].remark.leaderSpread) return PASSED;

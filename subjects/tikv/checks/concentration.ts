@@ -69,9 +69,9 @@ function checkLeaderSpread(state: TikvState): Finding {
  * holds. Placement rules may also allow only one store to lead.
  */
 function isConcentrationIntended({ vitals }: TikvState, up: readonly PdStore[]): boolean {
-  const copies = vitals.scheduling.copies;
-  if (!copies?.known) return false;
-  const { mostVoters, leadersOn } = copies.value;
+  const replicaRules = vitals.scheduling.copies;
+  if (!replicaRules?.known) return false;
+  const { mostVoters, leadersOn } = replicaRules.value;
   return (
     mostVoters === 1 || up.filter((store) => leadersOn.some((labels) => matchesConstraints(store, labels))).length === 1
   );

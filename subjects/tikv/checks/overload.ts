@@ -12,10 +12,10 @@ export const gapToFinding = (gap: Gap, { late }: TikvState): Finding =>
  * Wraps a health check that depends on heartbeats, elections or timeouts. A failure counts as unknown while the cluster
  * lags because its machine is overloaded. A pass still counts.
  */
-export const ignoreWhenOverloaded = (invariant: HealthCheck<TikvState>): HealthCheck<TikvState> => ({
-  ...invariant,
+export const ignoreWhenOverloaded = (healthCheck: HealthCheck<TikvState>): HealthCheck<TikvState> => ({
+  ...healthCheck,
   check(state) {
-    const check = invariant.check(state);
+    const check = healthCheck.check(state);
     if (state.late === undefined || check.broken.length === 0) return check;
     return { ...check, known: false, broken: [], ...(isFullyEvaluated(check) && { late: true }) };
   },

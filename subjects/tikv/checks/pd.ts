@@ -56,9 +56,9 @@ function checkClusterId(state: TikvState): Finding {
  * they are not reported individually.
  */
 function isGroupDown(state: TikvState): boolean {
-  const deaf = state.vitals.pd.filter(({ reach }) => reach.known && !isResponding(reach.value));
+  const unresponsive = state.vitals.pd.filter(({ reach }) => reach.known && !isResponding(reach.value));
   const { voters, need } = getPdMajority(state);
-  return voters.length - deaf.length < need;
+  return voters.length - unresponsive.length < need;
 }
 
 function checkMember({ name, reach, quorum }: PdMember, state: TikvState): Finding {
@@ -76,9 +76,9 @@ function checkPdQuorum(state: TikvState): Finding {
   if (inQuorum >= need && leadership.known) return PASSED;
   // A member that Medic may have failed to query counts neither for nor against the quorum.
   const unasked = pd.filter(isUnchecked);
-  const isBlind = unasked.every(({ reach }) => isUnavailable(reach)) && !leadership.known;
+  const isUnobservable = unasked.every(({ reach }) => isUnavailable(reach)) && !leadership.known;
   if (unasked.length > 0 && inQuorum + unasked.length >= need)
-    return isBlind
+    return isUnobservable
       ? broken('critical', `PD cannot be read, so the state of this cluster is unknown (${leadership.reason})`)
       : UNKNOWN;
   if (!leadership.known && inQuorum >= need)

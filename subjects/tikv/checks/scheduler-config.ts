@@ -30,19 +30,20 @@ export const defaultSchedulingCheck: HealthCheck<TikvState> = {
   check: (state) => {
     const { schedulers, paused, limits } = state.vitals.scheduling;
     const foreign = listLeftoverSchedulers(state);
-    const brakes = listSchedulingBlockers(state);
-    const words = [
+    const blockers = listSchedulingBlockers(state);
+    const descriptions = [
       ...(foreign ?? []).map((name) => `${name} was added`),
-      ...(brakes ?? []).map(describeSchedulingBlocker),
+      ...(blockers ?? []).map(describeSchedulingBlocker),
     ];
-    if (isLikelyImporting(state)) words.push(IMPORT_PAUSE_NOTE);
-    const finding = buildFinding(words, foreign !== null && brakes !== null, [schedulers, limits, paused]);
+    if (isLikelyImporting(state)) descriptions.push(IMPORT_PAUSE_NOTE);
+    const finding = buildFinding(descriptions, foreign !== null && blockers !== null, [schedulers, limits, paused]);
     return withOldestReadingTime(buildCheck('orders-as-shipped', 'cluster', finding), schedulers, paused, limits);
   },
 };
 
-function buildFinding(words: readonly string[], isKnown: boolean, facts: readonly Reading<unknown>[]): Finding {
-  if (words.length > 0) return broken('medium', `PD has non-default scheduling settings: ${words.join(', ')}`);
+function buildFinding(descriptions: readonly string[], isKnown: boolean, facts: readonly Reading<unknown>[]): Finding {
+  if (descriptions.length > 0)
+    return broken('medium', `PD has non-default scheduling settings: ${descriptions.join(', ')}`);
   if (isKnown) return PASSED;
   const missing = facts.find(({ known }) => !known);
   return missing ? unknownWithout(missing) : UNKNOWN;

@@ -32,21 +32,23 @@ export const clientsServedCheck: HealthCheck<TikvState> = {
     const { clients } = state.vitals;
     if (!clients?.known) return buildCheck('clients-served', null, clients ? gapToFinding(clients, state) : UNKNOWN);
     const stores = Object.entries(clients.value).map(([name, served]) => ({ name, served }));
-    const areMost = (some: typeof stores) => some.length > 1 && 2 * some.length > stores.length;
+    const isMajority = (some: typeof stores) => some.length > 1 && 2 * some.length > stores.length;
     const failing = stores.filter(({ served: { now } }) => isFailing(now));
-    if (areMost(failing))
+    if (isMajority(failing))
       return buildCheck(
         'clients-served',
         null,
         broken('high', `clients of ${failing.length} stores are getting errors`),
       );
     // If most stores are slow at once, the cause may be on the client side.
-    const slowEverywhere = areMost(stores.filter(({ served }) => (describeClientProblem(served) ?? 'ok') !== 'ok'));
+    const slowEverywhere = isMajority(stores.filter(({ served }) => (describeClientProblem(served) ?? 'ok') !== 'ok'));
     return checkEach('clients-served', stores, ({ name, served }) => {
       if (slowEverywhere && !isFailing(served.now)) return PASSED;
-      const words = describeClientProblem(served);
+      const problemText = describeClientProblem(served);
       // A store without leaders serves no requests, which is harmless.
-      return words === null || words === 'ok' ? PASSED : broken('high', `clients of ${name}: ${words}`);
+      return problemText === null || problemText === 'ok'
+        ? PASSED
+        : broken('high', `clients of ${name}: ${problemText}`);
     });
   },
 };

@@ -66,10 +66,10 @@ export const storeNotSlowCheck: HealthCheck<TikvState> = {
   check: (state) => {
     const { stores } = state.vitals;
     const check = checkEach('store-not-slow', stores, ({ name }) => {
-      const rise = getSlowScoreRise(state, name);
-      if (!rise.known) return UNKNOWN;
-      return rise.value && rise.value.to >= PROFILES[state.profile].remark.filedScore
-        ? broken('medium', `slow_score of ${name} rose from ${rise.value.from} to ${rise.value.to}`)
+      const scoreRise = getSlowScoreRise(state, name);
+      if (!scoreRise.known) return UNKNOWN;
+      return scoreRise.value && scoreRise.value.to >= PROFILES[state.profile].remark.filedScore
+        ? broken('medium', `slow_score of ${name} rose from ${scoreRise.value.from} to ${scoreRise.value.to}`)
         : PASSED;
     });
     const isAffected = ({ name }: Store) => getValueOrNull(getSlowScoreRise(state, name)) !== null;

@@ -22,12 +22,12 @@ export const storeReachableCheck: HealthCheck<TikvState> = {
   use: 'files',
   optional: true,
   check: (state) => {
-    const isDeaf = ({ reach }: Store) => reach.known && !isResponding(reach.value);
+    const isUnresponsive = ({ reach }: Store) => reach.known && !isResponding(reach.value);
     const formatMessage = (count: number) => `none of the ${count} stores is responding on its status port`;
     return mergeWidespreadFailures(
       checkEach('store-reachable', state.vitals.stores, (store) => checkReachable(state, store)),
       state.vitals.stores,
-      { isAffected: isDeaf, formatMessage },
+      { isAffected: isUnresponsive, formatMessage },
     );
   },
 };
@@ -48,8 +48,8 @@ export const storeServesCheck: HealthCheck<TikvState> = {
       // A store that is not responding at all is reported by `store-reachable`.
       if (clientPort.value.kind === 'open' || (reach.known && !isResponding(reach.value))) return PASSED;
       if (findStoreBeingRestarted(state) === name) return PASSED;
-      const words = `${name} accepts no connections from clients or other stores (${describeClientPort(clientPort.value)})`;
-      return buildStoreLossFinding(store, 'high', words);
+      const message = `${name} accepts no connections from clients or other stores (${describeClientPort(clientPort.value)})`;
+      return buildStoreLossFinding(store, 'high', message);
     }),
 };
 
@@ -70,17 +70,17 @@ export const storeUpCheck: HealthCheck<TikvState> = {
 };
 
 const isMissingHeartbeats = (state: TikvState, store: Store): boolean => {
-  const opinion = getPdStoreView(state, store);
-  return opinion.kind === 'listed' && ['Disconnected', 'Down'].includes(opinion.store.state);
+  const pdView = getPdStoreView(state, store);
+  return pdView.kind === 'listed' && ['Disconnected', 'Down'].includes(pdView.store.state);
 };
 
 function describeDisconnectedStores(state: TikvState, count: number): string {
   const answers = ({ reach }: Store) => reach.known && isResponding(reach.value);
   const answering = state.vitals.stores.filter((store) => isMissingHeartbeats(state, store) && answers(store)).length;
-  const words = `PD is missing heartbeats from ${count} stores at once`;
+  const message = `PD is missing heartbeats from ${count} stores at once`;
   return answering === 0
-    ? words
-    : `${words}, but ${answering} of them respond: the problem is PD itself or connectivity to PD`;
+    ? message
+    : `${message}, but ${answering} of them respond: the problem is PD itself or connectivity to PD`;
 }
 
 function checkReachable(state: TikvState, store: Store): Finding {
@@ -98,14 +98,14 @@ function checkReachable(state: TikvState, store: Store): Finding {
 
 function checkStoreUp(clusterState: TikvState, store: Store): Finding {
   const { name } = store;
-  const opinion = getPdStoreView(clusterState, store);
-  if (opinion.kind === 'unknown') return UNKNOWN;
+  const pdView = getPdStoreView(clusterState, store);
+  if (pdView.kind === 'unknown') return UNKNOWN;
   // In an external cluster PD decides membership, and it drops a store only once the store is empty.
-  if (opinion.kind === 'unlisted') return clusterState.units ? PASSED : broken('high', `PD does not list ${name}`);
-  const { state, id, regions } = opinion.store;
-  const silence = describeLastHeartbeat(opinion.silentMs);
+  if (pdView.kind === 'unlisted') return clusterState.units ? PASSED : broken('high', `PD does not list ${name}`);
+  const { state, id, regions } = pdView.store;
+  const silence = describeLastHeartbeat(pdView.silentMs);
   if (state === 'Up') return PASSED;
-  if (state === 'Offline' && hasRecentHeartbeat(clusterState, opinion))
+  if (state === 'Offline' && hasRecentHeartbeat(clusterState, pdView))
     return broken('medium', `${name} is Offline: it is being removed`);
   if (state === 'Offline')
     return broken(

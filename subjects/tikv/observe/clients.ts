@@ -41,7 +41,7 @@ export interface ClientsWatch {
 export function watchClients({ url, everyMs, requestMs, clock }: ClientsWatchOptions): ClientsWatch {
   const source = `clients at ${url}`;
   let last: Reading<Report> = gap('client metrics have not been fetched yet', { at: instant(clock()), source });
-  const ask = async () => {
+  const fetchReport = async () => {
     const answer = await sendHttpRequest({ origin: url, method: 'GET', path: '/', deadlineMs: requestMs });
     const seen = { at: instant(clock()), source };
     if (answer.kind !== 'answered') last = gap(`client metrics are unavailable: ${answer.why}`, seen);
@@ -50,8 +50,8 @@ export function watchClients({ url, everyMs, requestMs, clock }: ClientsWatchOpt
       last = report ? known(report, seen) : gap('the client metrics could not be parsed', seen);
     }
   };
-  void ask();
-  const timer = setInterval(() => void ask(), everyMs);
+  void fetchReport();
+  const timer = setInterval(() => void fetchReport(), everyMs);
   timer.unref();
   return {
     reading: (storeAt) => ({

@@ -47,13 +47,13 @@ export function createFleetObserver(options: FleetObserverOptions): FleetObserve
   let found = first;
   const ports = createPortMemory(clock);
   let observer = openObserver(found.inventory, ports, found.clusterId);
-  let askedAt = Number.NEGATIVE_INFINITY;
+  let lastQueriedAt = Number.NEGATIVE_INFINITY;
   let last: TikvState | null = null;
   let isStrange = found.clusterId === null;
 
-  async function lookAround(): Promise<void> {
-    if (!isStrange || clock() - askedAt < everyMs) return;
-    askedAt = clock();
+  async function refreshInventory(): Promise<void> {
+    if (!isStrange || clock() - lastQueriedAt < everyMs) return;
+    lastQueriedAt = clock();
     const seen = await discover(found.inventory);
     if (!seen.known) return;
     const { clusterId, inventory } = seen.value;
@@ -72,7 +72,7 @@ export function createFleetObserver(options: FleetObserverOptions): FleetObserve
     inventory: () => found.inventory,
     lastState: () => last,
     async observe(tier, signal, proving) {
-      await lookAround();
+      await refreshInventory();
       const state = await observer.observe(tier, signal, proving);
       last = state;
       isStrange = found.clusterId === null || hasMembershipChanged(state, found.inventory);
@@ -88,10 +88,10 @@ export function createFleetObserver(options: FleetObserverOptions): FleetObserve
  * different store address, or has different members.
  */
 function hasMembershipChanged({ vitals }: TikvState, { pd, stores }: TikvInventory): boolean {
-  const ours = new Map(stores.map(({ name, address }) => [name, address]));
+  const knownAddresses = new Map(stores.map(({ name, address }) => [name, address]));
   const isOther = vitals.stores.some(({ name, pd: told }) => {
-    if (!ours.has(name) || (told.known && told.value === null)) return true;
-    return told.known && told.value?.address !== undefined && told.value.address !== ours.get(name);
+    if (!knownAddresses.has(name) || (told.known && told.value === null)) return true;
+    return told.known && told.value?.address !== undefined && told.value.address !== knownAddresses.get(name);
   });
   if (isOther || !vitals.leadership.known) return isOther;
   const names = (members: readonly string[]) => [...members].sort().join();

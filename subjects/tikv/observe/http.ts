@@ -65,11 +65,11 @@ const gunzipAsync = promisify(gunzip);
  * Sends one request over a new connection. A reused connection would hide that a port refuses new ones, and its closing
  * would look like a failure of the next request. Never throws.
  */
-export async function sendHttpRequest(ask: HttpRequest): Promise<HttpOutcome> {
+export async function sendHttpRequest(httpRequest: HttpRequest): Promise<HttpOutcome> {
   const startedAt = responsiveNow();
   const wire: ConnectionState = { connected: false, timedOut: false };
   try {
-    const { status, headers, bytes } = await exchange(ask, wire);
+    const { status, headers, bytes } = await exchange(httpRequest, wire);
     const date = headers.date === undefined ? {} : { date: headers.date };
     const body = (headers['content-encoding'] === 'gzip' ? await decompress(bytes) : bytes).toString();
     return { kind: 'answered', status, body, ms: getElapsedMs(startedAt), ...date };
@@ -95,8 +95,8 @@ interface RawResponse {
  * Uses Node's built-in client, which takes half the time of a fuller-featured one. This matters when hundreds of
  * clusters each get several requests per second.
  */
-function exchange(ask: HttpRequest, wire: ConnectionState): Promise<RawResponse> {
-  const { origin, path, method, body, deadlineMs, signal, access } = ask;
+function exchange(httpRequest: HttpRequest, wire: ConnectionState): Promise<RawResponse> {
+  const { origin, path, method, body, deadlineMs, signal, access } = httpRequest;
   return new Promise((resolve, reject) => {
     signal?.throwIfAborted();
     const url = new URL(origin);
@@ -106,7 +106,7 @@ function exchange(ask: HttpRequest, wire: ConnectionState): Promise<RawResponse>
       ...access?.tls,
       path,
       method,
-      headers: buildHeaders(ask),
+      headers: buildHeaders(httpRequest),
       agent: false,
     };
     const request = (isSecure ? requestSecurely : requestPlainly)(options);
@@ -174,8 +174,8 @@ function toFailureOutcome(error: unknown, { connected, afterMs, timedOut }: Fail
   const { code, message } = error as NodeJS.ErrnoException;
   if (code === 'ECONNREFUSED') return { kind: 'refused', why: 'connection refused' };
   if (!timedOut) return { kind: 'broken', why: message };
-  const how = connected ? 'connected, but no answer' : 'no connection';
-  return { kind: 'silent', why: `${how} within ${afterMs} ms`, afterMs, connected };
+  const failureText = connected ? 'connected, but no answer' : 'no connection';
+  return { kind: 'silent', why: `${failureText} within ${afterMs} ms`, afterMs, connected };
 }
 
 function getElapsedMs(start: number): number {

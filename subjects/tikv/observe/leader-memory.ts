@@ -46,8 +46,8 @@ export function createLeaderWatch(): (
 ) => Reading<PdLeadership> {
   let memory: LeaderMemory | null = null;
   return (answer, members) => {
-    const saysNoQuorum = members.some(({ quorum }) => quorum.known && !quorum.value.healthy);
-    if (!answer.known && saysNoQuorum && memory) memory = { ...memory, lost: true };
+    const reportsNoQuorum = members.some(({ quorum }) => quorum.known && !quorum.value.healthy);
+    if (!answer.known && reportsNoQuorum && memory) memory = { ...memory, lost: true };
     return mapReading(answer, ({ members: listed, leader, etcd_leader }) => {
       const name = leader?.name ?? null;
       const process = members.find((member) => member.name === name);

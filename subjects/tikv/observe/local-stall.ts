@@ -37,11 +37,11 @@ export function discountLocalStall<T extends ObservedVitals>(vitals: T, { lostMs
     ...vitals,
     pd: vitals.pd.map((member) => {
       if (isDown(member.witness)) return member;
-      const isHalfHeard = isUnheard && member.quorum.known && member.quorum.value.healthy;
+      const isPartlyResponding = isUnheard && member.quorum.known && member.quorum.value.healthy;
       return {
         ...member,
-        reach: doubted(member.reach, (value) => isHalfHeard || isSilent(value)),
-        quorum: doubted(member.quorum, () => isHalfHeard),
+        reach: doubted(member.reach, (value) => isPartlyResponding || isSilent(value)),
+        quorum: doubted(member.quorum, () => isPartlyResponding),
       };
     }),
     stores: vitals.stores.map((store) =>
@@ -62,7 +62,8 @@ const hasClientProblems = (clients: ClientStatsByStore): boolean =>
   Object.values(clients).some((served) => isFailing(served.now) || (describeClientProblem(served) ?? 'ok') !== 'ok');
 
 /** Checks whether the host reports the process as frozen or exited, which load cannot explain. */
-const isDown = (witness: Reading<ProcessStatus>): boolean => witness.known && witness.value.state !== 'running';
+const isDown = (processStatus: Reading<ProcessStatus>): boolean =>
+  processStatus.known && processStatus.value.state !== 'running';
 
 /** Checks whether any node is definitely down, and so may be the cause of all the delays. */
 export const isSomethingDown = ({ pd, stores }: Pick<ObservedVitals, 'pd' | 'stores'>): boolean =>

@@ -11,15 +11,19 @@ const SAFE_PATH = /^(\/[\w@+][\w@+.-]*)+\/?$/;
 
 /** Adds `hasData` to the status of each PD member whose unit has exited, if that can be determined on its host. */
 export async function withMemberData(
-  statusOf: ProcessStatusLookup,
+  lookupStatus: ProcessStatusLookup,
   members: readonly Service[],
-  look: HostQueryOptions,
+  queryOptions: HostQueryOptions,
 ): Promise<ProcessStatusLookup> {
-  const ended = members.filter(({ node, engine }) => !engine && getValueOrNull(statusOf(node))?.state === 'exited');
-  const found = new Map(await Promise.all(ended.map(async (one) => [one.node, await hasRaftLog(one, look)] as const)));
+  const ended = members.filter(({ node, engine }) => !engine && getValueOrNull(lookupStatus(node))?.state === 'exited');
+  const found = new Map(
+    await Promise.all(ended.map(async (one) => [one.node, await hasRaftLog(one, queryOptions)] as const)),
+  );
   return (node) => {
     const hasData = found.get(node);
-    return hasData === undefined ? statusOf(node) : mapReading(statusOf(node), (status) => ({ ...status, hasData }));
+    return hasData === undefined
+      ? lookupStatus(node)
+      : mapReading(lookupStatus(node), (status) => ({ ...status, hasData }));
   };
 }
 

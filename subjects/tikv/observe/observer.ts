@@ -98,21 +98,25 @@ export function createTikvObserver(options: TikvObserverOptions): SubjectObserve
   const endpoints = gently ? listPdEndpoints(inventory.pd, given) : inventory.pd;
   const pd = createPdClient({ endpoints: endpoints, requestMs, access });
   const reader: PdReader = { pd, clock };
-  const leadershipOf = createLeaderWatch();
-  const trendsOf = createTrendWatch(profile.cluster.regionHeartbeatMs, { isOnDemand });
-  const lookAtPd = createPdQuery({
+  const trackLeadership = createLeaderWatch();
+  const trackTrends = createTrendWatch(profile.cluster.regionHeartbeatMs, { isOnDemand });
+  const observePd = createPdQuery({
     reader,
     everyMs: profile.cluster.storeHeartbeatMs,
     gently,
     doors: endpoints.map(({ name }) => name),
   });
-  const memberLooks = inventory.pd.map((member) =>
+  const memberQueries = inventory.pd.map((member) =>
     gently
       ? createMemberQuery(reader, member, { ...gently, ports, isGiven: given.includes(member.clientUrl) })
       : (_: ObservationTier, signal?: AbortSignal) => observePdMember(reader, member, signal),
   );
-  const lookAtMembers = async (tier: ObservationTier, signal?: AbortSignal) =>
-    fillMemberHealthFromPd(reader, await Promise.all(memberLooks.map((look) => look(tier, signal))), signal);
+  const observeMembers = async (tier: ObservationTier, signal?: AbortSignal) =>
+    fillMemberHealthFromPd(
+      reader,
+      await Promise.all(memberQueries.map((queryMember) => queryMember(tier, signal))),
+      signal,
+    );
 
   let answering: ReadonlySet<string> = new Set();
 
@@ -122,8 +126,8 @@ export function createTikvObserver(options: TikvObserverOptions): SubjectObserve
     const stalledBeforeMs = totalStallMs();
     const [witnessOf, members, told, met, hosts] = await Promise.all([
       fetchProcessStatus(tier, signal, few?.processes ?? units),
-      lookAtMembers(tier, signal),
-      lookAtPd(tier, signal),
+      observeMembers(tier, signal),
+      observePd(tier, signal),
       observeStorePorts(
         { inventory, requestMs, clock, access, ports, goodForMs: tier === 'vitals' ? gently?.portsMs : 0 },
         signal,
@@ -135,7 +139,7 @@ export function createTikvObserver(options: TikvObserverOptions): SubjectObserve
     const names = nameStores(getValueOrNull(entries) ?? [], inventory);
     const seen = {
       pd: members.map((member) => withProcessStatus(member, witnessOf)),
-      leadership: leadershipOf(listed, members),
+      leadership: trackLeadership(listed, members),
       ...compareClusterId(options.clusterId, listed),
       stores: buildStores({ inventory, entries, names, ports: met, witnessOf }),
       regions,
@@ -152,7 +156,7 @@ export function createTikvObserver(options: TikvObserverOptions): SubjectObserve
     return {
       at,
       profile: profile.name,
-      vitals: { ...vitals, trends: trendsOf({ at, ...vitals }) },
+      vitals: { ...vitals, trends: trackTrends({ at, ...vitals }) },
       placement: buildPlacementReading({ held, stores, names, seen: { at, source: 'pd' } }),
       ...(units && { units }),
       ...(hosts && { hosts }),

@@ -64,28 +64,28 @@ export function createPdClient({
 }: PdClientOptions): PdClient {
   let preferred: string | null = null;
 
-  const deadlineOf = ({ method }: PdRequest) => (method === 'GET' ? requestMs : Math.max(requestMs, changeMs));
+  const getDeadlineMs = ({ method }: PdRequest) => (method === 'GET' ? requestMs : Math.max(requestMs, changeMs));
 
   async function attempt(node: string, question: PdRequest, deadlineMs: number): Promise<Attempt> {
     const present = access?.();
     const origin = filterUsableEndpoints(endpoints, present).find(({ name }) => name === node)?.clientUrl;
     if (origin === undefined)
       return { node, outcome: { kind: 'broken', why: `Medic has no direct access to ${node}` } };
-    const ask = { ...question, origin, deadlineMs: Math.max(1, deadlineMs), access: present };
-    return { node, outcome: await sendHttpRequest(ask) };
+    const httpRequest = { ...question, origin, deadlineMs: Math.max(1, deadlineMs), access: present };
+    return { node, outcome: await sendHttpRequest(httpRequest) };
   }
 
   return {
     async request(question) {
       const nodes = filterUsableEndpoints(endpoints, access?.()).map(({ name }) => name);
       const order = [...nodes.filter((node) => node === preferred), ...nodes.filter((node) => node !== preferred)];
-      const round = { order, question, requestMs: deadlineOf(question), attempt };
+      const round = { order, question, requestMs: getDeadlineMs(question), attempt };
       const answer = await (question.method === 'GET' ? sendHedged : sendSequentially)(round);
       if (answer.kind === 'answered') preferred = answer.node;
       return answer;
     },
     async requestMember(node, question) {
-      return (await attempt(node, question, deadlineOf(question))).outcome;
+      return (await attempt(node, question, getDeadlineMs(question))).outcome;
     },
   };
 }

@@ -101,12 +101,12 @@ export async function fillMemberHealthFromPd<T extends Pick<PdMember, 'name' | '
   signal?: AbortSignal,
 ): Promise<readonly T[]> {
   if (!members.some(({ reach }) => isUnavailable(reach))) return members;
-  const told = await readPd(reader, { path: '/pd/api/v1/health', schema: membersHealthSchema, signal });
+  const healthReading = await readPd(reader, { path: '/pd/api/v1/health', schema: membersHealthSchema, signal });
   return members.map((member) => {
     if (!isUnavailable(member.reach)) return member;
-    const healthy = getValueOrNull(told)?.find(({ name }) => name === member.name)?.health;
-    if (!told.known || healthy === undefined) return member;
-    const quorum = mapReading(told, () => ({ healthy, reason: healthy ? '' : 'unhealthy according to PD' }));
+    const healthy = getValueOrNull(healthReading)?.find(({ name }) => name === member.name)?.health;
+    if (!healthReading.known || healthy === undefined) return member;
+    const quorum = mapReading(healthReading, () => ({ healthy, reason: healthy ? '' : 'unhealthy according to PD' }));
     return { ...member, quorum };
   });
 }
@@ -125,9 +125,9 @@ async function queryMemberDirectly(
 }
 
 /** Returns the node with its process status from the host added. */
-export const withProcessStatus = <T extends { readonly name: string }>(node: T, witnessOf: ProcessStatusLookup) => ({
+export const withProcessStatus = <T extends { readonly name: string }>(node: T, lookupStatus: ProcessStatusLookup) => ({
   ...node,
-  witness: witnessOf(node.name),
+  witness: lookupStatus(node.name),
 });
 
 /** Converts an HTTP outcome to the reachability of the port. */

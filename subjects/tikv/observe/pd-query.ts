@@ -35,41 +35,41 @@ export interface PdQueryOptions {
  * responds, to avoid adding load to a struggling PD.
  */
 export function createPdQuery({ reader, everyMs, gently, doors }: PdQueryOptions) {
-  const lookAtScheduling = createSchedulingQuery(reader, gently?.everyMs ?? everyMs);
+  const observeScheduling = createSchedulingQuery(reader, gently?.everyMs ?? everyMs);
   const countRegions = createRegionCounts(reader, 0);
   const countGently = createRegionTotals({ reader, everyMs: gently?.everyMs ?? 0, doors });
   const members = (signal?: AbortSignal) =>
     readPd(reader, { path: '/pd/api/v1/members', schema: membersSchema, signal });
   const stores = (signal?: AbortSignal) => readPd(reader, { path: '/pd/api/v1/stores', schema: storesSchema, signal });
 
-  async function lookAtOnce(tier: ObservationTier, signal?: AbortSignal): Promise<PdObservation> {
+  async function observeConcurrently(tier: ObservationTier, signal?: AbortSignal): Promise<PdObservation> {
     const [listed, stored, regions, scheduling, all] = await Promise.all([
       members(signal),
       stores(signal),
       countRegions(tier, signal),
-      lookAtScheduling(tier, signal),
+      observeScheduling(tier, signal),
       tier === 'placement' ? readPd(reader, { path: '/pd/api/v1/regions', schema: regionsSchema, signal }) : null,
     ]);
     return { listed, stores: stored, regions, scheduling, held: all && mapReading(all, (list) => ({ list })) };
   }
 
-  async function lookGently(tier: ObservationTier, signal?: AbortSignal): Promise<PdObservation> {
+  async function observeRateLimited(tier: ObservationTier, signal?: AbortSignal): Promise<PdObservation> {
     const listed = await members(signal);
     if (!listed.known) return buildUnreadableObservation(listed);
     const leader = listed.value.leader ?? null;
     const [counted, scheduling] = await Promise.all([
       countGently(tier, { leader: leader?.name ?? null, fetchStores: () => stores(signal) }, signal),
-      lookAtScheduling(tier, signal),
+      observeScheduling(tier, signal),
     ]);
     const version = leader?.binary_version ?? null;
-    const told = { listed, ...counted, scheduling: dropUnsupportedPaused(scheduling, version) };
+    const pdReadings = { listed, ...counted, scheduling: dropUnsupportedPaused(scheduling, version) };
     return {
-      ...told,
-      held: tier === 'placement' ? await observeRegionListing({ ...told, reader, version, signal }) : null,
+      ...pdReadings,
+      held: tier === 'placement' ? await observeRegionListing({ ...pdReadings, reader, version, signal }) : null,
     };
   }
 
-  return gently ? lookGently : lookAtOnce;
+  return gently ? observeRateLimited : observeConcurrently;
 }
 
 /** PD before v4.0.8 ignores `?status=paused` and returns every scheduler. */

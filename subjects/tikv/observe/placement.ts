@@ -17,14 +17,14 @@ export function buildPlacement({ list, others }: RegionListing, names: StoreName
 }
 
 function toPlacedRegion(region: PdRegions['regions'][number], names: StoreNames): PlacedRegion {
-  const nameOf = ({ store_id }: { store_id: string }) => getStoreName(names, store_id);
+  const getPeerStoreName = ({ store_id }: { store_id: string }) => getStoreName(names, store_id);
   return {
     id: region.id,
-    voters: region.peers.filter((peer) => !isLearner(peer)).map(nameOf),
-    learners: region.peers.filter(isLearner).map(nameOf),
+    voters: region.peers.filter((peer) => !isLearner(peer)).map(getPeerStoreName),
+    learners: region.peers.filter(isLearner).map(getPeerStoreName),
     leader: getLeaderName(region.leader?.store_id, names),
-    pending: (region.pending_peers ?? []).map(nameOf),
-    down: (region.down_peers ?? []).map(({ peer }) => nameOf(peer)),
+    pending: (region.pending_peers ?? []).map(getPeerStoreName),
+    down: (region.down_peers ?? []).map(({ peer }) => getPeerStoreName(peer)),
   };
 }
 

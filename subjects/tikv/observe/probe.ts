@@ -144,8 +144,8 @@ function summarizeAttempts(tries: readonly ProbeAttempt[]): Probe {
 
 function getMediansByStore(served: readonly ProbeAttempt[]): Probe['byStore'] {
   const names = new Set(served.flatMap(({ store }) => store ?? []));
-  const timesOf = (name: string) => served.filter(({ store }) => store === name).map(({ ms }) => ms);
-  return Object.fromEntries([...names].map((name) => [name, quantile(timesOf(name), 0.5) ?? 0]));
+  const getLatencies = (name: string) => served.filter(({ store }) => store === name).map(({ ms }) => ms);
+  return Object.fromEntries([...names].map((name) => [name, quantile(getLatencies(name), 0.5) ?? 0]));
 }
 
 function quantile(values: readonly number[], share: number): number | null {

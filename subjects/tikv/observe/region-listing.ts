@@ -42,8 +42,8 @@ const MAX_REGIONS_PER_RESPONSE = 20_000;
  * - If one store is not Up, counts suffice while nothing else is unhealthy. Otherwise that store's regions are listed.
  * - If two or more are not Up, placement is unknown and no store may be taken out of service.
  */
-export async function observeRegionListing(look: RegionListingQuery): Promise<Reading<RegionListing>> {
-  const { reader, version, stores, regions, signal } = look;
+export async function observeRegionListing(listingQuery: RegionListingQuery): Promise<Reading<RegionListing>> {
+  const { reader, version, stores, regions, signal } = listingQuery;
   const { total } = regions;
   if (!total.known) return total;
   if (!stores.known) return stores;
@@ -55,11 +55,11 @@ export async function observeRegionListing(look: RegionListingQuery): Promise<Re
     ({ store }) => isVotingStore(store) && !['Up', 'Tombstone'].includes(store.state_name),
   );
   const [lost, ...further] = down;
-  if (!lost) return fetchUnhealthyRegions(look, stores.value);
+  if (!lost) return fetchUnhealthyRegions(listingQuery, stores.value);
   if (further.length === 0)
-    return explainsAllUnhealthyPeers(lost, look, stores.value)
-      ? buildFullyReplicatedListing(look)
-      : fetchStoreRegions(lost, look);
+    return explainsAllUnhealthyPeers(lost, listingQuery, stores.value)
+      ? buildFullyReplicatedListing(listingQuery)
+      : fetchStoreRegions(lost, listingQuery);
   const seen = { at: total.observedAt, source: total.source };
   return gap(`${NOT_AVAILABLE}${down.length} stores are not Up, among ${total.value} regions`, seen);
 }
@@ -99,8 +99,11 @@ function buildFullyReplicatedListing(
 const REGION_CHECKS = { pendingPeer: 'pending-peer', downPeer: 'down-peer', missingPeer: 'miss-peer' } as const;
 
 /** Lists the regions with an unhealthy peer and reports all others as fully replicated. */
-async function fetchUnhealthyRegions(look: RegionListingQuery, { stores }: PdStores): Promise<Reading<RegionListing>> {
-  const { reader, regions, signal } = look;
+async function fetchUnhealthyRegions(
+  listingQuery: RegionListingQuery,
+  { stores }: PdStores,
+): Promise<Reading<RegionListing>> {
+  const { reader, regions, signal } = listingQuery;
   const { total } = regions;
   const amiss = new Map<string, PdRegions['regions'][number]>();
   for (const kind of ['pendingPeer', 'downPeer', 'missingPeer'] as const) {
@@ -126,7 +129,7 @@ async function fetchUnhealthyRegions(look: RegionListingQuery, { stores }: PdSto
     if (!list.known) return list;
     for (const region of list.value.regions) amiss.set(region.id, region);
   }
-  return buildFullyReplicatedListing(look, [...amiss.values()]);
+  return buildFullyReplicatedListing(listingQuery, [...amiss.values()]);
 }
 
 /** Lists the regions of the one store that is not Up. Taking that store out of service affects no other regions. */

@@ -41,16 +41,16 @@ export function createRegionTotals({ reader, everyMs, doors }: RegionTotalsOptio
     clock,
     isComplete: isKnown,
   });
-  const askLeader = createLeaderMetrics(reader, doors);
+  const fetchLeaderMetrics = createLeaderMetrics(reader, doors);
   let last: Pick<Regions, 'total' | 'withLeader'> | null = null;
   let amiss: { readonly at: number; readonly peers: UnhealthyRegionCounts } | null = null;
 
   async function countAmiss(leader: string | null, total: Reading<number>, signal?: AbortSignal) {
-    const told = await askLeader(leader, signal);
-    if (told.known) return toUnhealthyRegionCounts(told);
+    const leaderMetrics = await fetchLeaderMetrics(leader, signal);
+    if (leaderMetrics.known) return toUnhealthyRegionCounts(leaderMetrics);
     return total.known && total.value <= SMALL_CLUSTER_REGIONS
       ? countUnhealthyRegions(reader, signal)
-      : toUnhealthyRegionCounts(told);
+      : toUnhealthyRegionCounts(leaderMetrics);
   }
 
   async function amissNow(tier: ObservationTier, leader: string | null, total: Reading<number>, signal?: AbortSignal) {
@@ -96,10 +96,10 @@ type RegionCountsByProblem = ReadonlyMap<string, number>;
  * Converts the metrics to counts. A newly added peer is a learner and is pending until it receives its snapshot, which
  * is normal when replicas move. The learner count is therefore subtracted from the pending count.
  */
-function toUnhealthyRegionCounts(told: Reading<RegionCountsByProblem>): UnhealthyRegionCounts {
-  const count = (kind: string) => mapReading(told, (counts) => counts.get(kind) ?? 0);
+function toUnhealthyRegionCounts(regionCounts: Reading<RegionCountsByProblem>): UnhealthyRegionCounts {
+  const count = (kind: string) => mapReading(regionCounts, (counts) => counts.get(kind) ?? 0);
   return {
-    pendingPeer: mapReading(told, (counts) =>
+    pendingPeer: mapReading(regionCounts, (counts) =>
       Math.max(0, (counts.get('pending-peer') ?? 0) - (counts.get('learner-peer') ?? 0)),
     ),
     downPeer: count('down-peer'),
@@ -113,19 +113,22 @@ const BLOCKED_STATUS_CODES = [401, 403, 404];
 
 /** Each member serves its own metrics, and only the leader's include region counts. */
 function createLeaderMetrics({ pd, clock }: PdReader, endpoints: readonly string[]) {
-  let toldBy: string | null = null;
+  let reportedBy: string | null = null;
   return async (leader: string | null, signal?: AbortSignal): Promise<Reading<RegionCountsByProblem>> => {
-    const order = [...new Set([toldBy, leader, ...endpoints].filter((node) => node !== null))].slice(0, MAX_ATTEMPTS);
+    const order = [...new Set([reportedBy, leader, ...endpoints].filter((node) => node !== null))].slice(
+      0,
+      MAX_ATTEMPTS,
+    );
     let refusals = 0;
     for (const node of order) {
       const outcome = await pd.requestMember(node, { method: 'GET', path: '/metrics', signal });
       const counts = outcome.kind === 'answered' && outcome.status === 200 ? parseRegionCounts(outcome.body) : null;
       if (outcome.kind === 'answered' && BLOCKED_STATUS_CODES.includes(outcome.status)) refusals += 1;
       if (counts === null) continue;
-      toldBy = node;
+      reportedBy = node;
       return known(counts, { at: instant(clock()), source: `${node} GET /metrics` });
     }
-    return buildMetricsGap(clock, toldBy === null && refusals > 0 ? NOT_AVAILABLE : '');
+    return buildMetricsGap(clock, reportedBy === null && refusals > 0 ? NOT_AVAILABLE : '');
   };
 }
 

@@ -16,15 +16,18 @@ import { createReplicaRulesQuery } from './replica-rules.js';
  * with its original timestamp. Incomplete results are not cached.
  */
 export function createSchedulingQuery(reader: PdReader, everyMs: number): TieredQuery<Scheduling> {
-  const lookAtCopies = createReplicaRulesQuery(reader);
-  const lookAtOrders = createCachedQuery({
+  const observeReplicaRules = createReplicaRulesQuery(reader);
+  const observeSchedulerConfig = createCachedQuery({
     query: (signal) => fetchSchedulerConfig(reader, signal),
     everyMs,
     clock: reader.clock,
     isComplete: (orders) => Object.values(orders).every(({ known }) => known),
   });
   return async (tier, signal) => {
-    const [orders, copies] = await Promise.all([lookAtOrders(tier, signal), lookAtCopies(tier, signal)]);
+    const [orders, copies] = await Promise.all([
+      observeSchedulerConfig(tier, signal),
+      observeReplicaRules(tier, signal),
+    ]);
     return { ...orders, copies };
   };
 }

@@ -28,12 +28,12 @@ export function trackScore(before: ScoreMemory | null, { score, at, isFirstLook 
   if (before === null && isFirstLook) return { floor: score, now: score, rise: null };
   // PD omits a network score of 1, so a score that appears later has risen from 1.
   const { floor, rise } = before ?? { floor: 1, rise: null };
-  const stands = rise !== null && rise.fellAt === null;
-  if (stands && score > rise.peak - MIN_DROP_FROM_PEAK)
+  const isOngoing = rise !== null && rise.fellAt === null;
+  if (isOngoing && score > rise.peak - MIN_DROP_FROM_PEAK)
     return { floor, now: score, rise: { ...rise, peak: Math.max(score, rise.peak) } };
-  if (!stands && score > floor + SCORE_NOISE)
+  if (!isOngoing && score > floor + SCORE_NOISE)
     return { floor, now: score, rise: { peak: score, since: at, fellAt: null } };
-  if (stands) return { floor: score, now: score, rise: { ...rise, fellAt: at } };
+  if (isOngoing) return { floor: score, now: score, rise: { ...rise, fellAt: at } };
   return { floor: Math.min(score, floor), now: score, rise };
 }
 

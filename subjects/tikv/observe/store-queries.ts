@@ -44,14 +44,14 @@ export async function observeStorePorts(
   options: StorePortOptions,
   signal?: AbortSignal,
 ): Promise<ReadonlyMap<string, StorePorts>> {
-  const looks = options.inventory.stores.map(async (store): Promise<[string, StorePorts]> => {
+  const portQueries = options.inventory.stores.map(async (store): Promise<[string, StorePorts]> => {
     const [reach, clientPort] = await Promise.all([
       queryStatusPort(options, store, signal),
       queryClientPort(options, store, signal),
     ]);
     return [store.name, { reach, clientPort }];
   });
-  return new Map(await Promise.all(looks));
+  return new Map(await Promise.all(portQueries));
 }
 
 function queryStatusPort(
@@ -99,10 +99,10 @@ export interface StoreFacts {
 
 /** Combines everything known about each store in the inventory, and about stores that only PD knows. */
 export function buildStores({ inventory, entries, names, ports, witnessOf }: StoreFacts): Store[] {
-  const ours = inventory.stores.map(({ name }) => name);
+  const inventoryNames = inventory.stores.map(({ name }) => name);
   const listed = mapReading(entries, (list) => new Map(readStores(list, names).map((one) => [one.name, one.store])));
-  const strangers = [...names.values()].filter((name) => !ours.includes(name));
-  return [...ours, ...strangers].map((name) =>
+  const unknownStores = [...names.values()].filter((name) => !inventoryNames.includes(name));
+  return [...inventoryNames, ...unknownStores].map((name) =>
     withProcessStatus(
       { name, pd: mapReading(listed, (list) => list.get(name) ?? null), ...getStorePorts(ports, name) },
       witnessOf,
@@ -112,11 +112,11 @@ export function buildStores({ inventory, entries, names, ports, witnessOf }: Sto
 
 function getStorePorts(ports: ReadonlyMap<string, StorePorts>, name: string): StorePorts {
   const [any] = ports.values();
-  const stranger = gap(`${name} is not in the inventory`, {
+  const notInInventory = gap(`${name} is not in the inventory`, {
     at: any?.reach.observedAt ?? instant(0),
     source: 'inventory',
   });
-  return ports.get(name) ?? { reach: stranger, clientPort: stranger };
+  return ports.get(name) ?? { reach: notInInventory, clientPort: notInInventory };
 }
 
 /** Opens a TCP connection and closes it without sending anything. Never throws. */

@@ -24,26 +24,28 @@ export interface TrendWatchOptions {
  * @param windowMs - How long leader counts and decayed scores are remembered.
  */
 export function createTrendWatch(windowMs: number, options: TrendWatchOptions = {}): (sight: TrendSample) => Trends {
-  const risesOf = createScoreWatch(windowMs, options);
-  const mostLeadersOf = createCountWatch(windowMs);
-  const answersOf = createResponseTimeWatch();
-  let deafSince: StartTimes = {};
+  const trackScoreRises = createScoreWatch(windowMs, options);
+  const trackMaxLeaders = createCountWatch(windowMs);
+  const trackResponseTimes = createResponseTimeWatch();
+  let unresponsiveSince: StartTimes = {};
   let shutSince: StartTimes = {};
   let heldSince: StartTimes = {};
   let leaderlessSince: Instant | undefined;
-  return (sight) => {
-    deafSince = trackUnresponsiveSince(sight, deafSince, ({ reach }) => mapReading(reach, isResponding));
-    shutSince = trackUnresponsiveSince(sight, shutSince, ({ clientPort }) =>
+  return (observation) => {
+    unresponsiveSince = trackUnresponsiveSince(observation, unresponsiveSince, ({ reach }) =>
+      mapReading(reach, isResponding),
+    );
+    shutSince = trackUnresponsiveSince(observation, shutSince, ({ clientPort }) =>
       mapReading(clientPort, ({ kind }) => kind === 'open'),
     );
-    heldSince = trackEvictedSince(sight, heldSince);
-    const isLed = sight.leadership.known && sight.leadership.value.leader !== null;
-    leaderlessSince = isLed ? undefined : (leaderlessSince ?? sight.at);
+    heldSince = trackEvictedSince(observation, heldSince);
+    const isLed = observation.leadership.known && observation.leadership.value.leader !== null;
+    leaderlessSince = isLed ? undefined : (leaderlessSince ?? observation.at);
     return {
-      rises: risesOf(sight),
-      mostLeaders: mostLeadersOf(sight),
-      answers: answersOf(sight),
-      deafSince,
+      rises: trackScoreRises(observation),
+      mostLeaders: trackMaxLeaders(observation),
+      answers: trackResponseTimes(observation),
+      deafSince: unresponsiveSince,
       shutSince,
       heldSince,
       ...(leaderlessSince && { leaderlessSince }),
@@ -61,20 +63,20 @@ function createScoreWatch(
   { isOnDemand }: TrendWatchOptions,
 ): (sight: TrendSample) => Trends['rises'] {
   let followed: readonly TrackedScore[] = [];
-  let looks = 0;
+  let observationCount = 0;
   return ({ at: now, stores }) => {
     // In an on-demand investigation, assume that a score that is high in the first sample has been high for a while.
-    const at = isOnDemand && looks === 0 ? instant(Date.parse(now) - windowMs) : now;
+    const at = isOnDemand && observationCount === 0 ? instant(Date.parse(now) - windowMs) : now;
     const seen = { at, source: 'slow score history from PD' };
     const listed = getListedStores(stores);
     if (listed.length === 0) return gap('PD reports no slow scores', seen);
-    const isFirstLook = looks === 0 && !isOnDemand;
-    looks += 1;
+    const isFirstObservation = observationCount === 0 && !isOnDemand;
+    observationCount += 1;
     followed = listCurrentScores(listed, followed).map(({ name, score }) => ({
       name,
-      memory: trackScore(findScoreMemory(followed, name), { score, at, isFirstLook }),
+      memory: trackScore(findScoreMemory(followed, name), { score, at, isFirstLook: isFirstObservation }),
     }));
-    if (isFirstLook) return gap('slow scores have been read only once, so there is no trend yet', seen);
+    if (isFirstObservation) return gap('slow scores have been read only once, so there is no trend yet', seen);
     return known(
       followed.flatMap((one) => getRecentRise(one, Date.parse(at) - windowMs)),
       seen,
@@ -87,13 +89,16 @@ function createScoreWatch(
  * has not reported to this PD leader yet, so its previous scores are kept.
  */
 function listCurrentScores(listed: readonly ListedStore[], before: readonly TrackedScore[]): readonly NamedScore[] {
-  const told = listed.flatMap(([store, pd]) => (pd.slowScore === null ? [] : listStoreScores(store, pd)));
+  const reportedScores = listed.flatMap(([store, pd]) => (pd.slowScore === null ? [] : listStoreScores(store, pd)));
   const silent = new Set(listed.flatMap(([store, pd]) => (pd.slowScore === null ? [store] : [])));
   const reporters = new Set(listed.map(([store]) => store));
-  const untold = before.filter(
-    ({ name }) => reporters.has(name.reporter) && !told.some((score) => isSameScore(score.name, name)),
+  const unreportedScores = before.filter(
+    ({ name }) => reporters.has(name.reporter) && !reportedScores.some((score) => isSameScore(score.name, name)),
   );
-  return [...told, ...untold.map(({ name, memory }) => ({ name, score: silent.has(name.reporter) ? memory.now : 1 }))];
+  return [
+    ...reportedScores,
+    ...unreportedScores.map(({ name, memory }) => ({ name, score: silent.has(name.reporter) ? memory.now : 1 })),
+  ];
 }
 
 /** Returns the rise if the score is still elevated or started to fall within the window. */
@@ -132,10 +137,10 @@ function createCountWatch(windowMs: number): (sight: TrendSample) => Trends['mos
 }
 
 function getMaxCounts(samples: readonly Counts[]): Counts {
-  const most: Record<string, number> = {};
+  const maxCounts: Record<string, number> = {};
   for (const sample of samples)
-    for (const [name, count] of Object.entries(sample)) most[name] = Math.max(count, most[name] ?? 0);
-  return most;
+    for (const [name, count] of Object.entries(sample)) maxCounts[name] = Math.max(count, maxCounts[name] ?? 0);
+  return maxCounts;
 }
 
 /** Number of consecutive responses that cannot all be slow by chance. */
@@ -159,11 +164,11 @@ function createResponseTimeWatch(): (sight: TrendSample) => Readonly<Record<stri
       if (answers.length === RESPONSE_WINDOW_SIZE)
         usual.set(name, Math.min(getFastestMs(answers), usual.get(name) ?? Infinity));
     }
-    const told = stores.flatMap(({ name }): [string, ResponseTimes][] => {
+    const responseTimeEntries = stores.flatMap(({ name }): [string, ResponseTimes][] => {
       const [answers, usualMs] = [last.get(name), usual.get(name)];
       return answers && usualMs !== undefined ? [[name, { quickestMs: getFastestMs(answers), usualMs }]] : [];
     });
-    return Object.fromEntries(told);
+    return Object.fromEntries(responseTimeEntries);
   };
 }
 

@@ -31,8 +31,10 @@ export function draftFromPd(
 ): SubjectDraft {
   // Advertised addresses may use a different scheme or network from the given ones, which are known to work.
   const isHttps = given.endpoints.some((url) => url.startsWith('https:'));
-  const told = inventory.pd.map(({ clientUrl }) => clientUrl).filter((url) => url.startsWith('https:') === isHttps);
-  const endpoints = [...new Set([...given.endpoints, ...told])];
+  const clientUrls = inventory.pd
+    .map(({ clientUrl }) => clientUrl)
+    .filter((url) => url.startsWith('https:') === isHttps);
+  const endpoints = [...new Set([...given.endpoints, ...clientUrls])];
   return {
     from: `the PD of cluster ${clusterId}`,
     lines: formatPdSettings(endpoints, given.tls && pem, given.tls?.serverName),
@@ -47,14 +49,14 @@ const TLS_EXAMPLE = [
 ];
 
 function formatPdSettings(endpoints: readonly string[], pem: PemFiles | undefined, serverName?: string): string[] {
-  const place = (part: keyof PemFiles, example: string) =>
+  const formatPemLines = (part: keyof PemFiles, example: string) =>
     pem?.[part] === undefined ? [] : [`    ${part}: { file: ${toYamlScalar(pem[part] ?? `/etc/medic/${example}`)} }`];
   const tls = pem && [
     '  # PEM files. Give Medic a certificate signed by the cluster CA; it only needs read access.',
     '  tls:',
-    ...place('ca', 'ca.pem'),
-    ...place('cert', 'medic.pem'),
-    ...place('key', 'medic.key'),
+    ...formatPemLines('ca', 'ca.pem'),
+    ...formatPemLines('cert', 'medic.pem'),
+    ...formatPemLines('key', 'medic.key'),
     ...(serverName === undefined ? [] : [`    serverName: ${toYamlScalar(serverName)}`]),
   ];
   return [

@@ -71,24 +71,24 @@ async function observeEndpoint(origin: string, access: HttpAccess, now: () => nu
 
 function checkEndpoints(name: string, endpoints: readonly Endpoint[]): Finding {
   const check = `${name} endpoints`;
-  const words = endpoints.map(({ origin, outcome }) =>
+  const endpointTexts = endpoints.map(({ origin, outcome }) =>
     outcome.kind === 'answered' && outcome.status === 200
       ? `${origin} responds`
       : `${origin}: ${describeOutcome(outcome)}`,
   );
   const silent = endpoints.filter(({ outcome }) => outcome.kind !== 'answered');
-  return silent.length === 0 ? ok(check, words.join(', ')) : unreachable(check, words.join(', '));
+  return silent.length === 0 ? ok(check, endpointTexts.join(', ')) : unreachable(check, endpointTexts.join(', '));
 }
 
 function checkCluster(name: string, endpoints: readonly Endpoint[], found: Reading<DiscoveredCluster>): Finding[] {
   if (!found.known) return [unreachable(`${name} cluster`, `PD cannot be read: ${found.reason}`)];
   const ids = new Map(endpoints.flatMap(({ origin, clusterId }) => (clusterId === null ? [] : [[origin, clusterId]])));
   if (new Set(ids.values()).size > 1) {
-    const words = [...ids].map(([origin, id]) => `${origin} belongs to ${id}`).join(', ');
+    const clusterIdsText = [...ids].map(([origin, id]) => `${origin} belongs to ${id}`).join(', ');
     return [
       fix(
         `${name} cluster`,
-        `the endpoints belong to different clusters: ${words}. Configure a separate subject for each cluster`,
+        `the endpoints belong to different clusters: ${clusterIdsText}. Configure a separate subject for each cluster`,
       ),
     ];
   }
@@ -100,15 +100,15 @@ function checkCluster(name: string, endpoints: readonly Endpoint[], found: Readi
 function checkVersions(name: string, { pd, stores }: DiscoveredCluster['versions']): Finding {
   const check = `${name} versions`;
   const all = [...new Set([...pd, ...stores])];
-  const words = `PD ${pd.join(', ')}, TiKV ${stores.join(', ') || 'unknown'}`;
+  const versionsText = `PD ${pd.join(', ')}, TiKV ${stores.join(', ') || 'unknown'}`;
   const old = all.filter((version) => isOlderThan(version, OLDEST_SUPPORTED_VERSION));
-  if (old.length > 0) return fix(check, `${words}: older than the oldest version that Medic supports (v6.5)`);
+  if (old.length > 0) return fix(check, `${versionsText}: older than the oldest version that Medic supports (v6.5)`);
   if (hasMixedVersions({ pd, stores }))
-    return fix(check, `${words}: finish the upgrade, or its restarts may open tickets`);
+    return fix(check, `${versionsText}: finish the upgrade, or its restarts may open tickets`);
   const isKnown = all.every(
     (version) => !isOlderThan(version, TESTED_VERSION) && version.startsWith(`v${TESTED_VERSION.major}.`),
   );
-  return ok(check, isKnown ? words : `${words}, untested (Medic is tested against v8.5)`);
+  return ok(check, isKnown ? versionsText : `${versionsText}, untested (Medic is tested against v8.5)`);
 }
 
 function isOlderThan(version: string, { major, minor }: typeof TESTED_VERSION): boolean {
@@ -126,8 +126,8 @@ async function checkMembers(
   { inventory }: DiscoveredCluster,
   reached: RequestContext,
 ): Promise<Finding[]> {
-  const looks = await Promise.all(inventory.pd.map((member) => observeHealth(member, reached)));
-  return [checkPdQuorum(name, looks), checkClocks(name, looks)];
+  const healthResults = await Promise.all(inventory.pd.map((member) => observeHealth(member, reached)));
+  return [checkPdQuorum(name, healthResults), checkClocks(name, healthResults)];
 }
 
 interface MemberHealth {
@@ -158,28 +158,30 @@ async function observeHealth(
 
 /** The `Date` header is truncated to whole seconds. Adding half a second limits the error to half a second. */
 function getClockOffsetMs(date: string | undefined, middle: number): number | null {
-  const said = date === undefined ? Number.NaN : Date.parse(date);
-  return Number.isNaN(said) ? null : Math.round(said + 500 - middle);
+  const reportedMs = date === undefined ? Number.NaN : Date.parse(date);
+  return Number.isNaN(reportedMs) ? null : Math.round(reportedMs + 500 - middle);
 }
 
-function checkPdQuorum(name: string, looks: readonly MemberHealth[]): Finding {
+function checkPdQuorum(name: string, healthResults: readonly MemberHealth[]): Finding {
   const check = `${name} PD quorum`;
-  const bad = looks.filter(({ outcome }) => outcome.kind !== 'answered' || outcome.status !== 200);
-  const words = bad.map(({ name: member, outcome }) => `${member}: ${describeOutcome(outcome)}`).join(', ');
-  const well = looks.length - bad.length;
-  if (bad.length === 0) return ok(check, `${well} of ${looks.length} members report a quorum`);
-  const seen = `${well} of ${looks.length} members report a quorum; ${words}`;
+  const bad = healthResults.filter(({ outcome }) => outcome.kind !== 'answered' || outcome.status !== 200);
+  const failuresText = bad.map(({ name: member, outcome }) => `${member}: ${describeOutcome(outcome)}`).join(', ');
+  const well = healthResults.length - bad.length;
+  if (bad.length === 0) return ok(check, `${well} of ${healthResults.length} members report a quorum`);
+  const seen = `${well} of ${healthResults.length} members report a quorum; ${failuresText}`;
   return bad.some(({ outcome }) => outcome.kind === 'answered') ? fix(check, seen) : unreachable(check, seen);
 }
 
-function checkClocks(name: string, looks: readonly MemberHealth[]): Finding {
+function checkClocks(name: string, healthResults: readonly MemberHealth[]): Finding {
   const check = `${name} clocks`;
-  const told = looks.flatMap(({ name: member, offsetMs }) => (offsetMs === null ? [] : [{ member, offsetMs }]));
-  if (told.length === 0) return unreachable(check, 'no member reported its time');
-  const words = told
+  const clockOffsets = healthResults.flatMap(({ name: member, offsetMs }) =>
+    offsetMs === null ? [] : [{ member, offsetMs }],
+  );
+  if (clockOffsets.length === 0) return unreachable(check, 'no member reported its time');
+  const offsetsText = clockOffsets
     .map(({ member, offsetMs }) => `${member} ${offsetMs < 0 ? '-' : '+'}${(Math.abs(offsetMs) / 1_000).toFixed(1)} s`)
     .join(', ');
-  const seen = `${words} relative to this machine (estimated, ±0.5 s)`;
-  const isOff = told.some(({ offsetMs }) => Math.abs(offsetMs) > CLOCK_TOLERANCE_MS);
+  const seen = `${offsetsText} relative to this machine (estimated, ±0.5 s)`;
+  const isOff = clockOffsets.some(({ offsetMs }) => Math.abs(offsetMs) > CLOCK_TOLERANCE_MS);
   return isOff ? fix(check, `${seen}: check time synchronization on both sides`) : ok(check, seen);
 }

@@ -100,7 +100,7 @@ async function openObserver(
   const refused = new Set<string>();
   const reached = { hosts, clock: now, timeoutMs: Math.max(sampleMs, HOST_QUERY_TIMEOUT_MS) };
   const openOn: FleetObserverOptions['openObserver'] = (inventory, ports, clusterId) => {
-    const told = () =>
+    const readClients = () =>
       clients?.reading((address) => inventory.stores.find((one) => one.address === address)?.name ?? null);
     const units = mapNodesToUnits(inventory, known);
     const members = units.filter(({ node }) => inventory.pd.some(({ name: member }) => member === node));
@@ -118,9 +118,9 @@ async function openObserver(
               ? noHostReason
               : HOSTS_NOT_SAMPLED_REASON,
           signal,
-        }).then((statusOf) => withMemberData(statusOf, members, { ...reached, signal })),
-      probe: { reading: () => told()?.probe ?? { ...silent, observedAt: instant(now()) } },
-      ...(clients && { clients: { reading: () => told()?.clients ?? silent } }),
+        }).then((lookupStatus) => withMemberData(lookupStatus, members, { ...reached, signal })),
+      probe: { reading: () => readClients()?.probe ?? { ...silent, observedAt: instant(now()) } },
+      ...(clients && { clients: { reading: () => readClients()?.clients ?? silent } }),
       inspectHosts: (services, signal) =>
         observeHostStates({
           ...reached,

@@ -33,9 +33,9 @@ interface DisconnectedCounts {
 
 function countDisconnectedStores(state: TikvState): DisconnectedCounts {
   const silent = state.vitals.stores.flatMap((store) => {
-    const opinion = getPdStoreView(state, store);
-    return opinion.kind === 'listed' && ['Disconnected', 'Down'].includes(opinion.store.state)
-      ? [{ store, leaders: opinion.store.leaders }]
+    const pdView = getPdStoreView(state, store);
+    return pdView.kind === 'listed' && ['Disconnected', 'Down'].includes(pdView.store.state)
+      ? [{ store, leaders: pdView.store.leaders }]
       : [];
   });
   return {
@@ -59,9 +59,9 @@ function assessPdMissingHeartbeats(facts: TikvFacts): Assessment {
     return answering === 0
       ? open(0.2, `none of the ${silent} stores with missing heartbeats is known to respond`)
       : open(0.4, `${answering} of the ${silent} stores with missing heartbeats respond`, { for: ids });
-  const words = `PD is missing heartbeats from ${silent} stores at once, but all of them respond to Medic`;
+  const message = `PD is missing heartbeats from ${silent} stores at once, but all of them respond to Medic`;
   const led = leaders > 0 ? ` and lead ${leaders} regions` : '';
-  return supported(0.85, `${words}${led}: the problem is PD itself or connectivity from the stores to PD`, {
+  return supported(0.85, `${message}${led}: the problem is PD itself or connectivity from the stores to PD`, {
     for: ids,
   });
 }
@@ -69,11 +69,11 @@ function assessPdMissingHeartbeats(facts: TikvFacts): Assessment {
 function assessSharedFailure(facts: TikvFacts): Assessment {
   const { silent, answering } = countDisconnectedStores(facts.state);
   if (answering > 0) return refuted(`${answering} of the stores respond to Medic`, { against: getEvidenceIds(facts) });
-  const heard = knowsAllStores(facts.state) ? ', but PD is receiving their heartbeats' : '';
+  const heartbeatSuffix = knowsAllStores(facts.state) ? ', but PD is receiving their heartbeats' : '';
   return undecided(
     silent > 0
       ? `heartbeats from ${silent} stores are missing at once`
-      : `the stores are not responding to Medic${heard}`,
+      : `the stores are not responding to Medic${heartbeatSuffix}`,
     'the network and power supply that the stores share',
     { for: getEvidenceIds(facts) },
   );

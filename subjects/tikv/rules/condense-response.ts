@@ -19,9 +19,9 @@ export function condenseResponse(call: Call, body: string): string | null {
 }
 
 function omitStartDetails(body: string): string | null {
-  const told = tryParseJson(body);
-  if (told === null || typeof told !== 'object') return null;
-  return [told]
+  const parsed = tryParseJson(body);
+  if (parsed === null || typeof parsed !== 'object') return null;
+  return [parsed]
     .flat()
     .map((node) => JSON.stringify({ ...node, argv: undefined, dataDir: undefined }))
     .join('\n');
@@ -30,9 +30,9 @@ function omitStartDetails(body: string): string | null {
 function formatMembers(body: string): string | null {
   const answer = tryParseJson(body);
   if (!isRecord(answer) || !Array.isArray(answer.members)) return null;
-  const nameOf = (member: unknown) => (isRecord(member) ? String(member.name ?? 'unnamed') : 'none');
-  const names = answer.members.map(nameOf).join(', ');
-  return `members ${names}; leader ${nameOf(answer.leader)}, etcd leader ${nameOf(answer.etcd_leader)}`;
+  const getMemberName = (member: unknown) => (isRecord(member) ? String(member.name ?? 'unnamed') : 'none');
+  const names = answer.members.map(getMemberName).join(', ');
+  return `members ${names}; leader ${getMemberName(answer.leader)}, etcd leader ${getMemberName(answer.etcd_leader)}`;
 }
 
 const LOG_COMMAND = /^\s*(labctl logs|(sudo -n )?journalctl|tail)\b/;
@@ -58,10 +58,10 @@ function formatStores(body: string): string | null {
 /** PD omits zero values. */
 function formatStore(store: Json, status: Json): { readonly isUp: boolean; readonly line: string } {
   const count = (name: string) => String(status[name] ?? 0);
-  const heard = status.last_heartbeat_ts;
+  const lastHeartbeat = status.last_heartbeat_ts;
   const parts = [
     `store ${String(store.id)} ${String(store.address)} ${String(store.state_name)}`,
-    typeof heard === 'string' ? `heartbeat ${heard.slice(0, 19)}` : 'no heartbeat received',
+    typeof lastHeartbeat === 'string' ? `heartbeat ${lastHeartbeat.slice(0, 19)}` : 'no heartbeat received',
     `${count('leader_count')} leaders (weight ${count('leader_weight')})`,
     `${count('region_count')} regions, ${count('pending_peer_count')} pending`,
     ...(status.slow_score === undefined ? [] : [`slow_score ${count('slow_score')}`]),

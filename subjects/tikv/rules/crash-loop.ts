@@ -16,10 +16,10 @@ export function findLastLogError(facts: TikvFacts, node: Target): ReportedFact<s
   const log = getNodeLog(facts, node);
   if (!log.value) return { ...log, value: null };
   const line = log.value.lines.findLast((text) => /\[(FATAL|ERROR)\]/.test(text));
-  const said = line === undefined ? undefined : (ERROR_LOG_LINE.exec(line)?.[1] ?? line);
-  return said === undefined
+  const errorText = line === undefined ? undefined : (ERROR_LOG_LINE.exec(line)?.[1] ?? line);
+  return errorText === undefined
     ? { value: null, id: log.id, why: 'its log shows no error' }
-    : { value: said.slice(0, MAX_MESSAGE_CHARS), id: log.id, why: '' };
+    : { value: errorText.slice(0, MAX_MESSAGE_CHARS), id: log.id, why: '' };
 }
 
 /**
@@ -48,16 +48,16 @@ export function buildCrashLoopCandidate(node: Target, state: TikvState): Candida
 function assessCrashLoop(facts: TikvFacts, node: Target): Assessment {
   const host = getHostReport(facts, node);
   if (!host.value) return open(0.2, host.why);
-  const words = `the host shows ${node} ${describeProcessStatus(host.value)}`;
+  const message = `the host shows ${node} ${describeProcessStatus(host.value)}`;
   const starts = host.value.starts ?? 1 + (getNodeLog(facts, node).value?.restarts ?? 0);
   const crash = describeCrashLoop(host.value, starts);
-  if (crash === null) return refuted(`${words}, started ${formatOccurrences(starts)}`, { against: [host.id] });
+  if (crash === null) return refuted(`${message}, started ${formatOccurrences(starts)}`, { against: [host.id] });
   const log = findLastLogError(facts, node);
-  const said = log.value === null ? log.why : `its log: ${log.value}`;
+  const logText = log.value === null ? log.why : `its log: ${log.value}`;
   const changed = listChangedSettings(facts.state, node).map(
     (setting) => `; recent change: ${describeChangedSetting(setting)}`,
   );
-  return supported(0.95, `${words}, ${crash}; ${said}${changed.join('')}`, { for: [host.id, log.id] });
+  return supported(0.95, `${message}, ${crash}; ${logText}${changed.join('')}`, { for: [host.id, log.id] });
 }
 
 const formatOccurrences = (times: number): string => (times === 1 ? 'once' : `${times} times`);

@@ -73,8 +73,8 @@ function describeLog(lines: readonly string[]): string {
   const last = lines.at(-1);
   if (last === undefined) return 'no log lines';
   const [, time, message] = /^\[\S+ ([\d:]+)\S* \S+\] \[\w+\] \[[^\]]*\] \[("[^"]*"|[^\]]*)\]/.exec(last) ?? [];
-  const words = time && message ? ` at ${time}: ${message}` : `: ${last.trim()}`;
-  return `${formatCountWithNoun(lines.length, 'line')}, the last${words}`;
+  const logSuffix = time && message ? ` at ${time}: ${message}` : `: ${last.trim()}`;
+  return `${formatCountWithNoun(lines.length, 'line')}, the last${logSuffix}`;
 }
 
 /** `store 1 Disconnected, last heartbeat 15:47:13, 0 leaders, 18 regions, 6 pending peers` */
@@ -88,8 +88,8 @@ function describeStore(answer: unknown): string | null {
     `${getNumber(status, 'region_count')} regions`,
     `${getNumber(status, 'pending_peer_count')} pending peers`,
   ];
-  const heard = heartbeat ? `last heartbeat ${heartbeat}` : 'no heartbeat received';
-  return [`store ${String(store.id)} ${getString(store, 'state_name')}`, heard, ...counts].join(', ');
+  const heartbeatText = heartbeat ? `last heartbeat ${heartbeat}` : 'no heartbeat received';
+  return [`store ${String(store.id)} ${getString(store, 'state_name')}`, heartbeatText, ...counts].join(', ');
 }
 
 /** `4 stores: 3 Up, 1 Disconnected` */

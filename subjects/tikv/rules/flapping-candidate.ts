@@ -26,15 +26,15 @@ export const findFlappingLink = (state: TikvState, node: Target): UnstableLink |
  * only after it has seen flapping.
  */
 export function buildLinkFlappingCandidate({ node, host, sudo }: Service, state: TikvState): CandidateCause<TikvState> {
-  const look = buildHostStateQuery({ host, sudo }, PROGRAMS);
+  const hostQuery = buildHostStateQuery({ host, sudo }, PROGRAMS);
   const origin = buildLinkResetsQuery(host);
   const isFound = findFlappingLink(state, node) !== undefined;
   return {
     cause: { class: 'link-flapping', target: node },
     claim: `the network link on the host of ${node} is flapping`,
-    queries: [look, ...(isFound ? [origin] : [])],
+    queries: [hostQuery, ...(isFound ? [origin] : [])],
     assess(facts) {
-      const seen = facts.getResponse(look);
+      const seen = facts.getResponse(hostQuery);
       if (!seen) return open(0.3, 'its host has not been queried yet');
       const ids = [seen.evidence.id, facts.stateId];
       const flapping = findFlappingLink(facts.state, node);
@@ -43,9 +43,9 @@ export function buildLinkFlappingCandidate({ node, host, sudo }: Service, state:
       const [reset] = owner ? parseLinkResets(owner.body) : [];
       const by = reset === undefined ? '' : `; ${reset}`;
       const errors = parseInterfaceErrors(owner?.body ?? '', flapping.device);
-      const words = `${describeUnstableLink(node, flapping)}${errors > 0 ? `; interface errors: ${errors}` : ''}${by}`;
+      const message = `${describeUnstableLink(node, flapping)}${errors > 0 ? `; interface errors: ${errors}` : ''}${by}`;
       return {
-        ...supported(0.97, words, { for: [...ids, owner?.evidence.id ?? null] }),
+        ...supported(0.97, message, { for: [...ids, owner?.evidence.id ?? null] }),
         returnsWithinMs: getStableAfterMs(facts.state, flapping),
       };
     },

@@ -36,23 +36,28 @@ const HOST_FAULT_LOOKALIKES: readonly CauseName[] = [
  */
 export function withHostFaultCandidates(
   store: Target,
-  picture: TikvState,
+  clusterState: TikvState,
   candidates: readonly TikvCandidate[],
 ): readonly TikvCandidate[] {
-  const node = locateHostFault(picture, store);
-  const unit = picture.units?.find((one) => one.node === node);
-  if (!unit || !picture.hosts) return candidates;
-  const look = buildHostStateQuery(unit, PROGRAMS);
-  const { obstacles } = checkHostFaults(picture, node, 'packet-filter');
+  const node = locateHostFault(clusterState, store);
+  const unit = clusterState.units?.find((one) => one.node === node);
+  if (!unit || !clusterState.hosts) return candidates;
+  const hostQuery = buildHostStateQuery(unit, PROGRAMS);
+  const { obstacles } = checkHostFaults(clusterState, node, 'packet-filter');
   const isOfNft = obstacles.some(({ removal }) => removal?.remove.startsWith('nft '));
   return [
-    buildHostFaultCandidate('packet-filter', { store, node, picture, look: isOfNft ? buildNftQuery(unit) : look }),
-    buildHostFaultCandidate('slow-queue', { store, node, picture, look }),
-    buildLinkFlappingCandidate(unit, picture),
-    ...candidates.map((suspect) =>
-      HOST_FAULT_LOOKALIKES.some((name) => name === suspect.cause.class)
-        ? refuteIfHostFault(look, { store, node, suspect })
-        : suspect,
+    buildHostFaultCandidate('packet-filter', {
+      store,
+      node,
+      picture: clusterState,
+      look: isOfNft ? buildNftQuery(unit) : hostQuery,
+    }),
+    buildHostFaultCandidate('slow-queue', { store, node, picture: clusterState, look: hostQuery }),
+    buildLinkFlappingCandidate(unit, clusterState),
+    ...candidates.map((candidate) =>
+      HOST_FAULT_LOOKALIKES.some((name) => name === candidate.cause.class)
+        ? refuteIfHostFault(hostQuery, { store, node, suspect: candidate })
+        : candidate,
     ),
   ];
 }
@@ -65,7 +70,7 @@ const FLAPPING_LOOKALIKES: readonly CauseName[] = HOST_FAULT_LOOKALIKES.filter((
  * the link may drop again.
  */
 const refuteIfHostFault = (
-  look: ShellCall,
+  hostQuery: ShellCall,
   { store, node, suspect }: { readonly store: Target; readonly node: Target; readonly suspect: TikvCandidate },
 ): TikvCandidate => ({
   ...suspect,
@@ -78,9 +83,9 @@ const refuteIfHostFault = (
     if (!found && isFlappingToo && isPossiblyFlapping(facts.state, node))
       return open(0.3, `the host of ${node} may have briefly lost its link`);
     if (!found) return assessed;
-    const told = facts.getResponse(look)?.evidence.id ?? null;
+    const evidenceId = facts.getResponse(hostQuery)?.evidence.id ?? null;
     return refuted(`a network fault on the host of ${node} explains the symptoms`, {
-      against: [told, facts.stateId],
+      against: [evidenceId, facts.stateId],
     });
   },
 });

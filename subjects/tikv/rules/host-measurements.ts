@@ -32,10 +32,10 @@ const LOOKALIKE_CAUSES: readonly CauseName[] = [
  * delayed, lost or blocked packets. Without them, the assessment from external signals applies.
  */
 export const withHostMeasurements = (store: Target, candidates: readonly TikvCandidate[]): readonly TikvCandidate[] =>
-  candidates.map((suspect) =>
-    LOOKALIKE_CAUSES.some((name) => name === suspect.cause.class)
-      ? { ...suspect, assess: (facts) => assessByHosts({ facts, store, suspect }) }
-      : suspect,
+  candidates.map((candidate) =>
+    LOOKALIKE_CAUSES.some((name) => name === candidate.cause.class)
+      ? { ...candidate, assess: (facts) => assessByHosts({ facts, store, suspect: candidate }) }
+      : candidate,
   );
 
 interface AssessmentInput {
@@ -46,8 +46,8 @@ interface AssessmentInput {
 
 function assessByHosts({ facts, store, suspect }: AssessmentInput): Assessment {
   const fromOutside = suspect.assess(facts);
-  const witness = getProcessStatus(facts.state, store);
-  if (!witness.known || witness.value.state !== 'running') return fromOutside;
+  const processStatus = getProcessStatus(facts.state, store);
+  if (!processStatus.known || processStatus.value.state !== 'running') return fromOutside;
   const found = diagnoseFromHosts(facts.state, store);
   if (found?.cause === suspect.cause.class) return supported(0.9, found.because, { for: [facts.stateId] });
   const rising = found ? null : assessRisingCpuPressure({ facts, store, suspect }, fromOutside);
@@ -71,9 +71,10 @@ function diagnoseFromHosts(state: TikvState, store: Target): HostDiagnosis | nul
       cause: cuts.length === 1 ? 'peer-link-loss' : 'link-loss',
       because: cuts.map(({ words }) => words).join('; '),
     };
-  const way = getNetworkQuality(state, store);
-  if (way?.isSlow || way?.isLossy) return { cause: 'link-slow', because: describeNetworkQuality(store, way) };
-  return way && isOnlyNodeWaitingForCpu(waiting) && waiting.percent >= SOLE_STARVED_PERCENT
+  const networkQuality = getNetworkQuality(state, store);
+  if (networkQuality?.isSlow || networkQuality?.isLossy)
+    return { cause: 'link-slow', because: describeNetworkQuality(store, networkQuality) };
+  return networkQuality && isOnlyNodeWaitingForCpu(waiting) && waiting.percent >= SOLE_STARVED_PERCENT
     ? { cause: 'cpu-starved', because: describeCpuPressure(store, waiting) }
     : null;
 }

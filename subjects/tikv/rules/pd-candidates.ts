@@ -33,12 +33,12 @@ export function buildPdStaleCandidate(): TikvCandidate {
 
 function assessStale(facts: TikvFacts): Assessment {
   const { leadership } = facts.state.vitals;
-  const grounds = [facts.stateId, getEvidenceId(facts, buildPdMembersQuery())];
+  const evidenceIds = [facts.stateId, getEvidenceId(facts, buildPdMembersQuery())];
   if (!leadership.known) return open(0.2, `PD unreadable: ${leadership.reason}`);
   const youth = explainNewPdLeader(facts.state, getTimings(facts.state).disconnectedMs);
-  if (youth !== null) return tooEarly(0.5, youth, { for: grounds });
+  if (youth !== null) return tooEarly(0.5, youth, { for: evidenceIds });
   return refuted(`the PD leader is ${leadership.value.leader ?? 'none'} and no recent leader change was seen`, {
-    against: grounds,
+    against: evidenceIds,
   });
 }
 
@@ -51,10 +51,10 @@ export const buildPdDataLostCandidate = (): TikvCandidate => ({
   claim: 'PD has lost its data, or belongs to another cluster',
   queries: [buildPdMembersQuery()],
   assess(facts) {
-    const grounds = [facts.stateId, getEvidenceId(facts, buildPdMembersQuery())];
+    const evidenceIds = [facts.stateId, getEvidenceId(facts, buildPdMembersQuery())];
     const changed = describeClusterIdChange(facts.state);
     if (changed === null) return open(0.2, 'PD no longer reports a different cluster ID');
-    return supported(0.95, `${changed}. ${RECOVERY_ADVICE}`, { for: grounds });
+    return supported(0.95, `${changed}. ${RECOVERY_ADVICE}`, { for: evidenceIds });
   },
 });
 

@@ -51,20 +51,20 @@ function assessQuorum(facts: Facts<TikvState>, members: readonly Target[]): Asse
     return refuted(`${inQuorum} of ${voters.length} members report a quorum`, { against: [facts.stateId] });
   const hosts = members.map((member) => ({ member, host: getHostReport(facts, member) }));
   const gone = hosts.filter(({ host }) => host.value && host.value.state !== 'running');
-  const grounds = { for: [facts.stateId, ...gone.map(({ host }) => host.id)] };
-  const words = gone.map(({ member, host }) => describeLostMember(facts, member, host.value)).join(', ');
-  if (voters.length - gone.length < need) return supported(0.95, `${words}; ${seen}`, grounds);
-  if (hosts.some(({ host }) => !host.value)) return open(0.5, `not all hosts were queried; ${seen}`, grounds);
+  const citedEvidence = { for: [facts.stateId, ...gone.map(({ host }) => host.id)] };
+  const lostMembersText = gone.map(({ member, host }) => describeLostMember(facts, member, host.value)).join(', ');
+  if (voters.length - gone.length < need) return supported(0.95, `${lostMembersText}; ${seen}`, citedEvidence);
+  if (hosts.some(({ host }) => !host.value)) return open(0.5, `not all hosts were queried; ${seen}`, citedEvidence);
   return open(
     0.5,
     `${voters.length - gone.length} PD processes are running, but they have no quorum (${seen})`,
-    grounds,
+    citedEvidence,
   );
 }
 
-function describeLostMember(facts: Facts<TikvState>, member: Target, witness: ProcessStatus | null): string {
-  const crash = witness && describeCrashLoop(witness);
-  const end = `${member} ${witness ? describeProcessStatus(witness) : ''}`;
+function describeLostMember(facts: Facts<TikvState>, member: Target, processStatus: ProcessStatus | null): string {
+  const crash = processStatus && describeCrashLoop(processStatus);
+  const end = `${member} ${processStatus ? describeProcessStatus(processStatus) : ''}`;
   return crash ? `${end} (${crash}; ${findLastLogError(facts, member).value ?? 'its log shows no error'})` : end;
 }
 
@@ -86,12 +86,12 @@ function listRecoverableMembers(state: TikvState): readonly Target[] {
   return state.vitals.pd.map(({ name }) => name).filter((name) => isRecoverable(getMemberProcessStatus(state, name)));
 }
 
-const isRecoverable = (witness: ProcessStatus | null): boolean =>
-  witness !== null &&
-  (witness.state === 'paused' ||
-    (witness.state === 'exited' && !witness.stoppedByRequest && !describeCrashLoop(witness)));
+const isRecoverable = (processStatus: ProcessStatus | null): boolean =>
+  processStatus !== null &&
+  (processStatus.state === 'paused' ||
+    (processStatus.state === 'exited' && !processStatus.stoppedByRequest && !describeCrashLoop(processStatus)));
 
 function getMemberProcessStatus(state: TikvState, member: Target): ProcessStatus | null {
-  const witness = findPdMember(state, member)?.witness;
-  return witness?.known ? witness.value : null;
+  const processStatus = findPdMember(state, member)?.witness;
+  return processStatus?.known ? processStatus.value : null;
 }

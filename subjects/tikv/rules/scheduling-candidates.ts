@@ -47,14 +47,14 @@ export function listSchedulingCandidates(state: TikvState): readonly TikvCandida
  */
 function buildForeignSchedulerRepair(state: TikvState): RepairPlan | null {
   const steps = buildSchedulerRemovalSteps(state);
-  const brakes = buildUnblockSteps(state);
-  if (steps === null || brakes === null || steps.length === 0) return null;
+  const unblockSteps = buildUnblockSteps(state);
+  if (steps === null || unblockSteps === null || steps.length === 0) return null;
   return {
     title: 'remove the non-default schedulers',
     wouldHaveRefuted: 'PD listing only its default schedulers',
     effect: 'these schedulers stop moving leaders and replicas, and PD returns to its default balancing',
     risk: 'the schedulers may have been added intentionally; the plan shows how to add each one again',
-    steps: [...steps, ...brakes],
+    steps: [...steps, ...unblockSteps],
   };
 }
 
@@ -77,29 +77,31 @@ function assessForeignScheduler(facts: TikvFacts): Assessment {
   if (foreign === null)
     return assessWithoutPdData(facts, 'PD did not report its schedulers', "PD's `GET /pd/api/v1/schedulers`");
   if (foreign.length === 0) return refuted('PD has only its default schedulers', { against: ids });
-  const words = `PD has non-default schedulers: ${foreign.join(', ')}`;
-  return deferWhileStoresDown(facts, words) ?? supported(0.9, words, { for: ids });
+  const message = `PD has non-default schedulers: ${foreign.join(', ')}`;
+  return deferWhileStoresDown(facts, message) ?? supported(0.9, message, { for: ids });
 }
 
 function assessSchedulingStopped(facts: TikvFacts): Assessment {
-  const brakes = listSchedulingBlockers(facts.state);
+  const blockers = listSchedulingBlockers(facts.state);
   const ids = [
     facts.stateId,
     getEvidenceId(facts, buildPausedSchedulersQuery()),
     getEvidenceId(facts, buildScheduleConfigQuery()),
   ];
-  if (brakes === null)
+  if (blockers === null)
     return assessWithoutPdData(
       facts,
       'PD did not report all of its paused schedulers and limits',
       "PD's `GET /pd/api/v1/config/schedule` and `/schedulers?status=paused`",
     );
-  if (brakes.length === 0) return refuted('no scheduler is paused and no limit blocks scheduling', { against: ids });
-  const orders = brakes.map(describeSchedulingBlocker).join(', ');
-  const asks = `${orders}, ${IMPORT_PAUSE_NOTE}: check whether one is running, and leave these settings until it finishes`;
-  const words = isLikelyImporting(facts.state) ? asks : orders;
+  if (blockers.length === 0) return refuted('no scheduler is paused and no limit blocks scheduling', { against: ids });
+  const orders = blockers.map(describeSchedulingBlocker).join(', ');
+  const importWarning = `${orders}, ${IMPORT_PAUSE_NOTE}: check whether one is running, and leave these settings until it finishes`;
+  const message = isLikelyImporting(facts.state) ? importWarning : orders;
   const isBesides = (listLeftoverSchedulers(facts.state) ?? []).length > 0;
-  return deferWhileStoresDown(facts, words) ?? supported(isBesides ? SECONDARY_CONFIDENCE : 0.9, words, { for: ids });
+  return (
+    deferWhileStoresDown(facts, message) ?? supported(isBesides ? SECONDARY_CONFIDENCE : 0.9, message, { for: ids })
+  );
 }
 
 /** Lower confidence for a pause that accompanies an added scheduler, so that the two do not compete. */
@@ -108,13 +110,13 @@ const SECONDARY_CONFIDENCE = 0.6;
 /**
  * Defers the assessment while any store is dead or unresponsive. Replicas and leaders move only among healthy stores.
  */
-function deferWhileStoresDown({ state }: TikvFacts, words: string): Assessment | null {
+function deferWhileStoresDown({ state }: TikvFacts, message: string): Assessment | null {
   const missing = state.vitals.stores.filter((store) => {
     const isOver = store.witness.known && store.witness.value.state !== 'running';
     return isOver || !isUpWithFreshHeartbeat(state, getPdStoreView(state, store));
   });
   if (missing.length === 0) return null;
-  return tooEarly(0.5, `${words}; ${missing.map(({ name }) => name).join(', ')} must recover first`);
+  return tooEarly(0.5, `${message}; ${missing.map(({ name }) => name).join(', ')} must recover first`);
 }
 
 /** Assesses the cause when PD did not return its configuration. It is suspected only if a store lost leaders. */

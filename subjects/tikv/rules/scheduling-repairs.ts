@@ -25,11 +25,11 @@ const MAX_INDIVIDUAL_RESUMES = 2;
  * lifted by an operator.
  */
 export function buildUnblockSteps(state: TikvState): readonly StepDraft[] | null {
-  const brakes = listSchedulingBlockers(state);
-  if (brakes === null || brakes.some(({ kind }) => kind === 'halt')) return null;
-  const paused = brakes.flatMap((brake) => (brake.kind === 'paused' ? [brake.scheduler] : []));
+  const blockers = listSchedulingBlockers(state);
+  if (blockers === null || blockers.some(({ kind }) => kind === 'halt')) return null;
+  const paused = blockers.flatMap((brake) => (brake.kind === 'paused' ? [brake.scheduler] : []));
   const resumed = paused.length > MAX_INDIVIDUAL_RESUMES ? ['all'] : paused;
-  return [...resumed.map((name) => buildActionStep('resume-scheduler', name)), ...brakes.flatMap(buildRestoreSteps)];
+  return [...resumed.map((name) => buildActionStep('resume-scheduler', name)), ...blockers.flatMap(buildRestoreSteps)];
 }
 
 function buildRestoreSteps(brake: SchedulingBlocker): StepDraft[] {

@@ -55,8 +55,8 @@ function assessPaused(facts: TikvFacts, store: Target): Assessment {
       `its client port is not accepting connections: ${describeClientPort(endpoint.value)}; the store may be starting or shutting down`,
     );
   if (endpoint.known) {
-    const words = `client port: ${describeClientPort(endpoint.value)}, but the status port responds`;
-    return supported(endpoint.value.kind === 'refused' ? 0.9 : 0.7, words, { for: against });
+    const message = `client port: ${describeClientPort(endpoint.value)}, but the status port responds`;
+    return supported(endpoint.value.kind === 'refused' ? 0.9 : 0.7, message, { for: against });
   }
   const words = `its client port was not checked (${endpoint.reason})`;
   if (!getLeaderLoss(facts.state, store)?.known) return open(0.2, `${words}, and its leader count is unknown`);
@@ -73,7 +73,7 @@ function assessPaused(facts: TikvFacts, store: Target): Assessment {
  * allow the cancellation. It is too late once the last region has left.
  */
 export function buildStoreOfflineCandidate(store: Target, clusterState: TikvState): TikvCandidate {
-  const look = buildStoreQuery(getPdStoreId(clusterState, store));
+  const storeQuery = buildStoreQuery(getPdStoreId(clusterState, store));
   const pd = findStore(clusterState, store)?.pd;
   // Never cancel the removal of a dead store, because the removal is what restores its regions' replicas.
   const before = findStore(clusterState, store);
@@ -83,24 +83,23 @@ export function buildStoreOfflineCandidate(store: Target, clusterState: TikvStat
     ...(isLeaving ? { repair: buildCancelRemovalRepair(store) } : {}),
     cause: { class: 'store-offline', target: store },
     claim: `${store} is being removed from the cluster`,
-    queries: [getProcessCommands(clusterState, store).status, look],
+    queries: [getProcessCommands(clusterState, store).status, storeQuery],
     assess: (facts) => {
       const found = findStore(facts.state, store);
-      const opinion = found ? getPdStoreView(facts.state, found) : null;
-      if (!opinion || opinion.kind === 'unknown')
-        return open(0.2, opinion?.why ?? `${store} is not in the cluster state`);
-      const ids = [facts.stateId, getEvidenceId(facts, look)];
-      if (opinion.kind === 'unlisted')
+      const pdView = found ? getPdStoreView(facts.state, found) : null;
+      if (!pdView || pdView.kind === 'unknown') return open(0.2, pdView?.why ?? `${store} is not in the cluster state`);
+      const ids = [facts.stateId, getEvidenceId(facts, storeQuery)];
+      if (pdView.kind === 'unlisted')
         return supported(0.9, `PD no longer lists ${store}: it has been permanently removed`, { for: ids });
-      const { state, regions } = opinion.store;
+      const { state, regions } = pdView.store;
       if (found && isAbandonedStore(facts.state, found))
-        return supported(0.85, describeAbandonedStore(opinion, store), { for: ids });
+        return supported(0.85, describeAbandonedStore(pdView, store), { for: ids });
       if (state !== 'Offline' && state !== 'Tombstone')
         return refuted(`PD reports ${store} as ${state}`, { against: ids });
       const left = `PD reports ${store} as ${state}, with ${regions} regions left to move`;
-      if (hasRecentHeartbeat(facts.state, opinion)) return supported(0.9, left, { for: ids });
+      if (hasRecentHeartbeat(facts.state, pdView)) return supported(0.9, left, { for: ids });
       const silence =
-        opinion.silentMs === null ? 'no heartbeat received' : `no heartbeat for ${formatPreciseAge(opinion.silentMs)}`;
+        pdView.silentMs === null ? 'no heartbeat received' : `no heartbeat for ${formatPreciseAge(pdView.silentMs)}`;
       return supported(
         0.9,
         `${left}, and the store is down (${silence}): let the removal continue, and check those regions`,
@@ -120,30 +119,30 @@ const describeAbandonedStore = (
   `updating PD. If the store is no longer needed, remove it from PD (${formatStoreDeleteCommand(id)})`;
 
 export function buildDiskFullCandidate(store: Target, state: TikvState): TikvCandidate {
-  const look = buildStoreQuery(getPdStoreId(state, store));
+  const storeQuery = buildStoreQuery(getPdStoreId(state, store));
   const host = findHostWithFullVolume(state, store);
   const strays = listStrayFiles(state, store);
-  const hostLook = host && buildStrayFilesQuery(host.name, host.volume);
+  const hostQuery = host && buildStrayFilesQuery(host.name, host.volume);
   return {
     cause: { class: 'disk-full', target: store },
     claim: `the disk of ${store} is nearly full`,
-    queries: [look, ...(hostLook ? [hostLook] : [])],
+    queries: [storeQuery, ...(hostQuery ? [hostQuery] : [])],
     ...(strays.length > 0 ? { repair: buildMoveFilesRepair(store, strays) } : {}),
     assess: (facts) => {
       const pd = findStore(facts.state, store)?.pd;
-      const told = pd?.known ? pd.value : null;
-      const ratio = told ? getFreeRatio(told) : null;
-      if (!told || ratio === null)
+      const pdStore = pd?.known ? pd.value : null;
+      const ratio = pdStore ? getFreeRatio(pdStore) : null;
+      if (!pdStore || ratio === null)
         return undecided('PD does not report how much disk space is free', `\`df\` on the host of ${store}`);
-      const words = `${store} has ${told.available} of ${told.capacity} free`;
-      const ids = [facts.stateId, getEvidenceId(facts, look)];
-      if (ratio >= PROFILES[facts.state.profile].remark.freeRatio) return refuted(words, { against: ids });
+      const message = `${store} has ${pdStore.available} of ${pdStore.capacity} free`;
+      const ids = [facts.stateId, getEvidenceId(facts, storeQuery)];
+      if (ratio >= PROFILES[facts.state.profile].remark.freeRatio) return refuted(message, { against: ids });
       const found = listStrayFiles(facts.state, store).map(
         ({ path, bytes }) => `${path} (${Math.round(bytes / 2 ** 20)} MiB)`,
       );
       const who = found.length > 0 ? `; non-data files written in the last hour: ${found.join(', ')}` : '';
-      const grew = hostLook ? (facts.getResponse(hostLook)?.evidence.id ?? null) : null;
-      return supported(0.9, `${words}${who}`, { for: [...ids, grew] });
+      const grew = hostQuery ? (facts.getResponse(hostQuery)?.evidence.id ?? null) : null;
+      return supported(0.9, `${message}${who}`, { for: [...ids, grew] });
     },
   };
 }

@@ -82,8 +82,8 @@ function assessRunning(facts: TikvFacts, store: Target, assess: (sight: Slowness
  * TiKV raises `slow_score` only for its own delays. It goes 2, 8, 16, 64, 100 in steps of 10 s, before any peer reports
  * slowness.
  */
-function assessCpu(sight: SlownessFacts): Assessment {
-  const { port, slow, network, store, all } = sight;
+function assessCpu(slowness: SlownessFacts): Assessment {
+  const { port, slow, network, store, all } = slowness;
   if (slow && isSlowToRespond(port))
     return supported(
       0.8,
@@ -98,7 +98,9 @@ function assessCpu(sight: SlownessFacts): Assessment {
     return refuted(`${describeNetworkScores(network)}, and slow_score of ${store} did not rise first`, {
       against: all,
     });
-  return assessUnexplained(sight, HOST_CPU_HINT) ?? refuted(`slow_score of ${store} has not risen`, { against: all });
+  return (
+    assessUnexplained(slowness, HOST_CPU_HINT) ?? refuted(`slow_score of ${store} has not risen`, { against: all })
+  );
 }
 
 function assessDisk({ port, slow, store, all }: SlownessFacts): Assessment {
@@ -112,15 +114,15 @@ function assessDisk({ port, slow, store, all }: SlownessFacts): Assessment {
  * Assesses whether all of a store's links are slow but none is cut. Such a store keeps its leaders, because Raft
  * heartbeats still get through.
  */
-function assessLinks(sight: SlownessFacts): Assessment {
-  const { facts, slow, network, store, all } = sight;
+function assessLinks(slowness: SlownessFacts): Assessment {
+  const { facts, slow, network, store, all } = slowness;
   if (slow) return refuted(`${describeSlowScoreRise(slow)}, which a network problem does not cause`, { against: all });
   if (!hasFreshHeartbeat(facts.state, store))
     return refuted(`PD is not receiving heartbeats from ${store}`, { against: [facts.stateId] });
   const loss = getLeaderLoss(facts.state, store);
   const reporters = new Set([...network.about.map(({ reporter }) => reporter), ...network.lately]);
   if (reporters.size > 1 && network.about.length > 0) {
-    if (!hasHeartbeatSinceRise(sight))
+    if (!hasHeartbeatSinceRise(slowness))
       return tooEarly(0.4, `${store} has sent no heartbeat since other stores reported it as slow`);
     if (loss?.known && loss.value.isLoss)
       return refuted(`${store} lost its leaders, which a slow link does not cause`, { against: all });
@@ -133,20 +135,20 @@ function assessLinks(sight: SlownessFacts): Assessment {
         },
       );
   }
-  if (network.with.size > 0 && isRiseRecent(sight))
+  if (network.with.size > 0 && isRiseRecent(slowness))
     return tooEarly(0.4, 'waiting for the other stores to report in their next heartbeats');
   if (network.with.size > 0)
     return refuted(`only the link between ${[...network.with].join(', ')} and ${store} is slow`, { against: all });
-  const words = `no store reports ${store} as slow, and it is no slower than the others`;
-  return assessUnexplained(sight, HOST_NETWORK_HINT) ?? refuted(words, { against: all });
+  const message = `no store reports ${store} as slow, and it is no slower than the others`;
+  return assessUnexplained(slowness, HOST_NETWORK_HINT) ?? refuted(message, { against: all });
 }
 
 /**
  * Assesses whether the link between one pair of stores is cut. Both sides report it, because acknowledgements are lost
  * with the data, so the scores do not show the direction.
  */
-function assessPeerLink(sight: SlownessFacts): Assessment {
-  const { facts, network, store, all } = sight;
+function assessPeerLink(slowness: SlownessFacts): Assessment {
+  const { facts, network, store, all } = slowness;
   const [other] = network.with;
   if (other === undefined) return refuted(`no network slow score of ${store} has risen`, { against: all });
   if (network.with.size > 1)
@@ -154,10 +156,10 @@ function assessPeerLink(sight: SlownessFacts): Assessment {
   const others = [...network.lately].filter((name) => name !== other);
   if (others.length > 0)
     return refuted(`${others.join(', ')} also reported it as slow in the last minute`, { against: all });
-  const theirs = getNetworkProblems(facts.state, other);
-  if (theirs.known && theirs.value.with.size > 1)
+  const otherProblems = getNetworkProblems(facts.state, other);
+  if (otherProblems.known && otherProblems.value.with.size > 1)
     return refuted(`${other} also has slow links to other stores, so the problem is on that store`, { against: all });
-  if (isRiseRecent(sight)) return tooEarly(0.4, 'waiting for the other stores to report in their next heartbeats');
+  if (isRiseRecent(slowness)) return tooEarly(0.4, 'waiting for the other stores to report in their next heartbeats');
   return supported(0.8, `only ${store} and ${other} report a slow link, and all heartbeats arrive`, { for: all });
 }
 
@@ -167,16 +169,20 @@ function assessPeerLink(sight: SlownessFacts): Assessment {
  */
 function assessUnexplained({ facts, store, port, network, all }: SlownessFacts, decidedBy: string): Assessment | null {
   const { state } = facts;
-  const isDeaf = !isResponding(port);
+  const isUnresponsive = !isResponding(port);
   const late = describeSlowness(state, store);
-  if (!isDeaf && late === null) return null;
-  const words = isDeaf
+  if (!isUnresponsive && late === null) return null;
+  const message = isUnresponsive
     ? `status port: ${describeReachability(port)}, but none of its slow scores has risen`
     : `${late}; no slow score has risen`;
   const waitedMs = getUnresponsiveMs(state, store);
-  if (isDeaf && network.with.size === 0 && waitedMs <= HEARTBEATS_UNTIL_SCORES * getTimings(state).storeHeartbeatMs)
-    return tooEarly(0.4, `${words} in ${formatPreciseAge(waitedMs)}`);
-  return undecided(words, decidedBy, { for: all });
+  if (
+    isUnresponsive &&
+    network.with.size === 0 &&
+    waitedMs <= HEARTBEATS_UNTIL_SCORES * getTimings(state).storeHeartbeatMs
+  )
+    return tooEarly(0.4, `${message} in ${formatPreciseAge(waitedMs)}`);
+  return undecided(message, decidedBy, { for: all });
 }
 
 /**

@@ -37,8 +37,8 @@ const buildCause = (name: CauseName, target: Target) => ({ class: name, target }
 export function listStoreCandidates(store: Target, state: TikvState): readonly TikvCandidate[] {
   const found = findStore(state, store);
   if (found && isPermanentlyGone(state, found)) return [buildStoreOfflineCandidate(store, state)];
-  const witness = findStore(state, store)?.witness;
-  const isOver = witness?.known && witness.value.state !== 'running';
+  const processStatus = findStore(state, store)?.witness;
+  const isOver = processStatus?.known && processStatus.value.state !== 'running';
   const candidates = [
     buildProcessDeadCandidate(store, state),
     buildCrashLoopCandidate(store, state),
@@ -58,9 +58,8 @@ export function listStoreCandidates(store: Target, state: TikvState): readonly T
 
 /** Checks whether the store's host no longer exists. If so, Medic does not query the host and relies on PD alone. */
 function isPermanentlyGone(state: TikvState, store: Store): boolean {
-  const opinion = getPdStoreView(state, store);
-  const isRemoved =
-    opinion.kind === 'listed' && opinion.store.state === 'Offline' && !hasRecentHeartbeat(state, opinion);
+  const pdView = getPdStoreView(state, store);
+  const isRemoved = pdView.kind === 'listed' && pdView.store.state === 'Offline' && !hasRecentHeartbeat(state, pdView);
   return isUnavailable(store.witness) && (isRemoved || isAbandonedStore(state, store));
 }
 
@@ -114,9 +113,11 @@ function buildStoppedCandidate(store: Target, state: TikvState): TikvCandidate {
     assess: (facts) => {
       const host = getHostReport(facts, store);
       if (!host.value) return open(0.2, host.why);
-      const words = describeHostStatus(store, host.value);
+      const hostStatusText = describeHostStatus(store, host.value);
       const isStopped = host.value.state === 'exited' && host.value.stoppedByRequest;
-      return isStopped ? supported(0.97, words, { for: [host.id] }) : refuted(words, { against: [host.id] });
+      return isStopped
+        ? supported(0.97, hostStatusText, { for: [host.id] })
+        : refuted(hostStatusText, { against: [host.id] });
     },
     outcome: {
       conclusion: 'expected',
@@ -142,38 +143,38 @@ const FROZEN_GRACE_HEARTBEATS = 4;
 function assessFrozen(facts: TikvFacts, store: Target): Assessment {
   const host = getHostReport(facts, store);
   if (!host.value) return open(0.3, host.why);
-  const words = describeHostStatus(store, host.value);
-  if (host.value.state === 'exited') return refuted(`${words}, so it is not frozen`, { against: [host.id] });
+  const hostStatusText = describeHostStatus(store, host.value);
+  if (host.value.state === 'exited') return refuted(`${hostStatusText}, so it is not frozen`, { against: [host.id] });
   const port = getStatusPortReport(facts, store);
   if (!port.value) return open(0.3, port.why, { for: [host.id] });
   const both = [host.id, port.id];
   const reach = `status port: ${describeReachability(port.value)}`;
-  if (isResponding(port.value)) return refuted(`${words}; ${reach}`, { against: both });
+  if (isResponding(port.value)) return refuted(`${hostStatusText}; ${reach}`, { against: both });
   if (host.value.state === 'paused') {
     const waitedMs = getUnresponsiveMs(facts.state, store);
     if (waitedMs < FROZEN_GRACE_HEARTBEATS * getTimings(facts.state).storeHeartbeatMs)
       return tooEarly(
         0.6,
-        `${words}, not responding for ${formatPreciseAge(waitedMs)}: it may still resume on its own`,
+        `${hostStatusText}, not responding for ${formatPreciseAge(waitedMs)}: it may still resume on its own`,
         {
           for: both,
         },
       );
-    return supported(0.95, `${words}, ${reach}`, { for: both });
+    return supported(0.95, `${hostStatusText}, ${reach}`, { for: both });
   }
   if (isInStartupGrace(facts.state, host.value))
     return tooEarly(0.2, `${describeStartupGrace(facts.state, store, host.value)}, ${reach}`);
   const beat = getRecentHeartbeatAgeMs(facts.state, store, getTimings(facts.state).storeHeartbeatMs);
   if (beat !== null && beat < getUnresponsiveMs(facts.state, store))
     return refuted(
-      `${words}, and it sent a heartbeat ${formatPreciseAge(beat)} ago while its port was not responding, so it is not frozen`,
+      `${hostStatusText}, and it sent a heartbeat ${formatPreciseAge(beat)} ago while its port was not responding, so it is not frozen`,
       {
         against: [host.id, facts.stateId],
       },
     );
   return open(
     0.4,
-    `${words}, but it is not responding (${reach}): it is starved of resources, or frozen in a way that the host does not show`,
+    `${hostStatusText}, but it is not responding (${reach}): it is starved of resources, or frozen in a way that the host does not show`,
     {
       for: [port.id],
     },
@@ -196,30 +197,30 @@ function buildLinkLossCandidate(store: Target, state: TikvState): TikvCandidate 
 function assessLink(facts: TikvFacts, store: Target): Assessment {
   const host = getHostReport(facts, store);
   if (!host.value) return open(0.3, host.why);
-  const words = describeHostStatus(store, host.value);
+  const hostStatusText = describeHostStatus(store, host.value);
   if (host.value.state !== 'running')
-    return refuted(`${words}, so the network is not the cause`, { against: [host.id] });
+    return refuted(`${hostStatusText}, so the network is not the cause`, { against: [host.id] });
   const port = getStatusPortReport(facts, store);
   if (!port.value) return open(0.3, port.why);
-  const opinion = getPdViewByName(facts.state, store);
-  if (opinion.kind === 'unknown') return open(0.3, opinion.why);
-  if (isUpWithFreshHeartbeat(facts.state, opinion)) return assessWithHeartbeats(facts, store, port);
+  const pdView = getPdViewByName(facts.state, store);
+  if (pdView.kind === 'unknown') return open(0.3, pdView.why);
+  if (isUpWithFreshHeartbeat(facts.state, pdView)) return assessWithHeartbeats(facts, store, port);
   if (isInStartupGrace(facts.state, host.value))
     return tooEarly(0.2, describeStartupGrace(facts.state, store, host.value));
-  const silence = describeMissingHeartbeats(opinion);
+  const silence = describeMissingHeartbeats(pdView);
   if (silence === null)
     return refuted(`PD does not expect heartbeats from ${store}: it has been removed or is being removed`, {
       against: [facts.stateId, getPdStoreEvidenceId(facts, store)],
     });
-  const grounds = { for: [host.id, port.id, facts.stateId, getPdStoreEvidenceId(facts, store)] };
+  const citedEvidence = { for: [host.id, port.id, facts.stateId, getPdStoreEvidenceId(facts, store)] };
   if (isResponding(port.value))
     return (
       assessRecentlyRecovered(facts.state, store) ??
-      supported(0.85, `${words} and its status port responds, but ${silence}`, grounds)
+      supported(0.85, `${hostStatusText} and its status port responds, but ${silence}`, citedEvidence)
     );
   if (port.value.kind === 'silent' && !port.value.connected)
-    return supported(0.7, `${words}, but Medic cannot connect to it and ${silence}`, grounds);
-  return open(0.3, `${words}; status port: ${describeReachability(port.value)}; ${silence}`, grounds);
+    return supported(0.7, `${hostStatusText}, but Medic cannot connect to it and ${silence}`, citedEvidence);
+  return open(0.3, `${hostStatusText}; status port: ${describeReachability(port.value)}; ${silence}`, citedEvidence);
 }
 
 /**
@@ -228,20 +229,23 @@ function assessLink(facts: TikvFacts, store: Target): Assessment {
  */
 function assessWithHeartbeats(facts: TikvFacts, store: Target, port: ReportedFact<unknown>): Assessment {
   const { state } = facts;
-  const trouble = getNetworkProblems(state, store);
-  const grounds = { against: [facts.stateId, port.id, getPdStoreEvidenceId(facts, store)] };
-  const heard = `PD has recent heartbeats from ${store}`;
-  if (!trouble.known) return open(0.2, `${heard}; network slow scores from its peers: ${trouble.reason}`);
-  const others = [...trouble.value.with];
-  if (others.length === 0) return refuted(`${heard} and no store has recently reported a slow link to it`, grounds);
-  if (others.length === 1) return refuted(`${heard} and only its link to ${others[0]} is reported as slow`, grounds);
+  const networkProblems = getNetworkProblems(state, store);
+  const citedEvidence = { against: [facts.stateId, port.id, getPdStoreEvidenceId(facts, store)] };
+  const heartbeatText = `PD has recent heartbeats from ${store}`;
+  if (!networkProblems.known)
+    return open(0.2, `${heartbeatText}; network slow scores from its peers: ${networkProblems.reason}`);
+  const others = [...networkProblems.value.with];
+  if (others.length === 0)
+    return refuted(`${heartbeatText} and no store has recently reported a slow link to it`, citedEvidence);
+  if (others.length === 1)
+    return refuted(`${heartbeatText} and only its link to ${others[0]} is reported as slow`, citedEvidence);
   const beat = getRecentHeartbeatAgeMs(state, store, getTimings(state).storeHeartbeatMs);
   if (beat === null) return tooEarly(0.4, `peers report ${store} as slow and its next heartbeat is due`);
   const loss = getLeaderLoss(state, store);
   if (loss?.known && !loss.value.isLoss && loss.value.now > 0)
-    return refuted(`${heard} and it still has ${loss.value.now} leaders, so it is not cut off`, grounds);
-  const words = `${heard}, but its peers report it as slow and it has no leaders`;
-  return assessRecentlyRecovered(state, store) ?? undecided(words, HOST_NETWORK_HINT, { for: [facts.stateId] });
+    return refuted(`${heartbeatText} and it still has ${loss.value.now} leaders, so it is not cut off`, citedEvidence);
+  const message = `${heartbeatText}, but its peers report it as slow and it has no leaders`;
+  return assessRecentlyRecovered(state, store) ?? undecided(message, HOST_NETWORK_HINT, { for: [facts.stateId] });
 }
 
 /**
@@ -256,20 +260,19 @@ function assessRecentlyRecovered({ vitals: { clients } }: TikvState, store: Targ
 
 /** Returns the age of the last heartbeat, or `null` if it is unknown or older than `withinMs`. */
 function getRecentHeartbeatAgeMs(state: TikvState, store: Target, withinMs: number): number | null {
-  const opinion = getPdViewByName(state, store);
-  if (opinion.kind !== 'listed' || opinion.silentMs === null) return null;
-  return opinion.silentMs <= withinMs ? opinion.silentMs : null;
+  const pdView = getPdViewByName(state, store);
+  if (pdView.kind !== 'listed' || pdView.silentMs === null) return null;
+  return pdView.silentMs <= withinMs ? pdView.silentMs : null;
 }
 
 /**
  * Describes PD's view of a store whose heartbeats are missing. Returns `null` if PD has another reason not to report it
  * as Up.
  */
-function describeMissingHeartbeats(opinion: PdStoreView): string | null {
-  if (opinion.kind !== 'listed' || opinion.store.state === 'Offline' || opinion.store.state === 'Tombstone')
-    return null;
-  const { state, leaders, pendingPeers } = opinion.store;
-  const age = opinion.silentMs === null ? 'ever' : `for ${formatPreciseAge(opinion.silentMs)}`;
+function describeMissingHeartbeats(pdView: PdStoreView): string | null {
+  if (pdView.kind !== 'listed' || pdView.store.state === 'Offline' || pdView.store.state === 'Tombstone') return null;
+  const { state, leaders, pendingPeers } = pdView.store;
+  const age = pdView.silentMs === null ? 'ever' : `for ${formatPreciseAge(pdView.silentMs)}`;
   const kept = leaders > 0 && pendingPeers === 0;
   const reach = kept
     ? `it still has ${leaders} leaders, so only its connection to PD is down`
@@ -277,8 +280,8 @@ function describeMissingHeartbeats(opinion: PdStoreView): string | null {
   return `PD reports it as ${state}, with no heartbeat ${age}; ${reach}`;
 }
 
-const describeHostStatus = (store: Target, witness: ProcessStatus): string =>
-  `the host shows ${store} ${describeProcessStatus(witness)}`;
+const describeHostStatus = (store: Target, processStatus: ProcessStatus): string =>
+  `the host shows ${store} ${describeProcessStatus(processStatus)}`;
 
 function getPdViewByName(state: TikvState, name: Target): PdStoreView {
   const store = findStore(state, name);

@@ -61,21 +61,24 @@ function getStatusesFromState({ state, stateId: id }: TikvFacts): ReportedFact<R
 
 /** Fallback for when no host data is available. A process that just sent a heartbeat is running. */
 function assessByHeartbeats(facts: TikvFacts): Assessment | null {
-  const asked = getEvidenceId(facts, buildStoresQuery());
+  const storesEvidenceId = getEvidenceId(facts, buildStoresQuery());
   const { state, stateId } = facts;
-  const isHeard = state.vitals.stores.every((store) => isUpWithFreshHeartbeat(state, getPdStoreView(state, store)));
-  if (asked === null || !isHeard) return null;
+  const hasFreshHeartbeats = state.vitals.stores.every((store) =>
+    isUpWithFreshHeartbeat(state, getPdStoreView(state, store)),
+  );
+  if (storesEvidenceId === null || !hasFreshHeartbeats) return null;
   return refuted('PD has recent heartbeats from every store, so all of them are running', {
-    against: [asked, stateId],
+    against: [storesEvidenceId, stateId],
   });
 }
 
 function assessLinks(facts: TikvFacts): Assessment {
   const { state, stateId } = facts;
-  const asked = getEvidenceId(facts, buildStoresQuery());
+  const storesEvidenceId = getEvidenceId(facts, buildStoresQuery());
   const unheard = state.vitals.stores.filter((store) => !isUpWithFreshHeartbeat(state, getPdStoreView(state, store)));
-  if (asked === null) return open(0.2, "PD's store list has not been queried yet");
-  if (unheard.length === 0) return refuted('PD has recent heartbeats from every store', { against: [asked, stateId] });
+  if (storesEvidenceId === null) return open(0.2, "PD's store list has not been queried yet");
+  if (unheard.length === 0)
+    return refuted('PD has recent heartbeats from every store', { against: [storesEvidenceId, stateId] });
   return open(0.4, `PD does not report ${unheard.map(({ name }) => name).join(', ')} as Up with a recent heartbeat`, {
     for: [stateId],
   });

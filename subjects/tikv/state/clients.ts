@@ -15,9 +15,9 @@ const SLOW_FACTOR = 5;
  * @returns `ok`, a description of the problem, or `null` if there is too little data.
  */
 export function describeClientProblem({ now, usual }: StoreClientStats): string | 'ok' | null {
-  const asked = now.served + now.failed;
-  if (asked < MIN_REQUESTS || usual === null) return null;
-  if (isFailing(now)) return `${now.failed} of ${asked} requests failed`;
+  const totalRequests = now.served + now.failed;
+  if (totalRequests < MIN_REQUESTS || usual === null) return null;
+  if (isFailing(now)) return `${now.failed} of ${totalRequests} requests failed`;
   if (isSlow(now.p50Ms, usual.p50Ms, SLOW_P50_MS)) return `median latency is ${now.p50Ms} ms`;
   if (isSlow(now.p99Ms, usual.p99Ms, SLOW_P99_MS)) return `p99 latency is ${now.p99Ms} ms`;
   return 'ok';

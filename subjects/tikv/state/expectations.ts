@@ -46,7 +46,7 @@ function listEqualScoreExpectations(clusterState: TikvState): Expectation[] {
   const opinions = clusterState.vitals.stores
     .filter((store) => !isTiFlashStore(store))
     .map((store) => getPdStoreView(clusterState, store));
-  const stores = opinions.flatMap((opinion) => (opinion.kind === 'listed' ? [opinion.store] : []));
+  const stores = opinions.flatMap((pdView) => (pdView.kind === 'listed' ? [pdView.store] : []));
   if (stores.length < opinions.length || stores.some(({ state }) => state !== 'Up')) return [];
   const { leaderSpread } = PROFILES[clusterState.profile].remark;
   return BALANCED_RESOURCES.flatMap(({ what, count, score }) => {

@@ -69,25 +69,25 @@ function checkRules(state: TikvState, node: Target, { rules, rulesGap }: HostTra
  * through.
  */
 function isAllowlist({ units = [], vitals }: TikvState, { scope, connections }: RuleFinding): boolean {
-  const hostOf = (name: Target) => units.find((unit) => unit.node === name)?.host;
-  const targets = new Set(connections.map(({ to }) => hostOf(to)));
-  const sources = new Set(connections.map(({ from }) => hostOf(from)));
+  const getHost = (name: Target) => units.find((unit) => unit.node === name)?.host;
+  const targets = new Set(connections.map(({ to }) => getHost(to)));
+  const sources = new Set(connections.map(({ from }) => getHost(from)));
   const getsPast = (host?: string) => host !== undefined && !targets.has(host) && !sources.has(host);
-  return scope === 'ports' && targets.size === 1 && vitals.stores.some(({ name }) => getsPast(hostOf(name)));
+  return scope === 'ports' && targets.size === 1 && vitals.stores.some(({ name }) => getsPast(getHost(name)));
 }
 
 /** Blames a queue only while it is delaying packets and the host's round trips are worse than those of other hosts. */
 function checkQueues(state: TikvState, node: Target, { queues, rulesGap }: HostTraffic): HostFaultCheck {
   if (queues === null) return { obstacles: [], doubt: `the traffic shapers on the host of ${node} could not be read` };
-  const way = getNetworkQuality(state, node);
-  const isHarmed = way !== null && (way.isSlow || way.isLossy);
-  const obstacles = queues.flatMap(({ name, activity, removal }): HostFault[] =>
+  const networkQuality = getNetworkQuality(state, node);
+  const isHarmed = networkQuality !== null && (networkQuality.isSlow || networkQuality.isLossy);
+  const queueFaults = queues.flatMap(({ name, activity, removal }): HostFault[] =>
     activity !== null && isHarmed
       ? [
           {
             node,
             name,
-            evidence: `it ${activity}, and ${describeNetworkQuality(node, way)}`,
+            evidence: `it ${activity}, and ${describeNetworkQuality(node, networkQuality)}`,
             affects: [node],
             removal,
             opensPort: false,
@@ -95,12 +95,12 @@ function checkQueues(state: TikvState, node: Target, { queues, rulesGap }: HostT
         ]
       : [],
   );
-  if (obstacles.length > 0) return { obstacles, doubt: null };
-  if (way !== null && !isHarmed) return { obstacles, doubt: null };
+  if (queueFaults.length > 0) return { obstacles: queueFaults, doubt: null };
+  if (networkQuality !== null && !isHarmed) return { obstacles: queueFaults, doubt: null };
   const [queue] = queues;
   const unclear =
     queue && `\`${queue.name}\` is on the route to other members, and is not shown to delay their traffic`;
-  return { obstacles, doubt: unclear ?? (isHarmed ? rulesGap : null) };
+  return { obstacles: queueFaults, doubt: unclear ?? (isHarmed ? rulesGap : null) };
 }
 
 /** Returns the host faults of one kind, on any host, that affect a node. Those on its own host come first. */

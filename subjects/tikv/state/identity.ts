@@ -8,7 +8,7 @@ import { findPdMember, findStore, getProcessStatus } from './lookup.js';
  * `unknown` and the process status alone identifies the process.
  */
 export function getIdentityFacts(state: TikvState, target: Target): readonly ApprovalFact[] {
-  const witness = getProcessStatus(state, target);
+  const processStatus = getProcessStatus(state, target);
   const store = findStore(state, target);
   const role = store ? 'store' : findPdMember(state, target) ? 'pd' : 'none';
   const id = store?.pd.known ? (store.pd.value?.id ?? 'not listed') : 'unknown';
@@ -17,9 +17,11 @@ export function getIdentityFacts(state: TikvState, target: Target): readonly App
     ...(store ? [buildEqualityFact('store id', id)] : []),
     buildEqualityFact(
       'process',
-      witness.known ? `${witness.value.state}, started ${witness.value.startedAt}` : 'unknown',
+      processStatus.known ? `${processStatus.value.state}, started ${processStatus.value.startedAt}` : 'unknown',
     ),
-    ...(witness.known ? [buildEqualityFact('stopped by request', String(witness.value.stoppedByRequest))] : []),
+    ...(processStatus.known
+      ? [buildEqualityFact('stopped by request', String(processStatus.value.stoppedByRequest))]
+      : []),
   ];
 }
 

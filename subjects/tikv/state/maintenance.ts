@@ -32,8 +32,8 @@ export function describeMixedVersions({ vitals: { leadership, stores } }: TikvSt
   return hasMixedVersions({ pd, stores: ofStores }) ? normalizeVersions([...pd, ...ofStores]).sort() : [];
 }
 
-const normalizeVersions = (told: readonly (string | undefined)[]): string[] => [
-  ...new Set(told.flatMap((version) => (version ? [version.replace(/^v/, '')] : []))),
+const normalizeVersions = (reported: readonly (string | undefined)[]): string[] => [
+  ...new Set(reported.flatMap((version) => (version ? [version.replace(/^v/, '')] : []))),
 ];
 
 /** Schedulers that BR and TiDB Lightning pause together during a restore or import, and resume afterwards. */

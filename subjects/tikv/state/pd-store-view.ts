@@ -26,9 +26,9 @@ export function getPdStoreView(state: TikvState, { pd }: Store): PdStoreView {
 }
 
 /** Checks that the store is `Up` and that its last heartbeat is within PD's Disconnected threshold. */
-export function isUpWithFreshHeartbeat(state: TikvState, opinion: PdStoreView): boolean {
-  if (opinion.kind !== 'listed' || opinion.store.state !== 'Up') return false;
-  return opinion.silentMs !== null && opinion.silentMs <= getTimings(state).disconnectedMs;
+export function isUpWithFreshHeartbeat(state: TikvState, pdView: PdStoreView): boolean {
+  if (pdView.kind !== 'listed' || pdView.store.state !== 'Up') return false;
+  return pdView.silentMs !== null && pdView.silentMs <= getTimings(state).disconnectedMs;
 }
 
 /**
@@ -36,11 +36,11 @@ export function isUpWithFreshHeartbeat(state: TikvState, opinion: PdStoreView): 
  */
 export function isStoreLost(state: TikvState, store: Store): boolean {
   if (store.reach.known && !isResponding(store.reach.value)) return true;
-  const opinion = getPdStoreView(state, store);
-  if (opinion.kind !== 'listed') return false;
+  const pdView = getPdStoreView(state, store);
+  if (pdView.kind !== 'listed') return false;
   // A store that dies while it is being removed stays Offline.
-  const isOverdue = opinion.silentMs === null || opinion.silentMs > getTimings(state).disconnectedMs;
-  return isDisconnectedOrDown(opinion.store) || (opinion.store.state === 'Offline' && isOverdue);
+  const isOverdue = pdView.silentMs === null || pdView.silentMs > getTimings(state).disconnectedMs;
+  return isDisconnectedOrDown(pdView.store) || (pdView.store.state === 'Offline' && isOverdue);
 }
 
 /** Returns the reason why the PD leader's information may still be incomplete, or `null` if it can be trusted. */

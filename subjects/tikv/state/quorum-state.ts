@@ -31,7 +31,7 @@ export function buildQuorumState(state: TikvState): QuorumState {
 function buildUnlistedGroups(state: TikvState): Pick<QuorumState, 'alike' | 'unlisted'> {
   const { placement, vitals } = state;
   const stores = vitals.stores.filter((store) => !isTiFlashStore(store)).map(({ name }) => name);
-  const unlisted = (why: string, of = stores) => ({ unlisted: { of, why } });
+  const unlisted = (why: string, affected = stores) => ({ unlisted: { of: affected, why } });
   if (!placement.known) return unlisted(`region placement is unknown: ${placement.reason}`);
   const { others, regions } = placement.value;
   if (!others) return regions.length === 0 ? unlisted('PD lists no regions') : {};
@@ -61,12 +61,12 @@ function buildRegionGroup({ id, voters, pending, down }: PlacedRegion): Group {
 }
 
 function storeToQuorumMember(state: TikvState, store: Store): Member {
-  const opinion = getPdStoreView(state, store);
+  const pdView = getPdStoreView(state, store);
   return {
     id: store.name,
     ...(store.pd.known && store.pd.value ? { aka: [`store-${store.pd.value.id}`] } : {}),
-    alive: isStoreAlive(state, store, opinion),
-    impaired: describeStoreImpairment(state, store, opinion),
+    alive: isStoreAlive(state, store, pdView),
+    impaired: describeStoreImpairment(state, store, pdView),
     ...(isTiFlashStore(store) ? { votes: false as const } : {}),
   };
 }
@@ -76,28 +76,29 @@ function storeToQuorumMember(state: TikvState, store: Store): Member {
  * store as Up for a while, so `no` requires agreement from any two of PD, Medic's own client and the host. Anything
  * else is unknown.
  */
-function isStoreAlive(state: TikvState, { reach, witness }: Store, opinion: PdStoreView): Verdict {
-  if (opinion.kind === 'unknown' || !witness.known) return 'unknown';
+function isStoreAlive(state: TikvState, { reach, witness }: Store, pdView: PdStoreView): Verdict {
+  if (pdView.kind === 'unknown' || !witness.known) return 'unknown';
   const runs = witness.value.state === 'running';
-  const isHeard = opinion.kind === 'listed' && opinion.store.state === 'Up' && !isHeartbeatOverdue(state, opinion);
-  if (runs && isHeard) return 'yes';
-  const isDeaf = reach.known && !isResponding(reach.value);
-  return [!runs, !isHeard, isDeaf].filter(Boolean).length >= 2 ? 'no' : 'unknown';
+  const hasFreshHeartbeat =
+    pdView.kind === 'listed' && pdView.store.state === 'Up' && !isHeartbeatOverdue(state, pdView);
+  if (runs && hasFreshHeartbeat) return 'yes';
+  const isUnresponsive = reach.known && !isResponding(reach.value);
+  return [!runs, !hasFreshHeartbeat, isUnresponsive].filter(Boolean).length >= 2 ? 'no' : 'unknown';
 }
 
 function describeStoreImpairment(
   state: TikvState,
   { name, reach, witness }: Store,
-  opinion: PdStoreView,
+  pdView: PdStoreView,
 ): string | null {
   if (witness.known && witness.value.state !== 'running') return `${name} ${describeProcessStatus(witness.value)}`;
   if (reach.known && !isResponding(reach.value))
     return `${name} is not responding (${describeReachability(reach.value)})`;
-  if (opinion.kind === 'unknown') return null;
-  if (opinion.kind === 'unlisted') return `PD does not list ${name}`;
-  const silence = opinion.silentMs === null ? 'no heartbeat received' : formatPreciseAge(opinion.silentMs);
-  if (opinion.store.state !== 'Up') return `${name} is ${opinion.store.state} (${silence})`;
-  return isHeartbeatOverdue(state, opinion) ? `${name} has sent no heartbeat for ${silence}` : null;
+  if (pdView.kind === 'unknown') return null;
+  if (pdView.kind === 'unlisted') return `PD does not list ${name}`;
+  const silence = pdView.silentMs === null ? 'no heartbeat received' : formatPreciseAge(pdView.silentMs);
+  if (pdView.store.state !== 'Up') return `${name} is ${pdView.store.state} (${silence})`;
+  return isHeartbeatOverdue(state, pdView) ? `${name} has sent no heartbeat for ${silence}` : null;
 }
 
 /** Checks whether a heartbeat has been missed, allowing half an interval for delays. */
@@ -113,8 +114,8 @@ function isPdAlive({ reach, quorum, witness }: PdMember): Verdict {
   if (!witness.known) return 'unknown';
   const runs = witness.value.state === 'running';
   if (runs && quorum.known) return quorum.value.healthy ? 'yes' : 'unknown';
-  const isDeaf = reach.known && !isResponding(reach.value);
-  return !runs && isDeaf ? 'no' : 'unknown';
+  const isUnresponsive = reach.known && !isResponding(reach.value);
+  return !runs && isUnresponsive ? 'no' : 'unknown';
 }
 
 function describePdImpairment(member: PdMember): string | null {

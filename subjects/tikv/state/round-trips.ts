@@ -62,9 +62,9 @@ export interface BrokenLink {
  */
 export function listBrokenLinks(state: TikvState, node: Target): readonly BrokenLink[] {
   const members = listMembers(state);
-  const addressOf = (name: Target) => members.find((member) => member.name === name)?.address;
+  const getAddress = (name: Target) => members.find((member) => member.name === name)?.address;
   const hears = (from: Target, to: Target) =>
-    getHostState(state, from)?.roundTrips?.worst.find(({ address }) => address === addressOf(to))?.hears;
+    getHostState(state, from)?.roundTrips?.worst.find(({ address }) => address === getAddress(to))?.hears;
   return members.flatMap(({ name: other }) => {
     const [here, there] = [hears(node, other), hears(other, node)];
     if (other === node || (here === undefined && there === undefined)) return [];

@@ -58,7 +58,7 @@ export type SchedulingBlocker =
 /** Lists the scheduling blockers. Returns `null` if none were found but part of the configuration could not be read. */
 export function listSchedulingBlockers(state: TikvState): readonly SchedulingBlocker[] | null {
   const { paused, limits } = state.vitals.scheduling;
-  const brakes: readonly SchedulingBlocker[] = [
+  const blockers: readonly SchedulingBlocker[] = [
     ...(paused.known ? paused.value.map((scheduler) => ({ kind: 'paused' as const, scheduler })) : []),
     ...listZeroLimits(state.vitals.scheduling),
     ...(limits.known && limits.value.halted ? [{ kind: 'halt' as const }] : []),
@@ -66,8 +66,8 @@ export function listSchedulingBlockers(state: TikvState): readonly SchedulingBlo
     ...listZeroWeightStores(state),
   ];
   // A setting that this PD version does not support cannot have been set.
-  const isTold = (reading: Reading<unknown>) => reading.known || isUnavailable(reading);
-  return brakes.length === 0 && !(isTold(paused) && isTold(limits)) ? null : brakes;
+  const isKnownOrUnavailable = (reading: Reading<unknown>) => reading.known || isUnavailable(reading);
+  return blockers.length === 0 && !(isKnownOrUnavailable(paused) && isKnownOrUnavailable(limits)) ? null : blockers;
 }
 
 export function describeSchedulingBlocker(brake: SchedulingBlocker): string {

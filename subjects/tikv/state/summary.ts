@@ -84,9 +84,9 @@ function isOnlyMissingPdData(state: TikvState, store: Store): boolean {
 }
 
 function getStoreState(state: TikvState, store: Store): string {
-  const opinion = getPdStoreView(state, store);
-  if (opinion.kind !== 'listed') return opinion.kind;
-  return opinion.store.state;
+  const pdView = getPdStoreView(state, store);
+  if (pdView.kind !== 'listed') return pdView.kind;
+  return pdView.store.state;
 }
 
 function formatStoreLine(state: TikvState, store: Store): string {
@@ -96,13 +96,12 @@ function formatStoreLine(state: TikvState, store: Store): string {
 }
 
 function describePdStoreView(clusterState: TikvState, store: Store): string {
-  const opinion = getPdStoreView(clusterState, store);
+  const pdView = getPdStoreView(clusterState, store);
   // The reason why PD is unreadable has its own line.
-  if (opinion.kind === 'unknown') return `state in PD unknown${store.pd.known ? ` (${opinion.why})` : ''}`;
-  if (opinion.kind === 'unlisted') return 'not listed by PD';
-  const { state, leaders, pendingPeers } = opinion.store;
-  const age =
-    opinion.silentMs === null ? 'no heartbeat received' : `heartbeat ${formatPreciseAge(opinion.silentMs)} ago`;
+  if (pdView.kind === 'unknown') return `state in PD unknown${store.pd.known ? ` (${pdView.why})` : ''}`;
+  if (pdView.kind === 'unlisted') return 'not listed by PD';
+  const { state, leaders, pendingPeers } = pdView.store;
+  const age = pdView.silentMs === null ? 'no heartbeat received' : `heartbeat ${formatPreciseAge(pdView.silentMs)} ago`;
   return `PD reports ${state}, ${age}, ${leaders} leaders, ${pendingPeers} pending peers`;
 }
 
@@ -136,15 +135,15 @@ function formatLeadersLine(state: TikvState): string {
     return `leaders: unknown; ${answering} of ${stores.length} stores are running and respond directly${rest}`;
   }
   const counts = state.vitals.stores.map((store) => {
-    const opinion = getPdStoreView(state, store);
-    return { name: store.name, count: opinion.kind === 'listed' ? String(opinion.store.leaders) : '?' };
+    const pdView = getPdStoreView(state, store);
+    return { name: store.name, count: pdView.kind === 'listed' ? String(pdView.store.leaders) : '?' };
   });
   const sharing = (count: string) => counts.filter((one) => one.count === count).length;
   const usual = counts.map(({ count }) => count).reduce((a, b) => (sharing(b) > sharing(a) ? b : a), '');
-  const alike = sharing(usual) >= MIN_STORES_TO_GROUP ? usual : null;
-  const named = counts.filter(({ count }) => count !== alike).map(({ name, count }) => `${name} ${count}`);
-  const rest = `${alike} each on ${sharing(usual)} ${named.length === 0 ? 'stores' : 'others'}`;
-  return `leaders: ${[...named.slice(0, 2 * MAX_STORES_SHOWN), ...(alike === null ? [] : [rest])].join(', ')}`;
+  const groupedValue = sharing(usual) >= MIN_STORES_TO_GROUP ? usual : null;
+  const named = counts.filter(({ count }) => count !== groupedValue).map(({ name, count }) => `${name} ${count}`);
+  const rest = `${groupedValue} each on ${sharing(usual)} ${named.length === 0 ? 'stores' : 'others'}`;
+  return `leaders: ${[...named.slice(0, 2 * MAX_STORES_SHOWN), ...(groupedValue === null ? [] : [rest])].join(', ')}`;
 }
 
 function formatProbeLine(state: TikvState): string {
@@ -154,8 +153,8 @@ function formatProbeLine(state: TikvState): string {
   if (!probe.known) return `probe: ${probe.reason}`;
   const { regionsOk, regionsFailed, errors, p99Ms } = probe.value;
   const kinds = Object.keys(errors).join(', ');
-  const trouble = regionsFailed > 0 ? `, ${regionsFailed} failed (${kinds})` : '';
-  return `probe: ${regionsOk} of ${regionsOk + regionsFailed} regions served, p99 ${p99Ms ?? '-'} ms${trouble}`;
+  const failureSuffix = regionsFailed > 0 ? `, ${regionsFailed} failed (${kinds})` : '';
+  return `probe: ${regionsOk} of ${regionsOk + regionsFailed} regions served, p99 ${p99Ms ?? '-'} ms${failureSuffix}`;
 }
 
 /** Lists the sources that are permanently inaccessible, so that a reasoner does not wait for them. */
@@ -163,17 +162,17 @@ function formatUnavailableLine({ vitals: { stores } }: TikvState): readonly stri
   const closed = stores.filter(({ reach }) => isUnavailable(reach)).length;
   const hidden = stores.filter(({ witness }) => isUnavailable(witness)).map(({ name }) => name);
   const some = hidden.length < stores.length ? ` of ${hidden.slice(0, 2 * MAX_STORES_SHOWN).join(', ')}` : '';
-  const words = [
+  const summaryParts = [
     ...(hidden.length > 0 ? [`hosts: not available, cannot query the process status${some}`] : []),
     ...(closed > 0 ? [`status ports not available: ${closed} of ${stores.length}`] : []),
   ];
-  return words.length === 0 ? [] : [words.join('; ')];
+  return summaryParts.length === 0 ? [] : [summaryParts.join('; ')];
 }
 
 /** Summarizes trends and non-default scheduler configuration. Returns no line if there is nothing to report. */
 function formatSignalsLine(state: TikvState): readonly string[] {
   const { scheduling, stores, trends } = state.vitals;
-  const rises = (getValueOrNull(trends.rises) ?? []).filter(({ fellAt }) => fellAt === null);
+  const scoreRises = (getValueOrNull(trends.rises) ?? []).filter(({ fellAt }) => fellAt === null);
   const drained = stores.filter(({ name }) => isDrained(state, name)).map(({ name }) => `${name} lost its leaders`);
   const held = getValueOrNull(scheduling.held) ?? {};
   const added = (listForeignSchedulers(scheduling) ?? []).flatMap(
@@ -181,9 +180,9 @@ function formatSignalsLine(state: TikvState): readonly string[] {
   );
   const orders = [...added, ...(listSchedulingBlockers(state) ?? []).map(describeSchedulingBlocker)];
   const versions = describeMixedVersions(state);
-  const words = [
-    ...(rises.length > 0
-      ? [`rising slow scores: ${rises.slice(0, MAX_RISES_SHOWN).map(describeScoreRise).join(', ')}`]
+  const summaryParts = [
+    ...(scoreRises.length > 0
+      ? [`rising slow scores: ${scoreRises.slice(0, MAX_RISES_SHOWN).map(describeScoreRise).join(', ')}`]
       : []),
     ...drained,
     ...(orders.length > 0 ? [`non-default PD settings: ${orders.join(', ')}`] : []),
@@ -191,7 +190,7 @@ function formatSignalsLine(state: TikvState): readonly string[] {
       ? [`versions ${versions.join(' and ')}: an upgrade is in progress or was left unfinished`]
       : []),
   ];
-  return words.length === 0 ? [] : [`notes: ${words.join('; ')}`];
+  return summaryParts.length === 0 ? [] : [`notes: ${summaryParts.join('; ')}`];
 }
 
 /**
@@ -205,6 +204,6 @@ const describeScoreRise = ({ kind, reporter, about, from, to }: ScoreRise): stri
     ? `slow_score of ${about} from ${from} to ${to}`
     : `${reporter}'s score for ${about} from ${from} to ${to}`;
 
-function formatReading<T>(reading: Reading<T>, words: (value: T) => string): string {
-  return reading.known ? words(reading.value) : `unknown (${reading.reason})`;
+function formatReading<T>(reading: Reading<T>, formatValue: (value: T) => string): string {
+  return reading.known ? formatValue(reading.value) : `unknown (${reading.reason})`;
 }

@@ -25,15 +25,17 @@ export interface NetworkProblems {
 /** Network scores that rose between this store and others. */
 export function getNetworkProblems(state: TikvState, store: Target): Reading<NetworkProblems> {
   const { networkScore } = PROFILES[state.profile].remark;
-  return mapReading(state.vitals.trends.rises, (rises) => {
-    const network = rises.filter(({ kind, fellAt }) => kind === 'network' && fellAt === null);
-    const fallen = rises.filter(({ kind, fellAt, about }) => kind === 'network' && fellAt !== null && about === store);
-    const about = network.filter((rise) => rise.about === store);
+  return mapReading(state.vitals.trends.rises, (scoreRises) => {
+    const network = scoreRises.filter(({ kind, fellAt }) => kind === 'network' && fellAt === null);
+    const fallen = scoreRises.filter(
+      ({ kind, fellAt, about }) => kind === 'network' && fellAt !== null && about === store,
+    );
+    const about = network.filter((scoreRise) => scoreRise.about === store);
     const by = network.filter(({ reporter }) => reporter === store);
     return {
       about,
       by,
-      with: new Set([...about.map(({ reporter }) => reporter), ...by.map((rise) => rise.about)]),
+      with: new Set([...about.map(({ reporter }) => reporter), ...by.map((scoreRise) => scoreRise.about)]),
       lately: new Set(fallen.map(({ reporter }) => reporter)),
       isSlow: about.some(({ to }) => to >= networkScore),
     };
@@ -49,8 +51,8 @@ export function getSlowScoreRise(state: TikvState, store: Target): Reading<Score
   const { slowScore } = PROFILES[state.profile].remark;
   return mapReading(
     state.vitals.trends.rises,
-    (rises) =>
-      rises.find(
+    (scoreRises) =>
+      scoreRises.find(
         ({ kind, about, from, to, fellAt }) =>
           kind === 'store' && about === store && fellAt === null && to >= slowScore && to >= 2 * from,
       ) ?? null,
@@ -72,8 +74,8 @@ export interface SlowLinks {
  */
 export function listSlowLinks({ profile, vitals: { trends } }: TikvState): Reading<readonly SlowLinks[]> {
   const { networkScore } = PROFILES[profile].remark;
-  return mapReading(trends.rises, (rises) => {
-    let left = rises.filter(({ kind, fellAt }) => kind === 'network' && fellAt === null);
+  return mapReading(trends.rises, (scoreRises) => {
+    let left = scoreRises.filter(({ kind, fellAt }) => kind === 'network' && fellAt === null);
     const found: SlowLinks[] = [];
     while (left.length > 0) {
       const named = [...new Set(left.flatMap(({ reporter, about }) => [reporter, about]))].sort();
@@ -86,8 +88,8 @@ export function listSlowLinks({ profile, vitals: { trends } }: TikvState): Readi
   });
 }
 
-function getStoreLinks(store: Target, rises: readonly ScoreRise[]) {
-  const own = rises.filter(({ reporter, about }) => reporter === store || about === store);
+function getStoreLinks(store: Target, scoreRises: readonly ScoreRise[]) {
+  const own = scoreRises.filter(({ reporter, about }) => reporter === store || about === store);
   return {
     store,
     to: [...new Set(own.map(({ reporter, about }) => (reporter === store ? about : reporter)))].sort(),
@@ -108,11 +110,14 @@ const compareBySlowLinks = (a: StoreLinks, b: StoreLinks): number =>
  */
 export function findMostBlamedStore(state: TikvState): Target | null {
   const blamed = state.vitals.stores.map(({ name }) => {
-    const trouble = getNetworkProblems(state, name);
-    return { name, count: trouble.known && trouble.value.isSlow ? trouble.value.about.length : 0 };
+    const networkProblems = getNetworkProblems(state, name);
+    return {
+      name,
+      count: networkProblems.known && networkProblems.value.isSlow ? networkProblems.value.about.length : 0,
+    };
   });
-  const most = blamed.reduce((a, b) => (b.count > a.count ? b : a), { name: '', count: 0 });
-  return most.count >= 2 ? most.name : null;
+  const mostBlamed = blamed.reduce((a, b) => (b.count > a.count ? b : a), { name: '', count: 0 });
+  return mostBlamed.count >= 2 ? mostBlamed.name : null;
 }
 
 /** A store's highest leader count within the last region heartbeat interval, and its current count. */
@@ -129,8 +134,8 @@ export function getLeaderLoss(state: TikvState, name: Target): Reading<LeaderLos
   const now = store.pd.value.leaders;
   const { leaderLoss } = PROFILES[state.profile].remark;
   return mapReading(state.vitals.trends.mostLeaders, (counts) => {
-    const most = Math.max(now, counts[name] ?? now);
-    return { most, now, isLoss: most - now >= leaderLoss && now <= most / 2 };
+    const maxCount = Math.max(now, counts[name] ?? now);
+    return { most: maxCount, now, isLoss: maxCount - now >= leaderLoss && now <= maxCount / 2 };
   });
 }
 
@@ -167,11 +172,11 @@ export function getSlowResponseTimes({ profile, vitals: { trends } }: TikvState,
   const { storeP50Ms, slowerThanOthers } = PROFILES[profile].remark;
   const { [name]: own, ...others } = trends.answers ?? {};
   if (!own) return null;
-  const rises = Object.values(others).map(({ quickestMs, usualMs }) => quickestMs - usualMs);
-  const [middle = 0] = rises.sort((a, b) => a - b).slice(Math.floor(rises.length / 2));
-  const rise = own.quickestMs - own.usualMs;
-  const isSlow = rise >= storeP50Ms && own.quickestMs >= slowerThanOthers * own.usualMs;
-  return isSlow && rise >= slowerThanOthers * middle ? own : null;
+  const otherIncreasesMs = Object.values(others).map(({ quickestMs, usualMs }) => quickestMs - usualMs);
+  const [middle = 0] = otherIncreasesMs.sort((a, b) => a - b).slice(Math.floor(otherIncreasesMs.length / 2));
+  const ownIncreaseMs = own.quickestMs - own.usualMs;
+  const isSlow = ownIncreaseMs >= storeP50Ms && own.quickestMs >= slowerThanOthers * own.usualMs;
+  return isSlow && ownIncreaseMs >= slowerThanOthers * middle ? own : null;
 }
 
 /** A store's median latency compared with that of the other stores. */

@@ -35,9 +35,9 @@ interface RegionFitContext {
 function removeOrphan(round: SchedulingRound, { report, fit }: RegionFitContext): OperatorDraft | null {
   const [orphan] = fit.orphans;
   if (orphan === undefined || fit.kept.some((peer) => isDownOrPending(report, peer))) return null;
-  const wish = buildRepairDraftBase(report, 'remove-orphan-peer');
+  const operatorSpec = buildRepairDraftBase(report, 'remove-orphan-peer');
   return removePeer(
-    { ...wish, kinds: [] },
+    { ...operatorSpec, kinds: [] },
     { from: orphan.storeId, newLeader: selectNextLeader(round, report, orphan.storeId) },
   );
 }

@@ -41,12 +41,12 @@ export function balanceRegions(round: SchedulingRound): OperatorDraft[] {
  * and those led by the store come last.
  */
 function listMovableRegions(round: SchedulingRound, { id }: StoreSnapshot): RegionReport[] {
-  const copies = Number(round.survey.replication['max-replicas']);
+  const maxReplicas = Number(round.survey.replication['max-replicas']);
   const here = listIdleRegions(round).filter(
     (report) =>
       report.downPeers.length === 0 &&
       !isInJointState(report) &&
-      report.region.peers.length === copies &&
+      report.region.peers.length === maxReplicas &&
       report.region.peers.some(({ storeId }) => storeId === id),
   );
   const rank = (report: RegionReport) => {
@@ -102,8 +102,8 @@ function getAdjustedRegionScore({ influences }: SchedulingRound, store: StoreSna
 
 /** Checks whether moving a peer would improve the balance by size (PD: `solver.shouldBalance`). */
 function shouldMove({ survey, influences }: SchedulingRound, source: StoreSnapshot, target: StoreSnapshot): boolean {
-  const most = Math.max(...survey.stores.map(({ totals }) => totals.regionCount));
-  const ratio = survey.getNumericSetting('tolerant-size-ratio') || Math.max(1, most * TOLERANCE_RATIO);
+  const maxRegionCount = Math.max(...survey.stores.map(({ totals }) => totals.regionCount));
+  const ratio = survey.getNumericSetting('tolerant-size-ratio') || Math.max(1, maxRegionCount * TOLERANCE_RATIO);
   const tolerance = Math.trunc(survey.averageRegionMib * ratio);
   const giving = -Math.abs(influences.get(source.id).sizeMib) * INFLUENCE_AMPLIFICATION - tolerance;
   const taking = Math.abs(influences.get(target.id).sizeMib) * INFLUENCE_AMPLIFICATION + tolerance;

@@ -26,8 +26,8 @@ export function evictLeaders(round: SchedulingRound, { desc, storeIds, batch }: 
     const candidates = listLeaderCandidateIds(round, report);
     const to = candidates[Math.floor(round.random() * candidates.length)];
     if (to === undefined) continue;
-    const wish = { desc, kinds: ['leader'], priority: 'balance', report } as const;
-    drafts.push(transferLeader(wish, { to, candidates }));
+    const operatorSpec = { desc, kinds: ['leader'], priority: 'balance', report } as const;
+    drafts.push(transferLeader(operatorSpec, { to, candidates }));
   }
   return drafts;
 }

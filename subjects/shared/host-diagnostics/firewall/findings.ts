@@ -26,10 +26,10 @@ interface EvaluatedHit {
 /** Decides what the trials show about each rule. A rule has one finding for each status that it has on some connection. */
 export function evaluateRules(input: FindingsInput): readonly (RuleFinding & { readonly host: string })[] {
   const byRule = new Map<string, EvaluatedHit[]>();
-  for (const judged of input.trials.flatMap((trial) => evaluateTrial(trial, input))) {
-    const key = `${judged.status} ${judged.hit.host} ${judged.hit.rule.name}`;
+  for (const evaluation of input.trials.flatMap((trial) => evaluateTrial(trial, input))) {
+    const key = `${evaluation.status} ${evaluation.hit.host} ${evaluation.hit.rule.name}`;
     const group = byRule.get(key) ?? [];
-    group.push(judged);
+    group.push(evaluation);
     byRule.set(key, group);
   }
   return [...byRule.values()].flatMap((all) => (all[0] ? [buildFinding(all[0], all, input)] : []));

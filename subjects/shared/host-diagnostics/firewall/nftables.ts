@@ -115,9 +115,9 @@ function buildRemoval(
   { spec, handle, index }: { readonly spec: string; readonly handle: string; readonly index: number },
 ): Removal | null {
   if (!SAFE_NFT_RULE.test(spec) || !/^\w+ \w[\w.-]* \w[\w.-]*$/.test(`${table} ${chain}`)) return null;
-  const place = index === 0 ? `insert rule ${table} ${chain}` : `add rule ${table} ${chain} index ${index - 1}`;
+  const rulePrefix = index === 0 ? `insert rule ${table} ${chain}` : `add rule ${table} ${chain} index ${index - 1}`;
   return {
     remove: `nft delete rule ${table} ${chain} handle ${handle}`,
-    restore: `nft ${place} ${/^[\w./:,!= -]+$/.test(spec) ? spec : quote(spec)}`,
+    restore: `nft ${rulePrefix} ${/^[\w./:,!= -]+$/.test(spec) ? spec : quote(spec)}`,
   };
 }

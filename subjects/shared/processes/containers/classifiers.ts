@@ -51,10 +51,10 @@ function classifyEngine(words: readonly Word[], services: readonly Service[]): C
   if (service && texts.join('\n') === ['exec', service.name, 'sh', '-c', RESUME_COMMAND].join('\n'))
     return classifyNodeStart(service.node);
   if (!service || !MUTATING_SUBCOMMANDS.test(texts[0] ?? '')) return null;
-  const verb = texts.slice(0, -1).join(' ');
+  const subcommand = texts.slice(0, -1).join(' ');
   if (named.length === 1 && texts.at(-1) === service.name) {
-    if (/^(start|unpause)$/.test(verb)) return classifyNodeStart(service.node);
-    if (/^(stop|restart)$/.test(verb)) return classifyNodeStop(service.node);
+    if (/^(start|unpause)$/.test(subcommand)) return classifyNodeStart(service.node);
+    if (/^(stop|restart)$/.test(subcommand)) return classifyNodeStop(service.node);
   }
   const nodes = named.map(({ node }) => node);
   return { ...UNKNOWN_MUTATION, influence: { touches: nodes, takesAway: nodes, unknown: true } };

@@ -85,7 +85,7 @@ function wasStopped({ state, restarts, policy }: Container): boolean {
   if (state.StoppedByUser) return true;
   if (state.OOMKilled) return false;
   if (state.ExitCode === 0 || state.ExitCode === SIGTERM_EXIT_CODE) return true;
-  const most = policy.MaximumRetryCount ?? 0;
-  const hasGivenUp = most > 0 && restarts >= most;
+  const maxRetries = policy.MaximumRetryCount ?? 0;
+  const hasGivenUp = maxRetries > 0 && restarts >= maxRetries;
   return /^(always|unless-stopped|on-failure)$/.test(policy.Name) && !hasGivenUp;
 }

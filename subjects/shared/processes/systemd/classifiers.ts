@@ -38,14 +38,14 @@ function classifySystemctl(words: readonly Word[], units: readonly Service[]): C
   const named = units.filter(({ name }) => texts.some((text) => canMatchUnit(text, name)));
   const [unit, second] = named;
   if (!unit || texts.some((text) => READ_ONLY_SUBCOMMANDS.test(text))) return null;
-  const isAsked = isOfUser === (unit.systemd === 'user');
-  const isOne = isAsked && second === undefined && canMatchUnit(texts.at(-1) ?? '', unit.name);
-  const verb = texts.slice(0, isOne ? -1 : 1).join(' ');
-  if (isOne && /^(start|kill --signal=CONT)$/.test(verb)) return classifyNodeStart(unit.node);
-  if (isOne && /^(stop|restart)$/.test(verb)) return classifyNodeStop(unit.node);
+  const isSameScope = isOfUser === (unit.systemd === 'user');
+  const isOne = isSameScope && second === undefined && canMatchUnit(texts.at(-1) ?? '', unit.name);
+  const subcommand = texts.slice(0, isOne ? -1 : 1).join(' ');
+  if (isOne && /^(start|kill --signal=CONT)$/.test(subcommand)) return classifyNodeStart(unit.node);
+  if (isOne && /^(stop|restart)$/.test(subcommand)) return classifyNodeStop(unit.node);
   return classifyBroadChange(
     named.map(({ node }) => node),
-    verb,
+    subcommand,
   );
 }
 
@@ -59,7 +59,7 @@ const canMatchUnit = (text: string, unit: string): boolean =>
   text.replace(/\.service$/, '') === unit || /[*?[]|\.(slice|target)$/.test(text);
 
 /** Classifies a command with several units or an unknown subcommand as affecting at least these nodes. */
-function classifyBroadChange(nodes: readonly Target[], verb: string): CommandClass {
-  const influence = { touches: nodes, takesAway: verb === 'start' ? [] : nodes, unknown: true } as const;
+function classifyBroadChange(nodes: readonly Target[], subcommand: string): CommandClass {
+  const influence = { touches: nodes, takesAway: subcommand === 'start' ? [] : nodes, unknown: true } as const;
   return { ...UNKNOWN_MUTATION, influence };
 }

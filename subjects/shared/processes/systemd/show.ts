@@ -12,14 +12,14 @@ export type LogFileResolver = (started: { readonly command: string; readonly fol
  * Parses one unit's status. The output has a `ps` line for each process, followed by the `systemctl show` properties of
  * each unit, separated by blank lines. Returns a string with the reason if the status is unknown.
  */
-export function parseUnitStatus(output: string, name: string, logFileOf: LogFileResolver): ProcessStatus | string {
+export function parseUnitStatus(output: string, name: string, resolveLogFile: LogFileResolver): ProcessStatus | string {
   const blocks = output
     .split(/\n\n+/)
     .map((block) => new Map([...block.matchAll(/^(\w+)=(.*)$/gm)].map(toPropertyEntry)));
   const properties = blocks.find((block) => block.get('Id')?.replace(/\.service$/, '') === name);
   if (!properties) return `systemctl returned no status for ${name}`;
   const status = buildStatus(properties, parseProcessStates(output));
-  const logFile = typeof status === 'string' ? null : findLogFile(properties, logFileOf);
+  const logFile = typeof status === 'string' ? null : findLogFile(properties, resolveLogFile);
   return typeof status === 'string' || logFile === null ? status : { ...status, logFile };
 }
 
@@ -31,7 +31,7 @@ type Properties = ReadonlyMap<string, string>;
  * Builds a status from unit properties. systemd forgets how a stopped unit exited if it is not enabled, so such a unit
  * looks as if it had never run.
  */
-function buildStatus(properties: Properties, letters: ReadonlyMap<number, string>): ProcessStatus | string {
+function buildStatus(properties: Properties, stateCodes: ReadonlyMap<number, string>): ProcessStatus | string {
   const load = properties.get('LoadState');
   if (load !== 'loaded') return `its unit is ${load ?? 'unknown'}`;
   const startedAt = parseTimestamp(properties, 'ExecMainStartTimestamp');
@@ -41,7 +41,7 @@ function buildStatus(properties: Properties, letters: ReadonlyMap<number, string
   const pid = Number(properties.get('MainPID') ?? 0);
   const ran = { startedAt, starts: countStarts(properties) };
   if (pid !== 0) {
-    const state = letters.get(pid)?.startsWith('T') ? 'paused' : 'running';
+    const state = stateCodes.get(pid)?.startsWith('T') ? 'paused' : 'running';
     return { ...ran, state, pid, stoppedByRequest: false, finishedAt: null, exitCode: null, signal: null };
   }
   return {
@@ -118,10 +118,10 @@ function parseTimestamp(properties: Properties, name: string): Instant | null {
  * Finds the log file from `ExecStart`, which looks like `{ path=/bin/bash ; argv[]=/bin/bash -c
  * /tidb-deploy/tikv-20160/scripts/run_tikv.sh ; ignore_errors=no ; ... }`.
  */
-function findLogFile(properties: Properties, logFileOf: LogFileResolver): string | null {
+function findLogFile(properties: Properties, resolveLogFile: LogFileResolver): string | null {
   const [, command] = /argv\[\]=(.*?) ; ignore_errors=/.exec(properties.get('ExecStart') ?? '') ?? [];
   if (command === undefined) return null;
-  const file = logFileOf({ command, folder: properties.get('WorkingDirectory') ?? '' });
+  const file = resolveLogFile({ command, folder: properties.get('WorkingDirectory') ?? '' });
   return file !== null && SAFE_PATH.test(file) ? file : null;
 }
 
