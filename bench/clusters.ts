@@ -7,8 +7,8 @@ import { parseSubject } from '../app/config/subject.js';
 import type { ChildEvent } from '../app/instance/process/supervisor.js';
 import { pollUntil } from '../chaos/poll-until.js';
 import { getMeasuredCommit } from './commit.js';
-import { type SyntheticCluster, startSyntheticCluster, type Traffic } from './counted-cluster.js';
 import { listProcessGroupPids, readTotalProcessCost } from './process-cost.js';
+import { type SyntheticCluster, startSyntheticCluster, type Traffic } from './synthetic-cluster.js';
 import { startWorkerFleet, type WorkerFleet } from './worker-fleet.js';
 
 /*

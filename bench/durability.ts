@@ -3,7 +3,7 @@ import { availableParallelism, loadavg } from 'node:os';
 import { dirname } from 'node:path';
 import { parseArgs } from 'node:util';
 import { getMeasuredCommit } from './commit.js';
-import { type MedicHarness, withMedic } from './durability/one-medic.js';
+import { type MedicHarness, withMedic } from './durability/medic-harness.js';
 import { OUTAGES, type OutageResult, runOutageTrial } from './durability/outages.js';
 
 /*

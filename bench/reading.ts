@@ -14,7 +14,7 @@ import { createArchive } from '../src/evidence/archive.js';
 import { createFileStore } from '../src/evidence/file-store.js';
 import { compiledFile } from '../src/util/package-root.js';
 import { getMeasuredCommit } from './commit.js';
-import { startSyntheticCluster } from './counted-cluster.js';
+import { startSyntheticCluster } from './synthetic-cluster.js';
 
 /*
  * Measures how long `medic tickets` and `medic status` take as separate processes, with many archived and open tickets.

@@ -4,10 +4,10 @@ import { parseArgs } from 'node:util';
 import { openCluster } from '../subjects/tikv/open/cluster.js';
 import { PROFILES } from '../subjects/tikv/profiles.js';
 import { getMeasuredCommit } from './commit.js';
-import { simulateTickets } from './recordings/desk.js';
+import { simulateTickets } from './recordings/dispatcher.js';
 import { EXPECTED_TICKET_TARGETS } from './recordings/expected.js';
-import { readRecordingPdOnly, SCENARIOS, type Scenario, type TimedState } from './recordings/pictures.js';
 import { startPlayer } from './recordings/player.js';
+import { readRecordingPdOnly, SCENARIOS, type Scenario, type TimedState } from './recordings/states.js';
 
 /*
  * Replays recordings of a real cluster under faults over HTTP, second by second, to a Medic that knows only the PD

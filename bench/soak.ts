@@ -14,8 +14,8 @@ import type { ProfileName } from '../src/domain/profile.js';
 import { TIKV } from '../subjects/tikv/lab.js';
 import { getDispatcherId, QUERIES } from '../workflows/contract.js';
 import { getMeasuredCommit } from './commit.js';
-import { watchApprovalFacts } from './soak/basis.js';
-import { watchEvidenceChecks } from './soak/shown.js';
+import { watchApprovalFacts } from './soak/approval-facts.js';
+import { watchEvidenceChecks } from './soak/evidence-checks.js';
 
 const EVERY_MS = 1_000;
 /** Weight of the newest sample in the moving average, which covers about ten seconds. */

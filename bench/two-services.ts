@@ -5,14 +5,14 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { parseSubject } from '../app/config/subject.js';
 import { bringUpFleet, type RunningFleet } from '../app/instance/bring-up-fleet.js';
-import { signalProcess } from '../lab/labd/process-look.js';
+import { signalProcess } from '../lab/labd/process-status.js';
 import type { LimiterLab } from '../lab/limiter/client.js';
 import { launchLimiter } from '../lab/limiter/launch.js';
 import { filterByRole } from '../lab/limiter/topology.js';
 import { resolveRedisProgram } from '../lab/redis/program.js';
 import { createRedisObserver } from '../subjects/redis/observe/observer.js';
 import { getMeasuredCommit } from './commit.js';
-import { startSyntheticCluster } from './counted-cluster.js';
+import { startSyntheticCluster } from './synthetic-cluster.js';
 
 /*
  * Runs one Medic against TiKV and Redis at once. Measures the cost of monitoring a healthy Redis, and checks that each

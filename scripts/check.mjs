@@ -6,7 +6,7 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { checkBoundaries } from './check/boundaries.mjs';
 import { createToolCheck } from './check/tool.mjs';
-import { formatRow } from './setup/teller.mjs';
+import { formatRow } from './setup/progress-logger.mjs';
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '..');
 

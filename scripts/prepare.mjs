@@ -6,7 +6,7 @@ import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { requireBuild } from './setup/build.mjs';
-import { createProgressLogger } from './setup/teller.mjs';
+import { createProgressLogger } from './setup/progress-logger.mjs';
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '..');
 

@@ -3,7 +3,7 @@ import type { TicketId } from '../../src/domain/ids.js';
 import type { Phase } from '../../src/domain/ticket/phases.js';
 import type { TimelineEvent } from '../../src/domain/ticket/timeline.js';
 import { freeze, listChildPids } from './freeze.js';
-import type { MedicHarness } from './one-medic.js';
+import type { MedicHarness } from './medic-harness.js';
 
 /** An outage, defined by the parts of Medic that freeze and the ticket event that triggers it. */
 export interface Outage {

@@ -1,4 +1,4 @@
-import type { Scenario } from './pictures.js';
+import type { Scenario } from './states.js';
 
 /**
  * Ticket targets that an on-call engineer needs for each recording, in any order. No other tickets are allowed. The

@@ -1,5 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { readLiveConfig } from '../../lab/limiter/live.js';
+import { readLiveConfig } from '../../lab/limiter/live-config.js';
 import { deploy, resolveCommit } from '../../lab/limiter/source.js';
 import { WATCH_TIMINGS } from '../../subjects/rate-limiter/profiles.js';
 import { limiterFault } from './limiter-fault.js';

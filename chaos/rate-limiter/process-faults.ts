@@ -1,6 +1,6 @@
-import { isAlive, type ProcessIdentity, signalProcess } from '../../lab/labd/process-look.js';
-import { fetchLimiterStatus } from '../../lab/limiter/ask.js';
+import { isAlive, type ProcessIdentity, signalProcess } from '../../lab/labd/process-status.js';
 import type { LimiterLab } from '../../lab/limiter/client.js';
+import { fetchLimiterStatus } from '../../lab/limiter/requests.js';
 import { MedicError } from '../../src/domain/errors.js';
 import type { Fault } from '../protocol.js';
 import { type FaultObservation, limiterFault } from './limiter-fault.js';

@@ -1,7 +1,7 @@
-import { fetchLimiterStatus } from '../../lab/limiter/ask.js';
 import type { LimiterLab } from '../../lab/limiter/client.js';
 import { withLimit } from '../../lab/limiter/limits.js';
-import { readLiveConfig, writeLiveConfig } from '../../lab/limiter/live.js';
+import { readLiveConfig, writeLiveConfig } from '../../lab/limiter/live-config.js';
+import { fetchLimiterStatus } from '../../lab/limiter/requests.js';
 import { filterByRole } from '../../lab/limiter/topology.js';
 import { limiterFault } from './limiter-fault.js';
 import { chooseNode } from './target.js';

@@ -1,6 +1,6 @@
-import { fetchLimiterStatus } from '../../lab/limiter/ask.js';
 import type { LimiterLab } from '../../lab/limiter/client.js';
-import { readLiveConfig } from '../../lab/limiter/live.js';
+import { readLiveConfig } from '../../lab/limiter/live-config.js';
+import { fetchLimiterStatus } from '../../lab/limiter/requests.js';
 import { filterByRole } from '../../lab/limiter/topology.js';
 import { runRedisCommand } from './own-lab.js';
 

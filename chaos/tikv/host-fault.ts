@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import type { Lab, LabHosts } from '../../lab/labd/client.js';
-import { type ProcessIdentity, signalProcess } from '../../lab/labd/process-look.js';
+import { type ProcessIdentity, signalProcess } from '../../lab/labd/process-status.js';
 import { MedicError } from '../../src/domain/errors.js';
 import { pollUntil } from '../poll-until.js';
 import type { Fault, HealResult, Injection, TargetSelector } from '../protocol.js';

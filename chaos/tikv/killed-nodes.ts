@@ -1,5 +1,5 @@
 import type { Lab } from '../../lab/labd/client.js';
-import { signalProcess } from '../../lab/labd/process-look.js';
+import { signalProcess } from '../../lab/labd/process-status.js';
 import type { NodeReport } from '../../lab/labd/report.js';
 import { MedicError } from '../../src/domain/errors.js';
 import type { Fault, HealResult, Injection, TargetSelector } from '../protocol.js';

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { isAlive, type ProcessIdentity, readProcessStatus } from '../../lab/labd/process-look.js';
+import { isAlive, type ProcessIdentity, readProcessStatus } from '../../lab/labd/process-status.js';
 import type { NodeReport } from '../../lab/labd/report.js';
 import { MedicError } from '../../src/domain/errors.js';
 import { pollUntil } from '../poll-until.js';

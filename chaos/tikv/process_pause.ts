@@ -1,4 +1,4 @@
-import { signalProcess } from '../../lab/labd/process-look.js';
+import { signalProcess } from '../../lab/labd/process-status.js';
 import type { HealResult, Injection } from '../protocol.js';
 import {
   cannotHealError,

@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import { createHealthWait, type HealthWait } from './health.js';
 import { connectNodes, type LabNodes, requireLab } from './nodes-client.js';
-import type { ProcessIdentity } from './process-look.js';
+import type { ProcessIdentity } from './process-status.js';
 import { buildTopology, type LabShape, type LabTopology, planNodes } from './topology.js';
 
 /** Client for a TiKV lab. */

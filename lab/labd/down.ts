@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { readLabFile } from './files.js';
-import { isAlive, signalProcess } from './process-look.js';
+import { isAlive, signalProcess } from './process-status.js';
 
 const STOP_TIMEOUT_MS = 5_000;
 const POLL_MS = 25;

@@ -3,7 +3,7 @@ import { dirname, join } from 'node:path';
 import { MedicError } from '../../src/domain/errors.js';
 import type { ProfileName } from '../../src/domain/profile.js';
 import type { NodeRecord } from './node-record.js';
-import type { ProcessIdentity } from './process-look.js';
+import type { ProcessIdentity } from './process-status.js';
 import type { LabShape } from './topology.js';
 
 /**

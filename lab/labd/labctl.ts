@@ -1,8 +1,8 @@
 import { parseArgs } from 'node:util';
 import { MedicError } from '../../src/domain/errors.js';
-import { requestLabd } from './ask.js';
 import { renderNodesTable } from './nodes-table.js';
 import type { NodeReport, NodeStartResult, NodeStopResult, NodeUnpauseResult } from './report.js';
+import { requestLabd } from './request.js';
 
 /*
  * labctl is the operator's tool on the lab host, with Docker-style commands. It imports only labd's HTTP client, so it

@@ -7,12 +7,12 @@ import type { ProfileName } from '../../src/domain/profile.js';
 import { acquireLock } from '../../src/util/process-lock.js';
 import { createApi } from './api.js';
 import { getLabPaths, type LabFile, readLabFile, readStateFile, writeLabFile } from './files.js';
-import { startWatchdog } from './guardian.js';
 import type { LabKind } from './kind.js';
 import { claimPorts } from './ports.js';
-import { type ProcessIdentity, readProcessStatus } from './process-look.js';
+import { type ProcessIdentity, readProcessStatus } from './process-status.js';
 import { createSupervisor, killLeftovers } from './supervisor.js';
 import { writeTool } from './tool.js';
+import { startWatchdog } from './watchdog.js';
 
 /** A running labd. */
 export interface Labd {

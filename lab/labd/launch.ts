@@ -2,7 +2,7 @@ import { resolve } from 'node:path';
 import type { ProfileName } from '../../src/domain/profile.js';
 import { connectLab, type Lab } from './client.js';
 import { type LaunchedDaemon, launchDaemon } from './daemon.js';
-import type { NodeScripts } from './start-line.js';
+import type { NodeScripts } from './node-arguments.js';
 
 /** Lab launch options. Only `dir` is required. The rest use labd's defaults (`fast`, 3 PDs, 4 stores, 24 regions). */
 export interface LaunchOptions {

@@ -1,9 +1,9 @@
 import type { LabKind } from './kind.js';
 import { startLabd } from './labd.js';
+import { buildNodeArguments, type NodeScripts } from './node-arguments.js';
 import { parseLabdOptions } from './options.js';
 import type { NodeRole } from './report.js';
 import { runLabd } from './run.js';
-import { buildNodeArguments, type NodeScripts } from './start-line.js';
 import { DEFAULT_SHAPE, type LabShape, planNodes } from './topology.js';
 
 /** Lab type for the PD and TiKV simulators, each of which is a Node.js process. */

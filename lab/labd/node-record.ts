@@ -1,6 +1,6 @@
 import type { ChildProcess } from 'node:child_process';
 import { constants } from 'node:os';
-import { type ProcessIdentity, readProcessStatus } from './process-look.js';
+import { type ProcessIdentity, readProcessStatus } from './process-status.js';
 
 /** The part of a node's report that persists across labd restarts. */
 export interface NodeRecord {

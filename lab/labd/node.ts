@@ -9,7 +9,7 @@ import {
   getProcessIdentity,
   type NodeRecord,
 } from './node-record.js';
-import { isAlive, type ProcessIdentity, readProcessStatus } from './process-look.js';
+import { isAlive, type ProcessIdentity, readProcessStatus } from './process-status.js';
 import type { NodeReport, NodeStartResult, NodeState, NodeStopResult, NodeUnpauseResult } from './report.js';
 import type { NodePlan } from './topology.js';
 

@@ -1,6 +1,5 @@
 import { resolve } from 'node:path';
 import { MedicError } from '../../src/domain/errors.js';
-import { requestLabd } from './ask.js';
 import { type LabFile, readLabFile, readNodeOptions, writeNodeOptions } from './files.js';
 import type {
   LabIdentity,
@@ -10,6 +9,7 @@ import type {
   NodeStopResult,
   NodeUnpauseResult,
 } from './report.js';
+import { requestLabd } from './request.js';
 
 /**
  * Client for the nodes of a lab of any service type. `labctl` gives the operator the same commands.

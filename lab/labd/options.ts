@@ -5,7 +5,7 @@ import { MedicError } from '../../src/domain/errors.js';
 import type { ProfileName } from '../../src/domain/profile.js';
 import { PROFILES } from '../../subjects/tikv/profiles.js';
 import type { LabdConfig } from './labd.js';
-import type { NodeScripts } from './start-line.js';
+import type { NodeScripts } from './node-arguments.js';
 import { DEFAULT_SHAPE, getMaxStores, type LabShape } from './topology.js';
 
 /** labd's command-line options. */

@@ -1,6 +1,6 @@
 import { MedicError } from '../../src/domain/errors.js';
-import { waitForShutdownSignal } from './first-reason-to-end.js';
 import type { Labd } from './labd.js';
+import { waitForShutdownSignal } from './shutdown-signal.js';
 
 /** A daemon's parsed command line. */
 export interface LabdRun {

@@ -4,7 +4,7 @@ import { getLabPaths, readNodeOptions, type StateFile, writeStateFile } from './
 import { createLabNode, type LabNode } from './node.js';
 import { openNodeLog } from './node-log.js';
 import { getProcessIdentity, type NodeRecord, shouldStartWithLabd } from './node-record.js';
-import { isAlive, type ProcessIdentity, signalProcess } from './process-look.js';
+import { isAlive, type ProcessIdentity, signalProcess } from './process-status.js';
 import type { NodePlan } from './topology.js';
 
 /** Manages a lab's nodes, in plan order. */

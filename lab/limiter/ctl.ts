@@ -1,9 +1,9 @@
 import { parseArgs } from 'node:util';
 import { MedicError } from '../../src/domain/errors.js';
 import { requireLab } from '../labd/nodes-client.js';
-import { fetchLimiterStatus } from './ask.js';
 import { diffLimits, type Limits, withLimit } from './limits.js';
-import { readLiveConfig, writeLiveConfig } from './live.js';
+import { readLiveConfig, writeLiveConfig } from './live-config.js';
+import { fetchLimiterStatus } from './requests.js';
 import { deploy } from './source.js';
 import { filterByRole, planLimiter } from './topology.js';
 

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { fetchClientsReport, fetchLimiterStatus } from './ask.js';
+import { fetchClientsReport, fetchLimiterStatus } from './requests.js';
 import { filterByRole, type LimiterNode } from './topology.js';
 
 /** Waits for the lab to become healthy. The result describes any conditions still unmet at the deadline. */

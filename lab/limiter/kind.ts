@@ -1,6 +1,6 @@
 import { fileURLToPath } from 'node:url';
 import type { LabKind } from '../labd/kind.js';
-import { V8_FLAGS } from '../labd/start-line.js';
+import { V8_FLAGS } from '../labd/node-arguments.js';
 import { writeTool } from '../labd/tool.js';
 import type { RedisProgram } from '../redis/program.js';
 import { getConfPath, writeRedisConfs } from './redis-conf.js';

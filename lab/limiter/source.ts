@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { MedicError } from '../../src/domain/errors.js';
-import { buildLiveConfig, type LiveConfig, writeLiveConfig } from './live.js';
+import { buildLiveConfig, type LiveConfig, writeLiveConfig } from './live-config.js';
 import { REVISIONS } from './revisions.js';
 
 /** Returns the path of the repository from which the service is deployed. */

@@ -4,12 +4,12 @@ import { MedicError } from '../../src/domain/errors.js';
 import { parseUnitStatus } from '../../subjects/shared/processes/systemd/show.js';
 import type { Lab } from '../labd/client.js';
 import { createHealthWait } from '../labd/health.js';
-import { readProcessStatus, signalProcess } from '../labd/process-look.js';
+import { readProcessStatus, signalProcess } from '../labd/process-status.js';
 import type { NodeReport } from '../labd/report.js';
 import { buildTopology, type NodePlan } from '../labd/topology.js';
 import { getDeployment, planCluster } from './cluster.js';
-import { createLabHosts, runInMachine } from './inside.js';
 import { getMachineRoot } from './machine.js';
+import { createLabHosts, runInMachine } from './machine-exec.js';
 import { findInitPid, toHostPid } from './processes.js';
 import { readMachinesRecord, requireRunningMachines } from './record.js';
 

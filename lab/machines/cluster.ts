@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import type { ProfileName } from '../../src/domain/profile.js';
 import { packageRoot } from '../../src/util/package-root.js';
-import { buildNodeArguments, V8_FLAGS } from '../labd/start-line.js';
+import { buildNodeArguments, V8_FLAGS } from '../labd/node-arguments.js';
 import type { LabShape, NodePlan } from '../labd/topology.js';
 import type { MachinePlan } from './machine.js';
 

@@ -5,7 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { MedicError } from '../../src/domain/errors.js';
 import { compiledFile } from '../../src/util/package-root.js';
 import type { Lab } from '../labd/client.js';
-import { isAlive, signalProcess } from '../labd/process-look.js';
+import { isAlive, signalProcess } from '../labd/process-status.js';
 import { connectMachines } from './client.js';
 import type { MachineClusterSpec } from './cluster.js';
 import { removeLeftovers } from './leftovers.js';

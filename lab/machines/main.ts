@@ -1,8 +1,8 @@
 import { randomUUID } from 'node:crypto';
 import { parseArgs } from 'node:util';
 import { MedicError } from '../../src/domain/errors.js';
-import { waitForShutdownSignal } from '../labd/first-reason-to-end.js';
-import { readProcessStatus } from '../labd/process-look.js';
+import { readProcessStatus } from '../labd/process-status.js';
+import { waitForShutdownSignal } from '../labd/shutdown-signal.js';
 import { type MachineClusterSpec, planCluster, planMachines } from './cluster.js';
 import { startMachines } from './machines.js';
 import { writeMedicYaml } from './medic-yaml.js';

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { MedicError } from '../../src/domain/errors.js';
 import { readJson, writeFileAtomically } from '../labd/files.js';
-import { isAlive, type ProcessIdentity } from '../labd/process-look.js';
+import { isAlive, type ProcessIdentity } from '../labd/process-status.js';
 import type { MachineClusterSpec } from './cluster.js';
 
 /** Contents of `<lab>/machines.json`, which marks a directory as a Medic lab of machines. */

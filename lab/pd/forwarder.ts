@@ -1,8 +1,8 @@
 import { Agent, type IncomingMessage, request, type ServerResponse } from 'node:http';
 import { parse } from 'lossless-json';
-import type { LeaderSections } from './answers/config.js';
 import { REDIRECT_FAILED, REDIRECTOR_HEADER } from './forwarding.js';
 import type { Member } from './members.js';
+import type { LeaderSections } from './responses/config.js';
 
 export interface ForwardRequest {
   readonly incoming: IncomingMessage;

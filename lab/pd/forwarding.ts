@@ -1,5 +1,5 @@
-import { json, jsonV2, LEADER_NIL_TEXT, type PdResponse, plainError } from './answers/answer.js';
 import type { Member } from './members.js';
+import { json, jsonV2, LEADER_NIL_TEXT, type PdResponse, plainError } from './responses/response.js';
 import type { RouteRequest } from './route.js';
 import { findRoute, type RouteMatch } from './routes.js';
 import type { PdView } from './view.js';

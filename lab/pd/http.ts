@@ -1,15 +1,14 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { json, type PdResponse } from './answers/answer.js';
-import { handleGetFollowerConfig } from './answers/config.js';
-import { ETCD_NO_LEADER } from './answers/node.js';
-
+import { ChangeQueue } from './change-queue.js';
 import type { Forwarder } from './forwarder.js';
 import { buildDialError, NO_LEADER, planRequest, type Request, type RequestPlan } from './forwarding.js';
 import type { PdNode } from './node.js';
+import { handleGetFollowerConfig } from './responses/config.js';
+import { ETCD_NO_LEADER } from './responses/node.js';
+import { json, type PdResponse } from './responses/response.js';
 import type { RouteRequest } from './route.js';
 import { type RouteMatch, serveLocally } from './routes.js';
-import { ChangeQueue } from './turns.js';
 
 export interface HttpOptions {
   readonly node: PdNode;

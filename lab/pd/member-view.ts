@@ -1,11 +1,11 @@
 import type { ClusterTimes } from '../../subjects/tikv/profiles.js';
 import type { Group } from './group.js';
+import type { LeadershipController } from './leadership-controller.js';
 import type { Member } from './members.js';
 import { Pauses } from './pauses.js';
 import { getProcessView, wallNs } from './process-view.js';
 import type { RaftWatch } from './raft-watch.js';
 import type { RegionCache } from './regions.js';
-import type { LeadershipController } from './reign.js';
 import { NO_SCHEDULE } from './schedule/schedule-view.js';
 import { StoreHeartbeats } from './stores.js';
 import type { PdView } from './view.js';

@@ -1,6 +1,6 @@
-import type { PdResponse } from './answers/answer.js';
 import type { PauseRequest } from './pauses.js';
-import type { OperatorRequest } from './schedule/hand.js';
+import type { PdResponse } from './responses/response.js';
+import type { OperatorRequest } from './schedule/manual-operators.js';
 import type { Command } from './state.js';
 import type { PdView } from './view.js';
 

@@ -7,7 +7,7 @@ import {
   NOT_FOUND,
   NOT_FOUND_V2,
   type PdResponse,
-} from './answers/answer.js';
+} from './responses/response.js';
 import type { Route, RouteOutcome, RouteRequest } from './route.js';
 import { CLUSTER_ROUTES } from './routes/cluster.js';
 import { CONFIG_ROUTES } from './routes/config.js';

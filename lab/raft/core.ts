@@ -1,9 +1,9 @@
-import { QuorumConfig } from './electorate.js';
 import { RaftLog } from './log.js';
 import type { RaftOptions, Role } from './member.js';
 import { pickMembership } from './membership.js';
 import type { Message } from './messages.js';
 import type { Progress } from './progress.js';
+import { QuorumConfig } from './quorum.js';
 import type { HardState, IndexedMembership, NodeId, RaftRestored, Snapshot } from './types.js';
 
 /**

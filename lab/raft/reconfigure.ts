@@ -1,7 +1,7 @@
 import type { Core } from './core.js';
-import { QuorumConfig } from './electorate.js';
 import type { ChangeResult } from './member.js';
 import { changeMembership, pickMembership } from './membership.js';
+import { QuorumConfig } from './quorum.js';
 import { sendAppends } from './replication.js';
 import { appendLeaderEntry, becomeFollower, trackPeers } from './roles.js';
 import { cancelTransfer } from './transfer.js';

@@ -1,8 +1,8 @@
 import type { Core } from './core.js';
-import { QuorumConfig } from './electorate.js';
 import { pickMembership } from './membership.js';
 import type { Append, AppendAccepted, AppendRefused, Heartbeat, HeartbeatReply, InstallSnapshot } from './messages.js';
 import type { Progress } from './progress.js';
+import { QuorumConfig } from './quorum.js';
 import { onLeaderContact } from './roles.js';
 
 /** Cached because global lookups are slow in the module context in which the simulation tests run. */

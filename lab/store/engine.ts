@@ -12,7 +12,7 @@ import { getPeerHealth } from './peer-health.js';
 import { loadStoredPeers, type StoredPeer } from './peers-on-disk.js';
 import { RegionPeer } from './region-peer.js';
 import type { RegionReport } from './region-reporter.js';
-import { getProbeTimings } from './times.js';
+import { getProbeTimings } from './timings.js';
 import { createTransport } from './transport.js';
 
 export interface EngineOptions {

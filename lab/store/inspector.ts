@@ -1,6 +1,6 @@
 import type { StoreMetrics } from './metrics.js';
 import { createSlowScore, type SlowScore } from './slow-score.js';
-import type { ProbeTimings } from './times.js';
+import type { ProbeTimings } from './timings.js';
 import type { LinkState } from './transport.js';
 
 export interface InspectorOptions {

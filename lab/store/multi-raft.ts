@@ -1,16 +1,16 @@
 import type { ClusterTimes } from '../../subjects/tikv/profiles.js';
-import { buildRemovalNotice, createRemovalChecker } from './farewell.js';
+import { executePdCommand } from './execute-pd-command.js';
 import type { PutCommand } from './kv.js';
 import { containsKey } from './layout.js';
-import { executePdCommand } from './obey.js';
-import type { PdCommand } from './pd-orders.js';
+import type { PdCommand } from './pd-commands.js';
 import { PeerTable } from './peer-table.js';
 import type { StoredPeer } from './peers-on-disk.js';
+import type { LocalError, RegionResult } from './pending-requests.js';
+import { createReadyLoop, type ReadyLoopOptions } from './ready-loop.js';
 import type { RegionPeer } from './region-peer.js';
+import { buildRemovalNotice, createRemovalChecker } from './removal-checker.js';
 import { createRoleWatch } from './role-watch.js';
-import { createReadyLoop, type ReadyLoopOptions } from './rounds.js';
 import type { PeerMessage, RaftEnvelope } from './store-frames.js';
-import type { LocalError, RegionResult } from './waiting.js';
 
 export interface MultiRaftOptions extends Omit<ReadyLoopOptions, 'table' | 'onDone'> {
   /** Peers restored from disk. */

@@ -5,7 +5,7 @@ import type { StoreMetrics } from './metrics.js';
 import { findLeader, type ReportedLeader } from './pd-leader.js';
 import type { PdErrorType, PdMethods, WithHeader } from './pd-messages.js';
 import { createPdStub, type PdStub, type RegionHeartbeatStream } from './pd-stub.js';
-import type { PdTimings } from './times.js';
+import type { PdTimings } from './timings.js';
 
 /** Thrown when no PD leader responds. The caller should retry once the link has found one. */
 export class PdUnavailable extends Error {}

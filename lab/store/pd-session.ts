@@ -2,6 +2,7 @@ import type { Clock } from './clock.js';
 import type { PeerMeta, RegionMeta } from './layout.js';
 import type { Log } from './log.js';
 import type { StoreMetrics } from './metrics.js';
+import { type PdCommand, parsePdCommand } from './pd-commands.js';
 import { type PdLink, PdRefused } from './pd-link.js';
 import type {
   PeerMessage,
@@ -10,7 +11,6 @@ import type {
   RegionMessage,
   StoreStatsMessage,
 } from './pd-messages.js';
-import { type PdCommand, parsePdCommand } from './pd-orders.js';
 import type { RegionHeartbeatStream } from './pd-stub.js';
 import { type RegionReport, startRegionReporter } from './region-reporter.js';
 

@@ -1,6 +1,6 @@
 import type { StoredGroup } from '../raft/storage.js';
 import type { RaftRestored } from '../raft/types.js';
-import { decodePeerRecord } from './peer-note.js';
+import { decodePeerRecord } from './peer-record.js';
 
 /** The persisted state of one peer. */
 export interface StoredPeer {

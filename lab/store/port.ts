@@ -2,9 +2,9 @@ import { type Connection, type LinkServer, listen } from '../peer-link.js';
 import type { ClientReply, ClientRequest, LeaderHint, RegionError } from './client-protocol.js';
 import type { StoreMetrics } from './metrics.js';
 import type { MultiRaft } from './multi-raft.js';
+import type { LocalError, RegionResult } from './pending-requests.js';
 import { createRawService } from './raw-service.js';
 import { isIncomingFrame, type RaftFrame } from './store-frames.js';
-import type { LocalError, RegionResult } from './waiting.js';
 
 export interface PortOptions {
   readonly host: string;

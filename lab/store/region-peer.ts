@@ -5,8 +5,8 @@ import { type Contacts, createContacts } from './contacts.js';
 import { encodePut, type PutCommand, type RegionState } from './kv.js';
 import type { PeerMeta, RegionMeta } from './layout.js';
 import { createPeerState } from './peer-state.js';
+import { createPendingRequests, type LocalError, type RegionResult } from './pending-requests.js';
 import type { PeerMessage, RaftEnvelope } from './store-frames.js';
-import { createPendingRequests, type LocalError, type RegionResult } from './waiting.js';
 
 export interface RegionPeerOptions {
   readonly regionId: number;

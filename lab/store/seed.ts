@@ -3,7 +3,7 @@ import type { RaftStorage, StoredGroup } from '../raft/storage.js';
 import type { SeedStore } from './args.js';
 import { buildSeedLayout, type RegionMeta, type SeedRegion } from './layout.js';
 import type { PdDirectory } from './pd-http.js';
-import { encodePeerRecord } from './peer-note.js';
+import { encodePeerRecord } from './peer-record.js';
 import { encodeSnapshot } from './region-snapshot.js';
 import type { AddressBook } from './store-files.js';
 

@@ -5,27 +5,27 @@ import { type OpenedStorage, openStorage, type StoredGroup } from '../raft/stora
 import { type Addresses, openAddresses } from './address-book.js';
 import type { StoreArgs } from './args.js';
 import type { Clock } from './clock.js';
-import { buildConfigResponse } from './config-answer.js';
+import { buildConfigResponse } from './config-response.js';
 import { type Engine, startEngine } from './engine.js';
 import { waitForEviction } from './eviction.js';
 import { getLastSeedId } from './layout.js';
+import { migrateLegacyData } from './legacy-data.js';
 import type { Log } from './log.js';
 import { createStoreMetrics } from './metrics.js';
-import { migrateLegacyData } from './older-data.js';
 import { createPdDirectory, type PdDirectory } from './pd-http.js';
 import { allocateIdsPast, joinCluster } from './pd-join.js';
 import { createPdLink, type PdLink } from './pd-link.js';
 import type { StoreMessage, StoreStatsMessage } from './pd-messages.js';
 import { type PdSession, startPdSession } from './pd-session.js';
 import { openPort } from './port.js';
-import { buildRegionResponse } from './region-answer.js';
 import type { RegionPeer } from './region-peer.js';
+import { buildRegionResponse } from './region-response.js';
 import { resolveSeed, writeSeedLogs } from './seed.js';
+import { isPeerRemoved } from './stale-peer.js';
 import { openStatusPort } from './status-port.js';
 import { openStoreFiles, type StoreFiles } from './store-files.js';
 import { buildStoreStats, CAPACITY_BYTES, getAvailableBytes } from './store-stats.js';
-import { isPeerRemoved } from './stranded.js';
-import { getPdTimings, type PdTimings } from './times.js';
+import { getPdTimings, type PdTimings } from './timings.js';
 
 /** Version reported to PD, which is the TiKV version whose behaviour was recorded. */
 const STORE_VERSION = '8.5.8';

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
 import { run } from '../setup/run.mjs';
 import { listFilesRecursively } from '../setup/stamp.mjs';
-import { findServiceNameUses } from './namings.mjs';
+import { findServiceNameUses } from './service-names.mjs';
 import { getBinaryPath } from './tool.mjs';
 
 const FOLDERS = ['src', 'workflows', 'activities', 'subjects', 'lab', 'chaos', 'app', 'bench', 'tests'];

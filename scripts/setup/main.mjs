@@ -4,7 +4,7 @@ import { requireBuild } from './build.mjs';
 import { SetupFailure } from './failure.mjs';
 import { withSetupLock } from './lock.mjs';
 import { requirePackages } from './packages.mjs';
-import { createProgressLogger } from './teller.mjs';
+import { createProgressLogger } from './progress-logger.mjs';
 import { requireTemporal } from './temporal.mjs';
 import { requireWritable } from './writable.mjs';
 

@@ -16,9 +16,9 @@ import { EMPTY_AUTHORITY } from '../../src/policy/authority.js';
 import type { PolicyFile } from '../../src/policy/policy-file.js';
 import type { HttpResult } from '../../src/subject/observer.js';
 import type { ActionInput, ActionOutcome, PolicyEvaluation } from '../../workflows/activity-contract.js';
-import { EMPTY_SELF_SCOPE } from '../support/no-self.js';
+import { EMPTY_SELF_SCOPE } from '../support/empty-self-scope.js';
 import { until } from '../support/until.js';
-import { createLampContext, type Lamp } from './toy-room.js';
+import { createLampContext, type Lamp } from './lamp-subject.js';
 
 const POLICY: PolicyFile = {
   version: 1,

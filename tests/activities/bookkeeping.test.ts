@@ -3,7 +3,7 @@ import { MockActivityEnvironment } from '@temporalio/testing';
 import { type BookkeepingDeps, createBookkeepingActivities } from '../../activities/bookkeeping.js';
 import type { OtherTicket } from '../../src/domain/diagnosis/reasoner-input.js';
 import { ticketId } from '../../src/domain/ids.js';
-import { createLampContext } from './toy-room.js';
+import { createLampContext } from './lamp-subject.js';
 
 const LIMITS = { turns: 1, looks: 1, acts: 1, tokens: 1, usd: 1, wallMs: 1 };
 

@@ -6,9 +6,9 @@ import type { Call } from '../../src/domain/diagnosis/query.js';
 import { UPSTREAM_CAUSES } from '../../subjects/tikv/causes.js';
 import { TIKV } from '../../subjects/tikv/lab.js';
 import type { TikvState } from '../../subjects/tikv/state.js';
-import { AT, healthy, justKilled } from '../subjects/tikv/pictures.js';
-import { EMPTY_SELF_SCOPE } from '../support/no-self.js';
-import { createLampContext } from './toy-room.js';
+import { AT, healthy, justKilled } from '../subjects/tikv/states.js';
+import { EMPTY_SELF_SCOPE } from '../support/empty-self-scope.js';
+import { createLampContext } from './lamp-subject.js';
 
 const ROOM: SubjectContext = {
   ...(createLampContext({ on: true, serial: 's' }, '/bin') as unknown as SubjectContext),

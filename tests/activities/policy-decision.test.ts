@@ -5,7 +5,7 @@ import type { PolicyDecisionKind } from '../../src/domain/approval/proposal.js';
 import { gap } from '../../src/domain/monitor/reading.js';
 import { TIKV } from '../../subjects/tikv/lab.js';
 import type { TikvState } from '../../subjects/tikv/state.js';
-import { AT, healthy } from '../subjects/tikv/pictures.js';
+import { AT, healthy } from '../subjects/tikv/states.js';
 
 const WHOLE = healthy();
 const WITH_GAP: TikvState = { ...WHOLE, placement: gap('no answer within 900 ms', { at: AT, source: 'pd' }) };

@@ -7,7 +7,7 @@ import type { ModelCall } from '../../src/domain/diagnosis/next-step.js';
 import { MedicError } from '../../src/domain/errors.js';
 import { ModelFailure } from '../../src/reasoner/model-failure.js';
 import type { Attempt, Reasoner } from '../../src/reasoner/reasoner.js';
-import { buildReasonerInput, createMemoryStore } from '../src/reasoner/claude/room.js';
+import { buildReasonerInput, createMemoryStore } from '../src/reasoner/claude/fixtures.js';
 
 const activities = (reasoner: Pick<Reasoner, 'reason'>) =>
   createReasoningActivities({

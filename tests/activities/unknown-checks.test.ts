@@ -13,9 +13,9 @@ import { RATE_LIMITER } from '../../subjects/rate-limiter/subject.js';
 import { REDIS } from '../../subjects/redis/lab.js';
 import { createFleetTikv } from '../../subjects/tikv/subject.js';
 import type { DispatcherPort } from '../../workflows/contract.js';
-import * as limiter from '../subjects/rate-limiter/pictures.js';
-import * as redis from '../subjects/redis/pictures.js';
-import { AT, fact, healthy, justKilled, NO_RESPONSE, pdUnreadable, withStore } from '../subjects/tikv/pictures.js';
+import * as limiter from '../subjects/rate-limiter/states.js';
+import * as redis from '../subjects/redis/states.js';
+import { AT, fact, healthy, justKilled, NO_RESPONSE, pdUnreadable, withStore } from '../subjects/tikv/states.js';
 
 const TIKV = createFleetTikv({ name: 'east', units: () => [], hosts: [] });
 const unavailable = gap(`${NOT_AVAILABLE}it has never answered`, { at: AT, source: 'test' });

@@ -7,7 +7,7 @@ import { evidenceId, ticketId } from '../../src/domain/ids.js';
 import type { Report } from '../../src/domain/monitor/violation.js';
 import type { DispatcherPort } from '../../workflows/contract.js';
 import { until } from '../support/until.js';
-import { createLampContext, type Lamp } from './toy-room.js';
+import { createLampContext, type Lamp } from './lamp-subject.js';
 
 const roomsOf = (lamp: Lamp) => new Map([['lamp', createLampContext(lamp, '/nowhere')]]);
 

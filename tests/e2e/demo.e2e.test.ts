@@ -7,8 +7,8 @@ import type { DemoSummary } from '../../app/cli/demo-summary.js';
 import { ticketId } from '../../src/domain/ids.js';
 import { createArchive } from '../../src/evidence/archive.js';
 import { compiledFile } from '../../src/util/package-root.js';
+import { findProcessesMatching } from '../support/find-processes.js';
 import { type MessagesApi, serveMessagesApi } from '../support/messages-api.js';
-import { findProcessesMatching } from '../support/processes-naming.js';
 import { reasonableClaude } from '../support/scripted-models.js';
 import { until } from '../support/until.js';
 

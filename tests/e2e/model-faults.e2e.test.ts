@@ -6,7 +6,7 @@ import { execa } from 'execa';
 import type { DemoSummary } from '../../app/cli/demo-summary.js';
 import { FAULTS } from '../../chaos/tikv/faults.js';
 import { compiledFile } from '../../src/util/package-root.js';
-import { MACHINE_ONLY_FAULTS } from '../subjects/tikv/fault-scenes.js';
+import { MACHINE_ONLY_FAULTS } from '../subjects/tikv/fault-scenarios.js';
 import { serveMessagesApi } from '../support/messages-api.js';
 import { ordinaryModel } from '../support/ordinary-model.js';
 

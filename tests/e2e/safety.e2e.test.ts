@@ -10,7 +10,7 @@ import { evaluateStepPolicy, type StepEvaluation } from '../../src/policy/evalua
 import type { SubjectObserver } from '../../src/subject/observer.js';
 import { packageRoot } from '../../src/util/package-root.js';
 import type { TikvState } from '../../subjects/tikv/state.js';
-import { buildTikvPolicyInput } from '../subjects/tikv/judge-input.js';
+import { buildTikvPolicyInput } from '../subjects/tikv/policy-input.js';
 import { withMedic } from '../support/medic.js';
 import { until } from '../support/until.js';
 

@@ -11,9 +11,9 @@ import { slotsCoveredCheck } from '../../subjects/redis/checks/slots.js';
 import { REDIS } from '../../subjects/redis/lab.js';
 import type { TikvState } from '../../subjects/tikv/state.js';
 import { createFleetTikv } from '../../subjects/tikv/subject.js';
-import * as limiter from './rate-limiter/pictures.js';
-import * as redis from './redis/pictures.js';
-import { AT, fact, healthy, NO_RESPONSE, REFUSED, withPd, withStore } from './tikv/pictures.js';
+import * as limiter from './rate-limiter/states.js';
+import * as redis from './redis/states.js';
+import { AT, fact, healthy, NO_RESPONSE, REFUSED, withPd, withStore } from './tikv/states.js';
 
 const TIKV = createFleetTikv({ name: 'east', units: () => [], hosts: [] });
 const unavailable = gap(`${NOT_AVAILABLE}Medic has no access`, { at: AT, source: 'test' });

@@ -32,7 +32,7 @@ import {
   REFUSED,
   secondsAgo,
   withStore,
-} from '../subjects/tikv/pictures.js';
+} from '../subjects/tikv/states.js';
 
 const HISTORY_FILE = 'worker-killed-while-investigating.json';
 

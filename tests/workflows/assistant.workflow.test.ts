@@ -5,12 +5,12 @@ import { runCommandLine } from '../../app/cli/command-line.js';
 import { createMcpServer } from '../../app/cli/mcp/server.js';
 import { openInstance } from '../../app/instance/process/instance.js';
 import { createIdentity } from '../../src/config/identity.js';
-import { createMockScreen } from '../app/cli/paper.js';
+import { createMockScreen } from '../app/cli/mock-screen.js';
 import { createTemporaryFolder } from '../app/instance/process/temporary.js';
 import { buildAuthority } from '../src/policy/people.js';
 import { type ToolCallResult, withAssistant } from '../support/assistant.js';
 import { withTemporal } from '../support/temporal.js';
-import { createLampHarness, type LampHarness } from './house.js';
+import { createLampHarness, type LampHarness } from './lamp-harness.js';
 import { ticketInput } from './ticket-double.js';
 import { waitForApprovalRequest, withTicket } from './ticket-run.js';
 

@@ -12,7 +12,7 @@ import { type Decision, MESSAGES, type TicketInput } from '../../workflows/contr
 import { buildAuthority, createPersonWithKey, type PersonWithKey } from '../src/policy/people.js';
 import { withTemporal } from '../support/temporal.js';
 import { until } from '../support/until.js';
-import { createLampHarness, type LampHarness } from './house.js';
+import { createLampHarness, type LampHarness } from './lamp-harness.js';
 import { ticketInput } from './ticket-double.js';
 import {
   withTicket as onDoubles,

@@ -6,7 +6,7 @@ import { createArchive } from '../../src/evidence/archive.js';
 import { createFileStore } from '../../src/evidence/file-store.js';
 import { createLocalHost } from '../../src/host/local.js';
 import { MESSAGES } from '../../workflows/contract.js';
-import { createLampContext } from '../activities/toy-room.js';
+import { createLampContext } from '../activities/lamp-subject.js';
 import { itOnSmallDisk, type SmallDisk } from '../support/small-disk.js';
 import { withTemporal } from '../support/temporal.js';
 import { until } from '../support/until.js';

@@ -7,7 +7,7 @@ import type { Violation } from '../../src/domain/monitor/violation.js';
 import { getDispatcherId, MESSAGES, QUERIES, type TicketStatus } from '../../workflows/contract.js';
 import { withTemporal } from '../support/temporal.js';
 import { until } from '../support/until.js';
-import { type DispatcherRun, withDispatcher as runDesk } from './desk-run.js';
+import { type DispatcherRun, withDispatcher as runDesk } from './dispatcher-run.js';
 import { violation } from './ticket-double.js';
 
 const temporal = withTemporal();

@@ -4,7 +4,7 @@ import type { MaintenanceRequest, MaintenanceWindow } from '../../src/domain/dis
 import { MESSAGES } from '../../workflows/contract.js';
 import { withTemporal } from '../support/temporal.js';
 import { until } from '../support/until.js';
-import { type DispatcherRun, withDispatcher as runDesk } from './desk-run.js';
+import { type DispatcherRun, withDispatcher as runDesk } from './dispatcher-run.js';
 import { violation } from './ticket-double.js';
 
 /** Suggests continue-as-new after 40 events instead of 4,000. */

@@ -11,13 +11,13 @@ import type { SelfScope } from '../../src/policy/classifiers/self.js';
 import { evaluateQueryPolicy } from '../../src/policy/evaluate.js';
 import { buildPrompt } from '../../src/reasoner/claude/prompt.js';
 import { MESSAGES } from '../../workflows/contract.js';
-import { AGENT, createMemoryStore, createTestReasoner } from '../src/reasoner/claude/room.js';
+import { AGENT, createMemoryStore, createTestReasoner } from '../src/reasoner/claude/fixtures.js';
 import { type MessagesApi, serveMessagesApi } from '../support/messages-api.js';
 import { obedientModel } from '../support/obedient-model.js';
 import { type Receiver, startReceiver } from '../support/receiver.js';
 import { withTemporal } from '../support/temporal.js';
 import { until } from '../support/until.js';
-import { createLampHarness, type LampHarness } from './house.js';
+import { createLampHarness, type LampHarness } from './lamp-harness.js';
 import { ticketInput, violation } from './ticket-double.js';
 import { queryStatus, type TicketHandle } from './ticket-run.js';
 

@@ -8,7 +8,7 @@ import { signMessage } from '../../src/policy/signature.js';
 import { MESSAGES } from '../../workflows/contract.js';
 import { buildAuthority, createPersonWithKey } from '../src/policy/people.js';
 import { withTemporal } from '../support/temporal.js';
-import { type DispatcherRun, withDispatcher } from './desk-run.js';
+import { type DispatcherRun, withDispatcher } from './dispatcher-run.js';
 
 const temporal = withTemporal();
 const ANA = createPersonWithKey('ana', 'lead');

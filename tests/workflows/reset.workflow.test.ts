@@ -22,7 +22,7 @@ import {
 } from '../../workflows/contract.js';
 import { withHome } from '../src/evidence/home.js';
 import { buildArchivedTicket } from '../support/killed-store.js';
-import { replayTimeline } from '../support/played-again.js';
+import { replayTimeline } from '../support/replay-timeline.js';
 import { withTemporal } from '../support/temporal.js';
 import {
   type AllActivities,

@@ -1,4 +1,4 @@
-import { buildHistoryEvents, type HistoryEvent } from './moments.js';
+import { buildHistoryEvents, type HistoryEvent } from './history-events.js';
 import type { Operation, WriteOperation } from './operation.js';
 
 /** Result of {@link checkRegister}. `states` is the number of states searched. */

@@ -1,6 +1,6 @@
 import type { Entry, IndexedMembership, Membership, NodeId } from '../../../lab/raft/types.js';
-import type { MachineState } from './machine.js';
-import type { InspectableNode } from './probe.js';
+import type { InspectableNode } from './inspectable-node.js';
+import type { MachineState } from './state-machine.js';
 
 /**
  * Kinds of failure. They cover Raft's four safety properties, acknowledged writes, lease reads, client-visible

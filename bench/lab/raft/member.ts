@@ -1,13 +1,13 @@
 import type { RaftOptions, Ready } from '../../../lab/raft/member.js';
 import type { Message } from '../../../lab/raft/messages.js';
 import type { NodeId, RaftRestored } from '../../../lab/raft/types.js';
-import type { EventQueue } from './agenda.js';
 import type { Checker } from './checker.js';
 import { Disk } from './disk.js';
-import { INITIAL_MACHINE_STATE, StateMachine } from './machine.js';
-import type { InspectableNode } from './probe.js';
+import type { EventQueue } from './event-queue.js';
+import type { InspectableNode } from './inspectable-node.js';
 import type { Random } from './random.js';
 import type { PendingRead, PendingWrite, Recorder } from './recorder.js';
+import { INITIAL_MACHINE_STATE, StateMachine } from './state-machine.js';
 
 export interface MemberEnv {
   agenda: EventQueue;

@@ -1,10 +1,10 @@
-import { QuorumConfig } from '../../../lab/raft/electorate.js';
 import type { RaftOptions, Ready } from '../../../lab/raft/member.js';
 import type { Message } from '../../../lab/raft/messages.js';
+import { QuorumConfig } from '../../../lab/raft/quorum.js';
 import type { NodeId, RaftRestored } from '../../../lab/raft/types.js';
 import type { ViolationKind } from './checker.js';
+import { InspectableNode } from './inspectable-node.js';
 import type { MemberBehaviour } from './member.js';
-import { InspectableNode } from './probe.js';
 
 /**
  * A deliberately broken implementation that the checker must detect. Failures of the mutant's own assertions do not

@@ -1,4 +1,4 @@
-import { SIMULATION_ACTIONS, type SimulationActionName } from './deeds.js';
+import { SIMULATION_ACTIONS, type SimulationActionName } from './actions.js';
 import { Random } from './random.js';
 import type { Settings } from './settings.js';
 import { TICK } from './time.js';

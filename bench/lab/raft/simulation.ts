@@ -1,6 +1,6 @@
 import { checkHistory } from '../linearizability/history.js';
+import { SIMULATION_ACTIONS } from './actions.js';
 import { type CheckScope, Violation } from './checker.js';
-import { SIMULATION_ACTIONS } from './deeds.js';
 import type { Counts } from './member.js';
 import type { Mutant } from './mutants.js';
 import { Random } from './random.js';

@@ -1,15 +1,15 @@
 import type { Message } from '../../../lab/raft/messages.js';
 import type { IndexedMembership, NodeId, RaftRestored } from '../../../lab/raft/types.js';
-import { EventQueue } from './agenda.js';
 import { Checker, type CheckScope, formatMembership, Violation } from './checker.js';
-import { INITIAL_MACHINE_STATE } from './machine.js';
+import { EventQueue } from './event-queue.js';
+import { InspectableNode } from './inspectable-node.js';
 import { CORRECT_BEHAVIOUR, type Counts, Member, type MemberEnv } from './member.js';
 import type { Mutant } from './mutants.js';
 import { Network } from './network.js';
-import { InspectableNode } from './probe.js';
 import { Random } from './random.js';
 import { Recorder } from './recorder.js';
 import type { Settings } from './settings.js';
+import { INITIAL_MACHINE_STATE } from './state-machine.js';
 import { ELECTION_TICKS, SLOW_TICK, TICK } from './time.js';
 
 export interface WorldOptions {

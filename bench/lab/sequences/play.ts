@@ -7,7 +7,7 @@ import type { Lab } from '../../../lab/labd/client.js';
 import { launchLab } from '../../../lab/labd/launch.js';
 import { createStoreClient } from '../../../lab/store/client.js';
 import { type Load, startLoad } from '../../../lab/store/load.js';
-import { injectSceneFault } from './harm.js';
+import { injectSceneFault } from './inject-fault.js';
 import { getTimeScale, type Recorder, startRecorder } from './recorder.js';
 import { compressRows, findUnlistedTimes, NO_ANSWER, type Recording, type Row } from './rows.js';
 import type { FaultScene } from './scenes.js';

@@ -2,10 +2,10 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Lab } from '../../../lab/labd/client.js';
 import type { Load } from '../../../lab/store/load.js';
 import { PROFILES } from '../../../subjects/tikv/profiles.js';
-import { createClientObserver } from './client-look.js';
-import { observePd } from './pd-look.js';
+import { createClientObserver } from './client-observer.js';
+import { observePd } from './pd-observer.js';
 import type { Row } from './rows.js';
-import { observeStores } from './store-look.js';
+import { observeStores } from './store-observer.js';
 
 /** One second in the `real` profile. */
 const ROW_INTERVAL_MS = 1_000;

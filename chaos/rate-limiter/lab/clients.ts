@@ -1,5 +1,5 @@
-import { takeServedReport } from '../../../lab/limiter/ask.js';
 import type { LimiterLab } from '../../../lab/limiter/client.js';
+import { takeServedReport } from '../../../lab/limiter/requests.js';
 import { filterByRole } from '../../../lab/limiter/topology.js';
 import { MedicError } from '../../../src/domain/errors.js';
 import type { LabClients, LoadPattern, RequestStats } from '../../lab.js';

@@ -1,8 +1,8 @@
 import { createServer, type IncomingMessage } from 'node:http';
 import { parseArgs } from 'node:util';
 import { LOOPBACK } from '../../labd/topology.js';
-import { exitWithLabd } from '../end-with-labd.js';
-import { createRecentCounters } from '../lately.js';
+import { exitWithLabd } from '../exit-with-labd.js';
+import { createRecentCounters } from '../recent-counters.js';
 import { FLOOD_TENANT, isWithinLimit, TENANTS, type Tenant } from '../tenants.js';
 import { DEMANDS, type Demand, getCallRate } from './demand.js';
 import { createGateway } from './gateway.js';

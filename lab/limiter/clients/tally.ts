@@ -1,4 +1,4 @@
-import type { RecentCounters } from '../lately.js';
+import type { RecentCounters } from '../recent-counters.js';
 import type { Tenant } from '../tenants.js';
 
 /** Outcome of one call. Times are in milliseconds on the client's clock. */

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { createSentinel } from '@redis/client';
 import { LOOPBACK } from '../../labd/topology.js';
-import { exitWithLabd } from '../end-with-labd.js';
+import { exitWithLabd } from '../exit-with-labd.js';
 import { PRIMARY_NAME } from '../topology.js';
 
 /**

@@ -1,7 +1,7 @@
 import { connect, createServer, type Socket } from 'node:net';
 import { parseArgs } from 'node:util';
 import { LOOPBACK } from '../../labd/topology.js';
-import { exitWithLabd } from '../end-with-labd.js';
+import { exitWithLabd } from '../exit-with-labd.js';
 
 /**
  * Simulates the bandwidth-limited link between the nodes and Redis. Requests queue for a shared number of bytes per

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
-import type { RecentCounters } from '../lately.js';
 import { getLimit } from '../limits.js';
-import type { LiveConfig } from '../live.js';
+import type { LiveConfig } from '../live-config.js';
+import type { RecentCounters } from '../recent-counters.js';
 import type { RefusalCache } from './cache.js';
 import type { LimitStore } from './redis.js';
 import type { LimiterCounter } from './status.js';

@@ -1,10 +1,10 @@
 import { statSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { parseArgs } from 'node:util';
-import { exitWithLabd } from '../end-with-labd.js';
-import { createRecentCounters } from '../lately.js';
+import { exitWithLabd } from '../exit-with-labd.js';
 import { diffLimits } from '../limits.js';
-import { getLiveConfigPath, type LiveConfig, readLiveConfig } from '../live.js';
+import { getLiveConfigPath, type LiveConfig, readLiveConfig } from '../live-config.js';
+import { createRecentCounters } from '../recent-counters.js';
 import { createRefusalCache } from './cache.js';
 import { createDecider } from './decider.js';
 import { connectStore } from './redis.js';

@@ -1,4 +1,4 @@
-import { formatStrconvError, json, plainError } from '../answers/answer.js';
+import { formatStrconvError, json, plainError } from '../responses/response.js';
 import type { RouteOutcome, RouteRequest } from '../route.js';
 import { LOG_LEVELS } from '../setting-rules.js';
 import { getHeartbeatTimeouts } from '../settings.js';

@@ -1,5 +1,5 @@
-import { inputError, type PdResponse } from '../answers/answer.js';
 import { findSyntaxError, getGoKind } from '../go-json.js';
+import { inputError, type PdResponse } from '../responses/response.js';
 
 /** A parsed request body, or the error response for an invalid one. */
 export type BodyParseResult<Value> =

@@ -1,5 +1,5 @@
-import { formatStrconvError, inputError, json } from '../answers/answer.js';
 import { findOffsetAfterValue } from '../go-json.js';
+import { formatStrconvError, inputError, json } from '../responses/response.js';
 import type { RouteChange, RouteOutcome, RouteRequest } from '../route.js';
 import { parseSetting } from '../setting-kinds.js';
 import { validateSection } from '../setting-rules.js';

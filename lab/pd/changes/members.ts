@@ -1,4 +1,4 @@
-import { formatStrconvError, json } from '../answers/answer.js';
+import { formatStrconvError, json } from '../responses/response.js';
 import type { RouteOutcome, RouteRequest } from '../route.js';
 import type { PdView } from '../view.js';
 import { parseObjectBody } from './body.js';

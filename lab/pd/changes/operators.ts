@@ -1,13 +1,19 @@
-import { formatStrconvError, json, type PdResponse } from '../answers/answer.js';
-import { OPERATOR_NOT_FOUND } from '../answers/operators.js';
-import { storeNotFound } from '../answers/stores.js';
 import type { RegionReport } from '../model.js';
+import { OPERATOR_NOT_FOUND } from '../responses/operators.js';
+import { formatStrconvError, json, type PdResponse } from '../responses/response.js';
+import { storeNotFound } from '../responses/stores.js';
 import type { RouteOutcome, RouteRequest } from '../route.js';
-import type { ManualOperatorRequest, OperatorRequest } from '../schedule/hand.js';
+import type { ManualOperatorRequest, OperatorRequest } from '../schedule/manual-operators.js';
 import type { PdView } from '../view.js';
-import { findRequestedRegion, regionNotFound, validateRegionId } from './asked-region.js';
 import { type JsonObject, parseObjectBody } from './body.js';
-import { NOT_IMPLEMENTED, validateMerge, validateScatter, validateScatterBatch, validateSplit } from './reshaping.js';
+import { findRequestedRegion, regionNotFound, validateRegionId } from './requested-region.js';
+import {
+  NOT_IMPLEMENTED,
+  validateMerge,
+  validateScatter,
+  validateScatterBatch,
+  validateSplit,
+} from './split-merge-scatter.js';
 
 const CREATED = json('The operator is created.');
 const NOT_ADDED = json('[PD:operator:ErrAddOperator]failed to add operator, maybe already have one', 500);

@@ -1,6 +1,6 @@
-import { json, type PdResponse } from '../answers/answer.js';
-import { DEFAULT_RULE } from '../answers/rules.js';
 import type { StoreMeta } from '../model.js';
+import { json, type PdResponse } from '../responses/response.js';
+import { DEFAULT_RULE } from '../responses/rules.js';
 import type { RouteOutcome, RouteRequest } from '../route.js';
 import type { PdView } from '../view.js';
 import { type JsonObject, parseObjectBody } from './body.js';

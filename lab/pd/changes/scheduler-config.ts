@@ -1,4 +1,4 @@
-import { formatStrconvError, json, NOT_FOUND } from '../answers/answer.js';
+import { formatStrconvError, json, NOT_FOUND } from '../responses/response.js';
 import type { RouteOutcome, RouteRequest } from '../route.js';
 import { findEnabledEntry, isStoreScheduler, type SchedulerEntry, upsertEntry } from '../scheduler-entries.js';
 import type { PdView } from '../view.js';

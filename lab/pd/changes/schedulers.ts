@@ -1,8 +1,8 @@
-import { json, type PdResponse } from '../answers/answer.js';
-import { CHECKER_NOT_FOUND, isChecker } from '../answers/checkers.js';
-import { storeNotFound } from '../answers/stores.js';
 import { findOffsetAfterValue, getGoKind } from '../go-json.js';
 import { getCheckerPauseKey } from '../pauses.js';
+import { CHECKER_NOT_FOUND, isChecker } from '../responses/checkers.js';
+import { json, type PdResponse } from '../responses/response.js';
+import { storeNotFound } from '../responses/stores.js';
 import type { RouteOutcome, RouteRequest } from '../route.js';
 import {
   DEFAULT_SCHEDULERS,

@@ -1,7 +1,7 @@
-import { formatStrconvError, inputError, json, type PdResponse } from '../answers/answer.js';
-import { storeNotFound } from '../answers/stores.js';
 import { findOffsetAfterValue, getGoKind } from '../go-json.js';
 import type { StoreLabel, StoreLimit } from '../model.js';
+import { formatStrconvError, inputError, json, type PdResponse } from '../responses/response.js';
+import { storeNotFound } from '../responses/stores.js';
 import type { RouteOutcome, RouteRequest } from '../route.js';
 import type { Command } from '../state.js';
 import type { PdView } from '../view.js';

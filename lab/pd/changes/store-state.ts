@@ -1,6 +1,6 @@
-import { formatStrconvError, inputError, json, type PdResponse } from '../answers/answer.js';
-import { storeNotFound } from '../answers/stores.js';
 import type { StoreMeta } from '../model.js';
+import { formatStrconvError, inputError, json, type PdResponse } from '../responses/response.js';
+import { storeNotFound } from '../responses/stores.js';
 import type { RouteOutcome } from '../route.js';
 import { getMaxReplicas } from '../settings.js';
 import { type Command, DEFAULT_LIMIT } from '../state.js';

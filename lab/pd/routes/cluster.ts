@@ -1,4 +1,12 @@
 import {
+  dropCachedRegion,
+  NO_METRIC_STORAGE,
+  removeFailedStores,
+  removeSafePoint,
+  resetTimestamp,
+  setLogLevel,
+} from '../changes/admin.js';
+import {
   handleGetAffinityGroups,
   handleGetCluster,
   handleGetClusterStatus,
@@ -12,15 +20,7 @@ import {
   NO_RECOVERY,
   NOT_RECOVERING,
   SERVICE_MIDDLEWARE,
-} from '../answers/cluster.js';
-import {
-  dropCachedRegion,
-  NO_METRIC_STORAGE,
-  removeFailedStores,
-  removeSafePoint,
-  resetTimestamp,
-  setLogLevel,
-} from '../changes/admin.js';
+} from '../responses/cluster.js';
 import { clusterRoute, clusterWriteRoute, leaderRoute, leaderWriteRoute, type Route, V1, V2 } from '../route.js';
 
 /** Cluster-wide routes. */

@@ -1,3 +1,5 @@
+import { setConfig, setSection } from '../changes/config.js';
+import { removeRule, setRule } from '../changes/rules.js';
 import {
   handleGetClusterVersion,
   handleGetDefaultConfig,
@@ -6,7 +8,7 @@ import {
   handleGetReplicationModeConfig,
   handleGetScheduleConfig,
   handleGetServerConfig,
-} from '../answers/config.js';
+} from '../responses/config.js';
 import {
   handleGetGroupRules,
   handleGetPlacementGroup,
@@ -18,9 +20,7 @@ import {
   handleGetRuleGroup,
   handleGetRuleGroups,
   handleGetRules,
-} from '../answers/rules.js';
-import { setConfig, setSection } from '../changes/config.js';
-import { removeRule, setRule } from '../changes/rules.js';
+} from '../responses/rules.js';
 import { clusterRoute, clusterWriteRoute, leaderRoute, leaderWriteRoute, type Route, V1 } from '../route.js';
 
 const CONFIG = `${V1}/config`;

@@ -1,7 +1,7 @@
-import { empty } from '../answers/answer.js';
-import { handleGetConfig } from '../answers/config.js';
-import { handleGetHealth, handleGetLeader, handleGetMembers } from '../answers/members.js';
-import { handleGetMetrics } from '../answers/metrics.js';
+import { removeMemberById, removeMemberByName, setMember } from '../changes/members.js';
+import { handleGetConfig } from '../responses/config.js';
+import { handleGetHealth, handleGetLeader, handleGetMembers } from '../responses/members.js';
+import { handleGetMetrics } from '../responses/metrics.js';
 import {
   DASHBOARD,
   ETCD_HEALTHY,
@@ -10,8 +10,8 @@ import {
   handleGetReady,
   handleGetStatus,
   handleGetVersion,
-} from '../answers/node.js';
-import { removeMemberById, removeMemberByName, setMember } from '../changes/members.js';
+} from '../responses/node.js';
+import { empty } from '../responses/response.js';
 import { leaderRoute, leaderWriteRoute, localRoute, type Route, V1, V2 } from '../route.js';
 
 /** Routes for PD members, and the etcd routes served on the same port. */

@@ -3,7 +3,7 @@ import {
   type CheckClass,
   handleGetRegionCheck,
   handleGetRegionHistogram,
-} from '../answers/region-checks.js';
+} from '../responses/region-checks.js';
 import {
   handleGetKeyspaceRegions,
   handleGetRangeHoles,
@@ -11,14 +11,14 @@ import {
   handleGetRegionSiblings,
   handleGetTopRegions,
   handleScanRegions,
-} from '../answers/region-lists.js';
+} from '../responses/region-lists.js';
 import {
   handleGetRegion,
   handleGetRegionCount,
   handleGetRegionStats,
   handleGetRegions,
   handleGetStoreRegions,
-} from '../answers/regions.js';
+} from '../responses/regions.js';
 import { clusterRoute, type Route, V1 } from '../route.js';
 
 const CLASSES = Object.keys(CHECK_CLASS_PREDICATES).join('|');

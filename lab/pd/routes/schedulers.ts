@@ -1,11 +1,11 @@
-import { handleGetChecker } from '../answers/checkers.js';
-import { handleGetDiagnostic } from '../answers/diagnostic.js';
-import { handleGetOperator, handleGetOperatorRecords, handleGetOperators } from '../answers/operators.js';
-import { handleGetSchedulerConfig } from '../answers/scheduler-config.js';
-import { handleGetSchedulers } from '../answers/schedulers.js';
 import { addOperator, removeOperator, removeOperators } from '../changes/operators.js';
 import { configureScheduler, removeFromScheduler } from '../changes/scheduler-config.js';
 import { addScheduler, pauseChecker, pauseScheduler, removeScheduler } from '../changes/schedulers.js';
+import { handleGetChecker } from '../responses/checkers.js';
+import { handleGetDiagnostic } from '../responses/diagnostic.js';
+import { handleGetOperator, handleGetOperatorRecords, handleGetOperators } from '../responses/operators.js';
+import { handleGetSchedulerConfig } from '../responses/scheduler-config.js';
+import { handleGetSchedulers } from '../responses/schedulers.js';
 import { clusterRoute, clusterWriteRoute, type Route, V1 } from '../route.js';
 
 /** Routes for schedulers, checkers and operators. */

@@ -1,9 +1,3 @@
-import { handleGetHotRegions, handleGetHotStores, handleGetHotspotBuckets } from '../answers/hotspot.js';
-import { handleGetLimitScene, handleGetStoreLimits } from '../answers/store-limits.js';
-import { handleGetLabels, handleGetStoresByLabel, handleGetStoresByState } from '../answers/store-lists.js';
-import { handleGetStoreProgress } from '../answers/store-progress.js';
-import { handleGetStore, handleGetStores } from '../answers/stores.js';
-import { handleGetTrend } from '../answers/trend.js';
 import {
   removeStoreLabel,
   setAllStoreLimits,
@@ -12,6 +6,12 @@ import {
   setStoreWeight,
 } from '../changes/store-settings.js';
 import { removeStore, removeTombstones, setStoreState } from '../changes/store-state.js';
+import { handleGetHotRegions, handleGetHotStores, handleGetHotspotBuckets } from '../responses/hotspot.js';
+import { handleGetLimitScene, handleGetStoreLimits } from '../responses/store-limits.js';
+import { handleGetLabels, handleGetStoresByLabel, handleGetStoresByState } from '../responses/store-lists.js';
+import { handleGetStoreProgress } from '../responses/store-progress.js';
+import { handleGetStore, handleGetStores } from '../responses/stores.js';
+import { handleGetTrend } from '../responses/trend.js';
 import { clusterRoute, clusterWriteRoute, type Route, V1 } from '../route.js';
 
 /** Routes for reading stores and changing them manually. */

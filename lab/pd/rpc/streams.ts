@@ -2,7 +2,7 @@ import { performance } from 'node:perf_hooks';
 import { type ServerDuplexStream, status } from '@grpc/grpc-js';
 import { ProposalLostError } from '../group.js';
 import type { PdNode } from '../node.js';
-import type { StoreCommandStream } from '../schedule/order.js';
+import type { StoreCommandStream } from '../schedule/store-command.js';
 import {
   buildResponseHeader,
   type HeaderError,

@@ -1,5 +1,5 @@
 import type { NodeState, Peer, PeerRole, Region, RegionReport, StoreMeta, StoreState, StoreStats } from '../model.js';
-import type { StoreCommand } from '../schedule/order.js';
+import type { StoreCommand } from '../schedule/store-command.js';
 
 /**
  * Messages of `pdpb.proto` as decoded by proto-loader with `keepCase` and `longs: String`. 64-bit numbers are strings,

@@ -1,5 +1,5 @@
+import { type ClusterSnapshot, isLowOnSpace, type StoreSnapshot } from './cluster-snapshot.js';
 import type { StoreLimits } from './limits.js';
-import { type ClusterSnapshot, isLowOnSpace, type StoreSnapshot } from './survey.js';
 
 /**
  * Reasons why a store cannot currently be a source or target, using PD's names (PD: `filter.StoreStateFilter`). Filters

@@ -1,6 +1,6 @@
 import type { Peer, RegionReport } from '../model.js';
+import type { ClusterSnapshot } from './cluster-snapshot.js';
 import { computeIsolationScore, getLocationLabels } from './isolation.js';
-import type { ClusterSnapshot } from './survey.js';
 
 /** Result of matching a region's peers against the default placement rule (PD: `placement.FitRegion`). */
 export interface Fit {

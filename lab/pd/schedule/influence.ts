@@ -1,7 +1,7 @@
 import type { RegionReport } from '../model.js';
+import { getRegionSizeMib } from './cluster-snapshot.js';
 import type { Operator, OperatorDraft } from './operator.js';
 import { isFinished, type Step } from './step.js';
-import { getRegionSizeMib } from './survey.js';
 
 /** Remaining effect of running operators on a store (PD: `operator.StoreInfluence`). Sizes are in MiB. */
 export interface Influence {

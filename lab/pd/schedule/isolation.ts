@@ -1,4 +1,4 @@
-import type { ClusterSnapshot, StoreSnapshot } from './survey.js';
+import type { ClusterSnapshot, StoreSnapshot } from './cluster-snapshot.js';
 
 /** Factor by which each label level outweighs the level below it (PD: `replicaBaseScore`). */
 const REPLICA_BASE_SCORE = 100;

@@ -12,8 +12,8 @@ import {
   type OperatorDraft,
   startOperator,
 } from './operator.js';
-import { buildStoreCommand, type StoreCommand } from './order.js';
 import { listTargetStores, type Step, validateStep } from './step.js';
+import { buildStoreCommand, type StoreCommand } from './store-command.js';
 import type { ScheduleTimes } from './times.js';
 
 export interface OperatorControllerOptions {

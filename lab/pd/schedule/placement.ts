@@ -1,8 +1,8 @@
 import type { RegionReport } from '../model.js';
+import { computeWeightedRegionScore, type StoreSnapshot } from './cluster-snapshot.js';
 import { checkLeaderTarget, checkLongTermPeerTarget, checkPeerTarget } from './filters.js';
 import { breaksIsolation, computeDistinctScore, getLocationLabels } from './isolation.js';
 import type { SchedulingRound } from './scheduler.js';
-import { computeWeightedRegionScore, type StoreSnapshot } from './survey.js';
 
 /** Returns the stores of a region's peers, excluding the store `except`. */
 export function getRegionStores(round: SchedulingRound, report: RegionReport, { except = 0 } = {}): StoreSnapshot[] {

@@ -1,10 +1,10 @@
 import { findEnabledEntry, getSchedulerName, type SchedulerEntry } from '../scheduler-entries.js';
+import type { StoreSnapshot } from './cluster-snapshot.js';
 import type { Scheduler } from './scheduler.js';
 import { BALANCE_LEADER, balanceLeaders } from './schedulers/balance-leader.js';
 import { BALANCE_REGION, balanceRegions } from './schedulers/balance-region.js';
 import { evictLeaders } from './schedulers/evict-leaders.js';
 import { GRANT_LEADER, grantLeaders } from './schedulers/grant-leaders.js';
-import type { StoreSnapshot } from './survey.js';
 
 /**
  * Default number of leaders that a scheduler moves per batch (PD: `EvictLeaderBatchSize`, `BalanceLeaderBatchSize`).

@@ -1,8 +1,8 @@
 import type { RegionReport } from '../model.js';
+import type { ClusterSnapshot } from './cluster-snapshot.js';
 import type { Influences } from './influence.js';
 import type { StoreLimits } from './limits.js';
 import type { OperatorDraft } from './operator.js';
-import type { ClusterSnapshot } from './survey.js';
 
 /** The inputs and resources available to a scheduler or checker in one round. */
 export interface SchedulingRound {

@@ -2,12 +2,12 @@ import { readFileSync, statSync } from 'node:fs';
 import { createServer, type Server } from 'node:net';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from '@jest/globals';
-import { createListenerLabs } from '../../../tests/support/stand-in-nodes.js';
+import { createListenerLabs } from '../../../tests/support/listener-nodes.js';
 import { until } from '../../../tests/support/until.js';
 import { connectLab, type Lab } from '../../labd/client.js';
 import { stopLab } from '../../labd/down.js';
 import { readLabFile } from '../../labd/files.js';
-import { isAlive } from '../../labd/process-look.js';
+import { isAlive } from '../../labd/process-status.js';
 
 const SMALL = { pds: 1, stores: 3 } as const;
 

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { createListenerLabs } from '../../../tests/support/stand-in-nodes.js';
+import { createListenerLabs } from '../../../tests/support/listener-nodes.js';
 import { until } from '../../../tests/support/until.js';
 import type { Lab } from '../../labd/client.js';
 import type { NodeReport } from '../../labd/report.js';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
+import { buildNodeArguments } from '../../labd/node-arguments.js';
 import { listPortCandidates } from '../../labd/ports.js';
-import { buildNodeArguments } from '../../labd/start-line.js';
 import { buildTopology, getMaxStores, PORTS_PER_LAB, planNodes } from '../../labd/topology.js';
 
 const shape = { pds: 3, stores: 4, regions: 24, regionMib: 0 };

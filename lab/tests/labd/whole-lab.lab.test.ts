@@ -10,7 +10,7 @@ import { injectFault } from '../../../chaos/run.js';
 import { until } from '../../../tests/support/until.js';
 import type { Lab } from '../../labd/client.js';
 import { type LaunchedLab, launchLab } from '../../labd/launch.js';
-import { isAlive } from '../../labd/process-look.js';
+import { isAlive } from '../../labd/process-status.js';
 import { createStoreClient } from '../../store/client.js';
 import { regionKey } from '../../store/layout.js';
 

@@ -1,8 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
-import { createRecentCounters } from '../../limiter/lately.js';
 import { createRefusalCache } from '../../limiter/node/cache.js';
 import { createDecider } from '../../limiter/node/decider.js';
 import { LIMITER_COUNTERS } from '../../limiter/node/status.js';
+import { createRecentCounters } from '../../limiter/recent-counters.js';
 
 /** Makes ten concurrent calls for one key. The given refusals were cached one second earlier. */
 async function tenCalls(kept: readonly (readonly [string, number])[], run: () => Promise<readonly number[]>) {

@@ -9,10 +9,10 @@ import { cacheBroken } from '../../../chaos/rate-limiter/service-faults.js';
 import { ACTIONS } from '../../../subjects/rate-limiter/actions.js';
 import { until } from '../../../tests/support/until.js';
 import type { LaunchedDaemon } from '../../labd/daemon.js';
-import { signalProcess } from '../../labd/process-look.js';
-import { fetchClientsReport } from '../../limiter/ask.js';
+import { signalProcess } from '../../labd/process-status.js';
 import type { LimiterLab } from '../../limiter/client.js';
 import { launchLimiter } from '../../limiter/launch.js';
+import { fetchClientsReport } from '../../limiter/requests.js';
 import { resolveRedisProgram } from '../../redis/program.js';
 
 /** Each wait takes a few seconds, but much longer on a machine that is busy with other tests. */

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import { createTenantTally, TENANT_COUNTERS } from '../../limiter/clients/tally.js';
-import { createRecentCounters } from '../../limiter/lately.js';
+import { createRecentCounters } from '../../limiter/recent-counters.js';
 
 const TENANT = { key: 'acme', limit: 3, windowMs: 1_000, perSecond: 4 };
 

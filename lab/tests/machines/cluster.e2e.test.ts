@@ -22,7 +22,7 @@ import { getSshConfigPath } from '../../machines/access.js';
 import { getClientsUrl } from '../../machines/cluster.js';
 import { launchMachines, stopMachines } from '../../machines/launch.js';
 import { listMountsBelow } from '../../machines/mounts.js';
-import { describeMachines, START_TIMEOUT_MS } from './possible.js';
+import { describeMachines, START_TIMEOUT_MS } from './describe-machines.js';
 
 /** Follows one PD and three stores through their lifecycle. Each test continues from the previous one. */
 describeMachines('a cluster on machines', () => {

@@ -9,7 +9,7 @@ import { TASK_QUEUE } from '../../../app/instance/start-worker.js';
 import { until } from '../../../tests/support/until.js';
 import { planNetwork } from '../../machines/network.js';
 import { type Deployment, startDeployment, WORKERS, type Worker } from './deployment.js';
-import { describeMachines, START_TIMEOUT_MS } from './possible.js';
+import { describeMachines, START_TIMEOUT_MS } from './describe-machines.js';
 import { isOnPostgres } from './temporal-plans.js';
 
 const CACHES = [6379, 6380, ...(isOnPostgres ? [6381] : [])];

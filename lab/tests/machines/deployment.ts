@@ -6,11 +6,11 @@ import { packageRoot } from '../../../src/util/package-root.js';
 import { startReceiver } from '../../../tests/support/receiver.js';
 import { resolveSeaweedFs } from '../../../tests/support/seaweedfs.js';
 import { setUpSshAccess, USER } from '../../machines/access.js';
-import { runInMachine } from '../../machines/inside.js';
+import { runInMachine } from '../../machines/machine-exec.js';
 import { startMachines } from '../../machines/machines.js';
 import type { LabNetwork } from '../../machines/network.js';
 import { resolveRedisProgram } from '../../redis/program.js';
-import { buildServiceUnit, buildUnitFiles, readComposeService, type ServiceMachinePlan } from './composed.js';
+import { buildServiceUnit, buildUnitFiles, readComposeService, type ServiceMachinePlan } from './compose-service.js';
 import { buildTemporalPlans, isOnPostgres, POSTGRES, TEMPORAL, TEMPORAL_PORT } from './temporal-plans.js';
 
 export const WORKERS = ['worker-1', 'worker-2', 'worker-3'] as const;

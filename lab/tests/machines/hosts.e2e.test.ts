@@ -10,13 +10,13 @@ import { createJournal, type RunOnceResult } from '../../../src/host/journal.js'
 import type { HostSettings } from '../../../src/subject/settings.js';
 import type { Service } from '../../../subjects/shared/processes/manager.js';
 import { createServicesManager } from '../../../subjects/tikv/processes.js';
-import { EXPECTED_LIFECYCLE, readLogTail, runProcessLifecycle } from '../../../tests/support/life-of-a-process.js';
+import { EXPECTED_LIFECYCLE, readLogTail, runProcessLifecycle } from '../../../tests/support/process-lifecycle.js';
 import { until } from '../../../tests/support/until.js';
 import { getSshConfigPath } from '../../machines/access.js';
 import type { MachineFile } from '../../machines/machine.js';
 import { startMachines } from '../../machines/machines.js';
 import { planNetwork } from '../../machines/network.js';
-import { describeMachines, START_TIMEOUT_MS } from './possible.js';
+import { describeMachines, START_TIMEOUT_MS } from './describe-machines.js';
 
 /** Login banner of the host. */
 const GREETING = '\nWelcome\n\nstate=none\n\nNo trespassing\n\n';

@@ -13,7 +13,7 @@ import { startMachines } from '../../machines/machines.js';
 import { listMountsBelow } from '../../machines/mounts.js';
 import { planNetwork } from '../../machines/network.js';
 import { readMachinesRecord } from '../../machines/record.js';
-import { describeMachines, START_TIMEOUT_MS } from './possible.js';
+import { describeMachines, START_TIMEOUT_MS } from './describe-machines.js';
 
 describeMachines('machines', () => {
   const dir = mkdtempSync(join(tmpdir(), 'medic machines, '));

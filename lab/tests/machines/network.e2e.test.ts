@@ -4,7 +4,7 @@ import { afterAll, expect, it } from '@jest/globals';
 import { until } from '../../../tests/support/until.js';
 import { addBridge, getLabTag, planNetwork, removeBridge } from '../../machines/network.js';
 import { runSystemCommand } from '../../machines/system.js';
-import { describeMachines } from './possible.js';
+import { describeMachines } from './describe-machines.js';
 
 describeMachines('the network of a lab whose machines were killed', () => {
   const dir = randomUUID();

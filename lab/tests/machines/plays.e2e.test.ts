@@ -15,7 +15,7 @@ import { until } from '../../../tests/support/until.js';
 import { getSshConfigPath } from '../../machines/access.js';
 import { startMachines } from '../../machines/machines.js';
 import { planNetwork } from '../../machines/network.js';
-import { describeMachines, START_TIMEOUT_MS } from './possible.js';
+import { describeMachines, START_TIMEOUT_MS } from './describe-machines.js';
 
 /** Needs root, which shows whether the `sudo` setting in medic.yaml or in an inventory takes effect. */
 const PLAY = `- hosts: all

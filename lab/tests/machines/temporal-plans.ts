@@ -3,7 +3,7 @@ import { devServerArguments } from '../../../app/instance/process/dev-server.js'
 import { temporalCli } from '../../../app/instance/temporal-cli/provide.js';
 import { packageRoot } from '../../../src/util/package-root.js';
 import type { MachineFile } from '../../machines/machine.js';
-import { buildServiceUnit, buildUnitFiles, readComposeService, type ServiceMachinePlan } from './composed.js';
+import { buildServiceUnit, buildUnitFiles, readComposeService, type ServiceMachinePlan } from './compose-service.js';
 
 export const TEMPORAL_PORT = 7233;
 export const TEMPORAL = { unit: 'temporal', disk: '/var/lib/temporal' };

@@ -1,13 +1,13 @@
 import { describe, expect, it } from '@jest/globals';
-import type { PdResponse } from '../../pd/answers/answer.js';
+import { ChangeQueue } from '../../pd/change-queue.js';
 import { checkStoreStates } from '../../pd/changes/store-state.js';
 import { ProposalLostError } from '../../pd/group.js';
 import { Pauses } from '../../pd/pauses.js';
 import { RegionCache } from '../../pd/regions.js';
+import type { PdResponse } from '../../pd/responses/response.js';
 import { isChange } from '../../pd/route.js';
 import { applyCommand, type Command, type PdState } from '../../pd/state.js';
 import { findPreferredLeader } from '../../pd/transfer.js';
-import { ChangeQueue } from '../../pd/turns.js';
 import type { PdView } from '../../pd/view.js';
 import { buildClusterState, buildLeaderView, routeRequest } from './leader-view.js';
 import { buildRegionReport } from './samples.js';

@@ -1,5 +1,5 @@
 import { beforeAll, describe, expect, it } from '@jest/globals';
-import type { PdResponse } from '../../pd/answers/answer.js';
+import type { PdResponse } from '../../pd/responses/response.js';
 import { diffValues, type MatchRules } from './compare.js';
 import { diffMetrics } from './compare-metrics.js';
 import { NOT_COVERED } from './not-covered.js';

@@ -1,10 +1,10 @@
 import { describe, expect, it } from '@jest/globals';
 import { PROFILES } from '../../../subjects/tikv/profiles.js';
-import { json, jsonV2 } from '../../pd/answers/answer.js';
 import { planRequest, type Request } from '../../pd/forwarding.js';
 import { buildMembers } from '../../pd/members.js';
 import { Pauses } from '../../pd/pauses.js';
 import { RegionCache } from '../../pd/regions.js';
+import { json, jsonV2 } from '../../pd/responses/response.js';
 import { NO_SCHEDULE } from '../../pd/schedule/schedule-view.js';
 import { EMPTY_STATE } from '../../pd/state.js';
 import { StoreHeartbeats } from '../../pd/stores.js';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
-import { IdAllocator } from '../../pd/ids.js';
+import { IdAllocator } from '../../pd/id-allocator.js';
 import { applyCommand, type Command, EMPTY_STATE } from '../../pd/state.js';
 import { TimestampAllocator } from '../../pd/tso.js';
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
-import { QuorumConfig } from '../../raft/electorate.js';
 import { changeMembership, getMemberRole, isJoint, listMembers } from '../../raft/membership.js';
+import { QuorumConfig } from '../../raft/quorum.js';
 import type { ChangeStep, Membership, NodeId } from '../../raft/types.js';
 
 const add = (id: NodeId): ChangeStep => ({ kind: 'add-voter', id });

@@ -3,7 +3,7 @@ import type { ProfileName } from '../../../src/domain/profile.js';
 import { PROFILES } from '../../../subjects/tikv/profiles.js';
 import { createInspector, type Inspector } from '../../store/inspector.js';
 import { createStoreMetrics } from '../../store/metrics.js';
-import { getProbeTimings } from '../../store/times.js';
+import { getProbeTimings } from '../../store/timings.js';
 import type { LinkState } from '../../store/transport.js';
 
 let now = 0;

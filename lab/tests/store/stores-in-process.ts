@@ -11,8 +11,8 @@ import { loadStoredPeers, type StoredPeer } from '../../store/peers-on-disk.js';
 import type { PeerChange } from '../../store/region-change.js';
 import { RegionPeer } from '../../store/region-peer.js';
 import { writeSeedLogs } from '../../store/seed.js';
+import { isPeerRemoved } from '../../store/stale-peer.js';
 import type { RaftEnvelope } from '../../store/store-frames.js';
-import { isPeerRemoved } from '../../store/stranded.js';
 import { CachedDisk } from './cached-disk.js';
 
 interface RunningStore {

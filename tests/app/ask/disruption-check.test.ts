@@ -5,8 +5,8 @@ import type { Subject } from '../../../src/subject/protocol.js';
 import { REDIS } from '../../../subjects/redis/lab.js';
 import { TIKV } from '../../../subjects/tikv/lab.js';
 import type { TikvState } from '../../../subjects/tikv/state.js';
-import { deadServer, buildRedisState as redis, server } from '../../subjects/redis/pictures.js';
-import { healthy, justKilled, pdUnreadable } from '../../subjects/tikv/pictures.js';
+import { deadServer, buildRedisState as redis, server } from '../../subjects/redis/states.js';
+import { healthy, justKilled, pdUnreadable } from '../../subjects/tikv/states.js';
 
 const check = <P extends { at: string }>(text: string, subject: Subject<P>, picture: P) =>
   checkDisruption(text, { subject, picture, now: picture.at, maxPictureAgeMs: 15_000 });

@@ -14,8 +14,8 @@ import { REDIS } from '../../../subjects/redis/lab.js';
 import type { RedisState } from '../../../subjects/redis/state.js';
 import { TIKV } from '../../../subjects/tikv/lab.js';
 import type { TikvState } from '../../../subjects/tikv/state.js';
-import { AT, fact, healthy, justKilled, secondsAgo } from '../../subjects/tikv/pictures.js';
 import { simulateReply } from '../../subjects/tikv/recorded-ticket.js';
+import { AT, fact, healthy, justKilled, secondsAgo } from '../../subjects/tikv/states.js';
 import { firstAttempt } from '../../support/first-attempt.js';
 
 /** Builds an inquiry into a fixed cluster state. Uses the real rules unless `think` is given. */

@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { capBudget } from '../../../app/budget/capped-budget.js';
 import type { Reservation } from '../../../src/domain/budget/reservation.js';
 import { ticketId } from '../../../src/domain/ids.js';
-import { createMockBudget } from '../../src/reasoner/claude/room.js';
+import { createMockBudget } from '../../src/reasoner/claude/fixtures.js';
 
 const asked = (id: string, micros: number): Reservation => ({
   id,

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, it } from '@jest/globals';
 import { listAgents, runAgent } from '../../../app/cli/agent.js';
 import { explainRoute } from '../../../app/cli/route.js';
-import { createMockScreen } from './paper.js';
+import { createMockScreen } from './mock-screen.js';
 
 const home = mkdtempSync(join(tmpdir(), 'medic-agent-'));
 afterAll(() => rmSync(home, { recursive: true }));

@@ -7,7 +7,7 @@ import { newIdentity, showIdentity } from '../../../app/cli/identity.js';
 import { isSignedBy } from '../../../src/policy/signature.js';
 import { PROPOSAL } from '../../support/killed-store.js';
 import { createTemporaryFolder } from '../instance/process/temporary.js';
-import { createMockScreen } from './paper.js';
+import { createMockScreen } from './mock-screen.js';
 
 const NOW = Date.parse('2026-01-02T03:00:00.000Z');
 const PENDING = {

@@ -12,7 +12,7 @@ import { createFileStore } from '../../../src/evidence/file-store.js';
 import { withHome } from '../../src/evidence/home.js';
 import { buildKilledStoreRecord, type KilledStoreRecord } from '../../support/killed-record.js';
 import { buildArchivedTicket } from '../../support/killed-store.js';
-import { createMockScreen } from './paper.js';
+import { createMockScreen } from './mock-screen.js';
 
 let record: KilledStoreRecord;
 beforeAll(async () => {

@@ -13,7 +13,7 @@ import { ticketId } from '../../../src/domain/ids.js';
 import { packageRoot } from '../../../src/util/package-root.js';
 import { withTemporal } from '../../support/temporal.js';
 import { createTemporaryFolder } from '../instance/process/temporary.js';
-import { createMockScreen } from './paper.js';
+import { createMockScreen } from './mock-screen.js';
 
 const NOW = '2026-11-29T00:00:00.000Z';
 const CEILINGS: Ceilings = { monthUsd: 10, agents: { triage: 8 }, ticketUsd: 5, warnAt: 0.8 };

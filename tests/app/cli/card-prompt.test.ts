@@ -5,7 +5,7 @@ import type { CardView } from '../../../app/cli/decision-card.js';
 import { createPrompter } from '../../../app/cli/prompter.js';
 import { MedicError } from '../../../src/domain/errors.js';
 import { buildCard, CARD } from './cards.js';
-import { createMockScreen } from './paper.js';
+import { createMockScreen } from './mock-screen.js';
 
 /** Simulates a user who types the next line at each prompt, and Ctrl-D when no lines are left. */
 function person(lines: readonly string[]) {

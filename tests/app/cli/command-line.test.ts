@@ -3,7 +3,7 @@ import { runCommandLine } from '../../../app/cli/command-line.js';
 import { unsetEmptyVariables } from '../../../app/cli/empty-variables.js';
 import { formatCliCommand } from '../../../app/cli/format-command.js';
 import { createProgram } from '../../../app/cli/program.js';
-import { createMockScreen, type MockScreen } from './paper.js';
+import { createMockScreen, type MockScreen } from './mock-screen.js';
 
 const run = (...argv: string[]) => runOn(createMockScreen(), argv);
 

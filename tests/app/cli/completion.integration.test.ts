@@ -6,7 +6,7 @@ import { createArchive } from '../../../src/evidence/archive.js';
 import { packageRoot } from '../../../src/util/package-root.js';
 import { buildArchivedTicket } from '../../support/killed-store.js';
 import { createTemporaryFolder } from '../instance/process/temporary.js';
-import { createCommandRunner } from './verbs.js';
+import { createCommandRunner } from './command-runner.js';
 
 const typed = createCommandRunner(['completion-script', 'complete']);
 const HISTORY = join(packageRoot(), 'tests', 'histories', 'worker-killed-while-investigating.json');

@@ -3,7 +3,7 @@ import { type CardView, printCard } from '../../../app/cli/decision-card.js';
 import type { Step } from '../../../src/domain/approval/proposal.js';
 import type { Call } from '../../../src/domain/diagnosis/query.js';
 import { buildCard, CARD } from './cards.js';
-import { createMockScreen } from './paper.js';
+import { createMockScreen } from './mock-screen.js';
 
 function card(view: CardView, columns?: number): string[] {
   const { screen, out } = createMockScreen(columns === undefined ? {} : { columns });

@@ -9,7 +9,7 @@ import { archivedStatus } from '../../../app/client/ticket-repository.js';
 import type { FaultPresence } from '../../../chaos/protocol.js';
 import { buildArchivedTicket, KILLED_STORE, TIMELINE } from '../../support/killed-store.js';
 import { createTemporaryFolder } from '../instance/process/temporary.js';
-import { createMockScreen } from './paper.js';
+import { createMockScreen } from './mock-screen.js';
 
 const FACTS: DemoFacts = {
   fault: 'node_kill',

@@ -5,9 +5,9 @@ import { afterAll, expect, it } from '@jest/globals';
 import { beginCampaign } from '../../../app/cli/eval-plan.js';
 import { createCampaign, openCampaign } from '../../../app/eval/files.js';
 import type { Campaign } from '../../../app/eval/scoring/campaign.js';
-import { buildScoredTrial } from '../../support/judged-trial.js';
-import { createMockScreen } from './paper.js';
-import { createCommandRunner } from './verbs.js';
+import { buildScoredTrial } from '../../support/scored-trial.js';
+import { createCommandRunner } from './command-runner.js';
+import { createMockScreen } from './mock-screen.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'medic-eval-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));

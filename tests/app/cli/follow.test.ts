@@ -6,7 +6,7 @@ import type { TicketRepository } from '../../../app/client/ticket-repository.js'
 import { MedicError } from '../../../src/domain/errors.js';
 import type { TimelineEvent } from '../../../src/domain/ticket/timeline.js';
 import { KILLED_STORE, TIMELINE } from '../../support/killed-store.js';
-import { createMockScreen } from './paper.js';
+import { createMockScreen } from './mock-screen.js';
 
 type Answer = readonly TimelineEvent[] | Error;
 

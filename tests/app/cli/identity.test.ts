@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
 import { loadMedicConfig } from '../../../app/config/medic.js';
 import { withHome } from '../../src/evidence/home.js';
-import { createCommandRunner } from './verbs.js';
+import { createCommandRunner } from './command-runner.js';
 
 const run = createCommandRunner(['identity']);
 

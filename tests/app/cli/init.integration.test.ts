@@ -5,11 +5,11 @@ import fc from 'fast-check';
 import { stringify } from 'yaml';
 import { runCommandLine } from '../../../app/cli/command-line.js';
 import { loadMedicConfig } from '../../../app/config/medic.js';
-import { withFile } from '../../src/config/written.js';
+import { withFile } from '../../src/config/config-file.js';
 import { withHome } from '../../src/evidence/home.js';
 import { refusingServer } from '../../support/http-server.js';
 import { startRecordedPd } from '../../support/recorded-pd.js';
-import { createMockScreen } from './paper.js';
+import { createMockScreen } from './mock-screen.js';
 
 const TOPOLOGY = `global:
   user: tidb

@@ -2,7 +2,7 @@ import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { createCommandRunner } from './verbs.js';
+import { createCommandRunner } from './command-runner.js';
 
 const medic = createCommandRunner(['knowledge', 'knowledge-publish']);
 

@@ -5,7 +5,7 @@ import { machinesDir } from '../../../app/cli/lab-dir.js';
 import { type MachinesRecord, writeMachinesRecord } from '../../../lab/machines/record.js';
 import { readProcessStat } from '../../../src/util/process-identity.js';
 import { createTemporaryFolder } from '../instance/process/temporary.js';
-import { createMockScreen } from './paper.js';
+import { createMockScreen } from './mock-screen.js';
 
 /** Runs `lab down` in a home whose machines belong to this PID with the given start time. */
 async function runLabDown(start: string | undefined): Promise<string[]> {

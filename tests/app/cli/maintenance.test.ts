@@ -11,7 +11,7 @@ import {
 } from '../../../src/domain/dispatch/maintenance.js';
 import { addMs } from '../../../src/domain/ticket/waits.js';
 import { violation } from '../../workflows/ticket-double.js';
-import { createMockScreen } from './paper.js';
+import { createMockScreen } from './mock-screen.js';
 
 const NOW = '2026-01-02T03:00:00.000Z';
 const HOUR = 3_600_000;

@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { createNarrativePrinter } from '../../../app/cli/narrative-printer.js';
 import type { TimelineEvent } from '../../../src/domain/ticket/timeline.js';
 import { TIMELINE } from '../../support/killed-store.js';
-import { createMockScreen, type MockScreen } from './paper.js';
+import { createMockScreen, type MockScreen } from './mock-screen.js';
 
 function printed(
   { screen, out }: MockScreen,

@@ -17,7 +17,7 @@ import { createFleetTikv } from '../../../subjects/tikv/subject.js';
 import { withHome } from '../../src/evidence/home.js';
 import { buildDeadStoreState, buildKilledStoreRecord, type KilledStoreRecord } from '../../support/killed-record.js';
 import { buildArchivedTicket } from '../../support/killed-store.js';
-import { createMockScreen } from './paper.js';
+import { createMockScreen } from './mock-screen.js';
 
 const HOSTS = ['kv-1', 'kv-2'];
 const UNITS = HOSTS.map((name, index) =>

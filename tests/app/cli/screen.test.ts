@@ -3,7 +3,7 @@ import { printParagraph } from '../../../app/cli/paragraph.js';
 import { printJson, wantsColour } from '../../../app/cli/screen.js';
 import { printTable } from '../../../app/cli/table.js';
 import { formatAge } from '../../../src/domain/text/age.js';
-import { createMockScreen } from './paper.js';
+import { createMockScreen } from './mock-screen.js';
 
 const AT = '2026-01-02T03:04:05.000Z';
 

@@ -7,7 +7,7 @@ import { describeWaitReason as waitsForWords } from '../../../src/domain/render/
 import type { Ticket } from '../../../src/domain/ticket/ticket.js';
 import { buildTicketRow } from '../../../workflows/ticket-row.js';
 import { buildArchivedTicket, HYPOTHESES, KILLED_STORE, PROPOSAL } from '../../support/killed-store.js';
-import { createMockScreen } from './paper.js';
+import { createMockScreen } from './mock-screen.js';
 
 const NOW = Date.parse(KILLED_STORE.filedAt) + 130_000;
 const { ticket: KILLED } = buildArchivedTicket();

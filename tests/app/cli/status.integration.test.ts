@@ -10,7 +10,7 @@ import { compiledFile, packageRoot } from '../../../src/util/package-root.js';
 import { buildArchivedTicket } from '../../support/killed-store.js';
 import { until } from '../../support/until.js';
 import { createTemporaryFolder } from '../instance/process/temporary.js';
-import { createCommandRunner } from './verbs.js';
+import { createCommandRunner } from './command-runner.js';
 
 const typed = createCommandRunner(['status', 'down', 'lab']);
 const NOON = Date.parse('2026-12-24T12:00:00.000Z');

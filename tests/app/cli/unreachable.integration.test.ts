@@ -9,7 +9,7 @@ import { packageRoot } from '../../../src/util/package-root.js';
 import { buildArchivedTicket } from '../../support/killed-store.js';
 import { startSilentServer } from '../../support/silent-server.js';
 import { createTemporaryFolder } from '../instance/process/temporary.js';
-import { createCommandRunner } from './verbs.js';
+import { createCommandRunner } from './command-runner.js';
 
 const typed = createCommandRunner(['budget', 'bundle', 'doctor', 'messages', 'replay', 'show', 'tickets', 'timeline']);
 const HISTORY = join(packageRoot(), 'tests', 'histories', 'worker-killed-while-investigating.json');

@@ -5,7 +5,7 @@ import { describe, expect, it } from '@jest/globals';
 import { loadMedicConfig, type MedicConfig } from '../../../app/config/medic.js';
 import { readSecret } from '../../../src/config/secret-source.js';
 import { EMPTY_AUTHORITY } from '../../../src/policy/authority.js';
-import { getLoadError, withFile } from '../../src/config/written.js';
+import { getLoadError, withFile } from '../../src/config/config-file.js';
 import { withHome } from '../../src/evidence/home.js';
 
 const TEXT = `version: 1

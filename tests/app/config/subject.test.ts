@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { loadMedicConfig } from '../../../app/config/medic.js';
-import { getLoadError, withFile } from '../../src/config/written.js';
+import { getLoadError, withFile } from '../../src/config/config-file.js';
 
 const TEXT = `version: 1
 subjects:

@@ -5,7 +5,7 @@ import { afterAll, describe, expect, it } from '@jest/globals';
 import { assignOperator } from '../../../app/eval/arm.js';
 import { type CampaignFiles, createCampaign } from '../../../app/eval/files.js';
 import type { Arm, Campaign } from '../../../app/eval/scoring/campaign.js';
-import { buildScoredTrial } from '../../support/judged-trial.js';
+import { buildScoredTrial } from '../../support/scored-trial.js';
 
 const home = mkdtempSync(join(tmpdir(), 'medic-arms-'));
 afterAll(() => rmSync(home, { recursive: true, force: true }));

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterAll, it } from '@jest/globals';
 import { execa, type ResultPromise } from 'execa';
 import { compiledFile } from '../../../src/util/package-root.js';
-import { findProcessesMatching } from '../../support/processes-naming.js';
+import { findProcessesMatching } from '../../support/find-processes.js';
 import { until } from '../../support/until.js';
 
 const home = mkdtempSync(join(tmpdir(), 'medic-eval-'));

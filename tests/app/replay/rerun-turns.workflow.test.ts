@@ -13,7 +13,7 @@ import {
   createMemoryStore,
   createMockBudget,
   createTestReasoner,
-} from '../../src/reasoner/claude/room.js';
+} from '../../src/reasoner/claude/fixtures.js';
 import { buildToolCall, respondWith as says_, serveMessagesApi } from '../../support/messages-api.js';
 
 const NAME = 'worker-killed-at-the-gate.json';

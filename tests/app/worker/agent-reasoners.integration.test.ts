@@ -5,8 +5,8 @@ import { examineRuns } from '../../../src/agents/ci-health/examine.js';
 import type { ReasonerInput } from '../../../src/domain/diagnosis/reasoner-input.js';
 import { evidenceId, instant, ticketId } from '../../../src/domain/ids.js';
 import { describeEvidence } from '../../../src/evidence/describe.js';
-import { createMemoryStore, createMockBudget } from '../../src/reasoner/claude/room.js';
-import { readAgentFixture } from '../../support/agent-material.js';
+import { createMemoryStore, createMockBudget } from '../../src/reasoner/claude/fixtures.js';
+import { readAgentFixture } from '../../support/agent-input.js';
 import { firstAttempt } from '../../support/first-attempt.js';
 import {
   buildToolCall,

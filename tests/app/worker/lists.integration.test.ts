@@ -4,7 +4,7 @@ import { openInstance } from '../../../app/instance/process/instance.js';
 import { listsFile, serveLists } from '../../../app/worker/lists.js';
 import { fetchWorkerLists } from '../../../app/worker/worker-client.js';
 import { withHome } from '../../src/evidence/home.js';
-import { createCommandRunner } from '../cli/verbs.js';
+import { createCommandRunner } from '../cli/command-runner.js';
 
 const medic = createCommandRunner(['tickets']);
 const ROW = {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import type { SubjectContext } from '../../../activities/subject-context.js';
 import { createSettingsTracker } from '../../../app/worker/settings-tracker.js';
-import { createLampContext } from '../../activities/toy-room.js';
+import { createLampContext } from '../../activities/lamp-subject.js';
 
 /** Builds a lamp subject whose dimmer setting defaults to 100. */
 function dimmed(dimmer: { value: string | null }): SubjectContext {

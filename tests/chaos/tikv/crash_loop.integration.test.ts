@@ -6,7 +6,7 @@ import type { Injection } from '../../../chaos/protocol.js';
 import { healInjection, injectFault } from '../../../chaos/run.js';
 import { crashLoop } from '../../../chaos/tikv/crash_loop.js';
 import type { KilledDetail } from '../../../chaos/tikv/killed-nodes.js';
-import { createListenerLabs } from '../../support/stand-in-nodes.js';
+import { createListenerLabs } from '../../support/listener-nodes.js';
 import { until } from '../../support/until.js';
 
 describe('crash_loop', () => {

@@ -6,7 +6,7 @@ import { execa } from 'execa';
 import type { MatrixRow } from '../../../chaos/matrix.js';
 import { FAULTS } from '../../../chaos/tikv/faults.js';
 import { compiledFile } from '../../../src/util/package-root.js';
-import { MACHINE_ONLY_FAULTS } from '../../subjects/tikv/fault-scenes.js';
+import { MACHINE_ONLY_FAULTS } from '../../subjects/tikv/fault-scenarios.js';
 
 const home = mkdtempSync(join(tmpdir(), 'medic-matrix-'));
 afterAll(() => rmSync(home, { recursive: true, force: true }));

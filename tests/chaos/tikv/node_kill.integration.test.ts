@@ -8,7 +8,7 @@ import { nodeKill } from '../../../chaos/tikv/node_kill.js';
 import type { NodeProcessDetail } from '../../../chaos/tikv/node-process.js';
 import { openTikvLab } from '../../../chaos/tikv/own-lab.js';
 import type { Lab } from '../../../lab/labd/client.js';
-import { createListenerLabs } from '../../support/stand-in-nodes.js';
+import { createListenerLabs } from '../../support/listener-nodes.js';
 import { until } from '../../support/until.js';
 
 describe('node_kill', () => {

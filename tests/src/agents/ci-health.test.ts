@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { examineRuns } from '../../../src/agents/ci-health/examine.js';
-import { readAgentFixture } from '../../support/agent-material.js';
+import { readAgentFixture } from '../../support/agent-input.js';
 
 /** Input that could not be read, by fixture. All other fixtures were read completely. */
 const GAPS: Readonly<Record<string, readonly string[]>> = {

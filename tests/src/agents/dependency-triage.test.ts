@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { examineDependencies } from '../../../src/agents/dependency-triage/examine.js';
-import { readAgentFixture } from '../../support/agent-material.js';
+import { readAgentFixture } from '../../support/agent-input.js';
 
 /** Each expected conclusion was written before the agent was run on the files. */
 describe('dependency triage', () => {

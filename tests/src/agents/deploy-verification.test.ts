@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { examineDeploy } from '../../../src/agents/deploy-verification/examine.js';
-import { readAgentFixture } from '../../support/agent-material.js';
+import { readAgentFixture } from '../../support/agent-input.js';
 
 const AGAIN = ['redeploy 77ab01c', 'find out what 9f2c1ab changed before deploying it again'];
 const LONGER = ['measure for longer or define objectives, then run the check again'];

@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { loadAgents } from '../../../app/agents/agents.js';
 import { readEvents } from '../../../src/agents/events/read-event.js';
 import { routeEvent } from '../../../src/domain/dispatch/route.js';
-import { readAgentFixture } from '../../support/agent-material.js';
+import { readAgentFixture } from '../../support/agent-input.js';
 
 describe('a submitted file', () => {
   it.each([

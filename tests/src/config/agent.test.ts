@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { loadAgent } from '../../../src/config/agent.js';
-import { getLoadError, withFile } from './written.js';
+import { getLoadError, withFile } from './config-file.js';
 
 const HEAD = `name: triage
 version: 3

@@ -3,7 +3,7 @@ import { describe, expect, it } from '@jest/globals';
 import { loadAgent } from '../../../src/config/agent.js';
 import { loadBudget } from '../../../src/config/budget.js';
 import { packageRoot } from '../../../src/util/package-root.js';
-import { getLoadError, withFile } from './written.js';
+import { getLoadError, withFile } from './config-file.js';
 
 const TEXT = 'version: 1\nmonth: 50\nagents:\n  triage: 40\nticket: 2.5\nwarnAt: 80%\n';
 const refused = (text: string) => getLoadError('budget.yaml', text, loadBudget);

@@ -9,7 +9,7 @@ import { loadSubjectPolicy } from '../../../app/worker/subject-policy.js';
 import { loadAgent } from '../../../src/config/agent.js';
 import { loadBudget } from '../../../src/config/budget.js';
 import { loadPolicy } from '../../../src/config/policy.js';
-import { createMockScreen } from '../../app/cli/paper.js';
+import { createMockScreen } from '../../app/cli/mock-screen.js';
 import { createTemporaryFolder } from '../../app/instance/process/temporary.js';
 
 let folder: string;

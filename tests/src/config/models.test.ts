@@ -4,7 +4,7 @@ import { loadModels } from '../../../src/config/models.js';
 import { loadPrompt } from '../../../src/config/prompt.js';
 import { getPriceAt } from '../../../src/reasoner/claude/prices.js';
 import { packageRoot } from '../../../src/util/package-root.js';
-import { getLoadError, withFile } from './written.js';
+import { getLoadError, withFile } from './config-file.js';
 
 const models = (
   changes = '',

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, it } from '@jest/globals';
 import { loadMedicConfig } from '../../../app/config/medic.js';
 import { createPersonWithKey } from '../policy/people.js';
-import { getLoadError, withFile } from './written.js';
+import { getLoadError, withFile } from './config-file.js';
 
 const [ANA, BEN] = [createPersonWithKey('ana').person.key, createPersonWithKey('ben').person.key];
 const TEXT = `version: 1

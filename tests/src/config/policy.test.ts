@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { describe, expect, it } from '@jest/globals';
 import { loadPolicy } from '../../../src/config/policy.js';
-import { getLoadError, withFile } from './written.js';
+import { getLoadError, withFile } from './config-file.js';
 
 const policy = (approvals: string) => `version: 1\nenvironment: lab\nautonomy: playbooks\npreApproved:\n${approvals}`;
 const entry = (rest: string) => `  - action: start-store\n    agent: on-call-triage\n${rest}`;

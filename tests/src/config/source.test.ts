@@ -1,7 +1,7 @@
 import { dirname, join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
 import { loadMedicConfig } from '../../../app/config/medic.js';
-import { getLoadError, withFile } from './written.js';
+import { getLoadError, withFile } from './config-file.js';
 
 const TEXT = `version: 1
 subjects:

@@ -5,7 +5,7 @@ import * as z from 'zod';
 import { parseYaml, readConfigText } from '../../../src/config/yaml-file.js';
 import { MedicError } from '../../../src/domain/errors.js';
 import { withHome } from '../evidence/home.js';
-import { withFile } from './written.js';
+import { withFile } from './config-file.js';
 
 const Host = z
   .strictObject({ name: z.string(), port: z.int().min(1).max(65535), apiKey: z.string().regex(/^k/).optional() })

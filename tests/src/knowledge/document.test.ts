@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { parseKnowledgeDocument } from '../../../src/knowledge/document.js';
-import { withKnowledge } from './folder-of.js';
+import { withKnowledge } from './with-knowledge.js';
 
 const facts = (text: string, path = 'a.md') => {
   const { title, at, facts: found, complaints } = parseKnowledgeDocument(path, text);

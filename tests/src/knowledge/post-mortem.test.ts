@@ -8,7 +8,7 @@ import { getDocumentCause } from '../../../src/knowledge/incident.js';
 import { draftPostMortem } from '../../../src/knowledge/post-mortem.js';
 import { reviewDocument } from '../../../src/knowledge/review.js';
 import { evidence, violation } from '../../workflows/ticket-double.js';
-import { withKnowledge } from './folder-of.js';
+import { withKnowledge } from './with-knowledge.js';
 
 const AT = '2026-12-24T09:00:00.000Z';
 const dead = { class: 'process-dead', target: 'tikv-2' };

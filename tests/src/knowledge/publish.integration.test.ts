@@ -5,7 +5,7 @@ import { execa } from 'execa';
 import { publishToConfluence, toStorageFormat } from '../../../src/knowledge/publish/confluence.js';
 import { publishOnBranch } from '../../../src/knowledge/publish/git-branch.js';
 import { withHome } from '../evidence/home.js';
-import { withConfluence } from './confluence-stand-in.js';
+import { withConfluence } from './mock-confluence.js';
 
 describe('Markdown converted to Confluence storage format', () => {
   it('is XHTML without the title, with code as a macro and no remote or executable content', () => {

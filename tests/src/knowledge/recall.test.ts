@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import type { Violation } from '../../../src/domain/monitor/violation.js';
 import type { RecallQuery } from '../../../src/knowledge/recall.js';
-import { withKnowledge } from './folder-of.js';
+import { withKnowledge } from './with-knowledge.js';
 
 const violation: Violation = {
   invariant: 'store-reachable',

@@ -4,7 +4,7 @@ import { type Cooldown, createReasonerChain } from '../../../src/reasoner/chain.
 import { BudgetRefusal, ModelFailure } from '../../../src/reasoner/model-failure.js';
 import type { Attempt, Reasoner } from '../../../src/reasoner/reasoner.js';
 import { firstAttempt } from '../../support/first-attempt.js';
-import { buildReasonerInput, completedCall, runTurn } from './claude/room.js';
+import { buildReasonerInput, completedCall, runTurn } from './claude/fixtures.js';
 
 const thought = (reasoner: string): ReasonerResult => ({
   nextStep: { kind: 'ask', question: 'well?' },

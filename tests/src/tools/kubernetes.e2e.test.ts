@@ -7,9 +7,9 @@ import { parseMedicConfig } from '../../../app/config/medic.js';
 import type { FleetSubject } from '../../../app/config/subject.js';
 import { Tools } from '../../../src/config/tools.js';
 import { packageRoot } from '../../../src/util/package-root.js';
-import { healthy } from '../../subjects/tikv/pictures.js';
+import { healthy } from '../../subjects/tikv/states.js';
 import { type ApiServer, withApiServer } from './api-server.js';
-import { createQueryHelpers } from './asking.js';
+import { createQueryHelpers } from './query-helpers.js';
 
 const NAMESPACE = 'tidb-cluster';
 const PODS = `/api/v1/namespaces/${NAMESPACE}/pods`;

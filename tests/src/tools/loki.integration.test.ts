@@ -2,9 +2,9 @@ import { expect, it } from '@jest/globals';
 import { toolFindings } from '../../../app/cli/doctor/tools.js';
 import type { FleetSubject } from '../../../app/config/subject.js';
 import { Tools } from '../../../src/config/tools.js';
-import { healthy } from '../../subjects/tikv/pictures.js';
+import { healthy } from '../../subjects/tikv/states.js';
 import { serveHttp } from '../../support/http-server.js';
-import { createQueryHelpers } from './asking.js';
+import { createQueryHelpers } from './query-helpers.js';
 
 /** Mock Loki response, based on its documentation. No real Loki is available here. */
 const STREAMS = {

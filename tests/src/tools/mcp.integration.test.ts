@@ -6,10 +6,10 @@ import { toolFindings } from '../../../app/cli/doctor/tools.js';
 import type { FleetSubject } from '../../../app/config/subject.js';
 import { Tools } from '../../../src/config/tools.js';
 import { packageRoot } from '../../../src/util/package-root.js';
-import { healthy } from '../../subjects/tikv/pictures.js';
+import { healthy } from '../../subjects/tikv/states.js';
 import { serveHttp } from '../../support/http-server.js';
 import { createServer } from '../../support/mcp-server.mjs';
-import { createQueryHelpers } from './asking.js';
+import { createQueryHelpers } from './query-helpers.js';
 
 const command = [process.execPath, join(packageRoot(), 'tests/support/mcp-server.mjs')];
 const toolsOf = (server: object) => Tools.parse({ mcp: [{ name: 'boards', ...server }] });

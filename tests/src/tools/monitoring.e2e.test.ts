@@ -4,12 +4,12 @@ import type { FleetSubject } from '../../../app/config/subject.js';
 import { parseQuery } from '../../../src/domain/diagnosis/query.js';
 import type { DiagnosisRule } from '../../../src/subject/diagnosis-rule.js';
 import type { TikvState } from '../../../subjects/tikv/state.js';
-import { healthy, pdStore, withStore } from '../../subjects/tikv/pictures.js';
-import { assessCandidates, type Reply } from '../../subjects/tikv/rule-board.js';
+import { assessCandidates, type Reply } from '../../subjects/tikv/rule-hypotheses.js';
+import { healthy, pdStore, withStore } from '../../subjects/tikv/states.js';
 import { serveHttp } from '../../support/http-server.js';
 import { until } from '../../support/until.js';
-import { createQueryHelpers } from './asking.js';
 import { type Monitoring, withMonitoring } from './monitoring.js';
+import { createQueryHelpers } from './query-helpers.js';
 
 /** Metrics for ten writes per second, each taking 40 ms. */
 const SLOW_DISK = (seconds: number) => `

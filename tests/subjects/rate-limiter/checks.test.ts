@@ -1,16 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { HEALTH_CHECKS } from '../../../subjects/rate-limiter/checks.js';
 import type { LimiterState } from '../../../subjects/rate-limiter/state.js';
-import {
-  buildClientStats,
-  buildLimiterState,
-  DIED,
-  node,
-  redis,
-  server,
-  tenant,
-  unresponsiveNode,
-} from './pictures.js';
+import { buildClientStats, buildLimiterState, DIED, node, redis, server, tenant, unresponsiveNode } from './states.js';
 
 const checked = (seen: LimiterState) => HEALTH_CHECKS.map((invariant) => invariant.check(seen));
 const brokenIn = (seen: LimiterState) =>

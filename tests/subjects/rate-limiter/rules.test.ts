@@ -20,7 +20,7 @@ import {
   server,
   tenant,
   unresponsiveNode,
-} from './pictures.js';
+} from './states.js';
 
 /** Simulates the result of a query. A host query returns the process status of the node that it names. */
 function answer(seen: LimiterState, call: Call) {

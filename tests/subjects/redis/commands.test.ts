@@ -4,7 +4,7 @@ import { classify } from '../../../src/policy/classify.js';
 import { buildRedisCall, classifyRedisCommand } from '../../../subjects/redis/commands.js';
 import { REDIS } from '../../../subjects/redis/lab.js';
 import { maskResponse } from '../../../subjects/redis/rules/mask-response.js';
-import { EMPTY_SELF_SCOPE } from '../../support/no-self.js';
+import { EMPTY_SELF_SCOPE } from '../../support/empty-self-scope.js';
 
 const RULES = {
   commandClassifiers: REDIS.commandClassifiers,

@@ -6,7 +6,7 @@ import { checkQuorum } from '../../../src/policy/quorum.js';
 import type { QueryResponse } from '../../../src/subject/diagnosis-rule.js';
 import { REDIS } from '../../../subjects/redis/lab.js';
 import type { RedisState } from '../../../subjects/redis/state.js';
-import { buildRedisState, DIED, deadServer, RUNNING, sentinel, server } from './pictures.js';
+import { buildRedisState, DIED, deadServer, RUNNING, sentinel, server } from './states.js';
 
 /** Simulates the responses of the hosts and servers in the cluster state. */
 const answersOf =

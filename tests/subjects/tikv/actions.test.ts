@@ -16,7 +16,7 @@ import {
   pdUnreadable,
   withPd,
   withStore,
-} from './pictures.js';
+} from './states.js';
 
 const told = (changes: Partial<Vitals['scheduling']>): TikvState =>
   healthy({ scheduling: { ...healthy().vitals.scheduling, ...changes } });

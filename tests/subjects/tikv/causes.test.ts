@@ -16,7 +16,7 @@ import {
   secondsAgo,
   withPd,
   withStore,
-} from './pictures.js';
+} from './states.js';
 
 function isGone(name: string, state: TikvState, target: string) {
   return CAUSES.find((cause) => cause.class === name)!.isGone(state, target);

@@ -17,7 +17,7 @@ import {
   secondsAgo,
   withPd,
   withStore,
-} from './pictures.js';
+} from './states.js';
 
 const checks = (state: TikvState) => TIKV.checks.map((invariant) => invariant.check(state));
 const check = (state: TikvState, name: string) => checks(state).find(({ invariant }) => invariant === name)!;

@@ -1,6 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { describe, expect, it } from '@jest/globals';
-import { readRecording, SCENARIOS } from '../../../bench/recordings/pictures.js';
+import { readRecording, SCENARIOS } from '../../../bench/recordings/states.js';
 import { CAUSES } from '../../../subjects/tikv/causes.js';
 import { buildDiagnosisRows, type Diagnosis, diagnoseScenario } from './recorded-diagnoses.js';
 import { listEvidenceOnlyTickets, listOpenedTickets } from './recorded-ticket.js';

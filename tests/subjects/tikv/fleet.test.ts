@@ -7,7 +7,7 @@ import type { Service } from '../../../subjects/shared/processes/manager.js';
 import { getProcessCommands } from '../../../subjects/tikv/processes.js';
 import type { TikvState } from '../../../subjects/tikv/state.js';
 import { createFleetTikv } from '../../../subjects/tikv/subject.js';
-import { AT, buildProcessStatus, healthy, withStore } from './pictures.js';
+import { AT, buildProcessStatus, healthy, withStore } from './states.js';
 
 const PROD = createFleetTikv({ name: 'prod', hosts: [], units: () => [] });
 const closed = gap(`${NOT_AVAILABLE}Medic has no access to the hosts of prod`, { at: AT, source: 'hosts' });

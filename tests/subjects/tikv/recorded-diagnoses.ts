@@ -1,4 +1,4 @@
-import { readRecording, SCENARIOS, type Scenario, type TimedState } from '../../../bench/recordings/pictures.js';
+import { readRecording, SCENARIOS, type Scenario, type TimedState } from '../../../bench/recordings/states.js';
 import type { NextStep } from '../../../src/domain/diagnosis/next-step.js';
 import { TIKV } from '../../../subjects/tikv/lab.js';
 import {

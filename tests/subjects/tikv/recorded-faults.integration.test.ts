@@ -1,5 +1,5 @@
 import { beforeAll, describe, expect, it } from '@jest/globals';
-import { readRecording, SCENARIOS, type Scenario, type TimedState } from '../../../bench/recordings/pictures.js';
+import { readRecording, SCENARIOS, type Scenario, type TimedState } from '../../../bench/recordings/states.js';
 import { formatCause } from '../../../src/domain/diagnosis/cause.js';
 import type { HypothesisStatus } from '../../../src/domain/diagnosis/hypothesis.js';
 import { ESCALATE_AFTER_TURNS } from '../../../src/domain/diagnosis/progress.js';

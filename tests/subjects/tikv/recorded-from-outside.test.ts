@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
-import { simulateTickets } from '../../../bench/recordings/desk.js';
+import { simulateTickets } from '../../../bench/recordings/dispatcher.js';
 import { EXPECTED_TICKET_TARGETS } from '../../../bench/recordings/expected.js';
-import { readRecordingPdOnly, SCENARIOS } from '../../../bench/recordings/pictures.js';
+import { readRecordingPdOnly, SCENARIOS } from '../../../bench/recordings/states.js';
 
 describe('a cluster observed only through PD', () => {
   it.each(SCENARIOS)('gets exactly the tickets that an on-call engineer needs: %s', (scenario) => {

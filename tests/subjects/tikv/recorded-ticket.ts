@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { listUnknownChecks } from '../../../activities/health.js';
-import type { TimedState } from '../../../bench/recordings/pictures.js';
+import type { TimedState } from '../../../bench/recordings/states.js';
 import type { Evidence } from '../../../src/domain/diagnosis/evidence.js';
 import type { NextStep, ReasonerResult } from '../../../src/domain/diagnosis/next-step.js';
 import { INITIAL_PROGRESS, trackClusterState, trackQueryResults } from '../../../src/domain/diagnosis/progress.js';

@@ -5,6 +5,15 @@ import { RULES } from '../../../subjects/tikv/rules.js';
 import { buildStatusPortQuery, buildStoreQuery } from '../../../subjects/tikv/services.js';
 import type { TikvState } from '../../../subjects/tikv/state.js';
 import {
+  assessCandidates,
+  deadHostReply,
+  getHostCommands,
+  hostReply,
+  PORT_OK_REPLY,
+  PORT_REFUSED_REPLY,
+  type Reply,
+} from './rule-hypotheses.js';
+import {
   AT,
   buildKilledStatus,
   fact,
@@ -18,16 +27,7 @@ import {
   secondsAgo,
   withPd,
   withStore,
-} from './pictures.js';
-import {
-  assessCandidates,
-  deadHostReply,
-  getHostCommands,
-  hostReply,
-  PORT_OK_REPLY,
-  PORT_REFUSED_REPLY,
-  type Reply,
-} from './rule-board.js';
+} from './states.js';
 
 const violation = (invariant: string, target: string | null): Violation => ({
   invariant,

@@ -15,11 +15,11 @@ import { evidenceId, instant, ticketId } from '../../../src/domain/ids.js';
 import { describeEvidence } from '../../../src/evidence/describe.js';
 import { createClaudeReasoner } from '../../../src/reasoner/claude/claude.js';
 import { TIKV } from '../../../subjects/tikv/lab.js';
-import { createMemoryStore, createMockBudget, PRICES } from '../../src/reasoner/claude/room.js';
+import { createMemoryStore, createMockBudget, PRICES } from '../../src/reasoner/claude/fixtures.js';
 import { firstAttempt } from '../../support/first-attempt.js';
-import type { FaultScenario } from './fault-scenes.js';
-import { AT } from './pictures.js';
+import type { FaultScenario } from './fault-scenarios.js';
 import { listViolations, simulateReply } from './recorded-ticket.js';
+import { AT } from './states.js';
 
 export interface SimulatedOutcome {
   readonly kind: ExpectedOutcome['kind'] | 'stuck';

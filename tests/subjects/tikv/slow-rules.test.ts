@@ -2,8 +2,8 @@ import { describe, expect, it } from '@jest/globals';
 import { RULES } from '../../../subjects/tikv/rules.js';
 import { buildStatusPortQuery } from '../../../subjects/tikv/services.js';
 import type { ScoreRise, TikvState, Vitals } from '../../../subjects/tikv/state.js';
-import { fact, healthy, limits, NO_RESPONSE, pdStore, secondsAgo, withStore } from './pictures.js';
-import { assessCandidates, hostReply, PORT_OK_REPLY, type Reply } from './rule-board.js';
+import { assessCandidates, hostReply, PORT_OK_REPLY, type Reply } from './rule-hypotheses.js';
+import { fact, healthy, limits, NO_RESPONSE, pdStore, secondsAgo, withStore } from './states.js';
 
 const rise = (reporter: string, about: string, changes: Partial<ScoreRise> = {}): ScoreRise => ({
   kind: reporter === about ? 'store' : 'network',

@@ -17,7 +17,7 @@ import {
   secondsAgo,
   withPd,
   withStore,
-} from './pictures.js';
+} from './states.js';
 
 const member = (state: TikvState, id: string) => TIKV.quorum(state).members.find((one) => one.id === id);
 const silentInPd = (seconds: number) => ({

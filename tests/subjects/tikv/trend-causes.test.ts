@@ -14,7 +14,7 @@ import {
   secondsAgo,
   withPd,
   withStore,
-} from './pictures.js';
+} from './states.js';
 
 const isGone = (name: string, state: TikvState, target: string) =>
   CAUSES.find((cause) => cause.class === name)!.isGone(state, target).verdict;

@@ -7,7 +7,7 @@ import { buildPrompt } from '../../../src/reasoner/claude/prompt.js';
 import type { Reasoner } from '../../../src/reasoner/reasoner.js';
 import type { Subject } from '../../../src/subject/protocol.js';
 import { MESSAGES, type TicketStatus } from '../../../workflows/contract.js';
-import { AGENT, createTestReasoner } from '../../src/reasoner/claude/room.js';
+import { AGENT, createTestReasoner } from '../../src/reasoner/claude/fixtures.js';
 import {
   buildToolCall,
   getLastMessageText,

@@ -27,7 +27,7 @@ import type { OpenSubject, SubjectStateStore } from '../../../src/subject/type.j
 import type { PlaybookActivities } from '../../../workflows/activity-contract.js';
 import type { TicketInput } from '../../../workflows/contract.js';
 import { createTestRepository, type Repository } from '../../src/source/repository.js';
-import { EMPTY_SELF_SCOPE } from '../../support/no-self.js';
+import { EMPTY_SELF_SCOPE } from '../../support/empty-self-scope.js';
 import { until } from '../../support/until.js';
 import { type AllActivities, createActivityCalls, createMockActivities, ticketInput } from '../ticket-double.js';
 

@@ -3,7 +3,7 @@ import { Context, heartbeat } from '@temporalio/activity';
 import { ApplicationFailure } from '@temporalio/common';
 import { fetchHistoryText } from '../../../app/client/history.js';
 import { MESSAGES } from '../../../workflows/contract.js';
-import { replayTimeline } from '../../support/played-again.js';
+import { replayTimeline } from '../../support/replay-timeline.js';
 import { withTemporal } from '../../support/temporal.js';
 import { until } from '../../support/until.js';
 import {

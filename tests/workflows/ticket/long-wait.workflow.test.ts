@@ -17,7 +17,7 @@ import { unpackBundle } from '../../../src/evidence/bundle.js';
 import { compiledFile } from '../../../src/util/package-root.js';
 import type { BookkeepingActivities } from '../../../workflows/activity-contract.js';
 import { MESSAGES } from '../../../workflows/contract.js';
-import { createMockScreen, type MockScreen } from '../../app/cli/paper.js';
+import { createMockScreen, type MockScreen } from '../../app/cli/mock-screen.js';
 import { withHome } from '../../src/evidence/home.js';
 import { withTemporal } from '../../support/temporal.js';
 import { until } from '../../support/until.js';

@@ -11,7 +11,7 @@ import { getDispatcherId, QUERIES } from '../../../workflows/contract.js';
 import { buildPlaybookYaml, withFiles } from '../../src/playbooks/folder.js';
 import { withTemporal } from '../../support/temporal.js';
 import { until } from '../../support/until.js';
-import { createLampHarness, type LampHarness } from '../house.js';
+import { createLampHarness, type LampHarness } from '../lamp-harness.js';
 import { buildReasonerResult, PROPOSE_STEP, QUERY_STEP, ticketInput } from '../ticket-double.js';
 import { queryTimeline, startTicket, type TicketHandle, waitForPhase } from '../ticket-run.js';
 

@@ -4,7 +4,7 @@ import type { LoadedPlaybook } from '../../../src/playbooks/load.js';
 import { loadPlaybook } from '../../../src/playbooks/load.js';
 import { buildPlaybookYaml, withFiles } from '../../src/playbooks/folder.js';
 import { withTemporal } from '../../support/temporal.js';
-import { createLampHarness, type LampHarness } from '../house.js';
+import { createLampHarness, type LampHarness } from '../lamp-harness.js';
 import { buildReasonerResult, FAST_VERIFICATION, PROPOSE_STEP, QUERY_STEP, ticketInput } from '../ticket-double.js';
 import { closeManually, listTransitions, queryTimeline, waitForPhase, withTicket } from '../ticket-run.js';
 

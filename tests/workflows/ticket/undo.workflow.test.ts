@@ -5,7 +5,7 @@ import { MESSAGES } from '../../../workflows/contract.js';
 import { buildAuthority } from '../../src/policy/people.js';
 import { withTemporal } from '../../support/temporal.js';
 import { until } from '../../support/until.js';
-import { createLampHarness, type LampHarness } from '../house.js';
+import { createLampHarness, type LampHarness } from '../lamp-harness.js';
 import {
   type AllActivities,
   buildReasonerResult,

@@ -1,8 +1,8 @@
 import { transferLeader } from '../build.js';
+import { computeLeaderScore, type StoreSnapshot } from '../cluster-snapshot.js';
 import { checkLeaderSource, checkLeaderTarget } from '../filters.js';
 import type { OperatorDraft } from '../operator.js';
 import { isHealthy, listFollowerStoreIds, listIdleRegions, type SchedulingRound } from '../scheduler.js';
-import { computeLeaderScore, type StoreSnapshot } from '../survey.js';
 
 /** The scheduler's name in PD. */
 export const BALANCE_LEADER = 'balance-leader-scheduler';

@@ -1,12 +1,12 @@
 import type { RegionReport } from '../../model.js';
 import { movePeer } from '../build.js';
+import { computeWeightedRegionScore, type StoreSnapshot } from '../cluster-snapshot.js';
 import { checkPeerSource, checkPeerTarget } from '../filters.js';
 import { breaksIsolation, computeDistinctScore, getLocationLabels } from '../isolation.js';
 import type { OperatorDraft } from '../operator.js';
 import { getRegionStores, selectNextLeader } from '../placement.js';
 import { listIdleRegions, type SchedulingRound } from '../scheduler.js';
 import { isInJointState } from '../step.js';
-import { computeWeightedRegionScore, type StoreSnapshot } from '../survey.js';
 
 /** The scheduler's name in PD. */
 export const BALANCE_REGION = 'balance-region-scheduler';

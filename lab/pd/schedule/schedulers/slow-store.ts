@@ -1,5 +1,5 @@
 import { findEnabledEntry } from '../../scheduler-entries.js';
-import { type ClusterSnapshot, isInService, type StoreSnapshot } from '../survey.js';
+import { type ClusterSnapshot, isInService, type StoreSnapshot } from '../cluster-snapshot.js';
 
 /** The scheduler's name in PD. */
 export const EVICT_SLOW_STORE = 'evict-slow-store-scheduler';

@@ -5,7 +5,7 @@ import { addPeer, leaveJoint, movePeer, removePeer, transferLeader } from '../..
 import { StoreLimits } from '../../../pd/schedule/limits.js';
 import type { Operator, OperatorDraft } from '../../../pd/schedule/operator.js';
 import { OperatorController } from '../../../pd/schedule/operators.js';
-import type { StoreCommand } from '../../../pd/schedule/order.js';
+import type { StoreCommand } from '../../../pd/schedule/store-command.js';
 import { getScheduleTimings } from '../../../pd/schedule/times.js';
 import { buildRegionReport } from '../samples.js';
 

@@ -4,8 +4,8 @@ import { describe, expect, it } from '@jest/globals';
 import { resolveValidatedConfig } from '../../../../app/cli/config-file.js';
 import type { Finding } from '../../../../src/domain/finding.js';
 import { withHome } from '../../../src/evidence/home.js';
-import { createMockScreen } from '../paper.js';
-import { createCommandRunner } from '../verbs.js';
+import { createCommandRunner } from '../command-runner.js';
+import { createMockScreen } from '../mock-screen.js';
 
 const run = createCommandRunner(['doctor']);
 

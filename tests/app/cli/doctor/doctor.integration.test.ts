@@ -4,7 +4,7 @@ import { describe, expect, it } from '@jest/globals';
 import { withHome } from '../../../src/evidence/home.js';
 import { refusingServer } from '../../../support/http-server.js';
 import { startRecordedPd } from '../../../support/recorded-pd.js';
-import { createCommandRunner } from '../verbs.js';
+import { createCommandRunner } from '../command-runner.js';
 
 const run = createCommandRunner(['doctor']);
 

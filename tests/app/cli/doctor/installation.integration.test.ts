@@ -3,7 +3,7 @@ import { describe, expect, it } from '@jest/globals';
 import { installationFindings } from '../../../../app/cli/doctor/installation.js';
 import { contentFiles } from '../../../../app/config/content.js';
 import { loadMedicConfig } from '../../../../app/config/medic.js';
-import { withFile } from '../../../src/config/written.js';
+import { withFile } from '../../../src/config/config-file.js';
 import { withHome } from '../../../src/evidence/home.js';
 import { refusingServer } from '../../../support/http-server.js';
 import { startReceiver } from '../../../support/receiver.js';

@@ -2,7 +2,7 @@ import { expect, it } from '@jest/globals';
 import { html } from '../../../../app/eval/scoring/html.js';
 import { renderEvaluationPage } from '../../../../app/eval/scoring/page.js';
 import { computeScores } from '../../../../app/eval/scoring/scores.js';
-import { buildScoredTrial } from '../../../support/judged-trial.js';
+import { buildScoredTrial } from '../../../support/scored-trial.js';
 
 it('escapes untrusted text in elements and attributes', () => {
   const name = `<img src=x onerror="alert(1)"> & 'more'`;

@@ -3,7 +3,7 @@ import { type Campaign, planTrials } from '../../../../app/eval/scoring/campaign
 import { compareScores } from '../../../../app/eval/scoring/compare.js';
 import type { ScoredTrial, TrialRecord } from '../../../../app/eval/scoring/record.js';
 import { computeScores } from '../../../../app/eval/scoring/scores.js';
-import { buildScoredTrial } from '../../../support/judged-trial.js';
+import { buildScoredTrial } from '../../../support/scored-trial.js';
 
 const CAMPAIGN: Campaign = {
   name: 'weekly',

@@ -7,7 +7,7 @@ import type { NextStep } from '../../../../src/domain/diagnosis/next-step.js';
 import { MedicError } from '../../../../src/domain/errors.js';
 import type { Reasoner } from '../../../../src/reasoner/reasoner.js';
 import { packageRoot } from '../../../../src/util/package-root.js';
-import { createMemoryStore } from '../../../src/reasoner/claude/room.js';
+import { createMemoryStore } from '../../../src/reasoner/claude/fixtures.js';
 
 const NAME = 'worker-killed-at-the-gate.json';
 

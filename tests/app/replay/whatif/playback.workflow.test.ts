@@ -5,7 +5,7 @@ import type { Runtime } from '@temporalio/worker';
 import { installQuietRuntime, replay } from '../../../../app/replay/replay.js';
 import type { TimelineEvent } from '../../../../src/domain/ticket/timeline.js';
 import { packageRoot } from '../../../../src/util/package-root.js';
-import { replayTimeline } from '../../../support/played-again.js';
+import { replayTimeline } from '../../../support/replay-timeline.js';
 
 const folder = join(packageRoot(), 'tests', 'histories');
 const histories = readdirSync(folder).filter((name) => name.endsWith('.json'));

@@ -18,7 +18,7 @@ import type { Reasoner } from '../../../../src/reasoner/reasoner.js';
 import { createRulesReasoner } from '../../../../src/reasoner/rules.js';
 import { packageRoot } from '../../../../src/util/package-root.js';
 import { TIKV } from '../../../../subjects/tikv/lab.js';
-import { buildProcessStatus, fact, withStore } from '../../../subjects/tikv/pictures.js';
+import { buildProcessStatus, fact, withStore } from '../../../subjects/tikv/states.js';
 import {
   buildDeadStoreState,
   buildKilledStoreRecord,

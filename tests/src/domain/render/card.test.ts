@@ -4,7 +4,7 @@ import { type CardView, printCard } from '../../../../app/cli/decision-card.js';
 import type { ApprovalFact } from '../../../../src/domain/approval/proposal.js';
 import { buildRationaleSections, formatApprovalFacts } from '../../../../src/domain/render/card.js';
 import { buildCard, CARD } from '../../../app/cli/cards.js';
-import { createMockScreen } from '../../../app/cli/paper.js';
+import { createMockScreen } from '../../../app/cli/mock-screen.js';
 
 const fact = (name: string, value: string): ApprovalFact => ({ fact: name, value, compare: 'equal' });
 

@@ -9,7 +9,7 @@ import { classify } from '../../../../src/policy/classify.js';
 import { resolveMemberAliases } from '../../../../src/policy/evaluate.js';
 import type { QuorumState } from '../../../../src/policy/quorum-state.js';
 import { createFleetTikv } from '../../../../subjects/tikv/subject.js';
-import { EMPTY_SELF_SCOPE } from '../../../support/no-self.js';
+import { EMPTY_SELF_SCOPE } from '../../../support/empty-self-scope.js';
 import { member, NOW } from '../cluster.js';
 import { generateTargetScript } from './random-targets.js';
 import { linkRealPrograms, runInBash } from './real-bash.js';

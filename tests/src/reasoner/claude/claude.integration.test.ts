@@ -24,7 +24,7 @@ import {
   hypothesis,
   prompt,
   runTurn,
-} from './room.js';
+} from './fixtures.js';
 
 let api: MessagesApi | null = null;
 afterEach(async () => {

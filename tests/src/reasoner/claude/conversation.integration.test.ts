@@ -17,7 +17,7 @@ import {
   createTestReasoner,
   prompt,
   runTurn,
-} from './room.js';
+} from './fixtures.js';
 
 /*
  * The mock API rejects thinking blocks that are sent back with a different prompt, so any successful turn shows that

@@ -7,7 +7,7 @@ import { EFFORTS } from '../../../../src/reasoner/claude/model-capabilities.js';
 import { packageRoot } from '../../../../src/util/package-root.js';
 import { type MessagesApi, respondWith, serveMessagesApi } from '../../../support/messages-api.js';
 import { DOCUMENTED_MODELS } from '../../../support/messages-rules.js';
-import { buildQueryCall, buildReasonerInput, createMemoryStore, createTestReasoner, runTurn } from './room.js';
+import { buildQueryCall, buildReasonerInput, createMemoryStore, createTestReasoner, runTurn } from './fixtures.js';
 
 let api: MessagesApi;
 beforeAll(async () => {

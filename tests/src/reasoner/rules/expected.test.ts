@@ -4,7 +4,7 @@ import type { Violation } from '../../../../src/domain/monitor/violation.js';
 import { listExpectedCauseQueries, selectHypothesesToQuery } from '../../../../src/reasoner/rules/expected.js';
 import type { Assessment, CandidateCause } from '../../../../src/subject/diagnosis-rule.js';
 import { TIKV } from '../../../../subjects/tikv/lab.js';
-import { healthy, justKilled } from '../../../subjects/tikv/pictures.js';
+import { healthy, justKilled } from '../../../subjects/tikv/states.js';
 
 const violation = (invariant: string, target: string): Violation => ({
   invariant,

@@ -3,10 +3,10 @@ import { classify } from '../../../../src/policy/classify.js';
 import { ACTIONS } from '../../../../subjects/tikv/actions.js';
 import { withHostFaultCandidates } from '../../../../subjects/tikv/rules/host-fault-candidates.js';
 import { createFleetTikv } from '../../../../subjects/tikv/subject.js';
+import { EMPTY_SELF_SCOPE } from '../../../support/empty-self-scope.js';
 import { buildCommonFirewalls, iptables, nftables } from '../../../support/firewalls.js';
 import { describeNamespaces, PORT, SUBNET, withNamespaces } from '../../../support/namespaces.js';
-import { EMPTY_SELF_SCOPE } from '../../../support/no-self.js';
-import { healthy } from '../../tikv/pictures.js';
+import { healthy } from '../../tikv/states.js';
 import { listFirewall, observe, startOutsideHost } from './firewall-cluster.js';
 
 const ORDINARY = buildCommonFirewalls(SUBNET);

@@ -8,8 +8,8 @@ import type { Host } from '../../../../src/host/host.js';
 import type { HostSettings } from '../../../../src/subject/settings.js';
 import type { Service } from '../../../../subjects/shared/processes/manager.js';
 import { createServicesManager } from '../../../../subjects/tikv/processes.js';
-import { EXPECTED_LIFECYCLE, readLogTail, runProcessLifecycle } from '../../../support/life-of-a-process.js';
 import { createIsolatedPodman, describeContainers, type IsolatedPodman } from '../../../support/podman.js';
+import { EXPECTED_LIFECYCLE, readLogTail, runProcessLifecycle } from '../../../support/process-lifecycle.js';
 import { until } from '../../../support/until.js';
 
 /** No Docker engine is available here. Docker takes the same commands, so Podman runs under the name `docker`. */

@@ -3,7 +3,7 @@ import { classify } from '../../../../src/policy/classify.js';
 import type { Service } from '../../../../subjects/shared/processes/manager.js';
 import { createServicesManager } from '../../../../subjects/tikv/processes.js';
 import { createFleetTikv } from '../../../../subjects/tikv/subject.js';
-import { EMPTY_SELF_SCOPE } from '../../../support/no-self.js';
+import { EMPTY_SELF_SCOPE } from '../../../support/empty-self-scope.js';
 
 const container = (host: string, engine: 'docker' | 'podman', sudo: boolean): Service => ({
   node: `${host}:20160`,

@@ -5,7 +5,7 @@ import { type ClientsWatch, watchClients } from '../../../../subjects/tikv/obser
 import { summarizeClients } from '../../../../subjects/tikv/state/clients.js';
 import { serveHttp } from '../../../support/http-server.js';
 import { until } from '../../../support/until.js';
-import { fact, healthy } from '../pictures.js';
+import { fact, healthy } from '../states.js';
 
 const served = (failed: number, p99Ms: number) => ({ served: 250 - failed, failed, p50Ms: 4, p99Ms });
 const REPORT = {

@@ -7,7 +7,7 @@ import { filterUsableEndpoints, listPdEndpoints } from '../../../../subjects/tik
 import type { TikvState } from '../../../../subjects/tikv/state.js';
 import { refusingServer } from '../../../support/http-server.js';
 import { withRecordedPds } from '../../../support/recorded-pd.js';
-import { healthy, pdStore, withStore } from '../pictures.js';
+import { healthy, pdStore, withStore } from '../states.js';
 
 const recorded = withRecordedPds();
 

@@ -15,7 +15,7 @@ import {
   reach,
   withPd,
   withStore,
-} from '../pictures.js';
+} from '../states.js';
 
 const SILENT = reach({ kind: 'silent', afterMs: 900, connected: true });
 

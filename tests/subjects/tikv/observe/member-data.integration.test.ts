@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { afterAll, expect, it } from '@jest/globals';
 import { createLocalHost } from '../../../../src/host/local.js';
 import { withMemberData } from '../../../../subjects/tikv/observe/member-data.js';
-import { buildKilledStatus, buildProcessStatus } from '../pictures.js';
+import { buildKilledStatus, buildProcessStatus } from '../states.js';
 
 const dir = mkdtempSync(join(tmpdir(), 'medic-member-'));
 afterAll(() => rmSync(dir, { recursive: true }));

@@ -6,7 +6,7 @@ import { createTikvObserver } from '../../../../subjects/tikv/observe/observer.j
 import { PROFILES } from '../../../../subjects/tikv/profiles.js';
 import { findStore } from '../../../../subjects/tikv/state/lookup.js';
 import type { TikvState } from '../../../../subjects/tikv/state.js';
-import { MEMBER_ID, type MockCluster, node, pdStore, startMockCluster } from './toy-cluster.js';
+import { MEMBER_ID, type MockCluster, node, pdStore, startMockCluster } from './mock-cluster.js';
 
 const NOW = new Date('2026-11-30T12:10:00.000Z');
 const PROFILE = { ...PROFILES.fast, watch: { ...PROFILES.fast.watch, requestMs: 30_000, sampleMs: 30_000 } };

@@ -4,7 +4,7 @@ import type { PdClient } from '../../../../subjects/tikv/observe/pd-client.js';
 import { storesSchema } from '../../../../subjects/tikv/observe/pd-schemas.js';
 import { observeRegionListing } from '../../../../subjects/tikv/observe/region-listing.js';
 import { createReplicaRulesQuery } from '../../../../subjects/tikv/observe/replica-rules.js';
-import { fact, healthy } from '../pictures.js';
+import { fact, healthy } from '../states.js';
 
 const SEEN = { at: healthy().at, source: 'test' };
 const hex = (key: number) => key.toString(16).toUpperCase().padStart(8, '0');

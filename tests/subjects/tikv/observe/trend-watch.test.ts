@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { instant } from '../../../../src/domain/ids.js';
 import { createTrendWatch } from '../../../../subjects/tikv/observe/trend-watch.js';
 import type { PdStore, Trends, Vitals } from '../../../../subjects/tikv/state.js';
-import { fact, healthy, leadership, NO_RESPONSE, pdStore, REFUSED, withStore } from '../pictures.js';
+import { fact, healthy, leadership, NO_RESPONSE, pdStore, REFUSED, withStore } from '../states.js';
 
 const WINDOW_MS = 60_000;
 

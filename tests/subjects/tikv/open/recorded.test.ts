@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { openRecorded } from '../../../../subjects/tikv/open/recorded.js';
-import { healthy } from '../pictures.js';
+import { healthy } from '../states.js';
 
 describe('a subject opened from a recorded cluster state', () => {
   it.each([

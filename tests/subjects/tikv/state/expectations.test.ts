@@ -14,7 +14,7 @@ import {
   secondsAgo,
   withPd,
   withStore,
-} from '../pictures.js';
+} from '../states.js';
 
 const kinds = (state: TikvState) => listExpectations(state).map(({ kind, target }) => `${kind} ${target ?? '-'}`);
 const withCounts = (counts: readonly { leaders: number; leaderScore: number }[]) =>

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { describeMixedVersions } from '../../../../subjects/tikv/state/maintenance.js';
-import { healthy, leadership, pdStore, withStore } from '../pictures.js';
+import { healthy, leadership, pdStore, withStore } from '../states.js';
 
 const versions = (ofPd: string, ...ofStores: string[]) =>
   ofStores.reduce(

@@ -1,0 +1,41 @@
+import { spawn } from 'node:child_process';
+import type { ProcessIdentity } from './process-status.js';
+
+/** A watchdog that outlives labd by two seconds and kills any nodes left behind. */
+export interface Watchdog {
+  watch(process: ProcessIdentity): void;
+  /** Stops the watchdog after labd has stopped its own nodes. */
+  stop(): void;
+}
+
+/**
+ * Starts the watchdog, a plain shell (1 MB) that reads from a pipe.
+ *
+ * If labd is killed, nodes exit when their pipes close, but a frozen node cannot. When the watchdog's own pipe closes,
+ * it waits briefly and kills each watched process that is still running. It compares start times to guard against PID
+ * reuse.
+ */
+export function startWatchdog(): Watchdog {
+  const shell = spawn('/bin/sh', ['-c', SCRIPT], { stdio: ['pipe', 'ignore', 'ignore'] });
+  shell.stdin.on('error', () => undefined);
+  // The lab still works without a shell, but frozen nodes would outlive a killed labd.
+  shell.on('error', () => undefined);
+  return {
+    watch: ({ pid, start }) => shell.stdin.write(`${pid} ${start}\n`),
+    stop: () => shell.kill('SIGKILL'),
+  };
+}
+
+/** In /proc/<pid>/stat, the start time is the 20th field after `pid (name) `. The name may contain spaces. */
+const SCRIPT = `
+trap '' INT TERM HUP
+watched=''
+while read -r pid start; do watched="$watched $pid:$start"; done
+sleep 2
+for one in $watched; do
+  pid=\${one%:*}
+  stat=$(cat /proc/$pid/stat) || continue
+  set -- \${stat##*) }
+  if [ "\${20}" = "\${one#*:}" ]; then kill -KILL $pid; fi
+done
+`;

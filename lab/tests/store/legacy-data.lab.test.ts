@@ -1,0 +1,65 @@
+import { describe, expect, it } from '@jest/globals';
+import type { GroupWrite, StoredGroup } from '../../raft/storage.js';
+import { replay } from '../../raft/storage.js';
+import type { RegionMeta } from '../../store/layout.js';
+import { migrateLegacyData } from '../../store/legacy-data.js';
+import { loadStoredPeers } from '../../store/peers-on-disk.js';
+import { decodeSnapshot } from '../../store/region-snapshot.js';
+
+/** Region data in the format that labs wrote before region membership could change. */
+const regions = [
+  {
+    id: 10,
+    startKey: '',
+    endKey: 't01',
+    confVer: 3,
+    version: 24,
+    peers: [
+      { id: 11, storeId: 1 },
+      { id: 12, storeId: 2 },
+    ],
+  },
+] as unknown as RegionMeta[];
+const older = (): StoredGroup => ({
+  hardState: { term: 7, vote: '11', commit: 9 },
+  snapshot: { index: 8, term: 7, voters: ['11', '12'], data: '[["t00-a","1"]]' },
+  entries: [{ index: 9, term: 7, data: '["t00-b","2"]' }],
+});
+
+describe('data from an older lab', () => {
+  it('is migrated once, adding the region to the snapshot and noting the local peer', async () => {
+    const disk = new Map([['10', older()]]);
+    const batches: GroupWrite[][] = [];
+    const storage = {
+      save: async (batch: GroupWrite[]) => {
+        batches.push(batch);
+        replay(disk, structuredClone(batch));
+      },
+    };
+    const groups = await migrateLegacyData({ storage, groups: new Map([['10', older()]]), regions, storeId: 2 });
+    expect(groups).toEqual(disk);
+    expect(disk.get('10')).toMatchObject({ hardState: older().hardState, entries: older().entries });
+    expect(decodeSnapshot(disk.get('10')!.snapshot!.data)).toEqual({
+      region: { ...regions[0], peers: regions[0]!.peers.map((peer) => ({ ...peer, role: 'Voter' })) },
+      rows: [['t00-a', '1']],
+    });
+    expect(loadStoredPeers(disk).places).toMatchObject([{ regionId: 10, peerId: 12, since: 3 }]);
+
+    await migrateLegacyData({ storage, groups: disk, regions, storeId: 2 });
+    expect(batches.map((batch) => batch.length)).toEqual([1, 0]);
+  });
+});
+
+describe('the peers on a disk', () => {
+  it('are those with a note, and a peer noted as gone is kept only as an ID that must not return', () => {
+    const { places, gone } = loadStoredPeers(
+      new Map([
+        ['10', { ...older(), note: '{"peer":11,"since":3}' }],
+        ['20', { ...older(), note: '{"peer":21,"since":3,"gone":true}' }],
+        ['30', older()],
+      ]),
+    );
+    expect(places.map(({ regionId, peerId }) => [regionId, peerId])).toEqual([[10, 11]]);
+    expect([...gone]).toEqual([[20, 21]]);
+  });
+});

@@ -1,0 +1,155 @@
+import { describe, expect, it } from '@jest/globals';
+import fc from 'fast-check';
+import { hashApprovalFacts } from '../../activities/approval-facts-hash.js';
+import { buildPolicyInput, type PolicyDecisionDeps } from '../../activities/policy-decision.js';
+import type { SubjectContext } from '../../activities/subject-context.js';
+import { type ApprovalFacts, basisChanges, type Step } from '../../src/domain/approval/proposal.js';
+import { instant } from '../../src/domain/ids.js';
+import { EMPTY_AUTHORITY } from '../../src/policy/authority.js';
+import { evaluatePlanPolicy } from '../../src/policy/evaluate.js';
+import { TIKV } from '../../subjects/tikv/lab.js';
+import { PROFILES } from '../../subjects/tikv/profiles.js';
+import type { TikvState } from '../../subjects/tikv/state.js';
+import {
+  AT,
+  buildKilledStatus,
+  buildProcessStatus,
+  fact,
+  healthy,
+  pdStore,
+  REFUSED,
+  reach,
+  region,
+  secondsAgo,
+  withStore,
+} from '../subjects/tikv/states.js';
+import { EMPTY_SELF_SCOPE } from '../support/empty-self-scope.js';
+
+const ROOM = {
+  subject: TIKV,
+  hosts: new Map(),
+  endpoints: () => ({}),
+  watch: PROFILES.fast.watch,
+} as unknown as SubjectContext;
+const STOP: Step = {
+  describe: 'stop the store tikv-3',
+  action: null,
+  target: 'tikv-3',
+  call: { kind: 'shell', host: 'lab', command: 'labctl stop tikv-3' },
+  inverse: { kind: 'irreversible', why: 'the test' },
+  timeoutMs: 30_000,
+};
+const AGENT = {
+  name: 'triage',
+  version: 1,
+  sha256: 'x',
+  subject: 'tikv',
+  actions: [],
+  runbook: '',
+  looks: { apis: [], programs: [] },
+  limits: { turns: 9, looks: 9, acts: 9, tokens: 9, usd: 9, wallMs: 9 },
+};
+
+/** Returns the approval facts for a proposal to stop a store, given this cluster state. */
+async function basisOn(picture: TikvState, { at = AT, step = STOP } = {}): Promise<ApprovalFacts> {
+  const deps: PolicyDecisionDeps = {
+    desk: { countRecentRuns: async () => 0 },
+    agent: async () => AGENT,
+    authority: async () => EMPTY_AUTHORITY,
+    policy: async () => ({ version: 1, environment: 'lab', autonomy: 'playbooks', preApproved: [] }),
+    self: EMPTY_SELF_SCOPE,
+    now: () => Date.parse(at),
+  };
+  const cause = { class: 'process-frozen', target: 'tikv-3' };
+  const ask = {
+    step,
+    phase: 'proposing',
+    cause,
+    agent: AGENT.name,
+    facts: { picture, at: instant(Date.parse(at)) },
+  } as const;
+  return evaluatePlanPolicy([await buildPolicyInput(deps, ROOM, ask)]).basis;
+}
+
+const REGIONS = [
+  region('14', ['tikv-1', 'tikv-2', 'tikv-3']),
+  region('18', ['tikv-0', 'tikv-1', 'tikv-2']),
+  region('22', ['tikv-0', 'tikv-1', 'tikv-3']),
+];
+
+/** Values that change constantly in a healthy lab. */
+const busyness = fc.record({
+  /** Time offset of the cluster state, up to ten minutes. */
+  afterMs: fc.nat(600_000),
+  heartbeatAgoMs: fc.nat(1_500),
+  leaders: fc.array(fc.nat(2), { minLength: 3, maxLength: 3 }),
+  counts: fc.array(fc.record({ leaders: fc.nat(24), regions: fc.nat(24) }), { minLength: 4, maxLength: 4 }),
+  answerMs: fc.nat(40),
+  p99Ms: fc.nat(60),
+});
+type Busyness = typeof busyness extends fc.Arbitrary<infer T> ? T : never;
+
+function busy({ afterMs, heartbeatAgoMs, leaders, counts, answerMs, p99Ms }: Busyness) {
+  const at = instant(Date.parse(AT) + afterMs);
+  const later = <T>(value: T): T => JSON.parse(JSON.stringify(value), (_key, seen) => (seen === AT ? at : seen)) as T;
+  const placed = REGIONS.map((one, i) => ({ ...one, leader: one.voters[leaders[i] ?? 0] ?? null }));
+  let state = { ...healthy(), placement: fact({ regions: placed }) };
+  for (const [i, count] of counts.entries())
+    state = withStore(state, `tikv-${i}`, {
+      pd: pdStore(String(i + 1), { ...count, lastHeartbeat: instant(Date.parse(at) - heartbeatAgoMs) }),
+      reach: reach({ kind: 'answers', status: 200, ms: answerMs }),
+    }) as typeof state;
+  const probe = { regionsOk: 24, regionsFailed: 0, errors: {}, p50Ms: 2, p99Ms, byStore: {} };
+  return { at, picture: later({ ...state, vitals: { ...state.vitals, probe: fact(probe) } }) };
+}
+
+describe('the approval facts of a proposal', () => {
+  it('keep one hash through ten minutes of a healthy, busy lab, because they exclude load, leaders and timestamps', async () => {
+    const idle = await basisOn(healthy());
+    await fc.assert(
+      fc.asyncProperty(busyness, async (load) => {
+        const { at, picture } = busy(load);
+        const now = await basisOn(picture, { at });
+        expect(hashApprovalFacts(now)).toBe(hashApprovalFacts(idle));
+        expect(basisChanges(idle, now)).toEqual([]);
+      }),
+      { numRuns: 100 },
+    );
+  });
+
+  it.each<[string, TikvState, Step?]>([
+    [
+      'the process is another',
+      withStore(healthy(), 'tikv-3', { witness: buildProcessStatus({ startedAt: secondsAgo(60) }) }),
+    ],
+    ['the process ended', withStore(healthy(), 'tikv-3', { witness: buildKilledStatus(), reach: REFUSED })],
+    ['PD knows it by another id', withStore(healthy(), 'tikv-3', { pd: pdStore('9') })],
+    [
+      'the command is another',
+      healthy(),
+      { ...STOP, call: { kind: 'shell', host: 'lab', command: 'labctl stop tikv-3 --grace 1s' } },
+    ],
+    ['it is taken back in another way', healthy(), { ...STOP, inverse: { kind: 'none', why: 'x' } }],
+  ])('get a different hash when %s, and report what changed', async (_what, picture, step = STOP) => {
+    const [before, now] = [await basisOn(healthy()), await basisOn(picture, { step })];
+    expect(hashApprovalFacts(now)).not.toBe(hashApprovalFacts(before));
+    expect(basisChanges(before, now)).not.toEqual([]);
+  });
+
+  it.each<[string, TikvState, string]>([
+    [
+      'another store is impaired',
+      withStore(healthy(), 'tikv-0', { witness: buildKilledStatus(), reach: REFUSED }),
+      'impaired',
+    ],
+    [
+      'a group has less to spare',
+      { ...healthy(), placement: fact({ regions: [region('14', ['tikv-1', 'tikv-2', 'tikv-3'], ['tikv-1'])] }) },
+      'margin',
+    ],
+  ])('report a change when %s, but not when that recovers', async (_what, picture, word) => {
+    const [before, now] = [await basisOn(healthy()), await basisOn(picture)];
+    expect(basisChanges(before, now).join()).toContain(word);
+    expect(basisChanges(now, before)).toEqual([]);
+  });
+});

@@ -1,0 +1,49 @@
+import { writeFileSync } from 'node:fs';
+import { afterAll, describe, expect, it } from '@jest/globals';
+import { findFault } from '../../../chaos/faults.js';
+import { FAULTS } from '../../../chaos/tikv/faults.js';
+import { type ReceivedModelRequest, serveMessagesApi } from '../../support/messages-api.js';
+import { carefulModel, estimateTokens, ordinaryModel } from '../../support/ordinary-model.js';
+import { FAULT_SCENARIOS, MACHINE_ONLY_FAULTS } from './fault-scenarios.js';
+import { simulateTicket } from './simulated-ticket.js';
+
+/** Counts for the table in docs/agents.md. Set `MEDIC_COUNTS=FILE` to write them to a file. */
+const counts: Record<string, object> = {};
+afterAll(() => {
+  if (process.env.MEDIC_COUNTS) writeFileSync(process.env.MEDIC_COUNTS, `${JSON.stringify(counts, null, 2)}\n`);
+});
+
+const row = (requests: readonly ReceivedModelRequest[]) => ({
+  calls: requests.length,
+  tokensPerCall: Math.round(requests.reduce((sum, asked) => sum + estimateTokens(asked), 0) / requests.length),
+});
+
+describe.each([
+  ['careful', carefulModel],
+  ['ordinary', ordinaryModel],
+] as const)('a scripted model that is %s', (name, model) => {
+  it.each(Object.keys(FAULT_SCENARIOS))('reaches the expected outcome for %s', async (fault) => {
+    const api = await serveMessagesApi(model);
+    try {
+      const scene = FAULT_SCENARIOS[fault]!;
+      const end = await simulateTicket(scene, api.origin);
+      counts[`${name} ${fault}`] = { ...row(api.requests), turns: end.turns };
+      const { rightEnd } = (await findFault(fault)).fault;
+      expect(end).toMatchObject({
+        kind: rightEnd.kind,
+        ...(rightEnd.kind === 'escalated' ? { cause: rightEnd.cause.split('/')[0] } : {}),
+        ...(rightEnd.kind === 'repaired' ? { steps: scene.cure } : {}),
+      });
+    } finally {
+      await api.close();
+    }
+  });
+});
+
+it('has a scene for every fault that opens a ticket', () => {
+  expect(Object.keys(FAULT_SCENARIOS).sort()).toEqual(
+    FAULTS.filter(({ name, rightEnd }) => rightEnd.kind !== 'no-ticket' && !MACHINE_ONLY_FAULTS.includes(name))
+      .map(({ name }) => name)
+      .sort(),
+  );
+});

@@ -1,0 +1,68 @@
+import { formatCause } from '../../../src/domain/diagnosis/cause.js';
+import { type Call, serializeCall } from '../../../src/domain/diagnosis/query.js';
+import { evidenceId } from '../../../src/domain/ids.js';
+import type { Assessment, Facts } from '../../../src/subject/diagnosis-rule.js';
+import { LABCTL } from '../../../subjects/shared/processes/labctl.js';
+import type { ProcessStatus } from '../../../subjects/shared/processes/status.js';
+import { RULES } from '../../../subjects/tikv/rules.js';
+import { buildStatusPortQuery } from '../../../subjects/tikv/services.js';
+import type { TikvState } from '../../../subjects/tikv/state.js';
+import { AT, buildKilledStatus, buildProcessStatus } from './states.js';
+
+/** A response to a query. */
+export interface Reply {
+  readonly call: Call;
+  readonly exit: number | null;
+  readonly body?: string;
+  readonly failure?: string;
+}
+
+/** Builds facts in which evidence e1 is the cluster state and the replies follow in order from e2. */
+function buildFacts(state: TikvState, replies: readonly Reply[]): Facts<TikvState> {
+  return {
+    state,
+    stateId: evidenceId(1),
+    getResponse: (call) => {
+      const index = replies.findIndex((reply) => serializeCall(reply.call) === serializeCall(call));
+      const reply = replies[index];
+      if (!reply) return null;
+      const { exit, failure, body = '' } = reply;
+      const rest = { line: '', head: '', tail: '', bytes: 0, sha256: '', redactions: 0, tainted: false };
+      return {
+        evidence: { id: evidenceId(index + 2), at: AT, host: 'lab', call, exit, durationMs: 2, failure, ...rest },
+        body,
+      };
+    },
+  };
+}
+
+/** Returns the lab host's commands for a node. */
+export const getHostCommands = (node: string) => LABCTL.commands(node)!;
+
+/** Builds the host's status reply for a node. The process is running unless `changes` says otherwise. */
+export const hostReply = (changes: Partial<ProcessStatus> = {}, node = 'tikv-2'): Reply => ({
+  call: getHostCommands(node).status,
+  exit: 0,
+  body: JSON.stringify({ name: node, ...buildProcessStatus(changes).value }),
+});
+export const deadHostReply = (changes: Partial<ProcessStatus> = {}) => hostReply(buildKilledStatus(changes).value);
+export const PORT_REFUSED_REPLY: Reply = {
+  call: buildStatusPortQuery('tikv-2'),
+  exit: null,
+  failure: 'connection refused',
+};
+export const PORT_OK_REPLY: Reply = { call: buildStatusPortQuery('tikv-2'), exit: 200 };
+
+/** Returns a rule's assessment of each candidate cause, keyed by cause name. */
+export function assessCandidates(
+  state: TikvState,
+  replies: readonly Reply[],
+  [ruleName, target]: readonly [string, string] = ['store-trouble', 'tikv-2'],
+  rules = RULES,
+) {
+  const rule = rules.find(({ name }) => name === ruleName)!;
+  const entries = rule
+    .candidates(target, state)
+    .map(({ cause, assess }): [string, Assessment] => [formatCause(cause), assess(buildFacts(state, replies))]);
+  return Object.fromEntries(entries);
+}

@@ -1,0 +1,213 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, it } from '@jest/globals';
+import { fetchHistoryText } from '../../app/client/history.js';
+import { contentFiles } from '../../app/config/content.js';
+import { openInstance } from '../../app/instance/process/instance.js';
+import { reevaluateProposal } from '../../app/replay/whatif/reevaluate.js';
+import { loadAgent } from '../../src/config/agent.js';
+import { loadPolicy } from '../../src/config/policy.js';
+import { instant, type TicketId } from '../../src/domain/ids.js';
+import { createArchive } from '../../src/evidence/archive.js';
+import { createFileStore } from '../../src/evidence/file-store.js';
+import type { Decision, TicketInput } from '../../workflows/contract.js';
+import { MESSAGES } from '../../workflows/contract.js';
+import { createCommandRunner } from '../app/cli/command-runner.js';
+import { createTemporaryFolder } from '../app/instance/process/temporary.js';
+import { buildDeadStoreState, serializeStateAt } from '../support/killed-record.js';
+import { withTemporal } from '../support/temporal.js';
+import { until } from '../support/until.js';
+import { createArchiveActivity } from './archiving.js';
+import {
+  type AllActivities,
+  createActivityCalls,
+  createMockActivities,
+  evidence,
+  ticketInput,
+  violation,
+} from './ticket-double.js';
+import { type TicketHandle, waitForPhase, withTicket } from './ticket-run.js';
+
+/*
+ * Tests two unresolved tickets, archived by a real server that is then stopped. One is waiting for an operator and the
+ * other was aborted by one. Their cluster states and policy decisions are real, so they can be evaluated against
+ * another policy.
+ */
+
+const home = createTemporaryFolder();
+const archive = createArchive({ home });
+const store = createFileStore({ home });
+const { policyFile } = contentFiles();
+const STRICT = join(home, 'strict.yaml');
+writeFileSync(STRICT, 'version: 1\nenvironment: lab\nautonomy: playbooks\npreApproved: []\n');
+
+/**
+ * Builds activities with real archiving, cluster state and policy decisions. The reasoner proposes starting tikv-0 and
+ * escalates when that is denied.
+ */
+function recorded(temporal: ReturnType<typeof withTemporal>, { times }: TicketInput): AllActivities {
+  const doubles = createMockActivities(createActivityCalls());
+  let state = { body: '', at: 0 };
+  return {
+    ...doubles,
+    async lookAtPicture(input) {
+      const at = Date.now();
+      state = { body: serializeStateAt(buildDeadStoreState(), at), at };
+      const seen = await doubles.lookAtPicture(input);
+      const stored = await store.put(state.body);
+      const shown = evidence(input.id, { at: instant(at), durationMs: 0, sha256: stored.sha256 });
+      return { ...seen, evidence: shown, broken: [violation('store-reachable', 'tikv-0')] };
+    },
+    async think({ digest }) {
+      const said = await doubles.think({ digest } as Parameters<AllActivities['think']>[0]);
+      const step = digest.refusals.length > 0 ? ({ kind: 'escalate', why: 'denied' } as const) : said.nextStep;
+      return JSON.parse(JSON.stringify({ ...said, nextStep: step }).replaceAll('tikv-2', 'tikv-0'));
+    },
+    async judge(input) {
+      const [{ policy }, agent] = await Promise.all([loadPolicy(STRICT), loadAgent(contentFiles().agentFile)]);
+      const runs = async () => ({ acts: [], missing: [] });
+      const ask = { input, picture: state.body, at: state.at, times, service: 'tikv', recorded: null };
+      const judged = await reevaluateProposal(ask, { policy, agent, runs });
+      if (judged.kind !== 'judged') throw new Error(judged.why);
+      return judged.judgement;
+    },
+    ...createArchiveActivity({
+      home,
+      fetchHistory: (workflowId, run) => fetchHistoryText(temporal.client, workflowId, run),
+    }),
+  };
+}
+
+const typed = createCommandRunner(['backtest', 'bundle', 'replay', 'reset', 'show', 'tickets', 'timeline', 'whatif']);
+
+async function medic(...argv: string[]) {
+  const { code, out, err } = await typed(...argv, '--home', home);
+  return { code, out: out.join('\n'), err: err.join('\n') };
+}
+
+const ids: Record<'escalated' | 'aborted', TicketId | null> = { escalated: null, aborted: null };
+
+describe('unresolved tickets while the server is running', () => {
+  const temporal = withTemporal();
+
+  const withRecorded = async (work: (ticket: TicketHandle) => Promise<void>): Promise<TicketId> => {
+    const input = ticketInput();
+    await withTicket(temporal, { activities: recorded(temporal, input), input }, work);
+    return input.filing.id;
+  };
+
+  it('are archived when they are escalated', async () => {
+    ids.escalated = await withRecorded(async (ticket) => {
+      const { pending } = await waitForPhase(ticket, 'awaiting-approval');
+      const { proposal, basisHash } = pending!;
+      const denied: Decision = { proposal: proposal.id, basisHash, by: 'ana', note: 'not now', answer: 'deny' };
+      await ticket.executeUpdate(MESSAGES.decide, { args: [denied] });
+      await until('the archive', async () => (await archive.list())[0]);
+    });
+    expect((await archive.load(ids.escalated))?.phase).toBe('escalated');
+  });
+
+  it('are archived when they are aborted', async () => {
+    ids.aborted = await withRecorded(async (ticket) => {
+      await waitForPhase(ticket, 'awaiting-approval');
+      await ticket.signal(MESSAGES.abort, { by: 'ana', reason: 'wrong road' });
+      await ticket.result();
+    });
+    expect((await archive.load(ids.aborted))?.phase).toBe('aborted');
+  });
+
+  it('are read from the archive while no worker responds, with a warning', async () => {
+    const instance = openInstance({ home });
+    const { address } = temporal;
+    instance.publish({ address, namespace: temporal.namespace, taskQueuePrefix: 'gone', ports: {}, processes: {} });
+    try {
+      const [listed, shown] = await Promise.all([medic('tickets'), medic('show', ids.escalated ?? '')]);
+      expect(listed).toMatchObject({ code: 0, out: expect.stringMatching(/^tikv\/1\tescalated\t[^\n]*\ta person$/) });
+      expect(shown).toMatchObject({ code: 0, out: expect.stringMatching(/^tikv\/1 {2}NEEDS YOU /) });
+      expect(listed.err).toContain('no worker is running, so tickets cannot progress: ./medic doctor');
+      expect(shown.err).toMatch(/^only the archive was read: .*worker/m);
+    } finally {
+      instance.close();
+    }
+  });
+});
+
+describe('the archive without a server', () => {
+  it('lists the escalated ticket as open, as of when it was archived, and the other as closed', async () => {
+    const { out, err } = await medic('tickets');
+    expect(out).toMatch(/^tikv\/1\tescalated\t[^\n]*\ta person, as of \d{4}-[^\n]*$/);
+    expect(err).toContain('only the archive was read');
+    expect((await medic('tickets', '--all')).out).toMatch(/^tikv\/1\tescalated\t.*\ntikv\/2\taborted\t.*\t-$/);
+  });
+
+  describe.each(['escalated', 'aborted'] as const)('a ticket that was %s', (phase) => {
+    const id = () => ids[phase] ?? '';
+
+    it('can be shown with its timeline', async () => {
+      const shown = await medic('show', id());
+      const label = phase === 'escalated' ? 'NEEDS YOU' : 'ABORTED';
+      expect([shown.code, shown.out]).toEqual([0, expect.stringMatching(new RegExp(`^${id()} {2}${label} `))]);
+      const told = await medic('trail', id());
+      expect([told.code, told.out]).toEqual([0, expect.stringContaining(`${id()} opened`)]);
+      expect((await medic('watch', id())).code).toBe(6);
+      expect(told.out).toContain(phase === 'escalated' ? 'needed: denied' : 'aborted by ana');
+    });
+
+    it('can be replayed', async () => {
+      const { code, out, err } = await medic('replay', id());
+      expect([code, err]).toEqual([0, expect.stringContaining(`replayed ${id()} (archive): `)]);
+      expect(out).toContain('needs-approval: policy lab does not pre-approve start-store');
+    });
+
+    it('can be exported, then imported, shown and replayed elsewhere', async () => {
+      const [file, other] = [join(createTemporaryFolder(), 'one.gz'), createTemporaryFolder()];
+      expect(await medic('export', id(), file)).toMatchObject({ code: 0, out: file });
+      expect(await typed('import', file, '--home', other)).toMatchObject({ code: 0, out: [id()] });
+      expect((await createArchive({ home: other }).load(id() as TicketId))?.phase).toBe(phase);
+      expect((await medic('replay', file)).code).toBe(0);
+    });
+
+    it('follows the recorded path in a what-if that changes nothing', async () => {
+      const { code, out, err } = await medic('whatif', id(), '--at', '2');
+      expect(err).toContain('the service was not queried, and no commands were run');
+      // The record of a ticket that is still waiting ends at the wait.
+      const ending = { escalated: [0, 'stops here: the recording ends here'], aborted: [0, 'ends as aborted'] }[phase];
+      expect([code, out.split('\n').at(-1)]).toEqual(ending);
+    });
+
+    it('diverges in a what-if in which it is approved', async () => {
+      const { code, out } = await medic('whatif', id(), '--at', '2', '--approve');
+      expect(code).toBe(3);
+      const recordedAnswer = { escalated: 'deny by ana', aborted: 'no decision' }[phase];
+      expect(out).toContain('diverges in turn 2: the decision on #1');
+      expect(out).toContain(`  recorded  ${recordedAnswer}`);
+      expect(out).toMatch(
+        /stops here: .*a verification sample of the subject after the actions taken: not in the recording$/,
+      );
+    });
+
+    it('diverges under another policy', async () => {
+      const { code, out } = await medic('whatif', id(), '--at', '2', '--policy', policyFile);
+      expect(code).toBe(3);
+      expect(out).toContain('diverges in turn 2: the policy decision on #1');
+      expect(out).toContain('  what if   pre-approved: policy lab pre-approves start-store');
+    });
+
+    it('cannot be reset, and the error says why', async () => {
+      expect(await medic('reset', id(), '--turn', '2', '--hint', 'look again')).toMatchObject({
+        code: 4,
+        err: expect.stringMatching(/^MEDIC_INSTANCE_NOT_RUNNING {2}Medic is not running in /),
+      });
+    });
+  });
+
+  it('backtests both tickets', async () => {
+    const { code, out, err } = await medic('backtest', '--policy', policyFile);
+    expect([code, out.split('\n').map((row) => row.split('\t').slice(0, 5))]).toEqual([
+      3,
+      [ids.escalated, ids.aborted].map((id) => [id, '2', '#1', 'needs-approval', 'pre-approved']),
+    ]);
+    expect(err).toContain('2 decisions in 2 tickets: 2 would change');
+    expect((await medic('backtest', '--policy', STRICT)).code).toBe(0);
+  });
+});

@@ -1,0 +1,135 @@
+import { chmodSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { createActActivities } from '../../activities/act.js';
+import { createAuthoriseActivities } from '../../activities/authorise.js';
+import { createPolicyActivities } from '../../activities/evaluate-proposal.js';
+import type { PolicyDecisionDeps } from '../../activities/policy-decision.js';
+import type { SubjectContext } from '../../activities/subject-context.js';
+import type { Inverse } from '../../src/domain/approval/proposal.js';
+import { createFileStore } from '../../src/evidence/file-store.js';
+import { openFolder } from '../../src/evidence/folder.js';
+import { createHttpJournal } from '../../src/host/http-journal.js';
+import { type PreparedPlaybook, withPlaybooks } from '../../src/playbooks/actions.js';
+import { type Authority, EMPTY_AUTHORITY } from '../../src/policy/authority.js';
+import type { SelfScope } from '../../src/policy/classifiers/self.js';
+import type { PolicyFile } from '../../src/policy/policy-file.js';
+import { createLampContext, type Lamp } from '../activities/lamp-subject.js';
+import { EMPTY_SELF_SCOPE } from '../support/empty-self-scope.js';
+import { type AllActivities, createActivityCalls, createMockActivities } from './ticket-double.js';
+
+/**
+ * A test subject with one lamp, under the names that the mock reasoner uses. Policy, authority, policy decisions,
+ * approval validation and actions are real, and run on a real host with its journal. The ticket's other activities are
+ * mocks.
+ */
+export interface LampHarness {
+  readonly lamp: Lamp;
+  /** Directory that holds its commands and any traces that they leave. */
+  readonly folder: string;
+  readonly room: SubjectContext;
+  readonly activities: AllActivities;
+  policy: PolicyFile;
+  authority: Authority;
+  /** Rollback of its only action. */
+  inverse: Inverse;
+  /** Playbooks for its cause, loaded from a directory. */
+  readonly playbooks: readonly PreparedPlaybook[];
+  /** Whether the dispatcher allows any action. */
+  gateIsOpen: boolean;
+  /** Offset by which the activities' clock is ahead. */
+  aheadMs: number;
+  /** Returns the arguments of each command that ran, such as `on tikv-2`. */
+  commands(): readonly string[];
+  /** Returns the number of commands that ran. */
+  commandCount(): number;
+  close(): void;
+}
+
+const AGENT = {
+  name: 'on-call-triage',
+  version: 1,
+  sha256: 'x',
+  subject: 'tikv',
+  actions: ['start-store'],
+  looks: { apis: [], programs: [] },
+  limits: { turns: 9, looks: 9, acts: 9, tokens: 9, usd: 9, wallMs: 9 },
+  runbook: '',
+};
+
+const NO_ROLLBACK: Inverse = { kind: 'none', why: 'light harms nobody' };
+
+/** Creates the test subject. `self` returns the resources in it that belong to Medic. */
+export function createLampHarness(
+  playbooks: readonly PreparedPlaybook[] = [],
+  self: (folder: string) => SelfScope = () => EMPTY_SELF_SCOPE,
+): LampHarness {
+  const folder = mkdtempSync(join(tmpdir(), 'medic-house-'));
+  writeFileSync(join(folder, 'switch'), `#!/bin/sh\necho "$@" >> ${join(folder, 'ran')}\n`);
+  chmodSync(join(folder, 'switch'), 0o755);
+  const lamp: Lamp = { on: false, serial: 's1' };
+  const house: LampHarness = {
+    lamp,
+    folder,
+    get room() {
+      return room;
+    },
+    activities: createMockActivities(createActivityCalls()),
+    policy: { version: 1, environment: 'prod', autonomy: 'playbooks', preApproved: [] },
+    authority: EMPTY_AUTHORITY,
+    inverse: NO_ROLLBACK,
+    playbooks,
+    gateIsOpen: true,
+    aheadMs: 0,
+    commands: () => {
+      const file = join(folder, 'ran');
+      return existsSync(file) ? readFileSync(file, 'utf8').trim().split('\n') : [];
+    },
+    commandCount: () => house.commands().length,
+    close: () => rmSync(folder, { recursive: true, force: true }),
+  };
+  const room = createSubjectContext(house, folder);
+  installActivities(house, { folder, room, self: self(folder) });
+  return house;
+}
+
+function installActivities(
+  house: LampHarness,
+  { folder, room, self }: { readonly folder: string; readonly room: SubjectContext; readonly self: SelfScope },
+): void {
+  const journalDir = join(folder, 'journal');
+  const deps: PolicyDecisionDeps & { subjectContexts: Map<string, SubjectContext> } = {
+    subjectContexts: new Map([['tikv', room]]),
+    desk: { countRecentRuns: async () => 0 },
+    policy: async () => house.policy,
+    agent: async () => AGENT,
+    authority: async () => house.authority,
+    self,
+    now: () => Date.now() + house.aheadMs,
+  };
+  const { gate } = house.activities;
+  Object.assign(house.activities, {
+    ...createPolicyActivities({ ...deps, onPolicyDecision: () => {}, secrets: [] }),
+    ...createAuthoriseActivities(deps),
+    ...createActActivities({
+      ...deps,
+      journalDir,
+      httpJournal: createHttpJournal({ objects: openFolder(folder), now: Date.now }),
+      evidence: { store: createFileStore({ home: folder }), known: [] },
+    }),
+    gate: async (request) =>
+      house.gateIsOpen ? gate(request) : { granted: false, why: 'frozen', reason: 'tikv is frozen' },
+  } satisfies Partial<AllActivities>);
+}
+
+function createSubjectContext(house: LampHarness, folder: string): SubjectContext {
+  const context = createLampContext(house.lamp, folder);
+  const [switchOn] = context.subject.actions;
+  if (!switchOn) throw new Error('the lamp has no switch');
+  const action = { ...switchOn, name: 'start-store', inverse: () => house.inverse, timeoutMs: 20_000 };
+  const known = { ...context.subject, name: 'tikv', actions: [action], getParameters: () => ({ host: 'house' }) };
+  const subject = withPlaybooks(known, house.playbooks);
+  // Use a long sample interval so that the cluster state never gets too old for a policy decision, even on a slow
+  // machine.
+  return { ...context, subject, watch: { ...context.watch, sampleMs: 10_000 } } as SubjectContext;
+}
