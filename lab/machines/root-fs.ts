@@ -47,15 +47,18 @@ export const ensureRootFs = (onProgress: (what: string) => void): Promise<string
  * Returns a cached copy of the shared root file system with more Debian packages installed. Their services are not started during the
  * installation, and are disabled afterwards.
  */
-export async function ensureRootFsWith(packages: readonly string[], onProgress: (what: string) => void): Promise<string> {
+export async function ensureRootFsWith(
+  packages: readonly string[],
+  onProgress: (what: string) => void,
+): Promise<string> {
   const base = await ensureRootFs(onProgress);
   const script = buildInstallScript(packages);
   const create = async (root: string) => {
-    await system('cp', ['-a', base, root]);
+    await runSystemCommand('cp', ['-a', base, root]);
     for (const file of ['/etc/resolv.conf', '/etc/hosts'])
-      await system('cp', ['-L', '--remove-destination', file, join(root, file)]);
+      await runSystemCommand('cp', ['-L', '--remove-destination', file, join(root, file)]);
     // The namespaces end any process that a package leaves behind, and remove the /proc mount.
-    await system('unshare', [
+    await runSystemCommand('unshare', [
       '--pid',
       '--fork',
       `--mount-proc=${join(root, 'proc')}`,
@@ -66,7 +69,10 @@ export async function ensureRootFsWith(packages: readonly string[], onProgress: 
       script,
     ]);
   };
-  return provideCached(`${ROOT_FS_NAME}-${createHash('sha256').update(script).digest('hex').slice(0, 8)}`, { create, onProgress });
+  return provideCached(`${ROOT_FS_NAME}-${createHash('sha256').update(script).digest('hex').slice(0, 8)}`, {
+    create,
+    onProgress,
+  });
 }
 
 const buildInstallScript = (packages: readonly string[]): string => `set -e
