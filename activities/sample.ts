@@ -20,10 +20,11 @@ export interface SampleDeps {
  */
 export function createSampleActivities({ subjectContexts, now }: SampleDeps): Pick<QueryActivities, 'sample'> {
   return {
-    async sample({ ticket, subject, cause, concern = ALL_TARGETS }): Promise<VerificationSample> {
+    async sample({ ticket, subject, cause, since, concern = ALL_TARGETS }): Promise<VerificationSample> {
       const context = getSubjectContext(subjectContexts, getActionSubject({ ticket, subject }));
       const at = instant(now());
-      const state = await context.observer.observe('placement', getCancellationSignal(), cause);
+      const verified = { ...cause, since, targets: concern.targets };
+      const state = await context.observer.observe('placement', getCancellationSignal(), verified);
       const all = listViolations(context.subject, state, at).filter((one) =>
         isCountedAgainstRepair(context, concern, one),
       );

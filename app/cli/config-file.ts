@@ -8,6 +8,7 @@ import { contentFiles } from '../config/content.js';
 import { knownNames } from '../config/known-names.js';
 import { loadMedicConfig } from '../config/medic.js';
 import { approvalFindings } from './doctor/approvals.js';
+import { checkFindings } from './doctor/checks.js';
 import type { Screen } from './screen.js';
 
 const DEFAULT_CONFIG_FILE = 'medic.yaml';
@@ -53,5 +54,8 @@ async function loadAllConfig(path: string | null): Promise<{ readonly warnings: 
     loadAgent(agentFile, known),
   ]);
   const approvals = approvalFindings(medic).flatMap(({ state, seen }) => (state === 'fix' ? [seen] : []));
-  return { warnings: [...[medic, ...read].flatMap(({ warnings = [] }) => warnings), ...approvals] };
+  const skipped = (await checkFindings(medic.subjects, path)).flatMap(({ state, seen }) =>
+    state === 'fix' ? [`skipped because of a mistake: ${seen}`] : [],
+  );
+  return { warnings: [...[medic, ...read].flatMap(({ warnings = [] }) => warnings), ...approvals, ...skipped] };
 }

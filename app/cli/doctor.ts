@@ -18,6 +18,7 @@ import { fetchWorkerHealth } from '../worker/worker-client.js';
 import { resolveConfigFile } from './config-file.js';
 import { buildSubjectFromFlags, type DiscoveryCliOptions, parseDiscoveryTarget } from './discovery-options.js';
 import { approvalFindings } from './doctor/approvals.js';
+import { checkFindings } from './doctor/checks.js';
 import { installationFindings } from './doctor/installation.js';
 import { noSubjectFinding, subjectFindings } from './doctor/subjects.js';
 import { workflowFindings } from './doctor/workflows.js';
@@ -69,7 +70,7 @@ export async function doctor(options: DoctorOptions & DiscoveryCliOptions, scree
     ...(await playbookFindings(read.config)),
     ...(await installationFindings({ home, config: read.config, files, env: process.env, reach })),
     ...(model === undefined ? [] : [await runModelCheck(home, model)]),
-    ...(await subjectFindings(read.config.subjects, reach)),
+    ...(await subjectFindings(read.config.subjects, reach, read.path)),
     ...(reach === 'files' ? [] : await checkRunningInstance(home)),
   ];
   if (json) printJson(screen, 'doctor', findings);
@@ -104,7 +105,7 @@ async function describeTemporalCli(): Promise<string> {
 async function checkMedicConfig(
   options: DoctorOptions & DiscoveryCliOptions,
   known: KnownNames,
-): Promise<{ config: MedicConfig; findings: Finding[] }> {
+): Promise<{ config: MedicConfig; path?: string | null; findings: Finding[] }> {
   const entered = parseDiscoveryTarget('doctor', options);
   const subject = entered && (await buildSubjectFromFlags(entered.type.name, entered, 'doctor'));
   const given = (config: MedicConfig) => (subject ? { ...config, subjects: [subject] } : config);
@@ -114,9 +115,11 @@ async function checkMedicConfig(
     const isNone = !subject && config.subjects.length === 0;
     return {
       config: given(config),
+      path,
       findings: [
         ...(path === null ? [] : [ok('medic.yaml', path), ...warningsToFindings('medic.yaml', config)]),
         ...(isNone ? [noSubjectFinding(path)] : []),
+        ...(subject ? [] : await checkFindings(config.subjects, path)),
       ],
     };
   } catch (error) {

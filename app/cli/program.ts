@@ -2,6 +2,7 @@ import { Command } from '@commander-js/extra-typings';
 import { MEDIC } from '../../src/util/command-name.js';
 import { addAgentCommands } from './commands/agent.js';
 import { addChaosCommands } from './commands/chaos.js';
+import { addCheckCommands } from './commands/check.js';
 import { addCompletionCommands } from './commands/completion.js';
 import { addControlCommands } from './commands/control.js';
 import { addDecisionCommands } from './commands/decision.js';
@@ -25,7 +26,18 @@ const GROUPS: Readonly<Record<string, readonly string[]>> = {
   'Respond to a ticket:': ['decide', 'approve', 'deny', 'amend', 'patch', 'hint', 'take', 'abort', 'close', 'reset'],
   'Pause automation:': ['maintenance', 'freeze', 'unfreeze'],
   'Run Medic:': ['up', 'down', 'observe', 'worker', 'mcp', 'agent'],
-  'Set up:': ['init', 'doctor', 'identity', 'notify', 'policy', 'playbook', 'knowledge', 'route', 'completion'],
+  'Set up:': [
+    'init',
+    'doctor',
+    'identity',
+    'notify',
+    'policy',
+    'check',
+    'playbook',
+    'knowledge',
+    'route',
+    'completion',
+  ],
   'Review past tickets:': ['replay', 'whatif', 'backtest', 'prompts', 'trust', 'budget', 'export', 'import'],
   'Practise on a lab:': ['demo', 'lab', 'chaos', 'eval'],
 };
@@ -71,6 +83,7 @@ export function createProgram(deps: CommandDeps): Command {
   addReadOnlyCommands(program, deps);
   addAgentCommands(program, deps);
   addPolicyCommands(program, deps);
+  addCheckCommands(program, deps);
   addPlaybookCommands(program, deps);
   addKnowledgeCommands(program, deps);
   addPromptCommands(program, deps);

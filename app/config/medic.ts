@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs';
 import * as z from 'zod';
+import { CHECK_FIELDS } from '../../src/checks/schema.js';
 import { checkNames, type KnownNames } from '../../src/config/check-names.js';
 import { Deploys } from '../../src/config/deploys.js';
 import { resolveFilePaths } from '../../src/config/file-paths.js';
@@ -30,6 +31,8 @@ export const MedicConfigSchema = z
     knowledge: KnowledgeConfigSchema,
     tools: Tools.optional(),
     deploys: Deploys,
+    // Without subjects, these apply to the lab.
+    ...CHECK_FIELDS,
   })
   .describe('medic.yaml')
   .superRefine(checkEscalationTargets)
@@ -97,8 +100,11 @@ export function parseMedicConfig(text: YamlText, known: KnownNames = {}): MedicC
 }
 
 function listUnusedSettings(config: z.infer<typeof MedicConfigSchema>): readonly string[] {
-  const { tools, deploys = [], subjects } = config;
+  const { tools, deploys = [], subjects, checks, sources } = config;
   return [
+    ...((checks ?? sources) && subjects.length > 0
+      ? ['`checks` and `sources` at the top level apply only to a lab: move them into a subject']
+      : []),
     ...(tools && subjects.length === 0 && deploys.length === 0
       ? ['`tools` is set, but no subjects are defined to use it']
       : []),

@@ -1,5 +1,6 @@
 import { isIPv6 } from 'node:net';
 import * as z from 'zod';
+import { CHECK_FIELDS } from '../../src/checks/schema.js';
 import { formatZodIssue } from '../../src/config/issue-message.js';
 import { checkUniqueNames, shortNameSchema } from '../../src/config/name.js';
 import { Source } from '../../src/config/source.js';
@@ -78,6 +79,7 @@ const COMMON_FIELDS = {
   hosts: z.array(Host).default([]).superRefine(checkUniqueNames),
   source: Source.optional(),
   tools: Tools.optional(),
+  ...CHECK_FIELDS,
 };
 
 /** The medic.yaml settings of an existing service that are common to all subject types. */
@@ -88,6 +90,9 @@ export interface FleetSubject extends SubjectSettings {
   readonly playbooks?: string;
   /** Additional data sources for this subject. */
   readonly tools?: ToolsConfig;
+  /** The unvalidated `sources` and `checks`. `loadSubjectChecks` validates them. */
+  readonly sources?: unknown;
+  readonly checks?: unknown;
 }
 
 const [first, ...others] = await Promise.all(

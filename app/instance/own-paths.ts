@@ -8,7 +8,7 @@ import { packageRoot } from '../../src/util/package-root.js';
  */
 export const listOwnPaths = (home: string, config: string | null | undefined): string[] => [
   resolve(home),
-  ...['policies', 'agents', 'dist'].map((folder) => join(packageRoot(), folder)),
+  ...['policies', 'agents', 'checks', 'dist'].map((folder) => join(packageRoot(), folder)),
   // Anyone who can read a person's private key can approve as that person.
   resolve(process.env.MEDIC_IDENTITY || getDefaultIdentityFile(process.env, getUserHome())),
   ...(config ? [config] : []),

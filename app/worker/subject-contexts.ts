@@ -13,6 +13,7 @@ import type { TicketTimes } from '../../workflows/contract.js';
 import { openHosts } from '../config/hosts.js';
 import { attachPlaybooks } from '../config/playbooks.js';
 import type { FleetSubject } from '../config/subject.js';
+import { attachChecks } from './attach-checks.js';
 import { openJsonStore } from './json-store.js';
 import { chooseReasoner, type ReasonerDeps } from './reasoner.js';
 import type { WorkerSettings } from './settings.js';
@@ -55,25 +56,25 @@ interface OpenedSubject {
   readonly watch: WatchTimings;
 }
 
-async function openLab(dir: string, { profile, stateDir }: WorkerSettings, deps: Deps): Promise<OpenedSubject> {
+async function openLab(dir: string, settings: WorkerSettings, deps: Deps): Promise<OpenedSubject> {
+  const { profile, stateDir } = settings;
   const type = await detectLabType(dir);
   const watch = type.watch[profile];
   const found = await type.openLab(dir, { ...deps, profile });
-  const open = await attachSource(found, found.source, { ...deps, stateDir, watch });
+  const checked = await attachChecks(found, { type }, { ...deps, settings, watch });
+  const open = await attachSource(checked, found.source, { ...deps, stateDir, watch });
   return { open: await attachPlaybooks(open, { type: type.name, folder: undefined }, { ...deps, hosts: [] }), watch };
 }
 
-async function openSubject(
-  fleetSubject: FleetSubject,
-  { stateDir, profile, subjects }: WorkerSettings,
-  deps: Deps,
-): Promise<OpenedSubject> {
+async function openSubject(fleetSubject: FleetSubject, settings: WorkerSettings, deps: Deps): Promise<OpenedSubject> {
+  const { stateDir, profile, subjects } = settings;
   const type = getSubjectType(fleetSubject.type);
   const memory = openJsonStore(stateDir, `subjects/${fleetSubject.name}.json`);
   const hosts = openHosts(fleetSubject.hosts, deps.env);
   const watch = type.watch[profile];
   const found = await type.open(fleetSubject, { ...deps, profile, memory, watched: subjects.length, hosts });
-  const open = await attachSource(found, fleetSubject.source, { ...deps, stateDir, watch });
+  const checked = await attachChecks(found, { type, subject: fleetSubject }, { ...deps, settings, watch });
+  const open = await attachSource(checked, fleetSubject.source, { ...deps, stateDir, watch });
   const equipped = await attachPlaybooks(
     open,
     { type: fleetSubject.type, folder: fleetSubject.playbooks },

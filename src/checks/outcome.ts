@@ -15,6 +15,10 @@ export interface ChecksState {
   /** The role of each node that was checked, by node name. */
   readonly nodes: Readonly<Record<Target, string>>;
   readonly results: readonly RecordedCheck[];
+  /** Changes to the subject's coded checks. */
+  readonly tuned?: readonly RecordedTuning[];
+  /** The mistakes for which checks or sources were skipped. */
+  readonly mistakes?: readonly string[];
 }
 
 /** One check and its exceptions. It passed on every node that it applies to and that is not listed. */
@@ -25,9 +29,52 @@ export interface RecordedCheck {
   readonly scope?: 'cluster';
   /** If omitted, the check applies to every node. */
   readonly roles?: readonly string[];
-  readonly failing?: readonly { readonly target: Target }[];
-  readonly unknown?: readonly { readonly target: Target }[];
+  /** The title, with its placeholders. */
+  readonly title?: string;
+  /** Set if a playbook repairs the check. */
+  readonly hasRepair?: true;
+  readonly failing?: readonly RecordedFailure[];
+  /** Targets on which the condition is true, but has not been for as long as `for` requires. */
+  readonly pending?: readonly RecordedFailure[];
+  readonly unknown?: readonly RecordedUnknown[];
 }
+
+export interface RecordedFailure {
+  readonly target: Target;
+  /** The title and the shown values. */
+  readonly message: string;
+  readonly advice?: string;
+  /** Set if the condition has been true ever since Medic started, so it may have been true for much longer. */
+  readonly sinceStart?: true;
+}
+
+export interface RecordedUnknown {
+  readonly target: Target;
+  readonly reason: string;
+  /**
+   * - `waiting`: a read is in progress, or a window has too few samples.
+   * - `explained`: the source is not responding, and a coded check already fails on the same node.
+   * - `missing`: anything else.
+   */
+  readonly kind: 'waiting' | 'explained' | 'missing';
+  /** The source that could not be read, if that is the reason. */
+  readonly source?: string;
+  /** Set if the check has never had a result on this target, which is a coverage gap. */
+  readonly neverKnown?: true;
+}
+
+export interface RecordedTuning {
+  readonly id: string;
+  readonly enabled?: boolean;
+  readonly severity?: Severity;
+  /** Targets that have not failed for as long as `for` requires. */
+  readonly pending?: readonly (Target | null)[];
+  /** Set if the check has been failing ever since Medic started. */
+  readonly sinceStart?: true;
+}
+
+/** The target of a check that is evaluated once for the whole cluster. */
+export const CLUSTER: Target = 'cluster';
 
 /** Returns the results of the YAML checks in a cluster state, or `undefined` if the subject has no such checks. */
 export const getChecksState = (state: unknown): ChecksState | undefined =>

@@ -15,9 +15,20 @@ export interface ConfigIssue {
   readonly words: string;
 }
 
+/** An error that keeps the position of each problem. */
+export class ConfigError extends MedicError {
+  constructor(
+    code: ErrorCode,
+    message: string,
+    readonly issues: readonly ConfigIssue[],
+  ) {
+    super(code, message);
+  }
+}
+
 /** Combines all of a file's errors into one, with a `file:line:column message` line for each, in file order. */
 export function buildConfigError(path: string, complaints: readonly ConfigIssue[]): MedicError {
   const ordered = [...complaints].sort((a, b) => a.at.line - b.at.line || a.at.column - b.at.column);
   const lines = ordered.map(({ at, words }) => `${path}:${at.line}:${at.column}  ${words}`);
-  return new MedicError(ordered[0]?.code ?? 'MEDIC_CONFIG_INVALID', lines.join('\n'));
+  return new ConfigError(ordered[0]?.code ?? 'MEDIC_CONFIG_INVALID', lines.join('\n'), ordered);
 }

@@ -54,13 +54,21 @@ function throwUnreadable(path: string, why: string): never {
  * problem. The code is that of the first problem.
  */
 export function parseYaml<S extends z.ZodType>(text: YamlText, schema: S): z.output<S> {
-  const source = parseYamlSource(text);
+  const result = validateYaml(parseYamlSource(text), schema);
+  if ('data' in result) return result.data;
+  throw buildConfigError(text.path, result.issues);
+}
+
+/** Like `parseYaml`, for YAML that is already parsed. It returns the problems instead of throwing. */
+export function validateYaml<S extends z.ZodType>(
+  source: YamlSource,
+  schema: S,
+): { readonly data: z.output<S> } | { readonly issues: readonly ConfigIssue[] } {
   const mappings = new Map<string, MappingInfo>();
   const result = validateWithCoercion(source, (value) =>
     schema.safeParse(value, { reportInput: true, error: (issue) => formatZodIssue(issue, mappings) }),
   );
-  if ('data' in result) return result.data;
-  throw buildConfigError(text.path, toConfigIssues(result.issues, source, mappings));
+  return 'data' in result ? result : { issues: toConfigIssues(result.issues, source, mappings) };
 }
 
 function toConfigIssues(

@@ -25,6 +25,8 @@ export interface YamlSource {
   getSourceText(path: YamlPath): string | undefined;
   /** Returns the position of a value, or of its nearest ancestor if the value does not exist. */
   getPosition(path: YamlPath): Position;
+  /** Returns the position of a character within the text value at `path`. `offset` counts from 0. */
+  getTextPosition(path: YamlPath, offset: number): Position;
   /** Returns the position of a key in the mapping at `path`. */
   getKeyPosition(path: YamlPath, key: string): Position;
 }
@@ -50,6 +52,8 @@ export function parseYamlSource({ path, text: given, firstLine = 1 }: YamlText):
       return isScalar(node) ? node.source : undefined;
     },
     getPosition: (where) => at(getValueOffset(document, where)),
+    getTextPosition: (where, offset) =>
+      at(getCharacterOffset(document.getIn(where, true), text, offset) ?? getValueOffset(document, where)),
     getKeyPosition: (where, key) => at(getKeyOffset(document, where, key) ?? getValueOffset(document, where)),
   };
 }
@@ -137,6 +141,30 @@ function getValueOffset(document: Document.Parsed, path: YamlPath): number {
   const offset = isNode(node) ? node.range?.[0] : undefined;
   if (offset !== undefined) return offset;
   return path.length === 0 ? 0 : getValueOffset(document, path.slice(0, -1));
+}
+
+/** Finds a character of a scalar's value in the file, where quotes, escapes and folded lines shift it. */
+function getCharacterOffset(node: unknown, text: string, offset: number): number | undefined {
+  if (!isScalar(node) || typeof node.value !== 'string' || !node.range) return undefined;
+  const [start, end] = node.range;
+  const isBlock = node.type === 'BLOCK_FOLDED' || node.type === 'BLOCK_LITERAL';
+  let next = isBlock ? text.indexOf('\n', start) : start + (node.type === 'PLAIN' ? 0 : 1);
+  for (const character of node.value.slice(0, offset + 1).replace(/\s/g, '')) {
+    next = text.indexOf(character, next) + 1;
+    if (next === 0 || next > end) return undefined;
+  }
+  return Math.max(start, next - 1);
+}
+
+/** Returns the part of a document at `root`, with paths relative to it. */
+export function selectYaml(source: YamlSource, root: YamlPath): YamlSource {
+  return {
+    value: root.reduce((holder, key) => (holder as Record<PropertyKey, unknown> | null)?.[key], source.value),
+    getSourceText: (path) => source.getSourceText([...root, ...path]),
+    getPosition: (path) => source.getPosition([...root, ...path]),
+    getTextPosition: (path, offset) => source.getTextPosition([...root, ...path], offset),
+    getKeyPosition: (path, key) => source.getKeyPosition([...root, ...path], key),
+  };
 }
 
 function getKeyOffset(document: Document.Parsed, path: YamlPath, key: string): number | undefined {

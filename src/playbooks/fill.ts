@@ -40,7 +40,7 @@ function validateValue(value: string, { type, min = -Infinity, max = Infinity }:
   return Number(value) >= min && Number(value) <= max ? null : `is ${value}, but must be between ${min} and ${max}`;
 }
 
-const PLACEHOLDER = /\{\{\s*([a-zA-Z]\w*)\s*\}\}/g;
+export const PLACEHOLDER = /\{\{\s*([a-zA-Z]\w*)\s*\}\}/g;
 
 /** Returns the placeholder names between `{{` and `}}`. */
 export const listPlaceholders = (text: string): readonly string[] =>

@@ -77,7 +77,7 @@ function buildNewRevisionCandidate(
         against: [stateId],
         because: `the problem began at ${since}, while ${good} was still running`,
       };
-    const other = others.find((one) => one.assess(facts).status === 'supported');
+    const other = others.find((one) => !one.isSymptom && one.assess(facts).status === 'supported');
     if (other)
       return { ...buildOpenAssessment(`${other.cause.class} explains the problem`), confidence: 0.2, for: [id] };
     const because = `the problem began after ${now} was deployed, and nothing else explains it; ${good} was healthy`;

@@ -1,4 +1,4 @@
-import { isFullyEvaluated } from '../domain/monitor/violation.js';
+import { allowsRecovery } from '../domain/monitor/violation.js';
 import type { WatchTimings } from '../domain/profile.js';
 import { EMPTY_OUTCOME, type Host } from '../host/host.js';
 import { createOwnHost, OWN_HOST } from '../host/own-host.js';
@@ -73,5 +73,5 @@ const observeWithDeploys =
 function isSubjectHealthy({ checks: invariants }: Subject<unknown>, state: unknown): boolean | null {
   const checks = invariants.filter(({ use }) => use === 'files').map((healthCheck) => healthCheck.check(state));
   if (checks.some(({ broken }) => broken.length > 0)) return false;
-  return checks.every(isFullyEvaluated) ? true : null;
+  return checks.every(allowsRecovery) ? true : null;
 }

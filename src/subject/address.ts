@@ -20,6 +20,12 @@ export function formatAddress({ host, port }: Address): string {
   return port === '' ? shown : `${shown}:${port}`;
 }
 
+/** Returns the placeholders that describe a node's address, for the sources of checks. */
+export function getAddressParameters(address: string): Record<'address' | 'hostname' | 'port', string> {
+  const { host: hostname, port } = parseAddress(address);
+  return { address, hostname, port };
+}
+
 const WILDCARDS = ['', '*', '0.0.0.0', '::', '0:0:0:0:0:0:0:0'];
 const isLoopback = (host: string): boolean => /^(127\.|::1$|localhost$)/.test(host);
 

@@ -33,6 +33,8 @@ export interface CandidateCause<P> {
   readonly repair?: RepairPlan;
   /** True if the current state is needed for now, so that no playbook changes it either. */
   readonly isNeeded?: boolean;
+  /** Set if the candidate only restates a failing check, so that it does not rule out a deploy as the cause. */
+  readonly isSymptom?: true;
   /** The way the ticket ends if this cause is confirmed and needs no repair. */
   readonly outcome?: CandidateOutcome;
 }

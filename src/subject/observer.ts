@@ -1,11 +1,20 @@
 import type { Cause } from '../domain/diagnosis/cause.js';
 import type { Call } from '../domain/diagnosis/query.js';
+import type { Instant, Target } from '../domain/ids.js';
 
 /**
  * Level of detail of an observation. `vitals` has the cheap facts collected in every sample. `placement` adds data
  * placement and readings from hosts that are not polled continuously, and is used only for tickets.
  */
 export type ObservationTier = 'vitals' | 'placement';
+
+/** The cause whose repair a sample verifies. */
+export interface CauseUnderVerification extends Cause {
+  /** When the repair's last step started. It is the same in all samples of one verification. */
+  readonly since?: Instant;
+  /** The other targets of the ticket. */
+  readonly targets?: readonly Target[];
+}
 
 /** The observer, which is the part of a subject that has side effects. */
 export interface SubjectObserver<P> {
@@ -16,7 +25,7 @@ export interface SubjectObserver<P> {
    * @param proving - Set if the sample verifies that this cause is gone. Hosts that are irrelevant to it can be
    *   skipped.
    */
-  observe(tier: ObservationTier, signal?: AbortSignal, proving?: Cause): Promise<P>;
+  observe(tier: ObservationTier, signal?: AbortSignal, proving?: CauseUnderVerification): Promise<P>;
   /** Sends an HTTP call that is read-only or that policy has allowed. The endpoint comes from the inventory. */
   http(call: Extract<Call, { kind: 'http' }>, signal?: AbortSignal): Promise<HttpResult>;
   close(): Promise<void>;

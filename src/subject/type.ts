@@ -1,4 +1,5 @@
 import type * as z from 'zod';
+import type { CheckSupport } from '../checks/definition.js';
 import type { Patch } from '../domain/approval/patch.js';
 import type { Call } from '../domain/diagnosis/query.js';
 import type { Target } from '../domain/ids.js';
@@ -25,6 +26,12 @@ export interface KnownType {
   readonly watch: Readonly<Record<ProfileName, WatchTimings>>;
   /** Returns the knowledge about this service that applies wherever it runs, in the form used for a lab. */
   describe(): Promise<Subject<unknown>>;
+  /**
+   * Returns what the type offers to checks that are defined in YAML.
+   *
+   * @param settings - The subject's entry in medic.yaml. It is omitted for a lab.
+   */
+  checkSupport?(settings?: SubjectSettings): Promise<CheckSupport>;
   /**
    * Opens a subject from one recorded cluster state, for a what-if run. `replaceClusterState` is the value that its
    * observer returned.

@@ -132,7 +132,8 @@ export function parsePromValues(body: string): readonly number[] | null {
   return numbers.length > 0 ? numbers : null;
 }
 
-function parseResponseData(body: string): z.infer<typeof ResponseSchema>['data'] | null {
+/** Returns the `data` of a query response, or `null` if the body is not such a response. */
+export function parseResponseData(body: string): z.infer<typeof ResponseSchema>['data'] | null {
   try {
     return ResponseSchema.parse(JSON.parse(body)).data;
   } catch {

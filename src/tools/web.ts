@@ -18,6 +18,10 @@ export interface WebRequest {
   /** Headers to send in addition to the authentication headers. */
   readonly headers?: Readonly<Record<string, string>>;
   readonly signal?: AbortSignal;
+  /** @default 10 seconds */
+  readonly timeoutMs?: number;
+  /** The limit on the size of the response, after decompression. @default 1 MiB */
+  readonly maxBytes?: number;
 }
 
 /**
@@ -27,11 +31,11 @@ export interface WebRequest {
 export async function requestWebTool(
   tool: WebTool,
   env: Env,
-  { path, headers, signal }: WebRequest,
+  { path, headers, signal, timeoutMs = REQUEST_TIMEOUT_MS, maxBytes = MAX_RESPONSE_BYTES }: WebRequest,
 ): Promise<HttpResult> {
   const timeout = new AbortController();
   const late = timeout.signal;
-  const cancelTimeout = startTimeout(() => timeout.abort(), REQUEST_TIMEOUT_MS);
+  const cancelTimeout = startTimeout(() => timeout.abort(), timeoutMs);
   let agent: Agent | undefined;
   try {
     const { serverName: servername, ...sources } = tool.tls ?? {};
@@ -43,9 +47,9 @@ export async function requestWebTool(
       redirect: 'manual',
       signal: signal ? AbortSignal.any([signal, late]) : late,
     });
-    return { status: answer.status, body: await readBody(answer.body), node: null };
+    return { status: answer.status, body: await readBody(answer.body, maxBytes), node: null };
   } catch (error) {
-    const why = late.aborted ? `no response within ${REQUEST_TIMEOUT_MS / 1000} s` : describeFetchError(error as Error);
+    const why = late.aborted ? `no response within ${timeoutMs / 1000} s` : describeFetchError(error as Error);
     return { status: null, body: '', failure: why, node: null };
   } finally {
     cancelTimeout();
@@ -63,14 +67,13 @@ async function buildAuthHeaders({ token, user, password }: WebTool, env: Env): P
   return { authorization: `Basic ${pair.toString('base64')}` };
 }
 
-async function readBody(body: AsyncIterable<Uint8Array> | null): Promise<string> {
+async function readBody(body: AsyncIterable<Uint8Array> | null, maxBytes: number): Promise<string> {
   const chunks: Uint8Array[] = [];
   let bytes = 0;
   for await (const chunk of body ?? []) {
     chunks.push(chunk);
     bytes += chunk.length;
-    if (bytes > MAX_RESPONSE_BYTES)
-      throw new Error(`the response is larger than ${MAX_RESPONSE_BYTES / 1024 ** 2} MiB: narrow the query`);
+    if (bytes > maxBytes) throw new Error(`the response is larger than ${maxBytes / 1024 ** 2} MiB: narrow the query`);
   }
   return Buffer.concat(chunks).toString();
 }

@@ -13,6 +13,7 @@ import { createResponseDescriber } from './rules/describe-response.js';
 import { maskResponse } from './rules/mask-response.js';
 import { getInitialQueries, RULES, RULES_VERSION } from './rules.js';
 import { getIdentityFacts } from './state/identity.js';
+import { listRedisNodes } from './state/nodes.js';
 import { buildQuorumState } from './state/quorum-state.js';
 import { listMissingRedisSources } from './state/sources.js';
 import { summarizeRedisState } from './state/summary.js';
@@ -45,6 +46,7 @@ export function createRedisSubject(name: string, manager: ProcessManager): Subje
     rulesVersion: RULES_VERSION,
     quorum: buildQuorumState,
     identity: getIdentityFacts,
+    nodes: listRedisNodes,
     getParameters: getPlaybookParameters,
     checkAliases: () => [
       { check: 'answers' },

@@ -19,6 +19,7 @@ export const REDIS_TYPE: SubjectType<RedisSettings> = {
   ],
   onboarding: async () => (await import('./onboarding.js')).REDIS_ONBOARDING,
   describe: async () => (await import('./lab.js')).REDIS,
+  checkSupport: async () => (await import('./check-support.js')).REDIS_CHECK_SUPPORT,
   open: async (settings, deps) => (await import('./open/service.js')).openRedis(settings, deps),
   rules: async (settings, memory) => (await import('./open/offline.js')).loadOfflineRules(settings, memory),
   openRecorded: async (state) => (await import('./open/recorded.js')).openRecorded(state as RedisState),

@@ -13,6 +13,9 @@ export const SERVICE_TYPE: SubjectType<ServiceSettings> = {
   validate: validateService,
   onboarding: async () => (await import('./onboarding.js')).SERVICE_ONBOARDING,
   describe: async () => (await import('./subject.js')).createServiceSubject({ name: 'service', minUp: 0, nodes: [] }),
+  checkSupport: async (settings?: ServiceSettings) => ({
+    roles: [...new Set(settings?.nodes?.map(({ role = 'node' }) => role) ?? ['node'])],
+  }),
   open: async (settings, deps) => (await import('./open.js')).openService(settings, deps),
   rules: async (settings) => (await import('./open.js')).loadOfflineRules(settings),
   openRecorded: async (state) => (await import('./open.js')).openRecorded(state as ServiceState),

@@ -17,6 +17,7 @@ import { summarizeClients } from './state/clients.js';
 import { DEFAULT_SETTINGS_CHECK } from './state/default-settings.js';
 import { listExpectations } from './state/expectations.js';
 import { getIdentityFacts } from './state/identity.js';
+import { listTikvNodes } from './state/nodes.js';
 import { buildQuorumState } from './state/quorum-state.js';
 import { listMissingTikvSources } from './state/sources.js';
 import { summarizeTikvState } from './state/summary.js';
@@ -73,6 +74,7 @@ export function createTikvSubject(deployment: TikvDeployment): Subject<TikvState
     rulesVersion: RULES_VERSION,
     quorum: buildQuorumState,
     identity: getIdentityFacts,
+    nodes: listTikvNodes,
     getParameters: getPlaybookParameters,
     checkAliases: ({ vitals }, target) =>
       vitals.pd.some((member) => member.name === target)

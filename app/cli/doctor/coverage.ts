@@ -1,21 +1,27 @@
+import { openChecks } from '../../../src/checks/open.js';
 import { type Finding, fix, ok } from '../../../src/domain/finding.js';
 import { listMissingSources } from '../../../src/subject/coverage.js';
 import type { OpenSubject } from '../../../src/subject/type.js';
 import { getSubjectType } from '../../../subjects/registry.js';
+import { loadSubjectChecks, OFFLINE_SELF } from '../../config/checks.js';
 import { openHosts } from '../../config/hosts.js';
 import type { FleetSubject } from '../../config/subject.js';
 
 /** Takes one sample as the worker would, and reports the checks and sources that gave no result. */
-export async function coverageFinding(subject: FleetSubject): Promise<Finding> {
+export async function coverageFinding(subject: FleetSubject, configFile: string | null): Promise<Finding> {
   const { env } = process;
-  const open = await getSubjectType(subject.type).open(subject, {
-    profile: 'real',
-    hosts: openHosts(subject.hosts, env),
-    env,
-    memory: { read: async () => null, write: async () => {} },
-    warn: () => {},
-    now: Date.now,
-    isOnDemand: true,
+  const type = getSubjectType(subject.type);
+  const memory = { read: async () => null, write: async () => {} };
+  const deps = { env, memory, warn: () => {}, now: Date.now, isOnDemand: true } as const;
+  // Mistakes have their own findings.
+  const checks = { ...(await loadSubjectChecks({ type, subject }, configFile)), mistakes: [] };
+  const found = await type.open(subject, { ...deps, profile: 'real', hosts: openHosts(subject.hosts, env) });
+  const open = await openChecks(found, checks, {
+    ...deps,
+    watch: type.watch.real,
+    repairable: new Set(),
+    prometheus: subject.tools?.prometheus,
+    self: OFFLINE_SELF,
   });
   try {
     return describeCoverage(open, await open.observer.observe('vitals'));

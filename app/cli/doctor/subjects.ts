@@ -9,10 +9,14 @@ import { sourceFindings } from './source.js';
 import { toolFindings } from './tools.js';
 
 /** Checks each subject and its hosts. Offline mode checks only the credentials. */
-export async function subjectFindings(subjects: readonly FleetSubject[], reach: CheckScope): Promise<Finding[]> {
+export async function subjectFindings(
+  subjects: readonly FleetSubject[],
+  reach: CheckScope,
+  configFile: string | null = null,
+): Promise<Finding[]> {
   const each = await Promise.all(
     subjects.map(async (subject) => [
-      ...(reach === 'files' ? [await credentialsFinding(subject)] : await checkSubject(subject)),
+      ...(reach === 'files' ? [await credentialsFinding(subject)] : await checkSubject(subject, configFile)),
       ...(await sourceFindings(subject, reach)),
       ...(reach === 'files' ? [] : await toolFindings(subject)),
     ]),
@@ -36,7 +40,7 @@ const credentialsFinding = (subject: FleetSubject): Promise<Finding> =>
     return 'certificates and tokens are readable';
   });
 
-async function checkSubject(subject: FleetSubject): Promise<readonly Finding[]> {
+async function checkSubject(subject: FleetSubject, configFile: string | null): Promise<readonly Finding[]> {
   const { env } = process;
   const onboarding = await loadOnboarding(subject.type);
   const hosts = onboarding.listHosts?.(subject) ?? subject.hosts;
@@ -47,5 +51,5 @@ async function checkSubject(subject: FleetSubject): Promise<readonly Finding[]> 
   ]);
   // A service that cannot be read is already reported, and a second attempt would only wait for the same timeouts.
   const isReadable = service.some(({ state }) => state === 'ok');
-  return [...service, ...(isReadable ? [await coverageFinding(subject)] : []), ...ofHosts, ...ofNodes];
+  return [...service, ...(isReadable ? [await coverageFinding(subject, configFile)] : []), ...ofHosts, ...ofNodes];
 }

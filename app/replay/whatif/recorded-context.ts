@@ -1,4 +1,6 @@
 import type { SubjectContext } from '../../../activities/subject-context.js';
+import { getChecksState } from '../../../src/checks/outcome.js';
+import { withChecks } from '../../../src/checks/subject.js';
 import type { Reasoner } from '../../../src/reasoner/reasoner.js';
 import type { WithDeploymentState } from '../../../src/source/deployed.js';
 import { withSource } from '../../../src/source/subject.js';
@@ -23,7 +25,9 @@ export async function openRecordedContext({
   const type = inferSubjectType(service);
   const seen: WithDeploymentState = JSON.parse(picture);
   const open = await type.openRecorded(seen);
-  const subject = seen.deployed ? withSource(open.subject, seen.deployed.source.deploy) : open.subject;
+  const checks = getChecksState(seen);
+  const checked = checks ? withChecks(open.subject, checks) : open.subject;
+  const subject = seen.deployed ? withSource(checked, seen.deployed.source.deploy) : checked;
   return {
     ...open,
     subject: await withBuiltInPlaybooks(subject, type.name),

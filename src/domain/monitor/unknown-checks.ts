@@ -59,8 +59,9 @@ export function trackUnknownChecks(
 ): { readonly histories: CheckHistories; readonly violations: readonly Violation[] } {
   const histories: Record<string, CheckHistory> = {};
   const violations: Violation[] = [];
+  const results = new Map(input.checks.map((check) => [check.invariant, check]));
   for (const definition of input.definitions) {
-    const check = input.checks.find(({ invariant }) => invariant === definition.name);
+    const check = results.get(definition.name);
     if (!check) continue;
     const history = before[definition.name] ?? NO_HISTORY;
     const outage = nextOutage(history, { definition, check }, input);

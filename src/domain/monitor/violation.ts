@@ -39,6 +39,8 @@ export interface CheckResult {
   readonly late?: true;
   /** Everything that is unknown here needs a source that Medic has no access to. This is a coverage gap, not a failure. */
   readonly unavailable?: true;
+  /** The check has never had a result, so it cannot be the reason for any ticket. */
+  readonly neverKnown?: true;
   /**
    * Time at which the underlying facts were reported. A repeated timestamp means a cached response, which is not a new
    * sample. If omitted, the facts are current.
@@ -48,6 +50,10 @@ export interface CheckResult {
 
 /** Checks whether every target was evaluated. Only then does an empty `broken` mean that the health check passes. */
 export const isFullyEvaluated = ({ known, unjudged = [] }: CheckResult): boolean => known && unjudged.length === 0;
+
+/** Checks whether a result lets Medic conclude that an incident is over. */
+export const allowsRecovery = (check: CheckResult): boolean =>
+  check.neverKnown === true || (isFullyEvaluated(check) && check.broken.length === 0);
 
 export interface CheckFailure {
   readonly target: Target | null;

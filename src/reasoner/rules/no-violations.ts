@@ -1,7 +1,7 @@
 import { hasIntermittentCause } from '../../domain/diagnosis/hypotheses.js';
 import type { NextStep } from '../../domain/diagnosis/next-step.js';
 import type { ReasonerInput } from '../../domain/diagnosis/reasoner-input.js';
-import { isFullyEvaluated } from '../../domain/monitor/violation.js';
+import { allowsRecovery, isFullyEvaluated } from '../../domain/monitor/violation.js';
 import type { HealthCheck } from '../../subject/health-check.js';
 import { hasActed } from './has-acted.js';
 import type { Hypotheses } from './hypotheses.js';
@@ -21,7 +21,7 @@ export interface RecoveryInput<P> {
 export function concludeIfHealthy<P>({ digest, checks, picture }: RecoveryInput<P>): NextStep | null {
   if (digest.violations.length > 0 || hasActed(digest) || hasIntermittentCause(digest.board)) return null;
   const ticketingResults = checks.filter(({ use }) => use === 'files').map((healthCheck) => healthCheck.check(picture));
-  const isHealthy = ticketingResults.every((check) => isFullyEvaluated(check) && check.broken.length === 0);
+  const isHealthy = ticketingResults.every(allowsRecovery);
   if (!isHealthy) return null;
   const gone = digest.cleared.map(({ violation }) => violation.message).join('; ');
   const { evidence, lines } = digest.picture;

@@ -1,6 +1,6 @@
+import { parseInfoFields } from '../../../src/domain/text/redis-info.js';
 import { resolveReachableAddress } from '../../../src/subject/address.js';
 import type { ClusterNode, ClusterState } from '../state.js';
-import { parseInfoFields } from './info.js';
 
 const SLOT_COUNT = 16_384;
 

@@ -1,11 +1,6 @@
+import type { InfoFields } from '../../../src/domain/text/redis-info.js';
 import { formatAddress, resolveReachableAddress } from '../../../src/subject/address.js';
 import { type Counts, type PrimaryLink, REFUSALS, type ReplicaLink, type ServerInfo } from '../state.js';
-
-/** The fields of `INFO` from all sections. */
-export type InfoFields = ReadonlyMap<string, string>;
-
-export const parseInfoFields = (text: string): InfoFields =>
-  new Map([...text.matchAll(/^([^#:\r\n][^:\r\n]*):(.*?)\r?$/gm)].map(([, name = '', value = '']) => [name, value]));
 
 /** Returns the server mode. Valkey 9 uses a different field name. */
 export const getServerMode = (info: InfoFields): string =>

@@ -1,0 +1,52 @@
+import { relative } from 'node:path';
+import { formatAge } from '../../../src/domain/text/age.js';
+import { EXIT } from '../exit-codes.js';
+import { printJson, type Screen } from '../screen.js';
+import { printTable } from '../table.js';
+import { type CheckOptions, listMistakes, loadChosenChecks, type SubjectChecks } from './load.js';
+
+/** Implements `medic check list`. Exits with 3 if a file has a mistake. */
+export async function listChecks(options: CheckOptions, screen: Screen): Promise<number> {
+  const loaded = await loadChosenChecks(options, screen);
+  const checks = (await Promise.all(loaded.map(describeChecks))).flat();
+  const mistakes = listMistakes(loaded);
+  if (options.json) printJson(screen, 'checks', { checks, mistakes });
+  else
+    printTable(screen, {
+      heads: ['SUBJECT', 'CHECK', 'SEVERITY', 'FOR', 'FROM', 'TITLE'],
+      cut: ['FROM'],
+      rows: checks.map(({ subject, id, enabled, severity, forMs, from, title, params }) => [
+        subject,
+        id,
+        enabled ? (severity ?? 'default') : 'disabled',
+        forMs === 0 ? '-' : formatAge(forMs),
+        from.startsWith('/') ? relative('.', from) : from,
+        [title, ...Object.entries(params).map(([name, value]) => `[${name}: ${JSON.stringify(value)}]`)].join(' '),
+      ]),
+    });
+  return mistakes.length > 0 ? EXIT.findings : EXIT.ok;
+}
+
+async function describeChecks({ name: subject, owner, set }: SubjectChecks) {
+  const coded = (await owner.type.describe()).checks.map(({ name: id, title, use }) => {
+    const { enabled = true, severity, forMs = 0 } = set.tunings.find((tuning) => tuning.id === id) ?? {};
+    // A coded check chooses the severity of each failure itself.
+    const shownSeverity = severity ?? (use === 'evidence' ? 'info' : null);
+    return {
+      subject,
+      id,
+      title,
+      enabled,
+      severity: shownSeverity,
+      forMs,
+      from: 'built-in',
+      roles: null,
+      params: {},
+      when: null,
+    };
+  });
+  const written = set.checks.map(({ id, title, enabled, severity, forMs, origin, roles = null, params, when }) => {
+    return { subject, id, title, enabled, severity, forMs, from: origin, roles, params, when: when.text };
+  });
+  return [...coded, ...written];
+}

@@ -1,0 +1,134 @@
+import { existsSync } from 'node:fs';
+import { writeFile } from 'node:fs/promises';
+import { setTimeout as pause } from 'node:timers/promises';
+import { stringify } from 'yaml';
+import { type Check, listEnabledChecks } from '../../../src/checks/definition.js';
+import { createEvaluator, type Evaluation } from '../../../src/checks/evaluator.js';
+import { suggestName } from '../../../src/checks/expression/translation.js';
+import { describeEvaluation, listShownValues } from '../../../src/checks/record.js';
+import { createSampleRecorder } from '../../../src/checks/sample-recorder.js';
+import { planSources } from '../../../src/checks/sources/plan.js';
+import { MedicError } from '../../../src/domain/errors.js';
+import { EXIT } from '../exit-codes.js';
+import { printJson, type Screen } from '../screen.js';
+import { printTable } from '../table.js';
+import {
+  type CheckOptions,
+  type LiveSubject,
+  listMistakes,
+  loadChosenChecks,
+  type SubjectChecks,
+  withLiveSubject,
+} from './load.js';
+
+interface RunOptions extends CheckOptions {
+  readonly node?: string;
+  readonly samples?: number;
+  /** In milliseconds. */
+  readonly interval?: number;
+  readonly save?: string;
+}
+
+const DEFAULT_INTERVAL_MS = 5_000;
+
+/** Implements `medic check run`. It reports whether each condition is true now, without waiting for `for`. */
+export async function runChecks(id: string | undefined, options: RunOptions, screen: Screen): Promise<number> {
+  if (options.save !== undefined && existsSync(options.save))
+    throw new MedicError('MEDIC_USAGE', `${options.save} already exists`, 'Choose another file for --save.');
+  const loaded = await loadChosenChecks(options, screen);
+  const mistakes = listMistakes(loaded);
+  const chosen = loaded
+    .map((one) => ({
+      ...one,
+      checks: id === undefined ? listEnabledChecks(one.set) : one.set.checks.filter((check) => check.id === id),
+    }))
+    .filter(({ checks }) => checks.length > 0);
+  if (chosen.length === 0 && mistakes.length === 0) throw noChecksError(id, loaded);
+  const runs = await Promise.all(chosen.map((subject) => runSubject(subject, options, screen)));
+  const results = runs.flatMap((run) => run.results).filter(({ target }) => (options.node ?? target) === target);
+  if (options.node !== undefined && results.length === 0 && chosen.length > 0) {
+    const targets = [...new Set(runs.flatMap((run) => run.results.map(({ target }) => target)))];
+    throw new MedicError('MEDIC_USAGE', `no check covers the node ${options.node}`, suggestName(options.node, targets));
+  }
+  if (options.json) printJson(screen, 'check-run', { results, mistakes });
+  else if (results.length > 0)
+    printTable(screen, {
+      heads: ['SUBJECT', 'CHECK', 'NODE', 'VERDICT', 'VALUES'],
+      rows: results.map(({ subject, check, target, verdict, details }) => [subject, check, target, verdict, details]),
+    });
+  if (options.save !== undefined && runs.length > 0)
+    await saveTests(
+      options.save,
+      runs.map(({ test }) => test),
+      screen,
+    );
+  if (results.some(({ isUnreachable }) => isUnreachable)) return EXIT.connection;
+  return mistakes.length > 0 || results.some(({ verdict }) => verdict !== 'passing') ? EXIT.findings : EXIT.ok;
+}
+
+function noChecksError(id: string | undefined, loaded: readonly SubjectChecks[]): MedicError {
+  if (id === undefined)
+    return new MedicError('MEDIC_USAGE', 'there are no YAML checks to run', 'docs/checks.md shows how to add one.');
+  const ids = loaded.flatMap(({ set }) => set.checks.map((check) => check.id));
+  return new MedicError('MEDIC_USAGE', `there is no YAML check named ${id}`, suggestName(id, ids));
+}
+
+const hasWindow = ({ when, show }: Check): boolean =>
+  [when, ...show].some(({ terms }) => terms.some(({ windowMs }) => windowMs > 0));
+
+function runSubject(
+  subject: SubjectChecks & { readonly checks: readonly Check[] },
+  options: RunOptions,
+  screen: Screen,
+) {
+  const { name, set, checks } = subject;
+  const { samples = checks.some(hasWindow) ? 2 : 1, interval = DEFAULT_INTERVAL_MS, home } = options;
+  const plan = planSources(set, checks);
+  if (samples > 1) screen.err(`${name}: taking ${samples} samples, ${interval / 1000} s apart`);
+  return withLiveSubject(subject, { home, plan, screen }, async (live) => {
+    const evaluator = createEvaluator({ ignoresFor: true, suggestsNames: true });
+    const recorder = createSampleRecorder({ subject: name, set, checks, plan, redactor: live.redactor });
+    for (let sample = 1; ; sample++) {
+      await live.observe();
+      await live.readAll();
+      const round = live.sampler.getRound();
+      if (options.save !== undefined) recorder.add(round);
+      const results = checks.flatMap((check) =>
+        describeResults({ name, check }, evaluator.evaluate(check, round), live),
+      );
+      if (sample === samples) return { results, test: recorder.getTest() };
+      await pause(interval);
+    }
+  });
+}
+
+function describeResults(
+  { name: subject, check: { id: check, roles } }: { readonly name: string; readonly check: Check },
+  evaluations: readonly Evaluation[],
+  { redactor, sampler }: LiveSubject,
+) {
+  if (evaluations.length === 0) {
+    const isUnreachable = sampler.getRound().nodes.length === 0;
+    const details = isUnreachable ? 'no nodes were found' : `no node has the role ${roles?.join(' or ')}`;
+    return [{ subject, check, target: '-', verdict: 'unknown' as const, details, values: [], isUnreachable }];
+  }
+  return evaluations.map((evaluation) => ({
+    subject,
+    check,
+    target: evaluation.target,
+    verdict: evaluation.verdict,
+    details: describeEvaluation(evaluation, redactor),
+    values: listShownValues(evaluation, redactor),
+    isUnreachable: evaluation.unknown?.kind === 'failed',
+  }));
+}
+
+async function saveTests(file: string, tests: readonly unknown[], screen: Screen): Promise<void> {
+  await writeFile(file, stringify({ tests }, { lineWidth: 0, aliasDuplicateObjects: false }), {
+    flag: 'wx',
+    mode: 0o600,
+  }).catch((error: Error) => {
+    throw new MedicError('MEDIC_USAGE', `cannot write ${file}: ${error.message}`, 'Choose another file for --save.');
+  });
+  screen.err(`Saved the samples to ${file}. Read the file before you commit it, because it contains the responses.`);
+}

@@ -1,0 +1,83 @@
+import { findVariant } from '../../../src/checks/definition.js';
+import { suggestName } from '../../../src/checks/expression/translation.js';
+import { listValues } from '../../../src/checks/list-values.js';
+import { EVERYTHING } from '../../../src/checks/sources/parse-body.js';
+import { MedicError } from '../../../src/domain/errors.js';
+import type { SubjectNode } from '../../../src/subject/capabilities/nodes.js';
+import { EXIT } from '../exit-codes.js';
+import { printJson, type Screen } from '../screen.js';
+import {
+  type CheckOptions,
+  type LiveSubject,
+  listMistakes,
+  loadChosenChecks,
+  type SubjectChecks,
+  withLiveSubject,
+} from './load.js';
+
+interface ValuesOptions extends CheckOptions {
+  readonly node?: string;
+}
+
+/** Implements `medic check values`. Exits with 4 if a source cannot be read. */
+export async function showValues(text: string | undefined, options: ValuesOptions, screen: Screen): Promise<number> {
+  const loaded = await loadChosenChecks(options, screen);
+  const found = await Promise.all(loaded.map((subject) => readValues(subject, options, screen)));
+  const names = found.flatMap((one) => one.names);
+  if (options.node !== undefined && !names.includes(options.node))
+    throw new MedicError('MEDIC_USAGE', `there is no node named ${options.node}`, suggestName(options.node, names));
+  const normalize = (name: string) => name.toLowerCase().replaceAll('-', '_');
+  const sources = found
+    .flatMap((one) => one.sources)
+    .map((source) => ({
+      ...source,
+      values: source.values.filter(({ expression }) => normalize(expression).includes(normalize(text ?? ''))),
+    }));
+  if (options.json) printJson(screen, 'check-values', sources);
+  for (const { subject, node, role, source, problem, values } of sources) {
+    const where = node === null ? subject : `${subject} ${node} (role ${role})`;
+    if (problem !== null) screen.err(`${where}: cannot read ${source}: ${problem}`);
+    if (options.json || values.length === 0) continue;
+    screen.out(screen.paint.bold(`# ${source} of ${where}`));
+    for (const { expression, value } of values) screen.out(`${expression} = ${value}`);
+  }
+  if (sources.every(({ values }) => values.length === 0))
+    screen.err(text === undefined ? 'There are no values.' : `No value's name contains ${text}.`);
+  if (sources.some(({ problem }) => problem !== null)) return EXIT.connection;
+  return listMistakes(loaded).length > 0 ? EXIT.findings : EXIT.ok;
+}
+
+function readValues(subject: SubjectChecks, { home, node: chosen }: ValuesOptions, screen: Screen) {
+  const all = [...subject.set.sources.values()];
+  const plan = all.map((source) => ({ source, ...EVERYTHING }));
+  return withLiveSubject(subject, { home, plan, screen }, async (live) => {
+    await live.observe();
+    const { nodes } = live.sampler.getRound();
+    const isShown = (node: SubjectNode) =>
+      chosen === undefined ? nodes.find(({ role }) => role === node.role) === node : node.name === chosen;
+    const shown = nodes.filter(isShown);
+    await live.readAll(shown);
+    const sources = [null, ...shown].flatMap((node) =>
+      all
+        .filter((source) => (source.scope === 'node') === (node !== null) && findVariant(source, node))
+        .map(({ name }) => ({
+          subject: subject.name,
+          node: node?.name ?? null,
+          role: node?.role ?? null,
+          ...describeSource(name, node, live),
+        })),
+    );
+    return { sources, names: nodes.map(({ name }) => name) };
+  });
+}
+
+function describeSource(source: string, node: SubjectNode | null, { sampler, redactor }: LiveSubject) {
+  const reading = sampler.getRound().getReading(source, node);
+  if (reading.kind !== 'response') return { source, problem: redactor.redact(reading.reason), values: [] };
+  const { value, problem } = reading;
+  return {
+    source,
+    problem: problem === undefined ? null : redactor.redact(problem),
+    values: value === undefined ? [] : listValues(source, value, redactor),
+  };
+}

@@ -1,0 +1,69 @@
+import { Option } from '@commander-js/extra-typings';
+import {
+  type CommandDeps,
+  configOption,
+  homeOption,
+  integerParser,
+  jsonOption,
+  type ParentCommand,
+  parseDurationOption,
+} from './options.js';
+
+const subjectOption = () => new Option('--subject <name>', 'Only this subject of medic.yaml');
+const nodeOption = () => new Option('--node <name>', 'Only this node');
+
+/** Registers `check list`, `run`, `values` and `test`. */
+export function addCheckCommands(parent: ParentCommand, { screen, done }: CommandDeps): void {
+  const check = parent.command('check').description('List, try and test health checks, including your own');
+  check
+    .command('list')
+    .description('List the checks of each subject, and report mistakes in their files')
+    .addOption(subjectOption())
+    .addOption(configOption())
+    .addOption(homeOption())
+    .addOption(jsonOption())
+    .action(async (options) => {
+      const { listChecks } = await import('../check/list.js');
+      done(await listChecks(options, screen));
+    });
+  check
+    .command('run [id]')
+    .description('Evaluate the YAML checks now, and print their values')
+    .addOption(subjectOption())
+    .addOption(nodeOption())
+    .option('--samples <n>', 'Number of samples (default: 1, or 2 if a check has a window)', integerParser(1, 1_000))
+    .option('--interval <duration>', 'Time between samples (default: 5s)', parseDurationOption)
+    .option('--save <file>', 'Write the samples and verdicts to a new file, for `check test`')
+    .addOption(configOption())
+    .addOption(homeOption())
+    .addOption(jsonOption())
+    .action(async (id, options) => {
+      const { runChecks } = await import('../check/run.js');
+      done(await runChecks(id, options, screen));
+    });
+  check
+    .command('values [text]')
+    .description('Read the sources now, and list the values that a check can use, or those that contain a text')
+    .addOption(subjectOption())
+    .option('--node <name>', 'The node to read (default: the first node of each role)')
+    .addOption(configOption())
+    .addOption(homeOption())
+    .addOption(jsonOption())
+    .action(async (text, options) => {
+      const { showValues } = await import('../check/values.js');
+      done(await showValues(text, options, screen));
+    });
+  check
+    .command('test <paths...>')
+    .description(
+      'Test checks against the samples in files, or in the *.test.yaml files of folders, without any network',
+    )
+    .addOption(subjectOption())
+    .addOption(configOption())
+    .addOption(homeOption())
+    .addOption(jsonOption())
+    .action(async (paths, options) => {
+      const { testChecks } = await import('../check/test.js');
+      done(await testChecks(paths, options, screen));
+    });
+}

@@ -1,0 +1,100 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { LAB_TYPES } from '../../chaos/labs.js';
+import type { CheckSet, Mistake } from '../../src/checks/definition.js';
+import { type Entry, type LoadContext, selectEntry } from '../../src/checks/load/entry.js';
+import { collectEntries } from '../../src/checks/load/files.js';
+import { compileCheckSet } from '../../src/checks/load/load.js';
+import { readConfigText } from '../../src/config/yaml-file.js';
+import { parseYamlSource } from '../../src/config/yaml-source.js';
+import { MedicError } from '../../src/domain/errors.js';
+import type { SelfScope } from '../../src/policy/classifiers/self.js';
+import type { KnownType } from '../../src/subject/type.js';
+import { packageRoot } from '../../src/util/package-root.js';
+import { getSubjectType } from '../../subjects/registry.js';
+import type { FleetSubject } from './subject.js';
+
+/** A subject in medic.yaml, or a lab. */
+export interface CheckOwner {
+  readonly type: KnownType;
+  /** Omitted for a lab, whose checks are at the top level of medic.yaml. */
+  readonly subject?: FleetSubject;
+}
+
+export const getOwnerName = ({ type, subject }: CheckOwner): string => subject?.name ?? type.name;
+
+/** Lists the subjects, or else the lab that `medic up` would run. */
+export const listCheckOwners = (subjects: readonly FleetSubject[], lab: KnownType = LAB_TYPES[0]): CheckOwner[] =>
+  subjects.length === 0
+    ? [{ type: lab }]
+    : subjects.map((subject) => ({ type: getSubjectType(subject.type), subject }));
+
+const DEFAULT_PLACEHOLDERS = ['address', 'hostname', 'port', 'host', 'unit'];
+const NO_STATE = { read: async () => null, write: async () => {} };
+
+/** Medic's files and ports are known only to a worker, which checks each command again before it runs. */
+export const OFFLINE_SELF: SelfScope = { paths: [], endpoints: [], programs: ['medic', 'temporal', 'labd'], pids: [] };
+
+/**
+ * Loads a subject's sources and checks, without contacting the subject. Mistakes are returned, never thrown.
+ *
+ * @param configFile - The path of medic.yaml, or `null` if there is none.
+ */
+export async function loadSubjectChecks(owner: CheckOwner, configFile: string | null): Promise<CheckSet> {
+  const support = (await owner.type.checkSupport?.(owner.subject)) ?? {};
+  const shipped = support.files ?? [join(packageRoot(), 'checks', owner.type.name)].filter((path) => existsSync(path));
+  const { root, mistakes } = await findRoot(owner, configFile);
+  const entries = await collectEntries(root, shipped);
+  const [knowledge, rules] = await describeOwner(owner);
+  const context: LoadContext = {
+    ...support,
+    placeholders: support.placeholders ?? DEFAULT_PLACEHOLDERS,
+    codedChecks: knowledge.checks.map(({ name }) => name),
+    causes: knowledge.causes.map((cause) => cause.class),
+    rules: {
+      ...rules,
+      hosts: owner.subject?.hosts.flatMap(({ name, address }) => [name, address]),
+      self: OFFLINE_SELF,
+    },
+    hosts: owner.subject?.hosts.map(({ name }) => name),
+    hasPrometheus: owner.subject?.tools?.prometheus !== undefined,
+  };
+  return compileCheckSet({ ...entries, mistakes: [...mistakes, ...entries.mistakes] }, context);
+}
+
+async function describeOwner({ type, subject }: CheckOwner) {
+  const knowledge = await type.describe();
+  const { commandClassifiers, httpClassifiers } = knowledge;
+  const rules = subject ? await getSubjectType(subject.type).rules(subject, NO_STATE) : undefined;
+  return [knowledge, rules ?? { commandClassifiers, httpClassifiers, endpoints: {} }] as const;
+}
+
+/**
+ * Finds the subject's mapping in medic.yaml, which gives mistakes their positions. If the file has become unusable since Medic
+ * started, a restarted worker falls back on the entries that Medic was started with.
+ */
+async function findRoot(
+  { subject }: CheckOwner,
+  file: string | null,
+): Promise<{ readonly root: Entry | null; readonly mistakes: readonly Mistake[] }> {
+  const { sources, checks } = subject ?? {};
+  if (file === null || (subject && sources === undefined && checks === undefined)) return { root: null, mistakes: [] };
+  const parse = (text: string): Entry => ({ file, origin: 'config', yaml: parseYamlSource({ path: file, text }) });
+  const useStartupEntries = (why: string) => ({
+    root: parse(JSON.stringify({ sources, checks })),
+    mistakes: [
+      { code: 'MEDIC_CONFIG_INVALID', file, line: 1, column: 1, message: `${why} Its changes are ignored.` } as const,
+    ],
+  });
+  try {
+    const whole = parse((await readConfigText(file)).text);
+    const { subjects } = (whole.yaml.value ?? {}) as { subjects?: unknown };
+    if (!subject) return { root: whole.yaml.value === null ? null : whole, mistakes: [] };
+    const index = Array.isArray(subjects) ? subjects.findIndex((one?: FleetSubject) => one?.name === subject.name) : -1;
+    if (index < 0) return useStartupEntries(`The file no longer has the subject ${subject.name}.`);
+    return { root: selectEntry(whole, ['subjects', index]), mistakes: [] };
+  } catch (error) {
+    if (!(error instanceof MedicError)) throw error;
+    return useStartupEntries(`The file cannot be loaded: ${error.message}`);
+  }
+}

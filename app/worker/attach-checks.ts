@@ -1,0 +1,31 @@
+import { formatMistake } from '../../src/checks/definition.js';
+import { type ChecksDeps, openChecks } from '../../src/checks/open.js';
+import type { OpenSubject } from '../../src/subject/type.js';
+import { type CheckOwner, loadSubjectChecks } from '../config/checks.js';
+import { installedPlaybooks } from '../config/playbooks.js';
+import { openJsonStore } from './json-store.js';
+import { buildSelfScope } from './self-scope.js';
+import type { WorkerSettings } from './settings.js';
+
+export interface AttachChecksDeps extends Pick<ChecksDeps, 'watch' | 'env' | 'now' | 'warn' | 'isOnDemand'> {
+  readonly settings: WorkerSettings;
+}
+
+/** Loads a subject's YAML checks and attaches them. Each entry that has a mistake is skipped with a warning. */
+export async function attachChecks(
+  open: OpenSubject,
+  owner: CheckOwner,
+  { settings, ...deps }: AttachChecksDeps,
+): Promise<OpenSubject> {
+  const set = await loadSubjectChecks(owner, settings.configFile);
+  for (const mistake of set.mistakes) deps.warn(`skipped because of a mistake: ${formatMistake(mistake)}`);
+  const folder = owner.subject?.playbooks;
+  const playbooks = set.checks.length === 0 ? [] : await installedPlaybooks({ type: owner.type.name, folder });
+  return openChecks(open, set, {
+    ...deps,
+    memory: openJsonStore(settings.stateDir, `subjects/${open.subject.name}.checks.json`),
+    repairable: new Set(playbooks.flatMap(({ cures }) => cures)),
+    prometheus: owner.subject?.tools?.prometheus,
+    self: buildSelfScope(settings),
+  });
+}

@@ -1,0 +1,201 @@
+import type { Target } from '../domain/ids.js';
+import type { SubjectNode } from '../subject/capabilities/nodes.js';
+import { type Check, coversNode } from './definition.js';
+import { type Expression, MAX_STEPS, type Scope, type Term } from './expression/scope.js';
+import { describeType, formatValue, Unknown } from './expression/value.js';
+import { type HistoryBudget, MAX_HISTORY_SERIES, truncateWindow } from './expression/window.js';
+import { CLUSTER } from './outcome.js';
+import type { SourceReading } from './sources/reading.js';
+import {
+  catchUnknown,
+  createTermState,
+  type SampleTime,
+  type TermContext,
+  type TermState,
+  updateTerm,
+} from './terms.js';
+
+/** The inputs of one evaluation of the checks. */
+export interface Round {
+  readonly nodes: readonly SubjectNode[];
+  readonly nowMs: number;
+  getReading(source: string, node: SubjectNode | null): SourceReading;
+}
+
+export const VERDICTS = ['passing', 'pending', 'failing', 'unknown'] as const;
+
+/** The result of one check on one target. */
+export interface Evaluation {
+  readonly target: Target;
+  /** `null` for the whole cluster. */
+  readonly node: SubjectNode | null;
+  /** `pending` means that the condition is true, but has not been for as long as `for` requires. */
+  readonly verdict: (typeof VERDICTS)[number];
+  readonly unknown?: Unknown;
+  /** True if the check has not passed on this target since the evaluator was created. */
+  readonly hasNeverPassed: boolean;
+  /** Evaluates the check's `show`. The values are not redacted, and are valid only until the next round. */
+  getShownValues(): readonly ShownValue[];
+}
+
+export interface ShownValue {
+  readonly expression: string;
+  readonly value: string;
+}
+
+export interface EvaluatorOptions {
+  /** Set for a one-off evaluation, which cannot wait for `for`. */
+  readonly ignoresFor?: boolean;
+  /** See `Scope`. */
+  readonly suggestsNames?: boolean;
+}
+
+/** Evaluates checks round by round. It keeps their histories, does no I/O and reads no clock. */
+export interface Evaluator {
+  evaluate(check: Check, round: Round): readonly Evaluation[];
+  /** Makes a check's windows on a target start at `fromMs`. Baselines are kept. */
+  restartWindows(check: Check, target: Target, fromMs: number): void;
+}
+
+/** The history of one check on one node. The key `null` is the whole cluster. */
+type Histories = Map<Target | null, TargetHistory>;
+
+interface TargetHistory {
+  readonly terms: Map<Term, TermState>;
+  trueSinceMs: number | null;
+  hasPassed: boolean;
+}
+
+export function createEvaluator(options: EvaluatorOptions = {}): Evaluator {
+  const budget: HistoryBudget = { seriesLeft: MAX_HISTORY_SERIES };
+  const historiesByCheck = new Map<Check, Histories>();
+  return {
+    evaluate(check, round) {
+      const histories = getOrAdd(historiesByCheck, check, (): Histories => new Map());
+      const context = new CheckRound(check, round, histories, budget, options);
+      context.forgetOtherNodes();
+      for (const { terms } of [check.when, ...check.show]) for (const term of terms) updateTerm(term, context);
+      return (check.scope === 'cluster' ? [null] : context.nodes).map((node) => context.judge(node));
+    },
+    restartWindows(check, target, fromMs) {
+      for (const [name, { terms }] of historiesByCheck.get(check) ?? []) {
+        if (name !== target && check.scope !== 'cluster') continue;
+        for (const [{ kind }, state] of terms) {
+          if (kind === 'baseline') continue;
+          truncateWindow(state, fromMs, budget);
+          state.computedForMs = null;
+        }
+      }
+    },
+  };
+}
+
+function getOrAdd<K, V>(map: Map<K, V>, key: K, create: () => V): V {
+  const value = map.get(key) ?? create();
+  map.set(key, value);
+  return value;
+}
+
+const createTargetHistory = (): TargetHistory => ({ terms: new Map(), trueSinceMs: null, hasPassed: false });
+
+const OVER_NODES: readonly Term['kind'][] = ['nodes', 'peers', 'peerMedian'];
+
+/** The evaluation of one check in one round. */
+class CheckRound implements TermContext {
+  readonly nodes: readonly SubjectNode[];
+  /** Set once an expression has exceeded the step limit. The check's other nodes are then skipped in this round. */
+  private overrun: Unknown | null = null;
+
+  constructor(
+    private readonly check: Check,
+    private readonly round: Round,
+    private readonly histories: Histories,
+    readonly budget: HistoryBudget,
+    private readonly options: EvaluatorOptions,
+  ) {
+    this.nodes = check.roles ? round.nodes.filter((node) => coversNode(check, node)) : round.nodes;
+  }
+
+  forgetOtherNodes(): void {
+    const names = new Set(this.nodes.map(({ name }) => name));
+    for (const [name, { terms }] of this.histories) {
+      if (name === null || names.has(name)) continue;
+      for (const { tracks } of terms.values()) this.budget.seriesLeft += tracks.size;
+      this.histories.delete(name);
+    }
+  }
+
+  getState(term: Term, node: SubjectNode | null): TermState {
+    return getOrAdd(this.getHistory(node).terms, term, createTermState);
+  }
+
+  evaluate(expression: Expression, node: SubjectNode | null): unknown {
+    if (this.overrun) return this.overrun;
+    const scope = this.createScope(node);
+    const value = catchUnknown(() => expression.evaluate(scope));
+    if (scope.steps <= MAX_STEPS) return value;
+    this.overrun = new Unknown('invalid', `the expression needs more than ${MAX_STEPS} steps`);
+    return this.overrun;
+  }
+
+  getSampleTime({ uses, terms }: Expression, node: SubjectNode | null): SampleTime {
+    const { nowMs } = this.round;
+    const isOverNodes = terms.some(({ kind }) => OVER_NODES.includes(kind));
+    const readings = uses.map(({ source }) => this.round.getReading(source, node ?? this.nodes[0] ?? null));
+    const intervalMs = Math.max(0, ...readings.map((reading) => reading.intervalMs));
+    if (isOverNodes || readings.length === 0) return { atMs: nowMs, intervalMs, isStable: false };
+    const isStable = terms.length === 0 && uses.length === 1 && readings[0]?.kind === 'response';
+    return { atMs: Math.max(...readings.map(({ atMs }) => atMs)), intervalMs, isStable };
+  }
+
+  judge(node: SubjectNode | null): Evaluation {
+    const history = this.getHistory(node);
+    const value = this.evaluate(this.check.when, node);
+    const isKnown = typeof value === 'boolean';
+    const verdict = isKnown ? this.advanceCondition(history, value, node) : 'unknown';
+    return {
+      target: node?.name ?? CLUSTER,
+      node,
+      verdict,
+      unknown: isKnown ? undefined : toUnknown(value),
+      hasNeverPassed: !history.hasPassed,
+      getShownValues: () => this.check.show.map((expression) => this.show(expression, node)),
+    };
+  }
+
+  /** `for` is measured between readings, so that one reading of a rarely polled source cannot satisfy it. */
+  private advanceCondition(history: TargetHistory, isTrue: boolean, node: SubjectNode | null): Evaluation['verdict'] {
+    if (!isTrue) {
+      history.trueSinceMs = null;
+      history.hasPassed = true;
+      return 'passing';
+    }
+    const { atMs } = this.getSampleTime(this.check.when, node);
+    history.trueSinceMs ??= atMs;
+    const isDue = this.check.forMs === 0 || atMs - history.trueSinceMs >= this.check.forMs;
+    return isDue || this.options.ignoresFor ? 'failing' : 'pending';
+  }
+
+  private show(expression: Expression, node: SubjectNode | null): ShownValue {
+    const value = this.evaluate(expression, node);
+    return { expression: expression.text, value: value instanceof Unknown ? 'unknown' : formatValue(value) };
+  }
+
+  private getHistory(node: SubjectNode | null): TargetHistory {
+    return getOrAdd(this.histories, node?.name ?? null, createTargetHistory);
+  }
+
+  private createScope(node: SubjectNode | null): Scope {
+    return {
+      node,
+      nowMs: this.round.nowMs,
+      suggestsNames: this.options.suggestsNames === true,
+      steps: 0,
+      getReading: (source) => this.round.getReading(source, node),
+      getTerm: (term) => this.getState(term, term.isPerNode ? node : null).getValue(),
+    };
+  }
+}
+
+const toUnknown = (value: unknown): Unknown =>
+  value instanceof Unknown ? value : new Unknown('invalid', `\`when\` is ${describeType(value)}, not true or false`);

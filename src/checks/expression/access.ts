@@ -1,0 +1,64 @@
+import { findClosestMatch } from '../../util/closest.js';
+import type { SourceResponse } from '../sources/reading.js';
+import type { Scope } from './scope.js';
+import { describeType, isMapping, toNumber, toText, Unknown } from './value.js';
+
+/** Returns a source's latest response. Throws `Unknown` if there is none. */
+function getResponse(scope: Scope, source: string): SourceResponse {
+  const reading = scope.getReading(source);
+  if (reading.kind === 'response') return reading;
+  throw new Unknown(reading.kind, reading.reason, source);
+}
+
+/** Follows a path of fields from a source's value. */
+export function readSourcePath(scope: Scope, source: string, keys: readonly unknown[]): unknown {
+  const { value, problem } = getResponse(scope, source);
+  try {
+    if (value === undefined) throw new Unknown('absent', `${source} has no value`);
+    let path = source;
+    return keys.reduce((holder: unknown, key) => {
+      const field = getField(scope, { holder, path }, key);
+      path = `${path}.${String(key)}`;
+      return field;
+    }, value);
+  } catch (error) {
+    // A field that an error response lacks is not known to be absent.
+    throw problem === undefined ? error : new Unknown('failed', problem, source);
+  }
+}
+
+interface Holder {
+  readonly holder: unknown;
+  /** The expression that produced the holder, for messages. */
+  readonly path: string;
+}
+
+/** Returns an item of a list or a field of a mapping. `flow_control` also finds the field `flow-control`. */
+export function getField(scope: Scope, { holder, path }: Holder, key: unknown): unknown {
+  if (Array.isArray(holder) && typeof key === 'number') {
+    const item: unknown = holder.at(toNumber(key));
+    if (item === undefined) throw new Unknown('absent', `${path} has no item ${key}`);
+    return item;
+  }
+  const name = toText(key);
+  if (holder === null) throw new Unknown('absent', `${path} is null`);
+  if (!isMapping(holder)) throw new Unknown('invalid', `${path} is ${describeType(holder)}, so it has no \`${name}\``);
+  if (Object.hasOwn(holder, name)) return holder[name];
+  const hyphenated = name.replaceAll('_', '-');
+  if (Object.hasOwn(holder, hyphenated)) return holder[hyphenated];
+  const near = scope.suggestsNames ? findClosestMatch(name, Object.keys(holder)) : null;
+  throw new Unknown('absent', `${path} has no \`${name}\`${near === null ? '' : `. Did you mean \`${near}\`?`}`);
+}
+
+function requirePart<T>(part: T | undefined, source: string, what: string): T {
+  if (part === undefined) throw new Unknown('absent', `${source} has no ${what}`);
+  return part;
+}
+
+/** Functions that describe the latest read of a source instead of its value. */
+export const SOURCE_FUNCTIONS: Readonly<Record<string, (scope: Scope, source: string) => unknown>> = {
+  up: (scope, source) => scope.getReading(source).kind !== 'failed' && !getResponse(scope, source).problem,
+  status: (scope, source) => requirePart(getResponse(scope, source).status, source, 'status'),
+  text: (scope, source) => requirePart(getResponse(scope, source).text, source, 'text'),
+  latency: (scope, source) => requirePart(getResponse(scope, source).latencyMs, source, 'latency') / 1000,
+};

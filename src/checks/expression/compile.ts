@@ -1,0 +1,168 @@
+import { type ASTNode, TypeError as CelTypeError, ParseError, serialize } from '@marcbachmann/cel-js';
+import { COMPARISONS, OPERATORS } from './operators.js';
+import { buildProgram, MAX_EXPRESSION_LENGTH, parseCel } from './runtime.js';
+import { chargeForSize, type Expression } from './scope.js';
+import { translateAccess } from './translate-access.js';
+import { translateCall, translateMethodCall } from './translate-call.js';
+import { ExpressionError, emit, type Translation, type Vocabulary } from './translation.js';
+import { mapNumbers } from './value.js';
+
+/*
+ * The CEL library parses an expression, and evaluates its logic and loops. In between, the expression is translated so that
+ * reading a source, arithmetic and Medic's functions become calls of operations. That step also finds unknown names.
+ */
+
+/** Compiles an expression. Throws `ExpressionError`. */
+export const compileExpression = (text: string, vocabulary: Vocabulary): Expression => ({
+  ...compileNode(parse(text), vocabulary, []),
+  text: text.trim().replace(/\s+/g, ' '),
+});
+
+/** Compiles an expression that must be true or false. Throws `ExpressionError`. */
+export function compileCondition(text: string, vocabulary: Vocabulary): Expression {
+  const expression = compileExpression(text, vocabulary);
+  if (!mayBeBoolean(parse(text), vocabulary))
+    throw new ExpressionError('This expression must be true or false. Add a comparison, such as `> 0`.', 0);
+  return expression;
+}
+
+/** Lists the values that a condition tests, such as `rate(metrics.errors, "1m")` for `rate(metrics.errors, '1m') > 5`. */
+export function listTestedValues(condition: string): readonly string[] {
+  const collect = (node: ASTNode): readonly ASTNode[] => {
+    if (node.op === '!_') return collect(node.args);
+    if (node.op === '&&' || node.op === '||') return node.args.flatMap(collect);
+    if (node.op === 'rcall') return [node.args[1]];
+    return node.op in COMPARISONS ? (node.args as readonly ASTNode[]) : [node];
+  };
+  return [...new Set(collect(parse(condition)).map(serialize))];
+}
+
+function parse(text: string): ASTNode {
+  if (text.length > MAX_EXPRESSION_LENGTH)
+    throw new ExpressionError(`The expression is longer than ${MAX_EXPRESSION_LENGTH} characters.`, 0);
+  try {
+    return parseCel(text);
+  } catch (error) {
+    if (!(error instanceof ParseError)) throw error;
+    const offset = error.range?.start ?? 0;
+    throw new ExpressionError(`The expression is not valid CEL: ${error.summary}.${getSyntaxHint(text)}`, offset);
+  }
+}
+
+/** Habits from PromQL and other languages, and what to write instead. */
+const SYNTAX_HINTS: readonly (readonly [RegExp, string])[] = [
+  [/\w\{/, 'Select labels with `.where(\'type="write"\')`.'],
+  [/[[ ,]\d+[smhd] ?[\])]/, "Write a window in quotes, as in `rate(counter, '5m')`."],
+  [/\s(?:and|or)\s|\bnot\s/i, 'Write `&&`, `||` and `!` for and, or and not.'],
+  [/\s=\s/, 'Compare with `==`.'],
+  [/\d ?[KMGT]i?B\b/, "Write a size as `bytes('10GiB')`."],
+];
+
+function getSyntaxHint(text: string): string {
+  const hint = SYNTAX_HINTS.find(([pattern]) => pattern.test(text));
+  return hint ? ` ${hint[1]}` : '';
+}
+
+function mayBeBoolean(node: ASTNode, { sources }: Vocabulary): boolean {
+  if (node.op === 'value') return typeof node.args === 'boolean';
+  if (node.op === 'call') return ['has', 'up', 'coalesce'].includes(node.args[0]);
+  if (node.op === '.' && node.args[0].op === 'id') return !sources.get(node.args[0].args)?.hasMetrics;
+  return !['+', '-', '*', '/', '%', '-_', 'list', 'map'].includes(node.op);
+}
+
+function compileNode(root: ASTNode, vocabulary: Vocabulary, outerVariables: readonly string[]): Expression {
+  const translation: Translation = {
+    vocabulary,
+    outerVariables,
+    operations: [],
+    uses: [],
+    terms: [],
+    variables: [],
+    isPerNode: false,
+    translate: (node) => translate(translation, node),
+    compileArgument: (node) => compileNode(node, vocabulary, [...outerVariables, ...translation.variables]),
+  };
+  const code = translate(translation, root);
+  const { operations, uses, terms, isPerNode } = translation;
+  try {
+    return { text: serialize(root), isPerNode, uses, terms, evaluate: buildProgram(code, operations) };
+  } catch (error) {
+    if (!(error instanceof CelTypeError || error instanceof ParseError)) throw error;
+    throw new ExpressionError(`The expression is not valid: ${error.summary}.`, root.start);
+  }
+}
+
+function translate(translation: Translation, node: ASTNode): string {
+  const inner = translation.translate;
+  switch (node.op) {
+    case 'value':
+      return translateLiteral(node);
+    case 'id':
+    case '.':
+    case '[]':
+      return translateAccess(translation, node);
+    case '.?':
+    case '[?]':
+      throw new ExpressionError('Optional fields are not supported. Use `has()` or `coalesce()`.', node.start);
+    case 'call':
+      return translateCall(translation, node);
+    case 'rcall':
+      return translateMethodCall(translation, node);
+    case 'list':
+      return chargeForResult(translation, `[${node.args.map(inner).join(', ')}]`);
+    case 'map':
+      return chargeForResult(translation, `{${node.args.map((pair) => pair.map(inner).join(': ')).join(', ')}}`);
+    case '?:':
+      return `(${inner(node.args[0])} ? dyn(${inner(node.args[1])}) : dyn(${inner(node.args[2])}))`;
+    case '&&':
+    case '||':
+      return `(${node.args.map(inner).join(` ${node.op} `)})`;
+    case '!_':
+      return `(!${inner(node.args)})`;
+    case '-_':
+      return emit(translation, ([value]) => mapNumbers(value, (number) => -number), inner(node.args));
+    case '==':
+    case '!=':
+    case '<':
+    case '<=':
+    case '>':
+    case '>=':
+    case 'in':
+    case '+':
+    case '-':
+    case '*':
+    case '/':
+    case '%':
+      return translateOperator(translation, OPERATORS[node.op], node.args);
+  }
+}
+
+function translateLiteral({ args: value, start }: Extract<ASTNode, { op: 'value' }>): string {
+  if (typeof value === 'bigint' || typeof value === 'number') return Number(value).toExponential();
+  if (typeof value !== 'object' || value === null) return JSON.stringify(value);
+  throw new ExpressionError('Byte strings and unsigned integers are not supported.', start);
+}
+
+const translateOperator = (
+  translation: Translation,
+  operator: (left: unknown, right: unknown) => unknown,
+  operands: readonly ASTNode[],
+): string =>
+  emit(
+    translation,
+    (values, scope) => {
+      chargeForSize(scope, values);
+      return operator(values[0], values[1]);
+    },
+    ...operands.map(translation.translate),
+  );
+
+const chargeForResult = (translation: Translation, code: string): string =>
+  emit(
+    translation,
+    ([value], scope) => {
+      chargeForSize(scope, value);
+      return value;
+    },
+    code,
+  );

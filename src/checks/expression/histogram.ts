@@ -1,0 +1,32 @@
+import { type Series, toSeries, Unknown } from './value.js';
+
+/** Adds up the series of a `_bucket` metric by their upper bound. */
+export function sumBuckets(metric: unknown): readonly Series[] {
+  const counts = new Map<string, number>();
+  for (const { labels, value } of toSeries(metric)) {
+    if (labels.le === undefined) throw new Unknown('invalid', 'quantile() needs the `_bucket` metric of a histogram');
+    counts.set(labels.le, (counts.get(labels.le) ?? 0) + value);
+  }
+  return [...counts].map(([le, value]) => ({ key: le, labels: { le }, value }));
+}
+
+/**
+ * Estimates a quantile from cumulative buckets, by linear interpolation within the bucket that contains it.
+ *
+ * @returns NaN if there were no observations.
+ */
+export function estimateQuantile(quantile: number, series: readonly Series[]): number {
+  const buckets = series
+    .map(({ key, value }) => ({ bound: /inf/i.test(key) ? Number.POSITIVE_INFINITY : Number(key), count: value }))
+    .sort((a, b) => a.bound - b.bound);
+  const rank = quantile * (buckets.at(-1)?.count ?? 0);
+  if (rank === 0) return Number.NaN;
+  let lower = { bound: 0, count: 0 };
+  for (const upper of buckets) {
+    if (upper.bound === Number.POSITIVE_INFINITY) break;
+    if (upper.count >= rank)
+      return lower.bound + ((upper.bound - lower.bound) * (rank - lower.count)) / (upper.count - lower.count);
+    lower = upper;
+  }
+  return lower.bound;
+}

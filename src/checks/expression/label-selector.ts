@@ -1,0 +1,35 @@
+import { RE2JS } from 're2js';
+import { describeType, Metric, type Series, Unknown } from './value.js';
+
+const MATCHER = /\s*([a-zA-Z_]\w*)\s*(=~|!~|!=|=)\s*(?:"((?:[^"\\]|\\.)*)"|'([^']*)')\s*(?:,|$)/y;
+
+/**
+ * Compiles Prometheus label matchers, such as `type="write", db=~"kv|raft"`, to a function that filters a metric.
+ *
+ * @throws Error if the text or one of its regular expressions is not valid.
+ */
+export function compileLabelSelector(selector: string): (metric: unknown) => Metric {
+  const text = selector.trim().replace(/^\{(.*)\}$/s, '$1');
+  const tests: ((series: Series) => boolean)[] = [];
+  MATCHER.lastIndex = 0;
+  do {
+    const [, label, operator = '', doubleQuoted, singleQuoted = ''] = MATCHER.exec(text) ?? [];
+    if (label === undefined) throw new Error('expected label matchers like `type="write", db=~"kv|raft"`');
+    const matches = buildTest(operator, doubleQuoted?.replace(/\\(["\\])/g, '$1') ?? singleQuoted);
+    tests.push(({ labels }) => matches(Object.hasOwn(labels, label) ? (labels[label] ?? '') : ''));
+  } while (MATCHER.lastIndex < text.length);
+  return (metric) => {
+    if (!(metric instanceof Metric))
+      throw new Unknown('invalid', `where() needs a metric, but got ${describeType(metric)}`);
+    const selected = metric.series.filter((series) => tests.every((test) => test(series)));
+    if (selected.length === 0) throw new Unknown('absent', `no series matches {${text}}`);
+    return new Metric(selected);
+  };
+}
+
+function buildTest(operator: string, expected: string): (value: string) => boolean {
+  const isNegated = operator.startsWith('!');
+  if (!operator.endsWith('~')) return (value) => (value === expected) !== isNegated;
+  const pattern = RE2JS.compile(expected);
+  return (value) => pattern.matches(value) !== isNegated;
+}

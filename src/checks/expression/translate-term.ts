@@ -1,0 +1,61 @@
+import type { ASTNode } from '@marcbachmann/cel-js';
+import { parseDuration } from '../../config/parse-duration.js';
+import type { Expression, Term, TermKind } from './scope.js';
+import { ExpressionError, emit, getConstant, type Translation } from './translation.js';
+
+/** How to call each function over time or over nodes. */
+export const TERM_USAGES: Readonly<Record<TermKind, string>> = {
+  rate: "rate(counter, '5m')",
+  increase: "increase(counter, '5m')",
+  delta: "delta(gauge, '5m')",
+  changes: "changes(value, '5m')",
+  quantile: "quantile(0.99, buckets, '5m')",
+  baseline: "baseline(value, '1h')",
+  durationOf: 'durationOf(condition)',
+  peers: 'peers(value)',
+  peerMedian: 'peerMedian(value)',
+  nodes: 'nodes(value)',
+};
+
+const MIN_WINDOW_MS = 1_000;
+const MAX_WINDOW_MS = 24 * 3_600_000;
+
+/** Translates the call of such a function. The number of arguments has been checked. */
+export function translateTerm(translation: Translation, kind: TermKind, args: readonly ASTNode[]): string {
+  const [value, window] = (kind === 'quantile' ? args.slice(1) : args) as [ASTNode, ASTNode?];
+  const argument = translation.compileArgument(value);
+  const isOverNodes = kind === 'peers' || kind === 'peerMedian' || kind === 'nodes';
+  if (isOverNodes && !argument.isPerNode)
+    throw new ExpressionError(`\`${kind}\` needs a value that is read from each node.`, value.start);
+  const term: Term = {
+    kind,
+    argument,
+    windowMs: window ? parseWindow(translation, window, argument) : 0,
+    quantile: kind === 'quantile' ? parseQuantile(translation, args[0] as ASTNode) : 0,
+    isPerNode: kind !== 'nodes' && argument.isPerNode,
+  };
+  translation.uses.push(...argument.uses);
+  translation.terms.push(...argument.terms, term);
+  translation.isPerNode ||= term.isPerNode;
+  return emit(translation, (_, scope) => scope.getTerm(term));
+}
+
+function parseWindow(translation: Translation, node: ASTNode, { uses }: Expression): number {
+  const text = getConstant(translation, node);
+  const windowMs = typeof text === 'string' ? parseDuration(text) : null;
+  if (windowMs === null || windowMs < MIN_WINDOW_MS || windowMs > MAX_WINDOW_MS) {
+    const received = node.input.slice(node.start, node.end);
+    const rule = "The window must be a quoted duration from `'1s'` to `'24h'`, like `'5m'`";
+    throw new ExpressionError(`${rule}, not \`${received}\`.`, node.start);
+  }
+  const slow = uses.find(({ source }) => (translation.vocabulary.sources.get(source)?.everyMs ?? 0) > windowMs);
+  if (slow)
+    throw new ExpressionError(`The window is shorter than the \`every\` of the source \`${slow.source}\`.`, node.start);
+  return windowMs;
+}
+
+function parseQuantile(translation: Translation, node: ASTNode): number {
+  const quantile = getConstant(translation, node);
+  if (typeof quantile === 'number' && quantile > 0 && quantile <= 1) return quantile;
+  throw new ExpressionError('The quantile must be a number above 0 and at most 1, like `0.99`.', node.start);
+}

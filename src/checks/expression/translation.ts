@@ -1,0 +1,76 @@
+import type { ASTNode } from '@marcbachmann/cel-js';
+import { findClosestMatch } from '../../util/closest.js';
+import type { Operation } from './runtime.js';
+import { formatOperationCall } from './runtime.js';
+import type { Expression, SourceUse, Term } from './scope.js';
+
+export type ParameterValue = string | number | boolean | readonly (string | number)[];
+
+/** The names that an expression may use. */
+export interface Vocabulary {
+  readonly sources: ReadonlyMap<string, SourceTraits>;
+  readonly params: Readonly<Record<string, ParameterValue>>;
+  /** The fields of `node`. */
+  readonly nodeFields: readonly string[];
+}
+
+export interface SourceTraits {
+  readonly scope: 'node' | 'cluster';
+  /** True if the value is a mapping from metric names to metrics. */
+  readonly hasMetrics: boolean;
+  /** The polling interval, if the source sets one. */
+  readonly everyMs?: number;
+}
+
+/** A mistake in an expression. */
+export class ExpressionError extends Error {
+  constructor(
+    message: string,
+    /** The position in the expression's text, counted from 0. */
+    readonly offset: number,
+  ) {
+    super(message);
+  }
+}
+
+/** The state of translating one expression into code for the runtime. */
+export interface Translation {
+  readonly vocabulary: Vocabulary;
+  readonly operations: Operation[];
+  readonly uses: SourceUse[];
+  readonly terms: Term[];
+  /** The variables of the enclosing loops. */
+  readonly variables: string[];
+  /** Loop variables that exist outside this expression, and that it cannot use. */
+  readonly outerVariables: readonly string[];
+  isPerNode: boolean;
+  translate(node: ASTNode): string;
+  /** Compiles an argument that is evaluated separately from this expression. */
+  compileArgument(node: ASTNode): Expression;
+}
+
+/** Registers an operation, and returns the code that calls it. */
+export function emit(translation: Translation, operation: Operation, ...args: readonly string[]): string {
+  return formatOperationCall(translation.operations.push(operation) - 1, args);
+}
+
+export function recordSourceUse(translation: Translation, use: SourceUse): void {
+  translation.uses.push(use);
+  if (translation.vocabulary.sources.get(use.source)?.scope === 'node') translation.isPerNode = true;
+}
+
+/** Returns the value of a literal or of `params.NAME`, or `undefined` for anything else. */
+export function getConstant({ vocabulary: { params } }: Translation, node: ASTNode): unknown {
+  if (node.op === 'value') return typeof node.args === 'bigint' ? Number(node.args) : node.args;
+  if (node.op !== '.' || node.args[0].op !== 'id' || node.args[0].args !== 'params') return undefined;
+  const name = node.args[1];
+  if (Object.hasOwn(params, name)) return params[name];
+  throw new ExpressionError(`\`${name}\` is not in \`params\`. ${suggestName(name, Object.keys(params))}`, node.start);
+}
+
+/** Returns a sentence that suggests the closest name, or else lists all of them. */
+export function suggestName(name: string, known: readonly string[]): string {
+  const near = findClosestMatch(name, known);
+  if (near !== null) return `Did you mean \`${near}\`?`;
+  return known.length === 0 ? 'There are none.' : `Available: ${known.map((one) => `\`${one}\``).join(', ')}.`;
+}

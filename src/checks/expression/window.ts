@@ -1,0 +1,150 @@
+import { createHash } from 'node:crypto';
+import { toCanonicalJson } from '../../domain/canonical.js';
+import { median } from '../../util/median.js';
+import { estimateQuantile, sumBuckets } from './histogram.js';
+import type { Term } from './scope.js';
+import { Metric, type Series, toSeries, Unknown } from './value.js';
+
+/** The history of one series. Counters and changes are stored as running totals, so that thinning the points loses no event. */
+interface Track {
+  readonly timesMs: number[];
+  readonly values: number[];
+  /** The latest raw value. */
+  last: number | string;
+}
+
+/** The history of one windowed term on one node. */
+export interface WindowHistory {
+  readonly tracks: Map<string, Track>;
+  /** Time of the latest sample, or `null` if there is none. */
+  sampledAtMs: number | null;
+}
+
+export interface WindowSample {
+  readonly value: unknown;
+  readonly atMs: number;
+  /** The polling interval of the slowest source of the value. */
+  readonly intervalMs: number;
+}
+
+/** The number of series that a subject's checks may still add to their histories. */
+export interface HistoryBudget {
+  seriesLeft: number;
+}
+
+export const MAX_HISTORY_SERIES = 200_000;
+const POINTS_PER_WINDOW = 30;
+/** The share of its window that a baseline must have seen. */
+const MIN_BASELINE_COVERAGE = 0.25;
+
+type Observed = Omit<Series, 'value'> & { readonly value: number | string };
+
+/** Records a sample and returns the term's value. Throws `Unknown` while there are too few samples. */
+export function advanceWindow(
+  term: Term,
+  history: WindowHistory,
+  sample: WindowSample,
+  budget: HistoryBudget,
+): unknown {
+  const observed = listObserved(term, sample.value);
+  if (history.sampledAtMs === null || sample.atMs > history.sampledAtMs) {
+    const expiredBeforeMs = sample.atMs - Math.max(term.windowMs, 3 * sample.intervalMs);
+    forgetTracks(history, expiredBeforeMs, budget);
+    for (const series of observed) recordPoint(term, history, { ...series, atMs: sample.atMs }, budget);
+    history.sampledAtMs = sample.atMs;
+  }
+  const series = observed.flatMap(({ key, labels }) => {
+    const track = history.tracks.get(key);
+    const value = track ? summarize(term, track) : null;
+    return value === null ? [] : [{ key, labels, value }];
+  });
+  const [first] = series;
+  if (!first) {
+    const needed = term.kind === 'baseline' ? 'samples from a quarter of its window' : 'two samples';
+    throw new Unknown('waiting', `${term.kind}() needs ${needed}`);
+  }
+  if (term.kind === 'quantile') return estimateQuantile(term.quantile, series);
+  return sample.value instanceof Metric ? new Metric(series) : first.value;
+}
+
+/** Drops the points before a time, so that the window covers only what happened since. */
+export function truncateWindow(history: WindowHistory, fromMs: number, budget: HistoryBudget): void {
+  forgetTracks(history, fromMs, budget);
+  for (const { timesMs, values } of history.tracks.values()) {
+    const count = timesMs.findIndex((atMs) => atMs >= fromMs);
+    timesMs.splice(0, count);
+    values.splice(0, count);
+  }
+}
+
+function forgetTracks(history: WindowHistory, beforeMs: number, budget: HistoryBudget): void {
+  for (const [key, { timesMs }] of history.tracks)
+    if ((timesMs.at(-1) ?? 0) < beforeMs && history.tracks.delete(key)) budget.seriesLeft += 1;
+  if (history.tracks.size === 0) history.sampledAtMs = null;
+}
+
+function listObserved({ kind }: Term, value: unknown): readonly Observed[] {
+  if (kind === 'quantile') return sumBuckets(value);
+  if (kind !== 'changes' || typeof value === 'number' || value instanceof Metric) return toSeries(value);
+  return [{ key: '', labels: {}, value: createHash('sha256').update(toCanonicalJson(value)).digest('base64') }];
+}
+
+const isCounter = ({ kind }: Term): boolean => kind === 'rate' || kind === 'increase' || kind === 'quantile';
+
+function recordPoint(
+  term: Term,
+  history: WindowHistory,
+  { key, value, atMs }: Observed & { readonly atMs: number },
+  budget: HistoryBudget,
+): void {
+  if (typeof value === 'number' && !Number.isFinite(value)) return;
+  const track = history.tracks.get(key) ?? addTrack(term, history, { key, value }, budget);
+  const { timesMs, values } = track;
+  const next = getNextValue(term, track, value);
+  track.last = value;
+  // The latest point is replaced until it is far enough from the one before.
+  if ((timesMs.at(-1) ?? 0) - (timesMs.at(-2) ?? Number.NEGATIVE_INFINITY) < term.windowMs / POINTS_PER_WINDOW) {
+    timesMs.pop();
+    values.pop();
+  }
+  timesMs.push(atMs);
+  values.push(next);
+  while (timesMs.length > 2 && (timesMs[0] ?? 0) < atMs - term.windowMs) {
+    timesMs.shift();
+    values.shift();
+  }
+}
+
+function addTrack(
+  term: Term,
+  { tracks, sampledAtMs }: WindowHistory,
+  { key, value }: Pick<Observed, 'key' | 'value'>,
+  budget: HistoryBudget,
+): Track {
+  if (budget.seriesLeft <= 0)
+    throw new Unknown('invalid', `the checks already keep the history of ${MAX_HISTORY_SERIES} series`);
+  budget.seriesLeft -= 1;
+  // Many exporters create a counter's series at its first event, so a series that appears later has counted from zero.
+  const track =
+    isCounter(term) && sampledAtMs !== null
+      ? { timesMs: [sampledAtMs], values: [0], last: 0 }
+      : { timesMs: [], values: [], last: value };
+  tracks.set(key, track);
+  return track;
+}
+
+function getNextValue(term: Term, { values, last }: Track, value: number | string): number {
+  const total = values.at(-1) ?? 0;
+  if (term.kind === 'changes') return total + Number(value !== last);
+  if (!isCounter(term)) return Number(value);
+  // A counter that fell was reset, and has counted from zero since.
+  return total + Number(value) - (value >= last ? Number(last) : 0);
+}
+
+function summarize({ kind, windowMs }: Term, { timesMs, values }: Track): number | null {
+  if (values.length < 2) return null;
+  const spanMs = (timesMs.at(-1) ?? 0) - (timesMs[0] ?? 0);
+  if (kind === 'baseline') return spanMs < windowMs * MIN_BASELINE_COVERAGE ? null : median(values.slice(0, -1));
+  const difference = (values.at(-1) ?? 0) - (values[0] ?? 0);
+  return kind === 'rate' ? difference / (spanMs / 1000) : difference;
+}

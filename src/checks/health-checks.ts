@@ -1,0 +1,99 @@
+import type { Target } from '../domain/ids.js';
+import type { CheckResult } from '../domain/monitor/violation.js';
+import type { MissingSource } from '../subject/capabilities/status-reporting.js';
+import type { CauseClass, CheckVerdict, HealthCheck } from '../subject/health-check.js';
+import { type ChecksState, CLUSTER, getChecksState, type RecordedCheck, type RecordedUnknown } from './outcome.js';
+
+const resultsById = new WeakMap<ChecksState, ReadonlyMap<string, RecordedCheck>>();
+
+export function findRecordedCheck(state: unknown, id: string): RecordedCheck | undefined {
+  const checks = getChecksState(state);
+  if (!checks) return undefined;
+  const index = resultsById.get(checks) ?? new Map(checks.results.map((result) => [result.id, result]));
+  resultsById.set(checks, index);
+  return index.get(id);
+}
+
+function listTargets(state: unknown, { scope, roles }: RecordedCheck): readonly Target[] {
+  if (scope === 'cluster') return [CLUSTER];
+  const nodes = Object.entries(getChecksState(state)?.nodes ?? {});
+  return nodes.filter(([, role]) => roles?.includes(role) ?? true).map(([name]) => name);
+}
+
+const getGenericTitle = ({ id, title = id }: RecordedCheck): string =>
+  title.replace(/\{\{\s*node\s*\}\}/g, 'a node').replace(/\{\{\s*(\w+)\s*\}\}/g, '$1');
+
+/** Builds the health check that reads a YAML check's result from the cluster state. */
+export const buildHealthCheck = (check: RecordedCheck): HealthCheck<unknown> => ({
+  name: check.id,
+  title: getGenericTitle(check),
+  use: check.severity === 'info' ? 'evidence' : 'files',
+  optional: true,
+  check: (state) => toCheckResult(state, check.id),
+});
+
+function toCheckResult(state: unknown, invariant: string): CheckResult {
+  const recorded = findRecordedCheck(state, invariant);
+  if (!recorded) return { invariant, known: false, broken: [], unavailable: true };
+  const { severity, failing = [], pending = [], unknown = [] } = recorded;
+  const broken = failing.map(({ target, message }) => ({ target, severity, message }));
+  if (unknown.length + pending.length === 0) return { invariant, known: true, broken };
+  // No ticket exists for a target that never had a result. Listing it would keep the tickets of other targets open forever.
+  const lost = unknown.filter(({ neverKnown }) => !neverKnown);
+  // After a restart, a condition that is still true must not clear its ticket while `for` is counted again.
+  const unjudged = [...lost, ...pending.filter(({ sinceStart }) => sinceStart)].map(({ target }) => target);
+  const known = unknown.length < listTargets(state, recorded).length;
+  const isIncomplete = !known || unjudged.length > 0;
+  return {
+    invariant,
+    known,
+    broken,
+    unjudged,
+    ...(isIncomplete && !lost.some(({ kind }) => kind === 'missing') && { unavailable: true }),
+    ...(!known && lost.length === 0 && { neverKnown: true }),
+  };
+}
+
+/** Builds the cause class of a YAML check. The cause is gone when the check's condition is false. */
+export const buildCause = (check: RecordedCheck): CauseClass<unknown> => ({
+  class: check.id,
+  title: getGenericTitle(check),
+  isGone: (state, target) => checkPasses(state, check.id, target),
+});
+
+export function checkPasses(state: unknown, id: string, target: Target): CheckVerdict {
+  const recorded = findRecordedCheck(state, id);
+  if (!recorded || !listTargets(state, recorded).includes(target))
+    return { verdict: 'unknown', reason: `the check ${id} does not cover ${target}` };
+  const { failing = [], pending = [], unknown = [] } = recorded;
+  const failure = [...failing, ...pending].find((one) => one.target === target);
+  if (failure) return { verdict: 'no', reason: failure.message };
+  const gap = unknown.find((one) => one.target === target);
+  if (gap) return { verdict: 'unknown', reason: `${id} is unknown on ${target}: ${gap.reason}` };
+  return { verdict: 'yes', reason: `${id} passes on ${target}` };
+}
+
+const MAX_NAMED_TARGETS = 3;
+
+/** Lists the sources and values that gave no data, and the entries that were skipped because of a mistake. */
+export function listCheckGaps(state: unknown): readonly MissingSource[] {
+  const { results = [], mistakes = [] } = getChecksState(state) ?? {};
+  const groups = new Map<string, RecordedUnknown[]>();
+  for (const { id, unknown = [] } of results)
+    for (const gap of unknown) {
+      if (gap.kind === 'waiting') continue;
+      const name = gap.source === undefined ? `the values of the check ${id}` : `the source ${gap.source}`;
+      const group = groups.get(name) ?? [];
+      group.push(gap);
+      groups.set(name, group);
+    }
+  const gaps = [...groups].map(([name, group]): MissingSource => {
+    const targets = [...new Set(group.map(({ target }) => target))];
+    const where = targets.length > MAX_NAMED_TARGETS ? `${targets.length} nodes` : targets.join(', ');
+    const lost = group.find(({ neverKnown }) => !neverKnown);
+    return { name: `${name} on ${where}`, reason: (lost ?? group[0])?.reason ?? '', unavailable: !lost };
+  });
+  const [reason] = mistakes;
+  const name = 'checks that were skipped because of mistakes (run `medic check list`)';
+  return reason === undefined ? gaps : [{ name, reason, unavailable: true }, ...gaps];
+}

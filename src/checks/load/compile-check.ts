@@ -1,0 +1,107 @@
+import type { YamlPath } from '../../config/yaml-source.js';
+import { fillPlaceholders } from '../../playbooks/fill.js';
+import { type Check, getFormat, type Source } from '../definition.js';
+import { compileCondition, compileExpression, listTestedValues } from '../expression/compile.js';
+import type { Expression } from '../expression/scope.js';
+import { ExpressionError, type SourceTraits, type Vocabulary } from '../expression/translation.js';
+import type { CheckEntry } from '../schema.js';
+import { type Entry, type LoadContext, rejectEntry, validatePlaceholders, validateRoles } from './entry.js';
+
+export interface CheckContext extends LoadContext {
+  readonly validSources: ReadonlyMap<string, Source>;
+  /** The traits of every source that is defined, including those that have a mistake. */
+  readonly traits: ReadonlyMap<string, SourceTraits>;
+}
+
+export type CheckSettings = CheckEntry & { readonly when: string };
+
+export const getSourceTraits = ({ scope, everyMs, variants }: Source): SourceTraits => ({
+  scope,
+  everyMs,
+  hasMetrics: variants.some((variant) => getFormat(variant) === 'prometheus'),
+});
+
+/** Validates a check and compiles its expressions. Throws `InvalidEntry`. */
+export function compileCheck(entry: Entry, settings: CheckSettings, context: CheckContext): Check {
+  const { id, params = {}, severity = 'medium', enabled = true } = settings;
+  const vocabulary = { sources: context.traits, params, nodeFields: ['name', 'role', ...context.placeholders] };
+  const compileAt = (path: YamlPath, compile: () => Expression) => compileValue(entry, path, compile, context);
+  const when = compileAt(['when'], () => compileCondition(settings.when, vocabulary));
+  const show =
+    settings.show?.map((text, index) => compileAt(['show', index], () => compileExpression(text, vocabulary))) ??
+    buildDefaultShow(settings.when, vocabulary);
+  const scope = settings.scope ?? (when.isPerNode ? 'node' : 'cluster');
+  const perNode = [when, ...show].findIndex(({ isPerNode }) => isPerNode);
+  if (scope === 'cluster' && perNode >= 0) {
+    const message = 'This value differs by node, but the check is for the whole cluster. Wrap the value in `nodes()`.';
+    rejectEntry(entry, perNode === 0 ? ['when'] : ['show', perNode - 1], message);
+  }
+  const placeholders = [...(scope === 'node' ? ['node', 'role', ...context.placeholders] : []), ...Object.keys(params)];
+  const fillParams = (key: 'title' | 'advice', text: string) => {
+    validatePlaceholders(entry, key, text, placeholders);
+    return fillPlaceholders(
+      text,
+      Object.fromEntries(Object.entries(params).map(([name, value]) => [name, `${value}`])),
+    );
+  };
+  return {
+    id,
+    title: fillParams(
+      'title',
+      settings.title ?? `${scope === 'node' ? '{{node}}' : 'The cluster'} fails the check ${id}`,
+    ),
+    advice: settings.advice === undefined ? undefined : fillParams('advice', settings.advice),
+    severity,
+    forMs: settings.for ?? 0,
+    scope,
+    roles: resolveRoles(entry, { roles: settings.roles, when }, context),
+    params,
+    when,
+    show,
+    enabled,
+    origin: entry.origin === 'shipped' ? 'shipped' : `${entry.file}:${entry.yaml.getPosition([]).line}`,
+  };
+}
+
+function compileValue(entry: Entry, path: YamlPath, compile: () => Expression, context: CheckContext): Expression {
+  try {
+    const expression = compile();
+    const broken = expression.uses.find(({ source }) => !context.validSources.has(source));
+    if (broken) rejectEntry(entry, path, `This check uses the source \`${broken.source}\`, which has a mistake.`);
+    return expression;
+  } catch (error) {
+    if (!(error instanceof ExpressionError)) throw error;
+    return rejectEntry(entry, path, error.message, error.offset);
+  }
+}
+
+const MAX_DEFAULT_SHOWN = 4;
+
+const buildDefaultShow = (when: string, vocabulary: Vocabulary): readonly Expression[] =>
+  listTestedValues(when)
+    .map((text) => compileExpression(text, vocabulary))
+    .filter(({ uses }) => uses.length > 0)
+    .slice(0, MAX_DEFAULT_SHOWN);
+
+/** Returns the check's own roles, or else the roles that have every source of its condition. */
+function resolveRoles(
+  entry: Entry,
+  { roles, when }: { readonly roles: readonly string[] | undefined; readonly when: Expression },
+  context: CheckContext,
+): readonly string[] | undefined {
+  validateRoles(entry, roles, context);
+  let common = roles;
+  for (const { source } of when.uses) {
+    const variants = context.validSources.get(source)?.variants ?? [];
+    if (variants.some((variant) => variant.roles === undefined)) continue;
+    const available = variants.flatMap((variant) => variant.roles ?? []);
+    common = (common ?? available).filter((role) => available.includes(role));
+    if (common.length < (roles?.length ?? 1))
+      rejectEntry(
+        entry,
+        [roles ? 'roles' : 'when'],
+        `Only these roles have the source \`${source}\`: ${available.join(', ')}.`,
+      );
+  }
+  return common;
+}

@@ -1,0 +1,157 @@
+import { resolveFilePaths } from '../../config/file-paths.js';
+import { parseQuery } from '../../domain/diagnosis/query.js';
+import { OWN_HOST } from '../../host/own-host.js';
+import { parseAddress } from '../../subject/address.js';
+import type { RequestVariant, Source } from '../definition.js';
+import { suggestName } from '../expression/translation.js';
+import { SOURCE_KINDS, type SourceEntry, SourceSchema } from '../schema.js';
+import { fillTemplate } from '../sources/placeholders.js';
+import { findObjection } from '../sources/read-only.js';
+import { type Entry, type LoadContext, parseEntry, rejectEntry, validatePlaceholders, validateRoles } from './entry.js';
+
+type Kind = RequestVariant['kind'];
+
+const RESERVED_NAMES = ['node', 'params', 'in', 'true', 'false', 'null'];
+const MAX_TIMEOUT_MS = 60_000;
+const MAX_EVERY_MS = 24 * 3_600_000;
+
+/** The settings that only some kinds of source take. */
+const KINDS_BY_SETTING: Readonly<Partial<Record<keyof SourceEntry, readonly Kind[]>>> = {
+  format: ['http', 'command', 'api'],
+  on: ['command'],
+  readOnly: ['command'],
+  token: ['http', 'prometheus'],
+  user: ['http', 'prometheus', 'redis'],
+  password: ['http', 'prometheus', 'redis'],
+  tlsConfig: ['http', 'prometheus', 'redis', 'tls'],
+};
+
+/**
+ * Validates a source. Throws `InvalidEntry`.
+ *
+ * @param existing - The source that already has this name. An entry with only `every` and `timeout` tunes it.
+ */
+export function compileSource(name: string, entry: Entry, existing: Source | undefined, context: LoadContext): Source {
+  if (!/^[a-zA-Z]\w{0,39}$/.test(name) || RESERVED_NAMES.includes(name))
+    rejectEntry(
+      entry,
+      [],
+      `\`${name}\` cannot name a source. Use letters, digits and \`_\`, but not \`node\` or \`params\`.`,
+    );
+  const settings = resolveFilePaths(parseEntry(entry, SourceSchema), entry.file).value;
+  const { every: everyMs, timeout: timeoutMs, scope = 'node' } = settings;
+  if ((everyMs ?? 0) > MAX_EVERY_MS) rejectEntry(entry, ['every'], '`every` must be at most `24h`.');
+  if ((timeoutMs ?? 0) > MAX_TIMEOUT_MS) rejectEntry(entry, ['timeout'], '`timeout` must be at most `60s`.');
+  if (!existing) return { name, scope, everyMs, timeoutMs, variants: [compileVariant(entry, settings, context)] };
+  if (Object.keys(settings).some((key) => key !== 'every' && key !== 'timeout'))
+    rejectEntry(
+      entry,
+      [],
+      `There is already a source \`${name}\`. Choose another name, or set only \`every\` and \`timeout\`.`,
+    );
+  return { ...existing, everyMs: everyMs ?? existing.everyMs, timeoutMs: timeoutMs ?? existing.timeoutMs };
+}
+
+function compileVariant(entry: Entry, settings: SourceEntry, context: LoadContext): RequestVariant {
+  const [kind, other] = SOURCE_KINDS.filter((one) => settings[one] !== undefined);
+  if (kind === undefined || other !== undefined)
+    rejectEntry(entry, other ? [other] : [], `A source needs exactly one of ${SOURCE_KINDS.join(', ')}.`);
+  for (const [key, kinds] of Object.entries(KINDS_BY_SETTING))
+    if (key in settings && !kinds.includes(kind))
+      rejectEntry(entry, [key], `\`${key}\` applies only to these kinds of source: ${kinds.join(', ')}.`);
+  const { format, roles, on, readOnly, token, user, password, tlsConfig, scope } = settings;
+  const template = (settings[kind] ?? '').trim();
+  if (roles && scope === 'cluster') rejectEntry(entry, ['roles'], 'A source with `scope: cluster` has no `roles`.');
+  validateRoles(entry, roles, context);
+  validatePlaceholders(entry, kind, template, scope === 'cluster' ? [] : ['node', 'role', ...context.placeholders]);
+  const variant = { kind, template, format, roles, on, readOnly, token, user, password, tlsConfig };
+  const filled = fillTemplate(variant, buildExampleValues(kind, context));
+  if (filled.kind !== 'filled') rejectEntry(entry, [kind], 'A placeholder in a PromQL query must be inside quotes.');
+  VALIDATORS[kind](filled.text, { entry, settings, kind, context });
+  return variant;
+}
+
+/** Values for the placeholders, with which a template is validated before any node is known. */
+function buildExampleValues(kind: Kind, { placeholders }: LoadContext): Record<string, string> {
+  const getExample = (name: string) => {
+    if (/address$/i.test(name)) return '127.0.0.1:1';
+    if (/port$|^id$/i.test(name)) return '1';
+    return name === 'hostname' ? '127.0.0.1' : kind === 'command' && /(dir|path|file)$/i.test(name) ? '/srv/x' : name;
+  };
+  return Object.fromEntries(['node', 'role', ...placeholders].map((name) => [name, getExample(name)]));
+}
+
+interface Validation {
+  readonly entry: Entry;
+  readonly settings: SourceEntry;
+  readonly kind: Kind;
+  readonly context: LoadContext;
+}
+
+function validateUrl(url: string, { entry, settings: { token, user, password }, kind }: Validation): void {
+  if (!/^https?:\/\//i.test(url) || !URL.canParse(url))
+    rejectEntry(
+      entry,
+      [kind],
+      `\`${kind}\` must be a URL like \`http://{{address}}/path\`. \`{{address}}\` includes the port.`,
+    );
+  if (new URL(url).username !== '' || new URL(url).password !== '')
+    rejectEntry(entry, [kind], 'A URL must not contain credentials. Set `user` and `password` instead.');
+  if ((user === undefined) !== (password === undefined)) rejectEntry(entry, [], 'Set `user` and `password` together.');
+  if (token && password) rejectEntry(entry, ['token'], 'Set `token` or `password`, not both.');
+}
+
+function validateAddress(address: string, { entry, kind }: Validation): void {
+  const port = Number(parseAddress(address).port);
+  if (port < 1 || port > 65_535 || /[/@\s]/.test(address))
+    rejectEntry(entry, [kind], `\`${kind}\` must be a host and a port, like \`{{address}}\` or \`{{hostname}}:443\`.`);
+}
+
+function validateCommand(command: string, { entry, settings: { on, readOnly, scope }, context }: Validation): void {
+  const hosts = context.hosts && [...context.hosts, OWN_HOST];
+  if (on === undefined && scope === 'cluster')
+    rejectEntry(entry, ['command'], 'A command with `scope: cluster` needs `on`, which names the host to run it on.');
+  if (on !== undefined && hosts && !hosts.includes(on))
+    rejectEntry(entry, ['on'], `\`${on}\` is not one of the subject's hosts. ${suggestName(on, hosts)}`);
+  if (readOnly && entry.origin === 'included')
+    rejectEntry(entry, ['readOnly'], '`readOnly` is allowed only in medic.yaml itself. Move this source there.');
+  const call = { kind: 'shell', host: on ?? hosts?.[0] ?? 'lab', command } as const;
+  const objection = findObjection(call, context.rules, readOnly === true);
+  if (!objection) return;
+  const advice = objection.canBeVouchedFor
+    ? 'If the command changes nothing, set `readOnly: true` on this source in medic.yaml.'
+    : 'A source may only read.';
+  rejectEntry(entry, ['command'], `${objection.reason}. ${advice}`);
+}
+
+function validateApiRequest(text: string, { entry, context: { rules } }: Validation): void {
+  const call = parseQuery(text);
+  if (call?.kind !== 'http')
+    rejectEntry(
+      entry,
+      ['api'],
+      '`api` must be a request like `pd GET /pd/api/v1/config` or `redis {{node}} GET /INFO`.',
+    );
+  const apis = [...new Set(rules.httpClassifiers.map(({ api }) => api))];
+  if (!apis.includes(call.api))
+    rejectEntry(entry, ['api'], `\`${call.api}\` is not an API of this subject. ${suggestName(call.api, apis)}`);
+  const objection = findObjection(call, rules, false);
+  if (objection) rejectEntry(entry, ['api'], `${objection.reason}. A source may only read.`);
+}
+
+/** A shipped source may need a Prometheus that this installation lacks, which is a coverage gap and not a mistake. */
+function validatePromql(_: string, { entry, context }: Validation): void {
+  if (!context.hasPrometheus && entry.origin !== 'shipped')
+    rejectEntry(entry, ['promql'], 'A `promql` source needs `tools.prometheus` in medic.yaml.');
+}
+
+const VALIDATORS: Readonly<Record<Kind, (text: string, validation: Validation) => void>> = {
+  http: validateUrl,
+  prometheus: validateUrl,
+  redis: validateAddress,
+  tcp: validateAddress,
+  tls: validateAddress,
+  command: validateCommand,
+  api: validateApiRequest,
+  promql: validatePromql,
+};

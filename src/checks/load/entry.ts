@@ -1,0 +1,88 @@
+import type * as z from 'zod';
+import type { ConfigIssue, Position } from '../../config/config-issue.js';
+import { validateYaml } from '../../config/yaml-file.js';
+import { selectYaml, type YamlPath, type YamlSource } from '../../config/yaml-source.js';
+import { PLACEHOLDER } from '../../playbooks/fill.js';
+import type { ClassificationRules } from '../../policy/classify.js';
+import type { CheckSupport, Mistake } from '../definition.js';
+import { suggestName } from '../expression/translation.js';
+import { isMapping } from '../expression/value.js';
+
+/** A part of a YAML file. */
+export interface Entry {
+  readonly file: string;
+  readonly yaml: YamlSource;
+  /** Whether the file is medic.yaml, a file that it lists, or a file of the subject type. */
+  readonly origin: 'config' | 'included' | 'shipped';
+}
+
+/** What the loader knows about the subject without contacting it. */
+export interface LoadContext extends CheckSupport {
+  readonly placeholders: readonly string[];
+  /** The IDs of the subject's coded checks. */
+  readonly codedChecks: readonly string[];
+  readonly causes: readonly string[];
+  readonly rules: ClassificationRules;
+  /** The names of the subject's hosts. Omitted for a lab. */
+  readonly hosts?: readonly string[];
+  readonly hasPrometheus: boolean;
+}
+
+/** Thrown to skip an entry. */
+export class InvalidEntry extends Error {
+  constructor(readonly mistakes: readonly Mistake[]) {
+    super(mistakes.map(({ message }) => message).join(' '));
+  }
+}
+
+export const selectEntry = (entry: Entry, path: YamlPath): Entry => ({ ...entry, yaml: selectYaml(entry.yaml, path) });
+
+export const toMistake = (file: string, { code, at, words }: ConfigIssue): Mistake => ({
+  code,
+  file,
+  ...at,
+  message: words,
+});
+
+export const buildMistake = ({ file }: Entry, at: Position, message: string): Mistake =>
+  toMistake(file, { code: 'MEDIC_CONFIG_INVALID', at, words: message });
+
+/** Skips an entry because of its value at `path`. `offset` is a position within that value's text. */
+export function rejectEntry(entry: Entry, path: YamlPath, message: string, offset?: number): never {
+  const at = offset === undefined ? entry.yaml.getPosition(path) : entry.yaml.getTextPosition(path, offset);
+  throw new InvalidEntry([buildMistake(entry, at, message)]);
+}
+
+/** Runs `load`, and adds its mistakes to a list. Returns `undefined` if there were any. */
+export function collectMistakes<T>(mistakes: Mistake[], load: () => T): T | undefined {
+  try {
+    return load();
+  } catch (error) {
+    if (!(error instanceof InvalidEntry)) throw error;
+    mistakes.push(...error.mistakes);
+    return undefined;
+  }
+}
+
+export function parseEntry<S extends z.ZodType>(entry: Entry, schema: S): z.output<S> {
+  if (!isMapping(entry.yaml.value))
+    rejectEntry(entry, [], `This must be a mapping that describes ${schema.description}.`);
+  const result = validateYaml(entry.yaml, schema);
+  if ('data' in result) return result.data;
+  throw new InvalidEntry(result.issues.map((issue) => toMistake(entry.file, issue)));
+}
+
+export function validateRoles(entry: Entry, roles: readonly string[] | undefined, { roles: known }: LoadContext): void {
+  for (const [index, role] of roles?.entries() ?? [])
+    if (known && !known.includes(role))
+      rejectEntry(entry, ['roles', index], `\`${role}\` is not a role of this subject. ${suggestName(role, known)}`);
+}
+
+/** Checks that the text at `key` uses only known placeholders. */
+export function validatePlaceholders(entry: Entry, key: string, text: string, known: readonly string[]): void {
+  for (const { 1: name = '', index } of text.matchAll(PLACEHOLDER)) {
+    if (known.includes(name)) continue;
+    const advice = known.length === 0 ? 'With the scope `cluster`, there is no node.' : suggestName(name, known);
+    rejectEntry(entry, [key], `\`{{${name}}}\` is not a placeholder. ${advice}`, index);
+  }
+}

@@ -1,0 +1,107 @@
+import { readdir, stat } from 'node:fs/promises';
+import { homedir } from 'node:os';
+import { dirname, join, resolve } from 'node:path';
+import { ConfigError } from '../../config/config-issue.js';
+import { readConfigText } from '../../config/yaml-file.js';
+import { parseYamlSource } from '../../config/yaml-source.js';
+import { MedicError } from '../../domain/errors.js';
+import type { Mistake } from '../definition.js';
+import { suggestName } from '../expression/translation.js';
+import { isMapping } from '../expression/value.js';
+import { ChecksFileSchema } from '../schema.js';
+import { buildMistake, type Entry, selectEntry, toMistake } from './entry.js';
+
+/** The entries of all of a subject's files, before they are validated. */
+export interface Entries {
+  readonly sources: { readonly name: string; readonly entry: Entry }[];
+  readonly checks: Entry[];
+  readonly mistakes: Mistake[];
+  readonly files: Set<string>;
+}
+
+const MAX_FILES = 1_000;
+
+/**
+ * Collects the entries of the shipped files, of medic.yaml and of the files that it lists.
+ *
+ * @param root - The mapping in medic.yaml that has the keys `sources` and `checks`.
+ */
+export async function collectEntries(root: Entry | null, shipped: readonly string[]): Promise<Entries> {
+  const entries: Entries = { sources: [], checks: [], mistakes: [], files: new Set() };
+  for (const path of shipped) for (const file of await listFiles(path)) await addFile(entries, file, 'shipped');
+  if (root) await addMapping(entries, root);
+  return entries;
+}
+
+async function addMapping(entries: Entries, mapping: Entry): Promise<void> {
+  const { sources, checks } = mapping.yaml.value as Record<string, unknown>;
+  const reject = (key: string, expected: string) =>
+    entries.mistakes.push(buildMistake(mapping, mapping.yaml.getPosition([key]), `\`${key}\` must be ${expected}.`));
+  if (isMapping(sources))
+    for (const name of Object.keys(sources))
+      entries.sources.push({ name, entry: selectEntry(mapping, ['sources', name]) });
+  else if (sources !== undefined && sources !== null) reject('sources', 'a mapping from names to sources');
+  if (Array.isArray(checks))
+    for (const index of checks.keys()) await addItem(entries, selectEntry(mapping, ['checks', index]));
+  else if (typeof checks === 'string') await addItem(entries, selectEntry(mapping, ['checks']));
+  else if (checks !== undefined && checks !== null) reject('checks', 'a list: start each check with `-`');
+}
+
+/** Adds a check, or in medic.yaml the file or folder that a text names. */
+async function addItem(entries: Entries, item: Entry): Promise<void> {
+  const { value } = item.yaml;
+  if (typeof value !== 'string' || item.origin !== 'config') return void entries.checks.push(item);
+  const path = value.startsWith('~/') ? join(homedir(), value.slice(2)) : resolve(dirname(item.file), value);
+  try {
+    for (const file of await listFiles(path)) await addFile(entries, file, 'included');
+  } catch (error) {
+    const { code, message } = error as NodeJS.ErrnoException;
+    const reason = code === 'ENOENT' ? 'there is no such file or folder' : message;
+    const mistake = buildMistake(item, item.yaml.getPosition([]), `Cannot read the checks in ${path}: ${reason}.`);
+    entries.mistakes.push({ ...mistake, code: 'MEDIC_CONFIG_UNREADABLE' });
+  }
+}
+
+/** The samples for `medic check test` may be kept next to the checks. */
+export const isTestFile = (name: string): boolean => /\.test\.ya?ml$/i.test(name);
+
+/** Returns the file itself, or the YAML files of a folder in the order of their names. */
+export async function listFiles(path: string, isWanted = (name: string) => !isTestFile(name)): Promise<string[]> {
+  if (!(await stat(path)).isDirectory()) return [path];
+  const names = (await readdir(path)).filter((name) => /^[^.].*\.ya?ml$/i.test(name) && isWanted(name));
+  if (names.length > MAX_FILES) throw new Error(`the folder has more than ${MAX_FILES} YAML files`);
+  return names.sort().map((name) => join(path, name));
+}
+
+async function addFile(entries: Entries, file: string, origin: Entry['origin']): Promise<void> {
+  if (entries.files.has(file)) return;
+  entries.files.add(file);
+  try {
+    const mapping = { file, origin, yaml: parseYamlSource({ path: file, text: (await readConfigText(file)).text }) };
+    entries.mistakes.push(...listLayoutMistakes(mapping));
+    if (isMapping(mapping.yaml.value)) await addMapping(entries, mapping);
+  } catch (error) {
+    if (!(error instanceof MedicError)) throw error;
+    entries.mistakes.push(...toMistakes(error, file));
+  }
+}
+
+function listLayoutMistakes(mapping: Entry): Mistake[] {
+  const { value, getPosition, getKeyPosition } = mapping.yaml;
+  if (value === null) return [];
+  if (!isMapping(value) || 'id' in value)
+    return [buildMistake(mapping, getPosition([]), 'A checks file must list its checks under the key `checks`.')];
+  const keys = Object.keys(ChecksFileSchema.shape);
+  return Object.keys(value)
+    .filter((key) => !keys.includes(key))
+    .map((key) => {
+      const message = `\`${key}\` is not a setting of a checks file. ${suggestName(key, keys)}`;
+      return { ...buildMistake(mapping, getKeyPosition([], key), message), code: 'MEDIC_CONFIG_UNKNOWN_KEY' };
+    });
+}
+
+function toMistakes(error: MedicError, file: string): Mistake[] {
+  if (error instanceof ConfigError) return error.issues.map((issue) => toMistake(file, issue));
+  const message = `Cannot read this file: ${error.message.replace(file, '').trim()}.`;
+  return [{ code: error.code, file, line: 1, column: 1, message }];
+}

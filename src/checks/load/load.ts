@@ -1,0 +1,166 @@
+import type { Check, CheckSet, Mistake, Source, Tuning } from '../definition.js';
+import { type SourceTraits, suggestName } from '../expression/translation.js';
+import { type CheckEntry, CheckSchema } from '../schema.js';
+import { type CheckContext, type CheckSettings, compileCheck, getSourceTraits } from './compile-check.js';
+import { compileSource } from './compile-source.js';
+import {
+  buildMistake,
+  collectMistakes,
+  type Entry,
+  InvalidEntry,
+  type LoadContext,
+  parseEntry,
+  rejectEntry,
+} from './entry.js';
+import type { Entries } from './files.js';
+
+const MAX_SOURCES = 200;
+const MAX_CHECKS = 10_000;
+const TUNABLE_KEYS = ['id', 'enabled', 'severity', 'for', 'params'];
+
+/** Validates and compiles a subject's entries. An entry with a mistake is skipped, and the others are kept. */
+export function compileCheckSet(entries: Entries, loadContext: LoadContext): CheckSet {
+  const mistakes = [...entries.mistakes];
+  const context = compileSources(entries, loadContext, mistakes);
+  const parsed = limitCount(
+    entries.checks,
+    { max: MAX_CHECKS, what: 'checks', getEntry: (one) => one },
+    mistakes,
+  ).flatMap((entry) => collectMistakes(mistakes, () => ({ entry, settings: parseEntry(entry, CheckSchema) })) ?? []);
+  const definitions = new Map<string, Definition>();
+  for (const { entry, settings } of parsed) {
+    const { when } = settings;
+    if (when === undefined) continue;
+    const definition = collectMistakes(mistakes, () => define(entry, { ...settings, when }, definitions, context));
+    if (definition) definitions.set(settings.id, definition);
+  }
+  const tunings = new Map<string, Tuning>();
+  const tuned = new Set<string>();
+  for (const { entry, settings } of parsed.filter((one) => one.settings.when === undefined))
+    collectMistakes(mistakes, () => {
+      const { id } = settings;
+      const definition = definitions.get(id);
+      validateTuning(entry, settings, { known: [...definitions.keys(), ...context.codedChecks], tuned });
+      if (definition) definitions.set(id, tuneDefinition(entry, settings, definition, context));
+      else tunings.set(id, tuneCodedCheck(entry, settings));
+      tuned.add(id);
+    });
+  return {
+    sources: context.validSources,
+    checks: [...definitions.values()].map(({ check }) => check),
+    tunings: [...tunings.values()],
+    mistakes: mistakes.sort((a, b) => a.file.localeCompare(b.file) || a.line - b.line || a.column - b.column),
+  };
+}
+
+function limitCount<T>(
+  items: readonly T[],
+  { max, what, getEntry }: { readonly max: number; readonly what: string; readonly getEntry: (item: T) => Entry },
+  mistakes: Mistake[],
+): readonly T[] {
+  const extra = items[max];
+  if (extra === undefined) return items;
+  const message = `A subject can have at most ${max} ${what}. This one and the later ones are skipped.`;
+  mistakes.push(buildMistake(getEntry(extra), getEntry(extra).yaml.getPosition([]), message));
+  return items.slice(0, max);
+}
+
+function compileSources(entries: Entries, context: LoadContext, mistakes: Mistake[]): CheckContext {
+  const validSources = new Map<string, Source>(
+    Object.entries(context.sources ?? {}).map(([name, variants]) => [name, { name, scope: 'node', variants }]),
+  );
+  const traits = new Map<string, SourceTraits>();
+  const limit = { max: MAX_SOURCES, what: 'sources', getEntry: ({ entry }: { entry: Entry }) => entry };
+  for (const { name, entry } of limitCount(entries.sources, limit, mistakes)) {
+    const source = collectMistakes(mistakes, () => compileSource(name, entry, validSources.get(name), context));
+    if (source) validSources.set(name, source);
+    else traits.set(name, { scope: 'node', hasMetrics: false });
+  }
+  for (const [name, source] of validSources) traits.set(name, getSourceTraits(source));
+  return { ...context, validSources, traits };
+}
+
+interface Definition {
+  readonly entry: Entry;
+  readonly settings: CheckSettings;
+  readonly check: Check;
+}
+
+function define(
+  entry: Entry,
+  settings: CheckSettings,
+  definitions: ReadonlyMap<string, Definition>,
+  context: CheckContext,
+): Definition {
+  const { id } = settings;
+  const origin = context.codedChecks.includes(id) ? 'built in' : definitions.get(id)?.check.origin;
+  if (origin !== undefined)
+    rejectEntry(
+      entry,
+      ['id'],
+      `There is already a check \`${id}\` (${origin}). Choose another ID, or leave out \`when\` to tune that check.`,
+    );
+  if (['other', ...context.causes].includes(id))
+    rejectEntry(entry, ['id'], `\`${id}\` is the name of one of the subject's causes. Choose another ID.`);
+  return { entry, settings, check: compileCheck(entry, settings, context) };
+}
+
+function validateTuning(
+  entry: Entry,
+  settings: CheckEntry,
+  { known, tuned }: { readonly known: readonly string[]; readonly tuned: ReadonlySet<string> },
+): void {
+  const { id } = settings;
+  const other = Object.keys(settings).find((key) => !TUNABLE_KEYS.includes(key));
+  if (!known.includes(id)) {
+    const suggestion = other === undefined ? ` ${suggestName(id, known)}` : '';
+    rejectEntry(
+      entry,
+      ['id'],
+      `A new check needs \`when\`, and there is no valid check \`${id}\` to tune.${suggestion}`,
+    );
+  }
+  if (other !== undefined)
+    rejectEntry(
+      entry,
+      [other],
+      `\`${other}\` cannot be tuned. Only \`enabled\`, \`severity\`, \`for\` and \`params\` can.`,
+    );
+  if (tuned.has(id)) rejectEntry(entry, ['id'], `The check \`${id}\` is tuned more than once.`);
+}
+
+function tuneDefinition(entry: Entry, changes: CheckEntry, definition: Definition, context: CheckContext): Definition {
+  const { params = {} } = definition.settings;
+  for (const [name, value] of Object.entries(changes.params ?? {})) {
+    if (!Object.hasOwn(params, name))
+      rejectEntry(
+        entry,
+        ['params', name],
+        `\`${name}\` is not a parameter of this check. ${suggestName(name, Object.keys(params))}`,
+      );
+    if (typeof params[name] === 'number' && (typeof value === 'object' || !Number.isFinite(Number(value))))
+      rejectEntry(entry, ['params', name], `\`${name}\` must be a number, like its default \`${params[name]}\`.`);
+  }
+  const settings = {
+    ...definition.settings,
+    ...changes,
+    when: definition.settings.when,
+    params: { ...params, ...changes.params },
+  };
+  try {
+    return { ...definition, settings, check: compileCheck(definition.entry, settings, context) };
+  } catch (error) {
+    if (!(error instanceof InvalidEntry)) throw error;
+    return rejectEntry(entry, ['params'], error.message);
+  }
+}
+
+function tuneCodedCheck(entry: Entry, { id, enabled, severity, for: forMs, params }: CheckEntry): Tuning {
+  if (params)
+    rejectEntry(
+      entry,
+      ['params'],
+      `The built-in check \`${id}\` has no parameters. Disable it, and write a check with your own threshold.`,
+    );
+  return { id, enabled, severity, forMs };
+}

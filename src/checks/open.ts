@@ -1,0 +1,195 @@
+import type { Target } from '../domain/ids.js';
+import type { WatchTimings } from '../domain/profile.js';
+import type { CauseUnderVerification, HttpResult, SubjectObserver } from '../subject/observer.js';
+import type { OpenSubject, SubjectStateStore } from '../subject/type.js';
+import { type Check, type CheckSet, formatMistake, listEnabledChecks } from './definition.js';
+import { createEvaluator, type Evaluator } from './evaluator.js';
+import { type KnownTargets, loadKnownTargets } from './known-targets.js';
+import { type ChecksState, CLUSTER, type RecordedTuning } from './outcome.js';
+import { formatCheckResponse, isCheckQuery } from './query.js';
+import { describeEvaluation, recordCheck, recordDefinition } from './record.js';
+import { createRedactor, type Redactor } from './redactor.js';
+import { createSampler, type FreshnessRule, type Sampler, type SamplerDeps } from './sampler.js';
+import { listSourceUses, planSources } from './sources/plan.js';
+import { withChecks } from './subject.js';
+import { createTuningRecorder, tuneChecks } from './tuning.js';
+
+export interface ChecksDeps extends Omit<SamplerDeps, 'open'> {
+  readonly watch: Pick<WatchTimings, 'sampleMs' | 'requestMs'>;
+  readonly memory: SubjectStateStore;
+  /** The IDs of the checks that a playbook repairs. */
+  readonly repairable: ReadonlySet<string>;
+  readonly warn: (why: string) => void;
+  /** Set if a person is waiting for the result. Every source is then awaited, and `for` is ignored. */
+  readonly isOnDemand?: true;
+}
+
+/** Attaches YAML checks to a subject, so that each cluster state includes their results. Without any, the subject is unchanged. */
+export async function openChecks(open: OpenSubject, set: CheckSet, deps: ChecksDeps): Promise<OpenSubject> {
+  const checks = listEnabledChecks(set);
+  if (checks.length + set.tunings.length + set.mistakes.length === 0) return open;
+  const monitor = new CheckMonitor(open, set, await loadKnownTargets(checks, deps.memory), deps);
+  const results = checks.map((check) => recordDefinition(check, deps.repairable));
+  return {
+    ...open,
+    subject: withChecks(open.subject, { results, tuned: set.tunings }),
+    observer: {
+      ...open.observer,
+      observe: (...args) => monitor.observe(...args),
+      http: (call, signal) =>
+        isCheckQuery(call) ? monitor.query(call.path.slice(1), call.node) : open.observer.http(call, signal),
+      async close() {
+        await Promise.all([monitor.close(), open.observer.close()]);
+      },
+    },
+  };
+}
+
+/** A query gets as much time as one on a host. */
+const QUERY_WAIT_MS = 10_000;
+const MAX_REMEMBERED_VERIFICATIONS = 100;
+
+/** Reads the sources and evaluates the checks alongside the subject's own observer. */
+class CheckMonitor {
+  private readonly checks: readonly Check[];
+  private readonly sampler: Sampler;
+  private readonly evaluator: Evaluator;
+  private readonly redactor: Redactor;
+  private readonly recordTunings: (state: unknown, nowMs: number) => readonly RecordedTuning[];
+  /** When each verification began on this worker. */
+  private readonly verifications = new Map<string, number>();
+  private last: ChecksState | null = null;
+
+  constructor(
+    private readonly open: OpenSubject,
+    private readonly set: CheckSet,
+    private readonly known: KnownTargets,
+    private readonly deps: ChecksDeps,
+  ) {
+    this.checks = listEnabledChecks(set);
+    this.sampler = createSampler(set, planSources(set, this.checks), { ...deps, open });
+    this.evaluator = createEvaluator({ ignoresFor: deps.isOnDemand, suggestsNames: deps.isOnDemand });
+    this.redactor = createRedactor(set.sources.values(), deps.env, deps.now);
+    const tunings = deps.isOnDemand ? set.tunings.map((one) => ({ ...one, forMs: 0 })) : set.tunings;
+    this.recordTunings = createTuningRecorder(open.subject.checks, tunings);
+  }
+
+  /** A routine sample never waits for a source. A ticket's sample waits briefly, while the subject's own observer runs. */
+  async observe(...[tier, signal, cause]: Parameters<SubjectObserver<unknown>['observe']>): Promise<unknown> {
+    const { now, watch, isOnDemand } = this.deps;
+    const startedAtMs = now();
+    const waitMs = isOnDemand ? QUERY_WAIT_MS : tier === 'placement' ? watch.requestMs : 0;
+    const verified = cause && this.startVerification(cause);
+    const freshness = waitMs === 0 ? undefined : this.requireFreshReadings(startedAtMs, verified);
+    const [state] = await Promise.all([
+      this.open.observer.observe(tier, signal, cause),
+      this.sampler.read({ waitMs, freshness }),
+      this.redactor.refresh(),
+    ]);
+    this.sampler.setState(state);
+    // This starts the reads of nodes that were not known before.
+    await this.sampler.read({ waitMs: isOnDemand ? waitMs : waitMs - (now() - startedAtMs) });
+    this.last = this.evaluateAll(state, verified);
+    await this.known
+      .save()
+      .catch((error: Error) => this.deps.warn(`cannot store the state of the checks: ${error.message}`));
+    return { ...(state as object), checks: this.last };
+  }
+
+  /** Evaluates one check on fresh readings. */
+  async query(id: string, target: Target | undefined): Promise<HttpResult> {
+    const check = this.checks.find((one) => one.id === id);
+    if (!check) return { status: 404, body: 'there is no YAML check with this ID', node: null };
+    if (!this.last) await this.observe('vitals');
+    const isAsked = (node: Target | null) => node === null || check.scope === 'cluster' || (target ?? node) === node;
+    const sources = new Set(listSourceUses(check).map(({ source }) => source));
+    // Repeated queries must not read a source more often than once in a sample.
+    const oldestMs = this.deps.now() - this.deps.watch.sampleMs;
+    const freshness: FreshnessRule = (source, node) => (sources.has(source) && isAsked(node) ? oldestMs : 0);
+    await this.sampler.read({ waitMs: QUERY_WAIT_MS, freshness });
+    const reports = this.evaluator
+      .evaluate(check, this.sampler.getRound())
+      .filter(({ node }) => isAsked(node?.name ?? null))
+      .map((one) => ({ ...one, details: describeEvaluation(one, this.redactor) }));
+    if (reports.length === 0) return { status: 404, body: `the check ${id} does not cover this node`, node: null };
+    const notes = [
+      `fails when: ${check.when.text}`,
+      ...(check.advice === undefined ? [] : [`advice: ${check.advice}`]),
+    ];
+    return { status: 200, body: formatCheckResponse(reports, notes), node: target ?? null };
+  }
+
+  close(): Promise<void> {
+    return this.sampler.close();
+  }
+
+  /**
+   * At a verification's first sample, restarts the windows of the checks that fail on its targets. They would otherwise contain
+   * the incident until long after the repair.
+   *
+   * @returns The rule that excludes readings of those targets from before the repair.
+   */
+  private startVerification(cause: CauseUnderVerification): FreshnessRule {
+    const targets = [cause.target, ...(cause.targets ?? []), CLUSTER];
+    const key = `${cause.class} ${cause.target} ${cause.since}`;
+    const fromMs = this.verifications.get(key) ?? this.deps.now();
+    if (!this.verifications.has(key)) {
+      if (this.verifications.size >= MAX_REMEMBERED_VERIFICATIONS) this.verifications.clear();
+      this.verifications.set(key, fromMs);
+      for (const { check, target } of this.listTrueConditions())
+        if (targets.includes(target)) this.evaluator.restartWindows(check, target, fromMs);
+    }
+    return (_, node) => (cause.target === CLUSTER || targets.includes(node ?? CLUSTER) ? fromMs : 0);
+  }
+
+  /** Requires new readings for the checks that are failing, and for everything that is being verified. */
+  private requireFreshReadings(nowMs: number, verified: FreshnessRule | undefined): FreshnessRule {
+    const needed = new Set(
+      this.listTrueConditions().flatMap(({ check, target }) =>
+        listSourceUses(check).flatMap(({ source }) => [`${source} ${target}`, `${source} ${null}`]),
+      ),
+    );
+    return (source, node) => {
+      const verifiedFromMs = verified?.(source, node) ?? 0;
+      const isNeeded = needed.has(`${source} ${node}`) || needed.has(`${source} ${CLUSTER}`);
+      if (!isNeeded && verifiedFromMs === 0 && !this.deps.isOnDemand) return 0;
+      return Math.max(verifiedFromMs, nowMs - this.deps.watch.sampleMs / 2);
+    };
+  }
+
+  private listTrueConditions(): readonly { readonly check: Check; readonly target: Target }[] {
+    return this.checks.flatMap((check, index) => {
+      const { failing = [], pending = [] } = this.last?.results[index] ?? {};
+      return [...failing, ...pending].map(({ target }) => ({ check, target }));
+    });
+  }
+
+  private evaluateAll(state: unknown, freshness: FreshnessRule | undefined): ChecksState {
+    const round = this.sampler.getRound(freshness);
+    const tuned = this.recordTunings(state, round.nowMs);
+    const nodes = Object.fromEntries(round.nodes.map(({ name, role }) => [name, role]));
+    let failingTargets: ReadonlySet<Target | null> | undefined;
+    const context = {
+      redactor: this.redactor,
+      repairable: this.deps.repairable,
+      wasEverKnown: this.known.has,
+      getFailingTargets: () => (failingTargets ??= this.findFailingTargets(state)),
+    };
+    const results = this.checks.map((check) => {
+      const evaluations = this.evaluator.evaluate(check, round);
+      this.known.add(check, evaluations);
+      return recordCheck(check, evaluations, context);
+    });
+    const mistakes = this.set.mistakes
+      .slice(0, MAX_RECORDED_MISTAKES)
+      .map((one) => this.redactor.redact(formatMistake(one)));
+    return { nodes, results, ...(tuned.length > 0 && { tuned }), ...(mistakes.length > 0 && { mistakes }) };
+  }
+
+  private findFailingTargets(state: unknown): ReadonlySet<Target | null> {
+    const checks = tuneChecks(this.open.subject.checks, this.set.tunings).filter(({ use }) => use === 'files');
+    return new Set(checks.flatMap((check) => check.check(state).broken.map(({ target }) => target)));
+  }
+}
+
+const MAX_RECORDED_MISTAKES = 5;

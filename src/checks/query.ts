@@ -1,0 +1,40 @@
+import type { Call, HttpCall } from '../domain/diagnosis/query.js';
+import type { Target } from '../domain/ids.js';
+import { type HttpClassifier, READ } from '../policy/classifier.js';
+import type { Evaluation } from './evaluator.js';
+
+/** The API through which a ticket evaluates a check again. The caller chooses only a check and a node. */
+export const CHECKS_API = 'checks';
+
+export const buildCheckQuery = (id: string, target: Target): HttpCall => ({
+  kind: 'http',
+  api: CHECKS_API,
+  node: target,
+  method: 'GET',
+  path: `/${id}`,
+});
+
+export const isCheckQuery = (call: Call): boolean => call.kind === 'http' && call.api === CHECKS_API;
+
+export const CHECK_CLASSIFIERS: readonly HttpClassifier[] = (['GET', 'POST', 'PUT', 'DELETE'] as const).map(
+  (method) => ({
+    api: CHECKS_API,
+    method,
+    path: /^\//,
+    classify: () => (method === 'GET' ? READ : { kind: 'forbidden', reason: 'a check can only be evaluated' }),
+  }),
+);
+
+export interface CheckReport {
+  readonly target: Target;
+  readonly verdict: Evaluation['verdict'];
+  /** The shown values, or the reason that the verdict is unknown. */
+  readonly details: string;
+}
+
+/** Formats the response to a query. It starts with one line for each target. */
+export const formatCheckResponse = (reports: readonly CheckReport[], notes: readonly string[]): string =>
+  [...reports.map(({ verdict, target, details }) => `${verdict} on ${target}: ${details}`), ...notes].join('\n');
+
+/** Checks whether a response about one target says that the check's condition is true. */
+export const isFailingResponse = (body: string): boolean => /^(?:failing|pending) /.test(body);

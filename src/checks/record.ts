@@ -1,0 +1,88 @@
+import type { Target } from '../domain/ids.js';
+import { toOneLine } from '../domain/text/plain-text.js';
+import { fillPlaceholders } from '../playbooks/fill.js';
+import { type Check, getPlaceholderValues } from './definition.js';
+import type { Evaluation } from './evaluator.js';
+import { CLUSTER, type RecordedCheck, type RecordedFailure, type RecordedUnknown } from './outcome.js';
+import type { Redactor } from './redactor.js';
+
+export interface RecordContext {
+  readonly redactor: Redactor;
+  /** The IDs of the checks that a playbook repairs. */
+  readonly repairable: ReadonlySet<string>;
+  wasEverKnown(check: Check, evaluation: Evaluation): boolean;
+  /** Returns the targets on which a coded check fails. */
+  getFailingTargets(): ReadonlySet<Target | null>;
+}
+
+const MAX_VALUE_LENGTH = 200;
+const MAX_REASON_LENGTH = 300;
+
+/** Returns the shown values of an evaluation, redacted and each on one line. */
+export const listShownValues = (evaluation: Evaluation, redactor: Redactor) =>
+  evaluation.getShownValues().map(({ expression, value }) => ({
+    expression,
+    value: toOneLine(redactor.redactField(expression, value), MAX_VALUE_LENGTH),
+  }));
+
+/** Describes an evaluation by its shown values, or by the reason that it is unknown. */
+export function describeEvaluation(evaluation: Evaluation, redactor: Redactor): string {
+  const { unknown } = evaluation;
+  if (unknown) return toOneLine(redactor.redact(unknown.message), MAX_REASON_LENGTH);
+  const values = listShownValues(evaluation, redactor);
+  return values.map(({ expression, value }) => `${expression} = ${value}`).join(', ');
+}
+
+/** Returns a check's definition in the form that the cluster state stores. */
+export const recordDefinition = (
+  { id, title, severity, scope, roles }: Check,
+  repairable: ReadonlySet<string>,
+): RecordedCheck => ({
+  id,
+  title,
+  severity,
+  ...(scope === 'cluster' ? { scope } : roles && { roles }),
+  ...(repairable.has(id) && { hasRepair: true }),
+});
+
+/** Returns a check's results in the form that the cluster state stores. */
+export function recordCheck(check: Check, evaluations: readonly Evaluation[], context: RecordContext): RecordedCheck {
+  const select = (verdict: Evaluation['verdict']) => evaluations.filter((one) => one.verdict === verdict);
+  const failing = select('failing').map((one) => recordFailure(check, one, context));
+  const pending = select('pending').map((one) => recordFailure(check, one, context));
+  const unknown = select('unknown').map((one) => recordUnknown(check, one, context));
+  return {
+    ...recordDefinition(check, context.repairable),
+    ...(failing.length > 0 && { failing }),
+    ...(pending.length > 0 && { pending }),
+    ...(unknown.length > 0 && { unknown }),
+  };
+}
+
+function recordFailure({ title, advice }: Check, evaluation: Evaluation, { redactor }: RecordContext): RecordedFailure {
+  const { target, node, verdict, hasNeverPassed } = evaluation;
+  const fill = (text: string) => toOneLine(fillPlaceholders(text, getPlaceholderValues(node)), text.length + 200);
+  const values = describeEvaluation(evaluation, redactor);
+  const headline = node === null || fill(title).includes(target) ? fill(title) : `${target}: ${fill(title)}`;
+  return {
+    target,
+    message: values === '' ? headline : `${headline} (${values})`,
+    ...(advice !== undefined && { advice: fill(advice) }),
+    ...(verdict === 'pending' && hasNeverPassed && { sinceStart: true }),
+  };
+}
+
+function recordUnknown(check: Check, evaluation: Evaluation, context: RecordContext): RecordedUnknown {
+  const { target, unknown } = evaluation;
+  const isExplained = () => {
+    const failing = context.getFailingTargets();
+    return failing.has(target) || (target === CLUSTER && failing.size > 0);
+  };
+  return {
+    target,
+    reason: describeEvaluation(evaluation, context.redactor),
+    kind: unknown?.kind === 'waiting' ? 'waiting' : isExplained() ? 'explained' : 'missing',
+    ...(unknown?.source !== undefined && { source: unknown.source }),
+    ...(!context.wasEverKnown(check, evaluation) && { neverKnown: true }),
+  };
+}

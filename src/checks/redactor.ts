@@ -1,0 +1,53 @@
+import { createRefreshable } from '../config/refreshable.js';
+import { readSecret } from '../config/secret-source.js';
+import { MASK, redact } from '../domain/text/redact.js';
+import { listEnvSecrets } from '../evidence/own-secrets.js';
+import type { Env } from '../util/env.js';
+import type { Source } from './definition.js';
+
+/** Masks secrets in what sources return, including the sources' own credentials. */
+export interface Redactor {
+  redact(text: string): string;
+  /** Also masks the whole value if it is text and the field's name says that it is a secret. */
+  redactField(name: string, value: string): string;
+  /** Reads the credentials again, at most once a minute. */
+  refresh(): Promise<void>;
+}
+
+const SECRET_FIELD =
+  /(?:password|passwd|passphrase|pass|auth|secret|token|credentials?|(?:api|access|private|secret)[-_]?key)['"\]]*$/i;
+/** The same messages recur in every sample, and redaction is slow. */
+const MAX_CACHED_TEXTS = 5_000;
+const MAX_CACHED_LENGTH = 1_000;
+
+export const isSecretField = (name: string): boolean => SECRET_FIELD.test(name);
+
+export function createRedactor(sources: Iterable<Source>, env: Env, now: () => number): Redactor {
+  const references = [...sources]
+    .flatMap(({ variants }) => variants)
+    .flatMap((variant) => (variant.kind === 'state' ? [] : (variant.token ?? variant.password ?? [])));
+  const cache = new Map<string, string>();
+  const secrets = createRefreshable({
+    first: listEnvSecrets(env),
+    async read() {
+      const own = await Promise.all(references.map((reference) => readSecret(reference, env).catch(() => '')));
+      cache.clear();
+      return [...listEnvSecrets(env), ...own];
+    },
+    warn: () => {},
+    clock: now,
+  });
+  const redactText = (text: string): string => {
+    const redacted = cache.get(text) ?? redact(text, { known: secrets.current() }).text;
+    if (cache.size >= MAX_CACHED_TEXTS) cache.clear();
+    if (text.length <= MAX_CACHED_LENGTH) cache.set(text, redacted);
+    return redacted;
+  };
+  return {
+    redact: redactText,
+    // Only the start of a long value is ever shown.
+    redactField: (name, value) =>
+      value.startsWith('"') && isSecretField(name) ? MASK : redactText(value.slice(0, 4_000)),
+    refresh: secrets.refresh,
+  };
+}

@@ -1,0 +1,145 @@
+import type { Target } from '../domain/ids.js';
+import { fingerprint, isMoreSevere, type Violation } from '../domain/monitor/violation.js';
+import { findMatchingRule } from '../reasoner/rules/matching.js';
+import type { Assessment, CandidateCause, DiagnosisRule, Facts } from '../subject/diagnosis-rule.js';
+import type { Subject } from '../subject/protocol.js';
+import { getChecksState, type RecordedCheck, type RecordedFailure } from './outcome.js';
+import { buildCheckQuery, isFailingResponse } from './query.js';
+
+type Candidate = CandidateCause<unknown>;
+
+/** Adds the failing YAML checks as candidate causes to a subject's rules, and a last rule for those checks alone. */
+export function withCheckRules(
+  subject: Pick<Subject<unknown>, 'name' | 'rules' | 'checks'>,
+  ids: ReadonlySet<string>,
+): readonly DiagnosisRule<unknown>[] {
+  return [
+    ...subject.rules.map((rule) => ({
+      ...rule,
+      candidates: (target: Target, state: unknown) => addCheckCandidates(rule.candidates(target, state), target, state),
+    })),
+    {
+      name: 'failing-check',
+      matches: (violations) =>
+        violations.find(({ invariant, target }) => ids.has(invariant) && target !== null)?.target ?? null,
+      candidates: (target, state) => addCheckCandidates(listOwnCandidates(subject, target, state), target, state),
+    },
+  ];
+}
+
+/** A coded check may already fail on the node although the ticket does not have that violation yet. */
+function listOwnCandidates(
+  { name, rules, checks }: Pick<Subject<unknown>, 'name' | 'rules' | 'checks'>,
+  target: Target,
+  state: unknown,
+): readonly Candidate[] {
+  const violations = checks
+    .filter(({ use }) => use === 'files')
+    .flatMap(({ name: invariant, check }): Violation[] =>
+      check(state)
+        .broken.filter((failure) => failure.target === target)
+        .map((failure) => ({ ...failure, invariant, fingerprint: fingerprint(name, invariant, target), since: '' })),
+    );
+  const match = findMatchingRule(rules, violations);
+  return match?.rule.candidates(match.target, state) ?? [];
+}
+
+interface FailingCheck {
+  readonly check: RecordedCheck;
+  readonly failure: RecordedFailure;
+}
+
+const MAX_CHECK_CANDIDATES = 4;
+
+/** Lists the checks whose condition is true on a target: those that a playbook repairs first, and then the most severe. */
+export function listFailingChecks(state: unknown, target: Target): readonly FailingCheck[] {
+  const found = (getChecksState(state)?.results ?? []).flatMap((check) => {
+    // A check that is still within its `for` must not be repaired, unless it may have been failing before Medic started.
+    const failures = [...(check.failing ?? []), ...(check.pending ?? []).filter(({ sinceStart }) => sinceStart)];
+    const failure = failures.find((one) => one.target === target);
+    return failure && check.severity !== 'info' ? [{ check, failure }] : [];
+  });
+  const compare = ({ check: a }: FailingCheck, { check: b }: FailingCheck) =>
+    Number(b.hasRepair ?? false) - Number(a.hasRepair ?? false) ||
+    Number(isMoreSevere(b.severity, a.severity)) - Number(isMoreSevere(a.severity, b.severity));
+  return found.sort(compare).slice(0, MAX_CHECK_CANDIDATES);
+}
+
+function addCheckCandidates(own: readonly Candidate[], target: Target, state: unknown): readonly Candidate[] {
+  const failing = listFailingChecks(state, target);
+  const [first] = failing;
+  if (!first) return own;
+  return [...own, ...failing.map((one) => buildCheckCandidate(one, failing, own)), buildBriefFailureCandidate(first)];
+}
+
+/** These are below the confidence in a faulty deploy, and far enough apart that one check leads. */
+const LEADING_CONFIDENCE = 0.5;
+const FURTHER_CONFIDENCE = 0.3;
+const OPEN = { status: 'open', confidence: 0.2, for: [], against: [] } as const;
+const REFUTED = { status: 'refuted', confidence: 0.05, for: [] } as const;
+
+/** Returns what a fresh evaluation of the check found, or `null` if it found nothing definite. */
+function getFreshResult({ check, failure }: FailingCheck, { getResponse }: Facts<unknown>) {
+  const response = getResponse(buildCheckQuery(check.id, failure.target));
+  if (response?.evidence.exit !== 200 || response.body.startsWith('unknown')) return null;
+  return { id: response.evidence.id, isFailing: isFailingResponse(response.body) };
+}
+
+/** Checks whether one of the subject's own candidates explains the problem, or still might. */
+function takesPrecedence({ status, tooEarly, returnsWithinMs, decidedBy }: Assessment): boolean {
+  const isUndecided = tooEarly === true || returnsWithinMs !== undefined || decidedBy !== undefined;
+  return status === 'supported' || (status === 'open' && isUndecided);
+}
+
+function buildCheckCandidate(
+  failing: FailingCheck,
+  all: readonly FailingCheck[],
+  own: readonly Candidate[],
+): Candidate {
+  const { check, failure } = failing;
+  return {
+    cause: { class: check.id, target: failure.target },
+    claim: `the check ${check.id} fails on ${failure.target}`,
+    queries: [buildCheckQuery(check.id, failure.target)],
+    isSymptom: true,
+    assess(facts) {
+      const fresh = getFreshResult(failing, facts);
+      if (!fresh) return { ...OPEN, because: `${describeFailure(failure)}; it could not be evaluated again` };
+      if (!fresh.isFailing) return { ...REFUTED, against: [fresh.id], because: 'the check passes now' };
+      const other = own.find((candidate) => takesPrecedence(candidate.assess(facts)));
+      if (other)
+        return { ...OPEN, for: [fresh.id], because: `${failure.message}, which ${other.cause.class} could explain` };
+      const isLeading = all.find((one) => getFreshResult(one, facts)?.isFailing) === failing;
+      return {
+        status: 'supported',
+        confidence: isLeading ? LEADING_CONFIDENCE : FURTHER_CONFIDENCE,
+        for: [fresh.id, facts.stateId],
+        against: [],
+        because: describeFailure(failure),
+      };
+    },
+  };
+}
+
+const describeFailure = ({ message, advice }: RecordedFailure): string =>
+  advice === undefined ? message : `${message}. ${advice.replace(/\.$/, '')}`;
+
+/** The alternative that a repair must rule out: the failure is already over. */
+function buildBriefFailureCandidate(failing: FailingCheck): Candidate {
+  const { check, failure } = failing;
+  return {
+    cause: { class: 'other', target: failure.target },
+    claim: `the check ${check.id} failed only briefly`,
+    queries: [buildCheckQuery(check.id, failure.target)],
+    assess(facts) {
+      const fresh = getFreshResult(failing, facts);
+      if (fresh?.isFailing)
+        return { ...REFUTED, against: [fresh.id], because: 'the check still fails on fresh values' };
+      return {
+        ...OPEN,
+        for: fresh ? [fresh.id] : [],
+        because: fresh ? 'the check passes now' : 'there are no fresh values',
+      };
+    },
+  };
+}

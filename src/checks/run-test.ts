@@ -1,0 +1,119 @@
+import type { YamlPath } from '../config/yaml-source.js';
+import type { SubjectNode } from '../subject/capabilities/nodes.js';
+import type { CheckSet } from './definition.js';
+import { createEvaluator, type Evaluation, type Round } from './evaluator.js';
+import { suggestName } from './expression/translation.js';
+import { describeEvaluation } from './record.js';
+import type { Redactor } from './redactor.js';
+import { type CheckTest, fromSample } from './samples.js';
+import { failed, type SourceResult } from './sources/reading.js';
+
+/** An expectation that was not met, or a mistake in the test. */
+export interface TestFailure {
+  /** The place in the test. */
+  readonly path: YamlPath;
+  readonly message: string;
+}
+
+type Sample = CheckTest['samples'][number];
+
+const DEFAULT_START = '2030-01-01T00:00:00Z';
+
+/** Runs a test, and lists what is wrong. It does no I/O. */
+export function runCheckTest(test: CheckTest, set: CheckSet, redactor: Redactor): readonly TestFailure[] {
+  const failures: TestFailure[] = [];
+  for (const { sample, index, mistakes, results } of evaluateSamples(test, set))
+    for (const { path, message } of [...mistakes, ...compareVerdicts(sample, results, redactor)])
+      failures.push({ path: ['samples', index, ...path], message });
+  const hasExpectations = test.samples.some(({ expect }) => Object.keys(expect).length > 0);
+  return hasExpectations ? failures : [...failures, { path: [], message: 'No sample of this test has an `expect`.' }];
+}
+
+/** Evaluates the checks on each sample in turn. A response applies until a later sample replaces it. */
+export function* evaluateSamples(test: CheckTest, set: CheckSet) {
+  const nodes = listNodes(test, set);
+  const evaluator = createEvaluator({ suggestsNames: true });
+  const responses = new Map<string, SourceResult>();
+  for (const [index, sample] of test.samples.entries()) {
+    const nowMs = Date.parse(test.start ?? DEFAULT_START) + sample.at;
+    const mistakes = storeResponses(responses, { sample, nodes, set });
+    if (sample.at <= (test.samples[index - 1]?.at ?? -1))
+      mistakes.push({ path: ['at'], message: '`at` must be later than in the sample before.' });
+    const getReading: Round['getReading'] = (source, node) => {
+      const owner = set.sources.get(source)?.scope === 'node' ? node : null;
+      const result = responses.get(getKey(source, owner)) ?? failed(`the test has no response of ${source}`);
+      // However far apart the samples are, they are consecutive readings.
+      return { ...result, atMs: nowMs, intervalMs: sample.at };
+    };
+    const results = new Map(
+      set.checks.map((check) => [check.id, evaluator.evaluate(check, { nodes, nowMs, getReading })]),
+    );
+    yield { sample, index, mistakes, results };
+  }
+}
+
+/** A node without a role gets the first role of the first tested check that has any. */
+function listNodes({ roles, samples }: CheckTest, { checks }: CheckSet): readonly SubjectNode[] {
+  const names = new Set([...Object.keys(roles), ...samples.flatMap(({ nodes }) => Object.keys(nodes))]);
+  const tested = checks.find((check) => check.roles && samples.some(({ expect }) => check.id in expect));
+  return [...names].map((name) => ({ name, role: roles[name] ?? tested?.roles?.[0] ?? 'node', parameters: {} }));
+}
+
+const getKey = (source: string, node: SubjectNode | null): string => `${source} ${node?.name ?? ''}`;
+
+interface SampleInput {
+  readonly sample: Sample;
+  readonly nodes: readonly SubjectNode[];
+  readonly set: CheckSet;
+}
+
+function storeResponses(responses: Map<string, SourceResult>, { sample, nodes, set }: SampleInput): TestFailure[] {
+  return [null, ...nodes].flatMap((node) =>
+    Object.entries(node ? (sample.nodes[node.name] ?? {}) : sample.cluster).flatMap(([name, written]) => {
+      const path = node ? ['nodes', node.name, name] : ['cluster', name];
+      const source = set.sources.get(name);
+      if (!source)
+        return { path, message: `\`${name}\` is not a source. ${suggestName(name, [...set.sources.keys()])}` };
+      if ((source.scope === 'node') !== (node !== null))
+        return { path, message: `The responses of \`${name}\` belong under \`${node ? 'cluster' : 'nodes'}\`.` };
+      try {
+        responses.set(getKey(name, node), fromSample(written, source, node));
+        return [];
+      } catch {
+        return {
+          path,
+          message:
+            'This is neither a response of the source, nor a mapping of `$status`, `$body`, `$latency` and `$error`.',
+        };
+      }
+    }),
+  );
+}
+
+function compareVerdicts(
+  { expect }: Sample,
+  results: ReadonlyMap<string, readonly Evaluation[]>,
+  redactor: Redactor,
+): TestFailure[] {
+  return Object.entries(expect).flatMap(([id, expected]) => {
+    const path = ['expect', id];
+    const evaluations = results.get(id);
+    if (!evaluations)
+      return { path, message: `\`${id}\` is not a YAML check. ${suggestName(id, [...results.keys()])}` };
+    if (evaluations.length === 0) return { path, message: `${id} covers no node of this test. Set \`roles\`.` };
+    const pairs =
+      typeof expected === 'string'
+        ? evaluations.map(({ target }) => [target, expected] as const)
+        : Object.entries(expected);
+    return pairs.flatMap(([target, verdict]) => {
+      const found = evaluations.find((one) => one.target === target);
+      if (!found) return { path, message: `${id} does not cover ${target}.` };
+      if (found.verdict === verdict) return [];
+      const details = describeEvaluation(found, redactor);
+      return {
+        path,
+        message: `Expected ${id} to be ${verdict} on ${target}, but it is ${found.verdict}${details && ` (${details})`}.`,
+      };
+    });
+  });
+}

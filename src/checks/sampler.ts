@@ -1,0 +1,84 @@
+import type { Target } from '../domain/ids.js';
+import type { WatchTimings } from '../domain/profile.js';
+import { startTimeout } from '../host/responsive-clock.js';
+import type { SubjectNode } from '../subject/capabilities/nodes.js';
+import { type CheckSet, findVariant } from './definition.js';
+import type { Round } from './evaluator.js';
+import type { PlannedSource } from './sources/plan.js';
+import { createPoller, type Poller } from './sources/poller.js';
+import { type ReadDeps, readSource } from './sources/read.js';
+import { failed, type SourceReading, type SourceResult, unavailable } from './sources/reading.js';
+
+export interface SamplerDeps extends ReadDeps {
+  readonly watch: Pick<WatchTimings, 'sampleMs'>;
+}
+
+/** Returns the time of the oldest acceptable reading of a source on a node. `null` is the whole cluster. */
+export type FreshnessRule = (source: string, node: Target | null) => number;
+
+export interface ReadOptions {
+  /** The longest time to wait for the reads. A source that took longer last time is not awaited. @default 0 */
+  readonly waitMs?: number;
+  readonly freshness?: FreshnessRule;
+  /** If omitted, all nodes are read. */
+  readonly nodes?: readonly SubjectNode[];
+}
+
+/** Turns a subject's cluster states and the readings of its sources into rounds of evaluation. */
+export interface Sampler {
+  /** Sets the cluster state that the nodes are taken from. */
+  setState(state: unknown): void;
+  /** Starts the reads that are due or too old. */
+  read(options?: ReadOptions): Promise<void>;
+  /** Returns the latest readings. Those that are too old for `freshness` count as not read yet. */
+  getRound(freshness?: FreshnessRule): Round;
+  close(): Promise<void>;
+}
+
+export function createSampler({ sources }: CheckSet, plan: readonly PlannedSource[], deps: SamplerDeps): Sampler {
+  const { open, now, watch } = deps;
+  const poller = createPoller({ plan, read: (request) => readSource(request, deps), sampleMs: watch.sampleMs, now });
+  let latest: { state: unknown; nodes: readonly SubjectNode[]; atMs: number } | null = null;
+
+  function getReading(name: string, node: SubjectNode | null, freshness?: FreshnessRule): SourceReading {
+    const source = sources.get(name);
+    const owner = source?.scope === 'node' ? node : null;
+    const variant = source && findVariant(source, owner);
+    const stamp = (result: SourceResult) => ({ ...result, atMs: latest?.atMs ?? 0, intervalMs: watch.sampleMs });
+    if (!variant) return stamp(unavailable(`a node with the role ${node?.role} has no source ${name}`));
+    if (variant.kind === 'state' && node) {
+      const reading = variant.read(latest?.state, node);
+      return stamp(reading.known ? { kind: 'response', value: reading.value } : failed(reading.reason));
+    }
+    const reading = poller.getReading(name, owner);
+    const isUsable = reading !== null && reading.atMs >= (freshness?.(name, owner?.name ?? null) ?? 0);
+    return isUsable ? reading : stamp({ kind: 'waiting', reason: `${name} has not been read yet` });
+  }
+
+  return {
+    setState(state) {
+      latest = { state, nodes: open.subject.nodes?.(state) ?? [], atMs: now() };
+    },
+    async read({ waitMs = 0, freshness, nodes } = {}) {
+      if (latest) await waitForReads(poller.poll(nodes ?? latest.nodes, freshness), waitMs);
+    },
+    getRound: (freshness) => ({
+      nodes: latest?.nodes ?? [],
+      nowMs: now(),
+      getReading: (name, node) => getReading(name, node, freshness),
+    }),
+    close: poller.close,
+  };
+}
+
+function waitForReads(reads: ReturnType<Poller['poll']>, waitMs: number): Promise<void> {
+  const awaited = reads.filter(({ previousMs }) => previousMs < waitMs);
+  if (awaited.length === 0) return Promise.resolve();
+  return new Promise((resolve) => {
+    const cancelTimeout = startTimeout(resolve, waitMs);
+    void Promise.all(awaited.map(({ done }) => done)).then(() => {
+      cancelTimeout();
+      resolve();
+    });
+  });
+}

@@ -1,0 +1,108 @@
+import * as z from 'zod';
+import { Duration } from '../config/duration.js';
+import { SecretSource } from '../config/secret-source.js';
+import { tlsSettingsSchema } from '../config/tls-settings.js';
+
+export const SOURCE_KINDS = ['http', 'prometheus', 'redis', 'command', 'tcp', 'tls', 'promql', 'api'] as const;
+
+const text = (description: string, max = 4_000) => z.string().min(1).max(max).optional().describe(description);
+const roles = (description: string) => z.array(z.string().min(1)).min(1).max(20).optional().describe(description);
+const scope = (description: string) => z.enum(['node', 'cluster']).optional().describe(description);
+
+export const SourceSchema = z
+  .strictObject({
+    http: text('A URL to GET. A JSON body is parsed.'),
+    prometheus: text('The URL of an endpoint in the Prometheus text format.'),
+    redis: text('The host:port of a Redis or Valkey server, whose INFO is read.'),
+    command: text("A read-only shell command that runs on the node's host. JSON output is parsed."),
+    tcp: text('A host:port to connect to.'),
+    tls: z
+      .string({ error: 'must be the `host:port` of a TLS probe (certificates and keys belong in `tlsConfig`)' })
+      .min(1)
+      .optional()
+      .describe('A host:port whose certificate is read.'),
+    promql: text("An instant query for the subject's tools.prometheus."),
+    api: text("A read-only request to one of the subject's own APIs, such as `pd GET /pd/api/v1/config`."),
+    format: z
+      .enum(['auto', 'prometheus', 'info'])
+      .optional()
+      .describe('How an http, command or api response is parsed. `auto` is JSON if it is valid, and otherwise text.'),
+    scope: scope('Whether the source is read for each node (the default), or once.'),
+    roles: roles('The roles of the nodes that have this source. The default is all.'),
+    every: Duration.optional().describe('The time between reads, such as `30s`.'),
+    timeout: Duration.optional().describe('The time allowed for one read. The default is `5s`.'),
+    on: text("The host on which a command runs, or `medic` for Medic's own machine. The default is the node's host."),
+    readOnly: z
+      .boolean()
+      .optional()
+      .describe('Vouches that a command changes nothing, if Medic cannot prove it. Allowed only in medic.yaml itself.'),
+    token: SecretSource.optional(),
+    user: text('The user name that goes with `password`.'),
+    password: SecretSource.optional(),
+    tlsConfig: tlsSettingsSchema('a source').optional(),
+  })
+  .describe('a source');
+
+export type SourceEntry = z.infer<typeof SourceSchema>;
+
+const Scalar = z.union([z.string().max(1_000), z.number()]);
+const Parameter = z.union([Scalar, z.boolean(), z.array(Scalar).max(100)], {
+  error: 'must be a number, text, a boolean or a list of at most 100 items',
+});
+
+/** Unlike other durations, `for` may be zero, which removes the delay of a shipped check. */
+const Delay = z.preprocess(
+  (value) => (value === 0 || value === '0s' ? '1ms' : value),
+  Duration.transform((ms) => (ms === 1 ? 0 : ms)),
+);
+
+export const CheckSchema = z
+  .strictObject({
+    id: z
+      .string()
+      .regex(/^[a-z][a-z0-9-]{0,62}$/, { error: 'must be lower-case words joined by `-`, like `no-leader`' })
+      .describe('The name of the check. An entry without `when` tunes the existing check with this ID.'),
+    title: text('What is wrong when the check fails. It may contain {{node}}, {{role}} and parameters.', 200),
+    severity: z
+      .enum(['critical', 'high', 'medium', 'info'])
+      .optional()
+      .describe('The default is `medium`. An `info` check opens no ticket.'),
+    when: text('A CEL expression that is true while the check fails.'),
+    for: Delay.optional().describe('How long `when` must stay true before the check fails, such as `2m`.'),
+    roles: roles('The roles of the nodes to check. The default is every role that has the sources.'),
+    scope: scope('Whether the check is evaluated for each node, or once. The default follows from `when`.'),
+    params: z
+      .record(z.string().regex(/^[a-zA-Z]\w*$/), Parameter)
+      .optional()
+      .describe('Named thresholds, which expressions use as `params.NAME`.'),
+    show: z
+      .array(z.string().min(1))
+      .max(10)
+      .optional()
+      .describe('Expressions whose values the ticket shows. The default is the values that `when` compares.'),
+    advice: text('What a person should do next.', 1_000),
+    enabled: z.boolean().optional().describe('Set to false to turn the check off.'),
+  })
+  .describe('a check');
+
+export type CheckEntry = z.infer<typeof CheckSchema>;
+
+const SOURCES_DESCRIPTION = 'The data that checks read, by name.';
+const CHECKS_DESCRIPTION = 'Checks, and the paths of files or folders that contain more of them.';
+
+/** A file of checks. */
+export const ChecksFileSchema = z
+  .strictObject({
+    sources: z.record(z.string(), SourceSchema).optional().describe(SOURCES_DESCRIPTION),
+    checks: z.array(CheckSchema).optional().describe('The checks.'),
+  })
+  .describe('a checks file');
+
+/**
+ * The keys `sources` and `checks` of medic.yaml. They are validated later and entry by entry, so that one mistake does not
+ * make the whole file unusable.
+ */
+export const CHECK_FIELDS = {
+  sources: z.unknown().optional().describe(SOURCES_DESCRIPTION),
+  checks: z.unknown().optional().describe(CHECKS_DESCRIPTION),
+};

@@ -1,0 +1,66 @@
+import { parseInfoFields } from '../../domain/text/redis-info.js';
+import { parseNumber } from '../expression/value.js';
+import type { SourceEntry } from '../schema.js';
+import { parsePrometheusText } from './prometheus-text.js';
+import type { SourceResponse } from './reading.js';
+
+/** The parts of a response that the checks use. */
+export interface SourceNeeds {
+  /** The metrics to keep, or `null` for all. */
+  readonly fields: ReadonlySet<string> | null;
+  readonly needsText: boolean;
+}
+
+export const EVERYTHING: SourceNeeds = { fields: null, needsText: true };
+
+export interface RawResponse {
+  readonly body: string;
+  /** The HTTP status or the exit code. */
+  readonly status?: number;
+  /** Set if the status is an error. */
+  readonly problem?: string;
+}
+
+type Format = NonNullable<SourceEntry['format']>;
+
+/** Parses a response. Of an error response, only the fields of a JSON object are usable. */
+export function parseBody({ body, status, problem }: RawResponse, format: Format, needs: SourceNeeds): SourceResponse {
+  const response = { kind: 'response', status, bytes: body.length, text: needs.needsText ? body : undefined } as const;
+  try {
+    if (problem === undefined) return { ...response, value: parseFormat(body, format, needs) };
+    const value = parseJsonOrText(body);
+    return { ...response, problem, value: format === 'auto' && typeof value === 'object' ? value : undefined };
+  } catch (error) {
+    return { ...response, value: undefined, problem: (error as Error).message };
+  }
+}
+
+function parseFormat(body: string, format: Format, { fields }: SourceNeeds): unknown {
+  if (format === 'prometheus') return parsePrometheusText(body.replace(/^\ufeff/, ''), fields);
+  return format === 'info' ? parseInfo(body) : parseJsonOrText(body);
+}
+
+function parseJsonOrText(body: string): unknown {
+  const text = body.trim();
+  try {
+    return JSON.parse(text);
+  } catch {
+    return text;
+  }
+}
+
+/** Parses lines like `name:value`. A value like `keys=3,expires=0` becomes a mapping. */
+function parseInfo(body: string): Record<string, unknown> {
+  const fields = [...parseInfoFields(body)];
+  if (fields.length === 0) throw new Error('the response has no lines like `name:value`');
+  return Object.fromEntries(fields.map(([name, value]) => [name.trim(), parseInfoValue(value.trim())]));
+}
+
+function parseInfoValue(value: string): unknown {
+  if (!/^[\w.-]+=/.test(value)) return toScalar(value);
+  const pairs = value.split(',').map((part) => part.split('='));
+  return Object.fromEntries(pairs.map(([name = '', ...rest]) => [name, toScalar(rest.join('='))]));
+}
+
+/** An ID can consist of digits only, and a number would lose most of them. */
+const toScalar = (text: string): string | number => (text.length > 20 ? text : (parseNumber(text) ?? text));

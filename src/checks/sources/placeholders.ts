@@ -1,0 +1,82 @@
+import { PLACEHOLDER } from '../../playbooks/fill.js';
+import type { RequestVariant } from '../definition.js';
+import { type SourceFailure, unavailable } from './reading.js';
+
+/**
+ * Escapes a value for the place where it is inserted, or returns `null` if it cannot be inserted safely.
+ *
+ * @param before - The template up to the placeholder.
+ */
+type Escape = (value: string, before: string) => string | null;
+
+const ADDRESS = /^[\w.:[\]-]+$/;
+const isBareIpv6 = (value: string): boolean => /^[\da-f]*:[\da-f]*:[\da-f:.]*$/i.test(value);
+
+const escapeAddress: Escape = (value) => (isBareIpv6(value) ? `[${value}]` : ADDRESS.test(value) ? value : null);
+
+/** A segment of only dots would be resolved against the rest of the path, however it is encoded. */
+const escapePath: Escape = (value) => (/^\.+$/.test(value) ? null : encodeURIComponent(value));
+
+const escapeUrl: Escape = (value, before) =>
+  /^\w+:\/\/[^/?]*$/i.test(before) ? escapeAddress(value, before) : escapePath(value, before);
+
+const escapeApiRequest: Escape = (value, before) =>
+  before.includes('/') ? escapePath(value, before) : ADDRESS.test(value) ? value : null;
+
+/** Returns the quote that is open at the end of a text, or an empty text if there is none. */
+function findOpenQuote(text: string, isRaw: (quote: string) => boolean): string {
+  let open = '';
+  for (let at = 0; at < text.length; at++) {
+    const character = text.charAt(at);
+    if (character === '\\' && !isRaw(open)) at++;
+    else if (character === open) open = '';
+    else if (open === '' && `"'`.includes(character)) open = character;
+  }
+  return open;
+}
+
+/**
+ * A command may pass its argument on to another shell or to SQL, where no single escaping is right. Values are therefore
+ * limited to characters that cannot end a string or start a command, and must not look like an option.
+ */
+const escapeShell: Escape = (value, before) => {
+  if (!/^[\w./:@[][\w./:@+=,%[\] -]*$/.test(value)) return null;
+  const needsQuotes = /[[\] ]/.test(value) && findOpenQuote(before, (quote) => quote === "'") === '';
+  return needsQuotes ? `'${value}'` : value;
+};
+
+const escapePromql: Escape = (value, before) => {
+  const quote = findOpenQuote(before, () => false);
+  if (quote === '') return /^\w+$/.test(value) ? value : null;
+  const isPattern = /[=!]~\s*$/.test(before.slice(0, before.lastIndexOf(quote)));
+  const text = isPattern ? value.replace(/[\\.+*?()|[\]{}^$]/g, '\\$&') : value;
+  return text.replaceAll('\\', '\\\\').replaceAll(quote, `\\${quote}`).replaceAll('\n', '\\n');
+};
+
+const ESCAPES: Readonly<Record<RequestVariant['kind'], Escape>> = {
+  http: escapeUrl,
+  prometheus: escapeUrl,
+  redis: escapeAddress,
+  tcp: escapeAddress,
+  tls: escapeAddress,
+  command: escapeShell,
+  promql: escapePromql,
+  api: escapeApiRequest,
+};
+
+/** Fills a source's placeholders. Each value is escaped for its destination. */
+export function fillTemplate(
+  { kind, template }: Pick<RequestVariant, 'kind' | 'template'>,
+  values: Readonly<Record<string, string>>,
+): { readonly kind: 'filled'; readonly text: string } | SourceFailure {
+  const problems: string[] = [];
+  const text = template.replace(PLACEHOLDER, (_, name: string, at: number) => {
+    const value = Object.hasOwn(values, name) ? values[name] : undefined;
+    const escaped = value === undefined ? null : ESCAPES[kind](value, template.slice(0, at));
+    if (value === undefined) problems.push(`the node's {{${name}}} is not known`);
+    else if (escaped === null)
+      problems.push(`the node's {{${name}}} has characters that are not safe in a ${kind} source`);
+    return escaped ?? '';
+  });
+  return problems[0] === undefined ? { kind: 'filled', text } : unavailable(problems[0]);
+}

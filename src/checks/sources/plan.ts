@@ -1,0 +1,33 @@
+import type { SubjectNode } from '../../subject/capabilities/nodes.js';
+import { type Check, type CheckSet, coversNode, findVariant, type Source } from '../definition.js';
+import type { SourceNeeds } from './parse-body.js';
+
+/** A source that is polled, and what is needed of it. */
+export interface PlannedSource extends SourceNeeds {
+  readonly source: Source;
+  /** If omitted, the source is read on every node that has it. */
+  readonly roles?: readonly string[];
+}
+
+export const listSourceUses = ({ when, show }: Check) => [when, ...show].flatMap(({ uses }) => uses);
+
+/** Lists the sources that the checks use. No other source is read. */
+export function planSources({ sources }: CheckSet, checks: readonly Check[]): readonly PlannedSource[] {
+  const all = checks.flatMap((check) => listSourceUses(check).map((use) => ({ ...use, roles: check.roles })));
+  return [...sources.values()].flatMap((source) => {
+    const uses = all.filter((use) => use.source === source.name);
+    if (uses.length === 0) return [];
+    return {
+      source,
+      roles: uses.every(({ roles }) => roles) ? [...new Set(uses.flatMap(({ roles = [] }) => roles))] : undefined,
+      fields: new Set(uses.flatMap(({ field }) => field ?? [])),
+      needsText: uses.some(({ needsText }) => needsText),
+    };
+  });
+}
+
+/** Lists the nodes on which a source is read. `null` stands for the whole cluster. */
+export const listReadTargets = (planned: PlannedSource, nodes: readonly SubjectNode[]): (SubjectNode | null)[] =>
+  planned.source.scope === 'cluster'
+    ? [null]
+    : nodes.filter((node) => coversNode(planned, node) && findVariant(planned.source, node));

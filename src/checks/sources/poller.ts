@@ -1,0 +1,148 @@
+import pLimit, { type LimitFunction } from 'p-limit';
+import type { Target } from '../../domain/ids.js';
+import type { SubjectNode } from '../../subject/capabilities/nodes.js';
+import { findVariant, type RequestVariant } from '../definition.js';
+import { listReadTargets, type PlannedSource } from './plan.js';
+import type { ReadRequest } from './read.js';
+import type { SourceReading, SourceResult } from './reading.js';
+
+export interface PollerOptions {
+  readonly plan: readonly PlannedSource[];
+  readonly read: (request: ReadRequest) => Promise<SourceResult>;
+  readonly sampleMs: number;
+  readonly now: () => number;
+}
+
+/** Reads sources in the background, and keeps the latest reading of each. */
+export interface Poller {
+  /**
+   * Starts the reads that are due.
+   *
+   * @param getOldestMs - Returns the time of the oldest acceptable reading. An older one is replaced even if it is not due.
+   * @returns The reads in progress.
+   */
+  poll(nodes: readonly SubjectNode[], getOldestMs?: (source: string, node: Target | null) => number): PendingRead[];
+  /** Returns the latest reading, or `null` if there is none that is recent enough to use. */
+  getReading(source: string, node: SubjectNode | null): SourceReading | null;
+  close(): Promise<void>;
+}
+
+export interface PendingRead {
+  readonly done: Promise<void>;
+  /** How long the previous read took, or 0 if there was none. */
+  readonly previousMs: number;
+}
+
+/** One source on one node. */
+interface Slot {
+  reading: SourceReading | null;
+  inProgress: Promise<void> | null;
+  dueAtMs: number;
+  tookMs: number;
+  /** The size of the latest response. */
+  bytes: number;
+}
+
+interface PolledSource {
+  readonly planned: PlannedSource;
+  readonly slots: Map<Target | null, Slot>;
+  /** Each source has its own queue, so that one that hangs delays no other. */
+  readonly queue: LimitFunction;
+}
+
+export const DEFAULT_TIMEOUT_MS = 5_000;
+const CONCURRENT_READS = 16;
+/** The default time between reads, in samples, for kinds that cost a login, a handshake or a query. */
+const DEFAULT_SAMPLES: Partial<Record<RequestVariant['kind'], number>> = { command: 3, promql: 3, tls: 12 };
+/** A source without `every` is read so rarely that all its nodes together send no more than this. */
+const BYTES_PER_SECOND = 256 * 1024;
+const MAX_DEFAULT_INTERVAL_MS = 300_000;
+/** A source that failed is tried again after this many samples at the latest. */
+const RETRY_SAMPLES = 6;
+
+export function createPoller(options: PollerOptions): Poller {
+  const { plan, sampleMs, now } = options;
+  const closing = new AbortController();
+  const sources = new Map<string, PolledSource>(
+    plan.map((planned) => [planned.source.name, { planned, slots: new Map(), queue: pLimit(CONCURRENT_READS) }]),
+  );
+  return {
+    poll: (nodes, getOldestMs) =>
+      [...sources].flatMap(([name, polled]) => {
+        const targets = listReadTargets(polled.planned, nodes);
+        forgetOtherNodes(polled, targets);
+        return targets.flatMap((node, index): PendingRead[] => {
+          const variant = findVariant(polled.planned.source, node);
+          if (!variant || variant.kind === 'state') return [];
+          const slot = getSlot(polled, node);
+          const isTooOld = (slot.reading?.atMs ?? 0) < (getOldestMs?.(name, node?.name ?? null) ?? 0);
+          // Samples do not start at exact intervals, so a read that is nearly due is not left for the next one.
+          if (isTooOld || now() >= slot.dueAtMs - sampleMs / 2) {
+            const read = { variant, node, signal: closing.signal, phase: (index + 1) / targets.length };
+            slot.inProgress ??= polled.queue(() => readIntoSlot(polled, slot, read, options));
+          }
+          return slot.inProgress ? [{ done: slot.inProgress, previousMs: slot.tookMs }] : [];
+        });
+      }),
+    getReading(name, node) {
+      const polled = sources.get(name);
+      const source = polled?.planned.source;
+      const reading = polled?.slots.get(source?.scope === 'node' ? (node?.name ?? null) : null)?.reading;
+      if (!reading) return null;
+      const maxAgeMs = 2 * (reading.intervalMs + (source?.timeoutMs ?? DEFAULT_TIMEOUT_MS));
+      return reading.kind !== 'response' || now() - reading.atMs <= maxAgeMs ? reading : null;
+    },
+    async close() {
+      closing.abort();
+      await Promise.all(
+        [...sources.values()].flatMap(({ slots }) => [...slots.values()].flatMap(({ inProgress }) => inProgress ?? [])),
+      );
+    },
+  };
+}
+
+function getSlot({ slots }: PolledSource, node: SubjectNode | null): Slot {
+  const name = node?.name ?? null;
+  const slot = slots.get(name) ?? { reading: null, inProgress: null, dueAtMs: 0, tookMs: 0, bytes: 0 };
+  slots.set(name, slot);
+  return slot;
+}
+
+function forgetOtherNodes({ slots }: PolledSource, targets: readonly (SubjectNode | null)[]): void {
+  const names = new Set(targets.map((node) => node?.name ?? null));
+  for (const name of slots.keys()) if (!names.has(name)) slots.delete(name);
+}
+
+interface SlotRead extends Pick<ReadRequest, 'variant' | 'node' | 'signal'> {
+  /** The node's place in the rotation, above 0 and at most 1. */
+  readonly phase: number;
+}
+
+async function readIntoSlot(polled: PolledSource, slot: Slot, read: SlotRead, options: PollerOptions): Promise<void> {
+  if (read.signal.aborted) return;
+  const { planned } = polled;
+  const atMs = options.now();
+  const result = await options.read({
+    ...read,
+    needs: planned,
+    timeoutMs: planned.source.timeoutMs ?? DEFAULT_TIMEOUT_MS,
+  });
+  if (result.kind === 'response') slot.bytes = result.bytes ?? 0;
+  const intervalMs = getIntervalMs(polled, { variant: read.variant, bytes: slot.bytes }, options.sampleMs);
+  // The first reads happen together. The second ones are spread over the interval, and later ones stay spread.
+  const waitMs = slot.reading === null ? intervalMs * read.phase : intervalMs;
+  slot.dueAtMs = atMs + (result.kind === 'response' ? waitMs : Math.min(waitMs, RETRY_SAMPLES * options.sampleMs));
+  slot.reading = { ...result, atMs, intervalMs };
+  slot.tookMs = options.now() - atMs;
+  slot.inProgress = null;
+}
+
+function getIntervalMs(
+  { planned, slots }: PolledSource,
+  { variant, bytes }: { readonly variant: RequestVariant; readonly bytes: number },
+  sampleMs: number,
+): number {
+  if (planned.source.everyMs !== undefined) return Math.max(sampleMs, planned.source.everyMs);
+  const usualMs = sampleMs * (variant.everySamples ?? DEFAULT_SAMPLES[variant.kind] ?? 1);
+  return Math.max(usualMs, Math.min(MAX_DEFAULT_INTERVAL_MS, (1000 * bytes * slots.size) / BYTES_PER_SECOND));
+}

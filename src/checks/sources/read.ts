@@ -1,0 +1,174 @@
+import { isSecureUrl } from '../../config/address.js';
+import { readSecret } from '../../config/secret-source.js';
+import { readTls } from '../../config/tls-files.js';
+import type { WebTool } from '../../config/tools.js';
+import { isNotAvailable, NOT_AVAILABLE } from '../../domain/diagnosis/evidence.js';
+import { parseQuery } from '../../domain/diagnosis/query.js';
+import { toOneLine } from '../../domain/text/plain-text.js';
+import { explainMissingExitCode, runAndCollect } from '../../host/collect.js';
+import { createOwnHost, OWN_HOST } from '../../host/own-host.js';
+import { responsiveNow, withTimeout } from '../../host/responsive-clock.js';
+import type { SelfScope } from '../../policy/classifiers/self.js';
+import type { ClassificationRules } from '../../policy/classify.js';
+import type { SubjectNode } from '../../subject/capabilities/nodes.js';
+import type { HttpResult } from '../../subject/observer.js';
+import type { OpenSubject } from '../../subject/type.js';
+import { buildPromQuery, parseResponseData } from '../../tools/prometheus.js';
+import { describeUnexpectedResponse, requestWebTool } from '../../tools/web.js';
+import type { Env } from '../../util/env.js';
+import { getFormat, getPlaceholderValues, type RequestVariant } from '../definition.js';
+import { Metric } from '../expression/value.js';
+import { parseBody, type SourceNeeds } from './parse-body.js';
+import { fillTemplate } from './placeholders.js';
+import { probeTcp, probeTls } from './probes.js';
+import { buildSeries } from './prometheus-text.js';
+import { findObjection } from './read-only.js';
+import { failed, type SourceResult, unavailable } from './reading.js';
+
+export interface ReadDeps {
+  readonly open: OpenSubject;
+  /** The subject's `tools.prometheus`. */
+  readonly prometheus?: WebTool;
+  readonly self: SelfScope;
+  readonly env: Env;
+  readonly now: () => number;
+}
+
+export interface ReadRequest {
+  readonly variant: RequestVariant;
+  /** `null` for a source of the whole cluster. */
+  readonly node: SubjectNode | null;
+  readonly needs: SourceNeeds;
+  readonly timeoutMs: number;
+  readonly signal: AbortSignal;
+}
+
+/** Reads a source, given its URL, address, command or query with the placeholders filled in. */
+type Reader = (text: string, request: ReadRequest, deps: ReadDeps) => Promise<SourceResult>;
+
+const MIB = 1024 ** 2;
+
+const getMaxBytes = (variant: RequestVariant): number => (getFormat(variant) === 'prometheus' ? 16 : 1) * MIB;
+
+const tooLarge = (variant: RequestVariant) => failed(`the response is larger than ${getMaxBytes(variant) / MIB} MiB`);
+
+/** Reads a source once. Never throws. */
+export async function readSource(request: ReadRequest, deps: ReadDeps): Promise<SourceResult> {
+  const filled = fillTemplate(request.variant, getPlaceholderValues(request.node));
+  if (filled.kind !== 'filled') return filled;
+  const startedAt = responsiveNow();
+  try {
+    const result = await READERS[request.variant.kind](filled.text, request, deps);
+    return result.kind === 'response' ? { ...result, latencyMs: responsiveNow() - startedAt } : result;
+  } catch (error) {
+    return failed((error as Error).message);
+  }
+}
+
+const readUrl: Reader = async (url, request, { env }) => {
+  const { variant, timeoutMs, signal } = request;
+  const { token, user, password, tlsConfig: tls } = variant;
+  if ((token ?? password) && !isSecureUrl(url))
+    return unavailable('credentials are sent only over https or to loopback');
+  const { origin, pathname, search } = new URL(url);
+  const options = { path: pathname + search, timeoutMs, signal, maxBytes: getMaxBytes(variant) };
+  return toResult(await requestWebTool({ url: origin, token, user, password, tls }, env, options), request);
+};
+
+function toResult(
+  { status, body, failure = 'no response' }: HttpResult,
+  { variant, needs }: ReadRequest,
+): SourceResult {
+  if (status === null)
+    return isNotAvailable(failure) ? unavailable(failure.replace(NOT_AVAILABLE, '')) : failed(failure);
+  if (body.length > getMaxBytes(variant)) return tooLarge(variant);
+  const problem = status >= 200 && status < 300 ? undefined : `status ${status}${quoteStart(body)}`;
+  return parseBody({ body, status, problem }, getFormat(variant), needs);
+}
+
+const quoteStart = (body: string): string => (body.trim() === '' ? '' : `: ${toOneLine(body, 300)}`);
+
+const getRules = ({ open, self }: ReadDeps): ClassificationRules => ({
+  commandClassifiers: open.subject.commandClassifiers,
+  httpClassifiers: open.subject.httpClassifiers,
+  endpoints: open.endpoints(),
+  hosts: [...open.hosts.keys()],
+  self,
+});
+
+const readApi: Reader = async (text, request, deps) => {
+  const call = parseQuery(text);
+  if (call?.kind !== 'http') return unavailable(`\`${text}\` is not a valid request`);
+  const objection = findObjection(call, getRules(deps), false);
+  if (objection) return unavailable(objection.reason);
+  const { subject, observer } = deps.open;
+  const result = await withTimeout(request.timeoutMs, (timeout) =>
+    observer.http(call, AbortSignal.any([request.signal, timeout])),
+  );
+  return toResult({ ...result, body: subject.maskResponse?.(call, result.body) ?? result.body }, request);
+};
+
+const readCommand: Reader = async (command, { variant, node, needs, timeoutMs, signal }, deps) => {
+  const name = variant.on ?? node?.parameters.host;
+  if (name === undefined) return unavailable("the node's host is not known");
+  const host = name === OWN_HOST ? createOwnHost(deps) : deps.open.hosts.get(name);
+  if (!host) return unavailable(`Medic has no access to the host ${name}`);
+  // At load time, the command was classified with example values for its placeholders.
+  const objection = findObjection({ kind: 'shell', host: name, command }, getRules(deps), variant.readOnly === true);
+  if (objection) return unavailable(objection.reason);
+  const maxBytes = getMaxBytes(variant);
+  const { outcome, output: body } = await runAndCollect(host, { command, timeoutMs, maxBytes }, signal);
+  const failure = explainMissingExitCode(outcome);
+  if (outcome.bytes > maxBytes) return tooLarge(variant);
+  if (failure !== null || outcome.exitCode === null) return failed(`the command did not finish: ${failure}`);
+  const problem = outcome.exitCode === 0 ? undefined : `exit code ${outcome.exitCode}${quoteStart(body)}`;
+  return parseBody({ body, status: outcome.exitCode, problem }, getFormat(variant), needs);
+};
+
+const readRedis: Reader = async (address, { variant, needs, timeoutMs, signal }, { env }) => {
+  // The client library takes long to load, and most subjects do not need it.
+  const { createRedisConnection } = await import('../../host/redis-connection.js');
+  const { user: username, password, tlsConfig } = variant;
+  const access = {
+    username,
+    password: password && (await readSecret(password, env)),
+    tls: tlsConfig && { ...(await readTls(tlsConfig, env)), servername: tlsConfig.serverName },
+  };
+  const connection = createRedisConnection({ address, getCredentials: () => [access], timeoutMs });
+  const reply = await connection.send(['INFO', 'all'], { signal });
+  connection.close();
+  if (reply.kind !== 'value') return failed(reply.kind === 'error' ? reply.text : reply.why);
+  const body = String(reply.value);
+  return body.length > getMaxBytes(variant) ? tooLarge(variant) : parseBody({ body }, 'info', needs);
+};
+
+const readPromql: Reader = async (query, { timeoutMs, signal }, { prometheus, env }) => {
+  if (!prometheus) return unavailable('`tools.prometheus` is not set');
+  const result = await requestWebTool(prometheus, env, { path: buildPromQuery(query).path, timeoutMs, signal });
+  if (result.failure !== undefined) return failed(result.failure);
+  const data = parseResponseData(result.body);
+  if (data?.resultType === 'scalar') return { kind: 'response', value: buildSeries({}, data.result[1]).value };
+  if (data?.resultType !== 'vector') return failed(describeUnexpectedResponse('an instant query', result));
+  const series = data.result.map(({ metric, value }) => buildSeries(metric, value?.[1] ?? 'NaN'));
+  return { kind: 'response', value: series.length > 0 ? new Metric(series) : undefined, bytes: result.body.length };
+};
+
+const readCertificate: Reader = async (address, { variant: { tlsConfig = {} }, timeoutMs, signal }, { env, now }) =>
+  probeTls(address, {
+    ...(await readTls(tlsConfig, env)),
+    serverName: tlsConfig.serverName,
+    nowMs: now(),
+    timeoutMs,
+    signal,
+  });
+
+const READERS: Readonly<Record<RequestVariant['kind'], Reader>> = {
+  http: readUrl,
+  prometheus: readUrl,
+  api: readApi,
+  command: readCommand,
+  redis: readRedis,
+  promql: readPromql,
+  tcp: probeTcp,
+  tls: readCertificate,
+};

@@ -1,0 +1,32 @@
+/** The result of reading one source for one node. */
+export type SourceResult = SourceResponse | SourceFailure;
+
+export type SourceReading = SourceResult & {
+  /** When the read started, in epoch milliseconds. */
+  readonly atMs: number;
+  /** The time until the next regular read. */
+  readonly intervalMs: number;
+};
+
+export interface SourceResponse {
+  readonly kind: 'response';
+  /** The parsed body. `undefined` if the body is not usable. */
+  readonly value: unknown;
+  /** Set for an error status or a body that cannot be parsed, such as `HTTP 503`. */
+  readonly problem?: string;
+  /** The HTTP status or the exit code. */
+  readonly status?: number;
+  /** The body. It is kept only if a check needs it. */
+  readonly text?: string;
+  readonly latencyMs?: number;
+  readonly bytes?: number;
+}
+
+export interface SourceFailure {
+  /** With `unavailable`, Medic has no access to the source. With `waiting`, a read is in progress. */
+  readonly kind: 'failed' | 'unavailable' | 'waiting';
+  readonly reason: string;
+}
+
+export const failed = (reason: string): SourceFailure => ({ kind: 'failed', reason });
+export const unavailable = (reason: string): SourceFailure => ({ kind: 'unavailable', reason });

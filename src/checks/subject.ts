@@ -1,0 +1,69 @@
+import type { Call } from '../domain/diagnosis/query.js';
+import type { Violation } from '../domain/monitor/violation.js';
+import type { Subject } from '../subject/protocol.js';
+import { buildCause, buildHealthCheck, listCheckGaps } from './health-checks.js';
+import { type ChecksState, getChecksState } from './outcome.js';
+import { buildCheckQuery, CHECK_CLASSIFIERS, CHECKS_API, isCheckQuery } from './query.js';
+import { listFailingChecks, withCheckRules } from './rules.js';
+import { tuneChecks } from './tuning.js';
+
+/** Version of these rules, appended to the version of the subject's own rules. */
+const RULES_VERSION = 'checks-1';
+
+const PROMPT_CONTEXT = `Some checks are defined in YAML. The ID of each is also a cause class, which is gone when the check passes. Name it as the cause only if you
+find no deeper one. \`GET /ID\` on the API \`${CHECKS_API}\`, with the node, evaluates a check on fresh values and returns its condition and its advice.`;
+
+/**
+ * Extends a subject with YAML checks. Every member stays a pure function of the cluster state, so a recorded state is enough
+ * to rebuild the subject.
+ */
+export function withChecks(
+  inner: Subject<unknown>,
+  { results, tuned = [] }: Pick<ChecksState, 'results' | 'tuned'>,
+): Subject<unknown> {
+  const subject: Subject<unknown> = {
+    ...inner,
+    checks: tuneChecks(inner.checks, tuned),
+    missingSources: (state) => [...(inner.missingSources?.(state) ?? []), ...listCheckGaps(state)],
+  };
+  if (results.length === 0) return subject;
+  return {
+    ...subject,
+    checks: [...subject.checks, ...results.map(buildHealthCheck)],
+    causes: [...inner.causes, ...results.map(buildCause)],
+    httpClassifiers: [...inner.httpClassifiers, ...CHECK_CLASSIFIERS],
+    rules: withCheckRules(subject, new Set(results.map(({ id }) => id))),
+    rulesVersion: `${inner.rulesVersion} ${RULES_VERSION}`,
+    initialQueries: (violations, state) => [
+      ...(inner.initialQueries?.(violations, state) ?? []),
+      ...listCheckQueries(violations, state),
+    ],
+    summary: (state) => [...inner.summary(state), summarizeChecks(state)],
+    describeResponse: (call, body) =>
+      isCheckQuery(call) ? (body.split('\n', 1)[0] ?? null) : (inner.describeResponse?.(call, body) ?? null),
+    condenseResponse: (call, body) => (isCheckQuery(call) ? null : (inner.condenseResponse?.(call, body) ?? null)),
+    maskResponse: (call, body) => (isCheckQuery(call) ? body : (inner.maskResponse?.(call, body) ?? body)),
+    promptContext: `${inner.promptContext}\n\n${PROMPT_CONTEXT}`,
+  };
+}
+
+const listCheckQueries = (violations: readonly Violation[], state: unknown): readonly Call[] =>
+  [...new Set(violations.flatMap(({ target }) => target ?? []))].flatMap((target) =>
+    listFailingChecks(state, target).map(({ check }) => buildCheckQuery(check.id, target)),
+  );
+
+const MAX_NAMED_CHECKS = 3;
+
+/** Returns a line such as `YAML checks: 4 passing, 1 failing (no-leader)`. */
+function summarizeChecks(state: unknown): string {
+  const results = getChecksState(state)?.results ?? [];
+  const verdicts = ['failing', 'pending', 'unknown'] as const;
+  const parts = ['passing', ...verdicts].flatMap((verdict) => {
+    const ids = results
+      .filter((check) => (verdicts.find((one) => check[one]) ?? 'passing') === verdict)
+      .map(({ id }) => id);
+    const names = `${ids.slice(0, MAX_NAMED_CHECKS).join(', ')}${ids.length > MAX_NAMED_CHECKS ? ', …' : ''}`;
+    return ids.length === 0 ? [] : [`${ids.length} ${verdict}${verdict === 'passing' ? '' : ` (${names})`}`];
+  });
+  return `YAML checks: ${parts.join(', ')}`;
+}

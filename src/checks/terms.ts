@@ -1,0 +1,111 @@
+import type { SubjectNode } from '../subject/capabilities/nodes.js';
+import { median } from '../util/median.js';
+import type { Expression, Term } from './expression/scope.js';
+import { describeType, toNumber, Unknown } from './expression/value.js';
+import { advanceWindow, type HistoryBudget, type WindowHistory } from './expression/window.js';
+
+/** The state of one term on one node, or for the whole cluster. */
+export interface TermState extends WindowHistory {
+  /** Returns the term's value in the current round, or throws `Unknown`. */
+  getValue: () => unknown;
+  /** The time of the readings from which `getValue` was computed, or `null` if it must be computed again. */
+  computedForMs: number | null;
+  /** For `durationOf`, when the condition became true. */
+  trueSinceMs: number | null;
+}
+
+/** When the readings behind an expression were taken. */
+export interface SampleTime {
+  readonly atMs: number;
+  readonly intervalMs: number;
+  /** True if the expression's value cannot change until `atMs` does. */
+  readonly isStable: boolean;
+}
+
+/** One check's view of a round of evaluation. */
+export interface TermContext {
+  readonly nodes: readonly SubjectNode[];
+  readonly budget: HistoryBudget;
+  getState(term: Term, node: SubjectNode | null): TermState;
+  /** Returns the value, or an `Unknown`. */
+  evaluate(expression: Expression, node: SubjectNode | null): unknown;
+  getSampleTime(expression: Expression, node: SubjectNode | null): SampleTime;
+}
+
+export const createTermState = (): TermState => ({
+  tracks: new Map(),
+  sampledAtMs: null,
+  getValue: () => null,
+  computedForMs: null,
+  trueSinceMs: null,
+});
+
+/** Runs a calculation, and returns the `Unknown` that it throws instead of throwing it. */
+export function catchUnknown(calculate: () => unknown): unknown {
+  try {
+    return calculate();
+  } catch (error) {
+    if (error instanceof Unknown) return error;
+    throw error;
+  }
+}
+
+const toGetter = (value: unknown) => (): unknown => {
+  if (value instanceof Unknown) throw value;
+  return value;
+};
+
+/** Computes a term's value on every node that it is needed for. */
+export function updateTerm(term: Term, context: TermContext): void {
+  if (term.kind === 'nodes') updateNodes(term, context);
+  else if (term.kind === 'peers' || term.kind === 'peerMedian') updatePeers(term, context);
+  else for (const node of term.isPerNode ? context.nodes : [null]) updateOverTime(term, node, context);
+}
+
+function updateOverTime(term: Term, node: SubjectNode | null, context: TermContext): void {
+  const state = context.getState(term, node);
+  const { atMs, intervalMs, isStable } = context.getSampleTime(term.argument, node);
+  if (isStable && state.computedForMs === atMs) return;
+  const value = context.evaluate(term.argument, node);
+  const calculate = () =>
+    term.kind === 'durationOf'
+      ? advanceDuration(state, value, atMs)
+      : advanceWindow(term, state, { value, atMs, intervalMs }, context.budget);
+  state.getValue = toGetter(value instanceof Unknown ? value : catchUnknown(calculate));
+  state.computedForMs = isStable ? atMs : null;
+}
+
+function advanceDuration(state: TermState, condition: unknown, atMs: number): number {
+  if (typeof condition !== 'boolean')
+    throw new Unknown('invalid', `durationOf() needs a condition, but got ${describeType(condition)}`);
+  state.trueSinceMs = condition ? (state.trueSinceMs ?? atMs) : null;
+  return (atMs - (state.trueSinceMs ?? atMs)) / 1000;
+}
+
+function updateNodes(term: Term, context: TermContext): void {
+  const all = context.nodes.map((node) => context.evaluate(term.argument, node));
+  const values = all.filter((value) => !(value instanceof Unknown));
+  const none = all[0] ?? new Unknown('absent', 'there are no such nodes');
+  context.getState(term, null).getValue = toGetter(values.length > 0 ? values : none);
+}
+
+/** A node's peers are the other nodes with its role. Peers without a value are left out. */
+function updatePeers(term: Term, context: TermContext): void {
+  const isMedian = term.kind === 'peerMedian';
+  const all = context.nodes.map((node) => {
+    const value = context.evaluate(term.argument, node);
+    return { node, value: isMedian && !(value instanceof Unknown) ? catchUnknown(() => toNumber(value)) : value };
+  });
+  const known = all.filter(({ value }) => !(value instanceof Unknown));
+  // Sorting once makes the median of each node's peers cheap.
+  if (isMedian) known.sort((a, b) => Number(a.value) - Number(b.value));
+  for (const { node } of all) {
+    const isPeer = (other: { readonly node: SubjectNode }) => other.node !== node && other.node.role === node.role;
+    context.getState(term, node).getValue = () => {
+      const values = known.filter(isPeer).map(({ value }) => value);
+      if (values.length > 0) return isMedian ? median(values as number[]) : values;
+      const reason = all.find(isPeer)?.value;
+      throw reason instanceof Unknown ? reason : new Unknown('absent', `${node.name} has no peers`);
+    };
+  }
+}

@@ -1,0 +1,36 @@
+import type { CheckSupport } from '../../src/checks/definition.js';
+import { gap } from '../../src/domain/monitor/reading.js';
+import { findStore } from './state/lookup.js';
+import type { TikvState } from './state.js';
+
+/** Settings rarely change, so they are read once a minute. */
+const CONFIG_EVERY_SAMPLES = 12;
+
+/** The roles, placeholders and ready-made sources of a TiKV cluster. Requests use the cluster's own TLS settings. */
+export const TIKV_CHECK_SUPPORT: CheckSupport = {
+  roles: ['store', 'pd', 'tiflash'],
+  placeholders: ['address', 'hostname', 'port', 'host', 'unit', 'id'],
+  sources: {
+    metrics: [
+      { kind: 'api', template: 'tikv-status {{node}} GET /metrics', format: 'prometheus', roles: ['store'] },
+      { kind: 'api', template: 'pd {{node}} GET /metrics', format: 'prometheus', roles: ['pd'] },
+    ],
+    config: [
+      {
+        kind: 'api',
+        template: 'tikv-status {{node}} GET /config',
+        roles: ['store'],
+        everySamples: CONFIG_EVERY_SAMPLES,
+      },
+      { kind: 'api', template: 'pd {{node}} GET /pd/api/v1/config', roles: ['pd'], everySamples: CONFIG_EVERY_SAMPLES },
+    ],
+    store: [
+      {
+        kind: 'state',
+        roles: ['store', 'tiflash'],
+        read: (state: TikvState, { name }) =>
+          findStore(state, name)?.pd ?? gap(`${name} is not a store`, { at: state.at, source: 'pd' }),
+      },
+    ],
+  },
+};

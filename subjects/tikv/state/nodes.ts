@@ -1,0 +1,27 @@
+import { getValueOrNull } from '../../../src/domain/monitor/reading.js';
+import { getAddressParameters } from '../../../src/subject/address.js';
+import type { SubjectNode } from '../../../src/subject/capabilities/nodes.js';
+import type { Store, TikvState } from '../state.js';
+import { isTiFlashStore } from './engine.js';
+
+/** Lists the stores and the PD members. Stores that were removed are left out. */
+export function listTikvNodes({ vitals, units = [] }: TikvState): readonly SubjectNode[] {
+  const toNode = (name: string, role: string, address?: string, id?: string): SubjectNode => {
+    const unit = units.find(({ node }) => node === name);
+    const parameters = {
+      ...(address !== undefined && getAddressParameters(address)),
+      ...(unit && { host: unit.host, unit: unit.name }),
+      ...(id !== undefined && { id }),
+    };
+    return { name, role, parameters };
+  };
+  return [
+    ...vitals.stores.filter(isInService).map((store) => {
+      const record = getValueOrNull(store.pd);
+      return toNode(store.name, isTiFlashStore(store) ? 'tiflash' : 'store', record?.address, record?.id);
+    }),
+    ...vitals.pd.map(({ name, clientUrl }) => toNode(name, 'pd', new URL(clientUrl).host)),
+  ];
+}
+
+const isInService = ({ pd }: Store): boolean => !pd.known || (pd.value !== null && pd.value.state !== 'Tombstone');
