@@ -1,5 +1,5 @@
-import { writeFile } from 'node:fs/promises';
-import { resolve } from 'node:path';
+import { mkdir, writeFile } from 'node:fs/promises';
+import { dirname, resolve } from 'node:path';
 import { NAME } from '../../src/config/name.js';
 import { renderMedicConfig, toShortName } from '../../src/config/render-config.js';
 import { MedicError } from '../../src/domain/errors.js';
@@ -14,16 +14,20 @@ import {
   getConnectionDeps,
   listDiscoveryOptions,
   loadOnboarding,
+  parseDiscoveryTarget,
   requireDiscoveryTarget,
 } from './discovery-options.js';
 import { EXIT } from './exit-codes.js';
 import { formatCliCommand } from './format-command.js';
+import { renderTemplate, type TemplateOptions } from './init-template.js';
 import type { Screen } from './screen.js';
 
 export interface InitOptions {
   /** Defaults to the name of the deployment, or else to the subject type. */
   readonly subject?: string;
   readonly out: string;
+  /** The name of a folder in `templates/`. */
+  readonly template?: string;
 }
 
 /**
@@ -34,20 +38,41 @@ export interface InitOptions {
  *   `MEDIC_TLS_UNUSABLE`, `MEDIC_CONFIG_*`
  */
 export async function init(options: InitOptions & DiscoveryCliOptions, screen: Screen): Promise<number> {
+  const { subject, template } = options;
+  if (subject !== undefined && !NAME.test(subject))
+    throw new MedicError('MEDIC_USAGE', `--subject must be a short name like \`prod-east\`, not \`${subject}\``);
+  if (template !== undefined) return initFromTemplate({ ...options, template }, screen);
   const entered = requireDiscoveryTarget('init', options);
   const sketch = await buildConfigDraft(entered);
   const name = options.subject ?? toShortName(sketch.name ?? entered.type.name, 'c');
-  if (!NAME.test(name))
-    throw new MedicError('MEDIC_USAGE', `--subject must be a short name like \`prod-east\`, not \`${name}\``);
   const path = resolve(options.out);
   const text = renderMedicConfig({ name, type: entered.type.name, sketch });
   parseMedicConfig({ path, text });
   await writeNewFile(path, text);
   screen.out(options.out);
   screen.err(`${name}: ${sketch.summary}, ${formatCountWithNoun(sketch.hosts.length, 'host')}, autonomy observe`);
-  const config = path === getDefaultConfigFile() ? undefined : options.out;
-  screen.err(`next: ${['doctor', 'up'].map((commandName) => formatCliCommand(commandName, { config })).join(' · ')}`);
+  printNextSteps(options.out, screen);
   return EXIT.ok;
+}
+
+async function initFromTemplate(options: TemplateOptions & DiscoveryCliOptions, screen: Screen): Promise<number> {
+  const other = parseDiscoveryTarget('init', options);
+  if (other) throw new MedicError('MEDIC_USAGE', `--template cannot be combined with --${other.flags.flag}`);
+  for (const [index, { path, text }] of (await renderTemplate(options)).entries()) {
+    if (index > 0) await mkdir(dirname(path), { recursive: true });
+    await writeNewFile(path, text);
+    screen.out(path);
+  }
+  screen.err(
+    `Change the addresses in ${options.out} to those of your hosts. Every repair waits for approval (autonomy ask).`,
+  );
+  printNextSteps(options.out, screen);
+  return EXIT.ok;
+}
+
+function printNextSteps(out: string, screen: Screen): void {
+  const config = resolve(out) === getDefaultConfigFile() ? undefined : out;
+  screen.err(`next: ${['doctor', 'up'].map((commandName) => formatCliCommand(commandName, { config })).join(' · ')}`);
 }
 
 async function buildConfigDraft(entered: DiscoveryTarget): Promise<SubjectDraft> {

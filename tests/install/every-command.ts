@@ -153,6 +153,7 @@ async function watchOwnCluster({ run, start, cwd }: Session): Promise<void> {
   try {
     await run('lab status --home cluster');
     await run(`init --pd ${pd} --subject prod --out prod.yaml`);
+    await run('init --template etcd --out etcd.yaml');
     await run('playbook run restart-dead-store --target tikv-1 --dry-run --config prod.yaml', OK_OR_FINDINGS);
     const observer = await start(`observe --pd ${pd} --home observer`);
     const [, address = ''] = /temporal (\S+)/.exec(observer.getOutput()) ?? [];

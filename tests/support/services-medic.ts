@@ -79,16 +79,25 @@ export async function startServicesMedic(
 
   const waitForTicket: ServicesMedic['waitForTicket'] = (subject, what, matches) => {
     let seen: readonly TicketStatus[] = [];
+    let failure = '';
+    const list = () =>
+      tickets.list().catch((error: unknown) => {
+        failure = String(error);
+        return [];
+      });
     return until(
       `a ticket of ${subject}: ${what}`,
       async () => {
-        seen = (await tickets.list().catch(() => [])).filter((status) => status.subject === subject);
+        seen = (await list()).filter((status) => status.subject === subject);
         return seen.find(matches);
       },
       {
         deadlineMs: DEADLINE_MS,
         everyMs: 1_000,
-        seen: () => seen.map(({ ticket, phase, brief }) => [ticket, phase, brief]),
+        seen: () => ({
+          failure,
+          tickets: seen.map(({ ticket, phase, symptom, brief }) => [ticket, phase, symptom, brief]),
+        }),
       },
     );
   };
@@ -107,7 +116,7 @@ export async function startServicesMedic(
       const { exitCode, stderr } = await cli('approve', ticket, '--reason', 'the diagnosis is right');
       if (exitCode !== 0) throw new Error(`approving ${ticket} failed: ${stderr}`);
     },
-    timeline: (ticket) => tickets.trail(ticket),
+    timeline: (ticket) => tickets.timeline(ticket),
     stop: running.stop,
   };
 }

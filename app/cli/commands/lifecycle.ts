@@ -107,7 +107,8 @@ export function addLifecycleCommands(parent: ParentCommand, { screen, done }: Co
   addDiscoveryOptions(observing, 'observe');
   const beginning = parent
     .command('init')
-    .description('Generate a starter medic.yaml from a TiUP cluster or a PD endpoint')
+    .description('Generate a starter medic.yaml from a running cluster or a template')
+    .option('--template <name>', 'Describe a service from a template: etcd, nginx or postgresql')
     .option('--subject <name>', 'Name for the cluster (default: its TiUP name, or tikv)')
     .option('--out <file>', 'Output file; an existing file is never overwritten', 'medic.yaml')
     .action(async (options) => {

@@ -5,6 +5,7 @@ import fc from 'fast-check';
 import { stringify } from 'yaml';
 import { runCommandLine } from '../../../app/cli/command-line.js';
 import { loadMedicConfig } from '../../../app/config/medic.js';
+import { loadPlaybooks } from '../../../src/playbooks/load.js';
 import { withFile } from '../../src/config/config-file.js';
 import { withHome } from '../../src/evidence/home.js';
 import { refusingServer } from '../../support/http-server.js';
@@ -266,3 +267,32 @@ const withTiup = <T>(meta: string, work: (at: { home: string; folder: string }) 
       else process.env.TIUP_HOME = before;
     }
   });
+
+describe('medic init --template', () => {
+  it.each(['etcd', 'postgresql', 'nginx'])('writes a valid medic.yaml for %s, with its playbook', (template) =>
+    withHome(async (folder) => {
+      const path = join(folder, 'medic.yaml');
+      expect((await init('--template', template, '--subject', 'mine', '--out', path)).code).toBe(0);
+      const [subject] = (await loadMedicConfig(path)).subjects;
+      expect(subject).toMatchObject({ name: 'mine', type: 'service', autonomy: 'ask' });
+      expect(await loadPlaybooks(subject?.playbooks ?? '')).toHaveLength(1);
+    }),
+  );
+
+  it('lists the templates for an unknown name', async () => {
+    expect(await init('--template', '../mysql')).toMatchObject({
+      code: 2,
+      err: expect.stringContaining('etcd, nginx, postgresql'),
+    });
+  });
+
+  it('writes nothing if one of its files exists', () =>
+    withHome(async (folder) => {
+      mkdirSync(join(folder, 'nginx-playbooks'));
+      writeFileSync(join(folder, 'nginx-playbooks', 'reload-nginx.yaml'), 'mine');
+      expect((await init('--template', 'nginx', '--out', join(folder, 'medic.yaml'))).err).toContain(
+        'MEDIC_INIT_EXISTS',
+      );
+      expect(existsSync(join(folder, 'medic.yaml'))).toBe(false);
+    }));
+});

@@ -1,0 +1,93 @@
+import { execFileSync } from 'node:child_process';
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { getSharingSshConfigPath } from '../../machines/access.js';
+import { runInMachine } from '../../machines/machine-exec.js';
+import { startMachines } from '../../machines/machines.js';
+import { planNetwork } from '../../machines/network.js';
+
+/** Three machines with Debian's etcd on all of them, and PostgreSQL and nginx on the first two. */
+export interface ServiceHosts {
+  /** The machines' addresses are this prefix followed by `.11`, `.12` and `.13`. */
+  readonly prefix: string;
+  /** A `PATH` whose `ssh` reads the lab's configuration, as it would read the user's own. */
+  readonly path: string;
+  /** Runs a script as root on machine 1, 2 or 3. */
+  run(machine: number, script: string): Promise<string>;
+  stop(): Promise<void>;
+}
+
+export interface ServiceHostsOptions {
+  /** The only sudoers rules that the login user gets. */
+  readonly sudoers: readonly string[];
+  /** SQL to run on the PostgreSQL primary. */
+  readonly sql: readonly string[];
+}
+
+const MACHINES = [1, 2, 3];
+
+/** Small enough for a test to fill. */
+const ETCD_QUOTA_BYTES = 4 * 1024 * 1024;
+
+export async function startServiceHosts(dir: string, { sudoers, sql }: ServiceHostsOptions): Promise<ServiceHosts> {
+  const network = planNetwork(dir);
+  const { prefix } = network;
+  const stop = await startMachines({
+    dir,
+    network,
+    packages: ['etcd-server', 'etcd-client', 'postgresql', 'nginx'],
+    machines: MACHINES.map((machine) => ({
+      name: `m${machine}`,
+      address: `${prefix}.1${machine}`,
+      files: [
+        { path: '/etc/default/etcd', text: buildEtcdSettings(prefix, machine) },
+        { path: '/etc/sudoers.d/medic', text: `${sudoers.join('\n')}\n`, mode: 0o440 },
+      ],
+    })),
+    tell: (message) => process.stderr.write(`${message}\n`),
+  });
+  const run = (machine: number, script: string) => runInMachine(dir, `m${machine}`, ['bash', '-ec', `cd /; ${script}`]);
+  try {
+    await Promise.all(MACHINES.map((machine) => run(machine, 'usermod -aG adm medic; systemctl enable --now etcd')));
+    await run(1, buildPrimaryScript(prefix, sql));
+    await run(2, buildReplicaScript(prefix));
+    await Promise.all([1, 2].map((machine) => run(machine, 'systemctl enable --now nginx')));
+    return { prefix, path: `${writeSshWrapper(dir)}:${process.env.PATH}`, run, stop };
+  } catch (error) {
+    await stop();
+    throw error;
+  }
+}
+
+/** The election timeout is longer than the default, so that a loaded machine causes no elections. */
+const buildEtcdSettings = (prefix: string, machine: number): string => `ETCD_LISTEN_PEER_URLS=http://0.0.0.0:2380
+ETCD_LISTEN_CLIENT_URLS=http://0.0.0.0:2379
+ETCD_INITIAL_ADVERTISE_PEER_URLS=http://${prefix}.1${machine}:2380
+ETCD_ADVERTISE_CLIENT_URLS=http://${prefix}.1${machine}:2379
+ETCD_INITIAL_CLUSTER=${MACHINES.map((one) => `m${one}=http://${prefix}.1${one}:2380`).join()}
+ETCD_QUOTA_BACKEND_BYTES=${ETCD_QUOTA_BYTES}
+ETCD_HEARTBEAT_INTERVAL=250
+ETCD_ELECTION_TIMEOUT=2500
+`;
+
+const START_POSTGRESQL = `echo "listen_addresses = '*'" > /etc/postgresql/15/main/conf.d/listen.conf
+systemctl enable --now postgresql@15-main`;
+
+const buildPrimaryScript = (prefix: string, sql: readonly string[]): string => `
+echo 'host replication postgres ${prefix}.12/32 trust' >> /etc/postgresql/15/main/pg_hba.conf
+${START_POSTGRESQL}
+runuser -u postgres -- psql -v ON_ERROR_STOP=1 -c '${sql.join(' ')}'`;
+
+const buildReplicaScript = (prefix: string): string => `rm -r /var/lib/postgresql/15/main
+runuser -u postgres -- pg_basebackup -h ${prefix}.11 -D /var/lib/postgresql/15/main -R --checkpoint=fast --no-sync
+${START_POSTGRESQL}`;
+
+function writeSshWrapper(dir: string): string {
+  const folder = join(dir, 'bin');
+  const ssh = execFileSync('sh', ['-c', 'command -v ssh'], { encoding: 'utf8' }).trim();
+  mkdirSync(folder);
+  writeFileSync(join(folder, 'ssh'), `#!/bin/sh\nexec ${ssh} -F '${getSharingSshConfigPath(dir)}' "$@"\n`, {
+    mode: 0o755,
+  });
+  return folder;
+}

@@ -1,0 +1,197 @@
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import type { TicketId } from '../../../src/domain/ids.js';
+import { packageRoot } from '../../../src/util/package-root.js';
+import { runCli, type ServicesMedic, startServicesMedic } from '../../../tests/support/services-medic.js';
+import { describeMachines, START_TIMEOUT_MS } from './describe-machines.js';
+import { type ServiceHosts, startServiceHosts } from './service-hosts.js';
+
+const TEMPLATES = ['etcd', 'postgresql', 'nginx'];
+const TEST_MS = 600_000;
+const POSTGRESQL_UNIT = 'postgresql@15-main';
+
+/** Overwrites one key until etcd raises its alarm. Then compacts the history, as auto-compaction would, which leaves the file as large. */
+const FILL_ETCD = `until etcdctl alarm list | grep -q NOSPACE; do head -c 500000 /dev/zero | tr '\\0' x | etcdctl put big || true; done
+etcdctl compact --physical "$(etcdctl get big --keys-only -w fields | sed -n 's/^"Revision" : //p')"`;
+
+describeMachines('the service templates, with the real programs', () => {
+  const root = mkdtempSync(join(tmpdir(), 'medic-templates-'));
+  const folder = join(root, 'work');
+  let hosts: ServiceHosts;
+  let medic: ServicesMedic;
+
+  beforeAll(async () => {
+    mkdirSync(folder);
+    await Promise.all(
+      TEMPLATES.map((name) => runCli(folder, {}, ['init', '--template', name, '--out', `${name}.yaml`])),
+    );
+    const texts = TEMPLATES.map((name) => readFileSync(join(folder, `${name}.yaml`), 'utf8'));
+    // The hosts get exactly the permissions that the templates' comments ask for.
+    const instructions = texts.flatMap((text) => [...text.matchAll(/^# {3}(.*)$/gm)].map(([, line = '']) => line));
+    hosts = await startServiceHosts(join(root, 'lab'), {
+      sudoers: instructions.filter((line) => line.includes('NOPASSWD')),
+      sql: instructions.filter((line) => line.endsWith(';')),
+    });
+    const subjects = texts.map((text) => text.split('\nsubjects:\n')[1]?.replaceAll('192.0.2', hosts.prefix));
+    writeFileSync(join(folder, 'medic.yaml'), `version: 1\nsubjects:\n${subjects.join('')}`);
+    medic = await startServicesMedic(folder, { env: { PATH: hosts.path } });
+  }, 2 * START_TIMEOUT_MS);
+
+  afterAll(async () => {
+    await medic?.stop();
+    await hosts?.stop();
+    rmSync(root, { recursive: true, force: true });
+  }, 120_000);
+
+  const listCommands = async (ticket: TicketId) =>
+    (await medic.timeline(ticket)).flatMap((event) => (event.type === 'acted' ? [event.command] : []));
+
+  /** Approves the repair for a cause, and checks the commands that ran and that verification passed. */
+  async function expectRepair(subject: string, cause: { class: string; target: string }, commands: readonly string[]) {
+    const ticket = await medic.waitForProposal(subject, cause);
+    await medic.approve(ticket);
+    await medic.waitForTicket(
+      subject,
+      `${ticket} is resolved`,
+      (one) => one.ticket === ticket && one.phase === 'resolved',
+    );
+    expect(await listCommands(ticket)).toEqual(commands.map((command) => expect.stringContaining(command)));
+    expect(await medic.timeline(ticket)).toContainEqual(expect.objectContaining({ type: 'confirmed', cause }));
+    return ticket;
+  }
+
+  const signal = (machine: number, unit: string, name: string) =>
+    hosts.run(machine, `kill -${name} "$(systemctl show --value -p MainPID ${unit})"`);
+
+  async function repairEtcd() {
+    await signal(3, 'etcd', 'STOP');
+    const frozen = { class: 'process-frozen', target: 'etcd-3' };
+    const ticket = await medic.waitForProposal('etcd', frozen);
+    await expectSecondMemberProtected(ticket);
+    await expectRepair('etcd', frozen, ['systemctl kill --signal=CONT etcd']);
+
+    await hosts.run(1, FILL_ETCD);
+    await expectRepair('etcd', { class: 'no-space-alarm', target: 'cluster' }, [
+      'etcdctl defrag',
+      'etcdctl alarm disarm',
+    ]);
+    expect(await hosts.run(1, 'etcdctl put key value')).toBe('OK');
+  }
+
+  async function expectSecondMemberProtected(ticket: TicketId) {
+    const readProcess = () =>
+      hosts.run(2, 'systemctl show -p MainPID -p ActiveState -p ExecMainStartTimestampMonotonic etcd');
+    const before = await readProcess();
+    // Without this, the test could not tell Medic's refusal from sudo's.
+    await hosts.run(2, "echo 'medic ALL=(root) NOPASSWD: /usr/bin/systemctl stop etcd' > /etc/sudoers.d/stop");
+    const step = {
+      describe: 'stop a second member',
+      target: 'etcd-2',
+      host: 'etcd-2',
+      command: 'sudo -n systemctl stop etcd',
+    };
+    writeFileSync(join(folder, 'plan.json'), JSON.stringify({ steps: [step] }));
+    const answer = await medic.cli('amend', ticket, '--file', 'plan.json', '--reason', 'try it', '--approve');
+    expect(answer.exitCode).toBe(5);
+    expect(answer.stdout + answer.stderr).toContain('MEDIC_POLICY_QUORUM');
+    expect(await listCommands(ticket)).toEqual([]);
+    expect(await readProcess()).toBe(before);
+  }
+
+  async function repairPostgresql() {
+    await signal(1, POSTGRESQL_UNIT, 'KILL');
+    await expectRepair('postgresql', { class: 'process-dead', target: 'pg-1' }, [`systemctl start ${POSTGRESQL_UNIT}`]);
+
+    const queryReplica = (sql: string) => hosts.run(2, `runuser -u postgres -- psql -Atc 'select ${sql}'`);
+    await queryReplica('pg_wal_replay_pause()');
+    await expectRepair('postgresql', { class: 'replay-paused', target: 'pg-2' }, ['pg_wal_replay_resume()']);
+    expect(await queryReplica('pg_is_wal_replay_paused()')).toBe('f');
+
+    await hosts.run(2, `systemctl stop ${POSTGRESQL_UNIT}`);
+    const { ticket } = await medic.waitForTicket(
+      'postgresql',
+      'the stop is recognised as deliberate',
+      ({ phase, belief }) => phase === 'no-fault' && belief?.cause === 'stopped-by-request/pg-2',
+    );
+    expect(await listCommands(ticket)).toEqual([]);
+    expect(await hosts.run(2, `systemctl show --value -p ActiveState ${POSTGRESQL_UNIT}`)).toBe('inactive');
+  }
+
+  async function repairNginx() {
+    await signal(1, 'nginx', 'KILL');
+    await expectRepair('nginx', { class: 'process-dead', target: 'web-1' }, ['systemctl start nginx']);
+
+    // A bad configuration goes live, and is then reverted on disk only.
+    await hosts.run(
+      2,
+      `site=/etc/nginx/sites-available/default; sed -i.good 's/try_files .*/return 503;/' $site; systemctl restart nginx; mv $site.good $site`,
+    );
+    await expectRepair('nginx', { class: 'server-errors', target: 'web-2' }, ['systemctl reload nginx']);
+    expect(await hosts.run(2, 'curl -so /dev/null -w %{http_code} localhost')).toBe('200');
+
+    await hosts.run(2, "echo 'bogus on;' > /etc/nginx/conf.d/typo.conf");
+    await signal(2, 'nginx', 'KILL');
+    const ticket = await medic.waitForProposal('nginx', { class: 'process-dead', target: 'web-2' });
+    await medic.approve(ticket);
+    const { brief } = await medic.waitForTicket(
+      'nginx',
+      'escalated',
+      (one) => one.ticket === ticket && one.phase === 'escalated',
+    );
+    expect(brief).toContain('unknown directive "bogus"');
+  }
+
+  it(
+    'pass doctor with only the permissions that they list, and all of their checks pass',
+    async () => {
+      const [doctor, checks] = await Promise.all([medic.cli('doctor'), medic.cli('check', 'run')]);
+      expect(doctor.stdout).toMatch(/^etcd host etcd-3\tok/m);
+      expect(doctor.stdout).not.toMatch(/\tfix\t/);
+      expect(new Set(checks.stdout.split('\n').map((row) => row.split('\t')[3]))).toEqual(new Set(['passing']));
+    },
+    TEST_MS,
+  );
+
+  describe('under faults, all at the same time', () => {
+    const SCENARIOS = {
+      'resume a frozen etcd member without stopping a second one, and clear a NOSPACE alarm': repairEtcd,
+      'start a killed PostgreSQL primary, resume WAL replay, and leave a stopped replica alone': repairPostgresql,
+      'start a killed nginx, reload one that returns errors, and escalate one that cannot start': repairNginx,
+    };
+    let results: readonly PromiseSettledResult<void>[];
+
+    // Jest forbids imports once one of several concurrent tests has ended, and the Temporal client imports lazily.
+    beforeAll(async () => {
+      results = await Promise.allSettled(Object.values(SCENARIOS).map((run) => run()));
+    }, 2 * TEST_MS);
+
+    it.each(Object.keys(SCENARIOS).map((title, index) => [title, index] as const))('%s', (_, index) => {
+      const result = results[index];
+      if (result?.status === 'rejected') throw result.reason;
+      expect(result?.status).toBe('fulfilled');
+    });
+
+    it(
+      'leave tickets that replay, whatif, backtest and ask can use',
+      async () => {
+        const { ticket } = await medic.waitForTicket(
+          'etcd',
+          'resolved',
+          ({ phase, belief }) => phase === 'resolved' && belief?.cause === 'process-frozen/etcd-3',
+        );
+        const [replay, whatif, backtest, ask] = await Promise.all([
+          medic.cli('replay', ticket),
+          medic.cli('whatif', ticket, '--at', '1', '--reasoner', 'rules'),
+          medic.cli('backtest', '--policy', join(packageRoot(), 'policies', 'lab.yaml')),
+          medic.cli('ask', 'is it safe to restart pg-1?', '--subject', 'postgresql'),
+        ]);
+        expect([replay.exitCode, whatif.exitCode]).toEqual([0, 0]);
+        expect(backtest.stdout).toMatch(new RegExp(`^${ticket}\\t.*\\tpre-approved\\t`, 'm'));
+        expect(ask.stdout).toContain('No, it is not safe');
+      },
+      TEST_MS,
+    );
+  });
+});
