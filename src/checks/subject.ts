@@ -1,5 +1,6 @@
 import type { Call } from '../domain/diagnosis/query.js';
 import type { Violation } from '../domain/monitor/violation.js';
+import type { HealthCheck } from '../subject/health-check.js';
 import type { Subject } from '../subject/protocol.js';
 import { buildCause, buildHealthCheck, listCheckGaps } from './health-checks.js';
 import { type ChecksState, getChecksState } from './outcome.js';
@@ -29,7 +30,7 @@ export function withChecks(
   if (results.length === 0) return subject;
   return {
     ...subject,
-    checks: [...subject.checks, ...results.map(buildHealthCheck)],
+    checks: [...subject.checks, ...results.map((result) => ignoreStoppedNodes(buildHealthCheck(result), inner))],
     causes: [...inner.causes, ...results.map(buildCause)],
     httpClassifiers: [...inner.httpClassifiers, ...CHECK_CLASSIFIERS],
     rules: withCheckRules(subject, new Set(results.map(({ id }) => id))),
@@ -46,6 +47,17 @@ export function withChecks(
     promptContext: `${inner.promptContext}\n\n${PROMPT_CONTEXT}`,
   };
 }
+
+/** The subject's own check reports a node that was stopped on purpose. Other checks that fail on that node must not page anyone. */
+const ignoreStoppedNodes = (healthCheck: HealthCheck<unknown>, subject: Subject<unknown>): HealthCheck<unknown> => ({
+  ...healthCheck,
+  check(state) {
+    const result = healthCheck.check(state);
+    if (result.broken.length === 0) return result;
+    const stopped = (subject.expectations?.(state) ?? []).filter(({ kind }) => kind === 'planned-stop');
+    return { ...result, broken: result.broken.filter(({ target }) => !stopped.some((one) => one.target === target)) };
+  },
+});
 
 const listCheckQueries = (violations: readonly Violation[], state: unknown): readonly Call[] =>
   [...new Set(violations.flatMap(({ target }) => target ?? []))].flatMap((target) =>

@@ -1,9 +1,12 @@
 import { describe, expect, it } from '@jest/globals';
+import type { ChecksState } from '../../../src/checks/outcome.js';
+import { withChecks } from '../../../src/checks/subject.js';
 import { type Evidence, NOT_AVAILABLE } from '../../../src/domain/diagnosis/evidence.js';
 import type { Call } from '../../../src/domain/diagnosis/query.js';
 import { evidenceId } from '../../../src/domain/ids.js';
 import { gap, known } from '../../../src/domain/monitor/reading.js';
 import { evaluateQueryPolicy } from '../../../src/policy/evaluate.js';
+import type { Subject } from '../../../src/subject/protocol.js';
 import { countRestarts, NO_RESTARTS } from '../../../subjects/service/observe/restarts.js';
 import type { ServiceNode, ServiceState } from '../../../subjects/service/state.js';
 import { createServiceSubject } from '../../../subjects/service/subject.js';
@@ -117,6 +120,23 @@ describe('the rules for a service', () => {
   it('raise the severity when too few nodes remain', () => {
     expect(listViolations(buildState({ 'db-1': DEAD }))[0]?.severity).toBe('high');
     expect(listViolations(buildState({ 'db-1': DEAD, 'db-2': DEAD }))[0]?.severity).toBe('critical');
+  });
+
+  it('report no YAML check on a node that was stopped on purpose', () => {
+    const stopped = known({ ...RUNNING, state: 'exited', stoppedByRequest: true } as const, {
+      at: NOW,
+      source: 'test',
+    });
+    const failing = ['db-1', 'db-2'].map((target) => ({ target, message: 'no answer' }));
+    const checks: ChecksState = {
+      nodes: { 'db-1': 'node', 'db-2': 'node' },
+      results: [{ id: 'answers', severity: 'critical', failing }],
+    };
+    const state = { ...buildState({ 'db-1': { process: stopped } }), checks };
+    const subject = withChecks(createServiceSubject(state) as Subject<unknown>, checks);
+    expect(subject.checks.find(({ name }) => name === 'answers')?.check(state).broken).toMatchObject([
+      { target: 'db-2' },
+    ]);
   });
 
   it('ask before starting a node whose data is gone', () => {
