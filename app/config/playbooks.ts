@@ -40,10 +40,22 @@ function loadBuiltInPlaybooks(): Promise<readonly LoadedPlaybook[]> {
   return builtInCache;
 }
 
-/** Adds the built-in playbooks that need no Ansible to a subject, as a lab's worker does. */
-export async function withBuiltInPlaybooks(subject: Subject<unknown>, type: string): Promise<Subject<unknown>> {
-  const all = await installedPlaybooks({ type, folder: undefined });
-  const usable = all.filter(({ projects }) => projects.size === 0);
+/** A ticket's cluster state records the team's playbooks that need no Ansible, so that a what-if run can use them. */
+export interface WithRecordedPlaybooks {
+  readonly playbooks?: readonly Omit<LoadedPlaybook, 'projects' | 'file'>[];
+}
+
+/** Adds the built-in playbooks that need no Ansible to a subject, as a lab's worker does, after any recorded ones. */
+export async function withBuiltInPlaybooks(
+  subject: Subject<unknown>,
+  type: string,
+  { playbooks = [] }: WithRecordedPlaybooks = {},
+): Promise<Subject<unknown>> {
+  const builtIn = await installedPlaybooks({ type, folder: undefined });
+  const usable = [
+    ...playbooks.map((playbook): LoadedPlaybook => ({ ...playbook, file: playbook.name, projects: new Map() })),
+    ...builtIn.filter(({ name, projects }) => projects.size === 0 && !playbooks.some((own) => own.name === name)),
+  ];
   return withPlaybooks(
     subject,
     usable.map((playbook) => ({ playbook, plays: new Map() })),
@@ -84,7 +96,26 @@ export async function attachPlaybooks(
     deps.warn(`Ansible was not found, so these playbooks are disabled: ${left.map(({ name }) => name).join(', ')}`);
   const ready = await Promise.all(usable.map((playbook) => preparePlaybook(playbook, deps)));
   const hosts = ansible ? new Map([...open.hosts, [OWN_HOST, hereWith(ansible, deps.env)]]) : open.hosts;
-  return { ...open, subject: withPlaybooks(open.subject, ready), hosts };
+  return {
+    ...open,
+    subject: withPlaybooks(open.subject, ready),
+    observer: recordPlaybooks(open.observer, usable),
+    hosts,
+  };
+}
+
+function recordPlaybooks(observer: OpenSubject['observer'], all: readonly LoadedPlaybook[]): OpenSubject['observer'] {
+  const playbooks = all.flatMap(({ projects, file: _, ...playbook }) =>
+    playbook.isShipped || projects.size > 0 ? [] : [playbook],
+  );
+  if (playbooks.length === 0) return observer;
+  return {
+    ...observer,
+    async observe(tier, signal, cause) {
+      const state = await observer.observe(tier, signal, cause);
+      return tier === 'placement' && !cause ? { ...(state as object), playbooks } : state;
+    },
+  };
 }
 
 /** Prepares a playbook's plays to run on these hosts. */

@@ -6,7 +6,7 @@ import type { WithDeploymentState } from '../../../src/source/deployed.js';
 import { withSource } from '../../../src/source/subject.js';
 import { inferSubjectType } from '../../../subjects/registry.js';
 import type { TicketTimes } from '../../../workflows/contract.js';
-import { withBuiltInPlaybooks } from '../../config/playbooks.js';
+import { type WithRecordedPlaybooks, withBuiltInPlaybooks } from '../../config/playbooks.js';
 
 export interface RecordedContextOptions {
   /** Evidence body of a cluster state, as JSON text. */
@@ -23,14 +23,14 @@ export async function openRecordedContext({
   service,
 }: RecordedContextOptions): Promise<SubjectContext> {
   const type = inferSubjectType(service);
-  const seen: WithDeploymentState = JSON.parse(picture);
+  const seen: WithDeploymentState & WithRecordedPlaybooks = JSON.parse(picture);
   const open = await type.openRecorded(seen);
   const checks = getChecksState(seen);
   const checked = checks ? withChecks(open.subject, checks) : open.subject;
   const subject = seen.deployed ? withSource(checked, seen.deployed.source.deploy) : checked;
   return {
     ...open,
-    subject: await withBuiltInPlaybooks(subject, type.name),
+    subject: await withBuiltInPlaybooks(subject, type.name, seen),
     reasoner: FAILING_REASONER,
     watch: { ...type.watch.real, sampleMs: times.proof.sampleMs },
     times,
