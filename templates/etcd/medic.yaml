@@ -37,7 +37,7 @@ subjects:
         title: etcd rejects writes because its database reached the quota
         severity: high
         when: nodes(text(alarms).contains('NOSPACE')).exists(raised, raised)
-        show: [max(nodes(sum(metrics.etcd_mvcc_db_total_size_in_bytes))), max(nodes(sum(metrics.etcd_mvcc_db_total_size_in_use_in_bytes)))]
+        show: [max(nodes(metrics.etcd_mvcc_db_total_size_in_use_in_bytes))]
         advice: If most of the database is in use, compact it or raise --quota-backend-bytes. Then defragment it and disarm the alarm.
       - id: database-nearly-full
         title: "{{node}} uses more than 80% of its quota"

@@ -95,7 +95,6 @@ subjects:
     ])
       expect(prompt).toContain(text);
 
-    await medic.approve(ticket);
-    await medic.waitForTicket('jobs', 'resolved', (status) => status.ticket === ticket && status.phase === 'resolved');
+    await medic.approveUntil(ticket, 'resolved');
   }, 480_000);
 });

@@ -25,7 +25,8 @@ export interface ServicesMedic {
   waitForProposal(subject: string, cause: { readonly class: string; readonly target: string }): Promise<TicketId>;
   /** Waits until any ticket of the subject, open or closed, matches. */
   waitForTicket(subject: string, what: string, matches: (status: TicketStatus) => boolean): Promise<TicketStatus>;
-  approve(ticket: TicketId): Promise<void>;
+  /** Approves the ticket's proposal, and waits for a phase. It approves again if changed facts void the approval, as on a loaded machine. */
+  approveUntil(ticket: TicketId, phase: 'resolved' | 'escalated'): Promise<TicketStatus>;
   timeline(ticket: TicketId): Promise<readonly TimelineEvent[]>;
   stop(): Promise<void>;
 }
@@ -112,9 +113,20 @@ export async function startServicesMedic(
         pending.proposal.cause.target === cause.target;
       return (await waitForTicket(subject, `a repair for ${cause.class} on ${cause.target}`, matches)).ticket;
     },
-    async approve(ticket) {
-      const { exitCode, stderr } = await cli('approve', ticket, '--reason', 'the diagnosis is right');
-      if (exitCode !== 0) throw new Error(`approving ${ticket} failed: ${stderr}`);
+    approveUntil(ticket, phase) {
+      let seen: unknown;
+      return until(
+        `${ticket} is ${phase}`,
+        async () => {
+          const status = await tickets.status(ticket).catch(() => undefined);
+          const answer =
+            status?.phase === 'awaiting-approval' &&
+            (await cli('approve', ticket, '--reason', 'the diagnosis is right'));
+          seen = { phase: status?.phase, brief: status?.brief, answer };
+          return status?.phase === phase ? status : undefined;
+        },
+        { deadlineMs: DEADLINE_MS, everyMs: 1_000, seen: () => seen },
+      );
     },
     timeline: (ticket) => tickets.timeline(ticket),
     stop: running.stop,

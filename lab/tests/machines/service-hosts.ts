@@ -44,7 +44,7 @@ export async function startServiceHosts(dir: string, { sudoers, sql }: ServiceHo
         { path: '/etc/sudoers.d/medic', text: `${sudoers.join('\n')}\n`, mode: 0o440 },
       ],
     })),
-    tell: (message) => process.stderr.write(`${message}\n`),
+    onProgress: (message) => process.stderr.write(`${message}\n`),
   });
   const run = (machine: number, script: string) => runInMachine(dir, `m${machine}`, ['bash', '-ec', `cd /; ${script}`]);
   try {

@@ -282,7 +282,7 @@ describe('medic init --template', () => {
   it('lists the templates for an unknown name', async () => {
     expect(await init('--template', '../mysql')).toMatchObject({
       code: 2,
-      err: expect.stringContaining('etcd, nginx, postgresql'),
+      err: [expect.stringContaining('etcd, nginx, postgresql')],
     });
   });
 
@@ -290,7 +290,7 @@ describe('medic init --template', () => {
     withHome(async (folder) => {
       mkdirSync(join(folder, 'nginx-playbooks'));
       writeFileSync(join(folder, 'nginx-playbooks', 'reload-nginx.yaml'), 'mine');
-      expect((await init('--template', 'nginx', '--out', join(folder, 'medic.yaml'))).err).toContain(
+      expect((await init('--template', 'nginx', '--out', join(folder, 'medic.yaml'))).err[0]).toContain(
         'MEDIC_INIT_EXISTS',
       );
       expect(existsSync(join(folder, 'medic.yaml'))).toBe(false);
