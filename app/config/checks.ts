@@ -45,11 +45,16 @@ export async function loadSubjectChecks(owner: CheckOwner, configFile: string | 
   const shipped = support.files ?? [join(packageRoot(), 'checks', owner.type.name)].filter((path) => existsSync(path));
   const { root, mistakes } = await findRoot(owner, configFile);
   const entries = await collectEntries(root, shipped);
-  const [knowledge, rules] = await describeOwner(owner);
+  const knowledge = await owner.type.describe();
+  // Only sources are classified, and a worker may have hundreds of subjects without any.
+  const rules =
+    owner.subject && entries.sources.length > 0
+      ? await getSubjectType(owner.subject.type).rules(owner.subject, NO_STATE)
+      : { commandClassifiers: knowledge.commandClassifiers, httpClassifiers: knowledge.httpClassifiers, endpoints: {} };
   const context: LoadContext = {
     ...support,
     placeholders: support.placeholders ?? DEFAULT_PLACEHOLDERS,
-    codedChecks: knowledge.checks.map(({ name }) => name),
+    codedChecks: support.codedChecks ?? knowledge.checks,
     causes: knowledge.causes.map((cause) => cause.class),
     rules: {
       ...rules,
@@ -60,13 +65,6 @@ export async function loadSubjectChecks(owner: CheckOwner, configFile: string | 
     hasPrometheus: owner.subject?.tools?.prometheus !== undefined,
   };
   return compileCheckSet({ ...entries, mistakes: [...mistakes, ...entries.mistakes] }, context);
-}
-
-async function describeOwner({ type, subject }: CheckOwner) {
-  const knowledge = await type.describe();
-  const { commandClassifiers, httpClassifiers } = knowledge;
-  const rules = subject ? await getSubjectType(subject.type).rules(subject, NO_STATE) : undefined;
-  return [knowledge, rules ?? { commandClassifiers, httpClassifiers, endpoints: {} }] as const;
 }
 
 /**

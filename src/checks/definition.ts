@@ -2,6 +2,7 @@ import type { ErrorCode } from '../domain/errors.js';
 import type { Reading } from '../domain/monitor/reading.js';
 import type { Severity } from '../domain/monitor/violation.js';
 import type { SubjectNode } from '../subject/capabilities/nodes.js';
+import type { HealthCheck } from '../subject/health-check.js';
 import type { Expression } from './expression/scope.js';
 import type { ParameterValue } from './expression/translation.js';
 import type { SOURCE_KINDS, SourceEntry } from './schema.js';
@@ -18,6 +19,8 @@ export interface CheckSupport {
   readonly placeholders?: readonly string[];
   /** Ready-made sources. A source has several variants if it is read differently for different roles. */
   readonly sources?: Readonly<Record<string, readonly SourceVariant[]>>;
+  /** The subject's coded checks, if they depend on its settings. The default is those of the type's `describe()`. */
+  readonly codedChecks?: readonly Pick<HealthCheck<unknown>, 'name' | 'title' | 'use'>[];
   /** Absolute paths of the files or folders with its shipped checks. The default is `checks/TYPE` in Medic's package. */
   readonly files?: readonly string[];
 }
@@ -89,6 +92,7 @@ export interface CheckSet {
   readonly sources: ReadonlyMap<string, Source>;
   /** The valid checks, including those that are disabled. */
   readonly checks: readonly Check[];
+  readonly codedChecks: NonNullable<CheckSupport['codedChecks']>;
   readonly tunings: readonly Tuning[];
   readonly mistakes: readonly Mistake[];
 }

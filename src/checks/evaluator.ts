@@ -178,7 +178,8 @@ class CheckRound implements TermContext {
 
   private show(expression: Expression, node: SubjectNode | null): ShownValue {
     const value = this.evaluate(expression, node);
-    return { expression: expression.text, value: value instanceof Unknown ? 'unknown' : formatValue(value) };
+    const text = value instanceof Unknown ? value : catchUnknown(() => formatValue(value));
+    return { expression: expression.text, value: typeof text === 'string' ? text : 'unknown' };
   }
 
   private getHistory(node: SubjectNode | null): TargetHistory {

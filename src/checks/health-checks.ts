@@ -49,7 +49,7 @@ function toCheckResult(state: unknown, invariant: string): CheckResult {
     known,
     broken,
     unjudged,
-    ...(isIncomplete && !lost.some(({ kind }) => kind === 'missing') && { unavailable: true }),
+    ...(isIncomplete && !lost.some(({ kind }) => kind === 'missing') && { unavailable: true, explained: true }),
     ...(!known && lost.length === 0 && { neverKnown: true }),
   };
 }

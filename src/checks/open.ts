@@ -171,6 +171,8 @@ class CheckMonitor {
     let failingTargets: ReadonlySet<Target | null> | undefined;
     const context = {
       redactor: this.redactor,
+      sources: this.set.sources,
+      isVerifying: freshness !== undefined,
       repairable: this.deps.repairable,
       wasEverKnown: this.known.has,
       getFailingTargets: () => (failingTargets ??= this.findFailingTargets(state)),

@@ -53,7 +53,7 @@ export interface RecordedUnknown {
   readonly reason: string;
   /**
    * - `waiting`: a read is in progress, or a window has too few samples.
-   * - `explained`: the source is not responding, and a coded check already fails on the same node.
+   * - `explained`: a coded check already fails on the node that the data comes from.
    * - `missing`: anything else.
    */
   readonly kind: 'waiting' | 'explained' | 'missing';

@@ -1,13 +1,15 @@
 import type { Target } from '../domain/ids.js';
 import { toOneLine } from '../domain/text/plain-text.js';
 import { fillPlaceholders } from '../playbooks/fill.js';
-import { type Check, getPlaceholderValues } from './definition.js';
+import { type Check, type CheckSet, getPlaceholderValues } from './definition.js';
 import type { Evaluation } from './evaluator.js';
 import { CLUSTER, type RecordedCheck, type RecordedFailure, type RecordedUnknown } from './outcome.js';
 import type { Redactor } from './redactor.js';
 
 export interface RecordContext {
   readonly redactor: Redactor;
+  readonly sources: CheckSet['sources'];
+  readonly isVerifying: boolean;
   /** The IDs of the checks that a playbook repairs. */
   readonly repairable: ReadonlySet<string>;
   wasEverKnown(check: Check, evaluation: Evaluation): boolean;
@@ -74,15 +76,22 @@ function recordFailure({ title, advice }: Check, evaluation: Evaluation, { redac
 
 function recordUnknown(check: Check, evaluation: Evaluation, context: RecordContext): RecordedUnknown {
   const { target, unknown } = evaluation;
-  const isExplained = () => {
-    const failing = context.getFailingTargets();
-    return failing.has(target) || (target === CLUSTER && failing.size > 0);
-  };
   return {
     target,
     reason: describeEvaluation(evaluation, context.redactor),
-    kind: unknown?.kind === 'waiting' ? 'waiting' : isExplained() ? 'explained' : 'missing',
+    kind: classifyUnknown(evaluation, context),
     ...(unknown?.source !== undefined && { source: unknown.source }),
     ...(!context.wasEverKnown(check, evaluation) && { neverKnown: true }),
   };
+}
+
+function classifyUnknown({ target, unknown }: Evaluation, context: RecordContext): RecordedUnknown['kind'] {
+  const { kind, source } = unknown ?? {};
+  // A repair is not verified while a source of its node has not been read again.
+  if (kind === 'waiting') return context.isVerifying && source !== undefined ? 'missing' : 'waiting';
+  const failing = context.getFailingTargets();
+  const isFromAnotherNode =
+    kind === 'failed' && (source === undefined || context.sources.get(source)?.scope === 'cluster');
+  if (target === CLUSTER || isFromAnotherNode) return failing.size > 0 ? 'explained' : 'missing';
+  return failing.has(target) || failing.has(CLUSTER) ? 'explained' : 'missing';
 }

@@ -16,13 +16,19 @@ export function withCheckRules(
   return [
     ...subject.rules.map((rule) => ({
       ...rule,
-      candidates: (target: Target, state: unknown) => addCheckCandidates(rule.candidates(target, state), target, state),
+      candidates: (target: Target, state: unknown) =>
+        addCheckCandidates(rule.candidates(target, state), listFailingChecks(state, target)),
     })),
     {
       name: 'failing-check',
       matches: (violations) =>
         violations.find(({ invariant, target }) => ids.has(invariant) && target !== null)?.target ?? null,
-      candidates: (target, state) => addCheckCandidates(listOwnCandidates(subject, target, state), target, state),
+      candidates(target, state) {
+        const failing = listFailingChecks(state, target);
+        // A worker that started after the ticket was opened is still counting the check's `for`.
+        const checks = failing.length > 0 ? failing : listFailingChecks(state, target, 'pending');
+        return addCheckCandidates(listOwnCandidates(subject, target, state), checks);
+      },
     },
   ];
 }
@@ -51,12 +57,14 @@ interface FailingCheck {
 
 const MAX_CHECK_CANDIDATES = 4;
 
-/** Lists the checks whose condition is true on a target: those that a playbook repairs first, and then the most severe. */
-export function listFailingChecks(state: unknown, target: Target): readonly FailingCheck[] {
+/** Lists the checks that fail on a target: those that a playbook repairs first, and then the most severe. */
+export function listFailingChecks(
+  state: unknown,
+  target: Target,
+  verdict: 'failing' | 'pending' = 'failing',
+): readonly FailingCheck[] {
   const found = (getChecksState(state)?.results ?? []).flatMap((check) => {
-    // A check that is still within its `for` must not be repaired, unless it may have been failing before Medic started.
-    const failures = [...(check.failing ?? []), ...(check.pending ?? []).filter(({ sinceStart }) => sinceStart)];
-    const failure = failures.find((one) => one.target === target);
+    const failure = check[verdict]?.find((one) => one.target === target && (verdict === 'failing' || one.sinceStart));
     return failure && check.severity !== 'info' ? [{ check, failure }] : [];
   });
   const compare = ({ check: a }: FailingCheck, { check: b }: FailingCheck) =>
@@ -65,8 +73,7 @@ export function listFailingChecks(state: unknown, target: Target): readonly Fail
   return found.sort(compare).slice(0, MAX_CHECK_CANDIDATES);
 }
 
-function addCheckCandidates(own: readonly Candidate[], target: Target, state: unknown): readonly Candidate[] {
-  const failing = listFailingChecks(state, target);
+function addCheckCandidates(own: readonly Candidate[], failing: readonly FailingCheck[]): readonly Candidate[] {
   const [first] = failing;
   if (!first) return own;
   return [...own, ...failing.map((one) => buildCheckCandidate(one, failing, own)), buildBriefFailureCandidate(first)];
@@ -124,11 +131,13 @@ function buildCheckCandidate(
 const describeFailure = ({ message, advice }: RecordedFailure): string =>
   advice === undefined ? message : `${message}. ${advice.replace(/\.$/, '')}`;
 
+const BRIEF_FAILURE = 'brief-failure';
+
 /** The alternative that a repair must rule out: the failure is already over. */
 function buildBriefFailureCandidate(failing: FailingCheck): Candidate {
   const { check, failure } = failing;
   return {
-    cause: { class: 'other', target: failure.target },
+    cause: { class: BRIEF_FAILURE, target: failure.target },
     claim: `the check ${check.id} failed only briefly`,
     queries: [buildCheckQuery(check.id, failure.target)],
     assess(facts) {

@@ -35,18 +35,18 @@ export interface TermContext {
 export const createTermState = (): TermState => ({
   tracks: new Map(),
   sampledAtMs: null,
+  startsAtMs: Number.NEGATIVE_INFINITY,
   getValue: () => null,
   computedForMs: null,
   trueSinceMs: null,
 });
 
-/** Runs a calculation, and returns the `Unknown` that it throws instead of throwing it. */
+/** Runs a calculation, and returns any error as an `Unknown`, so that no response can stop the other checks. */
 export function catchUnknown(calculate: () => unknown): unknown {
   try {
     return calculate();
   } catch (error) {
-    if (error instanceof Unknown) return error;
-    throw error;
+    return error instanceof Unknown ? error : new Unknown('invalid', (error as Error).message);
   }
 }
 
@@ -105,7 +105,8 @@ function updatePeers(term: Term, context: TermContext): void {
       const values = known.filter(isPeer).map(({ value }) => value);
       if (values.length > 0) return isMedian ? median(values as number[]) : values;
       const reason = all.find(isPeer)?.value;
-      throw reason instanceof Unknown ? reason : new Unknown('absent', `${node.name} has no peers`);
+      if (!(reason instanceof Unknown)) throw new Unknown('absent', `${node.name} has no peers`);
+      throw new Unknown(reason.kind, `no peer has a value: ${reason.message}`);
     };
   }
 }

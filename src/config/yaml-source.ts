@@ -66,7 +66,7 @@ function listSyntaxIssues(document: Document.Parsed, text: string, at: (offset: 
       code === 'DUPLICATE_KEY' ? `\`${getKeyAt(text, offset)}\` is given more than once` : MESSAGE_OVERRIDES[code];
     return { offset, words: errorText ?? message };
   });
-  const causes = found.filter(({ words }) => words === TAB_ERROR || words === FENCE_ERROR);
+  const causes = found.filter(({ words }) => [TAB_ERROR, FENCE_ERROR, QUOTES_ERROR].includes(words));
   const uniqueFaults = new Map(
     (causes.length > 0 ? causes : found).map((fault) => [`${fault.offset} ${fault.words}`, fault]),
   );
@@ -88,16 +88,20 @@ const MESSAGE_OVERRIDES: Partial<Record<ErrorCode, string>> = {
 };
 
 const TAB_ERROR = 'This line is indented with a tab; use spaces';
+const QUOTES_ERROR = 'A value that starts with `{{` or `!` must be in quotes';
 const FENCE_ERROR = 'This line is a Markdown code fence, not YAML: keep only the text between the fences';
 
 /**
- * Finds the root cause of a parser error: a Markdown fence around a pasted example, or a tab in the indentation. The
- * tab may be on the next line, which the parser may have read as part of the failing one.
+ * Finds the root cause of a parser error: a Markdown fence around a pasted example, a placeholder or negation
+ * without quotes, or a tab in the indentation. The tab may be on the next line, which the parser may have read as part of
+ * the failing one.
  */
 function findRootCause(text: string, offset: number): SyntaxIssue | null {
   const start = text.lastIndexOf('\n', offset - 1) + 1;
   const lines = text.slice(start);
   if (/^ *(?:```|~~~)/.test(lines)) return { offset: start, words: FENCE_ERROR };
+  const unquoted = /^[ -]*[\w-]+: +(?=\{\{|![\w(])/.exec(lines);
+  if (unquoted) return { offset: start + unquoted[0].length, words: QUOTES_ERROR };
   const tab = /^(?:[^\n]*\n)?? *\t/.exec(lines);
   return tab && { offset: start + tab[0].length - 1, words: TAB_ERROR };
 }

@@ -1,5 +1,7 @@
 import type { CheckSupport } from '../../src/checks/definition.js';
 import { gap } from '../../src/domain/monitor/reading.js';
+import { buildHealthChecks } from './checks.js';
+import type { TikvSettings } from './settings.js';
 import { findStore } from './state/lookup.js';
 import type { TikvState } from './state.js';
 
@@ -7,7 +9,7 @@ import type { TikvState } from './state.js';
 const CONFIG_EVERY_SAMPLES = 12;
 
 /** The roles, placeholders and ready-made sources of a TiKV cluster. Requests use the cluster's own TLS settings. */
-export const TIKV_CHECK_SUPPORT: CheckSupport = {
+const TIKV_CHECK_SUPPORT: CheckSupport = {
   roles: ['store', 'pd', 'tiflash'],
   placeholders: ['address', 'hostname', 'port', 'host', 'unit', 'id'],
   sources: {
@@ -34,3 +36,9 @@ export const TIKV_CHECK_SUPPORT: CheckSupport = {
     ],
   },
 };
+
+/** A lab has no settings. It is the only kind of cluster that Medic sends probes to. */
+export const getCheckSupport = (settings: TikvSettings | undefined): CheckSupport => ({
+  ...TIKV_CHECK_SUPPORT,
+  codedChecks: buildHealthChecks(settings === undefined ? 'probes' : settings.clients ? 'metrics' : 'none'),
+});

@@ -21,7 +21,7 @@ export const TIKV_TYPE: SubjectType<TikvSettings> = {
   ],
   onboarding: async () => (await import('./onboarding.js')).TIKV_ONBOARDING,
   describe: async () => (await import('./lab.js')).TIKV,
-  checkSupport: async () => (await import('./check-support.js')).TIKV_CHECK_SUPPORT,
+  checkSupport: async (settings?: TikvSettings) => (await import('./check-support.js')).getCheckSupport(settings),
   open: async (settings, deps) => (await import('./open/cluster.js')).openCluster(settings, deps),
   rules: async (settings, memory) => (await import('./open/offline.js')).loadOfflineRules(settings, memory),
   openRecorded: async (state) => (await import('./open/recorded.js')).openRecorded(state as TikvState),

@@ -8,7 +8,7 @@ import { type CheckOptions, listMistakes, loadChosenChecks, type SubjectChecks }
 /** Implements `medic check list`. Exits with 3 if a file has a mistake. */
 export async function listChecks(options: CheckOptions, screen: Screen): Promise<number> {
   const loaded = await loadChosenChecks(options, screen);
-  const checks = (await Promise.all(loaded.map(describeChecks))).flat();
+  const checks = loaded.flatMap(describeChecks);
   const mistakes = listMistakes(loaded);
   if (options.json) printJson(screen, 'checks', { checks, mistakes });
   else
@@ -27,8 +27,8 @@ export async function listChecks(options: CheckOptions, screen: Screen): Promise
   return mistakes.length > 0 ? EXIT.findings : EXIT.ok;
 }
 
-async function describeChecks({ name: subject, owner, set }: SubjectChecks) {
-  const coded = (await owner.type.describe()).checks.map(({ name: id, title, use }) => {
+function describeChecks({ name: subject, set }: SubjectChecks) {
+  const coded = set.codedChecks.map(({ name: id, title, use }) => {
     const { enabled = true, severity, forMs = 0 } = set.tunings.find((tuning) => tuning.id === id) ?? {};
     // A coded check chooses the severity of each failure itself.
     const shownSeverity = severity ?? (use === 'evidence' ? 'info' : null);

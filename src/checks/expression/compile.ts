@@ -1,10 +1,10 @@
-import { type ASTNode, TypeError as CelTypeError, ParseError, serialize } from '@marcbachmann/cel-js';
+import { type ASTNode, TypeError as CelTypeError, ParseError } from '@marcbachmann/cel-js';
 import { COMPARISONS, OPERATORS } from './operators.js';
 import { buildProgram, MAX_EXPRESSION_LENGTH, parseCel } from './runtime.js';
 import { chargeForSize, type Expression } from './scope.js';
 import { translateAccess } from './translate-access.js';
 import { translateCall, translateMethodCall } from './translate-call.js';
-import { ExpressionError, emit, type Translation, type Vocabulary } from './translation.js';
+import { ExpressionError, emit, getSourceText, type Translation, type Vocabulary } from './translation.js';
 import { mapNumbers } from './value.js';
 
 /*
@@ -26,15 +26,16 @@ export function compileCondition(text: string, vocabulary: Vocabulary): Expressi
   return expression;
 }
 
-/** Lists the values that a condition tests, such as `rate(metrics.errors, "1m")` for `rate(metrics.errors, '1m') > 5`. */
-export function listTestedValues(condition: string): readonly string[] {
+/** Compiles the values that a condition tests, such as `metrics.errors` for `metrics.errors > 5`. */
+export function compileTestedValues(condition: string, vocabulary: Vocabulary): readonly Expression[] {
   const collect = (node: ASTNode): readonly ASTNode[] => {
     if (node.op === '!_') return collect(node.args);
     if (node.op === '&&' || node.op === '||') return node.args.flatMap(collect);
     if (node.op === 'rcall') return [node.args[1]];
     return node.op in COMPARISONS ? (node.args as readonly ASTNode[]) : [node];
   };
-  return [...new Set(collect(parse(condition)).map(serialize))];
+  const distinct = new Map(collect(parse(condition)).map((node) => [getSourceText(node), node]));
+  return [...distinct.values()].map((node) => compileNode(node, vocabulary, []));
 }
 
 function parse(text: string): ASTNode {
@@ -85,7 +86,7 @@ function compileNode(root: ASTNode, vocabulary: Vocabulary, outerVariables: read
   const code = translate(translation, root);
   const { operations, uses, terms, isPerNode } = translation;
   try {
-    return { text: serialize(root), isPerNode, uses, terms, evaluate: buildProgram(code, operations) };
+    return { text: getSourceText(root), isPerNode, uses, terms, evaluate: buildProgram(code, operations) };
   } catch (error) {
     if (!(error instanceof CelTypeError || error instanceof ParseError)) throw error;
     throw new ExpressionError(`The expression is not valid: ${error.summary}.`, root.start);

@@ -1,6 +1,14 @@
-import { type ASTNode, serialize } from '@marcbachmann/cel-js';
+import type { ASTNode } from '@marcbachmann/cel-js';
 import { getField, readSourcePath } from './access.js';
-import { ExpressionError, emit, getConstant, recordSourceUse, suggestName, type Translation } from './translation.js';
+import {
+  ExpressionError,
+  emit,
+  getConstant,
+  getSourceText,
+  recordSourceUse,
+  suggestName,
+  type Translation,
+} from './translation.js';
 import { Unknown } from './value.js';
 
 type Access = Extract<ASTNode, { op: 'id' | '.' | '[]' }>;
@@ -19,7 +27,7 @@ export function translateAccess(translation: Translation, node: Access): string 
   if (path && !translation.variables.includes(path.root.args)) return translatePath(translation, path);
   if (node.op === 'id') return `v_${node.args}`;
   const [holder, key] = node.args;
-  const text = serialize(holder);
+  const text = getSourceText(holder);
   return emit(
     translation,
     ([value, name], scope) => getField(scope, { holder: value, path: text }, name),

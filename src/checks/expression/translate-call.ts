@@ -139,7 +139,8 @@ function translatePatternMethod(translation: Translation, { args: [name, receive
   return emit(
     translation,
     ([value], scope) => {
-      chargeForSize(scope, value);
+      if (typeof value === 'string') chargeSteps(scope, value.length);
+      else chargeForSize(scope, value);
       return apply(value);
     },
     translation.translate(receiver),

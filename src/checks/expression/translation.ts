@@ -74,3 +74,14 @@ export function suggestName(name: string, known: readonly string[]): string {
   if (near !== null) return `Did you mean \`${near}\`?`;
   return known.length === 0 ? 'There are none.' : `Available: ${known.map((one) => `\`${one}\``).join(', ')}.`;
 }
+
+/** Returns a part of an expression as it was written. The parser's ranges can start or end inside parentheses. */
+export function getSourceText({ input, start, end }: ASTNode): string {
+  const text = input.slice(start, end).replace(/\s+/g, ' ');
+  let [depth, lowest] = [0, 0];
+  for (const [token] of text.matchAll(/"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'|[()]/g)) {
+    depth += Number(token === '(') - Number(token === ')');
+    lowest = Math.min(lowest, depth);
+  }
+  return `${'('.repeat(-lowest)}${text}${')'.repeat(depth - lowest)}`;
+}

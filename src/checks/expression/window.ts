@@ -18,6 +18,8 @@ export interface WindowHistory {
   readonly tracks: Map<string, Track>;
   /** Time of the latest sample, or `null` if there is none. */
   sampledAtMs: number | null;
+  /** Samples from before this time are ignored. */
+  startsAtMs: number;
 }
 
 export interface WindowSample {
@@ -47,9 +49,11 @@ export function advanceWindow(
   budget: HistoryBudget,
 ): unknown {
   const observed = listObserved(term, sample.value);
-  if (history.sampledAtMs === null || sample.atMs > history.sampledAtMs) {
+  if (sample.atMs >= history.startsAtMs && sample.atMs !== history.sampledAtMs) {
     const expiredBeforeMs = sample.atMs - Math.max(term.windowMs, 3 * sample.intervalMs);
-    forgetTracks(history, expiredBeforeMs, budget);
+    // If the clock was set back, the history is useless.
+    const isEarlier = sample.atMs < (history.sampledAtMs ?? 0);
+    forgetTracks(history, isEarlier ? Number.POSITIVE_INFINITY : expiredBeforeMs, budget);
     for (const series of observed) recordPoint(term, history, { ...series, atMs: sample.atMs }, budget);
     history.sampledAtMs = sample.atMs;
   }
@@ -69,6 +73,7 @@ export function advanceWindow(
 
 /** Drops the points before a time, so that the window covers only what happened since. */
 export function truncateWindow(history: WindowHistory, fromMs: number, budget: HistoryBudget): void {
+  history.startsAtMs = fromMs;
   forgetTracks(history, fromMs, budget);
   for (const { timesMs, values } of history.tracks.values()) {
     const count = timesMs.findIndex((atMs) => atMs >= fromMs);

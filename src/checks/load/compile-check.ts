@@ -1,7 +1,7 @@
 import type { YamlPath } from '../../config/yaml-source.js';
 import { fillPlaceholders } from '../../playbooks/fill.js';
 import { type Check, getFormat, type Source } from '../definition.js';
-import { compileCondition, compileExpression, listTestedValues } from '../expression/compile.js';
+import { compileCondition, compileExpression, compileTestedValues } from '../expression/compile.js';
 import type { Expression } from '../expression/scope.js';
 import { ExpressionError, type SourceTraits, type Vocabulary } from '../expression/translation.js';
 import type { CheckEntry } from '../schema.js';
@@ -78,8 +78,7 @@ function compileValue(entry: Entry, path: YamlPath, compile: () => Expression, c
 const MAX_DEFAULT_SHOWN = 4;
 
 const buildDefaultShow = (when: string, vocabulary: Vocabulary): readonly Expression[] =>
-  listTestedValues(when)
-    .map((text) => compileExpression(text, vocabulary))
+  compileTestedValues(when, vocabulary)
     .filter(({ uses }) => uses.length > 0)
     .slice(0, MAX_DEFAULT_SHOWN);
 

@@ -4,7 +4,7 @@ import { validateYaml } from '../../config/yaml-file.js';
 import { selectYaml, type YamlPath, type YamlSource } from '../../config/yaml-source.js';
 import { PLACEHOLDER } from '../../playbooks/fill.js';
 import type { ClassificationRules } from '../../policy/classify.js';
-import type { CheckSupport, Mistake } from '../definition.js';
+import type { CheckSet, CheckSupport, Mistake } from '../definition.js';
 import { suggestName } from '../expression/translation.js';
 import { isMapping } from '../expression/value.js';
 
@@ -19,8 +19,7 @@ export interface Entry {
 /** What the loader knows about the subject without contacting it. */
 export interface LoadContext extends CheckSupport {
   readonly placeholders: readonly string[];
-  /** The IDs of the subject's coded checks. */
-  readonly codedChecks: readonly string[];
+  readonly codedChecks: CheckSet['codedChecks'];
   readonly causes: readonly string[];
   readonly rules: ClassificationRules;
   /** The names of the subject's hosts. Omitted for a lab. */

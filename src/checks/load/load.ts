@@ -40,7 +40,10 @@ export function compileCheckSet(entries: Entries, loadContext: LoadContext): Che
     collectMistakes(mistakes, () => {
       const { id } = settings;
       const definition = definitions.get(id);
-      validateTuning(entry, settings, { known: [...definitions.keys(), ...context.codedChecks], tuned });
+      validateTuning(entry, settings, {
+        known: [...definitions.keys(), ...context.codedChecks.map(({ name }) => name)],
+        tuned,
+      });
       if (definition) definitions.set(id, tuneDefinition(entry, settings, definition, context));
       else tunings.set(id, tuneCodedCheck(entry, settings));
       tuned.add(id);
@@ -48,6 +51,7 @@ export function compileCheckSet(entries: Entries, loadContext: LoadContext): Che
   return {
     sources: context.validSources,
     checks: [...definitions.values()].map(({ check }) => check),
+    codedChecks: context.codedChecks,
     tunings: [...tunings.values()],
     mistakes: mistakes.sort((a, b) => a.file.localeCompare(b.file) || a.line - b.line || a.column - b.column),
   };
@@ -93,7 +97,7 @@ function define(
   context: CheckContext,
 ): Definition {
   const { id } = settings;
-  const origin = context.codedChecks.includes(id) ? 'built in' : definitions.get(id)?.check.origin;
+  const origin = context.codedChecks.some(({ name }) => name === id) ? 'built in' : definitions.get(id)?.check.origin;
   if (origin !== undefined)
     rejectEntry(
       entry,

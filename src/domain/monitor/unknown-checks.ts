@@ -102,12 +102,12 @@ function isCoverageGap({ everKnown, everComplete }: CheckHistory, { definition, 
 
 /** Checks whether another violation already tells a person why this check has no result. */
 function isExplained(
-  { broken: own, unjudged = [] }: CheckResult,
+  { broken: own, unjudged = [], explained }: CheckResult,
   { broken, definitions }: UnknownChecksInput,
 ): boolean {
   const explainsAll = ({ invariant, severity }: Violation) =>
     severity === 'critical' || definitions.some(({ name, explainsUnknown }) => explainsUnknown && name === invariant);
-  if (own.length > 0 || broken.some(explainsAll)) return true;
+  if (explained || own.length > 0 || broken.some(explainsAll)) return true;
   return unjudged.length > 0 && unjudged.every((name) => broken.some(({ target }) => target === name));
 }
 

@@ -39,6 +39,8 @@ export interface CheckResult {
   readonly late?: true;
   /** Everything that is unknown here needs a source that Medic has no access to. This is a coverage gap, not a failure. */
   readonly unavailable?: true;
+  /** Everything that is unknown here is explained by another violation, or only needs more samples. */
+  readonly explained?: true;
   /** The check has never had a result, so it cannot be the reason for any ticket. */
   readonly neverKnown?: true;
   /**

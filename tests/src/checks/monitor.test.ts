@@ -1,0 +1,303 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { describe, expect, it } from '@jest/globals';
+import { openChecks } from '../../../src/checks/open.js';
+import { getCheckOutcomes, getChecksState } from '../../../src/checks/outcome.js';
+import { buildCheckQuery } from '../../../src/checks/query.js';
+import { withChecks } from '../../../src/checks/subject.js';
+import type { Evidence } from '../../../src/domain/diagnosis/evidence.js';
+import { evidenceId, instant } from '../../../src/domain/ids.js';
+import { type CheckHistories, trackUnknownChecks } from '../../../src/domain/monitor/unknown-checks.js';
+import { allowsRecovery, type Violation } from '../../../src/domain/monitor/violation.js';
+import {
+  advanceWatchState,
+  INITIAL_WATCH_STATE,
+  listCurrentViolations,
+} from '../../../src/domain/monitor/watch-state.js';
+import { evaluateQueryPolicy } from '../../../src/policy/evaluate.js';
+import { findMatchingRule } from '../../../src/reasoner/rules/matching.js';
+import type { Subject } from '../../../src/subject/protocol.js';
+import type { OpenSubject } from '../../../src/subject/type.js';
+import { APP_CLASSIFIERS, loadChecks, NO_SELF } from './fixtures.js';
+
+interface AppState {
+  readonly dead: readonly string[];
+}
+
+const WATCH = { sampleMs: 5_000, requestMs: 3_000, graceSamples: 3, clearSamples: 6 };
+
+const APP: Subject<AppState> = {
+  name: 'app',
+  checks: [
+    {
+      name: 'responds',
+      title: 'every node responds',
+      use: 'files',
+      check: ({ dead }) => ({
+        invariant: 'responds',
+        known: true,
+        broken: dead.map((target) => ({ target, severity: 'high', message: `${target} is dead` })),
+      }),
+    },
+  ],
+  causes: [],
+  actions: [],
+  commandClassifiers: [],
+  httpClassifiers: APP_CLASSIFIERS,
+  rules: [
+    {
+      name: 'dead',
+      matches: (violations) => violations.find(({ invariant }) => invariant === 'responds')?.target ?? null,
+      candidates: (target) => [
+        {
+          cause: { class: 'process-dead', target },
+          claim: 'it died',
+          queries: [],
+          assess: () => ({ status: 'supported', confidence: 0.9, for: [], against: [], because: 'it died' }),
+        },
+      ],
+    },
+  ],
+  rulesVersion: '1',
+  quorum: () => {
+    throw new Error('not needed');
+  },
+  identity: () => [],
+  summary: () => [],
+  promptContext: '',
+  nodes: () => ['a', 'b'].map((name) => ({ name, role: 'primary', parameters: {} })),
+};
+
+/** A service of two nodes. The source `data` returns a node's entry in `values`, fails without one, and can hang. */
+function createWorld(values: Record<string, unknown>) {
+  const world = { values, dead: [] as string[], hangs: false, reads: 0, nowMs: 1_000_000, stored: null as unknown };
+  const inner: OpenSubject<AppState> = {
+    subject: APP,
+    hosts: new Map(),
+    endpoints: () => ({}),
+    observer: {
+      observe: async () => ({ dead: [...world.dead] }),
+      close: async () => {},
+      async http({ node = '' }, signal) {
+        world.reads += 1;
+        if (world.hangs) await new Promise((resolve) => signal?.addEventListener('abort', resolve));
+        const value = world.values[node];
+        return value === undefined
+          ? { status: null, body: '', failure: 'connection refused', node }
+          : { status: 200, body: JSON.stringify(value), node };
+      },
+    },
+  };
+  return Object.assign(world, { inner: inner as OpenSubject });
+}
+
+type World = ReturnType<typeof createWorld>;
+
+/** Starts monitoring, as a new worker does. */
+async function startMonitor(world: World, checks: string, source = '') {
+  const set = await loadChecks(`sources: { data: { api: "app {{node}} GET /data"${source} } }\nchecks: [${checks}]`);
+  const open = await openChecks(world.inner, set, {
+    watch: WATCH,
+    memory: { read: async () => world.stored, write: async (stored) => void Object.assign(world, { stored }) },
+    repairable: new Set(['repairable']),
+    self: NO_SELF,
+    env: {},
+    now: () => world.nowMs,
+    warn: () => {},
+  });
+  let watched = INITIAL_WATCH_STATE;
+  let histories: CheckHistories = {};
+  async function sample() {
+    world.nowMs += WATCH.sampleMs;
+    const state = await open.observer.observe('vitals');
+    await nextTurn();
+    const definitions = open.subject.checks.filter(({ use }) => use === 'files');
+    const results = definitions.map((check) => check.check(state));
+    const common = { subject: 'app', at: instant(world.nowMs) };
+    const next = advanceWatchState(watched, results, { ...common, ...WATCH });
+    const broken = listCurrentViolations(next.state);
+    const unknown = trackUnknownChecks(histories, { ...common, definitions, checks: results, broken, reason: null });
+    [watched, histories] = [next.state, unknown.histories];
+    const active = [...next.findings.active, ...unknown.violations];
+    return {
+      state,
+      results,
+      active,
+      judged: next.findings.judged,
+      names: active.map(({ fingerprint }) => fingerprint),
+    };
+  }
+  async function run(samples: number) {
+    for (let left = samples; left > 1; left--) await sample();
+    return sample();
+  }
+  return { open, run };
+}
+
+const HIGH = '{ id: high, title: "{{node}} is high", severity: critical, when: data > 5, advice: Lower it. }';
+const MEDIUM = '{ id: high, when: data > 5 }';
+
+describe('monitoring with YAML checks', () => {
+  it('leaves a subject without any unchanged', async () => {
+    const world = createWorld({});
+    expect((await startMonitor(world, '')).open).toBe(world.inner);
+  });
+
+  it('reports a failing node with its values, and clears it after it recovers', async () => {
+    const world = createWorld({ a: 9, b: 1 });
+    const { run } = await startMonitor(world, `${HIGH}, { id: broken, when: nope > 1 }`);
+    const { active, state } = await run(5);
+    expect(active).toMatchObject([
+      { invariant: 'high', target: 'a', severity: 'critical', message: 'a is high (data = 9)' },
+    ]);
+    expect(getCheckOutcomes(state, 'b')).toEqual([{ id: 'high', severity: 'critical', verdict: 'passing' }]);
+    expect(getChecksState(state)?.mistakes).toHaveLength(1);
+    world.values.a = 1;
+    expect(await run(8)).toMatchObject({ active: [], judged: expect.arrayContaining(['high']) });
+  });
+
+  it('keeps running the coded checks while a source hangs, and does not pile up reads', async () => {
+    const world = Object.assign(createWorld({}), { hangs: true, dead: ['b'] });
+    const { run, open } = await startMonitor(world, HIGH, ', timeout: 60s');
+    expect((await run(10)).names).toEqual(['app:responds:b']);
+    expect(world.reads).toBe(2);
+    await open.observer.close();
+  });
+
+  it('opens a ticket for a source that worked and stops', async () => {
+    const world = createWorld({ a: 1, b: 1 });
+    const { run } = await startMonitor(world, MEDIUM);
+    await run(3);
+    world.values.b = undefined;
+    expect((await run(40)).active).toMatchObject([{ invariant: 'high', unknown: true }]);
+  });
+
+  it('adds nothing to the ticket of a dead node, even for a check that compares with that node', async () => {
+    const world = createWorld({ a: 1, b: 1 });
+    const { run } = await startMonitor(world, `${MEDIUM}, { id: odd, when: data > 2 * peerMedian(data) }`);
+    await run(3);
+    Object.assign(world, { values: { a: 1 }, dead: ['b'] });
+    expect((await run(50)).names).toEqual(['app:responds:b']);
+  });
+
+  it('shows a source that never worked as a coverage gap, which holds up no ticket', async () => {
+    const world = createWorld({ a: 1 });
+    const { run, open } = await startMonitor(world, `${MEDIUM}, { id: absent, when: data.x.y > 1 }`);
+    const { active, state, judged, results } = await run(50);
+    expect(active).toEqual([]);
+    expect(judged).toContain('high');
+    expect(judged).not.toContain('absent');
+    expect(results.every(allowsRecovery)).toBe(true);
+    expect(getCheckOutcomes(state, 'b')[0]?.verdict).toBe('unknown');
+    expect(open.subject.missingSources?.(state)).toContainEqual({
+      name: 'the source data on b',
+      reason: 'connection refused',
+      unavailable: true,
+    });
+  });
+
+  it.each([
+    ['its source is down', { b: 1 }],
+    ['`for` is counted again', { a: 9, b: 1 }],
+  ])('does not clear a ticket after a restart while %s', async (_, values) => {
+    const world = createWorld({ a: 9, b: 1 });
+    const check = '{ id: high, for: 2m, when: data > 5 }';
+    expect((await (await startMonitor(world, check)).run(30)).names).toEqual(['app:high:a']);
+    world.values = values;
+    expect((await (await startMonitor(world, check)).run(15)).judged).not.toContain('high');
+  });
+
+  it('applies the tuning of a coded check, also in a recorded state', async () => {
+    const world = createWorld({});
+    const { run } = await startMonitor(world, '{ id: responds, severity: medium, for: 1m }');
+    await run(1);
+    world.dead = ['a'];
+    expect((await run(12)).active).toEqual([]);
+    const { active, state } = await run(3);
+    expect(active).toMatchObject([{ target: 'a', severity: 'medium' }]);
+    const recorded = withChecks(world.inner.subject, getChecksState(state) ?? { results: [] });
+    expect(recorded.checks[0]?.check(state).broken).toMatchObject([{ severity: 'medium' }]);
+    expect((await startMonitor(world, '{ id: responds, enabled: false }')).open.subject.checks).toEqual([]);
+  });
+
+  it('does not let a model run a command that medic.yaml vouches for', async () => {
+    const command = "psql -c 'select 1'";
+    const set = await loadChecks(
+      `sources: { q: { command: "${command}", readOnly: true } }\nchecks: [{ id: a, when: q > 1 }]`,
+    );
+    const subject = withChecks(APP as Subject<unknown>, { results: set.checks });
+    const rules = { ...subject, endpoints: {}, self: NO_SELF };
+    expect(evaluateQueryPolicy({ kind: 'shell', host: 'here', command }, rules).kind).not.toBe('read');
+    expect(evaluateQueryPolicy(buildCheckQuery('a', 'b'), rules).kind).toBe('read');
+  });
+});
+
+describe('verification', () => {
+  async function verify(world: World, open: OpenSubject, id: string) {
+    world.nowMs += WATCH.sampleMs;
+    const state = await open.observer.observe('placement', undefined, { class: id, target: 'a', since: instant(0) });
+    return open.subject.causes.find((cause) => cause.class === id)?.isGone(state, 'a').verdict;
+  }
+
+  it('reads a rarely polled source again, instead of trusting the last reading', async () => {
+    const world = createWorld({ a: 1, b: 1 });
+    const { run, open } = await startMonitor(world, MEDIUM, ', every: 1h');
+    await run(2);
+    world.values.a = 9;
+    expect(await verify(world, open, 'high')).toBe('no');
+    world.values.a = undefined;
+    expect(await verify(world, open, 'high')).toBe('unknown');
+    world.values.a = 1;
+    expect(await verify(world, open, 'high')).toBe('yes');
+  });
+
+  it('restarts a window, so that only events after the repair count', async () => {
+    const world = createWorld({ a: 0, b: 0 });
+    const { run, open } = await startMonitor(world, `{ id: errors, when: "increase(data, '1h') > 0" }`);
+    await run(3);
+    world.values = { a: 5, b: 5 };
+    expect((await run(5)).names).toEqual(['app:errors:a', 'app:errors:b']);
+    expect([await verify(world, open, 'errors'), await verify(world, open, 'errors')]).toEqual(['unknown', 'yes']);
+    expect((await run(1)).names).toEqual(['app:errors:b']);
+    world.values.a = 6;
+    expect(await verify(world, open, 'errors')).toBe('no');
+  });
+});
+
+describe('diagnosis', () => {
+  /** Assesses the candidate causes with a subject that is rebuilt from the stored state. */
+  async function diagnose(world: World, open: OpenSubject, active: readonly Violation[]) {
+    const state: unknown = JSON.parse(JSON.stringify(await open.observer.observe('placement')));
+    const { rules } = withChecks(world.inner.subject, getChecksState(state) ?? { results: [] });
+    const candidates = findMatchingRule(rules, active)?.rule.candidates('a', state) ?? [];
+    const bodies = new Map<string, string>();
+    for (const call of candidates.flatMap(({ queries }) => queries))
+      if (call.kind === 'http') bodies.set(JSON.stringify(call), (await open.observer.http(call)).body);
+    const evidence = { id: evidenceId(2), exit: 200 } as Evidence;
+    const getResponse = (call: object) => ({ evidence, body: bodies.get(JSON.stringify(call)) ?? '' });
+    return candidates.map(({ cause, assess }) => ({
+      cause: cause.class,
+      ...assess({ state, stateId: evidenceId(1), getResponse }),
+    }));
+  }
+
+  it('leads with the check that a playbook repairs, and gives the advice', async () => {
+    const world = createWorld({ a: 9, b: 1 });
+    const { run, open } = await startMonitor(world, `${HIGH}, { id: repairable, when: data > 6 }`);
+    expect(await diagnose(world, open, (await run(5)).active)).toMatchObject([
+      { cause: 'repairable', status: 'supported', confidence: 0.5 },
+      { cause: 'high', status: 'supported', confidence: 0.3, because: 'a is high (data = 9). Lower it' },
+      { cause: 'brief-failure', status: 'refuted' },
+    ]);
+  });
+
+  it("prefers the subject's own cause, even before the ticket has that violation", async () => {
+    const world = createWorld({ a: 9, b: 1 });
+    const { run, open } = await startMonitor(world, HIGH);
+    const { active } = await run(5);
+    world.dead = ['a'];
+    expect((await diagnose(world, open, active)).slice(0, 2)).toMatchObject([
+      { cause: 'process-dead', status: 'supported' },
+      { cause: 'high', status: 'open' },
+    ]);
+  });
+});

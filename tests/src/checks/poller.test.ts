@@ -1,0 +1,38 @@
+import { expect, it } from '@jest/globals';
+import { planSources } from '../../../src/checks/sources/plan.js';
+import { createPoller } from '../../../src/checks/sources/poller.js';
+import { loadChecks } from './fixtures.js';
+
+const SAMPLE_MS = 5_000;
+const NODES = Array.from({ length: 6 }, (_, index) => ({ name: `n${index}`, role: 'primary', parameters: {} }));
+
+/** Polls for ten minutes, and returns the number of reads in each sample. */
+async function countReads(settings: string, bytes: number): Promise<number[]> {
+  const set = await loadChecks(`sources: { s: { http: "http://db/"${settings} } }\nchecks: [{ id: a, when: s > 1 }]`);
+  const reads: number[] = [];
+  let sample = 0;
+  const poller = createPoller({
+    plan: planSources(set, set.checks),
+    sampleMs: SAMPLE_MS,
+    now: () => 1 + sample * SAMPLE_MS,
+    async read() {
+      reads[sample] = (reads[sample] ?? 0) + 1;
+      return { kind: 'response', value: 1, bytes };
+    },
+  });
+  for (; sample < 120; sample++) await Promise.all(poller.poll(NODES).map(({ done }) => done));
+  return Array.from({ length: 120 }, (_, index) => reads[index] ?? 0);
+}
+
+it('reads a small source in every sample', async () => {
+  expect(new Set(await countReads('', 1_000))).toEqual(new Set([NODES.length]));
+});
+
+it.each([
+  ['a large source', '', 1_280 * 1024],
+  ['a source with `every`', ', every: 30s', 1_000],
+])('reads %s less often, and one node after another', async (_, settings, bytes) => {
+  const [first, ...later] = await countReads(settings, bytes);
+  expect(first).toBe(NODES.length);
+  expect(new Set(later)).toEqual(new Set([1]));
+});
