@@ -14,7 +14,8 @@ const CORE_PATHS = /^(src|workflows|activities|app)\/|^chaos\/(?!labs\.ts$)[^/]+
  * Finds lines in core code that use a service name as a string (`'tikv'`) or in an identifier (`TIKV`, `TikvPicture`).
  */
 export function findServiceNameUses(root, files) {
-  const services = listServices(join(root, 'subjects'));
+  // The generic type `service` stands for no particular software, and its name is an ordinary word in the core.
+  const services = listServices(join(root, 'subjects')).filter((name) => name !== 'service');
   if (services.length === 0) return [];
   const own = services.flatMap((name) => [name.toUpperCase(), name[0].toUpperCase() + name.slice(1)]);
   const naming = new RegExp(`'(${services.join('|')})'|\\b(${own.join('|')})(?![a-z])`);

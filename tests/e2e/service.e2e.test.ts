@@ -3,12 +3,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import {
-  type AskedOfModel,
-  calls,
-  lastWords,
+  buildToolCall,
+  getLastMessageText,
   type MessagesApi,
-  type Said,
-  says,
+  type ReceivedModelRequest,
+  respondWith,
+  type ScriptedResponse,
   serveMessagesApi,
 } from '../support/messages-api.js';
 import { describeContainers, type OwnPodman, ownPodman } from '../support/podman.js';
@@ -18,20 +18,20 @@ const FROZEN = { class: 'process-frozen', target: 'worker-1' };
 const DEAD = { class: 'process-dead', target: 'worker-1' };
 
 /** A scripted model that reads the status from the first queries, and proposes the matching repair. */
-function proposeRepair(asked: AskedOfModel): Said {
+function proposeRepair(asked: ReceivedModelRequest): ScriptedResponse {
   const [, evidence, status] =
-    /^- (e\d+) .*podman inspect.*<untrusted>worker-1 (paused|exited)/m.exec(lastWords(asked)) ?? [];
-  if (!evidence) return says(calls('escalate', { why: 'the first queries do not show the process' }));
+    /^- (e\d+) .*podman inspect.*<untrusted>worker-1 (paused|exited)/m.exec(getLastMessageText(asked)) ?? [];
+  if (!evidence) return respondWith(buildToolCall('escalate', { why: 'the first queries do not show the process' }));
   const [cause, other, action] = status === 'paused' ? [FROZEN, DEAD, 'resume-process'] : [DEAD, FROZEN, 'start-node'];
   const common = { claim: 'see the status', because: `the host shows it ${status}` };
-  return says(
-    calls('update_hypotheses', {
+  return respondWith(
+    buildToolCall('update_hypotheses', {
       updates: [
         { ...common, cause, status: 'supported', confidence: 0.95, for: [evidence], against: [] },
         { ...common, cause: other, status: 'refuted', confidence: 0.02, for: [], against: [evidence] },
       ],
     }),
-    calls('propose', {
+    buildToolCall('propose', {
       title: action,
       cause,
       evidence: [evidence],
