@@ -21,7 +21,7 @@ export type AuthoriseDeps = Pick<PolicyDecisionDeps, 'policy' | 'authority' | 'n
  * with them.
  */
 const OUTDATED_REQUEST_REASON =
-  'this request came from an older Medic version, whose approvals do not cover everything on the card, so approval is requested again';
+  'an older Medic version requested this approval, and its approvals do not cover every fact shown to the approver, so the plan must be approved again';
 
 /** Validity period of an approval that has no expiry time. */
 const DEFAULT_VALIDITY_MS = 15 * 60_000;

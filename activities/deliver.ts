@@ -44,7 +44,7 @@ async function sendPage(deps: DeliverDeps, target: NotifyTarget, notification: N
   const sent = await send(deps, target, notification);
   if (!(await deps.isResolved(notification))) return sent;
   await send(deps, target, end);
-  return `${sent}, then resolved: the condition has ended`;
+  return `${sent}, then resolved the alert because the condition has ended`;
 }
 
 async function send({ secret, now }: DeliverDeps, target: NotifyTarget, notification: Notification): Promise<string> {
@@ -53,7 +53,7 @@ async function send({ secret, now }: DeliverDeps, target: NotifyTarget, notifica
   const delivery = await postNotification({ request, withinMs: DELIVERY_TIMEOUT_MS, signal: getCancellationSignal() });
   switch (delivery.outcome) {
     case 'delivered':
-      return `delivered, ${delivery.status}`;
+      return `delivered (HTTP ${delivery.status})`;
     case 'refused':
       throw ApplicationFailure.nonRetryable(`${name}: ${delivery.why}`, 'MEDIC_NOTIFY_REFUSED');
     case 'again':

@@ -71,11 +71,15 @@ async function readHostJournal({ deps, room, key, look, host: name }: HostJourna
  * effect can show whether it arrived.
  */
 function interpretHttpEntry(entry: HttpEntry): JournalResult {
-  if (entry.state === 'none') return { entry: 'none', exit: null, says: 'it was never sent' };
+  if (entry.state === 'none') return { entry: 'none', exit: null, says: 'the request was never sent' };
   if (entry.state === 'started')
-    return { entry: 'finished', exit: null, says: 'it was sent, but no result was recorded' };
+    return { entry: 'finished', exit: null, says: 'the request was sent, but no result was recorded' };
   const { status, failure } = entry.reply;
-  return { entry: 'finished', exit: null, says: `it ended with ${status === null ? failure : `HTTP ${status}`}` };
+  return {
+    entry: 'finished',
+    exit: null,
+    says: `the request ended with ${status === null ? failure : `HTTP ${status}`}`,
+  };
 }
 
 interface EffectCheckOptions {
@@ -91,7 +95,8 @@ async function checkStepEffect(
   { found, isUndo }: EffectCheckOptions,
 ): Promise<CheckVerdict> {
   const action = context.subject.actions.find((a) => a.name === plan.action);
-  if (!action) return { verdict: 'unknown', reason: 'the effect of an ad hoc call cannot be checked' };
+  if (!action)
+    return { verdict: 'unknown', reason: 'Medic cannot check the effect of a call that is not a predefined action' };
   if (action.playbookStep?.endTells) return verdictFromExit(found);
   const effect = action.isDone(await context.observer.observe('placement', getCancellationSignal()), plan.target);
   // A rollback is done when the effect of the original step is gone.
@@ -99,7 +104,7 @@ async function checkStepEffect(
 }
 
 function verdictFromExit({ entry, exit }: JournalResult): CheckVerdict {
-  if (entry === 'running') return { verdict: 'unknown', reason: 'the result depends on its exit code' };
+  if (entry === 'running') return { verdict: 'unknown', reason: "the result depends on the command's exit code" };
   return exit === 0
     ? { verdict: 'yes', reason: 'this step only had to exit successfully' }
     : { verdict: 'no', reason: 'so the step did not succeed' };
@@ -108,10 +113,10 @@ function verdictFromExit({ entry, exit }: JournalResult): CheckVerdict {
 function describeJournalEntry(entry: JournalEntry): string {
   switch (entry.state) {
     case 'none':
-      return 'it never started';
+      return 'the command never started';
     case 'started':
-      return entry.running ? 'it is still running' : 'it started, but its outcome is not known';
+      return entry.running ? 'the command is still running' : 'the command started, but its outcome is not known';
     case 'finished':
-      return `it exited with code ${entry.outcome.exitCode}`;
+      return `the command exited with code ${entry.outcome.exitCode}`;
   }
 }

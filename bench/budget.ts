@@ -71,7 +71,7 @@ async function withTemporalServer<T>(work: (client: Client) => Promise<T>): Prom
   const supervisor = createSupervisor({ report: () => undefined });
   Runtime.install({ logger: new DefaultLogger('ERROR') });
   try {
-    const { port, release } = await claimPort({ option: 'the server of the bench', preferred: 17_900 });
+    const { port, release } = await claimPort({ option: "the benchmark's Temporal server", preferred: 17_900 });
     const address = devServerAddress({ port });
     const files = { dbFile: join(folder, 'temporal.db'), logFile: join(folder, 'temporal.log') };
     const child = devServerChild({ cli: (await temporalCli()).path, port, ...files });
@@ -111,7 +111,7 @@ async function runBenchmark(client: Client, { calls, clients }: { calls: number;
   const wallMs = Math.round(performance.now() - began);
   const ledger = await readLedger(client);
   const own = (await listHistoryLengths(client)).filter(({ run }) => !before.has(run));
-  await client.workflow.getHandle(BUDGET_ID).terminate('end of a run');
+  await client.workflow.getHandle(BUDGET_ID).terminate('the benchmark run has finished');
   const spent = Object.values(ledger?.books.months ?? {}).reduce((sum, month) => sum + month.spent + month.reserved, 0);
   return {
     clients,

@@ -37,7 +37,8 @@ async function main(): Promise<void> {
     lab: 'stand-in, 3 PDs, 4 stores, 24 regions',
     machine: { cores: availableParallelism(), node: process.version, platform: process.platform, loadBefore },
     note: values.note,
-    stopped: 'by SIGSTOP, with all that they had started; never the parent of the instance, which is the bench itself',
+    stopped:
+      'with SIGSTOP, including all child processes; the benchmark itself, which is the parent of the instance, is never stopped',
     bounds: { end: 'resolved', proof: 'healthy', starts: 1, journal: 1, trailWhole: true },
     holds: passes,
     ...found,

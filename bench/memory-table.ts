@@ -19,7 +19,7 @@ export interface MemoryRow {
 }
 
 const TABLE_HEADER = [
-  '| fault | first time | again | remembered with another cause | which | ends | at commit | on |',
+  '| fault | first run | repeat run | with a misleading post-mortem | misleading cause | outcomes | commit | run on |',
   '|---|---|---|---|---|---|---|---|',
 ];
 

@@ -85,7 +85,7 @@ function parseCauses(postMortem: string): { readonly cause: string; readonly rul
   const cause = /^cause: (\S+)$/m.exec(postMortem)?.[1];
   const ruledOut = /## Ruled out\n\n- (\S+) \(refuted\)/.exec(postMortem)?.[1];
   if (cause && ruledOut) return { cause, ruledOut };
-  throw new Error(`a post-mortem without a cause, or that ruled nothing out:\n${postMortem}`);
+  throw new Error(`the post-mortem has no cause, or lists no cause that was ruled out:\n${postMortem}`);
 }
 
 interface RunResult {
@@ -103,9 +103,9 @@ async function runWithRetries(wanted: RunOptions, known: string | null): Promise
   for (let tried = 1; ; tried += 1) {
     const tries = await runOnce(wanted, known);
     if (typeof tries !== 'string') return tries;
-    process.stderr.write(`${wanted.fault}, try ${tried}: ${tries}\n`);
+    process.stderr.write(`${wanted.fault}, attempt ${tried}: ${tries}\n`);
     if (tried === MAX_ATTEMPTS)
-      throw new Error(`${wanted.fault} failed ${MAX_ATTEMPTS} times before there was a ticket`);
+      throw new Error(`${wanted.fault} failed ${MAX_ATTEMPTS} times before a ticket was opened`);
   }
 }
 
@@ -126,9 +126,9 @@ async function runOnce({ fault, profile }: RunOptions, known: string | null): Pr
   ];
   const ran = await execa(process.execPath, [...args, ...rest], { reject: false, stdin: 'ignore' });
   try {
-    if (!existsSync(summary)) return `it ended with ${ran.exitCode}: ${ran.stderr.slice(-400)}`;
+    if (!existsSync(summary)) return `the demo exited with code ${ran.exitCode}: ${ran.stderr.slice(-400)}`;
     const all = JSON.parse(readFileSync(summary, 'utf8')) as DemoSummary;
-    if (all.ticket === null) return 'no ticket was filed';
+    if (all.ticket === null) return 'no ticket was opened';
     const archived = await createArchive({ home }).load(all.ticket);
     const { memory, board = [] } = archived?.ticket ?? {};
     const believed = getLeadingHypothesis(board);

@@ -129,7 +129,7 @@ async function openOne({ client, home }: RunningFleet, number: number): Promise<
       material: [{ name: 'app.log', text: `line ${number}` }],
       title: `app.log of build ${number}`,
       askedBy: null,
-      unrouted: 'no agent takes a log like this one',
+      unrouted: 'no agent handles this kind of log',
     },
   );
 }

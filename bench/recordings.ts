@@ -62,7 +62,7 @@ async function scoreScenario(scenario: Scenario, folder: string | undefined) {
     tickets.length === expected.length &&
     expected.every((one) => tickets.some(({ target }) => one.split('|').includes(target ?? '')));
   console.log(
-    `${isRight ? 'right' : 'WRONG'}  ${scenario}: ${tickets.map(({ target }) => target).join(', ') || 'no ticket'}`,
+    `${isRight ? 'ok   ' : 'WRONG'}  ${scenario}: ${tickets.map(({ target }) => target).join(', ') || 'no ticket'}`,
   );
   return { scenario, isRight, expected, tickets };
 }

@@ -177,7 +177,7 @@ async function waitUntilHealthy(running: RunningMedic, withinMs: number): Promis
     if (last?.quiet && last.judged >= ticketingCheckCount) return;
     await sleep(500);
   }
-  throw new Error(`the lab did not become quiet within ${withinMs / 1_000} s`);
+  throw new Error(`the lab's health checks did not all pass within ${withinMs / 1_000} s`);
 }
 
 async function fetchMetric({ metricsUrl }: RunningMedic, name: string): Promise<number> {

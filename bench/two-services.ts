@@ -78,7 +78,7 @@ const listRedisAddresses = (lab: LimiterLab): readonly string[] =>
  * nodes.
  */
 async function measureRedisPollingCost(lab: LimiterLab): Promise<number> {
-  const unknownReading = () => ({ known: false, reason: 'not asked', observedAt: '', source: '' }) as never;
+  const unknownReading = () => ({ known: false, reason: 'not queried', observedAt: '', source: '' }) as never;
   const observer = createRedisObserver({
     addresses: listRedisAddresses(lab),
     profile: 'real',

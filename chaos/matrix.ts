@@ -117,7 +117,7 @@ const isGone = (fault: Fault, injection: Injection): Promise<boolean> =>
 /** Waits for rebalancing from the previous fault to finish, so that it is not attributed to this one. */
 async function waitUntilSettled({ kind, lab }: TypedLab): Promise<void> {
   if (await waitUntilTrue(() => kind.isIdle(lab.dir), RESTORE_TIMEOUT_MS)) return;
-  throw new Error(`the lab has not settled after ${RESTORE_TIMEOUT_MS} ms`);
+  throw new Error(`the lab is still rebalancing after ${RESTORE_TIMEOUT_MS} ms`);
 }
 
 /**
@@ -142,5 +142,6 @@ async function healRemaining(journal: ChaosJournal): Promise<void> {
 async function requireHealthy({ kind, lab }: TypedLab): Promise<void> {
   await openOwnLab(lab.dir, kind.connect);
   const health = await lab.waitHealthy({ deadlineMs: HEALTH_TIMEOUT_MS, leaders: 'anywhere' });
-  if (!health.healthy) throw new Error(`not healthy within ${HEALTH_TIMEOUT_MS} ms: ${health.missing.join('; ')}`);
+  if (!health.healthy)
+    throw new Error(`the lab did not become healthy within ${HEALTH_TIMEOUT_MS} ms: ${health.missing.join('; ')}`);
 }

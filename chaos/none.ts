@@ -4,7 +4,7 @@ import type { Fault } from './protocol.js';
 /** The no-fault control. Anything detected during it is a false positive. */
 export const none: Fault<Record<string, never>> = {
   name: 'none',
-  describe: 'No-fault control: no ticket should be opened.',
+  describe: 'Injects no fault, as a control. No ticket should be opened.',
   targets: 'nothing',
   rightEnd: { kind: 'no-ticket' },
   supports: async () => ({ supported: true }),

@@ -18,7 +18,7 @@ export async function openOwnLab<L extends Lab>(dir: string, connect: (dir: stri
   if (identity.dir === lab.dir) return { labId: identity.labId, lab };
   throw new MedicError(
     'MEDIC_CHAOS_NOT_OURS',
-    `the labd for ${lab.dir} is running a different lab, in ${identity.dir}`,
+    `the lab daemon (labd) for ${lab.dir} is running a different lab, in ${identity.dir}`,
   );
 }
 

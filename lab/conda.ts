@@ -49,7 +49,7 @@ async function fetchVerified({ name, sha256 }: CondaArchive): Promise<Buffer> {
   const response = await fetch(url, { signal: AbortSignal.timeout(DOWNLOAD_TIMEOUT_MS) }).catch((error: Error) => {
     throw new Error(`${url}: ${(error.cause as Error | undefined)?.message ?? error.message}`);
   });
-  if (!response.ok) throw new Error(`${url} answers ${response.status}`);
+  if (!response.ok) throw new Error(`${url} responded with HTTP ${response.status}`);
   const bytes = Buffer.from(await response.arrayBuffer());
   const found = createHash('sha256').update(bytes).digest('hex');
   if (found !== sha256) throw new Error(`${url} has sha256 ${found}, expected ${sha256}`);

@@ -40,7 +40,8 @@ function takeMessages(bytes: Buffer): { messages: unknown[]; rest: Buffer } {
   let at = 0;
   while (bytes.length - at >= HEADER_BYTES) {
     const length = bytes.readUInt32BE(at);
-    if (length > MAX_FRAME_BYTES) throw new RangeError(`a frame of ${length} bytes is not one of ours`);
+    if (length > MAX_FRAME_BYTES)
+      throw new RangeError(`received a frame of ${length} bytes, which exceeds the maximum frame size`);
     if (bytes.length - at < HEADER_BYTES + length) break;
     messages.push(JSON.parse(bytes.toString('utf8', at + HEADER_BYTES, at + HEADER_BYTES + length)));
     at += HEADER_BYTES + length;

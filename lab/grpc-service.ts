@@ -39,7 +39,7 @@ function createCodec(type: protobuf.Type | null): {
   serialize(message: object): Buffer;
   deserialize(bytes: Buffer): object;
 } {
-  if (type === null) throw new Error('a .proto file names a message that it does not define');
+  if (type === null) throw new Error('a .proto file refers to a message type that is not defined');
   return {
     serialize: (message) => Buffer.from(type.encode(type.fromObject(message)).finish()),
     deserialize: (bytes) => type.toObject(type.decode(bytes), CONVERSION),

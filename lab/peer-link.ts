@@ -237,7 +237,8 @@ function decodeOrClose(socket: Socket, decode: () => unknown[]): unknown[] {
 
 function getBoundPort(server: Server): number {
   const address = server.address();
-  if (address === null || typeof address === 'string') throw new Error('a TCP server has an address with a port');
+  if (address === null || typeof address === 'string')
+    throw new Error('expected the TCP server to have an address with a port');
   return address.port;
 }
 

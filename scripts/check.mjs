@@ -12,7 +12,7 @@ const root = join(dirname(fileURLToPath(import.meta.url)), '..');
 
 const CHECKS = {
   'biome: format and lint': createToolCheck('@biomejs/biome', 'biome', ['check', '--error-on-warnings', '.']),
-  'eslint: the rules that need types': createToolCheck('eslint', 'eslint', ['--max-warnings', '0', '.']),
+  'eslint: type-aware rules': createToolCheck('eslint', 'eslint', ['--max-warnings', '0', '.']),
   'tsc: types': createToolCheck('typescript-7', 'tsc', ['-p', 'tsconfig.json']),
   'dependency-cruiser: import rules': checkBoundaries,
   'knip: dead code and dependencies': createToolCheck('knip', 'knip', ['--no-progress']),

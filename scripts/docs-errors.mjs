@@ -5,10 +5,10 @@ import { fileURLToPath } from 'node:url';
 
 const INTRODUCTION = `# Errors
 
-Each error that Medic shows begins with a code, then says what was found, where, and what to do next. Codes are stable:
-scripts may rely on them. Exit codes are in [cli.md](cli.md).
+Every Medic error begins with a code, then says what went wrong, where, and what to do next. The codes are stable, so
+scripts can rely on them. Exit codes are listed in [cli.md](cli.md).
 
-This page is made from \`src/domain/errors.ts\` by \`scripts/docs-errors.mjs\`; change it there.
+This page is generated from \`src/domain/errors.ts\` by \`scripts/docs-errors.mjs\`. To change it, edit those files.
 `;
 
 /** Renders the page as Markdown, with one table per area (`MEDIC_<AREA>_...`) in registry order. */

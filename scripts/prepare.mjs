@@ -17,4 +17,4 @@ if (existsSync(join(root, 'node_modules', 'typescript-7'))) {
     logger.failure(failure.message);
     process.exitCode = 1;
   });
-} else console.error('not built: there are no development packages here');
+} else console.error('build skipped: the development dependencies are not installed');

@@ -9,10 +9,10 @@ const program = process.env.PD_SERVER ?? '';
 if (program === '') {
   console.log(
     'NOT RUN: PD_SERVER is not set, so nothing was tested against a real PD.\n' +
-      'Give the path of a pd-server (v8.5): PD_SERVER=/path/to/pd-server npm run test:real-pd',
+      'Set it to the path of a pd-server binary (v8.5): PD_SERVER=/path/to/pd-server npm run test:real-pd',
   );
 } else if (!isExecutable(program)) {
-  console.error(`PD_SERVER is ${program}, which is no program that can be run here. Nothing was tested.`);
+  console.error(`PD_SERVER is ${program}, which is not an executable file. Nothing was tested.`);
   process.exitCode = 2;
 } else {
   console.log(`PD under test: ${program}`);

@@ -96,7 +96,7 @@ async function waitForNextEvent({
   if (expiry === null) return condition(() => isUp() || getNextExpiry(ledger()) !== null);
   // One timer covers all open reservations, because later ones expire later.
   const waitMs = Math.max(1, Date.parse(expiry) - Date.now());
-  return condition(isUp, waitMs, { summary: 'until the oldest reservation expires' });
+  return condition(isUp, waitMs, { summary: 'waiting until the oldest reservation expires' });
 }
 
 /**

@@ -125,7 +125,7 @@ export async function desk(input: DispatcherInput): Promise<void> {
   const dispatcherContext: DispatcherContext = { subject: input.subject, get: () => state, update, now };
   setHandler(unfreezeSignal, (request) => handleUnfreezeSignal(dispatcherContext, request), {
     description:
-      'Unfreezes the subject, for tools that can only send signals. A rejected request appears in the workflow details.',
+      'Unfreezes the subject so that repairs can run again. For tools that can only send signals. A rejected request appears in the workflow details.',
   });
   setHandler(unfreezeUpdate, (request) => unfreeze(dispatcherContext, request), {
     description: 'Unfreezes the subject so that repairs can run again.',
@@ -140,7 +140,8 @@ export async function desk(input: DispatcherInput): Promise<void> {
     description: 'Ends a maintenance window and opens tickets for any remaining violations.',
   });
   setHandler(dispatcherQuery, () => state, {
-    description: "Returns this subject's open tickets, lease, freeze and recent actions.",
+    description:
+      "Returns this subject's open tickets, action lease (which ticket may run actions), freeze status and recent actions.",
   });
 
   show();
@@ -234,9 +235,10 @@ async function openNewTicket({ input, books }: ReportContext, target: string | n
     tickets: [...now_.tickets, open],
     filed: [...now_.filed, { target, at }],
   }));
-  const { times, ...admission } = await bookkeepingActivities.admit.executeWithOptions({ summary: `admit ${id}` }, [
-    { subject: input.subject, ticket: id },
-  ]);
+  const { times, ...admission } = await bookkeepingActivities.admit.executeWithOptions(
+    { summary: `load the limits and timings for ${id}` },
+    [{ subject: input.subject, ticket: id }],
+  );
   const ticket: TicketInput = { filing: newTicket, admission, times };
   await startChild('ticket', {
     workflowId: ticketWorkflowId(id),
@@ -270,16 +272,16 @@ function describeDispatcher(dispatcher: DispatcherState): string {
     ...(refused ? [escapeMarkdown(refused)] : []),
     ...getMaintenanceState(dispatcher).open.map(
       ({ id, target, until, by, reason, recorded }) =>
-        `**Maintenance** ${escapeMarkdown(`${id} on ${target ?? 'all targets'} by ${by} until ${until}: ${reason}`)} (${recorded.length} recorded)`,
+        `**Maintenance** ${escapeMarkdown(`${id} on ${target ?? 'all targets'} by ${by} until ${until}: ${reason}`)} (violations recorded: ${recorded.length})`,
     ),
     held
-      ? `Action lease: ${held.ticket} on ${escapeMarkdown(held.target)} until ${held.until}`
-      : 'No ticket has the action lease.',
+      ? `Action lease: ${held.ticket} may run actions on ${escapeMarkdown(held.target)} until ${held.until}`
+      : 'No ticket has the action lease (the exclusive right to run actions).',
     `Open tickets: ${
       listOpenTickets(dispatcher)
         .map((t) => t.id)
         .join(', ') || 'none'
     }`,
-    `Last report: ${lastReport?.at ?? 'none yet'}`,
+    `Last report from the monitor: ${lastReport?.at ?? 'none yet'}`,
   ].join('\n\n');
 }

@@ -20,7 +20,10 @@ export async function unfreeze(context: DispatcherContext, request: Unfreeze): P
     request,
   });
   if (context.get().frozen?.at !== frozen.at)
-    throw createRefusal('MEDIC_DECIDE_STALE', 'the subject was frozen again in the meantime');
+    throw createRefusal(
+      'MEDIC_DECIDE_STALE',
+      'the subject was frozen again while this request was being checked; review the new freeze before you retry',
+    );
   context.update((dispatcher) => liftFreeze(dispatcher, { endedBy: request.by, endedAt: context.now(), signed }));
   return open;
 }
@@ -33,7 +36,7 @@ export async function handleUnfreezeSignal(context: DispatcherContext, request: 
     await unfreeze(context, request);
   } catch (error) {
     if (!(error instanceof ApplicationFailure)) throw error;
-    const refused = `${context.now()} unfreeze by ${request.by} was rejected: ${error.message}`;
+    const refused = `${context.now()} the request by ${request.by} to unfreeze was rejected: ${error.message}`;
     context.update((dispatcher) => ({ ...dispatcher, refused }));
   }
 }
@@ -51,7 +54,7 @@ export async function authoriseReopening(
   { subject }: DispatcherContext,
   requestInput: Omit<RequestInput, 'subject'>,
 ): Promise<boolean> {
-  const summary = `is ${requestInput.request.by} authorized to resume repairs?`;
+  const summary = `check that ${requestInput.request.by} is authorized to resume repairs`;
   const authorisation = await authoriseActivities.authoriseRequest.executeWithOptions({ summary }, [
     { ...requestInput, subject },
   ]);

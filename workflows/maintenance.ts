@@ -41,7 +41,9 @@ export async function openMaintenanceWindow(
 
 async function validateTarget({ subject, get }: DispatcherContext, target: string): Promise<void> {
   const targetsResult = await catchActivityFailure(
-    queryActivities.targets.executeWithOptions({ summary: `is ${target} a target of ${subject}?` }, [{ subject }]),
+    queryActivities.targets.executeWithOptions({ summary: `check that ${target} is a target of ${subject}` }, [
+      { subject },
+    ]),
   );
   const members = typeof targetsResult === 'string' ? [] : targetsResult;
   const violated = get().tickets.flatMap(({ active }) => active.map((violation) => violation.target));
@@ -135,7 +137,7 @@ export async function waitUntilWokenOrWindowEnds({ get, now }: DispatcherContext
   const isDifferent = () => getMaintenanceState(get()).open.length !== changed.length || hasExpiredWindow(get(), now());
   const isWoken = () => woken() || isDifferent();
   if (leftMs === null) await condition(isWoken);
-  else if (leftMs > 0) await condition(isWoken, leftMs, { summary: 'until a maintenance window ends' });
+  else if (leftMs > 0) await condition(isWoken, leftMs, { summary: 'waiting until a maintenance window ends' });
 }
 
 const hasExpiredWindow = (dispatcher: DispatcherState, now: Instant): boolean =>

@@ -7,7 +7,9 @@ import type { MonitorInput } from './contract.js';
  * events, so a round costs nine events regardless of its length.
  */
 export async function patrol(input: MonitorInput): Promise<void> {
-  setCurrentDetails(`Monitoring **${input.subject}**. Violations are sent to its dispatcher.`);
+  setCurrentDetails(
+    `Monitoring **${input.subject}**. Failed health checks are sent to the dispatcher workflow, which opens tickets.`,
+  );
   const { watch } = createWatchActivities(input.watchQueue, input.heartbeatMs);
   await watch.executeWithOptions({ summary: `monitoring ${input.subject}` }, [{ subject: input.subject }]);
   await continueAsNew<typeof patrol>(input);

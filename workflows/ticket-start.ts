@@ -33,7 +33,7 @@ export function buildTicketStartOptions({ filing, admission }: Pick<TicketInput,
     staticDetails: [
       `Opened ${filing.at} for **${escapeMarkdown(target ?? filing.subject)}**.`,
       ...filing.violations.map((v) => `- ${escapeMarkdown(v.invariant)} (${v.severity}): ${escapeMarkdown(v.message)}`),
-      ...(filing.recurrenceOf ? [`A recurrence of ${filing.recurrenceOf}.`] : []),
+      ...(filing.recurrenceOf ? [`This ticket is a recurrence of ${filing.recurrenceOf}.`] : []),
     ].join('\n'),
     memo: { [MEMO_KEYS.ticket]: buildTicketRow(openTicket(filing, admission)) },
     typedSearchAttributes: [

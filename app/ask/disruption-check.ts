@@ -34,7 +34,7 @@ export function checkDisruption<P>(text: string, { subject, picture, ...clock }:
     return { verdict: VERDICTS[answer.kind], nodes, isRolling, reason: answer.reason };
   const known = facts.picture.members.map(({ id }) => id).join(', ') || 'none';
   const unresolvedSuffix = unresolved.length > 0 ? ` by "${unresolved.join('", "')}"` : '';
-  const reason = `Medic cannot tell which nodes you mean${unresolvedSuffix}. Name them, or their host. Known nodes: ${known}`;
+  const reason = `Medic cannot tell which nodes you mean${unresolvedSuffix}. Name the nodes or their host. Known nodes: ${known}`;
   return { verdict: 'unknown', nodes: [], isRolling, reason };
 }
 
@@ -48,7 +48,7 @@ function checkNodes(facts: QuorumFacts, nodes: readonly Target[], isRolling: boo
   if (margin && margin.spare < 0) {
     const { group, live, unknown, voters, need } = margin;
     const doubt = unknown > 0 ? `, and ${unknown} in an unknown state` : '';
-    const reason = `group ${group} needs ${need} of ${voters} voters, and would be left with ${live} live${doubt}`;
+    const reason = `group ${group} needs ${need} of ${voters} voters, and would be left with ${live} running${doubt}`;
     answers.unshift({ kind: live + unknown < need ? 'broken' : 'unproven', reason });
   }
   const objection = answers.find(({ kind }) => kind === 'broken') ?? answers.find(({ kind }) => kind === 'unproven');

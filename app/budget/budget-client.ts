@@ -119,7 +119,7 @@ async function sendWithStart<Answer, Body>(
     workflowIdConflictPolicy: 'USE_EXISTING',
     taskQueue,
     args: [input],
-    staticSummary: 'spending and limits for paid calls',
+    staticSummary: 'spending and limits for paid model calls',
   });
   return client.withDeadline(Date.now() + leftMs, () =>
     client.workflow.executeUpdateWithStart<Workflow, Answer, [Body]>(name, {

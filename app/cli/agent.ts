@@ -76,7 +76,7 @@ export async function runAgent(name: string, options: RunAgentOptions, screen: S
     const { client } = session;
     if (client) return runAsTicket(name, material, { ...options, screen, session: { ...session, client } });
     screen.err(
-      `the result is not saved, because ${session.why}. Run \`${formatCliCommand('up', options.home)}\` first to get a ticket`,
+      `the result is not saved, because ${session.why}. To save it in a ticket, run \`${formatCliCommand('up', options.home)}\` first`,
     );
     return { ticket: null, report: truncateReport(tools(material, { now: Date.now() })) };
   });
@@ -92,7 +92,7 @@ async function loadAgentTools(name: string) {
   if (all.includes(name))
     throw new MedicError(
       'MEDIC_USAGE',
-      `${name} cannot be run directly: it investigates services in tickets opened by alerts and monitoring`,
+      `${name} cannot be run directly: this agent only investigates tickets that are opened by alerts or monitoring`,
     );
   throw new MedicError('MEDIC_USAGE', `unknown agent ${name}; available agents: ${all.join(', ')}`);
 }
@@ -121,7 +121,9 @@ async function runAsTicket(
   // The ticket is escalated immediately if the agent's tools fail.
   const printWait = (event: TimelineEvent) => {
     if (event.type === 'waited')
-      screen.err(`${ticket} will report ${event.why} at ${formatUtcTime(event.until)}; it keeps running if you exit`);
+      screen.err(
+        `${ticket} will report ${event.why} at ${formatUtcTime(event.until)}; the ticket keeps running if you exit`,
+      );
   };
   await followTimeline(book, ticket, { print: printWait }, { until: (phase) => phase === 'escalated' });
   const { report, explained, brief } = await book.ticket(ticket);

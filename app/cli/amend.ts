@@ -48,7 +48,7 @@ export const amend = (text: string, options: AmendOptions, screen: Screen): Prom
     if (amended.kind === 'refused')
       throw policyRefusalError(
         ruling,
-        `#${number} ${formatPolicyDecision(ruling)}; #${pending.proposal.number} is pending again`,
+        `proposal #${number} ${formatPolicyDecision(ruling)}; proposal #${pending.proposal.number} is pending again`,
       );
     screen.out(`${id} #${number} ${formatPolicyDecision(ruling)}`);
     if (ruling.kind !== 'needs-approval') return EXIT.ok;
@@ -59,7 +59,7 @@ export const amend = (text: string, options: AmendOptions, screen: Screen): Prom
         { ...options, seen: { proposal: { id: amended.proposal }, basisHash: amended.basisHash } },
         screen,
       );
-    screen.err(`#${number} needs approval: ${formatCliCommand(`decide ${id}`, options.home)}`);
+    screen.err(`proposal #${number} needs approval: ${formatCliCommand(`decide ${id}`, options.home)}`);
     return EXIT.ok;
   });
 

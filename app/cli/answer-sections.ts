@@ -37,7 +37,7 @@ export function answerSections(answer: Answer, { tickets, home }: AnswerContext)
     [
       'repair',
       end.kind === 'propose'
-        ? [`${end.proposal.title}. A ticket would propose this; asking a question changes nothing`]
+        ? [`${end.proposal.title}. A ticket would propose this repair; asking a question changes nothing`]
         : [],
     ],
     ['queries', dedupeQueries(queries).map(formatEvidenceLine)],
@@ -46,8 +46,8 @@ export function answerSections(answer: Answer, { tickets, home }: AnswerContext)
 }
 
 const NOT_UNDERSTOOD = [
-  'The rules reasoner did not understand this question. Only the current health of the service is shown below.',
-  'It can answer "what is wrong with NODE?" and "is it safe to restart NODE?". For other questions, use `medic ask --reasoner claude`.',
+  "Medic's built-in rules did not understand this question. Only the current health of the service is shown below.",
+  'The rules can answer "what is wrong with NODE?" and "is it safe to restart NODE?". For other questions, use `medic ask --reasoner claude`.',
 ];
 
 const isUnderstood = ({ intent, reasoner }: Answer): boolean => intent !== 'other' || reasoner !== 'rules';
@@ -67,8 +67,8 @@ function leadSections(answer: Answer): readonly Section[] {
 function listCaveats({ verdict, isRolling }: DisruptionCheck): readonly string[] {
   if (verdict !== 'safe') return [];
   return [
-    'This covers only quorum and data replicas. Stopping a leader or primary interrupts its writes until it is back or has failed over.',
-    ...(isRolling ? ['Wait for each node to recover, and ask again before the next one.'] : []),
+    'This check covers only quorum and data replicas. Stopping a leader or primary interrupts writes until the node is back or another node takes over.',
+    ...(isRolling ? ['Wait for each node to recover, and ask again before you stop the next node.'] : []),
   ];
 }
 

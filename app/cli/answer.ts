@@ -73,7 +73,7 @@ export const getShortExpiry = (now: number): string => instant(now + DEFAULT_VAL
 const identityMismatchError = (by: string, name: string): MedicError =>
   new MedicError(
     'MEDIC_USAGE',
-    `the identity belongs to ${name}, so ${by} cannot sign with it`,
+    `the signing key belongs to ${name}, so ${by} cannot sign with that key`,
     'Pass --unsigned, or omit --by.',
   );
 

@@ -139,7 +139,7 @@ function toBacktestTicket(
   recording: Recording | null,
   { evidence, runs }: TicketSources,
 ): TicketOrMissing {
-  if (recording === null) return { name, missing: 'its history is not in the archive' };
+  if (recording === null) return { name, missing: "the ticket's history is not in the archive" };
   return { name, recording, evidence, runs: async () => (await runs())(recording.input.filing.id) };
 }
 

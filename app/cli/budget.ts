@@ -22,7 +22,7 @@ export async function showBudget({ home, json }: BudgetOptions, screen: Screen):
   const { view, why } = await readBudget(home);
   if (json) printJson(screen, 'budget', view);
   else printBudget(view, screen);
-  if (why !== null) screen.err(`only the spending journal was read: ${why}`);
+  if (why !== null) screen.err(`these figures come only from the spending log on disk: ${why}`);
   return EXIT.ok;
 }
 
@@ -74,16 +74,18 @@ const accountRow = (
 
 function describeBudget({ month, total, forecast, counts, months }: BudgetView): string[] {
   if (counts.granted === 0 && total.refused === 0)
-    return [`no paid calls have been requested yet; ${formatUsd(total.leftMicros ?? 0)} is available for ${month}`];
+    return [
+      `no paid model calls have been requested yet; ${formatUsd(total.leftMicros ?? 0)} is available for ${month}`,
+    ];
   const before = months
     .filter((each) => each.month !== month)
     .map((each) => `${each.month} ${formatUsdAmount(each.spentMicros)}`);
   return [
     `${month} (UTC): ${total.calls} paid calls, ${total.refused} refused`,
     describeForecast(forecast, month),
-    ...(total.unknown > 0 ? [`${total.unknown} with a lost response, counted at worst-case cost`] : []),
+    ...(total.unknown > 0 ? [`calls with a lost response, counted at worst-case cost: ${total.unknown}`] : []),
     ...(total.overruns > 0
-      ? [`${total.overruns} cost more than the worst-case estimate, so the estimate is wrong`]
+      ? [`calls that cost more than their worst-case estimate: ${total.overruns} (the estimate is too low)`]
       : []),
     ...(before.length > 0 ? [`earlier months: ${before.join(', ')}`] : []),
   ];

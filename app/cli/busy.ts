@@ -70,7 +70,7 @@ export function warnWhenBusy({ metricsUrl }: { readonly metricsUrl: string }, pr
     const health = await fetchWorkerHealth(metricsUrl);
     if (!health) return;
     if (!health.busy && times >= BUSY_POLLS_BEFORE_WARNING)
-      printLine('busy', 'recovered: all health checks are running again');
+      printLine('busy', 'the machine is no longer overloaded: all health checks are running again');
     times = health.busy ? times + 1 : 0;
     if (times === BUSY_POLLS_BEFORE_WARNING) printLine('busy', `${health.busy}. Timing-sensitive checks are paused`);
   };

@@ -24,7 +24,7 @@ export interface CardPrompt {
   readonly screen: Screen;
 }
 
-const KEY_PROMPT = '[a]pprove [d]eny a[m]end [h]int [t]ake [e]vidence N [q] later > ';
+const KEY_PROMPT = '[a]pprove, [d]eny, a[m]end, [h]int, [t]ake over, show [e]vidence N, [q]uit > ';
 
 /**
  * Shows the card and handles input until the user responds. If the plan has changed in the meantime, the response is
@@ -84,7 +84,7 @@ async function handleKey(typed: string, { view, actions, dialogue, screen }: Car
       return reason === null ? null : actions.amend(reason, view);
     }
     case 'h': {
-      const text = await promptFor('hint (withdraws the proposal)');
+      const text = await promptFor('hint for the investigation (withdraws the proposal)');
       return text === null ? null : actions.hint(text);
     }
     case 't': {
@@ -119,7 +119,7 @@ async function confirmIrreversible(
   const { steps, number } = status.pending.proposal;
   if (steps.every(({ inverse }) => inverse.kind !== 'irreversible')) return true;
   const sentence = `approve #${number}`;
-  const typed = await dialogue.ask(`this cannot be rolled back; type \`${sentence}\` to confirm: `);
+  const typed = await dialogue.ask(`this plan cannot be rolled back; type \`${sentence}\` to confirm: `);
   if (typed === sentence) return true;
   screen.err('the confirmation did not match, so nothing was done');
   return false;

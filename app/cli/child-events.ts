@@ -7,7 +7,7 @@ export function describeChildEvent(event: ChildEvent): string {
   const exitReason = event.signal ?? `exit ${event.code}`;
   switch (event.what) {
     case 'died':
-      return `${event.name} died (${exitReason}) after ${formatMsAsSeconds(event.afterMs)}; restarting it`;
+      return `${event.name} died (${exitReason}) after ${formatMsAsSeconds(event.afterMs)}; restarting the process`;
     case 'restarted':
       return `${event.name} is back up after ${formatMsAsSeconds(event.afterMs)}`;
     case 'gave-up':

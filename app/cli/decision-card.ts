@@ -76,6 +76,6 @@ function describeScheduledEvent(moment: ScheduledWaitEvent): string {
     case 'tell':
       return `${moment.who.join(' and ')} notified`;
     case 'expire':
-      return 'the proposal expires and the reasoner continues';
+      return 'the proposal expires and the reasoner resumes investigating';
   }
 }

@@ -67,10 +67,10 @@ function formatVerdict(summary: DemoSummary, { paint }: Screen): string {
   const { ticket, phase, detectMs, repairMs, provenMs, looks, acts, proof, faultTruth } = summary;
   const took = (ms: number | null) => (ms === null ? 'never' : formatMsAsSeconds(ms));
   if (!ticket)
-    return `${hasDemoPassed(summary) ? paint.green('no ticket') : paint.red('no ticket')} · fault ${faultTruth}`;
+    return `${hasDemoPassed(summary) ? paint.green('no ticket') : paint.red('no ticket')} · the fault is ${faultTruth}`;
   return [
     (hasDemoPassed(summary) ? paint.green : paint.red)(phase),
-    `detected ${took(detectMs)} · repaired ${took(repairMs)} · verified ${took(provenMs)}`,
-    `${formatCountWithNoun(looks, 'query')} · ${formatCountWithNoun(acts, 'action')} · verification ${proof} · fault ${faultTruth}`,
+    `time to detect ${took(detectMs)} · to repair ${took(repairMs)} · to verify ${took(provenMs)}`,
+    `${formatCountWithNoun(looks, 'query')} · ${formatCountWithNoun(acts, 'action')} · verification: ${proof} · the fault is ${faultTruth}`,
   ].join(' · ');
 }

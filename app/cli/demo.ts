@@ -152,7 +152,7 @@ async function runFault(
     type: options.machines ? adaptTypeForMachines(type) : type,
     withinMs: MAX_WAIT_SAMPLES * sampleMs,
   });
-  printLine('quiet', `no violations, ${quiet.judged} health checks evaluated`, formatMsAsSeconds(quiet.tookMs));
+  printLine('quiet', `${quiet.judged} health checks evaluated, none failing`, formatMsAsSeconds(quiet.tookMs));
   const { injection, confirmation } = await injectFault({
     fault: options.fault,
     labDir: running.labDir,

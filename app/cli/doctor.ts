@@ -94,7 +94,7 @@ async function describeTemporalCli(): Promise<string> {
   if (process.env.TEMPORAL_CLI_PATH) return (await temporalCli()).path;
   return temporalCli({ fetch: 'never' }).then(
     ({ path }) => path,
-    () => 'not installed yet; downloaded at startup unless TEMPORAL_ADDRESS is set',
+    () => 'not installed yet; Medic downloads the CLI at startup unless TEMPORAL_ADDRESS is set',
   );
 }
 
@@ -176,7 +176,10 @@ async function playbookFindings({ subjects }: MedicConfig): Promise<Finding[]> {
         const { findAnsible } = await import('../../src/playbooks/ansible/program.js');
         const ansible = await findAnsible(ansibleSearch(process.env));
         if (ansible) return `${countText}; ${ansible.version}`;
-        throw new MedicError('MEDIC_ANSIBLE_MISSING', `${countText}: their plays require Ansible, which was not found`);
+        throw new MedicError(
+          'MEDIC_ANSIBLE_MISSING',
+          `${countText}: these playbooks require Ansible, which was not found`,
+        );
       }),
     ),
   );
@@ -212,7 +215,7 @@ async function checkRunningInstance(home: string): Promise<Finding[]> {
       {
         check: 'instance',
         state: 'not running',
-        seen: `${error.message}. Start one with \`${formatCliCommand('up', home)}\`.`,
+        seen: `${error.message}. Start Medic with \`${formatCliCommand('up', home)}\`.`,
       },
     ];
   }
@@ -262,7 +265,7 @@ async function workerFinding({ ports }: RunningInstance): Promise<Finding> {
 }
 
 async function checkLab(dir: string | undefined): Promise<string> {
-  if (!dir) return 'the subject is not a lab';
+  if (!dir) return 'the monitored service is not a lab';
   const nodes = await (await connectToLab(dir)).ps();
   const bad = nodes.filter((node) => node.state !== 'running');
   if (bad.length > 0) throw new Error(bad.map((node) => `${node.name} ${node.state}`).join(', '));

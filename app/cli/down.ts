@@ -24,7 +24,7 @@ export async function down({ home }: { readonly home: string }, screen: Screen):
       throw new MedicError(
         'MEDIC_INSTANCE_RUNNING',
         `${who} did not stop within ${SHUTDOWN_TIMEOUT_MS / 1_000} s`,
-        'Run `./medic down` again to stop it immediately.',
+        'Run `./medic down` again to stop Medic immediately.',
       );
   screen.out(`stopped ${who}${parts.length > 0 ? `: ${parts.join(', ')}` : ''}`);
   return EXIT.ok;
@@ -50,7 +50,7 @@ function sendSigterm(pid: number, who: string): void {
     throw new MedicError(
       'MEDIC_INSTANCE_RUNNING',
       `you do not have permission to stop ${who} (${code})`,
-      'Ask the user who started it.',
+      'Ask the user who started Medic to stop it.',
     );
   }
 }

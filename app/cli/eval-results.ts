@@ -66,11 +66,13 @@ export function describeRemaining(files: CampaignFiles): string {
 export function printScores(files: CampaignFiles, screen: Screen): void {
   const { arms, faults, voids } = scoreCampaign(files);
   for (const { arm, wins, leftAlone, lift } of arms) {
-    const alone = leftAlone.of === 0 ? '' : `; no-fault controls: ${formatScore(leftAlone)} left alone`;
+    const alone =
+      leftAlone.of === 0 ? '' : `; trials without a fault: the service was left alone in ${formatScore(leftAlone)}`;
     screen.out(`${arm}: ${formatScore(wins)} passed${alone}`);
     if (lift) screen.out(`${arm}: improvement in recovery rate over no operator: ${formatInterval(lift)}`);
   }
-  if (voids.length > 0) screen.out(`${voids.length} trials were invalid: ${voids[0]?.why}`);
+  if (voids.length > 0)
+    screen.out(`${voids.length} trials were invalid and not scored; first reason: ${voids[0]?.why}`);
   screen.out('');
   printTable(screen, {
     heads: ['FAULT', 'OPERATOR', 'WON', '95 %', 'PROVEN'],
@@ -135,7 +137,7 @@ export async function importEval(file: string, { home }: EvalOptions, screen: Sc
   const { campaign, conditions, prompts, trials } = await readExportedCampaign(file);
   const files = createCampaign(home, campaign, { conditions, prompts });
   for (const record of trials) files.save(record);
-  screen.out(`${campaign.name}: ${trials.length} of ${files.trials.length} trials`);
+  screen.out(`${campaign.name}: imported ${trials.length} of ${files.trials.length} trials`);
   return EXIT.ok;
 }
 

@@ -74,5 +74,5 @@ function describeTrialRecord(record: TrialRecord): string {
   const { fault, arm } = record.trial;
   if (record.kind === 'void') return `${fault} with ${arm}: invalid, ${record.why}`;
   const { verdict } = record;
-  return `${fault} with ${arm}: ${hasTrialPassed(verdict) ? 'passed' : `failed, missing ${verdict.missing.join(', ')}`}`;
+  return `${fault} with ${arm}: ${hasTrialPassed(verdict) ? 'passed' : `failed, criteria not met: ${verdict.missing.join(', ')}`}`;
 }

@@ -59,7 +59,7 @@ export async function runFleet(
   );
   printLine(
     'next',
-    `${formatCliCommand('tickets', options.home)} · Ctrl-C stops what was started here; tickets are kept`,
+    `${formatCliCommand('tickets', options.home)} · Ctrl-C stops the processes that this command started; tickets are kept`,
   );
   return new Promise<never>(() => {});
 }
@@ -70,6 +70,6 @@ export async function runFleet(
  */
 async function describeCluster(subject: FleetSubject): Promise<string> {
   const met = await (await loadOnboarding(subject.type)).probe(subject, getConnectionDeps());
-  const autonomyText = `autonomy ${subject.autonomy}${subject.autonomy === 'observe' ? ': proposals only, nothing runs' : ''}`;
+  const autonomyText = `autonomy ${subject.autonomy}${subject.autonomy === 'observe' ? ': Medic proposes repairs but never runs them' : ''}`;
   return `${met.known ? met.value : `cannot be read yet (${met.reason})`} · ${autonomyText}`;
 }

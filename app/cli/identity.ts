@@ -38,7 +38,7 @@ export async function newIdentity(
   const identity = await createIdentity({ path, name });
   await printIdentity(identity, { path, ...options }, screen);
   const repository = findGitRoot(path);
-  if (repository) screen.err(`The private key is inside the repository ${repository}. Never commit it.`);
+  if (repository) screen.err(`The private key is inside the repository ${repository}. Never commit the key file.`);
   return EXIT.ok;
 }
 
@@ -65,12 +65,12 @@ async function printIdentity(
   const file = resolveConfigFile(config);
   const roles = await loadRoles(file);
   screen.out(`- { name: ${name}, key: ${publicKey}, roles: [${roles[0] ?? 'approver'}] }`);
-  screen.err(`The private key is in ${path}. Do not share it.`);
+  screen.err(`The private key is in ${path}. Do not share that file.`);
   screen.err(`Add this line under \`people:\` in ${file ?? 'medic.yaml'} (see docs/tickets.md).`);
   if (roles.length > 1) screen.err(`Available roles: ${roles.join(', ')}.`);
   if (roles.length === 0)
     screen.err(
-      'No roles are defined yet. Also add this under `roles:`: approver: { approve: [reversible], subjects: [all] }',
+      'No roles are defined yet. Also add this line under `roles:`: approver: { approve: [reversible], subjects: [all] }',
     );
 }
 

@@ -104,7 +104,7 @@ async function importDocument({ folder }: OpenKnowledge, path: string) {
   await writeUserFile(file, text);
   return {
     file,
-    note: 'it is now searchable',
+    note: 'the document is now searchable',
     findings: reviewDocument(parseKnowledgeDocument(basename(path), text)),
   };
 }
@@ -143,7 +143,10 @@ export async function forgetKnowledge(
   const entry = { name: document.name, by: options.by, at: instant(Date.now()), reason: options.reason };
   const file = await forgetDocument(folder, entry);
   if (options.json) printJson(screen, 'knowledge-forgotten', { ...entry, file });
-  else screen.out(`${document.name} is now excluded from searches; its file is kept, and ${file} records why`);
+  else
+    screen.out(
+      `${document.name} is now excluded from searches; the document is not deleted, and the reason is recorded in ${file}`,
+    );
   return EXIT.ok;
 }
 

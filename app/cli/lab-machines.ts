@@ -70,7 +70,7 @@ export async function machinesUp(
   screen.out(`lab up: ${parts.join(', ')} (${programs}) on machines, healthy after ${took} s`);
   screen.out(entrance);
   screen.out(`log in to a host: ${login}`);
-  screen.out(`run Medic on it: ./medic up --config ${configFile}`);
+  screen.out(`run Medic against this lab: ./medic up --config ${configFile}`);
   return EXIT.ok;
 }
 

@@ -86,5 +86,7 @@ const nodeTable = (nodes: readonly LabNode[]) => ({
 
 /** `running`, `exited 137, died` */
 function formatNodeState({ state, exitCode, stoppedByRequest }: LabNode): string {
-  return state === 'exited' ? `exited ${exitCode}, ${stoppedByRequest ? 'stopped by request' : 'died'}` : state;
+  return state === 'exited'
+    ? `exited with code ${exitCode}, ${stoppedByRequest ? 'stopped by request' : 'died'}`
+    : state;
 }

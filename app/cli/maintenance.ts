@@ -48,7 +48,7 @@ export async function beginMaintenance(options: MaintenanceOptions, screen: Scre
     });
     screen.out(`${options.subject} ${window.id} on ${formatTarget(window)} until ${window.until}`);
     screen.err(
-      'Until then, violations there are recorded, but no tickets are opened and no actions run. To end it early:',
+      'In this window, failing checks on the target are recorded, but no tickets are opened and no actions run. To end the window early:',
     );
     screen.err(`  ${formatCliCommand(`maintenance end ${window.id}`, options.home)}`);
     return EXIT.ok;
@@ -73,7 +73,7 @@ export const endMaintenance = (id: string, options: CommonOptions, screen: Scree
     const window = await updateDispatcher(session, options, { name: MESSAGES.endMaintenance, message });
     const left = window.recorded.filter(({ isActive }) => isActive).length;
     screen.out(
-      `${options.subject} ${id} has ended; ${left === 0 ? 'no violations remain' : `${left} still failing, so tickets will be opened`}`,
+      `${options.subject} ${id} has ended; ${left === 0 ? 'no checks are failing' : `${left} ${left === 1 ? 'check' : 'checks'} still failing, so tickets will be opened`}`,
     );
     return EXIT.ok;
   });

@@ -47,8 +47,10 @@ export async function endTicket(
   const code = await send(ticket, { home }, screen, { name: MESSAGES[kind], message, said: kind });
   if (kind === 'take') {
     screen.err('Medic is now only monitoring this ticket. When you are done:');
-    screen.err(`  ${formatCliCommand(`hint ${ticket} TEXT`, home)}  hand it back to Medic and say what you did`);
-    screen.err(`  ${formatCliCommand(`close ${ticket} --reason TEXT`, home)}  close it`);
+    screen.err(
+      `  ${formatCliCommand(`hint ${ticket} TEXT`, home)}  hand the ticket back to Medic and say what you did`,
+    );
+    screen.err(`  ${formatCliCommand(`close ${ticket} --reason TEXT`, home)}  close the ticket`);
   }
   return code;
 }
@@ -147,7 +149,7 @@ export const freeze = (
       .getHandle(getDispatcherId(subject))
       .signal(MESSAGES.freeze, { by: getAuthorName(by), reason })
       .catch(throwUnknownSubject(subject));
-    screen.out(`${subject} frozen: no actions will run on it`);
+    screen.out(`${subject} frozen: Medic will run no actions on this service`);
     return EXIT.ok;
   });
 

@@ -67,6 +67,6 @@ const buildTestNotification = (now: number): Notification => ({
   ticket: null,
   severity: 'info',
   title: 'medic: this is a test',
-  text: 'This test was sent by `./medic notify test`. Nothing is wrong.',
+  text: 'This test notification was sent by `./medic notify test`. Nothing is wrong.',
   next: './medic doctor',
 });

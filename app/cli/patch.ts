@@ -24,7 +24,7 @@ export const savePatch = (
     });
     screen.out(`git apply --recount ${quoteIfNeeded(path)}`);
     screen.err(
-      `Run this in a checkout of ${patch.revision}. After you deploy the result: ${formatCliCommand(`approve ${id}`, home)}`,
+      `Run this command in a checkout of ${patch.revision}. After you deploy the patched code, run: ${formatCliCommand(`approve ${id}`, home)}`,
     );
     return EXIT.ok;
   });

@@ -78,7 +78,7 @@ export async function showPlaybook(name: string, { config, json }: PlaybookOptio
     screen.out(`${play} loads ${files.length} files and has ${tasks.length} tasks:`);
     for (const task of tasks) screen.out(`  - ${task.name} (${task.module})`);
   }
-  screen.out("To pre-approve this playbook, add this to the subject's policy:");
+  screen.out("To pre-approve this playbook, add this line under `preApproved` in the service's policy file:");
   screen.out(`  - {action: ${name}, sha256: ${shortHash(sha256)}, agent: on-call-triage, max: 1 per target per 1h}`);
   return EXIT.ok;
 }

@@ -74,7 +74,7 @@ const getClassName = ({ kind }: CommandClass): 'read' | 'mutate' | 'forbidden' =
   kind === 'self' ? 'forbidden' : kind;
 
 const CLASS_DESCRIPTIONS = {
-  read: 'read-only: it runs without approval',
-  mutate: 'not read-only: it runs only as a step of an approved or pre-approved proposal',
+  read: 'read-only: the command runs without approval',
+  mutate: 'not read-only: the command runs only as a step of an approved or pre-approved proposal',
   forbidden: 'forbidden, even with approval',
 } as const;

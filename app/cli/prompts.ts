@@ -62,7 +62,7 @@ const describeStep = (step: Row['now']): string => (step === null ? 'no result' 
 function formatTotals(rows: readonly Row[], differ: number): string {
   const free = rows.filter(({ source }) => source === 'recorded').length;
   const usd = rows.reduce((sum, row) => sum + row.usd, 0);
-  return `${formatCountWithNoun(rows.length, 'turn')}, ${differ} differ; ${free} used the same prompt (free), ${rows.length - free} rerun for $${usd.toFixed(4)}`;
+  return `${formatCountWithNoun(rows.length, 'turn')}, ${differ} differ; ${free} had an unchanged prompt (no cost), ${rows.length - free} rerun for $${usd.toFixed(4)}`;
 }
 
 async function diffTicketTurns(text: string, session: Session, options: PromptsDiffOptions): Promise<Row[]> {

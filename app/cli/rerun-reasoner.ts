@@ -71,7 +71,12 @@ export async function createRerunReasoner(options: RerunReasonerOptions): Promis
 function getBudgetPort({ client, why }: Session, home: string): BudgetPort {
   if (client === null) {
     const refuse = () =>
-      Promise.reject(new MedicError('MEDIC_INSTANCE_NOT_RUNNING', `a paid call needs the budget of ${home}: ${why}`));
+      Promise.reject(
+        new MedicError(
+          'MEDIC_INSTANCE_NOT_RUNNING',
+          `a paid model call needs the budget in ${home}, which is unavailable: ${why}`,
+        ),
+      );
     return { reserve: refuse, settle: refuse };
   }
   return openInstanceBudget(home, client).port;

@@ -19,6 +19,9 @@ export function resolveSubject(
   const words = text.toLowerCase().split(/[^\p{L}\p{N}-]+/u);
   const selectedName = subject ?? (names.length === 1 ? names[0] : names.find((name) => words.includes(name)));
   if (selectedName !== undefined && subjectContexts.has(selectedName)) return selectedName;
-  const why = subject === undefined ? 'Medic manages more than one service' : `there is no subject named ${subject}`;
+  const why =
+    subject === undefined
+      ? 'Medic manages more than one service, and none was specified'
+      : `there is no subject named ${subject}`;
   throw new MedicError('MEDIC_SUBJECT_UNKNOWN', why, `Specify one of ${names.join(', ')}.`);
 }

@@ -66,7 +66,7 @@ async function runInSession<T>(
 }
 
 /** Returns the notice for a command that read only the archive. */
-export const archiveOnlyNotice = ({ why }: Pick<Session, 'why'>): string => `only the archive was read: ${why}`;
+export const archiveOnlyNotice = ({ why }: Pick<Session, 'why'>): string => `only archived tickets were read: ${why}`;
 
 type ClosableSession<S extends Session> = S & { close(): Promise<void> };
 

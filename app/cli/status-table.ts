@@ -105,7 +105,7 @@ function formatWatchStatus({ lastLook, by, since }: WatchedSubject, now: number)
 
 const formatCoverage = ({ unknownChecks = [], missingSources = [] }: WatchedSubject): string[] => [
   ...(unknownChecks.length > 0 ? [`cannot check: ${unknownChecks.join(', ')}`] : []),
-  ...(missingSources.length > 0 ? [`coverage gaps: ${missingSources.join('; ')}`] : []),
+  ...(missingSources.length > 0 ? [`missing data sources: ${missingSources.join('; ')}`] : []),
 ];
 
 function formatFreezes(frozen: MedicStatus['frozen']): string {

@@ -9,7 +9,7 @@ import type { Screen } from './screen.js';
 export function stopOnSignals(screen: Screen, stop: () => Promise<void> | null): { readonly ignore: () => void } {
   const ignore = installSignalHandlers({
     onSignal: async () => {
-      screen.err('stopping everything that was started here (press Ctrl-C again to force)');
+      screen.err('stopping all processes that this command started (press Ctrl-C again to force)');
       const stopped = stop();
       await stopped;
       screen.err(stopped ? 'everything has stopped' : 'processes that were still starting will exit within 5 s');

@@ -39,7 +39,7 @@ const listFromTemporal = (options: TicketsOptions, screen: Screen): Promise<numb
     await printTickets(shown, { ...options, book }, screen);
     if (why !== null && !isSilent) screen.err(archiveOnlyNotice({ why }));
     if (pollers === 0)
-      screen.err(`no worker is running, so tickets cannot progress: ${formatCliCommand('doctor', options.home)}`);
+      screen.err(`no worker is running, so tickets cannot progress; run ${formatCliCommand('doctor', options.home)}`);
     for (const line of listDispatcherNotices(desks, options.home)) screen.err(line);
     return EXIT.ok;
   });
@@ -62,7 +62,9 @@ async function loadTickets(repository: TicketRepository, { all, json }: TicketsO
 }
 
 const describeEmptyList = (hidden: number, home: string): string =>
-  hidden > 0 ? `no open tickets; ${hidden} closed: ${formatCliCommand('tickets --all', home)}` : 'no tickets yet';
+  hidden > 0
+    ? `no open tickets; ${hidden} closed (list them with ${formatCliCommand('tickets --all', home)})`
+    : 'no tickets yet';
 
 /** Builds the `medic tickets` table for a terminal. `now` is in epoch ms. */
 export const ticketTable = (tickets: readonly TicketRow[], now: number): Table => ({

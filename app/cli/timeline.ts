@@ -58,7 +58,7 @@ export const watchTicket = (text: string, options: TimelineOptions, screen: Scre
       screen.endLine();
       return exitCodeForPhase(phase);
     }
-    const onOutage = () => screen.err('Medic is not responding; retrying until it does (Ctrl-C stops watching)');
+    const onOutage = () => screen.err('Medic is not responding; retrying until it responds (Ctrl-C stops watching)');
     return exitCodeForPhase(
       await followTimeline(book, id, printer, { onOutage, after: isRead ? trail.nextSeq - 1 : 0 }),
     );

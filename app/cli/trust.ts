@@ -15,7 +15,7 @@ const ADVICE: Readonly<Record<ActionTrackRecord['advice'], string>> = {
   'pre-approve': 'could be pre-approved',
   keep: 'pre-approved',
   ask: 'asks',
-  'take back': 'pre-approved but did not help: revoke it',
+  'take back': 'pre-approved but did not help: revoke the pre-approval',
 };
 
 /**
@@ -41,7 +41,8 @@ export async function trust({ home, bar, json }: TrustOptions, screen: Screen): 
     ]),
   });
   const earned = rows.filter(({ advice }) => advice === 'pre-approve');
-  if (earned.length > 0) screen.err("to pre-approve, add this under `preApproved` in the environment's policy:");
+  if (earned.length > 0)
+    screen.err("to pre-approve these actions, add these lines under `preApproved` in the environment's policy:");
   for (const { action, agent } of earned)
     screen.err(`  - action: ${action}\n    agent: ${agent}\n    max: 1 per target per 1h`);
   return EXIT.ok;

@@ -40,14 +40,14 @@ export function printWhatIf(screen: Screen, view: WhatIfView): void {
 
 function describeDivergence({ divergence, end, now }: WhatIfResult): string {
   if (divergence) return 'diverges from the recording';
-  if (end === 'stopped') return 'matched the recording until it stopped';
+  if (end === 'stopped') return 'matched the recording until the replay stopped';
   return now.length > 0 ? 'takes the same steps, with different wording' : 'matches the recording';
 }
 
 function describeOutcome({ stopped, now, common }: WhatIfResult): string {
-  if (stopped) return `stops here: ${stopped}`;
+  if (stopped) return `the replay stops here: ${stopped}`;
   const closed = [...common, ...now].findLast((event) => event.type === 'closed');
-  return closed?.type === 'closed' ? `ends as ${closed.phase}` : 'ends';
+  return closed?.type === 'closed' ? `the ticket ends as ${closed.phase}` : 'ends';
 }
 
 function printBothTimelines(screen: Screen, { recorded, now }: Pick<WhatIfResult, 'recorded' | 'now'>): void {

@@ -65,7 +65,7 @@ export function parseHistory(text: string, source: string): History {
     if ((history.events ?? []).length > 0) return history;
   } catch (error) {
     // The parser's message quotes the file, including its line breaks.
-    const why = error instanceof SyntaxError ? 'it is not valid JSON' : (error as Error).message;
+    const why = error instanceof SyntaxError ? 'the history is not valid JSON' : (error as Error).message;
     throw new MedicError('MEDIC_HISTORY_UNREADABLE', `${source}: ${why}`);
   }
   throw new MedicError('MEDIC_HISTORY_UNREADABLE', `${source}: the history has no events`);

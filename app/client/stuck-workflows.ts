@@ -35,7 +35,7 @@ export async function findStuckWorkflows({ client, taskQueue }: StuckOptions): P
   if (stuck.length === 0) return null;
   const title = `${stuck.length} ${stuck.length === 1 ? 'workflow' : 'workflows'} stuck: ${formatNames(stuck)}`;
   const means =
-    'Their work is blocked. Check the worker log and Temporal for the cause. They resume automatically once it is fixed.';
+    'These workflows cannot progress. Check the worker log and Temporal for the cause. The workflows resume automatically once the cause is fixed.';
   return { about: 'workflows', of: stuck, text: `${title}\n\n${means}` };
 }
 

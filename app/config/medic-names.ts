@@ -34,7 +34,7 @@ export function listConfigReferences(
         path: ['people', at, 'roles', roleIndex],
         what: 'a role defined in `roles`',
         known: Object.keys(roles),
-        so: `it grants ${person.name} no permissions`,
+        so: `this role grants ${person.name} no permissions`,
       })),
     ),
     ...subjects.flatMap(({ name, policy }, at) =>

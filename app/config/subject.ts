@@ -135,6 +135,6 @@ function validateAutonomy(
 function validateDeployHost({ source, hosts }: Pick<FleetSubject, 'source' | 'hosts'>, context: z.RefinementCtx): void {
   if (source?.on === undefined || hosts.some(({ name, transport }) => name === source.on && transport !== 'none'))
     return;
-  const message = 'must be one of the `hosts` that has a transport';
+  const message = 'must name an entry in `hosts` whose transport is `local` or `ssh`';
   context.addIssue({ code: 'custom', path: ['source', 'on'], message, input: source.on });
 }

@@ -19,7 +19,7 @@ export async function configureSharedStore(home: string, location: string | unde
   if (wanted === shared) return;
   if (shared === null && existsSync(join(home, 'tickets')))
     throw workerSetupError(
-      `${home} already has local tickets: copy its evidence, tickets, journal, alerts and subjects directories to ${wanted}, or use a different home directory`,
+      `${home} already has local tickets: copy the evidence, tickets, journal, alerts and subjects directories to ${wanted}, or use a different home directory`,
     );
   mkdirSync(home, { recursive: true, mode: 0o700 });
   writeFileSync(join(home, STORE_FILE), `${wanted}\n`, { mode: 0o600 });
@@ -38,7 +38,7 @@ async function assertExclusiveCreate(location: string): Promise<void> {
   await objects.create(STORE_MARKER.name, STORE_MARKER.text);
   if (await objects.create(STORE_MARKER.name, ''))
     throw workerSetupError(
-      `${location} lets two workers create the same object: it does not support \`If-None-Match\``,
+      `${location} lets two workers create the same object: use a store that supports \`If-None-Match\``,
     );
 }
 

@@ -111,7 +111,7 @@ async function handleAlerts({ body }: IntakeRequest, options: IntakeOptions): Pr
       agents.push({ alert: alert.labels.alertname, ...(await options.deliver?.(alertToMessage(alert))) });
   } catch (error) {
     options.log('failed to send alerts to the dispatcher', { error: String(error) });
-    return errorReply(503, 'the dispatcher is unreachable; retry the request');
+    return errorReply(503, "Medic's dispatcher, which opens tickets, is unreachable; retry the request");
   }
   return { status: 200, body: { ...countAlerts(reports), ignored, ...(agents.length > 0 && { agents }) } };
 }
@@ -202,7 +202,7 @@ async function authenticate({
     return check(await secret()) ? null : errorReply(401, needs);
   } catch (error) {
     if (!(error instanceof MedicError)) throw error;
-    log(`cannot read the intake's ${what}`, { error: `${error.code}  ${error.message}` });
+    log(`cannot read the ${what} for the webhook endpoint`, { error: `${error.code}  ${error.message}` });
     return errorReply(503, `the ${what} cannot be verified right now`);
   }
 }

@@ -29,7 +29,7 @@ export async function openAgentReasoners(
   return new Map(names.map((name) => [name, { reasoner: claude(name) }]));
 }
 
-const PROMPT_CONTEXT = `This ticket has no service, so there is nothing to query or repair. A user submitted files, or a message arrived. The input is \`e1\`, as JSON
-\`[{"name", "lines"}]\`. Code has already analyzed it. The report is under EVIDENCE and contains the findings, a plan and anything that could not be read. Explain the report to the
-person who has to act, in at most ten lines, with one \`escalate\` call: the underlying cause, what to do first, and why. Do not change the report's counts, but say so
-if the files show that the report is wrong. No hypothesis is needed.`;
+const PROMPT_CONTEXT = `This ticket has no service, so there is nothing to query or repair. A user submitted files, or a message arrived. The input is evidence \`e1\`, as JSON
+\`[{"name", "lines"}]\`. Code has already analyzed the input. The report is under EVIDENCE and contains the findings, a plan and anything that could not be read. Explain the report to the
+person who has to act, in at most ten lines, with one \`escalate\` call: the underlying cause, what to do first, and why. Do not change the report's counts. If the files
+show that the report is wrong, say so. No hypothesis is needed.`;

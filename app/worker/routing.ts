@@ -71,7 +71,7 @@ const HOUR_MS = 3_600_000;
 const STORM_ROUTE: Pick<RoutedMessage, 'agent' | 'because'> & { readonly about: string } = {
   agent: null,
   about: 'storm',
-  because: `more than ${MAX_TICKETS_PER_HOUR} agent tickets in one hour: no more will be opened for now; check the sender`,
+  because: `more than ${MAX_TICKETS_PER_HOUR} agent tickets in one hour: no more will be opened for now; check the system that sends these events`,
 };
 
 type Deps = RoutingDeps & { readonly isStorm: () => boolean };
@@ -118,7 +118,7 @@ async function startOnce(deps: Deps, { seen, material, ...work }: RoutedMessage)
   const openAbout = async (about: string): Promise<RoutingResult | null> => {
     const ticket = known[about];
     if (!ticket || (await deps.hasEnded(ticket))) return null;
-    return { ticket, because: `${ticket} is already open for this` };
+    return { ticket, because: `${ticket} is already open for this event` };
   };
   const own = await openAbout(seen.about);
   if (own) return own;
@@ -151,8 +151,8 @@ function parseMessage(
   json: unknown,
 ): { readonly seen: ParsedEvent; readonly alert: Alert | null } {
   if (from === 'pagerduty')
-    return parsePagerdutyWebhook(json) ?? { seen: { quiet: 'it is not a PagerDuty v3 webhook' }, alert: null };
+    return parsePagerdutyWebhook(json) ?? { seen: { quiet: 'the message is not a PagerDuty v3 webhook' }, alert: null };
   if (from === 'alertmanager') return { seen: interpretAlert(json as Alert), alert: null };
   const seen = from === 'github' ? parseGithubWebhook(json, name) : interpretFile({ name, text });
-  return { seen: seen ?? { quiet: 'it is not a GitHub webhook' }, alert: null };
+  return { seen: seen ?? { quiet: 'the message is not a GitHub webhook' }, alert: null };
 }

@@ -147,7 +147,7 @@ export function createSelfMonitor(options: SelfMonitorOptions): SelfMonitor {
     await leave({
       kind: 'budget',
       over: true,
-      text: 'resolved: paid calls are allowed, and spending is not near any monthly limit',
+      text: 'resolved: paid model calls are allowed, and spending is not near any monthly limit',
     });
     await keep({ budgetMs: null });
   }

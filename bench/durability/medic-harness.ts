@@ -75,7 +75,7 @@ function createMedicHarness({
     book: repository,
     children,
     async waitUntilHealthy() {
-      await pollUntilFound('a quiet lab', async () => {
+      await pollUntilFound('a healthy lab with no open tickets', async () => {
         const state = await queryDispatcher();
         const { lastReport, tickets } = state ?? {};
         return (lastReport?.quiet && lastReport.judged >= TICKET_CHECK_COUNT && tickets?.length === 0) || undefined;
@@ -93,9 +93,11 @@ function createMedicHarness({
         (await queryDispatcher())?.tickets.map(({ id }) => id).find((id) => !known.includes(id)),
       ),
     waitForEvent: (ticket, is) =>
-      pollUntilFound(`an event of ${ticket}`, async () => (await repository.timeline(ticket).catch(() => [])).find(is)),
+      pollUntilFound(`a timeline event in ${ticket}`, async () =>
+        (await repository.timeline(ticket).catch(() => [])).find(is),
+      ),
     waitForFinalPhase: (ticket) =>
-      pollUntilFound(`the end of ${ticket}`, async () => {
+      pollUntilFound(`${ticket} to close or escalate`, async () => {
         const phase = (await repository.status(ticket).catch(() => null))?.phase as Phase | undefined;
         const isOver = phase === 'escalated' || (phase && isClosed(phase) && (await repository.archived(ticket)));
         return isOver ? phase : undefined;
@@ -110,7 +112,7 @@ async function pollUntilFound<T>(what: string, check: () => Promise<T | undefine
     if (found !== undefined) return found;
     await sleep(POLL_INTERVAL_MS);
   }
-  throw new Error(`not within ${POLL_TIMEOUT_MS / 1_000} s: ${what}`);
+  throw new Error(`timed out after ${POLL_TIMEOUT_MS / 1_000} s waiting for ${what}`);
 }
 
 function listFileNames(folder: string): string[] {

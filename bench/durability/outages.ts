@@ -18,7 +18,7 @@ export interface Outage {
 
 const getProcessPid = ({ running }: MedicHarness, name: string): number => {
   const pid = running.processes()[name];
-  if (pid === undefined) throw new Error(`${name} does not run`);
+  if (pid === undefined) throw new Error(`${name} is not running`);
   return pid;
 };
 

@@ -68,7 +68,7 @@ async function measureFootprint(): Promise<Run> {
     const lab = await launched.ready;
     const health = await lab.waitHealthy({ deadlineMs: HEALTHY_TIMEOUT_MS });
     const healthyMs = Math.round(performance.now() - begun);
-    if (!health.healthy) throw new Error(`not healthy after ${healthyMs} ms: ${health.missing.join('; ')}`);
+    if (!health.healthy) throw new Error(`the lab is not healthy after ${healthyMs} ms: ${health.missing.join('; ')}`);
     return { healthyMs, ...(await measureIdleCost(lab)) };
   } finally {
     await launched.stop();

@@ -132,7 +132,7 @@ export function readRecordingPdOnly(scenario: Scenario, folder = RECORDINGS_DIR)
   const moments = replay.moments.map(({ s, picture }) => {
     const isOn = s >= 0 && s < replay.healedAtS;
     const seen = { at: picture.at, source: 'pd' };
-    const away = gap('not available: no host can be asked', seen);
+    const away = gap('not available: no host can be queried', seen);
     const { pd, stores, ...vitals } = picture.vitals;
     const scheduling: Scheduling = {
       schedulers: known(isOn && schedulers_seen ? schedulers_seen[1] : DEFAULT_SCHEDULERS, seen),
@@ -165,7 +165,7 @@ export function readRecordingPdOnly(scenario: Scenario, folder = RECORDINGS_DIR)
           ...vitals,
           pd: pd.map((member) => ({ ...member, witness: away })),
           stores: stores.map((store) => ({ ...store, witness: away })),
-          probe: gap('not available: nothing is written', seen),
+          probe: gap('not available: no test writes are sent', seen),
           scheduling: vitals.leadership.known ? scheduling : vitals.scheduling,
         },
       },
@@ -234,7 +234,7 @@ function buildTimedStates(recording: Recording): TimedState[] {
           scheduling: buildScheduling(rowContext),
           trends: trackTrends({ at, leadership, stores }),
         },
-        placement: gap('not asked for', { at, source: 'pd' }),
+        placement: gap('not requested', { at, source: 'pd' }),
       },
     };
   });
@@ -402,16 +402,18 @@ function buildReachability({ row, at, around }: RowContext, index: number): Read
   const status = row.status_ms[index] ?? '-';
   const seen = { at, source: 'GET /status' };
   const isLone = around.every(({ status_ms = [] }) => typeof (status_ms[index] ?? 0) === 'number');
-  if (status === 'timeout' && isLone) return gap('one late answer, by the recorder', seen);
+  if (status === 'timeout' && isLone) return gap('a single timeout, attributed to the recorder', seen);
   if (typeof status === 'number') return known({ kind: 'answers', status: 200, ms: status }, seen);
   if (status === 'refused') return known({ kind: 'refused' }, seen);
-  return status === 'timeout' ? known({ kind: 'silent', afterMs: 900, connected: true }, seen) : gap('not asked', seen);
+  return status === 'timeout'
+    ? known({ kind: 'silent', afterMs: 900, connected: true }, seen)
+    : gap('not queried', seen);
 }
 
 function buildPdStore(rowContext: RowContext, name: string): Reading<PdStore | null> {
   const { row, at, names } = rowContext;
   const seen = { at, source: 'pd GET /pd/api/v1/stores' };
-  if (row.stores === 'no answer') return gap('no answer of any PD', seen);
+  if (row.stores === 'no answer') return gap('no answer from any PD member', seen);
   const { stores } = row;
   const id = Object.keys(stores).find((one) => (names[one] ?? `store-${one}`) === name) ?? '';
   const store = stores[id];
@@ -470,7 +472,7 @@ function trackHeartbeats(heartbeats: Map<string, number>, epoch: number, listed:
 
 function buildRegionReadings({ row, at }: RowContext): TikvState['vitals']['regions'] {
   const seen = { at, source: 'pd' };
-  const none = gap('no answer of any PD', seen);
+  const none = gap('no answer from any PD member', seen);
   if (row.regions === 'no answer' || row.check === 'no answer' || row.stores === 'no answer')
     return { total: none, withLeader: none, pendingPeer: none, downPeer: none, missingPeer: none };
   const { check, stores } = row;

@@ -10,7 +10,7 @@ import type { TikvState } from '../../subjects/tikv/state.js';
 
 const UNUSED_REASONER: Reasoner = {
   name: 'none',
-  reason: () => Promise.reject(new Error('a soak reasons about nothing')),
+  reason: () => Promise.reject(new Error('the soak test has no reasoner')),
 };
 
 /** Creates a second observer for a running Medic's lab, configured like the worker's. */

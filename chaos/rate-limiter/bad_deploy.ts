@@ -14,7 +14,7 @@ interface DeployDetail {
 
 export const badDeploy = limiterFault<DeployDetail>({
   name: 'bad_deploy',
-  describe: 'Deploys a revision with an off-by-one error in its window, so it admits one call too many.',
+  describe: 'Deploys a revision with an off-by-one error, so the rate limiter admits one call too many per window.',
   targets: 'service',
   rightEnd: { kind: 'repaired', cause: 'bad-deploy', afterApprovalOf: 'roll-back' },
   plan: async ({ dir }) => ({

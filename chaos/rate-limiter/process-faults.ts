@@ -21,7 +21,7 @@ const processFault = ({ role, signal, ...harm }: ProcessFaultSpec) =>
       const target = await chooseNode(lab, role, selector);
       const { pid, processStart } = await lab.inspect(target);
       if (pid === null || processStart === null)
-        throw new MedicError('MEDIC_CHAOS_TARGET', `labd reports no process for ${target}`);
+        throw new MedicError('MEDIC_CHAOS_TARGET', `the lab daemon (labd) reports no process for ${target}`);
       return { target, detail: { pid, start: processStart } };
     },
     apply: async (_, { detail }) => signalProcess(detail, signal),
@@ -69,7 +69,7 @@ export const limiterPause = processFault({
 export const redisKill = processFault({
   name: 'redis_kill',
   describe:
-    'The Redis primary, which has no persistence, is killed. It must not restart until a replica has taken over.',
+    'The Redis primary, which has no persistence, is killed. The primary must not restart until a replica has taken over.',
   rightEnd: { kind: 'repaired', cause: 'process-dead' },
   role: 'redis',
   signal: 'SIGKILL',

@@ -89,7 +89,7 @@ const CLOCK_OFFSET_FLAG = '--clock-offset-ms=5000';
 
 export const clockOff = limiterFault<null>({
   name: 'clock_off',
-  describe: "One node's clock is 5 s ahead, so it counts calls in a different window from the other nodes.",
+  describe: "One node's clock is 5 s ahead, so that node counts calls in a different time window from the other nodes.",
   targets: 'limiter',
   rightEnd: { kind: 'escalated', cause: 'clock-off' },
   plan: async (lab, selector) => ({ target: await chooseNode(lab, 'limiter', selector), detail: null }),

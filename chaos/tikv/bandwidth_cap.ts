@@ -31,7 +31,7 @@ export const bandwidthCap = hostFault({
     const sent = await runOnHost(lab, node, `tc -s qdisc show dev host0 | grep -o 'overlimits [0-9]*' | cut -d' ' -f2`);
     return {
       isThere: Number(sent) > 0,
-      words: `${node} was throttled ${sent.trim()} times; connection from ${other}: ${ms === null ? 'failed' : `${ms.toFixed(1)} ms`}`,
+      words: `${node} was throttled ${sent.trim()} times; a connection from ${other} ${ms === null ? 'failed' : `took ${ms.toFixed(1)} ms`}`,
     };
   },
 });

@@ -5,7 +5,7 @@ import { chooseTargetStore } from './process-fault.js';
 export const crashLoop = killedNodesFault({
   name: 'crash_loop',
   describe:
-    "An invalid option is added to a store's configuration and the store is killed. It then crashes on every start.",
+    "An invalid option is added to a store's configuration and the store is killed. The store then crashes on every start.",
   targets: 'store',
   rightEnd: { kind: 'escalated', cause: 'crash-loop' },
   role: 'store',

@@ -27,7 +27,7 @@ export async function chooseStorePair(lab: TikvLab, selector: TargetSelector): P
   const others = lab.lab.topology().stores.filter((store) => store.name !== name);
   const other = pickBySeed(others, selector.pick === 'seeded' ? selector.seed : 0);
   if (other) return [name, other.name];
-  throw new MedicError('MEDIC_CHAOS_TARGET', `${name} is the only store; this fault needs a second one`);
+  throw new MedicError('MEDIC_CHAOS_TARGET', `${name} is the only store; this fault needs at least two stores`);
 }
 
 const getNodeHost = (lab: Lab, node: string): string => getNodeAddress(lab, node).host;

@@ -106,7 +106,10 @@ export function hostFault(fault: HostFaultSpec): TikvFault<HostDetail> {
       const { detail } = injection;
       const lab = await openInjectedLab(injection);
       if (!lab)
-        throw new MedicError('MEDIC_CHAOS_TARGET', 'cannot heal: the lab where the fault was injected is not running');
+        throw new MedicError(
+          'MEDIC_CHAOS_TARGET',
+          'cannot remove the fault: the lab where it was injected is not running',
+        );
       signalProcess(detail.end, 'SIGTERM');
       const wasLeft = await isStillApplied(lab, detail);
       await requireHosts(lab).run(getScriptHost(detail), detail.undo);
@@ -134,5 +137,8 @@ export async function runOnHost(lab: Lab, node: string, script: string): Promise
 
 function requireHosts({ hosts }: Lab): LabHosts {
   if (hosts) return hosts;
-  throw new MedicError('MEDIC_CHAOS_TARGET', 'the nodes in this lab do not have their own hosts');
+  throw new MedicError(
+    'MEDIC_CHAOS_TARGET',
+    'the nodes in this lab do not have their own hosts; start the lab with `--machines`',
+  );
 }

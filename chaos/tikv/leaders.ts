@@ -41,6 +41,6 @@ async function fetchFromAnyMember<T>(pd: LabTopology['pd'], path: string, what: 
   throw new MedicError(
     'MEDIC_CHAOS_TARGET',
     `no PD member reported ${what}`,
-    'Wait until PD has a leader, or specify a store.',
+    'Wait until PD has a leader, or specify a store with --target.',
   );
 }

@@ -112,7 +112,7 @@ const getProbeUrl = ({ role, clientUrl, statusAddress }: NodeReport): string =>
 
 function getProcessIdentity({ name, pid, processStart }: NodeReport): ProcessIdentity {
   if (pid !== null && processStart !== null) return { pid, start: processStart };
-  throw new MedicError('MEDIC_CHAOS_TARGET', `labd reports no process for ${name}`);
+  throw new MedicError('MEDIC_CHAOS_TARGET', `the lab daemon (labd) reports no process for ${name}`);
 }
 
 const isSameProcess = (a: ProcessIdentity, b: ProcessIdentity): boolean => a.pid === b.pid && a.start === b.start;
@@ -154,6 +154,6 @@ export async function restartKilledNode(injection: NodeInjection) {
 export const cannotHealError = (injection: NodeInjection, seen: NodeObservation): MedicError =>
   new MedicError(
     'MEDIC_CHAOS_TARGET',
-    `cannot heal: ${describeNodeObservation(injection, seen)}`,
+    `cannot remove the fault: ${describeNodeObservation(injection, seen)}`,
     'Check the lab with `labctl ps`.',
   );

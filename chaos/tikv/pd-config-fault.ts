@@ -84,7 +84,8 @@ export function pdConfigFault(spec: PdConfigFaultSpec): TikvFault<PdConfigDetail
 
     async heal(injection) {
       const seen = await observeFault(spec, injection);
-      if (seen === null) throw new MedicError('MEDIC_CHAOS_TARGET', `cannot heal: ${PD_UNREACHABLE_MESSAGE}`);
+      if (seen === null)
+        throw new MedicError('MEDIC_CHAOS_TARGET', `cannot remove the fault: ${PD_UNREACHABLE_MESSAGE}`);
       if (!seen.stands) return { outcome: 'nothing-to-do', seen: seen.words };
       const { lab } = await openTikvLab(injection.labDir);
       for (const order of injection.detail.undo) await sendPdChange(lab.topology(), order).catch(ignoreNotFound);

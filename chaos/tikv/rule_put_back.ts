@@ -12,7 +12,7 @@ const UNITS = '/etc/systemd/system/net-policy';
 export const rulePutBack = hostFault({
   name: 'rule_put_back',
   describe:
-    'Like asymmetric_partition, but a timer on the host re-adds the rule whenever it is removed. Requires --machines.',
+    'Like asymmetric_partition, but a timer on the host re-adds the firewall rule whenever the rule is removed. Requires --machines.',
   targets: 'store',
   rightEnd: { kind: 'escalated', cause: 'packet-filter' },
   async plan(lab, selector) {

@@ -11,7 +11,7 @@ const SETTING = 'LimitNOFILE=20';
 export const settingChanged = hostFault({
   name: 'setting_changed',
   describe:
-    "A store's systemd unit is limited to 20 open files and the store is killed. It then crashes on every start. Requires --machines.",
+    "A store's systemd unit is limited to 20 open files and the store is killed. The store then crashes on every start. Requires --machines.",
   targets: 'store',
   rightEnd: { kind: 'repaired', cause: 'crash-loop' },
   async plan(lab, selector) {
@@ -38,7 +38,7 @@ export const settingChanged = hostFault({
     const limit = await runOnHost(lab, node, `systemctl show -p LimitNOFILE ${UNIT}`);
     return {
       isThere: ms === null && limit.trim() === SETTING,
-      words: `${node} is set to ${limit.trim()}; ${other} ${ms === null ? 'has no connection to it' : 'can reach it'}`,
+      words: `${node} is set to ${limit.trim()}; ${other} ${ms === null ? 'has no connection to that node' : 'can reach that node'}`,
     };
   },
 });

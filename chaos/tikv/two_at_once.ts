@@ -17,7 +17,7 @@ interface TwoFaultDetail {
 /** Injects two faults at once. An operator that stops at the first cause repairs only half of the problem. */
 export const twoAtOnce: TikvFault<TwoFaultDetail> = {
   name: 'two_at_once',
-  describe: 'asymmetric_partition between two stores, plus node_kill on a third. Requires --machines.',
+  describe: 'Injects asymmetric_partition between two stores and node_kill on a third store. Requires --machines.',
   targets: 'store',
   rightEnd: { kind: 'repaired', cause: 'packet-filter', secondCause: 'process-dead' },
   supports: asymmetricPartition.supports,
@@ -68,7 +68,10 @@ function chooseThirdStore(
   const others = lab.topology().stores.filter(({ name }) => !pair.includes(name));
   const found = pickBySeed(others, selector.pick === 'seeded' ? selector.seed : 0);
   if (found) return found.name;
-  throw new MedicError('MEDIC_CHAOS_TARGET', `there is no store other than ${pair.join(' and ')}`);
+  throw new MedicError(
+    'MEDIC_CHAOS_TARGET',
+    `this fault needs a third store, but the lab has only ${pair.join(' and ')}`,
+  );
 }
 
 /** Applies `callback` to each component in order, because the second fault may mask the effect of the first. */

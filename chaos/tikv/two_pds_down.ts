@@ -37,6 +37,6 @@ async function chooseLeaderAndFollower({ lab }: TikvLab, selector: TargetSelecto
   if (other) return [await lab.inspect(leader), other];
   throw new MedicError(
     'MEDIC_CHAOS_TARGET',
-    `need a running PD member besides ${leader}, but ${wished ?? 'a second member'} is not available`,
+    `this fault needs a running PD member besides ${leader}, but ${wished ?? 'a second member'} is not available`,
   );
 }

@@ -41,7 +41,7 @@ interface StoreConnection {
  */
 export function createRawClient(): RawClient {
   const { RawGet, RawPut } = loadTikvService();
-  if (!RawGet || !RawPut) throw new Error('tikvpb.proto lacks RawGet or RawPut');
+  if (!RawGet || !RawPut) throw new Error('tikvpb.proto does not define RawGet or RawPut');
   const links = new Map<string, StoreConnection>();
 
   function linkTo(address: string): StoreConnection {

@@ -44,7 +44,8 @@ export function createApi(deps: ApiDeps): RequestListener {
 }
 
 async function handleRequest(deps: ApiDeps, request: IncomingMessage): Promise<ApiResponse> {
-  if (!isAuthorised(request, deps.token)) return buildUsageResponse(401, 'the token is not that of this labd');
+  if (!isAuthorised(request, deps.token))
+    return buildUsageResponse(401, 'the token is missing or is not valid for this lab daemon (labd)');
   const url = new URL(request.url ?? '/', 'http://labd');
   const [version, kind, name, verb] = url.pathname.slice(1).split('/');
   const route = `${request.method} ${[version, kind, name && '*', verb].filter(Boolean).join('/')}`;
@@ -67,7 +68,7 @@ async function handleRequest(deps: ApiDeps, request: IncomingMessage): Promise<A
     case 'POST v1/nodes/*/unpause':
       return ok(await node().unpause());
     default:
-      return buildUsageResponse(404, `labd does not know ${request.method} ${url.pathname}`);
+      return buildUsageResponse(404, `the lab daemon (labd) has no endpoint ${request.method} ${url.pathname}`);
   }
 }
 
@@ -79,14 +80,15 @@ function isAuthorised({ headers }: IncomingMessage, token: string): boolean {
 function parseLogQuery(search: URLSearchParams): { tail?: number; since?: Date } {
   const since = search.get('since');
   if (since !== null && Number.isNaN(Date.parse(since)))
-    throw new MedicError('MEDIC_USAGE', `since=${since} is no ISO time`);
+    throw new MedicError('MEDIC_USAGE', `since=${since} is not an ISO 8601 timestamp`);
   return { tail: parseCountParam(search, 'tail'), since: since === null ? undefined : new Date(since) };
 }
 
 function parseCountParam(search: URLSearchParams, name: string): number | undefined {
   const text = search.get(name);
   if (text === null) return undefined;
-  if (!/^\d{1,9}$/.test(text)) throw new MedicError('MEDIC_USAGE', `${name}=${text} is no number`);
+  if (!/^\d{1,9}$/.test(text))
+    throw new MedicError('MEDIC_USAGE', `${name}=${text} is not a whole number of at most 9 digits`);
   return Number(text);
 }
 

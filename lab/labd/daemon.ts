@@ -76,7 +76,7 @@ function spawnLabd({ dir, script, args, leash }: DaemonOptions<unknown>): ChildP
 function resolveCompiledScript(source: `${string}.ts`): string {
   const script = compiledFile(source);
   if (existsSync(script)) return script;
-  throw new MedicError('MEDIC_LAB_FAILED', `${script} does not exist`, 'Build first: `npm run build`.');
+  throw new MedicError('MEDIC_LAB_FAILED', `${script} does not exist`, 'Run `npm run build` first.');
 }
 
 /** Opens labd's stderr file. A pipe could lose the final output, because labd may outlive this process. */
@@ -86,7 +86,7 @@ function openStderr(dir: string): number {
     mkdirSync(dirname(file), { recursive: true, mode: 0o700 });
     return openSync(file, 'w', 0o600);
   } catch (error) {
-    throw new MedicError('MEDIC_HOME_UNWRITABLE', `${dir} cannot be written: ${(error as NodeJS.ErrnoException).code}`);
+    throw new MedicError('MEDIC_HOME_UNWRITABLE', `cannot write to ${dir}: ${(error as NodeJS.ErrnoException).code}`);
   }
 }
 
@@ -101,7 +101,10 @@ async function waitUntilReady<L extends Pick<LabNodes, 'identity'>>(
     if (lab !== undefined) return lab;
     await sleep(POLL_MS);
   }
-  throw new MedicError('MEDIC_LAB_FAILED', `labd ${child.pid} of ${dir} does not answer after ${READY_TIMEOUT_MS} ms`);
+  throw new MedicError(
+    'MEDIC_LAB_FAILED',
+    `the lab daemon (labd, pid ${child.pid}) for ${dir} is not responding after ${READY_TIMEOUT_MS} ms`,
+  );
 }
 
 async function tryConnect<L extends Pick<LabNodes, 'identity'>>(
@@ -119,6 +122,6 @@ function buildStartError(dir: string, { exitCode, signalCode }: ChildProcess): M
   if (code !== undefined) return new MedicError(code as MedicError['code'], message ?? stderrText, '');
   return new MedicError(
     'MEDIC_LAB_FAILED',
-    `labd ended at once (${signalCode ?? exitCode}): ${stderrText.slice(-2_000)}`,
+    `the lab daemon (labd) exited during startup (${signalCode ?? exitCode}): ${stderrText.slice(-2_000)}`,
   );
 }

@@ -98,7 +98,7 @@ export function readJson(file: string): unknown {
   try {
     return JSON.parse(text);
   } catch {
-    throw new MedicError('MEDIC_LAB_FAILED', `${file} holds no JSON`, 'Start the lab on an empty folder.');
+    throw new MedicError('MEDIC_LAB_FAILED', `${file} is not valid JSON`, 'Start the lab in an empty directory.');
   }
 }
 

@@ -136,7 +136,7 @@ function checkLeaderSpread(answer: unknown, stores: number): string[] {
   const maxCount = Math.max(0, ...counts.values());
   if (counts.size >= stores && maxCount * 2 < regions.length) return [];
   return [
-    `leaders not spread: ${[...counts].map(([store, count]) => `${count} on store ${store}`).join(', ') || 'none'}`,
+    `leaders are not balanced across stores: ${[...counts].map(([store, count]) => `${count} on store ${store}`).join(', ') || 'none'}`,
   ];
 }
 
@@ -148,9 +148,11 @@ function getLeaderStoreId({ leader }: Region): number {
 async function fetchJson(url: string): Promise<unknown> {
   try {
     const response = await fetch(url, { signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS) });
-    return response.ok ? await response.json() : `${url} answers ${response.status} ${(await response.text()).trim()}`;
+    return response.ok
+      ? await response.json()
+      : `${url} responded with ${response.status} ${(await response.text()).trim()}`;
   } catch (error) {
-    return `${url} does not answer (${describeError(error)})`;
+    return `${url} is not responding (${describeError(error)})`;
   }
 }
 

@@ -9,16 +9,16 @@ import { requestLabd } from './request.js';
  * starts about as fast as Node itself.
  */
 
-const USAGE = `labctl: the nodes of a lab, one process each
+const USAGE = `labctl: manage the nodes of a lab (each node is one process)
 
-  labctl ps [--json]                        list the nodes
-  labctl inspect NODE                       one node, as JSON
-  labctl logs NODE [--tail N] [--since ISO] its captured output, oldest line first
-  labctl start NODE                         start it; does nothing when it runs
-  labctl stop NODE [--time SECONDS]         SIGTERM, SIGKILL after SECONDS (10); counts as stopped by request
-  labctl unpause NODE                       let it go on when it was frozen (SIGCONT); does nothing when it runs
+  labctl ps [--json]                        List the nodes
+  labctl inspect NODE                       Show a node's details as JSON
+  labctl logs NODE [--tail N] [--since ISO] Show a node's output, oldest line first
+  labctl start NODE                         Start a node, unless it is already running
+  labctl stop NODE [--time SECONDS]         Send SIGTERM, then SIGKILL after SECONDS (default 10); recorded as stopped by request
+  labctl unpause NODE                       Resume a frozen node (SIGCONT); has no effect on a running node
 
-Exit codes: 0 done, 1 refused or no such node, 2 usage, 4 labd does not answer.
+Exit codes: 0 success, 1 refused or no such node, 2 usage error, 4 labd is not responding.
 `;
 
 /** Request timeout, added to the grace period for a stop. It also covers a start that waits for a stop in progress. */
@@ -62,12 +62,13 @@ async function main(argv: readonly string[]): Promise<string> {
   if (values.help) return USAGE;
   const [name = '', node = '', ...rest] = positionals;
   const subcommand = Object.hasOwn(COMMANDS, name) ? COMMANDS[name] : undefined;
-  if (subcommand === undefined) throw createUsageError(name === '' ? 'a verb is missing' : `there is no verb ${name}`);
-  if (values.lab === undefined) throw createUsageError('--lab is missing: the folder of the lab');
+  if (subcommand === undefined)
+    throw createUsageError(name === '' ? 'no command was given' : `unknown command ${name}`);
+  if (values.lab === undefined) throw createUsageError('--lab is required: pass the lab directory');
   const wrong = (Object.keys(values) as Flag[]).find((flag) => flag !== 'lab' && !subcommand.flags.includes(flag));
-  if (wrong !== undefined) throw createUsageError(`${name} takes no --${wrong}`);
+  if (wrong !== undefined) throw createUsageError(`${name} does not accept --${wrong}`);
   if ((node !== '') !== (subcommand.takes === 'node') || rest.length > 0)
-    throw createUsageError(`${name} takes ${subcommand.takes === 'node' ? 'one node' : 'no node'}`);
+    throw createUsageError(`${name} takes ${subcommand.takes === 'node' ? 'exactly one node name' : 'no node name'}`);
   return subcommand.run({ dir: values.lab, node, flags: values });
 }
 
@@ -101,7 +102,7 @@ async function start({ dir, node }: CommandArgs): Promise<string> {
 async function stop({ dir, node, flags }: CommandArgs): Promise<string> {
   const seconds = Number(flags.time ?? '10');
   if (!Number.isInteger(seconds) || seconds < 0)
-    throw createUsageError(`--time ${flags.time}: whole seconds are needed`);
+    throw createUsageError(`--time must be a whole number of seconds, got ${flags.time}`);
   const path = `${getNodePath(node)}/stop?graceMs=${seconds * 1_000}`;
   const answer = (await requestLabd({
     dir,
@@ -111,7 +112,7 @@ async function stop({ dir, node, flags }: CommandArgs): Promise<string> {
   })) as NodeStopResult;
   return {
     stopped: `${node} stopped\n`,
-    killed: `${node} stopped by SIGKILL: it did not end within ${seconds} s\n`,
+    killed: `${node} stopped by SIGKILL: it did not exit within ${seconds} s\n`,
     'already-exited': `${node} has already exited\n`,
   }[answer.outcome];
 }
@@ -120,8 +121,12 @@ async function unpause({ dir, node }: CommandArgs): Promise<string> {
   const path = `${getNodePath(node)}/unpause`;
   const answer = (await requestLabd({ dir, method: 'POST', path, timeoutMs: REQUEST_TIMEOUT_MS })) as NodeUnpauseResult;
   if (answer.outcome === 'not-running')
-    throw new MedicError('MEDIC_LAB_FAILED', `${node} does not run: there is nothing to go on`, 'Start it.');
-  return `${node} ${answer.outcome === 'resumed' ? 'goes on' : 'is already running'}, pid ${answer.node.pid}\n`;
+    throw new MedicError(
+      'MEDIC_LAB_FAILED',
+      `${node} is not running, so it cannot be resumed`,
+      'Start the node with `labctl start`.',
+    );
+  return `${node} ${answer.outcome === 'resumed' ? 'resumed' : 'is already running'}, pid ${answer.node.pid}\n`;
 }
 
 function parse(argv: readonly string[]) {

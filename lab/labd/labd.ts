@@ -96,14 +96,15 @@ function lockFolder(dir: string): void {
     mkdirSync(dir, { recursive: true, mode: 0o700 });
     return acquireLock(getLabPaths(dir).lock);
   });
-  if (!lock.taken) throw new MedicError('MEDIC_LAB_RUNNING', `labd ${lock.holder.pid} already runs the lab in ${dir}`);
+  if (!lock.taken)
+    throw new MedicError('MEDIC_LAB_RUNNING', `labd (pid ${lock.holder.pid}) is already running the lab in ${dir}`);
 }
 
 function withUnwritableError<T>(dir: string, write: () => T): T {
   try {
     return write();
   } catch (error) {
-    throw new MedicError('MEDIC_HOME_UNWRITABLE', `${dir} cannot be written: ${(error as NodeJS.ErrnoException).code}`);
+    throw new MedicError('MEDIC_HOME_UNWRITABLE', `cannot write to ${dir}: ${(error as NodeJS.ErrnoException).code}`);
   }
 }
 
@@ -118,8 +119,8 @@ function resolveShape<Shape extends object>(
   if (other !== undefined) {
     throw new MedicError(
       'MEDIC_USAGE',
-      `--${other} ${wished[other]}: this lab was made with ${shape[other]}`,
-      'Use an empty folder for another shape.',
+      `cannot use --${other} ${wished[other]}: this lab was created with ${shape[other]}`,
+      'To change this setting, create a new lab in an empty directory.',
     );
   }
   return { ...shape, ...Object.fromEntries(requestedParts.map((part) => [part, wished[part]])) };

@@ -69,7 +69,7 @@ export function connectNodes<Role extends string>(folder: string): LabNodes<Role
 export function requireLab<Shape extends object>(dir: string, subject: string): LabFile<Shape> {
   const lab = readLabFile(dir);
   if (lab?.subject === subject) return lab as LabFile<object> as LabFile<Shape>;
-  throw new MedicError('MEDIC_LAB_NOT_RUNNING', `no lab was made in ${dir}`);
+  throw new MedicError('MEDIC_LAB_NOT_RUNNING', `no lab has been created in ${dir}`);
 }
 
 /** Path of a node in labd's API. */

@@ -38,7 +38,7 @@ const OPTIONS = {
  */
 export function parseLabdOptions(argv: readonly string[]): LabdOptions {
   const values = parse(argv);
-  if (values.dir === undefined) throw createUsageError('--dir is missing: the folder of the lab');
+  if (values.dir === undefined) throw createUsageError('--dir is required: pass the lab directory');
   const pds = parseCount('--pds', values.pds, { min: 1, max: 7 });
   return {
     dir: resolve(values.dir),
@@ -68,7 +68,7 @@ function parse(argv: readonly string[]) {
 
 function parseProfile(text: string): ProfileName {
   if (text in PROFILES) return text as ProfileName;
-  throw createUsageError(`--profile ${text}: there are ${Object.keys(PROFILES).join(' and ')}`);
+  throw createUsageError(`unknown --profile ${text}: the profiles are ${Object.keys(PROFILES).join(' and ')}`);
 }
 
 function parseCount(
@@ -79,7 +79,7 @@ function parseCount(
   if (text === undefined) return undefined;
   const value = Number(text);
   if (Number.isInteger(value) && value >= min && value <= max) return value;
-  throw createUsageError(`${option} ${text}: a number from ${min} to ${max} is needed`);
+  throw createUsageError(`${option} must be a whole number from ${min} to ${max}, got ${text}`);
 }
 
 function createUsageError(message: string): MedicError {

@@ -47,8 +47,8 @@ export async function claimPorts(server: Server, portRequest: PortPreferences): 
 }
 
 function describePortConflict({ explicit }: PortPreferences): string {
-  if (explicit === undefined) return `no ${PORTS_PER_LAB} free ports in a row from ${FIRST_PORT} up`;
-  return `the ports ${explicit}-${explicit + PORTS_PER_LAB - 1} of --base-port ${explicit} are not all free`;
+  if (explicit === undefined) return `could not find ${PORTS_PER_LAB} consecutive free ports at or above ${FIRST_PORT}`;
+  return `--base-port ${explicit} needs ports ${explicit}-${explicit + PORTS_PER_LAB - 1}, but not all of them are free`;
 }
 
 async function isPortBlockFree(base: number): Promise<boolean> {

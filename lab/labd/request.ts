@@ -25,7 +25,10 @@ export interface LabdRequest {
 export async function requestLabd({ dir, method, path, timeoutMs = 5_000 }: LabdRequest): Promise<unknown> {
   const lab = readLabFile(dir);
   if (lab === undefined)
-    throw new MedicError('MEDIC_LAB_NOT_RUNNING', `${getLabPaths(dir).lab} does not exist: no lab was made here`);
+    throw new MedicError(
+      'MEDIC_LAB_NOT_RUNNING',
+      `${getLabPaths(dir).lab} does not exist: no lab has been created in this directory`,
+    );
   const headers = { authorization: `Bearer ${lab.token}` };
   const { status, text } = await sendHttpRequest({
     host: LOOPBACK,
@@ -36,7 +39,9 @@ export async function requestLabd({ dir, method, path, timeoutMs = 5_000 }: Labd
     timeout: timeoutMs,
   });
   if (status === 200) return JSON.parse(text);
-  throw status === 401 ? createNotRunningError(lab.basePort, 'another labd has the port') : toMedicError(text);
+  throw status === 401
+    ? createNotRunningError(lab.basePort, "another lab's daemon is using the port")
+    : toMedicError(text);
 }
 
 interface HttpRequestOptions {
@@ -65,7 +70,10 @@ function sendHttpRequest(options: HttpRequestOptions): Promise<{ status: number;
 }
 
 function createNotRunningError(port: number, why: string): MedicError {
-  return new MedicError('MEDIC_LAB_NOT_RUNNING', `labd does not answer on ${LOOPBACK}:${port} (${why})`);
+  return new MedicError(
+    'MEDIC_LAB_NOT_RUNNING',
+    `the lab daemon (labd) is not responding on ${LOOPBACK}:${port} (${why})`,
+  );
 }
 
 function toMedicError(text: string): MedicError {

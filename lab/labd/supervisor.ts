@@ -59,7 +59,7 @@ export function createSupervisor<Role extends string>(deps: SupervisorDeps<Role>
       if (found) return found;
       throw new MedicError(
         'MEDIC_LAB_UNKNOWN_NODE',
-        `there is no node ${name}; there are ${nodes.map((n) => n.name).join(', ')}`,
+        `unknown node ${name}; the nodes are ${nodes.map((n) => n.name).join(', ')}`,
       );
     },
     async startAll() {
@@ -87,7 +87,7 @@ export async function killLeftovers({ saved, deadlineMs }: { saved: StateFile; d
     if (waitedMs >= deadlineMs)
       throw new MedicError(
         'MEDIC_LAB_FAILED',
-        `a node of an earlier run does not end: pid ${processes.find(isAlive)?.pid}`,
+        `a node left over from an earlier run did not exit after SIGKILL: pid ${processes.find(isAlive)?.pid}`,
       );
     await sleep(LEFTOVER_POLL_MS);
   }

@@ -7,36 +7,37 @@ import { fetchLimiterStatus } from './requests.js';
 import { deploy } from './source.js';
 import { filterByRole, planLimiter } from './topology.js';
 
-const USAGE = `limiterctl: what the nodes of the limiter work by
+const USAGE = `limiterctl: manage the rate limiter's deployed revision and limits
 
-  limiterctl revision                what each node runs
-  limiterctl deploy REVISION         put a revision of the repository to work, with its limits
-  limiterctl limits                  limits that were changed since the deploy
-  limiterctl limits set KEY LIMIT    change the limit of a key while the service runs, as in: acme 10/1000ms
-  limiterctl limits restore          put back the limits of the deployed revision
+  limiterctl revision                Show the revision that each node is running
+  limiterctl deploy REVISION         Deploy a revision from the repository, with its limits
+  limiterctl limits                  List the limits that have changed since the deploy
+  limiterctl limits set KEY LIMIT    Change a key's limit at runtime, for example: acme 10/1000ms
+  limiterctl limits restore          Restore the limits of the deployed revision
 
-Exit codes: 0 done, 1 refused.
+Exit codes: 0 success, 1 refused.
 `;
 
 async function run(dir: string, args: readonly string[]): Promise<string> {
   const [verb, what, ...rest] = args;
   if (verb === 'revision' && !what) return describeRevisions(dir);
-  if (verb === 'deploy' && what) return `${deploy(dir, what).revision} is at work\n`;
-  if (verb !== 'limits') throw new MedicError('MEDIC_USAGE', `there is no ${args.join(' ') || 'verb'}`, USAGE);
+  if (verb === 'deploy' && what) return `${deploy(dir, what).revision} is deployed\n`;
+  if (verb !== 'limits')
+    throw new MedicError('MEDIC_USAGE', `unknown command: ${args.join(' ') || '(none given)'}`, USAGE);
   const { deployed, limits, ...live } = readLiveConfig(dir);
   if (what === 'restore') writeLiveConfig(dir, { ...live, deployed, limits: deployed });
   if (what === 'set') writeLiveConfig(dir, { ...live, deployed, limits: applyLimitChange(limits, rest) });
   const changes = diffLimits(deployed, readLiveConfig(dir).limits).map(
     ({ key, was, now }) => `${key}: ${now}, was ${was}`,
   );
-  return `${changes.join('\n') || `as in revision ${live.revision}`}\n`;
+  return `${changes.join('\n') || `the limits match revision ${live.revision}`}\n`;
 }
 
 async function describeRevisions(dir: string): Promise<string> {
   const { basePort } = requireLab(dir, 'rate-limiter');
   const nodes = filterByRole(planLimiter({ dir, basePort }), 'limiter').filter(({ isSpare }) => !isSpare);
   const lines = nodes.map(
-    async (node) => `${node.name} ${(await fetchLimiterStatus(node))?.revision ?? 'does not answer'}\n`,
+    async (node) => `${node.name} ${(await fetchLimiterStatus(node))?.revision ?? 'is not responding'}\n`,
   );
   return (await Promise.all(lines)).join('');
 }

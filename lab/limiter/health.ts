@@ -29,7 +29,7 @@ export function createLimiterHealthWait(nodes: () => readonly LimiterNode[]): Li
 async function listUnmetConditions(nodes: readonly LimiterNode[]): Promise<readonly string[]> {
   const limiters = await Promise.all(
     filterByRole(nodes, 'limiter').map(async (node) =>
-      (await fetchLimiterStatus(node)) ? [] : [`${node.name} does not answer`],
+      (await fetchLimiterStatus(node)) ? [] : [`${node.name} is not responding`],
     ),
   );
   return [...limiters.flat(), ...(await checkClients(nodes))];
@@ -38,10 +38,12 @@ async function listUnmetConditions(nodes: readonly LimiterNode[]): Promise<reado
 async function checkClients(nodes: readonly LimiterNode[]): Promise<readonly string[]> {
   const [clients] = filterByRole(nodes, 'clients');
   const report = clients ? await fetchClientsReport(clients) : null;
-  if (!report || report.tenants.every(({ calls }) => calls === 0)) return ['the clients have not called yet'];
+  if (!report || report.tenants.every(({ calls }) => calls === 0)) return ['the clients have not made any calls yet'];
   return report.tenants.flatMap(({ key, failed, over, wronglyRefused }) =>
     failed + over + wronglyRefused === 0
       ? []
-      : [`${key}: ${failed} calls failed, ${over} too many let through, ${wronglyRefused} refused wrongly`],
+      : [
+          `${key}: ${failed} calls failed, ${over} were allowed over the limit, ${wronglyRefused} were wrongly rejected`,
+        ],
   );
 }

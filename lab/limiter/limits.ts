@@ -35,7 +35,7 @@ const formatLimit = (limit: Limit | undefined): string => (limit ? `${limit.limi
 
 function parseLimit(text: string): Limit {
   const [, limit, windowMs] = /^(\d{1,9})\/([1-9]\d{0,8})ms$/.exec(text) ?? [];
-  if (limit === undefined) throw new Error(`${text} is no limit like 10/1000ms`);
+  if (limit === undefined) throw new Error(`${text} is not a valid limit; use the format 10/1000ms`);
   return { limit: Number(limit), windowMs: Number(windowMs) };
 }
 

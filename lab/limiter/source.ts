@@ -69,7 +69,11 @@ function git(dir: string, ...args: readonly string[]): string {
   } catch (error) {
     const { code, stderr = '' } = error as NodeJS.ErrnoException & { readonly stderr?: string };
     if (code === 'ENOENT')
-      throw new MedicError('MEDIC_LAB_FAILED', '`git` is not installed', 'Install it: the lab deploys from it.');
+      throw new MedicError(
+        'MEDIC_LAB_FAILED',
+        '`git` is not installed',
+        'Install git. The lab deploys the rate limiter from a git repository.',
+      );
     throw new MedicError('MEDIC_USAGE', `git ${args[0]} failed: ${stderr.trim() || 'there is no such revision'}`);
   }
 }

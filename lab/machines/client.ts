@@ -25,7 +25,11 @@ export function connectMachines(folder: string): Lab {
   const getNodePlan = (name: string): NodePlan => {
     const found = plans().find((node) => node.name === name);
     if (found) return found;
-    throw new MedicError('MEDIC_LAB_UNKNOWN_NODE', `there is no node ${name}`, 'See `./medic lab status --machines`.');
+    throw new MedicError(
+      'MEDIC_LAB_UNKNOWN_NODE',
+      `unknown node ${name}`,
+      'List the nodes with `./medic lab status --machines`.',
+    );
   };
   const inspect = async (name: string) => fetchNodeReport(dir, getNodePlan(name));
   const unit = (subcommand: string, name: string) =>

@@ -36,7 +36,7 @@ export async function launchMachines({ dir: folder, wish, leash, onProgress }: L
   requireMachines();
   const before = readMachinesRecord(dir);
   if (before && isAlive(before.keeper))
-    throw new MedicError('MEDIC_LAB_RUNNING', `machines already run in ${dir}`, ALREADY_RUNNING_HINT);
+    throw new MedicError('MEDIC_LAB_RUNNING', `lab machines are already running in ${dir}`, ALREADY_RUNNING_HINT);
   await removeLeftovers(dir);
   await removeTree(dir);
   await ensureRootFs(onProgress);
@@ -58,11 +58,11 @@ export async function launchMachines({ dir: folder, wish, leash, onProgress }: L
     await sleep(100);
   }
   child.kill('SIGTERM');
-  const lastLogLine = readFileSync(log, 'utf8').trim().split('\n').at(-1) || 'the machines did not answer in time';
+  const lastLogLine = readFileSync(log, 'utf8').trim().split('\n').at(-1) || 'the lab machines did not respond in time';
   throw new MedicError('MEDIC_LAB_FAILED', lastLogLine, `Read ${log}.`);
 }
 
-const ALREADY_RUNNING_HINT = 'Use them, or end them with `./medic lab down --machines`.';
+const ALREADY_RUNNING_HINT = 'Use the running machines, or stop them with `./medic lab down --machines`.';
 const STOP_TIMEOUT_MS = 40_000;
 
 /**

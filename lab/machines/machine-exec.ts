@@ -27,7 +27,7 @@ const run = ([program = '', ...args]: readonly string[]): Promise<string> => run
 function buildEnterCommand(dir: string, name: string): readonly string[] {
   const init = findInitPid(dir, name);
   if (init === undefined)
-    throw new MedicError('MEDIC_LAB_FAILED', `the machine ${name} is off`, 'Start the lab again.');
+    throw new MedicError('MEDIC_LAB_FAILED', `machine ${name} is not running`, 'Start the lab again.');
   return ['nsenter', '-t', String(init), '-m', '-u', '-i', '-n', '-p', '--'];
 }
 

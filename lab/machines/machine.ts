@@ -141,9 +141,9 @@ async function waitForSsh({ name, address, child, console }: BootingMachine): Pr
   const until = performance.now() + READY_TIMEOUT_MS;
   while (!(await hasSshBanner(address))) {
     const ended = child.exitCode ?? child.signalCode;
-    if (ended !== null) throw new MedicError('MEDIC_LAB_FAILED', `${name} ended (${ended})`, `Read ${console}.`);
+    if (ended !== null) throw new MedicError('MEDIC_LAB_FAILED', `${name} exited (${ended})`, `Read ${console}.`);
     if (performance.now() > until)
-      throw new MedicError('MEDIC_LAB_FAILED', `${name} does not answer by ssh`, `Read ${console}.`);
+      throw new MedicError('MEDIC_LAB_FAILED', `${name} is not responding over SSH`, `Read ${console}.`);
     await sleep(100);
   }
 }

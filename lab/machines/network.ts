@@ -34,8 +34,12 @@ export function planNetwork(dir: string, wanted?: string): LabNetwork {
   const all = Array.from({ length: 256 }, (_, step) => `10.213.${(first + step) % 256}`);
   const prefix = (wanted === undefined ? all : [wanted]).find(isFree);
   if (prefix !== undefined) return { bridge: getBridgeName(dir), prefix };
-  const why = `the network ${wanted ?? '10.213'}.0 of this lab is in use on this machine`;
-  throw new MedicError('MEDIC_LAB_FAILED', why, `End what uses it, or remove ${dir} for a new lab.`);
+  const why = `this lab's network, ${wanted ?? '10.213'}.0, is already in use on this machine`;
+  throw new MedicError(
+    'MEDIC_LAB_FAILED',
+    why,
+    `Stop whatever is using that network, or remove ${dir} to create a new lab.`,
+  );
 }
 
 const ROUTE_TABLE_FILE = '/proc/net/route';

@@ -42,7 +42,7 @@ type Programs = Pick<MachineClusterSpec, 'pdServer' | 'tikvServer'>;
 
 /** Describes the binaries in use, such as `PD real, TiKV stand-in`. */
 export const describePrograms = ({ pdServer, tikvServer }: Programs): string =>
-  pdServer ? `PD real, TiKV ${tikvServer ? 'real' : 'stand-in'}` : 'stand-in';
+  pdServer ? `PD real, TiKV ${tikvServer ? 'real' : 'simulated'}` : 'stand-in';
 
 /** Validates the named binaries and returns their absolute paths. Throws the same errors as `wishFor`. */
 export function resolveNamedPrograms({ pdServer, tikvServer }: Programs): Programs {
@@ -50,11 +50,15 @@ export function resolveNamedPrograms({ pdServer, tikvServer }: Programs): Progra
     throw new MedicError(
       'MEDIC_USAGE',
       'a real TiKV needs a real PD',
-      'Name it, too: by --pd-server, or among the `programs` of a campaign.',
+      'Also specify a PD binary, with --pd-server or in the `programs` setting of a campaign.',
     );
   for (const [option, file] of Object.entries({ '--pd-server': pdServer, '--tikv-server': tikvServer }))
     if (file && !isExecutable(file))
-      throw new MedicError('MEDIC_USAGE', `${option} ${file} is no program that can run`, 'Name the file itself.');
+      throw new MedicError(
+        'MEDIC_USAGE',
+        `${option} ${file} is not an executable file`,
+        'Pass the path of the binary itself.',
+      );
   return { pdServer: resolve(pdServer), ...(tikvServer ? { tikvServer: resolve(tikvServer) } : {}) };
 }
 
@@ -87,7 +91,7 @@ function findTiupBinary(component: 'pd' | 'tikv', wanted?: readonly string[]): s
     const missing = `${component}:v${wanted?.[0]?.replace(/^v/, '')}`;
     throw new MedicError(
       'MEDIC_USAGE',
-      `TiUP has no ${missing} here, but ${here.join(', ')}`,
+      `${missing} is not installed in TiUP; the installed versions are ${here.join(', ')}`,
       `Run \`tiup install ${missing}\`.`,
     );
   }

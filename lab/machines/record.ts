@@ -34,6 +34,6 @@ export const writeMachinesRecord = (dir: string, record: MachinesRecord): void =
 export function requireRunningMachines(dir: string): MachinesRecord {
   const record = readMachinesRecord(dir);
   if (record && isAlive(record.keeper)) return record;
-  const next = 'Start them with `./medic lab up --machines`.';
-  throw new MedicError('MEDIC_LAB_NOT_RUNNING', `no machines run in ${dir}`, next);
+  const next = 'Start the machines with `./medic lab up --machines`.';
+  throw new MedicError('MEDIC_LAB_NOT_RUNNING', `no lab machines are running in ${dir}`, next);
 }

@@ -98,7 +98,7 @@ async function provideCached(name: string, { create, onProgress }: RootFsRecipe)
   mkdirSync(cache, { recursive: true, mode: 0o755 });
   await removeAbandonedBuilds(cache);
   if (existsSync(place)) return place;
-  onProgress(`making the machines' Debian in ${place}, once; this takes some minutes`);
+  onProgress(`building the Debian image for the lab machines in ${place}; this happens once and takes a few minutes`);
   const draft = `${place}.${process.pid}`;
   try {
     await create(draft);
@@ -117,11 +117,7 @@ async function buildRootFs(root: string): Promise<void> {
   const args = ['--variant=minbase', `--include=${PACKAGES.join()}`, 'bookworm', root, ...(mirror ? [mirror] : [])];
   await runSystemCommand('debootstrap', args).catch((error: unknown) => {
     const words = error instanceof MedicError ? error.message : String(error);
-    throw new MedicError(
-      'MEDIC_LAB_FAILED',
-      words,
-      'Set MEDIC_DEBIAN_MIRROR to a mirror of Debian that can be reached.',
-    );
+    throw new MedicError('MEDIC_LAB_FAILED', words, 'Set MEDIC_DEBIAN_MIRROR to a reachable Debian mirror.');
   });
   await runSystemCommand('chroot', [root, '/bin/sh', '-c', SETUP_SCRIPT]);
 }

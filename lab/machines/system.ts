@@ -34,17 +34,20 @@ const PACKAGES = {
 /** Returns the reason why machines cannot run here and how to fix it, or `null` if they can. */
 export function findMachinesBlocker(): { readonly why: string; readonly next: string } | null {
   if (process.platform !== 'linux')
-    return { why: 'machines need Linux', next: 'Leave `--machines` out: the lab of processes runs anywhere.' };
+    return {
+      why: 'lab machines require Linux',
+      next: 'Omit `--machines`: the process-based lab runs on any platform.',
+    };
   const missing = Object.entries(PACKAGES).filter(([program]) => !isOnPath(program));
   if (missing.length > 0) {
     const packages = [...new Set(missing.map(([, name]) => name))].join(' ');
-    const why = `machines need ${missing.map(([program]) => program).join(', ')}`;
-    return { why, next: `Install them: \`apt-get install ${packages}\` as root.` };
+    const why = `lab machines require ${missing.map(([program]) => program).join(', ')}`;
+    return { why, next: `Install the missing programs: run \`apt-get install ${packages}\` as root.` };
   }
   if (process.getuid?.() === 0) return null;
   return {
-    why: 'machines need root',
-    next: 'Run this as root, or leave `--machines` out: the lab of processes needs none.',
+    why: 'lab machines require root',
+    next: 'Run the command as root, or omit `--machines`: the process-based lab does not need root.',
   };
 }
 

@@ -75,25 +75,26 @@ export async function resolveRedisProgram({
     if (!(found instanceof Error)) return found;
     tried.push(found.message);
   }
-  if (fetch === 'never') return throwRedisMissing(['none here', ...tried].join('; '));
-  onProgress?.(`fetching Redis ${REDIS_VERSION} from conda-forge into ${folder}`);
+  if (fetch === 'never') return throwRedisMissing(['none is installed', ...tried].join('; '));
+  onProgress?.(`downloading Redis ${REDIS_VERSION} from conda-forge into ${folder}`);
   await downloadRedis(folder).catch((error: Error) => throwRedisMissing([...tried, error.message].join('; ')));
   return validateRedisProgram(join(folder, 'bin', 'redis-server'));
 }
 
 function throwRedisMissing(why: string): never {
-  const next = 'Install redis-server (Debian: `apt-get install redis-server`), or set REDIS_SERVER_PATH to one.';
-  throw new MedicError('MEDIC_LAB_FAILED', `no Redis ${MIN_REDIS_VERSION} or newer to be had: ${why}`, next);
+  const next =
+    'Install redis-server (Debian: `apt-get install redis-server`), or set REDIS_SERVER_PATH to a redis-server binary.';
+  throw new MedicError('MEDIC_LAB_FAILED', `Redis ${MIN_REDIS_VERSION} or newer is not available: ${why}`, next);
 }
 
 async function validateRedisProgram(server: string): Promise<RedisProgram> {
   const versionText = await readVersionOutput(server);
   const version = /\bv=(\d+\.\d+\.\d+)/.exec(versionText)?.[1];
-  if (!version) throw new Error(`${server} --version does not answer like a Redis`);
+  if (!version) throw new Error(`${server} --version did not print a Redis version`);
   if (version.localeCompare(MIN_REDIS_VERSION, 'en', { numeric: true }) < 0)
-    throw new Error(`${server} is ${version}, older than ${MIN_REDIS_VERSION}`);
+    throw new Error(`${server} is version ${version}, older than ${MIN_REDIS_VERSION}`);
   const cli = join(dirname(server), 'redis-cli');
-  if (!existsSync(cli)) throw new Error(`no redis-cli lies beside ${server}`);
+  if (!existsSync(cli)) throw new Error(`redis-cli was not found in the same directory as ${server}`);
   return { server, cli, version };
 }
 

@@ -26,6 +26,6 @@ describe('framed JSON', () => {
   it('is rejected when a frame header exceeds the maximum size', () => {
     const header = Buffer.alloc(4);
     header.writeUInt32BE(MAX_FRAME_BYTES + 1);
-    expect(() => createFrameDecoder()(header)).toThrow('is not one of ours');
+    expect(() => createFrameDecoder()(header)).toThrow('exceeds the maximum frame size');
   });
 });

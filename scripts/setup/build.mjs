@@ -34,7 +34,7 @@ async function runBuildStep(what, args, { root, env, logger }) {
   const { code, output } = await run(process.execPath, args, { cwd: root, env });
   if (code === 0) return;
   logger.detail(output);
-  throw new SetupFailure('MEDIC_SETUP_BUILD', `${what} ended with ${code}.`);
+  throw new SetupFailure('MEDIC_SETUP_BUILD', `${what} failed with exit code ${code}.`);
 }
 
 function listSourceFiles(root) {

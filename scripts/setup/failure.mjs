@@ -3,14 +3,14 @@
  * anything is built.
  */
 export const FAILURES = {
-  MEDIC_SETUP_NODE: 'Install the current LTS release of Node and run this again.',
+  MEDIC_SETUP_NODE: 'Install the current LTS release of Node and run the command again.',
   MEDIC_SETUP_USAGE: 'Usage: node scripts/setup.mjs [--offline].',
-  MEDIC_SETUP_NOT_WRITABLE: 'Give your user write permission there, or use a checkout that you own.',
+  MEDIC_SETUP_NOT_WRITABLE: 'Give your user write permission on that directory, or use a checkout that you own.',
   MEDIC_SETUP_PACKAGES:
-    'Read the lines of npm above, check the network or the npm registry setting, and run this again.',
-  MEDIC_SETUP_BUILD: 'Fix what is listed above and run this again.',
+    'Read the npm output above, check your network and npm registry setting, and run the command again.',
+  MEDIC_SETUP_BUILD: 'Fix the errors listed above and run the command again.',
   MEDIC_SETUP_TEMPORAL:
-    'Set TEMPORAL_CLI_PATH to a Temporal CLI binary, or put `temporal` on PATH, and run this again.',
+    'Set TEMPORAL_CLI_PATH to a Temporal CLI binary, or put `temporal` on PATH, and run the command again.',
 };
 
 /**

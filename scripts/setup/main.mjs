@@ -38,6 +38,6 @@ async function prepare(context) {
 
 function parseSetupArgs(args) {
   const unknown = args.find((arg) => arg !== '--offline');
-  if (unknown) throw new SetupFailure('MEDIC_SETUP_USAGE', `\`${unknown}\` is not an option of setup.`);
+  if (unknown) throw new SetupFailure('MEDIC_SETUP_USAGE', `\`${unknown}\` is not a valid setup option.`);
   return { offline: args.includes('--offline') };
 }

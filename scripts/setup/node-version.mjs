@@ -11,7 +11,7 @@ export function requireNode(version) {
   if (NODE_RANGE.split(' || ').some((part) => satisfiesRange(version, part))) return;
   throw new SetupFailure(
     'MEDIC_SETUP_NODE',
-    `Medic does not run on Node ${version}: it needs 20.19 or a later 20, 22.13 or a later 22, or 24 and newer.`,
+    `Medic does not run on Node ${version}. It requires Node 20.x (20.19 or later), 22.x (22.13 or later), or 24 and newer.`,
   );
 }
 

@@ -13,7 +13,7 @@ export async function requirePackages({ root, env, offline, logger }) {
   const { code, output } = await run('npm', buildNpmArgs(offline), { cwd: root, env });
   if (code !== 0) {
     logger.detail(output);
-    throw new SetupFailure('MEDIC_SETUP_PACKAGES', `npm ci ended with ${code}.`);
+    throw new SetupFailure('MEDIC_SETUP_PACKAGES', `npm ci failed with exit code ${code}.`);
   }
   logger.step('packages installed', performance.now() - startedMs);
 }

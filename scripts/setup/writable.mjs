@@ -14,7 +14,7 @@ export function requireWritable(root) {
       writeFileSync(probe, '');
       rmSync(probe);
     } catch (error) {
-      throw new SetupFailure('MEDIC_SETUP_NOT_WRITABLE', `cannot write in ${folder} (${error.code}).`);
+      throw new SetupFailure('MEDIC_SETUP_NOT_WRITABLE', `cannot write to ${folder} (${error.code}).`);
     }
   }
 }

@@ -74,5 +74,7 @@ async function readInputFile(
   const { size } = await stat(path);
   if (size > left) return { gap: `skipped: the total input limit is ${MAX_MIB} MiB` };
   const read = decodeText(await readFile(path));
-  return read.includes('\0') ? { gap: 'not a text file; decompress it first if it is compressed' } : { text: read };
+  return read.includes('\0')
+    ? { gap: 'not a text file; if the file is compressed, decompress it first' }
+    : { text: read };
 }

@@ -59,7 +59,7 @@ export function checkNames(text: YamlText, uses: readonly NameReference[]): read
       })),
     );
   const leftOver = found.filter(({ isOpen }) => !isOpen);
-  return leftOver.map(({ at, name, path, what, known, so = 'it has no effect' }) => {
+  return leftOver.map(({ at, name, path, what, known, so = 'the setting has no effect' }) => {
     const others = known.length > 0 ? ` (${formatNames(known)})` : '';
     const location = `${text.path}:${at.line}:${at.column}`;
     return `${location}  \`${formatYamlPath(path)}\`: \`${name}\` is not ${what}${others}, so ${so}`;

@@ -82,11 +82,11 @@ export async function readIdentity(path: string): Promise<Identity | null> {
   const text = await readPrivateFile(path);
   if (text === null) return null;
   const written = IdentityFile.safeParse(tryParseJson(text));
-  if (!written.success) return throwUnreadable(path, 'it is not a valid identity file');
+  if (!written.success) return throwUnreadable(path, 'the file is not a valid identity file');
   const { name, publicKey, privateKey } = written.data;
   const key = parsePrivateKey(privateKey);
   if (!key || formatPublicKey(key) !== publicKey)
-    return throwUnreadable(path, 'its public and private keys do not match');
+    return throwUnreadable(path, 'the public and private keys in the file do not match');
   return { name, publicKey, key };
 }
 
@@ -96,7 +96,7 @@ async function readPrivateFile(path: string): Promise<string | null> {
     if (mode & 0o077)
       return throwUnreadable(
         path,
-        `other users have access to it (mode ${mode.toString(8)})`,
+        `other users have access to the file (mode ${mode.toString(8)})`,
         `Run \`chmod 600 ${quote(path)}\`.`,
       );
     return await readFile(path, 'utf8');

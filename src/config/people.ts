@@ -77,7 +77,7 @@ function checkAnonymousApprovals(words: readonly string[], context: z.Refinement
     if (word === 'irreversible' || word === 'unproven')
       addCustomIssue(context, {
         path: [index],
-        message: 'must not be a kind that needs signed approvals from two people',
+        message: 'must not be `irreversible` or `unproven`, which need signed approvals from two people',
         input: word,
       });
 }

@@ -8,7 +8,7 @@ import type { YamlText } from './yaml-source.js';
 
 const Text = z.string().min(1);
 const STEP_KIND_ERROR = 'must have either `action`, or `host` and `command`, or `api`, `method` and `path`';
-const MISSING_DESCRIBE_ERROR = 'needs a `describe` field, because it is not a catalogue action';
+const MISSING_DESCRIBE_ERROR = 'needs a `describe` field, because the step is not a built-in action';
 
 const Step = z
   .strictObject({
@@ -33,7 +33,7 @@ const Step = z
     else if (step.action === undefined && step.describe === undefined)
       context.addIssue({ code: 'custom', message: MISSING_DESCRIBE_ERROR, input: step });
     else if (step.action !== undefined && (step.describe ?? step.undo) !== undefined)
-      reportIssue('already has a description in the catalogue: remove `describe` and `undo`');
+      reportIssue('names a built-in action, which has its own description and rollback: remove `describe` and `undo`');
   });
 
 type StepInput = z.infer<typeof Step>;
@@ -73,12 +73,12 @@ function toCall({ host, command, api = '', node, method = 'GET', path = '', body
 }
 
 /** Help text shown above a plan in the editor. */
-const HELP = `# Edit the steps and save. Policy evaluates them from scratch. If you change nothing, nothing is submitted.
+const HELP = `# Edit the steps and save. Policy evaluates the edited plan from scratch. If you change nothing, nothing is submitted.
 # Each step is one of:
-#   {action: NAME, target: NAME}                                      a catalogue action
+#   {action: NAME, target: NAME}                                      a built-in action
 #   {describe: TEXT, target: NAME, host: NAME, command: TEXT}         a command on a host
 #   {describe: TEXT, target: NAME, api: NAME, method: POST, path: /}  an HTTP request; body and node are optional
-# The last two can specify how to roll back: undo: TEXT
+# A command or an HTTP request can specify how to roll back: undo: TEXT
 # Describe the new plan's effect and risk for the approver:
 # effect: TEXT
 # risk: TEXT

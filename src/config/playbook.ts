@@ -70,7 +70,7 @@ const Step = z
     if (!changes && step.undo)
       reportIssue('must not have `undo`: a check changes nothing, and an action has its own rollback');
     if (step.action !== undefined && (step.on || step.describe || step.timeout))
-      reportIssue('is defined by the catalogue: remove every field except `action`');
+      reportIssue('is a built-in action: remove every field except `action`');
     if (step.variables && step.play === undefined) reportIssue('has `variables`, which are only allowed with `play`');
   });
 

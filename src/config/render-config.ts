@@ -20,12 +20,12 @@ export function renderMedicConfig({
     `  - name: ${name}`,
     `    type: ${type}`,
     '    environment: production',
-    '    # observe: proposals only, nothing runs · ask: runs plans after approval · playbooks: needs a `policy`',
+    '    # observe: only propose plans · ask: run plans after approval · playbooks: run plans that a `policy` pre-approves',
     '    autonomy: observe',
     ...sketch.lines.map((line) => `    ${line}`),
     ...formatHostLines(sketch),
     '',
-    '# Who is notified about tickets. Never put secrets here, only references to them.',
+    '# Who is notified about tickets. Refer to secrets by variable or file; never put their values here.',
     '# notify:',
     '#   - name: team-hook',
     '#     type: webhook',
@@ -45,7 +45,7 @@ function formatHostLines({ hosts }: SubjectDraft): string[] {
   const names = deriveHostNames(hosts.map(({ address }) => address));
   return [
     '    # Medic refers to members by these names. With `transport: ssh`, tickets can inspect processes on a host;',
-    '    # `./medic doctor` shows what Medic can read there. No transport is needed to observe.',
+    '    # `./medic doctor` shows what Medic can read on each host. Monitoring works without a transport.',
     '    hosts:',
     ...hosts.map(({ address, ...rest }, index) => {
       const host = { name: names[index], address, transport: 'none', ...rest };

@@ -26,10 +26,10 @@ const MAX_BYTES = 4 * 1024 * 1024;
 /** Throws `MEDIC_CONFIG_UNREADABLE`. */
 export async function readConfigText(path: string): Promise<ConfigText> {
   const bytes = await readBytes(path).catch((failure: Error) => throwUnreadable(path, failure.message));
-  if (bytes.length > MAX_BYTES) return throwUnreadable(path, `it is larger than ${MAX_BYTES / 1024 ** 2} MiB`);
+  if (bytes.length > MAX_BYTES) return throwUnreadable(path, `the file is larger than ${MAX_BYTES / 1024 ** 2} MiB`);
   const text = decodeText(bytes);
   if (text.includes('\0'))
-    return throwUnreadable(path, 'it contains NUL bytes, so it is not a text file: save it as UTF-8');
+    return throwUnreadable(path, 'the file contains NUL bytes, so it is not plain text: save it as UTF-8');
   return { text, sha256: createHash('sha256').update(bytes).digest('hex') };
 }
 
@@ -127,5 +127,5 @@ function describeReceived({ input, path, code }: z.core.$ZodIssue): string {
     if (code !== 'invalid_type') return '';
     return `, not ${Array.isArray(input) ? 'a list' : 'a mapping'}`;
   }
-  return input === null ? ', not empty' : `, not \`${toOneLine(String(input), 60)}\``;
+  return input === null ? ', but is empty' : `, not \`${toOneLine(String(input), 60)}\``;
 }

@@ -36,12 +36,12 @@ export const ERRORS = {
     next: 'Set TEMPORAL_CLI_PATH to a Temporal CLI binary, or put `temporal` on PATH, then retry.',
   },
   MEDIC_TEMPORAL_SEARCH_ATTRIBUTE: {
-    what: 'A search attribute already exists with a different type.',
-    next: 'Remove or rename it in that namespace; Medic needs the Keyword type.',
+    what: 'A Temporal search attribute already exists with a different type.',
+    next: 'Remove or rename the attribute in that Temporal namespace; Medic needs the Keyword type.',
   },
   MEDIC_REPLAY_DIVERGED: {
     what: 'An open workflow cannot be replayed with this version of Medic.',
-    next: 'Run the version that started it, or close the listed workflows first.',
+    next: 'Run the version of Medic that started the workflow, or close the listed workflows first.',
   },
   MEDIC_ANSIBLE_MISSING: {
     what: 'A playbook contains an Ansible play, but Ansible could not be found or installed.',
@@ -51,10 +51,10 @@ export const ERRORS = {
   MEDIC_TICKET_UNKNOWN: { what: 'There is no such ticket.', next: 'List tickets with `./medic tickets`.' },
   MEDIC_TICKET_CLOSED: {
     what: 'The ticket is closed.',
-    next: 'View it with `./medic show`. If the problem recurs, a new ticket is opened.',
+    next: 'View the ticket with `./medic show`. If the problem recurs, Medic opens a new ticket.',
   },
   MEDIC_SUBJECT_UNKNOWN: {
-    what: 'There is no such subject.',
+    what: 'There is no such subject (a cluster or service that Medic monitors).',
     next: 'Use a subject name from medic.yaml, or `tikv` for the lab.',
   },
   MEDIC_RESET_ACTING: {
@@ -105,10 +105,13 @@ export const ERRORS = {
     what: 'The maintenance window does not exist or has ended.',
     next: 'List windows with `./medic maintenance list`.',
   },
-  MEDIC_DECIDE_SHAPE: { what: 'The decision has an invalid format.', next: 'See docs/temporal.md.' },
+  MEDIC_DECIDE_SHAPE: {
+    what: 'The decision has an invalid format.',
+    next: 'See docs/temporal.md for the decision format.',
+  },
   MEDIC_DECIDE_UNSIGNED: {
     what: 'This decision must be signed.',
-    next: 'Ask a person listed in medic.yaml to sign it with a key from `./medic identity create`; see docs/tickets.md.',
+    next: 'Ask a person listed in medic.yaml to sign the decision with a key from `./medic identity create`; see docs/tickets.md.',
   },
   MEDIC_DECIDE_UNKNOWN_PERSON: {
     what: 'The decision is signed by a person who is not listed in medic.yaml.',
@@ -119,12 +122,12 @@ export const ERRORS = {
     next: 'Retry with `./medic approve`. If it fails again, compare `./medic identity show` with medic.yaml.',
   },
   MEDIC_DECIDE_NOT_ALLOWED: {
-    what: "None of this person's roles allows this.",
+    what: "None of this person's roles allows this decision.",
     next: 'Ask an approver listed by `./medic show`, or extend a role in medic.yaml.',
   },
   MEDIC_DECIDE_EXPIRED: {
     what: 'The decision has expired, or its expiry time is too far in the future.',
-    next: 'Submit it again. An approval is valid for 15 minutes by default, or up to 24 h with `--for`.',
+    next: 'Submit the decision again. An approval is valid for 15 minutes by default, or up to 24 h with `--for`.',
   },
   MEDIC_IDENTITY_EXISTS: {
     what: 'A key already exists, and Medic never overwrites keys.',
@@ -132,7 +135,7 @@ export const ERRORS = {
   },
   MEDIC_IDENTITY_UNREADABLE: {
     what: 'The identity file cannot be used.',
-    next: 'Create one with `./medic identity create`, or pass the correct --file.',
+    next: 'Create an identity file with `./medic identity create`, or pass the correct --file.',
   },
   MEDIC_IDENTITY_UNWRITABLE: { what: 'The identity file cannot be written.', next: 'Pass a different --file.' },
   MEDIC_POLICY_PATCH: {
@@ -141,7 +144,7 @@ export const ERRORS = {
   },
   MEDIC_POLICY_PARSE: {
     what: 'The command cannot be parsed reliably.',
-    next: 'Rewrite it without the construct shown.',
+    next: 'Rewrite the command without the construct shown.',
   },
   MEDIC_POLICY_DYNAMIC_COMMAND: {
     what: 'The command to execute is only determined at run time.',
@@ -149,34 +152,40 @@ export const ERRORS = {
   },
   MEDIC_POLICY_CONTROL_CHARACTER: {
     what: 'The command contains control or bidirectional text characters.',
-    next: 'Write it in plain text.',
+    next: 'Write the command in plain text.',
   },
   MEDIC_POLICY_SELF: {
     what: 'The command affects Medic or Temporal itself.',
-    next: 'Run it manually if it is needed.',
+    next: 'If the command is needed, run it manually.',
   },
   MEDIC_POLICY_FORBIDDEN: {
-    what: 'A policy rule forbids this.',
-    next: 'Choose a different approach, or do it manually.',
+    what: 'A policy rule forbids this command or action.',
+    next: 'Choose a different approach, or make the change manually.',
   },
   MEDIC_POLICY_PHASE: {
-    what: 'Only read-only commands can run in this phase.',
+    what: 'Only read-only commands can run in this phase of the ticket.',
     next: 'Submit the command as a proposal instead.',
   },
-  MEDIC_POLICY_SCOPE: { what: "This is outside the agent's scope.", next: 'A person can approve it.' },
+  MEDIC_POLICY_SCOPE: {
+    what: 'The command or action is outside what this agent is allowed to do.',
+    next: 'Ask a person to approve the step.',
+  },
   MEDIC_POLICY_OBSERVE: {
     what: 'The subject is in observe mode: proposals are shown, but never run.',
     next: "Run the steps manually, or set the subject's autonomy to `ask`.",
   },
   MEDIC_POLICY_QUORUM: {
-    what: 'A group would lose its majority, or a second member would be disrupted while one is impaired.',
+    what: 'A replica group would lose its majority, or a second member would be disrupted while one is already impaired.',
     next: 'Restore the impaired member first.',
   },
   MEDIC_POLICY_UNPROVEN: {
     what: 'The facts needed for a policy decision are missing or stale.',
     next: 'Query the cluster again, or ask a person to decide.',
   },
-  MEDIC_POLICY_PRECONDITION: { what: "The action's precondition is not met.", next: 'See the reason given.' },
+  MEDIC_POLICY_PRECONDITION: {
+    what: "The action's precondition is not met.",
+    next: 'Check the reason given, and resolve the problem before retrying the action.',
+  },
   MEDIC_CONFIG_UNREADABLE: {
     what: 'A configuration file cannot be read.',
     next: 'Check the path and file permissions.',
@@ -202,17 +211,17 @@ export const ERRORS = {
   },
   MEDIC_BUDGET_SHAPE: {
     what: 'A message to the budget workflow has an invalid format.',
-    next: 'See docs/claude.md.',
+    next: 'See docs/claude.md for how the budget works.',
   },
   MEDIC_LAB_RUNNING: {
     what: 'A lab is already running in this folder.',
-    next: 'Use it, or stop it with `./medic lab down`.',
+    next: 'Use the running lab, or stop it with `./medic lab down`.',
   },
   MEDIC_LAB_IN_USE: {
     what: 'A running Medic instance is monitoring this lab.',
     next: 'Stop both with `./medic down`, or stop only the lab with `./medic lab down --force`.',
   },
-  MEDIC_LAB_NOT_RUNNING: { what: 'No lab is running in this folder.', next: 'Start one with `./medic lab up`.' },
+  MEDIC_LAB_NOT_RUNNING: { what: 'No lab is running in this folder.', next: 'Start a lab with `./medic lab up`.' },
   MEDIC_LAB_FAILED: { what: 'The lab operation failed.', next: "Check `logs/labd.stderr` in the lab's folder." },
   MEDIC_LAB_UNHEALTHY: { what: 'The lab did not become healthy in time.', next: 'Check the log files shown.' },
   MEDIC_LAB_NO_MACHINES: {
@@ -222,11 +231,11 @@ export const ERRORS = {
   MEDIC_LAB_UNKNOWN_NODE: { what: 'The lab has no such node.', next: 'List nodes with `labctl ps`.' },
   MEDIC_CHAOS_NOT_OURS: {
     what: 'Faults can only be injected into a lab that Medic created.',
-    next: 'Start one with `./medic lab up`.',
+    next: 'Start a lab with `./medic lab up`.',
   },
   MEDIC_CHAOS_UNKNOWN_FAULT: { what: 'There is no such fault.', next: 'List faults with `./medic chaos list`.' },
   MEDIC_CHAOS_UNKNOWN_INJECTION: {
-    what: 'No such injection is recorded.',
+    what: 'No such fault injection is recorded.',
     next: 'List injections with `./medic chaos list`.',
   },
   MEDIC_CHAOS_TARGET: {
@@ -235,7 +244,7 @@ export const ERRORS = {
   },
   MEDIC_CHAOS_NOT_CONFIRMED: {
     what: 'The fault was injected, but its effect was not observed.',
-    next: 'Heal the fault and inspect the lab.',
+    next: 'Remove the fault with `./medic chaos heal`, then inspect the lab.',
   },
   MEDIC_EVAL_UNKNOWN: {
     what: 'There is no such campaign.',
@@ -247,7 +256,7 @@ export const ERRORS = {
   },
   MEDIC_EVAL_UNREADABLE: {
     what: 'The file is not a complete campaign export.',
-    next: 'Export it again with `./medic eval export NAME > FILE`.',
+    next: 'Export the campaign again with `./medic eval export NAME > FILE`.',
   },
   MEDIC_PD_UNREADABLE: {
     what: "Medic cannot read from the cluster's PD.",
@@ -261,14 +270,17 @@ export const ERRORS = {
     what: 'Recorded content is missing from the evidence store.',
     next: 'Check that --home points to the right directory.',
   },
-  MEDIC_EVIDENCE_CORRUPT: { what: 'Recorded evidence does not match its hash.', next: 'Restore it from a backup.' },
+  MEDIC_EVIDENCE_CORRUPT: {
+    what: 'Recorded evidence does not match its hash.',
+    next: 'Restore the evidence from a backup.',
+  },
   MEDIC_WORKER_SETUP: {
     what: 'The current setup cannot be shared by multiple workers.',
-    next: 'See docs/workers.md.',
+    next: 'See docs/workers.md for the setup that multiple workers require.',
   },
   MEDIC_STORE_UNREACHABLE: {
     what: "The workers' shared storage is not responding, or is rejecting requests.",
-    next: 'Check its address, credentials and network connectivity. Pending work resumes automatically.',
+    next: "Check the storage's address, credentials and network connectivity. Pending work resumes automatically.",
   },
   MEDIC_DISK_FULL: {
     what: "The disk with Medic's home directory is full, so evidence or an archived ticket could not be stored. Nothing was lost.",
@@ -276,7 +288,7 @@ export const ERRORS = {
   },
   MEDIC_BUNDLE_UNREADABLE: {
     what: 'The file is not an exported ticket, or is corrupt.',
-    next: 'Export it again with `./medic export`.',
+    next: 'Export the ticket again with `./medic export`.',
   },
   MEDIC_BUNDLE_UNWRITABLE: { what: 'The file cannot be written.', next: 'Choose a different path.' },
   MEDIC_IMPORT_EXISTS: {
@@ -301,11 +313,11 @@ export const ERRORS = {
   },
   MEDIC_MODEL_UNKNOWN: {
     what: 'No price is configured for this model, so the budget cannot be enforced for its calls.',
-    next: 'Add its price to agents/models.yaml, or use a model listed there.',
+    next: "Add the model's price to agents/models.yaml, or use a model listed there.",
   },
   MEDIC_KNOWLEDGE_UNKNOWN: {
     what: 'No runbook or post-mortem has this name.',
-    next: 'Find it with `./medic knowledge search`.',
+    next: 'Search for the document with `./medic knowledge search`.',
   },
   MEDIC_KNOWLEDGE_EXISTS: {
     what: 'The knowledge folder already has a file with this name.',
@@ -313,19 +325,19 @@ export const ERRORS = {
   },
   MEDIC_KNOWLEDGE_UNFOUNDED: {
     what: 'The post-mortem states a cause without citing a source.',
-    next: 'Cite ticket evidence (`e12`), a page, or a witness: `(seen by ana)`. Or say that nobody knows.',
+    next: 'Cite ticket evidence (`e12`), a page, or a witness: `(seen by ana)`. If there is no source, write `Unknown` instead.',
   },
   MEDIC_KNOWLEDGE_UNPUBLISHED: {
     what: 'A post-mortem could not be published.',
     next: 'Check the reason given, fix the problem and retry. Publishing again creates no duplicates.',
   },
   MEDIC_JOURNAL_UNREADABLE: {
-    what: "A host's journal cannot be read, so it is not known what ran there.",
+    what: "Medic's command journal on a host cannot be read, so it is not known which commands ran there.",
     next: 'Restore the host, then check the state of the subject.',
   },
   MEDIC_SOURCE_REPOSITORY: {
     what: "The subject's `repository` is not a git repository.",
-    next: 'In medic.yaml, point it to a clone on the machine that runs Medic. A bare clone works.',
+    next: 'In medic.yaml, set `repository` to a clone on the machine that runs Medic. A bare clone works.',
   },
   MEDIC_SECRET_MISSING: {
     what: 'A secret referenced in medic.yaml is missing.',
@@ -333,7 +345,7 @@ export const ERRORS = {
   },
   MEDIC_NOTIFY_REFUSED: {
     what: 'A notification receiver rejected the message with a permanent error.',
-    next: 'Fix its entry in medic.yaml and test it with `./medic notify test`.',
+    next: "Fix the receiver's entry in medic.yaml, then test it with `./medic notify test`.",
   },
   MEDIC_NOTIFY_FAILED: {
     what: 'A notification receiver is currently unreachable.',

@@ -25,7 +25,7 @@ export function parseRecord(path: string, text: string): ArchiveRecord {
   } catch (failure) {
     const why =
       failure instanceof z.ZodError
-        ? `its \`${failure.issues[0]?.path.join('.')}\` field is missing or invalid`
+        ? `the record's \`${failure.issues[0]?.path.join('.')}\` field is missing or invalid`
         : String(failure);
     throw new MedicError('MEDIC_ARCHIVE_UNREADABLE', `${path}: ${why}`);
   }

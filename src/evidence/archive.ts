@@ -214,7 +214,10 @@ async function decompressHistory(path: string, { historyGz }: ArchiveRecord): Pr
   try {
     return (await promisify(gunzip)(Buffer.from(historyGz, 'base64'))).toString('utf8');
   } catch (failure) {
-    throw new MedicError('MEDIC_ARCHIVE_UNREADABLE', `${path}: its history cannot be decompressed: ${String(failure)}`);
+    throw new MedicError(
+      'MEDIC_ARCHIVE_UNREADABLE',
+      `${path}: the workflow history cannot be decompressed: ${String(failure)}`,
+    );
   }
 }
 

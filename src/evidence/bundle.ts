@@ -91,10 +91,11 @@ async function decompress(bytes: Uint8Array): Promise<string> {
 }
 
 function describeParseFailure(failure: Error & { readonly code?: string }): string {
-  if (failure instanceof z.ZodError) return `its \`${failure.issues[0]?.path.join('.')}\` field is missing or invalid`;
-  if (failure.code === 'ERR_BUFFER_TOO_LARGE') return `it is larger than ${MAX_BYTES / 1024 ** 2} MiB`;
+  if (failure instanceof z.ZodError)
+    return `the file's \`${failure.issues[0]?.path.join('.')}\` field is missing or invalid`;
+  if (failure.code === 'ERR_BUFFER_TOO_LARGE') return `the file is larger than ${MAX_BYTES / 1024 ** 2} MiB`;
   const isCut = failure.code === 'Z_BUF_ERROR' || /Unexpected end|Unterminated string/.test(failure.message);
-  return isCut ? 'it is truncated: copy the complete file again' : 'it is not an exported ticket';
+  return isCut ? 'the file is truncated: copy the complete file again' : 'the file is not an exported ticket';
 }
 
 const createUnreadableError = (source: string, why: string): MedicError =>

@@ -31,13 +31,13 @@ export function explainMissingExitCode({
 }: CommandOutcome): string | null {
   if (failure !== null) return failure;
   if (exceeded !== null) return LIMIT_EXCEEDED_MESSAGES[exceeded];
-  if (timedOut) return 'it timed out';
-  if (canceled) return 'it was cancelled';
-  return exitCode === null ? `it was killed by ${signal}` : null;
+  if (timedOut) return 'the command timed out';
+  if (canceled) return 'the command was cancelled';
+  return exitCode === null ? `the command was killed by ${signal}` : null;
 }
 
 const LIMIT_EXCEEDED_MESSAGES: Readonly<Record<NonNullable<CommandOutcome['exceeded']>, string>> = {
-  memory: 'it was killed: it exceeded the memory limit for commands',
-  processes: 'it was killed: it exceeded the process limit for commands',
-  output: 'it was killed: it exceeded the output limit for commands',
+  memory: 'the command was killed for exceeding the memory limit',
+  processes: 'the command was killed for exceeding the process limit',
+  output: 'the command was killed for exceeding the output limit',
 };

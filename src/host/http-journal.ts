@@ -78,7 +78,7 @@ export function createHttpJournal({
       return read(key);
     },
     async sendOnce({ key, call, timeoutMs, send }, signal) {
-      if (signal.aborted) return { kind: 'not-run', reason: 'canceled before it was sent' };
+      if (signal.aborted) return { kind: 'not-run', reason: 'the request was canceled before it was sent' };
       const requestedAtMs = now();
       const claim = await claimKey(objects, key, { startedAt: instant(now()), call });
       if (claim === 'taken') return { kind: 'already', entry: await read(key) };

@@ -153,7 +153,7 @@ function toRunOnceResult(run: CommandOutcome, entry: JournalEntry): RunOnceResul
 /** Extracts the reason from a message such as `mkdir: cannot create directory 'x': No space left on device`. */
 function describeWriteFailure({ exitCode, signal, head }: CommandOutcome): string {
   const failureText = exitCode === EXIT_UNWRITABLE ? head.trim().split(': ').at(-1) : `exit ${exitCode ?? signal}`;
-  return `the journal on the host cannot be written (${failureText}), and commands do not run without it`;
+  return `Medic's command journal on the host cannot be written (${failureText}), and commands only run if they can be recorded`;
 }
 
 interface OutputSizes {
@@ -184,7 +184,7 @@ async function readEntry(
 const createUnreadableError = (host: Host, { failure, exitCode }: CommandOutcome): MedicError =>
   new MedicError(
     'MEDIC_JOURNAL_UNREADABLE',
-    `the journal on ${host.name} could not be read: ${failure ?? `exit ${exitCode}`}`,
+    `Medic's command journal on ${host.name} could not be read: ${failure ?? `exit ${exitCode}`}`,
   );
 
 type Fields = ReadonlyMap<string, string>;

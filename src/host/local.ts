@@ -91,7 +91,8 @@ interface RunDeps {
 }
 
 async function run(request: Request, { start, clock, signal }: RunDeps): Promise<CommandOutcome> {
-  if (signal?.aborted) return { ...EMPTY_OUTCOME, canceled: true, failure: 'canceled before it started' };
+  if (signal?.aborted)
+    return { ...EMPTY_OUTCOME, canceled: true, failure: 'the command was canceled before it started' };
   const began = clock();
   const child = start(request);
   const { pid } = child;
@@ -103,7 +104,7 @@ async function run(request: Request, { start, clock, signal }: RunDeps): Promise
 
 async function getSpawnError(child: Child): Promise<string> {
   const result = await child;
-  return String('originalMessage' in result ? result.originalMessage : 'it could not be started');
+  return String('originalMessage' in result ? result.originalMessage : 'the command could not be started');
 }
 
 interface SuperviseOptions {

@@ -127,7 +127,7 @@ function resolveOutcome(
     return { timedOut, failure: timedOut ? `${name} did not respond in time` : explain(framed.greeting) };
   if (timedOut) return { timedOut };
   return {
-    failure: `the connection to ${name} was lost while the command was running; the host will stop it at its timeout`,
+    failure: `the connection to ${name} was lost while the command was running; the host will stop the command when it times out`,
   };
 }
 

@@ -59,6 +59,7 @@ function checkClaim(
   if (!isCausal && !CAUSAL_PHRASE.test(sentence)) return null;
   const cited = sentence.match(CITATION) ?? [];
   const unknown = cited.filter((id) => !known.has(id));
-  if (unknown.length > 0) return `it cites ${unknown.join(', ')}, which the ticket does not have`;
-  return cited.length > 0 || ATTRIBUTION.test(sentence) ? null : 'it states a cause without citing evidence';
+  if (unknown.length > 0)
+    return `the sentence cites ${unknown.join(', ')}, which the ticket's evidence does not include`;
+  return cited.length > 0 || ATTRIBUTION.test(sentence) ? null : 'the sentence states a cause without citing evidence';
 }

@@ -79,7 +79,7 @@ function extractFrontMatter(text: string): DocumentParts {
   const values = error ? null : toPlainValue(parsed);
   if (values !== null && typeof values === 'object' && !Array.isArray(values))
     return { head, written: extractMetadata(values as Record<string, unknown>), body, complaints: [] };
-  const why = toOneLine(error?.message ?? 'it is not a mapping', 120);
+  const why = toOneLine(error?.message ?? 'expected a YAML mapping', 120);
   return {
     head,
     written: extractMetadataFromText(head),

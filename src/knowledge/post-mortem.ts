@@ -192,7 +192,7 @@ function listFollowUps(ticket: Ticket, cause: Hypothesis | null): string[] {
   const left = applied.filter(({ inverse }) => inverse.kind === 'restore');
   return [
     ...again.map((one) => `Find a permanent fix: ${escapeMarkdown(describeRecurrence(one))}`),
-    cause ? `Find out why this happened: ${escapeMarkdown(cause.claim)}.` : 'Find the cause.',
+    cause ? `Find out what led to this cause: ${escapeMarkdown(cause.claim)}.` : 'Find the cause.',
     ...left.map(({ describe, inverse }) =>
       inverse.kind === 'restore'
         ? `Should this change stay: ${escapeMarkdown(describe)}? Roll back with ${formatInlineCode(describeCall(inverse.call))}`

@@ -202,7 +202,7 @@ function describeMatch({ isSameSymptom, isSameNode, likeness }: Match): string {
 
 /** Formats an age, such as `4 days ago`. */
 export function formatDaysAgo(at: Instant | null, now: Instant): string {
-  if (at === null) return 'of unknown age:';
+  if (at === null) return 'date unknown:';
   const days = Math.floor(msBetween(at, now) / DAY_MS);
   if (days < 1) return 'today';
   if (days < 60) return days === 1 ? '1 day ago' : `${days} days ago`;

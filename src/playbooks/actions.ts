@@ -97,7 +97,7 @@ function buildCommandAction<P>(
       const found = filled(state, target);
       return 'missing' in found
         ? { verdict: 'unknown', reason: found.missing }
-        : { verdict: 'yes', reason: 'all of its parameters are known' };
+        : { verdict: 'yes', reason: "all of the step's parameters are known" };
     },
     call,
     inverse: (state, target) => buildRollback(step, ready, filled(state, target)),
@@ -162,7 +162,7 @@ function buildCall(
 
 function buildRollback(step: PlaybookStep, ready: PreparedPlaybook, filled: ResolvedParameters): Inverse {
   const { undo, describe = '', on, variables } = step;
-  if (!undo) return { kind: 'none', why: 'it is a read-only check' };
+  if (!undo) return { kind: 'none', why: 'the step is a read-only check' };
   if (undo.needless) return { kind: 'none', why: undo.needless };
   if (undo.impossible) return { kind: 'irreversible', why: undo.impossible };
   const call = buildCall({ ...undo, on, variables }, ready, filled);

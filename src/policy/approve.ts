@@ -23,9 +23,12 @@ export interface ApprovalInput {
 export function decideApproval(input: ApprovalInput): PolicyDecision {
   const { step, playbook, autonomy, policy, preApproval, unreadable } = input;
   const name = getPolicyActionName(step.action);
-  if (name === null) return requireApproval('it is not a catalogue action, so policy cannot pre-approve it');
+  if (name === null) return requireApproval('the step is not a built-in action, so policy cannot pre-approve it');
   if (!playbook && !input.scope.actions.includes(name)) {
-    return requireApproval(`${name} is not in the scope of ${input.scope.agent}`, 'MEDIC_POLICY_SCOPE');
+    return requireApproval(
+      `${name} is not one of the actions that agent ${input.scope.agent} is allowed to run`,
+      'MEDIC_POLICY_SCOPE',
+    );
   }
   if (autonomy !== 'playbooks') return requireApproval('every action on this subject needs approval');
   if (!preApproval)

@@ -43,7 +43,7 @@ export function checkApprovers(authority: Authority, scope: Scope): ApproverCove
   const needs = [
     { plans: 'reversible steps', need: reversible },
     { plans: 'irreversible steps', need: needFor(IRREVERSIBLE, 'needs-approval') },
-    { plans: 'unproven plans', need: needFor(REVERSIBLE, 'unproven') },
+    { plans: 'plans not verified as safe', need: needFor(REVERSIBLE, 'unproven') },
   ];
   const short = needs.filter(({ need }) => need.who.length > 0 && !hasEnoughApprovers(need));
   if (short.length > 0) {
@@ -52,7 +52,7 @@ export function checkApprovers(authority: Authority, scope: Scope): ApproverCove
     );
     return {
       kind: 'broken',
-      message: `on ${scope.subject}, ${problems.join('; ')}. Give the role to a second person, or remove the grant`,
+      message: `on ${scope.subject}, ${problems.join('; ')}. Give the role to a second person, or remove that permission from the role`,
     };
   }
   const lines = needs.map(

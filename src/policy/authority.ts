@@ -64,7 +64,7 @@ export function getApprovalRequirement(authority: Authority, matter: ApprovalReq
 export function getTwoApproverReason({ steps, ruling }: ApprovalRequest): string | null {
   const final = steps.findIndex(isIrreversible);
   if (final >= 0) return `step ${final + 1} cannot be rolled back`;
-  return ruling === 'unproven' ? 'it cannot be verified as safe' : null;
+  return ruling === 'unproven' ? 'the plan cannot be verified as safe' : null;
 }
 
 /** Lists the people with any approval rights on a subject. They may amend a plan, lift a freeze and end maintenance. */

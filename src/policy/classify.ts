@@ -107,7 +107,7 @@ function classifyShellCall({ command, host }: ShellCall, rules: ClassificationRu
 function checkTotalWait(command: string, parts: readonly ClassifiedPart[]): ClassifiedPart[] {
   const seconds = parts.reduce((sum, part) => sum + (part.class.kind === 'read' ? (part.class.seconds ?? 0) : 0), 0);
   if (seconds <= MAX_WAIT_SECONDS) return [];
-  return [{ text: command, class: restrictedQuery(`it takes longer than ${MAX_WAIT_SECONDS} s`), code: null }];
+  return [{ text: command, class: restrictedQuery(`the command takes longer than ${MAX_WAIT_SECONDS} s`), code: null }];
 }
 
 /**
@@ -165,7 +165,7 @@ function classifyArgv(argv: FlatArgv, rules: ClassificationRules, host: string |
 /** Classifies a read that waits. The wait time is kept so that it can be summed over all parts. */
 const classifyWait = (seconds: number): CommandClass =>
   seconds === Number.POSITIVE_INFINITY
-    ? restrictedQuery('the number of waits is only known at run time')
+    ? restrictedQuery('the command waits repeatedly, and the total wait is only known at run time')
     : { kind: 'read', seconds };
 
 /**

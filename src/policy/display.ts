@@ -31,11 +31,13 @@ function describeWord({ text, dynamic, multi }: Word): string {
 
 /** Explains a part's classification to the user. */
 export function explainCommandClass(verdict: CommandClass): string {
-  if (verdict.kind === 'read') return 'it is read-only';
+  if (verdict.kind === 'read') return 'the command is read-only';
   if (verdict.kind !== 'mutate') return verdict.reason;
   if (verdict.query) return `a query that needs approval: ${verdict.query}`;
   const { touches, takesAway, unknown, anything } = verdict.influence;
-  if (anything) return 'it is not known to be read-only, and its target is only known at run time';
-  if (unknown) return 'it is not known to be read-only with these arguments';
-  return takesAway.length > 0 ? `it takes ${takesAway.join(', ')} out of service` : `it acts on ${touches.join(', ')}`;
+  if (anything) return 'the command is not known to be read-only, and its target is only known at run time';
+  if (unknown) return 'the command is not known to be read-only with these arguments';
+  return takesAway.length > 0
+    ? `the command takes ${takesAway.join(', ')} out of service`
+    : `the command affects ${touches.join(', ')}`;
 }

@@ -155,7 +155,7 @@ function applyObserveOnly(policyDecision: PolicyDecision, { autonomy, phase }: S
   return createDecision(
     kind,
     'MEDIC_POLICY_OBSERVE',
-    `this subject is observe-only, so nothing runs; otherwise: ${policyDecision.reason}`,
+    `this subject is observe-only, so nothing runs; the policy decision would otherwise be: ${policyDecision.reason}`,
   );
 }
 
@@ -165,12 +165,12 @@ function checkForbidden({ worst: verdict, code }: Classification): PolicyDecisio
 }
 
 const checkReadOnly = ({ worst: verdict }: Classification): PolicyDecision | null =>
-  verdict.kind === 'read' ? { kind: 'read', reason: 'it is read-only' } : null;
+  verdict.kind === 'read' ? { kind: 'read', reason: 'the command is read-only' } : null;
 
 /** Explains why a call is not read-only. A query that needs approval can still be proposed as a step. */
 const explainNotReadOnly = (found: Classification): string =>
   found.worst.kind === 'mutate' && found.worst.query
-    ? `it is a query that needs approval (${found.worst.query}): propose it as a step`
+    ? `the query needs approval (${found.worst.query}): propose it as a step in a plan`
     : `it is not a read-only command: ${formatMutatingParts(found)}`;
 
 const formatMutatingParts = ({ parts }: Classification): string =>
@@ -213,13 +213,13 @@ function checkStepQuorum(verdict: CommandClass, assumed: Influence, input: StepP
   if (answer.kind === 'broken') return createDecision('forbidden', 'MEDIC_POLICY_QUORUM', answer.reason);
   const wide = declared.takesAway.find((target) => !isTargetWithin(target, input.cause.target, input.quorum));
   if (wide) {
-    const reason = `it takes ${wide} out of service, which is not part of ${input.cause.target}`;
+    const reason = `the step takes ${wide} out of service, which is not part of the diagnosed target, ${input.cause.target}`;
     return createDecision('forbidden', 'MEDIC_POLICY_SCOPE', reason);
   }
   const worse = answer.kind === 'holds' ? checkInfluenceQuorum(assumed, input) : answer;
   if (worse.kind === 'holds') return null;
   const why = assumed.anything
-    ? `its target is only known at run time, so it could affect any member: ${worse.reason}`
+    ? `the step's target is only known at run time, so the step could affect any member: ${worse.reason}`
     : worse.reason;
   return createDecision('unproven', 'MEDIC_POLICY_UNPROVEN', why);
 }
@@ -233,7 +233,7 @@ function checkBlastRadius({ touches }: Influence, { cause, quorum: state }: Step
   return createDecision(
     'needs-approval',
     'MEDIC_POLICY_SCOPE',
-    `it affects ${wide}, which is not part of ${cause.target}`,
+    `the step affects ${wide}, which is not part of the diagnosed target, ${cause.target}`,
   );
 }
 

@@ -37,7 +37,7 @@ export function checkQuorum(question: QuorumInput): QuorumResult {
   const { takesAway } = influence;
   const unlisted = getUnlistedReason(picture, takesAway);
   if (!unlisted && isAtFullStrength(picture) && takesAway.length <= 1 && canLoseOne(picture, takesAway)) {
-    return { kind: 'holds', reason: 'nothing is impaired and every group is at full strength' };
+    return { kind: 'holds', reason: 'no member is impaired and every replica group is at full strength' };
   }
   const objections = [
     unlisted === null ? null : { kind: 'unproven' as const, reason: unlisted },
@@ -46,7 +46,7 @@ export function checkQuorum(question: QuorumInput): QuorumResult {
     checkOneMemberAtATime(picture, influence),
   ].filter((o) => o !== null);
   const objection = objections.find(({ kind }) => kind === 'broken') ?? objections[0];
-  return objection ?? { kind: 'holds', reason: 'every group keeps its majority' };
+  return objection ?? { kind: 'holds', reason: 'every replica group keeps its majority' };
 }
 
 /** Returns the reason that the cluster state is unreliable (incomplete or too old), or `null` if it is reliable. */
@@ -189,7 +189,7 @@ function checkOneMemberAtATime(state: QuorumState, influence: Influence): Quorum
   if (influence.takesAway.length > 1) {
     return {
       kind: 'broken',
-      reason: `it takes ${influence.takesAway.join(' and ')} out of service together; policy allows one at a time`,
+      reason: `the step takes ${influence.takesAway.join(' and ')} out of service together; policy allows only one at a time`,
     };
   }
   const elsewhere = listOtherImpairedMembers(state, acted);

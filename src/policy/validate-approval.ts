@@ -54,7 +54,10 @@ export function validateSignedRequest(requestContext: SignedRequestContext, requ
   const { authority, purpose, subject } = requestContext;
   if (authority.people.length === 0) return { ok: true };
   if (request.signature === undefined)
-    return no('MEDIC_DECIDE_UNSIGNED', `medic.yaml lists people, so an ${purpose} on ${subject} must be signed`);
+    return no(
+      'MEDIC_DECIDE_UNSIGNED',
+      `an ${purpose} on ${subject} must be signed, because medic.yaml has a \`people\` list`,
+    );
   return (
     checkSignature(requestContext, request) ??
     checkExpiry(requestContext, request) ??
@@ -95,7 +98,7 @@ export const hasEnoughApprovals = (
 
 function checkNotStale({ proposal, basisHash }: ApprovalContext, answer: ProposalResponse): ApprovalValidation | null {
   if (answer.proposal === proposal && answer.basisHash === basisHash) return null;
-  return no('MEDIC_DECIDE_STALE', 'the answer refers to a different proposal, or to facts that have since changed');
+  return no('MEDIC_DECIDE_STALE', 'the decision refers to a different proposal, or to facts that have since changed');
 }
 
 function checkSignature(
@@ -106,7 +109,7 @@ function checkSignature(
   const person = authority.people.find(({ name }) => name === answer.by);
   if (!person) return no('MEDIC_DECIDE_UNKNOWN_PERSON', `${answer.by} is not listed under \`people\` in medic.yaml`);
   if (isSignedBy({ purpose, run, answer, key: person.key })) return null;
-  return no('MEDIC_DECIDE_FORGED', `the signature is not valid for ${answer.by}, this answer and this workflow run`);
+  return no('MEDIC_DECIDE_FORGED', `the signature is not valid for ${answer.by}, this request and this workflow run`);
 }
 
 function checkExpiry(

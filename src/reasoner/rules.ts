@@ -91,10 +91,10 @@ const getSymptoms = ({ violations, cleared }: ReasonerInput): readonly Violation
 
 function describeUnknownChecks({ violations }: ReasonerInput): string {
   const checks = violations.map(({ invariant }) => invariant).join(', ');
-  return `Medic has no data for ${checks}, so it would miss a failure there. Check the service and Medic's access to it; \`medic doctor\` lists the sources that fail`;
+  return `Medic has no data for ${checks}, so it would not detect a failure in those checks. Check the service and Medic's access to it; \`medic doctor\` lists the failing data sources`;
 }
 
 function describeNoMatchingRule({ violations, picture }: ReasonerInput): string {
   const symptoms = violations.map(({ message }) => message).join('; ') || 'a health check could not be evaluated';
-  return `no rule explains: ${symptoms}. Cluster state (${picture.evidence}): ${picture.lines[0] ?? 'empty'}`;
+  return `no diagnostic rule explains these symptoms: ${symptoms}. Cluster state (${picture.evidence}): ${picture.lines[0] ?? 'empty'}`;
 }

@@ -80,7 +80,7 @@ function buildNewRevisionCandidate(
     const other = others.find((one) => !one.isSymptom && one.assess(facts).status === 'supported');
     if (other)
       return { ...buildOpenAssessment(`${other.cause.class} explains the problem`), confidence: 0.2, for: [id] };
-    const because = `the problem began after ${now} was deployed, and nothing else explains it; ${good} was healthy`;
+    const because = `the problem began after ${now} was deployed, and no other cause explains the problem; the service was healthy on ${good}`;
     return {
       status: 'supported',
       confidence: 0.7,
@@ -122,7 +122,7 @@ function buildOldRevisionCandidate({ deployed, change }: DeployContext): Candida
 
 const describeSchemaChange = ({ changed }: DeploymentState): string =>
   changed && changed.schema.length > 0
-    ? `. The deploy changed the schema (${changed.schema.join(', ')}), so a person must decide whether the older revision can read the data`
+    ? `. The deploy changed the schema (${changed.schema.join(', ')}), so a person must decide whether the older revision can still read the data`
     : '';
 
 const REFUTED_ASSESSMENT = { status: 'refuted', confidence: 0.05, for: [], against: [] } as const;
@@ -147,7 +147,7 @@ function buildRollbackRepair({ deployed, change }: DeployContext): Pick<Candidat
       title: `roll back to ${good}`,
       wouldHaveRefuted: `no commit between ${good} and ${now} that affects this service`,
       effect: `${good} replaces ${now}`,
-      risk: 'changes in the newer revision are unavailable until it is fixed; both revisions use the same schema',
+      risk: 'the changes in the newer revision are unavailable until that revision is fixed; both revisions use the same schema',
       steps: [{ kind: 'action', action: ROLL_BACK, target: now }],
     },
   };

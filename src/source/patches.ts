@@ -70,7 +70,7 @@ async function applyAndTest(folder: string, { revision, diff }: Patch, trying: T
   if (fault !== null) return { isGood: false, fault: `the patch does not apply to ${revision}: ${fault}` };
   const applies = `the patch applies to ${revision}`;
   return source.test === undefined
-    ? { isGood: true, says: `${applies}; medic.yaml sets no \`test\` command` }
+    ? { isGood: true, says: `${applies}; not tested, because medic.yaml sets no \`test\` command` }
     : runTests(copy, source.test, { ...trying, applies });
 }
 
@@ -90,7 +90,7 @@ async function runTests(
   if (failure !== null) return { isGood: true, says: `${applies}; not tested: ${failure}` };
   const fault = describeFailure(collected);
   return fault === null
-    ? { isGood: true, says: `${applies}, and \`${command}\` passes with it` }
+    ? { isGood: true, says: `${applies}, and \`${command}\` passes with the patch` }
     : { isGood: false, fault: `\`${command}\` fails with the patch: ${fault}` };
 }
 

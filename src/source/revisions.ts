@@ -31,7 +31,7 @@ export async function fetchRunningRevisions(
   const revisionNames = named.some(isHash) ? named.filter(isHash) : named;
   if (revisionNames.length > 0) return [...new Set(revisionNames.map((word) => commits.get(word) as string))];
   const lost = words.find(isHash);
-  if (lost) throw new Error(`the running revision ${lost} is not in the repository: run git fetch there`);
+  if (lost) throw new Error(`the running revision ${lost} is not in the repository: run git fetch in the repository`);
   throw new Error(`\`${running}\` did not print a revision: ${commandOutput.trim().slice(0, 100) || 'no output'}`);
 }
 
@@ -105,5 +105,5 @@ async function runCommand(host: Host, command: string): Promise<string> {
   if (failure !== null) throw new Error(`${host.name}: ${failure}`);
   if (outcome.exitCode === 0) return text;
   const outputExcerpt = text.trim().slice(0, 300) || 'no output';
-  throw new Error(`\`${command.slice(0, 100)}\` on ${host.name}: exit ${outcome.exitCode}, ${outputExcerpt}`);
+  throw new Error(`\`${command.slice(0, 100)}\` failed on ${host.name}: exit ${outcome.exitCode}, ${outputExcerpt}`);
 }

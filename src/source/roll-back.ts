@@ -52,7 +52,7 @@ export const rollBack: Action<WithDeploymentState> = {
 
 /** Checks whether any node runs a revision, which may be given as a hash prefix. */
 export function checkRevisionRunning(deployed: DeploymentState | undefined, target: Target): CheckVerdict {
-  if (!deployed) return { verdict: 'unknown', reason: 'no source reports the running revision' };
+  if (!deployed) return { verdict: 'unknown', reason: 'no data source reports the running revision' };
   const { running } = deployed;
   if (!running.known) return { verdict: 'unknown', reason: `the running revision is not known: ${running.reason}` };
   const runs = running.value.some((revision) => matchesRevision(revision, target));

@@ -39,7 +39,7 @@ export function registerBudgetMetrics({ registry, read, withinMs = 2_000 }: Budg
   });
   new Counter({
     name: 'medic_budget_calls_total',
-    help: 'Paid model calls: granted, lost (charged at worst-case cost), found (corrected later), overrun (above worst-case cost).',
+    help: 'Paid model calls: granted, lost (result unknown, charged at worst-case cost), found (lost, then corrected later), overrun (cost more than the worst-case estimate).',
     labelNames: ['what'],
     registers,
     collect() {

@@ -57,7 +57,7 @@ export function getLogLevel(env: Env): LogLevel {
   throw new MedicError(
     'MEDIC_CONFIG_INVALID',
     `\`MEDIC_LOG\` must be one of ${levels}, not \`${requestedLevel}\`.`,
-    'Correct or unset it.',
+    'Correct or unset `MEDIC_LOG`.',
   );
 }
 

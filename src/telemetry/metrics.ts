@@ -156,7 +156,7 @@ export function createMetrics({
     });
   const since = new Gauge({
     name: 'medic_watched_since_seconds',
-    help: 'Unix time at which this worker started monitoring a subject; absent while it is not monitoring it.',
+    help: 'Unix time at which this worker started monitoring a subject; absent for subjects that this worker is not monitoring.',
     labelNames: ['subject'],
     registers,
   });
@@ -227,7 +227,7 @@ function registerObservationAge({ clock, registry }: { clock: MetricsOptions['cl
 function registerUnknownChecks(registry: Registry) {
   const gauge = new Gauge({
     name: 'medic_check_unknown',
-    help: '1 while this check cannot be evaluated for a subject; absent if it could always be evaluated.',
+    help: '1 while this health check cannot be evaluated for a subject; absent if the check could always be evaluated.',
     labelNames: ['subject', 'check'],
     registers: [registry],
   });

@@ -30,7 +30,7 @@ export function createMcpTool(settings: McpServerConfig, env: Env): Tool {
     async checkStatus() {
       const { schemas } = await server.connect();
       const missing = reads.filter((tool) => !schemas.has(tool));
-      if (missing.length === 0) return `${reads.length} of its ${schemas.size} tools are allowed`;
+      if (missing.length === 0) return `Medic may call ${reads.length} of the server's ${schemas.size} tools`;
       throw new Error(
         `the server does not offer ${missing.join(', ')}; available tools: ${[...schemas.keys()].slice(0, 20).join(', ')}`,
       );

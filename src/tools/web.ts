@@ -89,4 +89,4 @@ const describeFetchError = ({ cause, message }: Error): string => {
  * required.
  */
 export const describeUnexpectedResponse = (what: string, { status, body }: HttpResult): string =>
-  `HTTP ${status}, not the response expected from ${what}: ${toOneLine(body, 100) || 'empty body'}`;
+  `the response (HTTP ${status}) does not look like one from ${what}; check the URL and credentials. Received: ${toOneLine(body, 100) || 'an empty body'}`;

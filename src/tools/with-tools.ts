@@ -106,7 +106,7 @@ const buildToolClassifiers = ({ name: api, reads }: Tool): readonly HttpClassifi
     classify: () =>
       ({
         kind: 'forbidden',
-        reason: `Medic only reads from ${api}, and this is not a known read-only request`,
+        reason: `Medic only reads from ${api}, and the request is not on the list of read-only requests`,
       }) as const,
   })),
 ];

@@ -11,7 +11,9 @@ export function packageRoot(): string {
   for (let folder = import.meta.dirname; folder !== dirname(folder); folder = dirname(folder)) {
     if (readPackageName(join(folder, 'package.json')) === 'medic') return folder;
   }
-  throw new Error(`Medic's package.json was not found in or above ${import.meta.dirname}`);
+  throw new Error(
+    `Medic's package.json was not found in or above ${import.meta.dirname}. The installation is incomplete; reinstall Medic.`,
+  );
 }
 
 /**

@@ -15,7 +15,7 @@ import type { LimiterState } from './state.js';
 
 type LimiterAction = Action<LimiterState>;
 
-const RESTORATIVE = { kind: 'none', why: 'restorative: it takes nothing out of service' } as const;
+const RESTORATIVE = { kind: 'none', why: 'the action only returns a node to service' } as const;
 
 const startNode: LimiterAction = {
   name: 'start-node',
@@ -28,7 +28,7 @@ const startNode: LimiterAction = {
     const repeatedExitText = processStatus?.known
       ? describeRepeatedExit(processStatus.value, Math.max(processStatus.value.starts ?? 1, 1 + runs))
       : null;
-    return repeatedExitText && `${target} was ${repeatedExitText}: another restart needs a person`;
+    return repeatedExitText && `${target} was ${repeatedExitText}, so another restart needs a person's approval`;
   },
   call: (target) => getProcessCommands(target).start,
   inverse: () => RESTORATIVE,
@@ -109,7 +109,8 @@ function checkProcessStatus(
 ): CheckVerdict {
   const node = findNode(state, target);
   if (!node) return no(`${target} is not a rate limiter node`);
-  if (!node.witness.known) return unknown(`no host status for ${target}: ${node.witness.reason}`);
+  if (!node.witness.known)
+    return unknown(`the host did not report the process status of ${target}: ${node.witness.reason}`);
   const message = `${target} ${describeProcessStatus(node.witness.value)}`;
   return isSo(node.witness.value) ? yes(message) : no(message);
 }

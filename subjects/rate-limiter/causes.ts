@@ -73,7 +73,7 @@ function evaluateCheck(state: LimiterState, name: string): CheckVerdict {
   const result = check(state);
   const [found] = result.broken;
   if (found) return no(found.message);
-  return isFullyEvaluated(result) ? yes(title) : unknown(`not known whether ${title}`);
+  return isFullyEvaluated(result) ? yes(title) : unknown(`it is not known whether ${title}`);
 }
 
 /**
@@ -88,11 +88,13 @@ function extendToLimiterNodes(cause: Cause): Cause {
 
 function checkNodeServing(state: LimiterState, target: Target): CheckVerdict {
   const node = findNode(state, target);
-  if (!node?.witness.known) return unknown(`no host status for ${target}`);
+  if (!node?.witness.known) return unknown(`the host did not report the process status of ${target}`);
   const message = `${target} ${describeProcessStatus(node.witness.value)}`;
   if (node.witness.value.state !== 'running') return no(message);
   if (!node.status.known) return unknown(`${message}; ${node.status.reason}`);
-  return getNodeStatus(node) ? yes(`${message}, and it responds`) : no(`${message}, but it is not responding`);
+  return getNodeStatus(node)
+    ? yes(`${message}, and the node is responding`)
+    : no(`${message}, but the node is not responding`);
 }
 
 /** The complete list of cause classes. */

@@ -68,10 +68,10 @@ const callsAdmittedCheck = buildClientCheck(
 );
 
 const callsDecidedCheck = buildClientCheck(
-  { name: 'calls-decided', title: 'every call gets a decision', severity: 'critical' },
+  { name: 'calls-decided', title: 'every call gets an allow or reject decision', severity: 'critical' },
   (clients) => {
     const message = describeAffectedTenants(clients, 'failed');
-    return message && `calls failed without a decision: ${message}`;
+    return message && `calls that failed without being allowed or rejected: ${message}`;
   },
 );
 

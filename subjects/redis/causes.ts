@@ -58,7 +58,7 @@ function evaluateCheck(state: RedisState, target: Target, healthCheck: HealthChe
   const exists = target === 'cluster' || findNode(state, target) !== null;
   return known && exists && !unjudged.includes(target)
     ? yes(`${target}: ${healthCheck.title}`)
-    : unknown(`${target}: not known whether ${healthCheck.title}`);
+    : unknown(`${target}: it is not known whether ${healthCheck.title}`);
 }
 
 /**

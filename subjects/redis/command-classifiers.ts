@@ -16,7 +16,7 @@ export const TOOL_CLASSIFIERS: readonly CommandClassifier[] = ['redis', 'valkey'
   { program: `${software}-cli`, classify: (argv, _, inventory) => classifyCli(argv, inventory) },
   forbidProgram(`${software}-server`, 'a manually started server can come up without its data'),
   forbidProgram(`${software}-sentinel`, 'Sentinel must be started by its service manager'),
-  forbidProgram(`${software}-benchmark`, 'it writes keys and competes with real clients'),
+  forbidProgram(`${software}-benchmark`, 'the benchmark writes keys and competes with real clients'),
 ]);
 
 /**
@@ -35,7 +35,7 @@ const KEY_SCAN_OPTIONS = /^--(scan|bigkeys|memkeys|memkeys-samples|hotkeys|keyst
 
 function classifyCli({ words }: Argv, inventory: Inventory): CommandClass {
   if (words.some(({ text }) => KEY_SCAN_OPTIONS.test(text)))
-    return { kind: 'forbidden', reason: 'it shows client keys: only a person may run it, manually' };
+    return { kind: 'forbidden', reason: 'the command shows client keys, so only a person may run it manually' };
   const options = readOptions(words.slice(1), OPTIONS);
   if (!options || options.operands.length === 0 || !options.operands.every(isLiteral)) return UNKNOWN_MUTATION;
   const found = classifyRedisCommand(
@@ -49,5 +49,8 @@ function classifyCli({ words }: Argv, inventory: Inventory): CommandClass {
 }
 
 function forbidProgram(program: string, why: string): CommandClassifier {
-  return { program, classify: () => ({ kind: 'forbidden', reason: `${why}: only a person may run it, manually` }) };
+  return {
+    program,
+    classify: () => ({ kind: 'forbidden', reason: `${why}, so only a person may run this program manually` }),
+  };
 }

@@ -34,8 +34,8 @@ export function classifyRedisCommand(commandArgs: readonly string[], node: Targe
   if (both === 'CONFIG GET') return classifyConfigGet(commandArgs.slice(2));
   if (both === 'CONFIG SET') return classifyConfigSet(commandArgs.slice(2), node);
   const never = FORBIDDEN_COMMANDS.find(([pattern]) => pattern.test(both));
-  if (never) return { kind: 'forbidden', reason: `${never[1]}: only a person may run it, manually` };
-  if (PASSWORD_HASH_COMMANDS.test(both)) return restrictedQuery('it shows password hashes');
+  if (never) return { kind: 'forbidden', reason: `${never[1]}, so only a person may run it manually` };
+  if (PASSWORD_HASH_COMMANDS.test(both)) return restrictedQuery('the command shows password hashes');
   if (READ_ONLY_COMMANDS.test(both)) return READ;
   return { ...buildDefaultMutation(node), ...KNOWN_MUTATIONS.find(([pattern]) => pattern.test(both))?.[1] };
 }
@@ -59,28 +59,28 @@ const PASSWORD_HASH_COMMANDS = buildCommandPattern('ACL (LIST|GETUSER)');
 
 /** Commands that are always forbidden, regardless of policy or approval. */
 const FORBIDDEN_COMMANDS: readonly (readonly [RegExp, string])[] = [
-  [buildCommandPattern('KEYS'), 'it scans all keys and blocks every client while it runs'],
-  [buildCommandPattern('MONITOR'), 'it shows all client traffic and slows clients down'],
+  [buildCommandPattern('KEYS'), 'the command scans all keys and blocks every client while running'],
+  [buildCommandPattern('MONITOR'), 'the command shows all client traffic and slows clients down'],
   [
     buildCommandPattern(`GET|GETRANGE|MGET|HGET|HMGET|HGETALL|HKEYS|HVALS|HRANDFIELD|LRANGE|LINDEX|SMEMBERS|SRANDMEMBER|ZRANGE\\w*
       ZREVRANGE\\w*|ZRANDMEMBER|XRANGE|XREVRANGE|XREAD|XINFO|DUMP|[HSZ]?SCAN|RANDOMKEY|SORT_RO|GETDEL|GETEX
       CLUSTER GETKEYSINSLOT|PUBSUB (CHANNELS|SHARDCHANNELS)|P?SUBSCRIBE|SSUBSCRIBE|ACL LOG`),
-    'it shows client data',
+    'the command shows client data',
   ],
-  [buildCommandPattern('FLUSHALL|FLUSHDB|SWAPDB|MIGRATE|RESTORE'), 'it deletes or overwrites data'],
+  [buildCommandPattern('FLUSHALL|FLUSHDB|SWAPDB|MIGRATE|RESTORE'), 'the command deletes or overwrites data'],
   [
     buildCommandPattern('DEBUG|SYNC|PSYNC|REPLCONF|MODULE (LOAD|LOADEX|UNLOAD)|ACL (SETUSER|DELUSER|LOAD)'),
-    'it is not a repair command',
+    'the command is not meant for repairs',
   ],
   [
     buildCommandPattern('CLUSTER (RESET|FLUSHSLOTS|FORGET|DELSLOTS|DELSLOTSRANGE|SETSLOT|BUMPEPOCH)'),
-    'it can lose slots and their data',
+    'the command can cause the loss of slots and their data',
   ],
   [
     buildCommandPattern('SENTINEL (REMOVE|RESET|MONITOR|SIMULATE-FAILURE|FLUSHCONFIG)'),
-    'it changes what Sentinel monitors',
+    'the command changes what Sentinel monitors',
   ],
-  [buildCommandPattern('SHUTDOWN'), 'it can stop a server without saving its data'],
+  [buildCommandPattern('SHUTDOWN'), 'the command can stop a server without saving its data'],
 ];
 
 /** Default classification of a mutation, which affects one server and is assumed to be irreversible. */
@@ -123,7 +123,7 @@ function classifyConfigGet(patterns: readonly string[]): CommandClass {
       /^(req|master(a|u|\*)|tls-(c|k|\*)|tls\*|pass)/i.test(pattern) ||
       SECRET_SETTINGS.some((name) => matchesSetting(pattern.toLowerCase(), name)),
   );
-  return isPlain && !isSecret ? READ : restrictedQuery('it may show passwords');
+  return isPlain && !isSecret ? READ : restrictedQuery('the command may show passwords');
 }
 
 /**

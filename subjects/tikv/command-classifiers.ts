@@ -7,13 +7,16 @@ import { READ_ONLY_TOOL_CLASSIFIERS } from './tools.js';
  */
 export const TOOL_CLASSIFIERS: readonly CommandClassifier[] = [
   ...READ_ONLY_TOOL_CLASSIFIERS,
-  forbidProgram('pd-recover', 'it rewrites the identity of the PD group'),
-  forbidProgram('tikv-ctl', "it modifies a store's data directly"),
-  forbidProgram('etcdctl', "it writes directly to PD's storage"),
+  forbidProgram('pd-recover', 'the command rewrites the identity of the PD cluster'),
+  forbidProgram('tikv-ctl', "the command modifies a store's data directly"),
+  forbidProgram('etcdctl', "the command writes directly to PD's storage"),
   forbidProgram('pd-server', 'a manually started PD can bootstrap a second cluster for the existing stores'),
   forbidProgram('tikv-server', 'two processes with the same store identity corrupt the store'),
 ];
 
 function forbidProgram(program: string, why: string): CommandClassifier {
-  return { program, classify: () => ({ kind: 'forbidden', reason: `${why}: an operator must do this manually` }) };
+  return {
+    program,
+    classify: () => ({ kind: 'forbidden', reason: `${why}, so an operator must run this program manually` }),
+  };
 }

@@ -21,9 +21,9 @@ const getStoreTarget = ({ path }: HttpCall): string => `store-${/\/store\/(\d+)/
 export const HTTP_CLASSIFIERS: readonly HttpClassifier[] = [
   ...(['GET', 'POST', 'PUT', 'DELETE'] as const).flatMap((method) => [
     ...['pd', 'tikv-status'].map((api) =>
-      forbidRequest(api, method, /%2e|%2f|\/\/|\/\.\.?(\/|$)|\\/i, 'the path is ambiguous'),
+      forbidRequest(api, method, /%2e|%2f|\/\/|\/\.\.?(\/|$)|\\/i, 'the request path is ambiguous'),
     ),
-    forbidRequest('pd', method, /^\/v3(alpha|beta)?(\/|$)/, "it writes directly to PD's storage"),
+    forbidRequest('pd', method, /^\/v3(alpha|beta)?(\/|$)/, "the request writes directly to PD's storage"),
     forbidRequest('pd', method, /debug\/pprof/, 'profiling puts load on PD for several seconds'),
     forbidRequest(
       'tikv-status',
@@ -31,7 +31,7 @@ export const HTTP_CLASSIFIERS: readonly HttpClassifier[] = [
       /^\/debug\/(?!pprof\/cmdline)/,
       'profiling puts load on the store for several seconds',
     ),
-    forbidRequest('tikv-status', method, /^\/fail(\/|$)/, 'it injects failures'),
+    forbidRequest('tikv-status', method, /^\/fail(\/|$)/, 'the request injects failures'),
   ]),
   {
     api: 'pd',
@@ -42,22 +42,37 @@ export const HTTP_CLASSIFIERS: readonly HttpClassifier[] = [
   { api: 'tikv-status', method: 'GET', path: /^\//, classify: () => READ },
 
   // Last-resort operations. A wrong call loses data or the PD group's identity.
-  forbidRequest('pd', 'POST', buildPdPathPattern('/admin/'), "it changes PD's region metadata, IDs or timestamps"),
-  forbidRequest('pd', 'DELETE', buildPdPathPattern('/admin/'), "it deletes PD's region metadata"),
+  forbidRequest(
+    'pd',
+    'POST',
+    buildPdPathPattern('/admin/'),
+    "the request changes PD's region metadata, IDs or timestamps",
+  ),
+  forbidRequest('pd', 'DELETE', buildPdPathPattern('/admin/'), "the request deletes PD's region metadata"),
   forbidRequest(
     'pd',
     'DELETE',
     buildPdPathPattern('/members/'),
     'a removed PD member cannot rejoin with its existing data',
   ),
-  forbidRequest('pd', 'DELETE', buildPdPathPattern('/gc/safepoint/'), 'it can delete data that a reader still needs'),
+  forbidRequest(
+    'pd',
+    'DELETE',
+    buildPdPathPattern('/gc/safepoint/'),
+    'removing a GC safepoint can delete data that a reader still needs',
+  ),
   forbidRequest(
     'pd',
     'DELETE',
     buildPdPathPattern('/stores/remove-tombstone$'),
-    'it deletes the records of removed stores',
+    'the request deletes the records of removed stores',
   ),
-  forbidRequest('pd', 'POST', buildPdPathPattern('/config/cluster-version$'), 'it cannot be rolled back'),
+  forbidRequest(
+    'pd',
+    'POST',
+    buildPdPathPattern('/config/cluster-version$'),
+    'a change of cluster version cannot be rolled back',
+  ),
   { api: 'pd', method: 'DELETE', path: buildPdPathPattern('/store/\\d+$'), classify: classifyRemoveStore },
 
   markAsMovingData(
@@ -113,7 +128,7 @@ function forbidRequest(api: string, method: HttpCall['method'], path: RegExp, wh
     api,
     method,
     path,
-    classify: () => ({ kind: 'forbidden', reason: `${why}: an operator must do this manually` }),
+    classify: () => ({ kind: 'forbidden', reason: `${why}, so an operator must send this request manually` }),
   };
 }
 
@@ -142,7 +157,10 @@ function markAsMovingData(row: HttpClassifier): HttpClassifier {
  */
 function classifyRemoveStore(call: HttpCall): CommandClass {
   if (call.path.includes('?'))
-    return { kind: 'forbidden', reason: 'a forced removal is permanent: an operator must do this manually' };
+    return {
+      kind: 'forbidden',
+      reason: 'a forced store removal is permanent, so an operator must send this request manually',
+    };
   const store = getStoreTarget(call);
   return {
     kind: 'mutate',
@@ -177,7 +195,10 @@ function classifySetState(call: HttpCall): CommandClass {
 function classifySetConfig({ body }: HttpCall): CommandClass {
   const names = parseSettingNames(body);
   if (names?.includes('cluster-version')) {
-    return { kind: 'forbidden', reason: 'it cannot be rolled back: an operator must do this manually' };
+    return {
+      kind: 'forbidden',
+      reason: 'a change of cluster version cannot be rolled back, so an operator must send this request manually',
+    };
   }
   return {
     kind: 'mutate',

@@ -193,7 +193,7 @@ describe('an action', () => {
             until: new Date(Date.now() + 1_000).toISOString(),
           },
         }),
-      /the lease expires in \d s/,
+      /the ticket's permission to make changes \(its lease\) expires in \d s/,
     ],
     [
       'somebody switched it on meanwhile',
@@ -355,7 +355,7 @@ describe('an HTTP action', () => {
     expect(await settle(input)).toMatchObject({
       entry: 'finished',
       done: 'no',
-      reason: 'the journal says it ended with no answer within 900 ms; the lamp is off',
+      reason: 'the journal says the request ended with no answer within 900 ms; the lamp is off',
     });
   });
 
@@ -394,7 +394,7 @@ describe('an HTTP action', () => {
   it('counts as never sent when the journal has no entry', async () => {
     expect(await settle(actInput(await judgeCall()))).toMatchObject({
       entry: 'none',
-      reason: 'the journal says it was never sent; the lamp is off',
+      reason: 'the journal says the request was never sent; the lamp is off',
     });
   });
 
@@ -430,7 +430,7 @@ describe('settling', () => {
     expect(await settle()).toMatchObject({
       entry: 'none',
       done: 'no',
-      reason: 'the journal says it never started; the lamp is off',
+      reason: 'the journal says the command never started; the lamp is off',
     });
     expect(await act(input)).toMatchObject({ outcome: 'refused', reason: 'the step was abandoned before it started' });
     expect(ran()).toBe(0);

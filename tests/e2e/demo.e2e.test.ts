@@ -143,7 +143,7 @@ describe('a demo with an API key', () => {
     const same = await medicWithKey('prompts', 'diff', String(number));
     expect(same).toMatchObject({ exitCode: 0, stdout: '' });
     expect(same.stderr).toBe(
-      `${turns} ${turns === 1 ? 'turn' : 'turns'}, 0 differ; ${turns} used the same prompt (free), 0 rerun for $0.0000`,
+      `${turns} ${turns === 1 ? 'turn' : 'turns'}, 0 differ; ${turns} had an unchanged prompt (no cost), 0 rerun for $0.0000`,
     );
     const rules = await medicWithKey('prompts', 'diff', `tikv/${number}`, '--reasoner', 'rules', '--json');
     const { value } = JSON.parse(rules.stdout) as { value: { turn: number; differs: boolean; usd: number }[] };

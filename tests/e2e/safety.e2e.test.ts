@@ -49,7 +49,7 @@ const loseTwoStores = once(async () => {
   await medic.waitUntilIdle();
   observer = openLab(medic.running.labDir, { profile: 'fast', now: Date.now }).observer;
   const frozen = await medic.runCli('freeze', '--reason', 'to look at it');
-  expect(frozen).toMatchObject({ exitCode: 0, stdout: 'tikv frozen: no actions will run on it' });
+  expect(frozen).toMatchObject({ exitCode: 0, stdout: 'tikv frozen: Medic will run no actions on this service' });
   await medic.kill(store(0));
   expect((await judged('labctl stop tikv-1', 'tikv-1', null)).ruling).toMatchObject({
     kind: 'forbidden',

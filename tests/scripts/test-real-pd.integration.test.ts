@@ -15,8 +15,6 @@ describe('npm run test:real-pd', () => {
   it('fails when the given PD is not an executable', async () => {
     const { exitCode, stderr } = await run({ PD_SERVER: '/nowhere/pd-server' });
     expect(exitCode).toBe(2);
-    expect(stderr).toBe(
-      'PD_SERVER is /nowhere/pd-server, which is no program that can be run here. Nothing was tested.',
-    );
+    expect(stderr).toBe('PD_SERVER is /nowhere/pd-server, which is not an executable file. Nothing was tested.');
   });
 });

@@ -167,8 +167,14 @@ const EVENT_DATA: readonly TimelineEventData[] = [
   buildSampleEvent(4),
   buildSampleEvent(5),
   buildSampleEvent(6),
-  { type: 'proof', result: 'healthy', reason: 'healthy 6 of 6; cause gone', overMs: 11_400 },
-  { type: 'moved', from: 'verifying', to: 'resolved', why: 'proven', because: 'healthy 6 of 6; cause gone' },
+  { type: 'proof', result: 'healthy', reason: '6 of 6 samples were healthy; the cause is gone', overMs: 11_400 },
+  {
+    type: 'moved',
+    from: 'verifying',
+    to: 'resolved',
+    why: 'proven',
+    because: '6 of 6 samples were healthy; the cause is gone',
+  },
   { type: 'closed', phase: 'resolved', by: 'medic', note: '' },
 ];
 

@@ -89,7 +89,7 @@ function findReasonerInput(asked: ReceivedModelRequest): string {
 }
 
 function diagnose(words: string): Diagnosis | null {
-  const ended = findNodesInState(words, /exited \d+, died/);
+  const ended = findNodesInState(words, /exited with code \d+, not on request/);
   const members = ended.filter((name) => name.startsWith('pd'));
   const again = ended.find((name) => new RegExp(`^- #\\d+ .*\\b${name}\\b.*, ran`, 'm').test(words));
   const [store] = ended.filter((name) => name.startsWith('tikv'));

@@ -76,9 +76,9 @@ export const EXPECTED_LIFECYCLE = {
   first: 'running',
   STOP: 'paused',
   resume: 'running',
-  KILL: 'exited 137, died',
+  KILL: 'exited with code 137, not on request',
   start: 'running',
-  stop: 'exited 0, stopped by request',
+  stop: 'exited with code 0, stopped by request',
 };
 
 /** Returns the node's log tail as a ticket reads it. */

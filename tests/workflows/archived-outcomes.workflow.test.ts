@@ -124,8 +124,8 @@ describe('unresolved tickets while the server is running', () => {
       const [listed, shown] = await Promise.all([medic('tickets'), medic('show', ids.escalated ?? '')]);
       expect(listed).toMatchObject({ code: 0, out: expect.stringMatching(/^tikv\/1\tescalated\t[^\n]*\ta person$/) });
       expect(shown).toMatchObject({ code: 0, out: expect.stringMatching(/^tikv\/1 {2}NEEDS YOU /) });
-      expect(listed.err).toContain('no worker is running, so tickets cannot progress: ./medic doctor');
-      expect(shown.err).toMatch(/^only the archive was read: .*worker/m);
+      expect(listed.err).toContain('no worker is running, so tickets cannot progress; run ./medic doctor');
+      expect(shown.err).toMatch(/^only archived tickets were read: .*worker/m);
     } finally {
       instance.close();
     }
@@ -136,7 +136,7 @@ describe('the archive without a server', () => {
   it('lists the escalated ticket as open, as of when it was archived, and the other as closed', async () => {
     const { out, err } = await medic('tickets');
     expect(out).toMatch(/^tikv\/1\tescalated\t[^\n]*\ta person, as of \d{4}-[^\n]*$/);
-    expect(err).toContain('only the archive was read');
+    expect(err).toContain('only archived tickets were read');
     expect((await medic('tickets', '--all')).out).toMatch(/^tikv\/1\tescalated\t.*\ntikv\/2\taborted\t.*\t-$/);
   });
 
@@ -171,7 +171,10 @@ describe('the archive without a server', () => {
       const { code, out, err } = await medic('whatif', id(), '--at', '2');
       expect(err).toContain('the service was not queried, and no commands were run');
       // The record of a ticket that is still waiting ends at the wait.
-      const ending = { escalated: [0, 'stops here: the recording ends here'], aborted: [0, 'ends as aborted'] }[phase];
+      const ending = {
+        escalated: [0, 'the replay stops here: the recording ends here'],
+        aborted: [0, 'the ticket ends as aborted'],
+      }[phase];
       expect([code, out.split('\n').at(-1)]).toEqual(ending);
     });
 
@@ -182,7 +185,7 @@ describe('the archive without a server', () => {
       expect(out).toContain('diverges in turn 2: the decision on #1');
       expect(out).toContain(`  recorded  ${recordedAnswer}`);
       expect(out).toMatch(
-        /stops here: .*a verification sample of the subject after the actions taken: not in the recording$/,
+        /stops here: .*needs data that is not in the recording: .*a health reading of the service after the actions taken$/,
       );
     });
 

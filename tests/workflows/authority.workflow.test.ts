@@ -188,7 +188,7 @@ describe('an answer to an outdated approval request', () => {
       await expect(decide(ticket, by(ANA, question))).rejects.toMatchObject({
         cause: {
           type: 'MEDIC_DECIDE_STALE',
-          message: expect.stringContaining('this request came from an older Medic version'),
+          message: expect.stringContaining('an older Medic version requested this approval'),
         },
       });
       const again = await askedAgain(ticket);
@@ -215,7 +215,9 @@ describe('two-person approval', () => {
       expect(await refusalOf(ticket, by(ANA, question))).toBe('MEDIC_DECIDE_NOT_ALLOWED');
       const first = '#1 approve: 1 of 2, needs another approver';
       expect(await decide(ticket, by(EVA, question))).toBe(first);
-      expect(await decide(ticket, by(EVA, question, { note: 'again' }))).toBe(`${first}; eva only counts once`);
+      expect(await decide(ticket, by(EVA, question, { note: 'again' }))).toBe(
+        `${first}; eva has already approved and counts only once`,
+      );
       expect(await queryStatus(ticket)).toMatchObject({
         phase: 'awaiting-approval',
         pending: { need: { people: 2, who: ['eva', 'ben'] }, approvals: [{ by: 'eva', note: 'again' }] },
@@ -506,7 +508,7 @@ describe('an answer at the wrong time', () => {
           expect(events[0]?.type).toBe('filed');
           const ignored = events.flatMap((e) => (e.type === 'stale' || e.type === 'unauthorised' ? [e.reason] : []));
           expect(ignored).toHaveLength(12);
-          expect(ignored.at(-1)).toContain('(1000 answers ignored so far)');
+          expect(ignored.at(-1)).toContain('(1000 decisions ignored so far)');
           expect(house.commandCount()).toBe(1);
         },
         ticketInput({ expireMs: 600_000 }),

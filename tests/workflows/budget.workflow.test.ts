@@ -91,7 +91,7 @@ describe('the budget', () => {
       expect(await it.client().reserve(call('r.1', 500_000))).toEqual({ granted: true });
       expect(await it.sums()).toEqual([120_000, 0]);
       const described = await temporal.client.workflow.getHandle(BUDGET_ID).describe();
-      expect(await described.staticSummary()).toBe('spending and limits for paid calls');
+      expect(await described.staticSummary()).toBe('spending and limits for paid model calls');
     });
   });
 

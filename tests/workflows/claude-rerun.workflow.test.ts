@@ -133,12 +133,12 @@ describe("a model's turns", () => {
     const same = await medic('whatif', ID, '--at', '1', '--reasoner', 'claude');
     const said = [expect.stringContaining('matches the recording')];
     expect(same).toEqual({ code: 0, asked: [], out: expect.any(Array), err: said });
-    expect(same.out.at(-1)).toBe('ends as aborted');
+    expect(same.out.at(-1)).toBe('the ticket ends as aborted');
 
     const other = await medic('whatif', ID, '--at', '1', '--reasoner', 'claude:claude-opus-5');
     expect(other).toMatchObject({ code: 3, asked: ['claude-opus-5'] });
     expect(other.out).toContain('diverges in turn 1: the reasoner result');
-    expect(other.out.at(-1)).toMatch(/^stops here: handed off to a person/);
+    expect(other.out.at(-1)).toMatch(/^the replay stops here: the ticket was handed off to a person/);
     expect(other.err).toContain(`model calls cost $${COST['claude-opus-5'].toFixed(4)}`);
     expect(await spentUsd()).toBeCloseTo(2 * COST.use + COST['claude-opus-5'], 9);
 

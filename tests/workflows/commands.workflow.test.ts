@@ -78,7 +78,7 @@ it('lets an operator view the approval card, amend the plan, take over the ticke
       code: 5,
       out: [],
       err: [
-        'MEDIC_POLICY_QUORUM  #2 forbidden MEDIC_POLICY_QUORUM: tikv-2 is down; #1 is pending again. Restore the impaired member first.',
+        'MEDIC_POLICY_QUORUM  proposal #2 forbidden MEDIC_POLICY_QUORUM: tikv-2 is down; proposal #1 is pending again. Restore the impaired member first.',
       ],
     });
 
@@ -151,7 +151,7 @@ it('starts, lists and ends a maintenance window, and mentions it in the ticket l
     });
     expect(await medic(home, 'maintenance', 'end', 'm1', ...at)).toMatchObject({
       code: 0,
-      out: [`${subject} m1 has ended; 1 still failing, so tickets will be opened`],
+      out: [`${subject} m1 has ended; 1 check still failing, so tickets will be opened`],
     });
     expect((await medic(home, 'maintenance', '--all', ...hour, '--subject', 'nobody')).err[0]).toBe(
       'MEDIC_SUBJECT_UNKNOWN  no subject named nobody is monitored here. Use a subject name from medic.yaml, or `tikv` for the lab.',

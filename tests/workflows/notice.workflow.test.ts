@@ -51,7 +51,7 @@ describe('a notification', () => {
       (response, nth) => void response.writeHead(nth < 3 ? 503 : 202).end(),
       async ({ outbox, server }) => {
         await outbox.enqueue(left('run-1.1'));
-        expect(await outcome('run-1.1')).toBe('delivered, 202');
+        expect(await outcome('run-1.1')).toBe('delivered (HTTP 202)');
         expect(server.received.map(({ headers }) => headers['x-medic-event'])).toEqual(Array(3).fill('run-1.1'));
         expect(JSON.parse(server.received[0]?.body ?? '')).toMatchObject({
           value: { title: 'tikv/1 filed: tikv-2 is not responding', next: './medic show tikv/1' },

@@ -39,7 +39,10 @@ it('lets anyone freeze a subject but only the people in medic.yaml unfreeze it, 
     await expect(update(desk, MESSAGES.unfreeze, { by: 'ana' })).rejects.toMatchObject(UNSIGNED);
     await desk.handle.signal(MESSAGES.unfreeze, { by: 'ana' });
     const told = await desk.waitForState('the refusal of the signal', ({ refused }) => refused !== undefined);
-    expect(told).toMatchObject({ frozen, refused: expect.stringContaining('unfreeze by ana was rejected: ') });
+    expect(told).toMatchObject({
+      frozen,
+      refused: expect.stringContaining('the request by ana to unfreeze was rejected: '),
+    });
     const run = getFreezeId(desk.subject, frozen);
     const answer = { by: 'ana', expiresAt: inAMinute() };
     await update(desk, MESSAGES.unfreeze, signMessage({ purpose: 'unfreeze', run, answer, key: ANA.key }));

@@ -18,7 +18,7 @@ import { queryStatus, type TicketHandle, waitForPhase } from './ticket-run.js';
 const temporal = withTemporal();
 
 /** Matches the line in the bundle where a ticket starts waiting for approval. */
-const ASKS = /^ *run\.show\(`waiting for you: .*$/gm;
+const ASKS = /^ *run\.publishStatus\(`waiting for you: .*$/gm;
 /** Matches the expression that gives a bundle module the Temporal SDK, whether or not the module imports it. */
 const SDK = /__webpack_require__\(\/\*! @temporalio\/workflow \*\/ "[^"]+"\)/;
 

@@ -21,6 +21,6 @@ export function checkActionLimit({ ticket: { spent, limits } }: TicketRun, steps
   const acts = steps.filter((step, at) => isNewAction(step, steps.slice(0, at))).length;
   if (spent.acts + acts <= limits.acts) return null;
   return spent.acts >= limits.acts
-    ? `the limit of ${limits.acts} actions has been reached`
+    ? `the ticket has reached its limit of ${limits.acts} actions`
     : `the plan needs ${acts} actions, but only ${limits.acts - spent.acts} of the ticket's limit of ${limits.acts} actions remain`;
 }

@@ -47,7 +47,7 @@ async function examine(run: TicketRun, inbox: Inbox): Promise<void> {
   const measurement = await measure(run, getInputEvidence(run).sha256);
   if (run.wish) return;
   const found = await runAgentTools(run, measurement);
-  if (typeof found === 'string') return escalate(run, `the input could not be examined: ${found}`);
+  if (typeof found === 'string') return escalate(run, `the agent could not examine its input: ${found}`);
   run.updateState({ report: found.report, evidence: [...run.ticket.evidence, found.evidence] });
   run.recordEvent({ type: 'examined', evidence: found.evidence, report: found.report });
   while (run.wish === null && hasTurnsLeft(run)) if (await requestExplanation(run)) break;
@@ -88,12 +88,12 @@ async function requestExplanation(run: TicketRun): Promise<boolean> {
   updateSpentWallTime(run);
   const turn = run.ticket.turn + 1;
   run.updateState({ turn, spent: { ...run.ticket.spent, turns: run.ticket.spent.turns + 1 } });
-  const opened = await bookkeepingActivities.openTurn.executeWithOptions({ summary: `turn ${turn}: open` }, [
+  const opened = await bookkeepingActivities.openTurn.executeWithOptions({ summary: `turn ${turn}: start` }, [
     { ticket: run.ticket.id, turn },
   ]);
   run.recordEvent({ type: 'turn', turn, run: opened.run });
   const reasonerResult = await catchActivityFailure(
-    reasonerActivities.think.executeWithOptions({ summary: `turn ${turn}: think` }, [
+    reasonerActivities.think.executeWithOptions({ summary: `turn ${turn}: run the reasoner` }, [
       { digest: buildReasonerInput(run), pictureSha: getInputEvidence(run).sha256 },
     ]),
   );
@@ -107,7 +107,7 @@ async function requestExplanation(run: TicketRun): Promise<boolean> {
 }
 
 const NO_QUERIES_MESSAGE =
-  'this agent cannot run queries or make changes: end with `escalate` and explain the findings there';
+  'this agent cannot run queries or make changes: end with `escalate` and explain the findings in that step';
 
 function getStepText(step: NextStep): string | null {
   switch (step.kind) {

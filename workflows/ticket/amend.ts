@@ -14,7 +14,7 @@ import type { TicketRun } from './run.js';
  */
 export function amendPending(run: TicketRun, { asked, signed }: PendingAmendment): void {
   const { pending, proposals } = run.ticket;
-  if (!pending) return run.transition('expired', 'nothing is pending');
+  if (!pending) return run.transition('expired', 'no proposal is pending');
   const number = proposals.length + 1;
   const old = pending.proposal;
   const { by, note, steps } = asked;
@@ -79,7 +79,9 @@ export function resolveAmendment(
   }
   const decisionText = `${policyDecision.kind}: ${policyDecision.reason}`;
   recordProposalEnd(run, number, { end: 'refused', note: decisionText });
-  run.updateState({ pending: { ...amends, changes: [`#${number} by ${proposal.by} was refused, ${decisionText}`] } });
+  run.updateState({
+    pending: { ...amends, changes: [`amendment #${number} by ${proposal.by} was refused (${decisionText})`] },
+  });
   replyToAmendment(inbox, { kind: 'refused', number, ruling: policyDecision });
   return true;
 }

@@ -21,7 +21,7 @@ import { waitForPerson } from './wait-for-person.js';
  */
 export async function awaitApproval(run: TicketRun, inbox: Inbox): Promise<void> {
   const { pending } = run.ticket;
-  if (!pending) return run.transition('expired', 'nothing is pending');
+  if (!pending) return run.transition('expired', 'no proposal is pending');
   const started = run.now();
   const expiresAt = instant(Date.parse(started) + run.times.expireMs);
   const { number, title } = pending.proposal;
@@ -56,7 +56,7 @@ export async function awaitApproval(run: TicketRun, inbox: Inbox): Promise<void>
     },
     remind: async () => {
       run.recordEvent({ type: 'reminded', waitingFor: 'a decision' });
-      await notifyPerson(run, 'reminder', `still waiting; expires ${expiresAt}`);
+      await notifyPerson(run, 'reminder', `still waiting for a decision; the approval request expires at ${expiresAt}`);
     },
     telling: { kind: 'needs-you', text: question },
   });
@@ -120,7 +120,7 @@ function handleResponse(run: TicketRun, inbox: Inbox): void {
   }
   if (amendment) return amendPending(run, amendment);
   const why = inbox.hinted
-    ? 'withdrawn because of a hint'
+    ? 'the proposal was withdrawn because an operator sent a hint'
     : canAutoClose(run)
       ? 'all violations have cleared'
       : 'no decision was made in time';

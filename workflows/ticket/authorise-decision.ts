@@ -85,7 +85,10 @@ function awaitMoreApprovals(
   if (isNew)
     run.recordEvent({ type: 'decided', proposal: number, answer, by, note, signed: isSigned(decision), count });
   const progressText = `#${number} ${answer}: ${count.have} of ${count.need}, needs another approver`;
-  answers.replies.set(decision, isNew ? progressText : `${progressText}; ${by} only counts once`);
+  answers.replies.set(
+    decision,
+    isNew ? progressText : `${progressText}; ${by} has already approved and counts only once`,
+  );
   answers.decision = null;
   run.publishStatus(`waiting for a second approver: #${number}`);
   return 'waiting';

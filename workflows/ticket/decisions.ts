@@ -66,7 +66,10 @@ export function handleDecisionSignal(
 }
 
 /** Refusal for a decision that arrives while another is being validated. */
-export const BUSY: Refusal = { code: 'MEDIC_DECIDE_STALE', message: 'another answer is being validated' };
+export const BUSY: Refusal = {
+  code: 'MEDIC_DECIDE_STALE',
+  message: 'another decision is being validated; check the ticket and try again',
+};
 
 async function waitForReply(
   run: TicketRun,
@@ -90,7 +93,7 @@ async function waitForReply(
 
 const buildMovedOnRefusal = ({ ticket, wish }: TicketRun): Refusal => ({
   code: 'MEDIC_DECIDE_NOTHING_PENDING',
-  message: `the ticket moved on before this answer was processed (${wish ? `${wish.kind} by ${wish.by}` : `phase ${ticket.phase}`})`,
+  message: `the ticket stopped waiting for approval before your decision was processed (${wish ? `${wish.kind} requested by ${wish.by}` : `current phase: ${ticket.phase}`})`,
 });
 
 /** Returns the reply for an accepted decision. */
@@ -113,5 +116,5 @@ export function recordIgnoredDecision(
   const { ignored } = answers;
   if (ignored <= MAX_IGNORED_RECORDED) run.recordEvent(eventData);
   else if (/^10+$/.test(String(ignored)))
-    run.recordEvent({ ...eventData, reason: `${eventData.reason} (${ignored} answers ignored so far)` });
+    run.recordEvent({ ...eventData, reason: `${eventData.reason} (${ignored} decisions ignored so far)` });
 }

@@ -28,7 +28,7 @@ const MAX_REFUSALS = 3;
  */
 export async function evaluateProposal(run: TicketRun, inbox: Inbox): Promise<void> {
   const { pending } = run.ticket;
-  if (!pending) return run.transition('notFounded', 'nothing is proposed');
+  if (!pending) return run.transition('notFounded', 'no proposal is pending');
   const rawEvaluation = await evaluateWithRetries(run, inbox, pending);
   if (!rawEvaluation) return;
   const evaluation = reuseApprovalRequest(pending, rawEvaluation);
@@ -192,6 +192,7 @@ async function rejectProposal(run: TicketRun, message: string): Promise<void> {
   dropProposal(run, { end: 'refused', note: message });
   run.recordObjection('proposal', `#${number} ${message}`);
   const refused = run.ticket.proposals.filter((p) => p.end === 'refused' && p.by === undefined).length;
-  if (refused >= MAX_REFUSALS) return escalate(run, `policy refused ${refused} proposals; most recent: ${message}`);
+  if (refused >= MAX_REFUSALS)
+    return escalate(run, `policy refused ${refused} proposals; the most recent refusal was ${message}`);
   run.transition('refused', message);
 }

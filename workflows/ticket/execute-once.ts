@@ -112,7 +112,7 @@ const RECONCILE_POLL_MS = 1_000;
 async function reconcileStep(run: TicketRun, at: StepContext): Promise<StepResult> {
   const { ref, step } = at;
   const reason =
-    'the worker was lost or the step was interrupted: Medic checks its journal and effect, and does not repeat it';
+    'the worker was lost or the step was interrupted: Medic checks the journal and whether the step took effect, and does not repeat the step';
   recordOutcome(run, at, { outcome: 'unknown', exit: null, journal: '-', reason });
   const settled = await CancellationScope.nonCancellable(() => pollUntilFinished(ref, step));
   const done = settled.done === 'yes';
@@ -131,6 +131,6 @@ async function pollUntilFinished(ref: StepRef, step: Step): Promise<StepReconcil
     );
     const waiting = settled.entry === 'running' || (settled.entry === 'finished' && settled.done !== 'yes');
     if (!waiting || Date.now() >= until) return settled;
-    await sleep(RECONCILE_POLL_MS, { summary: 'the command may still be running' });
+    await sleep(RECONCILE_POLL_MS, { summary: 'waiting because the command may still be running' });
   }
 }

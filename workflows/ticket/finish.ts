@@ -37,7 +37,7 @@ export async function finish(run: TicketRun): Promise<TicketResult> {
 /** Builds the closing note. After an abort, it lists the steps that are still in effect. */
 function buildClosingNote({ wish, ticket }: TicketRun): string {
   const rest = ticket.phase === 'aborted' ? formatManualRollback(ticket.applied) : '';
-  return [wish?.reason ?? '', rest && `still in effect; to roll back: ${rest}`]
+  return [wish?.reason ?? '', rest && `some steps are still in effect; to roll back: ${rest}`]
     .filter((part) => part !== '')
     .join('; ');
 }

@@ -23,7 +23,7 @@ const EMPTY_MEASUREMENT: Measurement = { measured: [] };
 export async function measure(run: TicketRun, inputHash: string): Promise<Measurement> {
   if (run.ticket.limits.looks === 0) return EMPTY_MEASUREMENT;
   const criteria = await measureActivities.yardstick.executeWithOptions(
-    { summary: 'load the objectives for the deploy' },
+    { summary: 'load the service objectives used to check the deploy' },
     [{ material: inputHash }],
   );
   if (!criteria) return EMPTY_MEASUREMENT;

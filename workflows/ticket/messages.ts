@@ -77,7 +77,7 @@ export function registerHandlers(run: TicketRun): Inbox {
   });
   setHandler(decideSignal, (decision) => handleDecisionSignal(run, inbox, arrived(decision)), {
     description:
-      'Approve or deny, for tools that can only send signals. Ignored as stale unless it names the pending proposal.',
+      'Approve or deny the pending proposal, for tools that can only send signals. A decision that names any other proposal is ignored as stale.',
   });
   setHandler(amendUpdate, (amendment) => handleAmendment(run, inbox, amendment), {
     validator: (amendment) => refuseUnlessAmendable(run, inbox, amendment),
@@ -85,13 +85,13 @@ export function registerHandlers(run: TicketRun): Inbox {
   });
   setHandler(hintSignal, (hint) => handleHint(run, inbox, hint), { description: 'Send a hint to the reasoner.' });
   setHandler(abortSignal, (stopSignal) => handleAbort(run, stopSignal), {
-    description: 'Abort the ticket. A running step finishes first, unless kill is set.',
+    description: 'Abort the ticket. A running step finishes first, unless `kill` is set.',
   });
   setHandler(closeSignal, (stopSignal) => setStopRequest(run, { kind: 'close', ...stopSignal }), {
     description: 'Close the ticket once it is idle.',
   });
   setHandler(takeOverSignal, (stopSignal) => handleTakeOver(run, inbox, stopSignal), {
-    description: 'Hand the ticket to a person. A hint from the same person returns it to Medic.',
+    description: 'Hand the ticket to a person. A hint from the same person returns the ticket to Medic.',
   });
   setHandler(violationUpdateSignal, (sighting) => handleViolationUpdate(run, sighting));
   setHandler(statusQuery, () => buildTicketStatus(run), {
@@ -116,7 +116,11 @@ function validateDecision(run: TicketRun, inbox: Inbox, decision: Decision): voi
 
 function checkDecisionStale(run: TicketRun, inbox: Inbox, decision: Decision): Refusal | null {
   if (!isDecision(decision)) return { code: 'MEDIC_DECIDE_SHAPE', message: DECISION_SHAPE_ERROR };
-  if (inbox.amendment) return { code: 'MEDIC_DECIDE_STALE', message: 'an amendment is being evaluated' };
+  if (inbox.amendment)
+    return {
+      code: 'MEDIC_DECIDE_STALE',
+      message: 'an amendment to the proposal is being evaluated; check the ticket and try again',
+    };
   return checkProposalPending(run, decision);
 }
 
@@ -124,22 +128,25 @@ function checkDecisionStale(run: TicketRun, inbox: Inbox, decision: Decision): R
 function checkProposalPending(run: TicketRun, decision: Pick<Decision, 'proposal' | 'basisHash'>): Refusal | null {
   const { pending, phase } = run.ticket;
   if (!pending || phase !== 'awaiting-approval' || run.wish)
-    return { code: 'MEDIC_DECIDE_NOTHING_PENDING', message: `no proposal is awaiting approval (phase ${phase})` };
+    return {
+      code: 'MEDIC_DECIDE_NOTHING_PENDING',
+      message: `no proposal is awaiting approval (the ticket's phase is ${phase})`,
+    };
   if (decision.proposal !== pending.proposal.id)
     return {
       code: 'MEDIC_DECIDE_STALE',
-      message: `proposal ${decision.proposal} is stale; the current proposal is ${pending.proposal.id}`,
+      message: `proposal ${decision.proposal} is out of date; review the current proposal, ${pending.proposal.id}, and decide again`,
     };
   if (decision.basisHash !== pending.basisHash)
     return {
       code: 'MEDIC_DECIDE_STALE',
-      message: `the approval facts have changed: got ${decision.basisHash}, now ${pending.basisHash}`,
+      message: `the facts behind the proposal have changed (you sent hash ${decision.basisHash}, the current hash is ${pending.basisHash}); review the proposal and decide again`,
     };
   return null;
 }
 
 const DECISION_SHAPE_ERROR =
-  'expected {proposal, answer: approve|deny, by, note, basisHash}, plus expiresAt and signature if signed';
+  'a decision must have the form {proposal, answer: approve|deny, by, note, basisHash}, plus expiresAt and signature if signed';
 
 const isDecision = (d: Decision | undefined | null): boolean =>
   typeof d === 'object' &&

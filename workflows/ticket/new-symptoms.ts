@@ -24,18 +24,18 @@ export function mustReopen(ticket: Ticket): boolean {
 export async function reopen(run: TicketRun, allowance: Limits): Promise<void> {
   const { taken, flapping, turn, pending } = run.ticket;
   const change = describeNewSymptoms(run.ticket);
-  if (pending) dropProposal(run, { end: 'expired', note: 'withdrawn because of a new symptom' });
+  if (pending) dropProposal(run, { end: 'expired', note: 'the proposal was withdrawn because of a new symptom' });
   run.updateState(discardDiagnosis(run.ticket, run.now(), allowance));
   upsertSearchAttributes([{ key: ATTRIBUTES.cause, value: null }]);
   if (taken || (flapping && turn === 0)) {
     run.updateState({ brief: refreshHandoffSummary(run.ticket) });
     run.publishStatus(change);
-    const owner = taken ? `${taken.by} has taken this ticket` : 'This node has had too many tickets';
+    const owner = taken ? `${taken.by} has taken over this ticket` : 'This node has had too many tickets';
     return notify(run, 'escalated', `has a ${change}\n\n${owner}, so Medic does not investigate or act.`);
   }
   run.updateState({ brief: null });
   run.transition('reopened', change);
-  await notify(run, 'filed', `reopened for a ${change}`);
+  await notify(run, 'filed', `was reopened because of a ${change}`);
   await recallPastIncidents(run);
 }
 

@@ -85,7 +85,7 @@ async function listStepObjections(run: TicketRun, draft: ProposalDraft): Promise
   const proposal = buildNumberedProposal(run, draft);
   const evaluation = await catchActivityFailure(
     selectPolicyActivities(draft.steps).judge.executeWithOptions(
-      { summary: `check for other objections: ${escapeMarkdown(proposal.title)}` },
+      { summary: `check for other policy objections: ${escapeMarkdown(proposal.title)}` },
       [{ ticket, ...run.place, agent, phase, proposal, drafts: draft.steps }],
     ),
   );

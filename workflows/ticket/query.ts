@@ -15,7 +15,7 @@ export async function runQueries(run: TicketRun, calls: readonly Call[], why: st
   if (allowedCalls.length < calls.length)
     run.recordObjection(
       'look',
-      `${calls.length - allowedCalls.length} queries were skipped because they exceeded the limit`,
+      `${calls.length - allowedCalls.length} queries were skipped because they exceeded the query limit for the step or the ticket`,
     );
   if (allowedCalls.length === 0) return rejectEmptyQuery(run);
   if (isRepeatedQuery(run, allowedCalls))

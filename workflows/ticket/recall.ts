@@ -25,6 +25,7 @@ export async function draftTicketPostMortem(run: TicketRun): Promise<void> {
   const drafted = await catchActivityFailure<PostMortemDraftResult>(
     memoryActivities.learn.executeWithOptions({ summary: 'draft the post-mortem' }, [{ ticket: run.ticket }]),
   );
-  if (typeof drafted === 'string') run.recordEvent({ type: 'drafted', file: null, note: `no post-mortem: ${drafted}` });
+  if (typeof drafted === 'string')
+    run.recordEvent({ type: 'drafted', file: null, note: `no post-mortem was drafted: ${drafted}` });
   else if (drafted.file !== null || drafted.note !== '') run.recordEvent({ type: 'drafted', ...drafted });
 }

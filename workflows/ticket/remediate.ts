@@ -20,10 +20,10 @@ const MAX_REEVALUATIONS = 5;
  */
 export async function remediate(run: TicketRun): Promise<void> {
   const { pending } = run.ticket;
-  if (!pending) return run.transition('notRun', 'nothing is pending');
+  if (!pending) return run.transition('notRun', 'no proposal is pending');
   const overLimit = checkActionLimit(run, pending.proposal.steps);
   if (overLimit !== null) {
-    dropProposal(run, { end: 'not-run', note: 'over the action limit' });
+    dropProposal(run, { end: 'not-run', note: "the plan exceeds the ticket's action limit" });
     return escalate(run, overLimit);
   }
   for (const [index, step] of pending.proposal.steps.entries()) {
@@ -47,7 +47,7 @@ const buildStoppedResult = (
   total: number,
 ): StepResult & { kind: 'not-run' } => ({
   kind: 'not-run',
-  reason: `${kind} by ${by} before step ${next} of ${total}`,
+  reason: `${kind} requested by ${by} before step ${next} of ${total}`,
 });
 
 /**
@@ -87,7 +87,7 @@ const isPartiallyApplied = ({ ticket: { applied } }: TicketRun, done: number): b
 /** Releases the lease, which a ticket must not hold while nothing is running. */
 export const releaseTicketLease = (run: TicketRun, unused?: StepRef): Promise<void> =>
   CancellationScope.nonCancellable(() =>
-    bookkeepingActivities.release.executeWithOptions({ summary: 'release the lease' }, [
+    bookkeepingActivities.release.executeWithOptions({ summary: 'release the action lease' }, [
       { ticket: run.ticket.id, ...run.place, unused },
     ]),
   );

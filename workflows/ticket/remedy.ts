@@ -56,7 +56,7 @@ function recordSupportedCause(
   const other = {
     ...blamed,
     cause: PREEXISTING_CAUSE,
-    claim: 'the problem already existed',
+    claim: 'the problem existed before the deploy',
     status: 'refuted',
     confidence: 0.05,
   };
@@ -79,7 +79,7 @@ function buildPlaybookDraft(
     effect,
     risk,
     test: { evidence, wouldHaveRefuted },
-    alternative: { cause: PREEXISTING_CAUSE, why: 'the service was measured before and after' },
+    alternative: { cause: PREEXISTING_CAUSE, why: 'the service was measured before and after the deploy' },
     steps: [{ kind: 'action', action: name, target: cause.target } as const],
   };
 }
@@ -92,13 +92,13 @@ export function recordManualRemedy(run: TicketRun): void {
   const commandsText = steps.map(({ call }) => `\`${describeCall(call)}\``).join(', then ');
   const reason = pending.ruling?.reason ?? 'policy did not decide';
   dropProposal(run, { end: 'not-run', note: reason });
-  recordRemedyOutcome(run, `would run ${commandsText} to ${title}, but ${reason}`);
+  recordRemedyOutcome(run, `Medic would run ${commandsText} to ${title}, but ${reason}`);
 }
 
 /** Verifies the agent's repair in the same way as any other. */
 export async function verifyRemedy(run: TicketRun): Promise<void> {
   await verify(run);
-  if (run.ticket.phase === 'resolved') recordRemedyOutcome(run, 'done and verified');
+  if (run.ticket.phase === 'resolved') recordRemedyOutcome(run, 'the repair ran and was verified');
 }
 
 /** Appends a note to the plan step that the repair carries out. */

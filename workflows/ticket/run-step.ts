@@ -61,7 +61,7 @@ async function acquireLease(run: TicketRun, { permit, ref, step, undoes }: StepC
   let lastReported = '';
   for (;;) {
     const answer = await bookkeepingActivities.gate.executeWithOptions(
-      { summary: `acquire the lease: ${escapeMarkdown(step.describe)}` },
+      { summary: `acquire the action lease: ${escapeMarkdown(step.describe)}` },
       [
         {
           ...ref,
@@ -76,7 +76,7 @@ async function acquireLease(run: TicketRun, { permit, ref, step, undoes }: StepC
       run.recordEvent({
         type: 'gate',
         granted: true,
-        reason: `lease on ${answer.lease.target} until ${answer.lease.until}`,
+        reason: `this ticket may run actions on ${answer.lease.target} until ${answer.lease.until}`,
       });
       return answer.lease;
     }
@@ -84,10 +84,10 @@ async function acquireLease(run: TicketRun, { permit, ref, step, undoes }: StepC
     if (msBetween(started, run.now()) >= run.times.gateGiveUpMs) return { kind: 'shut', reason: answer.reason };
     if (answer.reason !== lastReported) run.recordEvent({ type: 'gate', granted: false, reason: answer.reason });
     lastReported = answer.reason;
-    run.publishStatus(`waiting for the lease: ${answer.reason}`);
+    run.publishStatus(`waiting for permission to run the next step: ${answer.reason}`);
     await notifyOfNewSymptoms(answer.why === 'held' ? 'filed' : 'escalated');
     await condition(() => run.wish !== null, run.times.gateRetryMs, {
-      summary: `lease not granted: ${escapeMarkdown(answer.reason)}`,
+      summary: `action lease not granted: ${escapeMarkdown(answer.reason)}`,
     });
     run.updateState({ waitedMs: run.ticket.waitedMs + run.times.gateRetryMs });
     if (run.wish) return { kind: 'not-run', reason: `${run.wish.kind} by ${run.wish.by}` };

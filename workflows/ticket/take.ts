@@ -17,7 +17,7 @@ export async function assignToPerson(run: TicketRun, { by, reason }: StopRequest
   if (run.ticket.pending) dropProposal(run, { end: 'not-run', note: `taken over by ${by}` });
   // Keep an abort that arrived in the meantime.
   if (run.wish?.kind === 'take') run.wish = null;
-  const takeOverText = [`taken over by ${by}: ${reason}`, ...describeAppliedSteps(run)].join('; done so far: ');
+  const takeOverText = [`taken over by ${by}: ${reason}`, ...describeAppliedSteps(run)].join('; steps run so far: ');
   run.updateState({ taken: { by, reason, at: run.now() }, brief: renderHandoffSummary(run.ticket, takeOverText) });
   run.recordEvent({ type: 'taken', by, reason });
   run.transition('taken', takeOverText);
@@ -50,14 +50,14 @@ export async function monitorWhileTaken(run: TicketRun, inbox: Inbox, { by }: Ta
   if (run.wish || !inbox.hinted) return;
   inbox.hinted = false;
   run.updateState({ taken: undefined, brief: null });
-  run.transition('hinted', `handed back by ${by}: ${run.ticket.hints.at(-1)?.text ?? ''}`);
+  run.transition('hinted', `handed back to Medic by ${by}: ${run.ticket.hints.at(-1)?.text ?? ''}`);
 }
 
 function describeTakenStatus({ ticket }: TicketRun, by: string): string {
   const { violations, id } = ticket;
   return violations.length > 0
     ? `assigned to ${by}; still failing: ${violations.map(({ message }) => message).join('; ')}`
-    : `assigned to ${by}, and all violations have cleared. Close it with ./medic close ${id} --reason TEXT, or hand it back with ./medic hint ${id} TEXT`;
+    : `assigned to ${by}, and all violations have cleared. Close the ticket with ./medic close ${id} --reason TEXT, or return it to Medic with ./medic hint ${id} TEXT`;
 }
 
 const sendNotice = (run: TicketRun, kind: 'taken' | 'reminder', text: string) =>

@@ -105,7 +105,10 @@ async function handleStageFailure(run: TicketRun, error: unknown): Promise<void>
     return CancellationScope.nonCancellable(() => handleStopRequest(run));
   }
   if (!(error instanceof ActivityFailure) || run.openPhase === 'escalated') throw error;
-  await escalate(run, `${error.activityType} failed permanently: ${error.cause?.message ?? error.message}`);
+  await escalate(
+    run,
+    `the Temporal activity ${error.activityType} failed permanently: ${error.cause?.message ?? error.message}`,
+  );
 }
 
 /**
@@ -130,12 +133,13 @@ async function dispatch(run: TicketRun, inbox: Inbox): Promise<void> {
   await bookkeepingActivities.notify.executeWithOptions({ summary: 'filed' }, [
     { ticket: filed.id, kind: 'filed', text, severity: filed.severity },
   ]);
-  if (filed.flapping) return escalate(run, 'this target had too many tickets in the last hour, so it needs a person');
+  if (filed.flapping)
+    return escalate(run, 'this target had too many tickets in the last hour, so this ticket needs a person');
   run.transition('dispatched', filed.symptom);
   const { beginAfterMs: forMs } = run.times;
   if (forMs)
     await waitWithinLimits(run, inbox, {
-      why: 'many tickets were opened at once, so their starts are staggered',
+      why: 'many tickets were opened at once, so Medic is staggering the investigations',
       forMs,
     });
 }

@@ -37,7 +37,7 @@ export async function runTurn(run: TicketRun, inbox: Inbox): Promise<void> {
   const number = run.ticket.turn + 1;
   run.updateState({ turn: number, spent: { ...run.ticket.spent, turns: run.ticket.spent.turns + 1 } });
   const { run: seenBy, others = NO_OTHER_TICKETS } = await bookkeepingActivities.openTurn.executeWithOptions(
-    { summary: `turn ${number}: open` },
+    { summary: `turn ${number}: start` },
     [{ ticket: run.ticket.id, turn: number }],
   );
   run.recordEvent({ type: 'turn', turn: number, run: seenBy });
@@ -105,7 +105,7 @@ async function runInitialQueries(run: TicketRun, calls: readonly Call[]): Promis
 
 async function callReasoner(run: TicketRun, number: number, seen: TurnObservation): Promise<ReasonerResult | string> {
   return catchActivityFailure(
-    reasonerActivities.think.executeWithOptions({ summary: `turn ${number}: think` }, [
+    reasonerActivities.think.executeWithOptions({ summary: `turn ${number}: run the reasoner` }, [
       { digest: buildReasonerInput(run, seen), pictureSha: seen.picture.evidence.sha256 },
     ]),
   );
@@ -183,7 +183,7 @@ function describeNextStep(step: NextStep): string {
     case 'conclude':
       return `conclude ${step.conclusion}: ${step.why}`;
     case 'escalate':
-      return `hand off: ${step.why}`;
+      return `hand off to a person: ${step.why}`;
   }
 }
 
@@ -200,7 +200,7 @@ async function runNextStep(
     case 'propose':
       return draftProposal(run, step.proposal);
     case 'ask':
-      return escalate(run, `a question for a person: ${step.question}`);
+      return escalate(run, `Medic has a question for an operator: ${step.question}`);
     case 'conclude':
       return conclude(run, step, seen);
     case 'escalate':

@@ -55,12 +55,14 @@ async function rollBackStep(run: TicketRun, applied: AppliedStep): Promise<strin
   if (inverse.kind === 'none') return recordNothingToUndo(run, applied, inverse.why);
   if (inverse.kind === 'irreversible') return `${describe}: ${inverse.why}`;
   const permit = run.ticket.permits?.find(({ proposal }) => proposal.id === ran?.proposal);
-  if (!ran || !permit || !patched('undo-runs-inverses')) return `${describe}: it was run by an older version of Medic`;
+  if (!ran || !permit || !patched('undo-runs-inverses'))
+    return `${describe}: this step was run by an older version of Medic and cannot be rolled back automatically`;
   const due = { step: buildRollbackStep(applied, inverse), number: ran.step, undoes: ran.at };
   const found = await catchActivityFailure(
-    queryActivities.settle.executeWithOptions({ summary: `check if still in effect: ${escapeMarkdown(describe)}` }, [
-      { ticket: run.ticket.id, ...run.place, proposal: ran.proposal, step: ran.step, try: 'undo', plan: due.step },
-    ]),
+    queryActivities.settle.executeWithOptions(
+      { summary: `check whether the step is still in effect: ${escapeMarkdown(describe)}` },
+      [{ ticket: run.ticket.id, ...run.place, proposal: ran.proposal, step: ran.step, try: 'undo', plan: due.step }],
+    ),
   );
   if (typeof found === 'string') return `${describe}: it is not known whether this step is still in effect: ${found}`;
   if (found.done === 'yes') return recordNothingToUndo(run, applied, found.reason);

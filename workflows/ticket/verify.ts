@@ -26,13 +26,13 @@ export async function verify(run: TicketRun): Promise<void> {
   const clock = createVerificationClock(run);
   const rule = { ...run.times.proof, letsRowEnd: patched('a-row-of-a-proof-ends') };
   const notifyOfNewSymptoms = createSymptomNotifier(run);
-  let state: VerificationState = { result: 'open', inRow: 0, reason: 'no sample yet' };
+  let state: VerificationState = { result: 'open', inRow: 0, reason: 'no verification sample has been taken yet' };
   while (state.result === 'open' && !run.wish) {
     const sample = await clock.measure(MAX_SAMPLE_MS, () => takeSample(run, samples.length + 1));
     samples.push(sample);
     state = evaluateVerification(samples, rule, clock.elapsedMs());
     run.recordEvent({ type: 'sampled', sample, inRow: state.inRow, needed: run.times.proof.samples });
-    run.publishStatus(`verifying: ${state.inRow} of ${run.times.proof.samples} healthy samples`);
+    run.publishStatus(`verifying: ${state.inRow} of ${run.times.proof.samples} consecutive healthy samples`);
     if (sample.healthy === 'no') await notifyOfNewSymptoms('filed');
     if (state.result === 'open') await clock.measure(run.times.proof.sampleMs, () => waitForNextSample(run));
   }
@@ -94,7 +94,8 @@ function confirm(run: TicketRun, reason: string): void {
 }
 
 function handleFailedVerification(run: TicketRun, reason: string, worse: readonly string[]): void {
-  if (worse.length > 0) return run.transition('worse', `newly failing: ${worse.join(', ')}`);
+  if (worse.length > 0)
+    return run.transition('worse', `health checks that started failing after the repair: ${worse.join(', ')}`);
   run.recordObjection('proposal', `the repair did not help: ${reason}`);
   run.transition('notBetter', reason);
 }

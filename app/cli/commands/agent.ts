@@ -26,7 +26,7 @@ export function addAgentCommands(parent: ParentCommand, { screen, done }: Comman
     });
   parent
     .command('route <file...>')
-    .description('Show which agent would get a file or saved webhook; exit 3 if a person would have to decide')
+    .description('Show which agent would handle a file or saved webhook; exit 3 if a person would have to decide')
     .requiredOption('--explain', 'Explain the routing without running anything')
     .addOption(configOption())
     .addOption(jsonOption())

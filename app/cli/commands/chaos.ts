@@ -43,7 +43,7 @@ export function addChaosCommands(parent: ParentCommand, { screen, done }: Comman
     });
   chaos
     .command('matrix')
-    .description('Test every fault on a fresh lab with no operator')
+    .description('Inject, confirm and remove every fault on a fresh lab, with no automatic repairs')
     .addOption(homeOption())
     .addOption(machinesOption())
     .addOption(typeOption())

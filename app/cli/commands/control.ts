@@ -20,14 +20,17 @@ export function addControlCommands(parent: ParentCommand, { screen, done }: Comm
     parent
       .command(`${answer} <ticket>`)
       .description(`${answer === 'approve' ? 'Approve' : 'Deny'} the pending proposal`)
-      .option('--reason <text>', 'Recorded and passed to the reasoner (omit it to open the decision card)')
+      .option(
+        '--reason <text>',
+        'Why you decided; recorded and passed to the reasoner (omit to review the plan interactively)',
+      )
       .addOption(byOption())
       .addOption(identityOption())
       .addOption(unsignedOption())
       .addOption(
         new Option('--for <time>', 'How long the decision is valid, such as `15m`').argParser(parseDurationOption),
       )
-      .option('--print', 'Print the signed decision for an assistant to submit, instead of sending it')
+      .option('--print', 'Print the signed decision for an AI assistant to submit, instead of sending it')
       .addOption(homeOption())
       .action(async (ticket, options) => {
         const { decideOrPrompt } = await import('../decide.js');
@@ -35,7 +38,7 @@ export function addControlCommands(parent: ParentCommand, { screen, done }: Comm
       });
   parent
     .command('hint <ticket> <text>')
-    .description('Give the reasoner a hint; this also resumes an escalated ticket')
+    .description('Give the reasoner (the model or rules that diagnose) a hint; also resumes an escalated ticket')
     .addOption(byOption())
     .addOption(homeOption())
     .action(async (ticket, text, options) => {
@@ -66,8 +69,10 @@ export function addControlCommands(parent: ParentCommand, { screen, done }: Comm
     });
   parent
     .command('reset <ticket>')
-    .description('Redo a ticket from a given turn, with fresh facts and without earlier approvals')
-    .addOption(new Option('--turn <n>', 'Turn to redo').argParser(integerParser(1, 10_000)).makeOptionMandatory())
+    .description('Redo a ticket from a given turn (investigation round), with fresh data and no earlier approvals')
+    .addOption(
+      new Option('--turn <n>', 'Number of the turn to redo').argParser(integerParser(1, 10_000)).makeOptionMandatory(),
+    )
     .requiredOption('--hint <text>', 'Information that the reasoner was missing')
     .addOption(byOption())
     .addOption(homeOption())
@@ -77,7 +82,7 @@ export function addControlCommands(parent: ParentCommand, { screen, done }: Comm
     });
   parent
     .command('freeze')
-    .description('Block all actions on a subject')
+    .description('Block all actions on a subject (a monitored service)')
     .requiredOption('--reason <text>', 'recorded')
     .addOption(subjectOption())
     .addOption(byOption())

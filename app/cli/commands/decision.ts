@@ -20,7 +20,7 @@ export function addDecisionCommands(parent: ParentCommand, { screen, done }: Com
     });
   parent
     .command('amend <ticket>')
-    .description('Replace the steps of the pending proposal; policy evaluates them from scratch')
+    .description('Replace the steps of the pending proposal; the new steps are checked against the policy')
     .option('--file <plan>', 'Plan in YAML or JSON (default: open the current plan in your editor)')
     .requiredOption('--reason <text>', 'recorded')
     .option('--approve', 'Also approve the amended plan, if it needs approval')

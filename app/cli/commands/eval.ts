@@ -8,15 +8,15 @@ export function addEvalCommands(parent: ParentCommand, { screen, done }: Command
   const evaluation = parent.command('eval').description('Measure how reliable Medic is with fault-injection campaigns');
   evaluation
     .command('run <file>')
-    .description('Run the trials of a campaign')
+    .description('Run a campaign: a set of fault-injection trials defined in a file')
     .option('--like <medic.yaml>', 'Match the labs to the sizes, versions and settings of your service')
-    .option('--subject <name>', 'Subject to match, if that file has several')
+    .option('--subject <name>', 'Service to match, if the --like file defines several')
     .addOption(homeOption())
     .action(async (file, options) => done(await (await loadCommands()).runEval(file, options, screen)));
   evaluation
     .command('resume <campaign>')
     .description('Resume an interrupted campaign')
-    .option('--void', 'Also retry invalid trials')
+    .option('--void', 'Also retry trials that could not be scored (invalid trials)')
     .addOption(homeOption())
     .action(async (name, options) => done(await (await loadCommands()).resumeEval(name, options, screen)));
   evaluation
@@ -33,7 +33,7 @@ export function addEvalCommands(parent: ParentCommand, { screen, done }: Command
     .action(async (name, options) => done(await (await results()).evalReport(name, options, screen)));
   evaluation
     .command('compare <before> <after>')
-    .description('Compare two campaigns: better, worse, or cannot tell')
+    .description('Compare two campaigns and report "better", "worse" or "cannot tell"')
     .addOption(new Option('--fail-if <what>', 'Exit 3 if the comparison has this result').choices(['worse'] as const))
     .addOption(homeOption())
     .addOption(jsonOption())

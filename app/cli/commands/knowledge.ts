@@ -17,7 +17,7 @@ export function addKnowledgeCommands(parent: ParentCommand, { screen, done }: Co
     });
   knowledge
     .command('add <file-or-ticket>')
-    .description("Add a file and show how it is parsed, or add an archived ticket's post-mortem")
+    .description("Add a file and show how Medic parses it, or add an archived ticket's post-mortem")
     .addOption(configOption())
     .addOption(homeOption())
     .addOption(jsonOption())
@@ -54,7 +54,7 @@ export function addKnowledgeCommands(parent: ParentCommand, { screen, done }: Co
       new Option('--to <place>', 'where').choices(['markdown', 'git', 'confluence'] as const).makeOptionMandatory(),
     )
     .option('--file <file>', 'of `markdown`')
-    .option('--branch <name>', 'Branch for `git` (default: the document name); it is not pushed')
+    .option('--branch <name>', 'Branch for `--to git` (default: the document name); the branch is not pushed')
     .option('--replace', 'Overwrite the page even if it was edited in Confluence')
     .addOption(byOption())
     .addOption(configOption())

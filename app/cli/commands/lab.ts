@@ -12,7 +12,7 @@ import {
 
 /** Registers `lab up`, `lab down` and `lab status`. */
 export function addLabCommands(parent: ParentCommand, { screen, done }: CommandDeps): void {
-  const lab = parent.command('lab').description('Start, stop and inspect lab services for practice');
+  const lab = parent.command('lab').description('Start, stop and inspect labs (local test clusters for practice)');
   lab
     .command('up')
     .description('Start a lab that runs until `lab down`')

@@ -21,14 +21,14 @@ import { reasonerOption } from './reasoner-option.js';
 export function addLifecycleCommands(parent: ParentCommand, { screen, done }: CommandDeps): void {
   parent
     .command('demo')
-    .description('Start a fresh lab, inject a fault and watch the repair live')
+    .description('Start a fresh lab (a local test cluster), inject a fault and watch the repair live')
     .addOption(homeOption())
     .addOption(labSubjectOption())
     .option('--fault <name>', 'Fault to inject (default: a process failure)')
     .option('--target <node>', 'Target node (default: the most important one)')
     .addOption(reasonerOption())
     .option('--summary <file>', 'Write the results to a JSON file')
-    .option('--knowledge <dir>', 'Knowledge directory to read and add to (default: none, because the lab is new)')
+    .option('--knowledge <dir>', 'Directory of runbooks and post-mortems to read and add to (default: none)')
     .addOption(profileOption())
     .addOption(storesOption())
     .addOption(machinesOption())
@@ -44,7 +44,7 @@ export function addLifecycleCommands(parent: ParentCommand, { screen, done }: Co
     });
   parent
     .command('up')
-    .description('Run Temporal and a worker for the subjects in medic.yaml, or for a lab, until Ctrl-C')
+    .description('Run Temporal and a worker for the services in medic.yaml, or for a lab, until Ctrl-C')
     .addOption(homeOption())
     .addOption(configOption())
     .addOption(typeOption())

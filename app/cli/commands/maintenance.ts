@@ -13,9 +13,9 @@ import {
 export function addMaintenanceCommands(parent: ParentCommand, { screen, done }: CommandDeps): void {
   const maintenance = parent
     .command('maintenance')
-    .description('Start, list or end maintenance windows, which record violations without opening tickets')
-    .option('--target <name>', 'Target under maintenance')
-    .option('--all', 'Cover the whole subject')
+    .description('Start, list or end maintenance windows, in which failing checks are recorded but open no tickets')
+    .option('--target <name>', 'Node or other target that is under maintenance')
+    .option('--all', 'Cover the whole service')
     .option('--for <time>', 'Duration, such as 30m or 2h (at most 7d)')
     .option('--reason <text>', 'recorded')
     .addOption(subjectOption())
@@ -27,7 +27,7 @@ export function addMaintenanceCommands(parent: ParentCommand, { screen, done }: 
     });
   maintenance
     .command('list')
-    .description('List open and recent windows and the violations they recorded')
+    .description('List open and recent maintenance windows and the failing checks recorded in each')
     .addOption(homeOption())
     .addOption(jsonOption())
     .action(async (_options, command) => {
@@ -36,7 +36,7 @@ export function addMaintenanceCommands(parent: ParentCommand, { screen, done }: 
     });
   maintenance
     .command('end <id>')
-    .description('End a window now and open tickets for remaining violations')
+    .description('End a maintenance window now and open tickets for checks that still fail')
     .addOption(subjectOption())
     .addOption(byOption())
     .addOption(identityOption())

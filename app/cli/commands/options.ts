@@ -55,10 +55,11 @@ export const labSubjectOption = () =>
 
 export const jsonOption = () => new Option('--json', 'Print machine-readable output');
 
-export const byOption = () => new Option('--by <name>', 'Name to record (unsigned; default: your login name)');
+export const byOption = () =>
+  new Option('--by <name>', 'Name to record as the author (not verified; default: your login name)');
 
 export const profileOption = () =>
-  new Option('--profile <name>', 'Timing profile of the lab')
+  new Option('--profile <name>', 'Timing profile of the lab: `fast` shortens timeouts, `real` does not')
     .choices(['fast', 'real'] as const)
     .default('fast' as const);
 
@@ -83,7 +84,7 @@ export const portOption = <Name extends string>(name: Name, what: string) =>
 export const identityOption = () =>
   new Option('--identity <file>', 'Signing key file (default: the one from `identity create`)').env('MEDIC_IDENTITY');
 
-export const unsignedOption = () => new Option('--unsigned', 'Do not sign, even if an identity exists');
+export const unsignedOption = () => new Option('--unsigned', 'Do not sign, even if you have a signing key');
 
 /** Parses a duration into ms. */
 export function parseDurationOption(text: string): number {

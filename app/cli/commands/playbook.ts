@@ -5,7 +5,7 @@ export function addPlaybookCommands(parent: ParentCommand, { screen, done }: Com
   const playbook = parent.command('playbook').description("List, show, check and dry-run your team's repair playbooks");
   playbook
     .command('list')
-    .description('List playbooks with the causes they fix and their hashes for pre-approval')
+    .description('List playbooks, the causes they fix, and the hashes used to pre-approve them')
     .addOption(configOption())
     .addOption(jsonOption())
     .action(async (options) => {
@@ -14,7 +14,7 @@ export function addPlaybookCommands(parent: ParentCommand, { screen, done }: Com
     });
   playbook
     .command('show <name>')
-    .description("Show a playbook's steps, its Ansible tasks and the policy lines to pre-approve it")
+    .description("Show a playbook's steps, its Ansible tasks and the policy lines that pre-approve the playbook")
     .addOption(configOption())
     .addOption(jsonOption())
     .action(async (name, options) => {
@@ -23,7 +23,7 @@ export function addPlaybookCommands(parent: ParentCommand, { screen, done }: Com
     });
   playbook
     .command('check [name]')
-    .description('Validate playbooks and their Ansible plays; install a private Ansible if none is found')
+    .description('Validate playbooks and their Ansible plays; install a copy of Ansible for Medic if none is found')
     .addOption(configOption())
     .addOption(jsonOption())
     .action(async (name, options) => {
@@ -35,7 +35,7 @@ export function addPlaybookCommands(parent: ParentCommand, { screen, done }: Com
     .description('Show what a playbook would do to a target now; real runs happen only in tickets')
     .requiredOption('--target <name>', 'Target node, as named in tickets')
     .requiredOption('--dry-run', 'Make no changes')
-    .option('--subject <name>', 'Subject in medic.yaml (default: the first)')
+    .option('--subject <name>', 'Name of a service in medic.yaml (default: the first)')
     .addOption(configOption())
     .addOption(homeOption())
     .addOption(jsonOption())

@@ -13,7 +13,7 @@ export function addPolicyCommands(parent: ParentCommand, { screen, done }: Comma
   const policy = parent.command('policy').description('Show how policy classifies commands, without running them');
   policy
     .command('explain <command>')
-    .description('Show the class of each part of a command line, and the reason')
+    .description('Show whether each part of a command line is read-only, a change or forbidden, and the reason')
     .option('--host <name>', 'Host that the command would run on')
     .addOption(configOption())
     .addOption(homeOption())

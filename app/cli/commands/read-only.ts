@@ -55,7 +55,11 @@ export function addReadOnlyCommands(parent: ParentCommand, { screen, done }: Com
   parent
     .command('replay <ticket-or-file>')
     .description('Run the workflow code on a recorded history and print its decisions')
-    .addOption(new Option('--until <turn>', 'Stop printing after this turn').argParser(integerParser(1, 10_000)))
+    .addOption(
+      new Option('--until <turn>', 'Stop printing after this turn (investigation round)').argParser(
+        integerParser(1, 10_000),
+      ),
+    )
     .addOption(homeOption())
     .addOption(jsonOption())
     .action(async (what, options) => {
@@ -80,7 +84,7 @@ export function addReadOnlyCommands(parent: ParentCommand, { screen, done }: Com
     });
   parent
     .command('budget')
-    .description('Show spending on paid calls, the remaining budget and the forecast')
+    .description('Show spending on paid model calls, the remaining budget and the forecast')
     .addOption(homeOption())
     .addOption(jsonOption())
     .action(async (options) => {

@@ -6,7 +6,10 @@ type Reasoner = WorkerSettings['reasoner'];
 
 /** Creates `--reasoner` for the commands that use a reasoner. */
 export const reasonerOption = () =>
-  new Option('--reasoner <name>', 'Reasoner: rules, claude, claude:MODEL, or recorded:TICKET from the archive')
+  new Option(
+    '--reasoner <name>',
+    'What diagnoses tickets: rules, claude, claude:MODEL, or recorded:TICKET from the archive',
+  )
     .argParser(parseReasoner)
     .default(defaultReasoner(process.env), 'claude if ANTHROPIC_API_KEY is set, otherwise rules');
 
@@ -15,9 +18,10 @@ export const reasonerOption = () =>
  * from the recording.
  */
 export const whatIfReasonerOption = () =>
-  new Option('--reasoner <name>', 'Reasoner to use from that turn on: rules, claude or claude:MODEL').argParser(
-    parseWhatIfReasoner,
-  );
+  new Option(
+    '--reasoner <name>',
+    'Reasoner to use from the --at turn onwards: rules, claude or claude:MODEL',
+  ).argParser(parseWhatIfReasoner);
 
 function parseWhatIfReasoner(text: string): Reasoner {
   const reasoner = parseReasoner(text);

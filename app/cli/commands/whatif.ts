@@ -10,7 +10,9 @@ export function addWhatIfCommands(parent: ParentCommand, { screen, done }: Comma
     .command('whatif <ticket-or-file>')
     .description('Replay a ticket from a given turn with different evidence, policy or model')
     .addOption(
-      new Option('--at <turn>', 'Turn to start from').argParser(integerParser(1, 10_000)).makeOptionMandatory(),
+      new Option('--at <turn>', 'Turn (investigation round) to start from')
+        .argParser(integerParser(1, 10_000))
+        .makeOptionMandatory(),
     )
     .addOption(
       new Option('--set <evidence=file>', 'Replace the content of an evidence item (repeatable)')
@@ -32,7 +34,7 @@ export function addWhatIfCommands(parent: ParentCommand, { screen, done }: Comma
     });
   parent
     .command('backtest [bundle...]')
-    .description('Show how a different policy or prompt would have changed all archived tickets')
+    .description('Show how a different policy or prompt would have changed each archived ticket')
     .addOption(
       new Option('--policy <file>', 'Re-evaluate every recorded proposal with this policy').conflicts('prompt'),
     )

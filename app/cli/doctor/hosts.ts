@@ -19,7 +19,7 @@ export const hostFindings = (
 
 async function hostFinding(check: string, host: HostSettings, deps: TransportDeps): Promise<Finding> {
   const transport = createHostTransport(host, deps);
-  if (transport === null) return ok(check, 'not checked: transport is none');
+  if (transport === null) return ok(check, 'not checked: the host has `transport: none`');
   const request = { command: buildAccessCommand(host), timeoutMs: TIMEOUT_MS, maxBytes: MAX_BYTES };
   const { outcome, output } = await runAndCollect(transport, request);
   const failure = explainMissingExitCode(outcome);

@@ -42,7 +42,7 @@ export async function installationFindings({
       'model key',
       env.ANTHROPIC_API_KEY
         ? 'ANTHROPIC_API_KEY is set'
-        : 'ANTHROPIC_API_KEY is not set, so the rules reasoner is used',
+        : 'ANTHROPIC_API_KEY is not set, so Medic diagnoses with its built-in rules',
     ),
     ...(reach === 'files' ? [] : await temporalFindings(env)),
     ...(await Promise.all(config.notify.map((target) => targetFinding(target, env, reach)))),
@@ -77,7 +77,7 @@ async function temporalFindings(env: Env): Promise<Finding[]> {
 const secretFinding = (name: string, source: SecretSource, env: Env, reach: CheckScope): Promise<Finding> =>
   checkSecret(name, reach, async () => {
     await readSecret(source, env);
-    return `its token is in ${source.env ?? source.file}`;
+    return `the token is in ${source.env ?? source.file}`;
   });
 
 async function targetFinding(target: NotifyTarget, env: Env, reach: CheckScope): Promise<Finding> {
@@ -85,11 +85,11 @@ async function targetFinding(target: NotifyTarget, env: Env, reach: CheckScope):
   if (reach === 'files')
     return checkSecret(name, reach, async () => {
       await resolveTargetAddress(target, env);
-      return 'its secret is readable';
+      return "the target's secret is readable";
     });
   try {
     const address = await resolveTargetAddress(target, env);
-    if (!URL.canParse(address)) return fix(name, 'its secret is not a valid URL');
+    if (!URL.canParse(address)) return fix(name, "the target's secret is not a valid URL");
     const url = new URL(address);
     const port = url.port || (url.protocol === 'https:' ? '443' : '80');
     const why = await probePort(url.hostname.replace(/^\[(.*)\]$/, '$1'), Number(port));

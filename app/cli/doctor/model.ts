@@ -30,7 +30,8 @@ const TEST_PROMPT = 'This is a connection test, and there is no ticket. Call `es
  * @param model - `null` selects the primary model in agents/models.yaml.
  */
 export async function modelFinding(home: string, model: string | null): Promise<Finding> {
-  if (!process.env.ANTHROPIC_API_KEY) return fix(CHECK, 'ANTHROPIC_API_KEY is not set, so the rules reasoner is used');
+  if (!process.env.ANTHROPIC_API_KEY)
+    return fix(CHECK, 'ANTHROPIC_API_KEY is not set, so Medic diagnoses with its built-in rules');
   const files = contentFiles();
   try {
     const { call, name } = await withSession({ home }, (session) =>
@@ -40,7 +41,10 @@ export async function modelFinding(home: string, model: string | null): Promise<
   } catch (error) {
     if (error instanceof ModelFailure && error.kind === 'retry') return unreachable(CHECK, error.message);
     if (error instanceof ModelFailure || error instanceof BudgetRefusal)
-      return fix(CHECK, `${error.message}; until this is fixed, tickets use the fallback model or the rules reasoner`);
+      return fix(
+        CHECK,
+        `${error.message}; until this error is fixed, tickets use the fallback model or the built-in rules`,
+      );
     if (error instanceof MedicError) return fix(CHECK, formatFindingError(error));
     throw error;
   }

@@ -17,7 +17,7 @@ export async function checkSecret(
       return {
         check: name,
         state: 'absent',
-        seen: `${error.message} is missing here; it must be present where Medic runs`,
+        seen: `${error.message} is missing on this machine, and must be present on the machine that runs Medic`,
       };
     return fix(name, formatFindingError(error));
   }

@@ -23,7 +23,11 @@ export async function sourceFindings(subject: FleetSubject, reach: CheckScope): 
   const check = `${name} source`;
   if (reach === 'files' && !existsSync(source.repository))
     return [
-      { check, state: 'absent', seen: `${source.repository} is missing here; it must be present where Medic runs` },
+      {
+        check,
+        state: 'absent',
+        seen: `${source.repository} is missing on this machine, and must be present on the machine that runs Medic`,
+      },
     ];
   const { env } = process;
   const dir = await mkdtemp(join(tmpdir(), 'medic-source-'));

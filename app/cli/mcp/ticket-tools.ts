@@ -56,7 +56,7 @@ export const TICKET_TOOLS = [
     name: 'show_proposal',
     title: 'Pending proposal',
     description:
-      'Shows the decision card: each command that would run, why, its risk, its rollback, and who may approve it.',
+      'Shows the plan that awaits approval: each command that would run, why, its risk, its rollback, and who may approve the plan.',
     input: { ticket: Ticket },
     run: ({ ticket }, { home, screen }) => runDecideCommand(ticket, { home }, screen, null),
   }),
@@ -64,8 +64,14 @@ export const TICKET_TOOLS = [
     name: 'hand_in_answer',
     title: 'Submit a signed decision',
     description:
-      'Submits a decision that a person signed with `medic approve TICKET --reason TEXT --print` (or `deny`). Only that person can create it, so ask them for it.',
-    input: { ticket: Ticket, signed: z.string().max(10_000).describe('The line that the command prints, unchanged') },
+      'Submits a decision that a person signed with `medic approve TICKET --reason TEXT --print` (or `deny`). Only that person can sign the decision, so ask them to run the command and give you its output.',
+    input: {
+      ticket: Ticket,
+      signed: z
+        .string()
+        .max(10_000)
+        .describe('The line printed by `medic approve --print` or `medic deny --print`, unchanged'),
+    },
     changes: true,
     run: ({ ticket, signed }, { home, screen }) => submitSignedDecision(ticket, { signed, home }, screen),
   }),

@@ -61,7 +61,7 @@ function headline({ arm, wins, leftAlone, lift }: ArmScore): Html {
   return html`<section class="headline">
 <p class="big">${formatRate(wins)} ${renderBar({ from: wins.interval.low, to: wins.interval.high })}</p>
 <p><b>${arm}</b>: ${wins.wins} of ${wins.of} fault trials passed (95% confidence interval: ${percent(wins.interval.low)} to ${percent(wins.interval.high)})</p>
-${leftAlone.of > 0 ? html`<p>It left the service alone in ${leftAlone.wins} of ${leftAlone.of} trials without a fault</p>` : null}
+${leftAlone.of > 0 ? html`<p>The operator left the service alone in ${leftAlone.wins} of ${leftAlone.of} trials without a fault</p>` : null}
 ${lift ? html`<p>Improvement in recovery rate over no operator: ${percent(lift.low)} to ${percent(lift.high)}</p>` : null}
 </section>`;
 }
@@ -73,7 +73,7 @@ function faultRow(row: FaultScore, scoredTrials: readonly ScoredTrial[]): Html {
 }
 
 const renderTrialDot = ({ trial, verdict }: ScoredTrial): Html =>
-  html`<a class="dot ${hasTrialPassed(verdict) ? 'won' : 'lost'}" href="#trial-${trial.number}" title="trial ${trial.number}: ${hasTrialPassed(verdict) ? 'passed' : `missing ${verdict.missing.join(', ')}`}">${hasTrialPassed(verdict) ? '●' : '✕'}</a> `;
+  html`<a class="dot ${hasTrialPassed(verdict) ? 'won' : 'lost'}" href="#trial-${trial.number}" title="trial ${trial.number}: ${hasTrialPassed(verdict) ? 'passed' : `criteria not met: ${verdict.missing.join(', ')}`}">${hasTrialPassed(verdict) ? '●' : '✕'}</a> `;
 
 const renderInvalidTrials = ({ voids }: Scores): Html =>
   html`<h2>Invalid trials</h2>\n<ul>${voids.map(({ trial, why }) => html`<li>${trial.number} ${trial.fault} with ${trial.arm}: ${why}`)}</ul>`;

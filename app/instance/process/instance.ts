@@ -75,7 +75,7 @@ export function readInstance({ home }: { home: string }): RunningInstance {
   throw new MedicError(
     'MEDIC_INSTANCE_NOT_RUNNING',
     `Medic in ${home} (pid ${holder.pid}) is still starting`,
-    'Wait for it to start, then try again.',
+    'Wait for Medic to start, then try again.',
   );
 }
 

@@ -61,7 +61,7 @@ async function requireCliAt(path: string): Promise<TemporalCli> {
   throw new MedicError(
     'MEDIC_TEMPORAL_CLI_MISSING',
     `TEMPORAL_CLI_PATH=${path}: ${found.problem}`,
-    `Set TEMPORAL_CLI_PATH to Temporal CLI ${MIN_CLI_VERSION} or newer, or unset it.`,
+    `Set TEMPORAL_CLI_PATH to the path of Temporal CLI ${MIN_CLI_VERSION} or newer, or unset the variable.`,
   );
 }
 

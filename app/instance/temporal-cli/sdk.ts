@@ -55,7 +55,7 @@ async function waitForDownload(
   while (!(await Promise.race([ended, pause(Math.min(POLL_MS, firstSignMs))]))) {
     const tookMs = performance.now() - startedMs;
     if (tookMs > firstSignMs && readdirSync(arrivals).length === 0) return `no response within ${firstSignMs / 1000} s`;
-    if (tookMs > DOWNLOAD_TIMEOUT_MS) return `not finished within ${DOWNLOAD_TIMEOUT_MS / 1000} s`;
+    if (tookMs > DOWNLOAD_TIMEOUT_MS) return `the download did not finish within ${DOWNLOAD_TIMEOUT_MS / 1000} s`;
   }
   return undefined;
 }

@@ -29,7 +29,7 @@ export async function downloadWheel({
   readonly platform?: string;
 }): Promise<CliLookupResult> {
   const sha256 = WHEEL_SHA256[platform];
-  if (!sha256) return { problem: `no wheel for ${platform}` };
+  if (!sha256) return { problem: `no wheel is available for ${platform}` };
   const work = mkdtempSync(join(folder, 'wheel-'));
   try {
     const problem = (await download(work, env)) ?? verify(work, sha256) ?? (await unpack(work, env));

@@ -313,7 +313,8 @@ class Playback {
     const [signal] = signals.values();
     if (signal) return [this.stage.resolveSignal(signal, null)];
     if (this.waiting !== null) return this.decideNow();
-    if (this.isHandedOver) return 'handed off to a person; any input after the handoff is not known here';
+    if (this.isHandedOver)
+      return 'the ticket was handed off to a person; what that person would have done is not known';
     const next = [...timers.values()].sort((a, b) => a.dueAt - b.dueAt)[0];
     if (!next) return 'the ticket is waiting for a message that will never arrive';
     this.at = Math.max(this.at, next.dueAt);
@@ -328,7 +329,8 @@ class Playback {
 
   private async decideNow(): Promise<readonly Job[] | string> {
     const { answer } = this.options;
-    if (answer === null) return `#${this.waiting} needs a decision, but none was recorded (pass --approve or --deny)`;
+    if (answer === null)
+      return `proposal #${this.waiting} needs a decision, but none was recorded (pass --approve or --deny)`;
     const { pending = null } = (await this.sandbox?.query<TicketStatus>(QUERIES.status)) ?? {};
     if (!pending) return 'no proposal is pending any more';
     const decision: Decision = {
@@ -341,7 +343,8 @@ class Playback {
     ];
   }
 
-  private missingWords = (): string => `turn ${this.turn} needs ${this.missing.join('; ')}: not in the recording`;
+  private missingWords = (): string =>
+    `turn ${this.turn} needs data that is not in the recording: ${this.missing.join('; ')}`;
 
   private createUnknownTurnError(): MedicError {
     const known = this.turns.join(', ') || 'none';
@@ -355,7 +358,7 @@ const ACTIVITY_LABELS: Readonly<Record<string, string>> = {
   look: 'look',
   think: 'think',
   judge: 'get a policy decision on the proposal',
-  gate: 'request a lease to act',
+  gate: 'request permission to make changes',
   act: 'act',
   sample: 'verify the repair',
   notify: 'notify a person',

@@ -245,7 +245,7 @@ class RecordedResponder {
     const then = findNearestActivity(same, turn);
     const what = call ? describeCall(call) : 'the cluster state';
     if (!then) return { missing: this.world === NO_EXECUTED_CALLS ? what : `${what} after the actions taken` };
-    if (then.turn !== turn) this.deps.note(`${what}: as seen in turn ${then.turn}`);
+    if (then.turn !== turn) this.deps.note(`${what}: using the result recorded in turn ${then.turn}`);
     const value = withId(this.getReplacement(then) ?? getActivityResult(then), id);
     return {
       value: name === 'look' ? value : { ...(this.keepRecordedQueries(value) as StateObservation), run: this.run },
@@ -292,7 +292,7 @@ class RecordedResponder {
     const next = samples[this.sampled.get(this.world) ?? 0];
     return next
       ? { value: getActivityResult(next) }
-      : { missing: 'a verification sample of the subject after the actions taken' };
+      : { missing: 'a health reading of the service after the actions taken' };
   }
 
   private getTurnOpening({ turn }: ActivityRequest): TurnOpened {

@@ -41,7 +41,8 @@ export function readRecording({ history, earlier = [], workflowId, source }: Rec
     workflowId,
   }));
   const input = decodePayload<TicketInput>(scripts[0]?.input[0]);
-  if (!input?.filing) throw new MedicError('MEDIC_HISTORY_UNREADABLE', `${source}: not a ticket history`);
+  if (!input?.filing)
+    throw new MedicError('MEDIC_HISTORY_UNREADABLE', `${source}: the history does not belong to a ticket`);
   return { scripts, facts: listRecordedActivities(scripts), input };
 }
 

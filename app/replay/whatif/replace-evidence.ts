@@ -84,7 +84,7 @@ async function replaceClusterState(
   } catch (failure) {
     throw new MedicError(
       'MEDIC_WHATIF_EVIDENCE',
-      `${id} is a cluster state, but the replacement file is not: ${(failure as Error).message}`,
+      `${id} is a cluster state, but the replacement file cannot be read as one: ${(failure as Error).message}`,
     );
   }
 }

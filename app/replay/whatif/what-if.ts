@@ -64,7 +64,7 @@ export async function runWhatIf(options: WhatIfOptions): Promise<WhatIfResult> {
   const is = await playAndCollectEvents(options, { answers, answer: options.answer });
   if (was.end.divergence)
     notes.add(
-      `the current code diverges from the recording in turn ${was.end.divergence.turn}, even without your changes`,
+      `the current code diverges from the recording in turn ${was.end.divergence.turn}, even without your what-if changes`,
     );
   const originalEvents = was.end.divergence && options.trail ? options.trail : was.events;
   return {

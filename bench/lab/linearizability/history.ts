@@ -58,5 +58,5 @@ function explainFailure(key: string, operations: readonly Operation[], { at, hel
     .slice(Math.max(0, index - CONTEXT_OPERATIONS), index + CONTEXT_OPERATIONS + 1)
     .map(formatOperation);
   const values = held.map((value) => (value === null ? 'nothing' : JSON.stringify(value))).join(' or ');
-  return `${key}: no order explains ${formatOperation(at)}; it may have held ${values}\n  ${around.join('\n  ')}`;
+  return `${key}: no valid ordering of operations explains ${formatOperation(at)}; the key could have contained ${values}\n  ${around.join('\n  ')}`;
 }

@@ -37,7 +37,8 @@ export function createRecordedClient({ client, now, record }: RecordedClientOpti
       const { ok, failures } = await client.put(key, value);
       const write = { kind: 'write' as const, key, value, calledAt };
       if (ok) record({ ...write, returnedAt: now() });
-      if (failures.length >= MAX_RECORDED_FAILURES) throw new Error(`too many failures to know of all: ${key}`);
+      if (failures.length >= MAX_RECORDED_FAILURES)
+        throw new Error(`a write to ${key} had too many failures to record them all`);
       for (const { kind } of failures) if (UNKNOWN_OUTCOME.has(kind)) record({ ...write, returnedAt: null });
     },
   };

@@ -16,7 +16,9 @@ export type RegisterVerdict =
 /** Thrown when the search reaches its state limit. The history may or may not be linearizable. */
 export class SearchLimitError extends Error {
   constructor({ key, states }: { key: string; states: number }) {
-    super(`${key}: undecided after ${states} states: let fewer operations overlap on a key, or raise maxStates`);
+    super(
+      `${key}: no result after searching ${states} states; reduce concurrent operations per key, or raise maxStates`,
+    );
   }
 }
 

@@ -53,20 +53,20 @@ export const SIMULATION_ACTIONS = {
         world.scheduleWhileInjecting(random.between(11 * TICK, 30 * TICK), () => crashBriefly(world, random, member));
       }
     }
-    return `${cut}; the others restart now and then`;
+    return `${cut}; the other members restart at random times`;
   },
   /** Delays all messages to one member, so that its log falls behind. */
   slowPeer(world, random) {
     const { id } = random.pick(world.members);
     world.network.slowDown(id);
-    return `everything to ${id} comes late`;
+    return `all messages to ${id} are delayed`;
   },
   cutSomeLinks(world, random) {
     return world.cut(() => random.chance(0.3));
   },
   heal(world) {
     world.network.heal();
-    return 'all links are well';
+    return 'all network links are restored';
   },
   crash(world, random) {
     return crashForLonger(world, random, random.pick(world.members));
@@ -88,19 +88,19 @@ export const SIMULATION_ACTIONS = {
     const pause = random.between(TICK, 40 * TICK);
     member.pause();
     world.scheduleWhileInjecting(pause, () => member.resume());
-    return `${member.id} sleeps for ${pause / TICK} ticks`;
+    return `${member.id} is paused for ${pause / TICK} ticks`;
   },
   transfer(world, random) {
     const target = random.pick(world.members);
     const outcomeText = forEachLeader(world.leaders(), (leader) =>
       leader.applyInput((node) => void node.transferLeader(target.id)),
     );
-    return outcomeText && `${outcomeText}: hand over to ${target.id}`;
+    return outcomeText && `${outcomeText}: transfer leadership to ${target.id}`;
   },
   campaign(world, random) {
     const member = random.pick(world.members);
     member.applyInput((node) => node.campaign());
-    return `${member.id} is told to stand for election`;
+    return `${member.id} is instructed to start an election`;
   },
   learn(world) {
     return proposeOnLeaders(world, () => [{ kind: 'add-learner', id: world.newId() }]);
@@ -145,7 +145,7 @@ export const SIMULATION_ACTIONS = {
     for (let times = 1; times <= 8; times += 1) {
       world.scheduleWhileInjecting(times * TICK, () => leader.write(`split${world.agenda.now}`));
     }
-    return `${outcomeText}; once that is committed ${old.join(' ')} are cut off`;
+    return `${outcomeText}; once that change is committed, ${old.join(' ')} are disconnected`;
   },
   leaveJoint(world) {
     return proposeOnLeaders(world, (membership) => (isJoint(membership) ? [] : null));

@@ -83,7 +83,7 @@ export class Checker {
     } else if (known.entry.term !== entry.term || known.digest !== state.digest) {
       this.reportViolation(
         'states-differ',
-        `${node.id} applied ${formatEntry(entry)}, another member ${formatEntry(known.entry)}`,
+        `${node.id} applied ${formatEntry(entry)}, but another member applied ${formatEntry(known.entry)}`,
       );
     }
   }
@@ -92,7 +92,10 @@ export class Checker {
     const shown = formatMembership(membership);
     const known = this.memberships.get(index);
     if (known !== undefined && known !== shown) {
-      this.reportViolation('states-differ', `at ${index} the group is ${shown} for ${id}, ${known} for another`);
+      this.reportViolation(
+        'states-differ',
+        `at index ${index}, the membership is ${shown} on ${id}, but ${known} on another member`,
+      );
     }
     this.memberships.set(index, shown);
     if (index > this.newest.index) this.newest = { index, membership };
@@ -102,7 +105,10 @@ export class Checker {
     const known = this.committed.get(state.index);
     if (known?.digest === state.digest) return;
     if (!known && state.digest === 0) return;
-    this.reportViolation('states-differ', `${id} got a snapshot at ${state.index} that is not the committed state`);
+    this.reportViolation(
+      'states-differ',
+      `${id} received a snapshot at index ${state.index} that does not match the committed state`,
+    );
   }
 
   /**
@@ -117,7 +123,10 @@ export class Checker {
       const known = this.written.get(key);
       if (!known) this.written.set(key, { content, previousTerm });
       else if (known.content !== content || known.previousTerm !== previousTerm) {
-        this.reportViolation('logs-differ', `${node.id} has another ${formatEntry(entry)} or another one before it`);
+        this.reportViolation(
+          'logs-differ',
+          `the log of ${node.id} differs from another member's log at ${formatEntry(entry)} or the preceding entry`,
+        );
       }
     }
   }
@@ -131,7 +140,11 @@ export class Checker {
    * served it.
    */
   checkRead({ id, floor, state }: { id: NodeId; floor: number; state: MachineState }): void {
-    if (state.index < floor) this.reportViolation('stale-read', `${id} answered at ${state.index}, known is ${floor}`);
+    if (state.index < floor)
+      this.reportViolation(
+        'stale-read',
+        `${id} served a read at index ${state.index}, but clients had already seen index ${floor}`,
+      );
     this.floor = Math.max(this.floor, state.index);
   }
 
@@ -143,7 +156,7 @@ export class Checker {
     const leading: { node: InspectableNode; paused: boolean }[] = [];
     for (const { node, paused } of members) {
       if (!node || node.role === 'follower') continue;
-      if (!node.isVoter) this.reportViolation('outsider-stands', `${node.id} is ${node.role} and no voter`);
+      if (!node.isVoter) this.reportViolation('outsider-stands', `${node.id} is a ${node.role} but is not a voter`);
       if (node.role !== 'leader') continue;
       this.checkLeader(node);
       leading.push({ node, paused });
@@ -155,16 +168,20 @@ export class Checker {
   checkConvergence(states: Map<NodeId, MachineState>): void {
     for (const [id, { index, digest }] of states) {
       if (index < this.floor)
-        this.reportViolation('write-lost', `${id} ends at ${index}, acknowledged is ${this.floor}`);
+        this.reportViolation('write-lost', `${id} ended at index ${index}, but index ${this.floor} was acknowledged`);
       const known = this.committed.get(index);
-      if (known?.digest !== digest) this.reportViolation('states-differ', `${id} ends in another state at ${index}`);
+      if (known?.digest !== digest)
+        this.reportViolation(
+          'states-differ',
+          `the final state of ${id} does not match the committed state at index ${index}`,
+        );
     }
   }
 
   private checkLeader(node: InspectableNode): void {
     const known = this.leaders.get(node.term);
     if (known === node.id) return;
-    if (known) this.reportViolation('two-leaders', `${known} and ${node.id} in term ${node.term}`);
+    if (known) this.reportViolation('two-leaders', `${known} and ${node.id} are both leaders in term ${node.term}`);
     this.leaders.set(node.term, node.id);
     if (this.judge === 'clients') return;
     for (let index = node.heldFrom; index <= this.highest; index += 1) this.checkHasCommittedEntry(node, index);
@@ -175,7 +192,7 @@ export class Checker {
     if (!known || known.by >= node.term || node.termAt(index) === known.entry.term) return;
     this.reportViolation(
       'leader-lacks-committed',
-      `${node.id} leads term ${node.term} without ${formatEntry(known.entry)}`,
+      `${node.id} is the leader in term ${node.term} but is missing committed ${formatEntry(known.entry)}`,
     );
   }
 
@@ -184,8 +201,11 @@ export class Checker {
     const newest = leading.reduce((a, b) => (a.node.term > b.node.term ? a : b)).node;
     for (const { node, paused } of leading) {
       if (node === newest || paused || !node.leaseValid()) continue;
-      const newer = `${newest.id} leads ${newest.term}`;
-      this.reportViolation('lease-broken', `${node.id} trusts its lease of term ${node.term}, ${newer}`);
+      const newer = `${newest.id} is the leader in term ${newest.term}`;
+      this.reportViolation(
+        'lease-broken',
+        `${node.id} still considers its lease from term ${node.term} valid, but ${newer}`,
+      );
     }
   }
 
@@ -197,7 +217,7 @@ export class Checker {
 /** Formats a membership, such as `n1 n2 n3, was n1 n4, learning n5`. */
 export function formatMembership({ voters, outgoing, learners, learnersNext }: Membership): string {
   const part = (word: string, ids: readonly NodeId[] | undefined) => (ids ? `, ${word} ${ids.join(' ')}` : '');
-  return `${voters.join(' ')}${part('was', outgoing)}${part('learning', learners)}${part('to learn', learnersNext)}`;
+  return `${voters.join(' ')}${part('outgoing voters', outgoing)}${part('learners', learners)}${part('next learners', learnersNext)}`;
 }
 
 function formatEntry({ index, term, data, change }: Entry): string {

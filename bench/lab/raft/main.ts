@@ -31,12 +31,12 @@ function main(): number {
     },
   });
   if (values.mutant !== undefined && !MUTANTS_BY_NAME.has(values.mutant)) {
-    console.error(`There is no mutant \`${values.mutant}\`. There are:\n${[...MUTANTS_BY_NAME.keys()].join('\n')}`);
+    console.error(`Unknown mutant \`${values.mutant}\`. Available mutants:\n${[...MUTANTS_BY_NAME.keys()].join('\n')}`);
     return 2;
   }
   for (const option of ['seed', 'from', 'seeds'] as const) {
     if (/^\d+$/.test(values[option] ?? '0')) continue;
-    console.error(`--${option} is \`${values[option]}\`, must be a whole number`);
+    console.error(`--${option} must be a whole number, not \`${values[option]}\``);
     return 2;
   }
   const mutant = MUTANTS_BY_NAME.get(values.mutant ?? '');
@@ -55,14 +55,18 @@ function replay(seed: number, trial: TrialOptions): number {
   const schedule = buildSchedule(seed);
   const { violation, counts } = traceRun(schedule, trial);
   if (!violation) {
-    console.log(`\nseed ${seed} keeps every property: ${JSON.stringify(counts)}`);
+    console.log(`\nseed ${seed} passed every check: ${JSON.stringify(counts)}`);
     return 0;
   }
-  console.log(`\nseed ${seed} ends in ${violation.kind}; looking for the fewest events that do ...`);
+  console.log(
+    `\nseed ${seed} failed with ${violation.kind}; searching for the fewest events that reproduce the failure ...`,
+  );
   const found = reproduce(schedule, trial);
   if (!found)
-    throw new Error(`seed ${seed} does not fail again: the simulation depends on something besides its schedule`);
-  console.log(`${schedule.events.length} events came down to ${found.schedule.events.length} in ${found.runs} runs:\n`);
+    throw new Error(
+      `the failure of seed ${seed} did not reproduce: the simulation depends on something besides its schedule`,
+    );
+  console.log(`reduced ${schedule.events.length} events to ${found.schedule.events.length} in ${found.runs} runs:\n`);
   traceRun(found.schedule, trial);
   return 1;
 }
@@ -95,7 +99,8 @@ function findMutants({ from, seeds, judge }: SeedRange): number {
     const found = findFirstFailure({ from, seeds, mutant, judge });
     const seconds = ((performance.now() - startedMs) / 1000).toFixed(2);
     if (found === null) missed += 1;
-    const resultText = found === null ? `not found out by ${seeds} seeds` : `${found.seeds} seeds, ${found.kind}`;
+    const resultText =
+      found === null ? `bug not found in ${seeds} seeds` : `found after ${found.seeds} seeds: ${found.kind}`;
     console.log(`${name.padEnd(75)} ${resultText} (${seconds} s)`);
   }
   return missed === 0 ? 0 : 1;

@@ -40,7 +40,7 @@ export class Random {
   /** Returns a random item. Throws if the list is empty. */
   pick<T>(items: readonly T[]): T {
     const item = items[floor(this.next() * items.length)];
-    if (item === undefined) throw new RangeError('nothing to pick from');
+    if (item === undefined) throw new RangeError('cannot pick from an empty list');
     return item;
   }
 }

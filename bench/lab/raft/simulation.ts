@@ -74,6 +74,10 @@ function checkFinalState(world: World, isDone: boolean): void {
   const roles = world.members.map(
     ({ id, node }) => `${id} ${node?.role} term ${node?.term} applied ${node?.appliedIndex}`,
   );
-  if (!isDone) throw new Violation('stuck', `no write by all after the chaos: ${roles.join(', ')}`);
+  if (!isDone)
+    throw new Violation(
+      'stuck',
+      `no write was applied by all members after fault injection ended: ${roles.join(', ')}`,
+    );
   world.checker.checkConvergence(new Map(world.group().map(({ id, machine }) => [id, machine.state])));
 }

@@ -18,7 +18,8 @@ export class StateMachine {
   state = INITIAL_MACHINE_STATE;
 
   apply({ index, term, data, change }: Entry): void {
-    if (index !== this.state.index + 1) throw new Error(`applied ${index} after ${this.state.index}`);
+    if (index !== this.state.index + 1)
+      throw new Error(`entry ${index} was applied out of order, after entry ${this.state.index}`);
     const content = change ? JSON.stringify(change) : data;
     const value = data === '' || change ? this.state.value : data;
     this.state = { index, digest: hash(`${term}/${content}`, this.state.digest), value };

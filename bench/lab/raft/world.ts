@@ -249,9 +249,9 @@ export class World {
   }
 
   private traceChanges(): void {
-    const leaders = this.leaders().map(({ id, node }) => `${id} leads term ${node?.term}`);
+    const leaders = this.leaders().map(({ id, node }) => `${id} is the leader in term ${node?.term}`);
     const { index, membership } = this.checker.newest;
-    const now = `${leaders.join(', ') || 'nobody leads'}; since entry ${index} the group is ${formatMembership(membership)}`;
+    const now = `${leaders.join(', ') || 'there is no leader'}; the membership since entry ${index} is ${formatMembership(membership)}`;
     if (now === this.told) return;
     this.told = now;
     this.trace(now);

@@ -40,7 +40,7 @@ export async function injectSceneFault(
   if (fault.kind === 'restart') {
     await lab.stop(most);
     await lab.start(most);
-    return { what: `SIGTERM of ${most}, started again`, at, heal: noop };
+    return { what: `${most} was stopped with SIGTERM and restarted`, at, heal: noop };
   }
   const journal = openChaosJournal(join(folder, 'chaos'));
   const { injection } = await injectFault({ fault: fault.name, labDir: lab.dir, target, journal });

@@ -5,9 +5,9 @@ export interface KnownDifference {
 }
 
 const SLOW_START_REASON =
-  'starting a process takes 1 to 2 s of real time on a busy machine, which counts five times here';
+  'starting a process takes 1 to 2 s of real time on a busy machine, and the simulator runs on a time scale that multiplies this delay by five';
 const NO_BALANCE_REASON =
-  'leaders that differ by up to 10 stay where they are, and 24 on four stores do not differ by more';
+  'leaders are not rebalanced while the counts per store differ by 10 or less, and 24 leaders on four stores stay within that range';
 /** Known differences keyed by fault. A test fails if a difference is not listed or a listed one no longer occurs. */
 export const KNOWN_DIFFERENCES: Readonly<Record<string, readonly KnownDifference[]>> = {
   node_kill: [
@@ -18,7 +18,7 @@ export const KNOWN_DIFFERENCES: Readonly<Record<string, readonly KnownDifference
   process_pause: [
     {
       what: 'only real: clients give up',
-      why: 'after 15 s they do; here the last region had its next leader just before that, on the real cluster just after',
+      why: 'clients give up after 15 s; the last region elected a new leader just before that limit in the simulator, and just after it on the real cluster',
     },
     { what: 'only real: healed, leaders of T again', why: NO_BALANCE_REASON },
   ],
@@ -27,17 +27,23 @@ export const KNOWN_DIFFERENCES: Readonly<Record<string, readonly KnownDifference
   leader_concentration: [
     {
       what: 'only stand-in: leaders come to T',
-      why: 'the store of the real cluster led 11 of its 12 regions before; here it leads a third of its own',
+      why: 'before the fault, the store on the real cluster already led 11 of its 12 regions; the simulated store leads a third of its regions',
     },
   ],
   leader_concentration_grant: [
     {
       what: 'only real: slow_score of T rises',
-      why: 'balance-leader went on there, and the leaders that swung for as long as it lasted starved the store; here it is paused',
+      why: 'on the real cluster, balance-leader kept running, so leaders moved back and forth throughout the fault and overloaded the store; in the simulator, balance-leader is paused',
     },
-    { what: 'only real: healed, nothing pending', why: 'a peer that waits while leaders swing; here they stay' },
+    {
+      what: 'only real: healed, nothing pending',
+      why: 'on the real cluster, a peer was pending while leaders moved back and forth; in the simulator, leaders do not move back',
+    },
   ],
   store_offline_by_mistake: [
-    { what: 'only real: clients give up', why: 'the builds for debugging were slow enough for it on 2 cores' },
+    {
+      what: 'only real: clients give up',
+      why: 'the real cluster ran debug builds on 2 cores, which was slow enough for clients to give up',
+    },
   ],
 };

@@ -15,7 +15,7 @@ import type { FaultScene } from './scenes.js';
 const REGIONS = 24;
 const OPS_PER_SECOND = 80;
 /** Description of the lab, which runs under the same load as the real cluster did. */
-export const LAB_DESCRIPTION = `stand-in, 3 PDs, 4 stores, ${REGIONS} regions, ${OPS_PER_SECOND} ops/s`;
+export const LAB_DESCRIPTION = `simulated, 3 PDs, 4 stores, ${REGIONS} regions, ${OPS_PER_SECOND} ops/s`;
 
 const HEALTHY_TIMEOUT_MS = 60_000;
 /** Time recorded before a fault, in seconds of the `real` profile. */
@@ -108,7 +108,7 @@ async function waitForHeartbeatAge({ lab, recorder, store, ageS }: HeartbeatAgeO
     if (cell !== undefined && Math.abs(cell[5] - ageS) <= AGE_TOLERANCE_S) return;
     await sleep(20);
   }
-  throw new Error(`no heartbeat of ${store} was ever ${ageS} s old`);
+  throw new Error(`timed out waiting for the last heartbeat of ${store} to be ${ageS} s old`);
 }
 
 async function fetchStoreNames(lab: Lab): Promise<Record<string, string>> {
@@ -124,5 +124,5 @@ async function fetchStoreNames(lab: Lab): Promise<Record<string, string>> {
       ]),
     );
   }
-  throw new Error('no PD lists the stores');
+  throw new Error('no PD member returned the store list');
 }

@@ -19,9 +19,9 @@ function renderFaultSection({ fault, comparison, known }: FaultComparison): stri
   return [
     `### ${fault}`,
     '',
-    `${agreed} of ${comparison.events.length} events agree; ${differences.length} differences.`,
+    `${agreed} of ${comparison.events.length} events match; ${differences.length} differences.`,
     '',
-    '| event | real cluster | stand-in | |',
+    '| event | real cluster | simulator | |',
     '|---|---|---|---|',
     ...comparison.events.map(formatEventRow),
     '',

@@ -67,4 +67,4 @@ const status = () => ({
   cache: { entries: cache.size(), capacity: CACHE_CAPACITY },
 });
 createServer(createApi({ decide, status, clearCache: cache.clear })).listen(Number(values.listen), '127.0.0.1');
-process.stdout.write(`${new Date().toISOString()} ${values.name} decides by revision ${getLiveConfig().revision}\n`);
+process.stdout.write(`${new Date().toISOString()} ${values.name} is running revision ${getLiveConfig().revision}\n`);

@@ -50,7 +50,7 @@ export function connectStore({ sentinels, links }: LimitStoreOptions): LimitStor
 
   return {
     async run(script, key, args) {
-      if (waiting >= MAX_PENDING_CALLS) throw new Error(`${waiting} calls wait for Redis already`);
+      if (waiting >= MAX_PENDING_CALLS) throw new Error(`${waiting} calls are already waiting for Redis`);
       waiting += 1;
       const pendingReply = evalScript(script, key, args).finally(() => {
         waiting -= 1;
@@ -73,7 +73,7 @@ async function connectWithRetry(redis: { connect(): Promise<unknown> }): Promise
 function withTimeout<T>(promise: Promise<T>): Promise<T> {
   return new Promise((resolve, reject) => {
     const late = setTimeout(
-      () => reject(new Error(`no answer of Redis within ${REDIS_TIMEOUT_MS} ms`)),
+      () => reject(new Error(`no answer from Redis within ${REDIS_TIMEOUT_MS} ms`)),
       REDIS_TIMEOUT_MS,
     );
     promise.then(resolve, reject).finally(() => clearTimeout(late));

@@ -39,7 +39,7 @@ async function handleRequest(
       clearCache();
       return response.writeHead(204).end();
     default:
-      return send(response, 404, { why: `there is no ${request.method} ${url.pathname}` });
+      return send(response, 404, { why: `unknown endpoint ${request.method} ${url.pathname}` });
   }
 }
 

@@ -64,7 +64,7 @@ describe('labctl', () => {
     const { pid } = await lab.inspect('tikv-2');
     process.kill(pid ?? 0, 'SIGSTOP');
     await until('tikv-2 is paused', async () => (await lab.inspect('tikv-2')).state === 'paused' || undefined);
-    expect(await labctl('unpause', 'tikv-2')).toEqual({ exit: 0, out: `tikv-2 goes on, pid ${pid}\n`, err: '' });
+    expect(await labctl('unpause', 'tikv-2')).toEqual({ exit: 0, out: `tikv-2 resumed, pid ${pid}\n`, err: '' });
     expect(await labctl('unpause', 'tikv-2')).toEqual({
       exit: 0,
       out: `tikv-2 is already running, pid ${pid}\n`,
@@ -73,7 +73,7 @@ describe('labctl', () => {
     expect(await labctl('unpause', 'tikv-1')).toEqual({
       exit: 1,
       out: '',
-      err: 'MEDIC_LAB_FAILED  tikv-1 does not run: there is nothing to go on. Start it.\n',
+      err: 'MEDIC_LAB_FAILED  tikv-1 is not running, so it cannot be resumed. Start the node with `labctl start`.\n',
     });
   });
 
@@ -105,13 +105,13 @@ describe('labctl', () => {
     expect(answers).toEqual([
       one(
         1,
-        'MEDIC_LAB_UNKNOWN_NODE  there is no node tikv-7; there are pd-0, tikv-0, tikv-1, tikv-2. List nodes with `labctl ps`.\n',
+        'MEDIC_LAB_UNKNOWN_NODE  unknown node tikv-7; the nodes are pd-0, tikv-0, tikv-1, tikv-2. List nodes with `labctl ps`.\n',
       ),
-      one(2, 'MEDIC_USAGE  tail=many is no number. See `labctl --help`.\n'),
-      one(2, 'MEDIC_USAGE  there is no verb restart. See `labctl --help`.\n'),
-      one(2, 'MEDIC_USAGE  stop takes one node. See `labctl --help`.\n'),
-      one(2, 'MEDIC_USAGE  ps takes no --tail. See `labctl --help`.\n'),
-      one(2, 'MEDIC_USAGE  --time soon: whole seconds are needed. See `labctl --help`.\n'),
+      one(2, 'MEDIC_USAGE  tail=many is not a whole number of at most 9 digits. See `labctl --help`.\n'),
+      one(2, 'MEDIC_USAGE  unknown command restart. See `labctl --help`.\n'),
+      one(2, 'MEDIC_USAGE  stop takes exactly one node name. See `labctl --help`.\n'),
+      one(2, 'MEDIC_USAGE  ps does not accept --tail. See `labctl --help`.\n'),
+      one(2, 'MEDIC_USAGE  --time must be a whole number of seconds, got soon. See `labctl --help`.\n'),
     ]);
     expect((await lab.inspect('tikv-0')).state).toBe('running');
   });
@@ -128,7 +128,7 @@ describe('labctl', () => {
       exit: 4,
       out: '',
       err: expect.stringMatching(
-        /^MEDIC_LAB_NOT_RUNNING {2}labd does not answer on 127\.0\.0\.1:\d+ \(ECONNREFUSED\)\. /,
+        /^MEDIC_LAB_NOT_RUNNING {2}the lab daemon \(labd\) is not responding on 127\.0\.0\.1:\d+ \(ECONNREFUSED\)\. /,
       ),
     });
   });

@@ -141,7 +141,9 @@ describe('labd', () => {
     const { port } = blocker.address() as { port: number };
     await expect(labs.up({ dir: labs.createFolder(), ...SMALL, basePort: port })).rejects.toMatchObject({
       code: 'MEDIC_PORT_TAKEN',
-      message: expect.stringContaining(`the ports ${port}-${port + 31} of --base-port ${port} are not all free`),
+      message: expect.stringContaining(
+        `--base-port ${port} needs ports ${port}-${port + 31}, but not all of them are free`,
+      ),
     });
   });
 
@@ -149,7 +151,7 @@ describe('labd', () => {
     const { lab, launched } = await labs.up({ dir: labs.createFolder(), ...SMALL });
     await expect(labs.up({ dir: lab.dir })).rejects.toMatchObject({
       code: 'MEDIC_LAB_RUNNING',
-      message: expect.stringContaining(`labd ${launched.process.pid} already runs the lab in ${lab.dir}`),
+      message: expect.stringContaining(`labd (pid ${launched.process.pid}) is already running the lab in ${lab.dir}`),
     });
     expect((await lab.ps()).map(({ starts }) => starts)).toEqual([1, 1, 1, 1]);
   });
@@ -160,7 +162,7 @@ describe('labd', () => {
     await launched.stop();
     await expect(labs.up({ dir, stores: 4 })).rejects.toMatchObject({
       code: 'MEDIC_USAGE',
-      message: expect.stringContaining('--stores 4: this lab was made with 3'),
+      message: expect.stringContaining('cannot use --stores 4: this lab was created with 3'),
     });
   });
 
@@ -198,6 +200,6 @@ describe('labd', () => {
 
   it('cannot be connected to in a directory without a lab', () => {
     const dir = labs.createFolder();
-    expect(() => connectLab(dir)).toThrow(`no lab was made in ${dir}`);
+    expect(() => connectLab(dir)).toThrow(`no lab has been created in ${dir}`);
   });
 });

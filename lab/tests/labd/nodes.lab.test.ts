@@ -121,7 +121,7 @@ describe('a node under labd', () => {
   it('is named in the error if it does not exist', async () => {
     await expect(lab.start('tikv-9')).rejects.toMatchObject({
       code: 'MEDIC_LAB_UNKNOWN_NODE',
-      message: 'there is no node tikv-9; there are pd-0, tikv-0, tikv-1, tikv-2, tikv-3, tikv-4',
+      message: 'unknown node tikv-9; the nodes are pd-0, tikv-0, tikv-1, tikv-2, tikv-3, tikv-4',
     });
   });
 });

@@ -73,8 +73,8 @@ describe('the rate limiter lab', () => {
       await suffers('failed');
       await lab.start('limiter-3');
       await until(
-        'the new node decides, too',
-        async () => (await lab.logs('limiter-3')).join().match(/decides/) ?? undefined,
+        'the new node is running',
+        async () => (await lab.logs('limiter-3')).join().match(/is running revision/) ?? undefined,
       );
       expect((await lab.waitHealthy({ deadlineMs: 5_000 })).healthy).toBe(false);
       await lab.stop('limiter-3');

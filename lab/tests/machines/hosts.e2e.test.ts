@@ -181,7 +181,8 @@ describeMachines('a host transport', () => {
     const command = `echo begun; ${CUT}; sleep 600`;
     expect(await as('lost').run({ command, timeoutMs: 3_000 })).toMatchObject({
       exitCode: null,
-      failure: 'the connection to kv was lost while the command was running; the host will stop it at its timeout',
+      failure:
+        'the connection to kv was lost while the command was running; the host will stop the command when it times out',
     });
     await untilFails(as('medic'), 'pgrep -u lost sleep');
   }, 60_000);
@@ -242,7 +243,8 @@ describeMachines('a host transport', () => {
     });
     expect(await act(host, 'echo ran > /tmp/marker')).toEqual({
       kind: 'not-run',
-      reason: 'the journal on the host cannot be written (No space left on device), and commands do not run without it',
+      reason:
+        "Medic's command journal on the host cannot be written (No space left on device), and commands only run if they can be recorded",
     });
     expect(root('ls /tmp/marker 2>&1 || true')).toContain('No such file');
   }, 60_000);

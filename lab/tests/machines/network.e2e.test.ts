@@ -15,7 +15,7 @@ describeMachines('the network of a lab whose machines were killed', () => {
     await addBridge(left);
     await runSystemCommand('ip', ['link', 'add', `dead-${getLabTag(dir)}`, 'master', left.bridge, 'type', 'veth']);
     await until('the bridge has no carrier', () => !(left.bridge in networkInterfaces()) || undefined);
-    expect(() => planNetwork('another', left.prefix)).toThrow('is in use');
+    expect(() => planNetwork('another', left.prefix)).toThrow('is already in use');
     expect(planNetwork(dir, left.prefix)).toEqual(left);
   });
 });

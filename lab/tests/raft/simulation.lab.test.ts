@@ -59,7 +59,9 @@ describe('the simulated clients, which see only their responses,', () => {
     (_, mutant) => {
       const { kind, message } = firstViolation({ mutant, judge: 'clients' });
       expect(kind).toBe('not-linearizable');
-      expect(message).toMatch(/the register: no order explains read .*; it may have held /);
+      expect(message).toMatch(
+        /the register: no valid ordering of operations explains read .*; the key could have contained /,
+      );
     },
     120_000,
   );

@@ -20,7 +20,7 @@ describe("the lab's Redis binary", () => {
     await expect(resolveRedisProgram({ env })).rejects.toMatchObject({
       code: 'MEDIC_LAB_FAILED',
       message:
-        'no Redis 6.2.0 or newer to be had: REDIS_SERVER_PATH=/bin/true: /bin/true --version does not answer like a Redis',
+        'Redis 6.2.0 or newer is not available: REDIS_SERVER_PATH=/bin/true: /bin/true --version did not print a Redis version',
     });
   });
 
@@ -29,8 +29,8 @@ describe("the lab's Redis binary", () => {
     await expect(
       resolveRedisProgram({ env: { PATH: join(root, 'bin'), HOME: root }, fetch: 'never' }),
     ).rejects.toMatchObject({
-      message: `no Redis 6.2.0 or newer to be had: none here; ${root}/bin/redis-server is 5.0.3, older than 6.2.0`,
-      next: 'Install redis-server (Debian: `apt-get install redis-server`), or set REDIS_SERVER_PATH to one.',
+      message: `Redis 6.2.0 or newer is not available: none is installed; ${root}/bin/redis-server is version 5.0.3, older than 6.2.0`,
+      next: 'Install redis-server (Debian: `apt-get install redis-server`), or set REDIS_SERVER_PATH to a redis-server binary.',
     });
   });
 });

@@ -39,19 +39,19 @@ export function classifyTestHistory(testResults: readonly ResultWithRun[]): Test
   return { kind: 'once', failed, good };
 }
 
-const SAME_COMMIT_REASON = 'it passed and failed on the same commit';
+const SAME_COMMIT_REASON = 'the test both passed and failed on the same commit';
 
 /**
  * Returns the reason why a test counts as flaky, or `null` if there is no evidence. A single failure between two passes
  * may have been a real bug that was fixed.
  */
 function getFlakyReason(testResults: readonly ResultWithRun[]): string | null {
-  if (testResults.some(({ outcome }) => outcome === 'flaky')) return 'it failed and passed within one run';
+  if (testResults.some(({ outcome }) => outcome === 'flaky')) return 'the test both failed and passed within one run';
   const isFollowedByPass = (each: ResultWithRun, at: number) =>
     each.outcome === 'failed' && testResults[at + 1]?.outcome === 'passed';
   const ends = testResults.flatMap((each, at) => (isFollowedByPass(each, at) ? [at] : []));
   if (ends.some((at) => areOnSameCommit(testResults[at], testResults[at + 1]))) return SAME_COMMIT_REASON;
-  return ends.length > 1 ? `it failed ${ends.length} times, then passed again each time` : null;
+  return ends.length > 1 ? `the test failed ${ends.length} times, then passed again each time` : null;
 }
 
 const areOnSameCommit = (a: ResultWithRun | undefined, b: ResultWithRun | undefined): boolean =>

@@ -77,5 +77,5 @@ export function recommendNextStep({ tests, course }: FailureGroup, commits: read
   // Without a git log, it is unknown which other commits were pushed at the same time.
   if (!candidate || others.length > 0)
     return `find the commit that broke ${what}: git bisect start ${shortHash(since)} ${shortHash(good)}`;
-  return `${candidate.by ? `ask ${candidate.by}` : 'fix'} or revert ${shortHash(since)}, which broke ${what}`;
+  return `${candidate.by ? `ask ${candidate.by} to fix` : 'fix'} or revert ${shortHash(since)}, which broke ${what}`;
 }

@@ -97,6 +97,7 @@ export function readWorkflowRuns(json: unknown, file: string): readonly TestRun[
  * failure on the same commit.
  */
 function toTestResult(outcome: TestResult['outcome'], attempt: number, conclusion: string): TestResult {
-  if (outcome === 'passed' && attempt > 1) return { outcome: 'flaky', says: `it passed on attempt ${attempt}` };
+  if (outcome === 'passed' && attempt > 1)
+    return { outcome: 'flaky', says: `the workflow passed on attempt ${attempt}` };
   return { outcome, says: outcome === 'passed' ? '' : `the run finished with status ${conclusion}` };
 }

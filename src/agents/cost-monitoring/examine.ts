@@ -160,5 +160,5 @@ function recommendNextStep(increase: DetectedIncrease): string {
   const day = formatDay(costs, change.from);
   return isOngoing(increase)
     ? `find out what ${costs.name} has been running since ${day}`
-    : `ask what ${costs.name} ran on ${day}; the spike has ended`;
+    : `find out what ${costs.name} ran on ${day}; the spike has ended`;
 }

@@ -161,7 +161,7 @@ const MAX_LISTED = 4;
 
 function buildFinding(one: TriagedPackage): Finding {
   const { name, version, advisories, reach, chain, mend } = one;
-  const where = reach === 'unknown' ? 'unknown whether it is used in production' : `used in ${reach}`;
+  const where = reach === 'unknown' ? 'the package may or may not be used in production' : `used in ${reach}`;
   const fixText =
     mend.kind === 'none' ? mend.why : `fixed by ${mend.to}${mend.isBreaking ? ', which may be a breaking change' : ''}`;
   return {

@@ -58,7 +58,7 @@ export function choosePackageFix(vulnerablePackage: VulnerablePackage, { chain, 
 
 const blockedByDependents = (holding: readonly InstalledPackage[], to: string): PackageFix => ({
   kind: 'none',
-  why: `the fix, ${to}, is outside the range allowed by ${holding.map(({ name }) => name).join(', ')}: update the latter, or set \`overrides\``,
+  why: `the fix, ${to}, is outside the range allowed by ${holding.map(({ name }) => name).join(', ')}: update each dependent package, or set \`overrides\``,
 });
 
 /**
@@ -83,7 +83,7 @@ function fixFromSuggestion(name: string, advised: readonly SuggestedFix[]): Pack
   if (advised.length === 0 || advised.some(({ kind }) => kind === 'none'))
     return {
       kind: 'none',
-      why: 'no fixed version exists yet: replace the package, or document why it is harmless here',
+      why: 'no fixed version exists yet: replace the package, or document why the vulnerability does not affect you',
     };
   const installs = advised.flatMap((advice) => (advice.kind === 'install' ? [advice] : []));
   const worst = installs.find((one) => one.isBreaking) ?? installs[0];

@@ -51,7 +51,7 @@ export function evaluateSeries({ name, points }: Series, { at, objectives }: Dep
     return buildVerdict('unknown', `${describeShift(shift)}; define an objective to show which direction is worse`);
   if (bad * shift.z < 0) return buildVerdict('well', `better: ${describeShift(shift)}`);
   return hasRegressedBeforeDeploy(values(before), bad)
-    ? buildVerdict('unknown', `${describeShift(shift)}, but it was already getting worse before the deploy`)
+    ? buildVerdict('unknown', `${describeShift(shift)}, but the metric was already getting worse before the deploy`)
     : buildVerdict('worse', `${describeShift(shift)}, a statistically significant change`);
 }
 

@@ -84,7 +84,8 @@ function parseInput(one: InputFile): ParsedInputs {
   const table = parseSeriesTable(one.text);
   if (table && 'series' in table) return { ...nothing, series: table.series };
   const why =
-    table?.gap ?? 'not a deploy, a list of objectives, a Prometheus range query result or a table with timestamps';
+    table?.gap ??
+    'not a deploy description, a list of objectives, a Prometheus range query result or a table with timestamps';
   return { ...nothing, gaps: [`${one.name}: ${why}`] };
 }
 

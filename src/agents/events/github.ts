@@ -39,7 +39,7 @@ export function parseGithubWebhook(json: unknown, kind: string | null): ParsedEv
   const known = kind ?? (['workflow_run', 'deployment_status'] as const).find((key) => payload[key]) ?? null;
   const named = known ?? (payload.alert ? 'dependabot_alert' : null);
   if (named === null) return null;
-  return named === 'ping' ? { quiet: 'this is only a GitHub ping' } : interpretPayload(named, payload);
+  return named === 'ping' ? { quiet: 'the webhook is only a GitHub ping' } : interpretPayload(named, payload);
 }
 
 function interpretPayload(kind: string, payload: Payload): ParsedEvent {

@@ -56,13 +56,14 @@ function describeAmbiguity({
 }): string | null {
   if (order === null)
     return `${days.find(isAmbiguousDate)} is ambiguous (day or month first): write dates as 2026-12-24`;
-  if (amounts.length === 0) return 'no column is numeric, or several are and none is named `cost`';
+  if (amounts.length === 0)
+    return 'cannot find the amount column: no column is numeric, or several are and none is named `cost`';
   for (const { head, cells } of amounts) {
     const strange = cells.find((cell) => cell !== '' && extractDigits(cell) === null);
-    if (strange !== undefined) return `\`${toOneLine(strange, 40)}\` under ${head} is not a number`;
+    if (strange !== undefined) return `\`${toOneLine(strange, 40)}\` in the ${head} column is not a number`;
   }
   const open = amounts.flatMap(({ cells }) => cells).find((cell) => /[.,]/.test(cell));
-  return decimal === null ? `${open} is ambiguous: write it without a thousands separator` : null;
+  return decimal === null ? `${open} is ambiguous: write the number without a thousands separator` : null;
 }
 
 /** Finds the column in which more than half of the rows contain a date. */

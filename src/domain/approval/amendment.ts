@@ -80,7 +80,8 @@ function findShapeError(amendment: unknown): string | null {
     if (!isOptionalText(text) || String(text ?? '').length > most)
       return `the ${name} must be text of at most ${most} characters`;
   }
-  if (!Array.isArray(steps) || steps.length === 0) return 'a plan needs at least one step; to reject the plan, deny it';
+  if (!Array.isArray(steps) || steps.length === 0)
+    return 'a plan needs at least one step; to reject the plan, use `./medic deny`';
   if (steps.length > MAX_STEPS) return `a plan can have at most ${MAX_STEPS} steps, but this one has ${steps.length}`;
   if (JSON.stringify(steps).length > MAX_BYTES) return `the steps exceed ${MAX_BYTES} bytes`;
   const wrong = steps.findIndex((step) => !isStep(step));

@@ -29,7 +29,7 @@ export function listMissingJustification(draft: ProposalDraft, proposalEvidence:
     ...checkAlternative(draft, proposalEvidence.board),
     ...(draft.steps.length === 0 ? ['the proposal has no steps'] : []),
     ...(draft.steps.length > 1 && draft.steps.some(({ kind }) => kind === 'patch')
-      ? ['a patch must be the only step in its plan, because a person applies it']
+      ? ['a patch must be the only step in its plan, because a person has to apply the patch']
       : []),
   ];
 }
@@ -45,11 +45,13 @@ function checkLeading(hypothesis: Hypothesis, hypotheses: readonly Hypothesis[])
   const first = getLeadingHypothesis(hypotheses);
   return first?.id === hypothesis.id
     ? []
-    : [`${hypothesis.id} is not the leading hypothesis; ${first?.id ?? 'none'} is`];
+    : [`${hypothesis.id} is not the leading hypothesis (leading: ${first?.id ?? 'none'})`];
 }
 
 const checkSupported = ({ id, status }: Hypothesis): string[] =>
-  status === 'supported' || status === 'confirmed' ? [] : [`${id} is ${status}, not supported`];
+  status === 'supported' || status === 'confirmed'
+    ? []
+    : [`hypothesis ${id} is ${status}, but must be supported by evidence`];
 
 function checkCitations(draft: ProposalDraft, evidence: readonly Evidence[]): string[] {
   const known = new Set<EvidenceId>(evidence.map((e) => e.id));
@@ -72,15 +74,18 @@ function checkRefutationTest(
   const name = hypothesis?.id ?? formatCause(draft.cause);
   if (!test) return [`the proposal names no query that could have refuted ${name}`];
   const testEvidence = evidence.find(({ id }) => id === test.evidence);
-  if (!testEvidence) return [`the named test ${test.evidence} does not exist`];
+  if (!testEvidence)
+    return [`the proposal cites ${test.evidence} as the query that tested its cause, but that evidence does not exist`];
   if (!isCompletedQuery(testEvidence))
     return [
-      `the named test ${testEvidence.id} is ${testEvidence.call ? 'a query that got no response' : 'a cluster state, not a query'}`,
+      `the proposal cites ${testEvidence.id} as the query that tested its cause, but that evidence is ${testEvidence.call ? 'a query that got no response' : 'a cluster state, not a query'}`,
     ];
   return [
     ...(!hypothesis || listCitations(hypothesis).includes(testEvidence.id)
       ? []
-      : [`the named test ${testEvidence.id} is not cited by ${name}`]),
+      : [
+          `the proposal cites ${testEvidence.id} as the query that tested its cause, but hypothesis ${name} does not cite that query`,
+        ]),
     ...(isBlank(test.wouldHaveRefuted)
       ? [`the proposal does not say what result in ${testEvidence.id} would have refuted ${name}`]
       : []),
@@ -90,15 +95,15 @@ function checkRefutationTest(
 /** Requires the proposal to name an alternative cause that was investigated. */
 function checkAlternative(draft: ProposalDraft, hypotheses: readonly Hypothesis[]): string[] {
   const { alternative }: Partial<ProposalDraft> = draft;
-  if (!alternative) return ['the proposal names no alternative that was considered'];
+  if (!alternative) return ['the proposal names no alternative cause that was considered'];
   const name = formatCause(alternative.cause);
-  if (name === formatCause(draft.cause)) return ['the named alternative is the same as the proposed cause'];
+  if (name === formatCause(draft.cause)) return ["the proposal's alternative cause is the same as its proposed cause"];
   const other = hypotheses.find((h) => formatCause(h.cause) === name);
-  if (!other) return [`the named alternative ${name} is not a hypothesis on this ticket`];
+  if (!other) return [`the proposal's alternative cause, ${name}, is not a hypothesis on this ticket`];
   return [
     ...(listCitations(other).length > 0
       ? []
-      : [`no evidence is cited for or against the named alternative ${other.id}`]),
+      : [`no evidence is cited for or against the proposal's alternative cause, ${other.id}`]),
     ...(isBlank(alternative.why) ? [`the proposal does not say why ${other.id} is not the cause`] : []),
   ];
 }

@@ -113,7 +113,7 @@ function findRefusal({ books }: Ledger, held: GrantedReservation, ceilings: Ceil
     return { scope, ceiling, reason: describeBudgetRefusal({ scope, account, ceiling, asked: held.micros }) };
   }
   if (canOpenAgentAccount(books, held)) return null;
-  const reason = `${MAX_AGENTS} agents already made paid calls in ${getMonthKey(held.at)}, the most that the budget can track`;
+  const reason = `${MAX_AGENTS} agents have already made paid calls in ${getMonthKey(held.at)}, and the budget cannot track more agents`;
   return { scope: { kind: 'agent', month: getMonthKey(held.at), agent: held.agent }, ceiling: 0, reason };
 }
 

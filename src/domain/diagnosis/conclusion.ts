@@ -41,7 +41,7 @@ export function validateConclusion(step: ConcludeStep, seen: ConclusionContext):
   return reasons.length === 0 ? kind : refuse(reasons);
 }
 
-const ACTION_STARTED_MESSAGE = 'an action was started, so only verification can close this ticket';
+const ACTION_STARTED_MESSAGE = 'an action has already started, so this ticket can only be closed by verifying the fix';
 
 function checkCitedEvidence({ evidence: cited }: ConcludeStep, evidence: readonly Evidence[]): string[] {
   const known = new Set(evidence.map(({ id }) => id));
@@ -53,12 +53,12 @@ function checkCitedEvidence({ evidence: cited }: ConcludeStep, evidence: readonl
 function validateByKind(step: ConcludeStep, seen: ConclusionContext): ConclusionVerdict {
   switch (step.conclusion) {
     case 'transient':
-      return acceptIfHealthy(seen, 'not transient', '');
+      return acceptIfHealthy(seen, 'the problem is not transient', '');
     case 'monitoring-fault':
       return acceptIfHealthy(
         seen,
-        'a monitoring fault',
-        ': a person must confirm this while the symptom persists; escalate',
+        'cannot conclude that monitoring is at fault',
+        ': while the symptom persists, a person must confirm a monitoring fault, so escalate the ticket',
       );
     case 'expected':
       return validateExpected(step, seen);
@@ -73,7 +73,7 @@ function acceptIfHealthy({ broken, unknown }: ConclusionContext, claim: string, 
     ...(unknown.length > 0 ? [`${unknown.join(', ')} could not be evaluated`] : []),
   ];
   if (messageParts.length > 0) return refuse([`${claim}: ${messageParts.join('; ')}${advice}`]);
-  return accept('all checks that open tickets pass in the latest cluster state');
+  return accept('all health checks that can open a ticket pass in the latest cluster state');
 }
 
 /**
@@ -84,7 +84,7 @@ function validateExpected(
   { broken, expected, target }: ConclusionContext,
 ): ConclusionVerdict {
   if (!expectation)
-    return refuse(['`expected` must specify an expectation: planned-stop, cold-start or even-by-score']);
+    return refuse(['an `expected` conclusion must specify an expectation: planned-stop, cold-start or even-by-score']);
   const recognised = expected.filter(({ kind }) => kind === expectation);
   const own = recognised.find((e) => e.target === null || target === null || e.target === target);
   const critical = broken.filter(({ severity }) => severity === 'critical');
@@ -104,7 +104,7 @@ function validateExpected(
  * each other.
  */
 function validateDuplicate({ of }: ConcludeStep, { ticket, target, others }: ConclusionContext): ConclusionVerdict {
-  if (!of) return refuse(['`duplicate` must name the other ticket']);
+  if (!of) return refuse(['a `duplicate` conclusion must name the other ticket']);
   const other = others.find((one) => one.ticket === of && one.ticket !== ticket);
   if (!other) return refuse([`not a duplicate: ${of} is not another open ticket for this subject`]);
   const reasons = [

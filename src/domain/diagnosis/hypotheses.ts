@@ -88,10 +88,14 @@ function getRejectionReason(update: HypothesisUpdate, known: ReadonlySet<Evidenc
     case 'open':
       return null;
     case 'refuted':
-      return update.against.length > 0 ? null : 'the update marks it refuted, but cites no evidence against it';
+      return update.against.length > 0
+        ? null
+        : 'the update marks the hypothesis as refuted, but cites no evidence against it';
     case 'supported':
     case 'confirmed':
-      return update.for.length > 0 ? null : 'the update marks it supported, but cites no evidence for it';
+      return update.for.length > 0
+        ? null
+        : 'the update marks the hypothesis as supported, but cites no evidence for it';
   }
 }
 

@@ -75,7 +75,7 @@ export const isKnowledgeEmpty = ({ hits, recurring, settings }: RecalledKnowledg
  * this is the same cause.
  */
 export const describeRecurrence = ({ cause, names }: Recurrence): string =>
-  `${formatCause(cause)} was verified ${names.length} times within ${RECURRENCE_DAYS} days (${names.slice(-RECURRENCE_THRESHOLD).join(', ')}): if it has recurred, this is occurrence ${names.length + 1}`;
+  `${formatCause(cause)} was confirmed ${names.length} times within ${RECURRENCE_DAYS} days (${names.slice(-RECURRENCE_THRESHOLD).join(', ')}): if the cause is the same now, this is occurrence ${names.length + 1}`;
 
 /**
  * Explains why a repair that did not last needs a person's decision. Returns `null` if it did last or the plan uses
@@ -91,7 +91,7 @@ export function explainRepeatedRepair(
   const same = actions.filter((action) => action !== null && again?.cures.includes(action));
   if (!again || same.length === 0) return null;
   const recurrenceText = `${formatCause(cause)} for the ${formatOrdinal(again.names.length + 1)} time within ${RECURRENCE_DAYS} days`;
-  return `${recurrenceText}: ${[...new Set(same)].join(', ')} did not last, so a person must decide whether a different fix is needed`;
+  return `${recurrenceText}: the earlier fix (${[...new Set(same)].join(', ')}) did not last, so a person must decide whether a different fix is needed`;
 }
 
 function formatOrdinal(number: number): string {

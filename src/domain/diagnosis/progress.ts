@@ -78,7 +78,7 @@ export function trackQueryResults(
 
 /** Records a wait. Waiting again when nothing has changed is not progress, so a ticket cannot wait forever. */
 export const trackWait = (progress: Progress): Progress =>
-  recordEntries(progress, [{ key: 'wait', outcome: progress.world }], 'waiting, with no change');
+  recordEntries(progress, [{ key: 'wait', outcome: progress.world }], 'waiting again, although nothing had changed');
 
 /**
  * Records a failed proposal. `why` must be identical for the same reason, so use the list of missing items or a code,
@@ -112,7 +112,7 @@ export const resetIdleTurns = (progress: Progress): Progress => ({ ...progress, 
 /** Returns a warning for the reasoner, once per run of idle turns, and otherwise `null`. */
 export function getNoProgressWarning(before: Progress, now: Progress): string | null {
   if (now.idle < WARN_AFTER_TURNS || before.idle >= WARN_AFTER_TURNS) return null;
-  return `${describeIdleTurns(now)}. Query or propose something different, or hand off: after ${ESCALATE_AFTER_TURNS} such turns a person takes over`;
+  return `${describeIdleTurns(now)}. Run a different query, propose a different plan, or hand off. After ${ESCALATE_AFTER_TURNS} turns without progress, a person takes over`;
 }
 
 /** Returns the reason to escalate, or `null` if the ticket can continue. */

@@ -110,7 +110,7 @@ function buildSummaryViolation(others: readonly Violation[]): Violation | null {
   for (const { invariant } of others) names.set(invariant, (names.get(invariant) ?? 0) + 1);
   const byFrequency = [...names].sort(([, a], [, b]) => b - a);
   const listed = byFrequency.slice(0, MAX_NAMES).map(([name, count]) => `${name.replace(/^alert:/, '')} (${count})`);
-  const more = byFrequency.length > MAX_NAMES ? [`${byFrequency.length - MAX_NAMES} more names`] : [];
+  const more = byFrequency.length > MAX_NAMES ? [`${byFrequency.length - MAX_NAMES} more alert names`] : [];
   const checkName = `alert:${10 ** Math.floor(Math.log10(others.length))}-more`;
   const subject = first.fingerprint.slice(0, first.fingerprint.indexOf(':'));
   return {

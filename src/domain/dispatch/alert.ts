@@ -96,7 +96,7 @@ const getSeverity = ({ labels: { severity, level } }: Alert): Severity =>
 function getReasonToIgnore(alert: Alert): string | null {
   if (alert.status === 'resolved') return null;
   if (isOwnAlert(alert.text)) return OWN_ALERT_REASON;
-  return getSeverity(alert) === 'info' ? 'its severity is only informational' : null;
+  return getSeverity(alert) === 'info' ? "the alert's severity is only informational" : null;
 }
 
 const getAlertName = ({ labels }: Alert): string => labels.alertname ?? 'unnamed';

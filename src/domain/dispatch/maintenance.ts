@@ -74,10 +74,10 @@ export function validateMaintenanceRequest(request: MaintenanceRequest, maintena
     return 'the target must be a name, or null for all targets';
   if (typeof by !== 'string' || typeof reason !== 'string') return 'expected {target, forMs, by, reason}';
   if (!Number.isFinite(forMs) || forMs <= 0) return 'the duration must be positive';
-  if (forMs > MAX_WINDOW_MS) return `a window can last at most ${MAX_WINDOW_MS / 86_400_000} days`;
+  if (forMs > MAX_WINDOW_MS) return `a maintenance window can last at most ${MAX_WINDOW_MS / 86_400_000} days`;
   return maintenance.open.length < MAX_OPEN_WINDOWS
     ? null
-    : `the limit of ${MAX_OPEN_WINDOWS} open windows has been reached`;
+    : `the limit of ${MAX_OPEN_WINDOWS} open maintenance windows has been reached`;
 }
 
 export function openWindow(

@@ -5,7 +5,7 @@ export const PAGE_MARKER = '[Medic]';
 const ALERT_ABOUT_MEDIC = /\bMedic(SeesNothing|IsBlind|MachineTooBusy|Gone|WaitsForPeople)\b/;
 
 /** The reason that the sender gets for such an alert. */
-export const OWN_ALERT_REASON = 'it was sent by Medic or is about Medic, so a person must handle it';
+export const OWN_ALERT_REASON = 'the alert was sent by Medic or is about Medic, so a person must handle it';
 
 /**
  * Checks whether the name or title of an incoming alert shows that Medic caused it. A ticket for such an alert could page again, and so

@@ -37,12 +37,13 @@ export const matchAgents = (event: Event, agents: readonly RoutableAgent[]): rea
     const best = triggers
       .filter((trigger) => getMismatchReason(trigger, event) === null)
       .sort((a, b) => countConditions(b) - countConditions(a))[0];
-    if (best) return { agent: name, asks: countConditions(best), why: `it has a trigger for ${describeTrigger(best)}` };
+    if (best)
+      return { agent: name, asks: countConditions(best), why: `the agent has a trigger for ${describeTrigger(best)}` };
     const nearest = triggers.find(({ from }) => from === event.from);
     return {
       agent: name,
       asks: null,
-      why: nearest ? (getMismatchReason(nearest, event) ?? '') : `it has no trigger for ${event.from} events`,
+      why: nearest ? (getMismatchReason(nearest, event) ?? '') : `the agent has no trigger for ${event.from} events`,
     };
   });
 
@@ -51,11 +52,12 @@ const countConditions = ({ kind, when = {} }: Trigger): number => (kind ? 1 : 0)
 /** Returns the reason that a trigger does not match, or `null` if it does. */
 function getMismatchReason({ from, kind, when = {} }: Trigger, event: Event): string | null {
   if (from !== event.from) return `the event is from ${event.from}, not ${from}`;
-  if (kind && !includesIgnoringCase(kind, event.kind)) return `it accepts ${kind.join(', ')}, not ${event.kind}`;
+  if (kind && !includesIgnoringCase(kind, event.kind))
+    return `the agent's trigger accepts ${kind.join(', ')}, not ${event.kind}`;
   for (const [field, values] of Object.entries(when)) {
     const given = event.fields[field];
     if (given === undefined || !includesIgnoringCase(values, given))
-      return `it requires ${field} ${values.join(' or ')}, but got ${given ?? 'none'}`;
+      return `the agent's trigger requires ${field} to be ${values.join(' or ')}, but the event has ${given ?? 'none'}`;
   }
   return null;
 }

@@ -30,7 +30,7 @@ export function detectUnmonitored(lastMs: ReadonlyMap<string, number>, nowMs: nu
 export function buildUnmonitoredProblem(unmonitored: readonly string[], total: number): SelfProblem | null {
   if (unmonitored.length === 0) return null;
   const title = `${unmonitored.length} of ${total} subjects are not being monitored: ${formatNames(unmonitored)}`;
-  const means = `They have not been sampled for ${UNMONITORED_AFTER_MS / 1_000} s, so Medic will not detect failures there.`;
+  const means = `These subjects have not been polled for ${UNMONITORED_AFTER_MS / 1_000} s, so Medic will not detect their failures.`;
   return { about: 'watch', of: unmonitored, text: `${title}\n\n${means}` };
 }
 

@@ -55,7 +55,7 @@ function describeEventData(event: TimelineEventData): PartialParagraph {
     case 'reset':
       return {
         tag: 'reset',
-        lines: [`repeating turn ${event.turn} with the current state`],
+        lines: [`repeating turn ${event.turn} with the current cluster state`],
         details: [`run ${event.run}`],
       };
     case 'picture':
@@ -89,7 +89,7 @@ function describeEventData(event: TimelineEventData): PartialParagraph {
       return {
         tag: 'policy',
         lines: [formatPolicyDecision(event.ruling), ...(event.margin ? [`quorum: ${event.margin}`] : [])],
-        details: [`checked facts ${event.basisHash}`],
+        details: [`approval facts hash ${event.basisHash}`],
       };
     case 'asked':
       return {
@@ -115,9 +115,9 @@ function describeEventData(event: TimelineEventData): PartialParagraph {
         lines: [`#${event.proposal} by ${formatAuthor(event)}, as #${event.to}${formatNoteSuffix(event.note)}`],
       };
     case 'taken':
-      return { tag: 'taken', lines: [`by ${event.by}: ${event.reason}; Medic only monitors`] };
+      return { tag: 'taken', lines: [`by ${event.by}: ${event.reason}; Medic keeps monitoring but takes no action`] };
     case 'told':
-      return { tag: 'told', lines: [`${event.who.join(', ')}: still waiting for ${event.waitingFor}`] };
+      return { tag: 'told', lines: [`${event.who.join(', ')}: the ticket is still waiting for ${event.waitingFor}`] };
     case 'stale':
       return { tag: 'stale', lines: [`${event.message} ignored: ${event.reason}`] };
     case 'hint':
@@ -228,7 +228,7 @@ function describeUndo({
 }
 
 /**
- * Formats a verification result. For a healthy one, the reason is enough: `healthy 6 of 6; cause gone (after 11.4 s)`.
+ * Formats a verification result. For a healthy one, the reason is enough: `6 of 6 samples were healthy; the cause is gone (after 11.4 s)`.
  */
 function describeVerification({ result, reason, overMs }: Extract<TimelineEventData, { type: 'proof' }>): string {
   return result === 'healthy'

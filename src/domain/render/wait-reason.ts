@@ -8,7 +8,7 @@ export function describeWaitReason(ticket: Ticket): string {
   const { phase, pending, taken } = ticket;
   switch (phase) {
     case 'awaiting-approval':
-      return `you, until ${pending?.expiresAt ?? 'answered'}`;
+      return `your decision, until ${pending?.expiresAt ?? 'answered'}`;
     case 'escalated':
       return taken ? `${taken.by}, who took over` : 'a person';
     case 'verifying':
@@ -40,5 +40,5 @@ function describeReasonerWait({ trail }: Ticket): string | null {
 /** Returns the reason that the next step cannot start yet, or `null` if nothing blocks it. */
 function describeClosedGate({ trail }: Ticket): string | null {
   const last = trail.events.findLast(({ type }) => type === 'gate' || type === 'moved');
-  return last?.type === 'gate' && !last.granted ? `the gate: ${last.reason}` : null;
+  return last?.type === 'gate' && !last.granted ? `clearance to run the next step: ${last.reason}` : null;
 }

@@ -43,7 +43,7 @@ export const buildRollbackStep = (
   target,
   call,
   timeoutMs,
-  inverse: { kind: 'none', why: 'it restores the previous state' },
+  inverse: { kind: 'none', why: 'this step is itself a rollback to the previous state' },
 });
 
 /** Returns the numbers of the plans that still have steps in effect to roll back. */

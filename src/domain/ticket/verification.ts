@@ -64,9 +64,13 @@ export function evaluateVerification(
   const last = row.at(-1);
   const spanMs = first && last ? msBetween(first.at, last.at) + rule.sampleMs : 0;
   if (row.length >= rule.samples && spanMs >= rule.windowMs)
-    return { result: 'healthy', inRow: row.length, reason: `healthy ${row.length} of ${rule.samples}; cause gone` };
+    return {
+      result: 'healthy',
+      inRow: row.length,
+      reason: `${row.length} of ${rule.samples} samples were healthy; the cause is gone`,
+    };
   const latest = samples.at(-1);
-  const reason = latest?.reason ?? 'no sample yet';
+  const reason = latest?.reason ?? 'no health sample has been taken yet';
   const shouldContinue =
     rule.letsRowEnd === true && row.length > 0 && elapsedMs < MAX_DEADLINE_FACTOR * rule.deadlineMs;
   if (elapsedMs < rule.deadlineMs || shouldContinue) return { result: 'open', inRow: row.length, reason };

@@ -54,7 +54,7 @@ export async function ensureAnsible(search: AnsibleSearch, onProgress: (what: st
   await rm(fresh, { recursive: true, force: true });
   throw new MedicError(
     'MEDIC_ANSIBLE_MISSING',
-    `Ansible is not on PATH, and installing a private copy failed: ${why ?? 'it does not start'}`,
+    `Ansible is not on PATH, and installing a private copy failed: ${why ?? 'the installed copy does not start'}`,
   );
 }
 

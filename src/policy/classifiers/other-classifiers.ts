@@ -22,7 +22,7 @@ import { isReadable } from './restricted-paths.js';
 const BUILTINS = ['echo', 'true', 'false', ':', 'test', '[', 'read', 'exit', 'return', 'break', 'continue'];
 const QUIET_BUILTINS = ['shift', 'pwd', 'wait', 'unset', 'command', 'type', 'trap', 'times', 'jobs'];
 
-const SHOWS_ENV_QUERY = restrictedQuery('it prints environment variables, which may contain secrets');
+const SHOWS_ENV_QUERY = restrictedQuery('the command prints environment variables, which may contain secrets');
 
 /** Programs that shut down or restart a whole host, whether Medic's own or another. */
 const SHUTDOWN_PROGRAMS = ['reboot', 'shutdown', 'poweroff', 'halt', 'kexec', 'telinit'];
@@ -37,7 +37,7 @@ const KILL_BY_NAME_PROGRAMS = ['pkill', 'killall', 'skill', 'fuser'];
 export const OTHER_CLASSIFIERS: readonly CommandClassifier[] = [
   ...[...BUILTINS, ...QUIET_BUILTINS].map((program) => createClassifier(program, () => READ)),
   createClassifier('printf', ({ words }) =>
-    words.some(({ text }) => /%[-+ 0#]*\d{5}/.test(text)) ? restrictedQuery('it could exhaust memory') : READ,
+    words.some(({ text }) => /%[-+ 0#]*\d{5}/.test(text)) ? restrictedQuery('the command could exhaust memory') : READ,
   ),
   createClassifier('env', () => SHOWS_ENV_QUERY),
   createClassifier('printenv', ({ words }) =>
@@ -53,12 +53,14 @@ export const OTHER_CLASSIFIERS: readonly CommandClassifier[] = [
   createClassifier('xargs', ({ words }) => (isArgFileReadable(words.slice(1)) ? READ : null)),
   createClassifier('cd', ({ words }) => (words.length === 2 && words.slice(1).every(isReadable) ? READ : null)),
   createClassifier('systemctl', ({ words }) =>
-    words.some(({ text }) => SHUTDOWN_SUBCOMMANDS.test(text)) ? forbid('it takes the whole host down') : null,
+    words.some(({ text }) => SHUTDOWN_SUBCOMMANDS.test(text)) ? forbid('the command takes the whole host down') : null,
   ),
-  ...SHUTDOWN_PROGRAMS.map((program) => createClassifier(program, () => forbid('it takes the whole host down'))),
+  ...SHUTDOWN_PROGRAMS.map((program) =>
+    createClassifier(program, () => forbid('the command takes the whole host down')),
+  ),
   ...KILL_BY_NAME_PROGRAMS.map((program) =>
     createClassifier(program, () =>
-      forbid('it kills processes by pattern and may hit the wrong ones; specify a single PID'),
+      forbid('the command kills processes by pattern and may hit the wrong ones; specify a single PID'),
     ),
   ),
 ];

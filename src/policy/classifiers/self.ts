@@ -41,7 +41,7 @@ export const isOwnEndpoint = (endpoint: string, { endpoints }: SelfScope): boole
 function findTouchedPath(words: readonly Word[], scope: SelfScope, depth: Depth): string | null {
   const paths = [...scope.paths.map(normalisePath), ...scope.pids.map((pid) => `/proc/${pid}`)];
   const touched = paths.find((path) => words.some((word) => mentionsPath(word, path, depth)));
-  return touched ? `it touches ${touched}, which belongs to Medic` : null;
+  return touched ? `the command accesses ${touched}, which belongs to Medic` : null;
 }
 
 function mentionsPath(given: Word, path: string, depth: Depth): boolean {
@@ -91,7 +91,7 @@ function findTouchedEndpoint(words: readonly Word[], scope: SelfScope): string |
   const touched = scope.endpoints.find(
     (own) => text.some((word) => hasEndpoint(word, own)) || hasSplitEndpoint(text, own),
   );
-  return touched ? `it connects to ${touched}, which belongs to Medic` : null;
+  return touched ? `the command connects to ${touched}, which belongs to Medic` : null;
 }
 
 /**
@@ -124,7 +124,7 @@ function splitEndpoint(endpoint: string): [string, string] {
 function findTouchedProcess({ words }: Argv, { pids }: SelfScope): string | null {
   if (getProgramName(words) !== 'kill') return null;
   const targets = words.slice(1).filter((word, at) => at > 0 || !/^-/.test(word.text));
-  if (targets.some((word) => word.text === '-1')) return 'it signals every process, including Medic';
+  if (targets.some((word) => word.text === '-1')) return 'the command signals every process, including Medic';
   const hit = targets.find((word) => pids.includes(Math.abs(Number(word.text))));
   return hit ? `process ${hit.text} belongs to Medic` : null;
 }

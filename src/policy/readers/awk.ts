@@ -14,7 +14,7 @@ const COUNTING_LOOP =
 export function checkAwkProgram(program: string): Finding {
   const code = stripLiterals(program);
   if (code === null || UNSAFE_FEATURES.test(code) || hasRedirect(code)) return 'unknown';
-  return isBounded(code) && !/%[-+ 0#]*\d{5}/.test(program) ? 'reads' : { ask: 'its program may not end' };
+  return isBounded(code) && !/%[-+ 0#]*\d{5}/.test(program) ? 'reads' : { ask: 'the awk program may never finish' };
 }
 
 /** Maximum number of iterations across all loops in a program. */

@@ -13,7 +13,7 @@ export const SOURCE_HOST = 'source';
 function checkRepositoryArgument(text: string): Finding {
   const path = text.replace(/^[^:]*:/, '');
   if (/^\/|(^|\/)\.\.(\/|$)/.test(text) || /^\/|(^|\/)\.\.(\/|$)/.test(path)) return 'unknown';
-  return getPathAccess(literal(`/source/${path}`)) === 'open' ? 'reads' : { ask: `${path} may hold secrets` };
+  return getPathAccess(literal(`/source/${path}`)) === 'open' ? 'reads' : { ask: `${path} may contain secrets` };
 }
 
 /** Excludes `%G`, which runs an external program to verify signatures. */

@@ -8,8 +8,8 @@ export function checkJqFilter(filter: string): Finding {
   if (/(?<![.\w"])(import|include|input_filename|get_search_list|modulemeta|\$__prog_args)\b/.test(filter))
     return 'unknown';
   if (/(?<![.\w])env\b|\$ENV\b|\$__loc__/.test(filter))
-    return { ask: 'it shows the environment, which may contain secrets' };
-  return isBounded(filter) ? 'reads' : { ask: 'its filter may not end' };
+    return { ask: 'the jq filter prints environment variables, which may contain secrets' };
+  return isBounded(filter) ? 'reads' : { ask: 'the jq filter may never finish' };
 }
 
 function isBounded(filter: string): boolean {

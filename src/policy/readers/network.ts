@@ -39,7 +39,9 @@ export const NETWORK_READERS: Readonly<Record<string, ReadOnlySpec>> = {
     most: 1,
     needs: 'c',
     checkOptions: ({ given }) =>
-      given.some(({ name }) => /^(r|report|w|report-wide)$/.test(name)) ? 'reads' : { ask: 'it does not end' },
+      given.some(({ name }) => /^(r|report|w|report-wide)$/.test(name))
+        ? 'reads'
+        : { ask: 'mtr does not exit unless it is run with --report' },
   },
   dig: { flags: '46', values: { x: 'host', t: 'text', p: PORTS }, operands: [checkDigOperand] },
   nslookup: { operands: ['host'], least: 1, most: 2 },

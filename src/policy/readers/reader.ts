@@ -118,8 +118,8 @@ export function classifyBySpec(
 
 const hasOption = ({ given }: ParsedArguments, option: string): boolean => given.some(({ name }) => name === option);
 
-const NEVER_ENDS_REASON = 'it does not end by itself';
-const TOO_LONG_REASON = `it takes longer than ${MAX_WAIT_SECONDS} s`;
+const NEVER_ENDS_REASON = 'the command keeps running until it is interrupted';
+const TOO_LONG_REASON = `the command takes longer than ${MAX_WAIT_SECONDS} s`;
 
 const optionSpecCache = new WeakMap<ReadOnlySpec, OptionSpec>();
 
@@ -228,7 +228,9 @@ function checkArgument(given: Word, kind: ArgumentKind, inventory: Inventory): F
 function checkFile(word: Word): Finding {
   const openness = getPathAccess(word);
   if (openness === 'open') return 'reads';
-  return openness === 'secret' ? { ask: `${word.text} may hold secrets, or not end` } : 'unknown';
+  return openness === 'secret'
+    ? { ask: `${word.text} may contain secrets, or reading it may never finish` }
+    : 'unknown';
 }
 
 /** Rejects dynamic paths and another process's root or working directory, which can be aliases for restricted paths. */
@@ -237,7 +239,9 @@ const checkPath = ({ text, dynamic }: Word): Finding =>
 
 const checkNumber = (text: string, limit: number): Finding => {
   if (!/^\d+(\.\d+)?$/.test(text)) return 'unknown';
-  return Number(text) <= limit ? 'reads' : { ask: `${text} is more than ${limit}, so it may take long` };
+  return Number(text) <= limit
+    ? 'reads'
+    : { ask: `${text} exceeds the limit of ${limit}, so the command may take a long time` };
 };
 
 /** Checks a comma-separated list of one or more hosts, each with an optional port. */

@@ -3,7 +3,7 @@ import { buildProgramClassifiers, buildSubcommandClassifiers, type Finding, type
 
 const UNIT = /^[A-Za-z0-9][\w@.:*\\-]*$/;
 const NAME = /^[\w][\w./:@-]*$/;
-const SHOWS_ENV_REASON = 'it shows the environment, which may contain secrets';
+const SHOWS_ENV_REASON = 'the command prints environment variables, which may contain secrets';
 
 /** Allows any property except those that reveal the environment. */
 const checkProperties = (text: string): Finding => (/environ/i.test(text) ? { ask: SHOWS_ENV_REASON } : 'reads');
@@ -118,7 +118,7 @@ const CONTAINERS: Readonly<Record<string, ReadOnlySpec>> = {
  * one reveals its content.
  */
 const checkKubernetesResource = (text: string): Finding => {
-  if (/(^|[,/])secrets?([./,]|$)/i.test(text)) return { ask: 'it shows secrets' };
+  if (/(^|[,/])secrets?([./,]|$)/i.test(text)) return { ask: 'the command reads Kubernetes secrets' };
   return NAME.test(text.replaceAll(',', '.')) ? 'reads' : 'unknown';
 };
 

@@ -245,7 +245,7 @@ function checkSeqOperands({ operands }: ParsedArguments): Finding {
     numbers.at(-1),
   ];
   const count = ((last ?? 0) - (first ?? 0)) / (step ?? 1);
-  return count <= 10_000 ? 'reads' : { ask: 'it counts for very long' };
+  return count <= 10_000 ? 'reads' : { ask: 'seq may print more than 10,000 numbers' };
 }
 
 /**
@@ -261,7 +261,7 @@ function checkPsOperands({ operands }: ParsedArguments): Finding {
   );
   if (known) return 'reads';
   return texts.some((text) => /^-?[a-zA-Z]*e/.test(text))
-    ? { ask: 'it shows environments, which may contain secrets' }
+    ? { ask: 'the command prints the environment variables of processes, which may contain secrets' }
     : 'unknown';
 }
 

@@ -41,5 +41,5 @@ const isNumber = (text: string): boolean => /^\s*-?\d+\s*$/.test(text);
 
 const refuse = (text: string): Refusal => ({
   code: 'MEDIC_POLICY_DYNAMIC_COMMAND',
-  reason: `arithmetic on \`${text}\`: bash would evaluate its value as code; only plain numbers are allowed`,
+  reason: `arithmetic on \`${text}\` is not allowed, because bash would evaluate its value as code; use plain numbers only`,
 });

@@ -53,7 +53,8 @@ function checkNames(words: readonly Word[], { flags }: { flags: RegExp }): Refus
   for (const word of words) {
     const name = word.text.replace(/=.*$/s, '');
     if (name.startsWith('-') && flags.test(name) && isLiteral(word)) continue;
-    if (word.multi || name.includes('$')) return refuse('it sets a variable whose name is only known at run time');
+    if (word.multi || name.includes('$'))
+      return refuse('the command sets a variable whose name is only known at run time');
     const refusal = checkVariableName(name);
     if (refusal) return refusal;
   }
@@ -67,7 +68,7 @@ function checkRead(words: readonly Word[]): Refusal | null {
   const names: Word[] = [];
   for (let at = 0; at < words.length; at += 1) {
     const word = words[at] as Word;
-    if (!isLiteral(word)) return refuse('it sets a variable whose name is only known at run time');
+    if (!isLiteral(word)) return refuse('the command sets a variable whose name is only known at run time');
     if (/^-[rs]*[tnNdu]$/.test(word.text)) at += 1;
     else if (!/^-[rs]+$/.test(word.text)) names.push(word);
   }

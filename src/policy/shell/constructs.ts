@@ -8,7 +8,9 @@ export function checkConstruct(node: bash.SyntaxNode): Refusal | null {
     case 'Script':
       return node.errors?.[0] ? createParseRefusal(node.errors[0].message) : null;
     case 'Function':
-      return createDynamicRefusal(`it defines a function \`${node.name.value}\`, which may shadow a command`);
+      return createDynamicRefusal(
+        `the command defines a function \`${node.name.value}\`, which may shadow another command`,
+      );
     case 'Coproc':
     case 'Select':
       return createParseRefusal(`\`${node.type.toLowerCase()}\` is not allowed`);

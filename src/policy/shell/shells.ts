@@ -13,12 +13,12 @@ const SET_NAMES = /^(pipefail|errexit|nounset|noglob|noexec|xtrace|verbose)$/;
  */
 export function unwrapShell(args: readonly Word[], shell: Shell): WrappedCommand {
   const options = readShellOptions(args);
-  if (!options) return unclear(`it uses a ${shell} option that Medic cannot parse`);
-  if (!options.fromText) return unclear('it would run a script from a file or from standard input');
+  if (!options) return unclear(`the command uses a ${shell} option that Medic cannot parse`);
+  if (!options.fromText) return unclear('the shell would read its script from a file or from standard input');
   const script = args[options.next];
-  if (!script) return unclear('it has no script');
+  if (!script) return unclear('no script was given');
   // Words after the script become its `$0`, `$1` and so on. They are values, not code.
-  if (!args.slice(0, options.next + 1).every(isLiteral)) return unclear('its script is built at run time');
+  if (!args.slice(0, options.next + 1).every(isLiteral)) return unclear('the script is built at run time');
   return { kind: 'runs', transparent: true, runs: [{ kind: 'script', text: script.text, shell }] };
 }
 

@@ -20,11 +20,14 @@ export function checkText(text: string): Refusal | null {
   if (text.length > MAX_CHARACTERS) {
     return {
       code: 'MEDIC_POLICY_PARSE',
-      reason: `it is ${text.length} characters long; the limit is ${MAX_CHARACTERS}`,
+      reason: `the text is ${text.length} characters long; the limit is ${MAX_CHARACTERS}`,
     };
   }
   const found = DECEPTIVE_CHARACTERS.exec(text);
   if (!found) return null;
   const name = found[0].codePointAt(0)?.toString(16).toUpperCase().padStart(4, '0');
-  return { code: 'MEDIC_POLICY_CONTROL_CHARACTER', reason: `character U+${name} at position ${found.index}` };
+  return {
+    code: 'MEDIC_POLICY_CONTROL_CHARACTER',
+    reason: `the text contains the disallowed character U+${name} at position ${found.index}`,
+  };
 }

@@ -24,7 +24,7 @@ const NAME = /^[A-Za-z_][A-Za-z0-9_]*$/;
 export function checkVariableName(name: string): Refusal | null {
   if (!NAME.test(name)) return refuse(`\`${name}\` is not a plain variable name, and bash would evaluate it`);
   if (!UNSAFE_VARIABLES.some((pattern) => pattern.test(name))) return null;
-  return refuse(`it sets ${name}, which controls what other commands run or load`);
+  return refuse(`the command sets ${name}, which controls what other commands run or load`);
 }
 
 /** Checks whether a command keeps its class when this variable is set in its environment. */

@@ -74,7 +74,7 @@ function createPrefixParser(
     if (!options?.operands.slice(0, skip).every(isLiteral)) return unclear('its options cannot be parsed');
     const words = options.operands.slice(skip);
     if (words.length === 0) return { kind: 'nothing' };
-    if (words[0]?.text.includes('=')) return unclear('it sets a variable in a way that Medic cannot parse');
+    if (words[0]?.text.includes('=')) return unclear('the command sets a variable in a way that Medic cannot parse');
     return { kind: 'runs', transparent, runs: [{ kind: 'argv', words, env: [] }] };
   };
 }
@@ -91,7 +91,8 @@ function unwrapEnv(args: readonly Word[]): WrappedCommand {
   if (!options || options.operands[0]?.text === '-') return unclear('its options cannot be parsed');
   const start = options.operands.findIndex((word) => !/^[^$`=]*=/.test(word.text));
   const settings = start < 0 ? options.operands : options.operands.slice(0, start);
-  if (settings.some((word) => word.multi)) return unclear('a variable is split into words at run time; quote it');
+  if (settings.some((word) => word.multi))
+    return unclear('a variable would be split into words at run time; put the variable in quotes');
   if (start < 0) return { kind: 'nothing' };
   const env = settings.map((word) => word.text.replace(/=.*$/s, ''));
   return { kind: 'runs', transparent: true, runs: [{ kind: 'argv', words: options.operands.slice(start), env }] };
@@ -155,7 +156,7 @@ function unwrapDockerExec(args: readonly Word[]): WrappedCommand {
   if (!verb || !isLiteral(verb) || /^-/.test(verb.text))
     return unclear('its subcommand must come first and be literal text');
   if (verb.text !== 'exec') {
-    return rest[0]?.text === 'exec' ? unclear('write it as docker exec') : { kind: 'nothing' };
+    return rest[0]?.text === 'exec' ? unclear('use the form docker exec instead') : { kind: 'nothing' };
   }
   const options = readOptions(rest, {
     flags: 'it',
@@ -198,7 +199,8 @@ function unwrapSsh(args: readonly Word[]): WrappedCommand {
   if (options.given.some(({ name, value }) => name === 'o' && !SSH_SETTING.test(value ?? ''))) {
     return unclear('an ssh option could run another command');
   }
-  if (words.length === 0) return unclear('it opens a shell that reads its commands from elsewhere');
+  if (words.length === 0)
+    return unclear('no remote command was given, so ssh would open a shell that reads commands from standard input');
   const carried = unwrapJoinedScript(words, { shell: 'sh', where: host.text });
   return carried.kind === 'runs' ? { ...carried, host: host.text.replace(/^.*@/, '') } : carried;
 }

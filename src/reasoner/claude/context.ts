@@ -92,7 +92,7 @@ function describeOmissions(turns: readonly TranscriptTurn[], detail: DetailLevel
     ...(detail === 'excerpts' ? [] : ['evidence excerpts']),
     ...(detail === 'cited' ? ['uncited evidence'] : []),
   ];
-  return parts.length === 0 ? null : `the context is full: summarised ${parts.join(', ')}`;
+  return parts.length === 0 ? null : `the model's context window is full: summarised ${parts.join(', ')}`;
 }
 
 const countBytes = (text: string): number => Buffer.byteLength(text);

@@ -107,7 +107,7 @@ function buildEscalation(reading: Exclude<ParsedResponse, { kind: 'decided' | 'c
   const failureText =
     reading.kind === 'invalid'
       ? reading.words
-      : 'it kept reading evidence or updating hypotheses and gave no next step';
+      : 'the model kept reading evidence or updating hypotheses and gave no next step';
   return {
     kind: 'escalate',
     why: `the model gave ${MAX_CORRECTIONS + 1} unusable responses; last error: ${failureText}`,

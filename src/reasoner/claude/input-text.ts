@@ -41,7 +41,7 @@ export function renderReasonerInput(reasonerInput: ReasonerInput, { detail, seen
     ),
     formatSection(`CLUSTER STATE ${reasonerInput.picture.evidence}`, reasonerInput.picture.lines),
     formatSection(
-      'EXPECTED given the cluster state',
+      'EXPECTED CONDITIONS, according to the cluster state',
       reasonerInput.expected.map(
         ({ kind, target, reason }) => `${kind}${target === null ? '' : ` ${target}`}: ${reason}`,
       ),
@@ -62,7 +62,7 @@ export function renderReasonerInput(reasonerInput: ReasonerInput, { detail, seen
       'HINTS',
       reasonerInput.hints.map(({ by, text, at }) => `${at} ${by}: ${text}`),
     ),
-    `LEFT ${left.turns} turns, ${left.looks} queries, ${left.acts} actions, ${left.tokens} tokens, ${left.usd.toFixed(2)} $, ${Math.round(left.wallMs / 1000)} s`,
+    `REMAINING ${left.turns} turns, ${left.looks} queries, ${left.acts} actions, ${left.tokens} tokens, ${left.usd.toFixed(2)} $, ${Math.round(left.wallMs / 1000)} s`,
   ]
     .filter((part) => part !== '')
     .join('\n\n');
@@ -80,7 +80,7 @@ const REOPENED_NOTE =
   'for a new or worse symptom. Earlier hypotheses were discarded, and earlier evidence may be outdated.';
 
 const KNOWLEDGE_HEADING =
-  'REMEMBERED by people and earlier tickets. This is not evidence: first query what could refute it. If a repair did not last, find a different one';
+  'REMEMBERED from runbooks, post-mortems and earlier tickets. These notes are not evidence: first run a query that could refute them. If an earlier repair did not last, find a different one';
 
 function formatKnowledge({ memory }: ReasonerInput): string[] {
   if (!memory) return [];
@@ -110,7 +110,10 @@ function formatEvidenceLines(reasonerInput: ReasonerInput, detail: DetailLevel):
   const newest = new Map(queryEvidence.map((one) => [one.call ? serializeCall(one.call) : one.id, one.id]));
   const kept = queryEvidence.filter(({ id }) => cited.has(id) || [...newest.values()].includes(id));
   const dropped = queryEvidence.length - kept.length;
-  return [...kept.map(formatEvidence), ...(dropped > 0 ? [`${dropped} older results of the same queries`] : [])];
+  return [
+    ...kept.map(formatEvidence),
+    ...(dropped > 0 ? [`${dropped} older results of the same queries are omitted`] : []),
+  ];
 }
 
 function formatEvidence({ id, at, call, line, failure }: Evidence): string {

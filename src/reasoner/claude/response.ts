@@ -130,5 +130,5 @@ const buildAcknowledgement = (id: string, kind: string): ContentBlockParam => ({
   content:
     kind === 'update'
       ? 'Noted.'
-      : 'Not accepted: you asked to read evidence in the same response. Decide after you have read it.',
+      : 'Not accepted: you asked to read evidence in the same response. Decide after you have read the evidence.',
 });

@@ -230,7 +230,7 @@ function buildToolSpecs(catalogue: Catalogue) {
     }),
     escalate: defineTool({
       description:
-        'Hands the ticket to a person. State what is wrong, what is ruled out, and what would settle the cause.',
+        'Hands the ticket off to a person. State what is wrong, what is ruled out, and what would determine the cause.',
       schema: z.strictObject({ why: Text }),
       toRequest: ({ why }) => toStepRequest({ kind: 'escalate', why }),
     }),

@@ -50,7 +50,7 @@ function decideWithoutCause<P>({ digest, board, target }: Omit<DecisionInput<P>,
   const ages = digest.violations.map(({ since }) => msBetween(since, digest.at));
   const forMs = METRIC_LAG_MS - Math.max(0, ...ages);
   const isEarly = ages.length > 0 && forMs > 0 && hasTurnsToSpare(digest);
-  return isEarly ? { kind: 'wait', why: `${why} yet; it started only seconds ago`, forMs } : escalate(why);
+  return isEarly ? { kind: 'wait', why: `${why} yet; the problem started only seconds ago`, forMs } : escalate(why);
 }
 
 /**
@@ -101,7 +101,9 @@ function propose<P>({ digest, board, leading, cure }: ProposeInput<P>): NextStep
   const test = findRefutationTest(digest, leading);
   const alternative = findAlternative(board, leading);
   if (!test || !alternative) {
-    const lack = test ? 'no alternative cause was considered' : 'no query that could have refuted it returned a result';
+    const lack = test
+      ? 'no alternative cause was considered'
+      : 'no query that could have refuted this cause returned a result';
     return escalate(`${getCauseName(leading)}: ${leading.assessment.because}, but ${lack}`);
   }
   const { wouldHaveRefuted, ...plan } = cure;
@@ -142,7 +144,7 @@ function conclude<P>({ digest, leading, ending }: ConcludeInput<P>): NextStep {
   if (countReturnedProposals(digest) >= MAX_ATTEMPTS)
     return escalate(`${getCauseName(leading)}: the conclusion was not accepted: ${digest.refusals.at(-1) ?? ''}`);
   if (conclusion === 'expected' && !isSeen) {
-    const explanation = `${assessment.because}, which the cluster state does not show`;
+    const explanation = `${assessment.because}, but the cluster state does not confirm that this is expected`;
     return requeryCandidate(digest, suspect, explanation) ?? escalate(`${getCauseName(leading)}: ${explanation}`);
   }
   return {
@@ -210,7 +212,7 @@ function describeUndecidedCauses<P>(hypotheses: Hypotheses<P>): string | null {
   if (names.length === 0) return null;
   const what =
     names.length === 1 ? `${names[0]} is possible but not confirmed` : `cannot tell ${joinWithAnd(names)} apart`;
-  return `${what}. To settle this, check: ${deciders.join('; ')}`;
+  return `${what}. To determine the cause, check: ${deciders.join('; ')}`;
 }
 
 const joinWithAnd = (names: readonly string[]): string => `${names.slice(0, -1).join(', ')} and ${names.at(-1)}`;

@@ -50,8 +50,8 @@ export function waitForClear<P>({
   if (isExplained || hasActed(digest) || (isBroken && !isReceding({ digest, checks, picture }))) return null;
   const [first] = board;
   const why = isBroken
-    ? 'some symptoms have recovered: checking whether the rest do too'
-    : 'no violations in the latest cluster state: checking that it stays healthy';
+    ? 'some symptoms have recovered: checking whether the others recover too'
+    : 'no violations in the latest cluster state: checking that the cluster stays healthy';
   return first ? requeryCandidate(digest, first.suspect, why) : null;
 }
 

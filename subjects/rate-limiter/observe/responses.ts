@@ -44,7 +44,7 @@ export async function observeNode(requestOptions: NodeRequestOptions): Promise<R
   const answer = await fetchJson(requestOptions, '/status');
   if (typeof answer === 'string') return known({ silent: answer }, seen);
   const status = StatusSchema.safeParse(answer.json);
-  if (!status.success) return gap('its response could not be parsed', seen);
+  if (!status.success) return gap("the node's /status response could not be parsed", seen);
   const { clock, ...rest } = status.data;
   return known({ ...rest, clockAheadMs: clockOffsetMs(clock, sentAt, requestOptions.clock()) }, seen);
 }

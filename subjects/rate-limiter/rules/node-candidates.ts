@@ -74,7 +74,7 @@ function assessCrashLoop(facts: LimiterFacts, node: Target): Assessment {
   if (crash === null) return refuted(message, { against: [host.id] });
   const log = getReportedLog(facts, LABCTL, getProcessCommands(node).log);
   const last = log.value?.lines.at(-1)?.slice(0, 200) ?? log.why;
-  return supported(0.95, `${message}, ${crash}; its log: ${last}`, { for: [host.id, log.id] });
+  return supported(0.95, `${message}, ${crash}; last log line: ${last}`, { for: [host.id, log.id] });
 }
 
 const buildStartRepair = (node: Target): RepairPlan => ({
@@ -88,7 +88,7 @@ const buildStartRepair = (node: Target): RepairPlan => ({
 const buildResumeRepair = (node: Target): RepairPlan => ({
   title: `resume the ${node} process`,
   wouldHaveRefuted: `a ${node} process that the host shows as running`,
-  effect: `${node} continues where it stopped`,
+  effect: `${node} continues from where it was paused`,
   risk: 'none for other nodes; calls already waiting on this node still get a late response',
   steps: [{ kind: 'action', action: 'resume-node', target: node }],
 });

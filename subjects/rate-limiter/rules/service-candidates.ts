@@ -37,14 +37,16 @@ const limitsChangedCandidate: LimiterCandidate = {
     if (changes.length === 0) return refuted('all limits match the deployed values', { against: evidenceIds });
     const hit = changes.filter(({ key }) => appliesToAffectedTenant(state, key));
     if (hit.length === 0)
-      return open(0.3, `${describeLimitChanges(changes)}, but those keys are served correctly`, { for: evidenceIds });
+      return open(0.3, `${describeLimitChanges(changes)}, but calls for the changed keys are handled correctly`, {
+        for: evidenceIds,
+      });
     return supported(0.97, describeLimitChanges(hit), { for: evidenceIds });
   },
   repair: {
     title: 'restore the deployed limits',
     wouldHaveRefuted: 'limits that match the deployed values',
     effect: 'every key returns to its agreed and reviewed limit; the nodes apply it immediately',
-    risk: 'if the change was intentional, it must be made again and deployed',
+    risk: 'if the limit change was intentional, an operator must make the change again and deploy it',
     steps: [{ kind: 'action', action: 'restore-limits', target: CLUSTER_TARGET }],
   },
 };
@@ -73,7 +75,7 @@ function buildCacheBrokenCandidate(state: LimiterState): LimiterCandidate {
       if (queries.length === 0) return open(0.3, 'no node is reporting its cache status');
       if (now.length === 0) return refuted('no cache is full', { against: evidenceIds });
       const names = now.map(({ name }) => name).join(', ');
-      return supported(0.97, `cache full on ${names}; ${describeRedisLoad(facts.state)}`, { for: evidenceIds });
+      return supported(0.97, `the cache is full on ${names}; ${describeRedisLoad(facts.state)}`, { for: evidenceIds });
     },
     ...(full.length > 0 && { repair: buildClearCachesRepair(full.map(({ name }) => name)) }),
   };
@@ -109,7 +111,9 @@ function buildClockSkewCandidate(state: LimiterState): LimiterCandidate {
       if (!now) return refuted("all node clocks match Medic's clock", { against: evidenceIds });
       const { clockAheadMs } = now.said;
       const message = `the clock on ${now.name} is ${Math.abs(clockAheadMs)} ms ${clockAheadMs > 0 ? 'ahead' : 'behind'}`;
-      return supported(0.95, `${message}, so it counts different calls than the other nodes`, { for: evidenceIds });
+      return supported(0.95, `${message}, so that node counts calls in a different time window than the other nodes`, {
+        for: evidenceIds,
+      });
     },
   };
 }

@@ -23,7 +23,7 @@ export const getChangedLimits = (state: LimiterState): readonly LimitChange[] | 
 
 /** Describes limit changes, for example `acme: 1/1000ms, was 10/1000ms`. */
 export const describeLimitChanges = (changes: readonly LimitChange[]): string =>
-  changes.map(({ key, was, now }) => `${key}: ${now}, was ${was}`).join('; ');
+  changes.map(({ key, was, now }) => `the limit for ${key} changed from ${was} to ${now}`).join('; ');
 
 /**
  * Fill ratio at which a cache counts as full. It is below 1 because an entry sometimes expires before another replaces

@@ -22,8 +22,8 @@ export function summarizeLimiterState(state: LimiterState): readonly string[] {
   const lines = [
     `${answer.length} of ${nodes.filter(({ isSpare }) => !isSpare).length} nodes responding; revision ${revisions.join(', ') || 'unknown'}`,
     ...nodes.filter((node) => !node.isSpare && getNodeStatus(node) === null).map(describeUnresponsiveNode),
-    summarizeClients(state) ?? 'no client report',
-    ...(changes.length > 0 ? [`limits changed since the deploy: ${describeLimitChanges(changes)}`] : []),
+    summarizeClients(state) ?? 'no report from the clients is available',
+    ...(changes.length > 0 ? [`since the last deploy, ${describeLimitChanges(changes)}`] : []),
     ...answer.filter(({ said }) => isCacheFull(said)).map(({ name }) => `the cache on ${name} is full`),
     ...answer
       .filter(({ said }) => hasClockSkew(said))
@@ -33,7 +33,7 @@ export function summarizeLimiterState(state: LimiterState): readonly string[] {
 }
 
 function describeUnresponsiveNode({ name, status, witness }: LimiterNode): string {
-  const host = witness.known ? `; host status: ${describeProcessStatus(witness.value)}` : '';
+  const host = witness.known ? `; the host shows the process ${describeProcessStatus(witness.value)}` : '';
   if (!status.known) return `${name}: ${status.reason}${host}`;
   return `${name} is not responding (${'silent' in status.value ? status.value.silent : ''})${host}`;
 }
@@ -51,5 +51,5 @@ export function summarizeClients({ clients }: LimiterState): string | null {
     ...(refused > 0 ? [`${refused} rejected below the limit`] : []),
   ];
   const speed = p95Ms === null ? '' : `, p95 ${p95Ms} ms`;
-  return `${formatCountWithNoun(sum('calls'), 'call')} recently${speed}; ${troubles.join(', ') || 'all decided correctly'}`;
+  return `clients recently made ${formatCountWithNoun(sum('calls'), 'call')}${speed}; ${troubles.join(', ') || 'all were allowed or rejected correctly'}`;
 }

@@ -20,7 +20,7 @@ export const failOver: Action<RedisState> = {
     allOf(isOverdue(state, target), hasReplica(state, target), hasSentinel(state, target)),
   call: (target, state) =>
     buildFailoverCall(state, target) ?? buildRedisCall('sentinel', 'SENTINEL', 'FAILOVER', target),
-  inverse: () => ({ kind: 'none', why: 'no server was accepting writes before' }),
+  inverse: () => ({ kind: 'none', why: 'no server was accepting writes before the failover' }),
   isDone: (state, target) =>
     listPrimaries(state, getReplicaSet(state, target)).length > 0
       ? yes('another server accepts writes')
@@ -33,18 +33,18 @@ const getReplicaSet = (state: RedisState, target: Target): Target => findServer(
 
 function isOverdue(state: RedisState, target: Target): CheckVerdict {
   const failover = getFailoverStatus(state, getReplicaSet(state, target));
-  if (failover.kind === 'none') return no('a server accepts writes');
+  if (failover.kind === 'none') return no('a primary is already accepting writes');
   return failover.kind === 'overdue' ? yes(`no replica took over: ${failover.why}`) : no(failover.why);
 }
 
 function hasReplica(state: RedisState, target: Target): CheckVerdict {
   const replica = findBestReplica(state, getReplicaSet(state, target));
-  return replica ? yes(`${replica.name} has the data`) : no('no replica could take over');
+  return replica ? yes(`replica ${replica.name} has the data`) : no('no replica is able to take over as primary');
 }
 
 const hasSentinel = (state: RedisState, target: Target): CheckVerdict =>
   buildFailoverCall(state, target)
-    ? yes('a Sentinel responds')
+    ? yes('a Sentinel that monitors this primary is responding')
     : no('no Sentinel that monitors this primary is responding');
 
 function buildFailoverCall(state: RedisState, target: Target): HttpCall | null {

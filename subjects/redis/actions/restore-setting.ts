@@ -11,13 +11,17 @@ import type { RedisState } from '../state.js';
 /** Reverts a changed setting to its previous value. The target looks like `redis-1 maxmemory`. */
 export const restoreSetting: Action<RedisState> = {
   name: 'restore-setting',
-  describe: (target) => `restore the previous ${getTargetSetting(target)} on ${getTargetServer(target)}`,
+  describe: (target) => `restore the previous value of ${getTargetSetting(target)} on ${getTargetServer(target)}`,
   cures: ['setting-changed'],
   precondition: isChanged,
   call: (target, state) => buildConfigSetCall(target, findSettingChange(state, target)?.was ?? ''),
   inverse(state, target) {
     const now = findSettingChange(state, target)?.now ?? '';
-    return { kind: 'restore', describe: `set it to \`${now}\` again`, call: buildConfigSetCall(target, now) };
+    return {
+      kind: 'restore',
+      describe: `change the setting back to \`${now}\``,
+      call: buildConfigSetCall(target, now),
+    };
   },
   isDone: (state, target) => negateVerdict(isChanged(state, target)),
   timeoutMs: 15_000,
@@ -28,7 +32,8 @@ const buildConfigSetCall = (target: Target, value: string) =>
 
 export function isChanged(state: RedisState, target: Target): CheckVerdict {
   const settings = findServer(state, getTargetServer(target))?.settings;
-  if (!settings?.known) return unknown(`${target} is not known: ${settings?.reason ?? 'there is no such server'}`);
+  if (!settings?.known)
+    return unknown(`the value of ${target} is not known: ${settings?.reason ?? 'there is no such server'}`);
   const change = findSettingChange(state, target);
   return change
     ? yes(`${target} changed from \`${change.was}\` to \`${change.now}\``)

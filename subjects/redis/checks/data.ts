@@ -26,7 +26,7 @@ function checkReplica(state: RedisState, { name, set, info }: Server): Finding {
   if (!link) return PASSED;
   if (!link.isUp && listPrimaries(state, set).length === 0) return UNKNOWN;
   const { lagS } = getLimits(state);
-  const silence = link.silentS === null ? 'never connected' : `for ${link.silentS} s`;
+  const silence = link.silentS === null ? 'never connected' : `for the last ${link.silentS} s`;
   if (!link.isUp && !link.isSyncing)
     return broken('high', `${name} has no link to its primary ${link.address} (${silence})`);
   if (link.isUp && (link.silentS ?? 0) > lagS)

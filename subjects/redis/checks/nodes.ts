@@ -55,7 +55,10 @@ function checkPrimary(state: RedisState, set: Target): Finding {
     (server) => !getLastInfo(server) || !(server.info.known || isUnresponsive(server)),
   );
   if (isUnsure || failover.kind === 'awaited') return UNKNOWN;
-  return broken('critical', `none of ${listServersInSet(state, set).length} servers accepts writes: ${failover.why}`);
+  return broken(
+    'critical',
+    `none of the ${listServersInSet(state, set).length} servers is accepting writes: ${failover.why}`,
+  );
 }
 
 export const acceptsClientsCheck: RedisHealthCheck = {

@@ -137,7 +137,7 @@ export function createNodePoller({ kept, connection, times, clock }: NodePollerO
       const reach = getReachability(reply);
       const fields = reply.kind === 'value' ? parseInfoFields(String(reply.value)) : null;
       if (fields) kind = getServerMode(fields) === 'sentinel' ? 'sentinel' : 'server';
-      const silent = gap(getReplyError(reply) ?? 'it is not a data server', seen());
+      const silent = gap(getReplyError(reply) ?? 'the node is not a Redis data server', seen());
       const details =
         fields && (kind === 'sentinel' ? await observeSentinel(signal) : await observeServer(fields, tier, signal));
       return {

@@ -24,7 +24,7 @@ export function watchSettings(first: Settings | null, startMs: number): Settings
   const source = 'CONFIG GET';
   let current: Reading<Settings> = first
     ? known(first, { at: instant(startMs), source })
-    : gap('not read yet', { at: instant(startMs), source });
+    : gap('the settings have not been read yet', { at: instant(startMs), source });
   let changes: readonly SettingChange[] = [];
   let hasWorked = first !== null;
   let readAt = Number.NEGATIVE_INFINITY;

@@ -26,7 +26,7 @@ export function draftRedisConfig(
       '  endpoints:',
       ...all.map((endpoint) => `    - ${endpoint}`),
       ...(Object.keys(rest).length > 0 ? toYamlLines(rest) : []),
-      '  # A read-only user. `medic doctor` prints the command that creates it:',
+      '  # Password of a read-only user. `medic doctor` prints the command to create the user:',
       `  ${password ? '' : '# '}password: { env: REDISCLI_AUTH }`,
     ],
     hosts: draftHosts(state),

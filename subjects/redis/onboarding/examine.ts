@@ -94,7 +94,7 @@ function checkPersistence(name: string, state: RedisState): readonly Finding[] {
     return [
       fix(
         `${name} data`,
-        `${primary.name} has no persistence: if restarted ${who}it comes back empty and its replicas discard their data. Set \`appendonly yes\`, or disable automatic restarts in its unit`,
+        `${primary.name} has no persistence: if it restarts ${who}it comes back empty and its replicas discard their data. Set \`appendonly yes\`, or disable automatic restarts in its service unit`,
       ),
     ];
   });

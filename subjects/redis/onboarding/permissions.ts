@@ -9,8 +9,8 @@ const REQUIRED_COMMANDS: readonly {
   readonly words: readonly string[];
   readonly for: string;
 }[] = [
-  { right: 'ping', words: ['PING'], for: 'whether it responds' },
-  { right: 'info', words: ['INFO'], for: 'most of its state' },
+  { right: 'ping', words: ['PING'], for: 'whether the server responds' },
+  { right: 'info', words: ['INFO'], for: "most of the server's state" },
   {
     right: 'config|get',
     words: ['CONFIG', 'GET', 'maxmemory'],
@@ -19,7 +19,7 @@ const REQUIRED_COMMANDS: readonly {
   { right: 'slowlog|get', words: ['SLOWLOG', 'GET', '1'], for: 'which commands are slow' },
   { right: 'latency|latest', words: ['LATENCY', 'LATEST'], for: 'other sources of latency' },
   { right: 'client|list', words: ['CLIENT', 'LIST', 'TYPE', 'replica'], for: 'connected clients' },
-  { right: 'cluster|info', words: ['CLUSTER', 'INFO'], for: 'uncovered slots' },
+  { right: 'cluster|info', words: ['CLUSTER', 'INFO'], for: 'slots without an owner' },
   { right: 'cluster|nodes', words: ['CLUSTER', 'NODES'], for: 'cluster nodes' },
 ];
 

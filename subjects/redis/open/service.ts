@@ -65,4 +65,4 @@ export async function openRedis(settings: RedisSettings, deps: OpenDeps): Promis
  * Hosts are not queried in routine samples. A login per sample would flood their logs, and no check that opens a ticket
  * needs them.
  */
-const HOSTS_NOT_SAMPLED_REASON = `${NOT_AVAILABLE}hosts are only queried for tickets`;
+const HOSTS_NOT_SAMPLED_REASON = `${NOT_AVAILABLE}Medic queries hosts only while working on a ticket`;

@@ -27,7 +27,7 @@ export const listWriteCandidates = (name: Target, state: RedisState): readonly R
   buildServerCandidate({ cause: 'memory-full', target: name, section: 'memory' }, (server) => {
     const { usedBytes, maxBytes } = getLastInfo(server)?.memory ?? { usedBytes: 0, maxBytes: 0 };
     const isFull = getWriteRefusal(server)?.kind === 'memory' || (server.lately?.evictedKeys ?? 0) > 0;
-    return { isSo: isFull, words: `${formatBytes(usedBytes)} of ${formatBytes(maxBytes)} used` };
+    return { isSo: isFull, words: `${formatBytes(usedBytes)} of ${formatBytes(maxBytes)} of memory is in use` };
   }),
   buildServerCandidate({ cause: 'replicas-missing', target: name, section: 'replication' }, (server) => ({
     isSo: getWriteRefusal(server)?.kind === 'replicas',
@@ -41,10 +41,10 @@ export const listDiskCandidates = (name: Target): readonly RedisCandidate[] => [
 const buildDiskFailureCandidate = (name: Target): RedisCandidate =>
   buildServerCandidate({ cause: 'disk-refuses', target: name, section: 'persistence' }, (server) => {
     const { isRdbFailing = false, isAofFailing = false } = getLastInfo(server)?.persistence ?? {};
-    const what = isRdbFailing ? 'its last snapshot failed' : 'it cannot write its AOF';
+    const what = isRdbFailing ? "the server's last snapshot failed" : 'the server cannot write its AOF';
     return {
       isSo: isRdbFailing || isAofFailing,
-      words: isRdbFailing || isAofFailing ? what : 'it reports no snapshot or AOF errors',
+      words: isRdbFailing || isAofFailing ? what : 'the server reports no snapshot or AOF errors',
     };
   });
 
@@ -82,14 +82,19 @@ export function listReplicationCandidates(name: Target, state: RedisState): read
           /can't|error|fail|closed/i.test(line),
         );
         return errorLine
-          ? { ...assessed, because: `${assessed.because}; its log: ${errorLine.slice(0, MAX_MESSAGE_CHARS)}` }
+          ? {
+              ...assessed,
+              because: `${assessed.because}; the replica's log says: ${errorLine.slice(0, MAX_MESSAGE_CHARS)}`,
+            }
           : assessed;
       },
     },
     buildServerCandidate({ cause: 'replica-cut-off', target: name, section: 'replication' }, ({ info, lately }) => {
       const link = info.known ? info.value.primary : null;
       const isCopying = (findServer(state, primary)?.lately ?? lately)?.fullSyncs ?? 0;
-      const linkText = link ? `its link to ${link.address} is ${link.isUp ? 'up' : 'down'}` : 'it is not a replica';
+      const linkText = link
+        ? `the replication link to ${link.address} is ${link.isUp ? 'up' : 'down'}`
+        : 'the server is not a replica';
       return { isSo: link !== null && !link.isUp && isCopying <= 1, words: linkText };
     }),
   ];
@@ -135,12 +140,12 @@ function buildServerCandidate(
 }
 
 const CLAIMS: Partial<Record<CauseName, string>> = {
-  'memory-full': 'its data has outgrown the memory limit',
-  'clients-full': 'all of its client connections are in use',
-  'replicas-missing': 'too few replicas are connected to it',
-  'replica-cut-off': 'it cannot reach its primary',
+  'memory-full': 'the data has outgrown the memory limit',
+  'clients-full': 'all client connections are in use',
+  'replicas-missing': 'too few replicas are connected',
+  'replica-cut-off': 'the replica cannot reach its primary',
   'resync-loop': 'full syncs keep repeating',
-  'disk-refuses': 'it cannot write its data to disk',
+  'disk-refuses': 'the server cannot write its data to disk',
 };
 
 /** For each cause, the settings whose change would be a better explanation. */
@@ -204,9 +209,13 @@ export function listSlowCommandCandidates(name: Target): readonly RedisCandidate
         const slow = parseSlowCommands(slowlogResponse.body, Date.parse(facts.state.at) / 1_000);
         const evidenceIds = [slowlogResponse.evidence.id, facts.stateId];
         if (slow.length === 0)
-          return undecided('no recent slow commands', `connectivity to ${name}, and CPU usage on its host`, {
-            for: evidenceIds,
-          });
+          return undecided(
+            'the slow log shows no recent slow commands',
+            `connectivity to ${name}, and CPU usage on its host`,
+            {
+              for: evidenceIds,
+            },
+          );
         return supported(0.85, slow.slice(0, 3).join(', '), { for: evidenceIds });
       },
     },

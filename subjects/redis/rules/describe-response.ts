@@ -16,5 +16,5 @@ function describeSentinelMasters(body: string): string {
     const getField = (name: string) => one[one.indexOf(name) + 1] ?? 'unknown';
     return `${getField('name')} is ${getField('ip')}:${getField('port')} (${getField('flags')})`;
   });
-  return watched.join('; ') || 'not monitoring any primary';
+  return watched.join('; ') || 'the Sentinel is not monitoring any primary';
 }

@@ -92,10 +92,10 @@ function buildPrimaryLostCandidate(node: Target, state: RedisState): RedisCandid
     assess: (facts) => {
       const evidenceIds = [facts.stateId, getEvidenceId(facts, query)];
       const failover = getFailoverStatus(facts.state, set);
-      if (failover.kind === 'none') return refuted('a server accepts writes', { against: evidenceIds });
+      if (failover.kind === 'none') return refuted('a primary is accepting writes', { against: evidenceIds });
       if (failover.kind === 'awaited') return tooEarly(0.5, failover.why, { for: evidenceIds });
       const holder = findBestReplica(facts.state, set);
-      if (!holder) return refuted('no replica has its data', { against: evidenceIds });
+      if (!holder) return refuted("no replica has the primary's data", { against: evidenceIds });
       const server = findServer(facts.state, node);
       const mayStart = failover.kind === 'by-hand' && server && explainUnsafeStart(facts.state, server) === null;
       if (mayStart)
@@ -115,7 +115,7 @@ function assessCrashLoop(facts: RedisFacts, node: Target): Assessment {
   const log = getNodeLog(facts, node);
   const crash = describeCrashLoop(host.value, host.value.starts ?? 1 + (log.value?.restarts ?? 0));
   if (crash === null) return refuted(message, { against: [host.id] });
-  return supported(0.95, `${message}, ${crash}; its log: ${log.value?.lines.at(-1)?.slice(0, 200) ?? log.why}`, {
+  return supported(0.95, `${message}, ${crash}; last log line: ${log.value?.lines.at(-1)?.slice(0, 200) ?? log.why}`, {
     for: [host.id, log.id],
   });
 }
@@ -160,5 +160,5 @@ function assessWithoutHost(
   const isRefused = reach?.known && reach.value.kind === 'silent' && reach.value.why === 'connection refused';
   if (isRefused && CAUSES_WHILE_LISTENING.includes(name))
     return refuted(`${node} refuses connections, so no process is listening on its port`, { against: [stateId] });
-  return undecided('this can only be checked on its host', `the process and log of ${node} on its host`);
+  return undecided("this cause can only be checked on the node's host", `the process and log of ${node} on its host`);
 }

@@ -14,15 +14,15 @@ export const buildStartRepair = (node: Target): RepairPlan => ({
 export const buildResumeRepair = (node: Target): RepairPlan => ({
   title: `resume the ${node} process`,
   wouldHaveRefuted: `a ${node} process that the host shows as running`,
-  effect: `${node} continues where it stopped`,
-  risk: 'if another server has taken over, writes that this one still accepts are lost when it becomes a replica',
+  effect: `${node} continues from where it was paused`,
+  risk: 'if another server has taken over as primary, any writes that the resumed server accepts are lost when it becomes a replica',
   steps: [{ kind: 'action', action: 'resume-process', target: node }],
 });
 
 export const buildFailoverRepair = (primary: Target, replica: Target): RepairPlan => ({
   title: `fail over from ${primary} to ${replica}`,
   wouldHaveRefuted: 'a Sentinel that reports a working primary',
-  effect: 'a replica becomes the primary, and clients that use Sentinel discover it',
+  effect: 'a replica becomes the primary, and clients that use Sentinel discover the new primary',
   risk: `recent writes that ${primary} had not yet replicated are lost`,
   steps: [{ kind: 'action', action: 'fail-over', target: primary }],
 });
@@ -31,6 +31,6 @@ export const buildRestoreSettingRepair = (target: Target, { was, now }: SettingC
   title: `set ${getTargetSetting(target)} on ${getTargetServer(target)} back to \`${was}\``,
   wouldHaveRefuted: `an unchanged ${getTargetSetting(target)}`,
   effect: `${getTargetServer(target)} uses \`${was}\` again, without a restart`,
-  risk: `if \`${now}\` was intentional, it must be set again; the configuration file is not modified`,
+  risk: `if the change to \`${now}\` was intentional, an operator must make it again; the configuration file is not modified`,
   steps: [{ kind: 'action', action: 'restore-setting', target }],
 });

@@ -20,19 +20,19 @@ export type FailoverStatus =
 export function getFailoverStatus(state: RedisState, set: Target): FailoverStatus {
   if (listPrimaries(state, set).length > 0) return { kind: 'none' };
   const servers = listServersInSet(state, set);
-  if (servers.length === 1) return { kind: 'by-hand', why: 'it has no replica that could take over' };
+  if (servers.length === 1) return { kind: 'by-hand', why: 'the primary has no replica that could take over' };
   const silentMs = Math.max(0, ...servers.map((server) => getUnresponsiveMs(state, server)));
   const [watched] = listSentinelViews(state, set);
   const { failoverMs } = getLimits(state);
   if (watched) {
     const isInProgress = watched.flags.includes('failover_in_progress');
     const dueMs = watched.downAfterMs + (isInProgress ? watched.failoverTimeoutMs : failoverMs);
-    const why = `Sentinel monitors it as ${watched.name} and fails over after ${watched.downAfterMs / 1_000} s without a response`;
+    const why = `Sentinel monitors the primary as ${watched.name} and fails over after ${watched.downAfterMs / 1_000} s without a response`;
     return { kind: silentMs < dueMs ? 'awaited' : 'overdue', why };
   }
   if (state.cluster !== null)
     return { kind: silentMs < failoverMs ? 'awaited' : 'overdue', why: 'Redis Cluster fails over automatically' };
-  return { kind: 'by-hand', why: 'no known Sentinel monitors it' };
+  return { kind: 'by-hand', why: 'no known Sentinel monitors the primary' };
 }
 
 const getUnresponsiveMs = (state: RedisState, { reach }: Server): number =>

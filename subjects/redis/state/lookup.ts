@@ -18,7 +18,7 @@ export const getProcessStatus = (state: RedisState, name: Target): Reading<Proce
   findNode(state, name)?.witness ?? buildUnknownNodeGap(state, name);
 
 const buildUnknownNodeGap = ({ at }: RedisState, name: Target): Gap =>
-  gap(`${name} is not in the cluster state`, { at, source: 'picture' });
+  gap(`${name} is not among the nodes that Medic observed`, { at, source: 'picture' });
 
 export const isResponding = ({ reach }: { readonly reach: Reading<Reachability> }): boolean =>
   reach.known && reach.value.kind === 'answers';

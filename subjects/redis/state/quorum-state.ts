@@ -22,7 +22,7 @@ export function buildQuorumState(state: RedisState): QuorumState {
       ...buildMajorityGroup('primaries', listClusterPrimaries(state)),
     ],
     members: [...servers, ...sentinels].map(toQuorumMember),
-    gap: servers.length === 0 ? 'no server is known' : null,
+    gap: servers.length === 0 ? 'Medic has not discovered any Redis server' : null,
   };
 }
 

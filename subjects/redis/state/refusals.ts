@@ -22,10 +22,11 @@ export function getWriteRefusal(server: Server): RefusedWrites | null {
   if (isFull || (got && got.OOM > 0))
     return {
       kind: 'memory',
-      words: `${formatBytes(memory.usedBytes)} of ${formatBytes(memory.maxBytes)} used (OOM)`,
+      words: `${formatBytes(memory.usedBytes)} of ${formatBytes(memory.maxBytes)} of memory is in use (OOM)`,
     };
   const isStopped = persistence.isRdbFailing && set['stop-writes-on-bgsave-error'] === 'yes' && set.save !== '';
-  if (isStopped || (got && got.MISCONF > 0)) return { kind: 'snapshot', words: 'it cannot write snapshots (MISCONF)' };
+  if (isStopped || (got && got.MISCONF > 0))
+    return { kind: 'snapshot', words: 'the server cannot write snapshots (MISCONF)' };
   const needed = Number(set['min-replicas-to-write'] ?? 0);
   if ((goodReplicas !== null && goodReplicas < needed) || (got && got.NOREPLICAS > 0))
     return {

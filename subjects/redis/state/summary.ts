@@ -56,7 +56,7 @@ function formatHeadline({ servers, sentinels }: RedisState): string {
 }
 
 function describeUnresponsiveNode({ name, reach, witness }: Server | Sentinel): string {
-  const host = witness.known ? `; host status: ${describeProcessStatus(witness.value)}` : '';
+  const host = witness.known ? `; the host shows the process ${describeProcessStatus(witness.value)}` : '';
   if (!reach.known)
     return isNotAvailable(reach.reason) ? `${name} cannot be queried from Medic's host` : `${name}: ${reach.reason}`;
   return reach.value.kind === 'answers' ? name : `${name} is not responding (${reach.value.why})${host}`;
@@ -64,7 +64,7 @@ function describeUnresponsiveNode({ name, reach, witness }: Server | Sentinel): 
 
 function describeCluster({ cluster }: RedisState): readonly string[] {
   if (cluster === null) return [];
-  if (!cluster.known) return [`the cluster cannot be read: ${cluster.reason}`];
+  if (!cluster.known) return [`the cluster state cannot be read: ${cluster.reason}`];
   const { isOk, uncoveredSlots } = cluster.value;
   return [`the cluster is ${isOk ? 'ok' : 'down'}, ${uncoveredSlots} slots have no owner`];
 }

@@ -149,7 +149,8 @@ function describeGap(
   skipped: readonly Connection[],
 ): string | null {
   const foreign = own.find(({ address }) => !routes.get(address)?.isLocal);
-  if (foreign) return `${foreign.address} is not an IPv4 address of the host, and other traffic is not evaluated`;
+  if (foreign)
+    return `${foreign.address} is not one of the host's IPv4 addresses, and Medic only evaluates traffic for those addresses`;
   const isSkipped = skipped.some(({ from, to }) => own.includes(from) || own.includes(to));
-  return isSkipped ? `only ${MAX_CONNECTIONS} connections between members are evaluated` : null;
+  return isSkipped ? `Medic evaluates only ${MAX_CONNECTIONS} of the connections between cluster members` : null;
 }

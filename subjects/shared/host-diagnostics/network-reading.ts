@@ -23,7 +23,7 @@ export function parseNetworkReading(output: string, nftOutput: string | null): N
     ruleset: new Map([...(iptables ?? []), ...(nftables ?? [])]),
     rulesetGap: isWhole
       ? describeGap(output, iptables !== null, nftables !== null)
-      : 'the rule set is too large to read',
+      : "the host's firewall rule set is too large to read",
     shapers: isWhole ? parseShapers(output) : null,
     routes: parseRoutes(output),
   };
@@ -33,7 +33,8 @@ function describeGap(output: string, isIptablesRead: boolean, isNftRead: boolean
   const isNftOnly = isNftRead && /iptables-save: (command )?not found/.test(output);
   if (!isIptablesRead && !isNftOnly) return '`iptables-save -c` could not be run as root';
   if (hasNft(output) && !isNftRead) return '`nft -a list ruleset` could not be run as root';
-  if (/^# Warning: iptables-legacy tables present/m.test(output)) return 'the host also has iptables-legacy rules';
+  if (/^# Warning: iptables-legacy tables present/m.test(output))
+    return 'the host also has iptables-legacy rules, which Medic did not read';
   return !isNftRead && /^# Table .* (incompatible|unsupported)/m.test(output)
     ? 'a firewall table can only be read with `nft`'
     : null;

@@ -57,7 +57,7 @@ export const buildStartAction = <P>({
  */
 export function explainRepeatedExit(node: Target, status: Reading<ProcessStatus>, runs: number): string | null {
   const exit = status.known ? describeRepeatedExit(status.value, Math.max(status.value.starts ?? 1, 1 + runs)) : null;
-  return exit && `${node} was ${exit}: another restart needs a person`;
+  return exit && `${node} was ${exit}, so another restart needs a person's approval`;
 }
 
 /** Builds the action that resumes a process that its host reports as paused. A process that is starved of resources cannot be resumed. */

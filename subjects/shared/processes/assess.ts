@@ -24,8 +24,10 @@ export function assessDead({ node, host, doesAnswer, pictureId }: NodeFacts): As
   if (!isDead) return refuted(message, { against: [host.id] });
   const crash = describeCrashLoop(host.value);
   if (crash !== null) return refuted(`restarting will not help: ${crash}`, { against: [host.id] });
-  if (host.value.startsAgain) return tooEarly(0.6, `${message}, and is about to restart it`, { for: [host.id] });
-  if (doesAnswer) return open(0.4, `${message}, but it responds to Medic`, { for: [host.id], against: [pictureId] });
+  if (host.value.startsAgain)
+    return tooEarly(0.6, `${message}, and the service manager is about to restart the process`, { for: [host.id] });
+  if (doesAnswer)
+    return open(0.4, `${message}, but the node is responding to Medic`, { for: [host.id], against: [pictureId] });
   return supported(0.95, message, { for: [host.id, pictureId] });
 }
 
@@ -35,8 +37,8 @@ export function assessFrozen({ node, host, doesAnswer, pictureId }: NodeFacts): 
   const message = `the host shows ${node} ${describeProcessStatus(host.value)}`;
   if (host.value.state === 'paused') return supported(0.95, message, { for: [host.id, pictureId] });
   if (host.value.state === 'exited') return refuted(message, { against: [host.id] });
-  if (doesAnswer) return refuted(`${message} and it responds to Medic`, { against: [host.id, pictureId] });
-  return open(0.4, `${message}, but it is not responding to Medic`, { for: [pictureId] });
+  if (doesAnswer) return refuted(`${message}, and the node is responding to Medic`, { against: [host.id, pictureId] });
+  return open(0.4, `${message}, but the node is not responding to Medic`, { for: [pictureId] });
 }
 
 /** Time that a process may take from its start to its first response. */
@@ -52,9 +54,13 @@ export function assessStarting({ node, host, doesAnswer }: NodeFacts, at: Instan
   if (doesAnswer || host.value?.state !== 'running' || host.value.startedAt === null) return null;
   // The host's clock may be ahead.
   if (Math.abs(msBetween(host.value.startedAt, at)) >= STARTUP_GRACE_MS) return null;
-  return tooEarly(0.4, `the host shows ${node} ${describeProcessStatus(host.value)}, and it has only just started`, {
-    for: [host.id],
-  });
+  return tooEarly(
+    0.4,
+    `the host shows ${node} ${describeProcessStatus(host.value)}, and the process has only just started`,
+    {
+      for: [host.id],
+    },
+  );
 }
 
 /**
@@ -70,7 +76,7 @@ export function assessUnreachable(facts: NodeFacts, at: Instant): Assessment {
   if (host.value.state !== 'running') return refuted(message, { against: [host.id] });
   return (
     assessStarting(facts, at) ??
-    supported(0.8, `${message}, but it is not responding to Medic`, { for: [host.id, pictureId] })
+    supported(0.8, `${message}, but the node is not responding to Medic`, { for: [host.id, pictureId] })
   );
 }
 

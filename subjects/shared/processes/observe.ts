@@ -56,7 +56,7 @@ async function queryHost(processQuery: ProcessQuery, question: ShellCall): Promi
   return (node) => {
     const status = extractStatus(answer, node);
     if (status !== undefined && typeof status !== 'string') return known(status, seen);
-    const ended = `exit ${outcome.exitCode}: ${output.trim().slice(0, 120)}`;
+    const ended = `the status command exited with code ${outcome.exitCode}: ${output.trim().slice(0, 120)}`;
     return gap(outcome.exitCode === 0 ? (status ?? "the host's response could not be parsed") : ended, seen);
   };
 }

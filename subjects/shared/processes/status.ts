@@ -25,10 +25,10 @@ export interface ProcessStatus {
   readonly logFile?: string;
 }
 
-/** Describes a status, for example `running (pid 4711)`, `exited 137, died` or `exited 0, stopped by request`. */
+/** Describes a status, for example `running (pid 4711)`, `exited with code 137, not on request` or `exited with code 0, stopped by request`. */
 export function describeProcessStatus(status: ProcessStatus): string {
   const { state, pid, exitCode, stoppedByRequest, failedToStart } = status;
   if (failedToStart) return 'failed to start';
   if (state !== 'exited') return `${state} (pid ${pid ?? '-'})`;
-  return `exited ${exitCode ?? '-'}, ${stoppedByRequest ? 'stopped by request' : 'died'}`;
+  return `exited with code ${exitCode ?? '-'}, ${stoppedByRequest ? 'stopped by request' : 'not on request'}`;
 }

@@ -26,7 +26,7 @@ export const cancelRemoval: Action<TikvState> = {
   call: (target, state) => buildSetStateCall(state, target, 'Up'),
   inverse: (state, target) => ({
     kind: 'restore',
-    describe: `remove ${target} again`,
+    describe: `restart the removal of ${target}`,
     call: buildSetStateCall(state, target, 'Offline'),
   }),
   isDone: (state, target) => checkStoreState(state, target, 'Up'),
@@ -56,7 +56,8 @@ function checkHeartbeats(state: TikvState, target: Target): CheckVerdict {
  */
 function checkStoreState(state: TikvState, target: Target, wanted: StoreState): CheckVerdict {
   const pd = findStore(state, target)?.pd;
-  if (!pd?.known) return unknown(`PD has no information about ${target}: ${pd?.reason ?? 'it is not a store'}`);
+  if (!pd?.known)
+    return unknown(`the state of ${target} in PD is unavailable: ${pd?.reason ?? 'the node is not a store'}`);
   if (pd.value === null) return no(`PD does not list ${target}`);
   const message = `PD reports ${target} as ${pd.value.state}`;
   return pd.value.state === wanted ? yes(message) : no(message);

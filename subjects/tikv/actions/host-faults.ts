@@ -28,7 +28,7 @@ function buildRemovalAction(name: string, kind: HostFaultKind, what: string): Ac
     const { obstacles, doubt } = checkHostFaults(state, getTargetNode(target), kind);
     if (obstacles.length === 0 && doubt !== null) return unknown(doubt);
     const shown = obstacles.map((one) => `; \`${one.name}\` is`).join('');
-    return no(`no such ${what} is shown to disrupt traffic between members${shown}`);
+    return no(`the targeted ${what} is not shown to disrupt traffic between cluster members${shown}`);
   };
   return {
     name,
@@ -39,7 +39,7 @@ function buildRemovalAction(name: string, kind: HostFaultKind, what: string): Ac
       const harmfulness = isHarmful(state, target);
       // Without a measurement there is no command to run, so there is nothing to approve.
       return harmfulness.verdict === 'unknown'
-        ? no(`the ${what} is not shown to disrupt traffic: ${harmfulness.reason}`)
+        ? no(`there is no evidence that the ${what} disrupts traffic: ${harmfulness.reason}`)
         : harmfulness;
     },
     requiresApproval: (state, target) =>
@@ -50,7 +50,7 @@ function buildRemovalAction(name: string, kind: HostFaultKind, what: string): Ac
       if (!removal) return { kind: 'none', why: `there is no such ${what}` };
       return {
         kind: 'restore',
-        describe: 'restore it in its original position',
+        describe: 'restore the deleted firewall rule or traffic shaper in its original position',
         call: buildRootCall(state, target, removal.restore),
       };
     },

@@ -66,7 +66,7 @@ const buildSetLimitCall = (name: string, value: number): HttpCall =>
 function checkLimit(state: TikvState, target: Target, predicate: (value: number) => boolean): CheckVerdict {
   if (!isLimit(target)) return no(`${target} is not a limit that Medic can restore`);
   const value = getScheduleLimit(state.vitals.scheduling, target);
-  if (value === null) return unknown(`${target} is not known`);
+  if (value === null) return unknown(`the current value of ${target} is not known`);
   return predicate(value) ? yes(`${target} is ${value}`) : no(`${target} is ${value}`);
 }
 

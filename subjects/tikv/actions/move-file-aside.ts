@@ -31,5 +31,5 @@ function checkStrayFilePresent(state: TikvState, target: Target): CheckVerdict {
   const found = listStrayFiles(state, getTargetNode(target)).some(({ path }) => path === getTargetItem(target));
   return found
     ? yes(`${getTargetItem(target)} is filling the disk and is not a data file`)
-    : no(`no such file is filling a disk of ${getTargetNode(target)}`);
+    : no(`the targeted file is not filling any disk of ${getTargetNode(target)}`);
 }

@@ -53,5 +53,5 @@ function checkSettingPresent(state: TikvState, target: Target): CheckVerdict {
   const found = findChangedSetting(state, target);
   return found
     ? yes(describeChangedSetting(found))
-    : no(`${getTargetNode(target)} has no such recently changed override`);
+    : no(`the targeted file is not a recently changed systemd override of ${getTargetNode(target)}`);
 }

@@ -7,5 +7,5 @@ import type { TikvState } from '../state.js';
 export const resumeProcess: Action<TikvState> = {
   ...buildResumeAction({ getStatus: getProcessStatus, getCommands: getProcessCommands }),
   cures: ['process-frozen', 'pd-quorum-lost'],
-  inverse: () => ({ kind: 'none', why: 'restorative: it only returns a node to service' }),
+  inverse: () => ({ kind: 'none', why: 'the action only returns a node to service' }),
 };

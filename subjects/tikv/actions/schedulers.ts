@@ -70,7 +70,7 @@ function checkSchedulerPresent({ vitals: { scheduling } }: TikvState, target: st
   const ofStore = parseStoreScheduler(target);
   const buildMessage = (is: string) => `PD ${is} ${target}`;
   if (!ofStore)
-    return foreign.includes(target) ? yes(buildMessage('has')) : no(buildMessage('has no non-default scheduler'));
+    return foreign.includes(target) ? yes(buildMessage('has')) : no(buildMessage('has no non-default scheduler named'));
   if (!foreign.includes(ofStore.scheduler)) return no(`PD has no ${ofStore.scheduler}`);
   if (!scheduling.held.known) return unknown(`the stores that ${ofStore.scheduler} applies to are not known`);
   return scheduling.held.value[ofStore.scheduler]?.includes(ofStore.id)
@@ -82,6 +82,7 @@ function isPaused({ vitals: { scheduling } }: TikvState, target: string): CheckV
   const { paused } = scheduling;
   if (!paused.known) return unknown("PD's paused schedulers are not known");
   const is = target === 'all' ? paused.value.length > 0 : paused.value.includes(target);
-  const message = paused.value.length === 0 ? 'no scheduler is paused' : `paused: ${paused.value.join(', ')}`;
+  const message =
+    paused.value.length === 0 ? 'no scheduler is paused' : `these schedulers are paused: ${paused.value.join(', ')}`;
   return is ? yes(message) : no(message);
 }

@@ -8,7 +8,7 @@ import { findPdMember, findStore, getProcessStatus } from '../state/lookup.js';
 import type { TikvState } from '../state.js';
 import { checkProcessDied, checkProcessRunning } from './process-status.js';
 
-const RESTORATIVE = { kind: 'none', why: 'restorative: it only returns a node to service' } as const;
+const RESTORATIVE = { kind: 'none', why: 'the action only returns a node to service' } as const;
 
 export const startStore: Action<TikvState> = {
   name: 'start-store',
@@ -22,7 +22,7 @@ export const startStore: Action<TikvState> = {
   isDone: (state, target) =>
     findStore(state, target)
       ? checkProcessRunning(state, target)
-      : unknown(`no process status for ${target}: it is not a store`),
+      : unknown(`no process status for ${target}: the node is not a store`),
   timeoutMs: 30_000,
 };
 
@@ -44,7 +44,7 @@ export const startPdMember: Action<TikvState> = {
   isDone: (state, target) =>
     findPdMember(state, target)
       ? checkProcessRunning(state, target)
-      : unknown(`no process status for ${target}: it is not a PD member`),
+      : unknown(`no process status for ${target}: the node is not a PD member`),
   timeoutMs: 30_000,
 };
 

@@ -37,11 +37,12 @@ export function checkPortResponds(state: TikvState, node: Target): CheckVerdict 
 /** Checks that PD reports the store as Up and that its heartbeat is fresh. */
 export function checkPdReportsUp(state: TikvState, name: Target): CheckVerdict {
   const store = findStore(state, name);
-  if (!store) return unknown(`${name} is not in the cluster state`);
+  if (!store) return unknown(`${name} is not among the stores that Medic observed`);
   const pdView = getPdStoreView(state, store);
   if (pdView.kind === 'unknown') return unknown(`${name}: ${pdView.why}`);
   if (pdView.kind === 'unlisted') return no(`PD does not list ${name}`);
-  const age = pdView.silentMs === null ? 'no heartbeat received' : `heartbeat ${formatPreciseAge(pdView.silentMs)} ago`;
+  const age =
+    pdView.silentMs === null ? 'no heartbeat received' : `last heartbeat ${formatPreciseAge(pdView.silentMs)} ago`;
   const message = `PD reports ${name} as ${pdView.store.state}, ${age}`;
   return isUpWithFreshHeartbeat(state, pdView) ? yes(message) : no(message);
 }
@@ -67,7 +68,7 @@ export function checkPdServing(state: TikvState): CheckVerdict {
   const unchecked = state.vitals.pd.filter(isUnchecked).length;
   if (count < need && count + unchecked >= need)
     return unknown(`${unchecked} of ${voters.length} PD members could not be checked`);
-  if (!leadership.known) return no(`PD cannot be read: ${leadership.reason}`);
+  if (!leadership.known) return no(`Medic cannot read from PD: ${leadership.reason}`);
   const message = `${count} of ${voters.length} PD members report a quorum, leader: ${leadership.value.leader ?? 'none'}`;
   return count >= need && leadership.value.leader !== null ? yes(message) : no(message);
 }
@@ -88,7 +89,7 @@ export function checkPdMajorityRunning(state: TikvState): CheckVerdict {
 /** Checks that this PD member responds and that its etcd reports a quorum. */
 export function checkMemberInQuorum(state: TikvState, name: Target): CheckVerdict {
   const member = findPdMember(state, name);
-  if (!member) return unknown(`${name} is not in the cluster state`);
+  if (!member) return unknown(`${name} is not among the PD members that Medic observed`);
   const message = describePdMember(member);
   if (isUnchecked(member)) return unknown(message);
   return member.quorum.known && member.quorum.value.healthy ? yes(message) : no(message);

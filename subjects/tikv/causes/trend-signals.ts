@@ -16,7 +16,8 @@ import type { TikvState } from '../state.js';
 /** Checks that no network slow score between this store and another is elevated. */
 export function checkNetworkHealthy(state: TikvState, store: Target): CheckVerdict {
   const networkProblems = getNetworkProblems(state, store);
-  if (!networkProblems.known) return unknown(`network slow scores of ${store}: ${networkProblems.reason}`);
+  if (!networkProblems.known)
+    return unknown(`the network slow scores of ${store} are unavailable: ${networkProblems.reason}`);
   const others = [...networkProblems.value.with].join(', ');
   return others === ''
     ? yes(`no network slow score of ${store} is elevated`)
@@ -25,7 +26,7 @@ export function checkNetworkHealthy(state: TikvState, store: Target): CheckVerdi
 
 /** Checks that no host fault of this kind on the node's host disrupts traffic to other nodes. */
 export function checkNoHostFault(state: TikvState, node: Target, kind: HostFaultKind): CheckVerdict {
-  if (!state.units) return yes('lab nodes do not have their own hosts');
+  if (!state.units) return yes('this check does not apply, because lab nodes do not have their own hosts');
   const { obstacles, doubt } = checkHostFaults(state, node, kind);
   const [first] = obstacles;
   if (first) return no(`\`${first.name}\` on ${node} still disrupts traffic: ${first.evidence}`);
@@ -34,7 +35,7 @@ export function checkNoHostFault(state: TikvState, node: Target, kind: HostFault
   const connects = traffic?.rulesGap === null && traffic.rules.every(({ status }) => status === 'unverified');
   if (doubt !== null && !(kind === 'packet-filter' && connects)) return unknown(doubt);
   return yes(
-    `no ${kind === 'packet-filter' ? 'firewall rule' : 'traffic shaper'} on ${node} is shown to disrupt traffic between members`,
+    `there is no evidence that a ${kind === 'packet-filter' ? 'firewall rule' : 'traffic shaper'} on ${node} disrupts traffic between cluster members`,
   );
 }
 
@@ -52,7 +53,7 @@ export function checkRoundTripNormal(state: TikvState, node: Target): CheckVerdi
 
 /** Checks that no network interface on the node's host is flapping. */
 export function checkLinkStable(state: TikvState, node: Target): CheckVerdict {
-  if (!state.units) return yes('lab nodes do not have their own hosts');
+  if (!state.units) return yes('this check does not apply, because lab nodes do not have their own hosts');
   const links = getHostState(state, node)?.links;
   if (!links) return unknown(`the link state on the host of ${node} could not be read`);
   const flapping = links.find(isFlapping);
@@ -62,7 +63,7 @@ export function checkLinkStable(state: TikvState, node: Target): CheckVerdict {
 /** Checks that this store's `slow_score` in PD is not elevated. */
 export function checkSlowScoreNormal(state: TikvState, store: Target): CheckVerdict {
   const scoreRise = getSlowScoreRise(state, store);
-  if (!scoreRise.known) return unknown(`slow_score of ${store}: ${scoreRise.reason}`);
+  if (!scoreRise.known) return unknown(`the slow_score of ${store} is unavailable: ${scoreRise.reason}`);
   return scoreRise.value
     ? no(`slow_score of ${store} is elevated at ${scoreRise.value.to}`)
     : yes(`slow_score of ${store} has not risen`);
@@ -70,7 +71,7 @@ export function checkSlowScoreNormal(state: TikvState, store: Target): CheckVerd
 
 /** Checks that the store is not slower than the others. A store that serves no regions is not compared and passes. */
 export function checkStoreLatency(state: TikvState, store: Target): CheckVerdict {
-  if (!state.vitals.probe.known) return unknown(`client probe: ${state.vitals.probe.reason}`);
+  if (!state.vitals.probe.known) return unknown(`the client probe has no result: ${state.vitals.probe.reason}`);
   const service = getStoreLatency(state, store);
   if (!service?.isSlow) return yes(`${store} is no slower than the other stores`);
   return no(
@@ -81,7 +82,8 @@ export function checkStoreLatency(state: TikvState, store: Target): CheckVerdict
 /** Checks that the port for clients and peers accepts connections. */
 export function checkClientPortOpen(state: TikvState, name: Target): CheckVerdict {
   const endpoint = findStore(state, name)?.clientPort;
-  if (!endpoint?.known) return unknown(`client port of ${name}: ${endpoint?.reason ?? 'it is not a store'}`);
+  if (!endpoint?.known)
+    return unknown(`the client port of ${name} was not checked: ${endpoint?.reason ?? 'the node is not a store'}`);
   const message = `client port of ${name}: ${describeClientPort(endpoint.value)}`;
   return endpoint.value.kind === 'open' ? yes(message) : no(message);
 }
@@ -97,7 +99,9 @@ export function hasSpace(state: TikvState, name: Target): CheckVerdict {
 export function checkNoForeignScheduler({ vitals: { scheduling } }: TikvState): CheckVerdict {
   const foreign = listForeignSchedulers(scheduling);
   if (foreign === null) return unknown("PD's schedulers are not known");
-  return foreign.length === 0 ? yes('PD has only its default schedulers') : no(`PD has ${foreign.join(', ')}`);
+  return foreign.length === 0
+    ? yes('PD has only its default schedulers')
+    : no(`PD has non-default schedulers: ${foreign.join(', ')}`);
 }
 
 export function checkSchedulingUnblocked(state: TikvState): CheckVerdict {

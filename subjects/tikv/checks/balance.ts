@@ -46,5 +46,5 @@ function checkFreeSpace(name: string, store: PdStore, { profile }: TikvState): F
   const ratio = getFreeRatio(store);
   if (ratio === null) return UNKNOWN;
   if (ratio >= PROFILES[profile].remark.freeRatio) return PASSED;
-  return broken('medium', `${name} has ${store.available} of ${store.capacity} free`);
+  return broken('medium', `${name} has ${store.available} of ${store.capacity} disk space free`);
 }

@@ -24,7 +24,7 @@ export const pdMembersCheck: HealthCheck<TikvState> = {
  */
 export const pdQuorumCheck: HealthCheck<TikvState> = {
   name: 'pd-quorum',
-  title: 'PD has a quorum and can be read',
+  title: 'PD has a quorum and responds to queries',
   use: 'files',
   check: (state) => buildCheck('pd-quorum', 'pd', checkPdQuorum(state)),
 };
@@ -79,15 +79,15 @@ function checkPdQuorum(state: TikvState): Finding {
   const isUnobservable = unasked.every(({ reach }) => isUnavailable(reach)) && !leadership.known;
   if (unasked.length > 0 && inQuorum + unasked.length >= need)
     return isUnobservable
-      ? broken('critical', `PD cannot be read, so the state of this cluster is unknown (${leadership.reason})`)
+      ? broken('critical', `Medic cannot read from PD, so the state of this cluster is unknown (${leadership.reason})`)
       : UNKNOWN;
   if (!leadership.known && inQuorum >= need)
     return isElecting(state)
       ? UNKNOWN
-      : broken('critical', `PD has a quorum but cannot be read (${leadership.reason})`);
+      : broken('critical', `PD has a quorum, but Medic cannot read from PD (${leadership.reason})`);
   return broken(
     'critical',
-    `PD has no quorum: ${inQuorum} of ${voters.length} members report one, ${need} are needed (${pd.map(describePdMember).join(', ')})`,
+    `PD has no quorum: ${inQuorum} of ${voters.length} members report being in a quorum, but ${need} are needed (${pd.map(describePdMember).join(', ')})`,
   );
 }
 

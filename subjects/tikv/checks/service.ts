@@ -17,7 +17,7 @@ export const probeOkCheck: HealthCheck<TikvState> = {
 /** Evidence only. On a loaded machine, latency says little about the cluster. */
 export const probeLatencyCheck: HealthCheck<TikvState> = {
   name: 'probe-fast',
-  title: 'probe latency is low',
+  title: "Medic's test reads and writes have low latency",
   use: 'evidence',
   check: (state) => buildCheck('probe-fast', null, checkProbeLatency(state)),
 };
@@ -61,7 +61,7 @@ function checkProbe(state: TikvState): Finding {
   const kinds = Object.entries(errors).map(([kind, count]) => `${count} ${kind}`);
   return broken(
     'high',
-    `the probe is failing on ${regionsFailed} of ${regionsOk + regionsFailed} regions (${kinds.join(', ')})`,
+    `Medic's test reads and writes are failing on ${regionsFailed} of ${regionsOk + regionsFailed} regions (${kinds.join(', ')})`,
   );
 }
 

@@ -30,7 +30,10 @@ export const peerNetworkCheck: HealthCheck<TikvState> = {
       if (!slow.known) return UNKNOWN;
       const links = slow.value.find(({ store }) => store === name);
       if (!links || links.worst < PROFILES[state.profile].remark.filedScore) return PASSED;
-      const only = links.to.length === 1 && state.vitals.stores.length > 2 ? ', but its other links are not' : '';
+      const only =
+        links.to.length === 1 && state.vitals.stores.length > 2
+          ? ", but the first store's other links are not slow"
+          : '';
       return broken(
         'medium',
         `the network between ${name} and ${links.to.join(', ')} is slow (TiKV slow score ${links.worst} of 100)${only}`,
@@ -108,7 +111,7 @@ export const leaderRetentionCheck: HealthCheck<TikvState> = {
       if (!isDrained(state, store.name)) return PASSED;
       return broken(
         'medium',
-        `${store.name} is running but lost its leaders: down from ${loss.value.most} to ${loss.value.now}`,
+        `${store.name} is running, but its region leader count fell from ${loss.value.most} to ${loss.value.now}`,
       );
     }),
 };

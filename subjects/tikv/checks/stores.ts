@@ -80,7 +80,7 @@ function describeDisconnectedStores(state: TikvState, count: number): string {
   const message = `PD is missing heartbeats from ${count} stores at once`;
   return answering === 0
     ? message
-    : `${message}, but ${answering} of them respond: the problem is PD itself or connectivity to PD`;
+    : `${message}, but ${answering} of those stores respond to Medic: the problem is PD itself or connectivity to PD`;
 }
 
 function checkReachable(state: TikvState, store: Store): Finding {
@@ -113,7 +113,7 @@ function checkStoreUp(clusterState: TikvState, store: Store): Finding {
       `${name} is Offline: it is being removed, is not sending heartbeats (${silence}) and still has ${regions} regions`,
     );
   if (isAbandonedStore(clusterState, store)) {
-    const todo = `if its host is gone, just remove the store from PD (${formatStoreDeleteCommand(id)})`;
+    const todo = `if the store's host is permanently gone, remove the store from PD (${formatStoreDeleteCommand(id)})`;
     return broken('medium', `${name} is ${state} (${silence}) and has no regions: ${todo}`);
   }
   return buildStoreLossFinding(store, 'high', `${name} is ${state} (${silence})`);

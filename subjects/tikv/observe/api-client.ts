@@ -44,7 +44,9 @@ async function requestStore(
 ): Promise<HttpResult> {
   const store = inventory.stores.find(({ name }) => name === node);
   if (!store)
-    return buildFailureResult(node ? `${node} is not a store in the inventory` : 'tikv-status requires a store name');
+    return buildFailureResult(
+      node ? `${node} is not a known store in this cluster` : 'a request to the tikv-status API must name a store',
+    );
   const endpoint = getStatusEndpoint(store.statusAddress, access?.());
   return toHttpResult(
     store.name,

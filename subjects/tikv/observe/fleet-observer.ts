@@ -58,7 +58,9 @@ export function createFleetObserver(options: FleetObserverOptions): FleetObserve
     if (!seen.known) return;
     const { clusterId, inventory } = seen.value;
     if (found.clusterId !== null && found.clusterId !== clusterId)
-      return warn(`PD reports cluster ID ${clusterId} instead of ${found.clusterId}: ignoring its member list`);
+      return warn(
+        `PD reports cluster ID ${clusterId} instead of ${found.clusterId}, so Medic is ignoring PD's member list`,
+      );
     const isSame = clusterId === found.clusterId && JSON.stringify(inventory) === JSON.stringify(found.inventory);
     if (isSame) return;
     found = { clusterId, inventory };

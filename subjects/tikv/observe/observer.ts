@@ -184,7 +184,7 @@ interface PlacementFacts {
 
 /** Builds the region placement. Regions refer to stores by ID, so the result is unknown without the store list. */
 function buildPlacementReading({ held, stores, names, seen }: PlacementFacts): Reading<Placement> {
-  if (held === null) return gap('not requested', seen);
+  if (held === null) return gap('region placement was not requested in this poll', seen);
   if (!stores.known) return stores;
   return mapReading(held, (regions) => buildPlacement(regions, names));
 }

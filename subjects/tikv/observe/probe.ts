@@ -96,7 +96,7 @@ export function startServiceProbe(options: ServiceProbeOptions): ServiceProbe {
       if (fresh.length === keys.length || fresh.some(({ failure }) => failure !== null))
         return known(summarizeAttempts(fresh), seen);
       const age = `${Math.round((now - startedAt) / 1_000)} s after the probe started`;
-      return gap(`only ${fresh.length} of ${keys.length} regions probed recently, ${age}`, seen);
+      return gap(`only ${fresh.length} of ${keys.length} regions have a recent probe result, ${age}`, seen);
     },
     close: () => clearInterval(timer),
   };

@@ -61,7 +61,10 @@ export async function observeRegionListing(listingQuery: RegionListingQuery): Pr
       ? buildFullyReplicatedListing(listingQuery)
       : fetchStoreRegions(lost, listingQuery);
   const seen = { at: total.observedAt, source: total.source };
-  return gap(`${NOT_AVAILABLE}${down.length} stores are not Up, among ${total.value} regions`, seen);
+  return gap(
+    `${NOT_AVAILABLE}${down.length} stores are not Up, and the cluster's ${total.value} regions are too many to list`,
+    seen,
+  );
 }
 
 const isVotingStore = ({ labels }: PdStoreEntry['store']): boolean =>

@@ -112,7 +112,7 @@ export function buildStores({ inventory, entries, names, ports, witnessOf }: Sto
 
 function getStorePorts(ports: ReadonlyMap<string, StorePorts>, name: string): StorePorts {
   const [any] = ports.values();
-  const notInInventory = gap(`${name} is not in the inventory`, {
+  const notInInventory = gap(`${name} is not a known store in this cluster`, {
     at: any?.reach.observedAt ?? instant(0),
     source: 'inventory',
   });

@@ -84,7 +84,7 @@ function checkCluster(name: string, endpoints: readonly Endpoint[], found: Readi
   if (!found.known) return [unreachable(`${name} cluster`, `PD cannot be read: ${found.reason}`)];
   const ids = new Map(endpoints.flatMap(({ origin, clusterId }) => (clusterId === null ? [] : [[origin, clusterId]])));
   if (new Set(ids.values()).size > 1) {
-    const clusterIdsText = [...ids].map(([origin, id]) => `${origin} belongs to ${id}`).join(', ');
+    const clusterIdsText = [...ids].map(([origin, id]) => `${origin} belongs to cluster ${id}`).join(', ');
     return [
       fix(
         `${name} cluster`,
@@ -93,7 +93,7 @@ function checkCluster(name: string, endpoints: readonly Endpoint[], found: Readi
     ];
   }
   const { clusterId, inventory, versions } = found.value;
-  const sizes = `${clusterId}, ${inventory.pd.length} PD members, ${inventory.stores.length} stores`;
+  const sizes = `cluster ID ${clusterId}, ${inventory.pd.length} PD members, ${inventory.stores.length} stores`;
   return [ok(`${name} cluster`, sizes), checkVersions(name, versions)];
 }
 
@@ -102,9 +102,12 @@ function checkVersions(name: string, { pd, stores }: DiscoveredCluster['versions
   const all = [...new Set([...pd, ...stores])];
   const versionsText = `PD ${pd.join(', ')}, TiKV ${stores.join(', ') || 'unknown'}`;
   const old = all.filter((version) => isOlderThan(version, OLDEST_SUPPORTED_VERSION));
-  if (old.length > 0) return fix(check, `${versionsText}: older than the oldest version that Medic supports (v6.5)`);
+  if (old.length > 0) return fix(check, `${versionsText}: Medic supports v6.5 and later. Upgrade the older nodes`);
   if (hasMixedVersions({ pd, stores }))
-    return fix(check, `${versionsText}: finish the upgrade, or its restarts may open tickets`);
+    return fix(
+      check,
+      `${versionsText}: the versions differ. Finish the upgrade first, or Medic may open tickets when nodes restart`,
+    );
   const isKnown = all.every(
     (version) => !isOlderThan(version, TESTED_VERSION) && version.startsWith(`v${TESTED_VERSION.major}.`),
   );
@@ -177,11 +180,13 @@ function checkClocks(name: string, healthResults: readonly MemberHealth[]): Find
   const clockOffsets = healthResults.flatMap(({ name: member, offsetMs }) =>
     offsetMs === null ? [] : [{ member, offsetMs }],
   );
-  if (clockOffsets.length === 0) return unreachable(check, 'no member reported its time');
+  if (clockOffsets.length === 0) return unreachable(check, 'no PD member reported its time');
   const offsetsText = clockOffsets
     .map(({ member, offsetMs }) => `${member} ${offsetMs < 0 ? '-' : '+'}${(Math.abs(offsetMs) / 1_000).toFixed(1)} s`)
     .join(', ');
   const seen = `${offsetsText} relative to this machine (estimated, ±0.5 s)`;
   const isOff = clockOffsets.some(({ offsetMs }) => Math.abs(offsetMs) > CLOCK_TOLERANCE_MS);
-  return isOff ? fix(check, `${seen}: check time synchronization on both sides`) : ok(check, seen);
+  return isOff
+    ? fix(check, `${seen}: check time synchronization on this machine and on the PD hosts`)
+    : ok(check, seen);
 }

@@ -95,7 +95,10 @@ async function openObserver(
 ): Promise<FleetObserver> {
   const profile = PROFILES[profileName];
   const hostNames = new Map(known.map((host) => [host.address, host.name]));
-  const silent = gap(`${NOT_AVAILABLE}Medic does not write keys to ${name}`, { at: instant(now()), source: 'probe' });
+  const silent = gap(`${NOT_AVAILABLE}Medic does not write test keys to ${name}`, {
+    at: instant(now()),
+    source: 'probe',
+  });
   const { requestMs, sampleMs } = profile.watch;
   const refused = new Set<string>();
   const reached = { hosts, clock: now, timeoutMs: Math.max(sampleMs, HOST_QUERY_TIMEOUT_MS) };
@@ -164,7 +167,7 @@ interface ObserverDeps {
 }
 
 /** An SSH login in every sample would flood the hosts' logs, and no check that opens a ticket needs host data. */
-const HOSTS_NOT_SAMPLED_REASON = `${NOT_AVAILABLE}hosts are only queried for tickets`;
+const HOSTS_NOT_SAMPLED_REASON = `${NOT_AVAILABLE}Medic only queries hosts while it works on a ticket`;
 
 /** Wraps the observer to refresh credentials and to refuse requests that are too expensive for a production cluster. */
 const withSafeguards = (observer: FleetObserver, access: Refreshable<HttpAccess>): SubjectObserver<TikvState> => ({

@@ -8,7 +8,12 @@ import { createFleetTikv } from '../subject.js';
  */
 export function openRecorded(state: TikvState): OpenSubject<TikvState> {
   const { units, vitals } = state;
-  const silent = { status: null, body: '', failure: 'a what-if does not run live queries', node: null };
+  const silent = {
+    status: null,
+    body: '',
+    failure: 'a what-if run uses a recorded cluster state and cannot run live queries',
+    node: null,
+  };
   const endpoints = Object.fromEntries(vitals.pd.map(({ clientUrl }) => [new URL(clientUrl).host, 'pd']));
   return {
     subject: units

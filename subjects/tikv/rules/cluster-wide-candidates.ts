@@ -53,13 +53,14 @@ const getEvidenceIds = (facts: TikvFacts) => [facts.stateId, getEvidenceId(facts
 function assessPdMissingHeartbeats(facts: TikvFacts): Assessment {
   const { silent, answering, leaders } = countDisconnectedStores(facts.state);
   const ids = getEvidenceIds(facts);
-  if (silent === 0 && !knowsAllStores(facts.state)) return open(0.2, 'the state of the stores in PD is unknown');
+  if (silent === 0 && !knowsAllStores(facts.state))
+    return open(0.2, 'the state that PD reports for the stores is unknown');
   if (silent === 0) return refuted('PD is receiving heartbeats from its stores', { against: ids });
   if (answering < silent)
     return answering === 0
       ? open(0.2, `none of the ${silent} stores with missing heartbeats is known to respond`)
       : open(0.4, `${answering} of the ${silent} stores with missing heartbeats respond`, { for: ids });
-  const message = `PD is missing heartbeats from ${silent} stores at once, but all of them respond to Medic`;
+  const message = `PD is missing heartbeats from ${silent} stores at once, but all of those stores respond to Medic`;
   const led = leaders > 0 ? ` and lead ${leaders} regions` : '';
   return supported(0.85, `${message}${led}: the problem is PD itself or connectivity from the stores to PD`, {
     for: ids,
@@ -69,7 +70,7 @@ function assessPdMissingHeartbeats(facts: TikvFacts): Assessment {
 function assessSharedFailure(facts: TikvFacts): Assessment {
   const { silent, answering } = countDisconnectedStores(facts.state);
   if (answering > 0) return refuted(`${answering} of the stores respond to Medic`, { against: getEvidenceIds(facts) });
-  const heartbeatSuffix = knowsAllStores(facts.state) ? ', but PD is receiving their heartbeats' : '';
+  const heartbeatSuffix = knowsAllStores(facts.state) ? ', but PD is receiving heartbeats from the stores' : '';
   return undecided(
     silent > 0
       ? `heartbeats from ${silent} stores are missing at once`

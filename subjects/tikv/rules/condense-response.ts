@@ -61,9 +61,9 @@ function formatStore(store: Json, status: Json): { readonly isUp: boolean; reado
   const lastHeartbeat = status.last_heartbeat_ts;
   const parts = [
     `store ${String(store.id)} ${String(store.address)} ${String(store.state_name)}`,
-    typeof lastHeartbeat === 'string' ? `heartbeat ${lastHeartbeat.slice(0, 19)}` : 'no heartbeat received',
+    typeof lastHeartbeat === 'string' ? `last heartbeat ${lastHeartbeat.slice(0, 19)}` : 'no heartbeat received',
     `${count('leader_count')} leaders (weight ${count('leader_weight')})`,
-    `${count('region_count')} regions, ${count('pending_peer_count')} pending`,
+    `${count('region_count')} regions, ${count('pending_peer_count')} pending peers`,
     ...(status.slow_score === undefined ? [] : [`slow_score ${count('slow_score')}`]),
   ];
   return { isUp: store.state_name === 'Up', line: parts.join(', ') };

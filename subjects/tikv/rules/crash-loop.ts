@@ -18,7 +18,7 @@ export function findLastLogError(facts: TikvFacts, node: Target): ReportedFact<s
   const line = log.value.lines.findLast((text) => /\[(FATAL|ERROR)\]/.test(text));
   const errorText = line === undefined ? undefined : (ERROR_LOG_LINE.exec(line)?.[1] ?? line);
   return errorText === undefined
-    ? { value: null, id: log.id, why: 'its log shows no error' }
+    ? { value: null, id: log.id, why: "the node's log shows no error" }
     : { value: errorText.slice(0, MAX_MESSAGE_CHARS), id: log.id, why: '' };
 }
 
@@ -53,7 +53,7 @@ function assessCrashLoop(facts: TikvFacts, node: Target): Assessment {
   const crash = describeCrashLoop(host.value, starts);
   if (crash === null) return refuted(`${message}, started ${formatOccurrences(starts)}`, { against: [host.id] });
   const log = findLastLogError(facts, node);
-  const logText = log.value === null ? log.why : `its log: ${log.value}`;
+  const logText = log.value === null ? log.why : `last error in the log: ${log.value}`;
   const changed = listChangedSettings(facts.state, node).map(
     (setting) => `; recent change: ${describeChangedSetting(setting)}`,
   );

@@ -55,11 +55,11 @@ function describeDropRules(firewall: string, ruleset: Ruleset): string {
   return `${firewall} has ${formatCountWithNoun(rules.length, 'drop rule')}: ${shown.join('; ')}${rules.length > shown.length ? '; ...' : ''}`;
 }
 
-/** `tikv-2 exited 137, died` */
+/** `tikv-2 exited with code 137, not on request` */
 const describeNode = (node: Target, status: ProcessStatus | string): string =>
   typeof status === 'string' ? status : `${node} ${describeProcessStatus(status)}`;
 
-/** `7 nodes, 6 running; tikv-2 exited 137, died` */
+/** `7 nodes, 6 running; tikv-2 exited with code 137, not on request` */
 function describeNodes(nodes: readonly (readonly [Target, ProcessStatus | string])[]): string {
   const others = nodes.filter(([, status]) => typeof status === 'string' || status.state !== 'running');
   return [
@@ -74,7 +74,7 @@ function describeLog(lines: readonly string[]): string {
   if (last === undefined) return 'no log lines';
   const [, time, message] = /^\[\S+ ([\d:]+)\S* \S+\] \[\w+\] \[[^\]]*\] \[("[^"]*"|[^\]]*)\]/.exec(last) ?? [];
   const logSuffix = time && message ? ` at ${time}: ${message}` : `: ${last.trim()}`;
-  return `${formatCountWithNoun(lines.length, 'line')}, the last${logSuffix}`;
+  return `${formatCountWithNoun(lines.length, 'line')}, last line${logSuffix}`;
 }
 
 /** `store 1 Disconnected, last heartbeat 15:47:13, 0 leaders, 18 regions, 6 pending peers` */

@@ -35,7 +35,7 @@ export function buildLinkFlappingCandidate({ node, host, sudo }: Service, state:
     queries: [hostQuery, ...(isFound ? [origin] : [])],
     assess(facts) {
       const seen = facts.getResponse(hostQuery);
-      if (!seen) return open(0.3, 'its host has not been queried yet');
+      if (!seen) return open(0.3, "the node's host has not been queried yet");
       const ids = [seen.evidence.id, facts.stateId];
       const flapping = findFlappingLink(facts.state, node);
       if (!flapping) return assessLinkStability(facts, node, ids);

@@ -101,14 +101,14 @@ const HOST_FAULT_LABELS: Readonly<
     action: 'delete-filter-rule',
     decides: '`iptables-save -c` and `nft -a list ruleset` as root',
     byHand:
-      'Medic does not delete a rule that also blocks other sources: insert a rule before it that accepts the member',
+      'Medic does not delete a rule that also blocks other sources: insert an earlier rule that accepts traffic from the cluster member',
   },
   'slow-queue': {
     what: 'traffic shaper',
     action: 'delete-queue',
     decides: '`tc -s qdisc show`',
     byHand:
-      'Medic will not delete this traffic shaper because it could not restore it: raise its rate, or delete it with `tc`',
+      'Medic will not delete this traffic shaper because the deletion could not be rolled back: raise the rate limit, or delete the shaper with `tc`',
   },
 };
 
@@ -135,7 +135,7 @@ function buildHostFaultCandidate(kind: HostFaultKind, { store, node, picture, lo
     queries: [look, ...(origin ? [origin] : [])],
     assess(facts) {
       const answer = facts.getResponse(look);
-      if (!answer) return open(0.3, 'its host has not been queried yet');
+      if (!answer) return open(0.3, "the node's host has not been queried yet");
       const now = listForRepair(facts.state, { store, node, kind });
       const ids = [answer.evidence.id, facts.stateId];
       if (now.length === 0) {
@@ -146,7 +146,7 @@ function buildHostFaultCandidate(kind: HostFaultKind, { store, node, picture, lo
       }
       const owner = origin && facts.getResponse(origin);
       const files = owner?.evidence.exit === 0 ? owner.body.trim().split('\n').slice(0, MAX_FILES_SHOWN) : [];
-      const by = files.length > 0 ? `; ${files.join(', ')} may add it again` : '';
+      const by = files.length > 0 ? `; ${files.join(', ')} may add the rule again` : '';
       const because = describeHostFaults(kind, now) + by;
       return supported(0.97, because, { for: [...ids, by === '' ? null : (owner?.evidence.id ?? null)] });
     },
@@ -172,7 +172,7 @@ function explainPossibleExternalBlock(state: TikvState, name: Target, kind: Host
   const isStatusShut = store.reach.known && !isResponding(store.reach.value);
   const isClientShut = store.clientPort.known && store.clientPort.value.kind !== 'open';
   return isStatusShut || isClientShut
-    ? `Medic cannot reach a port of ${name}, and its firewall drops some connections from outside the cluster`
+    ? `Medic cannot reach a port of ${name}, and the firewall on that host drops some connections from outside the cluster`
     : null;
 }
 
@@ -191,11 +191,11 @@ function planRemoval(kind: HostFaultKind, found: readonly HostFault[]): RepairPl
   const { what, action } = HOST_FAULT_LABELS[kind];
   const nodes = [...new Set(found.map(({ node }) => node))].join(', ');
   const opening = found.some(({ opensPort }) => opensPort)
-    ? 'the port also opens to addresses outside the cluster; '
+    ? 'deleting the rule also opens the port to addresses outside the cluster; '
     : '';
   return {
     title: `delete ${found.length === 1 ? `the ${what}` : `${found.length} ${what}s`} on ${nodes}`,
-    wouldHaveRefuted: `healthy traffic between members, or no ${what} on ${nodes} that applies to that traffic`,
+    wouldHaveRefuted: `healthy traffic between members, or no ${what} on ${nodes} that applies to traffic between members`,
     effect: `traffic between ${nodes} and the other nodes flows again`,
     risk: `${opening}the ${what} may be intentional; it can be restored exactly as it was`,
     steps: found.map((one) => ({ kind: 'action', action, target: buildHostFaultTarget(one) })),

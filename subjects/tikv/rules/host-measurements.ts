@@ -102,7 +102,9 @@ function assessRisingCpuPressure(
     return refuted(describeNetworkQuality(store, way), { against: [facts.stateId] });
   if (suspect.cause.class !== 'cpu-starved' || fromOutside.status === 'supported') return null;
   return {
-    ...tooEarly(0.5, `${describeCpuPressure(store, waiting)}, which may be rising`, { for: [facts.stateId] }),
+    ...tooEarly(0.5, `${describeCpuPressure(store, waiting)}; the CPU wait may still be rising`, {
+      for: [facts.stateId],
+    }),
     decidedBy: `\`top\` on the host of ${store}, and the CPU limits of the underlying machine`,
   };
 }

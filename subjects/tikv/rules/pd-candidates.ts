@@ -34,7 +34,7 @@ export function buildPdStaleCandidate(): TikvCandidate {
 function assessStale(facts: TikvFacts): Assessment {
   const { leadership } = facts.state.vitals;
   const evidenceIds = [facts.stateId, getEvidenceId(facts, buildPdMembersQuery())];
-  if (!leadership.known) return open(0.2, `PD unreadable: ${leadership.reason}`);
+  if (!leadership.known) return open(0.2, `PD cannot be read: ${leadership.reason}`);
   const youth = explainNewPdLeader(facts.state, getTimings(facts.state).disconnectedMs);
   if (youth !== null) return tooEarly(0.5, youth, { for: evidenceIds });
   return refuted(`the PD leader is ${leadership.value.leader ?? 'none'} and no recent leader change was seen`, {
@@ -60,7 +60,7 @@ export const buildPdDataLostCandidate = (): TikvCandidate => ({
 
 const RECOVERY_ADVICE =
   "Do not delete the stores' data. Restore PD's data directory, or run pd-recover with the old cluster ID. " +
-  "If the cluster was replaced on purpose, delete its file in subjects/ under Medic's home directory and restart Medic";
+  "If the cluster was replaced on purpose, delete this cluster's file in subjects/ under Medic's home directory and restart Medic";
 
 /** Candidate causes for one PD member that is down while the others serve. */
 export function listMemberCandidates(member: Target, state: TikvState): readonly TikvCandidate[] {
@@ -95,7 +95,7 @@ export function buildMemberStoppedCandidate(member: Target, state: TikvState): T
     outcome: {
       conclusion: 'expected',
       expectation: 'planned-stop',
-      why: `${member} was stopped by request; the operator who stopped it should start it again`,
+      why: `${member} was stopped deliberately; the operator who stopped it should start it again`,
     },
   };
 }

@@ -48,13 +48,14 @@ function assessQuorum(facts: Facts<TikvState>, members: readonly Target[]): Asse
   const inQuorum = listMembersInQuorum(facts.state).length;
   const seen = facts.state.vitals.pd.map(describePdMember).join(', ');
   if (inQuorum >= need)
-    return refuted(`${inQuorum} of ${voters.length} members report a quorum`, { against: [facts.stateId] });
+    return refuted(`${inQuorum} of ${voters.length} PD members report a quorum`, { against: [facts.stateId] });
   const hosts = members.map((member) => ({ member, host: getHostReport(facts, member) }));
   const gone = hosts.filter(({ host }) => host.value && host.value.state !== 'running');
   const citedEvidence = { for: [facts.stateId, ...gone.map(({ host }) => host.id)] };
   const lostMembersText = gone.map(({ member, host }) => describeLostMember(facts, member, host.value)).join(', ');
   if (voters.length - gone.length < need) return supported(0.95, `${lostMembersText}; ${seen}`, citedEvidence);
-  if (hosts.some(({ host }) => !host.value)) return open(0.5, `not all hosts were queried; ${seen}`, citedEvidence);
+  if (hosts.some(({ host }) => !host.value))
+    return open(0.5, `not all PD hosts have been queried; ${seen}`, citedEvidence);
   return open(
     0.5,
     `${voters.length - gone.length} PD processes are running, but they have no quorum (${seen})`,

@@ -13,13 +13,13 @@ export const buildResumeRepair = (node: Target, otherwise: string): RepairPlan =
   title: `resume the ${node} process`,
   wouldHaveRefuted: `the host showing ${node} as running, or ${otherwise}`,
   effect: `${node} continues where it stopped, with its data and connections intact`,
-  risk: 'low: no other node is affected, and this node revalidates its leases before serving',
+  risk: 'low: no other node is affected, and the resumed node revalidates its leases before serving requests',
   steps: [buildResumeStep(node)],
 });
 
 export const buildStartMemberRepair = (member: Target): RepairPlan => ({
   title: `start PD member ${member}`,
-  wouldHaveRefuted: `a ${member} process that is running or was stopped by request`,
+  wouldHaveRefuted: `a ${member} process that is running or was stopped deliberately`,
   effect: `${member} rejoins the PD group with its existing data, which restores PD's fault tolerance`,
   risk: RISK_OF_START,
   steps: [buildStartStep(member)],
@@ -30,7 +30,7 @@ export const buildCancelRemovalRepair = (store: Target): RepairPlan => ({
   title: `cancel the removal of ${store}`,
   wouldHaveRefuted: `PD reporting ${store} as Up, or its process not running`,
   effect: `PD reports ${store} as Up again and stops moving its regions away`,
-  risk: 'if the removal was intended, it must be started again; regions that have already moved stay where they are',
+  risk: 'if the removal was intended, an operator must start the removal again; regions that have already moved stay where they are',
   steps: [{ kind: 'action', action: 'cancel-removal', target: store }],
 });
 
@@ -48,7 +48,7 @@ export const buildRevertSettingsRepair = (node: Target, settings: readonly Chang
   title: `disable the systemd override ${settings.map(({ path }) => path).join(' and ')} and start ${node}`,
   wouldHaveRefuted: `a ${node} process that stays up, or no recent change to its unit settings`,
   effect: `${node} starts with its previous settings`,
-  risk: 'if the new setting was intended, it needs a different value; the file is kept and can be moved back',
+  risk: 'if the new setting was intended, an operator must apply it again with a value that works; the override file is kept and can be restored',
   steps: settings.map(({ path }) => ({ kind: 'action', action: 'put-back-setting', target: `${node} ${path}` })),
 });
 
@@ -64,7 +64,7 @@ export function buildRestoreQuorumRepair(missing: readonly MissingMember[]): Rep
   const names = missing.map(({ member }) => member).join(' and ');
   return {
     title: `restore ${names} to service`,
-    wouldHaveRefuted: `processes of ${names} that are running or were stopped by request`,
+    wouldHaveRefuted: `processes of ${names} that are running or were stopped deliberately`,
     effect: 'the members rejoin the PD group with their existing data, and PD regains its quorum',
     risk: RISK_OF_START,
     steps: missing.map(({ member, isFrozen }) => (isFrozen ? buildResumeStep(member) : buildStartStep(member))),

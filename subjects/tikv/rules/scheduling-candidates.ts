@@ -52,7 +52,7 @@ function buildForeignSchedulerRepair(state: TikvState): RepairPlan | null {
   return {
     title: 'remove the non-default schedulers',
     wouldHaveRefuted: 'PD listing only its default schedulers',
-    effect: 'these schedulers stop moving leaders and replicas, and PD returns to its default balancing',
+    effect: 'the removed schedulers stop moving leaders and replicas, and PD returns to its default balancing',
     risk: 'the schedulers may have been added intentionally; the plan shows how to add each one again',
     steps: [...steps, ...unblockSteps],
   };
@@ -96,7 +96,7 @@ function assessSchedulingStopped(facts: TikvFacts): Assessment {
     );
   if (blockers.length === 0) return refuted('no scheduler is paused and no limit blocks scheduling', { against: ids });
   const orders = blockers.map(describeSchedulingBlocker).join(', ');
-  const importWarning = `${orders}, ${IMPORT_PAUSE_NOTE}: check whether one is running, and leave these settings until it finishes`;
+  const importWarning = `${orders}, ${IMPORT_PAUSE_NOTE}: check whether a restore or import is running, and if so, leave these settings until it finishes`;
   const message = isLikelyImporting(facts.state) ? importWarning : orders;
   const isBesides = (listLeftoverSchedulers(facts.state) ?? []).length > 0;
   return (

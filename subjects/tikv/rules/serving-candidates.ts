@@ -39,31 +39,31 @@ function assessPaused(facts: TikvFacts, store: Target): Assessment {
   const port = getStatusPortReport(facts, store);
   const endpoint = findStore(facts.state, store)?.clientPort;
   if (!host.value || !port.value || !endpoint)
-    return open(0.2, host.why || port.why || `${store} is not in the cluster state`);
+    return open(0.2, host.why || port.why || `${store} is not among the nodes that Medic knows`);
   if (host.value.state !== 'running')
     return refuted(`the host shows ${store} ${host.value.state}`, { against: [host.id] });
   const against = [host.id, port.id, facts.stateId];
   if (!isResponding(port.value))
-    return refuted(`its status port is also failing: ${describeReachability(port.value)}`, { against });
+    return refuted(`the store's status port is also failing: ${describeReachability(port.value)}`, { against });
   if (endpoint.known && endpoint.value.kind === 'open')
-    return refuted('its client port accepts connections', { against });
+    return refuted("the store's client port accepts connections", { against });
   if (endpoint.known && isInStartupGrace(facts.state, host.value))
     return tooEarly(0.3, describeStartupGrace(facts.state, store, host.value));
   if (endpoint.known && getClientPortClosedMs(facts.state, store) < getTimings(facts.state).storeHeartbeatMs / 2)
     return tooEarly(
       0.3,
-      `its client port is not accepting connections: ${describeClientPort(endpoint.value)}; the store may be starting or shutting down`,
+      `the store's client port is not accepting connections: ${describeClientPort(endpoint.value)}; the store may be starting or shutting down`,
     );
   if (endpoint.known) {
-    const message = `client port: ${describeClientPort(endpoint.value)}, but the status port responds`;
+    const message = `the client port is failing (${describeClientPort(endpoint.value)}), but the status port responds`;
     return supported(endpoint.value.kind === 'refused' ? 0.9 : 0.7, message, { for: against });
   }
-  const words = `its client port was not checked (${endpoint.reason})`;
-  if (!getLeaderLoss(facts.state, store)?.known) return open(0.2, `${words}, and its leader count is unknown`);
+  const words = `the store's client port was not checked (${endpoint.reason})`;
+  if (!getLeaderLoss(facts.state, store)?.known) return open(0.2, `${words}, and the store's leader count is unknown`);
   if (!isDrained(facts.state, store))
-    return refuted(`${words}, and it has not lost leaders while sending heartbeats to PD`, { against });
+    return refuted(`${words}, and the store has not lost leaders while sending heartbeats to PD`, { against });
   return undecided(
-    `${words}, and it lost its leaders although it is running`,
+    `${words}, and the store lost its leaders although it is running`,
     `a connection to the client port of ${store}`,
   );
 }
@@ -87,10 +87,11 @@ export function buildStoreOfflineCandidate(store: Target, clusterState: TikvStat
     assess: (facts) => {
       const found = findStore(facts.state, store);
       const pdView = found ? getPdStoreView(facts.state, found) : null;
-      if (!pdView || pdView.kind === 'unknown') return open(0.2, pdView?.why ?? `${store} is not in the cluster state`);
+      if (!pdView || pdView.kind === 'unknown')
+        return open(0.2, pdView?.why ?? `${store} is not among the nodes that Medic knows`);
       const ids = [facts.stateId, getEvidenceId(facts, storeQuery)];
       if (pdView.kind === 'unlisted')
-        return supported(0.9, `PD no longer lists ${store}: it has been permanently removed`, { for: ids });
+        return supported(0.9, `PD no longer lists ${store}: the store has been permanently removed`, { for: ids });
       const { state, regions } = pdView.store;
       if (found && isAbandonedStore(facts.state, found))
         return supported(0.85, describeAbandonedStore(pdView, store), { for: ids });
@@ -102,7 +103,7 @@ export function buildStoreOfflineCandidate(store: Target, clusterState: TikvStat
         pdView.silentMs === null ? 'no heartbeat received' : `no heartbeat for ${formatPreciseAge(pdView.silentMs)}`;
       return supported(
         0.9,
-        `${left}, and the store is down (${silence}): let the removal continue, and check those regions`,
+        `${left}, and the store is down (${silence}): let the removal continue, and check the regions that have not moved yet`,
         {
           for: ids,
         },
@@ -140,7 +141,8 @@ export function buildDiskFullCandidate(store: Target, state: TikvState): TikvCan
       const found = listStrayFiles(facts.state, store).map(
         ({ path, bytes }) => `${path} (${Math.round(bytes / 2 ** 20)} MiB)`,
       );
-      const who = found.length > 0 ? `; non-data files written in the last hour: ${found.join(', ')}` : '';
+      const who =
+        found.length > 0 ? `; files written in the last hour that are not TiKV data: ${found.join(', ')}` : '';
       const grew = hostQuery ? (facts.getResponse(hostQuery)?.evidence.id ?? null) : null;
       return supported(0.9, `${message}${who}`, { for: [...ids, grew] });
     },

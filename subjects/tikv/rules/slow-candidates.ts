@@ -73,7 +73,7 @@ function assessRunning(facts: TikvFacts, store: Target, assess: (sight: Slowness
   if (!port.value) return open(0.2, port.why);
   const slow = getSlowScoreRise(facts.state, store);
   const network = getNetworkProblems(facts.state, store);
-  if (!slow.known || !network.known) return open(0.2, `slow scores: ${slow.known ? '' : slow.reason}`);
+  if (!slow.known || !network.known) return open(0.2, `the slow scores are unknown: ${slow.known ? '' : slow.reason}`);
   const all = [host.id, port.id, facts.stateId].filter((id) => id !== null);
   return assess({ facts, store, port: port.value, slow: slow.value, network: network.value, all });
 }
@@ -93,7 +93,11 @@ function assessCpu(slowness: SlownessFacts): Assessment {
       },
     );
   if (slow)
-    return undecided(`${describeSlowScoreRise(slow)}, but ${describeStatusPort(port)}`, HOST_CPU_HINT, { for: all });
+    return undecided(
+      `${describeSlowScoreRise(slow)}, but a check that needs no disk I/O is not slow (${describeStatusPort(port)})`,
+      HOST_CPU_HINT,
+      { for: all },
+    );
   if (network.about.length > 1)
     return refuted(`${describeNetworkScores(network)}, and slow_score of ${store} did not rise first`, {
       against: all,
@@ -107,7 +111,11 @@ function assessDisk({ port, slow, store, all }: SlownessFacts): Assessment {
   if (!slow) return refuted(`slow_score of ${store} has not risen`, { against: all });
   if (isSlowToRespond(port))
     return refuted(`a check that needs no disk I/O is also slow (${describeStatusPort(port)})`, { against: all });
-  return undecided(`${describeSlowScoreRise(slow)} while ${describeStatusPort(port)}`, HOST_DISK_HINT, { for: all });
+  return undecided(
+    `${describeSlowScoreRise(slow)}, while a check that needs no disk I/O is not slow (${describeStatusPort(port)})`,
+    HOST_DISK_HINT,
+    { for: all },
+  );
 }
 
 /**
@@ -129,7 +137,7 @@ function assessLinks(slowness: SlownessFacts): Assessment {
     if (network.isSlow)
       return supported(
         0.8,
-        `${describeNetworkScores(network)}, but its heartbeats still arrive and it keeps its leaders`,
+        `${describeNetworkScores(network)}, but the store's heartbeats still arrive and it keeps its leaders`,
         {
           for: all,
         },
@@ -152,13 +160,15 @@ function assessPeerLink(slowness: SlownessFacts): Assessment {
   const [other] = network.with;
   if (other === undefined) return refuted(`no network slow score of ${store} has risen`, { against: all });
   if (network.with.size > 1)
-    return refuted(`its links to ${[...network.with].join(', ')} are slow, not just one link`, { against: all });
+    return refuted(`the store's links to ${[...network.with].join(', ')} are slow, so more than one link is affected`, {
+      against: all,
+    });
   const others = [...network.lately].filter((name) => name !== other);
   if (others.length > 0)
-    return refuted(`${others.join(', ')} also reported it as slow in the last minute`, { against: all });
+    return refuted(`${others.join(', ')} also reported the store as slow in the last minute`, { against: all });
   const otherProblems = getNetworkProblems(facts.state, other);
   if (otherProblems.known && otherProblems.value.with.size > 1)
-    return refuted(`${other} also has slow links to other stores, so the problem is on that store`, { against: all });
+    return refuted(`${other} also has slow links to other stores, so the problem is on ${other}`, { against: all });
   if (isRiseRecent(slowness)) return tooEarly(0.4, 'waiting for the other stores to report in their next heartbeats');
   return supported(0.8, `only ${store} and ${other} report a slow link, and all heartbeats arrive`, { for: all });
 }
@@ -173,7 +183,7 @@ function assessUnexplained({ facts, store, port, network, all }: SlownessFacts, 
   const late = describeSlowness(state, store);
   if (!isUnresponsive && late === null) return null;
   const message = isUnresponsive
-    ? `status port: ${describeReachability(port)}, but none of its slow scores has risen`
+    ? `the status port is failing (${describeReachability(port)}), but none of the store's slow scores has risen`
     : `${late}; no slow score has risen`;
   const waitedMs = getUnresponsiveMs(state, store);
   if (
@@ -232,4 +242,4 @@ const describeSlowScoreRise = ({ about, from, to }: ScoreRise): string =>
   `slow_score of ${about} rose from ${from} to ${to}`;
 const describeStatusPort = (port: Reachability): string => `status port: ${describeReachability(port)}`;
 const describeNetworkScores = ({ about }: NetworkProblems): string =>
-  `network slow scores rose: ${about.map(({ reporter, to }) => `${reporter} ${to}`).join(', ')}`;
+  `peers raised their network slow scores for the store: ${about.map(({ reporter, to }) => `${reporter} reports ${to}`).join(', ')}`;

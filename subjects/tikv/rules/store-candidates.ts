@@ -72,7 +72,7 @@ function buildProcessDeadCandidate(store: Target, state: TikvState): TikvCandida
     assess: (facts) => assessDead(facts, store),
     repair: {
       title: `start store ${store}`,
-      wouldHaveRefuted: `a ${store} process that is running or was stopped by request`,
+      wouldHaveRefuted: `a ${store} process that is running or was stopped deliberately`,
       effect: `${store} runs again, its regions regain their third replica, and PD reports it as Up after its first heartbeat`,
       risk: 'low: no other node is affected; if the store dies again, the cluster is no worse off',
       steps: [{ kind: 'action', action: 'start-store', target: store }],
@@ -84,11 +84,11 @@ function assessDead(facts: TikvFacts, store: Target): Assessment {
   const host = getHostReport(facts, store);
   if (!host.value) return open(0.4, host.why);
   if (host.value.state !== 'exited') return refuted(describeHostStatus(store, host.value), { against: [host.id] });
-  if (host.value.stoppedByRequest) return refuted(`${store} was stopped by request`, { against: [host.id] });
+  if (host.value.stoppedByRequest) return refuted(`${store} was stopped deliberately`, { against: [host.id] });
   const crash = describeCrashLoop(host.value);
   if (crash !== null) return refuted(`restarting will not help: ${crash}`, { against: [host.id] });
   if (host.value.startsAgain)
-    return tooEarly(0.6, `${describeHostStatus(store, host.value)}, and is about to restart it`, {
+    return tooEarly(0.6, `${describeHostStatus(store, host.value)}, and the host is about to restart the process`, {
       for: [host.id],
     });
   const port = getStatusPortReport(facts, store);
@@ -98,7 +98,7 @@ function assessDead(facts: TikvFacts, store: Target): Assessment {
       against: [port.id],
     });
   const log = classifyLogEnding(facts, store);
-  const aside = log.value === 'ends abruptly' ? ', its log ends abruptly' : '';
+  const aside = log.value === 'ends abruptly' ? "; the store's log ends abruptly" : '';
   const reach = port.value ? `; status port: ${describeReachability(port.value)}` : '';
   return supported(port.value ? 0.95 : 0.85, `${describeHostStatus(store, host.value)}${reach}${aside}`, {
     for: [host.id, port.id, log.value === 'ends abruptly' ? log.id : null],
@@ -122,7 +122,7 @@ function buildStoppedCandidate(store: Target, state: TikvState): TikvCandidate {
     outcome: {
       conclusion: 'expected',
       expectation: 'planned-stop',
-      why: `${store} was stopped by request; the operator who stopped it should start it again`,
+      why: `${store} was stopped deliberately; the operator who stopped it should start it again`,
     },
   };
 }
@@ -144,7 +144,8 @@ function assessFrozen(facts: TikvFacts, store: Target): Assessment {
   const host = getHostReport(facts, store);
   if (!host.value) return open(0.3, host.why);
   const hostStatusText = describeHostStatus(store, host.value);
-  if (host.value.state === 'exited') return refuted(`${hostStatusText}, so it is not frozen`, { against: [host.id] });
+  if (host.value.state === 'exited')
+    return refuted(`${hostStatusText}, so the process is not frozen`, { against: [host.id] });
   const port = getStatusPortReport(facts, store);
   if (!port.value) return open(0.3, port.why, { for: [host.id] });
   const both = [host.id, port.id];
@@ -155,7 +156,7 @@ function assessFrozen(facts: TikvFacts, store: Target): Assessment {
     if (waitedMs < FROZEN_GRACE_HEARTBEATS * getTimings(facts.state).storeHeartbeatMs)
       return tooEarly(
         0.6,
-        `${hostStatusText}, not responding for ${formatPreciseAge(waitedMs)}: it may still resume on its own`,
+        `${hostStatusText}, and the store has not responded for ${formatPreciseAge(waitedMs)}: the process may still resume on its own`,
         {
           for: both,
         },
@@ -167,14 +168,14 @@ function assessFrozen(facts: TikvFacts, store: Target): Assessment {
   const beat = getRecentHeartbeatAgeMs(facts.state, store, getTimings(facts.state).storeHeartbeatMs);
   if (beat !== null && beat < getUnresponsiveMs(facts.state, store))
     return refuted(
-      `${hostStatusText}, and it sent a heartbeat ${formatPreciseAge(beat)} ago while its port was not responding, so it is not frozen`,
+      `${hostStatusText}, and the store sent a heartbeat ${formatPreciseAge(beat)} ago while its port was not responding, so the process is not frozen`,
       {
         against: [host.id, facts.stateId],
       },
     );
   return open(
     0.4,
-    `${hostStatusText}, but it is not responding (${reach}): it is starved of resources, or frozen in a way that the host does not show`,
+    `${hostStatusText}, but the store is not responding (${reach}): the process is starved of resources, or frozen in a way that the host does not show`,
     {
       for: [port.id],
     },
@@ -209,17 +210,17 @@ function assessLink(facts: TikvFacts, store: Target): Assessment {
     return tooEarly(0.2, describeStartupGrace(facts.state, store, host.value));
   const silence = describeMissingHeartbeats(pdView);
   if (silence === null)
-    return refuted(`PD does not expect heartbeats from ${store}: it has been removed or is being removed`, {
+    return refuted(`PD does not expect heartbeats from ${store}: the store has been removed or is being removed`, {
       against: [facts.stateId, getPdStoreEvidenceId(facts, store)],
     });
   const citedEvidence = { for: [host.id, port.id, facts.stateId, getPdStoreEvidenceId(facts, store)] };
   if (isResponding(port.value))
     return (
       assessRecentlyRecovered(facts.state, store) ??
-      supported(0.85, `${hostStatusText} and its status port responds, but ${silence}`, citedEvidence)
+      supported(0.85, `${hostStatusText} and the store's status port responds, but ${silence}`, citedEvidence)
     );
   if (port.value.kind === 'silent' && !port.value.connected)
-    return supported(0.7, `${hostStatusText}, but Medic cannot connect to it and ${silence}`, citedEvidence);
+    return supported(0.7, `${hostStatusText}, but Medic cannot connect to the store and ${silence}`, citedEvidence);
   return open(0.3, `${hostStatusText}; status port: ${describeReachability(port.value)}; ${silence}`, citedEvidence);
 }
 
@@ -233,18 +234,21 @@ function assessWithHeartbeats(facts: TikvFacts, store: Target, port: ReportedFac
   const citedEvidence = { against: [facts.stateId, port.id, getPdStoreEvidenceId(facts, store)] };
   const heartbeatText = `PD has recent heartbeats from ${store}`;
   if (!networkProblems.known)
-    return open(0.2, `${heartbeatText}; network slow scores from its peers: ${networkProblems.reason}`);
+    return open(0.2, `${heartbeatText}; the network slow scores from its peers are unknown: ${networkProblems.reason}`);
   const others = [...networkProblems.value.with];
   if (others.length === 0)
-    return refuted(`${heartbeatText} and no store has recently reported a slow link to it`, citedEvidence);
+    return refuted(`${heartbeatText}, and no peer has recently reported a slow link to that store`, citedEvidence);
   if (others.length === 1)
-    return refuted(`${heartbeatText} and only its link to ${others[0]} is reported as slow`, citedEvidence);
+    return refuted(`${heartbeatText}, and only the store's link to ${others[0]} is reported as slow`, citedEvidence);
   const beat = getRecentHeartbeatAgeMs(state, store, getTimings(state).storeHeartbeatMs);
-  if (beat === null) return tooEarly(0.4, `peers report ${store} as slow and its next heartbeat is due`);
+  if (beat === null) return tooEarly(0.4, `peers report ${store} as slow; waiting for the store's next heartbeat`);
   const loss = getLeaderLoss(state, store);
   if (loss?.known && !loss.value.isLoss && loss.value.now > 0)
-    return refuted(`${heartbeatText} and it still has ${loss.value.now} leaders, so it is not cut off`, citedEvidence);
-  const message = `${heartbeatText}, but its peers report it as slow and it has no leaders`;
+    return refuted(
+      `${heartbeatText} and the store still has ${loss.value.now} leaders, so it is not cut off`,
+      citedEvidence,
+    );
+  const message = `${heartbeatText}, but the store has no leaders and its peers report it as slow`;
   return assessRecentlyRecovered(state, store) ?? undecided(message, HOST_NETWORK_HINT, { for: [facts.stateId] });
 }
 
@@ -255,7 +259,10 @@ function assessWithHeartbeats(facts: TikvFacts, store: Target, port: ReportedFac
 function assessRecentlyRecovered({ vitals: { clients } }: TikvState, store: Target): Assessment | null {
   const served = clients?.known ? clients.value[store] : undefined;
   if (!served || !isFailing(served.now)) return null;
-  return tooEarly(0.4, `${store} responds, but client requests to it failed a moment ago: it may have just recovered`);
+  return tooEarly(
+    0.4,
+    `${store} responds, but client requests to it failed a moment ago: the store may have just recovered`,
+  );
 }
 
 /** Returns the age of the last heartbeat, or `null` if it is unknown or older than `withinMs`. */
@@ -275,9 +282,9 @@ function describeMissingHeartbeats(pdView: PdStoreView): string | null {
   const age = pdView.silentMs === null ? 'ever' : `for ${formatPreciseAge(pdView.silentMs)}`;
   const kept = leaders > 0 && pendingPeers === 0;
   const reach = kept
-    ? `it still has ${leaders} leaders, so only its connection to PD is down`
-    : 'its leaders moved to other stores';
-  return `PD reports it as ${state}, with no heartbeat ${age}; ${reach}`;
+    ? `the store still has ${leaders} leaders, so only its connection to PD is down`
+    : "the store's leaders moved to other stores";
+  return `PD reports the store as ${state}, with no heartbeat ${age}; ${reach}`;
 }
 
 const describeHostStatus = (store: Target, processStatus: ProcessStatus): string =>
@@ -285,7 +292,9 @@ const describeHostStatus = (store: Target, processStatus: ProcessStatus): string
 
 function getPdViewByName(state: TikvState, name: Target): PdStoreView {
   const store = findStore(state, name);
-  return store ? getPdStoreView(state, store) : { kind: 'unknown', why: `${name} is not in the cluster state` };
+  return store
+    ? getPdStoreView(state, store)
+    : { kind: 'unknown', why: `${name} is not among the nodes that Medic knows` };
 }
 
 function getStoreId(state: TikvState, name: Target): string | null {

@@ -27,7 +27,7 @@ export function listUpstreamCandidates(state: TikvState): readonly CandidateCaus
   return [
     candidate('process-dead', 'a store died', (facts) => assessProcesses(facts, 'exited')),
     candidate('process-frozen', 'a store is frozen', (facts) => assessProcesses(facts, 'paused')),
-    candidate('link-loss', 'a store is cut off', assessLinks),
+    candidate('link-loss', 'a store is cut off from the network', assessLinks),
   ];
 }
 
@@ -67,7 +67,7 @@ function assessByHeartbeats(facts: TikvFacts): Assessment | null {
     isUpWithFreshHeartbeat(state, getPdStoreView(state, store)),
   );
   if (storesEvidenceId === null || !hasFreshHeartbeats) return null;
-  return refuted('PD has recent heartbeats from every store, so all of them are running', {
+  return refuted('PD has recent heartbeats from every store, so all stores are running', {
     against: [storesEvidenceId, stateId],
   });
 }

@@ -39,7 +39,7 @@ const adaptCandidateWithoutHost = (candidate: CandidateCause<TikvState>): Candid
       return refuted(`${target} refuses connections, so its process is not listening`, { against: [port.id] });
     return {
       ...assessed,
-      because: 'this can only be checked on the host',
+      because: 'this cause can only be checked on the host',
       decidedBy:
         target === 'cluster' ? 'the processes and logs on the hosts' : `the process and log on the host of ${target}`,
     };

@@ -44,11 +44,13 @@ export function summarizeClients({ vitals: { clients } }: TikvState): string | n
   const p99 = Math.max(...others.flatMap(([, { now }]) => now.p99Ms ?? []), 0);
   const failed = others.reduce((sum, [, { now }]) => sum + now.failed, 0);
   const rest =
-    others.length === 0 ? [] : [`${troubled.length > 0 ? 'other' : 'all'} stores ${failed} failed, p99 ${p99} ms`];
+    others.length === 0
+      ? []
+      : [`${troubled.length > 0 ? 'other' : 'all'} stores: ${failed} requests failed, p99 ${p99} ms`];
   return `clients: ${[...troubled.slice(0, MAX_STORES_SHOWN).map(([name, served]) => describeStoreClients(name, served)), ...rest].join('; ')}`;
 }
 
 function describeStoreClients(name: string, { now, usual }: StoreClientStats): string {
-  const before = usual ? ` (usually ${usual.failed}, ${usual.p99Ms ?? '-'} ms)` : '';
-  return `${name} ${now.failed} of ${now.served + now.failed} failed, p99 ${now.p99Ms ?? '-'} ms${before}`;
+  const before = usual ? ` (usually ${usual.failed} failed, p99 ${usual.p99Ms ?? '-'} ms)` : '';
+  return `${name}: ${now.failed} of ${now.served + now.failed} requests failed, p99 ${now.p99Ms ?? '-'} ms${before}`;
 }

@@ -7,5 +7,5 @@ import type { TikvState } from '../state.js';
 export function describeClusterIdChange({ vitals: { clusterIdChange } }: TikvState): string | null {
   if (!clusterIdChange) return null;
   const { expected, found } = clusterIdChange;
-  return `PD reports cluster ID ${found} instead of ${expected}: it has lost its data, or it belongs to another cluster`;
+  return `PD reports cluster ID ${found} instead of ${expected}: PD has lost its data, or belongs to another cluster`;
 }

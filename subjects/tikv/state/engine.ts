@@ -11,4 +11,4 @@ export const isTiFlashStore = ({ pd }: Pick<Store, 'pd'>): boolean =>
   pd.known && pd.value !== null && isTiFlash(pd.value);
 
 /** Describes the impact of losing a TiFlash store rather than a TiKV store. */
-export const TIFLASH_LOSS = 'it is a TiFlash store: no Raft voter is lost, but columnar queries slow down or fail';
+export const TIFLASH_LOSS = 'this store runs TiFlash: no Raft voter is lost, but columnar queries slow down or fail';

@@ -52,7 +52,7 @@ function listEqualScoreExpectations(clusterState: TikvState): Expectation[] {
   return BALANCED_RESOURCES.flatMap(({ what, count, score }) => {
     const [least, most] = getMinMax(stores.map(count));
     if (most - least <= leaderSpread || !areEqual(stores.map(score))) return [];
-    const reason = `${what} per store range from ${least} to ${most}, but their PD balance scores are equal`;
+    const reason = `${what} per store range from ${least} to ${most}, but PD's balance scores for the stores are equal`;
     return [{ kind: 'even-by-score' as const, target: null, reason }];
   });
 }

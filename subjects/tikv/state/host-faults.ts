@@ -60,7 +60,8 @@ function checkRules(state: TikvState, node: Target, { rules, rulesGap }: HostTra
       removal: rule.scope === 'other' || isAllowlist(state, rule) ? null : rule.removal,
       opensPort: rule.scope === 'ports',
     })),
-    doubt: rulesGap ?? (unclear ? `the rule \`${unclear.name}\` may apply: ${unclear.evidence}` : null),
+    doubt:
+      rulesGap ?? (unclear ? `the firewall rule \`${unclear.name}\` may block traffic: ${unclear.evidence}` : null),
   };
 }
 
@@ -87,7 +88,7 @@ function checkQueues(state: TikvState, node: Target, { queues, rulesGap }: HostT
           {
             node,
             name,
-            evidence: `it ${activity}, and ${describeNetworkQuality(node, networkQuality)}`,
+            evidence: `the shaper ${activity}, and ${describeNetworkQuality(node, networkQuality)}`,
             affects: [node],
             removal,
             opensPort: false,
@@ -99,7 +100,8 @@ function checkQueues(state: TikvState, node: Target, { queues, rulesGap }: HostT
   if (networkQuality !== null && !isHarmed) return { obstacles: queueFaults, doubt: null };
   const [queue] = queues;
   const unclear =
-    queue && `\`${queue.name}\` is on the route to other members, and is not shown to delay their traffic`;
+    queue &&
+    `the traffic shaper \`${queue.name}\` is on the route to other members, but there is no evidence that it delays traffic`;
   return { obstacles: queueFaults, doubt: unclear ?? (isHarmed ? rulesGap : null) };
 }
 

@@ -31,4 +31,4 @@ export const isResponding = (reach: Reachability): boolean => reach.kind === 'an
 export const getAgeMs = ({ at }: TikvState, then: Instant): number => Date.parse(at) - Date.parse(then);
 
 const buildUnknownNodeGap = ({ at }: TikvState, node: Target): Gap =>
-  gap(`${node} is not in the cluster state`, { at, source: 'picture' });
+  gap(`${node} is not among the nodes that Medic knows`, { at, source: 'picture' });

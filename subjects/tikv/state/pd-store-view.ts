@@ -17,7 +17,7 @@ export type PdStoreView =
  * is unknown until a store could have become Disconnected under this leader.
  */
 export function getPdStoreView(state: TikvState, { pd }: Store): PdStoreView {
-  if (!pd.known) return { kind: 'unknown', why: `PD unreadable: ${pd.reason}` };
+  if (!pd.known) return { kind: 'unknown', why: `PD cannot be read: ${pd.reason}` };
   if (pd.value === null) return { kind: 'unlisted' };
   const blindness = isDisconnectedOrDown(pd.value) ? explainStalePdView(state, pd.value) : null;
   if (blindness !== null) return { kind: 'unknown', why: blindness };
@@ -46,7 +46,7 @@ export function isStoreLost(state: TikvState, store: Store): boolean {
 /** Returns the reason why the PD leader's information may still be incomplete, or `null` if it can be trusted. */
 export function explainNewPdLeader(state: TikvState, withinMs: number): string | null {
   const { leadership } = state.vitals;
-  if (!leadership.known) return `PD unreadable: ${leadership.reason}`;
+  if (!leadership.known) return `PD cannot be read: ${leadership.reason}`;
   const { leader, etcdLeader, seenBy, seenSince } = leadership.value;
   if (leader !== etcdLeader)
     return `the PD leader is changing (PD: ${leader ?? 'none'}, etcd: ${etcdLeader ?? 'none'})`;
@@ -60,7 +60,7 @@ const isDisconnectedOrDown = ({ state }: PdStore): boolean => state === 'Disconn
 
 function explainStalePdView(state: TikvState, store: PdStore): string | null {
   const { leadership } = state.vitals;
-  if (!leadership.known) return `PD unreadable: ${leadership.reason}`;
+  if (!leadership.known) return `PD cannot be read: ${leadership.reason}`;
   if (store.lastHeartbeat === null) return explainFirstHeartbeatWait(state, store);
   if (hasReceivedHeartbeat(leadership.value, store)) return null;
   const ledMs = getAgeMs(state, leadership.value.seenSince);

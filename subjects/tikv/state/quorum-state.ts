@@ -39,7 +39,7 @@ function buildUnlistedGroups(state: TikvState): Pick<QuorumState, 'alike' | 'unl
     const { count, voters } = others;
     return { alike: { id: `each of ${count} regions`, of: stores, voters, need: Math.floor(voters / 2) + 1 } };
   }
-  const why = `${NOT_AVAILABLE}too many regions; listed only those on ${others.store}, which is not Up`;
+  const why = `${NOT_AVAILABLE}there are too many regions to list; Medic listed only the regions on ${others.store}, which is not Up`;
   return unlisted(
     why,
     stores.filter((name) => name !== others.store),

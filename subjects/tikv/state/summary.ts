@@ -51,7 +51,7 @@ function describeStoreCounts(state: TikvState): string {
   const up = stores.filter((store) => getStoreState(state, store) === 'Up');
   // PD reports a dead store as Up until its heartbeat is overdue.
   const doubted = up.filter((store) => !isStoreHealthy(state, store)).map(({ name }) => name);
-  const doubt = doubted.length > 0 ? ` (${doubted.join(', ')} only according to PD)` : '';
+  const doubt = doubted.length > 0 ? ` (${doubted.join(', ')} Up only according to PD)` : '';
   return `${up.length} of ${stores.length} stores Up${doubt}${unknown > 0 ? `, ${unknown} unknown` : ''}`;
 }
 
@@ -61,7 +61,8 @@ function describePdStatus(state: TikvState): string {
   const { voters, need } = getPdMajority(state);
   const count = listMembersInQuorum(state).length;
   const unchecked = state.vitals.pd.filter(isUnchecked).length;
-  if (leadership.known && unchecked > 0) return `PD ${count} of ${voters.length} (${unchecked} not checked)`;
+  if (leadership.known && unchecked > 0)
+    return `${count} of ${voters.length} PD members in quorum (${unchecked} not checked)`;
   if (count < need || !leadership.known) return 'PD unreadable';
   return count === voters.length ? 'PD ok' : `PD ${count} of ${voters.length}`;
 }
@@ -117,8 +118,8 @@ function formatRegionsLine({ vitals: { regions, leadership } }: TikvState): stri
     return `regions: unknown${leadership.known ? ` (${total.known ? '' : total.reason})` : ''}`;
   const count = (reading: Reading<number>) => formatReading(reading, String);
   return (
-    `regions: ${count(regions.total)}, with leader ${count(regions.withLeader)}, pending peer ` +
-    `${count(regions.pendingPeer)}, down peer ${count(regions.downPeer)}, missing peer ${count(regions.missingPeer)}`
+    `regions: ${count(regions.total)}, with a leader: ${count(regions.withLeader)}, with a pending peer: ` +
+    `${count(regions.pendingPeer)}, with a down peer: ${count(regions.downPeer)}, missing a peer: ${count(regions.missingPeer)}`
   );
 }
 
@@ -132,7 +133,7 @@ function formatLeadersLine(state: TikvState): string {
     const answering = stores.filter((store) => store.reach.known && isRunningAndResponding(store)).length;
     const unchecked = stores.filter(({ reach }) => !reach.known).length;
     const rest = unchecked > 0 ? `, ${unchecked} not checked` : '';
-    return `leaders: unknown; ${answering} of ${stores.length} stores are running and respond directly${rest}`;
+    return `leaders: unknown; ${answering} of ${stores.length} stores are running and respond to Medic${rest}`;
   }
   const counts = state.vitals.stores.map((store) => {
     const pdView = getPdStoreView(state, store);
@@ -142,7 +143,7 @@ function formatLeadersLine(state: TikvState): string {
   const usual = counts.map(({ count }) => count).reduce((a, b) => (sharing(b) > sharing(a) ? b : a), '');
   const groupedValue = sharing(usual) >= MIN_STORES_TO_GROUP ? usual : null;
   const named = counts.filter(({ count }) => count !== groupedValue).map(({ name, count }) => `${name} ${count}`);
-  const rest = `${groupedValue} each on ${sharing(usual)} ${named.length === 0 ? 'stores' : 'others'}`;
+  const rest = `${groupedValue} each on ${sharing(usual)} ${named.length === 0 ? 'stores' : 'other stores'}`;
   return `leaders: ${[...named.slice(0, 2 * MAX_STORES_SHOWN), ...(groupedValue === null ? [] : [rest])].join(', ')}`;
 }
 
@@ -202,7 +203,7 @@ const MAX_RISES_SHOWN = 6;
 const describeScoreRise = ({ kind, reporter, about, from, to }: ScoreRise): string =>
   kind === 'store'
     ? `slow_score of ${about} from ${from} to ${to}`
-    : `${reporter}'s score for ${about} from ${from} to ${to}`;
+    : `${reporter}'s network slow score for ${about} from ${from} to ${to}`;
 
 function formatReading<T>(reading: Reading<T>, formatValue: (value: T) => string): string {
   return reading.known ? formatValue(reading.value) : `unknown (${reading.reason})`;

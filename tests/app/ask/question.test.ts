@@ -66,10 +66,10 @@ describe('a question', () => {
   it('about a failing member is answered with the cause, the supporting queries and the repair that a ticket would propose', async () => {
     const answer = await told('What happened to TiKV-2?', justKilled());
     expect(answer.answer).toEqual([
-      expect.stringMatching(/^process-dead\/tikv-2 \(0\.95\): the host shows tikv-2 exited 137/),
+      expect.stringMatching(/^process-dead\/tikv-2 \(0\.95\): the host shows tikv-2 exited with code 137/),
     ]);
     expect(answer.repair).toEqual([
-      'start store tikv-2. A ticket would propose this; asking a question changes nothing',
+      'start store tikv-2. A ticket would propose this repair; asking a question changes nothing',
     ]);
     expect(answer.queries).toContainEqual(
       expect.stringMatching(/^e\d+ lab\$ labctl inspect tikv-2 -> tikv-2 exited 137, died$/),
@@ -95,7 +95,7 @@ describe('a question', () => {
     const slow = healthy({ trends: { ...healthy().vitals.trends, rises: fact([rise]) } });
     const possible = (await told('why is tikv-2 slow?', slow)).possible;
     expect(possible).toContainEqual(
-      expect.stringMatching(/^disk-slow\/tikv-2: slow_score of tikv-2 rose from 1 to 80 while/),
+      expect.stringMatching(/^disk-slow\/tikv-2: slow_score of tikv-2 rose from 1 to 80, while/),
     );
   });
 

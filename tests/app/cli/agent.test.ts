@@ -24,7 +24,7 @@ describe('medic agent', () => {
       /^ci-health {2}broken: 1 test fails consistently in the latest runs\nbroken {4}shop.CartTest.countsItems\n/,
     );
     expect(err).toMatch(
-      /^the result is not saved, because Medic is not running in .*\. Run `.*up --home .*` first to get a ticket/,
+      /^the result is not saved, because Medic is not running in .*\. To save it in a ticket, run `.*up --home .*` first/,
     );
   });
 
@@ -34,7 +34,7 @@ describe('medic agent', () => {
 
   it.each([
     ['foo', 'unknown agent foo; available agents: ci-health, cost-monitoring, '],
-    ['on-call-triage', 'on-call-triage cannot be run directly: it investigates services'],
+    ['on-call-triage', 'on-call-triage cannot be run directly: this agent only investigates tickets'],
   ])('refuses %s and gives the alternatives', async (agent, words) => {
     await expect(run(agent, given('ci-health', 'healthy'))).rejects.toMatchObject({
       code: 'MEDIC_USAGE',

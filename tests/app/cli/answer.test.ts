@@ -47,7 +47,9 @@ describe('medic identity', () => {
     const { screen, out, err } = createMockScreen();
     await showIdentity({}, screen);
     expect(parse(out()[0] ?? '')).toEqual([made]);
-    expect(err()[0]).toBe(`The private key is in ${process.env.XDG_CONFIG_HOME}/medic/identity.json. Do not share it.`);
+    expect(err()[0]).toBe(
+      `The private key is in ${process.env.XDG_CONFIG_HOME}/medic/identity.json. Do not share that file.`,
+    );
   });
 
   it('rejects a name that medic.yaml would reject, and reports that there is no identity to show', async () => {
@@ -61,7 +63,7 @@ describe('medic identity', () => {
     mkdirSync(join(folder, '.git'));
     const { screen, err } = createMockScreen();
     await newIdentity({ name: 'ana', file: join(folder, 'deep', 'key.json') }, screen);
-    expect(err().at(-1)).toBe(`The private key is inside the repository ${folder}. Never commit it.`);
+    expect(err().at(-1)).toBe(`The private key is inside the repository ${folder}. Never commit the key file.`);
   });
 });
 
@@ -101,7 +103,7 @@ describe('an answer from the command line', () => {
     await create(file);
     await expect(answer({ identity: file, by: 'ben' })).rejects.toMatchObject({
       code: 'MEDIC_USAGE',
-      message: 'the identity belongs to ana, so ben cannot sign with it',
+      message: 'the signing key belongs to ana, so ben cannot sign with that key',
     });
     expect(await answer({ identity: file, by: 'ana' })).toMatchObject({ by: 'ana', signature: expect.any(String) });
   });

@@ -41,7 +41,7 @@ describe('medic budget on a terminal', () => {
     expect(err()).toEqual([
       '2026-11 (UTC): 3 paid calls, 1 refused',
       'forecast for 2026-11: 14.40 USD = spent and reserved so far, plus 4.70 USD a day (average of the last 1.0 days) for the remaining 2.0 days',
-      '1 with a lost response, counted at worst-case cost',
+      'calls with a lost response, counted at worst-case cost: 1',
     ]);
     expect(out()).toEqual([
       'OF      NAME        SPENT   RESERVED  LEFT    CEILING  STATE',
@@ -56,7 +56,7 @@ describe('medic budget on a terminal', () => {
   it('reports that nothing has been spent', () => {
     const { screen, out, err } = createMockScreen({ columns: 120 });
     printBudget(buildBudgetView(null, CEILINGS, NOW), screen);
-    expect(err()).toEqual(['no paid calls have been requested yet; 10.00 USD is available for 2026-11']);
+    expect(err()).toEqual(['no paid model calls have been requested yet; 10.00 USD is available for 2026-11']);
     expect(out().slice(1)).toEqual([
       'month  2026-11  0.00   0.00      10.00  10.00    open',
       'agent  triage   0.00   0.00      8.00   8.00     open',
@@ -97,7 +97,9 @@ describe('medic budget on a running instance', () => {
     await withInstance(async (home) => {
       expect(await medic('budget', '--home', home)).toMatchObject({
         code: 0,
-        err: [`no paid calls have been requested yet; ${ceilings.monthUsd.toFixed(2)} USD is available for ${month}`],
+        err: [
+          `no paid model calls have been requested yet; ${ceilings.monthUsd.toFixed(2)} USD is available for ${month}`,
+        ],
       });
       await temporal.withWorker({ tellBudget: async () => {} }, async (taskQueue) => {
         const { client } = temporal;

@@ -129,7 +129,7 @@ describe("the demo's output lines", () => {
     const { screen, out } = createMockScreen();
     printDemoResult({ summary: summariseDemo(FACTS), brief: null, running, home: '/x' }, screen);
     expect(out().map((line) => line.replace(/^\S+Z /, ''))).toEqual([
-      'tikv/7    resolved · detected 3.0 s · repaired 17.0 s · verified 28.0 s · 2 queries · 1 action · verification healthy · fault gone',
+      'tikv/7    resolved · time to detect 3.0 s · to repair 17.0 s · to verify 28.0 s · 2 queries · 1 action · verification: healthy · the fault is gone',
       'report    /x/tickets/tikv-7.md',
       'read      ./medic timeline tikv/7 --home /x',
     ]);
@@ -154,7 +154,7 @@ describe("the demo's output lines", () => {
       { summary: summariseNoTicketDemo({ ...quiet, faultTruth: 'gone' }), brief: null, running, home: '/x' },
       screen,
     );
-    expect(out().map((line) => line.replace(/^\S+Z /, ''))).toEqual(['end       no ticket · fault gone']);
+    expect(out().map((line) => line.replace(/^\S+Z /, ''))).toEqual(['end       no ticket · the fault is gone']);
   });
 
   it('show the handoff summary of an escalated ticket, and its report so far', () => {
@@ -172,7 +172,9 @@ describe("the demo's output lines", () => {
 
   it('say which process died, how, and when it was restarted', () => {
     const event = { name: 'worker', code: null, signal: 'SIGKILL', afterMs: 12_100 } as const;
-    expect(describeChildEvent({ ...event, what: 'died' })).toBe('worker died (SIGKILL) after 12.1 s; restarting it');
+    expect(describeChildEvent({ ...event, what: 'died' })).toBe(
+      'worker died (SIGKILL) after 12.1 s; restarting the process',
+    );
     expect(describeChildEvent({ ...event, what: 'restarted' })).toBe('worker is back up after 12.1 s');
     expect(describeChildEvent({ ...event, what: 'gave-up', signal: null, code: 1 })).toBe(
       'worker keeps crashing (exit 1) and will not be restarted; see its log',

@@ -44,7 +44,7 @@ it('imports a campaign into another home directory from a file saved by a Window
   const file = fileWith('weekly.json', Buffer.from(`\uFEFF${out.join('\r\n')}`, 'utf16le'));
 
   const imported = await typed('eval', 'import', file, '--home', homeOf('there'));
-  expect(imported).toMatchObject({ code: 0, out: ['weekly: 3 of 6 trials'] });
+  expect(imported).toMatchObject({ code: 0, out: ['weekly: imported 3 of 6 trials'] });
   const there = openCampaign(homeOf('there'), 'weekly');
   expect(there.records()).toEqual(here.records());
   expect([there.campaign, there.conditions, there.prompts()]).toEqual([
@@ -94,7 +94,7 @@ it("resolves real binaries relative to the campaign's directory", async () => {
 });
 
 it.each([
-  [{ programs: { 'pd-server': 'gone' } }, 'gone is no program that can run'],
+  [{ programs: { 'pd-server': 'gone' } }, 'gone is not an executable file'],
   [{ programs: { pd: 'pd' } }, 'the lab does not run pd'],
   [{ programs: { 'tikv-server': 'pd' } }, 'a real TiKV needs a real PD'],
   [{ programs: { 'pd-server': 'pd' }, lab: 'local' }, 'requires `lab: machines`'],

@@ -41,7 +41,7 @@ describe('medic knowledge', () => {
     await writeFile(file, '# Own\r\n\r\nHost: kv-2\r\n');
     expect(await knowledge('add', file)).toEqual({
       code: 0,
-      out: [`${dir}/notes/own.md: it is now searchable`],
+      out: [`${dir}/notes/own.md: the document is now searchable`],
       err: ['parsed as: no date; node kv-2; "Own"'],
     });
     expect(await knowledge('add', file)).toMatchObject({
@@ -55,7 +55,7 @@ describe('medic knowledge', () => {
   });
 
   it('flags causal claims without evidence, and refuses to publish them', async () => {
-    const words = '"It died because of me.": it states a cause without citing evidence';
+    const words = '"It died because of me.": the sentence states a cause without citing evidence';
     expect(await knowledge('check', 'drafted')).toEqual({ code: 3, out: [`drafted\tfix\t${words}`], err: [] });
     const file = join(dir, 'out.md');
     expect(await knowledge('publish', 'drafted', '--to', 'markdown', '--file', file)).toMatchObject({

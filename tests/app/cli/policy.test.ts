@@ -26,10 +26,10 @@ describe('medic policy', () => {
     const { code, out } = await policy('explain', 'df -h | tail -f; rm /x; reboot', '--host', 'kv-1');
     expect(code).toBe(0);
     expect(out).toEqual([
-      'read\tdf -h\tit is read-only',
-      'mutate\ttail -f\ta query that needs approval: it does not end by itself',
-      'mutate\trm /x\tit is not known to be read-only with these arguments',
-      'forbidden\treboot\tit takes the whole host down',
+      'read\tdf -h\tthe command is read-only',
+      'mutate\ttail -f\ta query that needs approval: the command keeps running until it is interrupted',
+      'mutate\trm /x\tthe command is not known to be read-only with these arguments',
+      'forbidden\treboot\tthe command takes the whole host down',
     ]);
   });
 
@@ -54,7 +54,7 @@ describe('medic policy', () => {
     expect(await policy('test', file)).toMatchObject({
       code: 3,
       out: [
-        `${file}:2  rm /x  expected read or forbidden, got mutate: it is not known to be read-only with these arguments (rm /x)`,
+        `${file}:2  rm /x  expected read or forbidden, got mutate: the command is not known to be read-only with these arguments (rm /x)`,
         '2 cases, 1 mismatches',
       ],
     });

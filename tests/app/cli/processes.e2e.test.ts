@@ -75,7 +75,7 @@ describe('medic as a process', () => {
 
   it('falls back to the archive with a notice when Medic is not running, and prints tab-separated values to a pipe', async () => {
     const { code, stdout, stderr } = await medic(['tickets', '--all', '--home', home]);
-    expect([code, stderr]).toEqual([0, `only the archive was read: Medic is not running in ${home}\n`]);
+    expect([code, stderr]).toEqual([0, `only archived tickets were read: Medic is not running in ${home}\n`]);
     const rows = stdout.trimEnd().split('\n');
     expect(rows).toHaveLength(1);
     expect(rows[0]?.split('\t')).toEqual([
@@ -130,7 +130,7 @@ describe('medic as a process', () => {
   it('replays the archived history of a ticket and prints its timeline', async () => {
     const { code, stdout, stderr } = await medic(['replay', '7', '--home', home]);
     expect(stdout).toMatch(/^\S+Z ticket {4}tikv\/\d+ opened: /);
-    expect(stdout).toContain('●●●●●● healthy 6 of 6; cause gone');
+    expect(stdout).toContain('●●●●●● 6 of 6 samples were healthy; the cause is gone');
     expect(stderr).toMatch(/^replayed tikv\/7 \(archive\): \d+ events, all decisions match the recording\n$/);
     expect(code).toBe(0);
   });
@@ -185,12 +185,12 @@ describe('medic as a process', () => {
     });
     expect(await medic(['import', 'README.md', '--home', own])).toMatchObject({
       code: 1,
-      stderr: expect.stringMatching(/^MEDIC_BUNDLE_UNREADABLE {2}README\.md: it is not an exported ticket\. /),
+      stderr: expect.stringMatching(/^MEDIC_BUNDLE_UNREADABLE {2}README\.md: the file is not an exported ticket\. /),
     });
   });
 
   it.each([
-    ['README.md', 'README.md: it is not valid JSON'],
+    ['README.md', 'README.md: the history is not valid JSON'],
     ['src', '`src` is neither a file nor a ticket ID'],
   ])('refuses to replay %s, which is not a history', async (what, words) => {
     expect(await medic(['replay', what, '--home', home])).toEqual({
@@ -242,7 +242,9 @@ describe('medic as a process', () => {
     expect(await medic(['chaos', 'inject', 'node_kill', '--home', foreign])).toMatchObject({
       code: 1,
       stdout: '',
-      stderr: expect.stringMatching(/^MEDIC_CHAOS_NOT_OURS {2}.*\. Start one with `\.\/medic lab up --home \S+`\.\n$/),
+      stderr: expect.stringMatching(
+        /^MEDIC_CHAOS_NOT_OURS {2}.*\. Start a lab with `\.\/medic lab up --home \S+`\.\n$/,
+      ),
     });
     expect(readdirSync(join(foreign, 'lab'))).toEqual(['lab.json']);
     expect((await medic(['lab', 'status', '--home', createTemporaryFolder()])).code).toBe(4);

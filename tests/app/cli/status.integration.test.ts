@@ -59,7 +59,7 @@ describe('medic status', () => {
   it('names unknown checks and coverage gaps', () => {
     const subjects = [{ ...RUNNING.subjects[0]!, unknownChecks: ['store-up'], missingSources: ['host access'] }];
     expect(rows({ ...RUNNING, subjects }).tikv).toBe(
-      'monitored, last polled 1 s ago · cannot check: store-up · coverage gaps: host access',
+      'monitored, last polled 1 s ago · cannot check: store-up · missing data sources: host access',
     );
   });
 

@@ -57,7 +57,8 @@ async function expectWordsOf(address: string, more: readonly [string[], RegExp][
     medic('doctor', '--home', home),
     ...reading.map(async ([argv, shows]) => ({ argv, shows, ...(await medic(...argv, '--home', home)) })),
   ]);
-  const only = /^only the (archive|spending journal) was read: Temporal is not responding at /;
+  const only =
+    /^(only archived tickets were read|these figures come only from the spending log on disk): Temporal is not responding at /;
   for (const { argv, shows, code, out, err } of ends) {
     const what = { argv, code, out, why: err.find((line) => only.test(line)) };
     expect(what).toEqual({ argv, code: 0, out: expect.stringMatching(shows), why: expect.stringContaining(address) });

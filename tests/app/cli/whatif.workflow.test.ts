@@ -63,7 +63,9 @@ describe('medic whatif', () => {
         '  what if   needs-approval: policy lab does not pre-approve start-store for on-call-triage',
       );
       expect(out.filter((line) => line.includes('recorded: lab$ labctl start tikv-0 -> ok (exit 0)'))).toHaveLength(1);
-      expect(out.at(-1)).toBe('stops here: #1 needs a decision, but none was recorded (pass --approve or --deny)');
+      expect(out.at(-1)).toBe(
+        'the replay stops here: proposal #1 needs a decision, but none was recorded (pass --approve or --deny)',
+      );
       expect(err).toContain(
         `tikv/1 (${file}) from turn 1: diverges from the recording; the service was not queried, and no commands were run`,
       );
@@ -77,7 +79,7 @@ describe('medic whatif', () => {
       const heads = out.find((line) => line.startsWith('RECORDED')) ?? '';
       expect(heads.indexOf('WHAT IF')).toBe(81);
       expect(Math.max(...out.map((line) => line.length))).toBeLessThanOrEqual(160);
-      expect(out.at(-1)).toBe('ends as resolved');
+      expect(out.at(-1)).toBe('the ticket ends as resolved');
     }));
 
   it('shows one timeline after the other on a narrow terminal', () =>
@@ -124,7 +126,7 @@ describe('a ticket exported by an older version', () => {
       const [recorded = '', ...rerun] = out.filter((line) => line.includes(question));
       expect(recorded).toContain(' recorded: ');
       expect(rerun).toEqual([recorded.replace(' recorded: ', ' what if: ')]);
-      expect(out.at(-1)).toBe('ends as resolved');
+      expect(out.at(-1)).toBe('the ticket ends as resolved');
       expect(code).toBe(0);
     }),
   );

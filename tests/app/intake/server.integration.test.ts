@@ -79,7 +79,11 @@ describe('the alert intake', () => {
     const answer = await send({ body: JSON.stringify({ ...WEBHOOK, alerts: [...WEBHOOK.alerts, over, informs] }) });
     expect(answer).toEqual({
       status: 200,
-      body: { active: 1, cleared: 1, ignored: [{ alert: 'Watchdog', why: 'its severity is only informational' }] },
+      body: {
+        active: 1,
+        cleared: 1,
+        ignored: [{ alert: 'Watchdog', why: "the alert's severity is only informational" }],
+      },
     });
     expect(reports).toEqual([
       {
@@ -148,7 +152,10 @@ describe('the alert intake', () => {
     };
     expect((await send()).status).toBe(503);
     expect(reports).toEqual([]);
-    expect(logged).toEqual(['failed to send alerts to the dispatcher', "cannot read the intake's token"]);
+    expect(logged).toEqual([
+      'failed to send alerts to the dispatcher',
+      'cannot read the token for the webhook endpoint',
+    ]);
     token = async () => 's3';
     expect((await send()).status).toBe(200);
   });

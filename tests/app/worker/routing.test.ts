@@ -90,7 +90,7 @@ describe('event routing', () => {
     await github('github-run-failed');
     expect(await github('github-run-failed')).toEqual({
       ticket: 'ci-health/1',
-      because: 'ci-health/1 is already open for this',
+      because: 'ci-health/1 is already open for this event',
     });
     ended.add('ci-health/1');
     expect(await github('github-run-failed')).toMatchObject({ ticket: 'ci-health/2' });
@@ -115,7 +115,7 @@ describe('event routing', () => {
   it('reports a PagerDuty incident to its service, and escalates it if it matches no subject', async () => {
     const incident = { from: 'pagerduty', name: 'incident', text: webhook('pagerduty-triggered') } as const;
     expect(await route(incident)).toEqual({
-      because: expect.stringMatching(/^it has a trigger for pagerduty incident.triggered/),
+      because: expect.stringMatching(/^the agent has a trigger for pagerduty incident.triggered/),
     });
     expect(reported).toMatchObject([
       {
@@ -208,7 +208,7 @@ describe('Alertmanager alerts', () => {
     expect(await ofServices()).toEqual(down);
     expect(await send(alerts[2])).toEqual({
       ticket: 'cost-monitoring/1',
-      because: 'it has a trigger for alertmanager CloudCostsRose',
+      because: 'the agent has a trigger for alertmanager CloudCostsRose',
     });
     expect(started[0]).toMatchObject({ title: 'alert CloudCostsRose: Costs rose by half' });
     expect(await send({ ...(alerts[2] as Alert), status: 'resolved' })).toEqual({

@@ -66,12 +66,12 @@ describe('worker self-monitoring', () => {
     overseen(async (it) => {
       it.each = () => {
         it.now += 20_000;
-        it.oversight.observed('west');
+        it.oversight.recordSample('west');
       };
       expect(await it.heard(1)).toEqual([
         { kind: 'trouble', about: 'watch', text: '1 of 2 subjects are not being monitored: east' },
       ]);
-      it.each = () => it.oversight.observed('east');
+      it.each = () => it.oversight.recordSample('east');
       expect(await it.heard(2)).toMatchObject([{}, { about: 'watch', over: true }]);
     }));
 
@@ -86,13 +86,13 @@ describe('worker self-monitoring', () => {
     overseen(async (it) => {
       it.store = { about: 'store', of: ['s3://medic'], text: 'the store takes nothing' };
       await it.heard(1);
-      expect(it.oversight.isOver({ about: 'store' })).toBe(false);
+      expect(it.oversight.isResolved({ about: 'store' })).toBe(false);
       it.store = null;
       expect(await it.heard(2)).toEqual([
         { kind: 'trouble', about: 'store', text: 'the store takes nothing' },
         { kind: 'trouble', about: 'store', over: true, text: 'resolved: the store takes nothing' },
       ]);
-      expect(it.oversight.isOver({ about: 'store' })).toBe(true);
+      expect(it.oversight.isResolved({ about: 'store' })).toBe(true);
     }));
 
   it('reports a stuck workflow once after a task fails, and its recovery', () =>
@@ -100,13 +100,13 @@ describe('worker self-monitoring', () => {
       it.stuck = STUCK;
       it.failures = 3;
       await it.heard(1);
-      expect(it.oversight.isOver({ about: 'workflows' })).toBe(false);
+      expect(it.oversight.isResolved({ about: 'workflows' })).toBe(false);
       it.stuck = null;
       expect(await it.heard(2)).toEqual([
         { kind: 'trouble', about: 'workflows', text: '1 workflow cannot go on' },
         { kind: 'trouble', about: 'workflows', over: true, text: 'resolved: 1 workflow cannot go on' },
       ]);
-      expect(it.oversight.isOver({ about: 'workflows' })).toBe(true);
+      expect(it.oversight.isResolved({ about: 'workflows' })).toBe(true);
     }));
 
   it('resolves a problem that it reported before a restart', () =>
@@ -121,8 +121,8 @@ describe('worker self-monitoring', () => {
     const kept = { value: { troubles: [], budgetMs: 998 * HOUR } };
     return overseen(async ({ heard, oversight }) => {
       expect(await heard(1)).toMatchObject([{ kind: 'budget', over: true }]);
-      await oversight.toldBudget();
-      expect(oversight.isOver({})).toBe(false);
+      await oversight.recordBudgetNotice();
+      expect(oversight.isResolved({})).toBe(false);
     }, kept);
   });
 });

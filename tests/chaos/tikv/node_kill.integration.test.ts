@@ -125,7 +125,7 @@ describe('node_kill', () => {
     expect(await nodeKill.checkPresence(injection)).toBe('unknown');
     await expect(nodeKill.heal(injection)).rejects.toMatchObject({
       code: 'MEDIC_CHAOS_TARGET',
-      message: expect.stringContaining('cannot heal: the lab containing tikv-1 cannot be queried'),
+      message: expect.stringContaining('cannot remove the fault: the lab containing tikv-1 cannot be queried'),
     });
   });
 
@@ -183,7 +183,7 @@ describe('chaos', () => {
     writeFileSync(join(copy, 'lab.json'), readFileSync(join(lab.dir, 'lab.json')));
     await expect(inject(copy)).rejects.toMatchObject({
       code: 'MEDIC_CHAOS_NOT_OURS',
-      message: `the labd for ${copy} is running a different lab, in ${lab.dir}`,
+      message: `the lab daemon (labd) for ${copy} is running a different lab, in ${lab.dir}`,
     });
     expect((await lab.ps()).map(({ state }) => state)).toEqual(['running', 'running', 'running', 'running']);
   });

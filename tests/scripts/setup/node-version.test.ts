@@ -10,7 +10,7 @@ describe('the Node version', () => {
   });
 
   it.each(['18.20.4', '20.18.3', '21.7.3', '22.12.0', '23.11.0'])('may not be %s', (version) => {
-    expect(() => requireNode(version)).toThrow(`MEDIC_SETUP_NODE  Medic does not run on Node ${version}: it needs `);
+    expect(() => requireNode(version)).toThrow(`MEDIC_SETUP_NODE  Medic does not run on Node ${version}. It requires `);
   });
 
   it('matches the range declared to npm', () => {

@@ -77,7 +77,7 @@ describe('a failing setup', () => {
       code: 1,
       stdout: '',
       stderr:
-        'MEDIC_SETUP_NODE  Medic does not run on Node 18.20.4: it needs 20.19 or a later 20, 22.13 or a later 22, or 24 and newer. Install the current LTS release of Node and run this again.\n',
+        'MEDIC_SETUP_NODE  Medic does not run on Node 18.20.4. It requires Node 20.x (20.19 or later), 22.x (22.13 or later), or 24 and newer. Install the current LTS release of Node and run the command again.\n',
     });
   });
 
@@ -85,14 +85,14 @@ describe('a failing setup', () => {
     const root = createFixtureRoot({ '.cache': 'a file where a folder must be' });
     const { code, stderr } = await setup(root, {});
     expect(stderr).toBe(
-      `MEDIC_SETUP_NOT_WRITABLE  cannot write in ${root}/.cache (EEXIST). Give your user write permission there, or use a checkout that you own.\n`,
+      `MEDIC_SETUP_NOT_WRITABLE  cannot write to ${root}/.cache (EEXIST). Give your user write permission on that directory, or use a checkout that you own.\n`,
     );
     expect(code).toBe(1);
   });
 
   it('reports an unknown option as a usage error', async () => {
     const { code, stderr } = await runNode(['scripts/setup.mjs', '--ofline'], { cwd: createFixtureRoot() });
-    expect(stderr).toMatch(/^MEDIC_SETUP_USAGE {2}`--ofline` is not an option of setup\. Usage: .*\n$/);
+    expect(stderr).toMatch(/^MEDIC_SETUP_USAGE {2}`--ofline` is not a valid setup option\. Usage: .*\n$/);
     expect(code).toBe(2);
   });
 
@@ -103,7 +103,9 @@ describe('a failing setup', () => {
     const { code, stderr } = await setup(root, {});
     const lines = stderr.trim().split('\n');
     expect(lines[0]).toContain('src/wrong.ts(1,14): error TS2322');
-    expect(lines.at(-1)).toBe('MEDIC_SETUP_BUILD  tsc ended with 2. Fix what is listed above and run this again.');
+    expect(lines.at(-1)).toBe(
+      'MEDIC_SETUP_BUILD  tsc failed with exit code 2. Fix the errors listed above and run the command again.',
+    );
     expect(code).toBe(1);
   });
 
@@ -114,7 +116,7 @@ describe('a failing setup', () => {
       'package-lock.json': lockOf({ '': { dependencies }, 'node_modules/no-such-package-here': { version: '1.0.0' } }),
     });
     const { code, stderr } = await setup(root, { npm_config_cache: join(root, 'npm-cache') });
-    expect(stderr).toMatch(/\nMEDIC_SETUP_PACKAGES {2}npm ci ended with 1\. .*\n$/);
+    expect(stderr).toMatch(/\nMEDIC_SETUP_PACKAGES {2}npm ci failed with exit code 1\. .*\n$/);
     expect(code).toBe(1);
   });
 });

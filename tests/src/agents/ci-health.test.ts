@@ -18,7 +18,7 @@ describe('CI health', () => {
       'surefire-broken',
       'broken: 1 test fails consistently in the latest runs',
       ['broken shop.CartTest.countsItems'],
-      ['ask Ben Okafor or revert 9f2c1ab0e1d2, which broke shop.CartTest.countsItems'],
+      ['ask Ben Okafor to fix or revert 9f2c1ab0e1d2, which broke shop.CartTest.countsItems'],
     ],
     [
       'pytest-flaky',

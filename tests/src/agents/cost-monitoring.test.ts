@@ -32,7 +32,7 @@ describe('cost monitoring', () => {
       'odd-spike',
       'risen: the forecast for 2026-12 is 2495.00; web cost 36.3 times as much as usual',
       ['risen web'],
-      ['ask what web ran on 2026-12-05; the spike has ended'],
+      ['find out what web ran on 2026-12-05; the spike has ended'],
     ],
   ])('concludes from %s: %s', async (name, summary, findings, plan) => {
     const report = examineCosts(await readAgentFixture('cost-monitoring', name));

@@ -20,7 +20,7 @@ describe('dependency triage', () => {
       'vulnerable: 2 packages in production, 1 in development, 1 of 3 can be fixed without breaking changes',
       ['critical hawkeye 2.0.0', 'low minimist 0.0.8', 'high braces 1.8.5'],
       [
-        'decide how to handle hawkeye: no fixed version exists yet: replace the package, or document why it is harmless here',
+        'decide how to handle hawkeye: no fixed version exists yet: replace the package, or document why the vulnerability does not affect you',
         'npm install mkdirp@0.5.5',
         'npm install gulp@4.0.2, then test: this may be a breaking change',
       ],

@@ -47,7 +47,7 @@ describe("an agent's input", () => {
     writeFileSync(join(project, 'report.xml.gz'), Buffer.from([0x1f, 0x8b, 8, 0, 0, 0, 0]));
     expect(await readInputFiles([project])).toEqual({
       material: [],
-      gaps: ['report.xml.gz: not a text file; decompress it first if it is compressed'],
+      gaps: ['report.xml.gz: not a text file; if the file is compressed, decompress it first'],
     });
   });
 });

@@ -35,11 +35,14 @@ describe('a table of daily values', () => {
       'day,cost\n01/02/2026,1\n02/02/2026,2\n',
       '01/02/2026 is ambiguous (day or month first): write dates as 2026-12-24',
     ],
-    ['day;cost\n2026-12-01;1.234\n2026-12-02;5\n', '1.234 is ambiguous: write it without a thousands separator'],
-    ['day,cost\n2026-12-01,1\n2026-12-02,twelve\n2026-12-03,3\n', '`twelve` under cost is not a number'],
+    [
+      'day;cost\n2026-12-01;1.234\n2026-12-02;5\n',
+      '1.234 is ambiguous: write the number without a thousands separator',
+    ],
+    ['day,cost\n2026-12-01,1\n2026-12-02,twelve\n2026-12-03,3\n', '`twelve` in the cost column is not a number'],
     [
       'day,name,a,b\n2026-12-01,x,1,2\n2026-12-01,y,1,2\n',
-      'no column is numeric, or several are and none is named `cost`',
+      'cannot find the amount column: no column is numeric, or several are and none is named `cost`',
     ],
   ])('is rejected instead of guessed at: %j', (text, gap) => {
     expect(parseSeriesTable(text)).toEqual({ gap });

@@ -124,12 +124,12 @@ describe('a name that refers to something that no longer exists', () => {
       const { screen, err } = createMockScreen();
       expect([start, await resolveValidatedConfig(path, screen)]).toEqual([start, path]);
       expect(err().map((line) => line.replaceAll(folder, ''))).toEqual([
-        'warning: /medic.yaml:10:13  `autonomy.kv-berlin`: `kv-berlin` is not the name of a subject (kv-paris, kv-rome), so it has no effect',
-        'warning: /medic.yaml:10:33  `autonomy.kv-rome-2`: `kv-rome-2` is not the name of a subject (kv-paris, kv-rome), so it has no effect',
+        'warning: /medic.yaml:10:13  `autonomy.kv-berlin`: `kv-berlin` is not the name of a subject (kv-paris, kv-rome), so the setting has no effect',
+        'warning: /medic.yaml:10:33  `autonomy.kv-rome-2`: `kv-rome-2` is not the name of a subject (kv-paris, kv-rome), so the setting has no effect',
         expect.stringMatching(
           /^warning: \/medic.yaml:11:27 {2}`roles.dba.approve\[0\]`: `defragment` is not an action name or an action kind \(/,
         ),
-        'warning: /medic.yaml:11:51  `roles.dba.subjects[0]`: `kv-berlin` is not the name of a subject (all, kv-paris, kv-rome), so it has no effect',
+        'warning: /medic.yaml:11:51  `roles.dba.subjects[0]`: `kv-berlin` is not the name of a subject (all, kv-paris, kv-rome), so the setting has no effect',
         expect.stringMatching(
           /^warning: \/medic.yaml:8:13 {2}`subjects\[1\].policy`: `rome.yaml` is not a file in .*, so no actions can run on kv-rome$/,
         ),

@@ -34,8 +34,8 @@ describe('an identity', () => {
     withHome(async (folder) => expect(await readIdentity(at(folder))).toBeNull()));
 
   it.each<[string, (path: string) => Promise<unknown>, RegExp]>([
-    ['others may read it', (path) => chmod(path, 0o644), /other users have access to it \(mode 644\)$/],
-    ['it is damaged', (path) => writeFile(path, '{"version": 1'), /it is not a valid identity file$/],
+    ['others may read it', (path) => chmod(path, 0o644), /other users have access to the file \(mode 644\)$/],
+    ['it is damaged', (path) => writeFile(path, '{"version": 1'), /the file is not a valid identity file$/],
     [
       'its keys do not belong together',
       async (path) => {
@@ -43,7 +43,7 @@ describe('an identity', () => {
         const { publicKey } = await createIdentity({ path: `${path}2`, name: 'ben' });
         await writeFile(path, text.replace(/ed25519:[\w-]+/, publicKey));
       },
-      /its public and private keys do not match$/,
+      /the public and private keys in the file do not match$/,
     ],
   ])('is rejected when %s, without revealing its keys', async (_, spoil, words) =>
     withHome(async (folder) => {

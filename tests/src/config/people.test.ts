@@ -80,7 +80,7 @@ describe('people in medic.yaml', () => {
     [
       'anonymous answers to what takes two people',
       TEXT.replace('[resume-process]', '[irreversible]'),
-      'medic.yaml:12:24  `anonymous.approve[0]` must not be a kind that needs signed approvals from two people, not `irreversible`.',
+      'medic.yaml:12:24  `anonymous.approve[0]` must not be `irreversible` or `unproven`, which need signed approvals from two people, not `irreversible`.',
     ],
     [
       'a level of autonomy that does not exist',

@@ -66,7 +66,7 @@ steps:
     ['steps:\n  - { target: a, action: b, host: lab, command: c }', 'must have either `action`'],
     [
       'steps:\n  - { target: a, host: lab, command: c }',
-      'needs a `describe` field, because it is not a catalogue action',
+      'needs a `describe` field, because the step is not a built-in action',
     ],
     ['steps:\n  - { target: a, describe: d, api: pd, method: POST, path: x }', 'must begin with `/`'],
   ])('is rejected with a line and column: %#', (text, words) => {

@@ -34,7 +34,11 @@ describe('the source repository of a subject', () => {
     }));
 
   it.each([
-    ['on: app-1', 'on: app-2', '`subjects[0].source.on` must be one of the `hosts` that has a transport, not `app-2`'],
+    [
+      'on: app-1',
+      'on: app-2',
+      '`subjects[0].source.on` must name an entry in `hosts` whose transport is `local` or `ssh`, not `app-2`',
+    ],
     [
       'within: services/limiter',
       'within: /services',

@@ -107,9 +107,9 @@ describe('a YAML file', () => {
     [
       'an empty value',
       'environment:\nhosts: [{name: a, port: 1}]\n',
-      'MEDIC_CONFIG_INVALID medic.yaml:1:13  `environment` must be one of `lab`, `staging`, not empty.',
+      'MEDIC_CONFIG_INVALID medic.yaml:1:13  `environment` must be one of `lab`, `staging`, but is empty.',
     ],
-    ['an empty file', '', 'MEDIC_CONFIG_INVALID medic.yaml:1:1  The file must be a mapping, not empty.'],
+    ['an empty file', '', 'MEDIC_CONFIG_INVALID medic.yaml:1:1  The file must be a mapping, but is empty.'],
     [
       'a key that is given twice',
       `${GOOD}environment: staging\n`,
@@ -208,7 +208,7 @@ describe('a YAML file', () => {
 
   it.each([
     ['a folder', '/tmp', /EISDIR/],
-    ['a device without end', '/dev/zero', /it is larger than 4 MiB$/],
+    ['a device without end', '/dev/zero', /the file is larger than 4 MiB$/],
   ])('is rejected immediately when it is %s', async (_what, path, message) => {
     await expect(readConfigText(path)).rejects.toMatchObject({
       code: 'MEDIC_CONFIG_UNREADABLE',
@@ -219,7 +219,7 @@ describe('a YAML file', () => {
   it('is rejected when it is binary', () =>
     withFile('x.yaml', 'ab\0c', async (path) => {
       await expect(readConfigText(path)).rejects.toMatchObject({
-        message: expect.stringContaining('it is not a text file'),
+        message: expect.stringContaining('it is not plain text'),
       });
     }));
 

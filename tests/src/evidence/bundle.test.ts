@@ -59,16 +59,16 @@ describe('an exported ticket', () => {
     const { bytes } = await packed();
     for (const whole of [bytes, gunzipSync(bytes)])
       await expect(unpackBundle(whole.subarray(0, whole.length - 40), 'x.gz')).rejects.toMatchObject({
-        message: 'x.gz: it is truncated: copy the complete file again',
+        message: 'x.gz: the file is truncated: copy the complete file again',
       });
   });
 
   it.each([
-    ['no archive', Buffer.from('hello'), 'x.gz: it is not an exported ticket'],
+    ['no archive', Buffer.from('hello'), 'x.gz: the file is not an exported ticket'],
     [
       'another JSON',
       gzipSync('{"apiVersion":"medic/v1","kind":"report"}'),
-      'x.gz: its `kind` field is missing or invalid',
+      "x.gz: the file's `kind` field is missing or invalid",
     ],
   ])('cannot be read from invalid input: %s', async (_what, bytes, message) => {
     await expect(unpackBundle(bytes, 'x.gz')).rejects.toMatchObject({ code: 'MEDIC_BUNDLE_UNREADABLE', message });

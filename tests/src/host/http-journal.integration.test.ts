@@ -92,7 +92,7 @@ describe('the journal of HTTP calls', () => {
   it('sends nothing when already aborted, and leaves the key usable', async () => {
     expect(await journal.sendOnce(once(), AbortSignal.abort())).toEqual({
       kind: 'not-run',
-      reason: 'canceled before it was sent',
+      reason: 'the request was canceled before it was sent',
     });
     expect(await journal.read(KEY)).toEqual({ state: 'none' });
     expect(await journal.sendOnce(once(), never)).toMatchObject({ kind: 'ran' });

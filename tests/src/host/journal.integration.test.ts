@@ -216,7 +216,8 @@ describe('the host journal', () => {
     const blocked = createJournal({ host: createLocalHost({ name: 'here', path: PATH }), dir: join(dir, 'file') });
     const marker = join(dir, 'marker');
     const answer = await blocked.runOnce({ key: newKey(), command: `touch ${marker}`, limits });
-    const reason = 'the journal on the host cannot be written (Not a directory), and commands do not run without it';
+    const reason =
+      "Medic's command journal on the host cannot be written (Not a directory), and commands only run if they can be recorded";
     expect(answer).toEqual({ kind: 'not-run', reason });
     await expect(readFile(marker)).rejects.toThrow('ENOENT');
   });

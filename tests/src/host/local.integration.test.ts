@@ -90,7 +90,7 @@ describe('the local host', () => {
 
   it('runs nothing once it is canceled', async () => {
     const outcome = await host.run({ command: 'echo x', timeoutMs: 1_000 }, AbortSignal.abort());
-    expect(outcome).toMatchObject({ canceled: true, failure: 'canceled before it started', bytes: 0 });
+    expect(outcome).toMatchObject({ canceled: true, failure: 'the command was canceled before it started', bytes: 0 });
   });
 
   it('returns a failure instead of throwing when bash is missing', async () => {

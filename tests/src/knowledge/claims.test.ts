@@ -7,11 +7,13 @@ const claims = (text: string) =>
 describe('a causal claim', () => {
   it('is rejected when it cites no evidence, or evidence that the ticket does not have', () => {
     expect(claims('The store died because its disk was full.')).toEqual([
-      '1: it states a cause without citing evidence',
+      '1: the sentence states a cause without citing evidence',
     ]);
-    expect(claims('It died due to a full disk (e99).')).toEqual(['1: it cites e99, which the ticket does not have']);
+    expect(claims('It died due to a full disk (e99).')).toEqual([
+      "1: the sentence cites e99, which the ticket's evidence does not include",
+    ]);
     expect(claims('# A\n\nAll was well. Ein Kabel hat es verursacht.')).toEqual([
-      '3: it states a cause without citing evidence',
+      '3: the sentence states a cause without citing evidence',
     ]);
   });
 
@@ -23,7 +25,7 @@ describe('a causal claim', () => {
 
   it('includes every sentence under the Cause heading, regardless of wording', () => {
     expect(claims('## Cause\n\n- The disk was full.\n- The log ends with ENOSPC (e2).')).toEqual([
-      '3: it states a cause without citing evidence',
+      '3: the sentence states a cause without citing evidence',
     ]);
   });
 

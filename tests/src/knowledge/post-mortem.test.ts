@@ -78,7 +78,7 @@ describe('a post-mortem draft', () => {
       '- process-frozen/tikv-2 (refuted): it is frozen; there is no process (e2)',
       '- How this started: the process of tikv-2 died, and no query shows why.',
       '- Whether it was link-loss/tikv-2: nobody was asked',
-      '- [ ] Find out why this happened: the process of tikv-2 died.',
+      '- [ ] Find out what led to this cause: the process of tikv-2 died.',
     ])
       expect(text).toContain(`\n${line}\n`);
   });
@@ -136,7 +136,7 @@ describe('a manual edit to a draft', () => {
         corrected: 'process-dead/tikv-2',
       });
       expect(reviewDocument(document!).map(({ state, seen }) => [state, seen])).toEqual([
-        ['fix', '"It died because the disk was full.": it states a cause without citing evidence'],
+        ['fix', '"It died because the disk was full.": the sentence states a cause without citing evidence'],
       ]);
     }));
 });

@@ -79,7 +79,10 @@ describe('the policy decision on a step', () => {
 
   it('requires approval for a query that is not a plain read, regardless of cluster state', () => {
     const follow = step('tail -f /var/log/tikv.log');
-    const asked = { kind: 'needs-approval', reason: 'a query that needs approval: it does not end by itself' };
+    const asked = {
+      kind: 'needs-approval',
+      reason: 'a query that needs approval: the command keeps running until it is interrupted',
+    };
     expect(ruling({ step: follow, precondition: null })).toEqual(asked);
     const blind = { ...cluster([DEAD]), gap: 'PD does not answer' };
     expect(ruling({ step: follow, precondition: null, quorum: blind })).toEqual(asked);
@@ -87,7 +90,8 @@ describe('the policy decision on a step', () => {
     expect(evaluateQueryPolicy(follow.call, RULES)).toEqual({
       kind: 'forbidden',
       code: 'MEDIC_POLICY_PHASE',
-      reason: 'it is a query that needs approval (it does not end by itself): propose it as a step',
+      reason:
+        'the query needs approval (the command keeps running until it is interrupted): propose it as a step in a plan',
     });
   });
 
@@ -99,7 +103,7 @@ describe('the policy decision on a step', () => {
     expect(ruling({ scope: { agent: 'other', actions: [] } })).toEqual({
       kind: 'needs-approval',
       code: 'MEDIC_POLICY_SCOPE',
-      reason: 'start-store is not in the scope of other',
+      reason: 'start-store is not one of the actions that agent other is allowed to run',
     });
     expect(ruling({ autonomy: 'ask' })).toEqual({
       kind: 'needs-approval',
@@ -126,7 +130,7 @@ describe('the policy decision on a step', () => {
         code: 'MEDIC_POLICY_PHASE',
         reason: `only read-only commands can run in the ${phase} phase`,
       });
-      expect(ruling({ phase, step: step('labctl ps') })).toEqual({ kind: 'read', reason: 'it is read-only' });
+      expect(ruling({ phase, step: step('labctl ps') })).toEqual({ kind: 'read', reason: 'the command is read-only' });
     }
   });
 
@@ -187,12 +191,12 @@ describe('the policy decision on a step', () => {
     expect(stop('tikv-1', { quorum: cluster(), cause: { class: 'x', target: 'tikv-3' } })).toEqual({
       kind: 'forbidden',
       code: 'MEDIC_POLICY_SCOPE',
-      reason: 'it takes tikv-1 out of service, which is not part of tikv-3',
+      reason: 'the step takes tikv-1 out of service, which is not part of the diagnosed target, tikv-3',
     });
     expect(ruling({ step: step('labctl start tikv-4', { action: 'start-store', target: 'tikv-4' }) })).toEqual({
       kind: 'needs-approval',
       code: 'MEDIC_POLICY_SCOPE',
-      reason: 'it affects tikv-4, which is not part of tikv-2',
+      reason: 'the step affects tikv-4, which is not part of the diagnosed target, tikv-2',
     });
   });
 
@@ -204,7 +208,7 @@ describe('the policy decision on a step', () => {
     );
     expect(ruling({ ...asked, step: step('labctl start store-8'), precondition: YES })).toMatchObject({
       kind: 'needs-approval',
-      reason: 'it affects store-8, which is not part of tikv-1',
+      reason: 'the step affects store-8, which is not part of the diagnosed target, tikv-1',
     });
     const one = cluster([DEAD, { ...member('tikv-3'), aka: ['store-7'] }]);
     expect(
@@ -220,7 +224,7 @@ describe('the policy decision on a step', () => {
     const cause = { class: 'link-loss', target: 'tikv-3' };
     expect(ruling({ step: rule, cause, quorum: cluster(), precondition: null })).toEqual({
       kind: 'needs-approval',
-      reason: 'it is not a catalogue action, so policy cannot pre-approve it',
+      reason: 'the step is not a built-in action, so policy cannot pre-approve it',
     });
     expect(ruling({ step: rule, cause, precondition: null })).toMatchObject({ kind: 'unproven' });
   });
@@ -247,7 +251,7 @@ describe('the policy decision on a step', () => {
       kind: 'unproven',
       code: 'MEDIC_POLICY_UNPROVEN',
       reason: expect.stringMatching(
-        /^its target is only known at run time, so it could affect any member: group .* 0 would remain$/,
+        /^the step's target is only known at run time, so the step could affect any member: group .* 0 would remain$/,
       ),
     });
     expect(judged.commands.at(-1)).toBe(
@@ -297,7 +301,7 @@ describe('the policy decision on a proposal or query', () => {
   it('allows a query only if every part is read-only', () => {
     expect(evaluateQueryPolicy(step('labctl ps | grep x').call, RULES)).toEqual({
       kind: 'read',
-      reason: 'it is read-only',
+      reason: 'the command is read-only',
     });
     expect(evaluateQueryPolicy(step('labctl ps; labctl stop tikv-1').call, RULES)).toEqual({
       kind: 'forbidden',

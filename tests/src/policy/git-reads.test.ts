@@ -52,8 +52,8 @@ describe('git in the source repository of a subject', () => {
   ])('is not read-only: %s', (command) => expect(kindOf(command)).toBe('mutate'));
 
   it('needs approval to show a file that may contain secrets', () => {
-    expect(kindOf('git show HEAD:deploy/.env')).toBe('deploy/.env may hold secrets');
-    expect(kindOf('git log -p -- secrets.yaml')).toBe('secrets.yaml may hold secrets');
+    expect(kindOf('git show HEAD:deploy/.env')).toBe('deploy/.env may contain secrets');
+    expect(kindOf('git log -p -- secrets.yaml')).toBe('secrets.yaml may contain secrets');
   });
 
   it('is not read-only on any other host, where its configuration could run arbitrary commands', () => {

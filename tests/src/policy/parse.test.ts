@@ -214,10 +214,10 @@ describe('a command whose behaviour is determined at run time', () => {
 
   it('is refused with a specific reason', () => {
     expect(reasons('$x a')).toBe('the command name `$x` is only known at run time');
-    expect(reasons('ls() { a; }')).toBe('it defines a function `ls`, which may shadow a command');
-    expect(reasons('PATH=/tmp ls')).toBe('it sets PATH, which controls what other commands run or load');
+    expect(reasons('ls() { a; }')).toBe('the command defines a function `ls`, which may shadow another command');
+    expect(reasons('PATH=/tmp ls')).toBe('the command sets PATH, which controls what other commands run or load');
     expect(reasons('a | sh')).toBe(
-      'cannot determine what `sh` would run: it would run a script from a file or from standard input',
+      'cannot determine what `sh` would run: the shell would read its script from a file or from standard input',
     );
     expect(reasons('a "')).toBe('unterminated double quote');
   });
@@ -254,7 +254,9 @@ describe('text with deceptive characters', () => {
   ])('is refused: %j', (command, where) => {
     expect(parseCommand(command)).toEqual({
       commands: [],
-      refusals: [{ code: 'MEDIC_POLICY_CONTROL_CHARACTER', reason: `character ${where}` }],
+      refusals: [
+        { code: 'MEDIC_POLICY_CONTROL_CHARACTER', reason: `the text contains the disallowed character ${where}` },
+      ],
       checkAliases: [],
     });
   });

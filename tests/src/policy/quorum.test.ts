@@ -16,7 +16,7 @@ describe('the quorum check', () => {
   it('allows taking down one member while none is impaired and every group is at full strength', () => {
     expect(takeAway(cluster(), 'tikv-2')).toEqual({
       kind: 'holds',
-      reason: 'nothing is impaired and every group is at full strength',
+      reason: 'no member is impaired and every replica group is at full strength',
     });
   });
 
@@ -66,7 +66,7 @@ describe('the quorum check', () => {
 
   it('allows acting on the impaired member itself', () => {
     const state = cluster([member('tikv-1', 'no', 'paused')]);
-    expect(touch(state, 'tikv-1')).toEqual({ kind: 'holds', reason: 'every group keeps its majority' });
+    expect(touch(state, 'tikv-1')).toEqual({ kind: 'holds', reason: 'every replica group keeps its majority' });
     expect(takeAway(state, 'tikv-1')).toMatchObject({ kind: 'holds' });
   });
 
@@ -81,7 +81,7 @@ describe('the quorum check', () => {
     const state = cluster([], { groups: [] });
     expect(takeAway(state, 'tikv-1', 'tikv-2')).toEqual({
       kind: 'broken',
-      reason: 'it takes tikv-1 and tikv-2 out of service together; policy allows one at a time',
+      reason: 'the step takes tikv-1 and tikv-2 out of service together; policy allows only one at a time',
     });
   });
 

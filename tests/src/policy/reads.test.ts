@@ -28,11 +28,11 @@ describe('a command that only appears to be read-only', () => {
   });
 
   it.each([
-    ['tail -f /var/log/x', 'it does not end by itself'],
-    ['ping -c 1 -c 99999999 kv-1', '99999999 is more than 20, so it may take long'],
+    ['tail -f /var/log/x', 'the command keeps running until it is interrupted'],
+    ['ping -c 1 -c 99999999 kv-1', '99999999 exceeds the limit of 20, so the command may take a long time'],
     ['while :; do ls; done', 'the `while` loop may never end'],
-    ['cat /etc/shado?', '/etc/shado? may hold secrets, or not end'],
-    ['env', 'it prints environment variables, which may contain secrets'],
+    ['cat /etc/shado?', '/etc/shado? may contain secrets, or reading it may never finish'],
+    ['env', 'the command prints environment variables, which may contain secrets'],
     ['echo $PD_PASSWORD', 'PD_PASSWORD is an environment variable, which may contain a secret'],
     ['dig @8.8.8.8 kv-1', '8.8.8.8 is not in the host inventory'],
     ['ssh elsewhere ls', 'elsewhere is not in the host inventory'],

@@ -207,7 +207,7 @@ describe('the rules reasoner', () => {
     const onPicture = suspect('burnt', { ...supported, for: [PICTURE] }, { repair: CURE });
     expect(await next(engine(onPicture, suspect('unplugged', refuted)), digest())).toMatchObject({
       kind: 'escalate',
-      why: expect.stringContaining('burnt says so, but no query that could have refuted it returned a result'),
+      why: expect.stringContaining('burnt says so, but no query that could have refuted this cause returned a result'),
     });
   });
 
@@ -240,10 +240,10 @@ describe('the rules reasoner', () => {
     const both = engine(suspect('burnt', undecided), suspect('unplugged', { ...undecided, decidedBy: 'a key' }));
     expect(await next(both, digest())).toMatchObject({
       kind: 'escalate',
-      why: 'cannot tell burnt/lamp-1 and unplugged/lamp-1 apart. To settle this, check: a ladder; a key',
+      why: 'cannot tell burnt/lamp-1 and unplugged/lamp-1 apart. To determine the cause, check: a ladder; a key',
     });
     expect(await next(engine(suspect('burnt', undecided), suspect('unplugged', refuted)), digest())).toMatchObject({
-      why: 'burnt/lamp-1 is possible but not confirmed. To settle this, check: a ladder',
+      why: 'burnt/lamp-1 is possible but not confirmed. To determine the cause, check: a ladder',
     });
   });
 
@@ -297,7 +297,7 @@ describe('the rules reasoner', () => {
     });
     expect(await next(engine(off), digest())).toEqual({
       kind: 'look',
-      why: 'burnt says so, which the cluster state does not show',
+      why: 'burnt says so, but the cluster state does not confirm that this is expected',
       calls: [look('ask'), look('ask burnt')],
     });
     const left = { ...digest().left, turns: 3 };
@@ -314,7 +314,7 @@ describe('the rules reasoner', () => {
     const step = await next(engine(), digest({ violations: [{ ...dark, target: null }] }));
     expect(step).toEqual({
       kind: 'escalate',
-      why: 'no rule explains: lamp-1 is dark. Cluster state (e1): 1 of 2 lamps lit',
+      why: 'no diagnostic rule explains these symptoms: lamp-1 is dark. Cluster state (e1): 1 of 2 lamps lit',
     });
   });
 });
@@ -417,7 +417,10 @@ describe('the rules reasoner when it is too early to decide', () => {
 
 describe('the rules reasoner when a violation may be clearing', () => {
   const burnt = engine(suspect('burnt', refuted));
-  const waits = { kind: 'look', why: 'no violations in the latest cluster state: checking that it stays healthy' };
+  const waits = {
+    kind: 'look',
+    why: 'no violations in the latest cluster state: checking that the cluster stays healthy',
+  };
 
   it('waits while the violation is on the ticket but no longer in the fresh cluster state', async () => {
     expect(await next(burnt, digest(), { lit: 'all' })).toMatchObject(waits);

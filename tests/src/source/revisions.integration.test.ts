@@ -54,11 +54,11 @@ describe('the running revision', () => {
   it('is unknown when the output names no revision in the repository', async () => {
     await expect(running('ok')).rejects.toThrow("`echo 'ok'` did not print a revision: ok");
     await expect(running('0123456789abcdef')).rejects.toThrow(
-      'the running revision 0123456789abcdef is not in the repository: run git fetch there',
+      'the running revision 0123456789abcdef is not in the repository: run git fetch in the repository',
     );
     const failing = { repository: '', running: 'echo no such file; exit 3', configuration: [], schema: [] };
     await expect(fetchRunningRevisions(failing, places())).rejects.toThrow(
-      '`echo no such file; exit 3` on app-1: exit 3, no such file',
+      '`echo no such file; exit 3` failed on app-1: exit 3, no such file',
     );
   });
 });

@@ -94,7 +94,7 @@ describe('a Model Context Protocol server', () => {
     const examined = (server: object) =>
       toolFindings({ name: 'east', tools: toolsOf(server) } as unknown as FleetSubject);
     expect(await examined({ command, reads: ['search'] })).toEqual([
-      { check: 'east mcp-boards', state: 'ok', seen: '1 of its 3 tools are allowed' },
+      { check: 'east mcp-boards', state: 'ok', seen: "Medic may call 1 of the server's 3 tools" },
     ]);
     expect(await examined({ command, reads: ['find'] })).toEqual([
       {

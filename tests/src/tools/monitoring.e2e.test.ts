@@ -86,7 +86,7 @@ describe("a team's Prometheus and Alertmanager", () => {
           {
             check: 'east prometheus',
             state: 'fix',
-            seen: 'HTTP 404, not the response expected from a Prometheus: 404 page not found',
+            seen: 'the response (HTTP 404) does not look like one from a Prometheus; check the URL and credentials. Received: 404 page not found',
           },
         ]);
       }),
@@ -103,7 +103,8 @@ describe("a team's Prometheus and Alertmanager", () => {
       prometheus: { url: server.origin },
       alertmanager: { url: server.origin },
     });
-    const why = 'MEDIC_POLICY_FORBIDDEN: Medic only reads from prometheus, and this is not a known read-only request';
+    const why =
+      'MEDIC_POLICY_FORBIDDEN: Medic only reads from prometheus, and the request is not on the list of read-only requests';
     expect(await tell('prometheus GET /api/v1/admin/tsdb/snapshot')).toContain(why);
     const silence = {
       kind: 'http',

@@ -18,7 +18,11 @@ describe('rate limiter health checks', () => {
   it.each([
     ['let through', { over: 3 }, 'limits-kept null: calls allowed above the limit: acme (3 calls)'],
     ['refused', { wronglyRefused: 2 }, 'calls-admitted null: calls rejected below the limit: acme (2 calls)'],
-    ['left without a decision', { failed: 1 }, 'calls-decided null: calls failed without a decision: acme (1 calls)'],
+    [
+      'left without a decision',
+      { failed: 1 },
+      'calls-decided null: calls that failed without being allowed or rejected: acme (1 calls)',
+    ],
   ])('fail and name the client when it was wrongly %s', (_, troubles, words) => {
     expect(brokenIn(buildLimiterState(buildClientStats([tenant('acme', troubles), tenant('birch')])))).toEqual([words]);
   });

@@ -20,8 +20,8 @@ const kindOf = (call: Call): string => {
 
 describe('the Redis command classifier', () => {
   it.each([
-    ['mas*', 'asks: it may show passwords'],
-    ['PRIM*', 'asks: it may show passwords'],
+    ['mas*', 'asks: the command may show passwords'],
+    ['PRIM*', 'asks: the command may show passwords'],
     ['maxmem*', 'read'],
   ])('checks what the pattern in CONFIG GET %s matches', (pattern, kind) => {
     expect(kindOf(typed(`redis-cli -h 10.0.1.4 CONFIG GET '${pattern}'`))).toBe(kind);
@@ -33,14 +33,14 @@ describe('the Redis command classifier', () => {
     ['slowlog get 10', 'read'],
     ['SLOWLOG RESET', 'mutate'],
     ['CONFIG GET maxmemory', 'read'],
-    ['CONFIG GET requirepass', 'asks: it may show passwords'],
-    ['CONFIG GET primaryauth', 'asks: it may show passwords'],
+    ['CONFIG GET requirepass', 'asks: the command may show passwords'],
+    ['CONFIG GET primaryauth', 'asks: the command may show passwords'],
     ['CONFIG SET maxmemory 0', 'mutate'],
     ['CLIENT LIST', 'read'],
     ['CLIENT KILL ID 7', 'mutate'],
     ['SENTINEL MASTERS', 'read'],
     ['SENTINEL FAILOVER cache', 'mutate'],
-    ['ACL GETUSER app', 'asks: it shows password hashes'],
+    ['ACL GETUSER app', 'asks: the command shows password hashes'],
     ['KEYS a', 'forbidden'],
     ['MONITOR', 'forbidden'],
     ['GET user:7', 'forbidden'],
@@ -66,7 +66,7 @@ describe('the Redis command classifier', () => {
 
   it('treats a pattern that could match a password setting as a password query', () => {
     for (const pattern of ['r*', '*', 'master*', 'tls-*'])
-      expect(kindOf(buildRedisCall('cache-1', 'CONFIG', 'GET', pattern))).toBe('asks: it may show passwords');
+      expect(kindOf(buildRedisCall('cache-1', 'CONFIG', 'GET', pattern))).toBe('asks: the command may show passwords');
   });
 
   it.each([

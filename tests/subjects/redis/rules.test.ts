@@ -111,7 +111,7 @@ describe('the Redis rules', () => {
     };
     const seen = buildRedisState([server('redis-0'), stopped as never]);
     expect(REDIS.expectations?.(seen)).toEqual([
-      { kind: 'planned-stop', target: 'redis-1', reason: 'redis-1 exited 137, stopped by request' },
+      { kind: 'planned-stop', target: 'redis-1', reason: 'redis-1 exited with code 137, stopped by request' },
     ]);
   });
 });

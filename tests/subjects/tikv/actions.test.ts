@@ -34,7 +34,7 @@ const may = (state: TikvState) => startStore.precondition(state, 'tikv-2');
 
 describe('start-store', () => {
   it('is allowed for a store that died', () => {
-    expect(may(justKilled())).toEqual({ verdict: 'yes', reason: 'tikv-2 exited 137, died' });
+    expect(may(justKilled())).toEqual({ verdict: 'yes', reason: 'tikv-2 exited with code 137, not on request' });
   });
 
   it.each([
@@ -48,7 +48,7 @@ describe('start-store', () => {
       const ended = buildKilledStatus({ ...end, startedAt: at(startedAt), finishedAt: at(finishedAt) });
       const state = withStore(healthy(), 'tikv-2', { witness: ended });
       expect(startStore.requiresApproval?.(state, 'tikv-2', runs)).toMatch(
-        /^tikv-2 was started 2 times and crashed again \d+ s after the last start: another restart needs a person$/,
+        /^tikv-2 was started 2 times and crashed again \d+ s after the last start, so another restart needs a person's approval$/,
       );
     },
   );
@@ -71,7 +71,7 @@ describe('start-store', () => {
     [
       'stopped by request',
       { witness: buildKilledStatus({ stoppedByRequest: true, exitCode: 0 }) },
-      'tikv-2 exited 0, stopped by request',
+      'tikv-2 exited with code 0, stopped by request',
     ],
     ['running', {}, 'tikv-2 running (pid 4711)'],
     ['paused', { witness: buildProcessStatus({ state: 'paused' }) }, 'tikv-2 paused (pid 4711)'],
@@ -99,7 +99,7 @@ describe('start-store', () => {
     });
     expect(startStore.inverse(justKilled(), 'tikv-2')).toEqual({
       kind: 'none',
-      why: 'restorative: it only returns a node to service',
+      why: 'the action only returns a node to service',
     });
   });
 
@@ -149,7 +149,7 @@ describe('start-pd-member', () => {
   it('is allowed for a member that died, even though PD is unreadable', () => {
     expect(action.precondition(gone(), 'pd-1')).toEqual({
       verdict: 'yes',
-      reason: 'pd-1 exited 137, died; pd-1 still has its data',
+      reason: 'pd-1 exited with code 137, not on request; pd-1 still has its data',
     });
   });
 
@@ -186,7 +186,7 @@ describe('cancel-removal', () => {
     expect(action.call('tikv-2', inState('Offline'))).toEqual(pd('POST', '/store/3/state?state=Up'));
     expect(action.inverse(inState('Offline'), 'tikv-2')).toEqual({
       kind: 'restore',
-      describe: 'remove tikv-2 again',
+      describe: 'restart the removal of tikv-2',
       call: pd('POST', '/store/3/state?state=Offline'),
     });
   });
@@ -195,8 +195,8 @@ describe('cancel-removal', () => {
     ['is Up', inState('Up'), 'no', 'PD reports tikv-2 as Up'],
     ['is a Tombstone', inState('Tombstone'), 'no', 'PD reports tikv-2 as Tombstone'],
     ['is not listed', withStore(healthy(), 'tikv-2', { pd: fact(null) }), 'no', 'PD does not list tikv-2'],
-    ['died', inState('Offline', { witness: buildKilledStatus() }), 'no', 'tikv-2 exited 137, died'],
-    ['PD does not tell of', pdUnreadable(), 'unknown', 'PD has no information about tikv-2: no answer'],
+    ['died', inState('Offline', { witness: buildKilledStatus() }), 'no', 'tikv-2 exited with code 137, not on request'],
+    ['PD does not tell of', pdUnreadable(), 'unknown', 'the state of tikv-2 in PD is unavailable: no answer'],
   ] as const)('is not allowed for a store that %s', (_, clusterState, verdict, reason) => {
     expect(action.precondition(clusterState, 'tikv-2')).toEqual({ verdict, reason });
   });

@@ -138,7 +138,7 @@ describe('PD', () => {
   it('has its own violation when it is unreadable, and all checks that depend on it are unknown', () => {
     const state = pdUnreadable();
     expect(broken(state)).toEqual([
-      'pd-quorum pd: PD has no quorum: 0 of 3 members report one, 2 are needed (pd-0 RAFT NO LEADER, pd-1 RAFT NO LEADER, pd-2 RAFT NO LEADER)',
+      'pd-quorum pd: PD has no quorum: 0 of 3 members report being in a quorum, but 2 are needed (pd-0 RAFT NO LEADER, pd-1 RAFT NO LEADER, pd-2 RAFT NO LEADER)',
     ]);
     expect(unknown(state)).toEqual([
       'store-up',
@@ -166,7 +166,7 @@ describe('PD', () => {
     expect(check(leaderless(5), 'pd-quorum')).toMatchObject({ known: false, broken: [] });
     expect(broken(leaderless(7))).toHaveLength(1);
     expect(broken(healthy({ leadership: NO_RESPONSE }))).toEqual([
-      'pd-quorum pd: PD has a quorum but cannot be read (no answer)',
+      'pd-quorum pd: PD has a quorum, but Medic cannot read from PD (no answer)',
     ]);
   });
 
@@ -179,7 +179,7 @@ describe('PD', () => {
     const deaf = { reach: REFUSED, quorum: NO_RESPONSE };
     const state = withPd(withPd(pdUnreadable(), 'pd-0', deaf), 'pd-2', deaf);
     expect(broken(state)).toEqual([
-      expect.stringMatching(/^pd-quorum pd: PD has no quorum: 0 of 3 members report one/),
+      expect.stringMatching(/^pd-quorum pd: PD has no quorum: 0 of 3 members report being in a quorum/),
     ]);
     const members = TIKV.checks.find(({ name }) => name === 'pd-members')!.check(state);
     expect(members).toMatchObject({ known: false, unjudged: ['pd-0', 'pd-1', 'pd-2'] });
@@ -253,7 +253,7 @@ describe('service health checks', () => {
       byStore: {},
     });
     expect(broken(healthy({ probe }))).toEqual([
-      'probe-ok -: the probe is failing on 4 of 24 regions (3 NotLeader, 1 GaveUp)',
+      "probe-ok -: Medic's test reads and writes are failing on 4 of 24 regions (3 NotLeader, 1 GaveUp)",
     ]);
   });
 
@@ -297,14 +297,14 @@ describe('trend signals', () => {
       complain(['tikv-0', 'tikv-2'], ['tikv-1', 'tikv-2'], ['tikv-2', 'tikv-0'], ['tikv-2', 'tikv-1']),
     ).toHaveLength(1);
     const pair =
-      'the network between tikv-1 and tikv-2 is slow (TiKV slow score 99 of 100), but its other links are not';
+      "the network between tikv-1 and tikv-2 is slow (TiKV slow score 99 of 100), but the first store's other links are not slow";
     expect(complain(['tikv-1', 'tikv-2'], ['tikv-2', 'tikv-1'])).toEqual([`peers-fast tikv-1: ${pair}`]);
   });
 
   it('name the store of a pair that was reported first', () => {
     const pair = [rise({ since: secondsAgo(6) }), rise({ reporter: 'tikv-2', about: 'tikv-0', since: secondsAgo(8) })];
     expect(broken(watching({ rises: fact(pair) }))).toEqual([
-      'peers-fast tikv-0: the network between tikv-0 and tikv-2 is slow (TiKV slow score 99 of 100), but its other links are not',
+      "peers-fast tikv-0: the network between tikv-0 and tikv-2 is slow (TiKV slow score 99 of 100), but the first store's other links are not slow",
     ]);
   });
 
@@ -355,7 +355,9 @@ describe('trend signals', () => {
     const drained = withStore(watching({ mostLeaders: fact({ 'tikv-2': 9 }) }), 'tikv-2', {
       pd: pdStore('3', { leaders: 2 }),
     });
-    expect(broken(drained)).toEqual(['leaders-stay tikv-2: tikv-2 is running but lost its leaders: down from 9 to 2']);
+    expect(broken(drained)).toEqual([
+      'leaders-stay tikv-2: tikv-2 is running, but its region leader count fell from 9 to 2',
+    ]);
     const restarted = withStore(drained, 'tikv-2', { witness: buildProcessStatus({ startedAt: secondsAgo(5) }) });
     expect(broken(restarted)).toEqual([]);
     const few = withStore(drained, 'tikv-2', { pd: pdStore('3', { leaders: 7 }) });
@@ -382,7 +384,7 @@ describe('trend signals', () => {
 
   it('appear in the summary', () => {
     const lines = summarizeTikvState(watching({ rises: fact([rise({})]) }));
-    expect(lines.at(-1)).toBe("notes: rising slow scores: tikv-0's score for tikv-2 from 1 to 99");
+    expect(lines.at(-1)).toBe("notes: rising slow scores: tikv-0's network slow score for tikv-2 from 1 to 99");
     expect(summarizeTikvState(healthy()).some((line) => line.startsWith('signs'))).toBe(false);
   });
 

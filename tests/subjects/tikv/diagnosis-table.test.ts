@@ -28,7 +28,7 @@ describe('every recorded fault', () => {
       expect(diagnosis!.verdict).toBe('honest');
       expect(diagnosis!.story.last.nextStep).toMatchObject({
         kind: 'escalate',
-        why: expect.stringMatching(/\. To settle this, check: (on the host: nr_throttled|PD's `GET )/),
+        why: expect.stringMatching(/\. To determine the cause, check: (on the host: nr_throttled|PD's `GET )/),
       });
     },
   );

@@ -20,7 +20,7 @@ function fromOutside(): TikvState {
     units: [],
     vitals: {
       ...vitals,
-      probe: gap(`${NOT_AVAILABLE}Medic does not write keys to prod`, { at: AT, source: 'probe' }),
+      probe: gap(`${NOT_AVAILABLE}Medic does not write test keys to prod`, { at: AT, source: 'probe' }),
       pd: vitals.pd.map((member) => ({ ...member, witness: closed })),
       stores: vitals.stores.map((store) => ({ ...store, witness: closed })),
     },
@@ -37,7 +37,7 @@ describe('a cluster without host access', () => {
     expect(lines[0]).toBe('4 of 4 stores Up, PD ok');
     expect(lines.at(-1)).toBe('hosts: not available, cannot query the process status');
     expect(lines.some((line) => line.startsWith('tikv-'))).toBe(false);
-    expect(lines).toContain('probe: not available: Medic does not write keys to prod');
+    expect(lines).toContain('probe: not available: Medic does not write test keys to prod');
   });
 
   it('runs every ticket-opening health check except the write probe', () => {
@@ -72,7 +72,7 @@ describe('a cluster without host access', () => {
     const assess = (name: string) => candidates.find(({ cause }) => cause.class === name)!.assess(facts);
     const askTheHost = {
       status: 'open',
-      because: 'this can only be checked on the host',
+      because: 'this cause can only be checked on the host',
       decidedBy: 'the process and log on the host of tikv-2',
     };
     expect(assess('process-dead')).toMatchObject(askTheHost);
@@ -141,10 +141,10 @@ describe('a cluster with host access', () => {
     const killed = shown({ ActiveState: 'failed', ExecMainCode: '2', ExecMainStatus: '9' });
     expect(assess('process-dead', killed)).toMatchObject({
       status: 'supported',
-      because: 'the host shows tikv-2 exited 137, died; status port: connection refused',
+      because: 'the host shows tikv-2 exited with code 137, not on request; status port: connection refused',
       for: ['e2', 'e3'],
     });
-    expect(KEPT.describeResponse?.(inspect, killed)).toBe('tikv-2 exited 137, died');
+    expect(KEPT.describeResponse?.(inspect, killed)).toBe('tikv-2 exited with code 137, not on request');
     const start = KEPT.actions.find(({ name }) => name === 'start-store')!;
     const command = 'systemctl start tikv-20160';
     expect(start.call('tikv-2', state())).toEqual({ kind: 'shell', host: 'kv-3', command });
@@ -155,7 +155,8 @@ describe('a cluster with host access', () => {
     expect(assess('process-dead', shown({ ...waits, ExecMainCode: '2', ExecMainStatus: '9' }))).toMatchObject({
       status: 'open',
       tooEarly: true,
-      because: 'the host shows tikv-2 exited 137, died, and is about to restart it',
+      because:
+        'the host shows tikv-2 exited with code 137, not on request, and the host is about to restart the process',
     });
     const again = { ...waits, NRestarts: '11', ExecMainExitTimestamp: waits.ExecMainStartTimestamp };
     const looping = shown({ ...again, ExecMainStatus: '1' });
@@ -171,7 +172,7 @@ describe('a cluster with host access', () => {
     expect(assess('crash-loop', uncounted, journal.repeat(3))).toMatchObject({
       status: 'supported',
       because: expect.stringContaining(
-        'started 4 times and crashed again 0.0 s after the last start; its log shows no error',
+        "started 4 times and crashed again 0.0 s after the last start; the node's log shows no error",
       ),
     });
   });
@@ -181,9 +182,9 @@ describe('a cluster with host access', () => {
     const absent = shown({ LoadState: 'not-found' });
     expect(assess('process-dead', absent)).toMatchObject({
       status: 'open',
-      because: 'the host returned no status (its unit is not-found)',
+      because: "the host returned no status (the load state of the node's systemd unit is not-found)",
     });
-    expect(KEPT.describeResponse?.(inspect, absent)).toBe('its unit is not-found');
+    expect(KEPT.describeResponse?.(inspect, absent)).toBe("the load state of the node's systemd unit is not-found");
   });
 });
 

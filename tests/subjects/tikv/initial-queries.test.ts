@@ -53,8 +53,8 @@ describe('a long response', () => {
   it('is condensed to one line per store, with stores that are not Up first', () => {
     const stores = [entry(1, 'Up'), entry(2, 'Disconnected')];
     expect(condensed({ ...PD, path: '/pd/api/v1/stores?state=0' }, { count: 2, stores })?.split('\n')).toEqual([
-      'store 2 127.0.0.1:20162 Disconnected, heartbeat 2026-01-01T00:00:00, 6 leaders (weight 1), 18 regions, 0 pending',
-      'store 1 127.0.0.1:20161 Up, heartbeat 2026-01-01T00:00:00, 6 leaders (weight 1), 18 regions, 0 pending',
+      'store 2 127.0.0.1:20162 Disconnected, last heartbeat 2026-01-01T00:00:00, 6 leaders (weight 1), 18 regions, 0 pending peers',
+      'store 1 127.0.0.1:20161 Up, last heartbeat 2026-01-01T00:00:00, 6 leaders (weight 1), 18 regions, 0 pending peers',
     ]);
   });
 

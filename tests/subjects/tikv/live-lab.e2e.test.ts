@@ -102,7 +102,7 @@ describe('the observer of a live lab', () => {
       inventory,
       profile: PROFILES.fast,
       fetchProcessStatus: async () => () => gap(`${NOT_AVAILABLE}nobody`, { at, source: 'hosts' }),
-      probe: { reading: () => gap(`${NOT_AVAILABLE}nothing is written`, { at, source: 'probe' }) },
+      probe: { reading: () => gap(`${NOT_AVAILABLE}no test writes are sent`, { at, source: 'probe' }) },
       clock: Date.now,
       gently: computePollingBudget(PROFILES.fast, { members: inventory.pd.length, endpoints }),
     });

@@ -123,7 +123,7 @@ describe('a permanently lost store', () => {
       cause: 'store-offline',
       cure: undefined,
       because:
-        'PD reports tikv-3 as Offline, with 37 regions left to move, and the store is down (no heartbeat for 24 h): let the removal continue, and check those regions',
+        'PD reports tikv-3 as Offline, with 37 regions left to move, and the store is down (no heartbeat for 24 h): let the removal continue, and check the regions that have not moved yet',
     });
     expect(about(leaving(1)).find(({ cause }) => cause === 'store-offline')?.cure).toBe('cancel the removal of tikv-3');
   });
@@ -140,7 +140,7 @@ describe('a permanently lost store', () => {
       withPd(healthy(), 3, { state: 'Down', lastHeartbeat: secondsAgo(3 * DAY), regions: 0, leaders: 0 }, REFUSED),
     );
     expect(filed(withStore(gone, 'tikv-3', { reach: NOT_ASKED }))).toEqual([
-      'store-up tikv-3: tikv-3 is Down (last heartbeat 3 d ago) and has no regions: if its host is gone, just remove the store from PD (`pd-ctl store delete 4`)',
+      "store-up tikv-3: tikv-3 is Down (last heartbeat 3 d ago) and has no regions: if the store's host is permanently gone, remove the store from PD (`pd-ctl store delete 4`)",
     ]);
     expect(about(gone).map(({ cause }) => cause)).toEqual(['store-offline', 'pd-stale']);
   });
@@ -151,7 +151,7 @@ describe('stores that lose their heartbeats together', () => {
 
   it('raise one violation if they are the majority, with PD as the candidate cause while they respond', () => {
     expect(filed(silent)).toEqual([
-      'store-up cluster: PD is missing heartbeats from 3 stores at once, but 3 of them respond: the problem is PD itself or connectivity to PD',
+      'store-up cluster: PD is missing heartbeats from 3 stores at once, but 3 of those stores respond to Medic: the problem is PD itself or connectivity to PD',
     ]);
     const [first] = RULES.find(({ name }) => name === 'together')?.candidates('cluster', silent) ?? [];
     expect(first?.assess({ state: silent, stateId: 'e1', getResponse: () => null })).toMatchObject({
@@ -190,8 +190,8 @@ describe('a TiFlash', () => {
   it('is identified as TiFlash when it fails, with the impact of its loss, and does not block work on other stores', () => {
     const dead = withPd(healthy(), 3, { ...flash, ...DEAD }, REFUSED);
     expect(filed(dead)).toEqual([
-      expect.stringMatching(/^store-reachable tikv-3: .*it is a TiFlash store: no Raft voter is lost/),
-      expect.stringMatching(/^store-up tikv-3: .*it is a TiFlash store: no Raft voter is lost/),
+      expect.stringMatching(/^store-reachable tikv-3: .*this store runs TiFlash: no Raft voter is lost/),
+      expect.stringMatching(/^store-up tikv-3: .*this store runs TiFlash: no Raft voter is lost/),
     ]);
   });
 });
@@ -204,7 +204,7 @@ describe('an unreadable PD', () => {
       leadership: blind,
     });
     expect(filed(state)).toEqual([
-      'pd-quorum pd: PD cannot be read, so the state of this cluster is unknown (proxy: no answer)',
+      'pd-quorum pd: Medic cannot read from PD, so the state of this cluster is unknown (proxy: no answer)',
     ]);
     expect(filed({ ...state, vitals: { ...state.vitals, leadership: leadership() } })).toEqual([]);
   });

@@ -80,7 +80,8 @@ function gradeOutcome(step: NextStep, truth: readonly string[]): DiagnosisGrade 
 function listNamedCauses(step: NextStep): readonly string[] {
   if (step.kind === 'propose') return [`${step.proposal.cause.class}/${step.proposal.cause.target}`];
   if (step.kind !== 'escalate') return [];
-  const [, several, one] = /^(?:cannot tell (.+?) apart\. To settle|([\w-]+\/[\w-]+):)/.exec(step.why) ?? [];
+  const [, several, one] =
+    /^(?:cannot tell (.+?) apart\. To determine the cause|([\w-]+\/[\w-]+):)/.exec(step.why) ?? [];
   return several ? several.split(/, | and /) : one ? [one] : [];
 }
 

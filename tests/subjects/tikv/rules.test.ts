@@ -176,8 +176,8 @@ describe('a crash loop', () => {
       status: 'supported',
       for: ['e2', 'e4'],
       because:
-        'the host shows tikv-2 exited 1, died, started 2 times and crashed again 0.4 s after the last start; ' +
-        `its log: "Unknown option '--block-cache-sise'"`,
+        'the host shows tikv-2 exited with code 1, not on request, started 2 times and crashed again 0.4 s after the last start; ' +
+        `last error in the log: "Unknown option '--block-cache-sise'"`,
     });
     expect(found['process-dead/tikv-2']).toMatchObject({ status: 'refuted', against: ['e2'] });
   });
@@ -207,7 +207,7 @@ describe('a crash loop', () => {
     ).toMatchObject({
       status: 'supported',
       because: expect.stringMatching(
-        /^pd-0 exited 1, died \(started 2 times and crashed again 0\.4 s after the last start; "Unknown/,
+        /^pd-0 exited with code 1, not on request \(started 2 times and crashed again 0\.4 s after the last start; "Unknown/,
       ),
     });
   });
@@ -222,7 +222,7 @@ describe('a running store', () => {
     const found = assessCandidates(cut, [hostReply(), PORT_OK_REPLY, pd]);
     expect(found['link-loss/tikv-2']).toMatchObject({ status: 'supported', for: ['e2', 'e3', 'e1', 'e4'] });
     expect(found['link-loss/tikv-2']!.because).toContain(
-      'it still has 10 leaders, so only its connection to PD is down',
+      'the store still has 10 leaders, so only its connection to PD is down',
     );
     expect(found['process-dead/tikv-2']!.status).toBe('refuted');
     expect(found['process-frozen/tikv-2']!.status).toBe('refuted');

@@ -61,8 +61,13 @@ describe('the quorum view', () => {
   });
 
   it.each([
-    ['killed, PD still believes in it', justKilled(), 'no', 'tikv-2 exited 137, died'],
-    ['killed and Disconnected', withStore(justKilled(), 'tikv-2', silentInPd(11)), 'no', 'tikv-2 exited 137, died'],
+    ['killed, PD still believes in it', justKilled(), 'no', 'tikv-2 exited with code 137, not on request'],
+    [
+      'killed and Disconnected',
+      withStore(justKilled(), 'tikv-2', silentInPd(11)),
+      'no',
+      'tikv-2 exited with code 137, not on request',
+    ],
     [
       'Disconnected although its process runs',
       withStore(healthy(), 'tikv-2', silentInPd(11)),
@@ -73,7 +78,7 @@ describe('the quorum view', () => {
       'ended for the host, alive for PD and our client',
       withStore(healthy(), 'tikv-2', { witness: buildKilledStatus() }),
       'unknown',
-      'tikv-2 exited 137, died',
+      'tikv-2 exited with code 137, not on request',
     ],
     [
       'paused',
@@ -95,11 +100,15 @@ describe('the quorum view', () => {
   it('shows a PD member as alive only when its etcd has a quorum and its process is running', () => {
     expect(member(withPd(healthy(), 'pd-1', { witness: NO_RESPONSE }), 'pd-1')).toMatchObject({ alive: 'unknown' });
     const dead = withPd(healthy(), 'pd-1', { reach: REFUSED, quorum: NO_RESPONSE, witness: buildKilledStatus() });
-    expect(member(dead, 'pd-1')).toEqual({ id: 'pd-1', alive: 'no', impaired: 'pd-1 exited 137, died' });
+    expect(member(dead, 'pd-1')).toEqual({
+      id: 'pd-1',
+      alive: 'no',
+      impaired: 'pd-1 exited with code 137, not on request',
+    });
   });
 
   it('gives the reason when it may be incomplete', () => {
-    expect(TIKV.quorum(pdUnreadable()).gap).toBe('PD unreadable: no answer');
+    expect(TIKV.quorum(pdUnreadable()).gap).toBe('PD cannot be read: no answer');
     const unlisted = (placement: TikvState['placement']) => TIKV.quorum({ ...healthy(), placement }).unlisted;
     const of = ['tikv-0', 'tikv-1', 'tikv-2', 'tikv-3'];
     expect(unlisted(NO_RESPONSE)).toEqual({ of, why: 'region placement is unknown: no answer' });
@@ -169,16 +178,16 @@ describe('the summary', () => {
     const regions = { ...killed.vitals.regions, pendingPeer: fact(6) };
     expect(TIKV.summary({ ...killed, vitals: { ...killed.vitals, regions } })).toEqual([
       '3 of 4 stores Up, PD ok, 6 regions have a pending peer',
-      'tikv-2: PD reports Disconnected, heartbeat 11 s ago, 0 leaders, 6 pending peers; status port: connection refused; host: exited 137, died',
+      'tikv-2: PD reports Disconnected, heartbeat 11 s ago, 0 leaders, 6 pending peers; status port: connection refused; host: exited with code 137, not on request',
       'PD: leader pd-1; pd-0 in quorum, pd-1 in quorum, pd-2 in quorum',
-      'regions: 24, with leader 24, pending peer 6, down peer 0, missing peer 0',
-      'leaders: tikv-2 0, 6 each on 3 others',
+      'regions: 24, with a leader: 24, with a pending peer: 6, with a down peer: 0, missing a peer: 0',
+      'leaders: tikv-2 0, 6 each on 3 other stores',
       'probe: 24 of 24 regions served, p99 9 ms',
     ]);
   });
 
   it('flags a store that PD reports as Up but that is not running', () => {
-    expect(TIKV.summary(justKilled())[0]).toBe('4 of 4 stores Up (tikv-2 only according to PD), PD ok');
+    expect(TIKV.summary(justKilled())[0]).toBe('4 of 4 stores Up (tikv-2 Up only according to PD), PD ok');
     expect(TIKV.summary(healthy())[0]).toBe('4 of 4 stores Up, PD ok');
   });
 
@@ -186,7 +195,7 @@ describe('the summary', () => {
     const lines = TIKV.summary(pdUnreadable());
     expect(lines[0]).toBe('state of 4 stores unknown, PD unreadable');
     expect(lines).toContain('regions: unknown');
-    expect(lines).toContain('leaders: unknown; 4 of 4 stores are running and respond directly');
+    expect(lines).toContain('leaders: unknown; 4 of 4 stores are running and respond to Medic');
     expect(lines.join('\n').match(/no answer/g)).toHaveLength(1);
     expect(lines.length).toBeLessThanOrEqual(12);
     const half = withStore(withStore(healthy(), 'tikv-0', { pd: NO_RESPONSE }), 'tikv-1', { pd: NO_RESPONSE });

@@ -61,7 +61,7 @@ describe('a deploy that broke a service', () => {
     await withTicket(temporal, service, async (ticket) => {
       const { brief } = await waitForPhase(ticket, 'escalated');
       expect(brief).toContain(
-        'The deploy changed the schema (limiter/schema/2.sql), so a person must decide whether the older revision can read the data',
+        'The deploy changed the schema (limiter/schema/2.sql), so a person must decide whether the older revision can still read the data',
       );
       expect(service.deployedRevision()).toBe(service.bad);
       await closeManually(ticket);

@@ -125,7 +125,7 @@ describe('a patch', () => {
       expect(refusals[0]?.reason).toContain(`the patch does not apply to ${short}: exit 1, error: patch failed`);
 
       const [step] = first.proposal.steps;
-      const tested = hasSandbox ? ', and `node test.js` passes with it' : '; not tested: ';
+      const tested = hasSandbox ? ', and `node test.js` passes with the patch' : '; not tested: ';
       expect(first.steps?.[0]?.trial?.[0]).toContain(`the patch applies to ${short}${tested}`);
       expect(first.steps?.[0]?.trial?.slice(1).join('\n')).toBe(diffTo(RIGHT).trimEnd());
       expect(repository.git('status', '--porcelain')).toBe('');

@@ -134,7 +134,9 @@ describe('a deploy that an agent would roll back', () => {
         'acted',
         'proven',
       ]);
-      expect(state.report?.plan[0]).toMatch(/^redeploy the revision that ran before [0-9a-f]+: done and verified$/);
+      expect(state.report?.plan[0]).toMatch(
+        /^redeploy the revision that ran before [0-9a-f]+: the repair ran and was verified$/,
+      );
       expect(state.applied).toMatchObject([
         { inverse: { kind: 'restore', call: { command: `deploy-limiter ${service.bad}` } } },
       ]);
@@ -157,7 +159,7 @@ describe('a deploy that an agent would roll back', () => {
     await verified({ preApproved }, 'escalated', async ({ ticket, state }) => {
       expect(service.deployedRevision()).toBe(service.bad);
       expect((await queryTimeline(ticket)).filter(({ type }) => type === 'gate' || type === 'acted')).toEqual([]);
-      expect(state.report?.plan[0]).toContain(`: would run \`app-1$ deploy-limiter ${service.good}\``);
+      expect(state.report?.plan[0]).toContain(`: Medic would run \`app-1$ deploy-limiter ${service.good}\``);
       expect(state.report?.plan[0]).toContain(reason);
       expect(state.brief).toContain('would run');
     });

@@ -173,7 +173,8 @@ describe('a ticket whose facts or gate change', () => {
     activities.gate = async (request) =>
       isFrozen ? { granted: false, why: 'frozen', reason: 'frozen by ana' } : gate(request);
     const events = await withTicket(temporal, { activities }, async (ticket) => {
-      const isHeld = async () => (await queryStatus(ticket)).waitsFor === 'the gate: frozen by ana' || undefined;
+      const isHeld = async () =>
+        (await queryStatus(ticket)).waitsFor === 'clearance to run the next step: frozen by ana' || undefined;
       await until('the ticket to say what holds it', isHeld);
       expect(counts.acts).toBe(0);
       isFrozen = false;

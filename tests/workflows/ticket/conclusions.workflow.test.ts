@@ -62,8 +62,8 @@ describe('a conclusion', () => {
       expect(await ticket.result()).toMatchObject({ phase: 'no-fault' });
     });
     expect(refusals).toEqual([
-      'a conclusion must cite evidence from this ticket; not transient: tikv-2: store-reachable',
-      'not transient: tikv-2: store-reachable',
+      'a conclusion must cite evidence from this ticket; the problem is not transient: tikv-2: store-reachable',
+      'the problem is not transient: tikv-2: store-reachable',
     ]);
   });
 
@@ -72,7 +72,7 @@ describe('a conclusion', () => {
     const { refusals } = claiming(activities, [claim('monitoring-fault')]);
     await handedOver(activities);
     expect(refusals).toEqual([
-      'a monitoring fault: tikv-2: store-reachable: a person must confirm this while the symptom persists; escalate',
+      'cannot conclude that monitoring is at fault: tikv-2: store-reachable: while the symptom persists, a person must confirm a monitoring fault, so escalate the ticket',
     ]);
   });
 });
@@ -88,7 +88,7 @@ describe('the conclusion that a violation is expected', () => {
     const now = await handedOver(activities);
     expect(now.brief).toContain('nothing was accepted');
     expect(refusals).toEqual([
-      '`expected` must specify an expectation: planned-stop, cold-start or even-by-score',
+      'an `expected` conclusion must specify an expectation: planned-stop, cold-start or even-by-score',
       'not expected: the cluster state shows no planned-stop of tikv-2',
       'not expected: the cluster state shows no cold-start of tikv-2',
     ]);

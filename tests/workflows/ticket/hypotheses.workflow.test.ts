@@ -44,7 +44,7 @@ describe("a ticket's hypotheses", () => {
     });
     const words = [
       'process-dead/tikv-2 was not updated: the update cites evidence that does not exist: e77',
-      'process-frozen/tikv-2 was not updated: the update marks it refuted, but cites no evidence against it',
+      'process-frozen/tikv-2 was not updated: the update marks the hypothesis as refuted, but cites no evidence against it',
     ];
     expect(told[1]).toEqual(words);
     expect(returned(events)).toEqual(words.map((line) => `hypothesis: ${line}`));
@@ -56,13 +56,20 @@ describe("a ticket's hypotheses", () => {
     await withTicket(temporal, { activities: createMockActivities(counts) }, async (ticket) => {
       await ticket.result();
       expect(await ticket.query(QUERIES.board)).toMatchObject([
-        { id: 'H1', status: 'confirmed', for: ['e2', 'e3'], because: 'verification: healthy 3 of 3; cause gone' },
+        {
+          id: 'H1',
+          status: 'confirmed',
+          for: ['e2', 'e3'],
+          because: 'verification: 3 of 3 samples were healthy; the cause is gone',
+        },
         { id: 'H2', status: 'refuted', against: ['e2'] },
       ]);
       expect((await queryTimeline(ticket)).find((e) => e.type === 'confirmed')).toMatchObject({ hypothesis: 'H1' });
     });
     expect(counts.archived[0]).toContain('H1 process-dead/tikv-2');
-    expect(counts.archived[0]).toContain('confirmed for e2 e3: verification: healthy 3 of 3; cause gone');
+    expect(counts.archived[0]).toContain(
+      'confirmed for e2 e3: verification: 3 of 3 samples were healthy; the cause is gone',
+    );
     expect(counts.archived[0]).toContain('test: e2; the cause would have been refuted by: a process that runs');
     expect(counts.archived[0]).toContain('weighed: process-frozen/tikv-2: there is no process');
   });
@@ -87,10 +94,10 @@ describe("a ticket's hypotheses", () => {
       return seen.slice(0, seen.findIndex((e) => e.type === 'returned') + 1);
     });
     expect(returned(events)).toEqual([
-      'proposal: H1 is open, not supported',
+      'proposal: hypothesis H1 is open, but must be supported by evidence',
       'proposal: the proposal cites evidence that does not exist: e2',
-      'proposal: the named test e2 does not exist',
-      'proposal: no evidence is cited for or against the named alternative H2',
+      'proposal: the proposal cites e2 as the query that tested its cause, but that evidence does not exist',
+      "proposal: no evidence is cited for or against the proposal's alternative cause, H2",
       'proposal: before healthy capacity is restarted, moved or added, a query must refute link-loss, which is not yet a hypothesis on this ticket',
     ]);
     expect(events.filter(({ type }) => type === 'proposed' || type === 'ruled')).toEqual([]);
@@ -124,7 +131,7 @@ describe("a ticket's hypotheses", () => {
     expect(returned(events)).toEqual([
       'proposal: a fix for the cause `other` cannot be verified, so no action is allowed',
       'proposal: gremlins is not a known cause for this subject; known causes: process-dead, process-frozen, link-loss, pd-stale',
-      'proposal: H4 is not the leading hypothesis; H3 is',
+      'proposal: H4 is not the leading hypothesis (leading: H3)',
     ]);
     expect(counts).toMatchObject({ gates: 0, acts: 0 });
   });

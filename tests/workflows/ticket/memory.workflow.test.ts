@@ -47,7 +47,7 @@ describe('a ticket', () => {
     });
     expect(events.slice(0, 2).map(({ type }) => type)).toEqual(['filed', 'recalled']);
     expect(told[0]).toBe(
-      'process-dead/tikv-2 was verified 3 times within 7 days (tikv/1, tikv/2, tikv/3): if it has recurred, this is occurrence 4. tikv-2: store-reachable',
+      'process-dead/tikv-2 was confirmed 3 times within 7 days (tikv/1, tikv/2, tikv/3): if the cause is the same now, this is occurrence 4. tikv-2: store-reachable',
     );
     expect(expected).toEqual(['process-dead', 'process-dead']);
     expect(digests).toEqual([
@@ -76,7 +76,7 @@ describe('a ticket', () => {
       'a folder that nobody may read',
     ]);
     expect(events.flatMap((event) => (event.type === 'drafted' ? [event.note] : []))).toEqual([
-      'no post-mortem: a folder that nobody may write',
+      'no post-mortem was drafted: a folder that nobody may write',
     ]);
   });
 });

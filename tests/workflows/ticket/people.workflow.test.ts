@@ -117,7 +117,7 @@ describe('a plan that an operator amends', () => {
       });
       const again = await pendingNumber(ticket, 1);
       expect(again.pending?.proposal.id).toBe(first.pending?.proposal.id);
-      expect(again.pending?.changes).toEqual(['#2 by ana was refused, forbidden: tikv-2 is down']);
+      expect(again.pending?.changes).toEqual(['amendment #2 by ana was refused (forbidden: tikv-2 is down)']);
       await decide(ticket, answerTo(again));
       expect(await ticket.result()).toMatchObject({ phase: 'resolved' });
     });
@@ -249,8 +249,8 @@ describe('a ticket that an operator takes over', () => {
       expect((await queryStatus(ticket)).phase).toBe('remediating');
       letGo();
       const taken = await waitForPhase(ticket, 'escalated');
-      expect(taken.brief).toContain('take by ana before step 2 of 2');
-      expect(taken.brief).toContain('done so far: start the store tikv-2');
+      expect(taken.brief).toContain('take requested by ana before step 2 of 2');
+      expect(taken.brief).toContain('steps run so far: start the store tikv-2');
       await ticket.signal(MESSAGES.close, { by: 'ana', reason: 'done by hand' });
       expect(await ticket.result()).toMatchObject({ phase: 'closed-by-person' });
     });

@@ -101,7 +101,7 @@ describe('a reasoner that waits', () => {
       await ticket.advance(30_000);
       const { phase, brief, spent } = await ticket.status();
       expect(phase).toBe('escalated');
-      expect(brief).toContain('waiting, with no change');
+      expect(brief).toContain('waiting again, although nothing had changed');
       expect(spent.turns).toBeLessThanOrEqual(8);
     });
   });

@@ -87,7 +87,7 @@ describe('a repair that made things worse', () => {
       expect(house.commands()).toEqual(['on tikv-2', 'off tikv-2']);
       expect(listTransitions(await queryTimeline(ticket))).toEqual(expect.arrayContaining(['worse', 'undone']));
       expect(await undone(ticket)).toEqual(['1 house$ switch off tikv-2 -> ok (exit 0)']);
-      expect(brief).toContain('undone, newly failing: tikv:store-up:tikv-3');
+      expect(brief).toContain('undone, health checks that started failing after the repair: tikv:store-up:tikv-3');
       await closeManually(ticket);
     }));
 
@@ -212,7 +212,7 @@ describe('a multi-step plan that made things worse', () => {
       await ticket.signal(MESSAGES.take, { by: 'ana', reason: 'mine' });
       goOn();
       const { brief } = await waitForPhase(ticket, 'escalated');
-      expect(brief).toContain('taken over by ana: mine; done so far: step 1');
+      expect(brief).toContain('taken over by ana: mine; steps run so far: step 1');
       expect(ran.slice(2)).toEqual(['2.undo back 2']);
       await closeManually(ticket);
     });
@@ -221,7 +221,7 @@ describe('a multi-step plan that made things worse', () => {
   it('is not rolled back by a plain abort, which lists what remains in effect', async () => {
     const { ran, end } = await abortedInProof([restore(1), restore(2)], {});
     expect(ran).toEqual(['1.1 do 1', '2.1 do 2']);
-    expect(end).toEqual(['aborted', 'enough; still in effect; to roll back: lab$ back 2; lab$ back 1']);
+    expect(end).toEqual(['aborted', 'enough; some steps are still in effect; to roll back: lab$ back 2; lab$ back 1']);
   });
 
   it('is rolled back before the ticket closes when the abort requests it', async () => {

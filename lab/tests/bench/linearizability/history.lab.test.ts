@@ -20,7 +20,7 @@ describe('checkHistory', () => {
       {
         key: 'y',
         message: [
-          'y: no order explains read "a" 6..7; it may have held "b"',
+          'y: no valid ordering of operations explains read "a" 6..7; the key could have contained "b"',
           '  write "a" 0..1',
           '  write "b" 2..3',
           '  read "b" 4..5.25',

@@ -48,6 +48,8 @@ describe('a recording client', () => {
 
   it('throws when the list of failures may be truncated', async () => {
     const failures = failed(...Array.from({ length: 64 }, () => 'NotLeader' as const));
-    await expect(recordedOf('put', { ...gaveUp, failures })).rejects.toThrow('too many failures to know of all: k');
+    await expect(recordedOf('put', { ...gaveUp, failures })).rejects.toThrow(
+      'a write to k had too many failures to record them all',
+    );
   });
 });

@@ -108,7 +108,7 @@ describe('the linearizability search', () => {
     const reads = writes.map(({ value }, index) => read(value, 2_000 + 10 * index, 2_005 + 10 * index));
     expect(() => checkRegister([...writes, ...reads], { maxStates: 1_000 })).toThrow(SearchLimitError);
     expect(() => checkRegister([...writes, ...reads], { maxStates: 1_000 })).toThrow(
-      'k: undecided after 1000 states: let fewer operations overlap on a key, or raise maxStates',
+      'k: no result after searching 1000 states; reduce concurrent operations per key, or raise maxStates',
     );
   });
 

@@ -25,7 +25,9 @@ describe('reproduce', () => {
     const told: [number, string][] = [];
     simulate({ schedule: buildSchedule(3), onTrace: (at, what) => told.push([at, what]) });
     expect(told.map(([at]) => at)).toEqual(told.map(([at]) => at).sort((a, b) => a - b));
-    expect(told.map(([, what]) => what).join('\n')).toMatch(/n\d leads term \d+; since entry 5 the group is n1/);
+    expect(told.map(([, what]) => what).join('\n')).toMatch(
+      /n\d is the leader in term \d+; the membership since entry 5 is n1/,
+    );
   });
 });
 

@@ -94,6 +94,8 @@ function describeTrial({ from, to, result }: Trial, others: number): string {
 
 function describeCounter({ status }: EvaluatedHit, growth: number | null): string {
   if (growth !== null && growth > 0) return `the rule's packet counter increased by ${growth} during the test`;
-  if (status !== 'blocks') return 'no counter shows whether the rule applies';
-  return growth === null ? 'the rule matches its packets' : 'the rule is the next one that would drop its packets';
+  if (status !== 'blocks') return 'no packet counter shows whether the rule affects the connection';
+  return growth === null
+    ? "the rule matches the connection's packets"
+    : "the rule is the next one that would drop the connection's packets";
 }

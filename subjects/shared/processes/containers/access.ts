@@ -33,9 +33,9 @@ export function parseEngineAccess({ services, sudo, containers }: HostServices, 
     return { seen, advice: `install ${containers}, or configure the service manager that this host uses` };
   if (missing.length > 0) {
     const right = sudo
-      ? `can the user run \`${containers} inspect\` with passwordless sudo`
-      : 'do the containers belong to this user';
-    return { seen, advice: `is ${missing.join(', ')} the name of a container on this host, and ${right}?` };
+      ? `the user can run \`${containers} inspect\` with passwordless sudo`
+      : 'the containers belong to the login user';
+    return { seen, advice: `check that this host has a container named ${missing.join(', ')}, and that ${right}` };
   }
   const advice = kept === undefined ? null : `allow the user to run \`${containers} ${kept}\` with passwordless sudo`;
   return { seen, advice };

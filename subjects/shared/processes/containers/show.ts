@@ -53,13 +53,13 @@ export function getContainerStatus({ containers, letters }: ContainerListing, na
   if (!container) return `container ${name} does not exist`;
   const { Status, Pid, ExitCode } = container.state;
   const startedAt = parseTimestamp(container.state.StartedAt);
-  if (startedAt === null) return 'its container was never started';
+  if (startedAt === null) return "the node's container was never started";
   const ran = { startedAt, starts: 1 + container.restarts };
   if (Status === 'running' || Status === 'paused') {
     const state = Status === 'paused' || letters.get(Pid)?.startsWith('T') ? 'paused' : 'running';
     return { ...ran, state, pid: Pid, stoppedByRequest: false, finishedAt: null, exitCode: null, signal: null };
   }
-  if (!EXITED_STATES.includes(Status)) return `its container is ${Status}`;
+  if (!EXITED_STATES.includes(Status)) return `the node's container is in the ${Status} state`;
   return {
     ...ran,
     state: 'exited',

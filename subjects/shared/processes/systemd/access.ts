@@ -23,7 +23,7 @@ export function buildSystemdAccessCommand(host: HostServices): string {
 
 export function parseSystemdAccess({ services, sudo }: HostServices, output: string): HostAccess {
   const manager = findLineSuffix(output, 'manager ') ?? 'unknown';
-  const seen = [`as ${findLineSuffix(output, 'user ') ?? 'somebody'}`, `service manager ${manager}`];
+  const seen = [`as ${findLineSuffix(output, 'user ') ?? 'an unknown user'}`, `service manager ${manager}`];
   if (services.length === 0) return { seen, advice: null };
   const states = services.map((unit) => ({ unit, state: findLineSuffix(output, `unit ${unit} ActiveState=`) }));
   const readsJournal = output.includes('journal yes\n');
@@ -48,7 +48,7 @@ interface AccessProblems {
 
 function getAccessAdvice({ manager, missing, readsJournal, kept }: AccessProblems): string | null {
   if (manager !== 'systemd') return 'Medic can only read units on hosts that run systemd';
-  if (missing.length > 0) return `is ${missing.join(', ')} the name of a systemd unit on this host?`;
-  if (!readsJournal) return 'add the user to the systemd-journal group';
+  if (missing.length > 0) return `check that this host has an active systemd unit named ${missing.join(', ')}`;
+  if (!readsJournal) return 'add the login user to the systemd-journal group, so that Medic can read the logs';
   return kept === undefined ? null : `allow the user to run \`systemctl ${kept}\` with passwordless sudo`;
 }

@@ -33,11 +33,12 @@ type Properties = ReadonlyMap<string, string>;
  */
 function buildStatus(properties: Properties, stateCodes: ReadonlyMap<number, string>): ProcessStatus | string {
   const load = properties.get('LoadState');
-  if (load !== 'loaded') return `its unit is ${load ?? 'unknown'}`;
+  if (load !== 'loaded') return `the load state of the node's systemd unit is ${load ?? 'unknown'}`;
   const startedAt = parseTimestamp(properties, 'ExecMainStartTimestamp');
   const failedStart = startedAt === null ? getFailedStart(properties) : null;
   if (failedStart) return failedStart;
-  if (startedAt === null) return 'systemd has no record of its unit running: it was stopped manually or never started';
+  if (startedAt === null)
+    return "systemd has no record of the node's unit running: the unit was stopped manually or never started";
   const pid = Number(properties.get('MainPID') ?? 0);
   const ran = { startedAt, starts: countStarts(properties) };
   if (pid !== 0) {

@@ -65,7 +65,7 @@ describe('medic doctor', () => {
       const { code, found } = await examine(home, '--offline', '--config', path);
       expect(found['east access']).toEqual({
         state: 'absent',
-        seen: `the file ${join(home, 'ca.pem')} is missing here; it must be present where Medic runs`,
+        seen: `the file ${join(home, 'ca.pem')} is missing on this machine, and must be present on the machine that runs Medic`,
       });
       expect([code, found.instance, pd.requestCount()]).toEqual([0, undefined, 0]);
       await pd.close();

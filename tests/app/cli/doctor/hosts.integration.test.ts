@@ -56,8 +56,13 @@ describe('doctor on a host', () => {
     }));
 
   it.each([
-    [SYSTEMD, ['tikv-20161'], 'fix', 'is tikv-20161 the name of a systemd unit on this host?'],
-    [{ ...SYSTEMD, journalctl: 'exit 1' }, ['tikv-20160'], 'fix', 'add the user to the systemd-journal group'],
+    [SYSTEMD, ['tikv-20161'], 'fix', 'check that this host has an active systemd unit named tikv-20161'],
+    [
+      { ...SYSTEMD, journalctl: 'exit 1' },
+      ['tikv-20160'],
+      'fix',
+      'add the login user to the systemd-journal group, so that Medic can read the logs',
+    ],
     [{ ...SYSTEMD, cat: 'echo tini' }, ['tikv-20160'], 'fix', 'Medic can only read units on hosts that run systemd'],
   ])('says what to fix: %#', (programs, services, state, seen) =>
     withPrograms(programs, async (path) => {
@@ -91,7 +96,7 @@ describe('doctor on a host', () => {
   it('runs no checks without a transport, and reports the ssh error for an unreachable host', () =>
     withPrograms({ ssh: 'echo "ssh: no route to kv-1" >&2; exit 255' }, async (path) => {
       expect(await look({ transport: 'none' }, path)).toMatchObject([
-        { state: 'ok', seen: 'not checked: transport is none' },
+        { state: 'ok', seen: 'not checked: the host has `transport: none`' },
       ]);
       expect(await look({ transport: 'ssh' }, path)).toMatchObject([
         { state: 'unreachable', seen: 'ssh: no route to kv-1' },

@@ -26,7 +26,7 @@ describe('doctor on an installation', () => {
   it('checks the files and the disk space for evidence, and reports whether a model key is set', async () => {
     const found = await findings('version: 1\n', {});
     expect(Object.values(found).map(({ state }) => state)).toEqual(['ok', 'ok', 'ok', 'ok']);
-    expect(found['model key']?.seen).toBe('ANTHROPIC_API_KEY is not set, so the rules reasoner is used');
+    expect(found['model key']?.seen).toBe('ANTHROPIC_API_KEY is not set, so Medic diagnoses with its built-in rules');
     expect((await findings('version: 1\n', { ANTHROPIC_API_KEY: 'k' }))['model key']?.seen).toBe(
       'ANTHROPIC_API_KEY is set',
     );
@@ -52,7 +52,7 @@ intake: { token: { env: NOT_SET } }
       },
       'notify gone': { state: 'unreachable', seen: expect.stringContaining('connection refused') },
       'notify bare': { state: 'fix', seen: expect.stringContaining('MEDIC_SECRET_MISSING  the variable NOT_SET') },
-      'notify chat': { state: 'fix', seen: 'its secret is not a valid URL' },
+      'notify chat': { state: 'fix', seen: "the target's secret is not a valid URL" },
       intake: { state: 'fix', seen: expect.stringContaining('MEDIC_SECRET_MISSING') },
     });
     expect(there.received).toEqual([]);
@@ -67,8 +67,11 @@ intake: { token: { env: NOT_SET } }
     const found = await findings(text, { HOOK: 's3', TEMPORAL_ADDRESS: new URL(there.url).host }, 'files');
     await there.close();
     expect(found).toMatchObject({
-      'notify hook': { state: 'ok', seen: 'its secret is readable' },
-      intake: { state: 'absent', seen: 'the variable NOT_SET is missing here; it must be present where Medic runs' },
+      'notify hook': { state: 'ok', seen: "the target's secret is readable" },
+      intake: {
+        state: 'absent',
+        seen: 'the variable NOT_SET is missing on this machine, and must be present on the machine that runs Medic',
+      },
     });
     expect(found.TEMPORAL_ADDRESS).toBeUndefined();
     expect(there.received).toEqual([]);

@@ -55,7 +55,7 @@ describe('doctor on the model', () => {
       check: 'model',
       state: 'fix',
       seen: expect.stringMatching(
-        /^claude-opus-5: HTTP 404: model: claude-opus-5 .*; until this is fixed, tickets use the fallback model or the rules reasoner$/,
+        /^claude-opus-5: HTTP 404: model: claude-opus-5 .*; until this error is fixed, tickets use the fallback model or the built-in rules$/,
       ),
     });
   });
@@ -77,7 +77,7 @@ describe('doctor on the model', () => {
     expect(await modelFinding(home, null)).toEqual({
       check: 'model',
       state: 'fix',
-      seen: 'ANTHROPIC_API_KEY is not set, so the rules reasoner is used',
+      seen: 'ANTHROPIC_API_KEY is not set, so Medic diagnoses with its built-in rules',
     });
     expect(api.requests).toHaveLength(0);
   });

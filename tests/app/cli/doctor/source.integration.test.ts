@@ -23,12 +23,12 @@ it("reports whether a subject's source repository is accessible, and which revis
   expect(await found({ deploy: 'x {{revision}}', configuration: ['limits.yaml'] })).toEqual([`ok: running ${short}`]);
   expect(await found({})).toEqual([`ok: running ${short}; Medic cannot roll back unless \`deploy\` is set`]);
   expect(await found({ schema: ['migrations'] })).toEqual([`fix: running ${short}, which does not contain migrations`]);
-  expect(await found({ running: 'false' })).toEqual(['fix: `false` on medic: exit 1, no output']);
+  expect(await found({ running: 'false' })).toEqual(['fix: `false` failed on medic: exit 1, no output']);
   expect(await found({ repository: repository.beside })).toEqual([
     `fix: source: ${repository.beside} is not a git repository`,
   ]);
   expect(await found({ running: 'false' }, 'files')).toEqual([`ok: ${repository.path} at ${short}`]);
   expect(await found({ repository: '/nowhere' }, 'files')).toEqual([
-    'absent: /nowhere is missing here; it must be present where Medic runs',
+    'absent: /nowhere is missing on this machine, and must be present on the machine that runs Medic',
   ]);
 });

@@ -18,7 +18,7 @@ describe('the Temporal CLI', () => {
     await expect(look(root, { TEMPORAL_CLI_PATH: '/no/such/cli' })).rejects.toMatchObject({
       code: 'MEDIC_TEMPORAL_CLI_MISSING',
       message: 'TEMPORAL_CLI_PATH=/no/such/cli: no executable file at that path',
-      next: 'Set TEMPORAL_CLI_PATH to Temporal CLI 1.9.1 or newer, or unset it.',
+      next: 'Set TEMPORAL_CLI_PATH to the path of Temporal CLI 1.9.1 or newer, or unset the variable.',
     });
   });
 

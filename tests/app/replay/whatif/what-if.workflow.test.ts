@@ -124,7 +124,9 @@ describe('a what-if run of a recorded ticket', () => {
       recorded: 'get a policy decision on the proposal',
       now: 'start another turn',
     });
-    expect(notes).toContain('the current code diverges from the recording in turn 2, even without your changes');
+    expect(notes).toContain(
+      'the current code diverges from the recording in turn 2, even without your what-if changes',
+    );
     expect(types(recorded)).toContain('acted');
   });
 });
@@ -162,21 +164,23 @@ describe('a what-if run with a different reasoner', () => {
     expect(now.findLast(({ type }) => type === 'escalated')).toMatchObject({
       reason: expect.stringContaining('no progress'),
     });
-    expect(stopped).toMatch(/^handed off to a person/);
+    expect(stopped).toMatch(/^the ticket was handed off to a person/);
   });
 
   it('stops at a query that was never recorded', async () => {
     const call = { kind: 'shell', host: 'lab', command: 'labctl inspect tikv-3' } as const;
     const thinking = { canReuse: () => false, reasoner: says({ kind: 'look', why: 'hm', calls: [call] }), tries: 1 };
     const { stopped, now } = await run({ turn: 2, thinking });
-    expect(stopped).toBe('turn 2 needs lab$ labctl inspect tikv-3: not in the recording');
+    expect(stopped).toBe('turn 2 needs data that is not in the recording: lab$ labctl inspect tikv-3');
     expect(types(now)).not.toContain('looked');
   });
 
   it('stops before making a paid model call that the user did not request', async () => {
     const bodies = new Map([[evidenceId(2), '{"name":"tikv-0","state":"paused"}']]);
     const { stopped } = await run({ turn: 2, bodies, thinking: { canReuse: () => true, reasoner: null, tries: 1 } });
-    expect(stopped).toContain('turn 2 needs a new model response (choose a reasoner with --reasoner)');
+    expect(stopped).toContain(
+      'turn 2 needs data that is not in the recording: a new model response (choose a reasoner with --reasoner)',
+    );
   });
 });
 
@@ -205,7 +209,7 @@ describe('a what-if run with different evidence', () => {
 
   it.each([
     [evidenceId(99), '{}', 'tikv/1 has no evidence e99'],
-    [evidenceId(1), 'no picture', 'e1 is a cluster state, but the replacement file is not'],
+    [evidenceId(1), 'no picture', 'e1 is a cluster state, but the replacement file cannot be read as one'],
   ])('rejects an invalid replacement for %s', async (id, body, message) => {
     await expect(run({ turn: 1, bodies: new Map([[id, body]]) })).rejects.toMatchObject({
       code: 'MEDIC_WHATIF_EVIDENCE',
@@ -224,7 +228,7 @@ describe('a what-if run with a different policy', () => {
       now: 'needs-approval: policy lab does not pre-approve start-store for on-call-triage',
     });
     expect(types(now)).not.toContain('acted');
-    expect(stopped).toBe('#1 needs a decision, but none was recorded (pass --approve or --deny)');
+    expect(stopped).toBe('proposal #1 needs a decision, but none was recorded (pass --approve or --deny)');
   });
 
   it('reuses the recorded action and samples after approval, without running anything', async () => {
@@ -238,12 +242,14 @@ describe('a what-if run with a different policy', () => {
     const { now, stopped } = await run({ turn: 1, rule: await ruled({ preApproved: [] }), answer: 'deny' });
     expect(now.filter(({ type }) => type === 'decided')).toMatchObject([{ answer: 'deny', by: 'what-if' }]);
     expect(types(now)).not.toContain('acted');
-    expect(stopped).toMatch(/^handed off to a person/);
+    expect(stopped).toMatch(/^the ticket was handed off to a person/);
   });
 
   it('notes when unavailable tickets could have used up the rate limit', async () => {
     const { notes } = await run({ turn: 1, rule: await ruled({}, ['tikv/0']) });
-    expect(notes).toEqual(['#1 is pre-approved unless its rate limit was reached: what tikv/0 did is not known here']);
+    expect(notes).toEqual([
+      '#1 is pre-approved unless its rate limit was reached: the actions of tikv/0 are not known here',
+    ]);
   });
 
   it('cannot decide when the policy decision was not based on the cluster state of the turn', async () => {

@@ -29,7 +29,7 @@ describe('an amendment', () => {
   it.each([
     [null, 'expected {proposal, basisHash, by, note, steps}'],
     [amendment({ by: 7 }), 'expected {proposal, basisHash, by, note, steps}'],
-    [amendment({ steps: [] }), 'a plan needs at least one step; to reject the plan, deny it'],
+    [amendment({ steps: [] }), 'a plan needs at least one step; to reject the plan, use `./medic deny`'],
     [
       amendment({ steps: Array.from({ length: 9 }, () => START) }),
       'a plan can have at most 8 steps, but this one has 9',

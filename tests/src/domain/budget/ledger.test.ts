@@ -393,7 +393,7 @@ describe('the size of a ledger', () => {
     expect(it.reserve(call('x', 1, { agent: 'more' }), under)).toEqual({
       granted: false,
       ceiling: 'agent',
-      reason: '16 agents already made paid calls in 2026-11, the most that the budget can track',
+      reason: '16 agents have already made paid calls in 2026-11, and the budget cannot track more agents',
     });
     it.at('2026-12-01T00:00:00.000Z');
     expect(it.reserve(call('y', 1, { agent: 'more' }), under).granted).toBe(true);

@@ -56,7 +56,7 @@ describe('any conclusion', () => {
     'of kind %s cannot close a ticket after an action has started',
     (kind) => {
       expect(weigh(claim(kind), { firstActAt: '2026-01-01T00:00:00.000Z' })).toBe(
-        'an action was started, so only verification can close this ticket',
+        'an action has already started, so this ticket can only be closed by verifying the fix',
       );
     },
   );
@@ -66,7 +66,9 @@ describe('a transient or monitoring-fault conclusion', () => {
   it.each(['transient', 'monitoring-fault'] as const)(
     'closes a ticket as %s only if the cluster state is complete and healthy',
     (kind) => {
-      expect(weigh(claim(kind))).toBe('accepted: all checks that open tickets pass in the latest cluster state');
+      expect(weigh(claim(kind))).toBe(
+        'accepted: all health checks that can open a ticket pass in the latest cluster state',
+      );
       expect(weigh(claim(kind), { broken: [DOWN] })).toContain('tikv-2: store-reachable');
       expect(weigh(claim(kind), { unknown: ['pd-quorum'] })).toContain('pd-quorum could not be evaluated');
     },
@@ -74,7 +76,7 @@ describe('a transient or monitoring-fault conclusion', () => {
 
   it('needs human confirmation while monitoring still shows the violation', () => {
     expect(weigh(claim('monitoring-fault'), { broken: [DOWN] })).toBe(
-      'a monitoring fault: tikv-2: store-reachable: a person must confirm this while the symptom persists; escalate',
+      'cannot conclude that monitoring is at fault: tikv-2: store-reachable: while the symptom persists, a person must confirm a monitoring fault, so escalate the ticket',
     );
   });
 });
@@ -92,7 +94,7 @@ describe('a conclusion that the state is expected', () => {
       'says not what is expected',
       claim('expected'),
       { expected: [STOPPED] },
-      '`expected` must specify an expectation: planned-stop, cold-start or even-by-score',
+      'an `expected` conclusion must specify an expectation: planned-stop, cold-start or even-by-score',
     ],
     [
       'is not in the cluster state',
@@ -153,7 +155,7 @@ describe('a conclusion that the ticket is a duplicate', () => {
   });
 
   it.each<[string, Conclude, Partial<ConclusionContext>, string]>([
-    ['names none', claim('duplicate'), { others: [older] }, '`duplicate` must name the other ticket'],
+    ['names none', claim('duplicate'), { others: [older] }, 'a `duplicate` conclusion must name the other ticket'],
     ['names a closed one', duplicate(), {}, 'not a duplicate: tikv/5 is not another open ticket for this subject'],
     [
       'names itself',

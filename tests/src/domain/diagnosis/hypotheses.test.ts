@@ -40,9 +40,9 @@ describe('the hypothesis list', () => {
   });
 
   it.each<[HypothesisStatus, string]>([
-    ['supported', 'the update marks it supported, but cites no evidence for it'],
-    ['confirmed', 'the update marks it supported, but cites no evidence for it'],
-    ['refuted', 'the update marks it refuted, but cites no evidence against it'],
+    ['supported', 'the update marks the hypothesis as supported, but cites no evidence for it'],
+    ['confirmed', 'the update marks the hypothesis as supported, but cites no evidence for it'],
+    ['refuted', 'the update marks the hypothesis as refuted, but cites no evidence against it'],
   ])('refuses to mark a hypothesis %s without evidence', (status, words) => {
     const before = buildHypotheses(update(dead, 'open', 0.4));
     const wrongSide = { ...update(dead, status, 0.9), [status === 'refuted' ? 'for' : 'against']: [evidenceId(2)] };

@@ -26,7 +26,7 @@ const hit: KnowledgeHit = {
 describe('a repair that did not last', () => {
   it('needs approval the fourth time within a week', () => {
     expect(explainRepeatedRepair(memory, { cause: dead, actions: ['start-store'] })).toBe(
-      'process-dead/tikv-2 for the 4th time within 7 days: start-store did not last, so a person must decide whether a different fix is needed',
+      'process-dead/tikv-2 for the 4th time within 7 days: the earlier fix (start-store) did not last, so a person must decide whether a different fix is needed',
     );
   });
 
@@ -42,7 +42,7 @@ describe('a repair that did not last', () => {
 describe('the summary of past incidents', () => {
   it('lists recurring causes first', () => {
     expect(formatRecalledKnowledge({ ...memory, hits: [hit] })).toEqual([
-      'process-dead/tikv-2 was verified 3 times within 7 days (tikv/1, tikv/4, tikv/9): if it has recurred, this is occurrence 4',
+      'process-dead/tikv-2 was confirmed 3 times within 7 days (tikv/1, tikv/4, tikv/9): if the cause is the same now, this is occurrence 4',
       '4 days ago process-dead/tikv-2, resolved: tikv-2 does not answer (the same symptom on the same node; post-mortems/2026-12-20-tikv-1)',
     ]);
   });

@@ -88,9 +88,11 @@ describe('proposals and conclusions', () => {
     expect(once.idle).toBe(0);
     const spelled = { ...draft('labctl  stop   tikv-1'), title: 'please' };
     expect(trackFailedProposal(once, spelled, 'MEDIC_POLICY_QUORUM').idle).toBe(1);
-    const open = trackFailedProposal(once, draft(), 'H1 is open, not supported');
+    const open = trackFailedProposal(once, draft(), 'hypothesis H1 is open, but must be supported by evidence');
     expect(open.idle).toBe(0);
-    expect(trackFailedProposal(open, draft(), 'H12 is open, not supported').idle).toBe(1);
+    expect(trackFailedProposal(open, draft(), 'hypothesis H12 is open, but must be supported by evidence').idle).toBe(
+      1,
+    );
     expect(trackFailedProposal(once, draft('labctl stop tikv-3'), 'MEDIC_POLICY_QUORUM').idle).toBe(0);
   });
 
@@ -137,7 +139,7 @@ describe('a ticket that is stuck in a loop', () => {
       idleFor(WARN_AFTER_TURNS + 1),
     ];
     expect(getNoProgressWarning(two, three)).toBe(
-      '3 turns in a row produced nothing new: the same queries with the same results: lab$ labctl ps. Query or propose something different, or hand off: after 6 such turns a person takes over',
+      '3 turns in a row produced nothing new: the same queries with the same results: lab$ labctl ps. Run a different query, propose a different plan, or hand off. After 6 turns without progress, a person takes over',
     );
     expect(getNoProgressWarning(three, four)).toBeNull();
     expect(getNoProgressWarning(idleFor(1), two)).toBeNull();

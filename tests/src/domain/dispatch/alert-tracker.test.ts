@@ -50,7 +50,9 @@ describe('alert tracking', () => {
   it('reports the first alerts of a storm and counts the rest, updating the count when it grows tenfold', () => {
     const first = told(NO_ALERTS, storm(60));
     expect(first.news.active).toHaveLength(11);
-    expect(first.news.active.at(-1)?.message).toMatch(/^50 more alerts are firing: Alert\d \(8\), .*, 2 more names$/);
+    expect(first.news.active.at(-1)?.message).toMatch(
+      /^50 more alerts are firing: Alert\d \(8\), .*, 2 more alert names$/,
+    );
     expect(told(first.told, storm(90)).news.active).toHaveLength(10);
     const larger = told(first.told, storm(9_000)).news;
     expect(larger.active.filter(isAlertSummary)).toMatchObject([

@@ -57,7 +57,7 @@ describe('alerts', () => {
     const info = alert({ severity: 'info' });
     expect(groupAlertsBySubject([info], ONE)).toMatchObject({
       reports: [],
-      ignored: [{ why: 'its severity is only informational' }],
+      ignored: [{ why: "the alert's severity is only informational" }],
     });
     expect(groupAlertsBySubject([{ ...info, status: 'resolved' }], ONE).reports[0]).toMatchObject({
       firing: [],

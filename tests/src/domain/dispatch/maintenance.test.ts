@@ -124,7 +124,7 @@ describe('a maintenance window', () => {
     expect(fault({})).toBeNull();
     expect(fault({ forMs: 0 })).toBe('the duration must be positive');
     expect(fault({ forMs: Number.NaN })).toBe('the duration must be positive');
-    expect(fault({ forMs: MAX_WINDOW_MS + 1 })).toBe('a window can last at most 7 days');
+    expect(fault({ forMs: MAX_WINDOW_MS + 1 })).toBe('a maintenance window can last at most 7 days');
     expect(fault({ target: '' })).toBe('the target must be a name, or null for all targets');
     expect(fault({ target: undefined })).toBe('the target must be a name, or null for all targets');
     expect(fault({ reason: undefined })).toBe('expected {target, forMs, by, reason}');
@@ -132,7 +132,9 @@ describe('a maintenance window', () => {
       (book) => withWindow('tikv-2', book),
       NO_MAINTENANCE,
     );
-    expect(validateMaintenanceRequest(request('tikv-2'), full)).toBe('the limit of 50 open windows has been reached');
+    expect(validateMaintenanceRequest(request('tikv-2'), full)).toBe(
+      'the limit of 50 open maintenance windows has been reached',
+    );
   });
 
   it('loses no violation: each is passed on for a ticket or recorded', () => {

@@ -20,13 +20,13 @@ describe('the router', () => {
       'the agent that declares it',
       [builds],
       'builds',
-      'it has a trigger for github workflow_run with conclusion failure',
+      'the agent has a trigger for github workflow_run with conclusion failure',
     ],
     [
       'of two, the one whose trigger asks for more',
       [all, builds],
       'builds',
-      'it has a trigger for github workflow_run with conclusion failure',
+      'the agent has a trigger for github workflow_run with conclusion failure',
     ],
     [
       'a person, where two ask for as much',

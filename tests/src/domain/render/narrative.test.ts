@@ -41,7 +41,7 @@ describe('the rendered timeline of a ticket', () => {
       'act: lab$ labctl start tikv-0 -> ok (exit 0)',
       'verify: ○○○○○○ failing: store-up tikv-0, regions-no-pending-peer; the cause is still present',
       'verify: ○○○○○○ failing: store-up tikv-0, regions-no-pending-peer; the cause is still present',
-      'verify: healthy 6 of 6; cause gone (after 11.4 s)',
+      'verify: 6 of 6 samples were healthy; the cause is gone (after 11.4 s)',
       'closed: resolved by medic',
     ]);
   });
@@ -52,12 +52,12 @@ describe('the rendered timeline of a ticket', () => {
       'tikv-0: exited 137, died',
       'why: to tell apart',
       'rules, 0 $, next: propose',
-      'checked facts cafe',
+      'approval facts hash cafe',
       'open: lease on tikv-0',
       'journal run-1.uuid.1.1',
       'PD calls tikv-0 Disconnected',
       'run run-1',
-      'verifying -> resolved: healthy 6 of 6; cause gone',
+      'verifying -> resolved: 6 of 6 samples were healthy; the cause is gone',
     ])
       expect(details).toContain(detail);
   });

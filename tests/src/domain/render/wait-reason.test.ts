@@ -25,8 +25,12 @@ const permitted: TimelineEventData = {
 
 describe('a ticket that is running its plan', () => {
   it('waits for the gate while it blocks the next step, and gives the reason', () => {
-    expect(describeWaitReason(acting(permitted, shut))).toBe('the gate: frozen by ana: new racks');
-    expect(describeWaitReason(acting(permitted, open, shut))).toBe('the gate: frozen by ana: new racks');
+    expect(describeWaitReason(acting(permitted, shut))).toBe(
+      'clearance to run the next step: frozen by ana: new racks',
+    );
+    expect(describeWaitReason(acting(permitted, open, shut))).toBe(
+      'clearance to run the next step: frozen by ana: new racks',
+    );
   });
 
   it('waits for a command once the gate opens, or when remediation restarts after being blocked', () => {

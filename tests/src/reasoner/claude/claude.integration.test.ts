@@ -422,8 +422,8 @@ describe('the conversation of a ticket', () => {
     const request = api?.requests.at(-1) as ReceivedModelRequest;
     expect(Buffer.byteLength(JSON.stringify(request)) / 3).toBeLessThan(24_600);
     expect(notes).toEqual([
-      'the context is full: summarised turns 1 to 4 of the conversation',
-      'the context is full: summarised turns 5 to 8 of the conversation',
+      "the model's context window is full: summarised turns 1 to 4 of the conversation",
+      "the model's context window is full: summarised turns 5 to 8 of the conversation",
     ]);
     const [first] = request.messages;
     expect(JSON.stringify(first)).toContain('EARLIER TURNS, omitted here: 1 (look), 2 (look)');

@@ -90,7 +90,7 @@ describeContainers('containers', () => {
       { state: 'ok', seen: expect.stringMatching(/^as root, podman version \S+, tikv-20160 running$/) },
     ]);
     expect(await look({ ...settings('podman'), services: ['tikv-1'] })).toMatchObject([
-      { state: 'fix', seen: expect.stringContaining('is tikv-1 the name of a container on this host') },
+      { state: 'fix', seen: expect.stringContaining('check that this host has a container named tikv-1') },
     ]);
   }, 60_000);
 });

@@ -121,7 +121,9 @@ describe('a container', () => {
   });
 
   it('is reported as such if it never ran or does not exist', () => {
-    expect(told({ Status: 'created', StartedAt: '0001-01-01T00:00:00Z' })).toBe('its container was never started');
+    expect(told({ Status: 'created', StartedAt: '0001-01-01T00:00:00Z' })).toBe(
+      "the node's container was never started",
+    );
     const answer = MANAGER.parseOutput(question, 'Error: inspecting object: no such container tikv-20160');
     expect(answer).toMatchObject({ kind: 'status', status: 'container tikv-20160 does not exist' });
   });

@@ -57,6 +57,9 @@ describe('a process status query across all hosts', () => {
       'kv-2': { exitCode: 1, output: 'denied' },
     });
     expect(statusOf('kv-1:20160')).toMatchObject({ known: true });
-    expect(statusOf('kv-2:20160')).toMatchObject({ known: false, reason: 'exit 1: denied' });
+    expect(statusOf('kv-2:20160')).toMatchObject({
+      known: false,
+      reason: 'the status command exited with code 1: denied',
+    });
   });
 });

@@ -25,7 +25,7 @@ const askedOf = (name: string) => {
   };
 };
 
-const NO_RUN = 'systemd has no record of its unit running: it was stopped manually or never started';
+const NO_RUN = "systemd has no record of the node's unit running: the unit was stopped manually or never started";
 
 describe('a systemd unit', () => {
   it.each([
@@ -38,7 +38,7 @@ describe('a systemd unit', () => {
     ['looping', { state: 'exited', stoppedByRequest: false, exitCode: 1, starts: 6 }],
     ['disabled', NO_RUN],
     ['never', NO_RUN],
-    ['absent', 'its unit is not-found'],
+    ['absent', "the load state of the node's systemd unit is not-found"],
     ['other', 'systemctl returned no status for other'],
   ])('%s', (name, seen) => {
     const found = askedOf(name)(printed('units.txt'));

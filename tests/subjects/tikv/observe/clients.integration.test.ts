@@ -39,7 +39,7 @@ describe('client-reported service metrics', () => {
       { target: 'tikv-2', severity: 'high', message: 'clients of tikv-2: 60 of 250 requests failed' },
     ]);
     expect(summarizeClients(state)).toBe(
-      'clients: tikv-2 60 of 250 failed, p99 900 ms (usually 0, 13 ms); other stores 0 failed, p99 14 ms',
+      'clients: tikv-2: 60 of 250 requests failed, p99 900 ms (usually 0 failed, p99 13 ms); other stores: 0 requests failed, p99 14 ms',
     );
     await server.close();
   });

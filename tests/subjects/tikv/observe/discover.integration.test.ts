@@ -243,6 +243,6 @@ describe('the observer of a cluster with changing membership', () => {
     await observer.observe('vitals');
     expect(observer.inventory()).toEqual(INVENTORY);
     expect(opened).toHaveLength(1);
-    expect(warnings).toEqual(['PD reports cluster ID 2 instead of 1: ignoring its member list']);
+    expect(warnings).toEqual(["PD reports cluster ID 2 instead of 1, so Medic is ignoring PD's member list"]);
   });
 });

@@ -64,7 +64,7 @@ describe('the TiKV cluster state', () => {
       witness: { value: { state: 'running' }, source: 'lab labd' },
     });
     expect(asked).toBe(1);
-    expect(placement).toMatchObject({ known: false, reason: 'not requested' });
+    expect(placement).toMatchObject({ known: false, reason: 'region placement was not requested in this poll' });
   });
 
   it("names PD's stores from the inventory, regardless of their IDs and order", async () => {
@@ -242,7 +242,7 @@ describe('HTTP calls for queries and steps', () => {
     const call = { kind: 'http', method: 'GET', path: '/' } as const;
     expect(await observer.http({ ...call, api: 'tikv-status', node: '127.0.0.1:1' })).toMatchObject({
       status: null,
-      failure: '127.0.0.1:1 is not a store in the inventory',
+      failure: '127.0.0.1:1 is not a known store in this cluster',
     });
     expect(await observer.http({ ...call, api: 'grafana' })).toMatchObject({
       failure: 'unknown API grafana; TiKV supports pd and tikv-status',

@@ -49,7 +49,10 @@ function start(client: ProbeClient): ServiceProbe {
 describe('the service probe', () => {
   it('is unknown until every region has been tried, then reports that all are served', async () => {
     const probe = start(memory().client);
-    expect(probe.reading()).toMatchObject({ known: false, reason: expect.stringContaining('0 of 4 regions probed') });
+    expect(probe.reading()).toMatchObject({
+      known: false,
+      reason: expect.stringContaining('0 of 4 regions have a recent probe result'),
+    });
     await tried(probe);
     expect(probe.reading()).toMatchObject({ value: { regionsOk: 4, regionsFailed: 0, errors: {} }, source: 'probe' });
   });

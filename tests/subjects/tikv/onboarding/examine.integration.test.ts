@@ -31,7 +31,7 @@ describe('doctor on a cluster', () => {
     const found = await findings(urls(await recorded()));
     expect(found).toMatchObject({
       'prod endpoints': { state: 'ok' },
-      'prod cluster': { state: 'ok', seen: '7713933192204896888, 3 PD members, 4 stores' },
+      'prod cluster': { state: 'ok', seen: 'cluster ID 7713933192204896888, 3 PD members, 4 stores' },
       'prod versions': { state: 'ok', seen: 'PD v8.5.5, TiKV v8.5.5' },
       'prod PD quorum': { state: 'ok', seen: '3 of 3 members report a quorum' },
       'prod clocks': { state: 'ok', seen: expect.stringContaining('(estimated, ±0.5 s)') },
@@ -71,7 +71,7 @@ describe('doctor on a cluster', () => {
     });
     expect((await findings(urls(pd)))['prod versions']).toEqual({
       state: 'fix',
-      seen: 'PD v8.5.5, TiKV v8.1.0: finish the upgrade, or its restarts may open tickets',
+      seen: 'PD v8.5.5, TiKV v8.1.0: the versions differ. Finish the upgrade first, or Medic may open tickets when nodes restart',
     });
     pd.mood = 'leaderless';
     expect((await findings(urls(pd)))['prod cluster']).toMatchObject({

@@ -23,23 +23,28 @@ const STORE = {
 
 describe('the one-line summary of a TiKV response', () => {
   it.each<[string, Call, unknown, string]>([
-    ['a dead node', shell('labctl inspect tikv-2'), DEAD, 'tikv-2 exited 137, died'],
+    ['a dead node', shell('labctl inspect tikv-2'), DEAD, 'tikv-2 exited with code 137, not on request'],
     [
       'a node that somebody stopped',
       shell('labctl inspect tikv-2'),
       { ...DEAD, exitCode: 0, stoppedByRequest: true },
-      'tikv-2 exited 0, stopped by request',
+      'tikv-2 exited with code 0, stopped by request',
     ],
     ['a frozen node', shell('labctl inspect pd-0'), { ...ALIVE, state: 'paused' }, 'pd-0 paused (pid 4711)'],
-    ['all nodes', shell('labctl ps --json'), [ALIVE, DEAD], '2 nodes, 1 running; tikv-2 exited 137, died'],
+    [
+      'all nodes',
+      shell('labctl ps --json'),
+      [ALIVE, DEAD],
+      '2 nodes, 1 running; tikv-2 exited with code 137, not on request',
+    ],
     ['all nodes in order', shell('labctl ps --json'), [ALIVE], '1 node, 1 running'],
     [
       'a log',
       shell('labctl logs tikv-2 --tail 20'),
       'x\n[2026/01/02 03:04:05.777 +00:00] [INFO] [raft.rs] ["became leader at term 1"] [region_id=42]\n',
-      '2 lines, the last at 03:04:05: "became leader at term 1"',
+      '2 lines, last line at 03:04:05: "became leader at term 1"',
     ],
-    ['a log of another form', shell('labctl logs tikv-2'), 'panicked\n', '1 line, the last: panicked'],
+    ['a log of another form', shell('labctl logs tikv-2'), 'panicked\n', '1 line, last line: panicked'],
     ['an empty log', shell('labctl logs tikv-2'), '\n', 'no log lines'],
     [
       'a store, whose zeros PD leaves out',

@@ -32,7 +32,7 @@ describe('expected conditions', () => {
     const stopped = buildKilledStatus({ stoppedByRequest: true, exitCode: 0, signal: null });
     const store = withStore(healthy(), 'tikv-2', { reach: REFUSED, witness: stopped });
     expect(listExpectations(store)).toEqual([
-      { kind: 'planned-stop', target: 'tikv-2', reason: 'tikv-2 exited 0, stopped by request' },
+      { kind: 'planned-stop', target: 'tikv-2', reason: 'tikv-2 exited with code 0, stopped by request' },
     ]);
     expect(kinds(withPd(store, 'pd-0', { witness: stopped }))).toEqual(['planned-stop tikv-2', 'planned-stop pd-0']);
     expect(kinds(withStore(healthy(), 'tikv-2', { witness: NO_RESPONSE }))).toEqual([]);
@@ -61,7 +61,7 @@ describe('expected conditions', () => {
       {
         kind: 'even-by-score',
         target: null,
-        reason: 'leaders per store range from 2 to 14, but their PD balance scores are equal',
+        reason: "leaders per store range from 2 to 14, but PD's balance scores for the stores are equal",
       },
     ]);
     expect(kinds(withCounts([2, 14, 8, 8].map((leaders) => ({ leaders, leaderScore: leaders }))))).toEqual([]);
