@@ -3,9 +3,9 @@ import { parseAlertmanagerWebhook } from '../../src/agents/events/alertmanager.j
 import { decodeText } from '../../src/config/decode-text.js';
 import {
   type Alert,
+  type AlertMatchers,
   type AlertReport,
   groupAlertsBySubject,
-  type NodeResolvers,
 } from '../../src/domain/dispatch/alert.js';
 import { MedicError } from '../../src/domain/errors.js';
 import { type ListeningServer, listen } from '../../src/telemetry/listen.js';
@@ -18,7 +18,9 @@ export interface IntakeOptions {
   readonly port: number;
   /** Reads the token for each request. Rejects with `MEDIC_SECRET_MISSING`. */
   readonly token: () => Promise<string>;
-  readonly nodes: NodeResolvers;
+  readonly subjects: AlertMatchers;
+  /** Gives the alerts that belong to no subject their own tickets. Rejects if a ticket cannot be opened. */
+  readonly deliverUnmatched: (alerts: readonly Alert[]) => Promise<readonly object[]>;
   /** Values to mask wherever they appear. */
   readonly known: readonly string[];
   /** Forwards a report to the dispatcher. Rejects if it is unreachable. */
@@ -101,12 +103,13 @@ async function handleAlerts({ body }: IntakeRequest, options: IntakeOptions): Pr
   const read = parseAlertmanagerWebhook(body.toString('utf8'), options);
   if (!read.ok) return errorReply(400, read.why);
   const ofServices = (await options.filterServiceAlerts?.(read.alerts)) ?? read.alerts;
-  const { reports, ignored } = groupAlertsBySubject(ofServices, options.nodes);
+  const { reports, unmatched, ignored } = groupAlertsBySubject(ofServices, options.subjects);
   for (const { alert, why } of ignored) options.log('alert ignored, no ticket opened', { alert, why });
   const others = read.alerts.filter((alert) => !ofServices.includes(alert));
   const agents: object[] = [];
   try {
     for (const report of reports) await options.report(report);
+    agents.push(...(await options.deliverUnmatched(unmatched)));
     for (const alert of others)
       agents.push({ alert: alert.labels.alertname, ...(await options.deliver?.(alertToMessage(alert))) });
   } catch (error) {

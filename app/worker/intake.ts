@@ -8,21 +8,21 @@ import type { IntakeConfig } from '../../src/config/intake.js';
 import { readSecret } from '../../src/config/secret-source.js';
 import { type AlertReport, groupAlertsBySubject } from '../../src/domain/dispatch/alert.js';
 import type { AlertUpdate } from '../../src/domain/dispatch/alert-tracker.js';
-import { evidenceId, instant } from '../../src/domain/ids.js';
+import { evidenceId, instant, ticketWorkflowId } from '../../src/domain/ids.js';
 import type { Report, Violation } from '../../src/domain/monitor/violation.js';
 import { createArchive } from '../../src/evidence/archive.js';
 import { type DescribeDeps, describeEvidence } from '../../src/evidence/describe.js';
 import { getSharedStoreLocation } from '../../src/evidence/home.js';
 import type { SubjectStateStore } from '../../src/subject/type.js';
 import type { ListeningServer } from '../../src/telemetry/listen.js';
-import type { DispatcherPort } from '../../workflows/contract.js';
+import { type DispatcherPort, MESSAGES, type StopSignal } from '../../workflows/contract.js';
 import { type AgentRunDeps, startAgentRun } from '../agents/agent-run.js';
 import { loadAgents } from '../agents/agents.js';
 import { hasEnded } from '../client/has-ended.js';
 import { createAlertTracker } from '../intake/alert-tracker.js';
 import { type IntakeOptions, startIntake } from '../intake/server.js';
 import { openJsonStore } from './json-store.js';
-import { createRouting, filterServiceAlerts, type RoutingDeps } from './routing.js';
+import { createRouting, filterServiceAlerts, type Routing, type RoutingDeps } from './routing.js';
 
 /** Maximum number of runs stored per workflow and branch. */
 const MAX_RUNS = 50;
@@ -56,19 +56,25 @@ export async function openIntake(options: OpenIntakeOptions): Promise<ListeningS
     storeAlertList: (lines) => storeAlertLines(lines, options),
   });
   const report = (alerts: AlertReport) => take(retargetAlerts(alerts, subjectContexts));
-  const nodes = new Map([...subjectContexts].map(([name, { findNodeAt }]) => [name, findNodeAt ?? (() => null)]));
+  const subjects = new Map(
+    [...subjectContexts].map(([name, { findNodeAt, subject }]) => [
+      name,
+      { findNodeAt, alertNames: subject.alertNames },
+    ]),
+  );
+  const routing = buildRouting(options, async (alert) => {
+    const { reports, ...rest } = groupAlertsBySubject([alert], subjects);
+    for (const each of reports) await report(each);
+    return rest;
+  });
   const server = await startIntake({
     ...intake.listen,
     token: () => readSecret(intake.token, process.env),
     signers: buildSigners(intake),
     known: options.evidence.known,
-    nodes,
+    subjects,
     report,
-    deliver: buildRouter(options, async (alert) => {
-      const { reports, ignored } = groupAlertsBySubject([alert], nodes);
-      for (const each of reports) await report(each);
-      return ignored;
-    }),
+    ...routing,
     // An error in a runbook must not stop alerts from reaching a service.
     filterServiceAlerts: (alerts) =>
       loadAgents().then(
@@ -89,10 +95,10 @@ const buildSigners = ({ github, pagerduty }: IntakeConfig): IntakeOptions['signe
   ...(pagerduty && { pagerduty: () => readSecret(pagerduty, process.env) }),
 });
 
-function buildRouter(
+function buildRouting(
   { home, client, evidence, waits, deploys, now }: OpenIntakeOptions,
   report: RoutingDeps['report'],
-): IntakeOptions['deliver'] {
+): Routing {
   const { nextNumber } = createArchive({ home });
   const deps = { client, evidence: evidence.store, secrets: evidence.known, nextNumber, getWaitTimeouts: waits, now };
   return createRouting({
@@ -103,6 +109,13 @@ function buildRouter(
     now,
     start: (runRequest) => startAgentRun(deps, runRequest),
     hasEnded: (ticket) => hasEnded(client, ticket),
+    close: (ticket) =>
+      client.workflow
+        .getHandle(ticketWorkflowId(ticket))
+        .signal<[StopSignal]>(MESSAGES.close, {
+          by: 'intake',
+          reason: 'the sender reports that the alert is resolved',
+        }),
     tickets: openJsonStore(home, 'routed.json'),
     recordBuild: createBuildRecorder((name) => openJsonStore(home, name)),
   });

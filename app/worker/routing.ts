@@ -16,6 +16,7 @@ import { parseJsonOrUndefined } from '../../src/domain/text/json.js';
 import type { SubjectStateStore } from '../../src/subject/type.js';
 import type { AgentRunRequest } from '../agents/agent-run.js';
 import type { IntakeMessage } from '../intake/intake-message.js';
+import { type AlertTopic, groupAlertsByTopic, UNMATCHED_REASON } from './unmatched-alerts.js';
 
 /** The routing result that is returned to the sender. */
 export interface RoutingResult {
@@ -28,6 +29,8 @@ export interface RoutingDeps extends KnownSecrets {
   readonly agents: () => Promise<readonly Agent[]>;
   readonly start: (asked: AgentRunRequest) => Promise<TicketId>;
   readonly hasEnded: (ticket: TicketId) => Promise<boolean>;
+  /** Closes a ticket whose alert is resolved. */
+  readonly close: (ticket: TicketId) => Promise<void>;
   /** Maps each topic to its ticket. */
   readonly tickets: SubjectStateStore;
   /**
@@ -37,8 +40,14 @@ export interface RoutingDeps extends KnownSecrets {
   /** Loads the rules by which deploys are measured. Also called again for each message. */
   readonly loadDeployRules: () => Promise<readonly DeployRule[]>;
   /** Passes an alert on to the handler for service alerts. */
-  readonly report: (alert: Alert) => Promise<GroupedAlerts['ignored']>;
+  readonly report: (alert: Alert) => Promise<Omit<GroupedAlerts, 'reports'>>;
   readonly now: () => number;
+}
+
+export interface Routing {
+  deliver(message: IntakeMessage): Promise<RoutingResult>;
+  /** Opens tickets for firing alerts that belong to no subject, and closes the tickets of resolved ones. */
+  deliverUnmatched(alerts: readonly Alert[]): Promise<readonly (RoutingResult & { readonly alert: string })[]>;
 }
 
 /** Maximum number of tickets remembered. The oldest are dropped first. */
@@ -48,7 +57,7 @@ const MAX_TRACKED_TICKETS = 500;
  * Routes incoming messages one at a time. Each goes to the agent that declares it, or to an operator along with the
  * reason.
  */
-export function createRouting(deps: RoutingDeps): (letter: IntakeMessage) => Promise<RoutingResult> {
+export function createRouting(deps: RoutingDeps): Routing {
   const oneByOne = pLimit(1);
   let started: readonly number[] = [];
   const start: RoutingDeps['start'] = (runRequest) => {
@@ -59,7 +68,17 @@ export function createRouting(deps: RoutingDeps): (letter: IntakeMessage) => Pro
     started = started.filter((at) => deps.now() - at < HOUR_MS);
     return started.length >= MAX_TICKETS_PER_HOUR;
   };
-  return (intakeMessage) => oneByOne(() => deliver({ ...deps, start, isStorm }, intakeMessage));
+  const limited = { ...deps, start, isStorm };
+  return {
+    deliver: (message) => oneByOne(() => deliver(limited, message)),
+    deliverUnmatched: (alerts) =>
+      Promise.all(
+        groupAlertsByTopic(alerts).map(async (topic) => ({
+          alert: topic.name,
+          ...(await oneByOne(() => deliverTopic(limited, topic))),
+        })),
+      ),
+  };
 }
 
 /**
@@ -68,7 +87,7 @@ export function createRouting(deps: RoutingDeps): (letter: IntakeMessage) => Pro
 const MAX_TICKETS_PER_HOUR = 50;
 const HOUR_MS = 3_600_000;
 
-const STORM_ROUTE: Pick<RoutedMessage, 'agent' | 'because'> & { readonly about: string } = {
+const STORM_ROUTE: Pick<RoutedMessage, 'about' | 'agent' | 'because'> = {
   agent: null,
   about: 'storm',
   because: `more than ${MAX_TICKETS_PER_HOUR} agent tickets in one hour: no more will be opened for now; check the system that sends these events`,
@@ -78,20 +97,38 @@ type Deps = RoutingDeps & { readonly isStorm: () => boolean };
 
 async function deliver(deps: Deps, intakeMessage: IntakeMessage): Promise<RoutingResult> {
   const json = maskSecrets(parseJsonOrUndefined(intakeMessage.text), deps);
-  const { seen: told, alert } = parseMessage(intakeMessage, json);
-  const seen = applyDeployRules(told, await deps.loadDeployRules());
+  const { seen: parsed, alert } = parseMessage(intakeMessage, json);
+  const seen = applyDeployRules(parsed, await deps.loadDeployRules());
   const builds = intakeMessage.from === 'github' ? await deps.recordBuild(json) : null;
   if ('quiet' in seen) {
-    if (alert) await deps.report(alert);
-    return { because: seen.quiet };
+    const result = alert && (await deliverAlert(deps, alert));
+    return result?.ticket ? result : { because: seen.quiet };
   }
   const { agent: name, because } = routeEvent(seen.event, await deps.agents());
-  const unknown = alert && name !== null && !getAgentAnalyzer(name) ? await deps.report(alert) : null;
-  if (unknown?.length === 0) return { because };
-  const reason = unknown?.map(({ why }) => why).join('; ') ?? because;
+  if (alert && name !== null && !getAgentAnalyzer(name)) return (await deliverAlert(deps, alert)) ?? { because };
   const isTaken = name !== null && getAgentAnalyzer(name) !== undefined;
   const inputFiles = [builds ?? { name: intakeMessage.name, text: intakeMessage.text }];
-  return startOnce(deps, { seen, material: inputFiles, agent: isTaken ? name : null, because: reason });
+  const { about, event } = seen;
+  return startOnce(deps, { about, title: event.title, material: inputFiles, agent: isTaken ? name : null, because });
+}
+
+/** Passes an alert to its subject. Returns a result only if no subject took the alert. */
+async function deliverAlert(deps: Deps, alert: Alert): Promise<RoutingResult | null> {
+  const { unmatched, ignored } = await deps.report(alert);
+  const [topic] = groupAlertsByTopic(unmatched);
+  if (topic) return deliverTopic(deps, topic);
+  return ignored[0] ? { because: ignored[0].why } : null;
+}
+
+async function deliverTopic(deps: Deps, { alerts, isResolved, ...topic }: AlertTopic): Promise<RoutingResult> {
+  if (!isResolved) {
+    const material = [{ name: 'alerts.json', text: JSON.stringify(alerts) }];
+    return startOnce(deps, { ...topic, material, agent: null, because: UNMATCHED_REASON });
+  }
+  const ticket = await findOpenTicket(deps, topic.about);
+  if (!ticket) return { because: 'the alert is resolved and has no open ticket of its own' };
+  await deps.close(ticket);
+  return { ticket, because: `the alert is resolved, so ${ticket} was closed` };
 }
 
 /**
@@ -104,40 +141,42 @@ export const filterServiceAlerts = (alerts: readonly Alert[], agents: readonly A
     return agent !== null && !getAgentAnalyzer(agent);
   });
 
-interface RoutedMessage {
-  readonly seen: Extract<ParsedEvent, { event: unknown }>;
-  readonly material: readonly InputFile[];
+interface RoutedMessage extends Pick<AgentRunRequest, 'title' | 'material' | 'severity'> {
+  /** Messages with the same value share a ticket. */
+  readonly about: string;
   /** `null` if the message goes to an operator. */
   readonly agent: string | null;
   readonly because: string;
 }
 
 /** Opens a ticket unless one on the same topic is still open. */
-async function startOnce(deps: Deps, { seen, material, ...work }: RoutedMessage): Promise<RoutingResult> {
-  const known = ((await deps.tickets.read()) ?? {}) as Record<string, TicketId>;
-  const openAbout = async (about: string): Promise<RoutingResult | null> => {
-    const ticket = known[about];
-    if (!ticket || (await deps.hasEnded(ticket))) return null;
-    return { ticket, because: `${ticket} is already open for this event` };
-  };
-  const own = await openAbout(seen.about);
-  if (own) return own;
-  const { about, agent: name, because } = deps.isStorm() ? STORM_ROUTE : { ...work, about: seen.about };
-  const open = await openAbout(about);
-  if (open) return open;
-  const agent = (await deps.agents()).find((one) => one.name === name);
+async function startOnce(deps: Deps, { title, material, severity, ...route }: RoutedMessage): Promise<RoutingResult> {
+  const { about, agent: name, because } = deps.isStorm() ? STORM_ROUTE : route;
+  for (const topic of new Set([route.about, about])) {
+    const open = await findOpenTicket(deps, topic);
+    if (open) return { ticket: open, because: `${open} is already open for this event` };
+  }
+  const agent = name === null ? undefined : (await deps.agents()).find((one) => one.name === name);
   const ticket = await deps.start({
     agent: agent ?? ROUTER_AGENT,
     material,
-    title: seen.event.title,
+    title,
     askedBy: null,
+    ...(severity && { severity }),
     ...(agent ? {} : { unrouted: because }),
   });
-  const { [about]: _, ...others } = known;
+  const { [about]: _, ...others } = await readTickets(deps);
   await deps.tickets.write(
     Object.fromEntries([...Object.entries(others), [about, ticket]].slice(-MAX_TRACKED_TICKETS)),
   );
   return { ticket, because };
+}
+
+const readTickets = async ({ tickets }: Deps) => ((await tickets.read()) ?? {}) as Record<string, TicketId>;
+
+async function findOpenTicket(deps: Deps, about: string): Promise<TicketId | null> {
+  const ticket = (await readTickets(deps))[about];
+  return ticket && !(await deps.hasEnded(ticket)) ? ticket : null;
 }
 
 /** Placeholder agent for tickets that are waiting for an operator to route them. */

@@ -47,6 +47,7 @@ export function createRedisSubject(name: string, manager: ProcessManager): Subje
     quorum: buildQuorumState,
     identity: getIdentityFacts,
     nodes: listRedisNodes,
+    alertNames: /^(?:redis|sentinel)/i,
     getParameters: getPlaybookParameters,
     checkAliases: () => [
       { check: 'answers' },

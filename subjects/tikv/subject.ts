@@ -80,6 +80,8 @@ export function createTikvSubject(deployment: TikvDeployment): Subject<TikvState
       vitals.pd.some((member) => member.name === target)
         ? [{ check: 'pd-members' }]
         : [{ check: 'store-reachable' }, { check: 'store-has-space', keywords: ['space', 'full'] }],
+    // The prefixes of the alert rules that TiUP installs.
+    alertNames: /^(?:(?:[Tt]i(?:KV|kv|DB|db|Flash)|PD)(?![a-z])|pd_|NODE_|BLACKBOX_)/,
     signals: METRIC_SIGNALS,
     initialQueries: getInitialQueries,
     expectations: listExpectations,

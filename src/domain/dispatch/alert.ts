@@ -22,19 +22,26 @@ export interface AlertReport {
 
 export interface GroupedAlerts {
   readonly reports: readonly AlertReport[];
+  /** Firing and resolved alerts that belong to no subject. They get their own tickets. */
+  readonly unmatched: readonly Alert[];
   /** Alerts that open no ticket, with the reasons. */
   readonly ignored: readonly { readonly alert: string; readonly why: string }[];
 }
 
-/**
- * Maps each of a worker's subjects to a function that resolves an address to one of its nodes, or to `null` if none
- * matches.
- */
-export type NodeResolvers = ReadonlyMap<string, (address: string) => Target | null>;
+/** How a subject recognises its own alerts. */
+export interface AlertMatcher {
+  /** Returns the node at an address, or `null` if no node or several nodes match. */
+  readonly findNodeAt?: (address: string) => Target | null;
+  /** Matches the names of the usual alerts for this type of service. */
+  readonly alertNames?: RegExp;
+}
+
+/** A worker's subjects, by name. */
+export type AlertMatchers = ReadonlyMap<string, AlertMatcher>;
 
 /** Labels that may identify a node. The first match is used. */
 const TARGET_LABELS = ['medic_target', 'instance', 'address', 'store'] as const;
-const SUBJECT_LABELS = ['medic_subject', 'cluster', 'tidb_cluster'] as const;
+const SUBJECT_LABELS = ['medic_subject', 'cluster', 'tidb_cluster', 'service', 'job'] as const;
 /** Maps values of the `severity` and `level` labels. Unlisted values are `medium`. */
 const SEVERITIES: Readonly<Record<string, Severity>> = {
   emergency: 'critical',
@@ -52,65 +59,85 @@ const SEVERITIES: Readonly<Record<string, Severity>> = {
  * Converts alerts to violations, fingerprinted by subject, alert name and node. The monitoring system's own
  * fingerprints are not used, because they change whenever a label is added.
  */
-export function groupAlertsBySubject(alerts: readonly Alert[], nodes: NodeResolvers): GroupedAlerts {
+export function groupAlertsBySubject(alerts: readonly Alert[], subjects: AlertMatchers): GroupedAlerts {
   const ignored: { alert: string; why: string }[] = [];
-  const alertsBySubject = new Map<string, { firing: Map<string, Violation>; over: Map<string, string> }>();
+  const unmatched: Alert[] = [];
+  const groups = new Map<string, { firing: Map<string, Violation>; over: Map<string, string> }>();
   for (const alert of alerts) {
-    const subject = findSubject(alert, nodes);
-    const why =
-      subject === null
-        ? `the alert matches no subject; known subjects: ${[...nodes.keys()].join(', ')}`
-        : getReasonToIgnore(alert);
-    if (subject === null || why !== null) {
-      ignored.push({ alert: getAlertName(alert), why: why ?? '' });
+    const why = getReasonToIgnore(alert);
+    if (why !== null) {
+      ignored.push({ alert: getAlertName(alert), why });
       continue;
     }
-    const subjectAlerts = alertsBySubject.get(subject) ?? { firing: new Map(), over: new Map() };
-    alertsBySubject.set(subject, subjectAlerts);
-    const violation = toViolation(alert, subject, nodes.get(subject) ?? (() => null));
-    const { key } = alert;
-    if (alert.status === 'resolved') subjectAlerts.over.set(key, violation.fingerprint);
-    else subjectAlerts.firing.set(key, violation);
+    const matched = findSubject(alert, subjects);
+    if (matched === null) unmatched.push(alert);
+    // Version 0.1 gave every alert to the only subject. Such an alert may still be firing there after an upgrade.
+    const subject = matched ?? (alert.status === 'resolved' ? getOnly([...subjects.keys()]) : null);
+    if (subject === null) continue;
+    const group = groups.get(subject) ?? { firing: new Map(), over: new Map() };
+    groups.set(subject, group);
+    const violation = toViolation(alert, subject, findNode(alert, subjects.get(subject) ?? {}));
+    if (alert.status === 'resolved') group.over.set(alert.key, violation.fingerprint);
+    else group.firing.set(alert.key, violation);
   }
-  const reports = [...alertsBySubject].map(([subject, { firing, over }]) => ({
+  const reports = [...groups].map(([subject, { firing, over }]) => ({
     subject,
     firing: [...firing].map(([key, violation]) => ({ key, violation })),
     over: [...over].flatMap(([key, fingerprint]) => (firing.has(key) ? [] : [{ key, fingerprint }])),
   }));
-  return { reports, ignored };
+  return { reports, unmatched, ignored };
 }
 
-function findSubject({ labels }: Alert, nodes: NodeResolvers): string | null {
-  const named = SUBJECT_LABELS.map((label) => labels[label]).find((name) => name !== undefined && nodes.has(name));
+/** Finds the subject that an alert names. Failing that, exactly one subject must fit the alert's node or its name. */
+function findSubject(alert: Alert, subjects: AlertMatchers): string | null {
+  const { labels } = alert;
+  const named = SUBJECT_LABELS.map((label) => labels[label]).find((name) => name !== undefined && subjects.has(name));
   if (named !== undefined) return named;
   // An explicit subject name that is unknown here refers to another cluster.
   if (labels.medic_subject !== undefined) return null;
-  const [only] = nodes.keys();
-  return nodes.size === 1 ? (only ?? null) : null;
+  const alertName = getAlertName(alert);
+  const firstWord = /^[A-Z]?[a-z0-9]+|^[A-Z0-9]+(?![a-z])/.exec(alertName)?.[0].toLowerCase();
+  const byNode = [...subjects].flatMap(([name, matcher]) => (findNode(alert, matcher) === null ? [] : [name]));
+  const byName = [...subjects].flatMap(([name, { alertNames }]) =>
+    name === firstWord || alertNames?.test(alertName) ? [name] : [],
+  );
+  // The name decides between services that share a host.
+  return getOnly(byName.filter((name) => byNode.includes(name))) ?? getOnly(byName.length > 0 ? byName : byNode);
 }
 
-const getSeverity = ({ labels: { severity, level } }: Alert): Severity =>
+const getOnly = (names: readonly string[]): string | null => (names.length === 1 ? (names[0] ?? null) : null);
+
+/** Lists the values of the labels that may identify the alert's node, in order of preference. */
+export const listAlertAddresses = ({ labels }: Alert): string[] =>
+  TARGET_LABELS.flatMap((label) => labels[label] ?? []);
+
+const findNode = (alert: Alert, { findNodeAt }: AlertMatcher): Target | null =>
+  (findNodeAt &&
+    listAlertAddresses(alert)
+      .map(findNodeAt)
+      .find((node) => node !== null)) ??
+  null;
+
+export const getAlertSeverity = ({ labels: { severity, level } }: Alert): Severity =>
   SEVERITIES[(severity ?? level ?? '').toLowerCase()] ?? 'medium';
 
 /** Returns why a firing alert opens no ticket, or `null`. A resolved alert is always passed on, so that it can clear an earlier one. */
 function getReasonToIgnore(alert: Alert): string | null {
   if (alert.status === 'resolved') return null;
   if (isOwnAlert(alert.text)) return OWN_ALERT_REASON;
-  return getSeverity(alert) === 'info' ? "the alert's severity is only informational" : null;
+  return getAlertSeverity(alert) === 'info' ? "the alert's severity is only informational" : null;
 }
 
-const getAlertName = ({ labels }: Alert): string => labels.alertname ?? 'unnamed';
+export const getAlertName = ({ labels }: Alert): string => labels.alertname ?? 'unnamed';
 
-function toViolation(alert: Alert, subject: string, nodeAt: (address: string) => Target | null): Violation {
-  const given = TARGET_LABELS.flatMap((label) => alert.labels[label] ?? []);
-  const target = given.map(nodeAt).find((node) => node !== null) ?? null;
+function toViolation(alert: Alert, subject: string, target: Target | null): Violation {
   const checkName = `alert:${getAlertName(alert)}`;
   return {
     invariant: checkName,
     target,
-    severity: getSeverity(alert),
+    severity: getAlertSeverity(alert),
     message: alert.text,
-    fingerprint: fingerprint(subject, checkName, target ?? given[0] ?? null),
+    fingerprint: fingerprint(subject, checkName, target ?? listAlertAddresses(alert)[0] ?? null),
     since: alert.since,
   };
 }

@@ -1,5 +1,7 @@
 /** Optional links to monitoring systems and other external tools. */
 export interface Integrations {
+  /** Matches the names of the usual alerts for this type of service, so that they reach the subject without a `medic_subject` label. */
+  readonly alertNames?: RegExp;
   /**
    * Signals in monitoring systems that indicate the subject's causes. They are used only if such a system is connected.
    * If omitted, there are none.

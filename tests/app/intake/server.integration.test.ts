@@ -3,6 +3,7 @@ import { startIntake } from '../../../app/intake/server.js';
 import type { AlertReport } from '../../../src/domain/dispatch/alert.js';
 import { MedicError } from '../../../src/domain/errors.js';
 import type { ListeningServer } from '../../../src/telemetry/listen.js';
+import { TIKV } from '../../../subjects/tikv/lab.js';
 
 /** A webhook body as Alertmanager 0.27 sends it. */
 const WEBHOOK = {
@@ -40,7 +41,13 @@ beforeAll(async () => {
     port: 0,
     token: () => token(),
     known: ['correct-horse'],
-    nodes: new Map([['tikv', (address) => (address === '10.0.1.4:20180' ? 'kv-1:20160' : null)]]),
+    subjects: new Map([
+      [
+        'tikv',
+        { alertNames: TIKV.alertNames, findNodeAt: (address) => (address === '10.0.1.4:20180' ? 'kv-1:20160' : null) },
+      ],
+    ]),
+    deliverUnmatched: async () => [],
     report: async (report) => {
       if (isDeskAway) throw new Error('deadline exceeded');
       reports.push(report);
@@ -190,7 +197,8 @@ describe('the alert intake', () => {
       port: intake.port,
       token: async () => 's3',
       known: [],
-      nodes: new Map(),
+      subjects: new Map(),
+      deliverUnmatched: async () => [],
       report: async () => {},
       log: () => {},
     });

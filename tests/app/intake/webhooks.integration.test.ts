@@ -15,7 +15,8 @@ beforeAll(async () => {
     port: 0,
     token: async () => 's3',
     known: [],
-    nodes: new Map(),
+    subjects: new Map(),
+    deliverUnmatched: async (alerts) => alerts.map(({ labels }) => ({ alert: labels.alertname, ticket: 'router/1' })),
     report: async () => {},
     signers: { github: async () => "It's a Secret to Everybody" },
     deliver: async (letter) => {
@@ -118,8 +119,11 @@ describe('the webhook and file intake', () => {
       body: {
         active: 0,
         cleared: 0,
-        ignored: [{ alert: 'NodeDown', why: 'the alert matches no subject; known subjects: ' }],
-        agents: [{ alert: 'CostsRose', because: 'heard' }],
+        ignored: [],
+        agents: [
+          { alert: 'NodeDown', ticket: 'router/1' },
+          { alert: 'CostsRose', because: 'heard' },
+        ],
       },
     });
     expect(letters.map(({ from, text }) => [from, JSON.parse(text).labels])).toEqual([

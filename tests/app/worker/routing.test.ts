@@ -3,7 +3,8 @@ import { beforeEach, describe, expect, it } from '@jest/globals';
 import type { AgentRunRequest } from '../../../app/agents/agent-run.js';
 import { loadAgents } from '../../../app/agents/agents.js';
 import { createBuildRecorder } from '../../../app/worker/intake.js';
-import { createRouting, filterServiceAlerts } from '../../../app/worker/routing.js';
+import { createRouting, filterServiceAlerts, type Routing } from '../../../app/worker/routing.js';
+import { UNMATCHED_REASON } from '../../../app/worker/unmatched-alerts.js';
 import { parseAlertmanagerWebhook } from '../../../src/agents/events/alertmanager.js';
 import type { Agent } from '../../../src/domain/agents/agent.js';
 import type { DeployRule } from '../../../src/domain/agents/deploy-rule.js';
@@ -37,7 +38,8 @@ let foreign: boolean;
 /** Extra triggers that the owner configures for agents, in addition to their built-in ones. */
 let also: readonly (readonly [agent: string, trigger: Trigger])[];
 let deploys: readonly DeployRule[];
-let route: ReturnType<typeof createRouting>;
+let routing: Routing;
+const route: Routing['deliver'] = (message) => routing.deliver(message);
 
 beforeEach(() => {
   [started, reported, ended, foreign, deploys] = [[], [], new Set(), false, []];
@@ -47,7 +49,7 @@ beforeEach(() => {
     write: async (value) => void kept.set(name, value),
   });
   also = [];
-  route = createRouting({
+  routing = createRouting({
     known: ['correct-horse'],
     agents,
     loadDeployRules: async () => deploys,
@@ -59,9 +61,10 @@ beforeEach(() => {
       return `${asked.agent.name}/${started.length}` as TicketId;
     },
     hasEnded: async (ticket) => ended.has(ticket),
+    close: async (ticket) => void ended.add(ticket),
     report: async (alert) => {
       reported.push(alert);
-      return foreign ? [{ alert: 'x', why: 'the alert matches no subject; known subjects: tikv' }] : [];
+      return { unmatched: foreign ? [alert] : [], ignored: [] };
     },
   });
 });
@@ -127,9 +130,11 @@ describe('event routing', () => {
     foreign = true;
     expect(await route(incident)).toEqual({
       ticket: 'router/1',
-      because: 'the alert matches no subject; known subjects: tikv',
+      because: UNMATCHED_REASON,
     });
     const over = incident.text.replace('incident.triggered', 'incident.resolved');
+    expect(await route({ ...incident, text: over })).toMatchObject({ ticket: 'router/1' });
+    expect([...ended]).toEqual(['router/1']);
     expect(await route({ ...incident, text: over })).toEqual({ because: 'the incident is resolved' });
     expect(reported.at(-1)).toMatchObject({ status: 'resolved' });
   });
@@ -180,7 +185,7 @@ describe('event routing', () => {
     await incidentTitled(`[FIRING:1] ${name} (warning)`);
     await route({ from: 'alertmanager', name: 'alert.json', text: JSON.stringify(alert) });
     expect([started, reported]).toEqual([[], []]);
-    const subjects = new Map([['tikv', () => null]]);
+    const subjects = new Map([['tikv', {}]]);
     expect(groupAlertsBySubject([alert], subjects)).toMatchObject({ reports: [], ignored: [{ alert: name }] });
     expect(groupAlertsBySubject([{ ...alert, status: 'resolved' }], subjects).reports).toHaveLength(1);
   });
@@ -188,6 +193,37 @@ describe('event routing', () => {
   it('accepts an incident that only mentions Medic', async () => {
     await incidentTitled('Medic portal: MedicalRecords writes time out');
     expect(reported).toHaveLength(1);
+  });
+});
+
+describe('an alert that matches no subject', () => {
+  const down = (instance: string, alertname = 'NginxDown'): Alert => ({
+    key: `${alertname} ${instance}`,
+    status: 'firing',
+    labels: { alertname, instance, severity: instance === 'web-1' ? 'critical' : 'warning' },
+    text: `alert ${alertname}`,
+    since: instant(0),
+  });
+
+  it('gets its own ticket with its severity, once, until it resolves', async () => {
+    await routing.deliverUnmatched([down('web-1'), down('web-2')]);
+    expect(await routing.deliverUnmatched([down('web-1')])).toMatchObject([{ alert: 'NginxDown', ticket: 'router/1' }]);
+    expect(started).toMatchObject([
+      { title: 'alert NginxDown (web-1)', severity: 'critical', unrouted: UNMATCHED_REASON },
+      { title: 'alert NginxDown (web-2)', severity: 'medium' },
+    ]);
+    await routing.deliverUnmatched([{ ...down('web-1'), status: 'resolved' }, down('web-2')]);
+    expect([...ended]).toEqual(['router/1']);
+    expect(await routing.deliverUnmatched([down('web-1')])).toMatchObject([{ ticket: 'router/3' }]);
+  });
+
+  it.each([
+    ['the same name', (index: number) => down(`web-${index}`)],
+    ['different names', (index: number) => down(`web-${index}`, `Down${index}`)],
+  ])('shares one ticket, at the worst severity, in a storm of alerts with %s', async (_, create) => {
+    await routing.deliverUnmatched(Array.from({ length: 3_000 }, (_item, index) => create(index)));
+    expect(started).toMatchObject([{ severity: 'critical' }]);
+    expect(JSON.parse(started[0].material[0].text)).toHaveLength(3_000);
   });
 });
 

@@ -14,7 +14,12 @@ import { correlate } from '../../../../src/domain/dispatch/correlation.js';
 import { ticketId } from '../../../../src/domain/ids.js';
 
 const AT = '2026-12-01T00:00:00.000Z';
-const ONE = new Map([['tikv', (address: string) => (address.startsWith('10.0.1.4') ? 'kv-1:20160' : null)]]);
+const ONE = new Map([
+  [
+    'tikv',
+    { alertNames: /./, findNodeAt: (address: string) => (address.startsWith('10.0.1.4') ? 'kv-1:20160' : null) },
+  ],
+]);
 
 const alert = (labels: Record<string, string>, status: Alert['status'] = 'firing'): Alert => {
   const all = { alertname: 'Disk', severity: 'critical', ...labels };

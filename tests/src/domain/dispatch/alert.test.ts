@@ -3,11 +3,15 @@ import { toCanonicalJson } from '../../../../src/domain/canonical.js';
 import { type Alert, groupAlertsBySubject } from '../../../../src/domain/dispatch/alert.js';
 
 const AT = '2026-12-01T00:00:00.000Z';
+const TIKV = {
+  alertNames: /^TiKV_/,
+  findNodeAt: (address: string) => (address.startsWith('10.0.1.4') ? 'kv-1:20160' : null),
+};
 const NODES = new Map([
-  ['prod-east', (address: string) => (address === '10.0.1.4:20180' ? 'kv-1:20160' : null)],
-  ['prod-west', () => null],
+  ['prod-east', TIKV],
+  ['prod-west', { ...TIKV, findNodeAt: () => null }],
 ]);
-const ONE = new Map([['tikv', (address: string) => (address.startsWith('10.0.1.4') ? 'kv-1:20160' : null)]]);
+const ONE = new Map([['tikv', TIKV]]);
 
 const alert = (labels: Record<string, string>, part: Partial<Alert> = {}): Alert => {
   const all = { alertname: 'TiKV_down', ...labels };
@@ -38,19 +42,42 @@ describe('alerts', () => {
     ]);
   });
 
-  it('default to the only subject unless they name another, and have no target if the node is unknown', () => {
+  it('go to the only subject of their type, and have no target if the node is unknown', () => {
     const { reports } = groupAlertsBySubject([alert({ instance: 'elsewhere:9100', cluster: 'lab-7' })], ONE);
     expect(reports[0]).toMatchObject({
       subject: 'tikv',
       firing: [{ violation: { target: null, fingerprint: 'tikv:alert:TiKV_down:elsewhere:9100', severity: 'medium' } }],
     });
-    expect(groupAlertsBySubject([alert({ medic_subject: 'other' })], ONE)).toEqual({
-      reports: [],
-      ignored: [{ alert: 'TiKV_down', why: 'the alert matches no subject; known subjects: tikv' }],
+  });
+
+  const WEB = { findNodeAt: (address: string) => (/^10\.0\.1\.[45]/.test(address) ? 'web-1' : null) };
+  const MIXED = new Map([...NODES, ['nginx', WEB]]);
+
+  it.each([
+    [{ alertname: 'NginxDown', instance: 'web-1:9113' }, ONE, null],
+    [{ alertname: 'HighLatency' }, ONE, null],
+    [{ medic_subject: 'other' }, ONE, null],
+    [{}, NODES, null],
+    [{ alertname: 'DiskFull', instance: '10.0.1.4:9100' }, ONE, 'tikv'],
+    [{ instance: '10.0.1.4:20180' }, MIXED, 'prod-east'],
+    [{ alertname: 'NginxDown', instance: '10.0.1.4:9113' }, MIXED, 'nginx'],
+    [{ alertname: 'NGINX_down' }, MIXED, 'nginx'],
+    [{ alertname: 'Down', job: 'nginx' }, MIXED, 'nginx'],
+    [{ alertname: 'Nginxish' }, MIXED, null],
+    [{ alertname: 'DiskFull', instance: '10.0.1.5:9100' }, MIXED, 'nginx'],
+    [{ alertname: 'DiskFull', instance: '10.0.1.4:9100' }, MIXED, null],
+  ])('go to a subject only if a label, node or name identifies one: %j', (labels, subjects, expected) => {
+    const { reports, unmatched } = groupAlertsBySubject([alert(labels)], subjects);
+    expect(reports.map(({ subject }) => subject)).toEqual(expected ? [expected] : []);
+    expect(unmatched).toEqual(expected ? [] : [alert(labels)]);
+  });
+
+  it('still clear on the only subject if an earlier version attached them to it', () => {
+    const resolved = alert({ alertname: 'NginxDown' }, { status: 'resolved' });
+    expect(groupAlertsBySubject([resolved], ONE)).toMatchObject({
+      reports: [{ subject: 'tikv', over: [{ fingerprint: 'tikv:alert:NginxDown:-' }] }],
+      unmatched: [resolved],
     });
-    expect(groupAlertsBySubject([alert({})], NODES).ignored).toEqual([
-      { alert: 'TiKV_down', why: 'the alert matches no subject; known subjects: prod-east, prod-west' },
-    ]);
   });
 
   it('open no ticket when informational, but are still processed when they resolve', () => {

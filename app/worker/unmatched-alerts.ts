@@ -1,0 +1,59 @@
+import { type Alert, getAlertName, getAlertSeverity, listAlertAddresses } from '../../src/domain/dispatch/alert.js';
+import { isMoreSevere, type Severity } from '../../src/domain/monitor/violation.js';
+
+/** The alerts that share one ticket because they belong to no subject. */
+export interface AlertTopic {
+  /** The key under which the ticket is remembered. */
+  readonly about: string;
+  readonly name: string;
+  readonly title: string;
+  readonly severity: Severity;
+  readonly isResolved: boolean;
+  readonly alerts: readonly Alert[];
+}
+
+/** If more alerts than this have the same name in one request, they share a ticket. */
+const MAX_TICKETS_PER_NAME = 10;
+/** If one request would open more tickets than this, all of its alerts share one. */
+const MAX_TICKETS_PER_REQUEST = 20;
+
+export const UNMATCHED_REASON =
+  'the alert matches no subject in medic.yaml, so Medic cannot investigate it; to have it investigated, add a subject for the service or set the alert label `medic_subject`';
+
+/** Gives each alert its own topic, except that a storm of firing alerts is one topic. */
+export function groupAlertsByTopic(alerts: readonly Alert[]): AlertTopic[] {
+  const firing = new Map<string, Alert[]>();
+  for (const alert of alerts.filter(({ status }) => status === 'firing')) {
+    const sameName = firing.get(getAlertName(alert)) ?? [];
+    sameName.push(alert);
+    firing.set(getAlertName(alert), sameName);
+  }
+  const topics = [...firing].flatMap(([name, sameName]) =>
+    sameName.length > MAX_TICKETS_PER_NAME ? [toStormTopic(name, sameName)] : sameName.map(toTopic),
+  );
+  return [
+    ...alerts.filter(({ status }) => status === 'resolved').map(toTopic),
+    ...(topics.length > MAX_TICKETS_PER_REQUEST ? [toStormTopic('*', [...firing.values()].flat())] : topics),
+  ];
+}
+
+function toTopic(alert: Alert): AlertTopic {
+  const [address] = listAlertAddresses(alert);
+  return {
+    about: `unmatched ${alert.key}`,
+    name: getAlertName(alert),
+    title: address === undefined || alert.text.includes(address) ? alert.text : `${alert.text} (${address})`,
+    severity: getAlertSeverity(alert),
+    isResolved: alert.status === 'resolved',
+    alerts: [alert],
+  };
+}
+
+const toStormTopic = (name: string, alerts: readonly Alert[]): AlertTopic => ({
+  about: `unmatched storm ${name}`,
+  name,
+  title: `${alerts.length} alerts are firing, including ${alerts[0]?.text}`,
+  severity: alerts.map(getAlertSeverity).reduce((worst, next) => (isMoreSevere(next, worst) ? next : worst)),
+  isResolved: false,
+  alerts,
+});
