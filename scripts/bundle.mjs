@@ -11,17 +11,21 @@ const root = join(dirname(fileURLToPath(import.meta.url)), '..');
 const { code } = await bundleWorkflowCode({
   workflowsPath: join(root, 'dist', 'workflows', 'all.js'),
   logger: new DefaultLogger('WARN'),
-  webpackConfigHook: withoutSources,
+  webpackConfigHook: shrink,
 });
 writeFileSync(join(root, 'dist', 'workflow-bundle.js'), code);
 
 /**
- * Removes sources and absolute paths from the source map. Stack traces need only names and lines. Sources would triple
- * the bundle size, and absolute paths would make it differ between machines.
+ * Keeps the bundle small and the same on every machine. Stack traces need only names and lines, so the source map has no
+ * sources, columns or absolute paths. Comments in dependencies are dropped.
  */
-function withoutSources(config) {
+function shrink(config) {
   const devtoolModuleFilenameTemplate = ({ absoluteResourcePath: path }) =>
     path.startsWith(root) ? relative(root, path) : path;
-  const output = { ...config.output, devtoolModuleFilenameTemplate };
-  return { ...config, output, devtool: 'inline-nosources-source-map' };
+  const output = { ...config.output, devtoolModuleFilenameTemplate, pathinfo: false };
+  // The SDK's own rule for TypeScript has the path of the compiler's loader.
+  const { loader } = config.module.rules.find(({ test }) => test.test('.ts')).use;
+  const options = { isModule: 'unknown', jsc: { target: 'es2022', minify: { compress: false, mangle: false, format: { comments: false } } } };
+  const rules = [{ test: /\.js$/, include: /node_modules/, exclude: join(root, 'dist'), loader, options }, ...config.module.rules];
+  return { ...config, output, module: { ...config.module, rules }, devtool: 'inline-nosources-cheap-module-source-map' };
 }
