@@ -33,10 +33,10 @@ const PURE_SUBJECT = [
 ];
 
 const LAB_CLIENTS = [
-  '^lab/labd/(client|launch|down|report|topology|process-look)\\.ts$',
+  '^lab/labd/(client|launch|down|report|topology|process-status)\\.ts$',
   '^lab/store/(client|layout)\\.ts$',
   '^lab/connect\\.ts$',
-  '^lab/limiter/(ask|client|launch|limits|live|source|topology)\\.ts$',
+  '^lab/limiter/(requests|client|launch|limits|live-config|source|topology)\\.ts$',
   '^lab/redis/program\\.ts$',
   '^lab/machines/(access|launch|medic-yaml|programs)\\.ts$',
 ];

@@ -29,8 +29,11 @@ export function findServiceNameUses(root, files) {
   );
 }
 
+/** These folders are about no particular service, so their names are ordinary words. */
+const GENERIC_FOLDERS = ['shared', 'service'];
+
 function listServices(folder) {
   if (!existsSync(folder)) return [];
   const entries = readdirSync(folder, { withFileTypes: true });
-  return entries.filter((entry) => entry.isDirectory() && entry.name !== 'shared').map(({ name }) => name);
+  return entries.filter((entry) => entry.isDirectory() && !GENERIC_FOLDERS.includes(entry.name)).map(({ name }) => name);
 }
