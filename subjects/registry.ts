@@ -4,15 +4,24 @@ import { REDIS_TYPE } from './redis/type.js';
 import { SERVICE_TYPE } from './service/type.js';
 import { TIKV_TYPE } from './tikv/type.js';
 
-/** Subject types that medic.yaml can name. */
-export const SUBJECT_TYPES: readonly [SubjectType, ...SubjectType[]] = [
+const subjectTypes: [SubjectType, ...SubjectType[]] = [
   TIKV_TYPE as SubjectType,
   REDIS_TYPE as SubjectType,
   SERVICE_TYPE as SubjectType,
 ];
 
-/** Every service type that Medic supports. */
-export const KNOWN_TYPES: readonly [KnownType, ...KnownType[]] = [...SUBJECT_TYPES, RATE_LIMITER_TYPE];
+/** Subject types that medic.yaml can name. A type from a user's module is added when the module is loaded. */
+export const SUBJECT_TYPES: readonly [SubjectType, ...SubjectType[]] = subjectTypes;
+
+export function registerSubjectType(type: SubjectType): void {
+  subjectTypes.push(type);
+}
+
+/** Lists every type of service, including those that run only in a lab. */
+export const listKnownTypes = (): readonly KnownType[] => [...SUBJECT_TYPES, RATE_LIMITER_TYPE];
+
+export const findKnownType = (name: string): KnownType | undefined =>
+  listKnownTypes().find((type) => type.name === name);
 
 /** Returns the type of a subject in medic.yaml. Throws for an unknown name, which a valid file cannot contain. */
 export function getSubjectType(name: string): SubjectType {
@@ -21,8 +30,5 @@ export function getSubjectType(name: string): SubjectType {
   return found;
 }
 
-/**
- * Returns the type of a subject for which only a name is known, as in a ticket's record. Falls back to the first type.
- */
-export const inferSubjectType = (subject: string): KnownType =>
-  KNOWN_TYPES.find(({ name }) => name === subject) ?? KNOWN_TYPES[0];
+/** Returns the type of a subject for which only a name is known, as in an old ticket's record. Falls back to TiKV. */
+export const inferSubjectType = (subject: string): KnownType => findKnownType(subject) ?? SUBJECT_TYPES[0];

@@ -156,7 +156,7 @@ function createInquiry({ settings, ...deps }: InquiryDeps): Inquiry {
  * Returns the settings of the Medic running in this home directory. If none is running, derives them from medic.yaml.
  */
 async function loadSettings({ home, configFile }: InquiryOptions): Promise<WorkerSettings> {
-  const running = readRunningSettings(home);
+  const running = await readRunningSettings(home);
   if (running) return running;
   const { subjects } = await loadMedicConfig(configFile);
   if (subjects.length > 0)
@@ -198,7 +198,7 @@ async function removeAbandoned(): Promise<void> {
 }
 
 /** Returns the settings of the worker that is running in a home directory, or `null` if none is. */
-function readRunningSettings(home: string): WorkerSettings | null {
+async function readRunningSettings(home: string): Promise<WorkerSettings | null> {
   const instance = tryReadInstance(home);
   if (!instance) return null;
   // A demo has its own folder, and the settings file from an earlier `up` may still exist beside it.
@@ -206,7 +206,9 @@ function readRunningSettings(home: string): WorkerSettings | null {
     .map((stage) => join(resolve(home), stage, 'worker.json'))
     .filter((file) => existsSync(file));
   return (
-    workerSettings.map(readWorkerSettings).find(({ metricsPort }) => metricsPort === instance.ports.metrics) ?? null
+    (await Promise.all(workerSettings.map(readWorkerSettings))).find(
+      ({ metricsPort }) => metricsPort === instance.ports.metrics,
+    ) ?? null
   );
 }
 

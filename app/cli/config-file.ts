@@ -44,8 +44,9 @@ export async function resolveValidatedConfig(
 /** Loads medic.yaml, the policies that it references, and the bundled files. Throws `MEDIC_CONFIG_*`. */
 async function loadAllConfig(path: string | null): Promise<{ readonly warnings: readonly string[] }> {
   const { policyFile, budgetFile, agentFile } = contentFiles();
+  const medic = await loadMedicConfig(path, await knownNames());
+  // Loading medic.yaml may have added subject types.
   const known = await knownNames();
-  const medic = await loadMedicConfig(path, known);
   // A missing policy is already a medic.yaml warning, and must not block the other subjects.
   const policies = medic.subjects.flatMap(({ policy }) => (policy !== undefined && existsSync(policy) ? [policy] : []));
   const read = await Promise.all([

@@ -42,8 +42,9 @@ export async function doctor(options: DoctorOptions & DiscoveryCliOptions, scree
   const { home, json, model } = options;
   const { policyFile, budgetFile, agentFile, ...files } = contentFiles();
   const reach = options.offline ? 'files' : 'everything';
+  const read = await checkMedicConfig(options, await knownNames());
+  // Loading medic.yaml may have added subject types.
   const known = await knownNames();
-  const read = await checkMedicConfig(options, known);
   const findings: Finding[] = [
     await runDoctorCheck('node', () => process.versions.node),
     await runDoctorCheck('build', () => workflowBundlePath()),

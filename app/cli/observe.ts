@@ -31,7 +31,7 @@ export async function observe(options: ObserveOptions & DiscoveryCliOptions, scr
   await checkReasoner(options.reasoner, { env: process.env, home: options.home });
   const configFile = await resolveValidatedConfig(options.config, screen);
   const subject = await buildSubjectFromFlags(options.subject ?? entered.type.name, entered, 'observe');
-  if (!wasWatchedBefore(subject, options.home)) await requireReadable(subject);
+  if (!(await wasWatchedBefore(subject, options.home))) await requireReadable(subject);
   const { intake } = await loadMedicConfig(configFile);
   return runFleet([subject], { ...options, configFile, intake }, screen);
 }
@@ -46,9 +46,9 @@ async function requireReadable(subject: FleetSubject): Promise<void> {
   if (!met.known) throw new MedicError(onboarding.unreadable, met.reason);
 }
 
-function wasWatchedBefore(subject: FleetSubject, home: string): boolean {
+async function wasWatchedBefore(subject: FleetSubject, home: string): Promise<boolean> {
   try {
-    const { subjects } = readWorkerSettings(join(home, 'worker.json'));
+    const { subjects } = await readWorkerSettings(join(home, 'worker.json'));
     return subjects.some((before) => toCanonicalJson(before) === toCanonicalJson(subject));
   } catch {
     return false;

@@ -17,6 +17,7 @@ import { addPlaybookCommands } from './commands/playbook.js';
 import { addPolicyCommands } from './commands/policy.js';
 import { addPromptCommands } from './commands/prompts.js';
 import { addReadOnlyCommands } from './commands/read-only.js';
+import { addSchemaCommand } from './commands/schema.js';
 import { addWhatIfCommands } from './commands/whatif.js';
 import { VERSION } from './version.js';
 
@@ -36,6 +37,7 @@ const GROUPS: Readonly<Record<string, readonly string[]>> = {
     'playbook',
     'knowledge',
     'route',
+    'schema',
     'completion',
   ],
   'Review past tickets:': ['replay', 'whatif', 'backtest', 'prompts', 'trust', 'budget', 'export', 'import'],
@@ -95,6 +97,7 @@ export function createProgram(deps: CommandDeps): Command {
   addLabCommands(program, deps);
   addChaosCommands(program, deps);
   addEvalCommands(program, deps);
+  addSchemaCommand(program, deps);
   addCompletionCommands(program, deps);
   groupCommands(program as unknown as Command);
   return program as unknown as Command;

@@ -18,25 +18,28 @@ import type { DeployRule } from '../../src/domain/agents/deploy-rule.js';
 import { NOTIFICATION_KINDS, type NotificationKind } from '../../src/domain/ticket/notification.js';
 import { type Authority, EMPTY_AUTHORITY } from '../../src/policy/authority.js';
 import { listConfigReferences } from './medic-names.js';
-import { type FleetSubject, Subjects } from './subject.js';
+import { buildSubjectsSchema, type FleetSubject } from './subject.js';
+import { loadConfigModules } from './subject-modules.js';
 
-export const MedicConfigSchema = z
-  .strictObject({
-    version: z.literal(1),
-    notify: z.array(Target).default([]).superRefine(checkUniqueNames),
-    waits: Waits.optional(),
-    ...AUTHORITY,
-    subjects: Subjects,
-    intake: Intake,
-    knowledge: KnowledgeConfigSchema,
-    tools: Tools.optional(),
-    deploys: Deploys,
-    // Without subjects, these apply to the lab.
-    ...CHECK_FIELDS,
-  })
-  .describe('medic.yaml')
-  .superRefine(checkEscalationTargets)
-  .superRefine(checkPeople);
+/** Builds the schema of medic.yaml, for the subject types that are registered now. */
+export const buildMedicConfigSchema = () =>
+  z
+    .strictObject({
+      version: z.literal(1),
+      notify: z.array(Target).default([]).superRefine(checkUniqueNames),
+      waits: Waits.optional(),
+      ...AUTHORITY,
+      subjects: buildSubjectsSchema(),
+      intake: Intake,
+      knowledge: KnowledgeConfigSchema,
+      tools: Tools.optional(),
+      deploys: Deploys,
+      // Without subjects, these apply to the lab.
+      ...CHECK_FIELDS,
+    })
+    .describe('medic.yaml')
+    .superRefine(checkEscalationTargets)
+    .superRefine(checkPeople);
 
 export interface MedicConfig {
   readonly notify: readonly NotifyTarget[];
@@ -68,7 +71,9 @@ export interface MedicConfig {
 export async function loadMedicConfig(path: string | null, known: KnownNames = {}): Promise<MedicConfig> {
   if (path === null || !existsSync(path))
     return { notify: [], authority: EMPTY_AUTHORITY, waits: toWaitsConfig(undefined), subjects: [] };
-  return parseMedicConfig({ path, text: (await readConfigText(path)).text }, known);
+  const text = { path, text: (await readConfigText(path)).text };
+  await loadConfigModules(text);
+  return parseMedicConfig(text, known);
 }
 
 /**
@@ -76,7 +81,7 @@ export async function loadMedicConfig(path: string | null, known: KnownNames = {
  */
 export function parseMedicConfig(text: YamlText, known: KnownNames = {}): MedicConfig {
   // A deploy's `repository` is a name, so it must not be resolved as a path.
-  const { deploys, ...places } = parseYaml(text, MedicConfigSchema);
+  const { deploys, ...places } = parseYaml(text, buildMedicConfigSchema());
   const { value, warnings: ofFiles } = resolveFilePaths(places, text.path);
   const warnings = [
     ...ofFiles,
@@ -99,7 +104,7 @@ export function parseMedicConfig(text: YamlText, known: KnownNames = {}): MedicC
   };
 }
 
-function listUnusedSettings(config: z.infer<typeof MedicConfigSchema>): readonly string[] {
+function listUnusedSettings(config: z.infer<ReturnType<typeof buildMedicConfigSchema>>): readonly string[] {
   const { tools, deploys = [], subjects, checks, sources } = config;
   return [
     ...((checks ?? sources) && subjects.length > 0

@@ -37,7 +37,12 @@ export async function loadOfflineRules({
       ),
     })),
   );
-  const self = { paths: listOwnPaths(home, config), endpoints: [], programs: ['medic', 'temporal', 'labd'], pids: [] };
+  const self = {
+    paths: listOwnPaths(home, config, subjects),
+    endpoints: [],
+    programs: ['medic', 'temporal', 'labd'],
+    pids: [],
+  };
   const lab = await SUBJECT_TYPES[0].describe();
   return (host) => {
     const found = host === undefined ? known[0] : known.find(({ hosts }) => hosts.includes(host));

@@ -8,7 +8,8 @@ import { Tools, type ToolsConfig } from '../../src/config/tools.js';
 import { formatYamlPath } from '../../src/config/yaml-source.js';
 import { AUTONOMY, type Autonomy } from '../../src/policy/policy-file.js';
 import type { SubjectSettings } from '../../src/subject/settings.js';
-import { SUBJECT_TYPES } from '../../subjects/registry.js';
+import type { SubjectType } from '../../src/subject/type.js';
+import { registerSubjectType, SUBJECT_TYPES } from '../../subjects/registry.js';
 
 const ADDRESS_ERROR = 'must be a host name or an IP address';
 /** An IPv6 address may be in brackets, as it is written before a port. */
@@ -71,6 +72,7 @@ const COMMON_FIELDS = {
   environment: shortNameSchema('production').refine((text) => text !== 'lab', {
     error: 'is reserved for labs that Medic creates',
   }),
+  module: z.string().min(1).optional().describe('A JavaScript file whose default export defines the `type`.'),
   autonomy: z.enum(AUTONOMY).default('observe'),
   /** Policy file with the pre-approved actions. Its own environment and autonomy are ignored here. */
   policy: z.string().min(1).optional(),
@@ -86,6 +88,7 @@ const COMMON_FIELDS = {
 export interface FleetSubject extends SubjectSettings {
   readonly environment: string;
   readonly autonomy: Autonomy;
+  readonly module?: string;
   readonly policy?: string;
   readonly playbooks?: string;
   /** Additional data sources for this subject. */
@@ -95,30 +98,38 @@ export interface FleetSubject extends SubjectSettings {
   readonly checks?: unknown;
 }
 
-const [first, ...others] = await Promise.all(
-  SUBJECT_TYPES.map(async ({ name: type, settings, validate }) =>
-    z
-      .strictObject({ ...COMMON_FIELDS, type: z.literal(type), ...(await settings?.()) })
-      .superRefine(validateAutonomy)
-      .superRefine(validateDeployHost)
-      .superRefine((subject, context) => {
-        for (const { path, message, value = {} } of validate?.(subject) ?? [])
-          context.addIssue({ code: 'custom', path: [...path], message, input: value });
-      })
-      .describe('a subject'),
-  ),
-);
-const Subject = z.discriminatedUnion('type', [
-  first as NonNullable<typeof first>,
-  ...others,
-]) as unknown as z.ZodType<FleetSubject>;
+const buildTypeSchema = async ({ name: type, settings, validate }: SubjectType) =>
+  z
+    .strictObject({ ...COMMON_FIELDS, type: z.literal(type), ...(await settings?.()) })
+    .superRefine(validateAutonomy)
+    .superRefine(validateDeployHost)
+    .superRefine((subject, context) => {
+      for (const { path, message, value = {} } of validate?.(subject) ?? [])
+        context.addIssue({ code: 'custom', path: [...path], message, input: value });
+    })
+    .describe('a subject');
 
-/** The `subjects` section of medic.yaml: the monitored services. */
-export const Subjects = z.array(Subject).default([]).superRefine(checkUniqueNames);
+type TypeSchema = Awaited<ReturnType<typeof buildTypeSchema>>;
+
+const typeSchemas = (await Promise.all(SUBJECT_TYPES.map(buildTypeSchema))) as [TypeSchema, ...TypeSchema[]];
+
+/** Makes a type from a user's module available to this process. */
+export async function addSubjectType(type: SubjectType): Promise<void> {
+  const schema = await buildTypeSchema(type);
+  // Another load of medic.yaml may have added the type in the meantime.
+  if (SUBJECT_TYPES.includes(type)) return;
+  typeSchemas.push(schema);
+  registerSubjectType(type);
+}
+
+const buildSubjectSchema = () => z.discriminatedUnion('type', [...typeSchemas]) as unknown as z.ZodType<FleetSubject>;
+
+/** Builds the schema of `subjects` in medic.yaml, for the types that are registered now. */
+export const buildSubjectsSchema = () => z.array(buildSubjectSchema()).default([]).superRefine(checkUniqueNames);
 
 /** Validates a subject that does not come from a file. Returns an error message if it is invalid. */
 export function parseSubject(described: object): FleetSubject | string {
-  const result = Subject.safeParse(described, { error: (issue) => formatZodIssue(issue, new Map()) });
+  const result = buildSubjectSchema().safeParse(described, { error: (issue) => formatZodIssue(issue, new Map()) });
   if (result.success) return result.data;
   return result.error.issues.map(({ path, message }) => `${formatYamlPath(path)} ${message}`).join('; ');
 }

@@ -6,10 +6,15 @@ import { packageRoot } from '../../src/util/package-root.js';
  * Returns Medic's own files and folders, which no command may touch. `config` is the path of medic.yaml, if there is
  * one.
  */
-export const listOwnPaths = (home: string, config: string | null | undefined): string[] => [
+export const listOwnPaths = (
+  home: string,
+  config: string | null | undefined,
+  subjects: readonly { readonly module?: string }[],
+): string[] => [
   resolve(home),
   ...['policies', 'agents', 'checks', 'dist'].map((folder) => join(packageRoot(), folder)),
   // Anyone who can read a person's private key can approve as that person.
   resolve(process.env.MEDIC_IDENTITY || getDefaultIdentityFile(process.env, getUserHome())),
   ...(config ? [config] : []),
+  ...subjects.flatMap(({ module }) => module ?? []),
 ];

@@ -45,7 +45,7 @@ export function buildWorkerSettings(
     intake: options.intake ?? null,
     knowledgeDir: options.knowledgeDir ?? join(stage, 'knowledge'),
     metricsPort,
-    ownPaths: listOwnPaths(home, options.configFile),
+    ownPaths: listOwnPaths(home, options.configFile, subjects),
     waits: { ...DEFAULT_WAITS, ...options.waits },
   };
 }

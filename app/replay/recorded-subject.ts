@@ -1,10 +1,10 @@
 import type { Evidence } from '../../src/domain/diagnosis/evidence.js';
 import type { EvidenceStore } from '../../src/evidence/store.js';
 import type { Subject } from '../../src/subject/protocol.js';
-import { inferSubjectType } from '../../subjects/registry.js';
 import type { Service } from '../../subjects/shared/processes/manager.js';
 import { withBuiltInPlaybooks } from '../config/playbooks.js';
 import type { LiveClaudeDeps } from '../worker/claude.js';
+import { loadRecordedType } from './recorded-type.js';
 import { getActivityResult } from './whatif/recorded-activities.js';
 import { openRecordedContext } from './whatif/recorded-context.js';
 import { getServiceType, listReasonerCalls, type Recording } from './whatif/recording.js';
@@ -22,7 +22,7 @@ export async function rebuildSubject(
 ): Promise<RecordedSubject> {
   const { admission, times } = recording.input;
   const service = getServiceType(recording.input);
-  const type = inferSubjectType(service);
+  const type = await loadRecordedType(service);
   const builtIn = await type.describe();
   const stateSha = listReasonerCalls(recording)[0]?.input.pictureSha;
   const stateBody = stateSha && (await evidence.has(stateSha)) ? await evidence.get(stateSha) : null;

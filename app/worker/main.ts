@@ -62,7 +62,7 @@ import { createEventCounter, createTicketCounter } from './ticket-metrics.js';
  */
 dieWithParent();
 const { values } = parseArgs({ options: { settings: { type: 'string' } } });
-const settings = readWorkerSettings(values.settings ?? '');
+const settings = await readWorkerSettings(values.settings ?? '');
 const now = Date.now;
 const secrets = listEnvSecrets(process.env);
 const log = createLog({ name: 'worker', level: getLogLevel(process.env), stream: process.stderr, known: secrets });

@@ -1,7 +1,9 @@
 import { readFileSync } from 'node:fs';
 import * as z from 'zod';
 import { IntakeConfigSchema } from '../../src/config/intake.js';
-import { Subjects } from '../config/subject.js';
+import { MedicError } from '../../src/domain/errors.js';
+import { buildSubjectsSchema } from '../config/subject.js';
+import { loadSubjectModules } from '../config/subject-modules.js';
 
 const Waits = z.strictObject({
   remindMs: z.number().positive(),
@@ -10,48 +12,49 @@ const Waits = z.strictObject({
   gateGiveUpMs: z.number().positive(),
 });
 
-const Settings = z.strictObject({
-  /** Absolute path of the directory that holds the evidence, archive and journal. */
-  home: z.string(),
-  /** Absolute path of the directory next to this run's database. Holds state that applies only to these workflows. */
-  stateDir: z.string(),
-  address: z.string(),
-  namespace: z.string(),
-  taskQueue: z.string(),
-  /** `null` if no lab is managed. */
-  labDir: z.string().nullable(),
-  /** Clusters that Medic did not create. Includes the locations of their secrets, never the secrets themselves. */
-  subjects: Subjects,
-  /**
-   * Address at which alerts are received, or `null` if they are not. Read from medic.yaml at startup, so a later error
-   * in the file does not stop a worker.
-   */
-  intake: IntakeConfigSchema.nullable(),
-  profile: z.enum(['real', 'fast']),
-  reasoner: z.discriminatedUnion('kind', [
-    z.strictObject({ kind: z.literal('rules') }),
-    z.strictObject({ kind: z.literal('claude'), model: z.string().optional() }),
-    z.strictObject({ kind: z.literal('recorded'), ticket: z.string() }),
-    /** Replays each ticket from the ticket with the same name in another home directory. */
-    z.strictObject({ kind: z.literal('recorded-home'), home: z.string() }),
-  ]),
-  policyFile: z.string(),
-  agentFile: z.string(),
-  modelsFile: z.string(),
-  systemPromptFile: z.string(),
-  budgetFile: z.string(),
-  /** Absolute path of medic.yaml, or `null` if there is none. */
-  configFile: z.string().nullable(),
-  /** Absolute path of the folder for runbooks and post-mortems. Used unless medic.yaml sets one. */
-  knowledgeDir: z.string(),
-  metricsPort: z.number().int().positive(),
-  /** Medic's own files and folders, which no command may touch. */
-  ownPaths: z.array(z.string()),
-  waits: Waits,
-});
+const buildSettingsSchema = () =>
+  z.strictObject({
+    /** Absolute path of the directory that holds the evidence, archive and journal. */
+    home: z.string(),
+    /** Absolute path of the directory next to this run's database. Holds state that applies only to these workflows. */
+    stateDir: z.string(),
+    address: z.string(),
+    namespace: z.string(),
+    taskQueue: z.string(),
+    /** `null` if no lab is managed. */
+    labDir: z.string().nullable(),
+    /** Clusters that Medic did not create. Includes the locations of their secrets, never the secrets themselves. */
+    subjects: buildSubjectsSchema(),
+    /**
+     * Address at which alerts are received, or `null` if they are not. Read from medic.yaml at startup, so a later error
+     * in the file does not stop a worker.
+     */
+    intake: IntakeConfigSchema.nullable(),
+    profile: z.enum(['real', 'fast']),
+    reasoner: z.discriminatedUnion('kind', [
+      z.strictObject({ kind: z.literal('rules') }),
+      z.strictObject({ kind: z.literal('claude'), model: z.string().optional() }),
+      z.strictObject({ kind: z.literal('recorded'), ticket: z.string() }),
+      /** Replays each ticket from the ticket with the same name in another home directory. */
+      z.strictObject({ kind: z.literal('recorded-home'), home: z.string() }),
+    ]),
+    policyFile: z.string(),
+    agentFile: z.string(),
+    modelsFile: z.string(),
+    systemPromptFile: z.string(),
+    budgetFile: z.string(),
+    /** Absolute path of medic.yaml, or `null` if there is none. */
+    configFile: z.string().nullable(),
+    /** Absolute path of the folder for runbooks and post-mortems. Used unless medic.yaml sets one. */
+    knowledgeDir: z.string(),
+    metricsPort: z.number().int().positive(),
+    /** Medic's own files and folders, which no command may touch. */
+    ownPaths: z.array(z.string()),
+    waits: Waits,
+  });
 
 /** Startup settings for a worker process, passed in a file that its parent writes. */
-export type WorkerSettings = z.infer<typeof Settings>;
+export type WorkerSettings = z.infer<ReturnType<typeof buildSettingsSchema>>;
 
 /** Approvers have 30 minutes to answer. A request to act on a frozen subject is retried every 2 seconds. */
 export const DEFAULT_WAITS: WorkerSettings['waits'] = {
@@ -61,6 +64,13 @@ export const DEFAULT_WAITS: WorkerSettings['waits'] = {
   gateGiveUpMs: 10 * 60_000,
 };
 
-/** Reads the settings file. An invalid file is a bug in the parent process, so the raw schema error is good enough. */
-export const readWorkerSettings = (file: string): WorkerSettings =>
-  Settings.parse(JSON.parse(readFileSync(file, 'utf8')));
+/**
+ * Reads the settings file and loads the subjects' modules. An invalid file is a bug in the parent process, so the raw
+ * schema error is good enough.
+ */
+export async function readWorkerSettings(file: string): Promise<WorkerSettings> {
+  const settings: unknown = JSON.parse(readFileSync(file, 'utf8'));
+  const [problem] = await loadSubjectModules(settings);
+  if (problem) throw new MedicError('MEDIC_CONFIG_MODULE', problem.message);
+  return buildSettingsSchema().parse(settings);
+}

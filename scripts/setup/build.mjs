@@ -4,6 +4,8 @@ import { SetupFailure } from './failure.mjs';
 import { run } from './run.mjs';
 import { hashFiles, listFilesRecursively, readStamp } from './stamp.mjs';
 
+const TSC = join('node_modules', 'typescript-7', 'bin', 'tsc');
+
 /**
  * Compiles the sources into dist/ and bundles the workflows, unless dist/.built already contains the hash of the
  * current sources. Throws MEDIC_SETUP_BUILD on failure.
@@ -19,11 +21,12 @@ export async function requireBuild({ root, env, logger }) {
   logger.note('building');
   rmSync(stamp, { force: true });
   removeOrphans(root, sources);
-  await runBuildStep('tsc', [join('node_modules', 'typescript-7', 'bin', 'tsc'), '-p', 'tsconfig.build.json'], {
+  await runBuildStep('tsc', [TSC, '-p', 'tsconfig.build.json'], {
     root,
     env,
     logger,
   });
+  await runBuildStep('the type declarations', [TSC, '-p', 'tsconfig.types.json'], { root, env, logger });
   await runBuildStep('the workflow bundle', [join('scripts', 'bundle.mjs')], { root, env, logger });
   mkdirSync(join(root, 'dist'), { recursive: true });
   writeFileSync(stamp, hash);
@@ -48,7 +51,13 @@ function listSourceFiles(root) {
 
 // The lock file is included because a different Temporal SDK version produces a different bundle.
 function listBuildConfigFiles(root) {
-  return ['tsconfig.json', 'tsconfig.build.json', 'package-lock.json', join('scripts', 'bundle.mjs')]
+  return [
+    'tsconfig.json',
+    'tsconfig.build.json',
+    'tsconfig.types.json',
+    'package-lock.json',
+    join('scripts', 'bundle.mjs'),
+  ]
     .map((name) => join(root, name))
     .filter(existsSync);
 }

@@ -3,7 +3,16 @@ import { homedir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 
 /** Settings whose value is the path of a file. */
-const FILE_SETTINGS: readonly string[] = ['file', 'policy', 'playbooks', 'identity', 'config', 'folder', 'repository'];
+const FILE_SETTINGS: readonly string[] = [
+  'file',
+  'module',
+  'policy',
+  'playbooks',
+  'identity',
+  'config',
+  'folder',
+  'repository',
+];
 
 /** A configuration with absolute file paths, and any warnings from resolving them. */
 export interface ResolvedConfig<T> {

@@ -74,7 +74,7 @@ const Step = z
     if (step.variables && step.play === undefined) reportIssue('has `variables`, which are only allowed with `play`');
   });
 
-const Playbook = z
+export const PlaybookSchema = z
   .strictObject({
     version: z.literal(1),
     name: ShortName,
@@ -89,7 +89,7 @@ const Playbook = z
   })
   .describe('a playbook');
 
-export type PlaybookDefinition = z.output<typeof Playbook>;
+export type PlaybookDefinition = z.output<typeof PlaybookSchema>;
 export type PlaybookStep = PlaybookDefinition['steps'][number];
 export type PlaybookParameter = z.output<typeof Parameter>;
 
@@ -98,7 +98,7 @@ export function parsePlaybook(text: YamlText): PlaybookDefinition {
   const called = basename(text.path).replace(/\.ya?ml$/, '');
   return parseYaml(
     text,
-    Playbook.refine(({ name }) => name === called, {
+    PlaybookSchema.refine(({ name }) => name === called, {
       path: ['name'],
       error: `must be \`${called}\` to match the file name`,
     }),

@@ -193,6 +193,10 @@ export const ERRORS = {
   MEDIC_CONFIG_SYNTAX: { what: 'A configuration file is not valid YAML.', next: 'Fix the line shown.' },
   MEDIC_CONFIG_INVALID: { what: 'A configuration value is invalid.', next: 'Fix the line shown.' },
   MEDIC_CONFIG_UNKNOWN_KEY: { what: 'The configuration contains an unknown key.', next: 'Correct or remove the key.' },
+  MEDIC_CONFIG_MODULE: {
+    what: 'The module that defines a subject type cannot be loaded.',
+    next: 'Check the `module` setting, and that the file exports a subject type as its default.',
+  },
   MEDIC_INIT_EXISTS: {
     what: 'The file already exists, and `init` never overwrites files.',
     next: 'Pass a different --out, or move the existing file.',

@@ -24,3 +24,31 @@ export interface WatchTimings {
   /** Time after a resolved ticket in which the dispatcher detects recurrences. */
   readonly recurrenceMs: number;
 }
+
+/** Timings that suit a service about which nothing more is known. */
+export const DEFAULT_WATCH: Readonly<Record<ProfileName, WatchTimings>> = {
+  real: {
+    sampleMs: 5_000,
+    graceSamples: 3,
+    clearSamples: 6,
+    requestMs: 3_000,
+    proofSamples: 6,
+    proofWindowMs: 30_000,
+    proofDeadlineMs: 180_000,
+    stabilityMs: 60_000,
+    holdMs: 120_000,
+    recurrenceMs: 600_000,
+  },
+  fast: {
+    sampleMs: 1_000,
+    graceSamples: 3,
+    clearSamples: 6,
+    requestMs: 900,
+    proofSamples: 6,
+    proofWindowMs: 6_000,
+    proofDeadlineMs: 45_000,
+    stabilityMs: 12_000,
+    holdMs: 24_000,
+    recurrenceMs: 600_000,
+  },
+};

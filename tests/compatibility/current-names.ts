@@ -6,7 +6,7 @@ import * as z from 'zod';
 import { EXIT, getExitCode } from '../../app/cli/exit-codes.js';
 import { createMcpServer } from '../../app/cli/mcp/server.js';
 import { createProgram } from '../../app/cli/program.js';
-import { MedicConfigSchema } from '../../app/config/medic.js';
+import { buildMedicConfigSchema } from '../../app/config/medic.js';
 import { createTrialActivities } from '../../app/eval/run-trial.js';
 import { createMainActivities, createWatchQueueActivities } from '../../app/worker/activities.js';
 import { ERRORS, type ErrorCode } from '../../src/domain/errors.js';
@@ -23,7 +23,7 @@ export const CURRENT_NAMES = {
   exitCodes: () => Object.values(EXIT).map(String),
   errorCodes: () => (Object.keys(ERRORS) as ErrorCode[]).map((code) => `${code} exits ${getExitCode(code)}`),
   metrics: listMetrics,
-  settings: () => listSettings(z.toJSONSchema(MedicConfigSchema, { io: 'input', unrepresentable: 'any' }), ''),
+  settings: () => listSettings(z.toJSONSchema(buildMedicConfigSchema(), { io: 'input', unrepresentable: 'any' }), ''),
   mcpTools: listMcpTools,
   workflowTypes: () => Object.keys(workflows),
   activities: () =>

@@ -77,6 +77,7 @@ async function runOffline({ run, write }: Session): Promise<void> {
   write('junit.xml', '<testsuite name="a" tests="1"><testcase classname="a" name="passes"/></testsuite>');
   await run('completion bash');
   await run('complete lab');
+  await run('schema checks');
   await run('identity create --name ana --file ana.json');
   await run('identity show --file ana.json');
   await run('notify test');

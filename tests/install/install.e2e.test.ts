@@ -1,8 +1,9 @@
-import { mkdirSync, readFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { execa } from 'execa';
 import { listFilesRecursively } from '../../scripts/setup/stamp.mjs';
+import { buildTutorial } from '../support/tutorial.js';
 import { listCommands, runEveryCommand } from './every-command.js';
 import { createGitRepository, createInstallSandbox, type InstallSandbox } from './installed.js';
 
@@ -33,7 +34,7 @@ describe('Medic installed by npm', () => {
   it('contains everything needed to run, no sources and no tests, in under 5 MB', () => {
     const paths = packed.files.map(({ path }) => path);
     expect(paths).toEqual(expect.arrayContaining(['medic', 'dist/workflow-bundle.js', 'docs/start.md', 'LICENSE']));
-    expect(paths.filter((path) => /\.(ts|map)$|(^|\/)(tests|bench|node_modules)\//.test(path))).toEqual([]);
+    expect(paths.filter((path) => /(?<!\.d)\.(ts|map)$|(^|\/)(tests|bench|node_modules)\//.test(path))).toEqual([]);
     expect(packed.unpackedSize).toBeLessThan(5e6);
     const bundle = readFileSync('dist/workflow-bundle.js', 'utf8');
     expect(bundle).not.toContain(process.cwd());
@@ -44,6 +45,14 @@ describe('Medic installed by npm', () => {
     const { stdout } = await execa(process.execPath, ['tests/install/load-modules.mjs', folder], { extendEnv: false });
     const modules = packed.files.filter(({ path }) => /\.m?js$/.test(path));
     expect(JSON.parse(stdout)).toEqual({ count: modules.length, failures: [] });
+  });
+
+  it('is a library with type declarations, against which the tutorial compiles and loads', async () => {
+    const folder = join(there.folder, 'project', 'relay');
+    mkdirSync(folder);
+    writeFileSync(join(folder, 'package.json'), '{ "type": "module" }');
+    expect(await buildTutorial(folder)).toEqual({ stdout: '', exitCode: 0 });
+    expect(await there.medic(['schema', 'medic', '--config', join(folder, 'medic.yaml')])).toContain('"runsOn"');
   });
 
   it('runs every command', async () => {

@@ -4,15 +4,15 @@ import { withChecks } from '../../../src/checks/subject.js';
 import type { Reasoner } from '../../../src/reasoner/reasoner.js';
 import type { WithDeploymentState } from '../../../src/source/deployed.js';
 import { withSource } from '../../../src/source/subject.js';
-import { inferSubjectType } from '../../../subjects/registry.js';
 import type { TicketTimes } from '../../../workflows/contract.js';
 import { type WithRecordedPlaybooks, withBuiltInPlaybooks } from '../../config/playbooks.js';
+import { loadRecordedType } from '../recorded-type.js';
 
 export interface RecordedContextOptions {
   /** Evidence body of a cluster state, as JSON text. */
   readonly picture: string;
   readonly times: TicketTimes;
-  /** See `serviceOf`. */
+  /** See `getServiceType`. */
   readonly service: string;
 }
 
@@ -22,8 +22,8 @@ export async function openRecordedContext({
   times,
   service,
 }: RecordedContextOptions): Promise<SubjectContext> {
-  const type = inferSubjectType(service);
   const seen: WithDeploymentState & WithRecordedPlaybooks = JSON.parse(picture);
+  const type = await loadRecordedType(service);
   const open = await type.openRecorded(seen);
   const checks = getChecksState(seen);
   const checked = checks ? withChecks(open.subject, checks) : open.subject;

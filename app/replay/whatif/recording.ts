@@ -3,6 +3,7 @@ import type { ActionRecord } from '../../../src/domain/dispatch/dispatcher.js';
 import { MedicError } from '../../../src/domain/errors.js';
 import { instant, ticketWorkflowId } from '../../../src/domain/ids.js';
 import type { Archive, ArchivedTicket } from '../../../src/evidence/archive.js';
+import { inferSubjectType } from '../../../subjects/registry.js';
 import type { ActionInput, ReasonerActivities } from '../../../workflows/activity-contract.js';
 import type { TicketInput } from '../../../workflows/contract.js';
 import { loadEarlierHistories, parseHistory } from '../../client/history.js';
@@ -28,7 +29,8 @@ export interface RecordingSource {
 }
 
 /** Returns the type of service that a ticket is about. A subject's name need not match its type. */
-export const getServiceType = ({ admission, filing }: TicketInput): string => admission.type ?? filing.subject;
+export const getServiceType = ({ admission, filing }: TicketInput): string =>
+  admission.type ?? inferSubjectType(filing.subject).name;
 
 /**
  * Parses a ticket's histories into a recording.

@@ -4,8 +4,8 @@ import { MedicError } from '../../../src/domain/errors.js';
 import { type EvidenceId, getTicketSubject, type TicketId } from '../../../src/domain/ids.js';
 import { describeEvidence } from '../../../src/evidence/describe.js';
 import type { EvidenceStore } from '../../../src/evidence/store.js';
-import { inferSubjectType } from '../../../subjects/registry.js';
 import type { TicketTimes } from '../../../workflows/contract.js';
+import { loadRecordedType } from '../recorded-type.js';
 import { runInActivityContext } from './activity-context.js';
 import { getActivityResult, getEvidenceId, type RecordedActivity } from './recorded-activities.js';
 import { openRecordedContext } from './recorded-context.js';
@@ -52,7 +52,7 @@ async function replaceQueryResult(
   activity: RecordedActivity,
   body: string,
 ): Promise<Evidence> {
-  const subject = await inferSubjectType(service).describe();
+  const subject = await (await loadRecordedType(service)).describe();
   const recorded = getActivityResult<Evidence>(activity) as Evidence;
   const { failure: _, ...seen } = recorded;
   const responseSummary = recorded.call ? subject.describeResponse?.(recorded.call, body) : null;

@@ -1,0 +1,44 @@
+import * as z from 'zod';
+import { CHECK_FIELDS, CheckSchema, ChecksFileSchema } from '../../src/checks/schema.js';
+import { PlaybookSchema } from '../../src/config/playbook.js';
+import { readConfigText } from '../../src/config/yaml-file.js';
+import { buildMedicConfigSchema } from './medic.js';
+import { loadConfigModules } from './subject-modules.js';
+
+export type SchemaName = 'medic' | 'checks' | 'playbook';
+
+const SCHEMAS: Readonly<Record<SchemaName, () => z.ZodType>> = {
+  medic: buildMedicConfigSchema,
+  checks: () => ChecksFileSchema,
+  playbook: () => PlaybookSchema,
+};
+
+/** medic.yaml accepts anything for these keys and validates each entry later. An editor needs their real shape. */
+const DEFERRED = new Map<z.core.$ZodType, z.ZodType>([
+  [CHECK_FIELDS.sources, ChecksFileSchema.shape.sources],
+  [CHECK_FIELDS.checks, z.union([z.string(), z.array(z.union([z.string(), CheckSchema]))])],
+]);
+
+/**
+ * Builds the JSON Schema of a file from the schema that Medic validates it with.
+ *
+ * @param configFile - A medic.yaml whose modules add subject types. The rest of the file need not be valid.
+ */
+export async function loadJsonSchema(name: SchemaName, configFile: string | null): Promise<object> {
+  if (name === 'medic' && configFile !== null)
+    await loadConfigModules({ path: configFile, text: (await readConfigText(configFile)).text });
+  return convert(SCHEMAS[name]());
+}
+
+function convert(schema: z.ZodType): object {
+  return z.toJSONSchema(schema, {
+    // Editors support this version best.
+    target: 'draft-7',
+    io: 'input',
+    unrepresentable: 'any',
+    override: ({ zodSchema, jsonSchema }) => {
+      const actual = DEFERRED.get(zodSchema);
+      if (actual) Object.assign(jsonSchema, convert(actual), { $schema: undefined });
+    },
+  });
+}

@@ -1,0 +1,84 @@
+import { existsSync } from 'node:fs';
+import { pathToFileURL } from 'node:url';
+import * as z from 'zod';
+import { buildConfigError } from '../../src/config/config-issue.js';
+import { resolveFilePaths } from '../../src/config/file-paths.js';
+import { NAME } from '../../src/config/name.js';
+import { parseYamlSource, type YamlText } from '../../src/config/yaml-source.js';
+import { toOneLine } from '../../src/domain/text/plain-text.js';
+import type { SubjectType } from '../../src/subject/type.js';
+import { findKnownType } from '../../subjects/registry.js';
+import { addSubjectType } from './subject.js';
+
+const Entries = z.object({ subjects: z.array(z.unknown()) });
+const Entry = z.object({ module: z.string(), type: z.string() });
+
+const Callable = z.custom((value) => typeof value === 'function');
+const ExportedType = z.object({
+  name: z.string().regex(NAME),
+  watch: z.object({ real: z.object({}), fast: z.object({}) }),
+  describe: Callable,
+  open: Callable,
+  openRecorded: Callable,
+  rules: Callable,
+});
+
+/** A subject whose `module` could not be loaded. */
+export interface ModuleProblem {
+  /** The subject's position in `subjects`. */
+  readonly index: number;
+  readonly message: string;
+}
+
+/**
+ * Imports the modules that the subjects in medic.yaml name, and registers their types. This runs the user's code.
+ *
+ * @throws `MEDIC_CONFIG_MODULE`, with the line and column of each `module` that failed.
+ */
+export async function loadConfigModules(text: YamlText): Promise<void> {
+  // Most files name no module, and need not be parsed twice.
+  if (!text.text.includes('module')) return;
+  const source = parseYamlSource(text);
+  const problems = await loadSubjectModules(resolveFilePaths(source.value, text.path).value);
+  if (problems.length === 0) return;
+  throw buildConfigError(
+    text.path,
+    problems.map(({ index, message }) => ({
+      code: 'MEDIC_CONFIG_MODULE',
+      at: source.getPosition(['subjects', index, 'module']),
+      words: message,
+    })),
+  );
+}
+
+/** Registers the types of the `subjects` in unvalidated settings whose paths are absolute. Malformed entries are left to the schema. */
+export async function loadSubjectModules(settings: unknown): Promise<readonly ModuleProblem[]> {
+  const problems: ModuleProblem[] = [];
+  for (const [index, subject] of (Entries.safeParse(settings).data?.subjects ?? []).entries()) {
+    const entry = Entry.safeParse(subject).data;
+    const message = entry && (await loadModule(entry));
+    if (message) problems.push({ index, message });
+  }
+  return problems;
+}
+
+/** Returns the reason why the module cannot be used, or `null` once its type is registered. */
+async function loadModule({ module: path, type }: z.infer<typeof Entry>): Promise<string | null> {
+  if (!existsSync(path)) return `The module ${path} does not exist. Build it, or correct the path.`;
+  try {
+    const { default: exported } = await import(pathToFileURL(path).href);
+    const parsed = ExportedType.safeParse(exported);
+    if (!parsed.success)
+      return `The default export of ${path} is not a subject type. Export the result of \`defineSubjectType()\`.`;
+    const { name } = parsed.data;
+    if (name !== type.toLowerCase()) return `The module ${path} defines the type \`${name}\`, not \`${type}\`.`;
+    const registered = findKnownType(name);
+    if (!registered) await addSubjectType(exported as SubjectType);
+    else if (registered !== exported)
+      return `The type \`${name}\` already exists. Give the type in ${path} another name.`;
+    return null;
+  } catch (error) {
+    const advice = path.endsWith('.ts') ? ' Compile it to JavaScript first.' : '';
+    return `The module ${path} failed to load: ${toOneLine(String(error), 300)}.${advice}`;
+  }
+}

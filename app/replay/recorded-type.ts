@@ -1,0 +1,22 @@
+import { MedicError } from '../../src/domain/errors.js';
+import type { KnownType } from '../../src/subject/type.js';
+import { findKnownType } from '../../subjects/registry.js';
+import { getDefaultConfigFile } from '../cli/config-file.js';
+import { loadMedicConfig } from '../config/medic.js';
+
+/**
+ * Returns the type of a recorded ticket's subject. A type from a user's module is loaded through medic.yaml. The ticket
+ * itself never decides which code runs, because it may have been imported from elsewhere.
+ *
+ * @throws `MEDIC_CONFIG_MODULE` if medic.yaml does not define the type.
+ */
+export async function loadRecordedType(name: string): Promise<KnownType> {
+  if (!findKnownType(name)) await loadMedicConfig(getDefaultConfigFile());
+  const type = findKnownType(name);
+  if (type) return type;
+  throw new MedicError(
+    'MEDIC_CONFIG_MODULE',
+    `the ticket's subject has the type \`${name}\`, which no module in ${getDefaultConfigFile()} defines`,
+    'Set MEDIC_CONFIG to the medic.yaml that loads the module.',
+  );
+}

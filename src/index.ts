@@ -1,0 +1,24 @@
+/** The library entry point: the contract that a subject type implements, and helpers for implementing it. */
+export * as z from 'zod';
+export type { ApprovalFact, Inverse, StepDraft } from './domain/approval/proposal.js';
+export type { Cause } from './domain/diagnosis/cause.js';
+export type { Evidence } from './domain/diagnosis/evidence.js';
+export type { Call, HttpCall, ShellCall } from './domain/diagnosis/query.js';
+export { type Instant, instant, type Target } from './domain/ids.js';
+export { gap, known, negateVerdict, type Reading, type Verdict } from './domain/monitor/reading.js';
+export type { CheckFailure, CheckResult, Severity, Violation } from './domain/monitor/violation.js';
+export type { ProfileName, WatchTimings } from './domain/profile.js';
+export { explainMissingExitCode, runAndCollect } from './host/collect.js';
+export type { Host } from './host/host.js';
+export { quote } from './host/quote.js';
+export type { CommandClass, CommandClassifier, HttpClassifier, Influence } from './policy/classifier.js';
+export type { QuorumState } from './policy/quorum-state.js';
+export type { Action } from './subject/action.js';
+export type { SubjectNode } from './subject/capabilities/nodes.js';
+export { defineSubjectType, type SubjectTypeDefinition } from './subject/define-type.js';
+export type { Assessment, CandidateCause, DiagnosisRule, Facts, RepairPlan } from './subject/diagnosis-rule.js';
+export type { CauseClass, CheckVerdict, HealthCheck } from './subject/health-check.js';
+export type { HttpResult, ObservationTier, SubjectObserver } from './subject/observer.js';
+export type { Subject, SubjectCore } from './subject/protocol.js';
+export type { HostSettings, SubjectSettings } from './subject/settings.js';
+export type { OpenDeps, OpenSubject, SubjectType } from './subject/type.js';

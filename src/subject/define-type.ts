@@ -1,0 +1,58 @@
+import type * as z from 'zod';
+import { DEFAULT_WATCH } from '../domain/profile.js';
+import type { HttpResult, SubjectObserver } from './observer.js';
+import type { Subject } from './protocol.js';
+import type { SubjectSettings } from './settings.js';
+import type { OpenDeps, SubjectType } from './type.js';
+
+/** The parts of a subject type that have no default. `P` is the cluster state, and `Shape` the type's own settings. */
+export interface SubjectTypeDefinition<P, Shape extends z.ZodRawShape> {
+  /** The `type` value in medic.yaml. */
+  readonly name: string;
+  /**
+   * The schemas of the type's own keys in medic.yaml. A worker validates the parsed settings again, so a schema must
+   * accept its own output.
+   */
+  readonly settings?: Shape;
+  /** The checks, causes, actions and rules. Medic replaces `name` with the name of each subject in medic.yaml. */
+  readonly subject: Omit<Subject<P>, 'name'>;
+  /** Creates the part that reads the live service. It must not throw because the service is not responding. */
+  createObserver(
+    settings: SubjectSettings & z.output<z.ZodObject<Shape>>,
+    deps: OpenDeps,
+  ): Pick<SubjectObserver<P>, 'observe'> & Partial<SubjectObserver<P>>;
+}
+
+const NO_API: HttpResult = { status: null, body: '', failure: 'this subject has no HTTP API', node: null };
+const OBSERVER_DEFAULTS = { http: async () => NO_API, close: async () => {} };
+
+/** Builds a complete subject type with default timings. A module that medic.yaml loads exports the result as its default. */
+export function defineSubjectType<P, Shape extends z.ZodRawShape = Record<never, never>>({
+  name,
+  settings,
+  subject,
+  createObserver,
+}: SubjectTypeDefinition<P, Shape>): SubjectType {
+  const withName = (subjectName: string) => ({ ...subject, name: subjectName }) as Subject<unknown>;
+  const { commandClassifiers, httpClassifiers } = subject;
+  return {
+    name,
+    title: name,
+    watch: DEFAULT_WATCH,
+    settings: async () => settings ?? {},
+    describe: async () => withName(name),
+    rules: async () => ({ commandClassifiers, httpClassifiers, endpoints: {} }),
+    open: async (entry, deps) => ({
+      subject: withName(entry.name),
+      observer: { ...OBSERVER_DEFAULTS, ...createObserver(entry as Parameters<typeof createObserver>[0], deps) },
+      hosts: deps.hosts,
+      endpoints: () => ({}),
+    }),
+    openRecorded: async (state) => ({
+      subject: withName(name),
+      observer: { ...OBSERVER_DEFAULTS, observe: async () => state },
+      hosts: new Map(),
+      endpoints: () => ({}),
+    }),
+  };
+}

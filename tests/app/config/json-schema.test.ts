@@ -1,0 +1,47 @@
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { describe, expect, it } from '@jest/globals';
+import { AjvJsonSchemaValidator } from '@modelcontextprotocol/sdk/validation/ajv';
+import { parse } from 'yaml';
+import { loadJsonSchema, type SchemaName } from '../../../app/config/json-schema.js';
+
+async function isValid(name: SchemaName, yaml: string): Promise<boolean> {
+  return new AjvJsonSchemaValidator().getValidator(await loadJsonSchema(name, null))(parse(yaml)).valid;
+}
+
+const listYamlFiles = (folder: string) =>
+  readdirSync(folder).flatMap((name) => (name.endsWith('.yaml') ? [`${folder}/${name}`] : []));
+
+/** The complete medic.yaml examples in the manual, except the tutorial's, whose type comes from a module. */
+const DOCUMENTED = readdirSync('docs')
+  .filter((name) => name.endsWith('.md') && name !== 'tutorial.md')
+  .flatMap((name) => [...readFileSync(`docs/${name}`, 'utf8').matchAll(/^```yaml\n(.*?)^```$/gms)])
+  .flatMap(([, text = '']) => (/^subjects:\n/m.test(text) && /environment:/.test(text) ? [text] : []))
+  .map((text) => (/^version:/m.test(text) ? text : `version: 1\n${text}`));
+
+const withChecks = (checks: string) =>
+  `{ version: 1, subjects: [{ name: a, type: tikv, environment: production, pd: { endpoints: ['http://pd:2379'] }, checks: ${checks} }] }`;
+
+describe('the JSON Schema', () => {
+  /** `UPDATE_DOCS=1` regenerates the files. */
+  it.each(['medic', 'checks', 'playbook'] as const)('in schemas/%s.json matches the code', async (name) => {
+    const text = `${JSON.stringify(await loadJsonSchema(name, null), null, 2)}\n`;
+    if (process.env.UPDATE_DOCS) writeFileSync(`schemas/${name}.json`, text);
+    expect(readFileSync(`schemas/${name}.json`, 'utf8')).toBe(text);
+  });
+
+  it.each(listYamlFiles('playbooks'))('accepts %s', async (path) => {
+    expect(await isValid('playbook', readFileSync(path, 'utf8'))).toBe(true);
+  });
+
+  it('accepts the examples in the manual', async () => {
+    expect(DOCUMENTED.length).toBeGreaterThan(1);
+    for (const text of DOCUMENTED) expect({ text, valid: await isValid('medic', text) }).toEqual({ text, valid: true });
+  });
+
+  it('knows the shape of checks, in medic.yaml and in their own file', async () => {
+    expect(await isValid('medic', withChecks("[./checks, { id: full, when: 'true', for: 2m }]"))).toBe(true);
+    expect(await isValid('medic', withChecks("[{ id: full, wehn: 'true' }]"))).toBe(false);
+    expect(await isValid('checks', 'checks: [{ id: full, severity: high }]')).toBe(true);
+    expect(await isValid('checks', 'checks: [{ id: full, severity: severe }]')).toBe(false);
+  });
+});

@@ -1,0 +1,48 @@
+import { rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, describe, expect, it } from '@jest/globals';
+import { packageRoot } from '../../../src/util/package-root.js';
+import { createWorkDir, spawnMedic } from '../../compatibility/cli.js';
+
+const folders: string[] = [];
+afterAll(() => {
+  for (const folder of folders) rmSync(folder, { recursive: true });
+});
+
+const defineType = (name: string) => `
+  import { defineSubjectType, z } from '${join(packageRoot(), 'dist/src/index.js')}';
+  const subject = { checks: [], causes: [], actions: [], commandClassifiers: [], httpClassifiers: [], rules: [] };
+  export default defineSubjectType({ name: '${name}', settings: { queue: z.string() }, subject, createObserver: () => ({}) });`;
+
+async function runWithModule(code: string | null, args: string[], type = 'relay') {
+  const folder = createWorkDir();
+  folders.push(folder);
+  if (code !== null) writeFileSync(join(folder, 'type.mjs'), code);
+  const subject = `  - name: mail\n    type: ${type}\n    module: ./type.mjs\n    environment: production\n    queu: outbound\n`;
+  writeFileSync(join(folder, 'medic.yaml'), `version: 1\nsubjects:\n${subject}`);
+  return spawnMedic(folder, args);
+}
+
+describe("a subject type from a user's module", () => {
+  it.each([
+    ['is missing', null, 'relay', 'does not exist'],
+    ['throws', 'throw new Error("no licence")', 'relay', 'no licence'],
+    ['exports something else', 'export default {}', 'relay', 'not a subject type'],
+    ['defines another type', defineType('queue'), 'relay', '`queue`, not `relay`'],
+    ['redefines a built-in type', defineType('redis'), 'redis', 'already exists'],
+  ])('is refused with its line and column if the module %s', async (_, code, type, reason) => {
+    const { stderr } = await runWithModule(code, ['notify', 'test'], type);
+    expect(stderr).toMatch(/MEDIC_CONFIG_MODULE .*medic\.yaml:5:13 /);
+    expect(stderr).toContain(reason);
+  });
+
+  it('has its own settings validated', async () => {
+    const { stderr } = await runWithModule(defineType('relay'), ['notify', 'test']);
+    expect(stderr).toMatch(/MEDIC_CONFIG_UNKNOWN_KEY .*medic\.yaml:7:5 .*`queue`/);
+  });
+
+  it('appears in the JSON Schema, even while medic.yaml has a mistake', async () => {
+    const { stdout } = await runWithModule(defineType('relay'), ['schema', 'medic']);
+    expect(JSON.stringify(JSON.parse(stdout))).toContain('"queue":{"type":"string"}');
+  });
+});

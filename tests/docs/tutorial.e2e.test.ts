@@ -1,0 +1,73 @@
+import { existsSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { execa } from 'execa';
+import { EXIT } from '../../app/cli/exit-codes.js';
+import { packageRoot } from '../../src/util/package-root.js';
+import { createWorkDir, runJson, spawnMedic } from '../compatibility/cli.js';
+import { buildTutorial } from '../support/tutorial.js';
+import { until } from '../support/until.js';
+
+const WAIT = { deadlineMs: 90_000, everyMs: 1_000 };
+
+/** Builds the tutorial's package outside the checkout, and starts Medic on it. */
+async function startTutorial() {
+  const folder = createWorkDir();
+  const env = { PATH: `${folder}:${process.env.PATH}` };
+  mkdirSync(join(folder, 'node_modules'));
+  symlinkSync(packageRoot(), join(folder, 'node_modules/medic'));
+  writeFileSync(join(folder, 'package.json'), '{ "type": "module" }');
+  expect(await buildTutorial(folder)).toEqual({ stdout: '', exitCode: 0 });
+  const up = spawnMedic(folder, ['up', '--reasoner', 'rules', '--profile', 'fast'], env);
+  await until('medic up to start', () => existsSync(join(folder, 'home/instance.json')), WAIT);
+  return {
+    folder,
+    medic: (args: string[], more = {}) => spawnMedic(folder, args, { ...env, ...more }),
+    relayctl: async (...args: string[]) => (await execa(join(folder, 'relayctl'), args)).stdout,
+    waitForPhase: (phase: string) =>
+      until(
+        `a ticket to be ${phase}`,
+        async () => (await runJson(folder, 'tickets --all', env)).document.value.find((row) => row.phase === phase),
+        WAIT,
+      ),
+    async stop() {
+      up.kill('SIGINT');
+      await up;
+      rmSync(folder, { recursive: true, force: true });
+    },
+  };
+}
+
+describe("the tutorial's module, outside the checkout", () => {
+  let tutorial: Awaited<ReturnType<typeof startTutorial>>;
+  beforeAll(async () => {
+    tutorial = await startTutorial();
+    await tutorial.relayctl('pause');
+    await tutorial.waitForPhase('resolved');
+  });
+  afterAll(() => tutorial?.stop());
+
+  it('resumes a relay that was left paused', async () => {
+    const { stdout } = await tutorial.medic(['timeline', 'mail/1']);
+    expect(stdout).toContain('relayctl resume');
+  });
+
+  it('replays the ticket, and says what is missing without the medic.yaml that loads the module', async () => {
+    expect(await tutorial.medic(['backtest'])).toMatchObject({ exitCode: EXIT.ok });
+    expect(await tutorial.medic(['whatif', 'mail/1'])).toMatchObject({ exitCode: EXIT.ok });
+    const { stderr } = await tutorial.medic(['whatif', 'mail/1'], { MEDIC_CONFIG: 'missing.yaml' });
+    expect(stderr).toContain('MEDIC_CONFIG_MODULE');
+  });
+
+  it("classifies commands with the module's classifier", async () => {
+    const { stdout } = await tutorial.medic(['policy', 'explain', '--subject', 'mail', 'relayctl why']);
+    expect(stdout).toMatch(/^read/);
+  });
+
+  it('leaves a relay paused for a reason to a person', async () => {
+    await tutorial.relayctl('pause', 'moving the disk');
+    const { ticket } = await tutorial.waitForPhase('escalated');
+    expect((await tutorial.medic(['show', ticket])).stdout).toContain('moving the disk');
+    expect(await tutorial.relayctl('status')).toBe('paused');
+  });
+});
