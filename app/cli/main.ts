@@ -11,4 +11,9 @@ setInterval(() => {}, 60_000);
 
 unsetEmptyVariables(process.env);
 const screen = createScreen({ stdout: process.stdout, stderr: process.stderr, env: process.env });
-process.exit(await runCommandLine(process.argv.slice(2), screen));
+const exitCode = await runCommandLine(process.argv.slice(2), screen);
+// `process.exit()` discards output that a pipe has not accepted yet.
+await Promise.all(
+  [process.stdout, process.stderr].map((stream) => new Promise((resolve) => stream.write('', resolve))),
+);
+process.exit(exitCode);
