@@ -45,7 +45,7 @@ describe('a recorded history', () => {
     expect(events.flatMap((e) => (e.type === 'closed' ? [e.phase] : []))).toEqual(['resolved']);
     const told = events.flatMap((event) => renderTimelineEvent(event)?.lines ?? []).join('\n');
     expect(told).toContain('process-dead/tikv-');
-    expect(told).toContain('6 of 6 samples were healthy; the cause is gone');
+    expect(told).toContain('6 of 6 samples healthy; cause is gone');
   });
 
   it.each(histories)('%s provides its reasoner results by turn, for the recorded reasoner', (name) => {

@@ -167,13 +167,13 @@ const EVENT_DATA: readonly TimelineEventData[] = [
   buildSampleEvent(4),
   buildSampleEvent(5),
   buildSampleEvent(6),
-  { type: 'proof', result: 'healthy', reason: '6 of 6 samples were healthy; the cause is gone', overMs: 11_400 },
+  { type: 'proof', result: 'healthy', reason: '6 of 6 samples healthy; cause is gone', overMs: 11_400 },
   {
     type: 'moved',
     from: 'verifying',
     to: 'resolved',
     why: 'proven',
-    because: '6 of 6 samples were healthy; the cause is gone',
+    because: '6 of 6 samples healthy; cause is gone',
   },
   { type: 'closed', phase: 'resolved', by: 'medic', note: '' },
 ];

@@ -20,7 +20,7 @@ const temporal = withTemporal();
 /** Matches the line in the bundle where a ticket starts waiting for approval. */
 const ASKS = /^ *run\.publishStatus\(`waiting for you: .*$/gm;
 /** Matches the expression that gives a bundle module the Temporal SDK, whether or not the module imports it. */
-const SDK = /__webpack_require__\(\/\*! @temporalio\/workflow \*\/ "[^"]+"\)/;
+const SDK = /__webpack_require__\("[^"]*@temporalio\/workflow\/lib\/index\.js"\)/;
 
 /** Builds a mock next version of the bundle, which runs extra SDK code before requesting approval. */
 function nextVersion(more: (sdk: string) => string): string {

@@ -228,7 +228,7 @@ function describeUndo({
 }
 
 /**
- * Formats a verification result. For a healthy one, the reason is enough: `6 of 6 samples were healthy; the cause is gone (after 11.4 s)`.
+ * Formats a verification result. For a healthy one, the reason is enough: `6 of 6 samples healthy; cause is gone (after 11.4 s)`.
  */
 function describeVerification({ result, reason, overMs }: Extract<TimelineEventData, { type: 'proof' }>): string {
   return result === 'healthy'

@@ -67,7 +67,7 @@ export function evaluateVerification(
     return {
       result: 'healthy',
       inRow: row.length,
-      reason: `${row.length} of ${rule.samples} samples were healthy; the cause is gone`,
+      reason: `${row.length} of ${rule.samples} samples healthy; cause is gone`,
     };
   const latest = samples.at(-1);
   const reason = latest?.reason ?? 'no health sample has been taken yet';

@@ -72,7 +72,7 @@ describe('a question', () => {
       'start store tikv-2. A ticket would propose this repair; asking a question changes nothing',
     ]);
     expect(answer.queries).toContainEqual(
-      expect.stringMatching(/^e\d+ lab\$ labctl inspect tikv-2 -> tikv-2 exited 137, died$/),
+      expect.stringMatching(/^e\d+ lab\$ labctl inspect tikv-2 -> tikv-2 exited with code 137, not on request$/),
     );
     expect(answer.broken).toContainEqual(expect.stringContaining('tikv-2 is not responding'));
   });

@@ -21,7 +21,7 @@ describe('the printed timeline', () => {
       'verify    ○○○○○○ failing: store-up tikv-0, regions-no-pending-peer; the   t+16.0',
       '            cause is still present',
       'verify    ●○○○○○ the host shows tikv-0 running; PD calls tikv-0 Up        t+18.0',
-      'verify    ●●●●●● 6 of 6 samples were healthy; the cause is gone (after 11.4 s) t+25.0',
+      'verify    ●●●●●● 6 of 6 samples healthy; cause is gone (after 11.4 s)     t+25.0',
       'closed    resolved by medic                                               t+27.0',
     ]);
   });
@@ -44,7 +44,7 @@ describe('the printed timeline', () => {
     for (const event of samples.slice(5)) printer.print(event);
     expect(out().slice(-2)).toEqual([
       'verify    ●●●',
-      'verify    ●●●●●● 6 of 6 samples were healthy; the cause is gone (after 11.4 s) t+9.0',
+      'verify    ●●●●●● 6 of 6 samples healthy; cause is gone (after 11.4 s)      t+9.0',
     ]);
   });
 
@@ -53,7 +53,7 @@ describe('the printed timeline', () => {
     expect(lines.slice(-4)).toEqual([
       '2026-01-02T03:04:21.000Z verify    ○○○○○○ failing: store-up tikv-0, regions-no-pending-peer; the cause is still present',
       '2026-01-02T03:04:23.000Z verify    ●○○○○○ the host shows tikv-0 running; PD calls tikv-0 Up',
-      '2026-01-02T03:04:30.000Z verify    ●●●●●● 6 of 6 samples were healthy; the cause is gone (after 11.4 s)',
+      '2026-01-02T03:04:30.000Z verify    ●●●●●● 6 of 6 samples healthy; cause is gone (after 11.4 s)',
       '2026-01-02T03:04:32.000Z closed    resolved by medic',
     ]);
     for (const line of lines) expect(line).toMatch(/^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z /);

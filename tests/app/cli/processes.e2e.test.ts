@@ -130,7 +130,7 @@ describe('medic as a process', () => {
   it('replays the archived history of a ticket and prints its timeline', async () => {
     const { code, stdout, stderr } = await medic(['replay', '7', '--home', home]);
     expect(stdout).toMatch(/^\S+Z ticket {4}tikv\/\d+ opened: /);
-    expect(stdout).toContain('●●●●●● 6 of 6 samples were healthy; the cause is gone');
+    expect(stdout).toContain('●●●●●● 6 of 6 samples healthy; cause is gone');
     expect(stderr).toMatch(/^replayed tikv\/7 \(archive\): \d+ events, all decisions match the recording\n$/);
     expect(code).toBe(0);
   });

@@ -11,6 +11,10 @@ async function isValid(name: SchemaName, yaml: string): Promise<boolean> {
 const listYamlFiles = (folder: string) =>
   readdirSync(folder).flatMap((name) => (name.endsWith('.yaml') ? [`${folder}/${name}`] : []));
 
+const TEMPLATE_FILES = readdirSync('templates', { recursive: true }).flatMap((name) =>
+  name.endsWith('.yaml') ? [`templates/${name}`] : [],
+);
+
 /** The complete medic.yaml examples in the manual, except the tutorial's, whose type comes from a module. */
 const DOCUMENTED = readdirSync('docs')
   .filter((name) => name.endsWith('.md') && name !== 'tutorial.md')
@@ -29,8 +33,8 @@ describe('the JSON Schema', () => {
     expect(readFileSync(`schemas/${name}.json`, 'utf8')).toBe(text);
   });
 
-  it.each(listYamlFiles('playbooks'))('accepts %s', async (path) => {
-    expect(await isValid('playbook', readFileSync(path, 'utf8'))).toBe(true);
+  it.each([...listYamlFiles('playbooks'), ...TEMPLATE_FILES])('accepts %s', async (path) => {
+    expect(await isValid(path.endsWith('/medic.yaml') ? 'medic' : 'playbook', readFileSync(path, 'utf8'))).toBe(true);
   });
 
   it('accepts the examples in the manual', async () => {

@@ -39,7 +39,7 @@ describe('a ticket with a pre-approved repair', () => {
       const metadata = await ticket.query<{ currentDetails: string }>('__temporal_workflow_metadata');
       expect(metadata.currentDetails).toContain('**resolved**');
       expect(metadata.currentDetails).toContain(
-        '- **Cause** process-dead/tikv-2 (0.90): verification: 3 of 3 samples were healthy; the cause is gone',
+        '- **Cause** process-dead/tikv-2 (0.90): verification: 3 of 3 samples healthy; cause is gone',
       );
       const { events } = await ticket.fetchHistory();
       const summaries = (events ?? []).flatMap((e) => {

@@ -41,7 +41,7 @@ describe('the rendered timeline of a ticket', () => {
       'act: lab$ labctl start tikv-0 -> ok (exit 0)',
       'verify: ○○○○○○ failing: store-up tikv-0, regions-no-pending-peer; the cause is still present',
       'verify: ○○○○○○ failing: store-up tikv-0, regions-no-pending-peer; the cause is still present',
-      'verify: 6 of 6 samples were healthy; the cause is gone (after 11.4 s)',
+      'verify: 6 of 6 samples healthy; cause is gone (after 11.4 s)',
       'closed: resolved by medic',
     ]);
   });
@@ -57,7 +57,7 @@ describe('the rendered timeline of a ticket', () => {
       'journal run-1.uuid.1.1',
       'PD calls tikv-0 Disconnected',
       'run run-1',
-      'verifying -> resolved: 6 of 6 samples were healthy; the cause is gone',
+      'verifying -> resolved: 6 of 6 samples healthy; cause is gone',
     ])
       expect(details).toContain(detail);
   });

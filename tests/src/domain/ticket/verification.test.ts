@@ -26,7 +26,7 @@ describe('a proof', () => {
     expect(evaluateVerification(good(6), RULE, 6_000)).toEqual({
       result: 'healthy',
       inRow: 6,
-      reason: '6 of 6 samples were healthy; the cause is gone',
+      reason: '6 of 6 samples healthy; cause is gone',
     });
   });
 
