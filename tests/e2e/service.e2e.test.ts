@@ -11,7 +11,7 @@ import {
   type ScriptedResponse,
   serveMessagesApi,
 } from '../support/messages-api.js';
-import { describeContainers, type OwnPodman, ownPodman } from '../support/podman.js';
+import { createIsolatedPodman, describeContainers, type IsolatedPodman } from '../support/podman.js';
 import { type ServicesMedic, startServicesMedic } from '../support/services-medic.js';
 
 const FROZEN = { class: 'process-frozen', target: 'worker-1' };
@@ -47,7 +47,7 @@ function proposeRepair(asked: ReceivedModelRequest): ScriptedResponse {
 describeContainers('a service in a container, with a mock model', () => {
   const folder = mkdtempSync(join(tmpdir(), 'medic-service-'));
   const files = join(folder, 'worker');
-  let engine: OwnPodman;
+  let engine: IsolatedPodman;
   let api: MessagesApi;
   let medic: ServicesMedic;
 
@@ -69,7 +69,7 @@ subjects:
     configFiles: [${files}/worker.conf]
 `,
     );
-    engine = ownPodman(join(folder, 'podman'));
+    engine = createIsolatedPodman(join(folder, 'podman'));
     engine.run('worker', [], ['sleep', 'infinity']);
     api = await serveMessagesApi(proposeRepair);
     const env = { PATH: engine.path, ANTHROPIC_API_KEY: 'test-key', ANTHROPIC_BASE_URL: api.origin };
@@ -79,7 +79,7 @@ subjects:
   afterAll(async () => {
     await medic?.stop();
     await api?.close();
-    engine?.end();
+    engine?.close();
     rmSync(folder, { recursive: true, force: true });
   }, 120_000);
 
