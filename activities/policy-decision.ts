@@ -11,6 +11,7 @@ import type { SelfScope } from '../src/policy/classifiers/self.js';
 import type { StepPolicyInput } from '../src/policy/evaluate.js';
 import { getEffectiveAutonomy, type PolicyFile } from '../src/policy/policy-file.js';
 import type { QuorumState } from '../src/policy/quorum-state.js';
+import { listActionsInScope } from '../src/subject/agent-scope.js';
 import type { CheckVerdict } from '../src/subject/health-check.js';
 import type { DispatcherPort } from '../workflows/contract.js';
 import { getClassifierRules, type SubjectContext } from './subject-context.js';
@@ -119,7 +120,7 @@ export async function buildPolicyInput(
     playbook: action?.playbookStep?.sha256,
     phase: request.phase,
     cause: request.cause,
-    scope: { agent: scope.name, actions: scope.actions },
+    scope: { agent: scope.name, actions: listActionsInScope(scope, context.subject) },
     autonomy: getEffectiveAutonomy(policyFile.autonomy, autonomy[context.subject.name]),
     policy: policyFile,
     rules: getClassifierRules(context, self),

@@ -99,10 +99,7 @@ export async function buildSubjectFromFlags(
   return parsed;
 }
 
-/**
- * Returns the onboarding support of a subject type. Every type that can appear in medic.yaml or on the command line has
- * it.
- */
+/** Returns the onboarding support of a subject type. Every type that has command-line flags has it. */
 export async function loadOnboarding(type: string): Promise<Onboarding<SubjectSettings>> {
   const onboarding = await getSubjectType(type).onboarding?.();
   if (!onboarding) throw new Error(`${type} does not support connecting to an existing service`);

@@ -5,13 +5,14 @@ import { loadAgent, resolveAgentFile } from '../../src/config/agent.js';
 import { loadPrompt } from '../../src/config/prompt.js';
 import { readConfigText } from '../../src/config/yaml-file.js';
 import { MedicError } from '../../src/domain/errors.js';
+import { getSubjectType } from '../../subjects/registry.js';
 import { resolvePromptOverride } from '../config/content.js';
 import { loadMedicConfig } from '../config/medic.js';
 import { type KnownFaults, parseCampaign } from '../eval/campaign-file.js';
 import { type CampaignFiles, createCampaign, openCampaign } from '../eval/files.js';
 import { type Campaign, describeClusterSpec } from '../eval/scoring/campaign.js';
 import { resolveConfigFile } from './config-file.js';
-import { getConnectionDeps, loadOnboarding } from './discovery-options.js';
+import { getConnectionDeps } from './discovery-options.js';
 import { checkReasoner } from './reasoner.js';
 import type { Screen } from './screen.js';
 import { VERSION } from './version.js';
@@ -108,7 +109,7 @@ async function observeClusterSpec(
     const what = found ? `has several matching subjects: ${there}` : `has no ${missing}; available: ${there}`;
     throw new MedicError('MEDIC_USAGE', `${like} ${what}`, 'Choose one with `--subject NAME`.');
   }
-  const readSpec = (await loadOnboarding(type)).readClusterSpec;
+  const readSpec = (await getSubjectType(type).onboarding?.())?.readClusterSpec;
   if (!readSpec) throw new MedicError('MEDIC_USAGE', `labs cannot be modeled on a ${type} service`);
   return { name: found.name, ...(await readSpec(found, getConnectionDeps())) };
 }

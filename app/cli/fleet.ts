@@ -1,6 +1,7 @@
 import pLimit from 'p-limit';
 import type { ProfileName } from '../../src/domain/profile.js';
 import { formatMsAsSeconds } from '../../src/domain/render/format-values.js';
+import { getSubjectType } from '../../subjects/registry.js';
 import { allSettled } from '../client/all-settled.js';
 import { readTemporalEndpoint } from '../client/temporal-env.js';
 import type { FleetSubject } from '../config/subject.js';
@@ -9,7 +10,7 @@ import type { WorkerSettings } from '../worker/settings.js';
 import { warnWhenBusy } from './busy.js';
 import { describeChildEvent } from './child-events.js';
 import { createLinePrinter, printHeading } from './demo-lines.js';
-import { getConnectionDeps, loadOnboarding } from './discovery-options.js';
+import { getConnectionDeps } from './discovery-options.js';
 import { formatCliCommand } from './format-command.js';
 import { describeReasoner } from './reasoner.js';
 import type { Screen } from './screen.js';
@@ -69,7 +70,9 @@ export async function runFleet(
  * Medic is for.
  */
 async function describeCluster(subject: FleetSubject): Promise<string> {
-  const met = await (await loadOnboarding(subject.type)).probe(subject, getConnectionDeps());
+  const onboarding = await getSubjectType(subject.type).onboarding?.();
+  const probe = await onboarding?.probe(subject, getConnectionDeps());
   const autonomyText = `autonomy ${subject.autonomy}${subject.autonomy === 'observe' ? ': Medic proposes repairs but never runs them' : ''}`;
-  return `${met.known ? met.value : `cannot be read yet (${met.reason})`} · ${autonomyText}`;
+  if (!probe) return `type ${subject.type} · ${autonomyText}`;
+  return `${probe.known ? probe.value : `cannot be read yet (${probe.reason})`} · ${autonomyText}`;
 }

@@ -14,6 +14,7 @@ import { type ClaudeDeps, createClaudeReasoner } from '../../src/reasoner/claude
 import { buildPrompt, type Prompt } from '../../src/reasoner/claude/prompt.js';
 import { createSettler } from '../../src/reasoner/claude/settling.js';
 import type { Reasoner } from '../../src/reasoner/reasoner.js';
+import { listActionsInScope } from '../../src/subject/agent-scope.js';
 import type { Subject } from '../../src/subject/protocol.js';
 import type { ContentFiles } from '../config/content.js';
 
@@ -98,7 +99,7 @@ function buildCatalogue({ subject, hosts }: Pick<LiveClaudeDeps, 'subject' | 'ho
     actions: [
       ...(subject.playbooks ?? []).map(({ name, cures }) => ({ name, cures, capacity: false })),
       ...subject.actions
-        .filter(({ name }) => agent.actions.includes(name))
+        .filter(({ name }) => listActionsInScope(agent, subject).includes(name))
         .map(({ name, cures, capacity }) => ({ name, cures, capacity: capacity !== undefined })),
     ],
     hosts,

@@ -33,7 +33,9 @@ export function defineSubjectType<P, Shape extends z.ZodRawShape = Record<never,
   subject,
   createObserver,
 }: SubjectTypeDefinition<P, Shape>): SubjectType {
-  const withName = (subjectName: string) => ({ ...subject, name: subjectName }) as Subject<unknown>;
+  const apis = [...new Set(subject.httpClassifiers.map(({ api }) => api))];
+  const withName = (subjectName: string) =>
+    ({ ...subject, name: subjectName, isUserDefined: true, tools: apis }) as Subject<unknown>;
   const { commandClassifiers, httpClassifiers } = subject;
   return {
     name,

@@ -51,6 +51,8 @@ export interface SubjectCore<P> {
   identity(state: P, target: Target): readonly ApprovalFact[];
   /** Summarises the cluster state in at most 12 lines, for the reasoner input, the timeline and the CLI. */
   summary(state: P): readonly string[];
+  /** Set by `defineSubjectType`, for a type that does not ship with Medic. */
+  readonly isUserDefined?: true;
   /** Background that a model needs about this kind of system, in addition to the agent's runbook. */
   readonly promptContext: string;
 }

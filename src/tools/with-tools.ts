@@ -55,7 +55,7 @@ function extendSubject(subject: Subject<unknown>, { tools, findTool }: ToolLooku
       const tool = findTool(call);
       return tool ? tool.condense(call as HttpCall, body) : (subject.condenseResponse?.(call, body) ?? null);
     },
-    tools: [...names],
+    tools: [...(subject.tools ?? []), ...names],
     // Recomputed for each reasoner call, because some tools reveal their parameters only later.
     get promptContext() {
       return [subject.promptContext, TOOLS_PROMPT, ...tools.map((tool) => `- ${tool.usage()}`)].join('\n');

@@ -1,9 +1,30 @@
-import { sep } from 'node:path';
+import { basename, delimiter, dirname, resolve, sep } from 'node:path';
+import { quoteIfNeeded } from '../host/quote.js';
+import type { Env } from './env.js';
 import { packageRoot } from './package-root.js';
 
-/** The command that runs Medic: its name if npm installed it, or its path in a checkout. */
-export const MEDIC = packageRoot().includes(`${sep}node_modules${sep}`) ? 'medic' : './medic';
+export interface Invocation {
+  /** The absolute path of the script that Node ran, before symbolic links are resolved. */
+  readonly script: string;
+  readonly cwd: string;
+  readonly env: Env;
+}
+
+/** Returns the command that a person typed to start this process, or `null` if it is not Medic's command line, as in a worker. */
+export function getInvokedCommand({ script, cwd, env }: Invocation): string | null {
+  if (basename(script) !== 'medic') return null;
+  const folder = dirname(script);
+  if (folder === cwd) return './medic';
+  const isOnPath = (env.PATH ?? '').split(delimiter).some((entry) => resolve(cwd, entry) === folder);
+  if (!isOnPath) return quoteIfNeeded(script);
+  return env.npm_command === 'exec' ? 'npx medic' : 'medic';
+}
+
+/** The command that runs Medic: as it was invoked, or else as is usual for an installed package or a checkout. */
+export const MEDIC =
+  getInvokedCommand({ script: process.argv[1] ?? '', cwd: process.cwd(), env: process.env }) ??
+  (packageRoot().includes(`${sep}node_modules${sep}`) ? 'medic' : './medic');
 
 /** Replaces `./medic` with the command of this installation. Workflows and the domain cannot know it, so their text says `./medic`. */
 export const withCommandName = (text: string, command = MEDIC): string =>
-  text.replace(/(?<![\w./~-])\.\/medic(?= [a-z-]|`)/g, command);
+  text.replace(/(?<![\w./~-])\.\/medic(?= [a-z-]|`)/g, () => command);

@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { execa } from 'execa';
 import { EXIT } from '../../app/cli/exit-codes.js';
 import { packageRoot } from '../../src/util/package-root.js';
@@ -8,7 +8,9 @@ import { createWorkDir, runJson, spawnMedic } from '../compatibility/cli.js';
 import { buildTutorial } from '../support/tutorial.js';
 import { until } from '../support/until.js';
 
-const WAIT = { deadlineMs: 90_000, everyMs: 1_000 };
+// A configured subject runs on real timers.
+jest.setTimeout(300_000);
+const WAIT = { deadlineMs: 180_000, everyMs: 3_000 };
 
 /** Builds the tutorial's package outside the checkout, and starts Medic on it. */
 async function startTutorial() {
@@ -18,7 +20,7 @@ async function startTutorial() {
   symlinkSync(packageRoot(), join(folder, 'node_modules/medic'));
   writeFileSync(join(folder, 'package.json'), '{ "type": "module" }');
   expect(await buildTutorial(folder)).toEqual({ stdout: '', exitCode: 0 });
-  const up = spawnMedic(folder, ['up', '--reasoner', 'rules', '--profile', 'fast'], env);
+  const up = spawnMedic(folder, ['up', '--reasoner', 'rules'], env);
   await until('medic up to start', () => existsSync(join(folder, 'home/instance.json')), WAIT);
   return {
     folder,
@@ -57,6 +59,10 @@ describe("the tutorial's module, outside the checkout", () => {
     expect(await tutorial.medic(['whatif', 'mail/1'])).toMatchObject({ exitCode: EXIT.ok });
     const { stderr } = await tutorial.medic(['whatif', 'mail/1'], { MEDIC_CONFIG: 'missing.yaml' });
     expect(stderr).toContain('MEDIC_CONFIG_MODULE');
+  });
+
+  it('is sampled by doctor', async () => {
+    expect((await tutorial.medic(['doctor'])).stdout).toMatch(/^mail coverage\tok\t/m);
   });
 
   it("classifies commands with the module's classifier", async () => {

@@ -1,7 +1,8 @@
 import type { Finding } from '../../../src/domain/finding.js';
+import { getSubjectType } from '../../../subjects/registry.js';
 import { openHosts } from '../../config/hosts.js';
 import type { FleetSubject } from '../../config/subject.js';
-import { getConnectionDeps, loadOnboarding } from '../discovery-options.js';
+import { getConnectionDeps } from '../discovery-options.js';
 import { coverageFinding } from './coverage.js';
 import { hostFindings } from './hosts.js';
 import { type CheckScope, checkSecret } from './secrets.js';
@@ -36,20 +37,20 @@ export const noSubjectFinding = (path: string | null): Finding => ({
 
 const credentialsFinding = (subject: FleetSubject): Promise<Finding> =>
   checkSecret(`${subject.name} access`, 'files', async () => {
-    await (await loadOnboarding(subject.type)).checkCredentials(subject, getConnectionDeps());
+    await (await getSubjectType(subject.type).onboarding?.())?.checkCredentials(subject, getConnectionDeps());
     return 'certificates and tokens are readable';
   });
 
 async function checkSubject(subject: FleetSubject, configFile: string | null): Promise<readonly Finding[]> {
   const { env } = process;
-  const onboarding = await loadOnboarding(subject.type);
-  const hosts = onboarding.listHosts?.(subject) ?? subject.hosts;
+  const onboarding = await getSubjectType(subject.type).onboarding?.();
+  const hosts = onboarding?.listHosts?.(subject) ?? subject.hosts;
   const [service, ofHosts, ofNodes = []] = await Promise.all([
-    onboarding.diagnose(subject, getConnectionDeps()),
+    onboarding?.diagnose(subject, getConnectionDeps()) ?? [],
     hostFindings({ name: subject.name, hosts }, { path: env.PATH || '/usr/bin:/bin', env }),
-    onboarding.examineHosts?.(subject, openHosts(hosts, env)),
+    onboarding?.examineHosts?.(subject, openHosts(hosts, env)),
   ]);
   // A service that cannot be read is already reported, and a second attempt would only wait for the same timeouts.
-  const isReadable = service.some(({ state }) => state === 'ok');
+  const isReadable = !onboarding || service.some(({ state }) => state === 'ok');
   return [...service, ...(isReadable ? [await coverageFinding(subject, configFile)] : []), ...ofHosts, ...ofNodes];
 }
