@@ -13,8 +13,8 @@ export const LANES = {
   unit: { workers: CORES },
   workflow: { workers: IO_BOUND_WORKERS },
   integration: { workers: IO_BOUND_WORKERS },
-  // These run whole clusters on real election timers, and some of them share the host's network configuration.
-  e2e: { workers: 1 },
+  // These mostly wait, but their clusters run on real election timers. Each file needs a core to itself.
+  e2e: { workers: Math.min(CORES, 4) },
   lab: { workers: Math.min(CORES, 4) },
 };
 
