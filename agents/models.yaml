@@ -1,21 +1,21 @@
-# Which model thinks, and what its tokens cost. In force from the next thought on.
+# The models that Medic uses, and their prices. Changes apply from the next model call.
 version: 1
 use: claude-sonnet-5-5
-# Takes over when the first one refuses the request or failed `triesEach` times in a turn; then the rules do.
+# Used when the first model refuses a request or fails `triesEach` times in a turn. If this model fails too, the rules take over.
 fallback: claude-sonnet-5
 triesEach: 2
-# Usual limit of one answer, its thinking included; a paid call is reserved at it. One that is cut goes on with twice the room.
+# Token limit of one response, including thinking. Each call reserves budget for it. A truncated response continues with twice the limit.
 maxTokens: 16000
-# low, medium, high, xhigh or max: how much a model thinks and says, and so costs. Left out: the model's own default.
+# low, medium, high, xhigh or max. A higher effort uses more tokens. If omitted, the model's default applies.
 effort: medium
-# A conversation that grows beyond this begins anew from the hypotheses and the list of evidence; no hypothesis is dropped.
+# A conversation that grows beyond this size restarts from the hypotheses and the list of evidence. No hypothesis is dropped.
 contextTokens: 100000
-# Of one call, from the request to the last word of the answer.
+# Timeout of one call, from the request to the end of the response.
 callTimeout: 5m
-# false: for gateways that cannot stream.
+# Set to false for a gateway that cannot stream.
 stream: true
-# US dollars per million tokens, by the day (UTC) from which they hold. cacheWrite: the five-minute cache. long: for calls
-# whose input is over so many tokens.
+# US dollars per million tokens, by the day (UTC) on which they take effect. `cacheWrite` is for the five-minute cache.
+# `long` applies to calls whose input exceeds the given number of tokens.
 models:
   claude-sonnet-5-5:
     - { from: 2026-01-01, input: 2, output: 10, cacheWrite: 2.5, cacheRead: 0.2 }

@@ -34,7 +34,7 @@ async function main(): Promise<void> {
     at: new Date().toISOString(),
     commit: getMeasuredCommit(),
     profile: 'fast',
-    lab: 'stand-in, 3 PDs, 4 stores, 24 regions',
+    lab: 'simulated, 3 PDs, 4 stores, 24 regions',
     machine: { cores: availableParallelism(), node: process.version, platform: process.platform, loadBefore },
     note: values.note,
     stopped:

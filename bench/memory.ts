@@ -153,7 +153,7 @@ function writeResults(file: string, rows: readonly Row[], note: string | undefin
   const whole = {
     bench: 'memory',
     at: new Date().toISOString(),
-    lab: 'stand-in, 3 PDs, 4 stores, 24 regions',
+    lab: 'simulated, 3 PDs, 4 stores, 24 regions',
     reasoner: 'rules',
     machine: { cores: availableParallelism(), node: process.version, platform: process.platform },
     note,

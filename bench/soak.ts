@@ -109,7 +109,7 @@ const describeConditions = (profile: ProfileName, note: string | undefined) => (
   at: new Date().toISOString(),
   commit: getMeasuredCommit(),
   profile,
-  lab: 'stand-in, 3 PDs, 4 stores, 24 regions',
+  lab: 'simulated, 3 PDs, 4 stores, 24 regions',
   machine: { cores: availableParallelism(), node: process.version, platform: process.platform },
   note,
   invariants: TIKV.checks.filter((i) => i.use === 'files').map((i) => i.name),

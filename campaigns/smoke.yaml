@@ -1,4 +1,4 @@
-# A few faults in the local lab: is anything badly wrong? About eight minutes on two cores.
+# A smoke test with a few faults in the local lab. This takes about eight minutes on two cores.
 version: 1
 name: smoke
 subject: tikv

@@ -1,4 +1,4 @@
-# Every fault of a TiKV cluster on machines of its own. It takes hours: end it when you like, and go on with `medic eval resume tikv`.
+# All TiKV faults, on lab machines. This takes hours. You can interrupt it, and continue with `medic eval resume tikv`.
 version: 1
 name: tikv
 subject: tikv

@@ -8,32 +8,32 @@ groups:
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: Medic has not looked at {{ $labels.subject }} for a minute.
-          description: Its patrol is stuck, or its worker is. `./medic doctor` says what answers.
+          summary: Medic has not sampled {{ $labels.subject }} for a minute.
+          description: The monitor workflow or the worker is stuck. Run `./medic doctor` to see which components respond.
       - alert: MedicIsBlind
         expr: medic_check_unknown{check=~"store-up|pd-quorum|regions-have-leader|regions-no-down-peer"} == 1
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: Medic cannot judge {{ $labels.check }} of {{ $labels.subject }}.
-          description: PD, or the metrics of its leader, cannot be read from where Medic runs. `./medic doctor` says what answers.
+          summary: Medic cannot evaluate {{ $labels.check }} on {{ $labels.subject }}.
+          description: Medic cannot read a source that the check needs, such as PD. Run `./medic doctor` to see which sources respond.
       - alert: MedicMachineTooBusy
         expr: medic_machine_too_busy == 1
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: The machine of Medic on {{ $labels.instance }} is too busy to judge what may only be late.
-          description: Silent ports and late answers file no ticket meanwhile. Give Medic processors of its own, or end other work there.
+          summary: Medic's machine {{ $labels.instance }} is too overloaded to tell a failure from a late response.
+          description: Until the load drops, timeouts open no tickets. Give Medic dedicated CPUs, or stop other work on that machine.
       - alert: MedicGone
         expr: absent(medic_last_observation_age_seconds)
         for: 2m
         labels: { severity: critical }
         annotations:
-          summary: Nobody scrapes a Medic.
-          description: It does not run, has not taken its first sample, or its metrics cannot be reached.
+          summary: Prometheus has no metrics from Medic.
+          description: Medic is not running, has not taken its first sample, or its metrics port is unreachable.
       - alert: MedicWaitsForPeople
         expr: sum(medic_tickets{phase=~"escalated|awaiting-approval"}) > 0
         for: 30m
         labels: { severity: warning }
         annotations:
-          summary: Tickets of Medic have waited for a person for half an hour.
+          summary: Medic tickets have been waiting for a person for 30 minutes.

@@ -17,34 +17,34 @@ export async function runCommandLine(argv: readonly string[], screen: Screen): P
     code = ended;
   };
   const program = createProgram({ screen, done });
-  const { verb, rest } = findSubcommand(program, argv[0] === 'help' ? argv.slice(1) : argv);
+  const { subcommand, rest } = findSubcommand(program, argv[0] === 'help' ? argv.slice(1) : argv);
   try {
-    if (wantsHelp(argv, { verb, rest })) verb.outputHelp();
+    if (wantsHelp(argv, { subcommand, rest })) subcommand.outputHelp();
     else await program.parseAsync([...(argv[0] === 'help' ? rest : argv)], { from: 'user' });
     return code;
   } catch (error) {
-    return await reportFailure(error, { screen, program, verb });
+    return await reportFailure(error, { screen, program, subcommand });
   }
 }
 
 /** Checks for `help COMMAND`, or for a command group given without a subcommand. */
-function wantsHelp(argv: readonly string[], { verb, rest }: ReturnType<typeof findSubcommand>): boolean {
-  return rest.length === 0 && (argv[0] === 'help' || verb.commands.length > 0);
+function wantsHelp(argv: readonly string[], { subcommand, rest }: ReturnType<typeof findSubcommand>): boolean {
+  return rest.length === 0 && (argv[0] === 'help' || subcommand.commands.length > 0);
 }
 
 async function reportFailure(
   error: unknown,
-  { screen, program, verb }: { readonly screen: Screen; readonly program: Command; readonly verb: Command },
+  { screen, program, subcommand }: { readonly screen: Screen; readonly program: Command; readonly subcommand: Command },
 ): Promise<number> {
   // Commander ends help and version output by throwing an error with exit code 0.
   if (error instanceof CommanderError && error.exitCode === 0) return EXIT.ok;
-  const known = await asMedicError(error, verb);
+  const known = await asMedicError(error, subcommand);
   if (!known) {
     screen.err(process.env.MEDIC_DEBUG && error instanceof Error ? (error.stack ?? error.message) : String(error));
     screen.err('  Unexpected error. Rerun with MEDIC_DEBUG=1 for a stack trace.');
     return EXIT.failure;
   }
-  printError(screen, new MedicError(known.code, known.message, formatNextStep(known.next, { program, verb })));
+  printError(screen, new MedicError(known.code, known.message, formatNextStep(known.next, { program, subcommand })));
   return getExitCode(known.code);
 }
 
@@ -82,10 +82,10 @@ const formatUsageError = ({ message }: CommanderError): string =>
  */
 function formatNextStep(
   next: string,
-  { program, verb }: { readonly program: Command; readonly verb: Command },
+  { program, subcommand }: { readonly program: Command; readonly subcommand: Command },
 ): string {
   const given = (option: string, commandText: string) => {
-    const value = verb.getOptionValue(option);
+    const value = subcommand.getOptionValue(option);
     return typeof value === 'string' && acceptsOption(program, commandText, option) ? { [option]: value } : {};
   };
   return next.replace(
@@ -97,5 +97,5 @@ function formatNextStep(
 
 function acceptsOption(program: Command, commandText: string, option: string): boolean {
   if (commandText.includes(` --${option}`) || / --help\b/.test(commandText)) return false;
-  return findSubcommand(program, commandText.split(' ')).verb.options.some(({ long }) => long === `--${option}`);
+  return findSubcommand(program, commandText.split(' ')).subcommand.options.some(({ long }) => long === `--${option}`);
 }

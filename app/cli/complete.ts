@@ -20,15 +20,15 @@ interface Completion {
 export async function complete(words: readonly string[], program: Command, screen: Screen): Promise<number> {
   const [, option, typed = words.at(-1) ?? ''] = /^(--[\w-]+)=(.*)$/.exec(words.at(-1) ?? '') ?? [];
   const before = [...words.slice(0, -1), ...(option ? [option] : [])].filter((word) => word !== '=');
-  const { verb, rest } = findSubcommand(program, before);
-  const wanted = getExpectedOptionValue(verb, rest);
+  const { subcommand, rest } = findSubcommand(program, before);
+  const wanted = getExpectedOptionValue(subcommand, rest);
   const offers =
     wanted === null && typed.startsWith('-')
-      ? listOptions(verb)
-      : await listCompletions(verb, { wanted, rest, before });
+      ? listOptions(subcommand)
+      : await listCompletions(subcommand, { wanted, rest, before });
   const fitting = offers.filter(({ value }) => value.startsWith(typed));
   for (const { value, what = '' } of fitting) screen.out(`${option ? `${option}=` : ''}${value}\t${what}`);
-  const expectedArgument = wanted ?? getNextArgument(verb, rest);
+  const expectedArgument = wanted ?? getNextArgument(subcommand, rest);
   if (fitting.length === 0 && expectedArgument && /file|dir|plan|bundle/.test(expectedArgument.name))
     screen.out(':files');
   return EXIT.ok;

@@ -46,7 +46,7 @@ async function main(): Promise<void> {
     at: new Date().toISOString(),
     commit: getMeasuredCommit(),
     profile: 'fast',
-    lab: 'stand-in, 3 PDs, 4 stores, 24 regions',
+    lab: 'simulated, 3 PDs, 4 stores, 24 regions',
     machine,
     note: values.note,
     bounds: BOUNDS,

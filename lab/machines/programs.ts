@@ -40,9 +40,9 @@ export function resolveClusterSpec({
 
 type Programs = Pick<MachineClusterSpec, 'pdServer' | 'tikvServer'>;
 
-/** Describes the binaries in use, such as `PD real, TiKV stand-in`. */
+/** Describes the binaries in use, such as `PD real, TiKV simulated`. */
 export const describePrograms = ({ pdServer, tikvServer }: Programs): string =>
-  pdServer ? `PD real, TiKV ${tikvServer ? 'real' : 'simulated'}` : 'stand-in';
+  pdServer ? `PD real, TiKV ${tikvServer ? 'real' : 'simulated'}` : 'simulated';
 
 /** Validates the named binaries and returns their absolute paths. Throws the same errors as `wishFor`. */
 export function resolveNamedPrograms({ pdServer, tikvServer }: Programs): Programs {

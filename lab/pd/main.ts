@@ -45,7 +45,7 @@ async function main(log: Log): Promise<void> {
   log({
     level: 'INFO',
     source: 'main.go:1',
-    message: 'Welcome to Placement Driver (PD), stand-in',
+    message: 'Welcome to Placement Driver (PD), simulated',
     fields: { name: self.name, 'client-url': self.clientUrl, profile: profile.name, 'dropped-bytes': droppedBytes },
   });
 

@@ -16,7 +16,7 @@ function onFatal(error: Error): void {
 
 async function run(): Promise<void> {
   const args = parseStoreArgs(process.argv.slice(2));
-  log.info('lib.rs', 'Welcome to TiKV (stand-in)', { name: args.name, profile: args.profile.name });
+  log.info('lib.rs', 'Welcome to TiKV (simulated)', { name: args.name, profile: args.profile.name });
   const store = await startStore({ args, clock: systemClock, log, onFatal });
   log.info('server.rs', 'TiKV is ready to serve', { addr: args.address, status_addr: args.statusAddress });
   let stopping = false;

@@ -168,7 +168,7 @@ function buildRollback(step: PlaybookStep, ready: PreparedPlaybook, filled: Reso
   const call = buildCall({ ...undo, on, variables }, ready, filled);
   return {
     kind: 'restore',
-    describe: `take back: ${fillPlaceholders(describe, 'values' in filled ? filled.values : {})}`,
+    describe: `roll back: ${fillPlaceholders(describe, 'values' in filled ? filled.values : {})}`,
     call,
   };
 }

@@ -183,7 +183,7 @@ describe('an action', () => {
 
   it.each<[string, () => Promise<ActionInput>, string | RegExp]>([
     [
-      'the lease ends before the command would',
+      'the lease would expire before the command finishes',
       async () =>
         actInput(await judge(), {
           lease: {
@@ -196,7 +196,7 @@ describe('an action', () => {
       /the ticket's permission to make changes \(its lease\) expires in \d s/,
     ],
     [
-      'somebody switched it on meanwhile',
+      'the lamp was switched on in the meantime',
       async () => {
         const input = actInput(await judge());
         lamp.on = true;
@@ -205,7 +205,7 @@ describe('an action', () => {
       /the policy decision is now forbidden: the lamp is on/,
     ],
     [
-      'nobody can see the lamp any more',
+      'the lamp can no longer be observed',
       async () => {
         const input = actInput(await judge());
         lamp.on = null;
@@ -214,7 +214,7 @@ describe('an action', () => {
       /the policy decision is now unproven/,
     ],
     [
-      'policy was changed to ask',
+      'the policy was changed to require approval',
       async () => {
         const input = actInput(await judge());
         policy = { ...POLICY, autonomy: 'ask' };
@@ -223,7 +223,7 @@ describe('an action', () => {
       /the policy decision is now needs-approval/,
     ],
     [
-      'the rate was used up by others',
+      'other actions have used up the rate limit',
       async () => {
         const input = actInput(await judge());
         recent = 2;
@@ -232,7 +232,7 @@ describe('an action', () => {
       /the policy decision is now needs-approval/,
     ],
     [
-      'it went out again soon after Medic had switched it on',
+      'the lamp went out again soon after Medic switched it on',
       async () => {
         const input = actInput(await judge());
         lamp.flickers = true;
@@ -242,7 +242,7 @@ describe('an action', () => {
       'the policy decision is now needs-approval: lamp went out again at once',
     ],
     [
-      'the host is not known',
+      'the host is unknown',
       async () => {
         const input = actInput(await judge());
         return { ...input, plan: { ...input.plan, call: { kind: 'shell', host: 'moon', command: 'switch on lamp' } } };

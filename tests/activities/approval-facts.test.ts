@@ -119,17 +119,17 @@ describe('the approval facts of a proposal', () => {
 
   it.each<[string, TikvState, Step?]>([
     [
-      'the process is another',
+      'the process was restarted',
       withStore(healthy(), 'tikv-3', { witness: buildProcessStatus({ startedAt: secondsAgo(60) }) }),
     ],
-    ['the process ended', withStore(healthy(), 'tikv-3', { witness: buildKilledStatus(), reach: REFUSED })],
-    ['PD knows it by another id', withStore(healthy(), 'tikv-3', { pd: pdStore('9') })],
+    ['the process exited', withStore(healthy(), 'tikv-3', { witness: buildKilledStatus(), reach: REFUSED })],
+    ['the store ID in PD changed', withStore(healthy(), 'tikv-3', { pd: pdStore('9') })],
     [
-      'the command is another',
+      'the command changed',
       healthy(),
       { ...STOP, call: { kind: 'shell', host: 'lab', command: 'labctl stop tikv-3 --grace 1s' } },
     ],
-    ['it is taken back in another way', healthy(), { ...STOP, inverse: { kind: 'none', why: 'x' } }],
+    ['the rollback changed', healthy(), { ...STOP, inverse: { kind: 'none', why: 'x' } }],
   ])('get a different hash when %s, and report what changed', async (_what, picture, step = STOP) => {
     const [before, now] = [await basisOn(healthy()), await basisOn(picture, { step })];
     expect(hashApprovalFacts(now)).not.toBe(hashApprovalFacts(before));
@@ -143,7 +143,7 @@ describe('the approval facts of a proposal', () => {
       'impaired',
     ],
     [
-      'a group has less to spare',
+      'a group has less redundancy',
       { ...healthy(), placement: fact({ regions: [region('14', ['tikv-1', 'tikv-2', 'tikv-3'], ['tikv-1'])] }) },
       'margin',
     ],

@@ -38,20 +38,20 @@ function upstream(picture: TikvState, ...steps: readonly Step[]): readonly strin
 describe('a change that requires ruling out upstream causes first', () => {
   it.each<[string, Step]>([
     ['stopping a healthy store', step(shell('labctl stop tikv-1'), 'tikv-1')],
-    ['stopping a healthy store, whatever target is named for it', step(shell('labctl stop tikv-1'), 'tikv-2')],
-    ['a command that no row knows on a healthy store', step(shell('systemctl restart tikv'), 'tikv-1')],
+    ['stopping a healthy store, regardless of the declared target', step(shell('labctl stop tikv-1'), 'tikv-2')],
+    ['running an unclassified command on a healthy store', step(shell('systemctl restart tikv'), 'tikv-1')],
     ['moving the PD leader', step(pd('POST', '/leader/transfer/pd-2'), 'pd')],
     ['evicting leaders', step(pd('POST', '/schedulers'), 'tikv-2')],
-    ['moving replicas by operators', step(pd('POST', '/operators'), 'cluster')],
+    ['moving replicas with operators', step(pd('POST', '/operators'), 'cluster')],
     ['removing a store', step(pd('DELETE', '/store/3'), 'tikv-2')],
   ])('is %s', (_, one) => {
     expect(upstream(justKilled(), one)).toEqual(UPSTREAM_CAUSES);
   });
 
   it.each<[string, Step]>([
-    ['starting what is dead', step(shell('labctl start tikv-2'), 'tikv-2', 'start-store')],
-    ['stopping what is broken anyway', step(shell('labctl stop tikv-2'))],
-    ['a read', step(shell('labctl ps'), 'tikv-1')],
+    ['starting a dead store', step(shell('labctl start tikv-2'), 'tikv-2', 'start-store')],
+    ['stopping a store that has already failed', step(shell('labctl stop tikv-2'))],
+    ['running a read-only command', step(shell('labctl ps'), 'tikv-1')],
     ['cancelling operators', step(pd('DELETE', '/operators'), 'cluster')],
     ['cancelling the removal of a store', step(pd('POST', '/store/3/state?state=Up'))],
   ])('is not %s', (_, one) => {

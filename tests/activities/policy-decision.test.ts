@@ -44,9 +44,9 @@ describe('a policy decision on fresh facts', () => {
   });
 
   it.each([
-    ['nothing is missing', 'needs-approval', WHOLE],
-    ['it runs without people', 'pre-approved', WITH_GAP],
-    ['it is refused anyhow', 'forbidden', WITH_GAP],
+    ['no reading is missing', 'needs-approval', WHOLE],
+    ['the action is pre-approved', 'pre-approved', WITH_GAP],
+    ['the action is forbidden anyway', 'forbidden', WITH_GAP],
   ] as const)('uses a single observation when %s', async (_, kind, state) => {
     expect(await ruledOn(kind, [state, WHOLE])).toEqual([state]);
   });

@@ -51,8 +51,8 @@ describe('thinking', () => {
   });
 
   it.each([
-    ['a coded error', new MedicError('MEDIC_EVIDENCE_MISSING', 'no e1'), 'MEDIC_EVIDENCE_MISSING'],
-    ['a final failure of a model', new ModelFailure('final', 'HTTP 404'), 'MEDIC_REASONER_UNAVAILABLE'],
+    ['an error with a Medic error code', new MedicError('MEDIC_EVIDENCE_MISSING', 'no e1'), 'MEDIC_EVIDENCE_MISSING'],
+    ['a permanent model failure', new ModelFailure('final', 'HTTP 404'), 'MEDIC_REASONER_UNAVAILABLE'],
   ])('does not retry %s', async (_, error, type) => {
     const failure = await failureOf(new MockActivityEnvironment(), async () => {
       throw error;

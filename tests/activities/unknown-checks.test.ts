@@ -112,10 +112,10 @@ describe('no ticket is opened for an unknown check', () => {
   it.each([
     ['during short outages', [...repeat(withoutStoreList(), 18), healthy(), ...repeat(withoutStoreList(), 18)]],
     ['whose optional source never worked', repeat(withoutMetrics(), 60)],
-    ['of a port that was never reachable', repeat(withStore(healthy(), 'tikv-1', { reach: unavailable }), 60)],
+    ['for a port that was never reachable', repeat(withStore(healthy(), 'tikv-1', { reach: unavailable }), 60)],
     ['while PD has no quorum', [healthy(), ...repeat(pdUnreadable(), 60), ...repeat(withoutMetrics(), 12)]],
     [
-      'of a store that PD no longer lists',
+      'for a store that PD no longer lists',
       [healthy(), ...repeat(withStore(healthy(), 'tikv-1', { pd: fact(null) }), 60)],
     ],
   ])('%s', async (_, samples) => {
@@ -124,7 +124,7 @@ describe('no ticket is opened for an unknown check', () => {
 
   it.each([
     ['while a Redis failover is under way', [redis.deadServer('redis-0', 10), redis.server('redis-1')]],
-    ['of a Redis address that was never reachable', [redis.server('redis-0'), stranger]],
+    ['for a Redis address that was never reachable', [redis.server('redis-0'), stranger]],
   ])('%s', async (_, servers) => {
     const before = redis.buildRedisState([redis.server('redis-0'), redis.server('redis-1')], [redis.sentinel]);
     const reports = await watch(REDIS, [before, ...repeat(redis.buildRedisState(servers, [redis.sentinel]), 60)]);

@@ -55,7 +55,7 @@ describe("the tutorial's module, outside the checkout", () => {
   });
 
   it('replays the ticket, and says what is missing without the medic.yaml that loads the module', async () => {
-    expect(await tutorial.medic(['backtest'])).toMatchObject({ exitCode: EXIT.ok });
+    expect(await tutorial.medic(['backtest', '--policy', 'policy.yaml'])).toMatchObject({ exitCode: EXIT.ok });
     expect(await tutorial.medic(['whatif', 'mail/1'])).toMatchObject({ exitCode: EXIT.ok });
     const { stderr } = await tutorial.medic(['whatif', 'mail/1'], { MEDIC_CONFIG: 'missing.yaml' });
     expect(stderr).toContain('MEDIC_CONFIG_MODULE');
@@ -66,7 +66,7 @@ describe("the tutorial's module, outside the checkout", () => {
   });
 
   it("classifies commands with the module's classifier", async () => {
-    const { stdout } = await tutorial.medic(['policy', 'explain', '--subject', 'mail', 'relayctl why']);
+    const { stdout } = await tutorial.medic(['policy', 'explain', 'relayctl why']);
     expect(stdout).toMatch(/^read/);
   });
 

@@ -142,9 +142,18 @@ async function judged(command: string, target: string, action: string | null): P
     timeoutMs: 30_000,
   };
   const cause = { class: 'process-dead', target };
-  const picture = await wholePicture();
-  const now = new Date().toISOString();
-  return evaluateStepPolicy(buildTikvPolicyInput({ step, cause, agent, policy, picture, now, maxPictureAgeMs: 5_000 }));
+  // Like a ticket, decide again if a late response left a fact unknown.
+  return until(
+    `a policy decision on ${command}`,
+    async () => {
+      const picture = await wholePicture();
+      const now = new Date().toISOString();
+      const input = buildTikvPolicyInput({ step, cause, agent, policy, picture, now, maxPictureAgeMs: 5_000 });
+      const evaluation = evaluateStepPolicy(input);
+      return evaluation.ruling.kind === 'unproven' ? undefined : evaluation;
+    },
+    { deadlineMs: 60_000, everyMs: 500 },
+  );
 }
 
 /** Returns the live lab's cluster state in the form that the policy engine uses. */

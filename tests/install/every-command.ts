@@ -30,7 +30,7 @@ function createSession(place: InstallSandbox) {
   const ran = new Set<string>();
   const toArguments = (line: string) => {
     const args = line.split(' ');
-    ran.add(getName(findSubcommand(program, args).verb));
+    ran.add(getName(findSubcommand(program, args).subcommand));
     return args;
   };
 

@@ -44,5 +44,5 @@ switch (verb) {
     runLabctl('unpause', getNodeForUnit(args[1]));
     break;
   default:
-    throw new Error(`the stand-in knows no systemctl ${verb}`);
+    throw new Error(`the mock does not implement systemctl ${verb}`);
 }

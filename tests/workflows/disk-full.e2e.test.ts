@@ -53,37 +53,34 @@ const stuck = (ticket: TicketHandle, step: string) =>
 const SAID = /^MEDIC_DISK_FULL {2}.* could not be written: no space left \(ENOSPC\)\. Free disk space/;
 
 describe('a ticket whose evidence cannot be stored because the disk is full', () => {
-  itOnSmallDisk(
-    'waits, says why and what to do, and goes on to its end when there is room; its archive, too',
-    async (disk) => {
-      const counts = createActivityCalls();
-      const doubles = createMockActivities(counts);
-      let samples = 0;
-      doubles.sample = async () => {
-        samples += 1;
-        if (samples === 3) disk.fill();
-        return goodSample();
-      };
-      disk.fill();
-      const input = ticketInput();
-      await withTicket(temporal, { activities: storingOn(disk, doubles), input }, async (ticket) => {
-        expect(await stuck(ticket, 'lookAtPicture')).toMatch(SAID);
-        expect(await queryStatus(ticket)).toMatchObject({ phase: 'investigating' });
-        disk.freeSpace();
-        expect(await stuck(ticket, 'archive')).toMatch(SAID);
-        const archive = createArchive(disk);
-        expect(await archive.list()).toEqual([]);
-        expect(await queryStatus(ticket)).toMatchObject({ phase: 'resolved' });
-        expect((await ticket.describe()).status.name).toBe('RUNNING');
-        disk.freeSpace();
-        expect(await ticket.result()).toMatchObject({ phase: 'resolved', proof: { result: 'healthy' } });
-        const archived = await archive.load(input.filing.id);
-        expect(archived?.phase).toBe('resolved');
-        expect(archived?.trail.map(({ type }) => type)).toEqual(expect.arrayContaining(['filed', 'acted', 'proof']));
-      });
-      expect(counts).toMatchObject({ acts: 1, notices: ['filed', 'closed'] });
-    },
-  );
+  itOnSmallDisk('waits with a reason and advice, then finishes and is archived once space is freed', async (disk) => {
+    const counts = createActivityCalls();
+    const doubles = createMockActivities(counts);
+    let samples = 0;
+    doubles.sample = async () => {
+      samples += 1;
+      if (samples === 3) disk.fill();
+      return goodSample();
+    };
+    disk.fill();
+    const input = ticketInput();
+    await withTicket(temporal, { activities: storingOn(disk, doubles), input }, async (ticket) => {
+      expect(await stuck(ticket, 'lookAtPicture')).toMatch(SAID);
+      expect(await queryStatus(ticket)).toMatchObject({ phase: 'investigating' });
+      disk.freeSpace();
+      expect(await stuck(ticket, 'archive')).toMatch(SAID);
+      const archive = createArchive(disk);
+      expect(await archive.list()).toEqual([]);
+      expect(await queryStatus(ticket)).toMatchObject({ phase: 'resolved' });
+      expect((await ticket.describe()).status.name).toBe('RUNNING');
+      disk.freeSpace();
+      expect(await ticket.result()).toMatchObject({ phase: 'resolved', proof: { result: 'healthy' } });
+      const archived = await archive.load(input.filing.id);
+      expect(archived?.phase).toBe('resolved');
+      expect(archived?.trail.map(({ type }) => type)).toEqual(expect.arrayContaining(['filed', 'acted', 'proof']));
+    });
+    expect(counts).toMatchObject({ acts: 1, notices: ['filed', 'closed'] });
+  });
 
   it('escalates with the error code and next step when retries do not help, and resumes after a hint', async () => {
     const counts = createActivityCalls();

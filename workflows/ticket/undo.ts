@@ -72,6 +72,6 @@ async function rollBackStep(run: TicketRun, applied: AppliedStep): Promise<strin
 }
 
 function recordNothingToUndo(run: TicketRun, { describe, ran }: AppliedStep, why: string): null {
-  run.recordEvent({ type: 'undid', step: ran?.step ?? 1, command: describe, outcome: `nothing to take back: ${why}` });
+  run.recordEvent({ type: 'undid', step: ran?.step ?? 1, command: describe, outcome: `nothing to roll back: ${why}` });
   return null;
 }

@@ -1,7 +1,7 @@
 import type { SequenceEvent } from './events.js';
 import type { EventOccurrence, Phase } from './sequence.js';
 
-export type Verdict = 'agrees' | 'earlier' | 'later' | 'only real' | 'only stand-in';
+export type Verdict = 'agrees' | 'earlier' | 'later' | 'only real' | 'only simulated';
 
 /** An event's time in both recordings. A time is `null` if the event never occurred. */
 export interface EventComparison {
@@ -46,7 +46,7 @@ export function compareSequences({
     ...inBoth,
     ...onlyReal.map((seen) => buildEventComparison(seen, 'only real', null)),
     ...onlySimulated.map(
-      (seen): EventComparison => ({ ...buildEventComparison(seen, 'only stand-in', seen.s), realS: null }),
+      (seen): EventComparison => ({ ...buildEventComparison(seen, 'only simulated', seen.s), realS: null }),
     ),
   ];
   const inTime = shared.filter(([seen, other]) => getTimingVerdict(seen.event, other.s - seen.s) === 'agrees');

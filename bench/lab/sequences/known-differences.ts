@@ -26,7 +26,7 @@ export const KNOWN_DIFFERENCES: Readonly<Record<string, readonly KnownDifference
   two_pds_killed: [{ what: 'later: healed, PD calls all members healthy', why: SLOW_START_REASON }],
   leader_concentration: [
     {
-      what: 'only stand-in: leaders come to T',
+      what: 'only simulated: leaders come to T',
       why: 'before the fault, the store on the real cluster already led 11 of its 12 regions; the simulated store leads a third of its regions',
     },
   ],

@@ -8,7 +8,7 @@ import { parseJsonBody, parseObjectBody } from './body.js';
 
 const RECOVERY_ERROR_PREFIX = '[PD:unsaferecovery:ErrUnsafeRecoveryInvalidInput]invalid input';
 /** Unsafe recovery rewrites the stores' Raft groups, which the lab's stores do not support. */
-const CANNOT_RECOVER = json('this stand-in of PD cannot recover regions by force', 501);
+const CANNOT_RECOVER = json('this PD simulator cannot recover regions by force', 501);
 
 /** Response to `GET /metric/query` from a PD with no Prometheus configured. */
 export const NO_METRIC_STORAGE = plainError(500, "metric storage doesn't set");
@@ -50,7 +50,7 @@ export function resetTimestamp(view: PdView, { body }: RouteRequest): RouteOutco
   if (typeof tso !== 'string') return json('invalid tso value', 400);
   if (!/^\d+$/.test(tso)) return json('invalid tso value', 400);
   const isOld = BigInt(tso) >> LOGICAL_BITS <= BigInt(Math.floor(view.tsoMs));
-  if (!isOld) return json('this stand-in of PD cannot move its clock', 501);
+  if (!isOld) return json('this PD simulator cannot move its clock', 501);
   return json('[PD:tso:ErrResetUserTimestamp]reset user timestamp failed, the specified ts is smaller than now', 403);
 }
 

@@ -8,7 +8,7 @@ import { type JsonObject, parseObjectBody } from './body.js';
 const ROLES = ['voter', 'leader', 'follower', 'learner'];
 
 /** The simulator supports only the default rule. A real PD would accept a new or modified rule. */
-const NOT_IMPLEMENTED = json('this stand-in of PD keeps the default placement rule only', 501);
+const NOT_IMPLEMENTED = json('this PD simulator keeps the default placement rule only', 501);
 
 /** Handles `POST /config/rule`. Reproduces PD's validation errors. A valid rule gets a 501. */
 export function setRule(view: PdView, { body }: RouteRequest): RouteOutcome {

@@ -11,7 +11,7 @@ import { findRequestedRegion, validateRegionId } from './requested-region.js';
  * would only time out.
  */
 
-export const NOT_IMPLEMENTED = json('this stand-in of PD does not split, merge or scatter regions', 501);
+export const NOT_IMPLEMENTED = json('this PD simulator does not split, merge or scatter regions', 501);
 
 const NOT_ADJACENT = json('[PD:region:ErrRegionNotAdjacent]two regions are not adjacent', 500);
 const POLICIES: readonly string[] = ['SCAN', 'APPROXIMATE', 'USEKEY'];

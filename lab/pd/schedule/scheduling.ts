@@ -120,7 +120,7 @@ export class Scheduling implements ScheduleView {
       times: this.#times,
       limits: this.#limits,
       region: (id) => getClusterView().regions.get(id),
-      isAlive: (storeId) => isAlive(this.#lately(), storeId),
+      isAlive: (storeId) => isAlive(this.#recentSnapshot(), storeId),
       nowNs: () => getClusterView().nowNs,
       send,
       onChange: (operator) => {
@@ -149,7 +149,7 @@ export class Scheduling implements ScheduleView {
   handleHeartbeat(report: RegionReport): void {
     this.#operators.handleHeartbeat(report);
     if (this.#operators.has(report.region.id)) return;
-    const round = this.#round(this.#lately());
+    const round = this.#round(this.#recentSnapshot());
     if (this.#acts(round.survey)) this.#check(round, report);
   }
 
@@ -216,7 +216,7 @@ export class Scheduling implements ScheduleView {
    * Returns the cached survey, which is at most one round old. Takes a new one if an operator or the group's state has
    * changed.
    */
-  #lately(): ClusterSnapshot {
+  #recentSnapshot(): ClusterSnapshot {
     const { state } = this.#options.getClusterView();
     return this.#survey !== null && this.#survey.scene.state === state ? this.#survey : this.#lookAround();
   }

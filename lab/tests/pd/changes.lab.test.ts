@@ -279,10 +279,10 @@ describe('the leader priority', () => {
   const priorities = { 'pd-1': 5, 'pd-2': 7 };
 
   it.each([
-    ['the highest that is there', 'pd-0', ['pd-1', 'pd-2'], 'pd-2'],
-    ['the next one if that is away', 'pd-0', ['pd-1'], 'pd-1'],
-    ['nobody if the leader has the highest', 'pd-2', ['pd-0', 'pd-1'], null],
-    ['nobody if nobody is there', 'pd-0', [], null],
+    ['the available member with the highest priority', 'pd-0', ['pd-1', 'pd-2'], 'pd-2'],
+    ['the next member if the highest-priority one is unavailable', 'pd-0', ['pd-1'], 'pd-1'],
+    ['no member if the leader has the highest priority', 'pd-2', ['pd-0', 'pd-1'], null],
+    ['no member if none is available', 'pd-0', [], null],
   ])('prefers %s', (_who, leader, others, preferred) =>
     expect(findPreferredLeader({ priorities, leader, others })).toBe(preferred),
   );
@@ -359,7 +359,7 @@ describe('operators that split, merge or scatter', () => {
     [{ ...merge, source_region_id: 10 }],
     [{ name: 'scatter-regions', region_ids: [6] }],
   ])('reject %j with 501, although PD would accept it', (body) => {
-    expect(refused(body)).toEqual([501, 'this stand-in of PD does not split, merge or scatter regions']);
+    expect(refused(body)).toEqual([501, 'this PD simulator does not split, merge or scatter regions']);
   });
 });
 

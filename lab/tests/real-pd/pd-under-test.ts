@@ -8,7 +8,7 @@ import { findFreePorts } from '../store/store-processes.js';
 
 /** One PD process: the simulator, or the binary named by `PD_SERVER`. */
 export interface PdUnderTest {
-  readonly kind: 'stand-in' | 'real';
+  readonly kind: 'simulated' | 'real';
   /** Client URL of this PD. */
   readonly url: string;
   /** Returns the end of the process output, for error messages. */
@@ -17,7 +17,7 @@ export interface PdUnderTest {
 }
 
 /** Kind of PD that these tests use, selected by `PD_SERVER`. */
-export const PD_KIND: PdUnderTest['kind'] = (process.env.PD_SERVER ?? '') === '' ? 'stand-in' : 'real';
+export const PD_KIND: PdUnderTest['kind'] = (process.env.PD_SERVER ?? '') === '' ? 'simulated' : 'real';
 
 const SIMULATOR_MAIN = compiledFile('lab/pd/main.ts');
 const LOG_TAIL_CHARS = 2_000;

@@ -249,17 +249,17 @@ describe('a session with PD', () => {
 
   it.each<[string, object, PdCommand]>([
     [
-      'a transfer of leadership with its alternatives',
+      'a leader transfer with alternative targets',
       { transfer_leader: { peer: two, peers: [three] } },
       { ...to, kind: 'transfer leader', targets: [threeHere] },
     ],
     [
-      'a transfer of leadership to one peer',
+      'a leader transfer to one peer',
       { transfer_leader: { peer: two } },
       { ...to, kind: 'transfer leader', targets: [twoHere] },
     ],
     [
-      'the entering of a joint configuration',
+      'a request to enter a joint configuration',
       { change_peer_v2: { changes: [add, demote] } },
       {
         ...to,
@@ -270,9 +270,13 @@ describe('a session with PD', () => {
         ],
       },
     ],
-    ['the leaving of it, which is an empty list', { change_peer_v2: {} }, { ...to, kind: 'change peer', changes: [] }],
     [
-      'a change as PDs before 5.0 send it',
+      'a request to leave a joint configuration (an empty list)',
+      { change_peer_v2: {} },
+      { ...to, kind: 'change peer', changes: [] },
+    ],
+    [
+      'a peer change in the format of PD before 5.0',
       { change_peer: { change_type: 'RemoveNode', peer: two } },
       { ...to, kind: 'change peer', changes: [{ kind: 'remove', peer: twoHere }] },
     ],

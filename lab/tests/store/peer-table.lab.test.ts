@@ -40,12 +40,12 @@ describe("a store's classification of a message", () => {
   it.each<[string, number, PeerMessage, string]>([
     ['its peer', 10, heartbeat(50), 'known'],
     ['an older peer of the region', 10, heartbeat(49), 'stale'],
-    ['a newer peer, which has to wait until the older one is gone', 10, heartbeat(51), 'occupied'],
+    ['a newer peer, which must wait until the older one is removed', 10, heartbeat(51), 'occupied'],
     ['a peer that was destroyed', 20, heartbeat(50), 'stale'],
     ['a peer older than the one that was destroyed', 20, heartbeat(11), 'stale'],
-    ['a peer that is to be made after one was destroyed', 20, heartbeat(51), 'unknown'],
-    ['a peer that is to be made', 30, heartbeat(11), 'unknown'],
-    ['a peer that no leader vouches for', 30, answerToCandidate(11), 'stale'],
+    ['a peer to be created after one was destroyed', 20, heartbeat(51), 'unknown'],
+    ['a peer to be created', 30, heartbeat(11), 'unknown'],
+    ['an unknown peer whose message is not from a leader', 30, answerToCandidate(11), 'stale'],
   ])('for %s', (_, regionId, message, kind) => {
     expect(table().admit(regionId, message).kind).toBe(kind);
   });

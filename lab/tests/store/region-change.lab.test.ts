@@ -75,9 +75,9 @@ describe('a region membership change', () => {
 
   it.each<[string, PeerChange[], string]>([
     ['removes the leader', [change('remove', 11, 1)], 'ignore remove leader'],
-    ['makes the leader a learner at once', [change('add-learner', 11, 1)], 'ignore demote leader'],
+    ['demotes the leader to a learner directly', [change('add-learner', 11, 1)], 'ignore demote leader'],
     ['puts a second peer on a store', [change('add-learner', 107, 2)], 'store has a peer already'],
-    ['knows a peer on another store', [change('add-learner', 12, 4)], 'peer is on another store'],
+    ['adds a peer that is already on another store', [change('add-learner', 12, 4)], 'peer is on another store'],
     [
       'removes a voter in a joint configuration',
       [change('add-voter', 107, 4), change('remove', 13, 3)],
@@ -93,8 +93,8 @@ describe('a region membership change', () => {
       [change('add-learner', 107, 4), change('add-learner', 108, 5)],
       'no voter would change',
     ],
-    ['leaves no joint configuration', [], 'not-joint'],
-    ['removes nobody', [change('remove', 99, 4)], 'no-effect'],
+    ['tries to leave a joint configuration that was never entered', [], 'not-joint'],
+    ['removes a peer that does not exist', [change('remove', 99, 4)], 'no-effect'],
   ])('is refused when it %s', (_, changes, why) => {
     expect(make(start, changes)).toBe(why);
   });

@@ -13,7 +13,7 @@ import { readYarnAudit } from './yarn-audit.js';
 interface TriagedPackage extends VulnerablePackage {
   readonly reach: 'production' | 'development' | 'unknown';
   readonly chain: readonly string[];
-  readonly mend: PackageFix;
+  readonly packageFix: PackageFix;
 }
 
 /** Analyses vulnerability reports and determines which packages matter, how to fix them, and in which order. */
@@ -117,7 +117,7 @@ function triagePackage(vulnerablePackage: VulnerablePackage, lock: Lockfile | nu
     users: lockEntries.flatMap((lockEntry) => listDependents(lock, lockEntry)),
     own: (isOwn && lock.root?.[vulnerablePackage.name]) || null,
   };
-  return { ...vulnerablePackage, reach, chain, mend: choosePackageFix(vulnerablePackage, { chain, lock: held }) };
+  return { ...vulnerablePackage, reach, chain, packageFix: choosePackageFix(vulnerablePackage, { chain, lock: held }) };
 }
 
 const getWorstSeverity = ({ advisories }: VulnerablePackage): Severity =>
@@ -132,7 +132,8 @@ const byUrgency = (a: TriagedPackage, b: TriagedPackage): number =>
   getFixCost(a) - getFixCost(b) ||
   a.name.localeCompare(b.name);
 
-const getFixCost = ({ mend }: TriagedPackage): number => (mend.kind === 'none' ? 2 : Number(mend.isBreaking));
+const getFixCost = ({ packageFix }: TriagedPackage): number =>
+  packageFix.kind === 'none' ? 2 : Number(packageFix.isBreaking);
 
 function decideVerdict({ reports }: ParsedInputs, cases: readonly TriagedPackage[]): string {
   if (reports === 0) return 'cannot tell';
@@ -160,10 +161,12 @@ function buildSummary({ reports, advisories, lock }: ParsedInputs, cases: readon
 const MAX_LISTED = 4;
 
 function buildFinding(one: TriagedPackage): Finding {
-  const { name, version, advisories, reach, chain, mend } = one;
+  const { name, version, advisories, reach, chain, packageFix } = one;
   const where = reach === 'unknown' ? 'the package may or may not be used in production' : `used in ${reach}`;
   const fixText =
-    mend.kind === 'none' ? mend.why : `fixed by ${mend.to}${mend.isBreaking ? ', which may be a breaking change' : ''}`;
+    packageFix.kind === 'none'
+      ? packageFix.why
+      : `fixed by ${packageFix.to}${packageFix.isBreaking ? ', which may be a breaking change' : ''}`;
   return {
     kind: getWorstSeverity(one),
     about: version === null ? name : `${name} ${version}`,
@@ -181,8 +184,9 @@ function buildFinding(one: TriagedPackage): Finding {
 /** Builds one step per command, in the order of the cases that it fixes. */
 function buildPlan(cases: readonly TriagedPackage[]): string[] {
   const steps = new Map<string, string[]>();
-  for (const { name, mend } of cases) {
-    const step = mend.kind === 'none' ? `decide how to handle ${name}: ${mend.why}` : formatFixStep(mend);
+  for (const { name, packageFix } of cases) {
+    const step =
+      packageFix.kind === 'none' ? `decide how to handle ${name}: ${packageFix.why}` : formatFixStep(packageFix);
     steps.set(step, [...(steps.get(step) ?? []), name]);
   }
   return [...steps].map(([step, names]) =>

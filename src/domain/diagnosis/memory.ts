@@ -104,7 +104,7 @@ export function formatRecalledKnowledge({ hits, recurring, settings }: RecalledK
   return [...recurring.map(describeRecurrence), ...hits.map(formatHit), ...settings.map(formatSetting)];
 }
 
-/** `4 days ago process-dead/tikv-2, resolved: tikv-2 does not answer (the same symptom; post-mortems/2026-12-20-tikv-1)` */
+/** For example, `4 days ago process-dead/tikv-2, resolved: tikv-2 is not responding (the same symptom; post-mortems/2026-12-20-tikv-1)` */
 export function formatHit({
   title,
   age,

@@ -133,7 +133,7 @@ describe('a question about restarting a node while another store is dead', () =>
     }) as unknown as ReasonerResult;
 
   it.each([
-    ['the rules', undefined],
+    ['the rule-based reasoner', undefined],
     ['a model that says yes', careless],
   ])('gets the verdict of the quorum check and the open tickets, with %s', async (_, think) => {
     const question = { subject: 'tikv', text: 'is it safe to restart tikv-1?', by: 'ana' };

@@ -87,9 +87,9 @@ describe('the command line', () => {
     const program = createProgram({ screen: createMockScreen().screen, done: () => {} });
     const commands = program.createHelp().visibleCommands(program);
     expect(commands).toHaveLength(46);
-    for (const verb of commands) {
-      expect(page).toMatch(new RegExp(`\n  ${verb.name()}[ |]`));
-      for (const inner of verb.commands) expect(verb.description()).toContain(inner.name());
+    for (const subcommand of commands) {
+      expect(page).toMatch(new RegExp(`\n  ${subcommand.name()}[ |]`));
+      for (const inner of subcommand.commands) expect(subcommand.description()).toContain(inner.name());
     }
   });
 

@@ -92,7 +92,9 @@ describe('medic as a process', () => {
     expect(await medic(['tickets'], { MEDIC_HOME: home })).toMatchObject({
       code: 0,
       stdout: '',
-      stderr: expect.stringContaining(`no open tickets; 1 closed: ./medic tickets --all --home ${home}`),
+      stderr: expect.stringContaining(
+        `no open tickets; 1 closed (list them with ./medic tickets --all --home ${home})`,
+      ),
     });
   });
 

@@ -79,7 +79,7 @@ async function expectWordsOf(address: string, more: readonly [string[], RegExp][
 }
 
 describe('an unresponsive Temporal server', () => {
-  it('frozen or gone, keeps no verb from showing what the archive has, and each says what it did not reach', async () => {
+  it('does not stop commands from showing the archive, and each command says what it could not reach', async () => {
     const [frozen, gone] = [await startSilentServer(), await startSilentServer()];
     gone.close();
     try {

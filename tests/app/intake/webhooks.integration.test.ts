@@ -67,11 +67,11 @@ describe('the webhook and file intake', () => {
   });
 
   it.each([
-    ['of another secret', signature('{}', 'other')],
-    ['of another body', signature('{ }')],
-    ['that is none', { 'x-hub-signature-256': 'sha256=' }],
+    ['made with a different secret', signature('{}', 'other')],
+    ['made for a different body', signature('{ }')],
+    ['that is empty', { 'x-hub-signature-256': 'sha256=' }],
     ['that is missing', {}],
-    ['in place of which there is a token', { authorization: 'Bearer s3' }],
+    ['that is replaced by a bearer token', { authorization: 'Bearer s3' }],
   ])('responds with 401 and delivers nothing for a signature %s', async (_what, headers) => {
     expect(await post('/intake/github', '{}', headers)).toEqual({
       status: 401,

@@ -55,7 +55,7 @@ describe('the lists served by a worker', () => {
 
   it.each([
     ['fails', () => Promise.reject(new Error('unavailable'))],
-    ['is silent', () => new Promise<never>(() => {})],
+    ['is not responding', () => new Promise<never>(() => {})],
   ])('are null rather than empty when Temporal %s', (_, running) =>
     withWorker(running, async (home) => expect(await fetchWorkerLists(home, ['running', 'desks'])).toBeNull()),
   );

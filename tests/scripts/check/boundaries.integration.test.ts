@@ -39,14 +39,14 @@ const FORBIDDEN: readonly [title: string, file: string, text: string, line: stri
     'pure-domain: src/domain/a.ts → src/policy/noun.ts',
   ],
   [
-    'the domain imports a built-in of Node',
+    'the domain imports a Node built-in module',
     'src/domain/b.ts',
     from('node:fs', 'readFileSync'),
     'pure-domain: src/domain/b.ts → fs',
   ],
   ['policy imports zod', 'src/policy/a.ts', from('zod', 'z'), 'pure-policy: src/policy/a.ts → '],
   [
-    'an invariant imports the lab',
+    'a health check imports the lab',
     'subjects/tikv/checks.ts',
     type('../../lab/labd/client.js'),
     'pure-subject-files: subjects/tikv/checks.ts → lab/labd/client.ts',
@@ -70,7 +70,7 @@ const FORBIDDEN: readonly [title: string, file: string, text: string, line: stri
     'workflows-are-sandboxed: workflows/b.ts → activities/noun.ts',
   ],
   [
-    'a workflow imports a built-in of Node',
+    'a workflow imports a Node built-in module',
     'workflows/c.ts',
     from('node:crypto', 'createHash'),
     'workflows-are-sandboxed: workflows/c.ts → crypto',
@@ -94,19 +94,19 @@ const FORBIDDEN: readonly [title: string, file: string, text: string, line: stri
     'layer-activities: activities/a.ts → app/worker/noun.ts',
   ],
   [
-    'an activity imports more of a workflow than its contract',
+    'an activity imports a workflow instead of its contract',
     'activities/b.ts',
     type('../workflows/ticket.js'),
     'layer-activities: activities/b.ts → workflows/ticket.ts',
   ],
   [
-    'the runtime imports a verb',
+    'the runtime imports a CLI command',
     'app/worker/a.ts',
     value('../cli/noun.js'),
     'cli-on-top: app/worker/a.ts → app/cli/noun.ts',
   ],
   [
-    'chaos imports a node of the lab',
+    'chaos imports a lab node',
     'chaos/tikv/a.ts',
     value('../../lab/pd/noun.js'),
     'lab-through-its-client: chaos/tikv/a.ts → lab/pd/noun.ts',
@@ -118,43 +118,43 @@ const FORBIDDEN: readonly [title: string, file: string, text: string, line: stri
     'nothing-imports-tests: src/host/b.ts → tests/noun.ts',
   ],
   [
-    'the product imports a development package',
+    'the product imports a development dependency',
     'src/host/c.ts',
     from('fast-check', 'property'),
     'no-development-package-in-the-product: src/host/c.ts → ',
   ],
   [
-    'a file imports itself in a circle',
+    'a file has a circular import',
     'src/domain/c.ts',
     `${type('./c.js')}${NOUN}`,
     'no-circular: src/domain/c.ts → src/domain/c.ts',
   ],
   [
-    'the core imports what is one service',
+    'the core imports service-specific code',
     'app/worker/b.ts',
     type('../../subjects/tikv/inventory.js'),
     'core-names-no-service: app/worker/b.ts → subjects/tikv/inventory.ts',
   ],
   [
-    'chaos for all imports a fault of one service',
+    'shared chaos code imports a service-specific fault',
     'chaos/b.ts',
     type('./tikv/noun.js'),
     'core-names-no-service: chaos/b.ts → chaos/tikv/noun.ts',
   ],
   [
-    'the core decides by the name of a service',
+    'the core branches on a service name',
     'activities/d.ts',
     "export const isOurs = (type: string) => type === 'tikv';\n",
     'core-names-no-service: activities/d.ts → line 1',
   ],
   [
-    'the core names what is one service',
+    'the core declares a service-specific identifier',
     'app/cli/b.ts',
     'export interface TikvRoom {\n  readonly name: string;\n}\n',
     'core-names-no-service: app/cli/b.ts → line 1',
   ],
   [
-    'a subject reaches a fault past its lab',
+    'a subject imports a fault, bypassing its lab adapter',
     'subjects/tikv/b.ts',
     type('../../chaos/tikv/noun.js'),
     'layer-subjects: subjects/tikv/b.ts → chaos/tikv/noun.ts',
@@ -167,7 +167,7 @@ const FORBIDDEN: readonly [title: string, file: string, text: string, line: stri
   ],
   ['the lab imports chaos', 'lab/pd/a.ts', value('../../chaos/tikv/noun.js'), 'layer-lab: lab/pd/a.ts → '],
   ['chaos imports the application', 'chaos/c.ts', value('../app/cli/noun.js'), 'layer-chaos: chaos/c.ts → '],
-  ['an import leads nowhere', 'src/host/d.ts', value('./nowhere.js'), 'resolvable: src/host/d.ts → '],
+  ['an import cannot be resolved', 'src/host/d.ts', value('./nowhere.js'), 'resolvable: src/host/d.ts → '],
 ];
 
 const ALLOWED: readonly [title: string, file: string, text: string][] = [
@@ -177,11 +177,11 @@ const ALLOWED: readonly [title: string, file: string, text: string][] = [
   ['policy imports the shell parser', 'src/policy/b.ts', from('unbash', 'parse')],
   ['a lab adapter imports its subject', 'chaos/tikv/lab/type.ts', type('../../../subjects/tikv/inventory.js')],
   [
-    'the core speaks of a service in a comment and in an example',
+    'the core mentions a service in a comment and in an example',
     'app/cli/c.ts',
     "/** TiKV, like `tikv/42`. */\nexport const example = 'a ticket like `tikv/42`';\n",
   ],
-  ['chaos imports the client of the lab', 'chaos/tikv/b.ts', value('../../lab/labd/client.js')],
+  ['chaos imports the lab client', 'chaos/tikv/b.ts', value('../../lab/labd/client.js')],
 ];
 
 describe('the import boundaries between layers', () => {

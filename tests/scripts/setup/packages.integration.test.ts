@@ -6,18 +6,13 @@ const LEFT = { version: '1.0.0', integrity: 'sha512-left' };
 
 describe('node_modules matches the lock file', () => {
   it.each([
-    ['if every package is there at its version and hash', { left: LEFT }, { left: LEFT }, true],
-    [
-      'even if an optional package is not there',
-      { left: LEFT, mac: { ...LEFT, optional: true } },
-      { left: LEFT },
-      true,
-    ],
+    ['if every package is installed with the expected version and hash', { left: LEFT }, { left: LEFT }, true],
+    ['even if an optional package is missing', { left: LEFT, mac: { ...LEFT, optional: true } }, { left: LEFT }, true],
     ['not if a package is missing', { left: LEFT, right: LEFT }, { left: LEFT }, false],
     ['not if a version differs', { left: LEFT }, { left: { ...LEFT, version: '1.0.1' } }, false],
     ['not if a hash differs', { left: LEFT }, { left: { ...LEFT, integrity: 'sha512-other' } }, false],
     [
-      'not if an optional package is there in another version',
+      'not if an optional package is installed at a different version',
       { left: { ...LEFT, optional: true } },
       { left: { ...LEFT, version: '2.0.0' } },
       false,

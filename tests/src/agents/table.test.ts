@@ -11,15 +11,19 @@ const valuesIn = (text: string) => {
 describe('a table of daily values', () => {
   it.each([
     [
-      'a row of units below its heads',
+      'a row of units below the header',
       'Day,Web,Total\n-,USD,USD\n2026-12-01,1.5,1.5\n2026-12-02,2,2\n2026-12-03,3,3\n',
       [['Web', 1.5, 2, 3]],
     ],
     ['numbers with exponents', 'day;cost\n2026-12-01;1.5E+02\n2026-12-02;2e0\n', [['cost', 150, 2]]],
-    ['signs for thousands', 'day,cost\n2026-12-01,"1,234.50"\n2026-12-02,"$7"\n', [['cost', 1234.5, 7]]],
+    [
+      'thousands separators and currency symbols',
+      'day,cost\n2026-12-01,"1,234.50"\n2026-12-02,"$7"\n',
+      [['cost', 1234.5, 7]],
+    ],
     ['cells without a value', 'day,cost\n2026-12-01,n/a\n2026-12-02,3\n2026-12-03,4\n', [['cost', 0, 3, 4]]],
     [
-      'a quantity beside the cost of each name',
+      'a quantity column next to the cost of each service',
       'day,service,hours,cost\n2026-12-01,db,24,3\n2026-12-01,web,24,1\n2026-12-02,db,24,4\n',
       [
         ['db', 3, 4],

@@ -197,7 +197,7 @@ describe('monitoring with YAML checks', () => {
 
   it.each([
     ['its source is down', { b: 1 }],
-    ['`for` is counted again', { a: 9, b: 1 }],
+    ['the `for` duration is counted again', { a: 9, b: 1 }],
   ])('does not clear a ticket after a restart while %s', async (_, values) => {
     const world = createWorld({ a: 9, b: 1 });
     const check = '{ id: high, for: 2m, when: data > 5 }';

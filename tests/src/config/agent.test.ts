@@ -39,10 +39,14 @@ describe('an agent file', () => {
     }));
 
   it.each([
-    ['no head', '# Triage\n', 'triage.md:1:1  The file must begin with a `---` line.'],
-    ['a head without end', `---\n${HEAD}# Triage\n`, 'triage.md:1:1  The front matter has no closing `---` line.'],
+    ['missing front matter', '# Triage\n', 'triage.md:1:1  The file must begin with a `---` line.'],
     [
-      'a head in another language',
+      'unterminated front matter',
+      `---\n${HEAD}# Triage\n`,
+      'triage.md:1:1  The front matter has no closing `---` line.',
+    ],
+    [
+      'front matter in a language other than YAML',
       `---js\nmodule.exports = process.exit(7)\n---\n`,
       'triage.md:1:1  The front matter has no closing `---` line.',
     ],
@@ -52,7 +56,7 @@ describe('an agent file', () => {
 
   it.each([
     [
-      'a duration without unit',
+      'a duration without a unit',
       'wall: 90m',
       'wall: 90',
       'triage.md:7:68  `limits.wall` must be a duration like `30s` or `1h`, not `90`.',
@@ -64,9 +68,9 @@ describe('an agent file', () => {
       'triage.md:7:68  `limits.wall` must be a duration like `30s` or `1h`, not `long`.',
     ],
     ['a negative limit', 'acts: 4', 'acts: -1', 'triage.md:7:38  `limits.acts` must be at least 0, not `-1`.'],
-    ['no turn at all', 'turns: 30', 'turns: 0', 'triage.md:7:17  `limits.turns` must be at least 1, not `0`.'],
+    ['a limit of zero turns', 'turns: 30', 'turns: 0', 'triage.md:7:17  `limits.turns` must be at least 1, not `0`.'],
     [
-      'another name than its file',
+      'a name that differs from the file name',
       'name: triage',
       'name: other',
       'triage.md:2:7  `name` must be `triage` to match the file name.',

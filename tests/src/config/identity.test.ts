@@ -34,10 +34,10 @@ describe('an identity', () => {
     withHome(async (folder) => expect(await readIdentity(at(folder))).toBeNull()));
 
   it.each<[string, (path: string) => Promise<unknown>, RegExp]>([
-    ['others may read it', (path) => chmod(path, 0o644), /other users have access to the file \(mode 644\)$/],
+    ['other users can read it', (path) => chmod(path, 0o644), /other users have access to the file \(mode 644\)$/],
     ['it is damaged', (path) => writeFile(path, '{"version": 1'), /the file is not a valid identity file$/],
     [
-      'its keys do not belong together',
+      'its public and private keys do not match',
       async (path) => {
         const text = await readFile(path, 'utf8');
         const { publicKey } = await createIdentity({ path: `${path}2`, name: 'ben' });

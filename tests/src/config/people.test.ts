@@ -53,37 +53,37 @@ describe('people in medic.yaml', () => {
 
   it.each([
     [
-      'two with one key, who could approve for both',
+      'two people with the same key, so one could approve for both',
       TEXT.replace(BEN, ANA),
       `medic.yaml:6:23  \`people[1].key\` must be unique to one person.`,
     ],
     [
-      'two of one name',
+      'two people with the same name',
       TEXT.replace('name: ben', 'name: ana'),
       'medic.yaml:6:13  `people[1].name` must be unique, not `ana`.',
     ],
     [
-      'a role that is not there',
+      'an undefined role',
       TEXT.replace('roles: [oncall]', 'roles: [on-call]'),
       'medic.yaml:5:13  `people[0].roles[0]` must be a role defined in `roles` (did you mean `oncall`?), not `on-call`.',
     ],
     [
-      'a private key, or what else is no public one, without repeating it',
+      'a private or otherwise invalid public key, which is not echoed',
       TEXT.replace(ANA, 'MC4CAQAwBQYDK2Vw'),
       'medic.yaml:4:10  `people[0].key` must be a public key as printed by `./medic identity show`.',
     ],
     [
-      'a kind that is misspelt',
+      'a misspelt approval kind',
       TEXT.replace('irreversible,', 'irreversble,'),
       'medic.yaml:10:27  `roles.lead.approve[1]` must be an action name or an action kind (did you mean `irreversible`?), not `irreversble`.',
     ],
     [
-      'anonymous answers to what takes two people',
+      'anonymous approval of steps that require two people',
       TEXT.replace('[resume-process]', '[irreversible]'),
       'medic.yaml:12:24  `anonymous.approve[0]` must not be `irreversible` or `unproven`, which need signed approvals from two people, not `irreversible`.',
     ],
     [
-      'a level of autonomy that does not exist',
+      'an unknown autonomy level',
       TEXT.replace('tikv: ask', 'tikv: earned'),
       'medic.yaml:14:9  `autonomy.tikv` must be one of `observe`, `ask`, `playbooks`, not `earned`.',
     ],

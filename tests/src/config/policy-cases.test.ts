@@ -14,19 +14,19 @@ describe("a team's policy test cases", () => {
       '{"command":"df -h","expect":"read"}\n{"command":"rm /x; ls","host":"kv-1","expect":["mutate","forbidden"]}\n',
     ],
     [
-      'lines with comments, gaps and commas',
+      'JSON lines with comments, blank lines and trailing commas',
       '# ours\n\n{"command":"df -h","expect":"read"},\n// more\n{"command":"rm /x; ls","host":"kv-1","expect":"mutate|forbidden"}',
     ],
     [
-      'a list',
+      'a JSON array',
       '[\n {"command":"df -h","expect":"read"},\n {"command":"rm /x; ls","host":"kv-1","expect":["mutate","forbidden"]}\n]',
     ],
     [
-      'a list of YAML',
+      'a YAML list',
       '- command: df -h\n  expect: read\n- command: rm /x; ls\n  host: kv-1\n  expect: [mutate, forbidden]\n',
     ],
     [
-      'another letter case',
+      'lines with mixed-case keys and values',
       '{"Command":"df -h","Expect":"READ"}\n{"Command":"rm /x; ls","Host":"kv-1","Expect":"Mutate, Forbidden"}',
     ],
   ])('are read from %s', (_, text) => expect(read(text)).toEqual(CASES));

@@ -55,22 +55,22 @@ describe('a YAML file', () => {
 
   it.each([
     [
-      'an unknown key at its own place, with what was meant',
+      'an unknown key, with its location and a suggestion',
       `${GOOD}hots: []\nlimts: {}\n`,
       'MEDIC_CONFIG_UNKNOWN_KEY medic.yaml:5:1  `hots` is not a setting of a configuration. Valid settings: `environment`, `hosts`, `limits`.\nmedic.yaml:6:1  `limts` is not a setting of a configuration. Did you mean `limits`?',
     ],
     [
-      'an unknown key deep inside',
+      'an unknown nested key',
       'environment: lab\nhosts:\n  - name: a\n    prot: 1\n    port: 2\n',
       'MEDIC_CONFIG_UNKNOWN_KEY medic.yaml:4:5  `prot` is not a setting of a host. Valid settings: `name`, `port`, `apiKey`.',
     ],
     [
-      'a misspelt key once, not also as missing',
+      'a misspelt key, which is not also reported as missing',
       'enviroment: lab\nhosts: [{name: a, port: 1}]\n',
       'MEDIC_CONFIG_UNKNOWN_KEY medic.yaml:1:1  `enviroment` is not a setting of a configuration. Did you mean `environment`?',
     ],
     [
-      'a missing key at the mapping that lacks it',
+      'a missing key, reported at its parent mapping',
       'environment: lab\nhosts:\n  - port: 1\n',
       'MEDIC_CONFIG_INVALID medic.yaml:3:5  `hosts[0].name` is missing.',
     ],
@@ -80,12 +80,12 @@ describe('a YAML file', () => {
       'MEDIC_CONFIG_INVALID medic.yaml:5:17  `limits.turns` must be a number, not `many`.',
     ],
     [
-      'a fraction where whole numbers are due',
+      'a fraction where an integer is expected',
       'environment: lab\nhosts: [{name: a, port: 1.5}]\n',
       'MEDIC_CONFIG_INVALID medic.yaml:2:25  `hosts[0].port` must be a whole number, not `1.5`.',
     ],
     [
-      'a value that is no option',
+      'a value that is not one of the allowed options',
       'environment: prod\nhosts: [{name: a, port: 1}]\n',
       'MEDIC_CONFIG_INVALID medic.yaml:1:14  `environment` must be one of `lab`, `staging`, not `prod`.',
     ],
@@ -100,7 +100,7 @@ describe('a YAML file', () => {
       'MEDIC_CONFIG_INVALID medic.yaml:2:8  `hosts` must be at least 1 entry long.',
     ],
     [
-      'a mapping where a list is due',
+      'a mapping where a list is expected',
       'environment: lab\nhosts: {name: a}\n',
       'MEDIC_CONFIG_INVALID medic.yaml:2:8  `hosts` must be a list, not a mapping.',
     ],
@@ -111,7 +111,7 @@ describe('a YAML file', () => {
     ],
     ['an empty file', '', 'MEDIC_CONFIG_INVALID medic.yaml:1:1  The file must be a mapping, but is empty.'],
     [
-      'a key that is given twice',
+      'a duplicate key',
       `${GOOD}environment: staging\n`,
       'MEDIC_CONFIG_SYNTAX medic.yaml:5:1  `environment` is given more than once.',
     ],
@@ -126,32 +126,32 @@ describe('a YAML file', () => {
       'MEDIC_CONFIG_SYNTAX medic.yaml:3:1  This line is indented with a tab; use spaces.',
     ],
     [
-      'a tab behind spaces',
+      'a tab after spaces',
       'environment: lab\nhosts:\n  - name: a\n  \tport: 1\n',
       'MEDIC_CONFIG_SYNTAX medic.yaml:4:3  This line is indented with a tab; use spaces.',
     ],
     [
-      'a tab that a mapping in braces is indented with',
+      'a tab as indentation in a flow mapping',
       'environment: lab\nlimits: {\n\tturns: 1 }\n',
       'MEDIC_CONFIG_SYNTAX medic.yaml:3:1  This line is indented with a tab; use spaces.',
     ],
     [
-      'the fences that an example had on a page',
+      'Markdown code fences copied with an example',
       `\`\`\`yaml\n${GOOD}\`\`\`\n`,
       'MEDIC_CONFIG_SYNTAX medic.yaml:1:1  This line is a Markdown code fence, not YAML: keep only the text between the fences.\nmedic.yaml:6:1  This line is a Markdown code fence, not YAML: keep only the text between the fences.',
     ],
     [
-      'a letter that was saved as something else than UTF-8',
+      'a character that is not encoded as UTF-8',
       `environment: lab\nhosts: [{name: caf\ufffd, port: 1}]\n`,
       'MEDIC_CONFIG_SYNTAX medic.yaml:2:16  `caf\ufffd` contains a character that is not valid UTF-8: save the file as UTF-8.',
     ],
     [
-      'a tag that asks for code',
+      'a tag that would run code',
       'environment: !!js/function "x"\n',
       'MEDIC_CONFIG_SYNTAX medic.yaml:1:14  Unresolved tag: tag:yaml.org,2002:js/function.',
     ],
     [
-      'an alias to nothing',
+      'an alias with no matching anchor',
       'environment: *lab\n',
       'MEDIC_CONFIG_SYNTAX medic.yaml:1:14  `*lab` does not match any anchor defined above it.',
     ],
@@ -168,17 +168,17 @@ describe('a YAML file', () => {
     ['UTF-8 with a byte order mark', GOOD, (text: string) => Buffer.from(`\ufeff${text}`)],
     ['UTF-16', GOOD, (text: string) => Buffer.from(`\ufeff${text}`, 'utf16le')],
     ['UTF-16 without a byte order mark', GOOD, (text: string) => Buffer.from(text, 'utf16le')],
-    ['UTF-16 of the other byte order', GOOD, (text: string) => Buffer.from(`\ufeff${text}`, 'utf16le').swap16()],
-    ['Windows line ends', GOOD.replaceAll('\n', '\r\n'), Buffer.from],
-    ['line ends of old Macs', GOOD.replaceAll('\n', '\r'), Buffer.from],
+    ['big-endian UTF-16', GOOD, (text: string) => Buffer.from(`\ufeff${text}`, 'utf16le').swap16()],
+    ['Windows line endings', GOOD.replaceAll('\n', '\r\n'), Buffer.from],
+    ['classic Mac line endings', GOOD.replaceAll('\n', '\r'), Buffer.from],
     ['no-break spaces', GOOD.replaceAll(' ', '\u00a0'), Buffer.from],
     [
       'no-break spaces within a line',
       'environment:\u00a0lab\u00a0\nhosts:\u00a0[{\u00a0name:\u00a0a,\u00a0port:\u00a01\u00a0}]',
       Buffer.from,
     ],
-    ['a number as text', GOOD.replace('port: 1', 'port: "1"'), Buffer.from],
-    ['nothing where nothing has to be', `${GOOD}limits:\n`, Buffer.from],
+    ['a quoted number', GOOD.replace('port: 1', 'port: "1"'), Buffer.from],
+    ['an empty optional section', `${GOOD}limits:\n`, Buffer.from],
   ])('parses the same when saved or typed with %s', (_what, text, save: (text: string) => Buffer) =>
     withHome(async (home) => {
       const path = join(home, 'medic.yaml');
@@ -208,7 +208,7 @@ describe('a YAML file', () => {
 
   it.each([
     ['a folder', '/tmp', /EISDIR/],
-    ['a device without end', '/dev/zero', /the file is larger than 4 MiB$/],
+    ['a device with endless output', '/dev/zero', /the file is larger than 4 MiB$/],
   ])('is rejected immediately when it is %s', async (_what, path, message) => {
     await expect(readConfigText(path)).rejects.toMatchObject({
       code: 'MEDIC_CONFIG_UNREADABLE',

@@ -180,9 +180,9 @@ describe('the archive of closed tickets', () => {
     }));
 
   it.each([
-    ['a later version', '{"v":2}', "the record's `v` field is missing or invalid"],
-    ['half a file', '{"v":1', 'SyntaxError'],
-    ['another file', '{"v":1}', "the record's `ticket` field is missing or invalid"],
+    ['a newer format version', '{"v":2}', "the record's `v` field is missing or invalid"],
+    ['a truncated file', '{"v":1', 'SyntaxError'],
+    ['an unrelated file', '{"v":1}', "the record's `ticket` field is missing or invalid"],
   ])('reports the path and the problem for %s', (_what, text, why) =>
     withHome(async (home) => {
       const path = join(home, 'tickets', 'tikv-3.json');

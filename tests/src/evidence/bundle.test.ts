@@ -64,9 +64,9 @@ describe('an exported ticket', () => {
   });
 
   it.each([
-    ['no archive', Buffer.from('hello'), 'x.gz: the file is not an exported ticket'],
+    ['a file that is not an archive', Buffer.from('hello'), 'x.gz: the file is not an exported ticket'],
     [
-      'another JSON',
+      'a different kind of JSON document',
       gzipSync('{"apiVersion":"medic/v1","kind":"report"}'),
       "x.gz: the file's `kind` field is missing or invalid",
     ],

@@ -54,16 +54,20 @@ describe('evidence from an observation', () => {
     ['an HTTP status', HTTP, 'HTTP 503: "no leader"'],
     ['silence', { ...SHELL, body: '' }, 'exit 0: no output'],
     [
-      'no answer',
+      'a request with no response',
       { ...HTTP, exit: null, body: '', failure: 'connect ECONNREFUSED' },
       'no response: connect ECONNREFUSED',
     ],
     [
-      'a command that was cut short',
+      'a command that timed out',
       { ...SHELL, exit: 124, failure: 'timed out' },
       'exit 124 (timed out): tikv-2 exited (137) 4 s ago (+1 line)',
     ],
-    ['a picture', { ...SHELL, call: null, exit: null, body: '3 of 4 stores Up\nPD ok\n' }, '3 of 4 stores Up · PD ok'],
+    [
+      'a cluster state',
+      { ...SHELL, call: null, exit: null, body: '3 of 4 stores Up\nPD ok\n' },
+      '3 of 4 stores Up · PD ok',
+    ],
   ])('summarizes %s in one line', async (_what, seen, line) => {
     expect((await describeIt(seen)).evidence.line).toBe(line);
   });

@@ -33,7 +33,7 @@ const archived = (part: Partial<ArchivedTicket> = {}): ArchivedTicket => ({
 
 describe('a full disk', () => {
   itOnSmallDisk(
-    'is said by the evidence store with a code and what to do; no half-written file is left, and all goes on with room',
+    'is reported by the evidence store with a code and advice, leaves no partial file, and is survived once space is freed',
     async (disk) => {
       const store = createFileStore(disk);
       const before = await store.put('seen before');
@@ -47,7 +47,7 @@ describe('a full disk', () => {
     },
   );
 
-  itOnSmallDisk('leaves an archived ticket as it was, and the next try writes it', async (disk) => {
+  itOnSmallDisk('leaves an archived ticket unchanged, and the next attempt writes it', async (disk) => {
     const archive = createArchive(disk);
     await archive.save(archived());
     const files = await filesOf(disk);
@@ -77,7 +77,7 @@ describe('a full disk', () => {
     },
   );
 
-  itOnSmallDisk('costs the journal of what was spent no line but the one that could not be written', async (disk) => {
+  itOnSmallDisk('loses only the spending journal line that could not be written', async (disk) => {
     const journal = createSpendingJournal(disk);
     const at = KILLED_STORE.filedAt;
     const line = (id: string): SpendingEntry => ({ at, reserved: { id } as never });
@@ -90,7 +90,7 @@ describe('a full disk', () => {
     expect(await journal.read(at)).toEqual([line('first'), line('second')]);
   });
 
-  itOnSmallDisk('is a full disk only if the system says so', async (disk) => {
+  itOnSmallDisk('is reported only if the operating system reports it', async (disk) => {
     await writeFile(join(disk.home, 'evidence'), 'a file where the folder should be');
     await expect(createFileStore(disk).put('x')).rejects.toMatchObject({ code: 'ENOTDIR' });
   });

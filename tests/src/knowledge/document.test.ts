@@ -9,23 +9,26 @@ const facts = (text: string, path = 'a.md') => {
 
 describe('a hand-written document', () => {
   it.each([
-    ['a head as Medic writes it', '---\ntitle: Disk full\ndate: 2024-05-03\ncause: disk-full\nnode: kv-1\n---\n'],
+    ['front matter as Medic writes it', '---\ntitle: Disk full\ndate: 2024-05-03\ncause: disk-full\nnode: kv-1\n---\n'],
     [
-      'other names, cases and lists',
+      'alternative key names, mixed case and lists',
       '---\nTitle: Disk full\nIncident Date: 2024/05/03\nRoot_Cause: disk-full\nHosts: [kv-1]\n---\n',
     ],
-    ['no head, but bold lines', '# Disk full\n\n**Date:** 3 May 2024\n**Root cause**: disk-full\n- Host: kv-1\n'],
     [
-      'no head, but a table',
+      'bold labels instead of front matter',
+      '# Disk full\n\n**Date:** 3 May 2024\n**Root cause**: disk-full\n- Host: kv-1\n',
+    ],
+    [
+      'a table instead of front matter',
       '# Disk full\n\n| | |\n|---|---|\n| Date | May 3rd, 2024 |\n| Root cause | disk-full |\n| Node | kv-1 |\n',
     ],
     [
-      'no head, but headings',
+      'headings instead of front matter',
       'Disk full\n=========\n\nDate: 03.05.2024\n\n## Root cause\n\ndisk-full\n\n## Host\nkv-1\n',
     ],
     ['German', '---\nTitel: Disk full\nDatum: 3. Mai 2024\nUrsache: disk-full\nKnoten: kv-1\n---\n'],
     [
-      'an empty line before the head',
+      'an empty line before the front matter',
       '\n---\ntitle: Disk full\ncreated: 2024-05-03T00:00:00Z\nrootCause: disk-full\nserver: kv-1\n---\n',
     ],
   ])('is parsed with %s', (_, text) => {

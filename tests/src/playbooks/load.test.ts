@@ -36,7 +36,7 @@ describe('a playbook', () => {
 
   it.each([
     [
-      'another name than its file',
+      'a name that differs from the file name',
       buildPlaybookYaml(CHECK, { name: 'clean' }),
       'must be `tidy` to match the file name',
     ],
@@ -46,32 +46,32 @@ describe('a playbook', () => {
       'must have exactly one of `check`, `run`, `play` or `action`',
     ],
     [
-      'a change without its undo',
+      'a change without an `undo` field',
       buildPlaybookYaml('- {run: rm /tmp/x, describe: free it}'),
       'needs an `undo` field that says how to roll the step back',
     ],
     [
-      'an undo in two ways',
+      'an `undo` field of two kinds',
       buildPlaybookYaml('- {run: a, describe: a, undo: {run: b, needless: c}}'),
       'must have exactly one of `run`',
     ],
     [
-      'a name that nothing tells',
+      'an undefined placeholder',
       buildPlaybookYaml('- check: test -d {{folder}}'),
       '`{{folder}}` is neither a parameter nor',
     ],
     [
-      'text of people in a command',
+      'a free-text parameter in a command',
       buildPlaybookYaml('- check: echo {{note}}', { more: 'parameters: {note: {type: text, default: hi}}\n' }),
       'is only allowed in `variables`',
     ],
     [
-      'a parameter from nowhere',
+      'a parameter with no source for its value',
       buildPlaybookYaml(CHECK, { more: 'parameters: {size: {type: integer}}\n' }),
       'needs a value: set `from` to a fact about the target',
     ],
     [
-      'a description that would need a fact',
+      'a description that depends on an observed value',
       buildPlaybookYaml('- {run: "rm {{at}}", describe: "free {{at}}", undo: {needless: words}}', {
         more: 'parameters: {at: {from: volume, type: path}}\n',
       }),

@@ -40,22 +40,34 @@ describe('the tasks of a play', () => {
   });
 
   it.each([
-    ['is done elsewhere', '- {name: n, command: id, delegate_to: localhost}', 'may run outside its target host'],
-    ['is done here', '- {name: n, local_action: command id}', 'may run outside its target host'],
-    ['cannot be tried', '- {name: n, command: id, check_mode: false}', 'so a dry run could make changes'],
     [
-      'cannot be tried, as Ansible reads it',
+      'is delegated to another host',
+      '- {name: n, command: id, delegate_to: localhost}',
+      'may run outside its target host',
+    ],
+    ['runs as a local action', '- {name: n, local_action: command id}', 'may run outside its target host'],
+    ['disables check mode', '- {name: n, command: id, check_mode: false}', 'so a dry run could make changes'],
+    [
+      'disables check mode with `no`, which Ansible reads as false',
       '- {name: n, command: id, check_mode: no}',
       'a dry run could make changes',
     ],
-    ['goes on', '- {name: n, command: id, async: 60}', 'may keep running after the play ends'],
-    ['is decided later', '- include_tasks: "{{ which }}.yml"', 'is only resolved at run time'],
-    ['copies from elsewhere', '- {name: n, copy: {src: /etc/hosts, dest: /x}}', 'which is outside'],
-    ['asks this machine', "- {name: n, debug: {msg: \"{{ lookup('pipe', 'id') }}\"}}", 'runs a lookup on the machine'],
-    ['asks this machine in a loop', '- {name: n, debug: {}, with_lines: id}', 'runs a lookup on the machine'],
-    ['takes the host away', '- {name: n, reboot: {}}', 'takes the whole host down'],
-    ['takes the host away by a command', '- {name: n, shell: "sync; reboot"}', 'takes the whole host down'],
-    ['is in a role that is not there', '- include_role: {name: geerlingguy.ntp}', 'is not in'],
+    ['runs asynchronously', '- {name: n, command: id, async: 60}', 'may keep running after the play ends'],
+    ['is only resolved at run time', '- include_tasks: "{{ which }}.yml"', 'is only resolved at run time'],
+    ['copies a file from outside the playbook', '- {name: n, copy: {src: /etc/hosts, dest: /x}}', 'which is outside'],
+    [
+      'runs a lookup on the control node',
+      "- {name: n, debug: {msg: \"{{ lookup('pipe', 'id') }}\"}}",
+      'runs a lookup on the machine',
+    ],
+    [
+      'runs a lookup on the control node in a loop',
+      '- {name: n, debug: {}, with_lines: id}',
+      'runs a lookup on the machine',
+    ],
+    ['reboots the host', '- {name: n, reboot: {}}', 'takes the whole host down'],
+    ['reboots the host with a shell command', '- {name: n, shell: "sync; reboot"}', 'takes the whole host down'],
+    ['is in a missing role', '- include_role: {name: geerlingguy.ntp}', 'is not in'],
   ])('are rejected when one %s', async (_, task, words) => {
     await expect(read({ 'site.yml': playOf(task) })).rejects.toThrow(words);
   });

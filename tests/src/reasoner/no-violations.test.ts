@@ -6,9 +6,9 @@ const BROKEN = { known: true, broken: [{ target: 'a' }] };
 const look = { kind: 'http', api: 'pd', method: 'GET', path: '/' };
 
 it.each([
-  ['looks again when one has ended', HOLDS, 'refuted', 1, 'look'],
-  ['does not wait when both stand', BROKEN, 'refuted', 1, undefined],
-  ['does not wait when one cannot be judged', { known: false, broken: [] }, 'refuted', 1, undefined],
+  ['queries again when one has cleared', HOLDS, 'refuted', 1, 'look'],
+  ['does not wait when both persist', BROKEN, 'refuted', 1, undefined],
+  ['does not wait when one cannot be evaluated', { known: false, broken: [] }, 'refuted', 1, undefined],
   ['does not wait when a cause is found', HOLDS, 'supported', 1, undefined],
   ['does not wait beyond its sixth turn', HOLDS, 'refuted', 7, undefined],
 ])('a ticket with two symptoms %s', (_, answers, status, turn, kind) => {

@@ -43,15 +43,19 @@ describe('the deploy history', () => {
 describe('the change since the last healthy revision', () => {
   it.each([
     ['a deploy after a good revision', [...times('A+', 9), 'B-'], 'AB'],
-    ['one that is on some of the nodes', [...times('A+', 9), 'AB-', 'AB-'], 'AB'],
-    ['a second one that did not mend it', [...times('A+', 9), 'B-', 'B-', 'C-'], 'AC'],
-    ['one that came when it was broken already', [...times('A+', 9), ...times('A-', 9), 'B-'], 'AB broken before'],
-    ['one whose harm showed before it was seen to run', [...times('A+', 9), 'A-', 'A-', 'B-'], 'AB'],
+    ['a deploy that reached only some nodes', [...times('A+', 9), 'AB-', 'AB-'], 'AB'],
+    ['a second deploy that did not fix the failure', [...times('A+', 9), 'B-', 'B-', 'C-'], 'AC'],
+    [
+      'a deploy made when the service was already failing',
+      [...times('A+', 9), ...times('A-', 9), 'B-'],
+      'AB broken before',
+    ],
+    ['a deploy whose impact appeared before its revision was observed', [...times('A+', 9), 'A-', 'A-', 'B-'], 'AB'],
   ])('is %s', (_, samples, expected) => expect(change(...samples)).toBe(expected));
 
   it.each([
     ['only one revision is known', times('A+', 9)],
-    ['the one before was never good', [...times('A-', 9), 'B-']],
-    ['what runs has served well for an hour', [...times('A+', 9), ...times('B+', 362), 'B-']],
+    ['the previous revision was never healthy', [...times('A-', 9), 'B-']],
+    ['the running revision has been healthy for an hour', [...times('A+', 9), ...times('B+', 362), 'B-']],
   ])('is null when %s', (_, samples) => expect(change(...samples)).toBeNull());
 });

@@ -93,10 +93,10 @@ describe('a repository in a common layout', () => {
   it.each([
     ['bare', () => clone('--bare')],
     ['a mirror', () => clone('--mirror')],
-    ['without files', () => clone('--no-checkout')],
-    ['one that shares objects', () => clone('--shared')],
+    ['a clone without a checkout', () => clone('--no-checkout')],
+    ['a clone with shared objects', () => clone('--shared')],
     [
-      'a worktree of another',
+      'a linked worktree',
       () => {
         repository.git('worktree', 'add', '--quiet', join(repository.beside, 'tree'), 'HEAD');
         return join(repository.beside, 'tree');

@@ -16,7 +16,7 @@ describe('rate limiter health checks', () => {
   });
 
   it.each([
-    ['let through', { over: 3 }, 'limits-kept null: calls allowed above the limit: acme (3 calls)'],
+    ['allowed above its limit', { over: 3 }, 'limits-kept null: calls allowed above the limit: acme (3 calls)'],
     ['refused', { wronglyRefused: 2 }, 'calls-admitted null: calls rejected below the limit: acme (2 calls)'],
     [
       'left without a decision',

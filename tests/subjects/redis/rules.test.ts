@@ -43,21 +43,21 @@ function standing(seen: RedisState) {
 describe('the Redis rules', () => {
   it.each([
     [
-      'a primary died, and Sentinel has time left',
+      'a primary died, and Sentinel still has time to fail over',
       buildRedisState([deadServer('redis-0', 20), server('redis-1')], [sentinel]),
       'process-dead: wait',
     ],
     [
-      'Sentinel had its time, and a replica holds the data',
+      'Sentinel did not fail over in time, and a replica has the data',
       buildRedisState([deadServer('redis-0', 90), server('redis-1')], [sentinel]),
       'primary-lost: fail-over',
     ],
     [
-      'the same without Sentinels',
+      'a primary stays down, with a replica but no Sentinels',
       buildRedisState([deadServer('redis-0', 90), server('redis-1')]),
       'primary-lost: a person',
     ],
-    ['a primary died that nobody follows', buildRedisState([deadServer('redis-0', 20)]), 'process-dead: start-server'],
+    ['a primary without replicas died', buildRedisState([deadServer('redis-0', 20)]), 'process-dead: start-server'],
     [
       'a replica died',
       buildRedisState([server('redis-0'), deadServer('redis-1', 20)], [sentinel]),

@@ -46,7 +46,11 @@ describe('a service in medic.yaml', () => {
     ['no hosts', ['port: 80'], /:3:5 .*must list at least one host/],
     ['a unit name with shell syntax', [HOST, 'unit: "db; id"'], /:7:11 .*must be a systemd unit name/],
     ['a relative path', [HOST, 'unit: db', 'logFiles: [db.log]'], /:8:16 .*must be an absolute path/],
-    ['a file of secrets', [HOST, 'unit: db', 'configFiles: [/srv/.env]'], /:8:19 .*treats this path as a secret/],
+    [
+      'a file that contains secrets',
+      [HOST, 'unit: db', 'configFiles: [/srv/.env]'],
+      /:8:19 .*treats this path as a secret/,
+    ],
     ['the same name twice', [HOST, 'unit: db', 'nodes: [{ host: a }, { host: a }]'], /:8:26 .*must be unique/],
     [
       'the same unit twice',

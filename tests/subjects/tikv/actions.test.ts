@@ -38,9 +38,13 @@ describe('start-store', () => {
   });
 
   it.each([
-    ['by itself after a start of systemd', { starts: 2, startedAt: '0:10', finishedAt: '0:40', signal: null }, 0],
-    ['by itself after a start of Medic that systemd does not count', { startedAt: '0:10', signal: 'SIGABRT' }, 1],
-    ['killed at once, as for its memory', { startedAt: '0:32', finishedAt: '0:40', signal: 'SIGKILL' }, 1],
+    ['on its own after systemd restarted it', { starts: 2, startedAt: '0:10', finishedAt: '0:40', signal: null }, 0],
+    ['on its own after a start by Medic that systemd does not count', { startedAt: '0:10', signal: 'SIGABRT' }, 1],
+    [
+      'killed almost immediately, as by the OOM killer',
+      { startedAt: '0:32', finishedAt: '0:40', signal: 'SIGKILL' },
+      1,
+    ],
   ])(
     'requires approval when the store exited again soon, %s',
     (_, { startedAt, finishedAt = '0:40', ...end }, runs) => {
@@ -196,7 +200,7 @@ describe('cancel-removal', () => {
     ['is a Tombstone', inState('Tombstone'), 'no', 'PD reports tikv-2 as Tombstone'],
     ['is not listed', withStore(healthy(), 'tikv-2', { pd: fact(null) }), 'no', 'PD does not list tikv-2'],
     ['died', inState('Offline', { witness: buildKilledStatus() }), 'no', 'tikv-2 exited with code 137, not on request'],
-    ['PD does not tell of', pdUnreadable(), 'unknown', 'the state of tikv-2 in PD is unavailable: no answer'],
+    ['has an unknown state in PD', pdUnreadable(), 'unknown', 'the state of tikv-2 in PD is unavailable: no answer'],
   ] as const)('is not allowed for a store that %s', (_, clusterState, verdict, reason) => {
     expect(action.precondition(clusterState, 'tikv-2')).toEqual({ verdict, reason });
   });

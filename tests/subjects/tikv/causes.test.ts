@@ -41,15 +41,15 @@ describe('the process-dead cause', () => {
   });
 
   it.each([
-    ['the host shows it dead', justKilled()],
-    ['the host shows it paused', restarted({ witness: buildProcessStatus({ state: 'paused' }) })],
-    ['its port refuses', restarted({ reach: REFUSED })],
+    ['the host reports the process as dead', justKilled()],
+    ['the host reports the process as paused', restarted({ witness: buildProcessStatus({ state: 'paused' }) })],
+    ['its port refuses connections', restarted({ reach: REFUSED })],
     [
-      'PD calls it Disconnected',
+      'PD reports it as Disconnected',
       restarted({ pd: pdStore('3', { state: 'Disconnected', lastHeartbeat: secondsAgo(9) }) }),
     ],
     [
-      'PD still believes in the old process',
+      'the last heartbeat in PD is from the old process',
       restarted({
         pd: pdStore('3', { lastHeartbeat: secondsAgo(3) }),
         witness: buildProcessStatus({ startedAt: secondsAgo(2) }),
@@ -60,8 +60,8 @@ describe('the process-dead cause', () => {
   });
 
   it.each([
-    ['the witness', restarted({ witness: NO_RESPONSE })],
-    ['our client', restarted({ reach: NO_RESPONSE })],
+    ['the process status', restarted({ witness: NO_RESPONSE })],
+    ['the client probe', restarted({ reach: NO_RESPONSE })],
     ['PD', pdUnreadable(restarted())],
   ])('has an unknown status without %s', (_, state) => {
     expect(isGone('process-dead', state, 'tikv-2').verdict).toBe('unknown');

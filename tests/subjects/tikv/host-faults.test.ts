@@ -74,7 +74,7 @@ describe('a firewall rule', () => {
 
   it.each([
     ['the rules could not be read', hostState({ rulesGap: 'no sudo' })],
-    ['a rule may have stopped a connection', hostState({ rules: [{ ...CUT, status: 'suspected' }] })],
+    ['a rule may have blocked a connection', hostState({ rules: [{ ...CUT, status: 'suspected' }] })],
     ['an earlier release stored the cluster state', { ...parseHostState(SHOWN), filter: [], queues: [] }],
   ])('is not ruled in or out when %s', (_, state) => {
     const found = judge(cutOff(state));

@@ -184,8 +184,8 @@ describe('a crash loop', () => {
 
   it.each([
     ['was started only once', { ...again, starts: 1 }],
-    ['lived for a minute', { ...again, startedAt: secondsAgo(100) }],
-    ['was killed by somebody', { ...again, exitCode: 137, signal: 'SIGKILL' }],
+    ['ran for a minute', { ...again, startedAt: secondsAgo(100) }],
+    ['was killed externally', { ...again, exitCode: 137, signal: 'SIGKILL' }],
   ])('is ruled out when the process %s', (_, changes) => {
     const found = assessCandidates(justKilled(), [deadHostReply(changes), PORT_REFUSED_REPLY, log]);
     expect(found['crash-loop/tikv-2']!.status).toBe('refuted');

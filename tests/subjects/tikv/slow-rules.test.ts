@@ -162,10 +162,10 @@ describe('scheduler configuration causes', () => {
   const orders = (state: TikvState) => assessCandidates(state, [], ['moved-leaders', 'cluster']);
 
   it.each([
-    ['a scheduler that somebody added', { schedulers: fact(['evict-leader-scheduler']) }, 'foreign-scheduler/cluster'],
+    ['a manually added scheduler', { schedulers: fact(['evict-leader-scheduler']) }, 'foreign-scheduler/cluster'],
     ['a paused scheduler', { paused: fact(['balance-leader-scheduler']) }, 'scheduling-stopped/cluster'],
     ['a limit of 0', { limits: limits({ leaders: 0 }) }, 'scheduling-stopped/cluster'],
-    ['a halt', { limits: limits({ halted: true }) }, 'scheduling-stopped/cluster'],
+    ['that scheduling is halted', { limits: limits({ halted: true }) }, 'scheduling-stopped/cluster'],
   ])('are supported when PD shows %s', (_, scheduling, cause) => {
     const found = orders(told(scheduling));
     expect(found[cause]).toMatchObject({ status: 'supported' });

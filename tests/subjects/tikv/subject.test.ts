@@ -61,7 +61,7 @@ describe('the quorum view', () => {
   });
 
   it.each([
-    ['killed, PD still believes in it', justKilled(), 'no', 'tikv-2 exited with code 137, not on request'],
+    ['killed but still Up in PD', justKilled(), 'no', 'tikv-2 exited with code 137, not on request'],
     [
       'killed and Disconnected',
       withStore(justKilled(), 'tikv-2', silentInPd(11)),
@@ -69,13 +69,13 @@ describe('the quorum view', () => {
       'tikv-2 exited with code 137, not on request',
     ],
     [
-      'Disconnected although its process runs',
+      'Disconnected although its process is running',
       withStore(healthy(), 'tikv-2', silentInPd(11)),
       'unknown',
       'tikv-2 is Disconnected (11 s)',
     ],
     [
-      'ended for the host, alive for PD and our client',
+      'dead according to the host but alive according to PD and the client probe',
       withStore(healthy(), 'tikv-2', { witness: buildKilledStatus() }),
       'unknown',
       'tikv-2 exited with code 137, not on request',
@@ -87,12 +87,12 @@ describe('the quorum view', () => {
       'tikv-2 paused (pid 4711)',
     ],
     [
-      'silent for two heartbeats',
+      'two heartbeats overdue',
       withStore(healthy(), 'tikv-2', { pd: pdStore('3', { lastHeartbeat: secondsAgo(3.5) }) }),
       'unknown',
       'tikv-2 has sent no heartbeat for 4 s',
     ],
-    ['without a witness', withStore(healthy(), 'tikv-2', { witness: NO_RESPONSE }), 'unknown', null],
+    ['missing its process status', withStore(healthy(), 'tikv-2', { witness: NO_RESPONSE }), 'unknown', null],
   ] as const)('shows the state of a store that is %s', (_, state, alive, impaired) => {
     expect(member(state, 'tikv-2')).toEqual({ id: 'tikv-2', aka: ['store-3'], alive, impaired });
   });

@@ -55,17 +55,20 @@ describe.each(OF_STORES)('the %s cause', (cause) => {
   });
 
   it.each([
-    ['the host shows it paused', withStore(healthy(), 'tikv-2', { witness: buildProcessStatus({ state: 'paused' }) })],
-    ['its port refuses', withStore(healthy(), 'tikv-2', { reach: REFUSED })],
-    ['PD calls it Offline', withStore(healthy(), 'tikv-2', { pd: pdStore('3', { state: 'Offline' }) })],
+    [
+      'the host reports the process as paused',
+      withStore(healthy(), 'tikv-2', { witness: buildProcessStatus({ state: 'paused' }) }),
+    ],
+    ['its port refuses connections', withStore(healthy(), 'tikv-2', { reach: REFUSED })],
+    ['PD reports it as Offline', withStore(healthy(), 'tikv-2', { pd: pdStore('3', { state: 'Offline' }) })],
     ['PD does not list it', withStore(healthy(), 'tikv-2', { pd: fact(null) })],
   ])('is not resolved while %s', (_, state) => {
     expect(isGone(cause, state, 'tikv-2')).toBe('no');
   });
 
   it.each([
-    ['the witness', withStore(healthy(), 'tikv-2', { witness: NO_RESPONSE })],
-    ['our client', withStore(healthy(), 'tikv-2', { reach: NO_RESPONSE })],
+    ['the process status', withStore(healthy(), 'tikv-2', { witness: NO_RESPONSE })],
+    ['the client probe', withStore(healthy(), 'tikv-2', { reach: NO_RESPONSE })],
     ['PD', pdUnreadable()],
   ])('has an unknown status without %s', (_, state) => {
     expect(isGone(cause, state, 'tikv-2')).toBe('unknown');

@@ -151,7 +151,7 @@ describe('a deploy that an agent would roll back', () => {
       'policy lab does not pre-approve back-to-good for deploy-verification',
     ],
     [
-      'the playbook was changed since',
+      'the playbook has changed since it was pre-approved',
       () => [approved({ sha256: '3f2a9c01b7de' })],
       'policy pre-approves 3f2a9c01b7de',
     ],

@@ -50,7 +50,7 @@ describe('the action limit', () => {
   it.each([
     ['five different actions', ['a', 'b', 'c', 'd', 'e'], 4],
     ['five free-form commands', Array(5).fill(null), 4],
-    ['any plan once no act is left', ['start-store'], 0],
+    ['any plan once the action limit is reached', ['start-store'], 0],
   ])('requests no approval for %s, and runs nothing', async (_, actions, acts) => {
     const { counts, activities } = planOf(actions);
     await withTicket(temporal, { activities, input: ticketInput({}, { acts }) }, async (ticket) => {

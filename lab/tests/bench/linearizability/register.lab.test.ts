@@ -21,18 +21,15 @@ const read = (value: string | null, calledAt: number, returnedAt: number): Opera
 
 describe('a linearizable history', () => {
   it.each<[string, Operation[]]>([
-    ['nothing at all', []],
+    ['an empty history', []],
     ['a read before any write', [read(null, 0, 1), write('a', 2, 3)]],
     ['a read that overlaps a write and sees it', [write('a', 0, 10), read('a', 1, 2)]],
     ['a read that overlaps a write and does not see it', [write('a', 0, 10), read(null, 1, 2)]],
     ['two overlapping writes, seen in either order', [write('a', 0, 9), write('b', 1, 8), read('a', 10, 11)]],
-    ['a read that touches the write of which it sees nothing', [write('a', 0, 5), read(null, 5, 6)]],
-    ['a write without an answer that happened late', [write('a', 0, null), read(null, 5, 6), read('a', 7, 8)]],
-    ['a write without an answer that never happened', [write('a', 0, null), write('b', 1, 2), read('b', 3, 9)]],
-    [
-      'a value that was there before, from another write',
-      [write('a', 0, 1), write('b', 2, 3), write('a', 4, 5), read('a', 6, 7)],
-    ],
+    ['a read that starts as a write ends and does not see it', [write('a', 0, 5), read(null, 5, 6)]],
+    ['an unacknowledged write that took effect late', [write('a', 0, null), read(null, 5, 6), read('a', 7, 8)]],
+    ['an unacknowledged write that never took effect', [write('a', 0, null), write('b', 1, 2), read('b', 3, 9)]],
+    ['an earlier value that is written again', [write('a', 0, 1), write('b', 2, 3), write('a', 4, 5), read('a', 6, 7)]],
   ])('%s', (_, operations) => {
     expect(checkRegister(operations)).toMatchObject({ linearizable: true });
   });
@@ -45,11 +42,11 @@ describe('a linearizable history', () => {
 describe('a non-linearizable history', () => {
   it.each<[string, Operation[]]>([
     ['a read of a value that was overwritten', [write('a', 0, 1), write('b', 2, 3), read('a', 4, 5)]],
-    ['a read that does not see a write that was over', [write('a', 0, 1), read(null, 2, 3)]],
-    ['a read of what nobody wrote', [read('ghost', 0, 1)]],
+    ['a read that misses a completed write', [write('a', 0, 1), read(null, 2, 3)]],
+    ['a read of a value that was never written', [read('ghost', 0, 1)]],
     ['a read from the future', [read('a', 0, 1), write('a', 2, 3)]],
     [
-      'two reads that see overlapping writes come and go',
+      'a read of the old value after a read of the new one',
       [write('a', 0, 1), write('b', 2, 20), read('b', 3, 4), read('a', 5, 6)],
     ],
     [
@@ -57,7 +54,7 @@ describe('a non-linearizable history', () => {
       [write('a', 0, 20), write('b', 0, 20), read('a', 21, 22), read('b', 23, 24)],
     ],
     [
-      'a write without an answer that happened twice',
+      'an unacknowledged write that took effect twice',
       [write('a', 0, null), ...[read('a', 1, 2), write('b', 3, 4), read('b', 5, 6), read('a', 7, 8)]],
     ],
   ])('%s', (_, operations) => {

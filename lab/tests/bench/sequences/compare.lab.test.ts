@@ -23,8 +23,8 @@ describe('a comparison of two sequences', () => {
   it('reports events seen on only one side, even if the other side saw them in a different phase', () => {
     expect(differences([during('a', 1)], [healed('a', 1), during('b', 2)])).toEqual([
       'only real: a',
-      'only stand-in: b',
-      'only stand-in: healed, a',
+      'only simulated: b',
+      'only simulated: healed, a',
     ]);
   });
 

@@ -94,7 +94,7 @@ describe('balance-leader', () => {
     ['its limit is 0', (cluster: ModelCluster) => set(cluster, { 'schedule.leader-schedule-limit': 0 })],
     ['scheduling is halted', (cluster: ModelCluster) => set(cluster, { 'schedule.halt-scheduling': 'true' })],
     [
-      'it rests',
+      'it is paused',
       ({ pauses, nowMs }: ModelCluster) =>
         pauses.apply({ name: 'balance-leader-scheduler', seconds: 600 }, BigInt(nowMs) * 1_000_000n),
     ],

@@ -35,12 +35,12 @@ async function examine(home: string, yaml: string) {
 
 describe('an approval that can never be given', () => {
   it.each([
-    ['nobody is listed', EAST],
-    ['nobody has the role', EAST + team(0, 'reversible')],
+    ['no people are listed', EAST],
+    ['no person has the role', EAST + team(0, 'reversible')],
     ['the role is for another subject', EAST + team(2, 'reversible', 'west')],
     ['the role covers only irreversible steps', EAST + team(2, 'irreversible')],
     ['only one person may approve irreversible steps', EAST + team(1, 'reversible, irreversible')],
-    ['only one person may approve unproven plans', EAST + team(1, 'reversible, unproven')],
+    ['only one person may approve unverified plans', EAST + team(1, 'reversible, unproven')],
     ['unsigned approvals are turned off in the lab', 'anonymous: { approve: [] }\n'],
   ])('fails doctor and warns at start-up when %s', (_, yaml) =>
     withHome(async (home) => {

@@ -32,7 +32,7 @@ describe('the Temporal CLI', () => {
   it.each([
     ["the checkout's cache", '.cache/temporal/temporal', {}],
     ["the user's cache", 'home/.cache/medic/temporal/temporal', { HOME: 'home' }],
-    ['the cache that XDG_CACHE_HOME names', 'xdg/medic/temporal/temporal', { HOME: 'home', XDG_CACHE_HOME: 'xdg' }],
+    ['the cache under XDG_CACHE_HOME', 'xdg/medic/temporal/temporal', { HOME: 'home', XDG_CACHE_HOME: 'xdg' }],
   ])('is taken from %s if PATH has none', async (_, file, folders) => {
     const root = createFixtureRoot({ [file]: CLI('1.9.1') });
     chmodSync(join(root, file), 0o755);

@@ -33,7 +33,7 @@ describe('proposal validation before the policy decision', () => {
 
   it.each<[string, Partial<ProposalDraft>, readonly Hypothesis[], readonly Evidence[], string]>([
     [
-      'names a cause that is not on the board',
+      'names a cause that is not among the hypotheses',
       { cause: { class: 'link-loss', target: 'tikv-2' } },
       sound,
       seen,
@@ -47,7 +47,7 @@ describe('proposal validation before the policy decision', () => {
       'gremlins is not a known cause for this subject; known causes: process-dead, process-frozen, link-loss',
     ],
     [
-      'names the cause other, however sure',
+      'names the cause `other`, regardless of confidence',
       { cause: { class: 'other', target: 'tikv-2' } },
       buildHypotheses(
         update({ class: 'other', target: 'tikv-2' }, 'supported', 1, [2]),
@@ -57,36 +57,36 @@ describe('proposal validation before the policy decision', () => {
       'a fix for the cause `other` cannot be verified, so no action is allowed',
     ],
     [
-      'rests on a hypothesis that is only open',
+      'relies on a hypothesis that is still open',
       {},
       buildHypotheses(update(dead, 'open', 0.9, [2]), update(frozen, 'refuted', 0, [2])),
       seen,
       'hypothesis H1 is open, but must be supported by evidence',
     ],
     [
-      'does not rest on the leading one',
+      'does not rely on the leading hypothesis',
       {},
       buildHypotheses(update(dead, 'supported', 0.5, [2]), update(frozen, 'supported', 0.9, [2])),
       seen,
       'H1 is not the leading hypothesis (leading: H2)',
     ],
-    ['cites nothing', { evidence: [] }, sound, seen, 'the proposal cites no evidence'],
+    ['cites no evidence', { evidence: [] }, sound, seen, 'the proposal cites no evidence'],
     [
-      'cites what does not exist',
+      'cites evidence that does not exist',
       { evidence: [evidenceId(9)] },
       sound,
       seen,
       'the proposal cites evidence that does not exist: e9',
     ],
     [
-      'names a picture as its test',
+      'names a cluster state as its test',
       test(1),
       sound,
       seen,
       'the proposal cites e1 as the query that tested its cause, but that evidence is a cluster state, not a query',
     ],
     [
-      'names a look that nobody answered',
+      'names a query that got no response as its test',
       {},
       sound,
       [stateEvidence, buildEvidence(2, { exit: null, failure: 'refused' })],
@@ -100,7 +100,7 @@ describe('proposal validation before the policy decision', () => {
       'the proposal cites e9 as the query that tested its cause, but that evidence does not exist',
     ],
     [
-      'names a test that its hypothesis does not weigh',
+      'names a test that its hypothesis does not cite',
       test(3),
       sound,
       seen,
@@ -121,35 +121,35 @@ describe('proposal validation before the policy decision', () => {
       'the proposal names no query that could have refuted H1',
     ],
     [
-      'considered nothing else',
+      'considers no alternative cause',
       { alternative: undefined as never },
       buildHypotheses(update(dead, 'supported', 0.9, [2])),
       seen,
       'the proposal names no alternative cause that was considered',
     ],
     [
-      'names itself',
+      'names its own cause as the alternative',
       alternative('process-dead'),
       sound,
       seen,
       "the proposal's alternative cause is the same as its proposed cause",
     ],
     [
-      'names an alternative that is not on the board',
+      'names an alternative that is not among the hypotheses',
       alternative('link-loss'),
       sound,
       seen,
       "the proposal's alternative cause, link-loss/tikv-2, is not a hypothesis on this ticket",
     ],
     [
-      'names an alternative for which nothing was weighed',
+      'names an alternative for which no evidence is cited',
       {},
       buildHypotheses(update(dead, 'supported', 0.9, [2]), update(frozen, 'open', 0.3)),
       seen,
       "no evidence is cited for or against the proposal's alternative cause, H2",
     ],
     [
-      'does not say why not',
+      'does not say why the alternative is ruled out',
       alternative('process-frozen', ''),
       sound,
       seen,
@@ -190,12 +190,12 @@ describe('a proposal that adds, moves or restarts capacity', () => {
       'process-frozen/tikv-2: H2 is open',
     ],
     [
-      'was refuted by the picture alone',
+      'was refuted by the cluster state alone',
       buildHypotheses(update(dead, 'refuted', 0, [2]), update(frozen, 'refuted', 0, [1])),
       'process-frozen/tikv-2: H2 is marked refuted, but not by a query result',
     ],
     [
-      'is refuted of one member and not of another',
+      'is refuted for one member but not for another',
       buildHypotheses(
         update(dead, 'refuted', 0, [2]),
         update(frozen, 'refuted', 0, [2]),

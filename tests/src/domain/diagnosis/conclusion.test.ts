@@ -91,7 +91,7 @@ describe('a conclusion that the state is expected', () => {
 
   it.each<[string, Conclude, Partial<ConclusionContext>, string]>([
     [
-      'says not what is expected',
+      'does not specify an expectation',
       claim('expected'),
       { expected: [STOPPED] },
       'an `expected` conclusion must specify an expectation: planned-stop, cold-start or even-by-score',
@@ -103,31 +103,31 @@ describe('a conclusion that the state is expected', () => {
       'not expected: the cluster state shows no planned-stop of tikv-2',
     ],
     [
-      'is another one than the picture shows',
+      'names a different expectation than the cluster state shows',
       claim('expected', { expectation: 'cold-start' }),
       { expected: [STOPPED] },
       'not expected: the cluster state shows no cold-start of tikv-2',
     ],
     [
-      'concerns another member than the ticket',
+      'concerns a different member than the ticket',
       planned,
       { expected: [{ ...STOPPED, target: 'tikv-3' }] },
       'not expected: the cluster state shows no planned-stop of tikv-2',
     ],
     [
-      'leaves something else unexplained',
+      'leaves another violation unexplained',
       planned,
       { broken: [DOWN, violation('store-up', 'tikv-0')], expected: [STOPPED] },
       'planned-stop does not explain: tikv-0: store-up',
     ],
     [
-      'has no target while something with a target is broken',
+      'has no target but a violation has one',
       claim('expected', { expectation: 'cold-start' }),
       { broken: [DOWN], expected: [{ kind: 'cold-start', target: null, reason: 'PD is young' }] },
       'cold-start does not explain: tikv-2: store-reachable',
     ],
     [
-      'is critical',
+      'would dismiss a critical violation',
       planned,
       { broken: [DOWN, violation('regions-have-leader', null, 'critical')], expected: [STOPPED] },
       'not expected, because the violation is critical: all: regions-have-leader',
@@ -155,28 +155,28 @@ describe('a conclusion that the ticket is a duplicate', () => {
   });
 
   it.each<[string, Conclude, Partial<ConclusionContext>, string]>([
-    ['names none', claim('duplicate'), { others: [older] }, 'a `duplicate` conclusion must name the other ticket'],
-    ['names a closed one', duplicate(), {}, 'not a duplicate: tikv/5 is not another open ticket for this subject'],
+    ['names no ticket', claim('duplicate'), { others: [older] }, 'a `duplicate` conclusion must name the other ticket'],
+    ['names a closed ticket', duplicate(), {}, 'not a duplicate: tikv/5 is not another open ticket for this subject'],
     [
-      'names itself',
+      'names its own ticket',
       duplicate(CALM.ticket),
       { others: [{ ticket: CALM.ticket, target: 'tikv-2' }] },
       'not a duplicate: tikv/7 is not another open ticket for this subject',
     ],
     [
-      'names one about something else',
+      'names a ticket about a different target',
       duplicate(),
       { others: [{ ...older, target: 'tikv-0' }] },
       'not a duplicate: tikv/5 is about tikv-0, and this ticket is about tikv-2',
     ],
     [
-      'has no target, so that it cannot be the same',
+      'has no target to match with the other ticket',
       duplicate(),
       { target: null, others: [{ ...older, target: null }] },
       'not a duplicate: tikv/5 is about no target, and this ticket is about no target',
     ],
     [
-      'names a younger one, which might name this one',
+      'names a newer ticket, which could create a cycle',
       duplicate(ticketId('tikv', 8)),
       { others: [{ ...older, ticket: ticketId('tikv', 8) }] },
       'not a duplicate: tikv/8 is newer than this ticket',

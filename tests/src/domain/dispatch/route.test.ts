@@ -17,25 +17,25 @@ const builds = {
 describe('the router', () => {
   it.each([
     [
-      'the agent that declares it',
+      'the agent with a matching trigger',
       [builds],
       'builds',
       'the agent has a trigger for github workflow_run with conclusion failure',
     ],
     [
-      'of two, the one whose trigger asks for more',
+      'the agent with the more specific trigger when two match',
       [all, builds],
       'builds',
       'the agent has a trigger for github workflow_run with conclusion failure',
     ],
     [
-      'a person, where two ask for as much',
+      'a person when two triggers are equally specific',
       [builds, { ...builds, name: 'others' }],
       null,
       'builds and others match github workflow_run equally well',
     ],
     [
-      'a person, where no agent declares it',
+      'a person when no agent has a matching trigger',
       [{ name: 'idle' }],
       null,
       'no agent has a trigger for github workflow_run',

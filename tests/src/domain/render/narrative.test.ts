@@ -200,9 +200,9 @@ describe('the rendered timeline of a ticket', () => {
       ['unknown after 60.0 s: PD cannot be read'],
     ],
     [
-      { type: 'undid', step: 1, command: 'start tikv-0', outcome: 'nothing to take back' },
+      { type: 'undid', step: 1, command: 'start tikv-0', outcome: 'nothing to roll back' },
       'undo',
-      ['step 1: start tikv-0 -> nothing to take back'],
+      ['step 1: start tikv-0 -> nothing to roll back'],
     ],
     [
       { type: 'concluded', conclusion: 'transient', why: 'all holds', evidence: [evidenceId(1)] },

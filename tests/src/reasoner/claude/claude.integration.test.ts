@@ -275,7 +275,7 @@ describe('a response truncated at the token limit', () => {
       'Your response was cut off at 50 tokens. Not accepted: send this call again in full.',
     ],
     [
-      'in its words',
+      'in its text',
       cut({ type: 'text', text: 'It may be that' }),
       'Your reasoning so far is kept: continue from there',
     ],

@@ -76,8 +76,11 @@ describeNamespaces('real firewalls and shapers', () => {
       'accepts the cluster and drops the rest of 10/8',
       filter(`-A INPUT -s ${SUBNET} -j ACCEPT`, '-A INPUT -s 10.0.0.0/8 -j DROP'),
     ],
-    ['keeps an exporter on localhost', filter('-A INPUT ! -s 127.0.0.1 -p tcp --dport 9100 -j DROP')],
-    ['does the same in nftables', nftInput(`ip saddr ${SUBNET} accept`, 'ip saddr 10.0.0.0/8 counter drop')],
+    ['restricts an exporter to localhost', filter('-A INPUT ! -s 127.0.0.1 -p tcp --dport 9100 -j DROP')],
+    [
+      'accepts the cluster and drops the rest of 10/8 in nftables',
+      nftInput(`ip saddr ${SUBNET} accept`, 'ip saddr 10.0.0.0/8 counter drop'),
+    ],
     [
       'has a verdict map',
       nftInput('ct state vmap { established : accept, invalid : drop }', 'tcp dport 20160 accept', 'drop'),
@@ -107,16 +110,16 @@ describeNamespaces('real firewalls and shapers', () => {
   });
 
   it.each([
-    ["the store's port", filter(`-A INPUT -p tcp --dport ${PORT} -j DROP`), 1],
+    ["a rule that blocks the store's port", filter(`-A INPUT -p tcp --dport ${PORT} -j DROP`), 1],
     [
       'a rule with a comment',
       filter('-A INPUT -s 10.0.1.2 -m comment --comment "ticket 42: it\'s $(late)" -j DROP'),
       1,
     ],
     ['a rule with two addresses', filter('-A OUTPUT -s 10.0.1.1 -d 10.0.1.2 -j DROP'), 1],
-    ['a rule that is there twice', filter('-A INPUT -s 10.0.1.2 -j DROP', '-A INPUT -s 10.0.1.2 -j DROP'), 2],
+    ['a duplicated rule', filter('-A INPUT -s 10.0.1.2 -j DROP', '-A INPUT -s 10.0.1.2 -j DROP'), 2],
     [
-      'random loss',
+      'a rule that drops packets at random',
       filter('-A INPUT -p tcp -m multiport --ports 20160 -m statistic --mode random --probability 0.3 -j DROP'),
       1,
     ],
@@ -134,14 +137,14 @@ describeNamespaces('real firewalls and shapers', () => {
       ),
       2,
     ],
-    ['a deny rule of ufw', `${ORDINARY.ufw}\niptables -I ufw-user-input -s 10.0.1.2 -j REJECT`, 1],
+    ['a ufw deny rule', `${ORDINARY.ufw}\niptables -I ufw-user-input -s 10.0.1.2 -j REJECT`, 1],
     [
-      'a rule among those of firewalld',
+      "a rule among firewalld's rules",
       `${ORDINARY.firewalld}\nnft insert rule inet firewalld filter_IN_trusted ip saddr 10.0.1.2 drop`,
       1,
     ],
-    ['a rule among those of Docker', `${ORDINARY.docker}\niptables -A INPUT -s 10.0.1.2 -j DROP`, 1],
-    ['a rule among those of kube-proxy', `${ORDINARY['kube-proxy']}\niptables -A OUTPUT -d 10.0.1.2 -j DROP`, 1],
+    ["a rule among Docker's rules", `${ORDINARY.docker}\niptables -A INPUT -s 10.0.1.2 -j DROP`, 1],
+    ["a rule among kube-proxy's rules", `${ORDINARY['kube-proxy']}\niptables -A OUTPUT -d 10.0.1.2 -j DROP`, 1],
   ])('blames %s, repairs it with one plan, and rolls it back exactly', async (_, script, steps) => {
     network.run('kv-1', script);
     const before = listFirewall(network, 'kv-1');
@@ -236,7 +239,11 @@ describeNamespaces('real firewalls and shapers', () => {
       'ip link add cali12ab34 type veth peer pod0 || true; ip link set cali12ab34 up; tc qdisc replace dev cali12ab34 root tbf rate 8kbit burst 1600 limit 3000',
       'refuted',
     ],
-    ['that is far from its rate', 'tc qdisc add dev eth0 root tbf rate 1gbit burst 1mb limit 10mb', 'open'],
+    [
+      'whose traffic is far below its rate limit',
+      'tc qdisc add dev eth0 root tbf rate 1gbit burst 1mb limit 10mb',
+      'open',
+    ],
   ])('does not blame a shaper %s for slow round trips', async (_, script, status) => {
     network.run('kv-1', script);
     const found = await underLoad(() => diagnose(100));

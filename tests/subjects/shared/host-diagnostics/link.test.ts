@@ -37,9 +37,9 @@ describe('a link', () => {
   });
 
   it.each([
-    ['was lost twice', told(8, 20, 6)],
-    ['has been there for long enough since', told(8, 65, 50, 36)],
-    ['was there all the time, while the service that tells of it started again', told(2, 35, 20, 6)],
+    ['went down only twice', told(8, 20, 6)],
+    ['has since stayed up for long enough', told(8, 65, 50, 36)],
+    ['stayed up while the service that reports on it restarted', told(2, 35, 20, 6)],
   ])('is not flapping when it %s', (_, output) => {
     expect(parseUnstableLinks(output).filter(isFlapping)).toEqual([]);
   });

@@ -45,7 +45,7 @@ describe('the firewall of a host', () => {
   it.each([
     ['sudo refuses', { state: whole(REFUSAL, LOCAL) }],
     ['nft fails', { state: whole('COMMIT', NFT, LOCAL), nft: 'netlink: Error: cache initialization failed' }],
-    ['the output is cut', { state: `${LOCAL}\n*nat\nCOMMIT\n*filter\n:INPUT DROP` }],
+    ['the output is truncated', { state: `${LOCAL}\n*nat\nCOMMIT\n*filter\n:INPUT DROP` }],
     ['legacy tables exist too', { state: whole('# Warning: iptables-legacy tables present', 'COMMIT', LOCAL) }],
     ['the member has an IPv6 address', { state: whole('COMMIT'), address: '[fd00::1]:20160' }],
     ["the member's address is not the host's", { state: whole('COMMIT', '10.0.1.1 dev docker0 src 10.0.1.254') }],
@@ -66,8 +66,8 @@ describe('the firewall of a host', () => {
   });
 
   it.each([
-    ['once after sudo refused it', REFUSAL, 1],
-    ['again after another error', 'netlink: Error: Resource temporarily unavailable', 2],
+    ['only once if sudo denies it', REFUSAL, 1],
+    ['again after any other error', 'netlink: Error: Resource temporarily unavailable', 2],
   ])('is queried through nft %s', async (_, nft, times) => {
     const { look, commands } = mockHost({ state: whole('COMMIT', NFT, LOCAL), nft });
     await look();

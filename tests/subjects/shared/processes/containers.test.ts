@@ -97,7 +97,12 @@ describe('a container', () => {
     ['was killed', { Status: 'exited', ExitCode: 137 }, {}, { stoppedByRequest: false, signal: 'SIGKILL' }],
     ['was stopped', { Status: 'exited', ExitCode: 143 }, {}, { stoppedByRequest: true, signal: 'SIGTERM' }],
     ['was stopped by force', { Status: 'exited', ExitCode: 137 }, withPolicy('always'), { stoppedByRequest: true }],
-    ['says so itself', { Status: 'exited', ExitCode: 137, StoppedByUser: true }, {}, { stoppedByRequest: true }],
+    [
+      'reports that a user stopped it',
+      { Status: 'exited', ExitCode: 137, StoppedByUser: true },
+      {},
+      { stoppedByRequest: true },
+    ],
     [
       'ran out of memory',
       { Status: 'exited', ExitCode: 137, OOMKilled: true },
@@ -105,13 +110,13 @@ describe('a container', () => {
       { stoppedByRequest: false },
     ],
     [
-      'was given up',
+      'has used up its restart attempts',
       { Status: 'exited', ExitCode: 1 },
       { ...withPolicy('on-failure', 3), restarts: 3 },
       { stoppedByRequest: false, starts: 4 },
     ],
     [
-      'is started again',
+      'is restarting',
       { Status: 'restarting', ExitCode: 1 },
       withPolicy('always'),
       { startsAgain: true, stoppedByRequest: false },

@@ -61,11 +61,11 @@ describe('a PD that requires mutual TLS', () => {
   it.each([
     ['no CA', { tls: CALLER }, /self-signed certificate in certificate chain|unable to/],
     [
-      'another CA',
+      'the wrong CA',
       { tls: { ca: pem('other-ca.pem'), ...CALLER } },
       /self-signed certificate in certificate chain|unable to/,
     ],
-    ['no certificate of ours', { tls: { ca: CA } }, /certificate required|alert|ECONNRESET|other side closed/i],
+    ['no client certificate', { tls: { ca: CA } }, /certificate required|alert|ECONNRESET|other side closed/i],
   ])('receives no request with %s, and the error gives the reason', async (_, access, why) => {
     const before = seen.length;
     expect(await ask(access)).toMatchObject({ kind: 'broken', why: expect.stringMatching(why) });

@@ -29,7 +29,7 @@ describe('PD leader tracking', () => {
   });
 
   it.each([
-    ['another member leads', members('pd-1', 5), [member('pd-0', 5), member('pd-1', 5)]],
+    ['another member becomes the leader', members('pd-1', 5), [member('pd-0', 5), member('pd-1', 5)]],
     ['the leader was restarted', members('pd-0', 5), [member('pd-0', 5, { startedAt: instant(4_000) })]],
   ])('resets when %s', (_, answer, list) => {
     const watch = createLeaderWatch();

@@ -127,9 +127,9 @@ describe('the stall counter', () => {
 describe('a client report on a busy machine', () => {
   const usual = { served: 50, failed: 0, p50Ms: 3, p99Ms: 9 };
   it.each([
-    ['is believed of a store that serves nobody', { served: 0, failed: 0, p50Ms: null, p99Ms: null }, true],
-    ['is doubted of a slow one', { ...usual, p50Ms: 90 }, false],
-    ['is doubted of one whose few requests fail', { ...usual, served: 2, failed: 2 }, false],
+    ['is trusted for a store that serves no requests', { served: 0, failed: 0, p50Ms: null, p99Ms: null }, true],
+    ['is not trusted for a slow store', { ...usual, p50Ms: 90 }, false],
+    ['is not trusted for a store whose few requests fail', { ...usual, served: 2, failed: 2 }, false],
   ])('%s', (_, now, isKnown) => {
     const vitals = { ...healthy().vitals, clients: fact({ 'tikv-0': { now, usual } }) };
     expect(discountLocalStall(vitals, { lostMs: 0, requestMs: 900, busy: 'too busy' }).clients.known).toBe(isKnown);

@@ -25,7 +25,7 @@ describe('the one-line summary of a TiKV response', () => {
   it.each<[string, Call, unknown, string]>([
     ['a dead node', shell('labctl inspect tikv-2'), DEAD, 'tikv-2 exited with code 137, not on request'],
     [
-      'a node that somebody stopped',
+      'a node that was stopped on request',
       shell('labctl inspect tikv-2'),
       { ...DEAD, exitCode: 0, stoppedByRequest: true },
       'tikv-2 exited with code 0, stopped by request',
@@ -37,23 +37,23 @@ describe('the one-line summary of a TiKV response', () => {
       [ALIVE, DEAD],
       '2 nodes, 1 running; tikv-2 exited with code 137, not on request',
     ],
-    ['all nodes in order', shell('labctl ps --json'), [ALIVE], '1 node, 1 running'],
+    ['all nodes when all are running', shell('labctl ps --json'), [ALIVE], '1 node, 1 running'],
     [
       'a log',
       shell('labctl logs tikv-2 --tail 20'),
       'x\n[2026/01/02 03:04:05.777 +00:00] [INFO] [raft.rs] ["became leader at term 1"] [region_id=42]\n',
       '2 lines, last line at 03:04:05: "became leader at term 1"',
     ],
-    ['a log of another form', shell('labctl logs tikv-2'), 'panicked\n', '1 line, last line: panicked'],
+    ['a log in another format', shell('labctl logs tikv-2'), 'panicked\n', '1 line, last line: panicked'],
     ['an empty log', shell('labctl logs tikv-2'), '\n', 'no log lines'],
     [
-      'a store, whose zeros PD leaves out',
+      'a store whose zero values PD omits',
       pd('/pd/api/v1/store/4'),
       STORE,
       'store 4 Disconnected, last heartbeat 03:04:13, 2 leaders, 18 regions, 0 pending peers',
     ],
     [
-      'a store that never reported',
+      'a store that never sent a heartbeat',
       pd('/pd/api/v1/store/4'),
       { ...STORE, status: {} },
       'store 4 Disconnected, no heartbeat received, 0 leaders, 0 regions, 0 pending peers',
@@ -87,14 +87,14 @@ describe('the one-line summary of a TiKV response', () => {
   });
 
   it.each<[string, Call, unknown]>([
-    ['of an unknown form', shell('labctl inspect tikv-2'), { name: 'tikv-2' }],
-    ['that is no JSON', shell('labctl ps --json'), 'no'],
-    ['of another program', shell('uptime'), '1'],
-    ['of a labctl verb that changes things', shell('labctl start tikv-2'), 'tikv-2 started'],
-    ['of a route that it does not know', pd('/pd/api/v1/config'), {}],
+    ['in an unknown format', shell('labctl inspect tikv-2'), { name: 'tikv-2' }],
+    ['that is not JSON', shell('labctl ps --json'), 'no'],
+    ['from another program', shell('uptime'), '1'],
+    ['from a mutating labctl command', shell('labctl start tikv-2'), 'tikv-2 started'],
+    ['from an unknown route', pd('/pd/api/v1/config'), {}],
     ['without stores', pd('/pd/api/v1/stores'), {}],
     ['without a store', pd('/pd/api/v1/store/4'), []],
-    ['of a POST', { kind: 'http', api: 'pd', method: 'POST', path: '/pd/api/v1/members' }, { members: [] }],
+    ['to a POST request', { kind: 'http', api: 'pd', method: 'POST', path: '/pd/api/v1/members' }, { members: [] }],
   ])('is omitted for a response %s', (_what, call, body) => {
     expect(said(call, body)).toBeNull();
   });
