@@ -110,7 +110,7 @@ process.stdin.setEncoding('utf8').on('data', (words) => {
 `;
 
 describe('a log on a full disk', () => {
-  itOnSmallDisk('loses lines, and goes on once there is room', async (disk) => {
+  itOnSmallDisk('drops lines, and continues once space is freed', async (disk) => {
     const file = join(disk.home, 'worker.log');
     const output = openSync(file, 'a');
     const args = ['--input-type=module', '-e', SPEAKER, '--', compiledFile('src/telemetry/logging.ts')];
