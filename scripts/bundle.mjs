@@ -25,7 +25,18 @@ function shrink(config) {
   const output = { ...config.output, devtoolModuleFilenameTemplate, pathinfo: false };
   // The SDK's own rule for TypeScript has the path of the compiler's loader.
   const { loader } = config.module.rules.find(({ test }) => test.test('.ts')).use;
-  const options = { isModule: 'unknown', jsc: { target: 'es2022', minify: { compress: false, mangle: false, format: { comments: false } } } };
-  const rules = [{ test: /\.js$/, include: /node_modules/, exclude: join(root, 'dist'), loader, options }, ...config.module.rules];
-  return { ...config, output, module: { ...config.module, rules }, devtool: 'inline-nosources-cheap-module-source-map' };
+  const options = {
+    isModule: 'unknown',
+    jsc: { target: 'es2022', minify: { compress: false, mangle: false, format: { comments: false } } },
+  };
+  const rules = [
+    { test: /\.js$/, include: /node_modules/, exclude: join(root, 'dist'), loader, options },
+    ...config.module.rules,
+  ];
+  return {
+    ...config,
+    output,
+    module: { ...config.module, rules },
+    devtool: 'inline-nosources-cheap-module-source-map',
+  };
 }

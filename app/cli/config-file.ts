@@ -6,15 +6,10 @@ import { loadPolicy } from '../../src/config/policy.js';
 import { MedicError } from '../../src/domain/errors.js';
 import { contentFiles } from '../config/content.js';
 import { knownNames } from '../config/known-names.js';
-import { loadMedicConfig } from '../config/medic.js';
+import { DEFAULT_CONFIG_FILE, loadMedicConfig } from '../config/medic.js';
 import { approvalFindings } from './doctor/approvals.js';
 import { checkFindings } from './doctor/checks.js';
 import type { Screen } from './screen.js';
-
-const DEFAULT_CONFIG_FILE = 'medic.yaml';
-
-/** Returns the absolute path of the default medic.yaml. */
-export const getDefaultConfigFile = (): string => resolve(process.env.MEDIC_CONFIG || DEFAULT_CONFIG_FILE);
 
 /**
  * Returns the absolute path of the medic.yaml to use, or `null` if none was specified and the default does not exist.

@@ -5,8 +5,7 @@ import { renderMedicConfig, toShortName } from '../../src/config/render-config.j
 import { MedicError } from '../../src/domain/errors.js';
 import { formatCountWithNoun } from '../../src/domain/render/format-values.js';
 import type { SubjectDraft } from '../../src/subject/onboarding.js';
-import { parseMedicConfig } from '../config/medic.js';
-import { getDefaultConfigFile } from './config-file.js';
+import { getDefaultConfigFile, parseMedicConfig } from '../config/medic.js';
 import {
   buildSubjectFromFlags,
   type DiscoveryCliOptions,

@@ -1,4 +1,5 @@
 import { existsSync } from 'node:fs';
+import { resolve } from 'node:path';
 import * as z from 'zod';
 import { CHECK_FIELDS } from '../../src/checks/schema.js';
 import { checkNames, type KnownNames } from '../../src/config/check-names.js';
@@ -20,6 +21,11 @@ import { type Authority, EMPTY_AUTHORITY } from '../../src/policy/authority.js';
 import { listConfigReferences } from './medic-names.js';
 import { buildSubjectsSchema, type FleetSubject } from './subject.js';
 import { loadConfigModules } from './subject-modules.js';
+
+export const DEFAULT_CONFIG_FILE = 'medic.yaml';
+
+/** Returns the absolute path of the default medic.yaml. */
+export const getDefaultConfigFile = (): string => resolve(process.env.MEDIC_CONFIG || DEFAULT_CONFIG_FILE);
 
 /** Builds the schema of medic.yaml, for the subject types that are registered now. */
 export const buildMedicConfigSchema = () =>

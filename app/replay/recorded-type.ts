@@ -1,8 +1,7 @@
 import { MedicError } from '../../src/domain/errors.js';
 import type { KnownType } from '../../src/subject/type.js';
 import { findKnownType } from '../../subjects/registry.js';
-import { getDefaultConfigFile } from '../cli/config-file.js';
-import { loadMedicConfig } from '../config/medic.js';
+import { getDefaultConfigFile, loadMedicConfig } from '../config/medic.js';
 
 /**
  * Returns the type of a recorded ticket's subject. A type from a user's module is loaded through medic.yaml. The ticket

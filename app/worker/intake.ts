@@ -110,12 +110,10 @@ function buildRouting(
     start: (runRequest) => startAgentRun(deps, runRequest),
     hasEnded: (ticket) => hasEnded(client, ticket),
     close: (ticket) =>
-      client.workflow
-        .getHandle(ticketWorkflowId(ticket))
-        .signal<[StopSignal]>(MESSAGES.close, {
-          by: 'intake',
-          reason: 'the sender reports that the alert is resolved',
-        }),
+      client.workflow.getHandle(ticketWorkflowId(ticket)).signal<[StopSignal]>(MESSAGES.close, {
+        by: 'intake',
+        reason: 'the sender reports that the alert is resolved',
+      }),
     tickets: openJsonStore(home, 'routed.json'),
     recordBuild: createBuildRecorder((name) => openJsonStore(home, name)),
   });

@@ -35,5 +35,7 @@ const GENERIC_FOLDERS = ['shared', 'service'];
 function listServices(folder) {
   if (!existsSync(folder)) return [];
   const entries = readdirSync(folder, { withFileTypes: true });
-  return entries.filter((entry) => entry.isDirectory() && !GENERIC_FOLDERS.includes(entry.name)).map(({ name }) => name);
+  return entries
+    .filter((entry) => entry.isDirectory() && !GENERIC_FOLDERS.includes(entry.name))
+    .map(({ name }) => name);
 }
