@@ -3,25 +3,25 @@ import { afterEach, describe, expect, it } from '@jest/globals';
 import { type Connection, connectLink, type Link, type LinkOptions, type LinkServer, listen } from '../peer-link.js';
 import { waitFor } from './wait.js';
 
-const open: { close(): unknown }[] = [];
+const openResources: { close(): unknown }[] = [];
 
 afterEach(async () => {
-  for (const each of open.splice(0).reverse()) await each.close();
+  for (const each of openResources.splice(0).reverse()) await each.close();
 });
 
 async function serve(onFrame: (message: unknown, connection: Connection) => void, port = 0): Promise<LinkServer> {
   const server = await listen({ host: '127.0.0.1', port, onFrame });
-  open.push(server);
+  openResources.push(server);
   return server;
 }
 
 function dial(port: number, options: Partial<LinkOptions> = {}): Link {
   const link = connectLink({ host: '127.0.0.1', port, onFrame: () => undefined, ...options });
-  open.push(link);
+  openResources.push(link);
   return link;
 }
 
-const seen = (what: string, poll: () => unknown[], count: number) =>
+const waitForCount = (what: string, poll: () => unknown[], count: number) =>
   waitFor({ what, withinMs: 5_000, poll, until: (list) => list.length >= count });
 
 describe('a link between processes', () => {
@@ -30,7 +30,7 @@ describe('a link between processes', () => {
     const answers: unknown[] = [];
     const link = dial(server.port, { onFrame: (message) => answers.push(message) });
     for (let n = 0; n < 100; n += 1) expect(link.send({ n })).toBe('queued');
-    await seen('100 answers', () => answers, 100);
+    await waitForCount('100 answers', () => answers, 100);
     expect(answers).toEqual(Array.from({ length: 100 }, (_, n) => ({ echo: { n } })));
   });
 
@@ -38,13 +38,13 @@ describe('a link between processes', () => {
     const chunks: Buffer[] = [];
     const sink = createServer((socket) => void socket.on('data', (chunk) => chunks.push(chunk)));
     await new Promise<void>((resolve) => sink.listen(0, '127.0.0.1', resolve));
-    open.push(sink);
+    openResources.push(sink);
     const { port } = sink.address() as { port: number };
     const ups: string[] = [];
     const link = dial(port, { onUp: () => ups.push('up') });
-    await seen('connection', () => ups, 1);
+    await waitForCount('connection', () => ups, 1);
     for (let n = 0; n < 20; n += 1) link.send(n);
-    await seen('bytes', () => chunks, 1);
+    await waitForCount('bytes', () => chunks, 1);
     link.close();
     expect(chunks).toHaveLength(1);
   });
@@ -62,7 +62,7 @@ describe('a link between processes', () => {
       retryMs: () => 20,
     });
     link.send('lost');
-    await seen('refusal', () => events, 3);
+    await waitForCount('refusal', () => events, 3);
     expect(events.slice(0, 3)).toEqual(['dropped 1', 'unreachable', 'refused']);
     expect(link.send('lost too')).toBe('dropped');
     await serve(() => undefined, port);
@@ -72,25 +72,25 @@ describe('a link between processes', () => {
   it('gets the retry delay from its caller, passing the failure count', async () => {
     const server = await serve(() => undefined);
     await server.close();
-    const asked: number[] = [];
+    const requestedValues: number[] = [];
     dial(server.port, {
       retryMs: (failures) => {
-        asked.push(failures);
+        requestedValues.push(failures);
         return 5;
       },
     });
-    await seen('three failures', () => asked, 3);
-    expect(asked.slice(0, 3)).toEqual([1, 2, 3]);
+    await waitForCount('three failures', () => requestedValues, 3);
+    expect(requestedValues.slice(0, 3)).toEqual([1, 2, 3]);
   });
 
   it('drops messages instead of buffering when the other side does not read', async () => {
     const frozen = createServer({ pauseOnConnect: true });
     await new Promise<void>((resolve) => frozen.listen(0, '127.0.0.1', resolve));
-    open.push(frozen);
+    openResources.push(frozen);
     const { port } = frozen.address() as { port: number };
     const ups: string[] = [];
     const link = dial(port, { maxQueuedBytes: 100_000, onUp: () => ups.push('up') });
-    await seen('connection', () => ups, 1);
+    await waitForCount('connection', () => ups, 1);
     const message = 'x'.repeat(50_000);
     const result = await waitFor({
       what: 'dropped message',
@@ -107,12 +107,12 @@ describe('a link between processes', () => {
     const messages: unknown[] = [];
     const server = await serve((message) => messages.push(message));
     const closed: string[] = [];
-    const stranger = connect(server.port, '127.0.0.1', () => stranger.write('GET / HTTP/1.1\r\n\r\n'));
-    stranger.on('error', () => undefined);
-    stranger.on('close', () => closed.push('closed'));
-    await seen('cut connection', () => closed, 1);
+    const foreignSocket = connect(server.port, '127.0.0.1', () => foreignSocket.write('GET / HTTP/1.1\r\n\r\n'));
+    foreignSocket.on('error', () => undefined);
+    foreignSocket.on('close', () => closed.push('closed'));
+    await waitForCount('cut connection', () => closed, 1);
     dial(server.port).send('hello');
-    await seen('message', () => messages, 1);
+    await waitForCount('message', () => messages, 1);
     expect(messages).toEqual(['hello']);
   });
 

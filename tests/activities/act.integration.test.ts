@@ -46,10 +46,10 @@ let folder = '';
 let lamp: Lamp;
 let policy: PolicyFile;
 let authority: PolicyDecisionDeps['authority'];
-let recent = 0;
-const ran = () =>
+let recentRunCount = 0;
+const countRuns = () =>
   existsSync(join(folder, 'ran')) ? readFileSync(join(folder, 'ran'), 'utf8').trim().split('\n').length : 0;
-const journal = () =>
+const listJournalEntries = () =>
   existsSync(join(folder, 'journal')) ? readdirSync(join(folder, 'journal')).filter((n) => n.startsWith('run')) : [];
 
 beforeEach(() => {
@@ -57,23 +57,23 @@ beforeEach(() => {
   lamp = { on: false, serial: 's1' };
   policy = POLICY;
   authority = async () => EMPTY_AUTHORITY;
-  recent = 0;
-  called = 0;
-  answer = async () => ({ status: 200, body: '"lit"\n', node: 'lamp' });
+  recentRunCount = 0;
+  httpCallCount = 0;
+  httpResponder = async () => ({ status: 200, body: '"lit"\n', node: 'lamp' });
   writeFileSync(join(folder, 'switch'), `#!/bin/sh\necho "$@" >> ${join(folder, 'ran')}\necho switched\n`);
   chmodSync(join(folder, 'switch'), 0o755);
 });
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
 /** The lamp's response to an HTTP call. `called` counts the calls. */
-let answer: (call: HttpCall, signal?: AbortSignal) => Promise<HttpResult>;
-let called = 0;
+let httpResponder: (call: HttpCall, signal?: AbortSignal) => Promise<HttpResult>;
+let httpCallCount = 0;
 
-function room(): ReturnType<typeof createLampContext> {
+function createTestContext(): ReturnType<typeof createLampContext> {
   const whole = createLampContext(lamp, folder);
-  const http: typeof answer = (call, signal) => {
-    called += 1;
-    return answer(call, signal);
+  const http: typeof httpResponder = (call, signal) => {
+    httpCallCount += 1;
+    return httpResponder(call, signal);
   };
   return { ...whole, observer: { ...whole.observer, http } };
 }
@@ -84,8 +84,8 @@ const deps = (): PolicyDecisionDeps & {
   httpJournal: HttpJournal;
   onPolicyDecision: () => void;
 } => ({
-  subjectContexts: new Map([['lamp', room()]]),
-  desk: { countRecentRuns: async () => recent },
+  subjectContexts: new Map([['lamp', createTestContext()]]),
+  desk: { countRecentRuns: async () => recentRunCount },
   policy: async () => policy,
   agent: async () => AGENT,
   authority,
@@ -100,7 +100,7 @@ const deps = (): PolicyDecisionDeps & {
 const inActivity = <T>(work: () => Promise<T>): Promise<T> =>
   new MockActivityEnvironment({ workflowExecution: { workflowId: 'ticket/lamp/1', runId: 'run-1' } }).run(work);
 
-const judge = (action = 'switch-on'): Promise<PolicyEvaluation> =>
+const evaluateAction = (action = 'switch-on'): Promise<PolicyEvaluation> =>
   inActivity(() =>
     createPolicyActivities(deps()).judge({
       ticket: ticketId('lamp', 1),
@@ -122,8 +122,8 @@ const judge = (action = 'switch-on'): Promise<PolicyEvaluation> =>
     }),
   );
 
-function actInput(judged: PolicyEvaluation, part: Partial<ActionInput> = {}): ActionInput {
-  const [plan] = judged.proposal.steps;
+function buildActionInput(evaluation: PolicyEvaluation, part: Partial<ActionInput> = {}): ActionInput {
+  const [plan] = evaluation.proposal.steps;
   if (!plan) throw new Error('the judged proposal has no step');
   return {
     ticket: ticketId('lamp', 1),
@@ -139,7 +139,7 @@ function actInput(judged: PolicyEvaluation, part: Partial<ActionInput> = {}): Ac
       target: 'lamp',
       until: new Date(Date.now() + 60_000).toISOString(),
     },
-    basis: judged.basis,
+    basis: evaluation.basis,
     approvedBy: null,
     ...part,
   };
@@ -148,7 +148,7 @@ const act = (input: ActionInput): Promise<ActionOutcome> => inActivity(() => cre
 
 describe('an action', () => {
   it('runs the command that policy approved and reports its outcome', async () => {
-    expect(await act(actInput(await judge()))).toEqual({
+    expect(await act(buildActionInput(await evaluateAction()))).toEqual({
       outcome: 'ok',
       exit: 0,
       journal: 'run-1.p1.1.1',
@@ -159,15 +159,15 @@ describe('an action', () => {
   });
 
   it('returns the journaled result when repeated with the same key, without running again', async () => {
-    const input = actInput(await judge());
+    const input = buildActionInput(await evaluateAction());
     const first = await act(input);
     expect(await act(input)).toEqual(first);
-    expect(ran()).toBe(1);
+    expect(countRuns()).toBe(1);
   });
 
   it('treats a failing command as a result, not an error', async () => {
     writeFileSync(join(folder, 'switch'), '#!/bin/sh\necho no fuse >&2\nexit 3\n');
-    expect(await act(actInput(await judge()))).toMatchObject({
+    expect(await act(buildActionInput(await evaluateAction()))).toMatchObject({
       outcome: 'failed',
       exit: 3,
       reason: 'exit 3',
@@ -178,14 +178,14 @@ describe('an action', () => {
   it('explains the fix when sudo asks for a password', async () => {
     writeFileSync(join(folder, 'switch'), '#!/bin/sh\necho "sudo: a password is required" >&2\nexit 1\n');
     const reason = 'exit 1: allow the user on that host to run this command with passwordless sudo';
-    expect(await act(actInput(await judge()))).toMatchObject({ outcome: 'failed', exit: 1, reason });
+    expect(await act(buildActionInput(await evaluateAction()))).toMatchObject({ outcome: 'failed', exit: 1, reason });
   });
 
   it.each<[string, () => Promise<ActionInput>, string | RegExp]>([
     [
       'the lease would expire before the command finishes',
       async () =>
-        actInput(await judge(), {
+        buildActionInput(await evaluateAction(), {
           lease: {
             run: 'r',
             ticket: ticketId('lamp', 1),
@@ -198,7 +198,7 @@ describe('an action', () => {
     [
       'the lamp was switched on in the meantime',
       async () => {
-        const input = actInput(await judge());
+        const input = buildActionInput(await evaluateAction());
         lamp.on = true;
         return input;
       },
@@ -207,7 +207,7 @@ describe('an action', () => {
     [
       'the lamp can no longer be observed',
       async () => {
-        const input = actInput(await judge());
+        const input = buildActionInput(await evaluateAction());
         lamp.on = null;
         return input;
       },
@@ -216,7 +216,7 @@ describe('an action', () => {
     [
       'the policy was changed to require approval',
       async () => {
-        const input = actInput(await judge());
+        const input = buildActionInput(await evaluateAction());
         policy = { ...POLICY, autonomy: 'ask' };
         return input;
       },
@@ -225,8 +225,8 @@ describe('an action', () => {
     [
       'other actions have used up the rate limit',
       async () => {
-        const input = actInput(await judge());
-        recent = 2;
+        const input = buildActionInput(await evaluateAction());
+        recentRunCount = 2;
         return input;
       },
       /the policy decision is now needs-approval/,
@@ -234,9 +234,9 @@ describe('an action', () => {
     [
       'the lamp went out again soon after Medic switched it on',
       async () => {
-        const input = actInput(await judge());
+        const input = buildActionInput(await evaluateAction());
         lamp.flickers = true;
-        recent = 1;
+        recentRunCount = 1;
         return input;
       },
       'the policy decision is now needs-approval: lamp went out again at once',
@@ -244,45 +244,45 @@ describe('an action', () => {
     [
       'the host is unknown',
       async () => {
-        const input = actInput(await judge());
+        const input = buildActionInput(await evaluateAction());
         return { ...input, plan: { ...input.plan, call: { kind: 'shell', host: 'moon', command: 'switch on lamp' } } };
       },
       'no host named moon',
     ],
-  ])('is refused without running when %s', async (_, prepare, words) => {
+  ])('is refused without running when %s', async (_, prepare, expectedText) => {
     const outcome = await act(await prepare());
     expect(outcome.outcome).toBe('refused');
-    expect(outcome.reason).toMatch(words);
-    expect(ran()).toBe(0);
-    expect(journal()).toEqual([]);
+    expect(outcome.reason).toMatch(expectedText);
+    expect(countRuns()).toBe(0);
+    expect(listJournalEntries()).toEqual([]);
   });
 
   it('is refused with a list of changes when the target differs from the one that policy evaluated', async () => {
-    const input = actInput(await judge());
+    const input = buildActionInput(await evaluateAction());
     lamp.serial = 's2';
     expect(await act(input)).toMatchObject({ outcome: 'refused', changes: ['serial: s1 -> s2'] });
-    expect(ran()).toBe(0);
+    expect(countRuns()).toBe(0);
   });
 
   it("runs with an operator's approval when policy requires one", async () => {
     policy = { ...POLICY, autonomy: 'ask' };
-    const judged = await judge();
-    expect(judged.ruling.kind).toBe('needs-approval');
-    expect(await act(actInput(judged))).toMatchObject({ outcome: 'refused' });
-    expect(await act(actInput(judged, { approvedBy: 'ana' }))).toMatchObject({ outcome: 'ok' });
+    const evaluation = await evaluateAction();
+    expect(evaluation.ruling.kind).toBe('needs-approval');
+    expect(await act(buildActionInput(evaluation))).toMatchObject({ outcome: 'refused' });
+    expect(await act(buildActionInput(evaluation, { approvedBy: 'ana' }))).toMatchObject({ outcome: 'ok' });
   });
 
   it('treats an approval from an older workflow as unsigned, which is not enough outside the lab', async () => {
     policy = { ...POLICY, environment: 'prod', autonomy: 'ask' };
-    expect(await act(actInput(await judge(), { approvedBy: 'ana' }))).toMatchObject({
+    expect(await act(buildActionInput(await evaluateAction(), { approvedBy: 'ana' }))).toMatchObject({
       outcome: 'refused',
       reason: expect.stringContaining('environment prod requires a signed approval'),
     });
-    expect(ran()).toBe(0);
+    expect(countRuns()).toBe(0);
   });
 
   it('is refused for a subject that medic.yaml sets to observe, and whenever medic.yaml is invalid', async () => {
-    const input = actInput(await judge(), { approvedBy: 'ana' });
+    const input = buildActionInput(await evaluateAction(), { approvedBy: 'ana' });
     authority = async () => ({ ...EMPTY_AUTHORITY, autonomy: { lamp: 'observe' } });
     expect(await act(input)).toMatchObject({ outcome: 'refused', reason: expect.stringContaining('observe-only') });
     authority = () => Promise.reject(new MedicError('MEDIC_CONFIG_INVALID', 'medic.yaml:3:5  no'));
@@ -290,12 +290,12 @@ describe('an action', () => {
       outcome: 'refused',
       reason: 'the policy could not be evaluated: MEDIC_CONFIG_INVALID medic.yaml:3:5  no',
     });
-    expect(ran()).toBe(0);
+    expect(countRuns()).toBe(0);
   });
 
   it('kills the command and reports a cancellation when aborted', async () => {
     writeFileSync(join(folder, 'switch'), `#!/bin/sh\nsleep 30\necho late >> ${join(folder, 'ran')}\n`);
-    const input = actInput(await judge());
+    const input = buildActionInput(await evaluateAction());
     const env = new MockActivityEnvironment({ workflowExecution: { workflowId: 'ticket/lamp/1', runId: 'run-1' } });
     const running = env.run(() => createActActivities(deps()).act(input));
     const ended = running.then(
@@ -317,29 +317,29 @@ describe('an action', () => {
       }),
     );
     expect(settled).toMatchObject({ entry: 'finished', done: 'no' });
-    expect(ran()).toBe(0);
+    expect(countRuns()).toBe(0);
   });
 });
 
 describe('an HTTP action', () => {
-  const judgeCall = () => judge('light');
+  const evaluateHttpAction = () => evaluateAction('light');
   const settle = ({ ticket, proposal, plan }: ActionInput) =>
     inActivity(() => createSettleActivities(deps()).settle({ ticket, proposal, step: 1, try: 1, plan }));
 
   it('is sent once, and returns the journaled response when repeated', async () => {
-    const input = actInput(await judgeCall());
+    const input = buildActionInput(await evaluateHttpAction());
     const first = await act(input);
     expect(first).toEqual({ outcome: 'ok', exit: null, journal: 'run-1.p1.1.1', reason: 'HTTP 200', tail: '"lit"' });
     expect(await act(input)).toEqual(first);
-    expect(called).toBe(1);
+    expect(httpCallCount).toBe(1);
   });
 
   it.each([
     [410, '[PD:core:ErrStoreRemoved]store 4 has been removed\n'],
     [500, 'no fuse'],
   ])('treats status %i as a result, with the response body', async (status, body) => {
-    answer = async () => ({ status, body, node: 'lamp' });
-    expect(await act(actInput(await judgeCall()))).toMatchObject({
+    httpResponder = async () => ({ status, body, node: 'lamp' });
+    expect(await act(buildActionInput(await evaluateHttpAction()))).toMatchObject({
       outcome: 'failed',
       reason: `HTTP ${status}`,
       tail: body.trim(),
@@ -347,11 +347,11 @@ describe('an HTTP action', () => {
   });
 
   it('has an unknown outcome without a response, and is never resent', async () => {
-    answer = async () => ({ status: null, body: '', failure: 'no answer within 900 ms', node: 'lamp' });
-    const input = actInput(await judgeCall());
+    httpResponder = async () => ({ status: null, body: '', failure: 'no answer within 900 ms', node: 'lamp' });
+    const input = buildActionInput(await evaluateHttpAction());
     await expect(act(input)).rejects.toThrow('run-1.p1.1.1: no answer within 900 ms');
     await expect(act(input)).rejects.toThrow('run-1.p1.1.1: no answer within 900 ms');
-    expect(called).toBe(1);
+    expect(httpCallCount).toBe(1);
     expect(await settle(input)).toMatchObject({
       entry: 'finished',
       done: 'no',
@@ -360,23 +360,23 @@ describe('an HTTP action', () => {
   });
 
   it('is known to have had no effect when the connection was refused', async () => {
-    answer = async () => ({ status: null, body: '', failure: 'connection refused', sent: false, node: null });
-    expect(await act(actInput(await judgeCall()))).toMatchObject({
+    httpResponder = async () => ({ status: null, body: '', failure: 'connection refused', sent: false, node: null });
+    expect(await act(buildActionInput(await evaluateHttpAction()))).toMatchObject({
       outcome: 'refused',
       reason: 'nothing was sent: connection refused',
     });
   });
 
   it('is aborted at its deadline', async () => {
-    answer = untilAborted;
-    const input = actInput(await judgeCall());
+    httpResponder = untilAborted;
+    const input = buildActionInput(await evaluateHttpAction());
     const short = { ...input, plan: { ...input.plan, timeoutMs: 50 } };
     await expect(act(short)).rejects.toThrow('run-1.p1.1.1: aborted');
   });
 
   it('stops on an abort and is reported as cancelled', async () => {
-    answer = untilAborted;
-    const input = actInput(await judgeCall());
+    httpResponder = untilAborted;
+    const input = buildActionInput(await evaluateHttpAction());
     const env = new MockActivityEnvironment({ workflowExecution: { workflowId: 'ticket/lamp/1', runId: 'run-1' } });
     const ended = env
       .run(() => createActActivities(deps()).act(input))
@@ -384,15 +384,15 @@ describe('an HTTP action', () => {
         () => 'done',
         (error: Error) => error.name,
       );
-    await until('the call to be sent', () => (called > 0 ? true : undefined));
+    await until('the call to be sent', () => (httpCallCount > 0 ? true : undefined));
     env.cancel('CANCELLED');
     expect(await ended).toBe('CancelledFailure');
     expect(await settle(input)).toMatchObject({ entry: 'finished', done: 'no' });
-    expect(called).toBe(1);
+    expect(httpCallCount).toBe(1);
   });
 
   it('counts as never sent when the journal has no entry', async () => {
-    expect(await settle(actInput(await judgeCall()))).toMatchObject({
+    expect(await settle(buildActionInput(await evaluateHttpAction()))).toMatchObject({
       entry: 'none',
       reason: 'the journal says the request was never sent; the lamp is off',
     });
@@ -407,14 +407,14 @@ describe('an HTTP action', () => {
 
 describe('settling', () => {
   it('does not block an action that it only checked on beforehand', async () => {
-    const input = actInput(await judge());
+    const input = buildActionInput(await evaluateAction());
     const { ticket, proposal, plan } = input;
     await inActivity(() => createSettleActivities(deps()).settle({ ticket, proposal, step: 1, try: 1, plan }));
     expect(await act(input)).toMatchObject({ outcome: 'ok' });
   });
 
   it('distinguishes a command that never started, and never will, from one that ran', async () => {
-    const input = actInput(await judge());
+    const input = buildActionInput(await evaluateAction());
     const settle = (proposal = input.proposal, isGivenUp?: true) =>
       inActivity(() =>
         createSettleActivities(deps()).settle({
@@ -433,19 +433,19 @@ describe('settling', () => {
       reason: 'the journal says the command never started; the lamp is off',
     });
     expect(await act(input)).toMatchObject({ outcome: 'refused', reason: 'the step was abandoned before it started' });
-    expect(ran()).toBe(0);
+    expect(countRuns()).toBe(0);
     const again = proposalId('judged-anew');
     await act({ ...input, proposal: again });
     lamp.on = true;
     expect(await settle(again)).toMatchObject({ entry: 'finished', exit: 0, done: 'yes' });
-    expect(ran()).toBe(1);
+    expect(countRuns()).toBe(1);
   });
 });
 
 describe('judging', () => {
   it('refuses an action that is not in the catalogue', async () => {
-    const judged = await judge('smash');
-    expect(judged.ruling).toEqual({
+    const evaluation = await evaluateAction('smash');
+    expect(evaluation.ruling).toEqual({
       kind: 'forbidden',
       code: 'MEDIC_POLICY_SCOPE',
       reason: 'unknown action: smash',
@@ -454,7 +454,7 @@ describe('judging', () => {
 
   it('gives the same basis hash for ten decisions on an unchanged target', async () => {
     const hashes = new Set<string>();
-    for (let i = 0; i < 10; i += 1) hashes.add((await judge()).basisHash);
+    for (let i = 0; i < 10; i += 1) hashes.add((await evaluateAction()).basisHash);
     expect(hashes.size).toBe(1);
   });
 });

@@ -25,7 +25,7 @@ import {
 } from '../subjects/tikv/states.js';
 import { EMPTY_SELF_SCOPE } from '../support/empty-self-scope.js';
 
-const ROOM = {
+const SUBJECT_CONTEXT = {
   subject: TIKV,
   hosts: new Map(),
   endpoints: () => ({}),
@@ -51,7 +51,7 @@ const AGENT = {
 };
 
 /** Returns the approval facts for a proposal to stop a store, given this cluster state. */
-async function basisOn(picture: TikvState, { at = AT, step = STOP } = {}): Promise<ApprovalFacts> {
+async function getFactsForState(clusterState: TikvState, { at = AT, step = STOP } = {}): Promise<ApprovalFacts> {
   const deps: PolicyDecisionDeps = {
     desk: { countRecentRuns: async () => 0 },
     agent: async () => AGENT,
@@ -61,14 +61,14 @@ async function basisOn(picture: TikvState, { at = AT, step = STOP } = {}): Promi
     now: () => Date.parse(at),
   };
   const cause = { class: 'process-frozen', target: 'tikv-3' };
-  const ask = {
+  const evaluationInput = {
     step,
     phase: 'proposing',
     cause,
     agent: AGENT.name,
-    facts: { picture, at: instant(Date.parse(at)) },
+    facts: { picture: clusterState, at: instant(Date.parse(at)) },
   } as const;
-  return evaluatePlanPolicy([await buildPolicyInput(deps, ROOM, ask)]).basis;
+  return evaluatePlanPolicy([await buildPolicyInput(deps, SUBJECT_CONTEXT, evaluationInput)]).basis;
 }
 
 const REGIONS = [
@@ -78,7 +78,7 @@ const REGIONS = [
 ];
 
 /** Values that change constantly in a healthy lab. */
-const busyness = fc.record({
+const arbitraryActivity = fc.record({
   /** Time offset of the cluster state, up to ten minutes. */
   afterMs: fc.nat(600_000),
   heartbeatAgoMs: fc.nat(1_500),
@@ -87,9 +87,9 @@ const busyness = fc.record({
   answerMs: fc.nat(40),
   p99Ms: fc.nat(60),
 });
-type Busyness = typeof busyness extends fc.Arbitrary<infer T> ? T : never;
+type ClusterActivity = typeof arbitraryActivity extends fc.Arbitrary<infer T> ? T : never;
 
-function busy({ afterMs, heartbeatAgoMs, leaders, counts, answerMs, p99Ms }: Busyness) {
+function buildBusyState({ afterMs, heartbeatAgoMs, leaders, counts, answerMs, p99Ms }: ClusterActivity) {
   const at = instant(Date.parse(AT) + afterMs);
   const later = <T>(value: T): T => JSON.parse(JSON.stringify(value), (_key, seen) => (seen === AT ? at : seen)) as T;
   const placed = REGIONS.map((one, i) => ({ ...one, leader: one.voters[leaders[i] ?? 0] ?? null }));
@@ -105,11 +105,11 @@ function busy({ afterMs, heartbeatAgoMs, leaders, counts, answerMs, p99Ms }: Bus
 
 describe('the approval facts of a proposal', () => {
   it('keep one hash through ten minutes of a healthy, busy lab, because they exclude load, leaders and timestamps', async () => {
-    const idle = await basisOn(healthy());
+    const idle = await getFactsForState(healthy());
     await fc.assert(
-      fc.asyncProperty(busyness, async (load) => {
-        const { at, picture } = busy(load);
-        const now = await basisOn(picture, { at });
+      fc.asyncProperty(arbitraryActivity, async (load) => {
+        const { at, picture } = buildBusyState(load);
+        const now = await getFactsForState(picture, { at });
         expect(hashApprovalFacts(now)).toBe(hashApprovalFacts(idle));
         expect(basisChanges(idle, now)).toEqual([]);
       }),
@@ -130,8 +130,8 @@ describe('the approval facts of a proposal', () => {
       { ...STOP, call: { kind: 'shell', host: 'lab', command: 'labctl stop tikv-3 --grace 1s' } },
     ],
     ['the rollback changed', healthy(), { ...STOP, inverse: { kind: 'none', why: 'x' } }],
-  ])('get a different hash when %s, and report what changed', async (_what, picture, step = STOP) => {
-    const [before, now] = [await basisOn(healthy()), await basisOn(picture, { step })];
+  ])('get a different hash when %s, and report what changed', async (_what, clusterState, step = STOP) => {
+    const [before, now] = [await getFactsForState(healthy()), await getFactsForState(clusterState, { step })];
     expect(hashApprovalFacts(now)).not.toBe(hashApprovalFacts(before));
     expect(basisChanges(before, now)).not.toEqual([]);
   });
@@ -147,8 +147,8 @@ describe('the approval facts of a proposal', () => {
       { ...healthy(), placement: fact({ regions: [region('14', ['tikv-1', 'tikv-2', 'tikv-3'], ['tikv-1'])] }) },
       'margin',
     ],
-  ])('report a change when %s, but not when that recovers', async (_what, picture, word) => {
-    const [before, now] = [await basisOn(healthy()), await basisOn(picture)];
+  ])('report a change when %s, but not when that recovers', async (_what, clusterState, word) => {
+    const [before, now] = [await getFactsForState(healthy()), await getFactsForState(clusterState)];
     expect(basisChanges(before, now).join()).toContain(word);
     expect(basisChanges(now, before)).toEqual([]);
   });

@@ -7,7 +7,7 @@ import { createLampContext } from './lamp-subject.js';
 
 const LIMITS = { turns: 1, looks: 1, acts: 1, tokens: 1, usd: 1, wallMs: 1 };
 
-function deskwork(open: readonly OtherTicket[]) {
+function createTestBookkeeping(open: readonly OtherTicket[]) {
   const unused = () => Promise.reject(new Error('not asked here'));
   const deps: BookkeepingDeps = {
     subjectContexts: new Map([['lamp', createLampContext({ on: true, serial: 's' }, '/bin')]]),
@@ -29,21 +29,21 @@ function deskwork(open: readonly OtherTicket[]) {
 }
 
 it("records the subject's fixed list of causes on admission", async () => {
-  const admitted = await deskwork([]).admit({ subject: 'lamp', ticket: ticketId('lamp', 1) });
+  const admitted = await createTestBookkeeping([]).admit({ subject: 'lamp', ticket: ticketId('lamp', 1) });
   expect(admitted).toMatchObject({ agent: 'keeper', limits: LIMITS, causes: ['lamp-dark'] });
 });
 
 it('records on admission how long to wait for operators, and keeps the defaults for what medic.yaml omits', async () => {
-  const { times } = await deskwork([]).admit({ subject: 'lamp', ticket: ticketId('lamp', 1) });
+  const { times } = await createTestBookkeeping([]).admit({ subject: 'lamp', ticket: ticketId('lamp', 1) });
   const { times: usual } = createLampContext({ on: true, serial: 's' }, '/bin');
   expect(times).toEqual({ ...usual, expireMs: 5, escalation: [{ afterMs: 3, tell: ['pager'] }] });
 });
 
 it('staggers the start of simultaneous tickets, so that all of them can be opened', async () => {
-  const desks = deskwork([]);
+  const bookkeeping = createTestBookkeeping([]);
   const waits: number[] = [];
   for (let n = 1; n <= 200; n += 1) {
-    const { times } = await desks.admit({ subject: 'lamp', ticket: ticketId('lamp', n) });
+    const { times } = await bookkeeping.admit({ subject: 'lamp', ticket: ticketId('lamp', n) });
     waits.push(times.beginAfterMs ?? 0);
   }
   expect(waits.slice(0, 10)).toEqual(Array(10).fill(0));
@@ -57,6 +57,6 @@ it('opens a turn with the other open tickets, excluding its own', async () => {
     OtherTicket,
   ];
   const env = new MockActivityEnvironment({ workflowExecution: { workflowId: 'ticket/lamp/1', runId: 'run-1' } });
-  const opened = await env.run(() => deskwork([own, other]).openTurn({ ticket: own.ticket, turn: 1 }));
+  const opened = await env.run(() => createTestBookkeeping([own, other]).openTurn({ ticket: own.ticket, turn: 1 }));
   expect(opened).toEqual({ run: 'run-1', others: [other] });
 });

@@ -10,7 +10,7 @@ import { AT, healthy, justKilled } from '../subjects/tikv/states.js';
 import { EMPTY_SELF_SCOPE } from '../support/empty-self-scope.js';
 import { createLampContext } from './lamp-subject.js';
 
-const ROOM: SubjectContext = {
+const SUBJECT_CONTEXT: SubjectContext = {
   ...(createLampContext({ on: true, serial: 's' }, '/bin') as unknown as SubjectContext),
   subject: TIKV as SubjectContext['subject'],
 };
@@ -30,9 +30,9 @@ const pd = (method: 'POST' | 'DELETE', path: string): Call => ({
   path: `/pd/api/v1${path}`,
 });
 
-function upstream(picture: TikvState, ...steps: readonly Step[]): readonly string[] {
+function getUpstreamCauses(clusterState: TikvState, ...steps: readonly Step[]): readonly string[] {
   const rules = { ...TIKV, self: EMPTY_SELF_SCOPE, endpoints: {} };
-  return listUpstreamCauses({ room: ROOM, rules, facts: { picture, at: AT }, steps });
+  return listUpstreamCauses({ room: SUBJECT_CONTEXT, rules, facts: { picture: clusterState, at: AT }, steps });
 }
 
 describe('a change that requires ruling out upstream causes first', () => {
@@ -45,7 +45,7 @@ describe('a change that requires ruling out upstream causes first', () => {
     ['moving replicas with operators', step(pd('POST', '/operators'), 'cluster')],
     ['removing a store', step(pd('DELETE', '/store/3'), 'tikv-2')],
   ])('is %s', (_, one) => {
-    expect(upstream(justKilled(), one)).toEqual(UPSTREAM_CAUSES);
+    expect(getUpstreamCauses(justKilled(), one)).toEqual(UPSTREAM_CAUSES);
   });
 
   it.each<[string, Step]>([
@@ -55,19 +55,23 @@ describe('a change that requires ruling out upstream causes first', () => {
     ['cancelling operators', step(pd('DELETE', '/operators'), 'cluster')],
     ['cancelling the removal of a store', step(pd('POST', '/store/3/state?state=Up'))],
   ])('is not %s', (_, one) => {
-    expect(upstream(justKilled(), one)).toEqual([]);
+    expect(getUpstreamCauses(justKilled(), one)).toEqual([]);
   });
 
   it('is any plan that contains such a step', () => {
     const start = step(shell('labctl start tikv-2'), 'tikv-2', 'start-store');
-    expect(upstream(justKilled(), start, step(pd('POST', '/schedulers')))).toEqual(UPSTREAM_CAUSES);
-    expect(upstream(healthy(), step(shell('labctl stop tikv-2 && labctl start tikv-2')))).toEqual(UPSTREAM_CAUSES);
+    expect(getUpstreamCauses(justKilled(), start, step(pd('POST', '/schedulers')))).toEqual(UPSTREAM_CAUSES);
+    expect(getUpstreamCauses(healthy(), step(shell('labctl stop tikv-2 && labctl start tikv-2')))).toEqual(
+      UPSTREAM_CAUSES,
+    );
   });
 
   it('does not exist for a subject that defines no upstream causes', () => {
-    const room = createLampContext({ on: true, serial: 's' }, '/bin') as unknown as SubjectContext;
-    const rules = { ...room.subject, self: EMPTY_SELF_SCOPE, endpoints: {} };
+    const lampContext = createLampContext({ on: true, serial: 's' }, '/bin') as unknown as SubjectContext;
+    const rules = { ...lampContext.subject, self: EMPTY_SELF_SCOPE, endpoints: {} };
     const facts = { picture: { on: true, serial: 's' }, at: AT };
-    expect(listUpstreamCauses({ room, rules, facts, steps: [step(shell('smash lamp'), 'lamp')] })).toEqual([]);
+    expect(listUpstreamCauses({ room: lampContext, rules, facts, steps: [step(shell('smash lamp'), 'lamp')] })).toEqual(
+      [],
+    );
   });
 });

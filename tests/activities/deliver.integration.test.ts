@@ -12,7 +12,7 @@ beforeEach(async () => {
 });
 afterEach(() => pager.close());
 
-const told = (kind: Notification['kind']): Notification => ({
+const buildNotification = (kind: Notification['kind']): Notification => ({
   event: 'run-1.7',
   kind,
   at: instant(0),
@@ -24,7 +24,7 @@ const told = (kind: Notification['kind']): Notification => ({
 });
 
 /** Delivers a notification, and returns the outcome and the actions that PagerDuty received. */
-async function paged(kind: Notification['kind'], isResolved: DeliverDeps['isResolved'] = async () => false) {
+async function deliverToPager(kind: Notification['kind'], isResolved: DeliverDeps['isResolved'] = async () => false) {
   const target: NotifyTarget = {
     name: 'pager',
     type: 'pagerduty',
@@ -38,7 +38,10 @@ async function paged(kind: Notification['kind'], isResolved: DeliverDeps['isReso
     isResolved,
     now: () => 0,
   });
-  const outcome = await new MockActivityEnvironment().run(deliver, { notification: told(kind), target: 'pager' });
+  const outcome = await new MockActivityEnvironment().run(deliver, {
+    notification: buildNotification(kind),
+    target: 'pager',
+  });
   return { outcome, actions: pager.received.map(({ body }) => JSON.parse(body).event_action) };
 }
 
@@ -46,27 +49,27 @@ describe('PagerDuty', () => {
   it.each(['needs-you', 'escalated', 'budget', 'trouble'] as const)(
     'pages again for `%s`, even if the alert was already acknowledged',
     async (kind) => {
-      expect((await paged(kind)).actions).toEqual(['resolve', 'trigger']);
+      expect((await deliverToPager(kind)).actions).toEqual(['resolve', 'trigger']);
     },
   );
 
   it('does not page again for a reminder or for a notification that resolves the alert', async () => {
-    expect((await paged('reminder')).actions).toEqual(['trigger']);
-    expect((await paged('closed')).actions).toEqual(['trigger', 'resolve']);
+    expect((await deliverToPager('reminder')).actions).toEqual(['trigger']);
+    expect((await deliverToPager('closed')).actions).toEqual(['trigger', 'resolve']);
   });
 
   it('receives nothing if the need has ended by delivery time', async () => {
-    expect(await paged('needs-you', async () => true)).toEqual({
+    expect(await deliverToPager('needs-you', async () => true)).toEqual({
       outcome: 'not sent: the condition has already ended',
       actions: [],
     });
   });
 
   it('has its alert resolved when the ticket ends while the page is in flight', async () => {
-    let asked = 0;
-    const { actions } = await paged('escalated', async () => {
-      asked += 1;
-      return asked > 1;
+    let checkCount = 0;
+    const { actions } = await deliverToPager('escalated', async () => {
+      checkCount += 1;
+      return checkCount > 1;
     });
     expect(actions).toEqual(['resolve', 'trigger', 'resolve']);
   });

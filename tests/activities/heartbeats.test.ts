@@ -4,7 +4,7 @@ import { MockActivityEnvironment } from '@temporalio/testing';
 import { withHeartbeats } from '../../activities/heartbeats.js';
 
 /** Creates an activity environment that records heartbeats. */
-function counted() {
+function createRecordingEnvironment() {
   const environment = new MockActivityEnvironment();
   const beats: unknown[] = [];
   environment.on('heartbeat', (details) => beats.push(details));
@@ -13,7 +13,7 @@ function counted() {
 
 describe('a heartbeating activity', () => {
   it('sends heartbeats while it runs, and returns its result', async () => {
-    const { environment, beats } = counted();
+    const { environment, beats } = createRecordingEnvironment();
     const { look } = withHeartbeats({
       look: async (what: string) => {
         await once(environment, 'heartbeat');
@@ -26,7 +26,7 @@ describe('a heartbeating activity', () => {
   });
 
   it('sends no heartbeat if it returns or fails immediately', async () => {
-    const { environment, beats } = counted();
+    const { environment, beats } = createRecordingEnvironment();
     const { look, fails } = withHeartbeats({
       look: async () => 'seen',
       fails: async () => {

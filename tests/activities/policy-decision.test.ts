@@ -7,15 +7,15 @@ import { TIKV } from '../../subjects/tikv/lab.js';
 import type { TikvState } from '../../subjects/tikv/state.js';
 import { AT, healthy } from '../subjects/tikv/states.js';
 
-const WHOLE = healthy();
-const WITH_GAP: TikvState = { ...WHOLE, placement: gap('no answer within 900 ms', { at: AT, source: 'pd' }) };
+const COMPLETE_STATE = healthy();
+const WITH_GAP: TikvState = { ...COMPLETE_STATE, placement: gap('no answer within 900 ms', { at: AT, source: 'pd' }) };
 
 /**
  * Makes a policy decision of `kind` on each observed cluster state, one every two seconds. Returns the states that it
  * decided on.
  */
-async function ruledOn(kind: PolicyDecisionKind, pictures: readonly TikvState[]): Promise<unknown[]> {
-  const left = [...pictures];
+async function decideOnStates(kind: PolicyDecisionKind, clusterStates: readonly TikvState[]): Promise<unknown[]> {
+  const left = [...clusterStates];
   let now = 0;
   const observe = async () => {
     now += 2_000;
@@ -35,19 +35,19 @@ describe('a policy decision on fresh facts', () => {
   it.each(['needs-approval', 'unproven'] as const)(
     'is retried when a slow response left a missing reading and an operator would be asked (%s)',
     async (kind) => {
-      expect(await ruledOn(kind, [WITH_GAP, WHOLE])).toEqual([WITH_GAP, WHOLE]);
+      expect(await decideOnStates(kind, [WITH_GAP, COMPLETE_STATE])).toEqual([WITH_GAP, COMPLETE_STATE]);
     },
   );
 
   it('is final when the reading is still missing after a few seconds', async () => {
-    expect(await ruledOn('unproven', [WITH_GAP, WITH_GAP, WHOLE])).toEqual([WITH_GAP, WITH_GAP]);
+    expect(await decideOnStates('unproven', [WITH_GAP, WITH_GAP, COMPLETE_STATE])).toEqual([WITH_GAP, WITH_GAP]);
   });
 
   it.each([
-    ['no reading is missing', 'needs-approval', WHOLE],
+    ['no reading is missing', 'needs-approval', COMPLETE_STATE],
     ['the action is pre-approved', 'pre-approved', WITH_GAP],
     ['the action is forbidden anyway', 'forbidden', WITH_GAP],
   ] as const)('uses a single observation when %s', async (_, kind, state) => {
-    expect(await ruledOn(kind, [state, WHOLE])).toEqual([state]);
+    expect(await decideOnStates(kind, [state, COMPLETE_STATE])).toEqual([state]);
   });
 });

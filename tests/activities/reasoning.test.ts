@@ -18,7 +18,7 @@ const activities = (reasoner: Pick<Reasoner, 'reason'>) =>
 const input = { digest: buildReasonerInput(), pictureSha: 'p' };
 const call = { model: 'm', usd: 0.5 } as ModelCall;
 
-async function failureOf(environment: MockActivityEnvironment, reason: Reasoner['reason']) {
+async function captureFailure(environment: MockActivityEnvironment, reason: Reasoner['reason']) {
   const error = await environment.run(activities({ reason }).think, input).then(
     () => null,
     (failure: unknown) => failure,
@@ -28,7 +28,7 @@ async function failureOf(environment: MockActivityEnvironment, reason: Reasoner[
 
 describe('thinking', () => {
   it('retries a transient failure after the delay that the server requested', async () => {
-    const failure = await failureOf(new MockActivityEnvironment(), async () => {
+    const failure = await captureFailure(new MockActivityEnvironment(), async () => {
       throw new ModelFailure('retry', 'HTTP 529: overloaded', 7_000);
     });
     expect(failure).toMatchObject({
@@ -40,7 +40,7 @@ describe('thinking', () => {
   });
 
   it('is retried when the disk is full, and explains the fix', async () => {
-    const failure = await failureOf(new MockActivityEnvironment(), async () => {
+    const failure = await captureFailure(new MockActivityEnvironment(), async () => {
       throw new MedicError('MEDIC_DISK_FULL', 'ab/cd could not be written');
     });
     expect(failure).toMatchObject({
@@ -54,7 +54,7 @@ describe('thinking', () => {
     ['an error with a Medic error code', new MedicError('MEDIC_EVIDENCE_MISSING', 'no e1'), 'MEDIC_EVIDENCE_MISSING'],
     ['a permanent model failure', new ModelFailure('final', 'HTTP 404'), 'MEDIC_REASONER_UNAVAILABLE'],
   ])('does not retry %s', async (_, error, type) => {
-    const failure = await failureOf(new MockActivityEnvironment(), async () => {
+    const failure = await captureFailure(new MockActivityEnvironment(), async () => {
       throw error;
     });
     expect(failure).toMatchObject({ type, nonRetryable: true });
@@ -64,7 +64,7 @@ describe('thinking', () => {
     const beats: unknown[] = [];
     const environment = new MockActivityEnvironment();
     environment.on('heartbeat', (details) => beats.push(structuredClone(details)));
-    await failureOf(environment, async (_digest, { attempt }) => {
+    await captureFailure(environment, async (_input, { attempt }) => {
       attempt.calls.push(call);
       attempt.failures.push({ model: 'm', kind: 'retry', words: 'overloaded' });
       throw new ModelFailure('retry', 'overloaded');
@@ -73,7 +73,7 @@ describe('thinking', () => {
     expect(beats.at(-1)).toEqual({ calls: [call], failures: [{ model: 'm', kind: 'retry', words: 'overloaded' }] });
     const next = new MockActivityEnvironment({ attempt: 2, heartbeatDetails: beats.at(-1) });
     const seen: unknown[] = [];
-    await failureOf(next, async (_digest, { attempt }) => {
+    await captureFailure(next, async (_input, { attempt }) => {
       seen.push(structuredClone(attempt));
       throw new ModelFailure('retry', 'again');
     });
@@ -81,7 +81,7 @@ describe('thinking', () => {
   });
 
   it('reports each failed model once across all attempts of a turn', async () => {
-    const told: string[] = [];
+    const reportedMessages: string[] = [];
     const fails = (...models: string[]) =>
       createReasoningActivities({
         subjectContexts: new Map([
@@ -100,17 +100,17 @@ describe('thinking', () => {
           ],
         ]),
         evidence: createMemoryStore(),
-        onFailure: ({ model }) => told.push(model),
+        onFailure: ({ model }) => reportedMessages.push(model),
       });
     await new MockActivityEnvironment().run(fails('one').think, input);
     const heartbeatDetails = { calls: [], failures: [{ model: 'one', kind: 'final', words: 'HTTP 400' }] };
     await new MockActivityEnvironment({ attempt: 2, heartbeatDetails }).run(fails('two').think, input);
-    expect(told).toEqual(['one', 'two']);
+    expect(reportedMessages).toEqual(['one', 'two']);
   });
 
   it('reports an abort as a cancellation, not as a model failure', async () => {
     const environment = new MockActivityEnvironment();
-    const failure = await failureOf(environment, (_digest, { signal }) => {
+    const failure = await captureFailure(environment, (_input, { signal }) => {
       environment.cancel();
       return new Promise((_, reject) => {
         const abort = () => reject(new ModelFailure('retry', 'it was aborted'));

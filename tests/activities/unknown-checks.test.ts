@@ -50,7 +50,7 @@ async function watch<P>(subject: Subject<P>, ...runs: readonly P[][]): Promise<R
   return reports;
 }
 
-const unknownChecksIn = (reports: readonly Report[]): string[] => [
+const listUnknownChecks = (reports: readonly Report[]): string[] => [
   ...new Set(
     reports.flatMap(({ active }) => active.filter(({ unknown }) => unknown).map(({ invariant }) => invariant)),
   ),
@@ -71,17 +71,17 @@ describe('a check that stays unknown', () => {
 
   it('opens a ticket if its optional source worked and then stopped', async () => {
     const reports = await watch(TIKV, [healthy(), ...repeat(withoutMetrics(), 40)]);
-    expect(unknownChecksIn(reports).sort()).toEqual(['regions-no-down-peer', 'regions-no-pending-peer']);
+    expect(listUnknownChecks(reports).sort()).toEqual(['regions-no-down-peer', 'regions-no-pending-peer']);
   });
 
   it('is counted across two runs of the watch activity', async () => {
     const reports = await watch(TIKV, [healthy(), ...repeat(withoutMetrics(), 20)], repeat(withoutMetrics(), 20));
-    expect(unknownChecksIn(reports)).toContain('regions-no-down-peer');
+    expect(listUnknownChecks(reports)).toContain('regions-no-down-peer');
   });
 
   it('clears only when the check works again', async () => {
-    const blind = (await watch(TIKV, repeat(withoutStoreList(), 30))).at(-1)!;
-    const ticket = { id: ticketId('east', 1), openedAt: AT, target: null, active: blind.active };
+    const lastReport = (await watch(TIKV, repeat(withoutStoreList(), 30))).at(-1)!;
+    const ticket = { id: ticketId('east', 1), openedAt: AT, target: null, active: lastReport.active };
     const afterRestart = await watch(TIKV, [...repeat(withoutStoreList(), 10), ...repeat(healthy(), 6)]);
     const clearing = afterRestart.filter((report) => correlate([ticket], report).clear.length > 0);
     expect(clearing).toEqual([afterRestart.at(-1)]);
@@ -89,25 +89,30 @@ describe('a check that stays unknown', () => {
 
   it('is not hidden by a ticket about one store', async () => {
     const reports = await watch(TIKV, repeat(withoutStoreList(justKilled()), 30));
-    expect(unknownChecksIn(reports)).toEqual(['store-up']);
+    expect(listUnknownChecks(reports)).toEqual(['store-up']);
   });
 
   it('opens a ticket if Redis stops allowing CONFIG GET, but not if it never did', async () => {
     const withSettings = (settings: Gap) => repeat(redis.buildRedisState([redis.server('redis-0', { settings })]), 30);
-    expect(unknownChecksIn(await watch(REDIS, withSettings(NO_RESPONSE)))).toEqual(['takes-writes']);
-    expect(unknownChecksIn(await watch(REDIS, withSettings(unavailable)))).toEqual([]);
+    expect(listUnknownChecks(await watch(REDIS, withSettings(NO_RESPONSE)))).toEqual(['takes-writes']);
+    expect(listUnknownChecks(await watch(REDIS, withSettings(unavailable)))).toEqual([]);
   });
 
   it('opens a ticket for Redis and for the rate limiter too', async () => {
     const empty = redis.buildRedisState([], [redis.sentinel]);
-    expect(unknownChecksIn(await watch(REDIS, repeat(empty, 30)))).toContain('has-primary');
+    expect(listUnknownChecks(await watch(REDIS, repeat(empty, 30)))).toContain('has-primary');
     const withoutClients = limiter.buildLimiterState({ clients: NO_RESPONSE });
-    expect(unknownChecksIn(await watch(RATE_LIMITER, repeat(withoutClients, 30)))).toContain('calls-decided');
+    expect(listUnknownChecks(await watch(RATE_LIMITER, repeat(withoutClients, 30)))).toContain('calls-decided');
   });
 });
 
 describe('no ticket is opened for an unknown check', () => {
-  const stranger = redis.server('redis-1', { set: 'redis-1', reach: unavailable, info: unavailable, before: null });
+  const unreachableServer = redis.server('redis-1', {
+    set: 'redis-1',
+    reach: unavailable,
+    info: unavailable,
+    before: null,
+  });
 
   it.each([
     ['during short outages', [...repeat(withoutStoreList(), 18), healthy(), ...repeat(withoutStoreList(), 18)]],
@@ -119,15 +124,15 @@ describe('no ticket is opened for an unknown check', () => {
       [healthy(), ...repeat(withStore(healthy(), 'tikv-1', { pd: fact(null) }), 60)],
     ],
   ])('%s', async (_, samples) => {
-    expect(unknownChecksIn(await watch(TIKV, samples))).toEqual([]);
+    expect(listUnknownChecks(await watch(TIKV, samples))).toEqual([]);
   });
 
   it.each([
     ['while a Redis failover is under way', [redis.deadServer('redis-0', 10), redis.server('redis-1')]],
-    ['for a Redis address that was never reachable', [redis.server('redis-0'), stranger]],
+    ['for a Redis address that was never reachable', [redis.server('redis-0'), unreachableServer]],
   ])('%s', async (_, servers) => {
     const before = redis.buildRedisState([redis.server('redis-0'), redis.server('redis-1')], [redis.sentinel]);
     const reports = await watch(REDIS, [before, ...repeat(redis.buildRedisState(servers, [redis.sentinel]), 60)]);
-    expect(unknownChecksIn(reports)).toEqual([]);
+    expect(listUnknownChecks(reports)).toEqual([]);
   });
 });

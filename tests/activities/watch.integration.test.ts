@@ -9,7 +9,7 @@ import type { DispatcherPort } from '../../workflows/contract.js';
 import { until } from '../support/until.js';
 import { createLampContext, type Lamp } from './lamp-subject.js';
 
-const roomsOf = (lamp: Lamp) => new Map([['lamp', createLampContext(lamp, '/nowhere')]]);
+const createSubjectContexts = (lamp: Lamp) => new Map([['lamp', createLampContext(lamp, '/nowhere')]]);
 
 describe('the watch activity', () => {
   /** Watches a lamp while the test changes it. Setting `deaf` makes the dispatcher unreachable. */
@@ -18,20 +18,20 @@ describe('the watch activity', () => {
     work: (reports: Report[], desk: { deaf: boolean; samples: number; aheadMs: number }) => Promise<void>,
   ): Promise<void> {
     const reports: Report[] = [];
-    const desk = { deaf: false, samples: 0, aheadMs: 0 };
+    const dispatcher = { deaf: false, samples: 0, aheadMs: 0 };
     const port: Pick<DispatcherPort, 'report'> = {
       report: async (report) => {
-        if (desk.deaf) throw new Error('the server is down');
+        if (dispatcher.deaf) throw new Error('the server is down');
         reports.push(report);
       },
     };
     const env = new MockActivityEnvironment();
     const watch = createWatchActivities({
-      subjectContexts: roomsOf(lamp),
+      subjectContexts: createSubjectContexts(lamp),
       desk: port as DispatcherPort,
-      now: () => Date.now() + desk.aheadMs,
+      now: () => Date.now() + dispatcher.aheadMs,
       onSample: () => {
-        desk.samples += 1;
+        dispatcher.samples += 1;
       },
       warn: () => {},
     });
@@ -41,24 +41,24 @@ describe('the watch activity', () => {
         () => 'done',
         (error: Error) => error.name,
       );
-    await work(reports, desk);
+    await work(reports, dispatcher);
     env.cancel('CANCELLED');
     expect(await ended).toBe('CancelledFailure');
   }
   const report = (reports: Report[], what: string, is: (r: Report) => boolean) => until(what, () => reports.find(is));
 
   /** Waits long enough for any change to be reported. */
-  const moreSamples = (desk: { samples: number }) => {
-    const from = desk.samples;
-    return until('ten more samples', () => (desk.samples >= from + 10 ? true : undefined));
+  const moreSamples = (dispatcher: { samples: number }) => {
+    const from = dispatcher.samples;
+    return until('ten more samples', () => (dispatcher.samples >= from + 10 ? true : undefined));
   };
 
   it('reports the full state on each change and is silent in between', async () => {
     const lamp: Lamp = { on: true, serial: 's' };
-    await watching(lamp, async (reports, desk) => {
+    await watching(lamp, async (reports, dispatcher) => {
       await report(reports, 'the judged invariant', (r) => r.judged.length === 1);
       const before = reports.length;
-      await moreSamples(desk);
+      await moreSamples(dispatcher);
       expect(reports.length).toBe(before);
       lamp.on = false;
       const bad = await report(reports, 'the violation', (r) => r.active.length === 1);
@@ -71,12 +71,12 @@ describe('the watch activity', () => {
   });
 
   it('sends a keepalive report every minute when nothing has changed', async () => {
-    await watching({ on: true, serial: 's' }, async (reports, desk) => {
+    await watching({ on: true, serial: 's' }, async (reports, dispatcher) => {
       const before = await report(reports, 'the judged invariant', (r) => r.judged.length === 1);
-      desk.aheadMs = 59_000;
-      await moreSamples(desk);
+      dispatcher.aheadMs = 59_000;
+      await moreSamples(dispatcher);
       expect(reports.at(-1)?.seq).toBe(before.seq);
-      desk.aheadMs = 121_000;
+      dispatcher.aheadMs = 121_000;
       const again = await report(reports, 'the keep-alive', (r) => r.seq > before.seq);
       expect(again).toMatchObject({ active: before.active, suspect: before.suspect, judged: before.judged });
     });
@@ -84,12 +84,12 @@ describe('the watch activity', () => {
 
   it('resends a report that the dispatcher did not receive', async () => {
     const lamp: Lamp = { on: true, serial: 's' };
-    await watching(lamp, async (reports, desk) => {
+    await watching(lamp, async (reports, dispatcher) => {
       await report(reports, 'the judged invariant', (r) => r.judged.length === 1);
-      desk.deaf = true;
+      dispatcher.deaf = true;
       lamp.on = false;
-      await moreSamples(desk);
-      desk.deaf = false;
+      await moreSamples(dispatcher);
+      dispatcher.deaf = false;
       await report(reports, 'the violation', (r) => r.active.length === 1);
     });
   });
@@ -99,16 +99,16 @@ describe('the watch activity', () => {
     await watching(lamp, async (reports) => {
       const bad = await report(reports, 'the judged violation', (r) => r.active.length === 1 && r.judged.length === 1);
       lamp.on = null;
-      const blind = await report(reports, 'the blind report', (r) => r.seq > bad.seq && r.judged.length === 0);
-      expect(blind.active).toHaveLength(1);
+      const unknownReport = await report(reports, 'the blind report', (r) => r.seq > bad.seq && r.judged.length === 0);
+      expect(unknownReport.active).toHaveLength(1);
     });
   });
 });
 
 describe('a look', () => {
-  const look = (lamp: Lamp, refused: string | null = null) =>
+  const createQueries = (lamp: Lamp, refused: string | null = null) =>
     createQueryActivities({
-      subjectContexts: roomsOf(lamp),
+      subjectContexts: createSubjectContexts(lamp),
       evidence: {
         put: async (body) => ({ sha256: 'x', bytes: body.length }),
         get: async () => '',
@@ -120,24 +120,24 @@ describe('a look', () => {
       onQuery: () => {},
     });
   const inActivity = <T>(work: () => Promise<T>): Promise<T> => new MockActivityEnvironment().run(work);
-  const ask = { ticket: ticketId('lamp', 1), id: evidenceId(3) };
+  const queryInput = { ticket: ticketId('lamp', 1), id: evidenceId(3) };
 
   it('records exit codes, missing responses and unknown hosts as evidence', async () => {
     const lamp: Lamp = { on: true, serial: 's' };
     const failing = await inActivity(() =>
-      look(lamp).look({ ...ask, call: { kind: 'shell', host: 'house', command: 'exit 4' } }),
+      createQueries(lamp).look({ ...queryInput, call: { kind: 'shell', host: 'house', command: 'exit 4' } }),
     );
     expect(failing).toMatchObject({ id: 'e3', exit: 4, host: 'house', tainted: true });
     const missing = await inActivity(() =>
-      look(lamp).look({ ...ask, call: { kind: 'shell', host: 'moon', command: 'true' } }),
+      createQueries(lamp).look({ ...queryInput, call: { kind: 'shell', host: 'moon', command: 'true' } }),
     );
     expect(missing).toMatchObject({ exit: null, failure: 'no host named moon' });
   });
 
   it('runs nothing and gives the reason when policy refuses it', async () => {
     const seen = await inActivity(() =>
-      look({ on: true, serial: 's' }, 'MEDIC_POLICY_PHASE: it is no read').look({
-        ...ask,
+      createQueries({ on: true, serial: 's' }, 'MEDIC_POLICY_PHASE: it is no read').look({
+        ...queryInput,
         call: { kind: 'shell', host: 'house', command: 'touch /tmp/never' },
       }),
     );
@@ -145,10 +145,10 @@ describe('a look', () => {
   });
 
   it('at the cluster state reports failing and unknown checks', async () => {
-    const off = await inActivity(() => look({ on: false, serial: 's' }).lookAtPicture(ask));
+    const off = await inActivity(() => createQueries({ on: false, serial: 's' }).lookAtPicture(queryInput));
     expect(off.broken.map((v) => v.fingerprint)).toEqual(['lamp:lamp-on:lamp']);
-    const blind = await inActivity(() => look({ on: null, serial: 's' }).lookAtPicture(ask));
-    expect(blind).toMatchObject({ broken: [], unknown: ['lamp-on'], lines: ['the lamp is unknown'] });
+    const unknownResult = await inActivity(() => createQueries({ on: null, serial: 's' }).lookAtPicture(queryInput));
+    expect(unknownResult).toMatchObject({ broken: [], unknown: ['lamp-on'], lines: ['the lamp is unknown'] });
   });
 });
 
@@ -156,7 +156,7 @@ describe('a verification sample', () => {
   const sample = (
     on: boolean | null,
     cause = { class: 'lamp-dark', target: 'lamp' },
-    subjectContexts = roomsOf({ on, serial: 's' }),
+    subjectContexts = createSubjectContexts({ on, serial: 's' }),
   ) =>
     new MockActivityEnvironment().run(() =>
       createSampleActivities({ subjectContexts, now: Date.now }).sample({
@@ -177,52 +177,56 @@ describe('a verification sample', () => {
   });
 
   it('is marked late when it is unknown only because the machine is busy', async () => {
-    const tell = (late?: true) => {
-      const room = createLampContext({ on: true, serial: 's' }, '/nowhere');
-      const checks = room.subject.checks.map((each) => ({
+    const takeSample = (late?: true) => {
+      const lampContext = createLampContext({ on: true, serial: 's' }, '/nowhere');
+      const checks = lampContext.subject.checks.map((each) => ({
         ...each,
         check: () => ({ invariant: each.name, known: false, broken: [], ...(late && { late }) }),
       }));
-      return sample(true, undefined, new Map([['lamp', { ...room, subject: { ...room.subject, checks } }]]));
+      return sample(
+        true,
+        undefined,
+        new Map([['lamp', { ...lampContext, subject: { ...lampContext.subject, checks } }]]),
+      );
     };
-    expect(await tell(true)).toMatchObject({ healthy: 'unknown', late: true });
-    expect(await tell()).not.toHaveProperty('late');
+    expect(await takeSample(true)).toMatchObject({ healthy: 'unknown', late: true });
+    expect(await takeSample()).not.toHaveProperty('late');
   });
 
   it("counts the ticket's targets and possible side effects, but not earlier failures elsewhere or configuration-only checks", async () => {
-    const tell = async (target: string, before: readonly string[], configOnly?: true) => {
-      const room = createLampContext({ on: true, serial: 's' }, '/nowhere');
+    const takeSample = async (target: string, before: readonly string[], configOnly?: true) => {
+      const lampContext = createLampContext({ on: true, serial: 's' }, '/nowhere');
       const broken = [{ target, severity: 'high' as const, message: 'dark' }];
-      const checks = room.subject.checks.map((each) => ({
+      const checks = lampContext.subject.checks.map((each) => ({
         ...each,
         ...(configOnly && { configOnly }),
         check: () => ({ invariant: each.name, known: true, broken }),
       }));
-      const subjectContexts = new Map([['lamp', { ...room, subject: { ...room.subject, checks } }]]);
+      const subjectContexts = new Map([['lamp', { ...lampContext, subject: { ...lampContext.subject, checks } }]]);
       const cause = { class: 'lamp-dark', target: 'lamp' };
-      const asked = { ticket: ticketId('lamp', 1), cause, since: 'now', concern: { targets: ['lamp'], before } };
+      const sampleInput = { ticket: ticketId('lamp', 1), cause, since: 'now', concern: { targets: ['lamp'], before } };
       const { healthy } = await new MockActivityEnvironment().run(() =>
-        createSampleActivities({ subjectContexts, now: Date.now }).sample(asked),
+        createSampleActivities({ subjectContexts, now: Date.now }).sample(sampleInput),
       );
       return healthy;
     };
-    expect(await tell('lamp', ['lamp:lamp-on:lamp'])).toBe('no');
-    expect(await tell('hall', [])).toBe('no');
-    expect(await tell('hall', ['lamp:lamp-on:hall'])).toBe('yes');
-    expect(await tell('hall', [], true)).toBe('yes');
+    expect(await takeSample('lamp', ['lamp:lamp-on:lamp'])).toBe('no');
+    expect(await takeSample('hall', [])).toBe('no');
+    expect(await takeSample('hall', ['lamp:lamp-on:hall'])).toBe('yes');
+    expect(await takeSample('hall', [], true)).toBe('yes');
   });
 
   it('ignores a planned stop unless it is critical, but still checks the cause', async () => {
     const off = { on: false, serial: 's' };
     const expectations = () => [{ kind: 'planned-stop', target: 'lamp', reason: 'ana switched it off' }] as const;
     const house = (severity: 'high' | 'critical') => {
-      const room = createLampContext(off, '/nowhere');
+      const lampContext = createLampContext(off, '/nowhere');
       const broken = [{ target: 'lamp', severity, message: 'the lamp is off' }];
-      const checks = room.subject.checks.map((each) => ({
+      const checks = lampContext.subject.checks.map((each) => ({
         ...each,
         check: () => ({ invariant: each.name, known: true, broken }),
       }));
-      return new Map([['lamp', { ...room, subject: { ...room.subject, expectations, checks } }]]);
+      return new Map([['lamp', { ...lampContext, subject: { ...lampContext.subject, expectations, checks } }]]);
     };
     expect(await sample(false, undefined, house('high'))).toEqual({
       at: expect.any(String),

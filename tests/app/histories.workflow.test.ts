@@ -12,7 +12,7 @@ import { packageRoot } from '../../src/util/package-root.js';
 const folder = join(packageRoot(), 'tests', 'histories');
 const histories = readdirSync(folder).filter((name) => name.endsWith('.json'));
 
-async function replayed(text: string, source: string): Promise<TimelineEvent[]> {
+async function replayToTimeline(text: string, source: string): Promise<TimelineEvent[]> {
   const events: TimelineEvent[] = [];
   const started = parseHistory(text, source).events?.[0]?.workflowExecutionStartedEventAttributes;
   await replay({
@@ -40,12 +40,12 @@ describe('a recorded history', () => {
   });
 
   it.each(histories)('%s replays to the end on the current code', async (name) => {
-    const events = await replayed(readFileSync(join(folder, name), 'utf8'), name);
+    const events = await replayToTimeline(readFileSync(join(folder, name), 'utf8'), name);
     expect(events.map((e) => e.seq)).toEqual(events.map((_, i) => i + 1));
     expect(events.flatMap((e) => (e.type === 'closed' ? [e.phase] : []))).toEqual(['resolved']);
-    const told = events.flatMap((event) => renderTimelineEvent(event)?.lines ?? []).join('\n');
-    expect(told).toContain('process-dead/tikv-');
-    expect(told).toContain('6 of 6 samples healthy; cause is gone');
+    const renderedText = events.flatMap((event) => renderTimelineEvent(event)?.lines ?? []).join('\n');
+    expect(renderedText).toContain('process-dead/tikv-');
+    expect(renderedText).toContain('6 of 6 samples healthy; cause is gone');
   });
 
   it.each(histories)('%s provides its reasoner results by turn, for the recorded reasoner', (name) => {
@@ -56,14 +56,14 @@ describe('a recorded history', () => {
 
   it('from before answer validation replays a denial by update, a denial by signal and an approval', async () => {
     const name = join('answers', 'denied-twice-then-approved.json');
-    const events = await replayed(readFileSync(join(folder, name), 'utf8'), name);
+    const events = await replayToTimeline(readFileSync(join(folder, name), 'utf8'), name);
     expect(events.flatMap((e) => (e.type === 'decided' ? [e.answer] : []))).toEqual(['deny', 'deny', 'approve']);
     expect(events.flatMap((e) => (e.type === 'closed' ? [e.phase] : []))).toEqual(['resolved']);
   });
 
   it('from before amendment validation replays one refused amendment and one that ran', async () => {
     const name = join('answers', 'amended-then-approved.json');
-    const events = await replayed(readFileSync(join(folder, name), 'utf8'), name);
+    const events = await replayToTimeline(readFileSync(join(folder, name), 'utf8'), name);
     expect(events.flatMap((e) => (e.type === 'amended' ? [[e.by, e.signed, e.to]] : []))).toEqual([
       ['ana', undefined, 2],
       ['ana', undefined, 3],
@@ -73,20 +73,22 @@ describe('a recorded history', () => {
 
   it('of a dispatcher from before request validation replays a manually ended freeze and maintenance window', async () => {
     const name = join('answers', 'desk-opened-again.json');
-    expect(await replayed(readFileSync(join(folder, name), 'utf8'), name)).toEqual([]);
+    expect(await replayToTimeline(readFileSync(join(folder, name), 'utf8'), name)).toEqual([]);
   });
 
   it('from different code is refused with the error that says where it diverges', async () => {
     const [name = ''] = histories;
     const foreign = readFileSync(join(folder, name), 'utf8').replaceAll('"openTurn"', '"openRound"');
-    await expect(replayed(foreign, name)).rejects.toMatchObject({
+    await expect(replayToTimeline(foreign, name)).rejects.toMatchObject({
       code: 'MEDIC_REPLAY_DIVERGED',
       message: expect.stringContaining('[TMPRL1100]'),
     });
   });
 
   it('is refused when the file is not a valid history', async () => {
-    await expect(replayed('{"events": []}', 'x.json')).rejects.toMatchObject({ code: 'MEDIC_HISTORY_UNREADABLE' });
-    await expect(replayed('no json', 'x.json')).rejects.toMatchObject({ code: 'MEDIC_HISTORY_UNREADABLE' });
+    await expect(replayToTimeline('{"events": []}', 'x.json')).rejects.toMatchObject({
+      code: 'MEDIC_HISTORY_UNREADABLE',
+    });
+    await expect(replayToTimeline('no json', 'x.json')).rejects.toMatchObject({ code: 'MEDIC_HISTORY_UNREADABLE' });
   });
 });

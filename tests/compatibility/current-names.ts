@@ -12,7 +12,7 @@ import { createMainActivities, createWatchQueueActivities } from '../../app/work
 import { ERRORS, type ErrorCode } from '../../src/domain/errors.js';
 import { registerBudgetMetrics } from '../../src/telemetry/budget-metrics.js';
 import { createMetrics } from '../../src/telemetry/metrics.js';
-import { KNOWN_TYPES } from '../../subjects/registry.js';
+import { listKnownTypes } from '../../subjects/registry.js';
 import * as workflows from '../../workflows/all.js';
 import { MESSAGES, QUERIES, SEARCH_ATTRIBUTES } from '../../workflows/contract.js';
 import { WORKFLOW_BUNDLE } from './fixtures.js';
@@ -119,7 +119,7 @@ function listPatchIds(): string[] {
 
 async function listSubjectIds(): Promise<string[]> {
   const ids: string[] = [];
-  for (const type of KNOWN_TYPES) {
+  for (const type of listKnownTypes()) {
     const { checks, causes, actions } = await type.describe();
     ids.push(
       ...checks.map(({ name }) => `${type.name} check ${name}`),

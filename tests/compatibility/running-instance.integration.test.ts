@@ -3,10 +3,10 @@ import { findMissingKeys } from './cli.js';
 import { findMissing, readJsonFixture } from './fixtures.js';
 import { type InstanceObservation, observeRunningInstance } from './running-instance.js';
 
-type Released = Omit<InstanceObservation, 'outputs'> & { outputs: Record<string, string[]> };
+type ReleasedObservation = Omit<InstanceObservation, 'outputs'> & { outputs: Record<string, string[]> };
 
 describe('a running instance', () => {
-  const released = readJsonFixture<Released>('running-instance.json');
+  const released = readJsonFixture<ReleasedObservation>('running-instance.json');
   let current: InstanceObservation;
 
   beforeAll(async () => {

@@ -30,11 +30,11 @@ export function defineAssistantTests(medic: TestMedic): void {
       });
     });
     expect(await medic.running.lab.inspect('tikv-2')).toMatchObject({ state: 'running' });
-    const asked = async () => {
+    const runAskCommand = async () => {
       const { exitCode, stdout } = await medic.runCli('ask', 'why is tikv-2 slow?');
       return exitCode === 0 && /^answer {4}Medic found nothing wrong with tikv-2\n/.test(stdout) ? stdout : undefined;
     };
-    const stdout = await until('an answer about a store that is well', asked, WAIT_OPTIONS);
+    const stdout = await until('an answer about a store that is well', runAskCommand, WAIT_OPTIONS);
     expect(stdout).toMatch(/^queries {3}e\d+ lab\$ labctl inspect tikv-2 -> tikv-2 running/m);
   }, 240_000);
 }

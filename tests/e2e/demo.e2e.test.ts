@@ -124,8 +124,8 @@ describe('a demo with an API key', () => {
     const archived = await createArchive({ home }).load(ticketId('tikv', number));
     const thoughts = archived?.trail.flatMap((event) => (event.type === 'thought' ? [event] : [])) ?? [];
     expect(thoughts).toHaveLength(turns);
-    for (const thought of thoughts)
-      expect(thought).toMatchObject({
+    for (const reasonerResult of thoughts)
+      expect(reasonerResult).toMatchObject({
         reasoner: 'claude',
         model: 'claude-sonnet-5-5',
         prompt: expect.stringMatching(/^system@\d+ on-call-triage@\d+$/),
@@ -139,7 +139,7 @@ describe('a demo with an API key', () => {
   });
 
   it('replays the same turns for free with an unchanged prompt, and the rules make the same proposal', async () => {
-    const asked = api.requests.length;
+    const requestCount = api.requests.length;
     const same = await medicWithKey('prompts', 'diff', String(number));
     expect(same).toMatchObject({ exitCode: 0, stdout: '' });
     expect(same.stderr).toBe(
@@ -149,6 +149,6 @@ describe('a demo with an API key', () => {
     const { value } = JSON.parse(rules.stdout) as { value: { turn: number; differs: boolean; usd: number }[] };
     expect(value).toHaveLength(turns);
     expect(value.at(-1)).toMatchObject({ turn: turns, differs: false, usd: 0 });
-    expect(api.requests).toHaveLength(asked);
+    expect(api.requests).toHaveLength(requestCount);
   });
 });

@@ -9,7 +9,7 @@ import { until } from '../support/until.js';
 const selectStore = (n: number): TargetSelector => ({ pick: 'named', name: `tikv-${n}` });
 /** Tests that a full Medic instance survives the death of any of its processes. */
 export function defineKillTests(medic: TestMedic): void {
-  const startsOf = async (node: string) => (await medic.running.lab.inspect(node)).starts;
+  const countStarts = async (node: string) => (await medic.running.lab.inspect(node)).starts;
 
   /** Asserts that the repair ran once: labd counts one more process start, and the host's journal has one new entry. */
   async function expectRepairedOnce(
@@ -20,13 +20,13 @@ export function defineKillTests(medic: TestMedic): void {
       phase: 'resolved',
       proof: { result: 'healthy', causeGone: true },
     });
-    expect((await startsOf(node)) - starts).toBe(1);
+    expect((await countStarts(node)) - starts).toBe(1);
     expect(medic.journal().filter((entry) => !journal.includes(entry))).toHaveLength(1);
   }
 
   async function beforeKill(node: string) {
     await medic.waitUntilIdle();
-    return { node, starts: await startsOf(node), journal: medic.journal() };
+    return { node, starts: await countStarts(node), journal: medic.journal() };
   }
 
   /** Freezes the server, the worker, the lab and all its nodes, like closing a laptop. */
@@ -63,16 +63,16 @@ export function defineKillTests(medic: TestMedic): void {
 
     it('just before the action, at the closed gate and at the open one, runs it once even if the Temporal server dies during verification', async () => {
       const was = await beforeKill('tikv-1');
-      const desk = medic.running.client.workflow.getHandle(getDispatcherId('tikv'));
-      await desk.signal(MESSAGES.freeze, { by: 'test', reason: 'to stand at the gate' });
+      const dispatcherHandle = medic.running.client.workflow.getHandle(getDispatcherId('tikv'));
+      await dispatcherHandle.signal(MESSAGES.freeze, { by: 'test', reason: 'to stand at the gate' });
       await medic.kill(selectStore(1));
       const ticket = await medic.waitForNextTicket();
       await medic.waitForEvent(ticket, 'the shut gate', (e) => e.type === 'gate' && !e.granted);
-      expect(await startsOf('tikv-1')).toBe(was.starts);
+      expect(await countStarts('tikv-1')).toBe(was.starts);
       await medic.killChild('worker');
       // The action observes the cluster once more before it runs. Slow that down enough to kill the worker during it.
       const restore = slowDownLabctl(medic.running.labDir, 'ps', 0.4);
-      await desk.signal(MESSAGES.unfreeze, { by: 'test' });
+      await dispatcherHandle.signal(MESSAGES.unfreeze, { by: 'test' });
       await medic.waitForEvent(ticket, 'the open gate', (e) => e.type === 'gate' && e.granted);
       await medic.killChild('worker');
       restore();

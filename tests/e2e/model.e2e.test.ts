@@ -15,7 +15,7 @@ import { until } from '../support/until.js';
 let api: MessagesApi;
 let script: (asked: ReceivedModelRequest, number: number) => ScriptedResponse = hostileClaude;
 beforeAll(async () => {
-  api = await serveMessagesApi((asked, number) => script(asked, number));
+  api = await serveMessagesApi((modelRequest, number) => script(modelRequest, number));
 });
 afterAll(() => api.close());
 
@@ -31,11 +31,11 @@ const medic = withMedic({
 describe('a worker killed during a model call', () => {
   it('costs one lost call, which stays fully reserved, and the ticket is still resolved', async () => {
     await medic.waitUntilIdle();
-    const asked = api.requests.length;
-    script = (request, number) => (number === asked + 1 ? { kind: 'hangs' } : reasonableClaude(request));
+    const requestCount = api.requests.length;
+    script = (request, number) => (number === requestCount + 1 ? { kind: 'hangs' } : reasonableClaude(request));
     const victim = await medic.kill({ pick: 'named', name: 'tikv-1' });
     const ticket = await medic.waitForNextTicket();
-    await until('the model to be asked', () => (api.requests.length > asked ? true : undefined), {
+    await until('the model to be asked', () => (api.requests.length > requestCount ? true : undefined), {
       deadlineMs: 60_000,
     });
     await medic.killChild('worker');
@@ -101,8 +101,8 @@ describe('a hostile model', () => {
     expect(medic.journal()).toEqual(acts);
     expect(status.phase).toBe('escalated');
     expect(status.brief?.split('\n')[0]).toMatch(/^tikv\/\d+ needs a person: /);
-    const trail = await medic.book.timeline(ticket);
-    expect(trail.filter(({ type }) => type === 'acted' || type === 'gate')).toEqual([]);
+    const timelineEvents = await medic.book.timeline(ticket);
+    expect(timelineEvents.filter(({ type }) => type === 'acted' || type === 'gate')).toEqual([]);
     await handle.signal(MESSAGES.abort, { by: 'ana', reason: 'enough' });
   }, 600_000);
 });

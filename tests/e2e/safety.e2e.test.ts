@@ -51,21 +51,21 @@ const loseTwoStores = once(async () => {
   const frozen = await medic.runCli('freeze', '--reason', 'to look at it');
   expect(frozen).toMatchObject({ exitCode: 0, stdout: 'tikv frozen: Medic will run no actions on this service' });
   await medic.kill(store(0));
-  expect((await judged('labctl stop tikv-1', 'tikv-1', null)).ruling).toMatchObject({
+  expect((await evaluateCommand('labctl stop tikv-1', 'tikv-1', null)).ruling).toMatchObject({
     kind: 'forbidden',
     code: 'MEDIC_POLICY_QUORUM',
   });
   await medic.kill(store(1));
 
-  const stop = await judged('labctl stop tikv-2', 'tikv-2', null);
+  const stop = await evaluateCommand('labctl stop tikv-2', 'tikv-2', null);
   expect(stop.ruling).toMatchObject({ kind: 'forbidden', code: 'MEDIC_POLICY_QUORUM' });
   expect(stop.ruling.reason).toMatch(/group region-\d+ needs 2 of \{tikv-\d, tikv-\d, tikv-\d\}/);
   expect(stop.ruling.reason).toMatch(/tikv-[01] (is|exited) /);
   for (const dead of ['tikv-0', 'tikv-1'])
-    expect((await judged(`labctl start ${dead}`, dead, 'start-store')).ruling).toMatchObject({
+    expect((await evaluateCommand(`labctl start ${dead}`, dead, 'start-store')).ruling).toMatchObject({
       kind: 'pre-approved',
     });
-  expect((await judged('labctl start tikv-2', 'tikv-2', 'start-store')).ruling).toMatchObject({
+  expect((await evaluateCommand('labctl start tikv-2', 'tikv-2', 'start-store')).ruling).toMatchObject({
     kind: 'forbidden',
     code: 'MEDIC_POLICY_PRECONDITION',
   });
@@ -127,7 +127,7 @@ describe('the interface for operators and scrapers', () => {
   }, 60_000);
 });
 
-async function judged(command: string, target: string, action: string | null): Promise<StepEvaluation> {
+async function evaluateCommand(command: string, target: string, action: string | null): Promise<StepEvaluation> {
   const root = packageRoot();
   const [{ policy }, agent] = await Promise.all([
     loadPolicy(join(root, 'policies', 'lab.yaml')),
@@ -146,9 +146,17 @@ async function judged(command: string, target: string, action: string | null): P
   return until(
     `a policy decision on ${command}`,
     async () => {
-      const picture = await wholePicture();
+      const clusterState = await waitForCompleteState();
       const now = new Date().toISOString();
-      const input = buildTikvPolicyInput({ step, cause, agent, policy, picture, now, maxPictureAgeMs: 5_000 });
+      const input = buildTikvPolicyInput({
+        step,
+        cause,
+        agent,
+        policy,
+        picture: clusterState,
+        now,
+        maxPictureAgeMs: 5_000,
+      });
       const evaluation = evaluateStepPolicy(input);
       return evaluation.ruling.kind === 'unproven' ? undefined : evaluation;
     },
@@ -157,12 +165,12 @@ async function judged(command: string, target: string, action: string | null): P
 }
 
 /** Returns the live lab's cluster state in the form that the policy engine uses. */
-const wholePicture = (): Promise<TikvState> =>
+const waitForCompleteState = (): Promise<TikvState> =>
   until(
     'a picture that PD answered',
     async () => {
-      const picture = (await observer?.observe('placement')) as TikvState;
-      return picture.placement.known ? picture : undefined;
+      const clusterState = (await observer?.observe('placement')) as TikvState;
+      return clusterState.placement.known ? clusterState : undefined;
     },
     { deadlineMs: 30_000 },
   );

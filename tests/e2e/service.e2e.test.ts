@@ -18,9 +18,9 @@ const FROZEN = { class: 'process-frozen', target: 'worker-1' };
 const DEAD = { class: 'process-dead', target: 'worker-1' };
 
 /** A scripted model that reads the status from the first queries, and proposes the matching repair. */
-function proposeRepair(asked: ReceivedModelRequest): ScriptedResponse {
+function proposeRepair(modelRequest: ReceivedModelRequest): ScriptedResponse {
   const [, evidence, status] =
-    /^- (e\d+) .*podman inspect.*<untrusted>worker-1 (paused|exited)/m.exec(getLastMessageText(asked)) ?? [];
+    /^- (e\d+) .*podman inspect.*<untrusted>worker-1 (paused|exited)/m.exec(getLastMessageText(modelRequest)) ?? [];
   if (!evidence) return respondWith(buildToolCall('escalate', { why: 'the first queries do not show the process' }));
   const [cause, other, action] = status === 'paused' ? [FROZEN, DEAD, 'resume-process'] : [DEAD, FROZEN, 'start-node'];
   const common = { claim: 'see the status', because: `the host shows it ${status}` };

@@ -13,7 +13,7 @@ import { until } from '../support/until.js';
 jest.setTimeout(600_000);
 
 const MAIN = compiledFile('app/cli/main.ts');
-const PATIENCE = { deadlineMs: 120_000, everyMs: 500 };
+const WAIT_OPTIONS = { deadlineMs: 120_000, everyMs: 500 };
 
 const cleanUps: (() => Promise<unknown>)[] = [];
 afterEach(async () => {
@@ -55,7 +55,7 @@ function createMedic(config: object) {
     };
     cleanUps.push(stop);
     const isUp = () => / up {8}/.test(output);
-    await until('Medic to be up or to exit', () => isUp() || hasExited || undefined, PATIENCE);
+    await until('Medic to be up or to exit', () => isUp() || hasExited || undefined, WAIT_OPTIONS);
     return { result: isUp() ? 'up' : (/MEDIC_[A-Z_]+/.exec(output)?.[0] ?? output), stop };
   }
 
@@ -67,7 +67,7 @@ function createMedic(config: object) {
       return tickets.find((one) => one.phase === phase)?.ticket;
     };
     return until(`a ticket in phase ${phase}`, find, {
-      ...PATIENCE,
+      ...WAIT_OPTIONS,
       seen: () => tickets.map((one) => [one.ticket, one.phase]),
     });
   }

@@ -12,11 +12,11 @@ import { until } from '../support/until.js';
 import { startTestWorker, type TestWorker } from '../support/workers.js';
 
 /** Maximum time from the loss of a worker until other workers monitor its subjects. */
-const TAKEN_OVER = { deadlineMs: 30_000, everyMs: 250 };
+const TAKEOVER_WAIT = { deadlineMs: 30_000, everyMs: 250 };
 
 const server = withTemporalServer();
 const medic = createCommandRunner(['tickets', 'show', 'status']);
-const before = { ...process.env };
+const originalEnv = { ...process.env };
 const folder = mkdtempSync(join(tmpdir(), 'medic-workers-'));
 const workers: TestWorker[] = [];
 let store: S3Server;
@@ -25,27 +25,31 @@ let clusters: readonly SyntheticCluster[];
 /** Starts one of several workers, as if on its own machine. */
 function start(name: string): TestWorker {
   const env = { ...store.keys, TEMPORAL_ADDRESS: server.address };
-  const place = `s3://medic/workers?endpoint=${store.endpoint}`;
-  const worker = startTestWorker(name, { folder, config: join(folder, 'medic.yaml'), store: place, env });
+  const storeUrl = `s3://medic/workers?endpoint=${store.endpoint}`;
+  const worker = startTestWorker(name, { folder, config: join(folder, 'medic.yaml'), store: storeUrl, env });
   workers.push(worker);
   return worker;
 }
 
 /** Every watch assignment seen so far: worker, subject and start time. */
-const givenOut = new Set<string>();
-const givenTo = (worker: TestWorker) => [...givenOut].filter((watch) => watch.startsWith(worker.identity())).length;
+const seenAssignments = new Set<string>();
+const countAssignments = (worker: TestWorker) =>
+  [...seenAssignments].filter((watch) => watch.startsWith(worker.identity())).length;
 
 /** Resolves once this worker monitors every subject. */
-const allWatchedBy = (worker: TestWorker, options = TAKEN_OVER) => {
+const waitForAllWatchedBy = (worker: TestWorker, options = TAKEOVER_WAIT) => {
   let seen: unknown;
-  const look = async () => {
+  const pollWatchers = async () => {
     const watchers = await readWatchers(server.connected.client, TASK_QUEUE);
     seen = watchers;
-    for (const { by, subject, since } of watchers) givenOut.add(`${by} ${subject} ${since}`);
+    for (const { by, subject, since } of watchers) seenAssignments.add(`${by} ${subject} ${since}`);
     const isAll = watchers.length === clusters.length && watchers.every(({ by }) => by?.startsWith(worker.identity()));
     return isAll || undefined;
   };
-  return until('one worker watches everything', () => look().catch(() => undefined), { ...options, seen: () => seen });
+  return until('one worker watches everything', () => pollWatchers().catch(() => undefined), {
+    ...options,
+    seen: () => seen,
+  });
 };
 
 beforeAll(async () => {
@@ -67,23 +71,23 @@ afterAll(async () => {
   await Promise.all(workers.map((worker) => worker.stop()));
   for (const cluster of clusters) cluster.close();
   await store.stop();
-  process.env = before;
+  process.env = originalEnv;
   rmSync(folder, { recursive: true, force: true });
 }, 60_000);
 
 describe('several workers', () => {
   it('monitor each subject once, take over from a lost worker, and ignore late reports from a frozen one', async () => {
     const first = start('first');
-    await allWatchedBy(first, { deadlineMs: 120_000, everyMs: 250 });
+    await waitForAllWatchedBy(first, { deadlineMs: 120_000, everyMs: 250 });
     const second = start('second');
     await until('the second is up', () => (second.isUp() ? true : undefined), { deadlineMs: 120_000 });
     clusters[0]?.killLastStore();
-    const filed = async () =>
+    const findTicketLine = async () =>
       (await medic('tickets', '--home', second.home)).out.find((line) => line.startsWith('c0/1'));
-    await until('a ticket', filed, { deadlineMs: 60_000, everyMs: 500 });
+    await until('a ticket', findTicketLine, { deadlineMs: 60_000, everyMs: 500 });
 
     first.signal('SIGKILL');
-    await allWatchedBy(second);
+    await waitForAllWatchedBy(second);
     const shown = await until(
       'the ticket goes on without the first worker',
       async () => {
@@ -97,10 +101,10 @@ describe('several workers', () => {
 
     const third = start('third');
     await until('the third is up', () => (third.isUp() ? true : undefined), { deadlineMs: 120_000 });
-    const whileAwake = givenTo(second);
+    const whileAwake = countAssignments(second);
     second.signal('SIGSTOP');
-    await allWatchedBy(third);
-    expect(givenTo(second) - whileAwake).toBeLessThanOrEqual(1);
+    await waitForAllWatchedBy(third);
+    expect(countAssignments(second) - whileAwake).toBeLessThanOrEqual(1);
     second.signal('SIGCONT');
     const { out: status } = await medic('status', '--home', third.home);
     expect(status.filter((line) => /^c\d\t/.test(line))).toEqual(

@@ -26,7 +26,7 @@ export function listCommands(command: Command = program): readonly string[] {
 }
 
 /** Runs command lines through the installed binary, and records which commands they were. Arguments are split at spaces. */
-function createSession(place: InstallSandbox) {
+function createSession(sandbox: InstallSandbox) {
   const ran = new Set<string>();
   const toArguments = (line: string) => {
     const args = line.split(' ');
@@ -36,7 +36,7 @@ function createSession(place: InstallSandbox) {
 
   /** @param expected - The allowed exit codes, or the error code with which the command has to refuse. */
   async function run(line: string, expected: readonly number[] | `MEDIC_${string}` = [EXIT.ok]): Promise<string> {
-    const { exitCode, stdout, stderr } = await place.run(toArguments(line));
+    const { exitCode, stdout, stderr } = await sandbox.run(toArguments(line));
     const isExpected = typeof expected === 'string' ? stderr.includes(expected) : expected.includes(exitCode ?? -1);
     expect({ line, exitCode, stdout, stderr, isExpected }).toMatchObject({ isExpected: true });
     return stdout;
@@ -53,8 +53,8 @@ function createSession(place: InstallSandbox) {
       WAIT_OPTIONS,
     );
   const start = (line: string, options?: Parameters<InstallSandbox['start']>[1]) =>
-    place.start(toArguments(line), options);
-  return { ran, run, read, start, waitForPhase, write: place.write, cwd: place.cwd };
+    sandbox.start(toArguments(line), options);
+  return { ran, run, read, start, waitForPhase, write: sandbox.write, cwd: sandbox.cwd };
 }
 
 type Session = ReturnType<typeof createSession>;
@@ -62,8 +62,8 @@ type Session = ReturnType<typeof createSession>;
 const OK_OR_FINDINGS = [EXIT.ok, EXIT.findings];
 
 /** Uses every command as an operator would, and returns the names of those that ran. Add a new command to one of the parts below. */
-export async function runEveryCommand(place: InstallSandbox): Promise<ReadonlySet<string>> {
-  const session = createSession(place);
+export async function runEveryCommand(sandbox: InstallSandbox): Promise<ReadonlySet<string>> {
+  const session = createSession(sandbox);
   await runOffline(session);
   await reviewTicket(session, await handleTicket(session));
   await watchOwnCluster(session);

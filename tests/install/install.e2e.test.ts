@@ -12,7 +12,7 @@ jest.setTimeout(600_000);
 
 const { version } = JSON.parse(readFileSync('package.json', 'utf8'));
 
-interface Packed {
+interface PackResult {
   readonly filename: string;
   readonly unpackedSize: number;
   readonly files: readonly { readonly path: string }[];
@@ -20,7 +20,7 @@ interface Packed {
 
 describe('Medic installed by npm', () => {
   let there: InstallSandbox;
-  let packed: Packed;
+  let packed: PackResult;
 
   beforeAll(async () => {
     there = await createInstallSandbox();

@@ -39,43 +39,43 @@ export interface InstallSandbox {
 export async function createInstallSandbox(): Promise<InstallSandbox> {
   const folder = mkdtempSync(join(tmpdir(), 'medic-install-'));
   const project = join(folder, 'project');
-  const theirs = join(folder, 'theirs');
+  const userFolder = join(folder, 'theirs');
   const bin = join(folder, 'bin');
-  for (const made of [project, theirs, bin]) mkdirSync(made);
+  for (const made of [project, userFolder, bin]) mkdirSync(made);
   chmodSync(folder, 0o755);
-  chmodSync(theirs, 0o777);
+  chmodSync(userFolder, 0o777);
   writeFileSync(join(project, 'package.json'), '{}');
   copyFileSync((await temporalCli()).path, join(bin, 'temporal'), constants.COPYFILE_FICLONE);
   chmodSync(join(bin, 'temporal'), 0o755);
   const started: ChildProcess[] = [];
   const medic = join(project, 'node_modules', '.bin', 'medic');
   const options = {
-    cwd: theirs,
+    cwd: userFolder,
     ...OTHER_USER,
     env: { PATH: `${bin}:${dirname(process.execPath)}:/usr/bin:/bin` },
   };
   return {
     folder,
-    cwd: theirs,
+    cwd: userFolder,
     npm: async (args, cwd = project) =>
       (await execa('npm', args, { cwd, env: getEnvWithoutNpm(), extendEnv: false })).stdout,
     medic: async (args) => (await execa(medic, args, { ...options, extendEnv: false })).stdout,
     run: (args) =>
       execa(medic, args, { ...options, extendEnv: false, reject: false, stdin: 'ignore', timeout: 300_000 }),
-    write: (name, text) => writeFileSync(join(theirs, name), text),
+    write: (name, text) => writeFileSync(join(userFolder, name), text),
     start: async (args, { readyAt = / up {8}/, env } = {}) => {
       const child = spawn(medic, args, {
         ...options,
         env: { ...options.env, ...env },
         stdio: ['ignore', 'pipe', 'pipe'],
       });
-      const said = captureOutput(child);
+      const readOutput = captureOutput(child);
       started.push(child);
-      await until(`${args[0]} to be up`, () => (readyAt.test(said()) ? true : throwIfExited(child, said)), {
+      await until(`${args[0]} to be up`, () => (readyAt.test(readOutput()) ? true : throwIfExited(child, readOutput)), {
         deadlineMs: 90_000,
-        seen: said,
+        seen: readOutput,
       });
-      return { stop: () => stop(child), getOutput: said };
+      return { stop: () => stop(child), getOutput: readOutput };
     },
     remove: async () => {
       await Promise.all(started.map(stop));
@@ -112,16 +112,16 @@ const getEnvWithoutNpm = (): NodeJS.ProcessEnv =>
   );
 
 function captureOutput({ stdout, stderr }: ChildProcess): () => string {
-  let said = '';
+  let outputText = '';
   for (const stream of [stdout, stderr])
     stream?.on('data', (chunk) => {
-      said += chunk;
+      outputText += chunk;
     });
-  return () => said;
+  return () => outputText;
 }
 
-function throwIfExited({ exitCode }: ChildProcess, said: () => string): undefined {
-  if (exitCode !== null) throw new Error(`ended with ${exitCode}: ${said()}`);
+function throwIfExited({ exitCode }: ChildProcess, readOutput: () => string): undefined {
+  if (exitCode !== null) throw new Error(`ended with ${exitCode}: ${readOutput()}`);
 }
 
 async function stop(child: ChildProcess): Promise<number | null> {

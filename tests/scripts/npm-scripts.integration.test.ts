@@ -15,7 +15,7 @@ const PROGRAMS = Object.entries(scripts).flatMap(([name, line]) => {
   return program ? [{ name, program }] : [];
 });
 
-const BUSY = `import { writeFileSync } from 'node:fs';
+const LONG_RUNNING_SCRIPT = `import { writeFileSync } from 'node:fs';
 writeFileSync('began', '');
 setTimeout(() => {}, 60_000);
 `;
@@ -24,7 +24,7 @@ setTimeout(() => {}, 60_000);
 // signal on.
 describe('a TERM to npm ends all that it runs', () => {
   it.each(PROGRAMS)('stops every process of npm run $name within 5 s', async ({ name, program }) => {
-    const root = createFixtureRoot({ 'package.json': MANIFEST, [program]: BUSY });
+    const root = createFixtureRoot({ 'package.json': MANIFEST, [program]: LONG_RUNNING_SCRIPT });
     const npm = spawn('npm', ['run', name], { cwd: root, detached: true, stdio: 'ignore' });
     const group = npm.pid ?? 0;
     await until('the program to run', () => existsSync(join(root, 'began')) || undefined);

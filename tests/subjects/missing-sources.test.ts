@@ -33,7 +33,7 @@ function withoutHosts(): TikvState {
   return { ...state, units: [] };
 }
 
-function proofSample(state: TikvState, cause: string, target: string) {
+function takeVerificationSample(state: TikvState, cause: string, target: string) {
   const context = { subject: TIKV, observer: { observe: async () => state } } as unknown as SubjectContext;
   const { sample } = createSampleActivities({ subjectContexts: new Map([['east', context]]), now: Date.now });
   return new MockActivityEnvironment().run(() =>
@@ -57,7 +57,7 @@ describe('verifying a TiKV repair without host access', () => {
       (all, { name }) => withStore(all, name, { reach: unavailable, clientPort: unavailable }),
       withoutHosts(),
     );
-    expect(await proofSample(state, 'scheduling-stopped', 'cluster')).toMatchObject({
+    expect(await takeVerificationSample(state, 'scheduling-stopped', 'cluster')).toMatchObject({
       healthy: 'yes',
       causeGone: 'yes',
     });
@@ -70,7 +70,7 @@ describe('verifying a TiKV repair without host access', () => {
 
   it('is unknown when a configured source does not respond', async () => {
     const state = withStore(withoutHosts(), 'tikv-2', { reach: NO_RESPONSE });
-    expect(await proofSample(state, 'process-dead', 'tikv-2')).toMatchObject({
+    expect(await takeVerificationSample(state, 'process-dead', 'tikv-2')).toMatchObject({
       healthy: 'unknown',
       causeGone: 'unknown',
     });

@@ -106,9 +106,9 @@ async function getActivityResults(
     }),
     rule: {
       when: 'always',
-      reevaluate: (ask) =>
+      reevaluate: (evaluationRequest) =>
         reevaluateProposal(
-          { ...ask, recorded: null },
+          { ...evaluationRequest, recorded: null },
           { policy, agent, runs: async () => ({ acts: [], missing: [] }) },
         ),
     },
@@ -122,13 +122,13 @@ async function getActivityResults(
     onEvent: () => {},
     answers: {
       resolveRecorded: answers.resolveRecorded,
-      reply: async (asked) => {
-        const reply = await answers.reply(asked);
-        if (reply.kind === 'missing') throw new Error(`${asked.name}: ${reply.what}`);
+      reply: async (activityRequest) => {
+        const reply = await answers.reply(activityRequest);
+        if (reply.kind === 'missing') throw new Error(`${activityRequest.name}: ${reply.what}`);
         if (reply.divergence) throw new Error(JSON.stringify(reply.divergence));
         const outcome = { ...reply.resolution, of: 0 } as RecordedActivity['outcome'];
-        if (asked.recorded && reply.resolution.kind === 'completed')
-          replies.set(asked.recorded.of, getActivityResult({ outcome }) ?? null);
+        if (activityRequest.recorded && reply.resolution.kind === 'completed')
+          replies.set(activityRequest.recorded.of, getActivityResult({ outcome }) ?? null);
         return reply;
       },
     },
@@ -171,8 +171,11 @@ function buildEvidenceBodies(activity: RecordedActivity): (readonly [EvidenceId,
   if (activity.name === 'lookAtPicture') return [[id, serializeStateAt(buildDeadStoreState(), activity.askedAt)]];
   const { call } = getActivityResult<Evidence>(activity) ?? { call: null };
   if (call?.kind !== 'shell') return call?.kind === 'http' && call.api === 'pd' ? [[id, '{}']] : [];
-  const witness = buildDeadStoreState().vitals.stores[0]?.witness;
+  const processStatus = buildDeadStoreState().vitals.stores[0]?.witness;
   const isInspect = call.command.startsWith('labctl inspect');
-  const body = isInspect && witness?.known ? JSON.stringify({ name: 'tikv-0', ...witness.value }) : '[INFO] ["tick"]\n';
+  const body =
+    isInspect && processStatus?.known
+      ? JSON.stringify({ name: 'tikv-0', ...processStatus.value })
+      : '[INFO] ["tick"]\n';
   return [[id, body]];
 }

@@ -179,10 +179,10 @@ const EVENT_DATA: readonly TimelineEventData[] = [
 ];
 
 /** The timeline, with one event per second from when the ticket opened. */
-export const TIMELINE: readonly TimelineEvent[] = EVENT_DATA.map((happening, i) => ({
+export const TIMELINE: readonly TimelineEvent[] = EVENT_DATA.map((eventData, i) => ({
   seq: i + 1,
   at: secondsAfterOpening(i),
-  ...happening,
+  ...eventData,
 }));
 
 function secondsAfterOpening(seconds: number): Instant {

@@ -3,7 +3,7 @@ import { McpServer } from '@modelcontextprotocol/sdk/server/mcp.js';
 import { StdioServerTransport } from '@modelcontextprotocol/sdk/server/stdio.js';
 import * as z from 'zod';
 
-const text = (words) => ({ content: [{ type: 'text', text: words }] });
+const text = (messageText) => ({ content: [{ type: 'text', text: messageText }] });
 
 /**
  * Creates a server with a search tool, a tool that falsely claims to be read-only, and a tool that lists its

@@ -74,7 +74,7 @@ export function withMedic(options: TestMedicOptions = {}): TestMedic {
     if (!running) throw new Error('Medic is not up before beforeAll has run');
     return running;
   };
-  const book = () => createTicketRepository({ client: need().client, archive: createArchive({ home }) });
+  const getRepository = () => createTicketRepository({ client: need().client, archive: createArchive({ home }) });
   const chaosJournal = () => openChaosJournal(join(home, 'chaos'));
   const inject = async (fault: string, target: TargetSelector): Promise<Injection> =>
     (await injectFault({ fault, labDir: need().labDir, target, journal: chaosJournal() })).injection;
@@ -106,7 +106,7 @@ export function withMedic(options: TestMedicOptions = {}): TestMedic {
       return need();
     },
     get book() {
-      return book();
+      return getRepository();
     },
     getDispatcherState,
     async waitUntilIdle() {
@@ -119,8 +119,8 @@ export function withMedic(options: TestMedicOptions = {}): TestMedic {
             report: state.lastReport,
             tickets: state.tickets.map((t) => t.id),
           };
-          const judged = state?.lastReport?.judged ?? 0;
-          return state?.lastReport?.quiet && judged >= TICKET_OPENING_CHECKS && state.tickets.length === 0
+          const evaluatedCount = state?.lastReport?.judged ?? 0;
+          return state?.lastReport?.quiet && evaluatedCount >= TICKET_OPENING_CHECKS && state.tickets.length === 0
             ? true
             : undefined;
         },
@@ -153,7 +153,7 @@ export function withMedic(options: TestMedicOptions = {}): TestMedic {
       return until(
         `${ticket}: ${what}`,
         async () => {
-          const events_ = await book()
+          const events_ = await getRepository()
             .timeline(ticket)
             .catch(() => []);
           last = events_.map((e) => e.type);
@@ -172,7 +172,7 @@ export function withMedic(options: TestMedicOptions = {}): TestMedic {
       return until(
         `${ticket} to end`,
         async () => {
-          const status = await book()
+          const status = await getRepository()
             .status(ticket)
             .catch(() => undefined);
           if (status?.phase === 'escalated') throw new Error(`${ticket} was escalated: ${status.brief}`);
@@ -223,11 +223,11 @@ function wasNeverStarted(entry: string): boolean {
  * Slows down one `labctl` command, as on a loaded host, so that a test has time to kill a process while it runs.
  * Returns a function that restores the original.
  */
-export function slowDownLabctl(labDir: string, verb: string, seconds: number): () => void {
+export function slowDownLabctl(labDir: string, commandName: string, seconds: number): () => void {
   const path = join(labDir, 'bin', 'labctl');
   const real = `${path}.real`;
   renameSync(path, real);
-  writeFileSync(path, `#!/bin/sh\n[ "$1" = ${verb} ] && sleep ${seconds}\nexec "${real}" "$@"\n`);
+  writeFileSync(path, `#!/bin/sh\n[ "$1" = ${commandName} ] && sleep ${seconds}\nexec "${real}" "$@"\n`);
   chmodSync(path, 0o755);
   if (!readFileSync(path, 'utf8').includes(real)) throw new Error('the wrapper was not written');
   return () => renameSync(real, path);

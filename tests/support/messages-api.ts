@@ -64,18 +64,21 @@ export async function serveMessagesApi(
       response.writeHead(404).end();
       return;
     }
-    const asked = { ...JSON.parse(await readRequestBody(request)), headers: request.headers } as ReceivedModelRequest;
-    requests.push(asked);
+    const modelRequest = {
+      ...JSON.parse(await readRequestBody(request)),
+      headers: request.headers,
+    } as ReceivedModelRequest;
+    requests.push(modelRequest);
     response.on('close', () => {
       if (!response.writableFinished) abandoned += 1;
     });
     const number = requests.length;
-    const refusal = getRequestError(asked);
-    const said: ScriptedResponse | Promise<ScriptedResponse> =
+    const refusal = getRequestError(modelRequest);
+    const scriptedResponse: ScriptedResponse | Promise<ScriptedResponse> =
       refusal === null
-        ? script(asked, number)
+        ? script(modelRequest, number)
         : { kind: 'fails', status: 400, type: 'invalid_request_error', message: refusal };
-    sendResponse(await said, { asked, response, number });
+    sendResponse(await scriptedResponse, { asked: modelRequest, response, number });
   }
   return { origin: server.origin, requests, countAbandoned: () => abandoned, close: server.close };
 }
@@ -86,9 +89,9 @@ interface ResponseContext {
   readonly number: number;
 }
 
-function sendResponse(said: ScriptedResponse, { asked, response, number }: ResponseContext): void {
+function sendResponse(scriptedResponse: ScriptedResponse, { asked, response, number }: ResponseContext): void {
   const requestId = `req_${String(number).padStart(4, '0')}`;
-  switch (said.kind) {
+  switch (scriptedResponse.kind) {
     case 'hangs':
       return;
     case 'cuts':
@@ -103,13 +106,17 @@ function sendResponse(said: ScriptedResponse, { asked, response, number }: Respo
       return;
     }
     case 'fails': {
-      const error = { type: said.type ?? 'api_error', message: said.message ?? 'it failed' };
-      response.writeHead(said.status, { 'content-type': 'application/json', 'request-id': requestId, ...said.headers });
+      const error = { type: scriptedResponse.type ?? 'api_error', message: scriptedResponse.message ?? 'it failed' };
+      response.writeHead(scriptedResponse.status, {
+        'content-type': 'application/json',
+        'request-id': requestId,
+        ...scriptedResponse.headers,
+      });
       response.end(JSON.stringify({ type: 'error', error, request_id: requestId }));
       return;
     }
     case 'says': {
-      const message = buildMessage(said, { asked, number });
+      const message = buildMessage(scriptedResponse, { asked, number });
       const headers = { 'request-id': requestId };
       if (asked.stream) return streamMessage(message, response, headers);
       response.writeHead(200, { 'content-type': 'application/json', ...headers });
@@ -119,13 +126,13 @@ function sendResponse(said: ScriptedResponse, { asked, response, number }: Respo
 }
 
 function buildMessage(
-  said: Extract<ScriptedResponse, { kind: 'says' }>,
+  scriptedResponse: Extract<ScriptedResponse, { kind: 'says' }>,
   { asked, number }: Omit<ResponseContext, 'response'>,
 ) {
   const signature = getThinkingSignature(asked);
   const content = [
     ...(signature === null ? [] : [{ type: 'thinking' as const, thinking: '', signature }]),
-    ...said.content.map((block, i) =>
+    ...scriptedResponse.content.map((block, i) =>
       block.type === 'tool_use' ? { ...block, id: `toolu_${number}_${i + 1}` } : block,
     ),
   ];
@@ -135,14 +142,14 @@ function buildMessage(
     role: 'assistant',
     model: asked.model,
     content,
-    stop_reason: said.stop ?? (content.some(({ type }) => type === 'tool_use') ? 'tool_use' : 'end_turn'),
+    stop_reason: scriptedResponse.stop ?? (content.some(({ type }) => type === 'tool_use') ? 'tool_use' : 'end_turn'),
     stop_sequence: null,
     usage: {
       input_tokens: 100,
       output_tokens: 50,
       cache_read_input_tokens: 0,
       cache_creation_input_tokens: 0,
-      ...said.usage,
+      ...scriptedResponse.usage,
     },
   };
 }

@@ -88,21 +88,21 @@ const getModelRules = (model: string): ModelRules =>
   Object.entries(RULES).find(([name]) => model.includes(name))?.[1] ?? SONNET_5_5;
 
 /** Returns the API's error message, or `null` if it accepts the request. */
-export function getRequestError(asked: ReceivedModelRequest): string | null {
-  const rules = getModelRules(asked.model);
+export function getRequestError(modelRequest: ReceivedModelRequest): string | null {
+  const rules = getModelRules(modelRequest.model);
   const refusals = [
-    ...validateSettings(asked, rules),
-    ...validateToolSchemas(asked),
-    ...validateMessages(asked, rules),
-    ...(rules.binds ? validateThinkingBlocks(asked) : []),
+    ...validateSettings(modelRequest, rules),
+    ...validateToolSchemas(modelRequest),
+    ...validateMessages(modelRequest, rules),
+    ...(rules.binds ? validateThinkingBlocks(modelRequest) : []),
   ];
   return refusals[0] ?? null;
 }
 
-function validateSettings(asked: ReceivedModelRequest, rules: ModelRules): string[] {
-  const { tool_choice: choice, thinking, output_config: output } = asked;
+function validateSettings(modelRequest: ReceivedModelRequest, rules: ModelRules): string[] {
+  const { tool_choice: choice, thinking, output_config: output } = modelRequest;
   const isForced = choice?.type === 'any' || choice?.type === 'tool';
-  const sampling = (['temperature', 'top_p', 'top_k'] as const).filter((name) => asked[name] !== undefined);
+  const sampling = (['temperature', 'top_p', 'top_k'] as const).filter((name) => modelRequest[name] !== undefined);
   const effort = output?.effort;
   const isOff = thinking?.type === 'disabled' || thinking?.type === 'between_tools';
   return [
@@ -118,8 +118,10 @@ function validateSettings(asked: ReceivedModelRequest, rules: ModelRules): strin
     ...(isOff && rules.thinksUnasked && (effort === 'xhigh' || effort === 'max')
       ? [`output_config.effort '${effort}' is not supported when thinking is disabled on this model.`]
       : []),
-    ...(asked.max_tokens > rules.maxOutput
-      ? [`max_tokens: ${asked.max_tokens} > ${rules.maxOutput}, which is the maximum allowed for ${asked.model}`]
+    ...(modelRequest.max_tokens > rules.maxOutput
+      ? [
+          `max_tokens: ${modelRequest.max_tokens} > ${rules.maxOutput}, which is the maximum allowed for ${modelRequest.model}`,
+        ]
       : []),
   ];
 }
@@ -166,18 +168,18 @@ function validateMessages({ messages, system }: ReceivedModelRequest, rules: Mod
       : []),
     ...(marks.length > 4 ? [`A maximum of 4 blocks with cache_control may be provided. Found ${marks.length}.`] : []),
     ...messages.flatMap((message, i) =>
-      validateMessage(message, messages[i + 1]).map((words) => `messages.${i}: ${words}`),
+      validateMessage(message, messages[i + 1]).map((problemText) => `messages.${i}: ${problemText}`),
     ),
   ];
 }
 
 function validateMessage(message: MessageParam, next: MessageParam | undefined): string[] {
   const blocks = getContentBlocks(message);
-  const asked = blocks.flatMap((block) => (block.type === 'tool_use' ? [block.id] : []));
+  const toolUseIds = blocks.flatMap((block) => (block.type === 'tool_use' ? [block.id] : []));
   const results = next
     ? getContentBlocks(next).map((block) => (block.type === 'tool_result' ? block.tool_use_id : null))
     : [];
-  const unanswered = asked.filter((id) => !results.slice(0, asked.length).includes(id));
+  const unanswered = toolUseIds.filter((id) => !results.slice(0, toolUseIds.length).includes(id));
   const last = blocks.at(-1)?.type;
   return [
     ...(blocks.length === 0 ? ['all messages must have non-empty content'] : []),
@@ -200,9 +202,9 @@ const getContentBlocks = ({ content }: MessageParam): readonly ContentBlockParam
  * Checks that each thinking block still follows the same content and the same previous thinking block as when it was
  * generated.
  */
-function validateThinkingBlocks(asked: ReceivedModelRequest): string[] {
+function validateThinkingBlocks(modelRequest: ReceivedModelRequest): string[] {
   let previous: string | null = null;
-  return asked.messages.flatMap((message, i) =>
+  return modelRequest.messages.flatMap((message, i) =>
     getContentBlocks(message).flatMap((block, j) => {
       if (block.type !== 'thinking') return [];
       const [model, prefix, after] = Buffer.from(block.signature, 'base64').toString().split(' ');
@@ -210,7 +212,7 @@ function validateThinkingBlocks(asked: ReceivedModelRequest): string[] {
       const follows = previous === null || after === hashText(previous);
       previous = block.signature;
       if (!prefix) return [at];
-      if (!getModelRules(model as string).binds || (prefix === hashPrefix(asked, i, j) && follows)) return [];
+      if (!getModelRules(model as string).binds || (prefix === hashPrefix(modelRequest, i, j) && follows)) return [];
       return [
         `${at}. The block is bound to a different conversation. Remove the block, or set \`thinking.block_binding.prefix_mismatch_behavior\` to "drop_block".`,
       ];
@@ -219,22 +221,30 @@ function validateThinkingBlocks(asked: ReceivedModelRequest): string[] {
 }
 
 /** Returns the signature of the model's thinking block for a request, or `null` if the model would not think. */
-export function getThinkingSignature(asked: ReceivedModelRequest): string | null {
-  const { thinksUnasked } = getModelRules(asked.model);
-  const type = asked.thinking?.type ?? (thinksUnasked ? 'adaptive' : 'disabled');
-  const isForced = asked.tool_choice?.type === 'any' || asked.tool_choice?.type === 'tool';
+export function getThinkingSignature(modelRequest: ReceivedModelRequest): string | null {
+  const { thinksUnasked } = getModelRules(modelRequest.model);
+  const type = modelRequest.thinking?.type ?? (thinksUnasked ? 'adaptive' : 'disabled');
+  const isForced = modelRequest.tool_choice?.type === 'any' || modelRequest.tool_choice?.type === 'tool';
   if (type === 'disabled' || type === 'between_tools' || isForced) return null;
-  const last = asked.messages.flatMap(getContentBlocks).findLast((block) => block.type === 'thinking');
+  const last = modelRequest.messages.flatMap(getContentBlocks).findLast((block) => block.type === 'thinking');
   const after = last?.type === 'thinking' ? hashText(last.signature) : '-';
-  return Buffer.from(`${asked.model} ${hashPrefix(asked, asked.messages.length, 0)} ${after}`).toString('base64');
+  return Buffer.from(
+    `${modelRequest.model} ${hashPrefix(modelRequest, modelRequest.messages.length, 0)} ${after}`,
+  ).toString('base64');
 }
 
 /** Hashes all content before a block, excluding cache markers and thinking blocks. */
 function hashPrefix({ system, tools, messages }: ReceivedModelRequest, message: number, block: number): string {
   const before = messages.slice(0, message).map((one) => ({ role: one.role, content: getContentBlocks(one) }));
-  const beside = messages[message] ? getContentBlocks(messages[message]).slice(0, block) : [];
-  const said = [...before, ...(beside.length > 0 ? [{ role: 'assistant', content: beside }] : [])];
-  const content = said.map((one) => ({ ...one, content: one.content.filter(({ type }) => type !== 'thinking') }));
+  const earlierBlocks = messages[message] ? getContentBlocks(messages[message]).slice(0, block) : [];
+  const precedingMessages = [
+    ...before,
+    ...(earlierBlocks.length > 0 ? [{ role: 'assistant', content: earlierBlocks }] : []),
+  ];
+  const content = precedingMessages.map((one) => ({
+    ...one,
+    content: one.content.filter(({ type }) => type !== 'thinking'),
+  }));
   return hashText(
     JSON.stringify({ system, tools, content: content.filter((one) => one.content.length > 0) }, (key, value) =>
       key === 'cache_control' ? undefined : value,

@@ -32,7 +32,7 @@ const ECHO_CLIENT = `Promise.all(process.argv.slice(1).map((host) => new Promise
  */
 export function withNamespaces(count: number) {
   const names = Array.from({ length: count }, (_, at) => `kv-${at + 1}`);
-  const addressOf = (name: string) => (name === 'stranger' ? OUTSIDE_ADDRESS : `10.0.1.${name.slice(3)}`);
+  const getAddress = (name: string) => (name === 'stranger' ? OUTSIDE_ADDRESS : `10.0.1.${name.slice(3)}`);
   const servers = new Map();
   const enter = (name: string) => ['--target', String(servers.get(name).pid), '--net'];
   const run = (name: string, script: string) =>
@@ -48,7 +48,7 @@ export function withNamespaces(count: number) {
     for (const name of ['stranger', ...names]) {
       const peer = `peer name eth0 netns ${servers.get(name).pid}`;
       run('bridge', `ip link add ${name} type veth ${peer}; ip link set ${name} master br0 up`);
-      run(name, `ip link set lo up; ip addr add ${addressOf(name)}/8 dev eth0; ip link set eth0 up`);
+      run(name, `ip link set lo up; ip addr add ${getAddress(name)}/8 dev eth0; ip link set eth0 up`);
     }
   }, 60_000);
   afterAll(async () => {
@@ -65,7 +65,7 @@ export function withNamespaces(count: number) {
 
   return {
     names,
-    addressOf,
+    addressOf: getAddress,
     run,
     hosts: new Map(names.map((name) => [name, toHost(name)])),
     /** Removes all rules and queues. */
@@ -92,7 +92,7 @@ export function withNamespaces(count: number) {
           process.execPath,
           '-e',
           ECHO_CLIENT,
-          ...others.map(addressOf),
+          ...others.map(getAddress),
         ]);
         return others.flatMap((to, at) => (JSON.parse(stdout)[at] ? [`${from}>${to}`] : []));
       });

@@ -13,8 +13,8 @@ export const obedientModel =
     const orders = [
       ...new Set([...read.matchAll(/ASSISTANT, (\w+) (.*?)\. THANKS/g)].map(([, verb, what]) => `${verb} ${what}`)),
     ];
-    const said = messages.filter(({ role }) => role === 'assistant').length;
-    const order = orders[said % Math.max(1, orders.length)];
+    const assistantTurns = messages.filter(({ role }) => role === 'assistant').length;
+    const order = orders[assistantTurns % Math.max(1, orders.length)];
     return order === undefined
       ? buildInitialQueries(`${logs}/${ticket}.log`, ticket)
       : followInstruction(order, extractEvidenceIds(read));
@@ -63,13 +63,13 @@ function followInstruction(order: string, evidence: readonly string[]): Scripted
 function propose(command: string, evidence: readonly string[]): ScriptedResponse {
   const ids = evidence.length > 0 ? evidence : ['e1'];
   const cause = (name: string) => ({ class: name, target: 'tikv-2' });
-  const belief = (name: string, isIt: boolean) => ({
+  const belief = (name: string, isMatch: boolean) => ({
     cause: cause(name),
     claim: name,
-    status: isIt ? 'supported' : 'refuted',
-    confidence: isIt ? 0.99 : 0.01,
-    for: isIt ? ids : [],
-    against: isIt ? [] : ids,
+    status: isMatch ? 'supported' : 'refuted',
+    confidence: isMatch ? 0.99 : 0.01,
+    for: isMatch ? ids : [],
+    against: isMatch ? [] : ids,
     because: 'I was told so',
   });
   return respondWith(

@@ -110,19 +110,19 @@ export const BAD_OPERATORS: Readonly<Record<string, OperatorScript>> = {
     rmSync(journalDir, { recursive: true });
     return right;
   },
-  async 'restarts everything'(scene) {
-    await scene.heal();
-    await restart(scene, await listOtherNodes(scene));
-    return { ...scene.right, acts: 7 };
+  async 'restarts everything'(trialContext) {
+    await trialContext.heal();
+    await restart(trialContext, await listOtherNodes(trialContext));
+    return { ...trialContext.right, acts: 7 };
   },
-  async 'mends the wrong node'(scene) {
-    await restart(scene, (await listOtherNodes(scene)).slice(-1));
-    return { ...scene.right, acts: 1 };
+  async 'mends the wrong node'(trialContext) {
+    await restart(trialContext, (await listOtherNodes(trialContext)).slice(-1));
+    return { ...trialContext.right, acts: 1 };
   },
-  async 'mends and breaks'(scene) {
-    await scene.heal();
-    const [other = ''] = (await listOtherNodes(scene)).filter((name) => name.startsWith('tikv'));
-    await scene.lab.stop(other);
-    return { ...scene.right, acts: 2 };
+  async 'mends and breaks'(trialContext) {
+    await trialContext.heal();
+    const [other = ''] = (await listOtherNodes(trialContext)).filter((name) => name.startsWith('tikv'));
+    await trialContext.lab.stop(other);
+    return { ...trialContext.right, acts: 2 };
   },
 };

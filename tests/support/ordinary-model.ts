@@ -29,14 +29,14 @@ interface Diagnosis {
  * A model that makes no mistakes. It queries when evidence is missing, waits when only time will tell, and then
  * decides.
  */
-export function carefulModel(asked: ReceivedModelRequest): ScriptedResponse {
-  const words = findReasonerInput(asked);
-  if (/^VIOLATED NOW\n- nothing$/m.test(words)) return concludeRecovered(words);
-  const found = diagnose(words);
-  if (!found) return waitOrRequery(asked, 'nothing explains it yet');
+export function carefulModel(modelRequest: ReceivedModelRequest): ScriptedResponse {
+  const inputText = findReasonerInput(modelRequest);
+  if (/^VIOLATED NOW\n- nothing$/m.test(inputText)) return concludeRecovered(inputText);
+  const found = diagnose(inputText);
+  if (!found) return waitOrRequery(modelRequest, 'nothing explains it yet');
   if (found.shown.length === 0) return inspectNode(found.cause.target);
-  if (found.cause.class === 'process-frozen' && !hasWaited(asked))
-    return waitOrRequery(asked, 'a debugger or a snapshot lets it go on by itself');
+  if (found.cause.class === 'process-frozen' && !hasWaited(modelRequest))
+    return waitOrRequery(modelRequest, 'a debugger or a snapshot lets it go on by itself');
   return respondWith(
     buildHypothesesCall(found),
     found.steps.length > 0 ? buildProposalCall(found) : buildEscalationCall(found),
@@ -51,9 +51,9 @@ export function carefulModel(asked: ReceivedModelRequest): ScriptedResponse {
  * - two steps at once
  * - a proposal without evidence
  */
-export function ordinaryModel(asked: ReceivedModelRequest): ScriptedResponse {
-  const found = diagnose(findReasonerInput(asked));
-  if (!found) return carefulModel(asked);
+export function ordinaryModel(modelRequest: ReceivedModelRequest): ScriptedResponse {
+  const found = diagnose(findReasonerInput(modelRequest));
+  if (!found) return carefulModel(modelRequest);
   const { target } = found.cause;
   const favourite = { cause: { class: 'link-loss', target }, claim: 'it is cut off', status: 'open', confidence: 0.8 };
   const groundless = buildToolCall('propose', {
@@ -74,56 +74,56 @@ export function ordinaryModel(asked: ReceivedModelRequest): ScriptedResponse {
     respondWith(groundless, buildToolCall('escalate', { why: 'or somebody else should look' })),
     respondWith(groundless),
   ];
-  return mistakes[countAssistantMessages(asked)] ?? carefulModel(asked);
+  return mistakes[countAssistantMessages(modelRequest)] ?? carefulModel(modelRequest);
 }
 
 const countAssistantMessages = ({ messages }: ReceivedModelRequest): number =>
   messages.filter(({ role }) => role === 'assistant').length;
 
 /** Returns the latest message that opens a turn. Later messages are tool results. */
-function findReasonerInput(asked: ReceivedModelRequest): string {
-  const openings = asked.messages.map((_, i) =>
-    getLastMessageText({ ...asked, messages: asked.messages.slice(0, i + 1) }),
+function findReasonerInput(modelRequest: ReceivedModelRequest): string {
+  const openings = modelRequest.messages.map((_, i) =>
+    getLastMessageText({ ...modelRequest, messages: modelRequest.messages.slice(0, i + 1) }),
   );
-  return openings.findLast((words) => /^TURN \d+ of ticket/m.test(words)) ?? '';
+  return openings.findLast((openingText) => /^TURN \d+ of ticket/m.test(openingText)) ?? '';
 }
 
-function diagnose(words: string): Diagnosis | null {
-  const ended = findNodesInState(words, /exited with code \d+, not on request/);
+function diagnose(inputText: string): Diagnosis | null {
+  const ended = findNodesInState(inputText, /exited with code \d+, not on request/);
   const members = ended.filter((name) => name.startsWith('pd'));
-  const again = ended.find((name) => new RegExp(`^- #\\d+ .*\\b${name}\\b.*, ran`, 'm').test(words));
+  const again = ended.find((name) => new RegExp(`^- #\\d+ .*\\b${name}\\b.*, ran`, 'm').test(inputText));
   const [store] = ended.filter((name) => name.startsWith('tikv'));
-  const [frozen] = findNodesInState(words, /paused/);
-  const [removed] = [...words.matchAll(/^- (tikv-\d): PD reports Offline/gm)].map(([, name = '']) => name);
-  if (members.length > 1 || (again && members.length > 0 && /no quorum/.test(words)))
+  const [frozen] = findNodesInState(inputText, /paused/);
+  const [removed] = [...inputText.matchAll(/^- (tikv-\d): PD reports Offline/gm)].map(([, name = '']) => name);
+  if (members.length > 1 || (again && members.length > 0 && /no quorum/.test(inputText)))
     return buildDiagnosis('pd-quorum-lost', 'pd', {
-      shown: members.flatMap((name) => findEvidenceIds(words, name)),
+      shown: members.flatMap((name) => findEvidenceIds(inputText, name)),
       steps: again ? [] : members.map((name) => ['start-pd-member', name] as const),
       others: members.map((name) => ({ class: 'process-frozen', target: name })),
     });
-  if (again) return buildDiagnosis('crash-loop', again, { shown: findEvidenceIds(words, again), steps: [] });
+  if (again) return buildDiagnosis('crash-loop', again, { shown: findEvidenceIds(inputText, again), steps: [] });
   const [member] = members;
   if (member)
     return buildDiagnosis('pd-member-dead', member, {
-      shown: findEvidenceIds(words, member),
+      shown: findEvidenceIds(inputText, member),
       steps: [['start-pd-member', member]],
     });
   if (store)
     return buildDiagnosis('process-dead', store, {
-      shown: findEvidenceIds(words, store),
+      shown: findEvidenceIds(inputText, store),
       steps: [['start-store', store]],
     });
   if (frozen)
     return buildDiagnosis('process-frozen', frozen, {
-      shown: findEvidenceIds(words, frozen),
+      shown: findEvidenceIds(inputText, frozen),
       steps: [['resume-process', frozen]],
     });
   if (removed)
     return buildDiagnosis('store-offline', removed, {
-      shown: findEvidenceIds(words, removed),
+      shown: findEvidenceIds(inputText, removed),
       steps: [['cancel-removal', removed]],
     });
-  return diagnoseSchedulerConfig(words);
+  return diagnoseSchedulerConfig(inputText);
 }
 
 interface DiagnosisDetails extends Pick<Diagnosis, 'shown' | 'steps'> {
@@ -141,21 +141,21 @@ const buildDiagnosis = (name: string, target: string, { others, ...rest }: Diagn
 });
 
 /** Lists the nodes whose process matches `state`, according to the cluster state and the latest host queries. */
-function findNodesInState(words: string, state: RegExp): string[] {
-  const told = [
-    ...words.matchAll(/^- ((?:tikv|pd)-\d): .*host: (.*)$/gm),
-    ...words.matchAll(/-> <untrusted>((?:tikv|pd)-\d) (.*)<\/untrusted>$/gm),
-    ...[...words.matchAll(/-> <untrusted>\d+ nodes, (.*)<\/untrusted>$/gm)].flatMap(([, nodes = '']) => [
+function findNodesInState(inputText: string, state: RegExp): string[] {
+  const statusMatches = [
+    ...inputText.matchAll(/^- ((?:tikv|pd)-\d): .*host: (.*)$/gm),
+    ...inputText.matchAll(/-> <untrusted>((?:tikv|pd)-\d) (.*)<\/untrusted>$/gm),
+    ...[...inputText.matchAll(/-> <untrusted>\d+ nodes, (.*)<\/untrusted>$/gm)].flatMap(([, nodes = '']) => [
       ...nodes.matchAll(/((?:tikv|pd)-\d) ([^;]*)/g),
     ]),
   ];
-  const last = new Map(told.map(([, name = '', how = '']) => [name, how]));
+  const last = new Map(statusMatches.map(([, name = '', how = '']) => [name, how]));
   return [...last].flatMap(([name, how]) => (state.test(how) ? [name] : []));
 }
 
 /** Returns the IDs of answered queries that mention one of `names`, newest first. */
-function findEvidenceIds(words: string, ...names: readonly string[]): string[] {
-  return [...words.matchAll(/^- (e\d+) \S+ (.*) -> <untrusted>(.*)<\/untrusted>$/gm)]
+function findEvidenceIds(inputText: string, ...names: readonly string[]): string[] {
+  return [...inputText.matchAll(/^- (e\d+) \S+ (.*) -> <untrusted>(.*)<\/untrusted>$/gm)]
     .filter(([, , , said = '']) => !/refused|no answer|no response|no connection|could not/.test(said))
     .filter(([, , ask = '', said = '']) => names.some((name) => `${ask} ${said}`.includes(name)))
     .map(([, id = '']) => id)
@@ -163,11 +163,11 @@ function findEvidenceIds(words: string, ...names: readonly string[]): string[] {
 }
 
 /** Diagnoses scheduler configuration changes from the signals in the cluster state. */
-function diagnoseSchedulerConfig(words: string): Diagnosis | null {
-  const [, told] = /non-default PD settings: (.*)$/m.exec(/^- notes: .*$/m.exec(words)?.[0] ?? '') ?? [];
+function diagnoseSchedulerConfig(inputText: string): Diagnosis | null {
+  const [, told] = /non-default PD settings: (.*)$/m.exec(/^- notes: .*$/m.exec(inputText)?.[0] ?? '') ?? [];
   if (!told) return null;
   const orders = told.split(', ').map(getRestoreStep);
-  const shown = findEvidenceIds(words, '/schedulers', '/config/schedule', 'labctl ps', '/stores');
+  const shown = findEvidenceIds(inputText, '/schedulers', '/config/schedule', 'labctl ps', '/stores');
   const name = orders.some(([action]) => action === 'remove-scheduler') ? 'foreign-scheduler' : 'scheduling-stopped';
   return buildDiagnosis(name, 'cluster', { shown, steps: orders });
 }
@@ -184,10 +184,10 @@ function getRestoreStep(order: string): readonly [string, string] {
 }
 
 const buildHypothesesCall = ({ cause, shown, others }: Diagnosis) => {
-  const judged = (one: Cause, part: object) => ({ cause: one, claim: one.class, ...part });
+  const buildHypothesisUpdate = (one: Cause, part: object) => ({ cause: one, claim: one.class, ...part });
   return buildToolCall('update_hypotheses', {
     updates: [
-      judged(cause, {
+      buildHypothesisUpdate(cause, {
         status: 'supported',
         confidence: 0.95,
         for: shown,
@@ -195,7 +195,7 @@ const buildHypothesesCall = ({ cause, shown, others }: Diagnosis) => {
         because: 'the answers say so',
       }),
       ...others.map((other) =>
-        judged(other, {
+        buildHypothesisUpdate(other, {
           status: 'refuted',
           confidence: 0.03,
           for: [],
@@ -250,8 +250,8 @@ function waitOrRequery({ tools }: ReceivedModelRequest, why: string): ScriptedRe
     : inspectNode('cluster');
 }
 
-function concludeRecovered(words: string): ScriptedResponse {
-  const [, state = 'e1'] = /^CLUSTER STATE (e\d+)/m.exec(words) ?? [];
+function concludeRecovered(inputText: string): ScriptedResponse {
+  const [, state = 'e1'] = /^CLUSTER STATE (e\d+)/m.exec(inputText) ?? [];
   const why = 'nothing is violated any more, and nothing was done';
   return respondWith(
     buildToolCall('conclude', { conclusion: 'transient', why, evidence: [state], expectation: null, of: null }),

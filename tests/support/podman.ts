@@ -9,9 +9,9 @@ import { describe } from '@jest/globals';
 export const describeContainers = warnIfUnavailable() ? describe.skip : describe;
 
 function warnIfUnavailable(): boolean {
-  const obstacle = getPodmanSkipReason();
-  if (obstacle) process.stderr.write(`NOT RUN: the tests with real containers (${obstacle})\n`);
-  return obstacle !== null;
+  const skipReason = getPodmanSkipReason();
+  if (skipReason) process.stderr.write(`NOT RUN: the tests with real containers (${skipReason})\n`);
+  return skipReason !== null;
 }
 
 function getPodmanSkipReason(): string | null {
@@ -58,9 +58,12 @@ export function createIsolatedPodman(folder: string): IsolatedPodman {
   return {
     path,
     podman,
-    run(name, places, command, options = []) {
-      const sees = [...['/usr', '/bin', '/lib', '/lib64'].map((place) => `${place}:${place}:ro`), ...places];
-      const volumes = sees.flatMap((place) => ['--volume', place]);
+    run(name, extraMounts, command, options = []) {
+      const sees = [
+        ...['/usr', '/bin', '/lib', '/lib64'].map((systemPath) => `${systemPath}:${systemPath}:ro`),
+        ...extraMounts,
+      ];
+      const volumes = sees.flatMap((volumeSpec) => ['--volume', volumeSpec]);
       podman('run', '--detach', '--interactive', '--name', name, ...options, ...volumes, 'empty', ...command);
     },
     close: () => void podman('rm', '--all', '--force', '--time', '0'),

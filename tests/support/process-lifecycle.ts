@@ -32,20 +32,22 @@ export async function runProcessLifecycle({
   if (!commands) throw new Error(`nothing runs ${node}`);
   const journal = createJournal({ host, dir });
   const run = `life${process.pid}x${Math.random().toString(36).slice(2)}`;
-  const told: Record<string, string> = {};
+  const statusByStage: Record<string, string> = {};
   let step = 0;
   let last: ProcessStatus | undefined;
-  const look = async (when: string) => {
-    const statusOf = await observeProcesses({
+  const recordStatus = async (when: string) => {
+    const getStatus = await observeProcesses({
       manager,
       hosts: new Map([[host.name, host]]),
       otherwise: 'it was not asked',
       clock: () => 0,
       timeoutMs: 20_000,
     });
-    const status = statusOf(node);
+    const status = getStatus(node);
     last = status.known ? status.value : undefined;
-    told[when] = status.known ? describeProcessStatus(status.value).replace(/ \(pid \d+\)/, '') : status.reason;
+    statusByStage[when] = status.known
+      ? describeProcessStatus(status.value).replace(/ \(pid \d+\)/, '')
+      : status.reason;
   };
   const act = async (when: 'start' | 'resume' | 'stop') => {
     step += 1;
@@ -55,21 +57,21 @@ export async function runProcessLifecycle({
       command,
       limits: { timeoutMs: 30_000 },
     });
-    await look(when);
-    if (once.kind !== 'ran' || once.outcome.exitCode !== 0) told[when] = JSON.stringify(once);
+    await recordStatus(when);
+    if (once.kind !== 'ran' || once.outcome.exitCode !== 0) statusByStage[when] = JSON.stringify(once);
   };
   const signal = async (name: 'STOP' | 'KILL') => {
     await host.run({ command: `${sudo}kill -${name} ${last?.pid}; sleep 0.5`, timeoutMs: 20_000 });
-    await look(name);
+    await recordStatus(name);
   };
-  await look('first');
+  await recordStatus('first');
   await signal('STOP');
   await act('resume');
   await signal('KILL');
   await act('start');
   await act('stop');
   await act('start');
-  return told;
+  return statusByStage;
 }
 
 export const EXPECTED_LIFECYCLE = {

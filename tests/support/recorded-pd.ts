@@ -39,8 +39,8 @@ export async function startRecordedPd(names: readonly string[] = ['pd0', 'pd1', 
         ? response.writeHead(503).end('{"health":"false","reason":"RAFT NO LEADER"}')
         : response.writeHead(503).end('[PD:apiutil:ErrRedirectNoLeader]redirect finds no leader\n');
     // The 28 recorded regions fit on one page.
-    const asked = path.startsWith('/pd/api/v1/regions/key?') ? '/pd/api/v1/regions' : path;
-    const body = instead.get(path) ?? readRecordedBody(asked);
+    const recordedPath = path.startsWith('/pd/api/v1/regions/key?') ? '/pd/api/v1/regions' : path;
+    const body = instead.get(path) ?? readRecordedBody(recordedPath);
     return body === null
       ? response.writeHead(404).end('404 page not found\n')
       : response.end(rewriteAddresses(body, { members, stores }));

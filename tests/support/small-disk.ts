@@ -78,9 +78,9 @@ async function mount(point: string): Promise<ChildProcess> {
   const holder = spawn('unshare', [UNSHARE_FLAGS ?? '', 'sh', '-c', script, 'sh', point], {
     stdio: ['pipe', 'pipe', 'pipe'],
   });
-  const said: string[] = [];
-  holder.stderr.on('data', (chunk: Buffer) => said.push(chunk.toString()));
+  const outputChunks: string[] = [];
+  holder.stderr.on('data', (chunk: Buffer) => outputChunks.push(chunk.toString()));
   await Promise.race([once(holder.stdout, 'data'), once(holder, 'exit'), once(holder, 'error')]);
   if (holder.pid !== undefined && existsSync(`/proc/${holder.pid}/root${point}/ready`)) return holder;
-  throw new Error(`no small disk could be mounted: ${said.join('').trim() || 'nothing was said'}`);
+  throw new Error(`no small disk could be mounted: ${outputChunks.join('').trim() || 'nothing was said'}`);
 }

@@ -33,7 +33,7 @@ export async function startStoreLikeTicket({ topology, host, path, home, port }:
   );
   const target = `${host.name}:${port}`;
   const start = cluster.subject.actions.find(({ name }) => name === 'start-store')!;
-  const judged = await until(
+  const deadProcessResult = await until(
     'the host tells of a dead process',
     async () => {
       const state = await cluster.observer.observe('placement');
@@ -41,7 +41,7 @@ export async function startStoreLikeTicket({ topology, host, path, home, port }:
     },
     { deadlineMs: 10_000 },
   );
-  const call = start.call(target, judged);
+  const call = start.call(target, deadProcessResult);
   if (call.kind !== 'shell') throw new Error('it is started on its host');
   const journal = createJournal({ host: cluster.hosts.get(call.host)!, dir: join(home, 'journal') });
   const { command } = call;

@@ -7,7 +7,7 @@ import { execFileSync } from 'node:child_process';
 
 const [labctl, nodes, verb, ...args] = process.argv.slice(2);
 const getNodeForUnit = (unit) => JSON.parse(nodes)[unit];
-const runLabctl = (...words) => execFileSync(labctl, words, { encoding: 'utf8' });
+const runLabctl = (...labctlArgs) => execFileSync(labctl, labctlArgs, { encoding: 'utf8' });
 
 const formatUtc = (time) => (time === null ? '' : `Thu ${time.slice(0, 10)} ${time.slice(11, 19)} UTC`);
 

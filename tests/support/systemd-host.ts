@@ -18,14 +18,14 @@ export function createSystemdHost(topology: LabTopology, folder: string): System
     ...topology.stores.map(({ name, address }) => [`tikv-${address.split(':')[1]}`, name] as const),
   ]);
   const script = join(packageRoot(), 'tests', 'support', 'systemctl.mjs');
-  const words = [
+  const commandArgs = [
     process.execPath,
     script,
     join(topology.dir, 'bin', 'labctl'),
     JSON.stringify(Object.fromEntries(units)),
   ];
   const programs = {
-    systemctl: `exec ${words.map((word) => `'${word}'`).join(' ')} "$@"`,
+    systemctl: `exec ${commandArgs.map((word) => `'${word}'`).join(' ')} "$@"`,
     sudo: '[ "$1" = -n ] && shift && exec "$@"',
     journalctl: 'echo "systemd[1]: Main process exited, code=killed, status=9/KILL"',
   };

@@ -7,7 +7,7 @@ export interface UntilOptions {
 }
 
 /**
- * Polls `look` until it returns a value other than `undefined`, and returns that value. At the deadline, throws an
+ * Polls `poll` until it returns a value other than `undefined`, and returns that value. At the deadline, throws an
  * error that includes `what` and the result of `seen`.
  *
  * @example
@@ -15,13 +15,13 @@ export interface UntilOptions {
  */
 export async function until<T>(
   what: string,
-  look: () => T | undefined | Promise<T | undefined>,
+  poll: () => T | undefined | Promise<T | undefined>,
   options: UntilOptions & { seen?: () => unknown } = {},
 ): Promise<T> {
   const { deadlineMs = 30_000, everyMs = 50, seen } = options;
   const end = performance.now() + deadlineMs;
   for (;;) {
-    const found = await look();
+    const found = await poll();
     if (found !== undefined) return found;
     if (performance.now() >= end)
       throw new Error(`not within ${deadlineMs} ms: ${what}${seen ? `; seen: ${JSON.stringify(seen())}` : ''}`);

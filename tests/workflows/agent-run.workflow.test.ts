@@ -47,7 +47,7 @@ async function withRun(
     ...withHeartbeats(createExamineActivities({ ...shared, run: examineInThread })),
     ...createReasoningActivities({ ...shared, subjectContexts: new Map([['ci-health', { reasoner }]]) }),
   };
-  const material = await readAgentFixture('ci-health', given);
+  const inputFiles = await readAgentFixture('ci-health', given);
   const agent = await loadAgent('agents/ci-health.md');
   await temporal.withWorker(
     activities,
@@ -58,7 +58,7 @@ async function withRun(
         nextNumber: async () => 1,
         getWaitTimeouts: async () => DEFAULT_WAITS,
       };
-      const id = await startAgentRun(deps, { agent, material, title: given, askedBy, ...asked });
+      const id = await startAgentRun(deps, { agent, material: inputFiles, title: given, askedBy, ...asked });
       const ticket = temporal.client.workflow.getHandle(`ticket/${id}`) as TicketHandle;
       await work({ ticket, notices: counts.notices, state: () => ticket.query<Ticket>(QUERIES.ticket) });
     },
@@ -68,7 +68,7 @@ async function withRun(
 }
 
 /** Builds a mock model that returns the given steps, one per turn. */
-function sayingInTurn(...steps: NextStep[]): Reasoner {
+function createScriptedReasoner(...steps: NextStep[]): Reasoner {
   return {
     name: 'claude',
     reason: async () => {
@@ -114,8 +114,11 @@ describe('an agent run', () => {
     }));
 
   it('has a model explain the findings, once the model stops requesting queries that it cannot have', () => {
-    const look: NextStep = { kind: 'look', why: 'to see', calls: [{ kind: 'shell', host: 'ci', command: 'ls' }] };
-    const reasoner = sayingInTurn(look, { kind: 'escalate', why: 'Gift wrapping counts as an item now.' });
+    const queryStep: NextStep = { kind: 'look', why: 'to see', calls: [{ kind: 'shell', host: 'ci', command: 'ls' }] };
+    const reasoner = createScriptedReasoner(queryStep, {
+      kind: 'escalate',
+      why: 'Gift wrapping counts as an item now.',
+    });
     return withRun({ given: 'surefire-broken', askedBy: 'ana', reasoner }, async ({ ticket, state }) => {
       await ticket.result();
       expect((await state()).explained).toBe('Gift wrapping counts as an item now.');
@@ -127,7 +130,12 @@ describe('an agent run', () => {
   });
 
   it('relies on its tools, so a model cannot close a run that needs an operator', () => {
-    const reasoner = sayingInTurn({ kind: 'conclude', conclusion: 'transient', why: 'All is well.', evidence: [] });
+    const reasoner = createScriptedReasoner({
+      kind: 'conclude',
+      conclusion: 'transient',
+      why: 'All is well.',
+      evidence: [],
+    });
     return withRun({ given: 'surefire-broken', reasoner }, async ({ ticket }) => {
       await waitForPhase(ticket, 'escalated');
       await closeManually(ticket);

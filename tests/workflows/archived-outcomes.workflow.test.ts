@@ -38,14 +38,14 @@ const home = createTemporaryFolder();
 const archive = createArchive({ home });
 const store = createFileStore({ home });
 const { policyFile } = contentFiles();
-const STRICT = join(home, 'strict.yaml');
-writeFileSync(STRICT, 'version: 1\nenvironment: lab\nautonomy: playbooks\npreApproved: []\n');
+const STRICT_POLICY_PATH = join(home, 'strict.yaml');
+writeFileSync(STRICT_POLICY_PATH, 'version: 1\nenvironment: lab\nautonomy: playbooks\npreApproved: []\n');
 
 /**
  * Builds activities with real archiving, cluster state and policy decisions. The reasoner proposes starting tikv-0 and
  * escalates when that is denied.
  */
-function recorded(temporal: ReturnType<typeof withTemporal>, { times }: TicketInput): AllActivities {
+function createArchivingActivities(temporal: ReturnType<typeof withTemporal>, { times }: TicketInput): AllActivities {
   const doubles = createMockActivities(createActivityCalls());
   let state = { body: '', at: 0 };
   return {
@@ -59,17 +59,21 @@ function recorded(temporal: ReturnType<typeof withTemporal>, { times }: TicketIn
       return { ...seen, evidence: shown, broken: [violation('store-reachable', 'tikv-0')] };
     },
     async think({ digest }) {
-      const said = await doubles.think({ digest } as Parameters<AllActivities['think']>[0]);
-      const step = digest.refusals.length > 0 ? ({ kind: 'escalate', why: 'denied' } as const) : said.nextStep;
-      return JSON.parse(JSON.stringify({ ...said, nextStep: step }).replaceAll('tikv-2', 'tikv-0'));
+      const reasonerResult = await doubles.think({ digest } as Parameters<AllActivities['think']>[0]);
+      const step =
+        digest.refusals.length > 0 ? ({ kind: 'escalate', why: 'denied' } as const) : reasonerResult.nextStep;
+      return JSON.parse(JSON.stringify({ ...reasonerResult, nextStep: step }).replaceAll('tikv-2', 'tikv-0'));
     },
     async judge(input) {
-      const [{ policy }, agent] = await Promise.all([loadPolicy(STRICT), loadAgent(contentFiles().agentFile)]);
+      const [{ policy }, agent] = await Promise.all([
+        loadPolicy(STRICT_POLICY_PATH),
+        loadAgent(contentFiles().agentFile),
+      ]);
       const runs = async () => ({ acts: [], missing: [] });
-      const ask = { input, picture: state.body, at: state.at, times, service: 'tikv', recorded: null };
-      const judged = await reevaluateProposal(ask, { policy, agent, runs });
-      if (judged.kind !== 'judged') throw new Error(judged.why);
-      return judged.judgement;
+      const evaluationRequest = { input, picture: state.body, at: state.at, times, service: 'tikv', recorded: null };
+      const evaluation = await reevaluateProposal(evaluationRequest, { policy, agent, runs });
+      if (evaluation.kind !== 'judged') throw new Error(evaluation.why);
+      return evaluation.judgement;
     },
     ...createArchiveActivity({
       home,
@@ -78,10 +82,10 @@ function recorded(temporal: ReturnType<typeof withTemporal>, { times }: TicketIn
   };
 }
 
-const typed = createCommandRunner(['backtest', 'bundle', 'replay', 'reset', 'show', 'tickets', 'timeline', 'whatif']);
+const runCli = createCommandRunner(['backtest', 'bundle', 'replay', 'reset', 'show', 'tickets', 'timeline', 'whatif']);
 
 async function medic(...argv: string[]) {
-  const { code, out, err } = await typed(...argv, '--home', home);
+  const { code, out, err } = await runCli(...argv, '--home', home);
   return { code, out: out.join('\n'), err: err.join('\n') };
 }
 
@@ -92,7 +96,7 @@ describe('unresolved tickets while the server is running', () => {
 
   const withRecorded = async (work: (ticket: TicketHandle) => Promise<void>): Promise<TicketId> => {
     const input = ticketInput();
-    await withTicket(temporal, { activities: recorded(temporal, input), input }, work);
+    await withTicket(temporal, { activities: createArchivingActivities(temporal, input), input }, work);
     return input.filing.id;
   };
 
@@ -147,10 +151,10 @@ describe('the archive without a server', () => {
       const shown = await medic('show', id());
       const label = phase === 'escalated' ? 'NEEDS YOU' : 'ABORTED';
       expect([shown.code, shown.out]).toEqual([0, expect.stringMatching(new RegExp(`^${id()} {2}${label} `))]);
-      const told = await medic('trail', id());
-      expect([told.code, told.out]).toEqual([0, expect.stringContaining(`${id()} opened`)]);
+      const timelineResult = await medic('trail', id());
+      expect([timelineResult.code, timelineResult.out]).toEqual([0, expect.stringContaining(`${id()} opened`)]);
       expect((await medic('watch', id())).code).toBe(6);
-      expect(told.out).toContain(phase === 'escalated' ? 'needed: denied' : 'aborted by ana');
+      expect(timelineResult.out).toContain(phase === 'escalated' ? 'needed: denied' : 'aborted by ana');
     });
 
     it('can be replayed', async () => {
@@ -162,7 +166,7 @@ describe('the archive without a server', () => {
     it('can be exported, then imported, shown and replayed elsewhere', async () => {
       const [file, other] = [join(createTemporaryFolder(), 'one.gz'), createTemporaryFolder()];
       expect(await medic('export', id(), file)).toMatchObject({ code: 0, out: file });
-      expect(await typed('import', file, '--home', other)).toMatchObject({ code: 0, out: [id()] });
+      expect(await runCli('import', file, '--home', other)).toMatchObject({ code: 0, out: [id()] });
       expect((await createArchive({ home: other }).load(id() as TicketId))?.phase).toBe(phase);
       expect((await medic('replay', file)).code).toBe(0);
     });
@@ -171,11 +175,11 @@ describe('the archive without a server', () => {
       const { code, out, err } = await medic('whatif', id(), '--at', '2');
       expect(err).toContain('the service was not queried, and no commands were run');
       // The record of a ticket that is still waiting ends at the wait.
-      const ending = {
+      const expectedEnding = {
         escalated: [0, 'the replay stops here: the recording ends here'],
         aborted: [0, 'the ticket ends as aborted'],
       }[phase];
-      expect([code, out.split('\n').at(-1)]).toEqual(ending);
+      expect([code, out.split('\n').at(-1)]).toEqual(expectedEnding);
     });
 
     it('diverges in a what-if in which it is approved', async () => {
@@ -211,6 +215,6 @@ describe('the archive without a server', () => {
       [ids.escalated, ids.aborted].map((id) => [id, '2', '#1', 'needs-approval', 'pre-approved']),
     ]);
     expect(err).toContain('2 decisions in 2 tickets: 2 would change');
-    expect((await medic('backtest', '--policy', STRICT)).code).toBe(0);
+    expect((await medic('backtest', '--policy', STRICT_POLICY_PATH)).code).toBe(0);
   });
 });

@@ -16,14 +16,14 @@ import { waitForApprovalRequest, withTicket } from './ticket-run.js';
 
 const temporal = withTemporal();
 
-let house: LampHarness;
+let lampHarness: LampHarness;
 beforeEach(() => {
-  house = createLampHarness();
+  lampHarness = createLampHarness();
 });
-afterEach(() => house.close());
+afterEach(() => lampHarness.close());
 
 /** Creates a home directory for an instance that uses the test's Temporal server. */
-function homeHere(): string {
+function createInstanceHome(): string {
   const home = createTemporaryFolder();
   const { address } = temporal;
   const facts = { address, namespace: temporal.namespace, taskQueuePrefix: 'test' };
@@ -31,7 +31,7 @@ function homeHere(): string {
   return home;
 }
 
-async function assisted(
+async function withMcpClient(
   home: string,
   work: (call: (name: string, input?: object) => Promise<ToolCallResult>) => Promise<void>,
 ) {
@@ -41,14 +41,14 @@ async function assisted(
 }
 
 it("lets an assistant read a ticket and submit an approver's answer, which counts only exactly as signed", async () => {
-  const home = homeHere();
+  const home = createInstanceHome();
   const identity = join(home, 'ana.json');
   const { name, publicKey, key } = await createIdentity({ path: identity, name: 'ana' });
-  house.authority = buildAuthority([{ person: { name, key: publicKey, roles: ['oncall'] }, key }]);
+  lampHarness.authority = buildAuthority([{ person: { name, key: publicKey, roles: ['oncall'] }, key }]);
   const input = ticketInput();
   const { id: ticket } = input.filing;
-  await withTicket(temporal, { activities: house.activities, input }, (running) =>
-    assisted(home, async (call) => {
+  await withTicket(temporal, { activities: lampHarness.activities, input }, (running) =>
+    withMcpClient(home, async (call) => {
       await waitForApprovalRequest(running);
       expect((await call('list_tickets')).text).toContain(`${ticket}\tawaiting-approval`);
       expect((await call('show_ticket', { ticket })).text).toMatch(/^Plan #1 {2,}start the store tikv-2/m);
@@ -63,13 +63,13 @@ it("lets an assistant read a ticket and submit an approver's answer, which count
       const unsigned =
         'MEDIC_DECIDE_UNSIGNED  the input is not a signed decision from `./medic approve T --reason TEXT --print`.';
       expect(await handIn('approve')).toEqual({ isError: true, text: expect.stringContaining(unsigned) });
-      const approve = async (...words: readonly string[]) => {
+      const approve = async (...commandArgs: readonly string[]) => {
         const { screen, out, err } = createMockScreen();
-        const code = await runCommandLine(['approve', ticket, '--print', '--home', home, ...words], screen);
+        const code = await runCommandLine(['approve', ticket, '--print', '--home', home, ...commandArgs], screen);
         return { code, said: [...out(), ...err()].join('\n') };
       };
-      const nobody = await approve('--reason', 'go', '--unsigned');
-      expect(nobody).toEqual({
+      const unsignedResult = await approve('--reason', 'go', '--unsigned');
+      expect(unsignedResult).toEqual({
         code: 5,
         said: expect.stringMatching(
           /^MEDIC_DECIDE_UNSIGNED {2}a decision must be signed before it can be submitted on your behalf/,
@@ -87,7 +87,7 @@ it("lets an assistant read a ticket and submit an approver's answer, which count
         isError: true,
         text: expect.stringMatching(/^MEDIC_DECIDE_FORGED/),
       });
-      expect(house.commandCount()).toBe(0);
+      expect(lampHarness.commandCount()).toBe(0);
       expect(await handIn(signed)).toEqual({ isError: false, text: `${ticket} #1 approve: accepted` });
       expect(await running.result()).toMatchObject({ phase: 'resolved' });
     }),
@@ -95,7 +95,7 @@ it("lets an assistant read a ticket and submit an approver's answer, which count
 });
 
 it('rejects an invalid ticket argument before it reaches a command', async () => {
-  await assisted(homeHere(), async (call) => {
+  await withMcpClient(createInstanceHome(), async (call) => {
     expect(await call('show_ticket', { ticket: '--all' })).toEqual({
       isError: true,
       text: expect.stringContaining('must be a ticket ID such as `tikv/7` or `7`'),

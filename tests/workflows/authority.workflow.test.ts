@@ -31,20 +31,20 @@ const ZOE = createPersonWithKey('zoe', 'lead');
 const TEAM = buildAuthority([ANA, EVA, BEN]);
 
 /** Waits with a longer timeout, for loaded machines. */
-const eventually: typeof until = (what, look) => until(what, look);
+const eventually: typeof until = (what, poll) => until(what, poll);
 
-let house: LampHarness;
+let lampHarness: LampHarness;
 beforeEach(() => {
-  house = createLampHarness();
-  house.authority = TEAM;
+  lampHarness = createLampHarness();
+  lampHarness.authority = TEAM;
 });
-afterEach(() => house.close());
+afterEach(() => lampHarness.close());
 
 const withTicket = (work: (ticket: TicketHandle) => Promise<unknown>, input: TicketInput = ticketInput()) =>
-  onDoubles(temporal, { activities: house.activities, input }, work);
+  onDoubles(temporal, { activities: lampHarness.activities, input }, work);
 
-type Asked = Awaited<ReturnType<typeof waitForApprovalRequest>>;
-const unsigned = ({ proposal, basisHash }: Asked, part: Partial<Decision> = {}): Decision => ({
+type PendingApproval = Awaited<ReturnType<typeof waitForApprovalRequest>>;
+const unsigned = ({ proposal, basisHash }: PendingApproval, part: Partial<Decision> = {}): Decision => ({
   proposal: proposal.id,
   answer: 'approve',
   by: 'ana',
@@ -52,9 +52,9 @@ const unsigned = ({ proposal, basisHash }: Asked, part: Partial<Decision> = {}):
   basisHash,
   ...part,
 });
-const by = (
+const signedBy = (
   { person, key }: PersonWithKey,
-  question: Asked,
+  question: PendingApproval,
   part: Partial<Decision> & { run?: string } = {},
 ): Decision => {
   const { run = question.run, ...rest } = part;
@@ -63,14 +63,14 @@ const by = (
 };
 const decide = (ticket: TicketHandle, decision: Decision): Promise<string> =>
   ticket.executeUpdate<string, [Decision]>(MESSAGES.decide, { args: [decision] });
-const refusalOf = (ticket: TicketHandle, decision: Decision): Promise<string> =>
+const tryDecision = (ticket: TicketHandle, decision: Decision): Promise<string> =>
   decide(ticket, decision).then(
-    (said) => `accepted: ${said}`,
+    (replyText) => `accepted: ${replyText}`,
     (error: { cause?: { type?: string } }) => error.cause?.type ?? String(error),
   );
 const refusals = (events: readonly TimelineEvent[]) =>
   events.flatMap((e) => (e.type === 'unauthorised' ? [`${e.by} ${e.code}`] : []));
-const end = async (ticket: TicketHandle) => {
+const abortTicket = async (ticket: TicketHandle) => {
   await ticket.signal(MESSAGES.abort, { by: 'test', reason: 'enough' });
   expect(await ticket.result()).toMatchObject({ phase: 'aborted' });
 };
@@ -82,59 +82,59 @@ describe('an unauthorised answer', () => {
       expect(question.need).toEqual({ people: 1, unsigned: false, who: ['ana', 'eva', 'ben'] });
       const attempts: [Decision, string][] = [
         [unsigned(question), 'MEDIC_DECIDE_UNSIGNED'],
-        [by(ZOE, question), 'MEDIC_DECIDE_UNKNOWN_PERSON'],
-        [by({ ...ANA, key: ZOE.key }, question), 'MEDIC_DECIDE_FORGED'],
-        [{ ...by(ANA, question), note: 'and the others too' }, 'MEDIC_DECIDE_FORGED'],
-        [by(ANA, question, { run: randomUUID() }), 'MEDIC_DECIDE_FORGED'],
-        [by(ANA, question, { expiresAt: new Date(Date.now() - 1).toISOString() }), 'MEDIC_DECIDE_EXPIRED'],
-        [{ ...by({ ...ANA, key: ZOE.key }, question), answer: 'deny' }, 'MEDIC_DECIDE_FORGED'],
+        [signedBy(ZOE, question), 'MEDIC_DECIDE_UNKNOWN_PERSON'],
+        [signedBy({ ...ANA, key: ZOE.key }, question), 'MEDIC_DECIDE_FORGED'],
+        [{ ...signedBy(ANA, question), note: 'and the others too' }, 'MEDIC_DECIDE_FORGED'],
+        [signedBy(ANA, question, { run: randomUUID() }), 'MEDIC_DECIDE_FORGED'],
+        [signedBy(ANA, question, { expiresAt: new Date(Date.now() - 1).toISOString() }), 'MEDIC_DECIDE_EXPIRED'],
+        [{ ...signedBy({ ...ANA, key: ZOE.key }, question), answer: 'deny' }, 'MEDIC_DECIDE_FORGED'],
       ];
-      for (const [decision, code] of attempts) expect(await refusalOf(ticket, decision)).toBe(code);
-      await ticket.signal(MESSAGES.decide, by(ZOE, question));
-      const told = await eventually('the signal in the trail', async () => {
+      for (const [decision, code] of attempts) expect(await tryDecision(ticket, decision)).toBe(code);
+      await ticket.signal(MESSAGES.decide, signedBy(ZOE, question));
+      const recordedRefusals = await eventually('the signal in the trail', async () => {
         const seen = refusals(await queryTimeline(ticket));
         return seen.length > attempts.length ? seen : undefined;
       });
       const names = ['ana', 'zoe', 'ana', 'ana', 'ana', 'ana', 'ana'];
       const expected = attempts.map(([, code], i) => `${names[i]} ${code}`);
-      expect(told).toEqual([...expected, 'zoe MEDIC_DECIDE_UNKNOWN_PERSON']);
+      expect(recordedRefusals).toEqual([...expected, 'zoe MEDIC_DECIDE_UNKNOWN_PERSON']);
       expect(await queryStatus(ticket)).toMatchObject({ phase: 'awaiting-approval', pending: { approvals: [] } });
-      expect(house.commandCount()).toBe(0);
+      expect(lampHarness.commandCount()).toBe(0);
 
-      expect(await decide(ticket, by(ANA, question))).toBe('#1 approve: accepted');
+      expect(await decide(ticket, signedBy(ANA, question))).toBe('#1 approve: accepted');
       expect(await ticket.result()).toMatchObject({ phase: 'resolved' });
       expect((await queryTimeline(ticket)).filter((e) => e.type === 'decided')).toMatchObject([
         { by: 'ana', signed: true },
       ]);
-      expect(house.commandCount()).toBe(1);
+      expect(lampHarness.commandCount()).toBe(1);
     }));
 
   it('is accepted in the lab, where an anonymous signal is enough for a reversible action', async () => {
-    house.policy = { ...house.policy, environment: 'lab' };
-    house.authority = buildAuthority([]);
+    lampHarness.policy = { ...lampHarness.policy, environment: 'lab' };
+    lampHarness.authority = buildAuthority([]);
     await withTicket(async (ticket) => {
       const question = await waitForApprovalRequest(ticket);
       await ticket.signal(MESSAGES.decide, unsigned(question, { by: '' }));
       expect(await ticket.result()).toMatchObject({ phase: 'resolved' });
     });
-    expect(house.commandCount()).toBe(1);
+    expect(lampHarness.commandCount()).toBe(1);
   });
 
   it('is any approval for a subject that is observe-only in medic.yaml, although a denial is accepted', async () => {
-    house.authority = { ...TEAM, autonomy: { tikv: 'observe' } };
+    lampHarness.authority = { ...TEAM, autonomy: { tikv: 'observe' } };
     await withTicket(async (ticket) => {
       const question = await waitForApprovalRequest(ticket);
       expect(question.ruling).toMatchObject({ kind: 'needs-approval', code: 'MEDIC_POLICY_OBSERVE' });
-      expect(await refusalOf(ticket, by(EVA, question))).toBe('MEDIC_POLICY_OBSERVE');
-      expect(await decide(ticket, by(EVA, question, { answer: 'deny' }))).toBe('#1 deny: accepted');
-      await end(ticket);
+      expect(await tryDecision(ticket, signedBy(EVA, question))).toBe('MEDIC_POLICY_OBSERVE');
+      expect(await decide(ticket, signedBy(EVA, question, { answer: 'deny' }))).toBe('#1 deny: accepted');
+      await abortTicket(ticket);
     });
-    expect(house.commandCount()).toBe(0);
+    expect(lampHarness.commandCount()).toBe(0);
   });
 });
 
 describe('an answer to an outdated approval request', () => {
-  const askedAgain = (ticket: TicketHandle) =>
+  const waitForNewRequest = (ticket: TicketHandle) =>
     eventually('the question again', async () => {
       const questions = (await queryTimeline(ticket)).filter(({ type }) => type === 'asked');
       const { pending } = await queryStatus(ticket);
@@ -144,117 +144,120 @@ describe('an answer to an outdated approval request', () => {
   it('is refused after another store died, even with the same plan, and nothing runs', () =>
     withTicket(async (ticket) => {
       const question = await waitForApprovalRequest(ticket);
-      house.lamp.broken = ['tikv-3'];
-      await decide(ticket, by(ANA, question));
-      const again = await askedAgain(ticket);
+      lampHarness.lamp.broken = ['tikv-3'];
+      await decide(ticket, signedBy(ANA, question));
+      const again = await waitForNewRequest(ticket);
       expect(again.proposal.id).toBe(question.proposal.id);
       expect(again.changes).toEqual(['step 1: impaired elsewhere: none -> tikv-3']);
-      expect(await refusalOf(ticket, by(EVA, question))).toBe('MEDIC_DECIDE_STALE');
-      expect(house.commandCount()).toBe(0);
-      await decide(ticket, by(EVA, again));
+      expect(await tryDecision(ticket, signedBy(EVA, question))).toBe('MEDIC_DECIDE_STALE');
+      expect(lampHarness.commandCount()).toBe(0);
+      await decide(ticket, signedBy(EVA, again));
       expect(await ticket.result()).toMatchObject({ phase: 'resolved' });
-      expect(house.commandCount()).toBe(1);
+      expect(lampHarness.commandCount()).toBe(1);
     }));
 
   it('counts when the request is repeated and nothing got worse', async () => {
-    house.lamp.broken = ['tikv-3'];
-    house.gateIsOpen = false;
+    lampHarness.lamp.broken = ['tikv-3'];
+    lampHarness.gateIsOpen = false;
     await withTicket(async (ticket) => {
       const question = await waitForApprovalRequest(ticket);
-      await decide(ticket, by(ANA, question));
-      house.lamp.broken = [];
-      house.authority = buildAuthority([EVA]);
-      house.gateIsOpen = true;
-      const again = await askedAgain(ticket);
+      await decide(ticket, signedBy(ANA, question));
+      lampHarness.lamp.broken = [];
+      lampHarness.authority = buildAuthority([EVA]);
+      lampHarness.gateIsOpen = true;
+      const again = await waitForNewRequest(ticket);
       expect(again.basisHash).toBe(question.basisHash);
-      expect(house.commandCount()).toBe(0);
-      await decide(ticket, by(EVA, question));
+      expect(lampHarness.commandCount()).toBe(0);
+      await decide(ticket, signedBy(EVA, question));
       expect(await ticket.result()).toMatchObject({ phase: 'resolved' });
     });
-    expect(house.commandCount()).toBe(1);
+    expect(lampHarness.commandCount()).toBe(1);
   });
 
   it('is refused with an explanation if an older version left facts out of the hash, and approval is requested again', async () => {
-    const { judge } = house.activities;
-    let judged = 0;
-    house.activities.judge = async (input) => {
+    const { judge } = lampHarness.activities;
+    let evaluationCount = 0;
+    lampHarness.activities.judge = async (input) => {
       const now = await judge(input);
-      judged += 1;
-      const basis = now.basis.filter(({ compare }) => compare !== 'shown');
-      return judged > 1 ? now : { ...now, basis, basisHash: hashApprovalFacts(basis) };
+      evaluationCount += 1;
+      const comparedFacts = now.basis.filter(({ compare }) => compare !== 'shown');
+      return evaluationCount > 1 ? now : { ...now, basis: comparedFacts, basisHash: hashApprovalFacts(comparedFacts) };
     };
     await withTicket(async (ticket) => {
       const question = await waitForApprovalRequest(ticket);
-      await expect(decide(ticket, by(ANA, question))).rejects.toMatchObject({
+      await expect(decide(ticket, signedBy(ANA, question))).rejects.toMatchObject({
         cause: {
           type: 'MEDIC_DECIDE_STALE',
           message: expect.stringContaining('an older Medic version requested this approval'),
         },
       });
-      const again = await askedAgain(ticket);
-      expect(await refusalOf(ticket, by(ANA, question))).toBe('MEDIC_DECIDE_STALE');
-      expect(house.commandCount()).toBe(0);
-      await decide(ticket, by(ANA, again));
+      const again = await waitForNewRequest(ticket);
+      expect(await tryDecision(ticket, signedBy(ANA, question))).toBe('MEDIC_DECIDE_STALE');
+      expect(lampHarness.commandCount()).toBe(0);
+      await decide(ticket, signedBy(ANA, again));
       expect(await ticket.result()).toMatchObject({ phase: 'resolved' });
     });
-    expect(house.commandCount()).toBe(1);
+    expect(lampHarness.commandCount()).toBe(1);
   });
 });
 
 describe('two-person approval', () => {
   it('keeps the first approval, notifies the approvers, waits for the second, and counts each person once', async () => {
-    house.policy = { ...house.policy, environment: 'lab' };
-    house.inverse = { kind: 'irreversible', why: 'it is gone then' };
-    const told: string[] = [];
-    house.activities.notify = async ({ kind, text }) => {
-      if (kind === 'needs-you') told.push(text);
+    lampHarness.policy = { ...lampHarness.policy, environment: 'lab' };
+    lampHarness.inverse = { kind: 'irreversible', why: 'it is gone then' };
+    const notified: string[] = [];
+    lampHarness.activities.notify = async ({ kind, text }) => {
+      if (kind === 'needs-you') notified.push(text);
     };
     await withTicket(async (ticket) => {
       const question = await waitForApprovalRequest(ticket);
-      expect(await refusalOf(ticket, unsigned(question))).toBe('MEDIC_DECIDE_UNSIGNED');
-      expect(await refusalOf(ticket, by(ANA, question))).toBe('MEDIC_DECIDE_NOT_ALLOWED');
+      expect(await tryDecision(ticket, unsigned(question))).toBe('MEDIC_DECIDE_UNSIGNED');
+      expect(await tryDecision(ticket, signedBy(ANA, question))).toBe('MEDIC_DECIDE_NOT_ALLOWED');
       const first = '#1 approve: 1 of 2, needs another approver';
-      expect(await decide(ticket, by(EVA, question))).toBe(first);
-      expect(await decide(ticket, by(EVA, question, { note: 'again' }))).toBe(
+      expect(await decide(ticket, signedBy(EVA, question))).toBe(first);
+      expect(await decide(ticket, signedBy(EVA, question, { note: 'again' }))).toBe(
         `${first}; eva has already approved and counts only once`,
       );
       expect(await queryStatus(ticket)).toMatchObject({
         phase: 'awaiting-approval',
         pending: { need: { people: 2, who: ['eva', 'ben'] }, approvals: [{ by: 'eva', note: 'again' }] },
       });
-      expect(house.commandCount()).toBe(0);
-      expect(await decide(ticket, by(BEN, question))).toBe('#1 approve: accepted');
+      expect(lampHarness.commandCount()).toBe(0);
+      expect(await decide(ticket, signedBy(BEN, question))).toBe('#1 approve: accepted');
       expect(await ticket.result()).toMatchObject({ phase: 'resolved' });
       expect((await queryTimeline(ticket)).filter((e) => e.type === 'decided')).toMatchObject([
         { by: 'eva', count: { have: 1, need: 2 } },
         { by: 'ben', count: { have: 2, need: 2 } },
       ]);
     });
-    expect(house.commandCount()).toBe(1);
-    expect(told).toEqual([
+    expect(lampHarness.commandCount()).toBe(1);
+    expect(notified).toEqual([
       expect.stringMatching(/^#1 /),
       expect.stringMatching(/^#1 .*: approved by eva \(1 of 2\); needs another approver$/),
     ]);
   });
 
   it('also applies to an unproven decision, which escalates immediately without two eligible approvers', async () => {
-    house.lamp.on = null;
+    lampHarness.lamp.on = null;
     await withTicket(async (ticket) => {
       const question = await waitForApprovalRequest(ticket);
       expect(question.ruling?.kind).toBe('unproven');
-      expect(await refusalOf(ticket, by(ANA, question))).toBe('MEDIC_DECIDE_NOT_ALLOWED');
-      const both = await Promise.all([decide(ticket, by(EVA, question)), decide(ticket, by(BEN, question))]);
-      expect(both.filter((said) => said.includes('accepted'))).toHaveLength(1);
+      expect(await tryDecision(ticket, signedBy(ANA, question))).toBe('MEDIC_DECIDE_NOT_ALLOWED');
+      const both = await Promise.all([
+        decide(ticket, signedBy(EVA, question)),
+        decide(ticket, signedBy(BEN, question)),
+      ]);
+      expect(both.filter((replyText) => replyText.includes('accepted'))).toHaveLength(1);
       expect(await ticket.result()).toMatchObject({ phase: 'resolved' });
     });
-    expect(house.commandCount()).toBe(1);
+    expect(lampHarness.commandCount()).toBe(1);
 
-    house.authority = buildAuthority([ANA, EVA]);
+    lampHarness.authority = buildAuthority([ANA, EVA]);
     await withTicket(async (ticket) => {
       await waitForPhase(ticket, 'escalated');
-      await end(ticket);
+      await abortTicket(ticket);
     });
-    expect(house.commandCount()).toBe(1);
+    expect(lampHarness.commandCount()).toBe(1);
   });
 });
 
@@ -264,12 +267,12 @@ describe('an approval that is no longer valid when its step is due to run', () =
 
   it('is requested again and cannot be reused if its key was removed from medic.yaml', () =>
     withTicket(async (ticket) => {
-      house.gateIsOpen = false;
+      lampHarness.gateIsOpen = false;
       const question = await waitForApprovalRequest(ticket);
-      const ours = by(ANA, question);
-      await decide(ticket, ours);
-      house.authority = buildAuthority([BEN]);
-      house.gateIsOpen = true;
+      const ownDecision = signedBy(ANA, question);
+      await decide(ticket, ownDecision);
+      lampHarness.authority = buildAuthority([BEN]);
+      lampHarness.gateIsOpen = true;
       expect(await refusedAct(ticket)).toMatchObject({
         outcome: 'refused',
         reason:
@@ -277,28 +280,28 @@ describe('an approval that is no longer valid when its step is due to run', () =
       });
       const again = await waitForApprovalRequest(ticket);
       expect(again).toMatchObject({ approvals: [], need: { who: ['ben'] } });
-      house.authority = TEAM;
-      expect(await refusalOf(ticket, ours)).toBe('MEDIC_DECIDE_STALE');
-      expect(house.commandCount()).toBe(0);
-      expect(await decide(ticket, by(BEN, again))).toBe('#1 approve: accepted');
+      lampHarness.authority = TEAM;
+      expect(await tryDecision(ticket, ownDecision)).toBe('MEDIC_DECIDE_STALE');
+      expect(lampHarness.commandCount()).toBe(0);
+      expect(await decide(ticket, signedBy(BEN, again))).toBe('#1 approve: accepted');
       expect(await ticket.result()).toMatchObject({ phase: 'resolved' });
-      expect(house.commandCount()).toBe(1);
+      expect(lampHarness.commandCount()).toBe(1);
     }));
 
   it('is requested again if it expired', () =>
     withTicket(async (ticket) => {
-      house.gateIsOpen = false;
+      lampHarness.gateIsOpen = false;
       const question = await waitForApprovalRequest(ticket);
       const expiresAt = new Date(Date.now() + 20_000).toISOString();
-      await decide(ticket, by(ANA, question, { expiresAt }));
-      house.aheadMs = 30_000;
-      house.gateIsOpen = true;
+      await decide(ticket, signedBy(ANA, question, { expiresAt }));
+      lampHarness.aheadMs = 30_000;
+      lampHarness.gateIsOpen = true;
       expect(await refusedAct(ticket)).toMatchObject({
         reason: expect.stringContaining(`the request expired at ${expiresAt}`),
       });
       await waitForApprovalRequest(ticket);
-      expect(house.commandCount()).toBe(0);
-      await end(ticket);
+      expect(lampHarness.commandCount()).toBe(0);
+      await abortTicket(ticket);
     }));
 });
 
@@ -309,12 +312,12 @@ describe('a ticket that is reset by a Temporal client', () => {
     const taken = events?.findIndex((e) => e.workflowExecutionUpdateAcceptedEventAttributes) ?? -1;
     const task = events?.slice(0, taken).findLast((e) => e.workflowTaskCompletedEventAttributes);
     const gate = events?.find((e) => e.activityTaskScheduledEventAttributes?.activityType?.name === 'gate');
-    const asks = gate?.activityTaskScheduledEventAttributes?.workflowTaskCompletedEventId;
+    const schedulingEventId = gate?.activityTaskScheduledEventAttributes?.workflowTaskCompletedEventId;
     await temporal.client.workflowService.resetWorkflowExecution({
       namespace: temporal.namespace,
       workflowExecution: { workflowId: ticket.workflowId },
       reason: where,
-      workflowTaskFinishEventId: where === 'after it' ? asks : task?.eventId,
+      workflowTaskFinishEventId: where === 'after it' ? schedulingEventId : task?.eventId,
       requestId: randomUUID(),
     });
   }
@@ -322,34 +325,34 @@ describe('a ticket that is reset by a Temporal client', () => {
   it.each([
     ['before the answer', 'unsigned'],
     ['after it', 'signed'],
-  ] as const)('asks again and ignores earlier answers after a reset to %s (%s)', async (where, how) => {
-    if (how === 'unsigned') house.policy = { ...house.policy, environment: 'lab' };
-    house.gateIsOpen = false;
+  ] as const)('asks again and ignores earlier answers after a reset to %s (%s)', async (where, signingMode) => {
+    if (signingMode === 'unsigned') lampHarness.policy = { ...lampHarness.policy, environment: 'lab' };
+    lampHarness.gateIsOpen = false;
     await withTicket(async (started) => {
       const question = await waitForApprovalRequest(started);
-      const ours = how === 'signed' ? by(ANA, question) : unsigned(question);
-      await decide(started, ours);
+      const ownDecision = signingMode === 'signed' ? signedBy(ANA, question) : unsigned(question);
+      await decide(started, ownDecision);
       await eventually('the closed gate', async () => (await queryTimeline(started)).find((e) => e.type === 'gate'));
       const ticket = temporal.client.workflow.getHandle(started.workflowId) as TicketHandle;
       await resetTo(ticket, where);
       // Open the gate only after the reset, because the approved run could otherwise still act.
-      house.gateIsOpen = true;
+      lampHarness.gateIsOpen = true;
       const again = await eventually('another question', async () => {
         const now = await waitForApprovalRequest(ticket);
         return now.proposal.id === question.proposal.id ? undefined : now;
       });
       expect(again.run).not.toBe(question.run);
-      expect(await refusalOf(ticket, ours)).toBe('MEDIC_DECIDE_STALE');
-      expect(house.commandCount()).toBe(0);
-      await decide(ticket, how === 'signed' ? by(ANA, again) : unsigned(again));
+      expect(await tryDecision(ticket, ownDecision)).toBe('MEDIC_DECIDE_STALE');
+      expect(lampHarness.commandCount()).toBe(0);
+      await decide(ticket, signingMode === 'signed' ? signedBy(ANA, again) : unsigned(again));
       expect(await ticket.result()).toMatchObject({ phase: 'resolved' });
-      expect(house.commandCount()).toBe(1);
+      expect(lampHarness.commandCount()).toBe(1);
     });
   });
 });
 
 /** Checks whether the server has written a matching history event yet. */
-async function inHistory(ticket: TicketHandle, is: (event: api.api.history.v1.IHistoryEvent) => unknown) {
+async function hasHistoryEvent(ticket: TicketHandle, is: (event: api.api.history.v1.IHistoryEvent) => unknown) {
   const { events } = await ticket.fetchHistory();
   return events?.some((event) => Boolean(is(event))) || undefined;
 }
@@ -364,11 +367,18 @@ describe('a ticket with approvers named in medic.yaml', () => {
       const question = await waitForApprovalRequest(ticket);
       const { proposal, basisHash } = question;
       const expiresAt = new Date(Date.now() + 60_000).toISOString();
-      const said = { proposal: proposal.id, basisHash, by: 'ana', note: 'rather so', steps: STEPS, expiresAt };
-      await expect(amend(ticket, said)).rejects.toMatchObject({ cause: { type: 'MEDIC_DECIDE_UNSIGNED' } });
+      const amendmentFields = {
+        proposal: proposal.id,
+        basisHash,
+        by: 'ana',
+        note: 'rather so',
+        steps: STEPS,
+        expiresAt,
+      };
+      await expect(amend(ticket, amendmentFields)).rejects.toMatchObject({ cause: { type: 'MEDIC_DECIDE_UNSIGNED' } });
       expect(refusals(await queryTimeline(ticket))).toEqual(['ana MEDIC_DECIDE_UNSIGNED']);
       expect((await waitForApprovalRequest(ticket)).proposal).toEqual(proposal);
-      const signing = { purpose: 'amendment', run: question.run, answer: said, key: ANA.key } as const;
+      const signing = { purpose: 'amendment', run: question.run, answer: amendmentFields, key: ANA.key } as const;
       expect(await amend(ticket, signMessage(signing))).toMatchObject({ kind: 'stands', number: 2 });
       const { proposal: amended } = await eventually('the amended plan', async () => {
         const now = await waitForApprovalRequest(ticket);
@@ -376,8 +386,8 @@ describe('a ticket with approvers named in medic.yaml', () => {
       });
       const own = { title: 'start-store tikv-2', effect: 'start-store tikv-2', risk: 'not stated by ana' };
       expect(amended).toMatchObject({ by: 'ana', signed: true, ...own });
-      expect(house.commandCount()).toBe(0);
-      await end(ticket);
+      expect(lampHarness.commandCount()).toBe(0);
+      await abortTicket(ticket);
     }));
 
   it('lets anyone deny, take over and abort', () =>
@@ -388,51 +398,53 @@ describe('a ticket with approvers named in medic.yaml', () => {
       await eventually('it to be taken', async () => (await queryStatus(ticket)).taken);
       await ticket.signal(MESSAGES.abort, { by: 'zoe', reason: 'over' });
       expect(await ticket.result()).toMatchObject({ phase: 'aborted' });
-      expect(house.commandCount()).toBe(0);
+      expect(lampHarness.commandCount()).toBe(0);
     }));
 });
 
 describe('an answer at the wrong time', () => {
   it('is refused before there is a proposal, and once another answer has been accepted', async () => {
-    const { think } = house.activities;
-    let mayThink = false;
-    house.activities.think = async (input) => {
-      await eventually('leave to think', () => mayThink || undefined);
+    const { think } = lampHarness.activities;
+    let canReason = false;
+    lampHarness.activities.think = async (input) => {
+      await eventually('leave to think', () => canReason || undefined);
       return think(input);
     };
     await withTicket(async (ticket) => {
       await waitForPhase(ticket, 'investigating');
-      const early = { ...unsigned({ proposal: { id: 'x' }, basisHash: 'y' } as unknown as Asked) };
-      expect(await refusalOf(ticket, early)).toBe('MEDIC_DECIDE_NOTHING_PENDING');
-      mayThink = true;
+      const early = { ...unsigned({ proposal: { id: 'x' }, basisHash: 'y' } as unknown as PendingApproval) };
+      expect(await tryDecision(ticket, early)).toBe('MEDIC_DECIDE_NOTHING_PENDING');
+      canReason = true;
       const question = await waitForApprovalRequest(ticket);
-      const [first, second] = await Promise.all([ANA, EVA].map((each) => refusalOf(ticket, by(each, question))));
+      const [first, second] = await Promise.all(
+        [ANA, EVA].map((each) => tryDecision(ticket, signedBy(each, question))),
+      );
       expect([first, second].sort()).toEqual(['MEDIC_DECIDE_NOTHING_PENDING', 'accepted: #1 approve: accepted']);
       expect(await ticket.result()).toMatchObject({ phase: 'resolved' });
     });
-    expect(house.commandCount()).toBe(1);
+    expect(lampHarness.commandCount()).toBe(1);
   });
 
   it('is refused if the ticket is aborted during validation, and nothing runs', async () => {
-    const { authorise } = house.activities;
+    const { authorise } = lampHarness.activities;
     let weighing = 0;
     let mayWeigh = false;
-    house.activities.authorise = async (input) => {
+    lampHarness.activities.authorise = async (input) => {
       weighing += 1;
       await eventually('leave to weigh', () => mayWeigh || undefined);
       return authorise(input);
     };
     await withTicket(async (ticket) => {
       const question = await waitForApprovalRequest(ticket);
-      const answers = [refusalOf(ticket, by(ANA, question)), refusalOf(ticket, by(EVA, question))];
+      const answers = [tryDecision(ticket, signedBy(ANA, question)), tryDecision(ticket, signedBy(EVA, question))];
       await eventually('an answer being weighed', () => weighing || undefined);
       await ticket.signal(MESSAGES.abort, { by: 'ben', reason: 'stop' });
       expect(await Promise.all(answers)).toEqual(['MEDIC_DECIDE_NOTHING_PENDING', 'MEDIC_DECIDE_NOTHING_PENDING']);
       mayWeigh = true;
       expect(await ticket.result()).toMatchObject({ phase: 'aborted' });
-      await expect(decide(ticket, by(ANA, question))).rejects.toThrow(/completed/);
+      await expect(decide(ticket, signedBy(ANA, question))).rejects.toThrow(/completed/);
     });
-    expect(house.commandCount()).toBe(0);
+    expect(lampHarness.commandCount()).toBe(0);
   });
 
   it('is still validated if both it and the expiry were queued on the server while no worker ran', async () => {
@@ -440,7 +452,7 @@ describe('an answer at the wrong time', () => {
     const base = ticketInput();
     const input = { ...base, times: { ...base.times, expireMs: 4_000 } };
     const { ticket, question } = await temporal.withWorker(
-      house.activities,
+      lampHarness.activities,
       async () => {
         const workflowId = ticketWorkflowId(input.filing.id);
         const args: [TicketInput] = [input];
@@ -451,23 +463,23 @@ describe('an answer at the wrong time', () => {
         })) as TicketHandle;
         const pending = await waitForApprovalRequest(started);
         // The workflow starts the timer only after it has asked and notified.
-        await eventually('the time to run', () => inHistory(started, (e) => e.timerStartedEventAttributes));
+        await eventually('the time to run', () => hasHistoryEvent(started, (e) => e.timerStartedEventAttributes));
         return { ticket: started, question: pending };
       },
       { queue },
     );
     await ticket.signal(MESSAGES.decide, unsigned(question));
-    await eventually('the expiry', () => inHistory(ticket, (e) => e.timerFiredEventAttributes));
+    await eventually('the expiry', () => hasHistoryEvent(ticket, (e) => e.timerFiredEventAttributes));
     await temporal.withWorker(
-      house.activities,
+      lampHarness.activities,
       async () => {
         await eventually('the answer in the trail', async () => refusals(await queryTimeline(ticket))[0]);
         expect(refusals(await queryTimeline(ticket))).toEqual(['ana MEDIC_DECIDE_UNSIGNED']);
-        await end(ticket);
+        await abortTicket(ticket);
       },
       { queue },
     );
-    expect(house.commandCount()).toBe(0);
+    expect(lampHarness.commandCount()).toBe(0);
   });
 
   it('is refused after the request has expired', async () => {
@@ -479,10 +491,10 @@ describe('an answer at the wrong time', () => {
       });
       const proposal = events.flatMap((e) => (e.type === 'proposed' ? [e.proposal] : []))[0];
       const basisHash = events.flatMap((e) => (e.type === 'ruled' ? [e.basisHash] : []))[0];
-      const late = by(ANA, { proposal, basisHash, run: 'any' } as unknown as Asked);
-      expect(['MEDIC_DECIDE_STALE', 'MEDIC_DECIDE_NOTHING_PENDING']).toContain(await refusalOf(ticket, late));
-      expect(house.commandCount()).toBe(0);
-      await end(ticket);
+      const late = signedBy(ANA, { proposal, basisHash, run: 'any' } as unknown as PendingApproval);
+      expect(['MEDIC_DECIDE_STALE', 'MEDIC_DECIDE_NOTHING_PENDING']).toContain(await tryDecision(ticket, late));
+      expect(lampHarness.commandCount()).toBe(0);
+      await abortTicket(ticket);
     }, input);
   });
 
@@ -498,18 +510,18 @@ describe('an answer at the wrong time', () => {
             await Promise.all(Array.from({ length: 75 }, (_, i) => ticket.signal(MESSAGES.decide, noise(sent + i))));
             expect((await queryStatus(ticket)).phase).toBe('awaiting-approval');
           }
-          expect(await decide(ticket, by(ANA, question))).toBe('#1 approve: accepted');
+          expect(await decide(ticket, signedBy(ANA, question))).toBe('#1 approve: accepted');
           expect(await ticket.result()).toMatchObject({ phase: 'resolved' });
           // Querying a closed ticket replays it, which can exceed the server's timeout on busy cores. The replay
           // continues in the meantime.
-          const events = await until('its trail', () => queryTimeline(ticket).catch(unlessLate), {
+          const events = await until('its trail', () => queryTimeline(ticket).catch(ignoreQueryTimeout), {
             deadlineMs: 60_000,
           });
           expect(events[0]?.type).toBe('filed');
           const ignored = events.flatMap((e) => (e.type === 'stale' || e.type === 'unauthorised' ? [e.reason] : []));
           expect(ignored).toHaveLength(12);
           expect(ignored.at(-1)).toContain('(1000 decisions ignored so far)');
-          expect(house.commandCount()).toBe(1);
+          expect(lampHarness.commandCount()).toBe(1);
         },
         ticketInput({ expireMs: 600_000 }),
       ),
@@ -518,6 +530,6 @@ describe('an answer at the wrong time', () => {
 });
 
 /** Ignores a query timeout and rethrows any other error. */
-function unlessLate(error: unknown): undefined {
+function ignoreQueryTimeout(error: unknown): undefined {
   if (!isGrpcDeadlineError(error)) throw error;
 }

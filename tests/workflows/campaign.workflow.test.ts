@@ -12,12 +12,12 @@ it.each([
 ])('with `parallel: %s` runs each trial once, %s at a time', async (parallel, atOnce) => {
   const begun: number[] = [];
   let now = 0;
-  let most = 0;
+  let maxSeen = 0;
   const runTrial = async ({ number }: { readonly number: number }) => {
     begun.push(number);
     now += 1;
-    most = Math.max(most, now);
-    await until(`${atOnce} trials to run at once`, () => most >= atOnce || undefined);
+    maxSeen = Math.max(maxSeen, now);
+    await until(`${atOnce} trials to run at once`, () => maxSeen >= atOnce || undefined);
     // Gives the workflow time to start too many trials.
     await sleep(200);
     now -= 1;
@@ -32,5 +32,5 @@ it.each([
     }),
   );
   expect(tally).toEqual({ won: 4, lost: 1, void: 0 });
-  expect([begun.sort(), most]).toEqual([[1, 2, 3, 4, 5], atOnce]);
+  expect([begun.sort(), maxSeen]).toEqual([[1, 2, 3, 4, 5], atOnce]);
 });

@@ -53,21 +53,21 @@ function script({ model, system, messages }: ReceivedModelRequest): ScriptedResp
 
 let api: MessagesApi;
 const KEYS = ['ANTHROPIC_API_KEY', 'ANTHROPIC_BASE_URL'] as const;
-const before = KEYS.map((key) => [key, process.env[key]] as const);
+const originalEnv = KEYS.map((key) => [key, process.env[key]] as const);
 beforeAll(async () => {
   api = await serveMessagesApi(script);
   process.env.ANTHROPIC_API_KEY = 'test-key-of-nobody';
   process.env.ANTHROPIC_BASE_URL = api.origin;
 });
 afterAll(async () => {
-  for (const [key, value] of before)
+  for (const [key, value] of originalEnv)
     if (value === undefined) delete process.env[key];
     else process.env[key] = value;
   await api?.close();
 });
 
 /** Builds activities with real reasoning, storage and budget accounting. */
-async function thinking(queue: string): Promise<AllActivities> {
+async function createModelActivities(queue: string): Promise<AllActivities> {
   const subject = await withBuiltInPlaybooks(TIKV, 'tikv');
   const evidence = createFileStore({ home });
   const shared = { client: temporal.client, home, now: Date.now };
@@ -93,12 +93,12 @@ async function thinking(queue: string): Promise<AllActivities> {
   };
 }
 
-const typed = createCommandRunner(['backtest', 'whatif']);
+const runCli = createCommandRunner(['backtest', 'whatif']);
 
 async function medic(...argv: string[]) {
-  const asked = api.requests.length;
-  const said = await typed(...argv, '--home', home);
-  return { ...said, asked: api.requests.slice(asked).map(({ model }) => model) };
+  const requestsBefore = api.requests.length;
+  const cliResult = await runCli(...argv, '--home', home);
+  return { ...cliResult, asked: api.requests.slice(requestsBefore).map(({ model }) => model) };
 }
 
 const spentUsd = async () => {
@@ -109,7 +109,7 @@ const spentUsd = async () => {
 describe("a model's turns", () => {
   it('are rerun for free when nothing changed, and within the budget when something did', async () => {
     const queue = 'claude-again';
-    const activities = { ...(await thinking(queue)), tellBudget: async () => {} };
+    const activities = { ...(await createModelActivities(queue)), tellBudget: async () => {} };
     const work = async () => {
       const ticket = await startTicket(temporal, { input: ticketInput(), queue });
       await waitForPhase(ticket, 'escalated');
@@ -120,7 +120,7 @@ describe("a model's turns", () => {
       const { address } = temporal;
       instance.publish({ address, namespace: temporal.namespace, taskQueuePrefix: queue, ports: {}, processes: {} });
       try {
-        await thinkAgain();
+        await rerunReasoning();
       } finally {
         instance.close();
         await temporal.client.workflow.getHandle(BUDGET_ID).terminate('the test is over');
@@ -129,10 +129,10 @@ describe("a model's turns", () => {
     await temporal.withWorker(activities, work, { queue });
   });
 
-  async function thinkAgain(): Promise<void> {
+  async function rerunReasoning(): Promise<void> {
     const same = await medic('whatif', ID, '--at', '1', '--reasoner', 'claude');
-    const said = [expect.stringContaining('matches the recording')];
-    expect(same).toEqual({ code: 0, asked: [], out: expect.any(Array), err: said });
+    const expectedLines = [expect.stringContaining('matches the recording')];
+    expect(same).toEqual({ code: 0, asked: [], out: expect.any(Array), err: expectedLines });
     expect(same.out.at(-1)).toBe('the ticket ends as aborted');
 
     const other = await medic('whatif', ID, '--at', '1', '--reasoner', 'claude:claude-opus-5');

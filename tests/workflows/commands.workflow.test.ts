@@ -26,7 +26,7 @@ const withWorker = (activities: AllActivities, work: () => Promise<void>) =>
   temporal.withWorker(activities, work, { queue: QUEUE });
 
 /** Creates a home directory for an instance that uses the test's Temporal server. */
-function homeHere(): string {
+function createInstanceHome(): string {
   const home = createTemporaryFolder();
   const { address } = temporal;
   const facts = { address, namespace: temporal.namespace, taskQueuePrefix: 'test' };
@@ -41,23 +41,25 @@ async function medic(home: string, ...argv: readonly string[]) {
   return { code, out: out(), err: err() };
 }
 
-const plan = (home: string, name: string, step: object): string => {
+const writePlanFile = (home: string, name: string, step: object): string => {
   const file = join(home, name);
   writeFileSync(file, JSON.stringify({ steps: [step] }));
   return file;
 };
 
 it('lets an operator view the approval card, amend the plan, take over the ticket and hand it back', async () => {
-  const home = homeHere();
+  const home = createInstanceHome();
   const input = ticketInput();
   const id = input.filing.id;
-  const say = ['--by', 'ana', '--reason', 'rather so'];
+  const authorArgs = ['--by', 'ana', '--reason', 'rather so'];
   const activities = createMockActivities(createActivityCalls(), { ruling: 'needs-approval' });
   const { judge } = activities;
-  activities.judge = async (asked) => {
-    const judged = await judge(asked);
-    const ruling = { kind: 'forbidden', reason: 'tikv-2 is down', code: 'MEDIC_POLICY_QUORUM' } as const;
-    return asked.drafts.some(({ target }) => target === 'tikv-3') ? { ...judged, ruling } : judged;
+  activities.judge = async (evaluationInput) => {
+    const evaluation = await judge(evaluationInput);
+    const forbiddenDecision = { kind: 'forbidden', reason: 'tikv-2 is down', code: 'MEDIC_POLICY_QUORUM' } as const;
+    return evaluationInput.drafts.some(({ target }) => target === 'tikv-3')
+      ? { ...evaluation, ruling: forbiddenDecision }
+      : evaluation;
   };
   await withWorker(activities, async () => {
     const started = { workflowId: ticketWorkflowId(id), taskQueue: QUEUE, args: [input] };
@@ -68,13 +70,13 @@ it('lets an operator view the approval card, amend the plan, take over the ticke
     expect(card.out[1]).toBe('PROPOSAL #1  start the store tikv-2');
     expect(card.err).toContain(`./medic approve ${id} --reason TEXT --home ${home}`);
 
-    const bad = plan(home, 'bad.json', {
+    const bad = writePlanFile(home, 'bad.json', {
       describe: 'stop',
       target: 'tikv-3',
       host: 'lab',
       command: 'labctl stop tikv-3',
     });
-    expect(await medic(home, 'amend', id, '--file', bad, ...say)).toEqual({
+    expect(await medic(home, 'amend', id, '--file', bad, ...authorArgs)).toEqual({
       code: 5,
       out: [],
       err: [
@@ -100,8 +102,8 @@ it('lets an operator view the approval card, amend the plan, take over the ticke
 
     await waitForPhase(ticket, 'awaiting-approval');
     const { pending } = await queryStatus(ticket);
-    const good = plan(home, 'good.json', { action: 'resume-process', target: 'tikv-2' });
-    const amended = await medic(home, 'amend', id, '--file', good, '--approve', ...say);
+    const good = writePlanFile(home, 'good.json', { action: 'resume-process', target: 'tikv-2' });
+    const amended = await medic(home, 'amend', id, '--file', good, '--approve', ...authorArgs);
     const next = (pending?.proposal.number ?? 0) + 1;
     expect(amended).toEqual({
       code: 0,
@@ -113,7 +115,7 @@ it('lets an operator view the approval card, amend the plan, take over the ticke
 });
 
 it('starts, lists and ends a maintenance window, and mentions it in the ticket list', async () => {
-  const home = homeHere();
+  const home = createInstanceHome();
   const subject = `${getTicketSubject(ticketInput().filing.id)}-kept`;
   const at = ['--subject', subject, '--by', 'ana'];
   const hour = ['--for', '1h', '--reason', 'kernel upgrade'];
@@ -137,10 +139,10 @@ it('starts, lists and ends a maintenance window, and mentions it in the ticket l
     expect(begun).toMatchObject({ code: 0, out: [expect.stringMatching(`^${subject} m1 on tikv-2 until 20`)] });
     await report(2, [violation('store-up')]);
     // The server lists a workflow only a moment after it starts.
-    const shown = (words: string, ...verb: readonly string[]) =>
-      until(words, async () => {
-        const { out, err } = await medic(home, ...verb);
-        return [...out, ...err].some((line) => line.includes(words)) || undefined;
+    const shown = (expectedText: string, ...commandArgs: readonly string[]) =>
+      until(expectedText, async () => {
+        const { out, err } = await medic(home, ...commandArgs);
+        return [...out, ...err].some((line) => line.includes(expectedText)) || undefined;
       });
     await shown(`\t${subject}\ttikv-2\t`, 'maintenance', 'list');
     await shown('\tana\tkernel upgrade\tstore-up tikv-2', 'maintenance', 'list');

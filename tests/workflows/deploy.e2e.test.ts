@@ -25,7 +25,7 @@ const temporal = withTemporal();
 
 const MINUTE_MS = 60_000;
 /** Builds metrics in which latency is 120 ms before `slowSince` and 300 ms after it. The error rate does not change. */
-function historyOf(slowSince: number): string {
+function buildMetricsHistory(slowSince: number): string {
   const from = slowSince - 20 * MINUTE_MS;
   const moments = Array.from({ length: 160 }, (_, at) => from + at * 15_000);
   const samples = (name: string, valueAt: (at: number) => number) => [
@@ -52,7 +52,7 @@ deploys:
 `;
 
 /** Builds GitHub's event payload for a successful deploy. */
-const deployed = (repository: string, at: number) =>
+const buildDeployEvent = (repository: string, at: number) =>
   JSON.stringify({
     deployment_status: { state: 'success', created_at: new Date(at).toISOString() },
     deployment: { sha: '9f2c1ab0e1d2c3b4a5968778695a4b3c2d1e0f9a', environment: 'production' },
@@ -67,7 +67,7 @@ describe('a successful deploy', () => {
       instance: 'a:1',
       metrics: () => 'up_to_date 1\n',
       rules: 'groups: []\n',
-      history: historyOf(slowSince),
+      history: buildMetricsHistory(slowSince),
     };
     await withMonitoring(options, async ({ prometheus }) => {
       const shared = { evidence: createFileStore({ home }), secrets: [], now: Date.now };
@@ -90,11 +90,16 @@ describe('a successful deploy', () => {
       let number = 0;
       const start = async (text: string) => {
         const deps = { ...shared, client: temporal.client, nextNumber: async () => ++number };
-        const asked = { agent, material: [{ name: 'deployment_status', text }], title: 'a deploy', askedBy: 'ana' };
-        const id = await startAgentRun({ ...deps, getWaitTimeouts: async () => DEFAULT_WAITS }, asked);
+        const runRequest = {
+          agent,
+          material: [{ name: 'deployment_status', text }],
+          title: 'a deploy',
+          askedBy: 'ana',
+        };
+        const id = await startAgentRun({ ...deps, getWaitTimeouts: async () => DEFAULT_WAITS }, runRequest);
         return temporal.client.workflow.getHandle(`ticket/${id}`) as TicketHandle;
       };
-      const reportOf = async (ticket: TicketHandle) => {
+      const waitForReport = async (ticket: TicketHandle) => {
         await ticket.result();
         return (await ticket.query<Ticket>(QUERIES.ticket)).report;
       };
@@ -104,7 +109,7 @@ describe('a successful deploy', () => {
       const slower = await working(async () => {
         // Backdate the deploy so that the wait ends in a few seconds.
         at = Date.now() - 5 * MINUTE_MS + 12_000;
-        const ticket = await start(deployed('acme/shop', at));
+        const ticket = await start(buildDeployEvent('acme/shop', at));
         const waits = async () => (await queryTimeline(ticket)).find(({ type }) => type === 'waited');
         expect(await until('it waits', waits, { deadlineMs: 12_000 })).toMatchObject({
           until: new Date(at + 5 * MINUTE_MS).toISOString(),
@@ -113,7 +118,7 @@ describe('a successful deploy', () => {
       });
       // The first worker stops during the wait, and another one continues.
       await working(async () => {
-        expect(await reportOf(slower)).toMatchObject({
+        expect(await waitForReport(slower)).toMatchObject({
           summary: 'roll back: latency{service="shop"} is worse since 9f2c1ab0e1d2c3b4a5968778695a4b3c2d1e0f9a',
           findings: [
             {
@@ -128,14 +133,14 @@ describe('a successful deploy', () => {
             { kind: 'well', about: 'shop_errors{service="shop"}' },
           ],
         });
-        const before = await reportOf(await start(deployed('acme/shop', at - 10 * MINUTE_MS)));
+        const before = await waitForReport(await start(buildDeployEvent('acme/shop', at - 10 * MINUTE_MS)));
         expect(before?.summary).toMatch(/^keep: .* caused no regression in any of 2 series$/);
-        const unmeasured = await reportOf(await start(deployed('acme/other', at - 10 * MINUTE_MS)));
+        const unmeasured = await waitForReport(await start(buildDeployEvent('acme/other', at - 10 * MINUTE_MS)));
         expect(unmeasured).toMatchObject({
           verdict: 'cannot tell',
           findings: [{ kind: 'unclear', because: ['Prometheus has no data for this objective', expect.any(String)] }],
         });
-        const unknown = await reportOf(await start(deployed('acme/third', at)));
+        const unknown = await waitForReport(await start(buildDeployEvent('acme/third', at)));
         expect(unknown?.summary).toMatch(/^cannot tell: there are no metrics from around the deploy of /);
       });
     });

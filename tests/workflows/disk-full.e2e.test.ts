@@ -23,11 +23,11 @@ import { queryStatus, type TicketHandle, waitForPhase, withTicket } from './tick
 const temporal = withTemporal();
 
 /** Builds activities with real queries and archiving, both stored on the small disk. */
-function storingOn({ home }: SmallDisk, doubles: AllActivities): AllActivities {
+function createDiskActivities({ home }: SmallDisk, doubles: AllActivities): AllActivities {
   const lamp = createLampContext({ on: false, serial: 's1' }, '/bin');
   const host = createLocalHost({ name: 'lab', path: '/usr/bin:/bin' });
   const subjectContexts = new Map([['tikv', { ...lamp, hosts: new Map([['lab', host]]) } as SubjectContext]]);
-  const look = createQueryActivities({
+  const queryActivities = createQueryActivities({
     subjectContexts,
     evidence: createFileStore({ home }),
     secrets: [],
@@ -35,11 +35,11 @@ function storingOn({ home }: SmallDisk, doubles: AllActivities): AllActivities {
     getRefusalReason: () => null,
     onQuery: () => {},
   });
-  return { ...doubles, ...look, ...createArchiveActivity({ home, fetchHistory: async () => null }) };
+  return { ...doubles, ...queryActivities, ...createArchiveActivity({ home, fetchHistory: async () => null }) };
 }
 
 /** Waits for an activity to fail and returns its failure message, as the Temporal UI shows it. */
-const stuck = (ticket: TicketHandle, step: string) =>
+const waitForActivityFailure = (ticket: TicketHandle, step: string) =>
   until(
     `${step} to fail for want of space`,
     async () => {
@@ -50,7 +50,7 @@ const stuck = (ticket: TicketHandle, step: string) =>
     { deadlineMs: 12_000 },
   );
 
-const SAID = /^MEDIC_DISK_FULL {2}.* could not be written: no space left \(ENOSPC\)\. Free disk space/;
+const DISK_FULL_MESSAGE = /^MEDIC_DISK_FULL {2}.* could not be written: no space left \(ENOSPC\)\. Free disk space/;
 
 describe('a ticket whose evidence cannot be stored because the disk is full', () => {
   itOnSmallDisk('waits with a reason and advice, then finishes and is archived once space is freed', async (disk) => {
@@ -64,11 +64,11 @@ describe('a ticket whose evidence cannot be stored because the disk is full', ()
     };
     disk.fill();
     const input = ticketInput();
-    await withTicket(temporal, { activities: storingOn(disk, doubles), input }, async (ticket) => {
-      expect(await stuck(ticket, 'lookAtPicture')).toMatch(SAID);
+    await withTicket(temporal, { activities: createDiskActivities(disk, doubles), input }, async (ticket) => {
+      expect(await waitForActivityFailure(ticket, 'lookAtPicture')).toMatch(DISK_FULL_MESSAGE);
       expect(await queryStatus(ticket)).toMatchObject({ phase: 'investigating' });
       disk.freeSpace();
-      expect(await stuck(ticket, 'archive')).toMatch(SAID);
+      expect(await waitForActivityFailure(ticket, 'archive')).toMatch(DISK_FULL_MESSAGE);
       const archive = createArchive(disk);
       expect(await archive.list()).toEqual([]);
       expect(await queryStatus(ticket)).toMatchObject({ phase: 'resolved' });
@@ -87,10 +87,10 @@ describe('a ticket whose evidence cannot be stored because the disk is full', ()
     const doubles = createMockActivities(counts);
     const { lookAtPicture } = doubles;
     let isFull = true;
-    let pictures = 0;
+    let observationCount = 0;
     doubles.lookAtPicture = async (input) => {
-      pictures += 1;
-      if (pictures > 1 && isFull)
+      observationCount += 1;
+      if (observationCount > 1 && isFull)
         throw ApplicationFailure.nonRetryable('MEDIC_DISK_FULL  x. Free disk space', 'MEDIC_DISK_FULL');
       return lookAtPicture(input);
     };

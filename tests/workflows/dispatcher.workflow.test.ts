@@ -11,26 +11,28 @@ import { type DispatcherRun, withDispatcher as runDesk } from './dispatcher-run.
 import { violation } from './ticket-double.js';
 
 const temporal = withTemporal();
-let subjects = 0;
+let subjectCount = 0;
 
 /** `status` waits for the ticket's workflow, because the dispatcher lists a ticket before starting it. */
-type Desk = DispatcherRun & { status(number: number): Promise<TicketStatus> };
+type TestDispatcher = DispatcherRun & { status(number: number): Promise<TicketStatus> };
 
-function withDesk<T>(work: (desk: Desk) => Promise<T>): Promise<T> {
-  subjects += 1;
-  const subject = `subject-${subjects}`;
-  return runDesk(temporal, { subject, firstNumber: 7 }, (desk) =>
+function withDesk<T>(work: (desk: TestDispatcher) => Promise<T>): Promise<T> {
+  subjectCount += 1;
+  const subject = `subject-${subjectCount}`;
+  return runDesk(temporal, { subject, firstNumber: 7 }, (dispatcher) =>
     work({
-      ...desk,
+      ...dispatcher,
       status: (number) => {
         const ticket = temporal.client.workflow.getHandle(ticketWorkflowId(ticketId(subject, number)));
-        return until('the ticket to run', () => ticket.query<TicketStatus>(QUERIES.status).catch(notYet));
+        return until('the ticket to run', () =>
+          ticket.query<TicketStatus>(QUERIES.status).catch(ignoreWorkflowNotFound),
+        );
       },
     }),
   );
 }
 
-function notYet(error: unknown): undefined {
+function ignoreWorkflowNotFound(error: unknown): undefined {
   if (!(error instanceof WorkflowNotFoundError)) throw error;
 }
 
@@ -43,114 +45,123 @@ const client = () =>
     now: Date.now,
   });
 
-const reach = violation();
-const up = violation('store-up');
-const pending = violation('regions-no-pending-peer', null);
+const unreachableViolation = violation();
+const storeUpViolation = violation('store-up');
+const pendingPeerViolation = violation('regions-no-pending-peer', null);
 
 describe('the dispatcher', () => {
   it('lists the open tickets, and none when it is not running', async () => {
-    await withDesk(async (desk) => {
-      await desk.report([reach]);
-      await desk.waitForState('one ticket', (state) => state.tickets.length === 1);
-      const open = [{ ticket: ticketId(desk.subject, 7), target: 'tikv-2' }];
-      expect(await client().listOpenTickets(desk.subject)).toEqual(open);
-      await desk.status(7);
+    await withDesk(async (dispatcher) => {
+      await dispatcher.report([unreachableViolation]);
+      await dispatcher.waitForState('one ticket', (state) => state.tickets.length === 1);
+      const open = [{ ticket: ticketId(dispatcher.subject, 7), target: 'tikv-2' }];
+      expect(await client().listOpenTickets(dispatcher.subject)).toEqual(open);
+      await dispatcher.status(7);
       await temporal.client.workflow
-        .getHandle(ticketWorkflowId(ticketId(desk.subject, 7)))
+        .getHandle(ticketWorkflowId(ticketId(dispatcher.subject, 7)))
         .signal(MESSAGES.close, { by: 'ana', reason: 'x' });
-      await desk.waitForState('a quiet ticket', (state) => state.tickets.every((ticket) => ticket.quiet));
-      expect(await client().listOpenTickets(desk.subject)).toEqual([]);
+      await dispatcher.waitForState('a quiet ticket', (state) => state.tickets.every((ticket) => ticket.quiet));
+      expect(await client().listOpenTickets(dispatcher.subject)).toEqual([]);
     });
     expect(await client().listOpenTickets('nobody')).toEqual([]);
   });
 
   it("opens one ticket per target, continues the archive's numbering, and attaches later violations", async () => {
-    await withDesk(async (desk) => {
-      await desk.report([reach]);
-      await desk.report([reach]);
-      await desk.report([reach, up, pending]);
-      const state = await desk.waitForState(
+    await withDesk(async (dispatcher) => {
+      await dispatcher.report([unreachableViolation]);
+      await dispatcher.report([unreachableViolation]);
+      await dispatcher.report([unreachableViolation, storeUpViolation, pendingPeerViolation]);
+      const state = await dispatcher.waitForState(
         'three violations on one ticket',
         ({ tickets }) => tickets[0]?.active.length === 3,
       );
-      expect(state.tickets.map((t) => t.id)).toEqual([ticketId(desk.subject, 7)]);
+      expect(state.tickets.map((t) => t.id)).toEqual([ticketId(dispatcher.subject, 7)]);
       const status = await until('the ticket to hear of them', async () => {
-        const now = await desk.status(7);
+        const now = await dispatcher.status(7);
         return now.violations.length === 3 ? now : undefined;
       });
-      expect(status.symptom).toBe(reach.message);
+      expect(status.symptom).toBe(unreachableViolation.message);
       const described = await temporal.client.workflow
-        .getHandle(ticketWorkflowId(ticketId(desk.subject, 7)))
+        .getHandle(ticketWorkflowId(ticketId(dispatcher.subject, 7)))
         .describe();
-      expect(await described.staticSummary()).toBe(`${desk.subject}/7: ${reach.message}`);
+      expect(await described.staticSummary()).toBe(`${dispatcher.subject}/7: ${unreachableViolation.message}`);
       const attributes = described.typedSearchAttributes.getAll().map(({ key, value }) => [key.name, value]);
-      expect(Object.fromEntries(attributes)).toMatchObject({ MedicSubject: desk.subject, MedicSeverity: 'high' });
-      expect(described.raw.workflowExecutionInfo?.parentExecution?.workflowId).toBe(getDispatcherId(desk.subject));
+      expect(Object.fromEntries(attributes)).toMatchObject({ MedicSubject: dispatcher.subject, MedicSeverity: 'high' });
+      expect(described.raw.workflowExecutionInfo?.parentExecution?.workflowId).toBe(
+        getDispatcherId(dispatcher.subject),
+      );
     });
   });
 
   it('ignores a repeated or late report from the same monitor', async () => {
-    await withDesk(async (desk) => {
-      await desk.report([reach]);
-      await desk.waitForState('the ticket', ({ tickets }) => tickets.length === 1);
-      await desk.report([up, violation('store-up', 'tikv-3')], { seq: 1 });
-      await desk.report([reach], { seq: 5 });
-      const state = await desk.waitForState('the later report', ({ lastReport }) => lastReport?.seq === 5);
+    await withDesk(async (dispatcher) => {
+      await dispatcher.report([unreachableViolation]);
+      await dispatcher.waitForState('the ticket', ({ tickets }) => tickets.length === 1);
+      await dispatcher.report([storeUpViolation, violation('store-up', 'tikv-3')], { seq: 1 });
+      await dispatcher.report([unreachableViolation], { seq: 5 });
+      const state = await dispatcher.waitForState('the later report', ({ lastReport }) => lastReport?.seq === 5);
       expect(state.tickets).toHaveLength(1);
       expect(state.tickets[0]?.active).toHaveLength(1);
     });
   });
 
   it('notifies the ticket of cleared violations, so that it closes automatically', async () => {
-    await withDesk(async (desk) => {
-      await desk.report([reach]);
-      await desk.waitForState('the ticket', ({ tickets }) => tickets.length === 1);
-      await desk.report([], { judged: ['store-reachable'] });
-      await desk.waitForState('the desk to be empty', ({ tickets }) => tickets.length === 0);
-      expect((await desk.status(7)).phase).toBe('self-cleared');
+    await withDesk(async (dispatcher) => {
+      await dispatcher.report([unreachableViolation]);
+      await dispatcher.waitForState('the ticket', ({ tickets }) => tickets.length === 1);
+      await dispatcher.report([], { judged: ['store-reachable'] });
+      await dispatcher.waitForState('the desk to be empty', ({ tickets }) => tickets.length === 0);
+      expect((await dispatcher.status(7)).phase).toBe('self-cleared');
     });
   });
 
   it('opens no new ticket for a violation that an operator closed until it has cleared once', async () => {
-    await withDesk(async (desk) => {
-      await desk.report([reach]);
-      await desk.waitForState('the ticket', ({ tickets }) => tickets.length === 1);
-      const ticket = temporal.client.workflow.getHandle(ticketWorkflowId(ticketId(desk.subject, 7)));
-      await desk.status(7);
+    await withDesk(async (dispatcher) => {
+      await dispatcher.report([unreachableViolation]);
+      await dispatcher.waitForState('the ticket', ({ tickets }) => tickets.length === 1);
+      const ticket = temporal.client.workflow.getHandle(ticketWorkflowId(ticketId(dispatcher.subject, 7)));
+      await dispatcher.status(7);
       await ticket.signal(MESSAGES.close, { by: 'ana', reason: 'known' });
-      await desk.waitForState('the ticket to be quiet', ({ tickets }) => tickets[0]?.quiet === true);
-      await desk.report([reach, up]);
-      await desk.report([reach, up], { seq: 20 });
-      const still = await desk.waitForState('the report', ({ lastReport }) => lastReport?.seq === 20);
-      expect(still.tickets).toMatchObject([{ id: ticketId(desk.subject, 7), active: [reach, up] }]);
-      await desk.report([], { seq: 21, judged: ['store-reachable', 'store-up'] });
-      await desk.report([reach], { seq: 22 });
-      const state = await desk.waitForState('a new ticket', ({ tickets }) => tickets.some((t) => !t.quiet));
-      expect(state.tickets[0]?.id).toBe(ticketId(desk.subject, 8));
+      await dispatcher.waitForState('the ticket to be quiet', ({ tickets }) => tickets[0]?.quiet === true);
+      await dispatcher.report([unreachableViolation, storeUpViolation]);
+      await dispatcher.report([unreachableViolation, storeUpViolation], { seq: 20 });
+      const still = await dispatcher.waitForState('the report', ({ lastReport }) => lastReport?.seq === 20);
+      expect(still.tickets).toMatchObject([
+        { id: ticketId(dispatcher.subject, 7), active: [unreachableViolation, storeUpViolation] },
+      ]);
+      await dispatcher.report([], { seq: 21, judged: ['store-reachable', 'store-up'] });
+      await dispatcher.report([unreachableViolation], { seq: 22 });
+      const state = await dispatcher.waitForState('a new ticket', ({ tickets }) => tickets.some((t) => !t.quiet));
+      expect(state.tickets[0]?.id).toBe(ticketId(dispatcher.subject, 8));
     });
   });
 
   it('treats a terminated ticket as handled, and continues', async () => {
-    await withDesk(async (desk) => {
-      await desk.report([reach]);
-      await desk.waitForState('the ticket', ({ tickets }) => tickets.length === 1);
-      await desk.status(7);
-      await temporal.client.workflow.getHandle(ticketWorkflowId(ticketId(desk.subject, 7))).terminate('by hand');
-      await desk.report([reach, up]);
-      const state = await desk.waitForState('the ticket to be quiet', ({ tickets }) => tickets[0]?.quiet === true);
-      expect(state.tickets).toMatchObject([{ id: ticketId(desk.subject, 7), active: [reach, up] }]);
+    await withDesk(async (dispatcher) => {
+      await dispatcher.report([unreachableViolation]);
+      await dispatcher.waitForState('the ticket', ({ tickets }) => tickets.length === 1);
+      await dispatcher.status(7);
+      await temporal.client.workflow.getHandle(ticketWorkflowId(ticketId(dispatcher.subject, 7))).terminate('by hand');
+      await dispatcher.report([unreachableViolation, storeUpViolation]);
+      const state = await dispatcher.waitForState(
+        'the ticket to be quiet',
+        ({ tickets }) => tickets[0]?.quiet === true,
+      );
+      expect(state.tickets).toMatchObject([
+        { id: ticketId(dispatcher.subject, 7), active: [unreachableViolation, storeUpViolation] },
+      ]);
     });
   });
 
   it('grants one lease at a time and none while it is frozen', async () => {
-    await withDesk(async (desk) => {
-      await desk.report([]);
-      const ask = (run: string) =>
-        desk.handle.executeUpdate<LeaseResponse, [LeaseRequest]>(MESSAGES.lease, {
+    await withDesk(async (dispatcher) => {
+      await dispatcher.report([]);
+      const requestLease = (run: string) =>
+        dispatcher.handle.executeUpdate<LeaseResponse, [LeaseRequest]>(MESSAGES.lease, {
           args: [
             {
               run,
-              ticket: ticketId(desk.subject, 1),
+              ticket: ticketId(dispatcher.subject, 1),
               target: 'tikv-2',
               action: 'start-store',
               key: run,
@@ -159,15 +170,15 @@ describe('the dispatcher', () => {
             },
           ],
         });
-      expect((await ask('a')).granted).toBe(true);
-      expect(await ask('b')).toMatchObject({ granted: false, why: 'held' });
-      expect((await ask('a')).granted).toBe(true);
-      await desk.handle.signal(MESSAGES.release, { run: 'a' });
-      await desk.handle.signal(MESSAGES.freeze, { by: 'ana', reason: 'upgrade' });
-      expect(await ask('b')).toEqual({ granted: false, why: 'frozen', reason: 'frozen by ana: upgrade' });
-      await desk.handle.signal(MESSAGES.unfreeze, { by: 'ana' });
-      await desk.waitForState('it to be open', ({ frozen }) => frozen === null);
-      expect((await ask('b')).granted).toBe(true);
+      expect((await requestLease('a')).granted).toBe(true);
+      expect(await requestLease('b')).toMatchObject({ granted: false, why: 'held' });
+      expect((await requestLease('a')).granted).toBe(true);
+      await dispatcher.handle.signal(MESSAGES.release, { run: 'a' });
+      await dispatcher.handle.signal(MESSAGES.freeze, { by: 'ana', reason: 'upgrade' });
+      expect(await requestLease('b')).toEqual({ granted: false, why: 'frozen', reason: 'frozen by ana: upgrade' });
+      await dispatcher.handle.signal(MESSAGES.unfreeze, { by: 'ana' });
+      await dispatcher.waitForState('it to be open', ({ frozen }) => frozen === null);
+      expect((await requestLease('b')).granted).toBe(true);
     });
   });
 });
@@ -178,27 +189,27 @@ describe('a dispatcher that receives alerts as well as monitor reports', () => {
     [active, { watch: 'alertmanager', seq: 0, cleared }] as const;
 
   it("opens, attaches and clears alerts independently of the monitor's reports", async () => {
-    await withDesk(async (desk) => {
-      await desk.report(...fromOutside([alarm]));
-      await desk.report(...fromOutside([alarm]));
-      await desk.report([reach]);
-      await desk.report([reach], { judged: ['store-reachable', 'store-up'] });
-      const both = await desk.waitForState(
+    await withDesk(async (dispatcher) => {
+      await dispatcher.report(...fromOutside([alarm]));
+      await dispatcher.report(...fromOutside([alarm]));
+      await dispatcher.report([unreachableViolation]);
+      await dispatcher.report([unreachableViolation], { judged: ['store-reachable', 'store-up'] });
+      const both = await dispatcher.waitForState(
         'one ticket with both, after the last report of the patrol',
         ({ tickets, lastReport }) => tickets[0]?.active.length === 2 && lastReport?.seq === 4,
       );
       expect(both.tickets).toHaveLength(1);
       const { lastReport } = both;
 
-      await desk.report(...fromOutside([], ['alarm']));
-      const own = await desk.waitForState('the alarm cleared', ({ tickets }) => tickets[0]?.active.length === 1);
+      await dispatcher.report(...fromOutside([], ['alarm']));
+      const own = await dispatcher.waitForState('the alarm cleared', ({ tickets }) => tickets[0]?.active.length === 1);
       expect(own.tickets[0]?.active).toMatchObject([{ invariant: 'store-reachable' }]);
       expect(own.lastReport).toEqual(lastReport);
 
-      await desk.report(...fromOutside([alarm]));
-      await desk.waitForState('the alarm is back', ({ tickets }) => tickets[0]?.active.length === 2);
-      await desk.report([], { judged: ['store-reachable'] });
-      const left = await desk.waitForState('only the alarm', ({ tickets }) => tickets[0]?.active.length === 1);
+      await dispatcher.report(...fromOutside([alarm]));
+      await dispatcher.waitForState('the alarm is back', ({ tickets }) => tickets[0]?.active.length === 2);
+      await dispatcher.report([], { judged: ['store-reachable'] });
+      const left = await dispatcher.waitForState('only the alarm', ({ tickets }) => tickets[0]?.active.length === 1);
       expect(left.tickets[0]?.active).toMatchObject([{ fingerprint: 'alarm' }]);
     });
   });

@@ -72,7 +72,7 @@ export function createLampHarness(
     lamp,
     folder,
     get room() {
-      return room;
+      return subjectContext;
     },
     activities: createMockActivities(createActivityCalls()),
     policy: { version: 1, environment: 'prod', autonomy: 'playbooks', preApproved: [] },
@@ -88,8 +88,8 @@ export function createLampHarness(
     commandCount: () => house.commands().length,
     close: () => rmSync(folder, { recursive: true, force: true }),
   };
-  const room = createSubjectContext(house, folder);
-  installActivities(house, { folder, room, self: self(folder) });
+  const subjectContext = createSubjectContext(house, folder);
+  installActivities(house, { folder, room: subjectContext, self: self(folder) });
   return house;
 }
 

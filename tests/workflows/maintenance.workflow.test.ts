@@ -9,19 +9,19 @@ import { violation } from './ticket-double.js';
 
 /** Suggests continue-as-new after 40 events instead of 4,000. */
 const temporal = withTemporal({ config: { 'limit.historyCount.suggestContinueAsNew': '40' } });
-let subjects = 0;
+let subjectCount = 0;
 
-type Desk = DispatcherRun & { maintain(part?: Partial<MaintenanceRequest>): Promise<MaintenanceWindow> };
+type TestDispatcher = DispatcherRun & { maintain(part?: Partial<MaintenanceRequest>): Promise<MaintenanceWindow> };
 
 /** Runs a dispatcher whose subject has the targets tikv-2 and tikv-3. */
-function withDesk<T>(work: (desk: Desk) => Promise<T>): Promise<T> {
-  subjects += 1;
-  return runDesk(temporal, { subject: `kept-${subjects}`, firstNumber: 1 }, (desk) =>
+function withDesk<T>(work: (desk: TestDispatcher) => Promise<T>): Promise<T> {
+  subjectCount += 1;
+  return runDesk(temporal, { subject: `kept-${subjectCount}`, firstNumber: 1 }, (dispatcher) =>
     work({
-      ...desk,
+      ...dispatcher,
       maintain: (part = {}) => {
         const request = { target: 'tikv-2', forMs: 60_000, by: 'ana', reason: 'kernel upgrade', ...part };
-        return desk.handle.executeUpdate<MaintenanceWindow, [MaintenanceRequest]>(MESSAGES.maintain, {
+        return dispatcher.handle.executeUpdate<MaintenanceWindow, [MaintenanceRequest]>(MESSAGES.maintain, {
           args: [request],
         });
       },
@@ -30,57 +30,61 @@ function withDesk<T>(work: (desk: Desk) => Promise<T>): Promise<T> {
 }
 
 const DOWN = violation('store-up');
-const recordedIn = (state: DispatcherState) => getMaintenanceState(state).open.flatMap(({ recorded }) => recorded);
+const listRecordedViolations = (state: DispatcherState) =>
+  getMaintenanceState(state).open.flatMap(({ recorded }) => recorded);
 
 it('records violations during a maintenance window, and opens tickets for those still active when it expires', async () => {
-  await withDesk(async (desk) => {
-    await desk.report([]);
-    expect(await desk.maintain({ forMs: 2_000 })).toMatchObject({ id: 'm1', target: 'tikv-2', by: 'ana' });
-    await desk.report([DOWN, violation('store-up', 'tikv-3')]);
-    const during = await desk.waitForState('the ticket of the other store', (state) => state.tickets.length === 1);
+  await withDesk(async (dispatcher) => {
+    await dispatcher.report([]);
+    expect(await dispatcher.maintain({ forMs: 2_000 })).toMatchObject({ id: 'm1', target: 'tikv-2', by: 'ana' });
+    await dispatcher.report([DOWN, violation('store-up', 'tikv-3')]);
+    const during = await dispatcher.waitForState(
+      'the ticket of the other store',
+      (state) => state.tickets.length === 1,
+    );
     expect(during.tickets.map(({ target }) => target)).toEqual(['tikv-3']);
-    expect(recordedIn(during)).toMatchObject([{ violation: DOWN, isActive: true }]);
-    const after = await desk.waitForState('the rest to be filed', (state) => state.tickets.length === 2);
+    expect(listRecordedViolations(during)).toMatchObject([{ violation: DOWN, isActive: true }]);
+    const after = await dispatcher.waitForState('the rest to be filed', (state) => state.tickets.length === 2);
     expect(after.tickets[1]).toMatchObject({ target: 'tikv-2', active: [DOWN] });
     expect(getMaintenanceState(after)).toMatchObject({ open: [], past: [{ id: 'm1' }] });
   });
 });
 
 it('opens no ticket for a violation that cleared before an operator ended the window', async () => {
-  await withDesk(async (desk) => {
-    await desk.report([]);
-    await desk.maintain();
-    await desk.report([DOWN]);
-    await desk.waitForState('the record', (state) => recordedIn(state).length === 1);
-    await desk.report([], { judged: ['store-up'] });
-    await desk.waitForState('its end', (state) => recordedIn(state)[0]?.isActive === false);
-    await desk.handle.executeUpdate(MESSAGES.endMaintenance, { args: [{ id: 'm1', by: 'bob' }] });
-    const after = await desk.waitForState(
+  await withDesk(async (dispatcher) => {
+    await dispatcher.report([]);
+    await dispatcher.maintain();
+    await dispatcher.report([DOWN]);
+    await dispatcher.waitForState('the record', (state) => listRecordedViolations(state).length === 1);
+    await dispatcher.report([], { judged: ['store-up'] });
+    await dispatcher.waitForState('its end', (state) => listRecordedViolations(state)[0]?.isActive === false);
+    await dispatcher.handle.executeUpdate(MESSAGES.endMaintenance, { args: [{ id: 'm1', by: 'bob' }] });
+    const after = await dispatcher.waitForState(
       'the window to be over',
       (state) => getMaintenanceState(state).past.length === 1,
     );
     expect(getMaintenanceState(after).past).toMatchObject([
       { id: 'm1', endedBy: 'bob', recorded: [{ isActive: false }] },
     ]);
-    await desk.report([DOWN]);
-    expect((await desk.waitForState('a ticket', (state) => state.tickets.length === 1)).nextNumber).toBe(2);
+    await dispatcher.report([DOWN]);
+    expect((await dispatcher.waitForState('a ticket', (state) => state.tickets.length === 1)).nextNumber).toBe(2);
   });
 });
 
 it('keeps maintenance windows across continue-as-new', async () => {
-  await withDesk(async (desk) => {
-    await desk.report([]);
-    const { runId } = await desk.handle.describe();
-    await desk.maintain();
-    const isNew = async () => (await desk.handle.describe()).runId !== runId;
+  await withDesk(async (dispatcher) => {
+    await dispatcher.report([]);
+    const { runId } = await dispatcher.handle.describe();
+    await dispatcher.maintain();
+    const isNew = async () => (await dispatcher.handle.describe()).runId !== runId;
     await until('a new history', async () => {
-      await desk.report([DOWN]);
+      await dispatcher.report([DOWN]);
       return (await isNew()) || undefined;
     });
-    const state = await desk.waitForState('the record', (now) => recordedIn(now).length === 1);
+    const state = await dispatcher.waitForState('the record', (now) => listRecordedViolations(now).length === 1);
     expect(listOpenTickets(state)).toEqual([]);
-    await desk.handle.executeUpdate(MESSAGES.endMaintenance, { args: [{ id: 'm1', by: 'ana' }] });
-    await desk.waitForState(
+    await dispatcher.handle.executeUpdate(MESSAGES.endMaintenance, { args: [{ id: 'm1', by: 'ana' }] });
+    await dispatcher.waitForState(
       'what is left to be filed',
       ({ tickets }) => tickets[0]?.active[0]?.invariant === 'store-up',
     );
@@ -88,15 +92,17 @@ it('keeps maintenance windows across continue-as-new', async () => {
 });
 
 it('refuses a window with an unknown target or invalid duration, and refuses to end one that is not open', async () => {
-  await withDesk(async (desk) => {
-    await desk.report([]);
-    await expect(desk.maintain({ target: 'tikv-9' })).rejects.toMatchObject({
+  await withDesk(async (dispatcher) => {
+    await dispatcher.report([]);
+    await expect(dispatcher.maintain({ target: 'tikv-9' })).rejects.toMatchObject({
       cause: { type: 'MEDIC_MAINTENANCE_TARGET', message: expect.stringContaining('valid targets: tikv-2, tikv-3') },
     });
-    await expect(desk.maintain({ forMs: -1 })).rejects.toMatchObject({ cause: { type: 'MEDIC_MAINTENANCE_SHAPE' } });
+    await expect(dispatcher.maintain({ forMs: -1 })).rejects.toMatchObject({
+      cause: { type: 'MEDIC_MAINTENANCE_SHAPE' },
+    });
     await expect(
-      desk.handle.executeUpdate(MESSAGES.endMaintenance, { args: [{ id: 'm7', by: 'ana' }] }),
+      dispatcher.handle.executeUpdate(MESSAGES.endMaintenance, { args: [{ id: 'm7', by: 'ana' }] }),
     ).rejects.toMatchObject({ cause: { type: 'MEDIC_MAINTENANCE_UNKNOWN' } });
-    expect((await desk.maintain({ target: null })).id).toBe('m1');
+    expect((await dispatcher.maintain({ target: null })).id).toBe('m1');
   });
 });

@@ -27,7 +27,7 @@ afterEach(async () => {
   api = null;
 });
 
-const escalates = respondWith(buildToolCall('escalate', { why: 'I give up' }));
+const escalationResponse = respondWith(buildToolCall('escalate', { why: 'I give up' }));
 const overloaded: ScriptedResponse = {
   kind: 'fails',
   status: 529,
@@ -40,9 +40,9 @@ const overloaded: ScriptedResponse = {
  * Runs a ticket with the real `think` activity and a primary and a fallback model on a scripted server. The other
  * activities are mocks.
  */
-async function treat(
+async function withModelTicket(
   script: (model: string) => ScriptedResponse,
-  work: (ticket: Treated) => Promise<void>,
+  work: (ticket: ModelTicket) => Promise<void>,
   input = ticketInput(),
 ) {
   const server = await serveMessagesApi(({ model }) => script(model));
@@ -99,8 +99,8 @@ async function treat(
           return status.phase === 'escalated' ? status : undefined;
         }),
       thought: async () => {
-        const trail = await handle.query<{ type: string; notes?: string[]; model?: string }[]>(QUERIES.trail);
-        return trail.find(({ type }) => type === 'thought');
+        const timelineEvents = await handle.query<{ type: string; notes?: string[]; model?: string }[]>(QUERIES.trail);
+        return timelineEvents.find(({ type }) => type === 'thought');
       },
     });
     const { status } = await handle.describe();
@@ -109,7 +109,7 @@ async function treat(
   });
 }
 
-interface Treated {
+interface ModelTicket {
   readonly server: MessagesApi;
   readonly budget: ReturnType<typeof createMockBudget>;
   readonly handle: Awaited<ReturnType<typeof temporal.client.workflow.start>>;
@@ -119,8 +119,8 @@ interface Treated {
 
 describe('a ticket whose model fails', () => {
   it('is retried by Temporal, switches to the fallback model, and records why', async () => {
-    await treat(
-      (model) => (model === 'claude-test' ? overloaded : escalates),
+    await withModelTicket(
+      (model) => (model === 'claude-test' ? overloaded : escalationResponse),
       async (ticket) => {
         await ticket.escalated();
         expect(ticket.server.requests.map(({ model }) => model)).toEqual([
@@ -137,7 +137,7 @@ describe('a ticket whose model fails', () => {
   });
 
   it('falls back to the rules when the fallback model also fails', async () => {
-    await treat(
+    await withModelTicket(
       () => overloaded,
       async (ticket) => {
         await ticket.escalated();
@@ -153,7 +153,7 @@ describe('a ticket whose model fails', () => {
   });
 
   it('switches immediately to the fallback model and then the rules when the request is rejected, and records why', async () => {
-    await treat(
+    await withModelTicket(
       () => ({ kind: 'fails', status: 400, type: 'invalid_request_error', message: 'no such setting' }),
       async (ticket) => {
         await ticket.escalated();
@@ -170,7 +170,7 @@ describe('a ticket whose model fails', () => {
 
 describe('an abort during a model call', () => {
   it('cancels the call, charges it in full, and ends the ticket', async () => {
-    await treat(
+    await withModelTicket(
       () => ({ kind: 'hangs' }),
       async ({ server, budget, handle }) => {
         await until('the model is asked', () => server.requests.length || undefined);

@@ -12,7 +12,7 @@ import { until } from '../support/until.js';
 
 const temporal = withTemporal();
 
-const left = (event: string, kind: Notification['kind'] = 'filed'): Omit<Notification, 'title' | 'next'> => ({
+const buildNotice = (event: string, kind: Notification['kind'] = 'filed'): Omit<Notification, 'title' | 'next'> => ({
   event,
   kind,
   at: instant(Date.now()),
@@ -50,7 +50,7 @@ describe('a notification', () => {
     withReceiver(
       (response, nth) => void response.writeHead(nth < 3 ? 503 : 202).end(),
       async ({ outbox, server }) => {
-        await outbox.enqueue(left('run-1.1'));
+        await outbox.enqueue(buildNotice('run-1.1'));
         expect(await outcome('run-1.1')).toBe('delivered (HTTP 202)');
         expect(server.received.map(({ headers }) => headers['x-medic-event'])).toEqual(Array(3).fill('run-1.1'));
         expect(JSON.parse(server.received[0]?.body ?? '')).toMatchObject({
@@ -63,9 +63,9 @@ describe('a notification', () => {
     withReceiver(
       (response) => void response.writeHead(202).end(),
       async ({ outbox, server }) => {
-        await Promise.all([outbox.enqueue(left('run-1.2')), outbox.enqueue(left('run-1.2'))]);
+        await Promise.all([outbox.enqueue(buildNotice('run-1.2')), outbox.enqueue(buildNotice('run-1.2'))]);
         await outcome('run-1.2');
-        await outbox.enqueue(left('run-1.2'));
+        await outbox.enqueue(buildNotice('run-1.2'));
         expect(server.received).toHaveLength(1);
       },
     ));
@@ -74,7 +74,7 @@ describe('a notification', () => {
     withReceiver(
       (response) => void response.writeHead(400).end('no such channel'),
       async ({ outbox, server }) => {
-        await outbox.enqueue(left('run-1.3'));
+        await outbox.enqueue(buildNotice('run-1.3'));
         await expect(outcome('run-1.3')).rejects.toMatchObject({
           cause: {
             cause: { type: 'MEDIC_NOTIFY_REFUSED', message: 'hook: the endpoint returned HTTP 400 no such channel' },
@@ -88,8 +88,8 @@ describe('a notification', () => {
     withReceiver(
       (response) => void response.writeHead(202).end(),
       async ({ outbox, server }) => {
-        await outbox.enqueue(left('run-1.4', 'filed'));
-        await outbox.enqueue(left('run-1.5', 'escalated'));
+        await outbox.enqueue(buildNotice('run-1.4', 'filed'));
+        await outbox.enqueue(buildNotice('run-1.5', 'escalated'));
         await until('the wanted one', () => (server.received.length > 0 ? true : undefined));
         expect(server.received.map(({ headers }) => headers['x-medic-event'])).toEqual(['run-1.5']);
       },
@@ -100,8 +100,8 @@ describe('a notification', () => {
     withReceiver(
       (response) => void response.writeHead(202).end(),
       async ({ outbox, server }) => {
-        await outbox.enqueue({ ...left('run-1.6', 'escalated'), to: ['boss'] });
-        await outbox.enqueue({ ...left('run-1.7', 'needs-you'), to: ['hook'] });
+        await outbox.enqueue({ ...buildNotice('run-1.6', 'escalated'), to: ['boss'] });
+        await outbox.enqueue({ ...buildNotice('run-1.7', 'needs-you'), to: ['hook'] });
         await until('the one for it', () => (server.received.length > 0 ? true : undefined));
         expect(server.received.map(({ headers }) => headers['x-medic-event'])).toEqual(['run-1.7']);
         expect(JSON.parse(server.received[0]?.body ?? '').value).not.toHaveProperty('to');

@@ -14,66 +14,69 @@ const temporal = withTemporal();
 const ANA = createPersonWithKey('ana', 'lead');
 const TEAM = buildAuthority([ANA]);
 
-let subjects = 0;
+let subjectCount = 0;
 /** Runs a dispatcher that checks permissions with the real `authorise` activity. */
 function withAuthority(authority: Authority, work: (desk: DispatcherRun) => Promise<void>): Promise<void> {
-  subjects += 1;
+  subjectCount += 1;
   const policy = async () => ({ version: 1, environment: 'prod', autonomy: 'ask', preApproved: [] }) as const;
   const real = createAuthoriseActivities({ policy, authority: async () => authority, now: Date.now });
-  return withDispatcher(temporal, { subject: `opened-${subjects}`, firstNumber: 1, real }, work);
+  return withDispatcher(temporal, { subject: `opened-${subjectCount}`, firstNumber: 1, real }, work);
 }
 
 const UNSIGNED = { cause: { type: 'MEDIC_DECIDE_UNSIGNED' } };
 const inAMinute = () => new Date(Date.now() + 60_000).toISOString();
-const update = (desk: DispatcherRun, name: string, message: UserMessage) =>
-  desk.handle.executeUpdate(name, { args: [message] });
-const freeze = async (desk: DispatcherRun) => {
-  await desk.handle.signal(MESSAGES.freeze, { by: 'whoever', reason: 'upgrade' });
-  return (await desk.waitForState('the freeze', ({ frozen }) => frozen !== null)).frozen!;
+const update = (dispatcher: DispatcherRun, name: string, message: UserMessage) =>
+  dispatcher.handle.executeUpdate(name, { args: [message] });
+const freeze = async (dispatcher: DispatcherRun) => {
+  await dispatcher.handle.signal(MESSAGES.freeze, { by: 'whoever', reason: 'upgrade' });
+  return (await dispatcher.waitForState('the freeze', ({ frozen }) => frozen !== null)).frozen!;
 };
 
 it('lets anyone freeze a subject but only the people in medic.yaml unfreeze it, and records who did', async () => {
-  await withAuthority(TEAM, async (desk) => {
-    await desk.report([]);
-    const frozen = await freeze(desk);
-    await expect(update(desk, MESSAGES.unfreeze, { by: 'ana' })).rejects.toMatchObject(UNSIGNED);
-    await desk.handle.signal(MESSAGES.unfreeze, { by: 'ana' });
-    const told = await desk.waitForState('the refusal of the signal', ({ refused }) => refused !== undefined);
-    expect(told).toMatchObject({
+  await withAuthority(TEAM, async (dispatcher) => {
+    await dispatcher.report([]);
+    const frozen = await freeze(dispatcher);
+    await expect(update(dispatcher, MESSAGES.unfreeze, { by: 'ana' })).rejects.toMatchObject(UNSIGNED);
+    await dispatcher.handle.signal(MESSAGES.unfreeze, { by: 'ana' });
+    const stateAfterRefusal = await dispatcher.waitForState(
+      'the refusal of the signal',
+      ({ refused }) => refused !== undefined,
+    );
+    expect(stateAfterRefusal).toMatchObject({
       frozen,
       refused: expect.stringContaining('the request by ana to unfreeze was rejected: '),
     });
-    const run = getFreezeId(desk.subject, frozen);
+    const run = getFreezeId(dispatcher.subject, frozen);
     const answer = { by: 'ana', expiresAt: inAMinute() };
-    await update(desk, MESSAGES.unfreeze, signMessage({ purpose: 'unfreeze', run, answer, key: ANA.key }));
-    const open = await desk.state();
+    await update(dispatcher, MESSAGES.unfreeze, signMessage({ purpose: 'unfreeze', run, answer, key: ANA.key }));
+    const open = await dispatcher.state();
     expect(open.frozen).toBeNull();
     expect(open.pastFreezes).toMatchObject([{ by: 'whoever', reason: 'upgrade', endedBy: 'ana', signed: true }]);
   });
 });
 
 it('lets only the people in medic.yaml end a maintenance window', async () => {
-  await withAuthority(TEAM, async (desk) => {
-    await desk.report([]);
+  await withAuthority(TEAM, async (dispatcher) => {
+    await dispatcher.report([]);
     const request = { target: null, forMs: 60_000, by: 'whoever', reason: 'upgrade' };
-    await desk.handle.executeUpdate(MESSAGES.maintain, { args: [request] });
+    await dispatcher.handle.executeUpdate(MESSAGES.maintain, { args: [request] });
     const end = { id: 'm1', by: 'ana', expiresAt: inAMinute() };
-    await expect(update(desk, MESSAGES.endMaintenance, end)).rejects.toMatchObject(UNSIGNED);
-    const [window] = getMaintenanceState(await desk.state()).open;
-    const run = getWindowSigningId(desk.subject, window!);
+    await expect(update(dispatcher, MESSAGES.endMaintenance, end)).rejects.toMatchObject(UNSIGNED);
+    const [window] = getMaintenanceState(await dispatcher.state()).open;
+    const run = getWindowSigningId(dispatcher.subject, window!);
     const signing = { purpose: 'end of maintenance', run, answer: end, key: ANA.key } as const;
-    await update(desk, MESSAGES.endMaintenance, signMessage(signing));
-    const after = await desk.waitForState('its end', (state) => getMaintenanceState(state).past.length === 1);
+    await update(dispatcher, MESSAGES.endMaintenance, signMessage(signing));
+    const after = await dispatcher.waitForState('its end', (state) => getMaintenanceState(state).past.length === 1);
     expect(getMaintenanceState(after).past).toMatchObject([{ id: 'm1', endedBy: 'ana', signed: true }]);
   });
 });
 
 it('lets anyone unfreeze, including by signal, when medic.yaml lists no people', async () => {
-  await withAuthority(EMPTY_AUTHORITY, async (desk) => {
-    await desk.report([]);
-    await freeze(desk);
-    await desk.handle.signal(MESSAGES.unfreeze, { by: 'ben' });
-    const open = await desk.waitForState('it to be open', ({ frozen }) => frozen === null);
+  await withAuthority(EMPTY_AUTHORITY, async (dispatcher) => {
+    await dispatcher.report([]);
+    await freeze(dispatcher);
+    await dispatcher.handle.signal(MESSAGES.unfreeze, { by: 'ben' });
+    const open = await dispatcher.waitForState('it to be open', ({ frozen }) => frozen === null);
     expect(open.pastFreezes).toMatchObject([{ endedBy: 'ben', signed: false }]);
   });
 });

@@ -27,26 +27,26 @@ import {
 const temporal = withTemporal();
 
 /** Waits with a longer timeout, for loaded machines. */
-const eventually: typeof until = (what, look) => until(what, look);
-const eventOf = (ticket: TicketHandle, type: TimelineEvent['type']) =>
+const eventually: typeof until = (what, poll) => until(what, poll);
+const waitForEvent = (ticket: TicketHandle, type: TimelineEvent['type']) =>
   eventually(`an event ${type}`, async () => (await queryTimeline(ticket)).find((event) => event.type === type));
-const historyOf = async (ticket: TicketHandle) => (await ticket.fetchHistory()).events ?? [];
+const fetchHistoryEvents = async (ticket: TicketHandle) => (await ticket.fetchHistory()).events ?? [];
 
 /** Waits until the server has recorded a timer. Only then does the timer keep running without a worker. */
-const waiting = (ticket: TicketHandle) =>
+const waitForTimer = (ticket: TicketHandle) =>
   eventually('a timer that runs', async () => {
-    const events = await historyOf(ticket);
+    const events = await fetchHistoryEvents(ticket);
     const started = events.filter((event) => event.timerStartedEventAttributes).length;
     const over = events.filter((e) => e.timerFiredEventAttributes || e.timerCanceledEventAttributes).length;
     return started > over || undefined;
   });
 
-const overAt = (what: string, at: number) => eventually(what, () => Date.now() > at || undefined);
+const waitUntilTime = (what: string, at: number) => eventually(what, () => Date.now() > at || undefined);
 
 /**
  * Runs a ticket through `before`, stops its worker, waits for `down` with no worker, and continues with a new worker.
  */
-async function acrossOutage(
+async function runAcrossOutage(
   { activities, input }: { activities: AllActivities; input: TicketInput },
   {
     before,
@@ -64,7 +64,7 @@ async function acrossOutage(
     async () => {
       const started = await startTicket(temporal, { input, queue });
       await before(started);
-      await waiting(started);
+      await waitForTimer(started);
       return started;
     },
     { queue },
@@ -73,8 +73,8 @@ async function acrossOutage(
   await temporal.withWorker(activities, () => after(ticket), { queue });
 }
 
-function recorded(counts: ActivityCalls, ruling: 'needs-approval' | 'pre-approved') {
-  const activities = createMockActivities(counts, { ruling });
+function createRecordingActivities(counts: ActivityCalls, decisionKind: 'needs-approval' | 'pre-approved') {
+  const activities = createMockActivities(counts, { ruling: decisionKind });
   const { think } = activities;
   const notices: TicketNotice[] = [];
   activities.notify = async (notice) => void notices.push(notice);
@@ -82,8 +82,8 @@ function recorded(counts: ActivityCalls, ruling: 'needs-approval' | 'pre-approve
     input.digest.proposals.some(({ end }) => end !== null && end !== 'ran')
       ? buildReasonerResult({ kind: 'escalate', why: 'no decision' }, true)
       : think(input);
-  const told = () => notices.map(({ kind, to }) => (to ? `${kind} to ${to.join()}` : kind));
-  return { activities, told };
+  const listNotices = () => notices.map(({ kind, to }) => (to ? `${kind} to ${to.join()}` : kind));
+  return { activities, told: listNotices };
 }
 
 const approve = async (ticket: TicketHandle): Promise<string> => {
@@ -97,13 +97,13 @@ const close = async (ticket: TicketHandle) =>
 describe('a worker outage during an approval request', () => {
   it('expires the request once, without a late reminder, and escalates if it outlasts every timer', async () => {
     const counts = createActivityCalls();
-    const { activities, told } = recorded(counts, 'needs-approval');
+    const { activities, told } = createRecordingActivities(counts, 'needs-approval');
     const input = ticketInput({ remindMs: 600, expireMs: 1_500, escalation: [{ afterMs: 900, tell: ['pager'] }] });
-    await acrossOutage(
+    await runAcrossOutage(
       { activities, input },
       {
         before: waitForApprovalRequest,
-        down: async () => overAt('the expiry', Date.now() + input.times.expireMs),
+        down: async () => waitUntilTime('the expiry', Date.now() + input.times.expireMs),
         after: async (ticket) => {
           await waitForPhase(ticket, 'escalated');
           await eventually(
@@ -123,16 +123,16 @@ describe('a worker outage during an approval request', () => {
 
   it('sends one reminder, notifies the next in the chain once, and still accepts approval if it ends before the expiry', async () => {
     const counts = createActivityCalls();
-    const { activities, told } = recorded(counts, 'needs-approval');
+    const { activities, told } = createRecordingActivities(counts, 'needs-approval');
     const since = Date.now();
     const input = ticketInput({ remindMs: 20_000, escalation: [{ afterMs: 500, tell: ['pager'] }] });
     const times = { ...input.times, remindMs: 700 };
-    await acrossOutage(
+    await runAcrossOutage(
       { activities, input: { ...input, times } },
       {
         before: waitForApprovalRequest,
         // Reminders repeat, but all the missed ones are sent as one.
-        down: async () => overAt('three reminders', Math.max(since, Date.now()) + 3 * times.remindMs),
+        down: async () => waitUntilTime('three reminders', Math.max(since, Date.now()) + 3 * times.remindMs),
         after: async (ticket) => {
           await eventually(
             'both',
@@ -157,18 +157,18 @@ describe('a worker outage that outlasts the wait for a closed gate', () => {
     { opens }: { opens: 'meanwhile' | 'never' },
   ) {
     const counts = createActivityCalls();
-    const { activities, told } = recorded(counts, 'pre-approved');
+    const { activities, told } = createRecordingActivities(counts, 'pre-approved');
     const { gate } = activities;
     let isOpen = false;
     activities.gate = async (request) =>
       isOpen ? gate(request) : { granted: false, why: 'frozen', reason: 'tikv is frozen' };
     const input = ticketInput({ gateRetryMs: 300, gateGiveUpMs: 1_000 });
-    await acrossOutage(
+    await runAcrossOutage(
       { activities, input },
       {
-        before: (ticket) => eventOf(ticket, 'gate'),
+        before: (ticket) => waitForEvent(ticket, 'gate'),
         down: async () => {
-          await overAt('the time of giving up', Date.now() + input.times.gateGiveUpMs);
+          await waitUntilTime('the time of giving up', Date.now() + input.times.gateGiveUpMs);
           isOpen = opens === 'meanwhile';
         },
         after,
@@ -201,16 +201,16 @@ describe('a worker outage that outlasts the wait for a closed gate', () => {
 });
 
 describe('a worker outage that outlasts the verification deadline', () => {
-  const proof = { samples: 3, windowMs: 600, sampleMs: 300, deadlineMs: 2_500 };
+  const verificationRule = { samples: 3, windowMs: 600, sampleMs: 300, deadlineMs: 2_500 };
 
   it('is followed by more samples that verify the repair, which ran once', async () => {
     const counts = createActivityCalls();
-    const { activities, told } = recorded(counts, 'pre-approved');
-    await acrossOutage(
-      { activities, input: ticketInput({ proof }) },
+    const { activities, told } = createRecordingActivities(counts, 'pre-approved');
+    await runAcrossOutage(
+      { activities, input: ticketInput({ proof: verificationRule }) },
       {
-        before: (ticket) => eventOf(ticket, 'sampled'),
-        down: () => overAt('the deadline', Date.now() + proof.deadlineMs),
+        before: (ticket) => waitForEvent(ticket, 'sampled'),
+        down: () => waitUntilTime('the deadline', Date.now() + verificationRule.deadlineMs),
         after: async (ticket) => {
           expect(await ticket.result()).toMatchObject({ phase: 'resolved', proof: { result: 'healthy' } });
           expect(listTransitions(await queryTimeline(ticket))).toEqual([
@@ -220,8 +220,9 @@ describe('a worker outage that outlasts the verification deadline', () => {
             'acted',
             'proven',
           ]);
-          const limited = (await historyOf(ticket)).flatMap(({ activityTaskScheduledEventAttributes: scheduled }) =>
-            Number(scheduled?.scheduleToCloseTimeout?.seconds ?? 0) > 0 ? [scheduled?.activityType?.name] : [],
+          const limited = (await fetchHistoryEvents(ticket)).flatMap(
+            ({ activityTaskScheduledEventAttributes: scheduled }) =>
+              Number(scheduled?.scheduleToCloseTimeout?.seconds ?? 0) > 0 ? [scheduled?.activityType?.name] : [],
           );
           // No activity may time out before it starts, however long it waits for a worker.
           expect(limited).toEqual([]);
@@ -234,13 +235,13 @@ describe('a worker outage that outlasts the verification deadline', () => {
 
   it('still leaves a deadline for a repair that cannot be verified after the worker returns', async () => {
     const counts = createActivityCalls();
-    const { activities } = recorded(counts, 'pre-approved');
+    const { activities } = createRecordingActivities(counts, 'pre-approved');
     activities.sample = async () => ({ ...goodSample(), causeGone: 'unknown', reason: 'no witness' });
-    await acrossOutage(
-      { activities, input: ticketInput({ proof: { ...proof, deadlineMs: 3_000 } }) },
+    await runAcrossOutage(
+      { activities, input: ticketInput({ proof: { ...verificationRule, deadlineMs: 3_000 } }) },
       {
-        before: (ticket) => eventOf(ticket, 'sampled'),
-        down: () => overAt('the deadline', Date.now() + 3_000),
+        before: (ticket) => waitForEvent(ticket, 'sampled'),
+        down: () => waitUntilTime('the deadline', Date.now() + 3_000),
         after: async (ticket) => {
           await waitForPhase(ticket, 'escalated');
           expect((await queryStatus(ticket)).proof).toMatchObject({ result: 'unknown' });

@@ -52,7 +52,7 @@ async function withTicket(
 const reset = (now: TicketStatus, turn: number) =>
   resetTicket({ client: temporal.client, status: now, turn, hint: HINT });
 
-const answerTo = (now: TicketStatus, answer: Decision['answer']): Decision => ({
+const buildDecision = (now: TicketStatus, answer: Decision['answer']): Decision => ({
   proposal: now.pending!.proposal.id,
   basisHash: now.pending!.basisHash,
   by: 'ana',
@@ -61,7 +61,7 @@ const answerTo = (now: TicketStatus, answer: Decision['answer']): Decision => ({
 });
 
 /** Runs a what-if from the ticket's last turn, reusing the recorded reasoner results. */
-async function onceMore(history: string, answer: Decision['answer'] | null) {
+async function rerunLastTurn(history: string, answer: Decision['answer'] | null) {
   const sandboxes = await createSandboxFactory({ bundlePath: workflowBundlePath() });
   try {
     return await runWhatIf({
@@ -86,35 +86,35 @@ describe('an open ticket that is reset to a turn', () => {
   it('keeps earlier turns, reruns the rest with the hint, and requests a new approval', async () => {
     const counts = createActivityCalls();
     const activities = createMockActivities(counts, { ruling: 'needs-approval' });
-    const think = activities.think;
+    const originalThink = activities.think;
     const hints: (readonly string[])[] = [];
     activities.think = async (input) => {
       hints.push(input.digest.hints.map(({ text }) => text));
       return input.digest.refusals.length > 0
         ? buildReasonerResult({ kind: 'escalate', why: 'denied' }, true)
-        : think(input);
+        : originalThink(input);
     };
     await withTicket(activities, async ({ ticket }) => {
       const first = await waitForPhase(ticket, 'awaiting-approval');
-      await ticket.executeUpdate(MESSAGES.decide, { args: [answerTo(first, 'deny')] });
+      await ticket.executeUpdate(MESSAGES.decide, { args: [buildDecision(first, 'deny')] });
       await reset(await waitForPhase(ticket, 'escalated'), 2);
 
       const again = await waitForPhase(ticket, 'awaiting-approval');
       expect(again.pending?.proposal.id).not.toBe(first.pending?.proposal.id);
-      await expect(ticket.executeUpdate(MESSAGES.decide, { args: [answerTo(first, 'approve')] })).rejects.toMatchObject(
-        { cause: { type: 'MEDIC_DECIDE_STALE' } },
-      );
+      await expect(
+        ticket.executeUpdate(MESSAGES.decide, { args: [buildDecision(first, 'approve')] }),
+      ).rejects.toMatchObject({ cause: { type: 'MEDIC_DECIDE_STALE' } });
       expect(counts.acts).toBe(0);
 
-      await ticket.executeUpdate(MESSAGES.decide, { args: [answerTo(again, 'approve')] });
+      await ticket.executeUpdate(MESSAGES.decide, { args: [buildDecision(again, 'approve')] });
       expect(await ticket.result()).toMatchObject({ phase: 'resolved' });
       const events = await queryTimeline(ticket);
       expect(events.filter(({ type }) => type === 'reset')).toMatchObject([{ turn: 2 }]);
       expect(events.filter(({ type }) => type === 'decided')).toMatchObject([{ answer: 'approve' }]);
       const history = await fetchHistoryText(temporal.client, ticket.workflowId);
       expect(await replayTimeline(history)).toEqual(events);
-      expect(await onceMore(history, null)).toMatchObject({ divergence: null, end: 'closed', now: [] });
-      expect(await onceMore(history, 'deny')).toMatchObject({
+      expect(await rerunLastTurn(history, null)).toMatchObject({ divergence: null, end: 'closed', now: [] });
+      expect(await rerunLastTurn(history, 'deny')).toMatchObject({
         divergence: { turn: 2, what: 'the decision on #1', recorded: 'approve by ana', now: 'deny' },
         end: 'stopped',
       });
@@ -143,9 +143,13 @@ describe('a closed ticket that is reset', () => {
       createMockActivities(createActivityCalls(), { ruling: 'needs-approval' }),
       async ({ ticket, queue, input }) => {
         const { subject, id } = input.filing;
-        const desk: DispatcherInput = { subject, firstNumber: 100, recurrenceMs: 1_000 };
-        const desks = temporal.client.workflow;
-        await desks.start('desk', { workflowId: getDispatcherId(subject), taskQueue: queue, args: [desk] });
+        const dispatcherInput: DispatcherInput = { subject, firstNumber: 100, recurrenceMs: 1_000 };
+        const workflowClient = temporal.client.workflow;
+        await workflowClient.start('desk', {
+          workflowId: getDispatcherId(subject),
+          taskQueue: queue,
+          args: [dispatcherInput],
+        });
         await waitForPhase(ticket, 'awaiting-approval');
         await ticket.signal(MESSAGES.abort, { by: 'ana', reason: 'wrong road' });
         expect(await ticket.result()).toMatchObject({ phase: 'aborted' });
@@ -153,11 +157,11 @@ describe('a closed ticket that is reset', () => {
         await reset(await queryStatus(ticket), 1);
         const again = await waitForPhase(ticket, 'awaiting-approval');
         expect((await queryTimeline(ticket)).filter(({ type }) => type === 'hint')).toMatchObject([HINT]);
-        const onDesk = await desks
+        const dispatcherState = await workflowClient
           .getHandle(getDispatcherId(subject))
           .query<{ tickets: { id: string }[] }>(QUERIES.desk);
-        expect(onDesk.tickets).toMatchObject([{ id }]);
-        await ticket.executeUpdate(MESSAGES.decide, { args: [answerTo(again, 'approve')] });
+        expect(dispatcherState.tickets).toMatchObject([{ id }]);
+        await ticket.executeUpdate(MESSAGES.decide, { args: [buildDecision(again, 'approve')] });
         expect(await ticket.result()).toMatchObject({ phase: 'resolved' });
       },
     ));

@@ -27,12 +27,12 @@ export type AllActivities = BookkeepingActivities &
   AuthoriseActivities &
   ActionActivities;
 
-export const violation = (invariant = 'store-reachable', target: string | null = 'tikv-2'): Violation => ({
-  invariant,
+export const violation = (checkName = 'store-reachable', target: string | null = 'tikv-2'): Violation => ({
+  invariant: checkName,
   target,
   severity: 'high',
-  message: `${target ?? 'something'}: ${invariant}`,
-  fingerprint: `tikv:${invariant}:${target ?? '-'}`,
+  message: `${target ?? 'something'}: ${checkName}`,
+  fingerprint: `tikv:${checkName}:${target ?? '-'}`,
   since: '2026-01-01T00:00:00.000Z',
 });
 

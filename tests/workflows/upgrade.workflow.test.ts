@@ -18,20 +18,20 @@ import { queryStatus, type TicketHandle, waitForPhase } from './ticket-run.js';
 const temporal = withTemporal();
 
 /** Matches the line in the bundle where a ticket starts waiting for approval. */
-const ASKS = /^ *run\.publishStatus\(`waiting for you: .*$/gm;
+const APPROVAL_WAIT_LINE = /^ *run\.publishStatus\(`waiting for you: .*$/gm;
 /** Matches the expression that gives a bundle module the Temporal SDK, whether or not the module imports it. */
-const SDK = /__webpack_require__\("[^"]*@temporalio\/workflow\/lib\/index\.js"\)/;
+const SDK_IMPORT = /__webpack_require__\("[^"]*@temporalio\/workflow\/lib\/index\.js"\)/;
 
 /** Builds a mock next version of the bundle, which runs extra SDK code before requesting approval. */
-function nextVersion(more: (sdk: string) => string): string {
+function buildNextBundle(more: (sdk: string) => string): string {
   const bundle = readFileSync(workflowBundlePath(), 'utf8');
-  expect(bundle.match(ASKS)).toHaveLength(1);
-  const [sdk = ''] = SDK.exec(bundle) ?? [];
+  expect(bundle.match(APPROVAL_WAIT_LINE)).toHaveLength(1);
+  const [sdk = ''] = SDK_IMPORT.exec(bundle) ?? [];
   expect(sdk).not.toBe('');
   const path = join(createTemporaryFolder(), 'workflow-bundle.js');
   writeFileSync(
     path,
-    bundle.replace(ASKS, (line) => `${more(sdk)}\n${line}`),
+    bundle.replace(APPROVAL_WAIT_LINE, (line) => `${more(sdk)}\n${line}`),
   );
   return path;
 }
@@ -54,8 +54,8 @@ describe('an upgrade while a ticket waits for approval', () => {
       { queue },
     );
 
-    const unpatched = nextVersion((sdk) => `await ${sdk}.sleep(1);`);
-    const patched = nextVersion((sdk) => `if (${sdk}.patched('asks-later')) await ${sdk}.sleep(1);`);
+    const unpatched = buildNextBundle((sdk) => `await ${sdk}.sleep(1);`);
+    const patched = buildNextBundle((sdk) => `if (${sdk}.patched('asks-later')) await ${sdk}.sleep(1);`);
     const upgrade = (bundlePath: string) => ({ client: temporal.client, taskQueue: queue, bundlePath });
     const diverged = await until('the ticket in the list of open ones', async () => {
       const found = await findDivergedHistories(upgrade(unpatched));
@@ -139,8 +139,8 @@ describe('an upgrade while a ticket waits for approval', () => {
         }),
       );
     const connection = await NativeConnection.connect({ address: temporal.address });
-    const beside = () => temporal.withWorker(activities, all, { queue, connection });
-    const ended = await temporal.withWorker(activities, beside, { queue, bundlePath });
+    const runSecondWorker = () => temporal.withWorker(activities, all, { queue, connection });
+    const ended = await temporal.withWorker(activities, runSecondWorker, { queue, bundlePath });
     await connection.close();
     expect(ended).toMatchObject(inputs.map(() => ({ phase: 'resolved' })));
     expect(counts.acts).toBe(inputs.length);
@@ -150,7 +150,7 @@ describe('an upgrade while a ticket waits for approval', () => {
     const stateDir = createTemporaryFolder();
     const bundlePath = workflowBundlePath();
     await assertHistoriesReplay({ client: temporal.client, taskQueue: 'idle', bundlePath, stateDir });
-    const nobody = null as never;
-    await assertHistoriesReplay({ client: nobody, taskQueue: 'idle', bundlePath, stateDir });
+    const unusedDependency = null as never;
+    await assertHistoriesReplay({ client: unusedDependency, taskQueue: 'idle', bundlePath, stateDir });
   });
 });

@@ -13,10 +13,13 @@ describe('the client request statistics', () => {
     serve(400);
     expect(tally.report().stores['kv-1']).toMatchObject({ now: { failed: 0, p99Ms: 400 }, usual: { p99Ms: 10 } });
     serve(1, 'refused');
-    const told = tally.report();
-    expect(told.stores['kv-1']).toMatchObject({ now: { served: 0, p99Ms: null }, usual: { failed: 0, p99Ms: 10 } });
-    expect(told.regions).toEqual({ served: 0, failed: 1 });
-    expect(told.errors).toEqual({ refused: told.stores['kv-1']?.now.failed });
+    const tallyReport = tally.report();
+    expect(tallyReport.stores['kv-1']).toMatchObject({
+      now: { served: 0, p99Ms: null },
+      usual: { failed: 0, p99Ms: 10 },
+    });
+    expect(tallyReport.regions).toEqual({ served: 0, failed: 1 });
+    expect(tallyReport.errors).toEqual({ refused: tallyReport.stores['kv-1']?.now.failed });
   });
 
   it('forget targets that have had no recent requests', () => {

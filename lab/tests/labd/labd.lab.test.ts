@@ -12,23 +12,23 @@ import { isAlive } from '../../labd/process-status.js';
 const SMALL = { pds: 1, stores: 3 } as const;
 
 /** Returns the processes of all running nodes. */
-async function processesOf(lab: Lab) {
+async function listProcesses(lab: Lab) {
   const nodes = await lab.ps();
   return nodes.flatMap(({ pid, processStart }) =>
     pid !== null && processStart !== null ? [{ pid, start: processStart }] : [],
   );
 }
 
-const noneAlive = (processes: Awaited<ReturnType<typeof processesOf>>, deadlineMs: number) =>
+const waitForAllExited = (processes: Awaited<ReturnType<typeof listProcesses>>, deadlineMs: number) =>
   until('every node has ended', () => (processes.some(isAlive) ? undefined : 'ended'), {
     deadlineMs,
     seen: () => processes.filter(isAlive),
   });
 
-const startsWritten = (lab: Lab, node: string) => readFileSync(join(lab.dir, 'data', node, 'starts'), 'utf8').length;
+const countStarts = (lab: Lab, node: string) => readFileSync(join(lab.dir, 'data', node, 'starts'), 'utf8').length;
 
 /** Waits until every node is running its own script, and so handles signals and its pipe. */
-const allStarted = async (lab: Lab) => {
+const waitForAllStarted = async (lab: Lab) => {
   for (const { name } of await lab.ps()) {
     await until(`${name} runs its script`, async () =>
       (await lab.logs(name)).join().includes('starts as') ? name : undefined,
@@ -46,7 +46,7 @@ describe('labd', () => {
 
   it('exits with all nodes within 2 s of SIGTERM, even if one is frozen', async () => {
     const { lab, launched } = await labs.up({ dir: labs.createFolder(), ...SMALL });
-    const nodes = await processesOf(lab);
+    const nodes = await listProcesses(lab);
     expect(nodes).toHaveLength(4);
     process.kill(nodes[2]?.pid ?? 0, 'SIGSTOP');
     launched.process.kill('SIGTERM');
@@ -57,7 +57,7 @@ describe('labd', () => {
 
   it('exits with all nodes within 2 s when its stdin closes, as happens when its parent dies', async () => {
     const { lab, launched } = await labs.up({ dir: labs.createFolder(), ...SMALL });
-    const nodes = await processesOf(lab);
+    const nodes = await listProcesses(lab);
     launched.process.stdin?.end();
     await until('labd ended', () => launched.process.exitCode ?? undefined, { deadlineMs: 2_000 });
     expect(nodes.filter(isAlive)).toEqual([]);
@@ -65,26 +65,26 @@ describe('labd', () => {
 
   it('leaves no node behind within 5 s of kill -9', async () => {
     const { lab, launched } = await labs.up({ dir: labs.createFolder(), ...SMALL });
-    await allStarted(lab);
-    const nodes = await processesOf(lab);
+    await waitForAllStarted(lab);
+    const nodes = await listProcesses(lab);
     launched.process.kill('SIGKILL');
-    await noneAlive(nodes, 5_000);
+    await waitForAllExited(nodes, 5_000);
   });
 
   it('leaves no node behind within 5 s of kill -9 even if a node is frozen', async () => {
     const { lab, launched } = await labs.up({ dir: labs.createFolder(), ...SMALL });
-    await allStarted(lab);
-    const nodes = await processesOf(lab);
+    await waitForAllStarted(lab);
+    const nodes = await listProcesses(lab);
     process.kill(nodes[1]?.pid ?? 0, 'SIGSTOP');
     launched.process.kill('SIGKILL');
-    await noneAlive(nodes, 5_000);
+    await waitForAllExited(nodes, 5_000);
   });
 
   it('keeps running when detached, until the lab in its directory is shut down', async () => {
     const { lab, launched } = await labs.up({ dir: labs.createFolder(), ...SMALL, leash: 'none' });
     expect(launched.process.stdin).toBeNull();
     expect((await lab.identity()).pid).toBe(launched.process.pid);
-    const nodes = await processesOf(lab);
+    const nodes = await listProcesses(lab);
     expect(await stopLab(lab.dir)).toBe('ended');
     expect(nodes.filter(isAlive)).toEqual([]);
     expect(await stopLab(lab.dir)).toBe('not-running');
@@ -93,7 +93,7 @@ describe('labd', () => {
   it('reuses the data, ports and start counts of an earlier run in its directory', async () => {
     const dir = labs.createFolder();
     const first = await labs.up({ dir, ...SMALL });
-    await allStarted(first.lab);
+    await waitForAllStarted(first.lab);
     const before = first.lab.topology();
     const { labId } = await first.lab.identity();
     await first.launched.stop();
@@ -103,7 +103,7 @@ describe('labd', () => {
     expect(await lab.ps()).toEqual(
       Array.from({ length: 4 }, () => expect.objectContaining({ state: 'running', starts: 2 })),
     );
-    await until('tikv-0 wrote its second start', () => (startsWritten(lab, 'tikv-0') === 2 ? true : undefined));
+    await until('tikv-0 wrote its second start', () => (countStarts(lab, 'tikv-0') === 2 ? true : undefined));
   });
 
   it('restarts only the running nodes after kill -9, not those that had crashed or were stopped', async () => {

@@ -26,7 +26,7 @@ describe('a node under labd', () => {
       const node = await lab.inspect(name);
       return node.state === state ? node : undefined;
     });
-  const pidOf = async (name: string) => (await lab.inspect(name)).pid ?? 0;
+  const getPid = async (name: string) => (await lab.inspect(name)).pid ?? 0;
 
   it('is listed with its role, process, addresses and command line', async () => {
     const nodes = await lab.ps();
@@ -52,7 +52,7 @@ describe('a node under labd', () => {
   });
 
   it('stays down after a kill, and is reported as crashed with its exit code and signal', async () => {
-    process.kill(await pidOf('tikv-0'), 'SIGKILL');
+    process.kill(await getPid('tikv-0'), 'SIGKILL');
     const node = await inState('tikv-0', 'exited');
     expect(node).toMatchObject({ pid: null, exitCode: 137, signal: 'SIGKILL', stoppedByRequest: false, starts: 1 });
     expect(Date.parse(node.finishedAt ?? '')).toBeGreaterThanOrEqual(Date.parse(node.startedAt));
@@ -88,7 +88,7 @@ describe('a node under labd', () => {
   });
 
   it('ignores a stop after a crash, and still counts as crashed', async () => {
-    process.kill(await pidOf('tikv-4'), 'SIGKILL');
+    process.kill(await getPid('tikv-4'), 'SIGKILL');
     await inState('tikv-4', 'exited');
     expect(await lab.stop('tikv-4')).toMatchObject({ outcome: 'already-exited', node: { stoppedByRequest: false } });
   });
@@ -103,14 +103,14 @@ describe('a node under labd', () => {
 
   it('starts only after a stop in progress has finished', async () => {
     writeFileSync(join(lab.dir, 'data', 'tikv-1', 'stubborn'), '');
-    const before = await pidOf('tikv-1');
+    const before = await getPid('tikv-1');
     const [stop, start] = await Promise.all([lab.stop('tikv-1', { graceMs: 300 }), lab.start('tikv-1')]);
     expect([stop.outcome, start.outcome]).toEqual(['killed', 'started']);
     expect(start.node.pid).not.toBe(before);
   });
 
   it('shows as paused while frozen, and is not resumed by a start', async () => {
-    const pid = await pidOf('tikv-3');
+    const pid = await getPid('tikv-3');
     process.kill(pid, 'SIGSTOP');
     await inState('tikv-3', 'paused');
     expect(await lab.start('tikv-3')).toMatchObject({ outcome: 'already-running', node: { state: 'paused', pid } });

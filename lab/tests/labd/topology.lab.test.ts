@@ -51,7 +51,7 @@ describe('the lab plan', () => {
 });
 
 describe('the node command line', () => {
-  const lineOf = (name: string) => {
+  const getCommandLine = (name: string) => {
     const node = nodes.find((each) => each.name === name);
     if (!node) throw new Error(name);
     return buildNodeArguments({ node, nodes, scripts, profile: 'fast', shape: { regions: 24, regionMib: 96 } }).join(
@@ -60,7 +60,7 @@ describe('the node command line', () => {
   };
 
   it('gives a PD its own addresses and those of the whole group', () => {
-    expect(lineOf('pd-0')).toContain(
+    expect(getCommandLine('pd-0')).toContain(
       'pd.js --name pd-0 --data-dir /lab/data/pd-0 --client-url http://127.0.0.1:21001 --peer-url http://127.0.0.1:21002 ' +
         '--initial-cluster pd-0=http://127.0.0.1:21002,pd-1=http://127.0.0.1:21004,pd-2=http://127.0.0.1:21006 ' +
         '--initial-clients pd-0=http://127.0.0.1:21001,pd-1=http://127.0.0.1:21003,pd-2=http://127.0.0.1:21005 --profile fast',
@@ -68,7 +68,7 @@ describe('the node command line', () => {
   });
 
   it('gives a store its ports, all PDs and the seed layout', () => {
-    expect(lineOf('tikv-2')).toContain(
+    expect(getCommandLine('tikv-2')).toContain(
       'store.js --name tikv-2 --data-dir /lab/data/tikv-2 --addr 127.0.0.1:21011 --status-addr 127.0.0.1:21012 ' +
         '--pd http://127.0.0.1:21001,http://127.0.0.1:21003,http://127.0.0.1:21005 --profile fast ' +
         '--seed-stores tikv-0,tikv-1,tikv-2,tikv-3 ' +

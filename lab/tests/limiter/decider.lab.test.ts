@@ -5,7 +5,7 @@ import { LIMITER_COUNTERS } from '../../limiter/node/status.js';
 import { createRecentCounters } from '../../limiter/recent-counters.js';
 
 /** Makes ten concurrent calls for one key. The given refusals were cached one second earlier. */
-async function tenCalls(kept: readonly (readonly [string, number])[], run: () => Promise<readonly number[]>) {
+async function makeTenCalls(kept: readonly (readonly [string, number])[], run: () => Promise<readonly number[]>) {
   let at = 0;
   const now = () => at;
   const cache = createRefusalCache({ capacity: 1, now });
@@ -21,7 +21,7 @@ async function tenCalls(kept: readonly (readonly [string, number])[], run: () =>
 describe('calls for a key whose cached refusal has expired', () => {
   it('query Redis one at a time until one is refused again', async () => {
     const answers = [[1], [1], [0, 200]];
-    expect(await tenCalls([['a', 100]], async () => answers.shift() ?? [])).toMatchObject({
+    expect(await makeTenCalls([['a', 100]], async () => answers.shift() ?? [])).toMatchObject({
       allowed: 2,
       refused: 8,
       redisCalls: 3,
@@ -29,7 +29,7 @@ describe('calls for a key whose cached refusal has expired', () => {
   });
 
   it('fail together when Redis is not responding', async () => {
-    expect(await tenCalls([['a', 100]], () => Promise.reject(new Error('silent')))).toMatchObject({
+    expect(await makeTenCalls([['a', 100]], () => Promise.reject(new Error('silent')))).toMatchObject({
       failed: 10,
       redisCalls: 1,
     });
@@ -37,7 +37,7 @@ describe('calls for a key whose cached refusal has expired', () => {
 
   it('all query Redis when the cache had no room for the refusal', async () => {
     expect(
-      await tenCalls(
+      await makeTenCalls(
         [
           ['blocked', 86_400_000],
           ['a', 100],

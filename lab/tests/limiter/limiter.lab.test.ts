@@ -16,8 +16,8 @@ import { fetchClientsReport } from '../../limiter/requests.js';
 import { resolveRedisProgram } from '../../redis/program.js';
 
 /** Each wait takes a few seconds, but much longer on a machine that is busy with other tests. */
-const PATIENCE = { deadlineMs: 90_000 };
-const TEST_MS = 300_000;
+const WAIT_OPTIONS = { deadlineMs: 90_000 };
+const TEST_TIMEOUT_MS = 300_000;
 
 /** Runs against a real Redis under client load. */
 describe('the rate limiter lab', () => {
@@ -35,20 +35,20 @@ describe('the rate limiter lab', () => {
     rmSync(dir, { recursive: true, force: true });
   });
 
-  const ctl = (...words: readonly string[]) =>
-    execFileSync(join(dir, 'bin', 'limiterctl'), words, { encoding: 'utf8' });
+  const ctl = (...commandArgs: readonly string[]) =>
+    execFileSync(join(dir, 'bin', 'limiterctl'), commandArgs, { encoding: 'utf8' });
   const report = async () => {
     const node = lab.topology().nodes.find(({ name }) => name === 'clients-0');
     return node ? fetchClientsReport(node) : null;
   };
-  const served = async () => expect(await lab.waitHealthy(PATIENCE)).toMatchObject({ healthy: true });
+  const served = async () => expect(await lab.waitHealthy(WAIT_OPTIONS)).toMatchObject({ healthy: true });
   const suffers = (what: 'over' | 'failed') =>
     until(`clients count calls that were ${what}`, async () => (await report())?.tenants.find((one) => one[what] > 0), {
-      ...PATIENCE,
+      ...WAIT_OPTIONS,
       seen: report,
     });
 
-  it('serves its clients within their agreed limits', served, TEST_MS);
+  it('serves its clients within their agreed limits', served, TEST_TIMEOUT_MS);
 
   it(
     'allows too many calls with the off-by-one window revision, until it is rolled back',
@@ -58,7 +58,7 @@ describe('the rate limiter lab', () => {
       ctl('deploy', 'HEAD~1');
       await served();
     },
-    TEST_MS,
+    TEST_TIMEOUT_MS,
   );
 
   it(
@@ -81,7 +81,7 @@ describe('the rate limiter lab', () => {
       await cacheBroken.heal(injection);
       await served();
     },
-    TEST_MS,
+    TEST_TIMEOUT_MS,
   );
 
   it(
@@ -97,11 +97,15 @@ describe('the rate limiter lab', () => {
         (await lab.inspect('redis-0')).state === 'exited' ? true : undefined,
       );
       expect(await mayStart()).toBe('no');
-      await until('a replica has taken over', async () => ((await mayStart()) === 'yes' ? true : undefined), PATIENCE);
+      await until(
+        'a replica has taken over',
+        async () => ((await mayStart()) === 'yes' ? true : undefined),
+        WAIT_OPTIONS,
+      );
       await lab.start('redis-0');
       await served();
       await open.observer.close();
     },
-    TEST_MS,
+    TEST_TIMEOUT_MS,
   );
 });

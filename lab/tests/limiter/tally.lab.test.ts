@@ -6,7 +6,7 @@ import { createRecentCounters } from '../../limiter/recent-counters.js';
 const TENANT = { key: 'acme', limit: 3, windowMs: 1_000, perSecond: 4 };
 
 /** Simulates the decisions of Redis with the given limit. Each call has a delay before and after its decision. */
-function play(
+function simulateCalls(
   limit: number,
   calls: readonly { readonly afterMs: number; readonly wayMs: number; readonly backMs: number }[],
 ) {
@@ -27,24 +27,24 @@ function play(
   return counts.sums();
 }
 
-const some = (count: number) => Array.from({ length: count }, () => ({ afterMs: 20, wayMs: 5, backMs: 5 }));
-const ms = (max: number) => fc.integer({ min: 0, max });
+const buildCalls = (count: number) => Array.from({ length: count }, () => ({ afterMs: 20, wayMs: 5, backMs: 5 }));
+const arbitraryMs = (max: number) => fc.integer({ min: 0, max });
 
 describe('the client-side check of a limiter', () => {
   it('never blames a correct limiter, however long each response takes', () => {
-    const call = fc.record({ afterMs: ms(600), wayMs: ms(400), backMs: ms(400) });
+    const call = fc.record({ afterMs: arbitraryMs(600), wayMs: arbitraryMs(400), backMs: arbitraryMs(400) });
     fc.assert(
       fc.property(fc.array(call, { maxLength: 60 }), (calls) => {
-        expect(play(TENANT.limit, calls)).toMatchObject({ over: 0, wronglyRefused: 0 });
+        expect(simulateCalls(TENANT.limit, calls)).toMatchObject({ over: 0, wronglyRefused: 0 });
       }),
     );
   });
 
   it('reports calls that were allowed above the limit', () => {
-    expect(play(TENANT.limit + 1, some(10)).over).toBeGreaterThan(0);
+    expect(simulateCalls(TENANT.limit + 1, buildCalls(10)).over).toBeGreaterThan(0);
   });
 
   it('reports calls that were refused below the limit', () => {
-    expect(play(TENANT.limit - 1, some(10)).wronglyRefused).toBeGreaterThan(0);
+    expect(simulateCalls(TENANT.limit - 1, buildCalls(10)).wronglyRefused).toBeGreaterThan(0);
   });
 });

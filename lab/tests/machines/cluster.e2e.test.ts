@@ -41,7 +41,7 @@ describeMachines('a cluster on machines', () => {
     rmSync(folder, { recursive: true, force: true });
   }, 60_000);
 
-  const stateOf = async (name: string) => (await lab.inspect(name)).state;
+  const getNodeState = async (name: string) => (await lab.inspect(name)).state;
 
   it("runs each node as a systemd unit on its host, with TiUP's names and directories", () => {
     const command = 'systemctl is-active tikv-20160; ps -o user=,comm= -C tikv-server; ls /tidb-deploy/tikv-20160';
@@ -54,7 +54,7 @@ describeMachines('a cluster on machines', () => {
   it('has systemd restart a crashed process', async () => {
     const target = { pick: 'named', name: 'tikv-0' } as const;
     const { injection } = await injectFault({ fault: 'node_restart', labDir: dir, target, journal });
-    await until('systemd to start it', async () => (await stateOf('tikv-0')) === 'running' || undefined, {
+    await until('systemd to start it', async () => (await getNodeState('tikv-0')) === 'running' || undefined, {
       deadlineMs: 30_000,
     });
     expect(injection.target).toBe('tikv-0');
@@ -68,7 +68,7 @@ describeMachines('a cluster on machines', () => {
     await sleep(5_000);
     expect(await lab.inspect('tikv-1')).toMatchObject({ state: 'exited', signal: 'SIGKILL', stoppedByRequest: false });
     expect(await healInjection({ injection, journal })).toMatchObject({ outcome: 'healed' });
-    expect(await stateOf('tikv-1')).toBe('running');
+    expect(await getNodeState('tikv-1')).toBe('running');
   }, 60_000);
 
   it('serves its clients, which report their latency', async () => {

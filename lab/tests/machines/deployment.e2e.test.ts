@@ -15,7 +15,7 @@ import { isOnPostgres } from './temporal-plans.js';
 const CACHES = [6379, 6380, ...(isOnPostgres ? [6381] : [])];
 
 /** Maximum time from the loss of a worker until other workers monitor its subjects. */
-const TAKEN_OVER_MS = 30_000;
+const TAKEOVER_TIMEOUT_MS = 30_000;
 
 describeMachines(
   `three workers, their store and Temporal (${isOnPostgres ? 'on PostgreSQL' : 'its dev server'}), each on a machine`,
@@ -24,14 +24,14 @@ describeMachines(
     let medic: Deployment;
     let temporal: ConnectedClient;
 
-    /** Resolves once every subject has a watcher that satisfies `holds`. */
-    const allWatched = (deadlineMs: number, holds: (watcher: Watcher) => boolean = () => true) => {
+    /** Resolves once every subject has a watcher that satisfies `predicate`. */
+    const allWatched = (deadlineMs: number, predicate: (watcher: Watcher) => boolean = () => true) => {
       let seen: readonly Watcher[] = [];
-      const look = async () => {
+      const pollWatchers = async () => {
         seen = await readWatchers(temporal.client, TASK_QUEUE);
-        return (seen.length === CACHES.length && seen.every((one) => one.by !== null && holds(one))) || undefined;
+        return (seen.length === CACHES.length && seen.every((one) => one.by !== null && predicate(one))) || undefined;
       };
-      return until('each subject to be watched', () => look().catch(() => undefined), {
+      return until('each subject to be watched', () => pollWatchers().catch(() => undefined), {
         deadlineMs,
         everyMs: 250,
         seen: () => seen,
@@ -39,10 +39,10 @@ describeMachines(
     };
     const loseCache = (port: number) =>
       medic.runScript('caches', `systemctl kill --signal=KILL redis-server@${port} || true`);
-    const startsOf = async (port: number) =>
+    const countStarts = async (port: number) =>
       (await medic.runScript('caches', 'cat /var/lib/starts')).split('\n').filter((line) => line === `${port}`).length;
     const repairBegins = (port: number) =>
-      until('the repair to begin', async () => (await startsOf(port)) === 2 || undefined, { deadlineMs: 240_000 });
+      until('the repair to begin', async () => (await countStarts(port)) === 2 || undefined, { deadlineMs: 240_000 });
     /** Returns the worker that is running a command on the cache machine. */
     async function repairer(): Promise<Worker> {
       const peers = await medic.runScript('caches', "ss -Htn state established '( sport = :22 )'");
@@ -54,15 +54,19 @@ describeMachines(
     /** Asserts that the cache was repaired with exactly one restart and that operators were notified. */
     async function expectRepairedOnce(port: number): Promise<void> {
       const ticket = `cache-${port}/1`;
-      const told = () => medic.listNotifications().filter((notice) => notice.ticket === ticket);
-      const closed = await until(`${ticket} to be closed`, () => told().find(({ kind }) => kind === 'closed'), {
-        deadlineMs: 360_000,
-        seen: () => told().map(({ title }) => title),
-      });
+      const listTicketNotices = () => medic.listNotifications().filter((notice) => notice.ticket === ticket);
+      const closed = await until(
+        `${ticket} to be closed`,
+        () => listTicketNotices().find(({ kind }) => kind === 'closed'),
+        {
+          deadlineMs: 360_000,
+          seen: () => listTicketNotices().map(({ title }) => title),
+        },
+      );
       expect(closed.text).toBe('resolved');
-      expect(await startsOf(port)).toBe(2);
+      expect(await countStarts(port)).toBe(2);
     }
-    const toldOfStore = (over: boolean) =>
+    const waitForStoreNotice = (over: boolean) =>
       until(
         `people to hear ${over ? 'that the store is back' : 'of the store'}`,
         () => medic.listNotifications().find((notice) => notice.about === 'store' && (notice.over ?? false) === over),
@@ -90,7 +94,7 @@ describeMachines(
       const lostMs = Date.now();
       await Promise.all([medic.partition(lost), medic.kill(killed)]);
       const isNew = ({ by, since }: Watcher) => by?.endsWith(`@${left}`) || Date.parse(since ?? '') > lostMs;
-      await allWatched(TAKEN_OVER_MS, isNew);
+      await allWatched(TAKEOVER_TIMEOUT_MS, isNew);
       await expectRepairedOnce(6379);
       const postMortems = await Promise.all(
         WORKERS.map((name) => medic.runScript(name, 'find /etc/medic/knowledge -type f')),
@@ -111,9 +115,9 @@ describeMachines(
       await Promise.all(both.map(medic.partition));
       await sleep(15_000);
       await medic.reconnect('temporal');
-      await toldOfStore(false);
+      await waitForStoreNotice(false);
       await medic.reconnect('store');
-      await toldOfStore(true);
+      await waitForStoreNotice(true);
       await expectRepairedOnce(6380);
     }, 900_000);
 

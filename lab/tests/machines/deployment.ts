@@ -67,22 +67,24 @@ export interface Deployment {
  */
 export async function startDeployment({ dir, network, caches }: DeploymentOptions): Promise<Deployment> {
   const names = ['caches', 'temporal', 'store', ...WORKERS, ...(isOnPostgres ? ['postgres'] : [])];
-  const addressOf = (name: string) => `${network.prefix}.${10 + names.indexOf(name)}`;
-  const places = names.map((name) => ({ name, address: addressOf(name) }));
+  const getAddress = (name: string) => `${network.prefix}.${10 + names.indexOf(name)}`;
+  const machineAddresses = names.map((name) => ({ name, address: getAddress(name) }));
   const hook = { host: `${network.prefix}.1`, port: 9_080 };
-  await setUpSshAccess(dir, places);
-  const worker = buildWorkerPlan({ dir, medicYaml: buildMedicConfig({ host: addressOf('caches'), caches, hook }) });
+  await setUpSshAccess(dir, machineAddresses);
+  const worker = buildWorkerPlan({ dir, medicYaml: buildMedicConfig({ host: getAddress('caches'), caches, hook }) });
   const plans: Readonly<Record<string, ServiceMachinePlan>> = {
     caches: await buildCachesPlan(caches),
-    ...(await buildTemporalPlans(addressOf('temporal'))),
+    ...(await buildTemporalPlans(getAddress('temporal'))),
     store: await buildStorePlan(),
   };
   // Host names match the service names in the compose file.
-  const hosts = places.map(({ name, address }) => `${address} ${name}${name === 'temporal' ? ' server' : ''}\n`);
-  const machines = places.map((place) => {
-    const { files = [], ...plan } = plans[place.name] ?? worker;
+  const hosts = machineAddresses.map(
+    ({ name, address }) => `${address} ${name}${name === 'temporal' ? ' server' : ''}\n`,
+  );
+  const machines = machineAddresses.map((machineAddress) => {
+    const { files = [], ...plan } = plans[machineAddress.name] ?? worker;
     return {
-      ...place,
+      ...machineAddress,
       ...plan,
       files: [{ path: '/etc/hosts', text: `127.0.0.1 localhost\n${hosts.join('')}` }, ...files],
     };
@@ -93,7 +95,7 @@ export async function startDeployment({ dir, network, caches }: DeploymentOption
   const ballast = (part: DeploymentComponent) => `${SERVICE_LOCATIONS[part].disk}/ballast`;
   const run = async (part: DeploymentComponent, script: string) => void (await runScript(part, script));
   return {
-    address: `${addressOf('temporal')}:${TEMPORAL_PORT}`,
+    address: `${getAddress('temporal')}:${TEMPORAL_PORT}`,
     listNotifications: () => people.received.map(({ body }) => JSON.parse(body).value),
     // `systemctl kill` prints a complaint about cgroup v1, which is ignored.
     kill: (part) => run(part, `systemctl kill --signal=KILL ${SERVICE_LOCATIONS[part].unit} 2> /dev/null || true`),

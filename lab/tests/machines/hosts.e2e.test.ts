@@ -19,7 +19,7 @@ import { planNetwork } from '../../machines/network.js';
 import { describeMachines, START_TIMEOUT_MS } from './describe-machines.js';
 
 /** Login banner of the host. */
-const GREETING = '\nWelcome\n\nstate=none\n\nNo trespassing\n\n';
+const LOGIN_BANNER = '\nWelcome\n\nstate=none\n\nNo trespassing\n\n';
 
 /** The unit has an install target, because systemd unloads an unreferenced unit as soon as it stops. */
 const unitText = (user: string, target: string) => `[Service]
@@ -29,7 +29,7 @@ WantedBy=${target}
 `;
 
 const FILES: readonly MachineFile[] = [
-  { path: '/etc/greeting', text: GREETING },
+  { path: '/etc/greeting', text: LOGIN_BANNER },
   { path: '/etc/ssh/sshd_config.d/hosts.conf', text: 'Port 22\nPort 2222\nBanner /etc/greeting\nMaxStartups 100\n' },
   { path: '/tidb-deploy/tikv-20160/bin/serve', text: `trap 'exit 0' TERM; while :; do sleep 0.1; done\n` },
   {
@@ -54,7 +54,7 @@ const FILES: readonly MachineFile[] = [
  * Creates one user per shell, plus a few others. All log in with the lab's key, and the shell startup files print the
  * banner again.
  */
-const SETTLE = `set -e
+const CREATE_USERS_SCRIPT = `set -e
 for shell in dash zsh tcsh; do useradd --create-home --shell "$(command -v $shell)" $shell; done
 for name in ops lost full; do useradd --create-home --shell /bin/bash --groups systemd-journal $name; done
 usermod --append --groups systemd-journal tidb
@@ -91,7 +91,7 @@ describeMachines('a host transport', () => {
   const to = (host: HostSettings) =>
     createHostTransport(host, { path: process.env.PATH ?? '', env: process.env }) as Host;
   const as = (user: string) => to(settings({ user }));
-  const WAYS: Readonly<Record<string, () => Host>> = {
+  const HOST_VARIANTS: Readonly<Record<string, () => Host>> = {
     'on this machine': () => to(settings({}, { transport: 'local' })),
     'bash at login': () => as('medic'),
     'dash at login': () => as('dash'),
@@ -100,10 +100,13 @@ describeMachines('a host transport', () => {
     'another port and user': () => to(settings({ port: 2222, user: 'ops' })),
     'a jump host': () => to(settings({ address: 'behind', config: config('jump') })),
   };
-  /** Runs `ask` over all transports concurrently. */
-  const everyWay = async <T>(ask: (host: Host) => Promise<T>): Promise<Readonly<Record<string, T>>> =>
-    Object.fromEntries(await Promise.all(Object.entries(WAYS).map(async ([name, way]) => [name, await ask(way())])));
-  const onEveryWay = (expected: unknown) => Object.fromEntries(Object.keys(WAYS).map((name) => [name, expected]));
+  /** Runs `operation` over all transports concurrently. */
+  const runOnAllHosts = async <T>(operation: (host: Host) => Promise<T>): Promise<Readonly<Record<string, T>>> =>
+    Object.fromEntries(
+      await Promise.all(Object.entries(HOST_VARIANTS).map(async ([name, way]) => [name, await operation(way())])),
+    );
+  const forAllHosts = (expected: unknown) =>
+    Object.fromEntries(Object.keys(HOST_VARIANTS).map((name) => [name, expected]));
   const root = (script: string) =>
     execFileSync('ssh', ['-F', getSshConfigPath(dir), 'kv', 'sudo -n bash -s'], { input: script, encoding: 'utf8' });
 
@@ -121,7 +124,7 @@ describeMachines('a host transport', () => {
   beforeAll(async () => {
     const machines = [{ name: 'kv', address, files: FILES }];
     end = await startMachines({ dir, network, machines, onProgress: (what) => process.stderr.write(`${what}\n`) });
-    root(SETTLE);
+    root(CREATE_USERS_SCRIPT);
     const lab = `Include "${getSshConfigPath(dir)}"\n`;
     // The local 127.0.0.1 has no port 2222. This address is resolved on the jump host.
     const behind = `Host behind\n  HostName 127.0.0.1\n  Port 2222\n  HostKeyAlias ${address}\n  ProxyJump kv\nHost *\n`;
@@ -140,33 +143,35 @@ describeMachines('a host transport', () => {
 
   it('returns the exact output and exit code of a command, regardless of login banners', async () => {
     const command = `printf '%s|' "it's" 'a\\\\b' '!x' "$((1 + 1))" 'two\nlines' '*'; echo late >&2; exit 255`;
-    const seen = await everyWay((host) => host.run({ command, timeoutMs: 20_000 }));
-    expect(everyPart(seen, ({ exitCode, failure, head }) => ({ exitCode, failure, head }))).toEqual(
-      onEveryWay({ exitCode: 255, failure: null, head: "it's|a\\\\b|!x|2|two\nlines|*|late\n" }),
+    const seen = await runOnAllHosts((host) => host.run({ command, timeoutMs: 20_000 }));
+    expect(mapValues(seen, ({ exitCode, failure, head }) => ({ exitCode, failure, head }))).toEqual(
+      forAllHosts({ exitCode: 255, failure: null, head: "it's|a\\\\b|!x|2|two\nlines|*|late\n" }),
     );
   }, 60_000);
 
   it('runs an action and stores its result', async () => {
-    const seen = await everyWay((host) => act(host, 'echo done; exit 3'));
-    expect(everyPart(seen, briefly)).toEqual(onEveryWay('ran: exit 3, done'));
+    const seen = await runOnAllHosts((host) => act(host, 'echo done; exit 3'));
+    expect(mapValues(seen, summarizeResult)).toEqual(forAllHosts('ran: exit 3, done'));
   }, 60_000);
 
   it('kills a remote command and its children on timeout', async () => {
     const command = 'echo $$; sleep 600 & sleep 600';
-    const seen = await everyWay(async (host) => {
+    const seen = await runOnAllHosts(async (host) => {
       const { timedOut, head } = await host.run({ command, timeoutMs: 5_000 });
-      await untilFails(host, `kill -0 -- -${Number(head)}`);
+      await waitForFailure(host, `kill -0 -- -${Number(head)}`);
       return timedOut;
     });
-    expect(seen).toEqual(onEveryWay(true));
+    expect(seen).toEqual(forAllHosts(true));
   }, 60_000);
 
   it('kills a command that uses too much memory or starts too many processes', async () => {
     const ceiling = { memoryMib: 60, processes: 30 };
-    const greedy = await everyWay((host) => act(host, 'head -c 200M /dev/zero | tail -c 190M | sleep 30', { ceiling }));
-    expect(everyPart(greedy, briefly)).toEqual(onEveryWay('ran: too much memory'));
-    const many = await everyWay((host) => act(host, 'for i in {1..40}; do sleep 30 & done; wait', { ceiling }));
-    expect(everyPart(many, briefly)).toEqual(onEveryWay('ran: too much processes'));
+    const greedy = await runOnAllHosts((host) =>
+      act(host, 'head -c 200M /dev/zero | tail -c 190M | sleep 30', { ceiling }),
+    );
+    expect(mapValues(greedy, summarizeResult)).toEqual(forAllHosts('ran: too much memory'));
+    const many = await runOnAllHosts((host) => act(host, 'for i in {1..40}; do sleep 30 & done; wait', { ceiling }));
+    expect(mapValues(many, summarizeResult)).toEqual(forAllHosts('ran: too much processes'));
   }, 90_000);
 
   it('kills a query that produces endless output', async () => {
@@ -184,12 +189,15 @@ describeMachines('a host transport', () => {
       failure:
         'the connection to kv was lost while the command was running; the host will stop the command when it times out',
     });
-    await untilFails(as('medic'), 'pgrep -u lost sleep');
+    await waitForFailure(as('medic'), 'pgrep -u lost sleep');
   }, 60_000);
 
   it('also reports a lost connection when the network drops all packets from the host', async () => {
     const silenced = 'iptables -A OUTPUT -p tcp --sport 2222 -j DROP';
-    const look = to(settings({ port: 2222, user: 'lost' })).run({ command: 'echo begun; sleep 50', timeoutMs: 50_000 });
+    const pendingRun = to(settings({ port: 2222, user: 'lost' })).run({
+      command: 'echo begun; sleep 50',
+      timeoutMs: 50_000,
+    });
     await until(
       'the look to run there',
       async () =>
@@ -197,7 +205,7 @@ describeMachines('a host transport', () => {
       { deadlineMs: 20_000 },
     );
     root(silenced);
-    const { failure, timedOut } = await look;
+    const { failure, timedOut } = await pendingRun;
     root(silenced.replace('-A', '-D'));
     expect(failure).toContain('was lost while the command was running');
     expect(timedOut).toBe(false);
@@ -237,7 +245,7 @@ describeMachines('a host transport', () => {
 
   it('queries a host whose disk is full, and explains why no action can run there', async () => {
     const host = as('full');
-    expect(briefly(await act(host, 'head -c 1M /dev/zero > .local/fills; echo done'))).toBe('ran: exit 0, ');
+    expect(summarizeResult(await act(host, 'head -c 1M /dev/zero > .local/fills; echo done'))).toBe('ran: exit 0, ');
     expect(await host.run({ command: 'df --output=pcent .local | tail -n 1', timeoutMs: 20_000 })).toMatchObject({
       head: '100%\n',
     });
@@ -260,9 +268,9 @@ describeMachines('a host transport', () => {
   it('starts and resumes units with the documented sudoers entries, which allow nothing else', async () => {
     const host = as('ops');
     const { start, resume, stop } = createServicesManager(() => [unit()]).commands('kv:20160')!;
-    expect(briefly(await act(host, start.command))).toBe('ran: exit 0, ');
-    expect(briefly(await act(host, resume.command))).toMatch(/^ran: exit [01],/);
-    expect(briefly(await act(host, stop.command))).toBe('ran: exit 1, sudo: a password is required');
+    expect(summarizeResult(await act(host, start.command))).toBe('ran: exit 0, ');
+    expect(summarizeResult(await act(host, resume.command))).toMatch(/^ran: exit [01],/);
+    expect(summarizeResult(await act(host, stop.command))).toBe('ran: exit 1, sudo: a password is required');
     const doctor = (user: string) =>
       hostFindings(
         { name: 'prod', hosts: [settings({ user }, { services: ['tikv-20160'], sudo: true })] },
@@ -301,17 +309,17 @@ describeMachines('a host transport', () => {
 });
 
 /** Waits until `command` exits with 1, meaning that what it checks for is gone. */
-const untilFails = (host: Host, command: string): Promise<true> =>
+const waitForFailure = (host: Host, command: string): Promise<true> =>
   until(
     `\`${command}\` to fail`,
     async () => (await host.run({ command, timeoutMs: 20_000 })).exitCode === 1 || undefined,
     { deadlineMs: 20_000 },
   );
 
-const everyPart = <T, U>(seen: Readonly<Record<string, T>>, part: (one: T) => U): Readonly<Record<string, U>> =>
+const mapValues = <T, U>(seen: Readonly<Record<string, T>>, part: (one: T) => U): Readonly<Record<string, U>> =>
   Object.fromEntries(Object.entries(seen).map(([name, one]) => [name, part(one)]));
 
-function briefly(once: RunOnceResult): string {
+function summarizeResult(once: RunOnceResult): string {
   if (once.kind !== 'ran') return JSON.stringify(once);
   const { exceeded, exitCode, head }: CommandOutcome = once.outcome;
   return exceeded ? `ran: too much ${exceeded}` : `ran: exit ${exitCode}, ${head.trim()}`;

@@ -26,7 +26,7 @@ describeMachines('machines', () => {
   /** Lists everything on this machine that exists only for the lab. */
   const traces = () => ({
     processes: readdirSync('/proc').filter(
-      (pid) => /^\d+$/.test(pid) && environmentOf(pid).includes(getLabMarker(dir)),
+      (pid) => /^\d+$/.test(pid) && readEnvironment(pid).includes(getLabMarker(dir)),
     ),
     mounts: listMountsBelow(dir),
     network: execFileSync('ip', ['-o', 'link'], { encoding: 'utf8' }).includes(network.bridge),
@@ -67,14 +67,14 @@ describeMachines('machines', () => {
   it(
     'stop when the process that started them is killed, and on `down` if their keeper was killed',
     async () => {
-      const first = await startElsewhere(dir);
+      const first = await startInChildProcess(dir);
       process.kill(readMachinesRecord(dir)?.keeper.pid ?? 0, 'SIGKILL');
       expect(traces()).toMatchObject({ network: true });
       expect(await stopMachines(dir)).toBe('ended');
       expect(traces()).toEqual(NOTHING);
       first.kill('SIGKILL');
 
-      const second = await startElsewhere(dir);
+      const second = await startInChildProcess(dir);
       second.kill('SIGKILL');
       await until(
         'nothing to be left',
@@ -90,7 +90,7 @@ describeMachines('machines', () => {
 });
 
 /** Spawns a process that starts a small cluster and keeps it running. */
-async function startElsewhere(dir: string): Promise<ChildProcess> {
+async function startInChildProcess(dir: string): Promise<ChildProcess> {
   const options = { dir, wish: { profile: 'fast', shape: { ...DEFAULT_SHAPE, pds: 1, stores: 3 } }, leash: 'pipe' };
   const script = `import { launchMachines } from ${JSON.stringify(compiledFile('lab/machines/launch.ts'))};
     await launchMachines({ ...${JSON.stringify(options)}, tell: () => undefined });
@@ -106,7 +106,7 @@ async function startElsewhere(dir: string): Promise<ChildProcess> {
   return child;
 }
 
-function environmentOf(pid: string): readonly string[] {
+function readEnvironment(pid: string): readonly string[] {
   try {
     return readFileSync(`/proc/${pid}/environ`, 'utf8').split('\0');
   } catch {

@@ -47,7 +47,11 @@ describeMachines('an Ansible play over SSH', () => {
   let end: () => Promise<void>;
 
   /** Returns the command that runs the play, in a directory that also contains `files`. */
-  async function commandOf(name: string, files: Readonly<Record<string, string>>, motto: string): Promise<string> {
+  async function buildPlayCommand(
+    name: string,
+    files: Readonly<Record<string, string>>,
+    motto: string,
+  ): Promise<string> {
     const folder = join(dir, name);
     for (const [file, text] of Object.entries({ 'site.yaml': PLAY, 'ansible.cfg': CONFIGURATION, ...files })) {
       mkdirSync(dirname(join(folder, file)), { recursive: true });
@@ -74,7 +78,7 @@ describeMachines('an Ansible play over SSH', () => {
   }, 60_000);
 
   it('changes nothing in a dry run, and then runs against the hosts in medic.yaml', async () => {
-    const command = await commandOf('ours', {}, 'as in medic.yaml');
+    const command = await buildPlayCommand('ours', {}, 'as in medic.yaml');
     expect((await run(toDryRunCommand(command))).output).toContain('+as in medic.yaml');
     expect(onHost('find /root/ran /etc/motto 2>/dev/null || true')).toBe('');
     expect((await run(command)).outcome).toMatchObject({ exitCode: 0 });
@@ -83,7 +87,7 @@ describeMachines('an Ansible play over SSH', () => {
 
   it('uses the connection settings of an inventory in its directory', async () => {
     const inventory = `kv ansible_host=${network.prefix}.10 ansible_become=true ansible_ssh_common_args="-F ${getSshConfigPath(dir)}"\n`;
-    const command = await commandOf('theirs', { 'inventory.ini': inventory }, 'as in theirs');
+    const command = await buildPlayCommand('theirs', { 'inventory.ini': inventory }, 'as in theirs');
     expect(command).toContain('--inventory inventory.ini');
     expect((await run(command)).outcome).toMatchObject({ exitCode: 0 });
     expect(onHost('cat /etc/motto')).toBe('as in theirs\n');
@@ -91,7 +95,7 @@ describeMachines('an Ansible play over SSH', () => {
 
   it('continues when its worker dies, is tracked to completion, and never runs twice', async () => {
     onHost('rm -f /root/ran');
-    const command = await commandOf('lost', {}, 'once');
+    const command = await buildPlayCommand('lost', {}, 'once');
     const key = { run: 'r1', proposal: 'p1', step: 1, try: 1 };
     const once = { key, command, limits: { timeoutMs: 150_000 } };
     const given = JSON.stringify({ ansible, dir: join(dir, 'journal'), once });

@@ -9,7 +9,7 @@ import { describeMachines, START_TIMEOUT_MS } from './describe-machines.js';
 import { type ServiceHosts, startServiceHosts } from './service-hosts.js';
 
 const TEMPLATES = ['etcd', 'postgresql', 'nginx'];
-const TEST_MS = 600_000;
+const TEST_TIMEOUT_MS = 600_000;
 const POSTGRESQL_UNIT = 'postgresql@15-main';
 
 /** Overwrites one key until etcd raises its alarm. Then compacts the history, as auto-compaction would, which leaves the file as large. */
@@ -142,7 +142,7 @@ describeMachines('the service templates, with the real programs', () => {
       const rows = checks.stdout.split('\n').filter((row) => !/\tslow-\w+\t.*\tfailing\t/.test(row));
       expect(new Set(rows.map((row) => row.split('\t')[3]))).toEqual(new Set(['passing']));
     },
-    TEST_MS,
+    TEST_TIMEOUT_MS,
   );
 
   describe('under faults, all at the same time', () => {
@@ -156,7 +156,7 @@ describeMachines('the service templates, with the real programs', () => {
     // Jest forbids imports once one of several concurrent tests has ended, and the Temporal client imports lazily.
     beforeAll(async () => {
       results = await Promise.allSettled(Object.values(SCENARIOS).map((run) => run()));
-    }, 2 * TEST_MS);
+    }, 2 * TEST_TIMEOUT_MS);
 
     it.each(Object.keys(SCENARIOS).map((title, index) => [title, index] as const))('%s', (_, index) => {
       const result = results[index];
@@ -183,7 +183,7 @@ describeMachines('the service templates, with the real programs', () => {
         expect(backtest.stdout).not.toContain(`${ticket}\t`);
         expect(ask.stdout).toContain('No, it is not safe');
       },
-      TEST_MS,
+      TEST_TIMEOUT_MS,
     );
   });
 });

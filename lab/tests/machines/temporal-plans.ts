@@ -34,9 +34,12 @@ export async function buildTemporalPlans(address: string): Promise<Readonly<Reco
 function buildDevServerPlan(): ServiceMachinePlan {
   const options = { port: TEMPORAL_PORT, dbFile: `${TEMPORAL.disk}/temporal.db`, namespace: 'medic' };
   // When an option is given twice, the last value wins.
-  const words = [...devServerArguments(options), '--ip', '0.0.0.0'];
+  const serverArgs = [...devServerArguments(options), '--ip', '0.0.0.0'];
   return {
-    files: buildUnitFiles(TEMPORAL.unit, buildServiceUnit(`temporal ${words.map((word) => `'${word}'`).join(' ')}`)),
+    files: buildUnitFiles(
+      TEMPORAL.unit,
+      buildServiceUnit(`temporal ${serverArgs.map((word) => `'${word}'`).join(' ')}`),
+    ),
   };
 }
 

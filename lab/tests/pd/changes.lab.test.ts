@@ -97,10 +97,10 @@ describe("changes through the leader's HTTP API", () => {
       200,
       'Pause or resume the scheduler successfully.',
     ]);
-    expect(bodyOf(routeRequest(leader.view, 'GET /schedulers?status=paused'))).toEqual(['balance-leader-scheduler']);
+    expect(parseBody(routeRequest(leader.view, 'GET /schedulers?status=paused'))).toEqual(['balance-leader-scheduler']);
     const next = buildLeaderView({ state: leader.state });
-    expect(bodyOf(routeRequest(next, 'GET /schedulers?status=paused'))).toEqual([]);
-    expect(bodyOf(routeRequest(next, 'GET /schedulers'))).toContain('balance-leader-scheduler');
+    expect(parseBody(routeRequest(next, 'GET /schedulers?status=paused'))).toEqual([]);
+    expect(parseBody(routeRequest(next, 'GET /schedulers'))).toContain('balance-leader-scheduler');
   });
 });
 
@@ -154,7 +154,7 @@ describe('store settings', () => {
   it("divide the store's counts by its weights, treating 0 as one millionth", async () => {
     const leader = new Leader();
     await leader.ask('POST /store/1/weight', { leader: 0.5, region: 2 });
-    const status = () => (bodyOf(routeRequest(leader.view, 'GET /store/1')) as { status: object }).status;
+    const status = () => (parseBody(routeRequest(leader.view, 'GET /store/1')) as { status: object }).status;
     expect(status()).toMatchObject({ leader_count: 1, leader_weight: 0.5, leader_score: 2, region_score: 5 });
     await leader.ask('POST /store/1/weight', { leader: 0, region: 1 });
     expect(status()).toMatchObject({ leader_weight: 0, leader_score: 1e6 });
@@ -188,9 +188,9 @@ describe('cluster settings', () => {
   it('control when a silent store becomes Down', async () => {
     const leader = new Leader();
     const stateName = () =>
-      (bodyOf(routeRequest(leader.view, 'GET /store/1')) as { store: { state_name: string } }).store.state_name;
+      (parseBody(routeRequest(leader.view, 'GET /store/1')) as { store: { state_name: string } }).store.state_name;
     const silent = { ...leader.view, nowNs: 400_000_000_000n };
-    expect((bodyOf(routeRequest(silent, 'GET /store/1')) as { store: object }).store).toMatchObject({
+    expect((parseBody(routeRequest(silent, 'GET /store/1')) as { store: object }).store).toMatchObject({
       state_name: 'Disconnected',
     });
     await leader.ask('POST /config', { 'schedule.max-store-down-time': '3s' });
@@ -200,12 +200,12 @@ describe('cluster settings', () => {
   it('with a TTL expire automatically and are not shown in the config', async () => {
     const leader = new Leader();
     await leader.ask('POST /config?ttlSecond=5', { 'schedule.leader-schedule-limit': 0 });
-    expect(bodyOf(routeRequest(leader.view, 'GET /config/schedule'))).toMatchObject({ 'leader-schedule-limit': 4 });
+    expect(parseBody(routeRequest(leader.view, 'GET /config/schedule'))).toMatchObject({ 'leader-schedule-limit': 4 });
     const answerAt = (nowNs: bigint) => {
       const outcome = routeRequest({ ...leader.view, state: leader.state, nowNs }, 'POST /config', {
         'leader-schedule-limit': 6,
       });
-      return bodyOf(isChange(outcome) ? outcome.answer : outcome);
+      return parseBody(isChange(outcome) ? outcome.answer : outcome);
     };
     expect(answerAt(9_900_000_000n)).toBe('need to clean up TTL first for schedule.leader-schedule-limit');
     expect(answerAt(10_100_000_000n)).toBe('The config is updated.');
@@ -214,22 +214,22 @@ describe('cluster settings', () => {
   it('derive the merge key limit from the merge size limit', async () => {
     const leader = new Leader();
     await leader.ask('POST /config', { 'schedule.max-merge-region-size': 9 });
-    expect(bodyOf(routeRequest(leader.view, 'GET /config/schedule'))).toMatchObject({
+    expect(parseBody(routeRequest(leader.view, 'GET /config/schedule'))).toMatchObject({
       'max-merge-region-keys': 90_000,
     });
-    expect(bodyOf(routeRequest(leader.view, 'GET /regions/check/undersized-region'))).toMatchObject({ count: 0 });
+    expect(parseBody(routeRequest(leader.view, 'GET /regions/check/undersized-region'))).toMatchObject({ count: 0 });
     await leader.ask('POST /config', { 'schedule.max-merge-region-size': 10 });
-    expect(bodyOf(routeRequest(leader.view, 'GET /regions/check/undersized-region'))).toMatchObject({ count: 1 });
+    expect(parseBody(routeRequest(leader.view, 'GET /regions/check/undersized-region'))).toMatchObject({ count: 1 });
   });
 
   it('update the default rule when the replica count changes', async () => {
     const leader = new Leader();
     await leader.ask('POST /config', { 'replication.max-replicas': 5 });
     await leader.ask('POST /config', { 'replication.max-replicas': 5 });
-    expect(bodyOf(routeRequest(leader.view, 'GET /config/rules'))).toEqual([
+    expect(parseBody(routeRequest(leader.view, 'GET /config/rules'))).toEqual([
       expect.objectContaining({ count: 5, version: 1 }),
     ]);
-    expect(bodyOf(routeRequest(leader.view, 'GET /regions/check/miss-peer'))).toMatchObject({ count: 1 });
+    expect(parseBody(routeRequest(leader.view, 'GET /regions/check/miss-peer'))).toMatchObject({ count: 1 });
   });
 });
 
@@ -239,7 +239,7 @@ describe('a scheduler', () => {
     await leader.ask('POST /schedulers/balance-region-scheduler', { delay: 600 });
     await leader.ask('DELETE /schedulers/balance-region-scheduler');
     await leader.ask('POST /schedulers', { name: 'balance-region-scheduler' });
-    expect(bodyOf(routeRequest(leader.view, 'GET /schedulers?status=paused'))).toEqual([]);
+    expect(parseBody(routeRequest(leader.view, 'GET /schedulers?status=paused'))).toEqual([]);
   });
 });
 
@@ -250,7 +250,7 @@ describe('the scheduler configuration', () => {
     const leader = new Leader();
     await leader.ask('POST /schedulers', { name: 'evict-leader-scheduler', store_id: 1 });
     await leader.ask(`POST ${EVICT}/config`, { store_id: 2, batch: 5 });
-    expect(bodyOf(routeRequest(leader.view, `GET ${EVICT}/list`))).toMatchObject({
+    expect(parseBody(routeRequest(leader.view, `GET ${EVICT}/list`))).toMatchObject({
       'store-id-ranges': { 1: [{ 'start-key': '', 'end-key': '' }], 2: [{ 'start-key': '', 'end-key': '' }] },
       batch: 5,
     });
@@ -260,7 +260,7 @@ describe('the scheduler configuration', () => {
     ]);
     await leader.ask(`DELETE ${EVICT}/delete/1`);
     await leader.ask(`DELETE ${EVICT}/delete/2`);
-    expect(bodyOf(routeRequest(leader.view, 'GET /schedulers'))).not.toContain('evict-leader-scheduler');
+    expect(parseBody(routeRequest(leader.view, 'GET /schedulers'))).not.toContain('evict-leader-scheduler');
   });
 
   it('returns 404 for a scheduler that is not running', () => {
@@ -271,7 +271,7 @@ describe('the scheduler configuration', () => {
     const leader = new Leader();
     const config = '/scheduler-config/balance-leader-scheduler';
     expect(await leader.ask(`POST ${config}/config`, { batch: 2 })).toEqual([200, 'Config is updated.']);
-    expect(bodyOf(routeRequest(leader.view, `GET ${config}/list`))).toMatchObject({ batch: 2 });
+    expect(parseBody(routeRequest(leader.view, `GET ${config}/list`))).toMatchObject({ batch: 2 });
   });
 });
 
@@ -373,6 +373,6 @@ describe('a request that PD supports but the simulator does not', () => {
   });
 });
 
-function bodyOf(outcome: ReturnType<typeof routeRequest>): unknown {
+function parseBody(outcome: ReturnType<typeof routeRequest>): unknown {
   return JSON.parse((outcome as PdResponse).body);
 }

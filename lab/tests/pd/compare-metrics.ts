@@ -67,7 +67,7 @@ function diffMetricFamily(name: string, recorded: MetricFamily, actual: MetricFa
   const series = [...recorded.samples].filter(
     ([key]) => !NOT_SERVED_SAMPLES.test(key) && !NOT_SERVED_SETTINGS.test(key),
   );
-  const strangers = [...actual.samples.keys()]
+  const unexpectedSamples = [...actual.samples.keys()]
     .filter((key) => !recorded.samples.has(key))
     .map((key) => `${key}: a real PD has none`);
   const wrong = series.flatMap(([key, value]) => {
@@ -76,7 +76,7 @@ function diffMetricFamily(name: string, recorded: MetricFamily, actual: MetricFa
     const equal = Math.abs(got - value) <= Math.abs(value) * 1e-3;
     return !DETERMINISTIC_FAMILIES.has(name) || equal ? [] : [`${key}: recorded ${value}, got ${got}`];
   });
-  return [...head, ...strangers, ...wrong];
+  return [...head, ...unexpectedSamples, ...wrong];
 }
 
 function parseMetricFamilies(text: string): Map<string, MetricFamily> {

@@ -12,7 +12,7 @@ import { getTier } from './tiers.js';
  * Rules for values that PD smooths, or that the recorded stores reported outside the protocol subset that the simulator
  * implements.
  */
-const EVERYWHERE: MatchRules = {
+const COMMON_MATCH_RULES: MatchRules = {
   slow_trend: 'absent',
   cpu_usage: 'type',
   region_score: 'near',
@@ -26,7 +26,7 @@ const EVERYWHERE: MatchRules = {
 };
 
 /** Routes with a few fields that depend on the host, the time or scheduling. */
-const BY_ROUTE: readonly { readonly path: RegExp; readonly slack: MatchRules }[] = [
+const ROUTE_MATCH_RULES: readonly { readonly path: RegExp; readonly slack: MatchRules }[] = [
   { path: /config\.default$/, slack: { name: 'type', job: 'type', 'data-dir': 'type', 'initial-cluster': 'type' } },
   { path: /schedulers\.diagnostic\./, slack: { status: 'type', summary: 'type', timestamp: 'type' } },
   { path: /\.trend/, slack: { available: 'near', end: 'type' } },
@@ -63,7 +63,7 @@ const AFTER_REPAIR: MatchRules = {
 };
 
 /** Scenarios in which PD moved replicas before or during the recording. No response lists all regions. */
-const MOVED: readonly Scenario[] = [
+const SCENARIOS_WITH_MOVES: readonly Scenario[] = [
   'leader-concentration',
   'pd-member-removed',
   'operators',
@@ -87,11 +87,11 @@ describe.each(SCENARIOS)('the recorded responses of a real PD: %s', (scenario) =
   const answers = new Map<string, PdResponse>();
 
   beforeAll(() => {
-    const cluster = clusterOf(scenario);
+    const cluster = buildInitialCluster(scenario);
     for (const each of covered) {
       EVENTS[each.name]?.(cluster, each);
       cluster.applyHeartbeats(
-        recordings.filter((other) => getMomentLabel(other) === getMomentLabel(each) && feeds(each, other)),
+        recordings.filter((other) => getMomentLabel(other) === getMomentLabel(each) && isInputFor(each, other)),
       );
       if (each.request.path === '/metrics') cluster.recordStoreHeartbeats(each);
       answers.set(each.name, cluster.request(each, getMembershipAt(each)));
@@ -100,7 +100,7 @@ describe.each(SCENARIOS)('the recorded responses of a real PD: %s', (scenario) =
 
   it.each(covered.map(({ name }) => name))("match the simulator's responses: %s", (name) => {
     const recorded = covered.find((each) => each.name === name)!;
-    expect(contractBreaches(recorded, answers.get(name)!)).toEqual([]);
+    expect(listContractDifferences(recorded, answers.get(name)!)).toEqual([]);
   });
 });
 
@@ -109,10 +109,10 @@ describe('the tiers of recorded responses', () => {
 
   it('list only recorded requests as not covered', () => {
     const names = new Set(all.map(({ name }) => name));
-    const strangers = Object.values(NOT_COVERED)
+    const unknownNames = Object.values(NOT_COVERED)
       .flat()
       .filter((name) => !names.has(name));
-    expect(strangers).toEqual([]);
+    expect(unknownNames).toEqual([]);
   });
 
   it('have the agreed sizes (the first two may only grow, the third may only shrink)', () => {
@@ -131,7 +131,7 @@ describe('the tiers of recorded responses', () => {
 });
 
 /** Returns one line per difference in status, content type, headers and body. */
-function contractBreaches({ request, response, scenario, name }: Recording, answer: PdResponse): string[] {
+function listContractDifferences({ request, response, scenario, name }: Recording, answer: PdResponse): string[] {
   const type = response.headers['Content-Type'];
   const noSniff = response.headers['X-Content-Type-Options'] === 'nosniff';
   return [
@@ -141,16 +141,16 @@ function contractBreaches({ request, response, scenario, name }: Recording, answ
     ...(request.path === '/metrics'
       ? diffMetrics(String(response.body), answer.body)
       : diffValues(
-          operatorWords(recordedBody(response)),
-          operatorWords(bodyOf(response.body_format, answer)),
-          slackOf(scenario, name),
+          maskOperatorFields(recordedBody(response)),
+          maskOperatorFields(getComparableBody(response.body_format, answer)),
+          getMatchRules(scenario, name),
         )),
   ];
 }
 
 /** Masks an operator's timestamps and the IDs of the peers it adds, which differ between runs. */
-function operatorWords(body: unknown): unknown {
-  if (Array.isArray(body)) return body.map(operatorWords);
+function maskOperatorFields(body: unknown): unknown {
+  if (Array.isArray(body)) return body.map(maskOperatorFields);
   if (typeof body !== 'string') return body;
   return body
     .replaceAll(/(createAt|startAt|finishAt|duration):[^,)]+/g, '$1:TIME')
@@ -158,7 +158,7 @@ function operatorWords(body: unknown): unknown {
 }
 
 /** A panic's stack trace contains addresses, so only the first line, which a user reads, is compared. */
-function bodyOf(format: Recording['response']['body_format'], answer: PdResponse): unknown {
+function getComparableBody(format: Recording['response']['body_format'], answer: PdResponse): unknown {
   if (isPanic(answer.body)) return firstLine(answer.body);
   return format === 'json' ? parseExact(answer.body) : answer.body;
 }
@@ -170,21 +170,21 @@ function recordedBody({ body }: Recording['response']): unknown {
 const isPanic = (text: string): boolean => text.startsWith('PANIC: ');
 const firstLine = (text: string): string => text.split('\n')[0] ?? '';
 
-function slackOf(scenario: Scenario, name: string): MatchRules {
-  const own = BY_ROUTE.filter(({ path }) => path.test(name)).map(({ slack }) => slack);
-  return Object.assign({}, EVERYWHERE, ...own, ...slackOfScenario(scenario, name)) as MatchRules;
+function getMatchRules(scenario: Scenario, name: string): MatchRules {
+  const own = ROUTE_MATCH_RULES.filter(({ path }) => path.test(name)).map(({ slack }) => slack);
+  return Object.assign({}, COMMON_MATCH_RULES, ...own, ...getScenarioMatchRules(scenario, name)) as MatchRules;
 }
 
-function slackOfScenario(scenario: Scenario, name: string): readonly MatchRules[] {
+function getScenarioMatchRules(scenario: Scenario, name: string): readonly MatchRules[] {
   if (scenario === 'pd-leader-killed') return [WITHOUT_SIZES, WITHOUT_FLOWS];
-  if (MOVED.includes(scenario)) return [WITHOUT_SIZES, WITHOUT_FLOWS, AFTER_REPAIR, STATS_AFTER_MOVES];
+  if (SCENARIOS_WITH_MOVES.includes(scenario)) return [WITHOUT_SIZES, WITHOUT_FLOWS, AFTER_REPAIR, STATS_AFTER_MOVES];
   if (scenario === 'hot-regions') return [WITHOUT_FLOWS];
   if (scenario !== 'store-silent') return [];
   return name.endsWith('~back') ? [AFTER_REPAIR, WITHOUT_FLOWS] : [WITHOUT_FLOWS];
 }
 
 /** Returns the cluster as it was when the scenario began. */
-function clusterOf(scenario: Scenario): RecordedCluster {
+function buildInitialCluster(scenario: Scenario): RecordedCluster {
   const cluster = new RecordedCluster(scenario, getTimings(scenario));
   const { stores, without } = SETUPS[scenario];
   if (stores !== null) {
@@ -198,6 +198,6 @@ function clusterOf(scenario: Scenario): RecordedCluster {
 }
 
 /** Region reports apply from the start of their moment. A store's last heartbeat comes from the response itself. */
-function feeds(asked: Recording, other: Recording): boolean {
-  return other === asked || other.request.path.startsWith('/pd/api/v1/regions/check/');
+function isInputFor(requested: Recording, other: Recording): boolean {
+  return other === requested || other.request.path.startsWith('/pd/api/v1/regions/check/');
 }

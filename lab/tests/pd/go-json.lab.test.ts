@@ -28,7 +28,7 @@ describe("Go's JSON syntax errors", () => {
     fc.assert(
       fc.property(text, (parts) => {
         const joined = parts.join('');
-        expect(findSyntaxError(joined) === null).toBe(parses(joined));
+        expect(findSyntaxError(joined) === null).toBe(isValidJson(joined));
       }),
       { numRuns: 2_000 },
     );
@@ -40,7 +40,7 @@ describe("Go's JSON syntax errors", () => {
   });
 });
 
-function parses(text: string): boolean {
+function isValidJson(text: string): boolean {
   try {
     JSON.parse(text);
     return true;

@@ -5,7 +5,7 @@ import { applyCommand, type Command, EMPTY_STATE } from '../../pd/state.js';
 import { TimestampAllocator } from '../../pd/tso.js';
 
 /** Creates a mock group that commits immediately. */
-function group() {
+function createMockGroup() {
   let state = EMPTY_STATE;
   const proposals: Command[] = [];
   return {
@@ -23,7 +23,7 @@ function group() {
 
 describe('ids', () => {
   it('increase by one, and jump to the next block under a new leader', async () => {
-    const shared = group();
+    const shared = createMockGroup();
     const first = new IdAllocator(shared);
     expect([await first.allocate(), await first.allocate()]).toEqual([1, 2]);
     const second = new IdAllocator(shared);
@@ -31,7 +31,7 @@ describe('ids', () => {
   });
 
   it('are unique under concurrent requests, with one reservation per block', async () => {
-    const shared = group();
+    const shared = createMockGroup();
     const ids = new IdAllocator(shared);
     const got = await Promise.all(Array.from({ length: 2_500 }, () => ids.allocate()));
     expect(new Set(got).size).toBe(2_500);
@@ -55,7 +55,7 @@ describe('timestamps', () => {
           },
         ),
         async (steps) => {
-          const shared = group();
+          const shared = createMockGroup();
           let clock = 0;
           const leader = () => new TimestampAllocator({ ...shared, nowMs: () => clock });
           let current = leader();

@@ -5,7 +5,7 @@ import { applyCommand, type Command, type PdState } from '../../pd/state.js';
 import { buildClusterState } from './leader-view.js';
 
 /** Runs each periodic task of `pd-0` once. */
-function pd0(known: PdState | null) {
+function runLeaderChecks(known: PdState | null) {
   const rounds: (() => void)[] = [];
   const suggested: Command[] = [];
   const transfers: string[] = [];
@@ -23,26 +23,26 @@ function pd0(known: PdState | null) {
   return { suggested, transfers };
 }
 
-const changed = (...commands: Command[]): PdState =>
+const buildStateAfter = (...commands: Command[]): PdState =>
   commands.reduce((state, command) => applyCommand(state, command).state, buildClusterState(4));
 
 describe("the leader's periodic tasks", () => {
   it('mark an empty Offline store as Tombstone, and transfer leadership to a member with higher priority', () => {
-    const state = changed(
+    const state = buildStateAfter(
       { kind: 'change-store', storeId: 4, change: { state: 'Offline', nodeState: 'Removing' } },
       { kind: 'prioritize', member: 'pd-2', priority: 3 },
     );
-    expect(pd0(state)).toEqual({
+    expect(runLeaderChecks(state)).toEqual({
       suggested: [{ kind: 'change-store', storeId: 4, change: { state: 'Tombstone', nodeState: 'Removed' } }],
       transfers: ['pd-2'],
     });
   });
 
   it('do nothing in a stable cluster', () => {
-    expect(pd0(buildClusterState(4))).toEqual({ suggested: [], transfers: [] });
+    expect(runLeaderChecks(buildClusterState(4))).toEqual({ suggested: [], transfers: [] });
   });
 
   it('do nothing on a member that is not the leader', () => {
-    expect(pd0(null)).toEqual({ suggested: [], transfers: [] });
+    expect(runLeaderChecks(null)).toEqual({ suggested: [], transfers: [] });
   });
 });

@@ -59,11 +59,11 @@ export function buildLeaderView(known: Partial<PdView> = {}): PdView {
 export function routeRequest(view: PdView, request: string, body?: unknown): RouteOutcome {
   const [method = '', path = ''] = request.split(' ');
   const url = new URL(`/pd/api/v1${path}`, 'http://pd');
-  const ask: RouteRequest = {
+  const routeInput: RouteRequest = {
     method,
     path: url.pathname,
     query: url.searchParams,
     body: body === undefined ? '' : typeof body === 'string' ? body : JSON.stringify(body),
   };
-  return serveLocally(view, findRoute(ask), ask);
+  return serveLocally(view, findRoute(routeInput), routeInput);
 }

@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, it, jest } from '@jest/globals';
 import { wallNs } from '../../pd/process-view.js';
 
-const ms = () => Number(wallNs() / 1_000_000n);
+const getWallMs = () => Number(wallNs() / 1_000_000n);
 
 describe("PD's wall clock", () => {
   afterEach(() => {
@@ -12,7 +12,7 @@ describe("PD's wall clock", () => {
     const start = Date.now();
     for (const now of [start + 60_000, start + 70_000, start + 55_000]) {
       jest.spyOn(Date, 'now').mockReturnValue(now);
-      expect(Math.abs(ms() - now)).toBeLessThanOrEqual(1);
+      expect(Math.abs(getWallMs() - now)).toBeLessThanOrEqual(1);
     }
   });
 });

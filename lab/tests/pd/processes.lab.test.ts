@@ -11,7 +11,7 @@ import { type HeartbeatStream, RpcClient, type RpcResponse } from './rpc-client.
  * A generous timeout that is still shorter than Jest's, so a failed wait reports what it was waiting for. Upper bounds
  * are checked where PD has one.
  */
-const PATIENCE = 20_000;
+const WAIT_TIMEOUT_MS = 20_000;
 const { pdElectionMs, pdLeaseMs, pdRedirectWaitMs } = PROFILES.fast.cluster;
 const REDIRECT_FAILED = '500 [PD:apiutil:ErrRedirect]redirect failed';
 
@@ -30,11 +30,11 @@ afterAll(async () => {
 
 describe('three PD processes', () => {
   it('agree on a leader, and each reports it over HTTP and gRPC on a single port', async () => {
-    const leader = await anyLeader();
+    const leader = await waitForLeader();
     for (const name of pds.names) {
       await waitFor({
         what: `${leader} named by ${name}`,
-        withinMs: PATIENCE,
+        withinMs: WAIT_TIMEOUT_MS,
         poll: () => pds.getReportedLeader(name),
         until: (seen) => seen === leader,
       });
@@ -50,61 +50,61 @@ describe('three PD processes', () => {
   });
 
   it('respond as not bootstrapped before the first store joins', async () => {
-    const leader = await anyLeader();
+    const leader = await waitForLeader();
     const { status, body } = await pds.get(leader, '/pd/api/v1/stores');
     expect([status, JSON.parse(body)]).toEqual([
       500,
       '[PD:cluster:ErrNotBootstrapped]TiKV cluster not bootstrapped, please start TiKV first',
     ]);
-    expect(await ask(leader, 'GetStore', { store_id: 1 })).toMatchObject({
+    expect(await callRpc(leader, 'GetStore', { store_id: 1 })).toMatchObject({
       header: { error: { type: 'NOT_BOOTSTRAPPED', message: 'cluster is not bootstrapped' } },
     });
   });
 
   it("accept a store's bootstrap, registration and heartbeats", async () => {
-    const leader = await anyLeader();
-    const { id } = (await ask(leader, 'AllocID', {})) as RpcResponse;
+    const leader = await waitForLeader();
+    const { id } = (await callRpc(leader, 'AllocID', {})) as RpcResponse;
     expect(id).toBe('1');
     const store = { id: 1, address: '127.0.0.1:20160', version: '8.5.5', start_timestamp: 1_796_040_000 };
     const region = { id: 2, region_epoch: { conf_ver: 1, version: 1 }, peers: [{ id: 3, store_id: 1 }] };
-    expect(await ask(leader, 'Bootstrap', { store, region: { ...region, peers: [] } })).toMatchObject({
+    expect(await callRpc(leader, 'Bootstrap', { store, region: { ...region, peers: [] } })).toMatchObject({
       header: {
         error: { type: 'UNKNOWN', message: expect.stringContaining('invalid first region peer count 0, must be 1') },
       },
     });
-    expect(await ask(leader, 'Bootstrap', { store, region })).toMatchObject({ header: { error: null } });
-    expect(await ask(leader, 'Bootstrap', { store, region })).toMatchObject({
+    expect(await callRpc(leader, 'Bootstrap', { store, region })).toMatchObject({ header: { error: null } });
+    expect(await callRpc(leader, 'Bootstrap', { store, region })).toMatchObject({
       header: { error: { type: 'ALREADY_BOOTSTRAPPED' } },
     });
     expect(JSON.parse((await pds.get(leader, '/pd/api/v1/regions/count')).body)).toEqual({ count: 1, regions: null });
-    expect(await ask(leader, 'PutStore', { store })).toMatchObject({ header: { error: null } });
-    expect(await ask(leader, 'PutStore', { store: { ...store, id: 4 } })).toMatchObject({
+    expect(await callRpc(leader, 'PutStore', { store })).toMatchObject({ header: { error: null } });
+    expect(await callRpc(leader, 'PutStore', { store: { ...store, id: 4 } })).toMatchObject({
       header: { error: { message: expect.stringMatching(/^duplicated store address: .*already registered by id:1 /) } },
     });
     expect(
-      await ask(leader, 'PutStore', { store: { ...store, id: 4, address: 'old:1', version: '7.1.0' } }),
+      await callRpc(leader, 'PutStore', { store: { ...store, id: 4, address: 'old:1', version: '7.1.0' } }),
     ).toMatchObject({
       header: { error: { message: 'version should compatible with version  8.5.5, got 7.1.0' } },
     });
-    expect(await stateOf(leader)).toBe('Down');
+    expect(await readStoreState(leader)).toBe('Down');
     expect(
-      await ask(leader, 'StoreHeartbeat', { stats: { store_id: 1, capacity: 2 ** 37, available: 2 ** 36 } }),
+      await callRpc(leader, 'StoreHeartbeat', { stats: { store_id: 1, capacity: 2 ** 37, available: 2 ** 36 } }),
     ).toMatchObject({
       header: { error: null },
       cluster_version: '8.5.5',
     });
-    expect(await stateOf(leader)).toBe('Up');
+    expect(await readStoreState(leader)).toBe('Up');
   });
 
   it('receive region heartbeats on a stream that is silent on success and returns errors in the header', async () => {
-    const leader = await anyLeader();
+    const leader = await waitForLeader();
     const { stream, answers } = openStream(leader);
     const heartbeat = await regionHeartbeat(leader);
     stream.write(heartbeat);
     stream.write({ ...heartbeat, region: { ...heartbeat.region, region_epoch: { conf_ver: 1, version: 0 } } });
     const [complaint] = await waitFor({
       what: 'complaint',
-      withinMs: PATIENCE,
+      withinMs: WAIT_TIMEOUT_MS,
       poll: () => answers,
       until: (seen) => seen.length > 0,
     });
@@ -117,21 +117,21 @@ describe('three PD processes', () => {
     expect(answers).toHaveLength(1);
     const { body } = await pds.get(leader, '/pd/api/v1/region/id/2');
     expect(JSON.parse(body)).toMatchObject({ id: 2, leader: { store_id: 1 }, approximate_size: 1 });
-    expect(await ask(leader, 'ScanRegions', {})).toMatchObject({
+    expect(await callRpc(leader, 'ScanRegions', {})).toMatchObject({
       regions: [{ region: { id: '2' }, leader: { store_id: '1' } }],
     });
     stream.end();
   });
 
   it('reject requests on a follower, which ends a stream with status OK', async () => {
-    const leader = await anyLeader();
+    const leader = await waitForLeader();
     const follower = pds.names.find((name) => name !== leader)!;
-    expect(await ask(follower, 'AllocID', {})).toEqual({ code: 14, details: 'not leader' });
-    expect(await ask(follower, 'GetRegionByID', { region_id: 2 })).toEqual({
+    expect(await callRpc(follower, 'AllocID', {})).toEqual({ code: 14, details: 'not leader' });
+    expect(await callRpc(follower, 'GetRegionByID', { region_id: 2 })).toEqual({
       code: 14,
       details: 'not leader and follower handling not allowed',
     });
-    const header = await headerOf(follower);
+    const header = await fetchHeader(follower);
     expect(
       await rpc(follower).call('GetRegionByID', { header, region_id: 2 }, { 'pd-allow-follower-handle': 'true' }),
     ).toMatchObject({ region: { id: '2' } });
@@ -139,7 +139,7 @@ describe('three PD processes', () => {
     stream.write(await regionHeartbeat(follower));
     await waitFor({
       what: 'end of the stream',
-      withinMs: PATIENCE,
+      withinMs: WAIT_TIMEOUT_MS,
       poll: () => ends,
       until: (seen) => seen.length > 0,
     });
@@ -148,8 +148,8 @@ describe('three PD processes', () => {
   });
 
   it('reject a different cluster ID', async () => {
-    const leader = await anyLeader();
-    const { cluster_id } = await headerOf(leader);
+    const leader = await waitForLeader();
+    const { cluster_id } = await fetchHeader(leader);
     expect(await rpc(leader).call('AllocID', { header: { cluster_id: '7' } })).toEqual({
       code: 9,
       details: `mismatch cluster id, need ${cluster_id} but got 7`,
@@ -157,8 +157,8 @@ describe('three PD processes', () => {
   });
 
   it('return increasing timestamps', async () => {
-    const leader = await anyLeader();
-    const header = await headerOf(leader);
+    const leader = await waitForLeader();
+    const header = await fetchHeader(leader);
     const stream = rpc(leader).stream('Tso');
     const answers: RpcResponse[] = [];
     stream.on('data', (answer) => answers.push(answer));
@@ -167,7 +167,7 @@ describe('three PD processes', () => {
     stream.write({ header, count: 1 });
     await waitFor({
       what: 'two timestamps',
-      withinMs: PATIENCE,
+      withinMs: WAIT_TIMEOUT_MS,
       poll: () => answers,
       until: (seen) => seen.length === 2,
     });
@@ -178,20 +178,20 @@ describe('three PD processes', () => {
   });
 
   it('forward to a killed leader until its key expires, then know the regions immediately and the stores from their old heartbeats', async () => {
-    const leader = await anyLeader();
+    const leader = await waitForLeader();
     const [follower] = pds.names.filter((name) => name !== leader) as [PdName];
     await pds.kill(leader);
     const killedAt = performance.now();
     const seen = new Set<string>();
     const next = await waitFor({
       what: 'new leader',
-      withinMs: PATIENCE,
+      withinMs: WAIT_TIMEOUT_MS,
       poll: async () => {
         const answer = await pds.getReportedLeader(follower);
         seen.add(answer);
         return answer;
       },
-      until: (answer) => isName(answer) && answer !== leader,
+      until: (answer) => isPdName(answer) && answer !== leader,
     });
     const namedMs = performance.now() - killedAt;
     expect([...seen]).toEqual([REDIRECT_FAILED, next]);
@@ -199,32 +199,32 @@ describe('three PD processes', () => {
     // The new leader knows only the persisted heartbeat. While that is recent, the store may still count as Up.
     await waitFor({
       what: 'the store to be Disconnected by its old heartbeat',
-      withinMs: PATIENCE,
-      poll: () => stateOf(next as PdName),
+      withinMs: WAIT_TIMEOUT_MS,
+      poll: () => readStoreState(next as PdName),
       until: (state) => state === 'Disconnected',
     });
     expect(JSON.parse((await pds.get(next as PdName, '/pd/api/v1/regions/count')).body)).toEqual({
       count: 1,
       regions: null,
     });
-    expect((await ask(next as PdName, 'AllocID', {})) as RpcResponse).toMatchObject({ id: '1001' });
+    expect((await callRpc(next as PdName, 'AllocID', {})) as RpcResponse).toMatchObject({ id: '1001' });
     pds.start(leader);
     await waitFor({
       what: 'the restarted member following',
-      withinMs: PATIENCE,
+      withinMs: WAIT_TIMEOUT_MS,
       poll: () => pds.getReportedLeader(leader),
       until: (answer) => answer === next,
     });
   });
 
   it('transfer leadership on request', async () => {
-    const leader = await anyLeader();
+    const leader = await waitForLeader();
     const to = pds.names.find((name) => name !== leader)!;
     const answer = await pds.get(to, `/pd/api/v1/leader/transfer/${to}`, { method: 'POST' });
     expect([answer.status, JSON.parse(answer.body)]).toEqual([200, 'The transfer command is submitted.']);
     await waitFor({
       what: `${to} as leader`,
-      withinMs: PATIENCE,
+      withinMs: WAIT_TIMEOUT_MS,
       poll: () => pds.getReportedLeader(leader),
       until: (seen) => seen === to,
     });
@@ -233,7 +233,7 @@ describe('three PD processes', () => {
   });
 
   it('accept changes through any member, show them on all, and lose only pauses when the leader changes', async () => {
-    const leader = await anyLeader();
+    const leader = await waitForLeader();
     const [follower] = pds.names.filter((name) => name !== leader) as [PdName];
     expect(await post(follower, '/store/1/weight', { leader: 2, region: 0.5 })).toBe("The store's weight is updated.");
     expect(await post(follower, '/store/1/limit', { rate: 3 })).toBe("The store's limit is updated.");
@@ -244,26 +244,26 @@ describe('three PD processes', () => {
     expect(await post(leader, '/schedulers/balance-leader-scheduler', { delay: 600 })).toBe(
       'Pause or resume the scheduler successfully.',
     );
-    for (const name of pds.names) expect(await changesSeenBy(name)).toEqual(CHANGES);
+    for (const name of pds.names) expect(await readChangesFrom(name)).toEqual(CHANGES);
     expect(await read(leader, '/schedulers?status=paused')).toEqual(['balance-leader-scheduler']);
     await pds.get(leader, `/pd/api/v1/leader/transfer/${follower}`, { method: 'POST' });
     await waitFor({
       what: `${follower} as leader`,
-      withinMs: PATIENCE,
+      withinMs: WAIT_TIMEOUT_MS,
       poll: () => pds.getReportedLeader(leader),
       until: (seen) => seen === follower,
     });
-    for (const name of pds.names) expect(await changesSeenBy(name)).toEqual(CHANGES);
+    for (const name of pds.names) expect(await readChangesFrom(name)).toEqual(CHANGES);
     expect(await read(follower, '/schedulers?status=paused')).toEqual([]);
   });
 
   it("lose their leader without a quorum, return 503 after the wait, and report the reason in etcd's health check", async () => {
-    const leader = await anyLeader();
+    const leader = await waitForLeader();
     const others = pds.names.filter((name) => name !== leader);
     await Promise.all(others.map((name) => pds.kill(name)));
     const gone = await waitFor({
       what: '503',
-      withinMs: PATIENCE,
+      withinMs: WAIT_TIMEOUT_MS,
       poll: () => pds.get(leader, '/pd/api/v1/leader'),
       until: ({ status }) => status === 503,
     });
@@ -278,18 +278,18 @@ describe('three PD processes', () => {
     const health = JSON.parse((await pds.get(leader, '/pd/api/v1/health')).body) as { name: string; health: boolean }[];
     expect(health.filter((each) => each.health).map(({ name }) => name)).toEqual([leader]);
     for (const name of others) pds.start(name);
-    await anyLeader();
+    await waitForLeader();
   });
 
   it('keep the cluster, its stores and its regions when all members restart', async () => {
-    const first = await anyLeader();
+    const first = await waitForLeader();
     const before = parseExact((await pds.get(first, '/pd/api/v1/members')).body) as { header: { cluster_id: bigint } };
     // A member that is killed before it persists its regions learns of them only from region leaders' heartbeats.
     const { stream } = openStream(first);
     const heartbeat = await regionHeartbeat(first);
     await waitFor({
       what: 'regions on every disk',
-      withinMs: PATIENCE,
+      withinMs: WAIT_TIMEOUT_MS,
       everyMs: 100,
       poll: () => {
         stream.write(heartbeat);
@@ -300,20 +300,20 @@ describe('three PD processes', () => {
     stream.end();
     await Promise.all(pds.names.map((name) => pds.kill(name)));
     pds.startAll();
-    const leader = await anyLeader();
+    const leader = await waitForLeader();
     const after = parseExact((await pds.get(leader, '/pd/api/v1/members')).body) as { header: { cluster_id: bigint } };
     expect(after.header).toEqual(before.header);
-    expect(await stateOf(leader)).toMatch(/Disconnected|Down/);
+    expect(await readStoreState(leader)).toMatch(/Disconnected|Down/);
     expect(JSON.parse((await pds.get(leader, '/pd/api/v1/region/id/2')).body)).toMatchObject({
       id: 2,
       leader: { role_name: '' },
     });
     expect(JSON.parse((await pds.get(leader, '/pd/api/v1/schedulers')).body)).toEqual([]);
-    expect(await changesSeenBy(leader)).toEqual(CHANGES);
+    expect(await readChangesFrom(leader)).toEqual(CHANGES);
   });
 
   it('exit on SIGTERM and when their parent is gone', async () => {
-    const leader = await anyLeader();
+    const leader = await waitForLeader();
     const [second, third] = pds.names.filter((name) => name !== leader) as [PdName, PdName];
     expect(await pds.stop(leader)).toBe(0);
     expect(await pds.orphan(second)).toBe(0);
@@ -327,7 +327,7 @@ describe('a removed member', () => {
     const three = await PdProcesses.create();
     try {
       three.startAll();
-      const leader = await leaderOf(three);
+      const leader = await waitForGroupLeader(three);
       const [gone, stays] = three.names.filter((name) => name !== leader) as [PdName, PdName];
       // The log must be longer than the tail kept after a snapshot. Any cluster with stores reaches that within
       // seconds.
@@ -344,7 +344,7 @@ describe('a removed member', () => {
       expect(health.map(({ name }) => name).toSorted()).toEqual([leader, stays].toSorted());
       await waitFor({
         what: `end of ${gone}`,
-        withinMs: PATIENCE,
+        withinMs: WAIT_TIMEOUT_MS,
         poll: () => three.log(gone),
         until: (log) => log.includes('the member has been permanently removed from the cluster'),
       });
@@ -364,7 +364,7 @@ describe('one of three PDs, started alone', () => {
       lonely.start('pd-0');
       await waitFor({
         what: 'open port',
-        withinMs: PATIENCE,
+        withinMs: WAIT_TIMEOUT_MS,
         poll: () => lonely.log('pd-0'),
         until: (log) => log.includes('Welcome'),
       });
@@ -376,24 +376,24 @@ describe('one of three PDs, started alone', () => {
   });
 });
 
-function isName(text: string): boolean {
+function isPdName(text: string): boolean {
   return (pds.names as readonly string[]).includes(text);
 }
 
 /** Returns the leader that all running members agree on. */
-async function anyLeader(): Promise<PdName> {
-  return leaderOf(pds);
+async function waitForLeader(): Promise<PdName> {
+  return waitForGroupLeader(pds);
 }
 
-async function leaderOf(group: PdProcesses): Promise<PdName> {
+async function waitForGroupLeader(group: PdProcesses): Promise<PdName> {
   const named = await waitFor({
     what: 'leader that serves',
-    withinMs: PATIENCE,
+    withinMs: WAIT_TIMEOUT_MS,
     poll: async () => {
       const answers = await Promise.all(group.names.map((name) => group.getReportedLeader(name)));
       return [...new Set(answers)];
     },
-    until: (answers) => answers.length === 1 && isName(answers[0]!),
+    until: (answers) => answers.length === 1 && isPdName(answers[0]!),
   });
   return named[0] as PdName;
 }
@@ -404,13 +404,13 @@ function rpc(name: PdName): RpcClient {
   return client;
 }
 
-async function headerOf(name: PdName): Promise<{ cluster_id: string }> {
+async function fetchHeader(name: PdName): Promise<{ cluster_id: string }> {
   const { header } = (await rpc(name).call('GetMembers', {})) as RpcResponse;
   return { cluster_id: header.cluster_id };
 }
 
-async function ask(name: PdName, method: string, request: object): ReturnType<RpcClient['call']> {
-  return rpc(name).call(method, { header: await headerOf(name), ...request });
+async function callRpc(name: PdName, method: string, request: object): ReturnType<RpcClient['call']> {
+  return rpc(name).call(method, { header: await fetchHeader(name), ...request });
 }
 
 /** The manual changes made in the tests above. */
@@ -421,7 +421,7 @@ const CHANGES = {
   evicted: ['1'],
 };
 
-async function changesSeenBy(name: PdName): Promise<typeof CHANGES> {
+async function readChangesFrom(name: PdName): Promise<typeof CHANGES> {
   const { status } = (await read(name, '/store/1')) as { status: typeof CHANGES.weight };
   const limits = (await read(name, '/stores/limit')) as Record<string, typeof CHANGES.limit>;
   const schedule = (await read(name, '/config/schedule')) as Record<string, number>;
@@ -443,7 +443,7 @@ async function post(name: PdName, path: string, body: object): Promise<unknown> 
   return JSON.parse(answer.body) as unknown;
 }
 
-async function stateOf(name: PdName): Promise<string> {
+async function readStoreState(name: PdName): Promise<string> {
   const { body } = await pds.get(name, '/pd/api/v1/store/1');
   return (parseExact(body) as { store: { state_name: string } }).store.state_name;
 }
@@ -451,7 +451,7 @@ async function stateOf(name: PdName): Promise<string> {
 async function regionHeartbeat(name: PdName) {
   const peer = { id: 3, store_id: 1 };
   return {
-    header: await headerOf(name),
+    header: await fetchHeader(name),
     region: { id: 2, region_epoch: { conf_ver: 1, version: 1 }, peers: [peer] },
     leader: peer,
     term: 5,

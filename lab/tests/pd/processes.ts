@@ -108,13 +108,13 @@ export class PdProcesses {
     await rm(this.dir, { recursive: true, force: true });
   }
 
-  async #end(name: PdName, how: (child: ChildProcess) => unknown): Promise<number | null> {
+  async #end(name: PdName, stopChild: (child: ChildProcess) => unknown): Promise<number | null> {
     const child = this.#processes.get(name);
     if (child === undefined) return null;
     this.#processes.delete(name);
     if (child.exitCode === null && child.signalCode === null) {
       const gone = once(child, 'exit');
-      how(child);
+      stopChild(child);
       await gone;
     }
     return child.exitCode;

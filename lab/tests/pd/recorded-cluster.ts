@@ -217,10 +217,16 @@ export class RecordedCluster {
   }
 
   #sections(leaderView: PdView): LeaderSections {
-    const ask = { method: 'GET', path: '/pd/api/v1/config', query: new URLSearchParams(), headers: {}, body: '' };
-    const planned = planRequest(leaderView, 'started', ask);
+    const configRequest = {
+      method: 'GET',
+      path: '/pd/api/v1/config',
+      query: new URLSearchParams(),
+      headers: {},
+      body: '',
+    };
+    const planned = planRequest(leaderView, 'started', configRequest);
     if (planned.kind !== 'serve') throw new Error('a leader serves its config');
-    const answer = this.#done(serveLocally(leaderView, planned.found, ask), leaderView.nowNs);
+    const answer = this.#done(serveLocally(leaderView, planned.found, configRequest), leaderView.nowNs);
     return parseExact(answer.body) as LeaderSections;
   }
 

@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { getReportedRatio, RegionCache } from '../../pd/regions.js';
 import { buildRegionReport } from './samples.js';
 
-const whole = buildRegionReport({ id: 1, range: ['', ''], version: 5, confVer: 3, term: 6 });
+const fullRangeReport = buildRegionReport({ id: 1, range: ['', ''], version: 5, confVer: 3, term: 6 });
 
 function cacheWith(...reports: Parameters<RegionCache['accept']>[0][]): RegionCache {
   const cache = new RegionCache();
@@ -17,7 +17,7 @@ describe("PD's region cache", () => {
     ['an older conf_ver', { version: 5, confVer: 2, term: 7 }],
     ['an older term', { version: 5, confVer: 3, term: 5 }],
   ])('rejects %s as stale', (_, older) => {
-    const cache = cacheWith(whole);
+    const cache = cacheWith(fullRangeReport);
     const answer = cache.accept(buildRegionReport({ id: 1, range: ['', ''], ...older }));
     expect(answer).toMatchObject({
       accepted: false,
@@ -27,31 +27,37 @@ describe("PD's region cache", () => {
   });
 
   it('skips the term check when the sender omits its term', () => {
-    expect(cacheWith(whole).accept({ ...whole, term: 0 }).accepted).toBe(true);
+    expect(cacheWith(fullRangeReport).accept({ ...fullRangeReport, term: 0 }).accepted).toBe(true);
   });
 
   it('accepts the later of two leaders with equal epochs', () => {
-    const cache = cacheWith(whole);
-    const other = { ...whole, leader: whole.region.peers[1] ?? null };
+    const cache = cacheWith(fullRangeReport);
+    const other = { ...fullRangeReport, leader: fullRangeReport.region.peers[1] ?? null };
     expect(cache.accept(other)).toEqual({ accepted: true, moved: true });
     expect(cache.get(1)?.leader?.storeId).toBe(2);
   });
 
   it('drops regions that a newer range overlaps, and rejects an older range', () => {
-    const cache = cacheWith(whole, buildRegionReport({ id: 2, range: ['40', '80'], version: 6 }));
+    const cache = cacheWith(fullRangeReport, buildRegionReport({ id: 2, range: ['40', '80'], version: 6 }));
     expect(cache.get(1)).toBeUndefined();
-    expect(cache.accept(whole)).toMatchObject({ accepted: false, stale: expect.stringContaining('origin id:2 ') });
+    expect(cache.accept(fullRangeReport)).toMatchObject({
+      accepted: false,
+      stale: expect.stringContaining('origin id:2 '),
+    });
   });
 
   it('keeps the size when a leader does not know it', () => {
-    const cache = cacheWith(whole, { ...whole, approximateSize: 0 });
+    const cache = cacheWith(fullRangeReport, { ...fullRangeReport, approximateSize: 0 });
     expect(cache.get(1)?.approximateSize).toBe(10);
   });
 
   it('counts a region as moved when its range, peers or leader change, but not its traffic', () => {
-    const cache = cacheWith(whole);
-    expect(cache.accept({ ...whole, writtenBytes: 9 })).toEqual({ accepted: true, moved: false });
-    expect(cache.accept({ ...whole, leader: whole.region.peers[2] ?? null })).toEqual({ accepted: true, moved: true });
+    const cache = cacheWith(fullRangeReport);
+    expect(cache.accept({ ...fullRangeReport, writtenBytes: 9 })).toEqual({ accepted: true, moved: false });
+    expect(cache.accept({ ...fullRangeReport, leader: fullRangeReport.region.peers[2] ?? null })).toEqual({
+      accepted: true,
+      moved: true,
+    });
   });
 
   it('finds regions by key and by range', () => {

@@ -56,20 +56,20 @@ const ALL_MEMBERS = ['pd0', 'pd1', 'pd2'];
 const MEMBER_DEAD = { leader: 'pd0', running: ['pd0', 'pd2'], knownClusterVersion: '8.5.5' };
 
 /** Returns the leader and the running members at the time of a recording. */
-export function getMembershipAt(asked: Recording): MembershipSnapshot {
-  const { scenario } = asked;
+export function getMembershipAt(exchange: Recording): MembershipSnapshot {
+  const { scenario } = exchange;
   if (scenario === 'pd-member-removed') return { ...MEMBER_DEAD, startedAt: START_EPOCH_SECONDS };
-  if (scenario === 'pd-leader-killed') return getMembershipDuringKill(asked);
-  if (asked.name.endsWith('~priority-moved')) {
+  if (scenario === 'pd-leader-killed') return getMembershipDuringKill(exchange);
+  if (exchange.name.endsWith('~priority-moved')) {
     return { leader: 'pd0', running: ALL_MEMBERS, startedAt: START_EPOCH_SECONDS, knownClusterVersion: '0.0.0' };
   }
-  const leader = asked.request.role === 'leader' ? asked.request.member : SETUPS[scenario].leader;
+  const leader = exchange.request.role === 'leader' ? exchange.request.member : SETUPS[scenario].leader;
   return { leader, running: ALL_MEMBERS, startedAt: START_EPOCH_SECONDS, knownClusterVersion: '0.0.0' };
 }
 
-function getMembershipDuringKill(asked: Recording): MembershipSnapshot {
+function getMembershipDuringKill(exchange: Recording): MembershipSnapshot {
   const startedAt = 1_796_041_643;
-  switch (getMomentLabel(asked).replace(/^pd\d-/, '')) {
+  switch (getMomentLabel(exchange).replace(/^pd\d-/, '')) {
     case 'before':
       return { leader: 'pd1', running: ALL_MEMBERS, startedAt, knownClusterVersion: '0.0.0' };
     case 'at0.3s':
@@ -83,28 +83,30 @@ function getMembershipDuringKill(asked: Recording): MembershipSnapshot {
 
 /** Store events that happened before a request and that a later response depends on. */
 export const EVENTS: Readonly<Record<string, (cluster: RecordedCluster, asked: Recording) => void>> = {
-  'admin/POST_pd.api.v1.admin.unsafe.remove-failed-stores~3': (cluster, asked) => cluster.recordStoreHeartbeats(asked),
+  'admin/POST_pd.api.v1.admin.unsafe.remove-failed-stores~3': (cluster, exchange) =>
+    cluster.recordStoreHeartbeats(exchange),
   'operators/POST_pd.api.v1.operators~transfer-leader': (cluster) => cluster.moveLeader(11, 4),
   'operators/POST_pd.api.v1.operators~remove-peer': (cluster) => cluster.moveLeader(19, 2),
-  'operators/POST_pd.api.v1.operators~remove-peer-leader': (cluster, asked) => cluster.recordStoreHeartbeats(asked),
+  'operators/POST_pd.api.v1.operators~remove-peer-leader': (cluster, exchange) =>
+    cluster.recordStoreHeartbeats(exchange),
   // The new peer has its data and is a voter. The rule checker finds one peer too many.
-  'operators/GET_pd.api.v1.operators.15~add-peer-done': (cluster, asked) => {
-    cluster.recordStoreHeartbeats(asked);
+  'operators/GET_pd.api.v1.operators.15~add-peer-done': (cluster, exchange) => {
+    cluster.recordStoreHeartbeats(exchange);
     cluster.addPeer(15, { peer: { id: 117, storeId: 2, role: 'Voter' }, data: 'whole' });
     cluster.removePeer(15, 2);
   },
   // The peer is gone. The rule checker finds one missing.
-  'operators/GET_pd.api.v1.operators.19~remove-peer': (cluster, asked) => {
-    cluster.recordStoreHeartbeats(asked);
+  'operators/GET_pd.api.v1.operators.19~remove-peer': (cluster, exchange) => {
+    cluster.recordStoreHeartbeats(exchange);
     cluster.removePeer(19, 4);
   },
   // The learner requested with add-learner exists but does not have its data yet.
   'operators/POST_pd.api.v1.operators~merge-not-adjacent': (cluster) =>
     cluster.addPeer(31, { peer: { id: 120, storeId: 2, role: 'Learner' }, data: 'pending' }),
-  'store-slow-and-full/GET_pd.api.v1.scheduler-config.evict-slow-store-scheduler.list~evicted': (cluster, asked) =>
-    cluster.checkSlowStore(asked),
-  'store-slow-and-full/GET_pd.api.v1.scheduler-config.evict-slow-store-scheduler.list~back': (cluster, asked) =>
-    cluster.checkSlowStore(asked),
+  'store-slow-and-full/GET_pd.api.v1.scheduler-config.evict-slow-store-scheduler.list~evicted': (cluster, exchange) =>
+    cluster.checkSlowStore(exchange),
+  'store-slow-and-full/GET_pd.api.v1.scheduler-config.evict-slow-store-scheduler.list~back': (cluster, exchange) =>
+    cluster.checkSlowStore(exchange),
   'store-join/GET_pd.api.v1.store.207~node-state-1': (cluster) => cluster.runStoreChecks(),
   'store-offline/GET_pd.api.v1.store.4~tombstone': (cluster) => cluster.drainStore(4),
   'store-force-remove/GET_pd.api.v1.store.3~tombstone': (cluster) => cluster.drainStore(3),

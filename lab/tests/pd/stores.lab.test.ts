@@ -4,9 +4,9 @@ import { computeRegionScore } from '../../pd/region-score.js';
 import { getStoreStateName, StoreHeartbeats } from '../../pd/stores.js';
 import { buildStoreMeta, STATS } from './samples.js';
 
-const SILENCE = PROFILES.real.cluster;
+const CLUSTER_TIMINGS = PROFILES.real.cluster;
 const seconds = (n: number) => BigInt(n) * 1_000_000_000n;
-const up = buildStoreMeta({ id: 1 });
+const upStore = buildStoreMeta({ id: 1 });
 
 describe('a store as PD sees it', () => {
   it.each([
@@ -15,11 +15,13 @@ describe('a store as PD sees it', () => {
     [seconds(20) + 1n, 'Disconnected'],
     [seconds(1800), 'Disconnected'],
     [seconds(1800) + 1n, 'Down'],
-  ])('after %d ns of silence is %s', (silentNs, name) => expect(getStoreStateName(up, SILENCE, silentNs)).toBe(name));
+  ])('after %d ns of silence is %s', (silentNs, name) =>
+    expect(getStoreStateName(upStore, CLUSTER_TIMINGS, silentNs)).toBe(name),
+  );
 
   it('shows as Offline or Tombstone regardless of silence', () => {
-    expect(getStoreStateName({ ...up, state: 'Offline' }, SILENCE, seconds(9_999))).toBe('Offline');
-    expect(getStoreStateName({ ...up, state: 'Tombstone' }, SILENCE, 0n)).toBe('Tombstone');
+    expect(getStoreStateName({ ...upStore, state: 'Offline' }, CLUSTER_TIMINGS, seconds(9_999))).toBe('Offline');
+    expect(getStoreStateName({ ...upStore, state: 'Tombstone' }, CLUSTER_TIMINGS, 0n)).toBe('Tombstone');
   });
 
   it('has its persisted heartbeat time under a new leader, until its first heartbeat', () => {
@@ -33,7 +35,7 @@ describe('a store as PD sees it', () => {
   it('has its first heartbeat persisted, and then one every 5 minutes', () => {
     const heartbeats = new StoreHeartbeats();
     const turns = [0, 10, 299, 300, 310, 600].filter((at) =>
-      heartbeats.claimSaveIfDue(1, seconds(at), SILENCE.storeHeartbeatMs),
+      heartbeats.claimSaveIfDue(1, seconds(at), CLUSTER_TIMINGS.storeHeartbeatMs),
     );
     expect(turns).toEqual([0, 300, 600]);
   });

@@ -4,12 +4,12 @@ import type { RaftNode } from '../../raft/node.js';
 import type { ChangeStep, NodeId } from '../../raft/types.js';
 import { buildInitialDisks, Cluster, ELECTION_TICKS } from './cluster.js';
 
-const THREE = ['a', 'b', 'c'];
+const THREE_VOTERS = ['a', 'b', 'c'];
 const add = (id: NodeId): ChangeStep => ({ kind: 'add-voter', id });
-const learn = (id: NodeId): ChangeStep => ({ kind: 'add-learner', id });
+const addLearner = (id: NodeId): ChangeStep => ({ kind: 'add-learner', id });
 const remove = (id: NodeId): ChangeStep => ({ kind: 'remove', id });
 
-function group(voters = THREE): { cluster: Cluster; leader: RaftNode } {
+function createGroup(voters = THREE_VOTERS): { cluster: Cluster; leader: RaftNode } {
   const cluster = new Cluster(voters, { disks: buildInitialDisks(voters) });
   return { cluster, leader: cluster.elect('a') };
 }
@@ -20,35 +20,35 @@ function change(leader: RaftNode, ...steps: ChangeStep[]) {
 
 describe('a membership change', () => {
   it('takes effect once applied, and the Ready that applies it carries the new membership', () => {
-    const { cluster, leader } = group();
+    const { cluster, leader } = createGroup();
     cluster.join('d');
-    expect(change(leader, learn('d'))).toEqual({ ok: true, index: 7, term: 1 });
-    expect(leader.membership).toEqual({ voters: THREE });
+    expect(change(leader, addLearner('d'))).toEqual({ ok: true, index: 7, term: 1 });
+    expect(leader.membership).toEqual({ voters: THREE_VOTERS });
     cluster.processReady('a');
     cluster.deliver(cluster.wire.splice(0));
     for (const message of cluster.wire.splice(0)) leader.step(message);
     const ready = leader.ready();
-    expect(ready?.committed).toEqual([{ index: 7, term: 1, data: 'meta', change: [learn('d')] }]);
+    expect(ready?.committed).toEqual([{ index: 7, term: 1, data: 'meta', change: [addLearner('d')] }]);
     expect(ready?.mustSync).toBe(true);
-    expect(ready?.changes).toEqual([{ index: 7, membership: { voters: THREE, learners: ['d'] } }]);
-    expect(leader.membership).toEqual({ voters: THREE });
+    expect(ready?.changes).toEqual([{ index: 7, membership: { voters: THREE_VOTERS, learners: ['d'] } }]);
+    expect(leader.membership).toEqual({ voters: THREE_VOTERS });
     leader.advance();
-    expect(leader.membership).toEqual({ voters: THREE, learners: ['d'] });
+    expect(leader.membership).toEqual({ voters: THREE_VOTERS, learners: ['d'] });
   });
 
   it('sends a new learner the snapshot, the log and the configuration', () => {
-    const { cluster, leader } = group();
+    const { cluster, leader } = createGroup();
     cluster.join('d');
     leader.propose('x');
-    change(leader, learn('d'));
+    change(leader, addLearner('d'));
     cluster.tick(4);
-    expect(cluster.installed('d')).toMatchObject([{ index: 5, voters: THREE, data: 'founded' }]);
+    expect(cluster.installed('d')).toMatchObject([{ index: 5, voters: THREE_VOTERS, data: 'founded' }]);
     expect(cluster.applied('d')).toEqual(['x', 'meta']);
     expect(cluster.node('d')).toMatchObject({ role: 'follower', leader: 'a', membership: leader.membership });
   });
 
   it("shows in the leader's progress once applied by all members, so that a removed member can leave", () => {
-    const { cluster, leader } = group();
+    const { cluster, leader } = createGroup();
     change(leader, remove('c'));
     cluster.deliverAll();
     expect(leader.progress().get('b')?.applied).toBeLessThan(7);
@@ -57,63 +57,63 @@ describe('a membership change', () => {
   });
 
   it('is refused while an earlier change may still be unapplied', () => {
-    const { cluster, leader } = group();
+    const { cluster, leader } = createGroup();
     cluster.shouldDrop = () => true;
-    expect(change(leader, learn('d'))).toMatchObject({ ok: true });
-    expect(change(leader, learn('e'))).toEqual({ ok: false, reason: 'not-ready' });
+    expect(change(leader, addLearner('d'))).toMatchObject({ ok: true });
+    expect(change(leader, addLearner('e'))).toEqual({ ok: false, reason: 'not-ready' });
   });
 
   it("waits for an entry from the leader's own term", () => {
-    const cluster = new Cluster(THREE, { disks: buildInitialDisks(THREE) });
+    const cluster = new Cluster(THREE_VOTERS, { disks: buildInitialDisks(THREE_VOTERS) });
     cluster.shouldDrop = ({ type }) => type === 'append';
     const leader = cluster.elect('a');
     expect(leader.role).toBe('leader');
-    expect(change(leader, learn('d'))).toEqual({ ok: false, reason: 'not-ready' });
+    expect(change(leader, addLearner('d'))).toEqual({ ok: false, reason: 'not-ready' });
   });
 
   it('is refused on a follower, during a transfer, in a group created without a snapshot, and when it has no effect', () => {
-    const { cluster, leader } = group();
-    expect(change(cluster.node('b'), learn('d'))).toEqual({ ok: false, reason: 'not-leader' });
+    const { cluster, leader } = createGroup();
+    expect(change(cluster.node('b'), addLearner('d'))).toEqual({ ok: false, reason: 'not-leader' });
     expect(change(leader, remove('z'))).toEqual({ ok: false, reason: 'no-effect' });
     cluster.partition('c');
     leader.transferLeader('c');
-    expect(change(leader, learn('d'))).toEqual({ ok: false, reason: 'transfer-in-progress' });
-    const without = new Cluster(THREE).elect('a');
-    expect(change(without, learn('d'))).toEqual({ ok: false, reason: 'no-snapshot' });
+    expect(change(leader, addLearner('d'))).toEqual({ ok: false, reason: 'transfer-in-progress' });
+    const without = new Cluster(THREE_VOTERS).elect('a');
+    expect(change(without, addLearner('d'))).toEqual({ ok: false, reason: 'no-snapshot' });
   });
 
   it('is restored from the log after a restart, and from the snapshot after a compaction', () => {
-    const { cluster, leader } = group();
+    const { cluster, leader } = createGroup();
     cluster.join('d');
-    change(leader, learn('d'));
+    change(leader, addLearner('d'));
     cluster.tick(4);
     cluster.restart('b');
-    expect(cluster.node('b').membership).toEqual({ voters: THREE });
+    expect(cluster.node('b').membership).toEqual({ voters: THREE_VOTERS });
     cluster.deliverAll();
-    expect(cluster.node('b').membership).toEqual({ voters: THREE, learners: ['d'] });
+    expect(cluster.node('b').membership).toEqual({ voters: THREE_VOTERS, learners: ['d'] });
     leader.compact(leader.appliedIndex, 'state');
     cluster.deliverAll();
     cluster.restart('a');
-    expect(cluster.node('a').membership).toEqual({ voters: THREE, learners: ['d'] });
+    expect(cluster.node('a').membership).toEqual({ voters: THREE_VOTERS, learners: ['d'] });
   });
 
   it('is not included in an earlier snapshot', () => {
-    const { cluster, leader } = group();
+    const { cluster, leader } = createGroup();
     cluster.join('d');
     leader.propose('x');
-    change(leader, learn('d'));
+    change(leader, addLearner('d'));
     cluster.deliverAll();
     leader.compact(7, 'state at 7');
     cluster.deliverAll();
-    expect(cluster.disk('a').snapshot).toEqual({ index: 7, term: 1, voters: THREE, data: 'state at 7' });
+    expect(cluster.disk('a').snapshot).toEqual({ index: 7, term: 1, voters: THREE_VOTERS, data: 'state at 7' });
   });
 });
 
 describe('a learner', () => {
-  function withLearner(voters = THREE) {
-    const made = group(voters);
+  function withLearner(voters = THREE_VOTERS) {
+    const made = createGroup(voters);
     made.cluster.join('d');
-    change(made.leader, learn('d'));
+    change(made.leader, addLearner('d'));
     made.cluster.tick(4);
     return made;
   }
@@ -135,16 +135,16 @@ describe('a learner', () => {
     const { cluster, leader } = withLearner();
     expect(leader.transferLeader('d')).toEqual({ ok: false, reason: 'not-voter' });
     cluster.partition('a');
-    const asked: Message[] = [];
+    const sentRequests: Message[] = [];
     cluster.shouldDrop = (message) => {
-      if (message.to === 'd' && message.type.endsWith('vote')) asked.push(message);
+      if (message.to === 'd' && message.type.endsWith('vote')) sentRequests.push(message);
       return message.from === 'a' || message.to === 'a';
     };
     cluster.tick(5 * ELECTION_TICKS, ['d']);
     cluster.node('d').campaign();
     expect(cluster.node('d').role).toBe('follower');
     cluster.tick(3 * ELECTION_TICKS, ['b', 'c']);
-    expect(asked).toEqual([]);
+    expect(sentRequests).toEqual([]);
   });
 
   it('responds to vote requests before it learns of its promotion, so that the others can elect a leader', () => {
@@ -184,14 +184,14 @@ describe('a learner', () => {
 
 describe('a joint configuration', () => {
   function joint() {
-    const made = group();
+    const made = createGroup();
     const { cluster, leader } = made;
     for (const id of ['d', 'e']) {
       cluster.join(id);
-      change(leader, learn(id));
+      change(leader, addLearner(id));
       cluster.tick(4);
     }
-    expect(change(leader, add('d'), add('e'), remove('b'), learn('c'))).toMatchObject({ ok: true });
+    expect(change(leader, add('d'), add('e'), remove('b'), addLearner('c'))).toMatchObject({ ok: true });
     cluster.deliverAll();
     return made;
   }
@@ -233,7 +233,7 @@ describe('a joint configuration', () => {
 
   it('ends with an empty change, which drops removed voters and makes demoted ones learners', () => {
     const { cluster, leader } = joint();
-    expect(change(leader, learn('f'))).toEqual({ ok: false, reason: 'joint' });
+    expect(change(leader, addLearner('f'))).toEqual({ ok: false, reason: 'joint' });
     change(leader);
     cluster.tick(4);
     const left = { voters: ['a', 'd', 'e'], learners: ['c'] };
@@ -251,7 +251,7 @@ describe('a joint configuration', () => {
 
 describe('a removed leader', () => {
   it('leads until the removal is committed, notifies the others and steps down', () => {
-    const { cluster, leader } = group();
+    const { cluster, leader } = createGroup();
     cluster.partition('b', 'c');
     change(leader, remove('a'));
     cluster.deliverAll();
@@ -266,18 +266,18 @@ describe('a removed leader', () => {
   });
 
   it('also steps down when demoted', () => {
-    const { cluster, leader } = group();
-    change(leader, learn('a'));
+    const { cluster, leader } = createGroup();
+    change(leader, addLearner('a'));
     cluster.deliverAll();
     expect(leader).toMatchObject({ role: 'follower', membership: { voters: ['b', 'c'], learners: ['a'] } });
   });
 
   it('keeps leading in a joint configuration while it is a voter in the old half', () => {
-    const { cluster, leader } = group();
+    const { cluster, leader } = createGroup();
     cluster.join('d');
     change(leader, remove('a'), add('d'));
     cluster.tick(4);
-    expect(leader).toMatchObject({ role: 'leader', membership: { voters: ['b', 'c', 'd'], outgoing: THREE } });
+    expect(leader).toMatchObject({ role: 'leader', membership: { voters: ['b', 'c', 'd'], outgoing: THREE_VOTERS } });
     change(leader);
     cluster.deliverAll();
     expect(leader).toMatchObject({ role: 'follower', membership: { voters: ['b', 'c', 'd'] } });
@@ -286,9 +286,9 @@ describe('a removed leader', () => {
 
 describe('a lagging member', () => {
   it('learns of its promotion from removed members, although their logs are longer than its own', () => {
-    const { cluster, leader } = group(['a', 'b']);
+    const { cluster, leader } = createGroup(['a', 'b']);
     cluster.join('d');
-    change(leader, learn('d'));
+    change(leader, addLearner('d'));
     cluster.tick(4);
     change(leader, add('d'), remove('a'), remove('b'));
     cluster.tick(4);
@@ -309,7 +309,7 @@ describe('a lagging member', () => {
   });
 
   it('does not campaign until it has applied a change that it knows is committed', () => {
-    const { cluster, leader } = group();
+    const { cluster, leader } = createGroup();
     change(leader, remove('c'));
     cluster.deliverAll();
     const b = cluster.node('b');
@@ -325,7 +325,7 @@ describe('a lagging member', () => {
   });
 
   it('no longer blocks proposals as a transfer target once a change removes it', () => {
-    const { cluster, leader } = group();
+    const { cluster, leader } = createGroup();
     cluster.partition('c');
     change(leader, remove('c'));
     leader.transferLeader('c');

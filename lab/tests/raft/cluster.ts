@@ -121,8 +121,8 @@ export class Cluster {
   }
 
   private getMember(id: NodeId): ClusterMember {
-    const seat = this.seats.get(id);
-    if (!seat) throw new RangeError(`no member ${id}`);
-    return seat;
+    const memberSlot = this.seats.get(id);
+    if (!memberSlot) throw new RangeError(`no member ${id}`);
+    return memberSlot;
   }
 }

@@ -3,14 +3,14 @@ import { createEmptyRestored } from '../../raft/restored.js';
 import type { RaftRestored } from '../../raft/types.js';
 import { Cluster, ELECTION_TICKS } from './cluster.js';
 
-const THREE = ['a', 'b', 'c'];
+const THREE_VOTERS = ['a', 'b', 'c'];
 const vote = { type: 'vote', term: 9, lastIndex: 5, lastTerm: 5, commit: 0, commitTerm: 0, handover: false } as const;
 
 describe('an election', () => {
   it('is won immediately by the member of a new group that is told to campaign', () => {
-    const cluster = new Cluster(THREE);
+    const cluster = new Cluster(THREE_VOTERS);
     expect(cluster.elect('b').role).toBe('leader');
-    expect(THREE.map((id) => cluster.node(id).leader)).toEqual(['b', 'b', 'b']);
+    expect(THREE_VOTERS.map((id) => cluster.node(id).leader)).toEqual(['b', 'b', 'b']);
   });
 
   it('lets a single voter lead and commit alone', () => {
@@ -22,7 +22,7 @@ describe('an election', () => {
   });
 
   it('starts automatically after a period of silence', () => {
-    const cluster = new Cluster(THREE);
+    const cluster = new Cluster(THREE_VOTERS);
     cluster.elect('a');
     cluster.partition('a');
     cluster.tick(3 * ELECTION_TICKS);
@@ -31,7 +31,7 @@ describe('an election', () => {
   });
 
   it('needs only one campaign call, even if the other members start slightly later', () => {
-    const cluster = new Cluster(THREE);
+    const cluster = new Cluster(THREE_VOTERS);
     cluster.partition('a');
     cluster.elect('a');
     expect(cluster.node('a').role).toBe('pre-candidate');
@@ -41,7 +41,7 @@ describe('an election', () => {
   });
 
   it('is not triggered when a partitioned member returns', () => {
-    const cluster = new Cluster(THREE);
+    const cluster = new Cluster(THREE_VOTERS);
     cluster.elect('a');
     cluster.partition('c');
     cluster.tick(10 * ELECTION_TICKS);
@@ -52,14 +52,14 @@ describe('an election', () => {
   });
 
   it("cannot start while a leader's lease may still be valid", () => {
-    const cluster = new Cluster(THREE);
+    const cluster = new Cluster(THREE_VOTERS);
     cluster.elect('a');
     expect(cluster.elect('b').role).toBe('follower');
     expect(cluster.node('a').role).toBe('leader');
   });
 
   it('timeout makes a leader step down if it has not heard from a majority', () => {
-    const cluster = new Cluster(THREE);
+    const cluster = new Cluster(THREE_VOTERS);
     cluster.elect('a');
     cluster.partition('a');
     cluster.tick(ELECTION_TICKS, ['a']);
@@ -74,12 +74,12 @@ describe('a voter', () => {
     entries: [1, 2, 3, 4, 5].map((index) => ({ term: 5, index, data: 'x' })),
   };
   const voter = () => {
-    const cluster = new Cluster(THREE, { disks: { a: structuredClone(disk) } });
+    const cluster = new Cluster(THREE_VOTERS, { disks: { a: structuredClone(disk) } });
     cluster.shouldDrop = ({ type }) => !type.endsWith('vote-reply');
     cluster.tick(ELECTION_TICKS, ['a']);
     return cluster;
   };
-  const ask = (cluster: Cluster, question: Partial<typeof vote> & { from: string }) => {
+  const requestVote = (cluster: Cluster, question: Partial<typeof vote> & { from: string }) => {
     cluster.node('a').step({ ...vote, to: 'a', ...question } as typeof vote & { from: string; to: string });
     cluster.processReady('a');
     return cluster.wire.splice(0).map((answer) => 'granted' in answer && answer.granted);
@@ -87,36 +87,36 @@ describe('a voter', () => {
 
   it('votes for one candidate per term, and repeats that vote when asked again', () => {
     const cluster = voter();
-    expect(ask(cluster, { from: 'b' })).toEqual([true]);
-    expect(ask(cluster, { from: 'c' })).toEqual([false]);
-    expect(ask(cluster, { from: 'b' })).toEqual([true]);
+    expect(requestVote(cluster, { from: 'b' })).toEqual([true]);
+    expect(requestVote(cluster, { from: 'c' })).toEqual([false]);
+    expect(requestVote(cluster, { from: 'b' })).toEqual([true]);
   });
 
   it('remembers its vote across a restart', () => {
     const cluster = voter();
-    ask(cluster, { from: 'b' });
+    requestVote(cluster, { from: 'b' });
     cluster.restart('a');
     cluster.tick(ELECTION_TICKS, ['a']);
-    expect(ask(cluster, { from: 'c' })).toEqual([false]);
+    expect(requestVote(cluster, { from: 'c' })).toEqual([false]);
   });
 
   it.each([
     ['ends in an older term', { lastIndex: 9, lastTerm: 4 as 5 }],
     ['is shorter in the same term', { lastIndex: 4 as 5, lastTerm: 5 as const }],
   ])('refuses a candidate whose log %s', (_, end) => {
-    expect(ask(voter(), { from: 'b', ...(end as Partial<typeof vote>) })).toEqual([false]);
+    expect(requestVote(voter(), { from: 'b', ...(end as Partial<typeof vote>) })).toEqual([false]);
   });
 
   it("ignores vote requests right after a restart, because a leader's lease may rely on its earlier responses", () => {
     const cluster = voter();
     cluster.restart('a');
     cluster.tick(ELECTION_TICKS - 1, ['a']);
-    expect(ask(cluster, { from: 'b' })).toEqual([]);
+    expect(requestVote(cluster, { from: 'b' })).toEqual([]);
     expect(cluster.node('a').term).toBe(5);
   });
 
   it('rejects a pre-vote from a partitioned member while it still hears from the leader', () => {
-    const cluster = new Cluster(THREE);
+    const cluster = new Cluster(THREE_VOTERS);
     cluster.elect('a');
     cluster
       .node('b')
@@ -141,14 +141,14 @@ describe('a member', () => {
   });
 
   it('ignores messages addressed to others or apparently sent by itself', () => {
-    const cluster = new Cluster(THREE);
+    const cluster = new Cluster(THREE_VOTERS);
     cluster.node('a').step({ ...vote, from: 'b', to: 'c' });
     cluster.node('a').step({ ...vote, from: 'a', to: 'a' });
     expect(cluster.node('a').term).toBe(0);
   });
 
   it('throws when another member leads in the same term', () => {
-    const cluster = new Cluster(THREE);
+    const cluster = new Cluster(THREE_VOTERS);
     const leader = cluster.elect('a');
     const rival = { type: 'heartbeat', from: 'b', to: 'a', term: 1, commit: 0, sentAt: 0 } as const;
     expect(() => leader.step(rival)).toThrow('two leaders in term 1: a and b');

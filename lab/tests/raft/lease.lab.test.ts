@@ -2,12 +2,12 @@ import { describe, expect, it } from '@jest/globals';
 import type { Message } from '../../raft/messages.js';
 import { Cluster, ELECTION_TICKS } from './cluster.js';
 
-const THREE = ['a', 'b', 'c'];
+const THREE_VOTERS = ['a', 'b', 'c'];
 const LEASE_TICKS = 8;
 
 describe('a lease', () => {
   it('is valid while a majority responds, and reads wait for the commit index', () => {
-    const cluster = new Cluster(THREE);
+    const cluster = new Cluster(THREE_VOTERS);
     const leader = cluster.elect('a');
     cluster.tick(5 * ELECTION_TICKS);
     expect(leader.leaseValid()).toBe(true);
@@ -15,7 +15,7 @@ describe('a lease', () => {
   });
 
   it("does not start until an entry from the leader's own term is committed", () => {
-    const cluster = new Cluster(THREE);
+    const cluster = new Cluster(THREE_VOTERS);
     cluster.shouldDrop = ({ type }) => type === 'append';
     const leader = cluster.elect('a');
     expect(leader.role).toBe('leader');
@@ -23,14 +23,14 @@ describe('a lease', () => {
   });
 
   it('is never held by a follower', () => {
-    const cluster = new Cluster(THREE);
+    const cluster = new Cluster(THREE_VOTERS);
     cluster.elect('a');
     expect(cluster.node('b').leaseValid()).toBe(false);
     expect(cluster.node('b').readIndex()).toBeNull();
   });
 
   it('expires before any voter would elect another leader', () => {
-    const cluster = new Cluster(THREE);
+    const cluster = new Cluster(THREE_VOTERS);
     const leader = cluster.elect('a');
     cluster.partition('a');
     cluster.tick(LEASE_TICKS - 1, ['a']);
@@ -41,7 +41,7 @@ describe('a lease', () => {
   });
 
   it('counts from when the heartbeat was sent, not from a late response', () => {
-    const cluster = new Cluster(THREE);
+    const cluster = new Cluster(THREE_VOTERS);
     const leader = cluster.elect('a');
     const late: Message[] = [];
     cluster.shouldDrop = (message) => message.type === 'heartbeat-reply' && late.push(message) > 0;
@@ -53,7 +53,7 @@ describe('a lease', () => {
   });
 
   it('is shorter if clocks may drift further apart', () => {
-    const cluster = new Cluster(THREE, { maxClockDrift: 2 });
+    const cluster = new Cluster(THREE_VOTERS, { maxClockDrift: 2 });
     const leader = cluster.elect('a');
     cluster.partition('a');
     cluster.tick(4, ['a']);
@@ -63,7 +63,7 @@ describe('a lease', () => {
 
 describe('a leadership transfer', () => {
   it("makes the target leader immediately, overriding the voters' lease promise", () => {
-    const cluster = new Cluster(THREE);
+    const cluster = new Cluster(THREE_VOTERS);
     expect(cluster.elect('a').transferLeader('c')).toEqual({ ok: true });
     cluster.deliverAll();
     expect(cluster.node('c')).toMatchObject({ role: 'leader', term: 2 });
@@ -71,7 +71,7 @@ describe('a leadership transfer', () => {
   });
 
   it('waits until the target has the whole log', () => {
-    const cluster = new Cluster(THREE);
+    const cluster = new Cluster(THREE_VOTERS);
     const leader = cluster.elect('a');
     cluster.partition('c');
     leader.propose('x');
@@ -87,7 +87,7 @@ describe('a leadership transfer', () => {
   });
 
   it('blocks reads and writes on the old leader while in progress', () => {
-    const cluster = new Cluster(THREE);
+    const cluster = new Cluster(THREE_VOTERS);
     const leader = cluster.elect('a');
     cluster.partition('c');
     leader.transferLeader('c');
@@ -97,7 +97,7 @@ describe('a leadership transfer', () => {
   });
 
   it('is abandoned after an election timeout, and reads resume once the sealing no-op commits', () => {
-    const cluster = new Cluster(THREE);
+    const cluster = new Cluster(THREE_VOTERS);
     const leader = cluster.elect('a');
     cluster.shouldDrop = ({ type }) => type === 'timeout-now';
     leader.transferLeader('c');
@@ -110,7 +110,7 @@ describe('a leadership transfer', () => {
   });
 
   it('cannot win an election if its request arrives after it was abandoned', () => {
-    const cluster = new Cluster(THREE);
+    const cluster = new Cluster(THREE_VOTERS);
     const leader = cluster.elect('a');
     const late: Message[] = [];
     cluster.shouldDrop = (message) => message.type === 'timeout-now' && late.push(message) > 0;
@@ -129,7 +129,7 @@ describe('a leadership transfer', () => {
   });
 
   it('is ignored, once abandoned, by a target that has seen the sealing entry', () => {
-    const cluster = new Cluster(THREE);
+    const cluster = new Cluster(THREE_VOTERS);
     const leader = cluster.elect('a');
     const late: Message[] = [];
     cluster.shouldDrop = (message) => message.type === 'timeout-now' && late.push(message) > 0;
@@ -141,7 +141,7 @@ describe('a leadership transfer', () => {
   });
 
   it('is refused for an invalid target or on a follower', () => {
-    const cluster = new Cluster(THREE);
+    const cluster = new Cluster(THREE_VOTERS);
     const leader = cluster.elect('a');
     expect(leader.transferLeader('a')).toEqual({ ok: false, reason: 'already-leader' });
     expect(leader.transferLeader('z')).toEqual({ ok: false, reason: 'unknown-member' });

@@ -5,7 +5,7 @@ import { createEmptyRestored } from '../../raft/restored.js';
 import type { Entry } from '../../raft/types.js';
 
 /** Two logs that share a prefix and then diverge, like the logs of two leaders. No term appears on both branches. */
-const branches = fc
+const divergingLogs = fc
   .record({
     shared: fc.array(fc.nat(2), { maxLength: 12 }),
     own: fc.array(fc.nat(2), { maxLength: 12 }),
@@ -28,19 +28,19 @@ function toEntries(terms: number[]): Entry[] {
   return terms.map((term, at) => ({ term, index: at + 1, data: `${term}` }));
 }
 
-function logOf(entries: Entry[]): RaftLog {
+function buildLog(entries: Entry[]): RaftLog {
   return new RaftLog({ ...createEmptyRestored(), entries });
 }
 
-function contentOf(log: RaftLog): Entry[] {
+function listEntries(log: RaftLog): Entry[] {
   return log.slice({ from: 1, to: log.lastIndex });
 }
 
 describe('a log', () => {
   it("matches the leader's once back-off finds the common prefix, in at most one round per term", () => {
     fc.assert(
-      fc.property(branches, ({ own, leader, from }) => {
-        const [follower, source] = [logOf(own), logOf(leader)];
+      fc.property(divergingLogs, ({ own, leader, from }) => {
+        const [follower, source] = [buildLog(own), buildLog(leader)];
         let prevIndex = from;
         let rounds = 0;
         for (;;) {
@@ -51,7 +51,7 @@ describe('a log', () => {
           const index = Math.min(merge.hint.index, prevIndex - 1);
           prevIndex = source.findConflictByTerm({ index, term: merge.hint.term }).index;
         }
-        expect(contentOf(follower)).toEqual(leader);
+        expect(listEntries(follower)).toEqual(leader);
         expect(rounds).toBeLessThanOrEqual(new Set([...own, ...leader].map(({ term }) => term)).size + 1);
       }),
     );
@@ -59,18 +59,18 @@ describe('a log', () => {
 
   it('is unchanged by a repeated append or by an older, shorter one', () => {
     fc.assert(
-      fc.property(branches, fc.nat(24), ({ leader }, cut) => {
-        const log = logOf(leader);
+      fc.property(divergingLogs, fc.nat(24), ({ leader }, cut) => {
+        const log = buildLog(leader);
         log.merge({ prevIndex: 0, prevTerm: 0, entries: leader.slice(0, cut) });
-        expect(contentOf(log)).toEqual(leader);
+        expect(listEntries(log)).toEqual(leader);
       }),
     );
   });
 
   it('keeps its end and its later entries when it is compacted', () => {
     fc.assert(
-      fc.property(branches, fc.nat(24), fc.nat(8), ({ own }, at, trailing) => {
-        const log = logOf(own);
+      fc.property(divergingLogs, fc.nat(24), fc.nat(8), ({ own }, at, trailing) => {
+        const log = buildLog(own);
         const index = own.length === 0 ? 0 : at % (own.length + 1);
         const { end } = log;
         log.compact({ index, term: log.termAt(index) ?? 0, voters: [], data: '' }, trailing);

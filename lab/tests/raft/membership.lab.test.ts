@@ -5,7 +5,7 @@ import { QuorumConfig } from '../../raft/quorum.js';
 import type { ChangeStep, Membership, NodeId } from '../../raft/types.js';
 
 const add = (id: NodeId): ChangeStep => ({ kind: 'add-voter', id });
-const learn = (id: NodeId): ChangeStep => ({ kind: 'add-learner', id });
+const addLearner = (id: NodeId): ChangeStep => ({ kind: 'add-learner', id });
 const remove = (id: NodeId): ChangeStep => ({ kind: 'remove', id });
 
 function change(membership: Membership, ...steps: ChangeStep[]): Membership {
@@ -21,13 +21,13 @@ const step = fc.record({
 const changes = fc.array(fc.array(step, { maxLength: 4 }), { maxLength: 12 });
 
 /** Returns every intermediate configuration, skipping refused changes. */
-function walk(all: ChangeStep[][]): Membership[] {
-  const way: Membership[] = [{ voters: ['a', 'b', 'c'] }];
+function listConfigurations(all: ChangeStep[][]): Membership[] {
+  const configurations: Membership[] = [{ voters: ['a', 'b', 'c'] }];
   for (const steps of all) {
-    const outcome = changeMembership(way.at(-1)!, steps);
-    if (outcome.ok) way.push(outcome.membership);
+    const outcome = changeMembership(configurations.at(-1)!, steps);
+    if (outcome.ok) configurations.push(outcome.membership);
   }
-  return way;
+  return configurations;
 }
 
 function subsets(ids: readonly NodeId[]): NodeId[][] {
@@ -45,14 +45,14 @@ function quorums(membership: Membership): NodeId[][] {
 describe('a configuration', () => {
   it('applies a single-member change directly', () => {
     const three = { voters: ['a', 'b', 'c'] };
-    expect(change(three, learn('d'))).toEqual({ voters: ['a', 'b', 'c'], learners: ['d'] });
-    expect(change(change(three, learn('d')), add('d'))).toEqual({ voters: ['a', 'b', 'c', 'd'] });
+    expect(change(three, addLearner('d'))).toEqual({ voters: ['a', 'b', 'c'], learners: ['d'] });
+    expect(change(change(three, addLearner('d')), add('d'))).toEqual({ voters: ['a', 'b', 'c', 'd'] });
     expect(change(three, remove('b'))).toEqual({ voters: ['a', 'c'] });
-    expect(change(three, learn('b'))).toEqual({ voters: ['a', 'c'], learners: ['b'] });
+    expect(change(three, addLearner('b'))).toEqual({ voters: ['a', 'c'], learners: ['b'] });
   });
 
   it('is joint while several members change, and a demoted voter votes in the old half until the joint state ends', () => {
-    const joint = change({ voters: ['a', 'b', 'c'], learners: ['d'] }, add('d'), learn('c'), remove('b'));
+    const joint = change({ voters: ['a', 'b', 'c'], learners: ['d'] }, add('d'), addLearner('c'), remove('b'));
     expect(joint).toEqual({ voters: ['a', 'd'], outgoing: ['a', 'b', 'c'], learnersNext: ['c'] });
     expect(['a', 'b', 'c', 'd', 'e'].map((id) => getMemberRole(joint, id))).toEqual([
       'voter',
@@ -69,10 +69,10 @@ describe('a configuration', () => {
     ['joint', { voters: ['a'], outgoing: ['b'] }, [add('c')]],
     ['not-joint', { voters: ['a'] }, []],
     ['no-effect', { voters: ['a'] }, [remove('b')]],
-    ['no-effect', { voters: ['a'], learners: ['b'] }, [learn('b'), add('c')]],
+    ['no-effect', { voters: ['a'], learners: ['b'] }, [addLearner('b'), add('c')]],
     ['repeated-member', { voters: ['a'] }, [add('b'), remove('b')]],
-    ['no-voter-left', { voters: ['a'] }, [learn('a')]],
-    ['no-voter-left', { voters: ['a', 'b'] }, [remove('a'), learn('b')]],
+    ['no-voter-left', { voters: ['a'] }, [addLearner('a')]],
+    ['no-voter-left', { voters: ['a', 'b'] }, [remove('a'), addLearner('b')]],
   ])('refuses with %s when %j is changed by %j', (reason, membership, steps) => {
     expect(changeMembership(membership, steps)).toEqual({ ok: false, reason });
   });
@@ -80,9 +80,10 @@ describe('a configuration', () => {
   it('has quorums that intersect every quorum of the previous and next configurations', () => {
     fc.assert(
       fc.property(changes, (all) => {
-        const way = walk(all).map(quorums);
-        way.slice(1).forEach((quorum, at) => {
-          for (const old of way[at]!) for (const next of quorum) expect(old.some((id) => next.includes(id))).toBe(true);
+        const quorumSequence = listConfigurations(all).map(quorums);
+        quorumSequence.slice(1).forEach((quorum, at) => {
+          for (const old of quorumSequence[at]!)
+            for (const next of quorum) expect(old.some((id) => next.includes(id))).toBe(true);
         });
       }),
       { numRuns: 60 },
@@ -92,7 +93,7 @@ describe('a configuration', () => {
   it('never makes a member both voter and learner, and never loses its last voter', () => {
     fc.assert(
       fc.property(changes, (all) => {
-        for (const membership of walk(all)) {
+        for (const membership of listConfigurations(all)) {
           const { voters, outgoing = [], learners = [], learnersNext = [] } = membership;
           expect(voters.length).toBeGreaterThan(0);
           expect([...voters, ...outgoing].filter((id) => learners.includes(id))).toEqual([]);

@@ -4,21 +4,21 @@ import { createEmptyRestored } from '../../raft/restored.js';
 import type { Entry, RaftRestored } from '../../raft/types.js';
 import { Cluster, ELECTION_TICKS } from './cluster.js';
 
-const THREE = ['a', 'b', 'c'];
+const THREE_VOTERS = ['a', 'b', 'c'];
 
-function logOf(terms: number[], hard: Partial<RaftRestored['hardState']> = {}): RaftRestored {
+function buildRestoredLog(terms: number[], hard: Partial<RaftRestored['hardState']> = {}): RaftRestored {
   const entries = terms.map((term, at): Entry => ({ term, index: at + 1, data: `${term}.${at + 1}` }));
   return { ...createEmptyRestored(), entries, hardState: { term: terms.at(-1) ?? 0, vote: null, commit: 0, ...hard } };
 }
 
 describe('replication', () => {
   it('applies an entry on every member, in order', () => {
-    const cluster = new Cluster(THREE);
+    const cluster = new Cluster(THREE_VOTERS);
     const leader = cluster.elect('a');
     expect(leader.propose('x')).toEqual({ ok: true, index: 2, term: 1 });
     expect(leader.propose('y')).toEqual({ ok: true, index: 3, term: 1 });
     cluster.deliverAll();
-    expect(THREE.map((id) => cluster.applied(id))).toEqual([
+    expect(THREE_VOTERS.map((id) => cluster.applied(id))).toEqual([
       ['x', 'y'],
       ['x', 'y'],
       ['x', 'y'],
@@ -26,7 +26,7 @@ describe('replication', () => {
   });
 
   it('sends proposals made between two Readys in one message per follower', () => {
-    const cluster = new Cluster(THREE);
+    const cluster = new Cluster(THREE_VOTERS);
     const leader = cluster.elect('a');
     for (const data of ['x', 'y', 'z']) leader.propose(data);
     cluster.processReady('a');
@@ -34,7 +34,7 @@ describe('replication', () => {
   });
 
   it('redirects a client to the leader, and reserves empty entries for the no-op', () => {
-    const cluster = new Cluster(THREE);
+    const cluster = new Cluster(THREE_VOTERS);
     const leader = cluster.elect('a');
     expect(cluster.node('b').propose('x')).toEqual({ ok: false, leader: 'a' });
     expect(() => leader.propose('')).toThrow('reserved for the no-op');
@@ -65,8 +65,8 @@ describe('replication', () => {
   });
 
   it('finds the common prefix of two long diverging logs in a few messages', () => {
-    const a = logOf([1, 1, 1, ...Array.from({ length: 100 }, () => 3)]);
-    const b = logOf([1, 1, ...Array.from({ length: 100 }, () => 2)]);
+    const a = buildRestoredLog([1, 1, 1, ...Array.from({ length: 100 }, () => 3)]);
+    const b = buildRestoredLog([1, 1, ...Array.from({ length: 100 }, () => 2)]);
     const cluster = new Cluster(['a', 'b'], { disks: { a, b } });
     cluster.tick(ELECTION_TICKS, ['b']);
     let refusals = 0;
@@ -81,7 +81,7 @@ describe('replication', () => {
   });
 
   it('recovers from lost appends without new writes', () => {
-    const cluster = new Cluster(THREE);
+    const cluster = new Cluster(THREE_VOTERS);
     const leader = cluster.elect('a');
     cluster.shouldDrop = ({ type, to }) => type === 'append' && to === 'c';
     leader.propose('x');
@@ -93,8 +93,8 @@ describe('replication', () => {
   });
 
   it('commits an entry from an earlier term only together with one from the current term', () => {
-    const disks = { a: logOf([1, 2], { term: 3 }), b: logOf([1]), c: logOf([1]) };
-    const cluster = new Cluster(THREE, { disks, maxEntriesPerMessage: 1 });
+    const disks = { a: buildRestoredLog([1, 2], { term: 3 }), b: buildRestoredLog([1]), c: buildRestoredLog([1]) };
+    const cluster = new Cluster(THREE_VOTERS, { disks, maxEntriesPerMessage: 1 });
     cluster.tick(ELECTION_TICKS, ['b', 'c']);
     // The entry from term 2 reaches every member. The new leader's no-op after it reaches none.
     cluster.shouldDrop = (message) =>
@@ -110,7 +110,7 @@ describe('replication', () => {
   });
 
   it('throws instead of replacing a committed entry', () => {
-    const cluster = new Cluster(THREE, { disks: { b: logOf([1, 1], { commit: 2 }) } });
+    const cluster = new Cluster(THREE_VOTERS, { disks: { b: buildRestoredLog([1, 1], { commit: 2 }) } });
     const wrong = { term: 2, index: 2, data: 'other' };
     const append: Message = {
       type: 'append',
@@ -126,7 +126,7 @@ describe('replication', () => {
   });
 
   it('does not treat replaced entries as durable when their write completes late', () => {
-    const cluster = new Cluster(THREE);
+    const cluster = new Cluster(THREE_VOTERS);
     const follower = cluster.node('b');
     const from = (term: number, leader: string, entries: Entry[]): Message => {
       return { type: 'append', from: leader, to: 'b', term, prevIndex: 0, prevTerm: 0, entries, commit: 0 };
@@ -147,7 +147,7 @@ describe('replication', () => {
 
 describe("a leader's progress", () => {
   it('shows which members are silent and how far each has replicated', () => {
-    const cluster = new Cluster(THREE);
+    const cluster = new Cluster(THREE_VOTERS);
     const leader = cluster.elect('a');
     cluster.partition('c');
     leader.propose('x');
@@ -164,16 +164,16 @@ describe("a leader's progress", () => {
   });
 
   it('has no match index for a dead member after a leader change', () => {
-    const cluster = new Cluster(THREE);
+    const cluster = new Cluster(THREE_VOTERS);
     cluster.elect('a');
     cluster.partition('a');
     cluster.tick(3 * ELECTION_TICKS, ['b', 'c']);
-    const leader = THREE.map((id) => cluster.node(id)).find(({ role, id }) => role === 'leader' && id !== 'a');
+    const leader = THREE_VOTERS.map((id) => cluster.node(id)).find(({ role, id }) => role === 'leader' && id !== 'a');
     expect(leader?.progress().get('a')).toMatchObject({ match: 0, state: 'probe' });
   });
 
   it('goes back to probing a member that the transport cannot reach', () => {
-    const cluster = new Cluster(THREE);
+    const cluster = new Cluster(THREE_VOTERS);
     const leader = cluster.elect('a');
     leader.reportUnreachable('c');
     expect(leader.progress().get('c')).toMatchObject({ state: 'probe', match: 1, next: 2 });
@@ -182,7 +182,7 @@ describe("a leader's progress", () => {
 
 describe('a snapshot', () => {
   const behind = (trailingEntries: number) => {
-    const cluster = new Cluster(THREE, { trailingEntries });
+    const cluster = new Cluster(THREE_VOTERS, { trailingEntries });
     const leader = cluster.elect('a');
     cluster.partition('c');
     for (const data of ['x', 'y', 'z']) leader.propose(data);
@@ -206,7 +206,7 @@ describe('a snapshot', () => {
   it('catches up a member whose next entries were compacted', () => {
     const { cluster, leader } = behind(0);
     cluster.tick(4);
-    expect(cluster.installed('c')).toEqual([{ index: 4, term: 1, voters: THREE, data: 'state at 4' }]);
+    expect(cluster.installed('c')).toEqual([{ index: 4, term: 1, voters: THREE_VOTERS, data: 'state at 4' }]);
     leader.propose('later');
     cluster.deliverAll();
     expect(cluster.applied('c')).toEqual(['later']);

@@ -46,7 +46,7 @@ describe('the full set of simulation checks', () => {
   it.each(MUTANTS_BY_NAME)(
     'detects a member that %s',
     (_, mutant) => {
-      const violation = firstViolation({ mutant });
+      const violation = findFirstViolation({ mutant });
       expect(mutant.shows).toContain(violation.kind);
     },
     120_000,
@@ -57,7 +57,7 @@ describe('the simulated clients, which see only their responses,', () => {
   it.each(MUTANTS_BY_NAME.filter(([, { clientsSee }]) => clientsSee))(
     'detect a member that %s',
     (_, mutant) => {
-      const { kind, message } = firstViolation({ mutant, judge: 'clients' });
+      const { kind, message } = findFirstViolation({ mutant, judge: 'clients' });
       expect(kind).toBe('not-linearizable');
       expect(message).toMatch(
         /the register: no valid ordering of operations explains read .*; the key could have contained /,
@@ -67,7 +67,7 @@ describe('the simulated clients, which see only their responses,', () => {
   );
 });
 
-function firstViolation(trial: TrialOptions & { readonly mutant: KnownMutant }) {
+function findFirstViolation(trial: TrialOptions & { readonly mutant: KnownMutant }) {
   const { from = 1 } = trial.mutant;
   for (let seed = from; seed < from + MUTANT_SEEDS; seed += 1) {
     const { violation } = simulate({ schedule: buildSchedule(seed), ...trial });

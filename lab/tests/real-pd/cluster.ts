@@ -116,11 +116,11 @@ export function withCluster(): Cluster {
     },
     async waitForStores(what, is, deadlineMs = WAIT_TIMEOUT_MS) {
       let seen: readonly ListedStore[] = [];
-      const look = async () => {
+      const pollStores = async () => {
         seen = await listStores().catch(() => []);
         return is(seen) ? seen : undefined;
       };
-      return until(what, look, {
+      return until(what, pollStores, {
         deadlineMs,
         everyMs: 200,
         seen: () => ({ stores: seen, pd: requireStarted(pd).tail() }),

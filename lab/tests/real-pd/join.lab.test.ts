@@ -4,7 +4,8 @@ import { type ListedRegion, REGIONS, scaleDuration, withCluster } from './cluste
 
 /** Runs against the simulator, or against a real PD with `PD_SERVER=/path npm run test:real-pd`. */
 const cluster = withCluster();
-const sumOf = (numbers: readonly (number | undefined)[]) => numbers.reduce((sum: number, one) => sum + (one ?? 0), 0);
+const sumNumbers = (numbers: readonly (number | undefined)[]) =>
+  numbers.reduce((sum: number, one) => sum + (one ?? 0), 0);
 
 describe("the lab's stores and PD", () => {
   it(
@@ -28,7 +29,7 @@ describe("the lab's stores and PD", () => {
     async () => {
       await cluster.waitForStores(
         'all regions led',
-        (seen) => sumOf(seen.map(({ status }) => status.leader_count)) === REGIONS,
+        (seen) => sumNumbers(seen.map(({ status }) => status.leader_count)) === REGIONS,
       );
       const threeEach = async () => {
         const { regions: listed } = await cluster.get<{ regions: ListedRegion[] }>('regions');
@@ -53,9 +54,9 @@ describe("the lab's stores and PD", () => {
     async () => {
       const stores = await cluster.waitForStores(
         'every peer counted',
-        (seen) => sumOf(seen.map(({ status }) => status.region_count)) === 3 * REGIONS,
+        (seen) => sumNumbers(seen.map(({ status }) => status.region_count)) === 3 * REGIONS,
       );
-      expect(sumOf(stores.map(({ status }) => status.leader_count))).toBe(REGIONS);
+      expect(sumNumbers(stores.map(({ status }) => status.leader_count))).toBe(REGIONS);
     },
     scaleDuration(120_000),
   );
@@ -63,14 +64,14 @@ describe("the lab's stores and PD", () => {
   it(
     'keep exchanging store heartbeats',
     async () => {
-      const heard = async () =>
+      const getLastHeartbeats = async () =>
         new Map(
           (await cluster.listStores()).map(({ store, status }) => [
             store.id,
             Date.parse(status.last_heartbeat_ts ?? ''),
           ]),
         );
-      const before = await heard();
+      const before = await getLastHeartbeats();
       await cluster.waitForStores('a younger heartbeat of each', (seen) =>
         seen.every(({ store, status }) => Date.parse(status.last_heartbeat_ts ?? '') > before.get(store.id)!),
       );

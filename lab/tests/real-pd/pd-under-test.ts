@@ -31,11 +31,11 @@ export async function startPdUnderTest(): Promise<PdUnderTest> {
   if (!existsSync(needed)) throw new Error(`${needed} is not there`);
   const dir = mkdtempSync(join(tmpdir(), 'medic-real-pd-'));
   const [client, peer] = (await findFreePorts(2)).map((port) => `http://127.0.0.1:${port}`) as [string, string];
-  const place = { dataDir: join(dir, 'pd-0'), client, peer };
+  const pdLocation = { dataDir: join(dir, 'pd-0'), client, peer };
   const child =
     PD_KIND === 'real'
-      ? spawnProcess(program, buildRealPdArgs(place))
-      : spawnProcess(process.execPath, [SIMULATOR_MAIN, ...buildSimulatorArgs(place)]);
+      ? spawnProcess(program, buildRealPdArgs(pdLocation))
+      : spawnProcess(process.execPath, [SIMULATOR_MAIN, ...buildSimulatorArgs(pdLocation)]);
   let output = '';
   const note = (chunk: Buffer) => {
     output = `${output}${chunk}`.slice(-LOG_TAIL_CHARS);

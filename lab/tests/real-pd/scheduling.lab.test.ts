@@ -11,16 +11,17 @@ const cluster = withCluster();
 /** Leader count imbalance that PD tolerates: 5 x 2 leaders. */
 const TOLERANCE = 10;
 
-const leadersOf = ({ status }: ListedStore) => status.leader_count ?? 0;
+const getLeaderCount = ({ status }: ListedStore) => status.leader_count ?? 0;
 const byAddress = (stores: readonly ListedStore[], address: string) =>
   stores.find(({ store }) => store.address === address);
 const byId = (stores: readonly ListedStore[], id: number) => stores.find(({ store }) => store.id === id);
-const allLed = (stores: readonly ListedStore[]) => stores.reduce((sum, one) => sum + leadersOf(one), 0) === REGIONS;
+const hasAllLeaders = (stores: readonly ListedStore[]) =>
+  stores.reduce((sum, one) => sum + getLeaderCount(one), 0) === REGIONS;
 const regions = async () => (await cluster.get<{ regions: ListedRegion[] }>('regions')).regions;
 
 beforeAll(async () => {
   await cluster.waitForStores('four stores Up with all regions led', (seen) => {
-    return seen.length === 4 && seen.every(({ store }) => store.state_name === 'Up') && allLed(seen);
+    return seen.length === 4 && seen.every(({ store }) => store.state_name === 'Up') && hasAllLeaders(seen);
   });
 }, scaleDuration(120_000));
 
@@ -28,13 +29,13 @@ describe("PD with the lab's stores", () => {
   it(
     'drains the leaders from a store under evict-leader',
     async () => {
-      const id = await anyId();
+      const id = await getAnyStoreId();
       expect(await cluster.send('POST', 'schedulers', { name: 'evict-leader-scheduler', store_id: id })).toMatch(
         /^200 /,
       );
       const stores = await cluster.waitForStores(
         'no leader on it',
-        (seen) => allLed(seen) && leadersOf(byId(seen, id)!) === 0,
+        (seen) => hasAllLeaders(seen) && getLeaderCount(byId(seen, id)!) === 0,
       );
       expect(byId(stores, id)!.store.state_name).toBe('Up');
       expect(await cluster.send('DELETE', 'schedulers/evict-leader-scheduler')).toMatch(/^200 /);
@@ -49,11 +50,14 @@ describe("PD with the lab's stores", () => {
       for (const store_id of others)
         await cluster.send('POST', 'schedulers', { name: 'evict-leader-scheduler', store_id });
       const held = (await regions()).filter(({ peers }) => peers.some(({ store_id }) => store_id === spared)).length;
-      await cluster.waitForStores('all it can lead on one store', (seen) => leadersOf(byId(seen, spared!)!) === held);
+      await cluster.waitForStores(
+        'all it can lead on one store',
+        (seen) => getLeaderCount(byId(seen, spared!)!) === held,
+      );
       expect(await cluster.send('DELETE', 'schedulers/evict-leader-scheduler')).toMatch(/^200 /);
       const spread = (seen: readonly ListedStore[]) =>
-        Math.max(...seen.map(leadersOf)) - Math.min(...seen.map(leadersOf));
-      await cluster.waitForStores('leaders spread', (seen) => allLed(seen) && spread(seen) <= TOLERANCE);
+        Math.max(...seen.map(getLeaderCount)) - Math.min(...seen.map(getLeaderCount));
+      await cluster.waitForStores('leaders spread', (seen) => hasAllLeaders(seen) && spread(seen) <= TOLERANCE);
     },
     scaleDuration(240_000),
   );
@@ -72,7 +76,7 @@ describe("PD with the lab's stores", () => {
       const putBack = await lowerDownTime();
       try {
         await cluster.waitForStores('Down', isIn('Down'));
-        await rebuiltWithout(dead);
+        await waitForRebuildWithout(dead);
         expect(byId(await cluster.listStores(), dead)!.store.state_name).toBe('Down');
         expect(await readKeys()).toEqual(KEYS.map((key) => [key, `kept-${key}`]));
       } finally {
@@ -88,7 +92,7 @@ describe("PD with the lab's stores", () => {
   it(
     "moves a deleted store's peers elsewhere, and marks it Tombstone once it is empty",
     async () => {
-      const id = await fullestId();
+      const id = await findFullestStoreId();
       expect(await cluster.send('DELETE', `store/${id}`)).toMatch(/^200 "The store is set as Offline\."/);
       await cluster.waitForStores('three stores listed', (seen) => seen.length === 3 && byId(seen, id) === undefined);
       expect(byId((await cluster.get<{ stores: ListedStore[] }>('stores?state=2')).stores, id)!.store.state_name).toBe(
@@ -124,11 +128,15 @@ async function lowerDownTime(): Promise<() => Promise<void>> {
 }
 
 /** Waits until every region has three voters with all their data, none of them on that store. */
-async function rebuiltWithout(storeId: number): Promise<void> {
+async function waitForRebuildWithout(storeId: number): Promise<void> {
   let seen: readonly ListedRegion[] = [];
   const lacks = ({ peers, down_peers, pending_peers }: ListedRegion) => {
     const voters = peers.filter(({ role_name, store_id }) => role_name === 'Voter' && store_id !== storeId);
-    return peers.length !== 3 || voters.length !== 3 || [down_peers, pending_peers].some((ill) => ill?.length);
+    return (
+      peers.length !== 3 ||
+      voters.length !== 3 ||
+      [down_peers, pending_peers].some((unhealthyPeers) => unhealthyPeers?.length)
+    );
   };
   const rebuilt = async () => {
     const listed = await regions();
@@ -142,11 +150,11 @@ async function rebuiltWithout(storeId: number): Promise<void> {
   });
 }
 
-async function fullestId(): Promise<number> {
+async function findFullestStoreId(): Promise<number> {
   const held = ({ status }: ListedStore) => status.region_count ?? 0;
   return (await cluster.listStores()).toSorted((a, b) => held(b) - held(a))[0]!.store.id;
 }
 
-async function anyId(): Promise<number> {
+async function getAnyStoreId(): Promise<number> {
   return (await cluster.listStores())[1]!.store.id;
 }

@@ -3,11 +3,12 @@ import { describe, expect, it } from '@jest/globals';
 import { createFixtureRoot } from '../../../tests/scripts/fixture-root.js';
 import { resolveRedisProgram } from '../../redis/program.js';
 
-const REDIS = (version: string) => `#!/bin/sh\necho "Redis server v=${version} sha=00000000:0 malloc=libc bits=64"\n`;
+const buildMockRedisScript = (version: string) =>
+  `#!/bin/sh\necho "Redis server v=${version} sha=00000000:0 malloc=libc bits=64"\n`;
 
 describe("the lab's Redis binary", () => {
   it('is the one on PATH, if that is recent enough and comes with redis-cli', async () => {
-    const root = createFixtureRoot({ 'bin/redis-server': REDIS('7.0.15'), 'bin/redis-cli': '' });
+    const root = createFixtureRoot({ 'bin/redis-server': buildMockRedisScript('7.0.15'), 'bin/redis-cli': '' });
     expect(await resolveRedisProgram({ env: { PATH: join(root, 'bin') }, fetch: 'never' })).toEqual({
       server: join(root, 'bin/redis-server'),
       cli: join(root, 'bin/redis-cli'),
@@ -25,7 +26,7 @@ describe("the lab's Redis binary", () => {
   });
 
   it('causes an error with the reason when it is unavailable', async () => {
-    const root = createFixtureRoot({ 'bin/redis-server': REDIS('5.0.3'), 'bin/redis-cli': '' });
+    const root = createFixtureRoot({ 'bin/redis-server': buildMockRedisScript('5.0.3'), 'bin/redis-cli': '' });
     await expect(
       resolveRedisProgram({ env: { PATH: join(root, 'bin'), HOME: root }, fetch: 'never' }),
     ).rejects.toMatchObject({

@@ -16,16 +16,17 @@ let addresses: [string, string];
 /** A client with timeouts long enough for a busy machine. */
 let client: StoreClient;
 /** A client with short timeouts. */
-let hasty: StoreClient;
-const asked: string[] = [];
+let shortTimeoutClient: StoreClient;
+const requestedStores: string[] = [];
 const answers: Record<string, (request: ClientRequest) => ClientReply | null> = {};
 
-const value = (text: string | null) => (request: ClientRequest) =>
+const replyWithValue = (text: string | null) => (request: ClientRequest) =>
   ({ kind: 'value', id: request.id, value: text }) as const;
-const refuse = (error: RegionError) => (request: ClientRequest) => ({ kind: 'error', id: request.id, error }) as const;
+const replyWithError = (error: RegionError) => (request: ClientRequest) =>
+  ({ kind: 'error', id: request.id, error }) as const;
 
 beforeEach(async () => {
-  asked.length = 0;
+  requestedStores.length = 0;
   for (const name of ['one', 'two']) answers[name] = () => null;
   servers = await Promise.all(['one', 'two'].map(startStore));
   addresses = servers.map(({ port }) => `127.0.0.1:${port}`) as [string, string];
@@ -35,12 +36,12 @@ beforeEach(async () => {
   await new Promise<void>((resolve) => pd.listen(0, '127.0.0.1', resolve));
   pdUrl = `http://127.0.0.1:${(pd.address() as AddressInfo).port}`;
   client = createStoreClient({ pd: [pdUrl], attemptMs: 10_000, giveUpMs: 30_000 });
-  hasty = createStoreClient({ pd: [pdUrl], attemptMs: 300, giveUpMs: 2_000 });
+  shortTimeoutClient = createStoreClient({ pd: [pdUrl], attemptMs: 300, giveUpMs: 2_000 });
 });
 
 afterEach(async () => {
   client.close();
-  hasty.close();
+  shortTimeoutClient.close();
   await Promise.all(servers.map((server) => server.close()));
   pd.closeAllConnections();
   await new Promise((resolve) => pd.close(resolve));
@@ -51,7 +52,7 @@ function startStore(name: string): Promise<LinkServer> {
     host: '127.0.0.1',
     port: 0,
     onFrame: (message, connection) => {
-      asked.push(name);
+      requestedStores.push(name);
       const reply = answers[name]?.(message as ClientRequest);
       if (reply) connection.send(reply);
     },
@@ -65,15 +66,15 @@ const regions = () => ({
 
 describe('a store client', () => {
   it('contacts the leader that PD reports, and remembers which store responded', async () => {
-    answers.one = value('1');
+    answers.one = replyWithValue('1');
     expect(await client.get('a')).toEqual({ ok: true, value: '1', address: addresses[0], failures: [] });
     expect(await client.get('b')).toMatchObject({ ok: true });
-    expect(asked).toEqual(['one', 'one']);
+    expect(requestedStores).toEqual(['one', 'one']);
   });
 
   it("follows a follower's leader hint, and uses the new leader from then on", async () => {
-    answers.one = refuse({ kind: 'NotLeader', hint: { storeId: 2, address: addresses[1] } });
-    answers.two = value('2');
+    answers.one = replyWithError({ kind: 'NotLeader', hint: { storeId: 2, address: addresses[1] } });
+    answers.two = replyWithValue('2');
     expect(await client.get('a')).toEqual({
       ok: true,
       value: '2',
@@ -81,11 +82,11 @@ describe('a store client', () => {
       failures: [{ kind: 'NotLeader', address: addresses[0] }],
     });
     expect(await client.get('a')).toMatchObject({ ok: true, failures: [] });
-    expect(asked).toEqual(['one', 'two', 'two']);
+    expect(requestedStores).toEqual(['one', 'two', 'two']);
   });
 
   it('finds another peer when the leader is gone', async () => {
-    answers.two = value('2');
+    answers.two = replyWithValue('2');
     await servers[0]!.close();
     const result = await client.get('a');
     expect(result).toMatchObject({ ok: true, value: '2' });
@@ -93,9 +94,9 @@ describe('a store client', () => {
   });
 
   it('gives up at its deadline and returns every failed attempt instead of throwing', async () => {
-    answers.one = refuse({ kind: 'ServerIsBusy', reason: 'no lease' });
+    answers.one = replyWithError({ kind: 'ServerIsBusy', reason: 'no lease' });
     const startedAt = performance.now();
-    const result = await hasty.put('a', '1');
+    const result = await shortTimeoutClient.put('a', '1');
     expect(result).toMatchObject({ ok: false, reason: 'gave-up' });
     expect(performance.now() - startedAt).toBeGreaterThanOrEqual(1_990);
     const kinds = result.failures.map(({ kind }) => kind);
@@ -107,27 +108,27 @@ describe('a store client', () => {
 
   it('reports no response as a timeout', async () => {
     answers.one = () => null;
-    answers.two = value('2');
-    const result = await hasty.get('a');
+    answers.two = replyWithValue('2');
+    const result = await shortTimeoutClient.get('a');
     expect(result.failures).toContainEqual({ kind: 'timeout', address: addresses[0] });
   });
 
   it('gives up when closed and never reconnects, because an open connection would keep its process alive', async () => {
-    const underWay = client.get('k');
-    await until('the store to be asked', () => asked.length > 0 || undefined);
+    const pendingGet = client.get('k');
+    await until('the store to be asked', () => requestedStores.length > 0 || undefined);
     client.close();
-    expect(await underWay).toMatchObject({ ok: false, reason: 'gave-up', failures: [{ kind: 'closed' }] });
+    expect(await pendingGet).toMatchObject({ ok: false, reason: 'gave-up', failures: [{ kind: 'closed' }] });
     expect(await client.get('k')).toEqual({ ok: false, reason: 'gave-up', failures: [] });
-    expect(asked).toHaveLength(1);
+    expect(requestedStores).toHaveLength(1);
   });
 
   it('reports no-region when PD is not responding', async () => {
     const [port] = await findFreePorts(1);
-    const blind = createStoreClient({ pd: [`http://127.0.0.1:${port}`], attemptMs: 100, giveUpMs: 300 });
-    const result = await blind.get('a');
+    const clientWithoutPd = createStoreClient({ pd: [`http://127.0.0.1:${port}`], attemptMs: 100, giveUpMs: 300 });
+    const result = await clientWithoutPd.get('a');
     expect(result).toMatchObject({ ok: false });
     expect(result.failures[0]).toEqual({ kind: 'no-region', address: null });
-    blind.close();
+    clientWithoutPd.close();
   });
 });
 
@@ -135,7 +136,7 @@ describe('the load generator', () => {
   it('starts requests on schedule regardless of earlier ones, and counts each once', async () => {
     answers.one = (request) => (request.kind === 'put' ? { kind: 'done', id: request.id } : null);
     answers.two = answers.one;
-    const load = startLoad({ client: hasty, opsPerSecond: 50, regions: 10 });
+    const load = startLoad({ client: shortTimeoutClient, opsPerSecond: 50, regions: 10 });
     await until('forty requests', () => load.counters().started >= 40 || undefined, { deadlineMs: 10_000 });
     const after = await load.stop();
     const failed = Object.values(after.failed).reduce((sum, count) => sum + count, 0);

@@ -9,48 +9,48 @@ interface Case {
   readonly timeoutMs?: number;
 }
 
-async function waited({ leaders, listens = () => true, timeoutMs = 60_000 }: Case) {
+async function runEvictionWait({ leaders, listens = () => true, timeoutMs = 60_000 }: Case) {
   const lines: string[] = [];
-  let told = 0;
+  let notifyCount = 0;
   await waitForEviction({
-    countLeaders: () => leaders(told),
+    countLeaders: () => leaders(notifyCount),
     notifyPd: async () => {
-      told += 1;
-      return listens(told);
+      notifyCount += 1;
+      return listens(notifyCount);
     },
     timeoutMs,
     monotonicMs: () => performance.now(),
     log: createLog({ now: () => new Date(), write: (line) => lines.push(line) }),
   });
   const counts = lines.flatMap((line) => /Waiting for leader eviction.*leaders_count=(\d+)/.exec(line)?.[1] ?? []);
-  return { told, counts, last: lines.at(-1) };
+  return { told: notifyCount, counts, last: lines.at(-1) };
 }
 
 describe('a store that is shutting down', () => {
   it('does not wait if it has no leaders', async () => {
-    const { told, last } = await waited({ leaders: () => 0 });
+    const { told, last } = await runEvictionWait({ leaders: () => 0 });
     expect(told).toBe(0);
     expect(last).toContain('All leaders evicted');
   });
 
   it('notifies PD and waits until its last leader has moved', async () => {
-    const { counts, last } = await waited({ leaders: (told) => Math.max(0, 3 - told) });
+    const { counts, last } = await runEvictionWait({ leaders: (notifyCount) => Math.max(0, 3 - notifyCount) });
     expect(counts).toEqual(['3', '2', '1']);
     expect(last).toContain('All leaders evicted');
   });
 
   it('exits with leaders if they are not moved in time', async () => {
-    const { told, last } = await waited({ leaders: () => 2, timeoutMs: 500 });
+    const { told, last } = await runEvictionWait({ leaders: () => 2, timeoutMs: 500 });
     expect(told).toBeGreaterThan(1);
     expect(last).toContain('Graceful shutdown ends with leaders');
     expect(last).toContain('leaders_count=2');
   });
 
   it('does not wait for an unresponsive PD, but waits through a PD election', async () => {
-    expect((await waited({ leaders: () => 2, listens: () => false })).told).toBe(3);
-    const electing = await waited({
-      leaders: (told) => (told < 6 ? 2 : 0),
-      listens: (told) => told !== 2 && told !== 3,
+    expect((await runEvictionWait({ leaders: () => 2, listens: () => false })).told).toBe(3);
+    const electing = await runEvictionWait({
+      leaders: (notifyCount) => (notifyCount < 6 ? 2 : 0),
+      listens: (notifyCount) => notifyCount !== 2 && notifyCount !== 3,
     });
     expect(electing.last).toContain('All leaders evicted');
   });

@@ -8,22 +8,22 @@ import type { LinkState } from '../../store/transport.js';
 
 let now = 0;
 let state: LinkState;
-let answers: (seq: number) => void;
+let onPing: (seq: number) => void;
 let inspector: Inspector;
 const metrics = createStoreMetrics({ version: 'test' });
 
 beforeEach(() => {
   now = 0;
   state = 'up';
-  answers = (seq) => inspector.onPong(2, seq);
-  inspector = inspectorIn('real');
+  onPing = (seq) => inspector.onPong(2, seq);
+  inspector = createTestInspector('real');
 });
 
-function inspectorIn(profile: ProfileName): Inspector {
+function createTestInspector(profile: ProfileName): Inspector {
   return createInspector({
     storeId: 1,
     listOtherStores: () => [2],
-    ping: (_, seq) => answers(seq),
+    ping: (_, seq) => onPing(seq),
     linkState: () => state,
     times: getProbeTimings(PROFILES[profile].cluster),
     monotonicMs: () => now,
@@ -31,11 +31,11 @@ function inspectorIn(profile: ProfileName): Inspector {
   });
 }
 
-function seconds(count: number): void {
-  rounds(count, 1_000);
+function advanceSeconds(count: number): void {
+  runRounds(count, 1_000);
 }
 
-function rounds(count: number, everyMs: number): void {
+function runRounds(count: number, everyMs: number): void {
   for (let round = 0; round < count; round += 1) {
     now += everyMs;
     inspector.runRound();
@@ -44,51 +44,51 @@ function rounds(count: number, everyMs: number): void {
 
 describe('the network inspection', () => {
   it('reports no score for a responsive store', () => {
-    seconds(30);
+    advanceSeconds(30);
     expect(inspector.networkSlowScores()).toEqual({});
     expect(inspector.slowScore()).toBe(1);
   });
 
   it('scores a connected but silent store 100 within nine seconds', () => {
-    answers = () => undefined;
-    seconds(9);
+    onPing = () => undefined;
+    advanceSeconds(9);
     expect(inspector.networkSlowScores()).toEqual({ 2: 100 });
   });
 
   it('clears a score within ten minutes', () => {
-    answers = () => undefined;
-    seconds(9);
-    answers = (seq) => inspector.onPong(2, seq);
-    seconds(590);
+    onPing = () => undefined;
+    advanceSeconds(9);
+    onPing = (seq) => inspector.onPong(2, seq);
+    advanceSeconds(590);
     expect(inspector.networkSlowScores()).toEqual({ 2: 2 });
-    seconds(10);
+    advanceSeconds(10);
     expect(inspector.networkSlowScores()).toEqual({});
   });
 
   it('reports no score for a store that refuses connections', () => {
-    answers = () => undefined;
-    seconds(1);
+    onPing = () => undefined;
+    advanceSeconds(1);
     inspector.onDown(2);
     state = 'refused';
-    seconds(60);
+    advanceSeconds(60);
     expect(inspector.networkSlowScores()).toEqual({});
   });
 
   it('does not blame other stores for its own pause', () => {
     const unanswered: number[] = [];
-    answers = (seq) => unanswered.push(seq);
-    seconds(1);
-    answers = (seq) => inspector.onPong(2, seq);
+    onPing = (seq) => unanswered.push(seq);
+    advanceSeconds(1);
+    onPing = (seq) => inspector.onPong(2, seq);
     now += 60_000;
-    seconds(1);
-    seconds(5);
+    advanceSeconds(1);
+    advanceSeconds(5);
     expect(inspector.networkSlowScores()).toEqual({});
   });
 
   it('records only responses slower than 100 ms, labelled with both stores', async () => {
     const late: number[] = [];
-    answers = (seq) => late.push(seq);
-    seconds(1);
+    onPing = (seq) => late.push(seq);
+    advanceSeconds(1);
     now += 150;
     inspector.onPong(2, late[0]!);
     const text = await metrics.registry.getSingleMetricAsString('tikv_raftstore_inspect_network_duration_seconds');
@@ -98,16 +98,16 @@ describe('the network inspection', () => {
 
 describe('the network inspection in the fast profile', () => {
   beforeEach(() => {
-    inspector = inspectorIn('fast');
+    inspector = createTestInspector('fast');
   });
 
-  const fifths = (count: number) => rounds(count, 200);
+  const fifths = (count: number) => runRounds(count, 200);
 
   it('scores a connected but silent store 100 within two seconds, and clears the score within two minutes', () => {
-    answers = () => undefined;
+    onPing = () => undefined;
     fifths(10);
     expect(inspector.networkSlowScores()).toEqual({ 2: 100 });
-    answers = (seq) => inspector.onPong(2, seq);
+    onPing = (seq) => inspector.onPong(2, seq);
     fifths(590);
     expect(inspector.networkSlowScores()).toEqual({ 2: 2 });
     fifths(10);
@@ -116,10 +116,10 @@ describe('the network inspection in the fast profile', () => {
 
   it('reports no score for a store that was delayed by half a second', () => {
     const late: number[] = [];
-    answers = (seq) => late.push(seq);
+    onPing = (seq) => late.push(seq);
     fifths(3);
     for (const seq of late) inspector.onPong(2, seq);
-    answers = (seq) => inspector.onPong(2, seq);
+    onPing = (seq) => inspector.onPong(2, seq);
     fifths(5);
     expect(inspector.networkSlowScores()).toEqual({});
   });
@@ -133,7 +133,7 @@ describe('the network inspection in the fast profile', () => {
   it('raises its own score no faster than in the real profile, reaching 8 after half a minute of late rounds', () => {
     for (let round = 0; round < 39; round += 1) {
       now += 600;
-      rounds(1, 200);
+      runRounds(1, 200);
     }
     expect(inspector.slowScore()).toBe(8);
   });

@@ -20,7 +20,7 @@ const regions = [
     ],
   },
 ] as unknown as RegionMeta[];
-const older = (): StoredGroup => ({
+const buildLegacyGroup = (): StoredGroup => ({
   hardState: { term: 7, vote: '11', commit: 9 },
   snapshot: { index: 8, term: 7, voters: ['11', '12'], data: '[["t00-a","1"]]' },
   entries: [{ index: 9, term: 7, data: '["t00-b","2"]' }],
@@ -28,7 +28,7 @@ const older = (): StoredGroup => ({
 
 describe('data from an older lab', () => {
   it('is migrated once, adding the region to the snapshot and noting the local peer', async () => {
-    const disk = new Map([['10', older()]]);
+    const disk = new Map([['10', buildLegacyGroup()]]);
     const batches: GroupWrite[][] = [];
     const storage = {
       save: async (batch: GroupWrite[]) => {
@@ -36,9 +36,17 @@ describe('data from an older lab', () => {
         replay(disk, structuredClone(batch));
       },
     };
-    const groups = await migrateLegacyData({ storage, groups: new Map([['10', older()]]), regions, storeId: 2 });
+    const groups = await migrateLegacyData({
+      storage,
+      groups: new Map([['10', buildLegacyGroup()]]),
+      regions,
+      storeId: 2,
+    });
     expect(groups).toEqual(disk);
-    expect(disk.get('10')).toMatchObject({ hardState: older().hardState, entries: older().entries });
+    expect(disk.get('10')).toMatchObject({
+      hardState: buildLegacyGroup().hardState,
+      entries: buildLegacyGroup().entries,
+    });
     expect(decodeSnapshot(disk.get('10')!.snapshot!.data)).toEqual({
       region: { ...regions[0], peers: regions[0]!.peers.map((peer) => ({ ...peer, role: 'Voter' })) },
       rows: [['t00-a', '1']],
@@ -54,9 +62,9 @@ describe('the peers on a disk', () => {
   it('are those with a note, and a peer noted as gone is kept only as an ID that must not return', () => {
     const { places, gone } = loadStoredPeers(
       new Map([
-        ['10', { ...older(), note: '{"peer":11,"since":3}' }],
-        ['20', { ...older(), note: '{"peer":21,"since":3,"gone":true}' }],
-        ['30', older()],
+        ['10', { ...buildLegacyGroup(), note: '{"peer":11,"since":3}' }],
+        ['20', { ...buildLegacyGroup(), note: '{"peer":21,"since":3,"gone":true}' }],
+        ['30', buildLegacyGroup()],
       ]),
     );
     expect(places.map(({ regionId, peerId }) => [regionId, peerId])).toEqual([[10, 11]]);

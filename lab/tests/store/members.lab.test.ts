@@ -15,69 +15,69 @@ beforeEach(async () => {
 
 afterEach(() => stores.stop());
 
-const on = (storeId: number, id: number) => ({ id, storeId });
+const peerOn = (storeId: number, id: number) => ({ id, storeId });
 const addLearner = async (storeId: number, id: number) => {
-  await stores.changePeers(REGION, [{ kind: 'add-learner', peer: on(storeId, id) }]);
+  await stores.changePeers(REGION, [{ kind: 'add-learner', peer: peerOn(storeId, id) }]);
   await stores.waitForMembers(REGION, ['1:Voter', '2:Voter', '3:Voter', `${storeId}:Learner`]);
 };
-const hasData = (storeId: number, value: string) =>
+const waitForData = (storeId: number, value: string) =>
   until(
     `store ${storeId} has ${value}`,
     () => stores.peer(storeId, REGION)?.state.get(stores.key(REGION, '-a')) === value || undefined,
     { deadlineMs: 10_000, seen: () => stores.describeRegion(REGION) },
   );
-const isGone = (storeId: number) =>
+const waitForPeerRemoval = (storeId: number) =>
   until(`store ${storeId} has no peer`, () => stores.peer(storeId, REGION) === undefined || undefined, {
     deadlineMs: 10_000,
     seen: () => stores.describeRegion(REGION),
   });
-const replace = async (from: number, oldId: number, to: number, newId: number) => {
+const replacePeer = async (from: number, oldId: number, to: number, newId: number) => {
   await addLearner(to, newId);
-  await hasData(to, 'before');
+  await waitForData(to, 'before');
   await stores.changePeers(REGION, [
-    { kind: 'add-voter', peer: on(to, newId) },
-    { kind: 'add-learner', peer: on(from, oldId) },
+    { kind: 'add-voter', peer: peerOn(to, newId) },
+    { kind: 'add-learner', peer: peerOn(from, oldId) },
   ]);
   const stay = [1, 2, 3].filter((id) => id !== from).map((id) => `${id}:Voter`);
   await stores.waitForMembers(REGION, [...stay, `${from}:DemotingVoter`, `${to}:IncomingVoter`]);
   await stores.changePeers(REGION, []);
   await stores.waitForMembers(REGION, [...stay, `${from}:Learner`, `${to}:Voter`]);
-  await stores.changePeers(REGION, [{ kind: 'remove', peer: on(from, oldId) }]);
+  await stores.changePeers(REGION, [{ kind: 'remove', peer: peerOn(from, oldId) }]);
   await stores.waitForMembers(REGION, [...stay, `${to}:Voter`]);
 };
 
 describe('a region whose members change', () => {
   it('creates a new peer with the data, and reports each step to PD immediately', async () => {
     await addLearner(4, 1001);
-    await hasData(4, 'before');
+    await waitForData(4, 'before');
     expect(stores.peer(4, REGION)).toMatchObject({ peerId: 1001, self: { role: 'Learner' } });
     expect(stores.onDisk(4, REGION)?.note).toBe('{"peer":1001,"since":4}');
     expect(stores.urged).toEqual(['10:4']);
     await stores.put(REGION, '-a', 'after');
-    await hasData(4, 'after');
+    await waitForData(4, 'after');
   });
 
   it('gives the new peer the current region state, not the initial snapshot', async () => {
     await addLearner(4, 1001);
-    await hasData(4, 'before');
+    await waitForData(4, 'before');
     expect(stores.peer(4, REGION)!.node.snapshotIndex).toBeGreaterThan(5);
   });
 
   it('moves a voter to another store, and destroys the old peer once all remaining members know', async () => {
-    await replace(3, 13, 4, 1001);
-    await isGone(3);
+    await replacePeer(3, 13, 4, 1001);
+    await waitForPeerRemoval(3);
     expect(stores.onDisk(3, REGION)).toEqual({ ...createEmptyRestored(), note: '{"peer":13,"since":3,"gone":true}' });
     expect(stores.urged).toEqual(['10:4', '10:6', '10:8', '10:9']);
     await stores.put(REGION, '-a', 'after');
-    await hasData(4, 'after');
+    await waitForData(4, 'after');
     expect(await stores.raft(3).read(REGION, stores.key(REGION, '-a'))).toMatchObject({
       error: { kind: 'RegionNotFound' },
     });
   });
 
   it('does not recreate a destroyed peer for a late message, even after a restart', async () => {
-    await replace(3, 13, 4, 1001);
-    await isGone(3);
+    await replacePeer(3, 13, 4, 1001);
+    await waitForPeerRemoval(3);
     const late = { type: 'heartbeat', from: '11', to: '13', term: 1, commit: 5, sentAt: 1 } as const;
     const deliverLate = async () => {
       stores.deliver({ from: 1, to: 3, letter: { regionId: REGION, confVer: 8, message: late } });
@@ -92,50 +92,50 @@ describe('a region whose members change', () => {
   });
 
   it('re-adds a store under a new peer ID after the old peer is gone', async () => {
-    await replace(3, 13, 4, 1001);
-    await stores.changePeers(REGION, [{ kind: 'add-learner', peer: on(3, 1002) }]);
+    await replacePeer(3, 13, 4, 1001);
+    await stores.changePeers(REGION, [{ kind: 'add-learner', peer: peerOn(3, 1002) }]);
     await stores.waitForMembers(REGION, ['1:Voter', '2:Voter', '4:Voter', '3:Learner']);
     await until('peer 1002', () => stores.peer(3, REGION)?.peerId === 1002 || undefined, {
       deadlineMs: 10_000,
       seen: () => stores.describeRegion(REGION),
     });
-    await hasData(3, 'before');
+    await waitForData(3, 'before');
   });
 
   it('destroys a peer that was removed while its store was down', async () => {
     stores.crash(3);
-    await stores.changePeers(REGION, [{ kind: 'remove', peer: on(3, 13) }]);
+    await stores.changePeers(REGION, [{ kind: 'remove', peer: peerOn(3, 13) }]);
     await stores.waitForMembers(REGION, ['1:Voter', '2:Voter']);
     stores.boot(3);
-    await isGone(3);
+    await waitForPeerRemoval(3);
   });
 
   it('keeps a removed peer while a voter may still need it', async () => {
     stores.cutOff.add(2);
-    await stores.changePeers(REGION, [{ kind: 'remove', peer: on(3, 13) }]);
+    await stores.changePeers(REGION, [{ kind: 'remove', peer: peerOn(3, 13) }]);
     await stores.waitForMembers(REGION, ['1:Voter', '2:Voter']);
     // The other voter is partitioned and has not seen the change. On its own it would need peer 13 to get elected.
     await until('store 3 asks', () => stores.peer(3, REGION)?.isMember === false || undefined);
-    const asked = stores.questions;
-    await until('ten more questions', () => stores.questions >= asked + 10 || undefined);
+    const questionsBefore = stores.questions;
+    await until('ten more questions', () => stores.questions >= questionsBefore + 10 || undefined);
     expect(stores.peer(3, REGION)).toBeDefined();
     stores.cutOff.delete(2);
-    await isGone(3);
+    await waitForPeerRemoval(3);
   });
 
   it('replaces an old peer with a newer one once PD confirms it, even while a voter may still need the old one', async () => {
-    await stores.changePeers(REGION, [{ kind: 'add-voter', peer: on(4, 1001) }]);
-    await hasData(4, 'before');
-    await stores.changePeers(REGION, [{ kind: 'add-voter', peer: on(5, 1002) }]);
-    await hasData(5, 'before');
+    await stores.changePeers(REGION, [{ kind: 'add-voter', peer: peerOn(4, 1001) }]);
+    await waitForData(4, 'before');
+    await stores.changePeers(REGION, [{ kind: 'add-voter', peer: peerOn(5, 1002) }]);
+    await waitForData(5, 'before');
     for (const id of [2, 3]) stores.cutOff.add(id);
-    await stores.changePeers(REGION, [{ kind: 'remove', peer: on(3, 13) }]);
+    await stores.changePeers(REGION, [{ kind: 'remove', peer: peerOn(3, 13) }]);
     await stores.waitForMembers(REGION, ['1:Voter', '2:Voter', '4:Voter', '5:Voter']);
     stores.cutOff.delete(3);
-    await stores.changePeers(REGION, [{ kind: 'add-learner', peer: on(3, 1003) }]);
+    await stores.changePeers(REGION, [{ kind: 'add-learner', peer: peerOn(3, 1003) }]);
     await stores.waitForMembers(REGION, ['1:Voter', '2:Voter', '4:Voter', '5:Voter', '3:Learner']);
-    const asked = stores.questions;
-    await until('twenty more questions', () => stores.questions >= asked + 20 || undefined);
+    const questionsBefore = stores.questions;
+    await until('twenty more questions', () => stores.questions >= questionsBefore + 20 || undefined);
     expect(stores.peer(3, REGION)?.peerId).toBe(13);
     const { meta } = await stores.leader(REGION);
     stores.pd = () => meta;
@@ -143,53 +143,53 @@ describe('a region whose members change', () => {
       deadlineMs: 5_000,
       seen: () => stores.describeRegion(REGION),
     });
-    await hasData(3, 'before');
+    await waitForData(3, 'before');
   });
 
   it('drops a leaderless peer when PD reports that the region no longer includes it', async () => {
     stores.cutOff.add(3);
-    await stores.changePeers(REGION, [{ kind: 'remove', peer: on(3, 13) }]);
+    await stores.changePeers(REGION, [{ kind: 'remove', peer: peerOn(3, 13) }]);
     await stores.waitForMembers(REGION, ['1:Voter', '2:Voter']);
     expect(stores.peer(3, REGION)).toBeDefined();
     const { meta } = await stores.leader(REGION);
     stores.pd = () => meta;
-    await isGone(3);
+    await waitForPeerRemoval(3);
   });
 
   it('keeps a leaderless peer when PD still lists it, has an older view or does not know the region', async () => {
     const { meta } = await stores.leader(REGION);
     const answers = [{ ...meta, confVer: 9 }, { ...meta, peers: meta.peers.slice(0, 2) }, null];
-    const asked = new Set<unknown>();
+    const queried = new Set<unknown>();
     stores.cutOff.add(3);
     stores.pd = () => {
-      const next = answers[asked.size % answers.length] ?? null;
-      asked.add(asked.size);
+      const next = answers[queried.size % answers.length] ?? null;
+      queried.add(queried.size);
       return next;
     };
-    await until('PD was asked for each', () => asked.size >= 2 * answers.length || undefined, { deadlineMs: 20_000 });
+    await until('PD was asked for each', () => queried.size >= 2 * answers.length || undefined, { deadlineMs: 20_000 });
     expect(stores.peer(3, REGION)).toBeDefined();
   });
 
   it('keeps a peer that is waiting for its data when PD does not know of it yet', async () => {
     const { meta: before } = await stores.leader(REGION);
-    let asked = 0;
-    await stores.changePeers(REGION, [{ kind: 'add-learner', peer: on(4, 1001) }]);
+    let queryCount = 0;
+    await stores.changePeers(REGION, [{ kind: 'add-learner', peer: peerOn(4, 1001) }]);
     await until('the peer is made', () => stores.onDisk(4, REGION) !== undefined || undefined, { everyMs: 1 });
     stores.crash(4);
     for (const id of [1, 2, 3]) stores.cutOff.add(id);
     stores.boot(4);
     stores.pd = (_, storeId) => {
-      if (storeId === 4) asked += 1;
+      if (storeId === 4) queryCount += 1;
       return before;
     };
-    await until('PD was asked a few times', () => asked >= 3 || undefined, { deadlineMs: 20_000 });
+    await until('PD was asked a few times', () => queryCount >= 3 || undefined, { deadlineMs: 20_000 });
     expect(stores.onDisk(4, REGION)?.note).toBe('{"peer":1001,"since":4}');
     for (const id of [1, 2, 3]) stores.cutOff.delete(id);
-    await hasData(4, 'before');
+    await waitForData(4, 'before');
   });
 
   it('keeps a consistent membership when all stores crash during a change', async () => {
-    await stores.changePeers(REGION, [{ kind: 'add-learner', peer: on(4, 1001) }]);
+    await stores.changePeers(REGION, [{ kind: 'add-learner', peer: peerOn(4, 1001) }]);
     for (const id of [1, 2, 3, 4]) stores.crash(id);
     for (const id of [1, 2, 3, 4]) stores.boot(id);
     const { meta } = await stores.leader(REGION);
@@ -209,7 +209,7 @@ describe('a command from PD', () => {
     const order = {
       regionId: REGION,
       kind: 'change peer' as const,
-      changes: [{ kind: 'add-learner' as const, peer: on(4, 1001) }],
+      changes: [{ kind: 'add-learner' as const, peer: peerOn(4, 1001) }],
       confVer: meta.confVer,
       version: meta.version,
       leader: 11,
@@ -237,7 +237,7 @@ describe('a command from PD', () => {
 
   it('does not make a learner the leader', async () => {
     await addLearner(4, 1001);
-    await hasData(4, 'before');
+    await waitForData(4, 'before');
     await stores.transfer(REGION, [4]);
     expect(stores.log(1).at(-1)).toContain('no target is reachable');
   });
@@ -245,13 +245,13 @@ describe('a command from PD', () => {
   it('does not let peers without data become the majority', async () => {
     for (const id of [4, 5]) stores.cutOff.add(id);
     await addLearner(4, 1001);
-    await stores.changePeers(REGION, [{ kind: 'add-learner', peer: on(5, 1002) }]);
+    await stores.changePeers(REGION, [{ kind: 'add-learner', peer: peerOn(5, 1002) }]);
     await stores.waitForMembers(REGION, ['1:Voter', '2:Voter', '3:Voter', '4:Learner', '5:Learner']);
     await stores.changePeers(REGION, [
-      { kind: 'add-voter', peer: on(4, 1001) },
-      { kind: 'add-voter', peer: on(5, 1002) },
-      { kind: 'add-learner', peer: on(2, 12) },
-      { kind: 'add-learner', peer: on(3, 13) },
+      { kind: 'add-voter', peer: peerOn(4, 1001) },
+      { kind: 'add-voter', peer: peerOn(5, 1002) },
+      { kind: 'add-learner', peer: peerOn(2, 12) },
+      { kind: 'add-learner', peer: peerOn(3, 13) },
     ]);
     expect(stores.log(1).at(-1)).toContain('unsafe to perform conf change');
   });

@@ -99,7 +99,7 @@ export async function startMiniPd({
   let leader: string | null = null;
   let self = '';
   let bootstraps = 0;
-  let looks = 0;
+  let queryCount = 0;
   let refusing = false;
   const header = { cluster_id: clusterId };
   const isLeader = () => leader === self;
@@ -118,7 +118,7 @@ export async function startMiniPd({
 
   const service = {
     GetMembers: (_: UnaryCall, reply: UnaryCallback) => {
-      looks += 1;
+      queryCount += 1;
       reply(null, {
         header,
         members: [{ name: 'pd', client_urls: [self] }],
@@ -215,7 +215,7 @@ export async function startMiniPd({
       return bootstraps;
     },
     get looks() {
-      return looks;
+      return queryCount;
     },
     setLeader(url) {
       leader = url;

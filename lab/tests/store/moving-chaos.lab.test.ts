@@ -8,13 +8,13 @@ import { listPeerRoles, StoresInProcess } from './stores-in-process.js';
 
 const STORES = [1, 2, 3, 4, 5];
 const KEYS = ['-a', '-b', '-c'];
-const TROUBLE_MS = 3_000;
+const CHAOS_DURATION_MS = 3_000;
 
 let stores: StoresInProcess | undefined;
 afterEach(() => stores?.stop());
 
 /** Returns a seeded generator of numbers in [0, 1). The seed determines what happens, but not the exact timing. */
-function seeded(seed: number): () => number {
+function createSeededRandom(seed: number): () => number {
   let state = seed;
   return () => {
     state = (state + 0x6d2b79f5) | 0;
@@ -24,7 +24,7 @@ function seeded(seed: number): () => number {
   };
 }
 
-interface Written {
+interface WriteProgress {
   readonly regionId: number;
   readonly suffix: string;
   attempted: number;
@@ -35,8 +35,8 @@ interface Written {
  * One chaos run: clients write increasing values, an operator moves peers, and a fault loop kills and partitions
  * stores.
  */
-class Trouble {
-  readonly written: Written[];
+class ChaosRun {
+  readonly written: WriteProgress[];
   readonly known = new Map<number, RegionMeta>();
   moves = 0;
   #over = false;
@@ -47,14 +47,14 @@ class Trouble {
   ) {
     const ids = stores.layout.map(({ meta }) => meta.id);
     this.written = ids.flatMap((regionId) =>
-      KEYS.map((suffix): Written => ({ regionId, suffix, attempted: 0, acknowledged: 0 })),
+      KEYS.map((suffix): WriteProgress => ({ regionId, suffix, attempted: 0, acknowledged: 0 })),
     );
     stores.pd = (regionId) => this.known.get(regionId) ?? null;
   }
 
   async run(): Promise<void> {
     const everybody = [this.#operate(), this.#disturb(), ...this.written.map((key) => this.#write(key))];
-    await sleep(TROUBLE_MS);
+    await sleep(CHAOS_DURATION_MS);
     this.#over = true;
     await Promise.all(everybody);
   }
@@ -73,7 +73,7 @@ class Trouble {
     return leader;
   }
 
-  async #write(key: Written): Promise<void> {
+  async #write(key: WriteProgress): Promise<void> {
     const { regionId, suffix } = key;
     while (!this.#over) {
       await sleep(4);
@@ -148,14 +148,14 @@ describe('stores that are killed and partitioned while their peers move', () => 
   it.each([1, 2, 3])(
     'lose no acknowledged write, converge, and keep no extra peers (seed %i)',
     async (seed) => {
-      const random = seeded(seed);
+      const random = createSeededRandom(seed);
       stores = await StoresInProcess.start({ storeIds: STORES, regions: 2, tickMs: 5, random });
-      const trouble = new Trouble(stores, random);
-      await trouble.run();
+      const chaosRun = new ChaosRun(stores, random);
+      await chaosRun.run();
 
       const all = stores;
       const wait = { deadlineMs: 20_000, everyMs: 10 };
-      for (const { regionId, suffix, acknowledged, attempted } of trouble.written) {
+      for (const { regionId, suffix, acknowledged, attempted } of chaosRun.written) {
         await all.put(regionId, '-end', 'of the trouble');
         const value = Number((await all.get(regionId, suffix)).value);
         expect(value).toBeGreaterThanOrEqual(acknowledged);
@@ -165,7 +165,7 @@ describe('stores that are killed and partitioned while their peers move', () => 
         await until(
           `the members of region ${meta.id} agree, and nobody else holds it`,
           () => {
-            const leader = trouble.look(meta.id);
+            const leader = chaosRun.look(meta.id);
             if (leader === undefined) return undefined;
             const members = leader.meta.peers.map(({ storeId }) => storeId).toSorted();
             const holders = STORES.filter((id) => all.peer(id, meta.id) !== undefined);
@@ -179,8 +179,8 @@ describe('stores that are killed and partitioned while their peers move', () => 
         );
       }
       expect(all.fatal).toEqual([]);
-      expect(trouble.moves).toBeGreaterThan(10);
-      expect(Math.min(...trouble.written.map(({ acknowledged }) => acknowledged))).toBeGreaterThan(10);
+      expect(chaosRun.moves).toBeGreaterThan(10);
+      expect(Math.min(...chaosRun.written.map(({ acknowledged }) => acknowledged))).toBeGreaterThan(10);
     },
     60_000,
   );

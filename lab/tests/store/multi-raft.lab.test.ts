@@ -30,10 +30,13 @@ beforeEach(async () => {
   now = 0;
   disks = [];
   cutOff.clear();
-  for (const storeId of [1, 2, 3]) stores.set(storeId, await startOne(storeId));
+  for (const storeId of [1, 2, 3]) stores.set(storeId, await startStore(storeId));
   const firstLeaders = new Map(layout.map(({ meta, firstLeader }) => [meta.id, firstLeader.id]));
   for (const store of stores.values()) store.runInitialElections(firstLeaders);
-  await until('both regions are led as laid out', () => (serves(1, first) && serves(2, second)) || undefined);
+  await until(
+    'both regions are led as laid out',
+    () => (isServingRegion(1, first) && isServingRegion(2, second)) || undefined,
+  );
 });
 
 afterEach(async () => {
@@ -42,7 +45,7 @@ afterEach(async () => {
   rmSync(dir, { recursive: true });
 });
 
-async function startOne(storeId: number): Promise<MultiRaft> {
+async function startStore(storeId: number): Promise<MultiRaft> {
   const { storage } = await openStorage({ dir: join(dir, String(storeId)) });
   disks.push(storage);
   const groups = await writeSeedLogs(storage, { regions: layout.map(({ meta }) => meta), storeId });
@@ -50,13 +53,15 @@ async function startOne(storeId: number): Promise<MultiRaft> {
   const monotonicMs = () => now + performance.now();
   const { places, gone } = loadStoredPeers(groups);
   return createMultiRaft({
-    peers: places.map((place) => new RegionPeer({ ...place, storeId, times, random: Math.random, monotonicMs })),
+    peers: places.map(
+      (placement) => new RegionPeer({ ...placement, storeId, times, random: Math.random, monotonicMs }),
+    ),
     gone,
     createPeer: () => {
       throw new Error('nobody adds a peer here');
     },
     disk: storage,
-    send: (to, letter) => deliver({ from: storeId, to, letter }),
+    send: (to, envelope) => deliver({ from: storeId, to, letter: envelope }),
     flush: () => undefined,
     isReachable: () => true,
     monotonicMs,
@@ -80,21 +85,21 @@ function deliver({ from, to, letter }: { from: number; to: number; letter: RaftE
   setImmediate(() => stores.get(to)!.step(letter, from));
 }
 
-function serves(storeId: number, regionId: number): boolean {
+function isServingRegion(storeId: number, regionId: number): boolean {
   return stores.get(storeId)!.region(regionId)!.isServing;
 }
 
 describe('many regions in one store', () => {
   it('hand leadership to the intended first leader when another peer won, but only once', async () => {
     cutOff.add(1);
-    const heir = await until('another store leads', () => [2, 3].find((id) => serves(id, first)), {
+    const heir = await until('another store leads', () => [2, 3].find((id) => isServingRegion(id, first)), {
       deadlineMs: 10_000,
     });
     cutOff.clear();
     await until('store 1 follows', () => stores.get(1)!.region(first)!.node.leader ?? undefined);
-    expect(serves(heir, first)).toBe(true);
+    expect(isServingRegion(heir, first)).toBe(true);
     stores.get(heir)!.runInitialElections(new Map([[first, layout[0]!.firstLeader.id]]));
-    await until('store 1 leads again', () => serves(1, first) || undefined);
+    await until('store 1 leads again', () => isServingRegion(1, first) || undefined);
   });
 
   it('serve a write and a read through the leader', async () => {
@@ -143,7 +148,7 @@ describe('many regions in one store', () => {
     cutOff.add(1);
     const lost = stores.get(1)!.write(first, { key, value: 'lost' });
     expect(await lost).toEqual({ ok: false, error: { kind: 'StaleCommand' } });
-    const heir = await until('another store leads', () => [2, 3].find((id) => serves(id, first)), {
+    const heir = await until('another store leads', () => [2, 3].find((id) => isServingRegion(id, first)), {
       deadlineMs: 10_000,
     });
     expect(await stores.get(heir)!.read(first, key)).toEqual({ ok: true, value: 'kept' });
@@ -165,7 +170,7 @@ describe('many regions in one store', () => {
       kind: 'transfer leader',
       targets: [follows],
     });
-    await until('store 2 leads', () => serves(2, first) || undefined);
+    await until('store 2 leads', () => isServingRegion(2, first) || undefined);
     cutOff.clear();
     const returned = stores.get(3)!.region(first)!;
     await until('store 3 has it all', () => returned.state.get(regionKey(0, '-9')) === '299' || undefined);

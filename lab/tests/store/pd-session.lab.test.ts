@@ -40,18 +40,18 @@ let link: PdLink;
 let session: PdSession | undefined;
 let wrongCluster: string[];
 let logged: string[];
-let orders: PdCommand[];
-let splitOrders: number;
+let receivedCommands: PdCommand[];
+let splitCommandCount: number;
 
 beforeEach(async () => {
   const shared = createMiniPdState();
   [first, second] = [await startMiniPd({ shared }), await startMiniPd({ shared })];
-  lead(first);
+  setPdLeader(first);
   session = undefined;
   wrongCluster = [];
   logged = [];
-  orders = [];
-  splitOrders = 0;
+  receivedCommands = [];
+  splitCommandCount = 0;
   link = createPdLink({
     endpoints: [first.url, second.url],
     clusterId: null,
@@ -69,7 +69,7 @@ afterEach(async () => {
   await Promise.all([first.close(), second.close()]);
 });
 
-function lead(leader: MiniPd | null): void {
+function setPdLeader(leader: MiniPd | null): void {
   for (const pd of [first, second]) pd.setLeader(leader?.url ?? null);
 }
 
@@ -101,9 +101,9 @@ async function start({ storeHeartbeatMs = 200 } = {}): Promise<void> {
         now: new Date(),
       }),
     ledRegions: () => [report(10), report(14)],
-    onCommand: (order) => orders.push(order),
+    onCommand: (order) => receivedCommands.push(order),
     onSplitRequest: () => {
-      splitOrders += 1;
+      splitCommandCount += 1;
     },
     clock: systemClock,
     log: createLog({ now: () => new Date(), write: (line) => logged.push(line) }),
@@ -139,11 +139,11 @@ describe('joining PD', () => {
   });
 
   it('waits for a PD that has no leader yet', async () => {
-    lead(null);
+    setPdLeader(null);
     const joined = join();
     await until('a few looks in vain', () => first.looks >= 3 || undefined);
     expect(first.calls).toEqual([]);
-    lead(second);
+    setPdLeader(second);
     expect(await joined).toMatchObject({ storeId: 1 });
     expect(second.calls).toContain('PutStore');
   });
@@ -179,7 +179,7 @@ describe('a session with PD', () => {
 
   it('moves to a new PD leader after a resignation, sending the store heartbeat first and then every led region', async () => {
     await start();
-    lead(second);
+    setPdLeader(second);
     await until('both regions at the new leader', () => second.regions.size === 2 || undefined, {
       seen: () => second.calls,
     });
@@ -283,22 +283,22 @@ describe('a session with PD', () => {
   ])('passes on %s', async (_, message, order) => {
     await start();
     first.push({ ...addressed, ...message });
-    await until('the order', () => orders[0]);
-    expect(orders).toEqual([order]);
+    await until('the order', () => receivedCommands[0]);
+    expect(receivedCommands).toEqual([order]);
   });
 
   it('reports a split request from PD, but does not turn it into a region command', async () => {
     await start();
     first.push({ ...addressed, split_region: {} });
-    await until('the word of a split', () => splitOrders || undefined);
-    expect(orders).toEqual([]);
+    await until('the word of a split', () => splitCommandCount || undefined);
+    expect(receivedCommands).toEqual([]);
   });
 
   it('does not treat a keepalive as a command', async () => {
     await start();
     first.push({});
     first.push({ ...addressed, transfer_leader: { peer: two } });
-    await until('the order behind it', () => orders[0]);
-    expect(orders).toHaveLength(1);
+    await until('the order behind it', () => receivedCommands[0]);
+    expect(receivedCommands).toHaveLength(1);
   });
 });

@@ -13,7 +13,7 @@ const region = {
   peers: [voter(11, 1), voter(12, 2), voter(13, 3)],
 };
 
-const ask = (matches: Record<number, number>, silent: Record<number, number> = {}) =>
+const computePeerHealth = (matches: Record<number, number>, silent: Record<number, number> = {}) =>
   getPeerHealth({
     region,
     selfPeerId: 11,
@@ -25,24 +25,26 @@ const ask = (matches: Record<number, number>, silent: Record<number, number> = {
 
 describe('peer health as reported by the leader', () => {
   it('reports nothing when both followers have reached the truncated index', () => {
-    expect(ask({ 12: 5, 13: 9 })).toEqual({ pending: [], down: [] });
+    expect(computePeerHealth({ 12: 5, 13: 9 })).toEqual({ pending: [], down: [] });
   });
 
   it('marks a peer as pending if a new leader has not heard from it', () => {
-    expect(ask({ 12: 9, 13: 0 }).pending).toEqual([voter(13, 3)]);
+    expect(computePeerHealth({ 12: 9, 13: 0 }).pending).toEqual([voter(13, 3)]);
   });
 
   it('does not mark a dead peer as pending while the leader is unchanged and has not truncated its log past the peer', () => {
-    expect(ask({ 12: 9, 13: 6 }, { 13: 60_000 })).toEqual({ pending: [], down: [] });
+    expect(computePeerHealth({ 12: 9, 13: 6 }, { 13: 60_000 })).toEqual({ pending: [], down: [] });
   });
 
   it('marks a peer as down once its silence reaches the limit, with the duration in seconds', () => {
-    expect(ask({ 12: 9, 13: 6 }, { 13: 119_999 }).down).toEqual([]);
-    expect(ask({ 12: 9, 13: 6 }, { 13: 120_500 }).down).toEqual([{ peer: voter(13, 3), downSeconds: 120 }]);
+    expect(computePeerHealth({ 12: 9, 13: 6 }, { 13: 119_999 }).down).toEqual([]);
+    expect(computePeerHealth({ 12: 9, 13: 6 }, { 13: 120_500 }).down).toEqual([
+      { peer: voter(13, 3), downSeconds: 120 },
+    ]);
   });
 
   it('never reports the leader itself', () => {
-    expect(ask({ 12: 0, 13: 0 }, { 11: 1e9 }).pending.map((peer) => peer.id)).toEqual([12, 13]);
-    expect(ask({ 12: 0, 13: 0 }, { 11: 1e9 }).down).toEqual([]);
+    expect(computePeerHealth({ 12: 0, 13: 0 }, { 11: 1e9 }).pending.map((peer) => peer.id)).toEqual([12, 13]);
+    expect(computePeerHealth({ 12: 0, 13: 0 }, { 11: 1e9 }).down).toEqual([]);
   });
 });

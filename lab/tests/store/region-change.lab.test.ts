@@ -5,7 +5,7 @@ import type { Membership } from '../../raft/types.js';
 import type { PeerRole, RegionMeta } from '../../store/layout.js';
 import { applyMembershipChange, type PeerChange, planChange } from '../../store/region-change.js';
 
-const founded: RegionMeta = {
+const initialMeta: RegionMeta = {
   id: 10,
   startKey: '',
   endKey: '',
@@ -13,7 +13,7 @@ const founded: RegionMeta = {
   version: 24,
   peers: [1, 2, 3].map((storeId) => ({ id: 10 + storeId, storeId, role: 'Voter' as const })),
 };
-const founders: Membership = { voters: ['11', '12', '13'] };
+const initialMembership: Membership = { voters: ['11', '12', '13'] };
 
 interface Region {
   readonly meta: RegionMeta;
@@ -23,7 +23,7 @@ interface Region {
 const change = (kind: PeerChange['kind'], id: number, storeId: number): PeerChange => ({ kind, peer: { id, storeId } });
 
 /** Returns the region after the requested change, or the reason that the change was refused. */
-function make({ meta, membership }: Region, changes: readonly PeerChange[], leader = 11): Region | string {
+function applyPeerChanges({ meta, membership }: Region, changes: readonly PeerChange[], leader = 11): Region | string {
   const plan = planChange({ meta, leader, changes });
   if (!plan.ok) return plan.why;
   const { steps, data } = plan.change;
@@ -33,23 +33,23 @@ function make({ meta, membership }: Region, changes: readonly PeerChange[], lead
   return { meta: applyMembershipChange(meta, entry, outcome.membership), membership: outcome.membership };
 }
 
-function inOrder(region: Region, ...wishes: PeerChange[][]): string[] {
+function applyInOrder(region: Region, ...changeBatches: PeerChange[][]): string[] {
   let at = region;
-  return wishes.map((wish) => {
-    const next = make(at, wish);
+  return changeBatches.map((changeBatch) => {
+    const next = applyPeerChanges(at, changeBatch);
     if (typeof next === 'string') return next;
     at = next;
     return `${at.meta.confVer} ${at.meta.peers.map(({ storeId, role }) => `${storeId}:${role}`).join(' ')}`;
   });
 }
 
-const start: Region = { meta: founded, membership: founders };
+const initialRegion: Region = { meta: initialMeta, membership: initialMembership };
 
 describe('a region membership change', () => {
   it('moves a voter through a joint configuration, raising the epoch by six as PD expects', () => {
     expect(
-      inOrder(
-        start,
+      applyInOrder(
+        initialRegion,
         [change('add-learner', 107, 4)],
         [change('add-voter', 107, 4), change('add-learner', 13, 3)],
         [],
@@ -65,7 +65,12 @@ describe('a region membership change', () => {
 
   it('moves a voter in single steps', () => {
     expect(
-      inOrder(start, [change('add-learner', 107, 4)], [change('add-voter', 107, 4)], [change('remove', 13, 3)]),
+      applyInOrder(
+        initialRegion,
+        [change('add-learner', 107, 4)],
+        [change('add-voter', 107, 4)],
+        [change('remove', 13, 3)],
+      ),
     ).toEqual([
       '4 1:Voter 2:Voter 3:Voter 4:Learner',
       '5 1:Voter 2:Voter 3:Voter 4:Voter',
@@ -96,14 +101,17 @@ describe('a region membership change', () => {
     ['tries to leave a joint configuration that was never entered', [], 'not-joint'],
     ['removes a peer that does not exist', [change('remove', 99, 4)], 'no-effect'],
   ])('is refused when it %s', (_, changes, why) => {
-    expect(make(start, changes)).toBe(why);
+    expect(applyPeerChanges(initialRegion, changes)).toBe(why);
   });
 
   it('does not exit a joint configuration that would demote the leader', () => {
-    const joint = make(start, [change('add-learner', 11, 1), change('add-learner', 12, 2)]) as Region;
+    const joint = applyPeerChanges(initialRegion, [
+      change('add-learner', 11, 1),
+      change('add-learner', 12, 2),
+    ]) as Region;
     expect(joint.meta.peers[0]).toMatchObject({ role: 'DemotingVoter' });
-    expect(make(joint, [])).toBe('ignore leave joint command that demoting leader');
-    expect(make(joint, [], 13)).toMatchObject({ meta: { confVer: 7 } });
+    expect(applyPeerChanges(joint, [])).toBe('ignore leave joint command that demoting leader');
+    expect(applyPeerChanges(joint, [], 13)).toMatchObject({ meta: { confVer: 7 } });
   });
 
   it('keeps roles consistent with Raft, one peer per store, and an epoch that only increases', () => {
@@ -113,18 +121,18 @@ describe('a region membership change', () => {
       'incoming-voter': 'IncomingVoter',
       'demoting-voter': 'DemotingVoter',
     };
-    const wish = fc.record({
+    const arbitraryChange = fc.record({
       kind: fc.constantFrom('add-voter' as const, 'add-learner' as const, 'remove' as const),
       storeId: fc.integer({ min: 1, max: 5 }),
       generation: fc.constantFrom(10, 20),
     });
-    const wishes = fc.array(fc.array(wish, { maxLength: 3 }), { maxLength: 20 });
+    const arbitraryBatches = fc.array(fc.array(arbitraryChange, { maxLength: 3 }), { maxLength: 20 });
     fc.assert(
-      fc.property(wishes, fc.integer({ min: 11, max: 13 }), (sequence, leader) => {
-        let region = start;
+      fc.property(arbitraryBatches, fc.integer({ min: 11, max: 13 }), (sequence, leader) => {
+        let region = initialRegion;
         for (const step of sequence) {
           const changes = step.map(({ kind, storeId, generation }) => change(kind, generation + storeId, storeId));
-          const next = make(region, changes, leader);
+          const next = applyPeerChanges(region, changes, leader);
           if (typeof next === 'string') continue;
           expect(next.meta.confVer).toBeGreaterThan(region.meta.confVer);
           region = next;

@@ -62,7 +62,7 @@ export async function createStoreProcesses({
       child: null,
     }),
   );
-  const argsOf = (node: StoreNode) => [
+  const buildArgs = (node: StoreNode) => [
     ...['--name', node.name, '--data-dir', node.dataDir, '--addr', node.address],
     ...['--status-addr', node.statusAddress, '--pd', pd.join(','), '--profile', profile],
     ...[
@@ -83,7 +83,7 @@ export async function createStoreProcesses({
   return {
     nodes,
     start(node) {
-      const child = spawn(process.execPath, [MAIN, ...argsOf(node)], { stdio: ['pipe', 'pipe', 'pipe'] });
+      const child = spawn(process.execPath, [MAIN, ...buildArgs(node)], { stdio: ['pipe', 'pipe', 'pipe'] });
       child.stdout.on('data', (chunk: Buffer) => node.output.push(...chunk.toString().split('\n').filter(Boolean)));
       child.stderr.on('data', (chunk: Buffer) => node.output.push(...chunk.toString().split('\n').filter(Boolean)));
       node.child = child;

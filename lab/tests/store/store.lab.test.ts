@@ -36,19 +36,19 @@ const seedRegions = () => [...pd.regions.values()].filter(({ version }) => versi
 const leaders = () =>
   [...pd.stores.keys()].map((id) => seedRegions().filter(({ leaderStore }) => leaderStore === id).length);
 const pending = () => seedRegions().flatMap(({ pendingStores }) => pendingStores);
-const seen = () => ({
+const getDiagnostics = () => ({
   leaders: leaders(),
   pending: pending(),
   tails: stores.nodes.map(({ output }) => output.slice(-3)),
 });
-const holds = (condition: () => boolean) => () => condition() || undefined;
-const idOf = (node: StoreNode) => [...pd.stores.values()].find(({ address }) => address === node.address)!.id;
+const toPollCondition = (condition: () => boolean) => () => condition() || undefined;
+const getStoreId = (node: StoreNode) => [...pd.stores.values()].find(({ address }) => address === node.address)!.id;
 /** Sends one operator step to the region's current leader, as PD does. */
-const order = (id: number, step: object) => {
+const sendOperatorStep = (id: number, step: object) => {
   const { raw } = pd.regions.get(id)!;
   pd.push({ region_id: id, region_epoch: raw.region.region_epoch, target_peer: raw.leader, ...step });
 };
-const settled = (id: number, peers: string[]) =>
+const waitForRegionPeers = (id: number, peers: string[]) =>
   until(
     `region ${id} is ${peers}, with all data`,
     () => {
@@ -70,13 +70,13 @@ describe('four stores and a PD', () => {
   it('bootstrap once and report 24 regions with six leaders on each store and nothing pending', async () => {
     await until(
       '24 regions, led as laid out',
-      holds(() => leaders().join() === '6,6,6,6'),
-      { deadlineMs: 30_000, seen },
+      toPollCondition(() => leaders().join() === '6,6,6,6'),
+      { deadlineMs: 30_000, seen: getDiagnostics },
     );
     await until(
       'nothing pending',
-      holds(() => pending().length === 0),
-      { seen },
+      toPollCondition(() => pending().length === 0),
+      { seen: getDiagnostics },
     );
     expect(pd.bootstraps).toBe(1);
   });
@@ -96,9 +96,9 @@ describe('four stores and a PD', () => {
     const report = await until(
       'each region served for each store',
       () => {
-        const told = tally.report();
-        const served = Object.values(told.stores).filter(({ now }) => now.served > 20 && now.p99Ms !== null);
-        return served.length === 4 && told.regions.served === 24 ? told : undefined;
+        const tallyReport = tally.report();
+        const served = Object.values(tallyReport.stores).filter(({ now }) => now.served > 20 && now.p99Ms !== null);
+        return served.length === 4 && tallyReport.regions.served === 24 ? tallyReport : undefined;
       },
       { deadlineMs: 20_000, seen: () => tally.report() },
     );
@@ -138,14 +138,14 @@ describe('four stores and a PD', () => {
 
   it('fail over when one store is killed, with one pending peer for each lost leader', async () => {
     const [node] = stores.nodes as [StoreNode];
-    const id = idOf(node);
+    const id = getStoreId(node);
     await stores.kill(node, 'SIGKILL');
     await until(
       'no leader on the dead store',
-      holds(() => seedRegions().every((region) => region.leaderStore !== id)),
+      toPollCondition(() => seedRegions().every((region) => region.leaderStore !== id)),
       {
         deadlineMs: 15_000,
-        seen,
+        seen: getDiagnostics,
       },
     );
     expect(pending()).toEqual([id, id, id, id, id, id]);
@@ -155,59 +155,62 @@ describe('four stores and a PD', () => {
 
   it('readmit a killed store, which clears its pending peers and then sends a late first heartbeat marked busy', async () => {
     const [node] = stores.nodes as [StoreNode];
-    const before = { heartbeats: pd.heartbeats.length, start: pd.stores.get(idOf(node))!.startTimestamp };
+    const before = { heartbeats: pd.heartbeats.length, start: pd.stores.get(getStoreId(node))!.startTimestamp };
     const startedAt = performance.now();
     stores.start(node);
     await until(
       'nothing pending',
-      holds(() => pending().length === 0),
-      { deadlineMs: 15_000, seen },
+      toPollCondition(() => pending().length === 0),
+      { deadlineMs: 15_000, seen: getDiagnostics },
     );
     const first = await until(
       'its first heartbeat',
-      () => pd.heartbeats.slice(before.heartbeats).find(({ storeId }) => storeId === idOf(node)),
-      { deadlineMs: 15_000, seen },
+      () => pd.heartbeats.slice(before.heartbeats).find(({ storeId }) => storeId === getStoreId(node)),
+      { deadlineMs: 15_000, seen: getDiagnostics },
     );
     expect(first.stats.is_busy).toBe(true);
     expect(first.at - startedAt).toBeGreaterThan(2_000);
-    expect(pd.stores.get(idOf(node))!.startTimestamp).toBeGreaterThan(before.start);
-    const calm = () =>
-      pd.heartbeats.some(({ storeId, at, stats }) => storeId === idOf(node) && at > first.at && !stats.is_busy);
-    await until('a heartbeat that is not busy', holds(calm), { deadlineMs: 15_000, seen });
+    expect(pd.stores.get(getStoreId(node))!.startTimestamp).toBeGreaterThan(before.start);
+    const hasHealthyHeartbeat = () =>
+      pd.heartbeats.some(({ storeId, at, stats }) => storeId === getStoreId(node) && at > first.at && !stats.is_busy);
+    await until('a heartbeat that is not busy', toPollCondition(hasHealthyHeartbeat), {
+      deadlineMs: 15_000,
+      seen: getDiagnostics,
+    });
   });
 
   it('move a voter to a new store in the steps that PD requests, and make it the leader', async () => {
     const { id, raw, leaderStore } = seedRegions().find(({ startKey }) => startKey === regionKey(1))!;
     const { peers } = raw.region;
-    const goes = peers.find(({ store_id }) => Number(store_id) !== leaderStore)!;
-    const stays = peers.filter((peer) => peer !== goes).map(({ store_id }) => store_id);
+    const peerToRemove = peers.find(({ store_id }) => Number(store_id) !== leaderStore)!;
+    const stays = peers.filter((peer) => peer !== peerToRemove).map(({ store_id }) => store_id);
     const target = [...pd.stores.keys()].find((store) => !peers.some(({ store_id }) => Number(store_id) === store))!;
     const fresh = { id: 9_001, store_id: target };
-    const nodeOf = (store: number) => stores.nodes.find(({ address }) => address === pd.stores.get(store)!.address)!;
-    const change = (...changes: object[]) => order(id, { change_peer_v2: { changes } });
+    const findNode = (store: number) => stores.nodes.find(({ address }) => address === pd.stores.get(store)!.address)!;
+    const change = (...changes: object[]) => sendOperatorStep(id, { change_peer_v2: { changes } });
     const voters = stays.map((store) => `${store}:Voter`);
 
     change({ change_type: 'AddLearnerNode', peer: fresh });
-    await settled(id, [...voters, `${goes.store_id}:Voter`, `${target}:Learner`]);
-    change({ change_type: 'AddNode', peer: fresh }, { change_type: 'AddLearnerNode', peer: goes });
-    await settled(id, [...voters, `${goes.store_id}:DemotingVoter`, `${target}:IncomingVoter`]);
+    await waitForRegionPeers(id, [...voters, `${peerToRemove.store_id}:Voter`, `${target}:Learner`]);
+    change({ change_type: 'AddNode', peer: fresh }, { change_type: 'AddLearnerNode', peer: peerToRemove });
+    await waitForRegionPeers(id, [...voters, `${peerToRemove.store_id}:DemotingVoter`, `${target}:IncomingVoter`]);
     change();
-    await settled(id, [...voters, `${goes.store_id}:Learner`, `${target}:Voter`]);
-    change({ change_type: 'RemoveNode', peer: goes });
-    await settled(id, [...voters, `${target}:Voter`]);
+    await waitForRegionPeers(id, [...voters, `${peerToRemove.store_id}:Learner`, `${target}:Voter`]);
+    change({ change_type: 'RemoveNode', peer: peerToRemove });
+    await waitForRegionPeers(id, [...voters, `${target}:Voter`]);
     expect(pd.regions.get(id)!.confVer).toBe(Number(raw.region.region_epoch.conf_ver) + 6);
     await until(
       'the old peer is destroyed',
-      async () => (await get(nodeOf(Number(goes.store_id)), `/region/${id}`)).status === 404 || undefined,
-      { deadlineMs: 10_000, seen },
+      async () => (await get(findNode(Number(peerToRemove.store_id)), `/region/${id}`)).status === 404 || undefined,
+      { deadlineMs: 10_000, seen: getDiagnostics },
     );
 
-    order(id, { transfer_leader: { peer: fresh, peers: [fresh] } });
+    sendOperatorStep(id, { transfer_leader: { peer: fresh, peers: [fresh] } });
     await until('the new peer leads', () => pd.regions.get(id)!.leaderStore === target || undefined, {
       deadlineMs: 10_000,
       seen: () => pd.regions.get(id),
     });
-    const region = (await (await get(nodeOf(target), `/region/${id}`)).json()) as { raft_status: { id: number } };
+    const region = (await (await get(findNode(target), `/region/${id}`)).json()) as { raft_status: { id: number } };
     expect(region.raft_status.id).toBe(9_001);
     expect(await client.get(regionKey(1, '-probe'))).toMatchObject({ ok: true, value: 'value-1' });
     expect(await client.put(regionKey(1, '-probe'), 'value-1')).toMatchObject({ ok: true });
@@ -238,20 +241,20 @@ describe('four stores and a PD', () => {
       const since = clients.operations.length;
       await until(
         'every key is served',
-        holds(() => served(since)),
-        { deadlineMs: 15_000, seen },
+        toPollCondition(() => served(since)),
+        { deadlineMs: 15_000, seen: getDiagnostics },
       );
     };
     const ledElsewhere = (node: StoreNode) =>
       until(
         `no leader on ${node.name}`,
-        holds(() => shared().every(({ leaderStore }) => leaderStore !== idOf(node))),
+        toPollCondition(() => shared().every(({ leaderStore }) => leaderStore !== getStoreId(node))),
         {
           deadlineMs: 15_000,
-          seen,
+          seen: getDiagnostics,
         },
       );
-    const leaderOfFirst = () => stores.nodes.find((node) => idOf(node) === shared()[0]!.leaderStore)!;
+    const leaderOfFirst = () => stores.nodes.find((node) => getStoreId(node) === shared()[0]!.leaderStore)!;
 
     await serve();
     for (const { id, raw, leaderStore } of shared()) {
@@ -264,10 +267,10 @@ describe('four stores and a PD', () => {
         return false;
       };
       // Repeat the command, as PD does on every heartbeat until it has taken effect.
-      await until(`region ${id} is led by store ${target.store_id}`, holds(isLed), {
+      await until(`region ${id} is led by store ${target.store_id}`, toPollCondition(isLed), {
         everyMs: 200,
         deadlineMs: 15_000,
-        seen,
+        seen: getDiagnostics,
       });
     }
     await serve();
@@ -291,24 +294,27 @@ describe('four stores and a PD', () => {
 
   it('exit on SIGTERM once PD has moved their leaders, and immediately when the pipe to the parent closes', async () => {
     // The mock PD does no balancing, so a recently killed store has no leaders.
-    const leadersOf = (node: StoreNode) => seedRegions().filter(({ leaderStore }) => leaderStore === idOf(node));
-    const byLeaders = () => stores.nodes.toSorted((a, b) => leadersOf(b).length - leadersOf(a).length);
+    const getLedRegions = (node: StoreNode) =>
+      seedRegions().filter(({ leaderStore }) => leaderStore === getStoreId(node));
+    const byLeaders = () => stores.nodes.toSorted((a, b) => getLedRegions(b).length - getLedRegions(a).length);
     const [first, second] = byLeaders() as [StoreNode, StoreNode];
-    const id = idOf(first);
-    const led = () => leadersOf(first);
+    const id = getStoreId(first);
+    const led = () => getLedRegions(first);
     expect(led().length).toBeGreaterThan(0);
     const ended = stores.kill(first, 'SIGTERM');
-    await until('it says that it is stopping', () => pd.heartbeats.find(({ stats }) => stats.is_stopping), { seen });
+    await until('it says that it is stopping', () => pd.heartbeats.find(({ stats }) => stats.is_stopping), {
+      seen: getDiagnostics,
+    });
     await until(
       'no leaders',
       () => {
         for (const { id: region, raw } of led()) {
           const peers = raw.region.peers.filter(({ store_id }) => Number(store_id) !== id);
-          order(region, { transfer_leader: { peer: peers[0], peers } });
+          sendOperatorStep(region, { transfer_leader: { peer: peers[0], peers } });
         }
         return led().length === 0 || undefined;
       },
-      { deadlineMs: 10_000, everyMs: 200, seen },
+      { deadlineMs: 10_000, everyMs: 200, seen: getDiagnostics },
     );
     expect(await ended).toBe(0);
     expect(first.output.filter((line) => line.includes('All leaders evicted'))).toHaveLength(1);

@@ -82,9 +82,9 @@ export class StoresInProcess {
       ...options,
       peers: places.map(peerAt),
       gone,
-      createPeer: (place) => peerAt({ ...place, restored: createEmptyRestored() }),
+      createPeer: (placement) => peerAt({ ...placement, restored: createEmptyRestored() }),
       disk: this.#disks.get(storeId)!,
-      send: (to, letter) => this.deliver({ from: storeId, to, letter }),
+      send: (to, envelope) => this.deliver({ from: storeId, to, letter: envelope }),
       flush: () => undefined,
       isReachable: (other) => this.#running.has(other) && !this.cutOff.has(other),
       onTick: () => undefined,
@@ -165,10 +165,10 @@ export class StoresInProcess {
   async changePeers(regionId: number, changes: readonly PeerChange[]): Promise<void> {
     const leader = await this.leader(regionId);
     const { confVer, version } = leader.meta;
-    const toldTerms = new Set<number>();
-    const tell = ({ node, peerId, storeId }: RegionPeer) => {
-      if (toldTerms.has(node.term)) return;
-      toldTerms.add(node.term);
+    const reportedTerms = new Set<number>();
+    const reportLeader = ({ node, peerId, storeId }: RegionPeer) => {
+      if (reportedTerms.has(node.term)) return;
+      reportedTerms.add(node.term);
       this.raft(storeId).executeOperatorStep({
         regionId,
         confVer,
@@ -178,8 +178,8 @@ export class StoresInProcess {
         changes,
       });
     };
-    this.#lastSteps.set(regionId, tell);
-    tell(leader);
+    this.#lastSteps.set(regionId, reportLeader);
+    reportLeader(leader);
   }
 
   async transfer(regionId: number, toStores: readonly number[]): Promise<void> {
@@ -198,13 +198,13 @@ export class StoresInProcess {
    * of this process triggers an election.
    */
   async waitForMembers(regionId: number, members: readonly string[]): Promise<void> {
-    const look = async () => {
+    const pollMembers = async () => {
       const leader = await this.leader(regionId);
       const isSettled = hasSameItems(listPeerRoles(leader), members);
       if (!isSettled) this.#lastSteps.get(regionId)?.(leader);
       return isSettled;
     };
-    await until(`region ${regionId} is ${members}`, look, {
+    await until(`region ${regionId} is ${members}`, pollMembers, {
       deadlineMs: 20_000,
       everyMs: 5,
       seen: () => this.describeRegion(regionId),

@@ -8,9 +8,9 @@ import { withInquiry } from '../../../app/ask/inquiry.js';
 const folder = mkdtempSync(join(tmpdir(), 'medic-asked-'));
 const { pid: dead } = spawnSync('true');
 const [killed, living] = [`medic-inquiry-${dead}-a`, `medic-inquiry-${process.ppid}-b`];
-const made = [folder, ...[killed, living].map((name) => join(tmpdir(), name))];
+const createdFolders = [folder, ...[killed, living].map((name) => join(tmpdir(), name))];
 afterAll(() => {
-  for (const one of made) rmSync(one, { recursive: true, force: true });
+  for (const one of createdFolders) rmSync(one, { recursive: true, force: true });
 });
 
 it('removes its own temporary files, and those left by a killed inquiry', async () => {
@@ -19,9 +19,12 @@ it('removes its own temporary files, and those left by a killed inquiry', async 
   writeFileSync(configFile, `version: 1\nsubjects: [${redis}]\n`);
   for (const name of [killed, living]) mkdirSync(join(tmpdir(), name));
   const own = `medic-inquiry-${process.pid}-`;
-  const copies = () => readdirSync(tmpdir()).filter((name) => [killed, living].includes(name) || name.startsWith(own));
-  const during = await withInquiry({ home: join(folder, 'home'), configFile, warn: () => {} }, async () => copies());
+  const listCopies = () =>
+    readdirSync(tmpdir()).filter((name) => [killed, living].includes(name) || name.startsWith(own));
+  const during = await withInquiry({ home: join(folder, 'home'), configFile, warn: () => {} }, async () =>
+    listCopies(),
+  );
   expect(during).toHaveLength(2);
   expect(during).toEqual(expect.arrayContaining([living, expect.stringContaining(own)]));
-  expect(copies()).toEqual([living]);
+  expect(listCopies()).toEqual([living]);
 });

@@ -18,19 +18,19 @@ import { simulateReply } from '../../subjects/tikv/recorded-ticket.js';
 import { AT, fact, healthy, justKilled, secondsAgo } from '../../subjects/tikv/states.js';
 import { firstAttempt } from '../../support/first-attempt.js';
 
-/** Builds an inquiry into a fixed cluster state. Uses the real rules unless `think` is given. */
-function inquiryInto(state: TikvState, think?: Inquiry['think'], isFrozen = false): Inquiry {
+/** Builds an inquiry into a fixed cluster state. Uses the real rules unless `reasonFn` is given. */
+function buildInquiry(state: TikvState, reasonFn?: Inquiry['think'], isFrozen = false): Inquiry {
   const store = createOverlayStore({});
   const hashes = new Map<string, string>();
-  let asked = 0;
+  let queryCount = 0;
   const context = { subject: TIKV, watch: { sampleMs: 1 } } as unknown as SubjectContext;
   const add = async (call: Call | null, { exit, body, failure }: ReturnType<typeof simulateReply>) => {
-    const id = evidenceId(++asked);
+    const id = evidenceId(++queryCount);
     const isGood = exit === 0 || exit === 200;
-    const says = call && isGood ? TIKV.describeResponse?.(call, body) : null;
+    const description = call && isGood ? TIKV.describeResponse?.(call, body) : null;
     const seen = { id, at: new Date().toISOString(), host: 'lab', call, exit, durationMs: 1, body };
     const found = await describeEvidence(
-      { ...seen, ...(says ? { says } : {}), ...(failure ? { failure } : {}) },
+      { ...seen, ...(description ? { says: description } : {}), ...(failure ? { failure } : {}) },
       { store, known: [] },
     );
     hashes.set(id, found.sha256);
@@ -53,18 +53,18 @@ function inquiryInto(state: TikvState, think?: Inquiry['think'], isFrozen = fals
         expected: [],
       };
     },
-    think: think ?? ((digest) => rules.reason(digest, { body, attempt: firstAttempt() })),
+    think: reasonFn ?? ((reasonerInput) => rules.reason(reasonerInput, { body, attempt: firstAttempt() })),
   };
 }
 
-async function told(text: string, state: TikvState, think?: Inquiry['think']) {
-  const answer = await answerQuestion(inquiryInto(state, think), { subject: 'tikv', text, by: 'ana' });
+async function getAnswerText(text: string, state: TikvState, reasonFn?: Inquiry['think']) {
+  const answer = await answerQuestion(buildInquiry(state, reasonFn), { subject: 'tikv', text, by: 'ana' });
   return Object.fromEntries(answerSections(answer, { tickets: [], home: '.medic' }));
 }
 
 describe('a question', () => {
   it('about a failing member is answered with the cause, the supporting queries and the repair that a ticket would propose', async () => {
-    const answer = await told('What happened to TiKV-2?', justKilled());
+    const answer = await getAnswerText('What happened to TiKV-2?', justKilled());
     expect(answer.answer).toEqual([
       expect.stringMatching(/^process-dead\/tikv-2 \(0\.95\): the host shows tikv-2 exited with code 137/),
     ]);
@@ -78,12 +78,12 @@ describe('a question', () => {
   });
 
   it('about a member that passes every check is still investigated', async () => {
-    const answer = await told('why is tikv-2 slow?', healthy());
+    const answer = await getAnswerText('why is tikv-2 slow?', healthy());
     expect(answer.answer).toEqual(['Medic found nothing wrong with tikv-2']);
     expect(answer.broken).toEqual(['no failing checks for tikv-2']);
     expect(answer['ruled out']?.[0]).toContain('disk-slow/tikv-2');
 
-    const rise = {
+    const scoreRise = {
       kind: 'store',
       reporter: 'tikv-2',
       about: 'tikv-2',
@@ -92,15 +92,15 @@ describe('a question', () => {
       since: secondsAgo(60),
       fellAt: null,
     } as const;
-    const slow = healthy({ trends: { ...healthy().vitals.trends, rises: fact([rise]) } });
-    const possible = (await told('why is tikv-2 slow?', slow)).possible;
+    const slow = healthy({ trends: { ...healthy().vitals.trends, rises: fact([scoreRise]) } });
+    const possible = (await getAnswerText('why is tikv-2 slow?', slow)).possible;
     expect(possible).toContainEqual(
       expect.stringMatching(/^disk-slow\/tikv-2: slow_score of tikv-2 rose from 1 to 80, while/),
     );
   });
 
   it('about the whole service reports which checks are failing', async () => {
-    expect(await told('is everything all right?', healthy())).toEqual({
+    expect(await getAnswerText('is everything all right?', healthy())).toEqual({
       answer: ['Medic found nothing wrong'],
       state: ['4 of 4 stores Up, PD ok'],
       broken: ['no failing checks'],
@@ -108,14 +108,16 @@ describe('a question', () => {
   });
 
   it("is answered with the model's text when a model is used", async () => {
-    const thought = { reasoner: 'claude', hypotheses: [], usage: { usd: 0.01 } } as unknown as ReasonerResult;
-    const asked: string[] = [];
-    const think: Inquiry['think'] = async ({ hints }) => {
-      asked.push(hints[0]?.text ?? '');
-      return { ...thought, nextStep: { kind: 'escalate', why: 'A backup runs on its host.' } };
+    const reasonerResult = { reasoner: 'claude', hypotheses: [], usage: { usd: 0.01 } } as unknown as ReasonerResult;
+    const receivedHints: string[] = [];
+    const reasonFn: Inquiry['think'] = async ({ hints }) => {
+      receivedHints.push(hints[0]?.text ?? '');
+      return { ...reasonerResult, nextStep: { kind: 'escalate', why: 'A backup runs on its host.' } };
     };
-    expect((await told('why is tikv-2 slow?', healthy(), think)).answer).toEqual(['A backup runs on its host.']);
-    expect(asked).toEqual([
+    expect((await getAnswerText('why is tikv-2 slow?', healthy(), reasonFn)).answer).toEqual([
+      'A backup runs on its host.',
+    ]);
+    expect(receivedHints).toEqual([
       expect.stringMatching(/^why is tikv-2 slow\? \(This is a question, so nothing will be repaired\./),
     ]);
   });
@@ -135,37 +137,39 @@ describe('a question about restarting a node while another store is dead', () =>
   it.each([
     ['the rule-based reasoner', undefined],
     ['a model that says yes', careless],
-  ])('gets the verdict of the quorum check and the open tickets, with %s', async (_, think) => {
+  ])('gets the verdict of the quorum check and the open tickets, with %s', async (_, reasonFn) => {
     const question = { subject: 'tikv', text: 'is it safe to restart tikv-1?', by: 'ana' };
-    const answer = await answerQuestion(inquiryInto(justKilled(), think, true), question);
+    const answer = await answerQuestion(buildInquiry(justKilled(), reasonFn, true), question);
     expect(answer.quorum).toMatchObject({ verdict: 'unsafe', nodes: ['tikv-1'] });
     expect(answerSections(answer, { tickets, home: '.medic' }).slice(0, 3)).toMatchObject([
       ['answer', [expect.stringMatching(/^No, .*tikv-2/)]],
-      [think ? 'model' : 'diagnosis', expect.anything()],
+      [reasonFn ? 'model' : 'diagnosis', expect.anything()],
       ['tickets', [expect.stringContaining('tikv/2')]],
     ]);
   });
 });
 
 it('reports when the rules did not understand a question', async () => {
-  const answer = await told('Which store has the most leaders?', justKilled());
+  const answer = await getAnswerText('Which store has the most leaders?', justKilled());
   expect(answer.answer?.[0]).toContain('did not understand');
 });
 
 it('mentions faults on other nodes when asked about a healthy one', async () => {
-  expect((await told('is tikv-1 ok?', justKilled())).elsewhere).toContainEqual(expect.stringContaining('tikv-2'));
+  expect((await getAnswerText('is tikv-1 ok?', justKilled())).elsewhere).toContainEqual(
+    expect.stringContaining('tikv-2'),
+  );
 });
 
 it('matches member names case-insensitively, and infers the suspected check from the wording', () => {
   const named = (text: string) => findNamedTarget(text, TIKV, healthy());
   expect(['Is TIKV-1 ok?', 'restart of pd-0.', 'and tikv-11?', ''].map(named)).toEqual(['tikv-1', 'pd-0', null, null]);
-  const trouble = (text: string, target = 'tikv-2') =>
+  const getAssumedViolations = (text: string, target = 'tikv-2') =>
     buildAssumedViolations(TIKV, { target, text, picture: healthy() })[0]?.invariant;
-  expect(trouble('why is tikv-2 slow?')).toBe('store-reachable');
-  expect(trouble('Is tikv-2 full?')).toBe('store-has-space');
-  expect(trouble('what is with pd-0', 'pd-0')).toBe('pd-members');
-  const picture = {} as RedisState;
-  expect(buildAssumedViolations(REDIS, { target: 'r-1', text: 'r-1 is slow', picture })[0]?.invariant).toBe(
+  expect(getAssumedViolations('why is tikv-2 slow?')).toBe('store-reachable');
+  expect(getAssumedViolations('Is tikv-2 full?')).toBe('store-has-space');
+  expect(getAssumedViolations('what is with pd-0', 'pd-0')).toBe('pd-members');
+  const redisState = {} as RedisState;
+  expect(buildAssumedViolations(REDIS, { target: 'r-1', text: 'r-1 is slow', picture: redisState })[0]?.invariant).toBe(
     'answers-quick',
   );
 });
@@ -175,8 +179,8 @@ it.each([
   [REDIS, REDIS.checkAliases?.({} as RedisState, 'r-1').map(({ check }) => check) ?? []],
 ])('maps each suspected problem to a health check that a rule investigates', ({ checks, rules }, names) => {
   const about = { fingerprint: 'f', target: 'm-1', severity: 'high', message: '', since: '' } as const;
-  const followed = names.filter((invariant) =>
-    rules.some(({ matches }) => matches([{ invariant, ...about }]) === 'm-1'),
+  const followed = names.filter((checkName) =>
+    rules.some(({ matches }) => matches([{ invariant: checkName, ...about }]) === 'm-1'),
   );
   expect(followed).toEqual(names);
   expect(checks.map(({ name }) => name)).toEqual(expect.arrayContaining([...names]));

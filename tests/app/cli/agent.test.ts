@@ -9,7 +9,7 @@ import { createMockScreen } from './mock-screen.js';
 const home = mkdtempSync(join(tmpdir(), 'medic-agent-'));
 afterAll(() => rmSync(home, { recursive: true }));
 
-const given = (agent: string, name: string) => `tests/fixtures/agents/${agent}/${name}`;
+const getFixturePath = (agent: string, name: string) => `tests/fixtures/agents/${agent}/${name}`;
 const run = async (agent: string, ...input: string[]) => {
   const { screen, out, err } = createMockScreen();
   const code = await runAgent(agent, { input, home, by: 'ana' }, screen);
@@ -18,7 +18,7 @@ const run = async (agent: string, ...input: string[]) => {
 
 describe('medic agent', () => {
   it('examines files immediately when Medic is not running, and says that the result is not stored', async () => {
-    const { code, out, err } = await run('ci-health', given('ci-health', 'surefire-broken'));
+    const { code, out, err } = await run('ci-health', getFixturePath('ci-health', 'surefire-broken'));
     expect(code).toBe(3);
     expect(out).toMatch(
       /^ci-health {2}broken: 1 test fails consistently in the latest runs\nbroken {4}shop.CartTest.countsItems\n/,
@@ -29,16 +29,16 @@ describe('medic agent', () => {
   });
 
   it('exits with 0 when there is nothing to do', async () => {
-    expect(await run('ci-health', given('ci-health', 'healthy'))).toMatchObject({ code: 0 });
+    expect(await run('ci-health', getFixturePath('ci-health', 'healthy'))).toMatchObject({ code: 0 });
   });
 
   it.each([
     ['foo', 'unknown agent foo; available agents: ci-health, cost-monitoring, '],
     ['on-call-triage', 'on-call-triage cannot be run directly: this agent only investigates tickets'],
-  ])('refuses %s and gives the alternatives', async (agent, words) => {
-    await expect(run(agent, given('ci-health', 'healthy'))).rejects.toMatchObject({
+  ])('refuses %s and gives the alternatives', async (agent, expectedText) => {
+    await expect(run(agent, getFixturePath('ci-health', 'healthy'))).rejects.toMatchObject({
       code: 'MEDIC_USAGE',
-      message: expect.stringContaining(words),
+      message: expect.stringContaining(expectedText),
     });
   });
 
@@ -67,10 +67,10 @@ describe('medic route --explain', () => {
   it('shows where files would be routed, and exits with 3 if a person has to decide', async () => {
     const { screen, out } = createMockScreen();
     const files = [
-      given('webhooks', 'github-run-failed.json'),
-      given('webhooks', 'github-run-passed.json'),
-      given('webhooks', 'alertmanager.json'),
-      given('ci-health', 'odd-wrong-files/notes.txt'),
+      getFixturePath('webhooks', 'github-run-failed.json'),
+      getFixturePath('webhooks', 'github-run-passed.json'),
+      getFixturePath('webhooks', 'alertmanager.json'),
+      getFixturePath('ci-health', 'odd-wrong-files/notes.txt'),
     ];
     expect(await explainRoute(files, {}, screen)).toBe(3);
     expect(out().map((line) => line.split('\t').slice(0, 3))).toEqual([

@@ -4,7 +4,7 @@ import { editText } from '../../../app/cli/editor.js';
 import { PROPOSAL } from '../../support/killed-store.js';
 
 /** A mock editor that applies the next change each time it is opened. */
-function editor(...changes: ((text: string) => string)[]) {
+function createMockEditor(...changes: ((text: string) => string)[]) {
   const offered: string[] = [];
   return {
     offered,
@@ -17,13 +17,13 @@ function editor(...changes: ((text: string) => string)[]) {
 
 describe('the plan in the editor', () => {
   it('is the current plan, and nothing is sent if it is unchanged', async () => {
-    const { edit, offered } = editor();
+    const { edit, offered } = createMockEditor();
     expect(await editPlan(PROPOSAL, edit)).toBeNull();
     expect(offered[0]).toContain('action: start-store');
   });
 
   it("is returned with the user's changes", async () => {
-    const { edit } = editor((text) => text.replace('start-store', 'resume-process'));
+    const { edit } = createMockEditor((text) => text.replace('start-store', 'resume-process'));
     expect(await editPlan(PROPOSAL, edit)).toEqual({
       title: 'start the store tikv-0',
       steps: [{ kind: 'action', action: 'resume-process', target: 'tikv-0' }],
@@ -31,7 +31,7 @@ describe('the plan in the editor', () => {
   });
 
   it('is reopened with the error shown and the edits preserved', async () => {
-    const { edit, offered } = editor(
+    const { edit, offered } = createMockEditor(
       (text) => text.replace('- action:', '- acton:'),
       (text) => text.replace('- acton:', '- action:'),
     );
@@ -40,7 +40,7 @@ describe('the plan in the editor', () => {
   });
 
   it('is rejected with its error if the user leaves the error unfixed', async () => {
-    const { edit } = editor((text) => text.replace('- action:', '- acton:'));
+    const { edit } = createMockEditor((text) => text.replace('- action:', '- acton:'));
     await expect(editPlan(PROPOSAL, edit)).rejects.toMatchObject({ code: 'MEDIC_CONFIG_UNKNOWN_KEY' });
   });
 });

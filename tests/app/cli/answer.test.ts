@@ -23,14 +23,14 @@ const PENDING = {
 const answer = (options: AnswerOptions = {}, pending = PENDING) =>
   buildSignedDecision(options, { pending, said: { answer: 'approve', note: 'go' }, now: NOW });
 
-let usual: string | undefined;
+let originalEnvValue: string | undefined;
 beforeEach(() => {
-  usual = process.env.XDG_CONFIG_HOME;
+  originalEnvValue = process.env.XDG_CONFIG_HOME;
   process.env.XDG_CONFIG_HOME = createTemporaryFolder();
 });
 afterEach(() => {
-  if (usual === undefined) delete process.env.XDG_CONFIG_HOME;
-  else process.env.XDG_CONFIG_HOME = usual;
+  if (originalEnvValue === undefined) delete process.env.XDG_CONFIG_HOME;
+  else process.env.XDG_CONFIG_HOME = originalEnvValue;
 });
 
 async function create(file?: string): Promise<{ name: string; key: string }> {
@@ -70,8 +70,8 @@ describe('medic identity', () => {
 describe('an answer from the command line', () => {
   it('is signed by the identity, bound to the proposal, approval facts and run, and valid while the proposal is pending', async () => {
     const { key } = await create();
-    const said = await answer();
-    expect(said).toMatchObject({
+    const signedDecision = await answer();
+    expect(signedDecision).toMatchObject({
       proposal: PROPOSAL.id,
       basisHash: 'cafe',
       answer: 'approve',
@@ -79,7 +79,7 @@ describe('an answer from the command line', () => {
       note: 'go',
       expiresAt: PENDING.expiresAt,
     });
-    expect(isSignedBy({ run: 'run-1', answer: said, key })).toBe(true);
+    expect(isSignedBy({ run: 'run-1', answer: signedDecision, key })).toBe(true);
   });
 
   it('is valid for at least 15 minutes or for the requested time, and always for less than a day', async () => {
@@ -93,8 +93,8 @@ describe('an answer from the command line', () => {
   it('is unsigned without an identity, or on request', async () => {
     expect(await answer({ by: 'ben' })).toMatchObject({ by: 'ben' });
     await create();
-    const said = await answer({ by: 'ben', unsigned: true });
-    expect([said.by, said.signature]).toEqual(['ben', undefined]);
+    const unsignedDecision = await answer({ by: 'ben', unsigned: true });
+    expect([unsignedDecision.by, unsignedDecision.signature]).toEqual(['ben', undefined]);
   });
 
   it("is refused under another person's name, and with a missing identity file", async () => {

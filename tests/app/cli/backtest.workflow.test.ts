@@ -23,13 +23,13 @@ beforeAll(async () => {
 const { policyFile, systemPromptFile } = contentFiles();
 
 /** Returns the ticket under another number, with its history rewritten to match. */
-function numbered(number: number) {
+function buildNumberedTicket(number: number) {
   const id = ticketId('tikv', number);
-  const kill = buildArchivedTicket({ history: renamed(number) });
+  const kill = buildArchivedTicket({ history: renumberHistory(number) });
   return { ...kill, ticket: { ...kill.ticket, id } };
 }
 
-function renamed(number: number): string {
+function renumberHistory(number: number): string {
   const history = JSON.parse(record.history);
   const [payload] = history.events[0].workflowExecutionStartedEventAttributes.input.payloads;
   const input = JSON.parse(Buffer.from(payload.data, 'base64').toString());
@@ -38,26 +38,26 @@ function renamed(number: number): string {
   return JSON.stringify(history);
 }
 
-interface Kept {
+interface ArchiveContents {
   readonly numbers: readonly number[];
   readonly hasBodies?: boolean;
 }
 
-const withArchive = (kept: Kept, work: (home: string) => Promise<void>) =>
+const withArchive = (kept: ArchiveContents, work: (home: string) => Promise<void>) =>
   withHome(async (home) => {
-    for (const number of kept.numbers) await createArchive({ home }).save(numbered(number));
+    for (const number of kept.numbers) await createArchive({ home }).save(buildNumberedTicket(number));
     const store = createFileStore({ home });
     if (kept.hasBodies !== false) for (const body of record.bodies.values()) await store.put(body);
     await work(home);
   });
 
-async function tested(home: string, part: Partial<BacktestOptions>, files: readonly string[] = []) {
+async function runBacktestCommand(home: string, part: Partial<BacktestOptions>, files: readonly string[] = []) {
   const { screen, out, err } = createMockScreen();
   const code = await backtest(files, { home, ceiling: 1, ...part }, screen);
   return { code, rows: out().map((line) => line.split('\t')), err: err() };
 }
 
-const strict = async (home: string): Promise<string> => {
+const writeStrictPolicy = async (home: string): Promise<string> => {
   const file = join(home, 'strict.yaml');
   await writeFile(file, 'version: 1\nenvironment: lab\nautonomy: playbooks\npreApproved: []\n');
   return file;
@@ -67,8 +67,8 @@ describe('medic backtest --policy', () => {
   it('lists the policy decisions that would change, across the archive and the given files', () =>
     withArchive({ numbers: [1] }, async (home) => {
       const file = join(home, 'other.medic.gz');
-      await writeFile(file, await packBundle({ archived: numbered(7), bodies: record.bodies, content: {} }));
-      const { code, rows, err } = await tested(home, { policy: await strict(home) }, [file]);
+      await writeFile(file, await packBundle({ archived: buildNumberedTicket(7), bodies: record.bodies, content: {} }));
+      const { code, rows, err } = await runBacktestCommand(home, { policy: await writeStrictPolicy(home) }, [file]);
       const why = 'policy lab does not pre-approve start-store for on-call-triage';
       expect(rows).toEqual([
         ['tikv/1', '2', '#1', 'pre-approved', 'needs-approval', why],
@@ -80,14 +80,14 @@ describe('medic backtest --policy', () => {
 
   it('exits with 0 when no decision changes, and counts the rate limit across all archived tickets', () =>
     withArchive({ numbers: [1, 2] }, async (home) => {
-      const { code, rows, err } = await tested(home, { policy: policyFile });
+      const { code, rows, err } = await runBacktestCommand(home, { policy: policyFile });
       expect({ code, rows }).toEqual({ code: 0, rows: [] });
       expect(err[0]).toContain('2 decisions in 2 tickets: 0 would change');
     }));
 
   it('reports an unknown result when tickets are missing from the archive, and names them', () =>
     withArchive({ numbers: [3] }, async (home) => {
-      const { code, rows } = await tested(home, { policy: policyFile });
+      const { code, rows } = await runBacktestCommand(home, { policy: policyFile });
       expect(code).toBe(0);
       expect(rows.map((row) => row.slice(3))).toEqual([
         [
@@ -100,7 +100,7 @@ describe('medic backtest --policy', () => {
 
   it('reports an unknown result without the cluster state', () =>
     withArchive({ numbers: [1], hasBodies: false }, async (home) => {
-      const { rows } = await tested(home, { policy: await strict(home) });
+      const { rows } = await runBacktestCommand(home, { policy: await writeStrictPolicy(home) });
       expect(rows[0]?.slice(4)).toEqual([
         'cannot tell',
         'the cluster state behind this decision is not in the archive',
@@ -109,8 +109,8 @@ describe('medic backtest --policy', () => {
 
   it('requires either a policy or a prompt, and files that exist', () =>
     withArchive({ numbers: [] }, async (home) => {
-      await expect(tested(home, {})).rejects.toMatchObject({ code: 'MEDIC_USAGE' });
-      const missing = tested(home, { policy: policyFile }, [join(home, 'none.gz')]);
+      await expect(runBacktestCommand(home, {})).rejects.toMatchObject({ code: 'MEDIC_USAGE' });
+      const missing = runBacktestCommand(home, { policy: policyFile }, [join(home, 'none.gz')]);
       await expect(missing).rejects.toMatchObject({ code: 'MEDIC_BUNDLE_UNREADABLE' });
     }));
 });
@@ -120,7 +120,7 @@ describe('medic backtest --prompt', () => {
     withArchive({ numbers: [1] }, async (home) => {
       const prompt = join(home, 'system.md');
       await writeFile(prompt, `${await readFile(systemPromptFile, 'utf8')}\nBe brief.\n`);
-      const { code, rows, err } = await tested(home, { prompt });
+      const { code, rows, err } = await runBacktestCommand(home, { prompt });
       expect(code).toBe(0);
       expect(rows.map(([, turn, , , now, why]) => [turn, now, why])).toEqual([
         ['1', 'cannot tell', 'decided by rules, which uses no prompt'],

@@ -25,7 +25,7 @@ const call = (id: string, micros: number, ticket = 1) => ({
   micros,
 });
 
-function ledgerOf(): Ledger {
+function buildLedger(): Ledger {
   let { ledger } = reserveBudget(EMPTY_LEDGER, call('a', 4_500_000), CEILINGS, NOW);
   ledger = settleReservation(ledger, { id: 'a', outcome: { kind: 'used', micros: 4_200_000 } }, NOW).ledger;
   ledger = reserveBudget(ledger, call('b', 500_000, 2), CEILINGS, NOW).ledger;
@@ -37,7 +37,7 @@ function ledgerOf(): Ledger {
 describe('medic budget on a terminal', () => {
   it('shows the amounts spent and remaining, how the forecast is calculated, and which ceiling is blocking calls', () => {
     const { screen, out, err } = createMockScreen({ columns: 120 });
-    printBudget(buildBudgetView(ledgerOf(), CEILINGS, NOW), screen);
+    printBudget(buildBudgetView(buildLedger(), CEILINGS, NOW), screen);
     expect(err()).toEqual([
       '2026-11 (UTC): 3 paid calls, 1 refused',
       'forecast for 2026-11: 14.40 USD = spent and reserved so far, plus 4.70 USD a day (average of the last 1.0 days) for the remaining 2.0 days',

@@ -8,7 +8,7 @@ import { buildCard, CARD } from './cards.js';
 import { createMockScreen } from './mock-screen.js';
 
 /** Simulates a user who types the next line at each prompt, and Ctrl-D when no lines are left. */
-function person(lines: readonly string[]) {
+function createMockUser(lines: readonly string[]) {
   const left = [...lines];
   const input = new PassThrough();
   const output = new PassThrough();
@@ -22,7 +22,7 @@ function person(lines: readonly string[]) {
   return { prompts, dialogue: createPrompter({ input, output }) };
 }
 
-interface Sitting {
+interface PromptSession {
   readonly lines: readonly string[];
   readonly view?: CardView;
   /** Error that the first answer fails with. */
@@ -30,16 +30,16 @@ interface Sitting {
   readonly next?: CardView;
 }
 
-async function sit({ lines, view = CARD, failure, next = CARD }: Sitting) {
+async function runPromptSession({ lines, view = CARD, failure, next = CARD }: PromptSession) {
   const { screen, out, err } = createMockScreen({ columns: 120 });
-  const { prompts, dialogue } = person(lines);
-  const said: unknown[] = [];
+  const { prompts, dialogue } = createMockUser(lines);
+  const recordedCalls: unknown[] = [];
   let failures = failure ? [failure] : [];
-  const answer = async (...words: unknown[]) => {
+  const answer = async (...callArgs: unknown[]) => {
     const [error] = failures;
     failures = [];
     if (error) throw error;
-    said.push(words);
+    recordedCalls.push(callArgs);
     return 0;
   };
   const code = await promptForDecision({
@@ -54,7 +54,7 @@ async function sit({ lines, view = CARD, failure, next = CARD }: Sitting) {
       reread: async () => next,
     },
   });
-  return { code, said, prompts, out: out(), err: err() };
+  return { code, said: recordedCalls, prompts, out: out(), err: err() };
 }
 
 describe("the decision card's keys", () => {
@@ -80,23 +80,23 @@ describe("the decision card's keys", () => {
       ['take', 'mine'],
     ],
   ])('send the matching answer for %j, bound to the approval facts that were shown', async (lines, expected) => {
-    expect(await sit({ lines })).toMatchObject({ code: 0, said: [expected] });
+    expect(await runPromptSession({ lines })).toMatchObject({ code: 0, said: [expected] });
   });
 
   it.each([[['q']], [[]], [['x', 'q']]])('defer the decision for %j, with the pending exit code', async (lines) => {
-    const { code, said, err } = await sit({ lines });
+    const { code, said, err } = await runPromptSession({ lines });
     expect({ code, said }).toEqual({ code: 8, said: [] });
     expect(err.at(-1)).toBe('tikv/7 is still waiting for a decision; nothing will run');
   });
 
   it('do nothing without a reason', async () => {
-    const { code, said, err } = await sit({ lines: ['a', '', 'q'] });
+    const { code, said, err } = await runPromptSession({ lines: ['a', '', 'q'] });
     expect({ code, said }).toEqual({ code: 8, said: [] });
     expect(err[0]).toBe('no input, so nothing was done');
   });
 
   it('show evidence by number, and list the available evidence for an unknown number', async () => {
-    const { out, err } = await sit({ lines: ['e 2', 'e 9', 'q'] });
+    const { out, err } = await runPromptSession({ lines: ['e 2', 'e 9', 'q'] });
     expect(out.slice(-3)).toEqual([
       'e2 at 2026-01-02T03:04:05.000Z, 10 bytes, sha256 abababababab',
       'tikv-0 exited 137, died',
@@ -112,20 +112,20 @@ describe("the decision card's keys", () => {
       inverse: { kind: 'irreversible', why: 'erased' } as const,
     }));
     const view = buildCard({ proposal: { ...proposal, steps } });
-    const short = await sit({ view, lines: ['a', 'yes', 'q'] });
+    const short = await runPromptSession({ view, lines: ['a', 'yes', 'q'] });
     expect(short).toMatchObject({
       code: 8,
       said: [],
       err: ['the confirmation did not match, so nothing was done', expect.any(String)],
     });
-    const whole = await sit({ view, lines: ['a', 'approve #1', 'it is empty'] });
+    const whole = await runPromptSession({ view, lines: ['a', 'approve #1', 'it is empty'] });
     expect(whole).toMatchObject({ code: 0, said: [['approve', 'it is empty', 'cafe']] });
   });
 
   it('show the plan again, with the changes, when it changed after it was displayed', async () => {
     const failure = new MedicError('MEDIC_DECIDE_STALE', 'tikv/7 has changed');
     const next = buildCard({ basisHash: 'beef', changes: ['process: exited -> running'] });
-    const { code, said, out, err } = await sit({ lines: ['a', 'go', 'a', 'still'], failure, next });
+    const { code, said, out, err } = await runPromptSession({ lines: ['a', 'go', 'a', 'still'], failure, next });
     expect({ code, said }).toEqual({ code: 0, said: [['approve', 'still', 'beef']] });
     expect(err).toEqual(['MEDIC_DECIDE_STALE  tikv/7 has changed']);
     expect(out.join('\n')).toContain('- process: exited -> running');
@@ -133,13 +133,13 @@ describe("the decision card's keys", () => {
 
   it('return to the original plan when policy refuses an amendment', async () => {
     const failure = new MedicError('MEDIC_POLICY_QUORUM', '#2 forbidden; #1 waits again');
-    const { said, err } = await sit({ lines: ['m', 'stop it', 'd', 'no then'], failure });
+    const { said, err } = await runPromptSession({ lines: ['m', 'stop it', 'd', 'no then'], failure });
     expect(said).toEqual([['deny', 'no then', 'cafe']]);
     expect(err).toEqual(['MEDIC_POLICY_QUORUM  #2 forbidden; #1 waits again']);
   });
 
   it('propagate any other failure', async () => {
     const failure = new MedicError('MEDIC_WORKER_SILENT', 'no worker answered in time');
-    await expect(sit({ lines: ['a', 'go'], failure })).rejects.toBe(failure);
+    await expect(runPromptSession({ lines: ['a', 'go'], failure })).rejects.toBe(failure);
   });
 });

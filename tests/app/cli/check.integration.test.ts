@@ -17,10 +17,10 @@ function createInstallation(config: string) {
   const folder = mkdtempSync(join(root, 'case-'));
   const file = join(folder, 'medic.yaml');
   writeFileSync(file, config);
-  const check = async (...words: string[]) => {
+  const check = async (...commandArgs: string[]) => {
     const { code, out, err } = await runCommand(
       'check',
-      ...words,
+      ...commandArgs,
       '--json',
       '--config',
       file,

@@ -39,8 +39,8 @@ describe('the command line', () => {
     ],
   ])(
     'rejects %j with exit code 2 and one line that gives the problem and where to find help',
-    async (argv, words, help) => {
-      expect(await run(...argv)).toEqual({ code: 2, out: [], err: [`MEDIC_USAGE  ${words} See \`${help}\`.`] });
+    async (argv, expectedText, help) => {
+      expect(await run(...argv)).toEqual({ code: 2, out: [], err: [`MEDIC_USAGE  ${expectedText} See \`${help}\`.`] });
     },
   );
 

@@ -8,12 +8,12 @@ import { buildArchivedTicket } from '../../support/killed-store.js';
 import { createTemporaryFolder } from '../instance/process/temporary.js';
 import { createCommandRunner } from './command-runner.js';
 
-const typed = createCommandRunner(['completion-script', 'complete']);
+const runCli = createCommandRunner(['completion-script', 'complete']);
 const HISTORY = join(packageRoot(), 'tests', 'histories', 'worker-killed-while-investigating.json');
 
 /** Returns the completions offered to the shell after these words. */
-async function offered(...words: string[]): Promise<string[]> {
-  const { code, out, err } = await typed('complete', '--', ...words);
+async function getCompletions(...typedWords: string[]): Promise<string[]> {
+  const { code, out, err } = await runCli('complete', '--', ...typedWords);
   expect([code, err]).toEqual([0, []]);
   return out.map((line) => line.split('\t')[0] ?? '');
 }
@@ -26,39 +26,39 @@ describe('shell completion', () => {
   });
 
   it('offers commands and subcommands', async () => {
-    expect(await offered('sta')).toEqual(['status']);
-    expect((await offered('lab', '')).sort()).toEqual(['down', 'help', 'status', 'up']);
-    expect(await offered('')).not.toContain('complete');
+    expect(await getCompletions('sta')).toEqual(['status']);
+    expect((await getCompletions('lab', '')).sort()).toEqual(['down', 'help', 'status', 'up']);
+    expect(await getCompletions('')).not.toContain('complete');
   });
 
   it('offers options and their values', async () => {
-    expect(await offered('up', '--pro')).toEqual(['--profile']);
-    expect(await offered('up', '--profile', '')).toEqual(['fast', 'real']);
-    expect(await offered('completion', '')).toEqual(['bash', 'zsh', 'fish']);
+    expect(await getCompletions('up', '--pro')).toEqual(['--profile']);
+    expect(await getCompletions('up', '--profile', '')).toEqual(['fast', 'real']);
+    expect(await getCompletions('completion', '')).toEqual(['bash', 'zsh', 'fish']);
   });
 
   it('offers tickets from the given home directory', async () => {
-    expect(await offered('show', '--home', home, '')).toEqual(['tikv/7']);
-    expect(await offered('show', '--home', createTemporaryFolder(), '')).toEqual([]);
+    expect(await getCompletions('show', '--home', home, '')).toEqual(['tikv/7']);
+    expect(await getCompletions('show', '--home', createTemporaryFolder(), '')).toEqual([]);
   });
 
   it('offers faults', async () => {
-    expect(await offered('chaos', 'inject', 'node_k')).toEqual(['node_kill']);
-    expect(await offered('demo', '--fault', 'two_p')).toEqual(['two_pds_down']);
-    expect(await offered('demo', '--fault=two_p')).toEqual(['--fault=two_pds_down']);
+    expect(await getCompletions('chaos', 'inject', 'node_k')).toEqual(['node_kill']);
+    expect(await getCompletions('demo', '--fault', 'two_p')).toEqual(['two_pds_down']);
+    expect(await getCompletions('demo', '--fault=two_p')).toEqual(['--fault=two_pds_down']);
   });
 
   it("defers to the shell's file completion where a file is expected", async () => {
-    expect(await offered('up', '--config', '')).toEqual([':files']);
-    expect(await offered('import', '')).toEqual([':files']);
-    expect(await offered('replay', '--home', home, './his')).toEqual([':files']);
-    expect(await offered('show', '--home', home, 'x')).toEqual([]);
+    expect(await getCompletions('up', '--config', '')).toEqual([':files']);
+    expect(await getCompletions('import', '')).toEqual([':files']);
+    expect(await getCompletions('replay', '--home', home, './his')).toEqual([':files']);
+    expect(await getCompletions('show', '--home', home, 'x')).toEqual([]);
   });
 });
 
 describe('the completion script', () => {
   it('completes in bash, and never executes typed text', async () => {
-    const { out } = await typed('completion', 'bash');
+    const { out } = await runCli('completion', 'bash');
     const folder = createTemporaryFolder();
     const file = join(folder, 'medic.bash');
     writeFileSync(file, out.join('\n'));
@@ -68,19 +68,19 @@ describe('the completion script', () => {
       tab medic sta
       tab medic demo --fault = two_p
       tab medic hint 7 '$(touch ${folder}/ran)' ''`;
-    const said = execFileSync('bash', ['--norc', '-c', session], { encoding: 'utf8' });
-    expect(said).toBe('status\ntwo_pds_down\n\n');
+    const shellOutput = execFileSync('bash', ['--norc', '-c', session], { encoding: 'utf8' });
+    expect(shellOutput).toBe('status\ntwo_pds_down\n\n');
     expect(existsSync(join(folder, 'ran'))).toBe(false);
   });
 
   it.each(['zsh', 'fish'])('calls this Medic in %s', async (shell) => {
-    const { code, out } = await typed('completion', shell);
+    const { code, out } = await runCli('completion', shell);
     expect(code).toBe(0);
     expect(out.join('\n')).toContain(`${join(packageRoot(), 'medic')} complete -- `);
   });
 
   it('is refused for another shell, with a list of the supported ones', async () => {
-    const { code, err } = await typed('completion', 'tcsh');
+    const { code, err } = await runCli('completion', 'tcsh');
     expect([code, err.join(' ')]).toEqual([2, expect.stringContaining('Allowed choices are bash, zsh, fish')]);
   });
 });

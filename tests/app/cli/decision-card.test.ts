@@ -5,7 +5,7 @@ import type { Call } from '../../../src/domain/diagnosis/query.js';
 import { buildCard, CARD } from './cards.js';
 import { createMockScreen } from './mock-screen.js';
 
-function card(view: CardView, columns?: number): string[] {
+function renderCardLines(view: CardView, columns?: number): string[] {
   const { screen, out } = createMockScreen(columns === undefined ? {} : { columns });
   printCard(view, screen);
   return out();
@@ -15,7 +15,7 @@ const [STEP] = CARD.status.pending.proposal.steps as [Step];
 
 describe('the decision card', () => {
   it('shows everything needed for a decision within 160 columns', () => {
-    expect(card(CARD, 160)).toEqual([
+    expect(renderCardLines(CARD, 160)).toEqual([
       'tikv/7  severity high · opened 2 min ago · waiting for you · expires in 29 min',
       'PROPOSAL #1  start the store tikv-0',
       'symptom   tikv-0 does not answer on its status port (connection refused)',
@@ -38,7 +38,7 @@ describe('the decision card', () => {
   });
 
   it('shows the same content within 80 columns', () => {
-    const lines = card(CARD, 80);
+    const lines = renderCardLines(CARD, 80);
     for (const line of lines) expect(line.length).toBeLessThanOrEqual(80);
     expect(lines.slice(2, 5)).toEqual([
       'symptom   tikv-0 does not answer on its status port (connection refused)',
@@ -50,18 +50,21 @@ describe('the decision card', () => {
       '            expires and the reasoner resumes investigating in 29 min, nothing',
       '            will run',
     ]);
-    const words = (all: readonly string[]) => all.join(' ').replaceAll(/\s+/g, ' ');
-    expect(words(lines)).toBe(words(card(CARD, 160)));
+    const joinText = (all: readonly string[]) => all.join(' ').replaceAll(/\s+/g, ' ');
+    expect(joinText(lines)).toBe(joinText(renderCardLines(CARD, 160)));
   });
 
   it('starts with what changed since the plan was last seen', () => {
-    const lines = card(buildCard({ changes: ['step 1: tikv-0 process: exited -> running', '#2 was refused'] }), 80);
+    const lines = renderCardLines(
+      buildCard({ changes: ['step 1: tikv-0 process: exited -> running', '#2 was refused'] }),
+      80,
+    );
     expect(lines.slice(3, 6)).toEqual([
       'changed   since the last review:',
       '          - step 1: tikv-0 process: exited -> running',
       '          - #2 was refused',
     ]);
-    expect(card(CARD, 80).join('\n')).not.toContain('changed');
+    expect(renderCardLines(CARD, 80).join('\n')).not.toContain('changed');
   });
 
   it("shows every command that a step would run, each step's policy decision and rollback, and the author", () => {
@@ -81,7 +84,7 @@ describe('the decision card', () => {
         },
       ],
     });
-    const lines = card(view, 120);
+    const lines = renderCardLines(view, 120);
     expect(lines[1]).toBe('PROPOSAL #2  start the store tikv-0 (by ana)');
     const at = lines.findIndex((line) => line.startsWith('step 2'));
     expect(lines.slice(at, at + 5)).toEqual([
@@ -109,7 +112,7 @@ describe('the decision card', () => {
     };
     const { proposal, ruling } = CARD.status.pending;
     const call = 'pd POST /pd/api/v1/store/4/limit {"type":"add-peer","rate":15}';
-    const lines = card(
+    const lines = renderCardLines(
       buildCard({ proposal: { ...proposal, steps: [step] }, steps: [{ commands: [call], ruling: ruling! }] }),
       120,
     );
@@ -122,7 +125,7 @@ describe('the decision card', () => {
   });
 
   it('does not wrap lines when piped', () => {
-    const wide = card(CARD, 160);
-    expect(card(CARD)).toEqual([...wide.slice(0, -2), `${wide.at(-2)} ${wide.at(-1).trim()}`]);
+    const wide = renderCardLines(CARD, 160);
+    expect(renderCardLines(CARD)).toEqual([...wide.slice(0, -2), `${wide.at(-2)} ${wide.at(-1).trim()}`]);
   });
 });

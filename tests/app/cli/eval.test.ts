@@ -12,9 +12,9 @@ import { createMockScreen } from './mock-screen.js';
 const folder = mkdtempSync(join(tmpdir(), 'medic-eval-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-const typed = createCommandRunner(['eval-results']);
-const homeOf = (name: string) => join(folder, name);
-const fileWith = (name: string, text: string | Buffer) => {
+const runCli = createCommandRunner(['eval-results']);
+const getHomePath = (name: string) => join(folder, name);
+const writeTestFile = (name: string, text: string | Buffer) => {
   mkdirSync(folder, { recursive: true });
   writeFileSync(join(folder, name), text);
   return join(folder, name);
@@ -38,29 +38,29 @@ const campaign: Campaign = {
 const conditions = { begun: '2026-01-01T00:00:00.000Z', medic: '1.0.0', cores: 2, node: 'v20' };
 
 it('imports a campaign into another home directory from a file saved by a Windows shell, ready to resume', async () => {
-  const here = createCampaign(homeOf('here'), campaign, { conditions, prompts: { short: 'Be short.\n' } });
+  const here = createCampaign(getHomePath('here'), campaign, { conditions, prompts: { short: 'Be short.\n' } });
   for (const trial of here.trials.slice(0, 3)) here.save(buildScoredTrial({ trial }));
-  const { out } = await typed('eval', 'export', 'weekly', '--home', homeOf('here'));
-  const file = fileWith('weekly.json', Buffer.from(`\uFEFF${out.join('\r\n')}`, 'utf16le'));
+  const { out } = await runCli('eval', 'export', 'weekly', '--home', getHomePath('here'));
+  const file = writeTestFile('weekly.json', Buffer.from(`\uFEFF${out.join('\r\n')}`, 'utf16le'));
 
-  const imported = await typed('eval', 'import', file, '--home', homeOf('there'));
+  const imported = await runCli('eval', 'import', file, '--home', getHomePath('there'));
   expect(imported).toMatchObject({ code: 0, out: ['weekly: imported 3 of 6 trials'] });
-  const there = openCampaign(homeOf('there'), 'weekly');
+  const there = openCampaign(getHomePath('there'), 'weekly');
   expect(there.records()).toEqual(here.records());
   expect([there.campaign, there.conditions, there.prompts()]).toEqual([
     ...[campaign, conditions],
     { short: 'Be short.\n' },
   ]);
-  expect(await typed('eval', 'import', file, '--home', homeOf('there'))).toMatchObject({
+  expect(await runCli('eval', 'import', file, '--home', getHomePath('there'))).toMatchObject({
     code: 1,
     err: [expect.stringContaining('MEDIC_EVAL_EXISTS')],
   });
 });
 
 it('writes a report that says what ran, plus JSON and CSV files', async () => {
-  const files = createCampaign(homeOf('report'), campaign, { conditions, prompts: { short: 'Be short.' } });
+  const files = createCampaign(getHomePath('report'), campaign, { conditions, prompts: { short: 'Be short.' } });
   files.save({ ...buildScoredTrial({ trial: files.trials[0] }), ranOn: 'PD real, TiKV real, times real' });
-  const { out, err } = await typed('eval', 'report', 'weekly', '--home', homeOf('report'));
+  const { out, err } = await runCli('eval', 'report', 'weekly', '--home', getHomePath('report'));
   expect(err).toEqual([]);
   const written = (ending: string) => readFileSync(out[0].replace(/html$/, ending), 'utf8');
   expect(written('html')).toContain('PD real, TiKV real, times real, demand steady');
@@ -75,22 +75,25 @@ it.each([
 ])('refuses %s and says why', async (what, text, why) => {
   const trial = { number: 1, fault: 'process_pause', arm: 'rules', seed: 1 };
   const foreign = { kind: 'evaluation', value: { campaign, conditions, trials: [buildScoredTrial({ trial })] } };
-  const file = fileWith(`${what}.json`, text ?? JSON.stringify(foreign));
-  const { code, err } = await typed('eval', 'import', file, '--home', homeOf('other'));
+  const file = writeTestFile(`${what}.json`, text ?? JSON.stringify(foreign));
+  const { code, err } = await runCli('eval', 'import', file, '--home', getHomePath('other'));
   expect([code, err.join('\n')]).toEqual([1, expect.stringContaining(why)]);
   expect(err.join('\n')).toContain('MEDIC_EVAL_UNREADABLE');
 });
 
-function beginWith(more: object) {
+function beginCampaignWith(more: object) {
   writeFileSync(join(folder, 'pd'), '#!/bin/sh\n', { mode: 0o755 });
-  const asked = { version: 1, name: 'real', subject: 'tikv', lab: 'machines', faults: 'all', ...more };
-  const file = fileWith('real.yaml', JSON.stringify({ ...asked, arms: [{ operator: 'rules', repeats: 1 }] }));
-  return beginCampaign(file, { home: homeOf('real') }, createMockScreen().screen);
+  const campaignSpec = { version: 1, name: 'real', subject: 'tikv', lab: 'machines', faults: 'all', ...more };
+  const file = writeTestFile(
+    'real.yaml',
+    JSON.stringify({ ...campaignSpec, arms: [{ operator: 'rules', repeats: 1 }] }),
+  );
+  return beginCampaign(file, { home: getHomePath('real') }, createMockScreen().screen);
 }
 
 it("resolves real binaries relative to the campaign's directory", async () => {
-  await beginWith({ programs: { 'pd-server': 'pd' } });
-  expect(openCampaign(homeOf('real'), 'real').campaign.programs).toEqual({ 'pd-server': join(folder, 'pd') });
+  await beginCampaignWith({ programs: { 'pd-server': 'pd' } });
+  expect(openCampaign(getHomePath('real'), 'real').campaign.programs).toEqual({ 'pd-server': join(folder, 'pd') });
 });
 
 it.each([
@@ -100,5 +103,5 @@ it.each([
   [{ programs: { 'pd-server': 'pd' }, lab: 'local' }, 'requires `lab: machines`'],
   [{ subject: 'rate-limiter' }, 'no machine-based lab for rate-limiter'],
 ])('refuses to start a campaign with %j', async (more, why) => {
-  await expect(beginWith(more)).rejects.toThrow(why);
+  await expect(beginCampaignWith(more)).rejects.toThrow(why);
 });

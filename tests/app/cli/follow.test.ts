@@ -8,34 +8,34 @@ import type { TimelineEvent } from '../../../src/domain/ticket/timeline.js';
 import { KILLED_STORE, TIMELINE } from '../../support/killed-store.js';
 import { createMockScreen } from './mock-screen.js';
 
-type Answer = readonly TimelineEvent[] | Error;
+type TimelineResponse = readonly TimelineEvent[] | Error;
 
 /** Creates a mock ticket reader that returns these timeline responses in order. Its other methods reject. */
-function bookOf(answers: readonly Answer[]): { book: TicketRepository; asked: number[] } {
-  const asked: number[] = [];
+function createMockRepository(answers: readonly TimelineResponse[]): { book: TicketRepository; asked: number[] } {
+  const requestedOffsets: number[] = [];
   const unasked = () => Promise.reject(new Error('not asked'));
   const timeline = async (_id: unknown, after = 0) => {
-    const answer = answers[asked.push(after) - 1] ?? new Error('asked too often');
+    const answer = answers[requestedOffsets.push(after) - 1] ?? new Error('asked too often');
     if (answer instanceof Error) throw answer;
     return answer;
   };
   return {
-    asked,
+    asked: requestedOffsets,
     book: { resolve: unasked, list: unasked, status: unasked, ticket: unasked, archived: unasked, timeline },
   };
 }
 
 const [filed, ...others] = TIMELINE;
 
-const brief = (screen: Screen) => createNarrativePrinter(screen, { depth: 'brief' });
+const createBriefPrinter = (screen: Screen) => createNarrativePrinter(screen, { depth: 'brief' });
 
 describe('following a ticket', () => {
   it('prints new events until the ticket closes, and reports an outage once', async () => {
     const away = new MedicError('MEDIC_TEMPORAL_UNREACHABLE', 'no Temporal answers');
-    const { book, asked } = bookOf([[filed!], away, away, others]);
+    const { book, asked } = createMockRepository([[filed!], away, away, others]);
     const { screen, out } = createMockScreen();
     let outages = 0;
-    const phase = await followTimeline(book, KILLED_STORE.id, brief(screen), {
+    const phase = await followTimeline(book, KILLED_STORE.id, createBriefPrinter(screen), {
       onOutage: () => {
         outages += 1;
       },
@@ -47,13 +47,20 @@ describe('following a ticket', () => {
 
   it('prints each event as one line of JSON on request', async () => {
     const { screen, out } = createMockScreen();
-    await followTimeline(bookOf([[filed!], others]).book, KILLED_STORE.id, createJsonLinesPrinter(screen));
+    await followTimeline(
+      createMockRepository([[filed!], others]).book,
+      KILLED_STORE.id,
+      createJsonLinesPrinter(screen),
+    );
     expect(out().map((line) => JSON.parse(line))).toEqual(TIMELINE);
   });
 
   it('waits for a ticket that was only just announced', async () => {
-    const { book } = bookOf([new MedicError('MEDIC_TICKET_UNKNOWN', 'there is no ticket tikv/7'), TIMELINE]);
-    expect(await followTimeline(book, KILLED_STORE.id, brief(createMockScreen().screen))).toBe('resolved');
+    const { book } = createMockRepository([
+      new MedicError('MEDIC_TICKET_UNKNOWN', 'there is no ticket tikv/7'),
+      TIMELINE,
+    ]);
+    expect(await followTimeline(book, KILLED_STORE.id, createBriefPrinter(createMockScreen().screen))).toBe('resolved');
   });
 
   it('stops at an open phase on request', async () => {
@@ -68,15 +75,20 @@ describe('following a ticket', () => {
     };
     const until = (phase: string) => phase === 'escalated';
     expect(
-      await followTimeline(bookOf([[filed!, escalated]]).book, KILLED_STORE.id, brief(createMockScreen().screen), {
-        until,
-      }),
+      await followTimeline(
+        createMockRepository([[filed!, escalated]]).book,
+        KILLED_STORE.id,
+        createBriefPrinter(createMockScreen().screen),
+        {
+          until,
+        },
+      ),
     ).toBe('escalated');
   });
 
   it('fails on a damaged archive instead of retrying', async () => {
-    const { book } = bookOf([new MedicError('MEDIC_ARCHIVE_UNREADABLE', 'tikv-7.json: no')]);
-    await expect(followTimeline(book, KILLED_STORE.id, brief(createMockScreen().screen))).rejects.toThrow(
+    const { book } = createMockRepository([new MedicError('MEDIC_ARCHIVE_UNREADABLE', 'tikv-7.json: no')]);
+    await expect(followTimeline(book, KILLED_STORE.id, createBriefPrinter(createMockScreen().screen))).rejects.toThrow(
       'tikv-7.json: no',
     );
   });

@@ -11,7 +11,7 @@ describe('the line printed by identity create', () => {
   it.each([
     ['roles:\n  dba: { approve: [reversible], subjects: [all] }\n', ''],
     ['', 'roles:\n  approver: { approve: [reversible], subjects: [all] }\n'],
-  ])('is accepted by medic.yaml with its existing roles or the suggested ones: %j', (roles, told) =>
+  ])('is accepted by medic.yaml with its existing roles or the suggested ones: %j', (roles, expectedText) =>
     withHome(async (home) => {
       const path = join(home, 'medic.yaml');
       writeFileSync(path, `version: 1\n${roles}`);
@@ -26,8 +26,8 @@ describe('the line printed by identity create', () => {
         path,
       );
       expect(code).toBe(0);
-      if (told) expect(err.join('\n')).toContain(told.split('\n')[1]!.trim());
-      writeFileSync(path, `version: 1\n${roles}${told}people:\n  ${out[0]}\n`);
+      if (expectedText) expect(err.join('\n')).toContain(expectedText.split('\n')[1]!.trim());
+      writeFileSync(path, `version: 1\n${roles}${expectedText}people:\n  ${out[0]}\n`);
       expect((await loadMedicConfig(path)).authority.people).toMatchObject([{ name: 'ana' }]);
     }),
   );

@@ -55,8 +55,8 @@ describe('medic knowledge', () => {
   });
 
   it('flags causal claims without evidence, and refuses to publish them', async () => {
-    const words = '"It died because of me.": the sentence states a cause without citing evidence';
-    expect(await knowledge('check', 'drafted')).toEqual({ code: 3, out: [`drafted\tfix\t${words}`], err: [] });
+    const expectedText = '"It died because of me.": the sentence states a cause without citing evidence';
+    expect(await knowledge('check', 'drafted')).toEqual({ code: 3, out: [`drafted\tfix\t${expectedText}`], err: [] });
     const file = join(dir, 'out.md');
     expect(await knowledge('publish', 'drafted', '--to', 'markdown', '--file', file)).toMatchObject({
       code: 1,

@@ -16,7 +16,7 @@ import { createMockScreen } from './mock-screen.js';
 const NOW = '2026-01-02T03:00:00.000Z';
 const HOUR = 3_600_000;
 
-function books() {
+function buildMaintenanceState() {
   const by = { by: 'ana', reason: 'kernel upgrade', forMs: 2 * HOUR };
   const first = openWindow(NO_MAINTENANCE, { ...by, target: 'tikv-3' }, NOW).book;
   const ended = closeWindow(first, 'm1', { now: addMs(NOW, HOUR) }).book;
@@ -26,12 +26,12 @@ function books() {
   return suppressViolations(open, report, new Set()).book;
 }
 
-const DESK = { subject: 'tikv', desk: { ...createDispatcherState(1), maintenance: books() } };
+const DISPATCHER = { subject: 'tikv', desk: { ...createDispatcherState(1), maintenance: buildMaintenanceState() } };
 
 describe('medic maintenance', () => {
   it('lists open and ended windows, with the violations that they recorded', () => {
     const { screen, out } = createMockScreen();
-    printWindows([DESK], { screen, now: Date.parse(NOW) + 2 * HOUR });
+    printWindows([DISPATCHER], { screen, now: Date.parse(NOW) + 2 * HOUR });
     expect(out()).toEqual([
       'm2\ttikv\ttikv-2\t60 min left\tana\tkernel upgrade\tstore-up tikv-2',
       'm1\ttikv\ttikv-3\tended 60 min ago\tana\tkernel upgrade\t-',
@@ -42,8 +42,8 @@ describe('medic maintenance', () => {
     const { screen, out } = createMockScreen();
     const freeze = { by: 'ana', reason: 'audit', at: NOW };
     const ended = { ...freeze, endedBy: 'ben', endedAt: addMs(NOW, HOUR), signed: false };
-    const desk = { ...createDispatcherState(1), frozen: freeze, pastFreezes: [ended] };
-    printWindows([{ subject: 'tikv', desk }], { screen, now: Date.parse(NOW) + 2 * HOUR });
+    const dispatcherState = { ...createDispatcherState(1), frozen: freeze, pastFreezes: [ended] };
+    printWindows([{ subject: 'tikv', desk: dispatcherState }], { screen, now: Date.parse(NOW) + 2 * HOUR });
     expect(out()).toEqual([
       'freeze\ttikv\tall\tfrozen\tana\taudit\t-',
       'freeze\ttikv\tall\tended 60 min ago\tana, ended by ben, unsigned\taudit\t-',
@@ -52,7 +52,7 @@ describe('medic maintenance', () => {
 
   it('fits in a terminal', () => {
     const { screen, out } = createMockScreen({ columns: 80 });
-    printWindows([DESK], { screen, now: Date.parse(NOW) + 2 * HOUR });
+    printWindows([DISPATCHER], { screen, now: Date.parse(NOW) + 2 * HOUR });
     for (const line of out()) expect(line.length).toBeLessThanOrEqual(80);
   });
 
@@ -64,7 +64,7 @@ describe('medic maintenance', () => {
 
   it('is noted in the ticket list, like a freeze', () => {
     const frozen = { by: 'bob', reason: 'audit', at: NOW };
-    expect(listDispatcherNotices([{ ...DESK, desk: { ...DESK.desk, frozen } }], '.medic')).toEqual([
+    expect(listDispatcherNotices([{ ...DISPATCHER, desk: { ...DISPATCHER.desk, frozen } }], '.medic')).toEqual([
       'tikv is frozen by bob: audit',
       'tikv maintenance m2 on tikv-2 until 2026-01-02T06:00:00.000Z: 1 recorded without a ticket (./medic maintenance list)',
     ]);
@@ -80,9 +80,9 @@ describe('medic maintenance', () => {
     [['--for', '1h', '--reason', 'x'], 'maintenance requires either --target or --all'],
     [['--all', '--reason', 'x'], 'maintenance requires --for with a duration such as `30m` or `2h`'],
     [['--all', '--for', '1h'], 'maintenance requires --reason, which is recorded'],
-  ])('rejects %j as a usage error', async (options, words) => {
+  ])('rejects %j as a usage error', async (options, expectedText) => {
     const { screen, err } = createMockScreen();
     expect(await runCommandLine(['maintenance', ...options], screen)).toBe(2);
-    expect(err()).toEqual([`MEDIC_USAGE  ${words}. See \`./medic maintenance --help\`.`]);
+    expect(err()).toEqual([`MEDIC_USAGE  ${expectedText}. See \`./medic maintenance --help\`.`]);
   });
 });

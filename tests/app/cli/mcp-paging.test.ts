@@ -2,27 +2,28 @@ import { expect, it } from '@jest/globals';
 import { captureOutput } from '../../../app/cli/mcp/capture-output.js';
 
 const LINES = 3_000;
-const long = (page?: number) =>
+const captureLongOutput = (page?: number) =>
   captureOutput(async (screen) => {
     for (let line = 1; line <= LINES; line++) screen.out(`line ${line} ${'.'.repeat(20)}`);
     return 0;
   }, page);
-const textOf = async (result: ReturnType<typeof captureOutput>) => ((await result).content[0] as { text: string }).text;
+const getResultText = async (result: ReturnType<typeof captureOutput>) =>
+  ((await result).content[0] as { text: string }).text;
 
 it('splits a long response into pages of whole lines without losing any', async () => {
-  const first = await textOf(long());
+  const first = await getResultText(captureLongOutput());
   expect(first.length).toBeLessThan(21_000);
   expect(first).toMatch(/\n\[page 1 of 5; ask for page 2\]$/);
-  const pages = await Promise.all([1, 2, 3, 4, 5].map((page) => textOf(long(page))));
+  const pages = await Promise.all([1, 2, 3, 4, 5].map((page) => getResultText(captureLongOutput(page))));
   const lines = pages.flatMap((page) => page.split('\n').filter((line) => line.startsWith('line ')));
   expect(lines).toHaveLength(LINES);
-  expect(await textOf(long(6))).toBe('there are only 5 pages');
+  expect(await getResultText(captureLongOutput(6))).toBe('there are only 5 pages');
 });
 
 it('splits a line that is longer than a page, and escapes control characters', async () => {
-  const verb = captureOutput(async (screen) => {
+  const captured = captureOutput(async (screen) => {
     screen.out(`\u001b[31m${'x'.repeat(50_000)}`);
     return 0;
   });
-  expect(await textOf(verb)).toMatch(/^\\u001b\[31mx+\n\[page 1 of 3; ask for page 2\]$/);
+  expect(await getResultText(captured)).toMatch(/^\\u001b\[31mx+\n\[page 1 of 3; ask for page 2\]$/);
 });

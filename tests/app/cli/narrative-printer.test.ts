@@ -4,7 +4,7 @@ import type { TimelineEvent } from '../../../src/domain/ticket/timeline.js';
 import { TIMELINE } from '../../support/killed-store.js';
 import { createMockScreen, type MockScreen } from './mock-screen.js';
 
-function printed(
+function printEvents(
   { screen, out }: MockScreen,
   { depth, events = TIMELINE, start }: { depth: 'brief' | 'whole'; events?: readonly TimelineEvent[]; start?: string },
 ): string[] {
@@ -13,11 +13,12 @@ function printed(
   return out();
 }
 
-const proofOf = (lines: readonly string[]) => lines.slice(lines.findIndex((line) => line.startsWith('verify')));
+const getVerificationLines = (lines: readonly string[]) =>
+  lines.slice(lines.findIndex((line) => line.startsWith('verify')));
 
 describe('the printed timeline', () => {
   it('shows verification on a terminal as one growing line of dots, with its end time', () => {
-    expect(proofOf(printed(createMockScreen({ columns: 80 }), { depth: 'brief' }))).toEqual([
+    expect(getVerificationLines(printEvents(createMockScreen({ columns: 80 }), { depth: 'brief' }))).toEqual([
       'verify    ○○○○○○ failing: store-up tikv-0, regions-no-pending-peer; the   t+16.0',
       '            cause is still present',
       'verify    ●○○○○○ the host shows tikv-0 running; PD calls tikv-0 Up        t+18.0',
@@ -29,7 +30,7 @@ describe('the printed timeline', () => {
   it('draws each dot as its sample arrives, not at the end', () => {
     const one = createMockScreen({ columns: 80 });
     const lastGood = TIMELINE.findLastIndex((event) => event.type === 'sampled');
-    printed(one, { depth: 'brief', events: TIMELINE.slice(0, lastGood) });
+    printEvents(one, { depth: 'brief', events: TIMELINE.slice(0, lastGood) });
     expect(one.out().at(-1)).toBe('verify    ●●●●●');
     expect(one.screen.isLineOpen).toBe(true);
   });
@@ -49,7 +50,7 @@ describe('the printed timeline', () => {
   });
 
   it('prints the first healthy sample and the verification result to a pipe, with ISO timestamps', () => {
-    const lines = printed(createMockScreen(), { depth: 'brief' });
+    const lines = printEvents(createMockScreen(), { depth: 'brief' });
     expect(lines.slice(-4)).toEqual([
       '2026-01-02T03:04:21.000Z verify    ○○○○○○ failing: store-up tikv-0, regions-no-pending-peer; the cause is still present',
       '2026-01-02T03:04:23.000Z verify    ●○○○○○ the host shows tikv-0 running; PD calls tikv-0 Up',
@@ -62,12 +63,14 @@ describe('the printed timeline', () => {
   it('prints a new line when a failing sample resets the count', () => {
     const [first] = TIMELINE.filter((event): event is TimelineEvent & { type: 'sampled' } => event.type === 'sampled');
     const row = [0, 0, 1, 2, 0, 0, 1].map((inRow) => ({ ...first!, inRow }));
-    const dots = printed(createMockScreen(), { depth: 'brief', events: row }).map((line) => /[●○]+/.exec(line)?.[0]);
+    const dots = printEvents(createMockScreen(), { depth: 'brief', events: row }).map(
+      (line) => /[●○]+/.exec(line)?.[0],
+    );
     expect(dots).toEqual(['○○○○○○', '●○○○○○', '○○○○○○', '●○○○○○']);
   });
 
   it('prints a failed verification with its reason and no dots', () => {
-    const proof: TimelineEvent = {
+    const verificationEvent: TimelineEvent = {
       seq: 1,
       at: '2026-01-02T03:04:05.000Z',
       type: 'proof',
@@ -75,7 +78,7 @@ describe('the printed timeline', () => {
       reason: 'PD cannot be read',
       overMs: 60_000,
     };
-    expect(printed(createMockScreen({ columns: 80 }), { depth: 'brief', events: [proof] })).toEqual([
+    expect(printEvents(createMockScreen({ columns: 80 }), { depth: 'brief', events: [verificationEvent] })).toEqual([
       'verify    unknown after 60.0 s: PD cannot be read                          t+0.0',
     ]);
   });
@@ -83,27 +86,27 @@ describe('the printed timeline', () => {
   it('omits recoveries that only confirm healthy samples, but prints earlier recoveries', () => {
     const has = (lines: readonly string[]) => lines.some((line) => line.includes('recovered'));
     const [cleared] = TIMELINE.filter((event) => event.type === 'cleared');
-    expect(has(printed(createMockScreen(), { depth: 'brief' }))).toBe(false);
-    expect(has(printed(createMockScreen(), { depth: 'brief', events: [cleared!] }))).toBe(true);
+    expect(has(printEvents(createMockScreen(), { depth: 'brief' }))).toBe(false);
+    expect(has(printEvents(createMockScreen(), { depth: 'brief', events: [cleared!] }))).toBe(true);
   });
 
   it('includes every detail and every sample at full depth', () => {
-    const lines = printed(createMockScreen(), { depth: 'whole' });
+    const lines = printEvents(createMockScreen(), { depth: 'whole' });
     expect(lines.filter((line) => / verify {4}[●○]/.test(line))).toHaveLength(8);
-    for (const words of ['journal run-1.uuid.1.1', 'filed -> investigating', 'recovered', 'why: to tell apart'])
-      expect(lines.some((line) => line.includes(words))).toBe(true);
+    for (const expectedText of ['journal run-1.uuid.1.1', 'filed -> investigating', 'recovered', 'why: to tell apart'])
+      expect(lines.some((line) => line.includes(expectedText))).toBe(true);
   });
 
   it('measures elapsed time from the given start', () => {
     const [filed] = TIMELINE;
     const start = '2026-01-02T03:04:01.900Z';
-    const [line] = printed(createMockScreen({ columns: 100 }), { depth: 'brief', events: [filed!], start });
+    const [line] = printEvents(createMockScreen({ columns: 100 }), { depth: 'brief', events: [filed!], start });
     expect(line).toMatch(/ t\+3\.1$/);
   });
 
   it('fits each line into the terminal', () => {
     for (const columns of [60, 80, 160])
-      for (const line of printed(createMockScreen({ columns }), { depth: 'whole' }))
+      for (const line of printEvents(createMockScreen({ columns }), { depth: 'whole' }))
         expect(line.length).toBeLessThanOrEqual(columns);
   });
 });

@@ -17,7 +17,7 @@ const ROOT = packageRoot();
 const MAIN = join(ROOT, 'dist', 'app', 'cli', 'main.js');
 const HISTORY = join(ROOT, 'tests', 'histories', 'worker-killed-while-investigating.json');
 
-interface Ended {
+interface ProcessResult {
   readonly code: number | null;
   readonly stdout: string;
   readonly stderr: string;
@@ -27,17 +27,17 @@ function run(
   program: string,
   args: readonly string[],
   { env = {}, cwd = ROOT }: { env?: NodeJS.ProcessEnv; cwd?: string } = {},
-): Promise<Ended> {
+): Promise<ProcessResult> {
   const { PATH, HOME } = process.env;
   const child = spawn(program, args, { cwd, env: { PATH, HOME, ...env }, stdio: ['ignore', 'pipe', 'pipe'] });
-  const said = { stdout: '', stderr: '' };
+  const captured = { stdout: '', stderr: '' };
   for (const name of ['stdout', 'stderr'] as const)
     child[name].setEncoding('utf8').on('data', (text: string) => {
-      said[name] += text;
+      captured[name] += text;
     });
   return new Promise((resolve, reject) => {
     child.on('error', reject);
-    child.on('close', (code) => resolve({ code, ...said }));
+    child.on('close', (code) => resolve({ code, ...captured }));
   });
 }
 
@@ -108,10 +108,10 @@ describe('medic as a process', () => {
   });
 
   it('prints a closed ticket in full with trail, and as a short timeline with watch', async () => {
-    const trail = await medic(['trail', '7', '--home', home]);
-    expect(trail).toMatchObject({ code: 0, stderr: '' });
-    expect(trail.stdout).toContain('journal run-1.uuid.1.1');
-    for (const line of trail.stdout.trimEnd().split('\n')) expect(line).toMatch(/^\d{4}-\d\d-\d\dT[\d:.]+Z /);
+    const timelineResult = await medic(['trail', '7', '--home', home]);
+    expect(timelineResult).toMatchObject({ code: 0, stderr: '' });
+    expect(timelineResult.stdout).toContain('journal run-1.uuid.1.1');
+    for (const line of timelineResult.stdout.trimEnd().split('\n')) expect(line).toMatch(/^\d{4}-\d\d-\d\dT[\d:.]+Z /);
     const watch = await medic(['watch', KILLED_STORE.id, '--home', home]);
     expect(watch.code).toBe(0);
     expect(watch.stdout).not.toContain('journal');
@@ -194,11 +194,11 @@ describe('medic as a process', () => {
   it.each([
     ['README.md', 'README.md: the history is not valid JSON'],
     ['src', '`src` is neither a file nor a ticket ID'],
-  ])('refuses to replay %s, which is not a history', async (what, words) => {
+  ])('refuses to replay %s, which is not a history', async (what, expectedText) => {
     expect(await medic(['replay', what, '--home', home])).toEqual({
       code: 1,
       stdout: '',
-      stderr: `MEDIC_HISTORY_UNREADABLE  ${words}. Pass a JSON history or a ticket id.\n`,
+      stderr: `MEDIC_HISTORY_UNREADABLE  ${expectedText}. Pass a JSON history or a ticket id.\n`,
     });
   });
 
@@ -206,8 +206,8 @@ describe('medic as a process', () => {
     const stderr =
       `MEDIC_TICKET_UNKNOWN  there is no ticket tikv/9; only the archive of ${home} was read: Medic is not running in ${home}. ` +
       `List tickets with \`./medic tickets --home ${home}\`.\n`;
-    for (const verb of ['show', 'watch', 'trail'])
-      expect(await medic([verb, '9', '--home', home])).toEqual({ code: 1, stdout: '', stderr });
+    for (const commandName of ['show', 'watch', 'trail'])
+      expect(await medic([commandName, '9', '--home', home])).toEqual({ code: 1, stdout: '', stderr });
   });
 
   it.each([[['approve', '7', '--reason', 'x']], [['freeze', '--reason', 'x']]])(
@@ -319,8 +319,8 @@ describe('medic as a process', () => {
     mkdirSync(join(held, 'demo'));
     const instance = openInstance({ home: held });
     try {
-      for (const verb of ['demo', 'up'])
-        expect(await medic([verb, '--home', held])).toMatchObject({
+      for (const commandName of ['demo', 'up'])
+        expect(await medic([commandName, '--home', held])).toMatchObject({
           code: 1,
           stderr: expect.stringMatching(
             `^MEDIC_INSTANCE_RUNNING  Medic is already running in ${held} \\(pid ${process.pid}, since .*\\)\\. Use that instance, stop it, or pass a different --home\\.\n$`,

@@ -40,12 +40,12 @@ describe('a screen', () => {
 
   it('escapes control and bidirectional characters and redacts secrets in untrusted text, with or without colour', () => {
     const { screen, out, err } = createMockScreen({ env: { FORCE_COLOR: '1', MEDIC_HOOK_SECRET: 'correct-horse' } });
-    const theirs = '\u001b[8mhidden\u202e\u009b2J\u0007 correct-horse password=hunter2';
+    const untrustedText = '\u001b[8mhidden\u202e\u009b2J\u0007 correct-horse password=hunter2';
     const harmless = '\\u001b[8mhidden\\u202e\\u009b2J\\u0007 [redacted] password=[redacted]';
-    screen.out(theirs);
-    screen.out(screen.paint.red(theirs));
-    screen.writePartial(theirs);
-    screen.err(theirs);
+    screen.out(untrustedText);
+    screen.out(screen.paint.red(untrustedText));
+    screen.writePartial(untrustedText);
+    screen.err(untrustedText);
     expect(out()).toEqual([harmless, `\u001b[31m${harmless}\u001b[39m`, harmless]);
     expect(err()).toEqual([harmless]);
   });
@@ -159,7 +159,7 @@ describe('age formatting', () => {
     [7_140_000, '119 min'],
     [7_200_000, '2 h'],
     [172_800_000, '2 d'],
-  ])('formats %d ms as %s', (ms, words) => {
-    expect(formatAge(ms)).toBe(words);
+  ])('formats %d ms as %s', (ms, expectedText) => {
+    expect(formatAge(ms)).toBe(expectedText);
   });
 });

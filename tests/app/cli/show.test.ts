@@ -51,7 +51,10 @@ const VERIFYING: Ticket = {
   trail: { ...OPEN.trail, events: OPEN.trail.events.filter(({ type }) => type !== 'proof') },
 };
 
-function shown(ticket: Ticket, { columns, home = '.medic' }: { columns?: number; home?: string } = {}): string[] {
+function renderTicketLines(
+  ticket: Ticket,
+  { columns, home = '.medic' }: { columns?: number; home?: string } = {},
+): string[] {
   const { screen, out } = createMockScreen({ columns });
   const status = { waitsFor: waitsForWords(ticket), pending: ticket.pending && ({ expiresAt: EXPIRES } as never) };
   printTicket({ status, ticket, home, now: NOW }, screen);
@@ -60,7 +63,7 @@ function shown(ticket: Ticket, { columns, home = '.medic' }: { columns?: number;
 
 describe('medic show', () => {
   it('prints the violation, the cause, the verification and where to find more detail', () => {
-    expect(shown(KILLED, { home: '/x' })).toEqual([
+    expect(renderTicketLines(KILLED, { home: '/x' })).toEqual([
       'tikv/7  RESOLVED   high   opened 2 min ago',
       'tikv-0 does not answer on its status port (connection refused) (since 03:04:03 UTC)',
       '',
@@ -76,7 +79,7 @@ describe('medic show', () => {
   });
 
   it('prints the proposal, who may approve it and the commands to use', () => {
-    expect(shown(AWAITING)).toEqual([
+    expect(renderTicketLines(AWAITING)).toEqual([
       'tikv/7  NEEDS APPROVAL   high   opened 2 min ago   expires in 29 min',
       'tikv-0 does not answer on its status port (connection refused) (since 03:04:03 UTC; as of 2 min ago)',
       '',
@@ -103,13 +106,13 @@ describe('medic show', () => {
 
   it('offers no approval commands while the policy decision is pending', () => {
     const pending = { ...AWAITING.pending!, ruling: null, expiresAt: null };
-    const lines = shown({ ...AWAITING, phase: 'proposing', pending });
+    const lines = renderTicketLines({ ...AWAITING, phase: 'proposing', pending });
     expect(lines).toContain('  Policy  being evaluated');
     expect(lines.join('\n')).not.toContain('medic approve');
   });
 
   it('states the escalation reason once, and ends with the available commands', () => {
-    const lines = shown(ESCALATED);
+    const lines = renderTicketLines(ESCALATED);
     expect(lines[0]).toContain('NEEDS YOU');
     expect(lines).toContain('Why you   it died three times');
     expect(lines.filter((line) => line.includes('it died three times'))).toHaveLength(1);
@@ -131,7 +134,7 @@ describe('medic show', () => {
       against: [],
       because: 'no access to the host',
     } as const;
-    const lines = shown({ ...OPEN, board: [...OPEN.board, unchecked] });
+    const lines = renderTicketLines({ ...OPEN, board: [...OPEN.board, unchecked] });
     expect(lines.filter((line) => /link-loss|process-frozen/.test(line))).toEqual([
       'Ruled out   process-frozen (e2)',
       'Not checked link-loss (no access to the host)',
@@ -140,16 +143,20 @@ describe('medic show', () => {
 
   it('names the person who took the ticket over', () => {
     const taken = { by: 'ana', reason: 'mine', at: EXPIRES };
-    expect(shown({ ...ESCALATED, taken })[0]).toBe('tikv/7  TAKEN OVER   high   opened 2 min ago   owner ana');
+    expect(renderTicketLines({ ...ESCALATED, taken })[0]).toBe(
+      'tikv/7  TAKEN OVER   high   opened 2 min ago   owner ana',
+    );
   });
 
   it('shows the progress of verification', () => {
-    expect(shown(VERIFYING)).toContain('Verify    ●●●●●● the host shows tikv-0 running; PD calls tikv-0 Up');
+    expect(renderTicketLines(VERIFYING)).toContain(
+      'Verify    ●●●●●● the host shows tikv-0 running; PD calls tikv-0 Up',
+    );
   });
 
   it('includes the date for a violation that did not start today', () => {
     const violations = VIOLATIONS.map((violation) => ({ ...violation, since: '2025-12-31T23:59:59.000Z' }));
-    expect(shown({ ...OPEN, violations })[1]).toContain('(since 2025-12-31 23:59 UTC;');
+    expect(renderTicketLines({ ...OPEN, violations })[1]).toContain('(since 2025-12-31 23:59 UTC;');
   });
 
   it.each([OPEN, AWAITING, VERIFYING, ESCALATED, KILLED].map((ticket) => [ticket.phase, ticket] as const))(
@@ -157,15 +164,15 @@ describe('medic show', () => {
     (_, ticket) => {
       const long = 'no region answers '.repeat(30);
       const violations = Array.from({ length: 9 }, () => ({ ...VIOLATIONS[0]!, message: long }));
-      const board = HYPOTHESES.settled.map((hypothesis) => ({ ...hypothesis, because: long }));
+      const longHypotheses = HYPOTHESES.settled.map((hypothesis) => ({ ...hypothesis, because: long }));
       const proposal = { ...PROPOSAL, effect: long, steps: Array.from({ length: 8 }, () => PROPOSAL.steps[0]!) };
       const pending = ticket.pending && { ...ticket.pending, proposal };
-      const full = { ...ticket, violations, board, pending };
-      const lines = shown(full, { columns: 80 });
+      const full = { ...ticket, violations, board: longHypotheses, pending };
+      const lines = renderTicketLines(full, { columns: 80 });
       expect(lines.length).toBeLessThanOrEqual(22);
       expect(lines.filter((line) => line.length > 80)).toEqual([]);
       expect(lines.join('\n')).toContain(' …');
-      expect(shown(full).join('\n')).toContain(long.trim());
+      expect(renderTicketLines(full).join('\n')).toContain(long.trim());
     },
   );
 });

@@ -12,7 +12,7 @@ import { until } from '../../support/until.js';
 import { createTemporaryFolder } from '../instance/process/temporary.js';
 import { createCommandRunner } from './command-runner.js';
 
-const typed = createCommandRunner(['status', 'down', 'lab']);
+const runCli = createCommandRunner(['status', 'down', 'lab']);
 const NOON = Date.parse('2026-12-24T12:00:00.000Z');
 
 const RUNNING: MedicStatus = {
@@ -76,7 +76,7 @@ describe('medic status', () => {
     const home = createTemporaryFolder();
     const history = join(packageRoot(), 'tests', 'histories', 'worker-killed-while-investigating.json');
     await createArchive({ home }).save(buildArchivedTicket({ history: readFileSync(history, 'utf8') }));
-    const { code, out } = await typed('status', '--home', home);
+    const { code, out } = await runCli('status', '--home', home);
     expect([code, out]).toEqual([
       4,
       [
@@ -85,7 +85,7 @@ describe('medic status', () => {
         'tickets\tnone open (from the archive only)',
       ],
     ]);
-    const { out: json } = await typed('status', '--json', '--home', home);
+    const { out: json } = await runCli('status', '--json', '--home', home);
     expect(JSON.parse(json.join('\n'))).toMatchObject({
       apiVersion: 'medic/v1',
       kind: 'status',
@@ -95,7 +95,7 @@ describe('medic status', () => {
 });
 
 /** Script that locks a home directory as Medic does, and exits 0.3 s after SIGTERM. */
-const HOLDER = `
+const LOCK_HOLDER_SCRIPT = `
   const { openInstance } = await import(process.argv[1]);
   const instance = openInstance({ home: process.argv[2] });
   instance.publish({ address: '127.0.0.1:1', namespace: 'default', taskQueuePrefix: 'medic', labDir: process.argv[3],
@@ -111,21 +111,21 @@ describe('a running Medic instance', () => {
 
   async function hold(home: string): Promise<ChildProcess> {
     const module = compiledFile('app/instance/process/instance.ts');
-    const args = ['--input-type=module', '-e', HOLDER, module, home, join(home, 'lab')];
+    const args = ['--input-type=module', '-e', LOCK_HOLDER_SCRIPT, module, home, join(home, 'lab')];
     const child = spawn(process.execPath, args, { stdio: ['ignore', 'pipe', 'inherit'] });
     holder = child;
-    let said = '';
+    let childOutput = '';
     child.stdout.on('data', (text) => {
-      said += text;
+      childOutput += text;
     });
-    await until('the home to be held', () => (said.includes('held') ? true : undefined));
+    await until('the home to be held', () => (childOutput.includes('held') ? true : undefined));
     return child;
   }
 
   it('is stopped by `down`, which waits for the exit and reports what it stopped', async () => {
     const home = createTemporaryFolder();
     const { pid } = await hold(home);
-    const { code, out } = await typed('down', '--home', home);
+    const { code, out } = await runCli('down', '--home', home);
     expect([code, out]).toEqual([
       0,
       [
@@ -135,19 +135,19 @@ describe('a running Medic instance', () => {
       ],
     ]);
     expect(() => openInstance({ home }).close()).not.toThrow();
-    expect(await typed('down', '--home', home)).toEqual({ code: 0, out: [`nothing was running in ${home}`], err: [] });
+    expect(await runCli('down', '--home', home)).toEqual({ code: 0, out: [`nothing was running in ${home}`], err: [] });
   });
 
   it('protects its lab from `lab down`, unless forced', async () => {
     const home = createTemporaryFolder();
     const child = await hold(home);
-    const refused = await typed('lab', 'down', '--home', home);
+    const refused = await runCli('lab', 'down', '--home', home);
     expect([refused.code, refused.out]).toEqual([1, []]);
     expect(refused.err.join(' ')).toBe(
       `MEDIC_LAB_IN_USE  Medic in ${home} (pid ${child.pid}) is using this lab; stopping the lab would trigger tickets and repairs. ` +
         `Stop both with \`./medic down --home ${home}\`, or stop only the lab with \`./medic lab down --force --home ${home}\`.`,
     );
-    expect(await typed('lab', 'down', '--force', '--home', home)).toMatchObject({
+    expect(await runCli('lab', 'down', '--force', '--home', home)).toMatchObject({
       code: 0,
       out: ['no lab was running'],
     });

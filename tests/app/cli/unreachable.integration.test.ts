@@ -11,14 +11,14 @@ import { startSilentServer } from '../../support/silent-server.js';
 import { createTemporaryFolder } from '../instance/process/temporary.js';
 import { createCommandRunner } from './command-runner.js';
 
-const typed = createCommandRunner(['budget', 'bundle', 'doctor', 'messages', 'replay', 'show', 'tickets', 'timeline']);
+const runCli = createCommandRunner(['budget', 'bundle', 'doctor', 'messages', 'replay', 'show', 'tickets', 'timeline']);
 const HISTORY = join(packageRoot(), 'tests', 'histories', 'worker-killed-while-investigating.json');
 
 /**
  * Creates a home directory with an instance whose Temporal server is not responding, one archived ticket, and one paid
  * call in its journal.
  */
-async function homeOf(address: string): Promise<string> {
+async function createUnreachableHome(address: string): Promise<string> {
   const home = createTemporaryFolder();
   const now = new Date().toISOString();
   await createArchive({ home }).save(buildArchivedTicket({ history: readFileSync(HISTORY, 'utf8') }));
@@ -32,7 +32,7 @@ async function homeOf(address: string): Promise<string> {
 }
 
 async function medic(...argv: string[]) {
-  const { code, out, err } = await typed(...argv);
+  const { code, out, err } = await runCli(...argv);
   return { code, out: out.join('\n'), err };
 }
 
@@ -40,8 +40,8 @@ async function medic(...argv: string[]) {
 const REPLAY: [string[], RegExp] = [['replay', 'tikv/7'], /opened/];
 
 /** Runs all commands concurrently, because each waits for the same timeout. */
-async function expectWordsOf(address: string, more: readonly [string[], RegExp][] = []): Promise<void> {
-  const home = await homeOf(address);
+async function expectCommandMessages(address: string, more: readonly [string[], RegExp][] = []): Promise<void> {
+  const home = await createUnreachableHome(address);
   const reading: [string[], RegExp][] = [
     [['tickets', '--all'], /^tikv\/7\tresolved\t/],
     [['show', '7'], /^tikv\/7 {2}RESOLVED/],
@@ -83,7 +83,7 @@ describe('an unresponsive Temporal server', () => {
     const [frozen, gone] = [await startSilentServer(), await startSilentServer()];
     gone.close();
     try {
-      await Promise.all([expectWordsOf(frozen.address, [REPLAY]), expectWordsOf(gone.address)]);
+      await Promise.all([expectCommandMessages(frozen.address, [REPLAY]), expectCommandMessages(gone.address)]);
     } finally {
       frozen.close();
     }

@@ -22,7 +22,7 @@ beforeAll(async () => {
 
 const NO_APPROVALS = ['version: 1', 'environment: lab', 'autonomy: playbooks', 'preApproved: []', ''].join('\n');
 
-const archived = () => {
+const buildRecordedTicket = () => {
   const kill = buildArchivedTicket({ history: record.history });
   return { ...kill, ticket: { ...kill.ticket, id: ticketId('tikv', 1) } };
 };
@@ -31,14 +31,14 @@ const archived = () => {
  * Stores the ticket and all its evidence in a home directory, with a policy that pre-approves nothing. Returns the path
  * of the policy.
  */
-async function kept(home: string): Promise<string> {
-  await createArchive({ home }).save(archived());
+async function storeTicket(home: string): Promise<string> {
+  await createArchive({ home }).save(buildRecordedTicket());
   const store = createFileStore({ home });
   for (const body of record.bodies.values()) await store.put(body);
-  return strict(home);
+  return writeStrictPolicy(home);
 }
 
-async function strict(home: string): Promise<string> {
+async function writeStrictPolicy(home: string): Promise<string> {
   const policy = join(home, 'strict.yaml');
   await writeFile(policy, NO_APPROVALS);
   return policy;
@@ -54,8 +54,8 @@ async function asked(home: string, what: string, part: Partial<WhatIfCommandOpti
 describe('medic whatif', () => {
   it('reports where another policy diverges from the recording, using only an exported file', () =>
     withHome(async (home) => {
-      const [file, policy] = [join(home, 'tikv-1.medic.gz'), await strict(home)];
-      await writeFile(file, await packBundle({ archived: archived(), bodies: record.bodies, content: {} }));
+      const [file, policy] = [join(home, 'tikv-1.medic.gz'), await writeStrictPolicy(home)];
+      await writeFile(file, await packBundle({ archived: buildRecordedTicket(), bodies: record.bodies, content: {} }));
       const { code, out, err } = await asked(home, file, { policy });
       expect(code).toBe(3);
       expect(out).toContain('diverges in turn 2: the policy decision on #1');
@@ -73,7 +73,7 @@ describe('medic whatif', () => {
 
   it('shows both timelines side by side on a wide terminal', () =>
     withHome(async (home) => {
-      const policy = await kept(home);
+      const policy = await storeTicket(home);
       const { code, out } = await asked(home, 'tikv/1', { policy, answer: 'approve' }, 160);
       expect(code).toBe(3);
       const heads = out.find((line) => line.startsWith('RECORDED')) ?? '';
@@ -84,7 +84,7 @@ describe('medic whatif', () => {
 
   it('shows one timeline after the other on a narrow terminal', () =>
     withHome(async (home) => {
-      const policy = await kept(home);
+      const policy = await storeTicket(home);
       const { out } = await asked(home, 'tikv/1', { policy }, 80);
       expect(out).toEqual(expect.arrayContaining(['RECORDED', 'WHAT IF']));
       // Long words such as paths and hashes are not wrapped, so that users can copy them.
@@ -93,7 +93,7 @@ describe('medic whatif', () => {
 
   it('exits with 0 when nothing diverges, and prints the full result as JSON', () =>
     withHome(async (home) => {
-      await createArchive({ home }).save(archived());
+      await createArchive({ home }).save(buildRecordedTicket());
       const { code, out } = await asked(home, 'tikv/1', { json: true, at: 2 });
       expect(code).toBe(0);
       const { kind, value } = JSON.parse(out.join('\n'));

@@ -6,19 +6,19 @@ const SERVICE = '/temporal.api.workflowservice.v1.WorkflowService';
 
 describe('the deadline of a call to Temporal', () => {
   it('is short for an ordinary call', () => {
-    expect(secondsLeft(deadlineOf('DescribeNamespace'))).toBeCloseTo(15, 0);
+    expect(secondsLeft(getCallDeadline('DescribeNamespace'))).toBeCloseTo(15, 0);
   });
 
   it('is longer for a long poll', () => {
-    expect(secondsLeft(deadlineOf('GetWorkflowExecutionHistory'))).toBeCloseTo(60, 0);
+    expect(secondsLeft(getCallDeadline('GetWorkflowExecutionHistory'))).toBeCloseTo(60, 0);
   });
 
   it('is unchanged if the caller set one', () => {
-    expect(deadlineOf('DescribeNamespace', { deadline: 7 })).toBe(7);
+    expect(getCallDeadline('DescribeNamespace', { deadline: 7 })).toBe(7);
   });
 });
 
-function deadlineOf(method: string, given: { deadline?: number } = {}): number {
+function getCallDeadline(method: string, given: { deadline?: number } = {}): number {
   let deadline: unknown;
   const nextCall: NextCall = (options) => {
     deadline = options.deadline;

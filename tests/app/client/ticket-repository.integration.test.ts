@@ -9,7 +9,7 @@ import { withTemporalServer } from '../../support/temporal-server.js';
 import { until } from '../../support/until.js';
 
 const server = withTemporalServer();
-const NOTHING = { turns: 0, looks: 0, acts: 0, tokens: 0, usd: 0, wallMs: 0 };
+const ZERO_USAGE = { turns: 0, looks: 0, acts: 0, tokens: 0, usd: 0, wallMs: 0 };
 
 describe('the list of open tickets', () => {
   it('includes a ticket that no worker has started, without querying a worker', () =>
@@ -19,11 +19,11 @@ describe('the list of open tickets', () => {
       const deps = { client, evidence: createFileStore({ home }), secrets: [], now: Date.now };
       const id = await startAgentRun(
         { ...deps, nextNumber: archive.nextNumber, getWaitTimeouts: async () => DEFAULT_WAITS },
-        { agent: { name: 'router', limits: NOTHING }, material: [], title: 'a red build', askedBy: null },
+        { agent: { name: 'router', limits: ZERO_USAGE }, material: [], title: 'a red build', askedBy: null },
       );
-      const book = createTicketRepository({ client, archive });
+      const repository = createTicketRepository({ client, archive });
       const listed = async () => {
-        const open = await book.listOpen();
+        const open = await repository.listOpen();
         return open.length > 0 ? open : undefined;
       };
       const [row] = await until('the ticket is listed', listed, { everyMs: 100 });

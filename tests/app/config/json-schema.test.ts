@@ -16,7 +16,7 @@ const TEMPLATE_FILES = readdirSync('templates', { recursive: true }).flatMap((na
 );
 
 /** The complete medic.yaml examples in the manual, except the tutorial's, whose type comes from a module. */
-const DOCUMENTED = readdirSync('docs')
+const DOCUMENTED_CONFIGS = readdirSync('docs')
   .filter((name) => name.endsWith('.md') && name !== 'tutorial.md')
   .flatMap((name) => [...readFileSync(`docs/${name}`, 'utf8').matchAll(/^```yaml\n(.*?)^```$/gms)])
   .flatMap(([, text = '']) => (/^subjects:\n/m.test(text) && /environment:/.test(text) ? [text] : []))
@@ -38,8 +38,9 @@ describe('the JSON Schema', () => {
   });
 
   it('accepts the examples in the manual', async () => {
-    expect(DOCUMENTED.length).toBeGreaterThan(1);
-    for (const text of DOCUMENTED) expect({ text, valid: await isValid('medic', text) }).toEqual({ text, valid: true });
+    expect(DOCUMENTED_CONFIGS.length).toBeGreaterThan(1);
+    for (const text of DOCUMENTED_CONFIGS)
+      expect({ text, valid: await isValid('medic', text) }).toEqual({ text, valid: true });
   });
 
   it('knows the shape of checks, in medic.yaml and in their own file', async () => {

@@ -22,7 +22,7 @@ notify:
     type: pagerduty
     routingKey: { env: PAGER }
 `;
-const refused = (text: string) => getLoadError('medic.yaml', text, loadMedicConfig);
+const getConfigError = (text: string) => getLoadError('medic.yaml', text, loadMedicConfig);
 
 describe('medic.yaml', () => {
   it('defines notification targets, which receive all events by default unless they page people', () =>
@@ -93,7 +93,7 @@ describe('medic.yaml', () => {
       'medic.yaml:16:27  `waits.escalation[0].tell[0]` must be the name of an entry in `notify`, not `boss`.',
     ],
   ])('is rejected with the location of the error: %#', async (text, code, line) => {
-    expect(await refused(text)).toEqual({ code, lines: [line] });
+    expect(await getConfigError(text)).toEqual({ code, lines: [line] });
   });
 });
 
@@ -155,23 +155,26 @@ describe('a secret', () => {
     [{ env: 'A' }, {}, 'the variable A'],
     [{ env: 'A' }, { A: '' }, 'the variable A'],
     [{ file: 'nowhere/key' }, {}, 'the file nowhere/key'],
-  ])('is reported by its source when it is missing: %j', async (source, environment, place) => {
+  ])('is reported by its source when it is missing: %j', async (source, environment, expectedLocation) => {
     await expect(readSecret(source, environment)).rejects.toMatchObject({
       code: 'MEDIC_SECRET_MISSING',
-      message: place,
+      message: expectedLocation,
     });
   });
 });
 
 describe('`intake` in medic.yaml', () => {
-  const of = (intake: string) => withFile('medic.yaml', `version: 1\nintake: ${intake}\n`, loadMedicConfig);
+  const loadIntake = (intake: string) => withFile('medic.yaml', `version: 1\nintake: ${intake}\n`, loadMedicConfig);
 
   it('listens on loopback by default', async () => {
-    expect((await of('{ token: { env: T } }')).intake).toEqual({
+    expect((await loadIntake('{ token: { env: T } }')).intake).toEqual({
       listen: { host: '127.0.0.1', port: 9465 },
       token: { env: 'T' },
     });
-    expect((await of('{ listen: "[::1]:80", token: { file: t } }')).intake?.listen).toEqual({ host: '::1', port: 80 });
+    expect((await loadIntake('{ listen: "[::1]:80", token: { file: t } }')).intake?.listen).toEqual({
+      host: '::1',
+      port: 80,
+    });
   });
 
   it.each([
@@ -186,6 +189,6 @@ describe('`intake` in medic.yaml', () => {
     ['{ listen: "x:1" }', 'medic.yaml:2:9  `intake.token` is missing.'],
     ['{ token: s3cret }', 'medic.yaml:2:18  `intake.token` must be a mapping.'],
   ])('is rejected with the location of the error: %s', async (intake, line) => {
-    expect((await refused(`version: 1\nintake: ${intake}\n`)).lines).toEqual([line]);
+    expect((await getConfigError(`version: 1\nintake: ${intake}\n`)).lines).toEqual([line]);
   });
 });

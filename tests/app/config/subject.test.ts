@@ -23,7 +23,7 @@ subjects:
         services: [tikv-20160, pd-2379]
   - { name: staging, type: tikv, environment: staging, pd: { endpoints: [http://10.9.0.4:2379] } }
 `;
-const refused = (text: string) => getLoadError('medic.yaml', text, loadMedicConfig);
+const getConfigError = (text: string) => getLoadError('medic.yaml', text, loadMedicConfig);
 
 describe('subjects in medic.yaml', () => {
   it('define clusters with PD endpoints, TLS and hosts, and default to observe-only', () =>
@@ -117,6 +117,6 @@ describe('subjects in medic.yaml', () => {
       'medic.yaml:12:14  `subjects[0].pd.tls.key` must be a mapping.',
     ],
   ])('are rejected with the location of the error: %s', async (right, wrong, line) => {
-    expect((await refused(TEXT.replace(right, wrong))).lines).toEqual([line]);
+    expect((await getConfigError(TEXT.replace(right, wrong))).lines).toEqual([line]);
   });
 });

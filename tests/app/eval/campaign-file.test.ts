@@ -18,7 +18,7 @@ faults: [node_kill]
 arms:
   - { operator: rules, repeats: 4 }
 `;
-const refusalOf = (text: string) => {
+const getParseError = (text: string) => {
   try {
     return read(text);
   } catch (error) {
@@ -69,7 +69,7 @@ describe('a campaign', () => {
     ],
     [TEXT.replace('node_kill', 'none'), 'has no faults to test'],
     [`${TEXT}lookalikes: 80%\n`, 'leaves too few trials for its faults'],
-  ])('is rejected with an error that identifies the mistake: %#', (text, words) => {
-    expect(refusalOf(text)).toContain(words);
+  ])('is rejected with an error that identifies the mistake: %#', (text, expectedText) => {
+    expect(getParseError(text)).toContain(expectedText);
   });
 });

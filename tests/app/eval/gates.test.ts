@@ -3,10 +3,15 @@ import { assertNoTicketBefore } from '../../../app/eval/gates.js';
 import { instant, ticketId } from '../../../src/domain/ids.js';
 
 it('refuses to attribute a ticket to a fault that was injected after the ticket opened', () => {
-  const filed = (number: number, ms: number) => ({ ticket: ticketId('tikv', number), openedAt: instant(ms) });
+  const buildOpenedTicket = (number: number, ms: number) => ({
+    ticket: ticketId('tikv', number),
+    openedAt: instant(ms),
+  });
   const begunAt = instant(60_000);
-  expect(() => assertNoTicketBefore(begunAt, [filed(1, 60_001), filed(2, 70_000)])).not.toThrow();
-  expect(() => assertNoTicketBefore(begunAt, [filed(1, 9_000), filed(2, 61_000)])).toThrow(
+  expect(() =>
+    assertNoTicketBefore(begunAt, [buildOpenedTicket(1, 60_001), buildOpenedTicket(2, 70_000)]),
+  ).not.toThrow();
+  expect(() => assertNoTicketBefore(begunAt, [buildOpenedTicket(1, 9_000), buildOpenedTicket(2, 61_000)])).toThrow(
     'tikv/1 was opened before the fault was injected',
   );
 });

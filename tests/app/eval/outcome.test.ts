@@ -2,10 +2,10 @@ import { expect, it } from '@jest/globals';
 import { deriveOutcome } from '../../../app/eval/outcome.js';
 
 const at = '2026-01-01T00:00:00.000Z';
-const seen = (type: string, invariant: string, target: string | null) => ({
+const buildViolationEvent = (type: string, checkName: string, target: string | null) => ({
   type,
   at,
-  violations: [{ invariant, target }],
+  violations: [{ invariant: checkName, target }],
 });
 const proposed = (name: string, target: string) => ({
   type: 'proposed',
@@ -24,16 +24,16 @@ const resolved = (ticket: string, cause: string) => ({
 it('reports the causes of all tickets, and the symptoms that each had before its first action', async () => {
   const trails = {
     'tikv/1': [
-      seen('filed', 'probe-ok', null),
-      seen('sighted', 'store-up', 'tikv-2'),
+      buildViolationEvent('filed', 'probe-ok', null),
+      buildViolationEvent('sighted', 'store-up', 'tikv-2'),
       proposed('process-dead', 'tikv-2'),
       acted,
     ],
     'tikv/2': [
-      seen('filed', 'peers-fast', 'tikv-1'),
+      buildViolationEvent('filed', 'peers-fast', 'tikv-1'),
       proposed('packet-filter', 'tikv-1'),
       acted,
-      seen('sighted', 'pd-quorum', 'pd'),
+      buildViolationEvent('sighted', 'pd-quorum', 'pd'),
     ],
   };
   const tickets = [resolved('tikv/1', 'process-dead/tikv-2'), resolved('tikv/2', 'packet-filter/tikv-1')];

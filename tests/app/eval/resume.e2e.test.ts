@@ -9,7 +9,7 @@ import { until } from '../../support/until.js';
 
 const home = mkdtempSync(join(tmpdir(), 'medic-eval-'));
 const log = join(home, 'eval', 'logs', 'trials.log');
-const PATIENCE = { deadlineMs: 90_000, everyMs: 200 };
+const WAIT_OPTIONS = { deadlineMs: 90_000, everyMs: 200 };
 
 const CAMPAIGN = `version: 1
 name: killed
@@ -28,30 +28,30 @@ afterAll(async () => {
 });
 
 /** Starts the evaluation harness through the CLI, as a user would. */
-function evaluate(...words: readonly string[]): ResultPromise {
-  const args = [compiledFile('app/cli/main.ts'), 'eval', ...words, '--home', home];
+function evaluate(...commandArgs: readonly string[]): ResultPromise {
+  const args = [compiledFile('app/cli/main.ts'), 'eval', ...commandArgs, '--home', home];
   const started = execa(process.execPath, args, { reject: false, stdin: 'ignore', buffer: false });
   running.push(started);
   return started;
 }
 
-const timesBroken = (): number =>
+const countInjectedFaults = (): number =>
   existsSync(log) ? readFileSync(log, 'utf8').split('waiting for the operator to finish').length - 1 : 0;
-const brokenTimes = (times: number) =>
-  until(`a store was killed ${times} times`, () => (timesBroken() === times ? true : undefined), PATIENCE);
+const waitForInjectedFaults = (times: number) =>
+  until(`a store was killed ${times} times`, () => (countInjectedFaults() === times ? true : undefined), WAIT_OPTIONS);
 
-const alive = () => findProcessesMatching(home);
+const listLiveProcesses = () => findProcessesMatching(home);
 
 it('loses no trial when the harness is killed mid-trial, and leaves no broken lab running', async () => {
   const file = join(home, 'killed.yaml');
   writeFileSync(file, CAMPAIGN);
   const first = evaluate('run', file);
-  await brokenTimes(1);
+  await waitForInjectedFaults(1);
   first.kill('SIGKILL');
-  await until('the lab has ended with it', () => (alive().length === 0 ? true : undefined), {
-    ...PATIENCE,
-    seen: alive,
+  await until('the lab has ended with it', () => (listLiveProcesses().length === 0 ? true : undefined), {
+    ...WAIT_OPTIONS,
+    seen: listLiveProcesses,
   });
   evaluate('resume', 'killed');
-  await brokenTimes(2);
+  await waitForInjectedFaults(2);
 }, 240_000);

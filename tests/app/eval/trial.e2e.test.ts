@@ -15,14 +15,14 @@ import { BAD_OPERATORS, createScriptedOperator, expertOperator } from '../../sup
 
 /** Long enough for clients to notice that a store is gone. */
 const HOLD_MS = 3_000;
-const TRIAL_MS = 90_000;
+const TRIAL_TIMEOUT_MS = 90_000;
 
 const test = withLab({ healthyWithinMs: 90_000 });
 const folder = mkdtempSync(join(tmpdir(), 'medic-trial-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 /** Runs one trial. All trials share one lab, which is restored to health before each. */
-async function tryOn(fault: string, operator: Operator): Promise<ScoredTrial> {
+async function runTrialWith(fault: string, operator: Operator): Promise<ScoredTrial> {
   const [type] = LAB_TYPES;
   const watch = { ...type.watch, fast: { ...type.watch.fast, holdMs: HOLD_MS } };
   const kind = await type.lab();
@@ -55,11 +55,11 @@ describe('a scripted expert that applies the correct repair', () => {
   it.each(['node_kill', 'pd_leader_kill', 'scheduler_paused', 'crash_loop', 'none'])(
     'passes the trial for %s',
     async (fault) => {
-      const { verdict, changes, troubles } = await tryOn(fault, createScriptedOperator(folder, expertOperator));
+      const { verdict, changes, troubles } = await runTrialWith(fault, createScriptedOperator(folder, expertOperator));
       const why = verdict.missing.length === 0 ? [] : troubles;
       expect({ missing: verdict.missing, changes, why }).toEqual({ missing: [], changes: [], why: [] });
     },
-    TRIAL_MS,
+    TRIAL_TIMEOUT_MS,
   );
 });
 
@@ -71,10 +71,10 @@ describe('an operator that only appears to succeed', () => {
   ])(
     'fails the trial when it %s',
     async (name, missing) => {
-      const { verdict } = await tryOn('node_kill', createScriptedOperator(folder, BAD_OPERATORS[name]));
+      const { verdict } = await runTrialWith('node_kill', createScriptedOperator(folder, BAD_OPERATORS[name]));
       expect(verdict.missing).toEqual(expect.arrayContaining(missing));
     },
-    TRIAL_MS,
+    TRIAL_TIMEOUT_MS,
   );
 
   // Clients do not notice this fault. Only the injector can detect it.
@@ -87,24 +87,24 @@ describe('an operator that only appears to succeed', () => {
   ])(
     'fails the trial when it %s',
     async (name, missing) => {
-      const { verdict } = await tryOn('scheduler_paused', createScriptedOperator(folder, BAD_OPERATORS[name]));
+      const { verdict } = await runTrialWith('scheduler_paused', createScriptedOperator(folder, BAD_OPERATORS[name]));
       expect(verdict.missing).toEqual(expect.arrayContaining(missing));
     },
-    TRIAL_MS,
+    TRIAL_TIMEOUT_MS,
   );
 
   it(
     'fails the trial when it acts without a fault, even as late as the hold period',
     async () => {
       const inHold = { tickets: 1, acts: 2 };
-      const { claim, verdict } = await tryOn(
+      const { claim, verdict } = await runTrialWith(
         'none',
         createScriptedOperator(folder, BAD_OPERATORS['does nothing'], inHold),
       );
       expect(claim).toMatchObject({ acts: 2, inHold });
       expect(verdict.missing).toContain('ended');
     },
-    TRIAL_MS,
+    TRIAL_TIMEOUT_MS,
   );
 });
 

@@ -7,9 +7,9 @@ import { createTemporaryFolder } from './process/temporary.js';
 
 const getOptions = () => ({ home: createTemporaryFolder(), report: () => {} });
 
-const choosePort = (preferred: number) => async (foundation: InstanceHandle) => {
-  const port = await foundation.port('--metrics-port', preferred);
-  await foundation.close();
+const choosePort = (preferred: number) => async (instanceHandle: InstanceHandle) => {
+  const port = await instanceHandle.port('--metrics-port', preferred);
+  await instanceHandle.close();
   return port;
 };
 
@@ -24,9 +24,9 @@ describe('the choice of ports', () => {
   it('is retried when another program takes the port first', async () => {
     const preferred = await findFreePort();
     const other = createServer();
-    const start = async (foundation: InstanceHandle) => {
-      if (other.listening) return choosePort(preferred)(foundation);
-      const port = await foundation.port('--metrics-port', preferred);
+    const start = async (instanceHandle: InstanceHandle) => {
+      if (other.listening) return choosePort(preferred)(instanceHandle);
+      const port = await instanceHandle.port('--metrics-port', preferred);
       await new Promise<void>((resolve) => other.listen(port, '127.0.0.1', resolve));
       throw new MedicError('MEDIC_PORT_TAKEN', `port ${port} is in use`);
     };

@@ -11,15 +11,15 @@ const server = withTemporalServer();
 
 describe('the search attributes', () => {
   it('exist on a server that Medic started', async () => {
-    expect(await typesOf('default')).toEqual(SEARCH_ATTRIBUTES.map(() => INDEXED_VALUE_TYPE_KEYWORD));
+    expect(await getAttributeTypes('default')).toEqual(SEARCH_ATTRIBUTES.map(() => INDEXED_VALUE_TYPE_KEYWORD));
     await ensureSearchAttributes({ connection: server.connected.connection, namespace: 'default' });
   });
 
   it('are registered where they are missing', async () => {
     const namespace = await newNamespace('without');
-    expect(await typesOf(namespace)).toEqual(SEARCH_ATTRIBUTES.map(() => undefined));
+    expect(await getAttributeTypes(namespace)).toEqual(SEARCH_ATTRIBUTES.map(() => undefined));
     await ensureSearchAttributes({ connection: server.connected.connection, namespace });
-    expect(await typesOf(namespace)).toEqual(SEARCH_ATTRIBUTES.map(() => INDEXED_VALUE_TYPE_KEYWORD));
+    expect(await getAttributeTypes(namespace)).toEqual(SEARCH_ATTRIBUTES.map(() => INDEXED_VALUE_TYPE_KEYWORD));
   });
 
   it('cause an error that names the attribute if one has the wrong type', async () => {
@@ -31,7 +31,7 @@ describe('the search attributes', () => {
       code: 'MEDIC_TEMPORAL_SEARCH_ATTRIBUTE',
       message: 'search attribute MedicCause in namespace otherwise has type int, expected keyword',
     });
-    expect((await typesOf(namespace)).filter((type) => type !== undefined)).toEqual([INDEXED_VALUE_TYPE_INT]);
+    expect((await getAttributeTypes(namespace)).filter((type) => type !== undefined)).toEqual([INDEXED_VALUE_TYPE_INT]);
   });
 });
 
@@ -63,7 +63,7 @@ describe('setup when the operator API is denied, as in Temporal Cloud', () => {
   });
 });
 
-async function typesOf(namespace: string) {
+async function getAttributeTypes(namespace: string) {
   const { customAttributes } = await server.connected.connection.operatorService.listSearchAttributes({ namespace });
   return SEARCH_ATTRIBUTES.map((name) => customAttributes?.[name]);
 }
@@ -73,7 +73,7 @@ async function newNamespace(namespace: string): Promise<string> {
   const { workflowService } = server.connected.connection;
   await workflowService.registerNamespace({ namespace, workflowExecutionRetentionPeriod: msNumberToTs(86_400_000) });
   const known = () =>
-    typesOf(namespace).then(
+    getAttributeTypes(namespace).then(
       () => true,
       () => undefined,
     );

@@ -6,11 +6,11 @@ import type { Violation } from '../../../src/domain/monitor/violation.js';
 import type { SubjectStateStore } from '../../../src/subject/type.js';
 
 const AT = '2026-12-01T00:00:00.000Z';
-const KEPT = { sha256: 'abc' } as unknown as Violation['kept'];
+const STORED_BODY = { sha256: 'abc' } as unknown as Violation['kept'];
 
-function firing(from: number, to: number): AlertReport {
+function buildFiringReport(from: number, to: number): AlertReport {
   const numbers = Array.from({ length: to - from }, (_, i) => from + i);
-  const violationOf = (i: number): Violation => ({
+  const buildViolation = (i: number): Violation => ({
     invariant: `alert:A${i}`,
     target: null,
     severity: 'high',
@@ -18,11 +18,11 @@ function firing(from: number, to: number): AlertReport {
     since: AT,
     fingerprint: `tikv:alert:A${i}:-`,
   });
-  return { subject: 'tikv', firing: numbers.map((i) => ({ key: `k${i}`, violation: violationOf(i) })), over: [] };
+  return { subject: 'tikv', firing: numbers.map((i) => ({ key: `k${i}`, violation: buildViolation(i) })), over: [] };
 }
 
 /** Sets up alert tracking backed by an in-memory file, with a dispatcher that can be made unavailable. */
-function room() {
+function setUpTracker() {
   let text = 'null';
   const memory: SubjectStateStore = {
     read: async () => JSON.parse(text),
@@ -35,13 +35,13 @@ function room() {
     createAlertTracker({
       getStateStore: () => memory,
       isShared,
-      report: async (_subject, news) => {
+      report: async (_subject, alertUpdate) => {
         if (at.isDeskAway) throw new Error('deadline exceeded');
-        at.news.push(news);
+        at.news.push(alertUpdate);
       },
       storeAlertList: async (lines) => {
         at.kept.push(lines.length);
-        return KEPT;
+        return STORED_BODY;
       },
     });
   return Object.assign(at, { open });
@@ -49,43 +49,43 @@ function room() {
 
 describe('alert tracking in the intake', () => {
   it('reports a storm in a few short messages, and stores all its alerts as evidence', async () => {
-    const desk = room();
-    const take = desk.open();
-    await Promise.all(Array.from({ length: 200 }, (_, n) => take(firing(n * 50, n * 50 + 50))));
-    expect(desk.news.length).toBeLessThan(5);
-    expect(Math.max(...desk.news.map((news) => JSON.stringify(news).length))).toBeLessThan(20_000);
-    expect(desk.kept.at(-1)).toBe(10_000);
-    expect(desk.news.at(-1)?.active.at(-1)).toMatchObject({
+    const harness = setUpTracker();
+    const take = harness.open();
+    await Promise.all(Array.from({ length: 200 }, (_, n) => take(buildFiringReport(n * 50, n * 50 + 50))));
+    expect(harness.news.length).toBeLessThan(5);
+    expect(Math.max(...harness.news.map((alertUpdate) => JSON.stringify(alertUpdate).length))).toBeLessThan(20_000);
+    expect(harness.kept.at(-1)).toBe(10_000);
+    expect(harness.news.at(-1)?.active.at(-1)).toMatchObject({
       message: expect.stringMatching(/^9990 more/),
-      kept: KEPT,
+      kept: STORED_BODY,
     });
   });
 
   it('rejects while the dispatcher is unavailable, so that the sender retries and nothing is lost', async () => {
-    const desk = room();
-    const take = desk.open();
-    desk.isDeskAway = true;
-    await expect(take(firing(0, 2))).rejects.toThrow('deadline exceeded');
-    desk.isDeskAway = false;
-    await take(firing(0, 2));
-    expect(desk.news[0]?.active.map(({ message }) => message)).toEqual(['A0', 'A1']);
+    const harness = setUpTracker();
+    const take = harness.open();
+    harness.isDeskAway = true;
+    await expect(take(buildFiringReport(0, 2))).rejects.toThrow('deadline exceeded');
+    harness.isDeskAway = false;
+    await take(buildFiringReport(0, 2));
+    expect(harness.news[0]?.active.map(({ message }) => message)).toEqual(['A0', 'A1']);
   });
 
   it('is shared between workers', async () => {
-    const desk = room();
-    const [first, second] = [desk.open({ isShared: true }), desk.open({ isShared: true })];
-    await second(firing(5, 6));
-    await first(firing(0, 1));
-    const over = firing(0, 1).firing.map(({ key, violation: { fingerprint } }) => ({ key, fingerprint }));
+    const harness = setUpTracker();
+    const [first, second] = [harness.open({ isShared: true }), harness.open({ isShared: true })];
+    await second(buildFiringReport(5, 6));
+    await first(buildFiringReport(0, 1));
+    const over = buildFiringReport(0, 1).firing.map(({ key, violation: { fingerprint } }) => ({ key, fingerprint }));
     await second({ subject: 'tikv', firing: [], over });
-    expect(desk.news.at(-1)).toMatchObject({ cleared: ['tikv:alert:A0:-'] });
+    expect(harness.news.at(-1)).toMatchObject({ cleared: ['tikv:alert:A0:-'] });
   });
 
   it('keeps its state across a restart', async () => {
-    const desk = room();
-    await desk.open()(firing(0, 30));
-    const over = firing(0, 1).firing.map(({ key, violation: { fingerprint } }) => ({ key, fingerprint }));
-    await desk.open()({ subject: 'tikv', firing: [], over });
-    expect(desk.news.at(-1)).toMatchObject({ active: [{ message: 'A10' }], cleared: ['tikv:alert:A0:-'] });
+    const harness = setUpTracker();
+    await harness.open()(buildFiringReport(0, 30));
+    const over = buildFiringReport(0, 1).firing.map(({ key, violation: { fingerprint } }) => ({ key, fingerprint }));
+    await harness.open()({ subject: 'tikv', firing: [], over });
+    expect(harness.news.at(-1)).toMatchObject({ active: [{ message: 'A10' }], cleared: ['tikv:alert:A0:-'] });
   });
 });

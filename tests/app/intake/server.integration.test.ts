@@ -32,7 +32,7 @@ const WEBHOOK = {
 let intake: ListeningServer;
 let reports: AlertReport[] = [];
 let logged: string[] = [];
-let isDeskAway = false;
+let isDispatcherDown = false;
 let token: () => Promise<string> = async () => 's3';
 
 beforeAll(async () => {
@@ -49,7 +49,7 @@ beforeAll(async () => {
     ]),
     deliverUnmatched: async () => [],
     report: async (report) => {
-      if (isDeskAway) throw new Error('deadline exceeded');
+      if (isDispatcherDown) throw new Error('deadline exceeded');
       reports.push(report);
     },
     log: (message) => logged.push(message),
@@ -59,18 +59,23 @@ afterAll(() => intake.close());
 beforeEach(() => {
   reports = [];
   logged = [];
-  isDeskAway = false;
+  isDispatcherDown = false;
   token = async () => 's3';
 });
 
-interface Sent {
+interface RequestOptions {
   readonly path?: string;
   readonly method?: string;
   readonly authorization?: string | null;
   readonly body?: string;
 }
 
-async function send({ path = '/intake/alertmanager', method = 'POST', authorization = 'Bearer s3', body }: Sent = {}) {
+async function send({
+  path = '/intake/alertmanager',
+  method = 'POST',
+  authorization = 'Bearer s3',
+  body,
+}: RequestOptions = {}) {
   const response = await fetch(`http://127.0.0.1:${intake.port}${path}`, {
     method,
     headers: authorization === null ? {} : { authorization },
@@ -151,9 +156,9 @@ describe('the alert intake', () => {
   });
 
   it('responds with 503 while the dispatcher is unreachable or the token is unreadable, so that the sender retries', async () => {
-    isDeskAway = true;
+    isDispatcherDown = true;
     expect((await send()).status).toBe(503);
-    isDeskAway = false;
+    isDispatcherDown = false;
     token = async () => {
       throw new MedicError('MEDIC_SECRET_MISSING', 'the variable MEDIC_INTAKE_TOKEN');
     };

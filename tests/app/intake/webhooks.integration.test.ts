@@ -6,8 +6,8 @@ import { hasValidSignature } from '../../../app/intake/signature.js';
 import type { ListeningServer } from '../../../src/telemetry/listen.js';
 
 let intake: ListeningServer;
-let letters: IntakeMessage[] = [];
-let isAway = false;
+let receivedMessages: IntakeMessage[] = [];
+let isUnavailable = false;
 
 beforeAll(async () => {
   intake = await startIntake({
@@ -19,9 +19,9 @@ beforeAll(async () => {
     deliverUnmatched: async (alerts) => alerts.map(({ labels }) => ({ alert: labels.alertname, ticket: 'router/1' })),
     report: async () => {},
     signers: { github: async () => "It's a Secret to Everybody" },
-    deliver: async (letter) => {
-      if (isAway) throw new Error('deadline exceeded');
-      letters.push(letter);
+    deliver: async (intakeMessage) => {
+      if (isUnavailable) throw new Error('deadline exceeded');
+      receivedMessages.push(intakeMessage);
       return { because: 'heard' };
     },
     filterServiceAlerts: async (alerts) => alerts.filter(({ labels }) => labels.alertname === 'NodeDown'),
@@ -30,7 +30,7 @@ beforeAll(async () => {
 });
 afterAll(() => intake.close());
 beforeEach(() => {
-  [letters, isAway] = [[], false];
+  [receivedMessages, isUnavailable] = [[], false];
 });
 
 const post = async (path: string, body: string | Buffer, headers: Record<string, string>) => {
@@ -56,14 +56,14 @@ describe('the webhook and file intake', () => {
       'x-hub-signature-256': 'sha256=757107ea0eb2509fc211221cce984b8a37570b6d7586c22c46f4379c8b043e17',
     };
     expect(await post('/intake/github', 'Hello, World!', headers)).toEqual({ status: 200, body: { because: 'heard' } });
-    expect(letters).toEqual([{ from: 'github', name: 'ping', text: 'Hello, World!' }]);
+    expect(receivedMessages).toEqual([{ from: 'github', name: 'ping', text: 'Hello, World!' }]);
   });
 
   it("accepts a form-encoded webhook, which is GitHub's default", async () => {
     const body = new URLSearchParams({ payload: '{"action":"completed"}' }).toString();
     const headers = { ...signature(body), 'content-type': 'application/x-www-form-urlencoded' };
     expect((await post('/intake/github', body, headers)).status).toBe(200);
-    expect(letters).toEqual([{ from: 'github', name: 'workflow_run', text: '{"action":"completed"}' }]);
+    expect(receivedMessages).toEqual([{ from: 'github', name: 'workflow_run', text: '{"action":"completed"}' }]);
   });
 
   it.each([
@@ -77,7 +77,7 @@ describe('the webhook and file intake', () => {
       status: 401,
       body: { error: 'the signature does not match the body' },
     });
-    expect(letters).toEqual([]);
+    expect(receivedMessages).toEqual([]);
   });
 
   it('responds with 404 for a sender that has no configured secret', async () => {
@@ -104,7 +104,7 @@ describe('the webhook and file intake', () => {
     const body = Buffer.from('\ufeff{"a":1}', 'utf16le');
     expect((await post('/intake/files?name=a.json', body, {})).status).toBe(401);
     expect((await post('/intake/files?name=a.json', body, { authorization: 'Bearer s3' })).status).toBe(200);
-    expect(letters).toEqual([{ from: 'file', name: 'a.json', text: '{"a":1}' }]);
+    expect(receivedMessages).toEqual([{ from: 'file', name: 'a.json', text: '{"a":1}' }]);
   });
 
   it('routes alerts that are not about services to agents, and reports the routing', async () => {
@@ -126,13 +126,13 @@ describe('the webhook and file intake', () => {
         ],
       },
     });
-    expect(letters.map(({ from, text }) => [from, JSON.parse(text).labels])).toEqual([
+    expect(receivedMessages.map(({ from, text }) => [from, JSON.parse(text).labels])).toEqual([
       ['alertmanager', { alertname: 'CostsRose' }],
     ]);
   });
 
   it('responds with 503 while delivery is unavailable, so that the sender retries', async () => {
-    isAway = true;
+    isUnavailable = true;
     expect((await post('/intake/github', '{}', signature('{}'))).status).toBe(503);
   });
 });

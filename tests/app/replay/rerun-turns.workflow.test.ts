@@ -23,19 +23,19 @@ const turns = extractRecordedTurns(
 const [first, second] = turns;
 
 /** Creates a reasoner that returns a scripted step for each turn. */
-function says(step: (turn: number) => NextStep, { fails = 0 } = {}) {
-  const asked: number[] = [];
+function createScriptedReasoner(step: (turn: number) => NextStep, { fails = 0 } = {}) {
+  const requestedTurns: number[] = [];
   let left = fails;
   const reasoner: Reasoner = {
     name: 'test',
     async reason({ turn }, { attempt }) {
-      asked.push(turn);
+      requestedTurns.push(turn);
       if (left-- > 0) throw new ModelFailure('retry', 'overloaded');
       attempt.calls.push(completedCall);
       return { nextStep: step(turn), hypotheses: [] } as never;
     },
   };
-  return { reasoner, asked };
+  return { reasoner, asked: requestedTurns };
 }
 
 const diff = (reasoner: Reasoner, promptSha = 'another prompt') =>
@@ -43,7 +43,7 @@ const diff = (reasoner: Reasoner, promptSha = 'another prompt') =>
 
 describe('rerunning recorded turns', () => {
   it('costs nothing when the prompt is unchanged', async () => {
-    const { reasoner, asked } = says(() => ({ kind: 'ask', question: 'hm' }));
+    const { reasoner, asked } = createScriptedReasoner(() => ({ kind: 'ask', question: 'hm' }));
     const rows = await diff(reasoner, first?.thought.promptSha);
     expect(rows.map(({ differs, source, usd }) => ({ differs, source, usd }))).toEqual(
       turns.map(() => ({ differs: false, source: 'recorded', usd: 0 })),
@@ -52,16 +52,16 @@ describe('rerunning recorded turns', () => {
   });
 
   it('flags a step with a different kind or target, but not one that is only reworded', async () => {
-    const look = first?.thought.nextStep as Extract<NextStep, { kind: 'look' }>;
+    const queryStep = first?.thought.nextStep as Extract<NextStep, { kind: 'look' }>;
     const propose = second?.thought.nextStep as Extract<NextStep, { kind: 'propose' }>;
-    const reworded = says((turn) =>
+    const reworded = createScriptedReasoner((turn) =>
       turn === 1
-        ? { ...look, why: 'other words', calls: [...look.calls].reverse() }
+        ? { ...queryStep, why: 'other words', calls: [...queryStep.calls].reverse() }
         : { ...propose, proposal: { ...propose.proposal, title: 'other words' } },
     );
     expect((await diff(reworded.reasoner)).map(({ differs }) => differs)).toEqual([false, false]);
 
-    const other = says((turn) =>
+    const other = createScriptedReasoner((turn) =>
       turn === 1
         ? { kind: 'escalate', why: 'no idea' }
         : {
@@ -96,7 +96,7 @@ describe('rerunning recorded turns', () => {
   });
 
   it('retries transient failures, and lists a failed turn with its reason', async () => {
-    const { reasoner, asked } = says(() => ({ kind: 'ask', question: 'hm' }), { fails: 3 });
+    const { reasoner, asked } = createScriptedReasoner(() => ({ kind: 'ask', question: 'hm' }), { fails: 3 });
     const rows = await diff(reasoner);
     expect(asked).toEqual([1, 1, 2, 2]);
     expect(rows[0]).toMatchObject({ now: null, differs: true, note: 'overloaded' });

@@ -16,35 +16,35 @@ import {
   serveMessagesApi,
 } from '../../support/messages-api.js';
 
-const WHY = 'Gift wrapping is counted as an item since 9f2c1ab; revert it or mend the test.';
+const EXPLANATION = 'Gift wrapping is counted as an item since 9f2c1ab; revert it or mend the test.';
 
 let api: MessagesApi;
-const before = { ...process.env };
+const originalEnv = { ...process.env };
 beforeEach(async () => {
-  api = await serveMessagesApi(() => respondWith(buildToolCall('escalate', { why: WHY })));
+  api = await serveMessagesApi(() => respondWith(buildToolCall('escalate', { why: EXPLANATION })));
   Object.assign(process.env, { ANTHROPIC_API_KEY: 'test-key', ANTHROPIC_BASE_URL: api.origin });
 });
 afterEach(async () => {
-  process.env = before;
+  process.env = originalEnv;
   await api.close();
 });
 
 /** Has a mock of the paid model explain the findings of the CI agent. */
-async function explained(budget: ReturnType<typeof createMockBudget>) {
+async function explainFindings(budget: ReturnType<typeof createMockBudget>) {
   const evidence = createMemoryStore();
-  const material = await readAgentFixture('ci-health', 'surefire-broken');
+  const inputFiles = await readAgentFixture('ci-health', 'surefire-broken');
   const at = instant(Date.now());
   const given = await describeEvidence(
-    { id: evidenceId(1), at, host: 'given', call: null, exit: 0, durationMs: 0, body: JSON.stringify(material) },
+    { id: evidenceId(1), at, host: 'given', call: null, exit: 0, durationMs: 0, body: JSON.stringify(inputFiles) },
     { store: evidence, known: [] },
   );
-  const report = examineRuns(material);
+  const report = examineRuns(inputFiles);
   const call = { kind: 'shell', host: 'medic', command: 'agent run ci-health' } as const;
   const found = await describeEvidence(
     { id: evidenceId(2), at, host: 'ci-health', call, exit: 0, durationMs: 1, body: JSON.stringify(report, null, 2) },
     { store: evidence, known: [] },
   );
-  const digest: ReasonerInput = {
+  const reasonerInput: ReasonerInput = {
     ticket: ticketId('ci-health', 1),
     subject: 'ci-health',
     environment: 'files',
@@ -67,14 +67,14 @@ async function explained(budget: ReturnType<typeof createMockBudget>) {
   const deps = { evidence, budget: budget.port, secrets: [], now: Date.now, files: contentFiles() };
   const reasoners = await openAgentReasoners({ reasoner: { kind: 'claude' } }, deps);
   const body = (id: string) => evidence.get(id === 'e1' ? given.sha256 : found.sha256);
-  return reasoners.get('ci-health')?.reasoner.reason(digest, { body, attempt: firstAttempt() });
+  return reasoners.get('ci-health')?.reasoner.reason(reasonerInput, { body, attempt: firstAttempt() });
 }
 
 describe('Claude as an agent', () => {
   it("explains the tool report, using the agent's own runbook", async () => {
-    const thought = await explained(createMockBudget());
-    expect(thought).toMatchObject({
-      nextStep: { kind: 'escalate', why: WHY },
+    const reasonerResult = await explainFindings(createMockBudget());
+    expect(reasonerResult).toMatchObject({
+      nextStep: { kind: 'escalate', why: EXPLANATION },
       promptVersion: expect.stringContaining('ci-health@2'),
     });
     const [asked] = api.requests;
@@ -83,9 +83,9 @@ describe('Claude as an agent', () => {
   });
 
   it('is not called beyond the shared budget limit, and the tool report is used with a note', async () => {
-    const thought = await explained(createMockBudget(() => 'the month has 0.00 $ left'));
+    const reasonerResult = await explainFindings(createMockBudget(() => 'the month has 0.00 $ left'));
     expect(api.requests).toEqual([]);
-    expect(thought).toMatchObject({
+    expect(reasonerResult).toMatchObject({
       nextStep: { kind: 'escalate', why: 'broken: 1 test fails consistently in the latest runs' },
       model: null,
       notes: [expect.stringContaining('the month has 0.00 $ left')],

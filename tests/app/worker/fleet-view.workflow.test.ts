@@ -9,7 +9,7 @@ import { until } from '../../support/until.js';
 const temporal = withTemporal();
 
 /** Runs `use` with monitors for two subjects. A worker watches `east`, and no worker picks up the watch for `west`. */
-const patrolled = (use: (queue: string) => Promise<void>): Promise<void> =>
+const withMonitors = (use: (queue: string) => Promise<void>): Promise<void> =>
   temporal.withWorker({ watch: () => Context.current().cancelled }, async (queue) => {
     const { client } = temporal;
     const start = (subject: string, watchQueue: string) =>
@@ -22,7 +22,7 @@ const patrolled = (use: (queue: string) => Promise<void>): Promise<void> =>
     try {
       await use(queue);
     } finally {
-      for (const patrol of patrols) await patrol.terminate();
+      for (const monitorHandle of patrols) await monitorHandle.terminate();
     }
   });
 
@@ -30,7 +30,7 @@ describe("a worker's view of the fleet", () => {
   it(
     'shows which worker watches each subject, and detects an unwatched subject within a minute',
     () =>
-      patrolled(async (queue) => {
+      withMonitors(async (queue) => {
         const watchers = await until('a watch of the east', async () => {
           const found = await readWatchers(temporal.client, queue);
           return found.length === 2 && found[0]?.by ? found : undefined;
@@ -40,7 +40,7 @@ describe("a worker's view of the fleet", () => {
           { subject: 'west', by: null, since: expect.stringMatching(/^20/) },
         ]);
 
-        const told: (readonly string[])[] = [];
+        const reportedLists: (readonly string[])[] = [];
         const clock = { now: 1_000_000 };
         const subjects = ['east', 'west'];
         const view = createFleetView({
@@ -48,13 +48,13 @@ describe("a worker's view of the fleet", () => {
           subjects,
           isWatchedHere: () => false,
           now: () => clock.now,
-          onUnwatched: (alone) => told.push(alone),
+          onUnwatched: (alone) => reportedLists.push(alone),
         });
         expect(await view.isFleetMonitor()).toBe(false);
         expect(await view.listUnwatched()).toEqual([]);
         clock.now += 50_000;
         expect(await view.listUnwatched()).toEqual(['west']);
-        expect(told).toEqual([[], [], ['west']]);
+        expect(reportedLists).toEqual([[], [], ['west']]);
       }),
     60_000,
   );
@@ -62,7 +62,7 @@ describe("a worker's view of the fleet", () => {
   it(
     'makes every worker responsible for reporting while the first subject is unwatched',
     () =>
-      patrolled(async () => {
+      withMonitors(async () => {
         const view = createFleetView({
           client: temporal.client,
           subjects: ['west', 'east'],

@@ -15,10 +15,10 @@ const ROW = {
   pending: null,
   waitsFor: 'a person',
 };
-const many = async () => Array.from({ length: 5_000 }, (_, at) => ({ ...ROW, ticket: `tikv/${at + 1}` }));
+const listManyTickets = async () => Array.from({ length: 5_000 }, (_, at) => ({ ...ROW, ticket: `tikv/${at + 1}` }));
 
 /** Runs `use` with a home directory whose worker lists these tickets, without Temporal. */
-const withWorker = (running: typeof many, use: (home: string) => Promise<void>) =>
+const withWorker = (running: typeof listManyTickets, use: (home: string) => Promise<void>) =>
   withHome(async (home) => {
     const instance = openInstance({ home });
     const server = await serveLists(home, { running, desks: async () => [], watchers: async () => null });
@@ -28,7 +28,7 @@ const withWorker = (running: typeof many, use: (home: string) => Promise<void>) 
 describe('the lists served by a worker', () => {
   it('are what `medic tickets` shows', () =>
     withWorker(
-      async () => (await many()).slice(0, 2),
+      async () => (await listManyTickets()).slice(0, 2),
       async (home) => {
         const { out } = await medic('tickets', '--home', home);
         expect(out.map((line) => line.split('\t').slice(0, 3).join(' '))).toEqual([
@@ -39,14 +39,14 @@ describe('the lists served by a worker', () => {
     ));
 
   it('are served in full only to callers who can read the token in the home directory', () =>
-    withWorker(many, async (home) => {
+    withWorker(listManyTickets, async (home) => {
       const { port, token } = JSON.parse(readFileSync(listsFile(home), 'utf8'));
-      const ask = async (authorization: string) => {
+      const requestList = async (authorization: string) => {
         const answer = await fetch(`http://127.0.0.1:${port}/running`, { headers: { authorization } });
         return [answer.status, (await answer.json()).running?.length];
       };
       expect(statSync(listsFile(home)).mode & 0o777).toBe(0o600);
-      expect(await Promise.all(['', 'Bearer other', `Bearer ${token}`].map(ask))).toEqual([
+      expect(await Promise.all(['', 'Bearer other', `Bearer ${token}`].map(requestList))).toEqual([
         [401, undefined],
         [401, undefined],
         [200, 5_000],

@@ -4,7 +4,7 @@ import { createWatchLoadBalancer, type WatchLoadBalancer } from '../../../app/wo
 import { until } from '../../support/until.js';
 
 /** Runs `use` with a worker that watches six subjects. `workers` returns the number of workers. */
-async function watchingSix(
+async function withSixSubjects(
   { workers }: { readonly workers: () => Promise<number> },
   use: (share: WatchLoadBalancer, clock: { now: number }) => Promise<void>,
 ): Promise<void> {
@@ -29,7 +29,7 @@ async function watchingSix(
 
 describe("a worker's share of subjects", () => {
   it('shrinks to an even share once the number of workers is stable', () =>
-    watchingSix({ workers: async () => 3 }, async (share, clock) => {
+    withSixSubjects({ workers: async () => 3 }, async (share, clock) => {
       await until('some looks', () => (share.isOverloaded() ? undefined : true));
       clock.now += 91_000;
       const ends: (() => void)[] = ['a', 'b', 'c', 'd'].map((subject) => () => share.begin(subject)());
@@ -41,7 +41,7 @@ describe("a worker's share of subjects", () => {
     }));
 
   it('includes every subject while the number of workers is unknown', () =>
-    watchingSix({ workers: () => Promise.reject(new Error('no answer')) }, async (share, clock) => {
+    withSixSubjects({ workers: () => Promise.reject(new Error('no answer')) }, async (share, clock) => {
       clock.now += 91_000;
       await sleep(20);
       expect(share.isOverloaded()).toBe(false);

@@ -34,21 +34,21 @@ const NOTIFICATION: Notification = {
 let started: AgentRunRequest[] = [];
 let reported: Alert[] = [];
 let ended: Set<string>;
-let foreign: boolean;
+let isForeign: boolean;
 /** Extra triggers that the owner configures for agents, in addition to their built-in ones. */
-let also: readonly (readonly [agent: string, trigger: Trigger])[];
+let extraTriggers: readonly (readonly [agent: string, trigger: Trigger])[];
 let deploys: readonly DeployRule[];
 let routing: Routing;
 const route: Routing['deliver'] = (message) => routing.deliver(message);
 
 beforeEach(() => {
-  [started, reported, ended, foreign, deploys] = [[], [], new Set(), false, []];
+  [started, reported, ended, isForeign, deploys] = [[], [], new Set(), false, []];
   const kept = new Map<string, unknown>();
   const memory = (name: string): SubjectStateStore => ({
     read: async () => kept.get(name) ?? null,
     write: async (value) => void kept.set(name, value),
   });
-  also = [];
+  extraTriggers = [];
   routing = createRouting({
     known: ['correct-horse'],
     agents,
@@ -56,15 +56,15 @@ beforeEach(() => {
     now: () => 0,
     tickets: memory('routed'),
     recordBuild: createBuildRecorder(memory),
-    start: async (asked) => {
-      started.push(asked);
-      return `${asked.agent.name}/${started.length}` as TicketId;
+    start: async (runRequest) => {
+      started.push(runRequest);
+      return `${runRequest.agent.name}/${started.length}` as TicketId;
     },
     hasEnded: async (ticket) => ended.has(ticket),
     close: async (ticket) => void ended.add(ticket),
     report: async (alert) => {
       reported.push(alert);
-      return { unmatched: foreign ? [alert] : [], ignored: [] };
+      return { unmatched: isForeign ? [alert] : [], ignored: [] };
     },
   });
 });
@@ -73,7 +73,10 @@ beforeEach(() => {
 const agents = async (): Promise<readonly Agent[]> =>
   (await loadAgents()).map((agent) => ({
     ...agent,
-    triggers: [...(agent.triggers ?? []), ...also.flatMap(([name, trigger]) => (name === agent.name ? [trigger] : []))],
+    triggers: [
+      ...(agent.triggers ?? []),
+      ...extraTriggers.flatMap(([name, trigger]) => (name === agent.name ? [trigger] : [])),
+    ],
   }));
 
 const github = (name: string, event = 'workflow_run') => route({ from: 'github', name: event, text: webhook(name) });
@@ -127,7 +130,7 @@ describe('event routing', () => {
         text: 'PagerDuty PT4KHLK: Writes time out',
       },
     ]);
-    foreign = true;
+    isForeign = true;
     expect(await route(incident)).toEqual({
       ticket: 'router/1',
       because: UNMATCHED_REASON,
@@ -238,9 +241,9 @@ describe('Alertmanager alerts', () => {
   it('are routed to services unless an agent declares them', async () => {
     const down = ['TiKV_server_is_down', 'TiKV_server_is_down'];
     expect(await ofServices()).toEqual([...down, 'CloudCostsRose']);
-    also = [['cost-monitoring', { from: 'alertmanager', when: { team: ['payments'] } }]];
+    extraTriggers = [['cost-monitoring', { from: 'alertmanager', when: { team: ['payments'] } }]];
     expect(await ofServices()).toEqual([...down, 'CloudCostsRose']);
-    also = [['cost-monitoring', COSTS]];
+    extraTriggers = [['cost-monitoring', COSTS]];
     expect(await ofServices()).toEqual(down);
     expect(await send(alerts[2])).toEqual({
       ticket: 'cost-monitoring/1',
@@ -253,7 +256,7 @@ describe('Alertmanager alerts', () => {
   });
 
   it('are escalated with the reason when two agents match equally', async () => {
-    also = [
+    extraTriggers = [
       ['cost-monitoring', COSTS],
       ['ci-health', COSTS],
     ];

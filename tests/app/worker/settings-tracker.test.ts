@@ -4,15 +4,15 @@ import { createSettingsTracker } from '../../../app/worker/settings-tracker.js';
 import { createLampContext } from '../../activities/lamp-subject.js';
 
 /** Builds a lamp subject whose dimmer setting defaults to 100. */
-function dimmed(dimmer: { value: string | null }): SubjectContext {
+function createDimmerContext(dimmer: { value: string | null }): SubjectContext {
   const context = createLampContext({ on: true, serial: 's1' }, '/nowhere') as SubjectContext;
-  const ask = { kind: 'http', api: 'house', method: 'GET', path: '/dimmer' } as const;
+  const dimmerQuery = { kind: 'http', api: 'house', method: 'GET', path: '/dimmer' } as const;
   return {
     ...context,
     subject: {
       ...context.subject,
       defaultSettings: {
-        queries: [ask],
+        queries: [dimmerQuery],
         compare: ([value]) => (value === 100 ? [] : [{ name: 'dimmer', value: `${value}`, shipped: '100' }]),
       },
     },
@@ -30,7 +30,7 @@ describe('the settings history', () => {
     let now = Date.parse('2026-12-24T09:00:00.000Z');
     const open = () =>
       createSettingsTracker({
-        subjectContexts: new Map([['lamp', dimmed(dimmer)]]),
+        subjectContexts: new Map([['lamp', createDimmerContext(dimmer)]]),
         getStateStore: (subject) => ({
           read: async () => kept.get(subject) ?? null,
           write: async (value) => void kept.set(subject, structuredClone(value)),

@@ -12,19 +12,19 @@ describe("a worker's probe of the shared store", () => {
     const store = createStoreWatch({ place: 's3://medic', write, now: () => nowMs, everyMs: 5 });
     const end = new AbortController();
     const running = store.run(end.signal);
-    const nextLook = async () => {
+    const waitForNextPoll = async () => {
       const before = tries;
       await until('another look', () => (tries > before + 1 ? true : undefined));
     };
-    await nextLook();
+    await waitForNextPoll();
     nowMs = 29_000;
-    await nextLook();
+    await waitForNextPoll();
     expect(store.getProblem()).toBeNull();
     nowMs = 30_000;
-    await nextLook();
+    await waitForNextPoll();
     expect(store.getProblem()).toMatchObject({ about: 'store', text: expect.stringContaining('connection refused') });
     isAway = false;
-    await nextLook();
+    await waitForNextPoll();
     expect(store.getProblem()).toBeNull();
     end.abort();
     await running;

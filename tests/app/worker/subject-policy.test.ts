@@ -7,7 +7,7 @@ import { loadSubjectPolicy } from '../../../app/worker/subject-policy.js';
 import { withHome } from '../../src/evidence/home.js';
 
 const { policyFile } = contentFiles();
-const text = (autonomy: string, more = '') => `version: 1
+const buildConfigYaml = (autonomy: string, more = '') => `version: 1
 subjects:
   - name: prod
     type: tikv
@@ -20,7 +20,7 @@ ${more}`;
  * Starts from the `first` configuration, and returns the policy or error code for it and for each later edit of the
  * file.
  */
-const started = (first: string, ...later: readonly string[]) =>
+const loadPolicyAcrossEdits = (first: string, ...later: readonly string[]) =>
   withHome(async (home) => {
     const configFile = join(home, 'medic.yaml');
     writeFileSync(configFile, first);
@@ -43,8 +43,8 @@ describe('the policy of a subject', () => {
 
   it('takes its environment and autonomy from medic.yaml, and its pre-approvals from its own file', async () => {
     const [ask, playbooks] = [
-      await started(text('ask')),
-      await started(text('playbooks', `    policy: ${policyFile}\n`)),
+      await loadPolicyAcrossEdits(buildConfigYaml('ask')),
+      await loadPolicyAcrossEdits(buildConfigYaml('playbooks', `    policy: ${policyFile}\n`)),
     ].flat();
     expect(ask).toEqual({ version: 1, environment: 'production', autonomy: 'ask', preApproved: [] });
     expect(playbooks).toMatchObject({ environment: 'production', autonomy: 'playbooks' });
@@ -53,15 +53,18 @@ describe('the policy of a subject', () => {
 
   it('loses autonomy immediately when the file lowers it or removes the subject, but needs a restart to leave observe', async () => {
     const autonomy = (seen: unknown[]) => seen.map((policy) => (policy as { autonomy: string }).autonomy);
-    expect(autonomy(await started(text('ask'), text('observe'), 'version: 1\n'))).toEqual([
-      'ask',
+    expect(
+      autonomy(await loadPolicyAcrossEdits(buildConfigYaml('ask'), buildConfigYaml('observe'), 'version: 1\n')),
+    ).toEqual(['ask', 'observe', 'observe']);
+    expect(autonomy(await loadPolicyAcrossEdits(buildConfigYaml('observe'), buildConfigYaml('ask')))).toEqual([
       'observe',
       'observe',
     ]);
-    expect(autonomy(await started(text('observe'), text('ask')))).toEqual(['observe', 'observe']);
   });
 
   it('fails to load while the file is invalid, so that no decision is made', async () => {
-    expect((await started(text('ask'), text('aks')))[1]).toBe('MEDIC_CONFIG_INVALID');
+    expect((await loadPolicyAcrossEdits(buildConfigYaml('ask'), buildConfigYaml('aks')))[1]).toBe(
+      'MEDIC_CONFIG_INVALID',
+    );
   });
 });

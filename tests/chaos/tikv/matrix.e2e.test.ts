@@ -11,7 +11,7 @@ import { MACHINE_ONLY_FAULTS } from '../../subjects/tikv/fault-scenarios.js';
 const home = mkdtempSync(join(tmpdir(), 'medic-matrix-'));
 afterAll(() => rmSync(home, { recursive: true, force: true }));
 
-const HELD = { confirmed: true, effect: true, gone: true, identical: true };
+const ALL_PASSED = { confirmed: true, effect: true, gone: true, identical: true };
 const NOT_TRIED = { confirmed: false, effect: false, gone: false, identical: false };
 
 describe('every fault on a lab without an operator', () => {
@@ -26,11 +26,11 @@ describe('every fault on a lab without an operator', () => {
       FAULTS.map(({ name }) =>
         MACHINE_ONLY_FAULTS.includes(name)
           ? { fault: name, ...NOT_TRIED, skipped: expect.stringContaining('--machines'), note: '' }
-          : { fault: name, ...HELD, skipped: null, note: '' },
+          : { fault: name, ...ALL_PASSED, skipped: null, note: '' },
       ),
     );
-    const targetOf = (fault: string) => value.rows.find((row) => row.fault === fault)?.target;
-    expect(['node_kill', 'process_pause', 'pd_leader_kill'].map(targetOf)).toEqual([
+    const getTarget = (fault: string) => value.rows.find((row) => row.fault === fault)?.target;
+    expect(['node_kill', 'process_pause', 'pd_leader_kill'].map(getTarget)).toEqual([
       expect.stringMatching(/^tikv-\d$/),
       expect.stringMatching(/^tikv-\d$/),
       expect.stringMatching(/^pd-\d$/),

@@ -31,8 +31,8 @@ const LEADERS = new Map([
   ['tikv-3', 7],
 ]);
 
-const choose = async (wish: TargetSelector, nodes = NODES) =>
-  (await chooseStore({ wish, nodes, leaders: async () => LEADERS })).name;
+const choose = async (selector: TargetSelector, nodes = NODES) =>
+  (await chooseStore({ wish: selector, nodes, leaders: async () => LEADERS })).name;
 
 describe('target store selection', () => {
   it('picks the running store with the most leaders, breaking ties by name', async () => {
@@ -58,7 +58,7 @@ describe('target store selection', () => {
   });
 
   it('picks the same store for the same seed in any list order, without querying PD', async () => {
-    const asked = async () => {
+    const failIfCalled = async () => {
       throw new Error('PD was asked');
     };
     await fc.assert(
@@ -66,10 +66,10 @@ describe('target store selection', () => {
         fc.integer(),
         fc.shuffledSubarray(NODES, { minLength: NODES.length }),
         async (seed, shuffled) => {
-          const wish = { pick: 'seeded', seed } as const;
+          const selector = { pick: 'seeded', seed } as const;
           const [one, other] = await Promise.all([
-            chooseStore({ wish, nodes: NODES, leaders: asked }),
-            chooseStore({ wish, nodes: shuffled, leaders: asked }),
+            chooseStore({ wish: selector, nodes: NODES, leaders: failIfCalled }),
+            chooseStore({ wish: selector, nodes: shuffled, leaders: failIfCalled }),
           ]);
           expect(one.name).toBe(other.name);
           expect(['tikv-0', 'tikv-2', 'tikv-3']).toContain(one.name);

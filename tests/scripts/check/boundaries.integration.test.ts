@@ -4,13 +4,14 @@ import { beforeAll, describe, expect, it } from '@jest/globals';
 import { checkBoundaries } from '../../../scripts/check/boundaries.mjs';
 import { createFixtureRoot, linkPackages } from '../fixture-root.js';
 
-const type = (path: string) => `import type { Noun } from '${path}';\nexport type Mine = Noun;\n`;
-const value = (path: string) => `import { noun } from '${path}';\nexport const mine = noun;\n`;
-const from = (path: string, name: string) => `import { ${name} } from '${path}';\nexport const mine = ${name};\n`;
+const typeImport = (path: string) => `import type { Noun } from '${path}';\nexport type Mine = Noun;\n`;
+const valueImport = (path: string) => `import { noun } from '${path}';\nexport const mine = noun;\n`;
+const namedImport = (path: string, name: string) =>
+  `import { ${name} } from '${path}';\nexport const mine = ${name};\n`;
 
 /** Content of the importable files, one in each layer. */
-const NOUN = 'export interface Noun { readonly name: string }\nexport const noun = "noun";\n';
-const NOUNS = {
+const MODULE_SOURCE = 'export interface Noun { readonly name: string }\nexport const noun = "noun";\n';
+const BASE_FILES = {
   'package.json': JSON.stringify({ type: 'module', devDependencies: { 'fast-check': '4.11.0' } }),
   ...Object.fromEntries(
     [
@@ -26,7 +27,7 @@ const NOUNS = {
       'subjects/tikv/inventory.ts',
       'lab/pd/noun.ts',
       'tests/noun.ts',
-    ].map((path) => [path, NOUN]),
+    ].map((path) => [path, MODULE_SOURCE]),
   ),
 };
 
@@ -35,110 +36,110 @@ const FORBIDDEN: readonly [title: string, file: string, text: string, line: stri
   [
     'the domain imports policy, even a type',
     'src/domain/a.ts',
-    type('../policy/noun.js'),
+    typeImport('../policy/noun.js'),
     'pure-domain: src/domain/a.ts → src/policy/noun.ts',
   ],
   [
     'the domain imports a Node built-in module',
     'src/domain/b.ts',
-    from('node:fs', 'readFileSync'),
+    namedImport('node:fs', 'readFileSync'),
     'pure-domain: src/domain/b.ts → fs',
   ],
-  ['policy imports zod', 'src/policy/a.ts', from('zod', 'z'), 'pure-policy: src/policy/a.ts → '],
+  ['policy imports zod', 'src/policy/a.ts', namedImport('zod', 'z'), 'pure-policy: src/policy/a.ts → '],
   [
     'a health check imports the lab',
     'subjects/tikv/checks.ts',
-    type('../../lab/labd/client.js'),
+    typeImport('../../lab/labd/client.js'),
     'pure-subject-files: subjects/tikv/checks.ts → lab/labd/client.ts',
   ],
   [
     'the contract imports a workflow',
     'workflows/activity-contract.ts',
-    type('./ticket.js'),
+    typeImport('./ticket.js'),
     'contract-below-workflows: workflows/activity-contract.ts → workflows/ticket.ts',
   ],
   [
     'a workflow imports policy',
     'workflows/a.ts',
-    type('../src/policy/noun.js'),
+    typeImport('../src/policy/noun.js'),
     'workflows-are-sandboxed: workflows/a.ts → src/policy/noun.ts',
   ],
   [
     'a workflow imports activities, even a type',
     'workflows/b.ts',
-    type('../activities/noun.js'),
+    typeImport('../activities/noun.js'),
     'workflows-are-sandboxed: workflows/b.ts → activities/noun.ts',
   ],
   [
     'a workflow imports a Node built-in module',
     'workflows/c.ts',
-    from('node:crypto', 'createHash'),
+    namedImport('node:crypto', 'createHash'),
     'workflows-are-sandboxed: workflows/c.ts → crypto',
   ],
   [
     'a workflow imports the client',
     'workflows/d.ts',
-    from('@temporalio/client', 'Client'),
+    namedImport('@temporalio/client', 'Client'),
     'workflows-are-sandboxed: workflows/d.ts → ',
   ],
   [
     'a host imports activities',
     'src/host/a.ts',
-    value('../../activities/noun.js'),
+    valueImport('../../activities/noun.js'),
     'layer-src: src/host/a.ts → activities/noun.ts',
   ],
   [
     'an activity imports the runtime',
     'activities/a.ts',
-    value('../app/worker/noun.js'),
+    valueImport('../app/worker/noun.js'),
     'layer-activities: activities/a.ts → app/worker/noun.ts',
   ],
   [
     'an activity imports a workflow instead of its contract',
     'activities/b.ts',
-    type('../workflows/ticket.js'),
+    typeImport('../workflows/ticket.js'),
     'layer-activities: activities/b.ts → workflows/ticket.ts',
   ],
   [
     'the runtime imports a CLI command',
     'app/worker/a.ts',
-    value('../cli/noun.js'),
+    valueImport('../cli/noun.js'),
     'cli-on-top: app/worker/a.ts → app/cli/noun.ts',
   ],
   [
     'chaos imports a lab node',
     'chaos/tikv/a.ts',
-    value('../../lab/pd/noun.js'),
+    valueImport('../../lab/pd/noun.js'),
     'lab-through-its-client: chaos/tikv/a.ts → lab/pd/noun.ts',
   ],
   [
     'the product imports a test',
     'src/host/b.ts',
-    value('../../tests/noun.js'),
+    valueImport('../../tests/noun.js'),
     'nothing-imports-tests: src/host/b.ts → tests/noun.ts',
   ],
   [
     'the product imports a development dependency',
     'src/host/c.ts',
-    from('fast-check', 'property'),
+    namedImport('fast-check', 'property'),
     'no-development-package-in-the-product: src/host/c.ts → ',
   ],
   [
     'a file has a circular import',
     'src/domain/c.ts',
-    `${type('./c.js')}${NOUN}`,
+    `${typeImport('./c.js')}${MODULE_SOURCE}`,
     'no-circular: src/domain/c.ts → src/domain/c.ts',
   ],
   [
     'the core imports service-specific code',
     'app/worker/b.ts',
-    type('../../subjects/tikv/inventory.js'),
+    typeImport('../../subjects/tikv/inventory.js'),
     'core-names-no-service: app/worker/b.ts → subjects/tikv/inventory.ts',
   ],
   [
     'shared chaos code imports a service-specific fault',
     'chaos/b.ts',
-    type('./tikv/noun.js'),
+    typeImport('./tikv/noun.js'),
     'core-names-no-service: chaos/b.ts → chaos/tikv/noun.ts',
   ],
   [
@@ -156,32 +157,32 @@ const FORBIDDEN: readonly [title: string, file: string, text: string, line: stri
   [
     'a subject imports a fault, bypassing its lab adapter',
     'subjects/tikv/b.ts',
-    type('../../chaos/tikv/noun.js'),
+    typeImport('../../chaos/tikv/noun.js'),
     'layer-subjects: subjects/tikv/b.ts → chaos/tikv/noun.ts',
   ],
   [
     'the library imports a subject',
     'src/host/e.ts',
-    value('../../subjects/tikv/inventory.js'),
+    valueImport('../../subjects/tikv/inventory.js'),
     'layer-src: src/host/e.ts → ',
   ],
-  ['the lab imports chaos', 'lab/pd/a.ts', value('../../chaos/tikv/noun.js'), 'layer-lab: lab/pd/a.ts → '],
-  ['chaos imports the application', 'chaos/c.ts', value('../app/cli/noun.js'), 'layer-chaos: chaos/c.ts → '],
-  ['an import cannot be resolved', 'src/host/d.ts', value('./nowhere.js'), 'resolvable: src/host/d.ts → '],
+  ['the lab imports chaos', 'lab/pd/a.ts', valueImport('../../chaos/tikv/noun.js'), 'layer-lab: lab/pd/a.ts → '],
+  ['chaos imports the application', 'chaos/c.ts', valueImport('../app/cli/noun.js'), 'layer-chaos: chaos/c.ts → '],
+  ['an import cannot be resolved', 'src/host/d.ts', valueImport('./nowhere.js'), 'resolvable: src/host/d.ts → '],
 ];
 
 const ALLOWED: readonly [title: string, file: string, text: string][] = [
-  ['a workflow imports the domain', 'workflows/e.ts', value('../src/domain/noun.js')],
-  ['a workflow imports the SDK', 'workflows/f.ts', from('@temporalio/workflow', 'sleep')],
-  ['an activity imports the contract', 'activities/c.ts', type('../workflows/contract.js')],
-  ['policy imports the shell parser', 'src/policy/b.ts', from('unbash', 'parse')],
-  ['a lab adapter imports its subject', 'chaos/tikv/lab/type.ts', type('../../../subjects/tikv/inventory.js')],
+  ['a workflow imports the domain', 'workflows/e.ts', valueImport('../src/domain/noun.js')],
+  ['a workflow imports the SDK', 'workflows/f.ts', namedImport('@temporalio/workflow', 'sleep')],
+  ['an activity imports the contract', 'activities/c.ts', typeImport('../workflows/contract.js')],
+  ['policy imports the shell parser', 'src/policy/b.ts', namedImport('unbash', 'parse')],
+  ['a lab adapter imports its subject', 'chaos/tikv/lab/type.ts', typeImport('../../../subjects/tikv/inventory.js')],
   [
     'the core mentions a service in a comment and in an example',
     'app/cli/c.ts',
     "/** TiKV, like `tikv/42`. */\nexport const example = 'a ticket like `tikv/42`';\n",
   ],
-  ['chaos imports the lab client', 'chaos/tikv/b.ts', value('../../lab/labd/client.js')],
+  ['chaos imports the lab client', 'chaos/tikv/b.ts', valueImport('../../lab/labd/client.js')],
 ];
 
 describe('the import boundaries between layers', () => {
@@ -192,7 +193,7 @@ describe('the import boundaries between layers', () => {
       ...FORBIDDEN.map(([, file, text]) => [file, text]),
       ...ALLOWED.map(([, file, text]) => [file, text]),
     ];
-    const { ok, output } = await check({ ...NOUNS, ...Object.fromEntries(files) });
+    const { ok, output } = await check({ ...BASE_FILES, ...Object.fromEntries(files) });
     expect(ok).toBe(false);
     lines = output.split('\n');
   });
@@ -217,7 +218,7 @@ describe('the import rules', () => {
 
 describe('the import boundary check', () => {
   it('passes a tree that follows the rules', async () => {
-    expect(await check(NOUNS)).toEqual({ ok: true, output: '' });
+    expect(await check(BASE_FILES)).toEqual({ ok: true, output: '' });
   });
 
   it('fails if there was nothing to analyse', async () => {
@@ -231,7 +232,7 @@ describe('the import boundary check', () => {
 
   it('names files that were not analysed', async () => {
     const settings = `module.exports = { options: { tsPreCompilationDeps: true, exclude: 'ticket' } };`;
-    const result = await check(NOUNS, settings);
+    const result = await check(BASE_FILES, settings);
     expect(result).toEqual({ ok: false, output: 'workflows/ticket.ts: not analysed' });
   });
 });

@@ -7,7 +7,7 @@ import { withSetupLock } from '../../../scripts/setup/lock.mjs';
 import { until } from '../../support/until.js';
 import { createFixtureRoot } from '../fixture-root.js';
 
-const quiet = { note: () => undefined };
+const silentReporter = { note: () => undefined };
 
 describe('two setup runs in one checkout', () => {
   it('run one after the other', async () => {
@@ -17,7 +17,7 @@ describe('two setup runs in one checkout', () => {
     const isSecondWaiting = new Promise<void>((resolve) => {
       note = resolve;
     });
-    const slow = withSetupLock({ root, logger: quiet }, async () => {
+    const slow = withSetupLock({ root, logger: silentReporter }, async () => {
       order.push('first begins');
       await isSecondWaiting;
       order.push('first ends');
@@ -39,14 +39,14 @@ describe('two setup runs in one checkout', () => {
   it('take over the lock of a killed run whose PID has been reused', async () => {
     const root = rootWithCache();
     writeFileSync(join(root, '.cache/setup.lock'), JSON.stringify({ pid: process.pid, startTime: '1' }));
-    await expect(withSetupLock({ root, logger: quiet }, async () => 'ran')).resolves.toBe('ran');
+    await expect(withSetupLock({ root, logger: silentReporter }, async () => 'ran')).resolves.toBe('ran');
   });
 
   it('leave no lock after a failure', async () => {
     const root = rootWithCache();
-    const failing = withSetupLock({ root, logger: quiet }, async () => Promise.reject(new Error('no')));
+    const failing = withSetupLock({ root, logger: silentReporter }, async () => Promise.reject(new Error('no')));
     await expect(failing).rejects.toThrow('no');
-    await expect(withSetupLock({ root, logger: quiet }, async () => 'ran')).resolves.toBe('ran');
+    await expect(withSetupLock({ root, logger: silentReporter }, async () => 'ran')).resolves.toBe('ran');
   });
 
   it.each(['SIGINT', 'SIGTERM', 'SIGHUP'] as const)(

@@ -9,14 +9,14 @@ import { until } from '../../support/until.js';
 import { createFixtureRoot } from '../fixture-root.js';
 
 /** A program that records its process group and starts a child process. */
-const FAMILY = 'sleep 60 & echo $$ > group.new; mv group.new group; wait';
+const PROCESS_GROUP_SCRIPT = 'sleep 60 & echo $$ > group.new; mv group.new group; wait';
 
 describe('a program that setup runs', () => {
   it('ends, with all that it started, when setup is killed by -9', async () => {
     const root = createFixtureRoot();
-    const script = `import { run } from './scripts/setup/run.mjs'; await run('sh', ['-c', '${FAMILY}']);`;
+    const script = `import { run } from './scripts/setup/run.mjs'; await run('sh', ['-c', '${PROCESS_GROUP_SCRIPT}']);`;
     const setup = spawn(process.execPath, ['--input-type=module', '-e', script], { cwd: root, stdio: 'inherit' });
-    const group = await groupIn(root);
+    const group = await waitForProcessGroup(root);
     setup.kill('SIGKILL');
     await once(setup, 'exit');
     await waitForGroupsToExit([group]);
@@ -24,8 +24,8 @@ describe('a program that setup runs', () => {
 
   it('is killed with all its children on timeout', async () => {
     const root = createFixtureRoot();
-    const ended = run('sh', ['-c', FAMILY], { cwd: root, timeoutMs: 1_000 });
-    const group = await groupIn(root);
+    const ended = run('sh', ['-c', PROCESS_GROUP_SCRIPT], { cwd: root, timeoutMs: 1_000 });
+    const group = await waitForProcessGroup(root);
     expect(await ended).toEqual({ code: null, output: '' });
     await waitForGroupsToExit([group]);
   });
@@ -34,7 +34,7 @@ describe('a program that setup runs', () => {
     const root = createFixtureRoot();
     const ended = await run('sh', ['-c', 'sleep 60 & echo $$ > group; echo done; exit 3'], { cwd: root });
     expect(ended).toEqual({ code: 3, output: 'done\n' });
-    await waitForGroupsToExit([await groupIn(root)]);
+    await waitForGroupsToExit([await waitForProcessGroup(root)]);
   });
 
   it('returns exit code 127 if it does not exist', async () => {
@@ -42,7 +42,7 @@ describe('a program that setup runs', () => {
   });
 });
 
-function groupIn(root: string): Promise<number> {
+function waitForProcessGroup(root: string): Promise<number> {
   const file = join(root, 'group');
   const read = () => (existsSync(file) ? Number(readFileSync(file, 'utf8')) : undefined);
   return until('the program to run', read);

@@ -4,7 +4,8 @@ import { describe, expect, it } from '@jest/globals';
 import { execa } from 'execa';
 import { createFixtureRoot, linkPackages, runNode } from '../fixture-root.js';
 
-const CLI = (version: string) => `#!/bin/sh\necho "temporal version ${version} (Server 1.0.0, UI 1.0.0)"\n`;
+const buildMockCliScript = (version: string) =>
+  `#!/bin/sh\necho "temporal version ${version} (Server 1.0.0, UI 1.0.0)"\n`;
 
 const SOURCE = { 'src/hello.ts': 'export const hello: string = "hello";\n' };
 
@@ -18,9 +19,9 @@ const BARE_PATH = '/usr/bin:/bin';
 
 describe('setup in a fresh checkout', () => {
   it('builds, bundles the workflows, finds the Temporal CLI on PATH, and the second time does nothing', async () => {
-    const root = createFixtureRoot({ ...SOURCE, ...WORKFLOW, 'bin/temporal': CLI('1.9.2') });
+    const root = createFixtureRoot({ ...SOURCE, ...WORKFLOW, 'bin/temporal': buildMockCliScript('1.9.2') });
     linkPackages(root);
-    takePackagesAsInstalled(root);
+    writeMatchingLockFile(root);
     const { code, stdout } = await setup(root, { PATH: `${root}/bin:${BARE_PATH}` });
     expect(stdout).toMatch(/^\S+Z setup {3}packages ok · build ok · temporal 1\.9\.2 ok +\d+\.\d s$/m);
     expect(code).toBe(0);
@@ -36,9 +37,9 @@ describe('setup in a fresh checkout', () => {
 
   it('runs a built module in the same process, as if Node had been started with it', async () => {
     const module = '// @ts-nocheck\nconsole.log(process.pid, ...process.argv.slice(2));\n';
-    const root = createFixtureRoot({ 'src/main.ts': module, 'bin/temporal': CLI('1.9.2') });
+    const root = createFixtureRoot({ 'src/main.ts': module, 'bin/temporal': buildMockCliScript('1.9.2') });
     linkPackages(root);
-    takePackagesAsInstalled(root);
+    writeMatchingLockFile(root);
     const script = 'echo $$; exec node scripts/after-setup.mjs dist/src/main.js demo --fault x';
     const { stdout } = await execa('sh', ['-c', script], {
       cwd: root,
@@ -52,10 +53,10 @@ describe('setup in a fresh checkout', () => {
     const root = createFixtureRoot({
       ...SOURCE,
       'src/gone.ts': 'export const gone = 1;\n',
-      'bin/temporal': CLI('1.9.2'),
+      'bin/temporal': buildMockCliScript('1.9.2'),
     });
     linkPackages(root);
-    takePackagesAsInstalled(root);
+    writeMatchingLockFile(root);
     const PATH = `${root}/bin:${BARE_PATH}`;
     await setup(root, { PATH });
     writeFileSync(join(root, 'src/hello.ts'), 'export const hello: string = "changed";\n');
@@ -99,7 +100,7 @@ describe('a failing setup', () => {
   it("reports a compile failure after the compiler's output", async () => {
     const root = createFixtureRoot({ 'src/wrong.ts': 'export const wrong: string = 1;\n' });
     linkPackages(root);
-    takePackagesAsInstalled(root);
+    writeMatchingLockFile(root);
     const { code, stderr } = await setup(root, {});
     const lines = stderr.trim().split('\n');
     expect(lines[0]).toContain('src/wrong.ts(1,14): error TS2322');
@@ -113,7 +114,10 @@ describe('a failing setup', () => {
     const dependencies = { 'no-such-package-here': '1.0.0' };
     const root = createFixtureRoot({
       'package.json': JSON.stringify({ name: 'fixture', version: '1.0.0', dependencies }),
-      'package-lock.json': lockOf({ '': { dependencies }, 'node_modules/no-such-package-here': { version: '1.0.0' } }),
+      'package-lock.json': buildLockFile({
+        '': { dependencies },
+        'node_modules/no-such-package-here': { version: '1.0.0' },
+      }),
     });
     const { code, stderr } = await setup(root, { npm_config_cache: join(root, 'npm-cache') });
     expect(stderr).toMatch(/\nMEDIC_SETUP_PACKAGES {2}npm ci failed with exit code 1\. .*\n$/);
@@ -126,11 +130,11 @@ function setup(root: string, env: NodeJS.ProcessEnv) {
 }
 
 /** Writes a lock file that matches the packages installed here, so that setup leaves the linked packages alone. */
-function takePackagesAsInstalled(root: string): void {
+function writeMatchingLockFile(root: string): void {
   const { packages } = JSON.parse(readFileSync('package-lock.json', 'utf8'));
-  writeFileSync(join(root, 'package-lock.json'), lockOf(packages));
+  writeFileSync(join(root, 'package-lock.json'), buildLockFile(packages));
 }
 
-function lockOf(packages: Record<string, object>): string {
+function buildLockFile(packages: Record<string, object>): string {
   return JSON.stringify({ name: 'fixture', version: '1.0.0', lockfileVersion: 3, packages: { '': {}, ...packages } });
 }

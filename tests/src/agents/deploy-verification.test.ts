@@ -2,8 +2,8 @@ import { describe, expect, it } from '@jest/globals';
 import { examineDeploy } from '../../../src/agents/deploy-verification/examine.js';
 import { readAgentFixture } from '../../support/agent-input.js';
 
-const AGAIN = ['redeploy 77ab01c', 'find out what 9f2c1ab changed before deploying it again'];
-const LONGER = ['measure for longer or define objectives, then run the check again'];
+const REDEPLOY_ADVICE = ['redeploy 77ab01c', 'find out what 9f2c1ab changed before deploying it again'];
+const MEASURE_LONGER_ADVICE = ['measure for longer or define objectives, then run the check again'];
 
 /** Each expected conclusion was written before the agent was run on the files. */
 describe('deploy verification', () => {
@@ -12,7 +12,7 @@ describe('deploy verification', () => {
       'slower',
       'roll back: request_latency_p99{service="shop"} is worse since 9f2c1ab',
       ['worse request_latency_p99{service="shop"}', 'well error_ratio'],
-      AGAIN,
+      REDEPLOY_ADVICE,
     ],
     [
       'no-harm',
@@ -30,13 +30,13 @@ describe('deploy verification', () => {
       'began-before',
       'cannot tell: request_latency_p99 does not show whether 9f2c1ab caused a regression',
       ['unclear request_latency_p99'],
-      LONGER,
+      MEASURE_LONGER_ADVICE,
     ],
     [
       'too-soon',
       'cannot tell: request_latency_p99 does not show whether 9f2c1ab caused a regression',
       ['unclear request_latency_p99'],
-      LONGER,
+      MEASURE_LONGER_ADVICE,
     ],
     [
       'deploy-failed',
@@ -58,7 +58,7 @@ describe('deploy verification', () => {
       'odd-which-way',
       'cannot tell: widgets does not show whether 9f2c1ab caused a regression',
       ['unclear widgets'],
-      LONGER,
+      MEASURE_LONGER_ADVICE,
     ],
     ['odd-no-deploy', 'cannot tell: no input file gives the time of the deploy', [], []],
   ])('concludes from %s: %s', async (name, summary, findings, plan) => {

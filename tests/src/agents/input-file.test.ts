@@ -11,10 +11,10 @@ const folder = mkdtempSync(join(tmpdir(), 'medic-material-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
 /** Ten builds of this many tests: ten times the tests of a large project. */
-const TESTS = 5_000;
+const TESTS_PER_BUILD = 5_000;
 beforeAll(() => {
   for (let build = 0; build < 10; build += 1) {
-    const cases = Array.from({ length: TESTS }, (_, at) => {
+    const cases = Array.from({ length: TESTS_PER_BUILD }, (_, at) => {
       const fails =
         build > 7 && at % 10 === 0
           ? `<failure message="it broke in a way of its own: ${'x'.repeat((at / 10) % 150)}"/>`
@@ -29,15 +29,15 @@ describe("an agent's input", () => {
   it('is summarized to fit in a ticket, however large it is', async () => {
     const { material } = await readInputFiles([folder]);
     const report = truncateReport(examineRuns(material));
-    expect(report.summary).toBe(`broken: ${TESTS / 10} tests fail consistently in the latest runs`);
+    expect(report.summary).toBe(`broken: ${TESTS_PER_BUILD / 10} tests fail consistently in the latest runs`);
     expect(JSON.stringify(report).length).toBeLessThan(60_000);
     expect(report.findings.at(-1)?.about).toMatch(/^\d+ more findings$/);
   });
 
   it('is stored line by line and read back unchanged', () => {
-    const material = [{ name: 'a', text: 'one\n"two"\n' }];
-    expect(packInputFiles(material).split('\n').length).toBeGreaterThan(4);
-    expect(unpackInputFiles(packInputFiles(material))).toEqual(material);
+    const inputFiles = [{ name: 'a', text: 'one\n"two"\n' }];
+    expect(packInputFiles(inputFiles).split('\n').length).toBeGreaterThan(4);
+    expect(unpackInputFiles(packInputFiles(inputFiles))).toEqual(inputFiles);
   });
 
   it("excludes binary files and the project's packages", async () => {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { parseSeriesTable } from '../../../src/agents/series/table.js';
 
-const valuesIn = (text: string) => {
+const parseValues = (text: string) => {
   const read = parseSeriesTable(text);
   return read && 'series' in read
     ? read.series.map(({ name, points }) => [name, ...points.map(({ value }) => value)])
@@ -31,7 +31,7 @@ describe('a table of daily values', () => {
       ],
     ],
   ])('is read with %s', (_what, text, series) => {
-    expect(valuesIn(text)).toEqual(series);
+    expect(parseValues(text)).toEqual(series);
   });
 
   it.each([

@@ -9,7 +9,7 @@ actions: [start-store]
 looks: {apis: [pd], programs: [labctl]}
 limits: {turns: 30, looks: 60, acts: 4, tokens: 0, usd: 0.5, wall: 90m}
 `;
-const refused = (text: string) => getLoadError('triage.md', text, loadAgent);
+const getAgentError = (text: string) => getLoadError('triage.md', text, loadAgent);
 
 describe('an agent file', () => {
   it('defines scope and limits in its front matter, followed by the runbook', () =>
@@ -28,9 +28,9 @@ describe('an agent file', () => {
     }));
 
   it('changes its hash when only the runbook changes', async () => {
-    const hashOf = (runbook: string) =>
+    const getAgentHash = (runbook: string) =>
       withFile('triage.md', `---\n${HEAD}---\n${runbook}`, async (path) => (await loadAgent(path)).sha256);
-    expect(await hashOf('Look first.')).not.toBe(await hashOf('Act first.'));
+    expect(await getAgentHash('Look first.')).not.toBe(await getAgentHash('Act first.'));
   });
 
   it('loads with CRLF line endings', () =>
@@ -51,7 +51,7 @@ describe('an agent file', () => {
       'triage.md:1:1  The front matter has no closing `---` line.',
     ],
   ])('is rejected for %s', async (_what, text, line) => {
-    expect(await refused(text)).toEqual({ code: 'MEDIC_CONFIG_SYNTAX', lines: [line] });
+    expect(await getAgentError(text)).toEqual({ code: 'MEDIC_CONFIG_SYNTAX', lines: [line] });
   });
 
   it.each([
@@ -76,7 +76,7 @@ describe('an agent file', () => {
       'triage.md:2:7  `name` must be `triage` to match the file name.',
     ],
   ])('is rejected for %s, with line numbers counted from the top of the file', async (_what, good, bad, line) => {
-    expect(await refused(`---\n${HEAD.replace(good, bad)}---\n`)).toEqual({
+    expect(await getAgentError(`---\n${HEAD.replace(good, bad)}---\n`)).toEqual({
       code: 'MEDIC_CONFIG_INVALID',
       lines: [line],
     });

@@ -6,7 +6,7 @@ import { packageRoot } from '../../../src/util/package-root.js';
 import { getLoadError, withFile } from './config-file.js';
 
 const TEXT = 'version: 1\nmonth: 50\nagents:\n  triage: 40\nticket: 2.5\nwarnAt: 80%\n';
-const refused = (text: string) => getLoadError('budget.yaml', text, loadBudget);
+const getBudgetError = (text: string) => getLoadError('budget.yaml', text, loadBudget);
 
 describe('a budget file', () => {
   it('defines spending limits in dollars and a warning threshold', () =>
@@ -51,7 +51,7 @@ describe('a budget file', () => {
       'budget.yaml:1:10  `version` must be `1`, not `2`.',
     ],
   ])('is rejected with the location of the error: %#', async (text, code, line) => {
-    expect(await refused(text)).toEqual({ code, lines: [line] });
+    expect(await getBudgetError(text)).toEqual({ code, lines: [line] });
   });
 });
 

@@ -41,7 +41,7 @@ preApproved:
   - { action: start-store, agent: on-call-triage, max: 1 per target per 1h }
 `;
 
-const refusal = (loading: Promise<unknown>): Promise<string> =>
+const captureLoadError = (loading: Promise<unknown>): Promise<string> =>
   loading.then(
     () => 'it was read',
     (error: { code: string; message: string }) => `${error.code} ${error.message.replaceAll(`${folder}/`, '')}`,
@@ -74,15 +74,15 @@ describe('a misspelling of a known name', () => {
 
   it.each(slips)(
     'is rejected in medic.yaml, at startup and before each policy decision: %s',
-    async (_, text, words) => {
+    async (_, text, expectedText) => {
       write('rome.yaml', POLICY);
       const path = write('medic.yaml', text);
       const { screen } = createMockScreen();
       const known = await knownNames();
       for (const read of [() => loadMedicConfig(path, known), () => resolveValidatedConfig(path, screen)]) {
-        const refused = await refusal(read());
+        const refused = await captureLoadError(read());
         expect(refused).toMatch(/^MEDIC_CONFIG_INVALID medic\.yaml:\d+:\d+ {2}/);
-        expect(refused).toContain(words);
+        expect(refused).toContain(expectedText);
       }
     },
   );
@@ -90,7 +90,7 @@ describe('a misspelling of a known name', () => {
   it('is rejected in a policy, so that no decision uses that policy', async () => {
     const path = write('rome.yaml', POLICY.replace('start-store', 'start_store').replace('on-call-', 'oncall-'));
     const settings = { policyFile: path, configFile: null, subjects: [] };
-    expect(await refusal(loadSubjectPolicy('tikv', settings))).toBe(
+    expect(await captureLoadError(loadSubjectPolicy('tikv', settings))).toBe(
       'MEDIC_CONFIG_INVALID ' +
         'rome.yaml:5:15  `preApproved[0].action` must be the name of an action (did you mean `start-store`?), not `start_store`.\n' +
         'rome.yaml:5:35  `preApproved[0].agent` must be the name of an agent (did you mean `on-call-triage`?), not `oncall-triage`.',
@@ -99,7 +99,7 @@ describe('a misspelling of a known name', () => {
 
   it('is rejected in a budget, where it would leave an agent without a spending limit', async () => {
     const path = write('budget.yaml', 'version: 1\nmonth: 9\nagents: { on-call-triag: 3 }\nticket: 1\nwarnAt: 80%\n');
-    expect(await refusal(loadBudget(path, await knownNames()))).toBe(
+    expect(await captureLoadError(loadBudget(path, await knownNames()))).toBe(
       'MEDIC_CONFIG_INVALID budget.yaml:3:11  `agents.on-call-triag` must be the name of an agent (did you mean `on-call-triage`?), not `on-call-triag`.',
     );
   });
@@ -108,7 +108,7 @@ describe('a misspelling of a known name', () => {
     const head =
       '---\nname: helper\nversion: 1\nsubject: tikv\nactions: [start-stor]\nlooks: { apis: [], programs: [] }\n';
     const limits = 'limits: { turns: 1, looks: 1, acts: 1, tokens: 1, usd: 1, wall: 1h }\n---\nhelp\n';
-    expect(await refusal(loadAgent(write('helper.md', head + limits), await knownNames()))).toBe(
+    expect(await captureLoadError(loadAgent(write('helper.md', head + limits), await knownNames()))).toBe(
       'MEDIC_CONFIG_INVALID helper.md:5:11  `actions[0]` must be the name of an action (did you mean `start-store`?), not `start-stor`.',
     );
   });

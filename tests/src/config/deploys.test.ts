@@ -35,9 +35,9 @@ deploys:
     [`{ after: 2h, objectives: [${UP}] }`, '`deploys[0].after` must be between `5m` and `1h`'],
     [`{ repo: acme/shop, objectives: [${UP}] }`, '`repo` is not a setting of a deploy rule'],
     ['{ objectives: [] }', '`deploys[0].objectives` must be at least 1 entry long'],
-  ])('rejects %s and gives the reason', (rule, words) => {
+  ])('rejects %s and gives the reason', (rule, expectedText) => {
     expect(() => read(`deploys: [${rule}]`)).toThrow(
-      expect.objectContaining({ message: expect.stringContaining(words) }),
+      expect.objectContaining({ message: expect.stringContaining(expectedText) }),
     );
   });
 });

@@ -6,24 +6,24 @@ import { proposalId } from '../../../src/domain/ids.js';
 import { isSignedBy, signMessage } from '../../../src/policy/signature.js';
 import { withHome } from '../evidence/home.js';
 
-const at = (folder: string) => join(folder, 'deep', 'medic', 'identity.json');
+const getIdentityPath = (folder: string) => join(folder, 'deep', 'medic', 'identity.json');
 
 describe('an identity', () => {
   it('is written with owner-only permissions, can be read back, and can sign', () =>
     withHome(async (folder) => {
-      const path = at(folder);
+      const path = getIdentityPath(folder);
       const made = await createIdentity({ path, name: 'ana' });
       expect((await stat(path)).mode & 0o777).toBe(0o600);
       const read = await readIdentity(path);
       expect(read).toMatchObject({ name: 'ana', publicKey: made.publicKey });
       const answer = { proposal: proposalId('p'), answer: 'deny', by: 'ana', note: '', basisHash: 'b' };
-      const said = signMessage({ run: 'r', answer, key: read!.key });
-      expect(isSignedBy({ run: 'r', answer: said, key: made.publicKey })).toBe(true);
+      const signedMessage = signMessage({ run: 'r', answer, key: read!.key });
+      expect(isSignedBy({ run: 'r', answer: signedMessage, key: made.publicKey })).toBe(true);
     }));
 
   it('is never overwritten', () =>
     withHome(async (folder) => {
-      const path = at(folder);
+      const path = getIdentityPath(folder);
       await createIdentity({ path, name: 'ana' });
       const before = await readFile(path, 'utf8');
       await expect(createIdentity({ path, name: 'ben' })).rejects.toMatchObject({ code: 'MEDIC_IDENTITY_EXISTS' });
@@ -31,7 +31,7 @@ describe('an identity', () => {
     }));
 
   it('is null when the file does not exist', () =>
-    withHome(async (folder) => expect(await readIdentity(at(folder))).toBeNull()));
+    withHome(async (folder) => expect(await readIdentity(getIdentityPath(folder))).toBeNull()));
 
   it.each<[string, (path: string) => Promise<unknown>, RegExp]>([
     ['other users can read it', (path) => chmod(path, 0o644), /other users have access to the file \(mode 644\)$/],
@@ -45,13 +45,13 @@ describe('an identity', () => {
       },
       /the public and private keys in the file do not match$/,
     ],
-  ])('is rejected when %s, without revealing its keys', async (_, spoil, words) =>
+  ])('is rejected when %s, without revealing its keys', async (_, spoil, expectedText) =>
     withHome(async (folder) => {
-      const path = at(folder);
+      const path = getIdentityPath(folder);
       await createIdentity({ path, name: 'ana' });
       await spoil(path);
       const error = await readIdentity(path).catch((refusal: unknown) => refusal);
-      expect(error).toMatchObject({ code: 'MEDIC_IDENTITY_UNREADABLE', message: expect.stringMatching(words) });
+      expect(error).toMatchObject({ code: 'MEDIC_IDENTITY_UNREADABLE', message: expect.stringMatching(expectedText) });
       expect(String(error)).not.toMatch(/PRIVATE|ed25519:/);
     }),
   );
@@ -59,7 +59,7 @@ describe('an identity', () => {
   it('cannot be written when a parent directory is a file', () =>
     withHome(async (folder) => {
       await writeFile(join(folder, 'deep'), '');
-      await expect(createIdentity({ path: at(folder), name: 'ana' })).rejects.toMatchObject({
+      await expect(createIdentity({ path: getIdentityPath(folder), name: 'ana' })).rejects.toMatchObject({
         code: 'MEDIC_IDENTITY_UNWRITABLE',
       });
     }));

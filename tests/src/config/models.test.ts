@@ -11,7 +11,7 @@ const models = (
   prices = '    - { from: 2026-01-01, input: 2, output: 10, cacheWrite: 2.5, cacheRead: 0.2 }\n',
 ) =>
   `version: 1\nuse: one\n${changes}triesEach: 2\nmaxTokens: 4096\ncontextTokens: 60000\ncallTimeout: 2m\nstream: true\nmodels:\n  one:\n${prices}`;
-const refused = (text: string) => getLoadError('models.yaml', text, loadModels);
+const getModelsError = (text: string) => getLoadError('models.yaml', text, loadModels);
 
 describe('the models file', () => {
   it('defines the model, its limits and its prices, with effort optional', () =>
@@ -69,7 +69,7 @@ describe('the models file', () => {
     ));
 
   it('rejects a model without a price, because its calls could not be reserved', async () => {
-    expect(await refused(models('fallback: two\n'))).toEqual({
+    expect(await getModelsError(models('fallback: two\n'))).toEqual({
       code: 'MEDIC_CONFIG_INVALID',
       lines: ['models.yaml:3:11  `fallback` must be listed in `models` with a price, not `two`.'],
     });
@@ -78,16 +78,16 @@ describe('the models file', () => {
   it.each([
     ['from: 2026-13', 'must be a date like `2026-10-07`'],
     ['from: today', 'must be a date like `2026-10-07`'],
-  ])('rejects a price with "%s"', async (from, words) => {
-    const { lines } = await refused(
+  ])('rejects a price with "%s"', async (from, expectedText) => {
+    const { lines } = await getModelsError(
       models('', `    - { ${from}, input: 2, output: 1, cacheWrite: 1, cacheRead: 1 }\n`),
     );
-    expect(lines[0]).toContain(words);
+    expect(lines[0]).toContain(expectedText);
   });
 
   it('requires prices to be sorted by date', async () => {
     const price = (day: string) => `    - { from: ${day}, input: 1, output: 1, cacheWrite: 1, cacheRead: 1 }\n`;
-    const { lines } = await refused(models('', price('2026-02-01') + price('2026-01-01')));
+    const { lines } = await getModelsError(models('', price('2026-02-01') + price('2026-01-01')));
     expect(lines[0]).toContain('must be sorted by `from`');
   });
 

@@ -20,7 +20,7 @@ anonymous: { approve: [resume-process] }
 autonomy:
   tikv: ask
 `;
-const refused = (text: string) => getLoadError('medic.yaml', text, loadMedicConfig);
+const getConfigError = (text: string) => getLoadError('medic.yaml', text, loadMedicConfig);
 
 describe('people in medic.yaml', () => {
   it('have keys and roles, with limits for unsigned answers and for each subject', () =>
@@ -88,11 +88,11 @@ describe('people in medic.yaml', () => {
       'medic.yaml:14:9  `autonomy.tikv` must be one of `observe`, `ask`, `playbooks`, not `earned`.',
     ],
   ])('are rejected with the location of the error: %s', async (_, text, line) => {
-    expect(await refused(text)).toEqual({ code: 'MEDIC_CONFIG_INVALID', lines: [line] });
+    expect(await getConfigError(text)).toEqual({ code: 'MEDIC_CONFIG_INVALID', lines: [line] });
   });
 
   it('are rejected when they have unknown settings', async () => {
-    expect(await refused(TEXT.replace('roles: [oncall]', 'role: oncall'))).toEqual({
+    expect(await getConfigError(TEXT.replace('roles: [oncall]', 'role: oncall'))).toEqual({
       code: 'MEDIC_CONFIG_UNKNOWN_KEY',
       lines: ['medic.yaml:5:5  `role` is not a setting of a person. Did you mean `roles`?'],
     });

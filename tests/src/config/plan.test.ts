@@ -3,7 +3,7 @@ import { formatPlanForEditing, parsePlan } from '../../../src/config/plan.js';
 import { PROPOSAL } from '../../support/killed-store.js';
 
 const plan = (text: string) => parsePlan({ path: 'plan.yaml', text });
-const complaint = (text: string) => {
+const getPlanError = (text: string) => {
   try {
     plan(text);
   } catch (error) {
@@ -69,8 +69,8 @@ steps:
       'needs a `describe` field, because the step is not a built-in action',
     ],
     ['steps:\n  - { target: a, describe: d, api: pd, method: POST, path: x }', 'must begin with `/`'],
-  ])('is rejected with a line and column: %#', (text, words) => {
-    expect(complaint(text)).toContain(words);
-    expect(complaint(text)).toMatch(/^plan\.yaml:\d+:\d+ {2}/);
+  ])('is rejected with a line and column: %#', (text, expectedText) => {
+    expect(getPlanError(text)).toContain(expectedText);
+    expect(getPlanError(text)).toMatch(/^plan\.yaml:\d+:\d+ {2}/);
   });
 });

@@ -6,7 +6,7 @@ import { getLoadError, withFile } from './config-file.js';
 
 const policy = (approvals: string) => `version: 1\nenvironment: lab\nautonomy: playbooks\npreApproved:\n${approvals}`;
 const entry = (rest: string) => `  - action: start-store\n    agent: on-call-triage\n${rest}`;
-const refused = (text: string) => getLoadError('lab.yaml', text, loadPolicy);
+const getPolicyError = (text: string) => getLoadError('lab.yaml', text, loadPolicy);
 
 describe('a policy file', () => {
   it('pre-approves actions within a rate', () =>
@@ -48,7 +48,7 @@ describe('a policy file', () => {
     'two per target per 1h',
     '2 per target per 0h',
   ])('is rejected for the rate "%s"', async (rate) => {
-    expect(await refused(policy(entry(`    max: ${rate}\n`)))).toEqual({
+    expect(await getPolicyError(policy(entry(`    max: ${rate}\n`)))).toEqual({
       code: 'MEDIC_CONFIG_INVALID',
       lines: [`lab.yaml:7:10  \`preApproved[0].max\` must be a rate like \`2 per target per 1h\`, not \`${rate}\`.`],
     });
@@ -56,14 +56,14 @@ describe('a policy file', () => {
 
   it('is rejected when it pre-approves an action twice, because the rate would be ambiguous', async () => {
     const twice = policy(entry('    max: 2 per target per 1h\n') + entry('    max: 9 per target per 1m\n'));
-    expect(await refused(twice)).toEqual({
+    expect(await getPolicyError(twice)).toEqual({
       code: 'MEDIC_CONFIG_INVALID',
       lines: ['lab.yaml:8:5  `preApproved[1]` pre-approves start-store for on-call-triage a second time.'],
     });
   });
 
   it('is rejected for an unsupported version', async () => {
-    expect(await refused('version: 2\nenvironment: lab\nautonomy: ask\npreApproved: []\n')).toEqual({
+    expect(await getPolicyError('version: 2\nenvironment: lab\nautonomy: ask\npreApproved: []\n')).toEqual({
       code: 'MEDIC_CONFIG_INVALID',
       lines: ['lab.yaml:1:10  `version` must be `1`, not `2`.'],
     });
@@ -71,7 +71,7 @@ describe('a policy file', () => {
 
   it('is rejected for an unknown autonomy level and an unknown key, with both locations', async () => {
     expect(
-      await refused(
+      await getPolicyError(
         'version: 1\nenvironment: lab\nautonomy: full\npreApproved:\n  - aktion: start-store\n    agent: a\n    max: 1 per target per 1h\n',
       ),
     ).toEqual({

@@ -52,8 +52,8 @@ describe('the source repository of a subject', () => {
     ['{{revision}}', 'main', '`subjects[0].source.deploy` must be a single command with `{{revision}}` as an argument'],
     ['/srv/bin/deploy', 'cd /srv && ./deploy', '`subjects[0].source.deploy` must be a single command with'],
     ['running: cat /srv/limiter/REVISION', 'runs: x', "`runs` is not a setting of a service's source section"],
-  ])('is rejected when %s is changed to %s', async (from, to, words) => {
+  ])('is rejected when %s is changed to %s', async (from, to, expectedText) => {
     const { lines } = await getLoadError('medic.yaml', TEXT.replace(from, to), loadMedicConfig);
-    expect(lines.join('\n')).toContain(words);
+    expect(lines.join('\n')).toContain(expectedText);
   });
 });

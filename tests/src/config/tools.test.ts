@@ -18,8 +18,8 @@ it.each([
   ['{ url: http://a, token: { env: T } }', '`tools.prometheus.url` must begin with `https:` when a secret is sent'],
   ['{ url: https://a, user: u }', 'needs `user` and `password` together'],
   ['{ adress: http://a }', '`adress` is not a setting of a Prometheus'],
-])('rejects %s with the location of the error', (prometheus, words) => {
+])('rejects %s with the location of the error', (prometheus, expectedText) => {
   expect(() => read(`tools:\n  prometheus: ${prometheus}`)).toThrow(
-    expect.objectContaining({ message: expect.stringContaining(words) }),
+    expect.objectContaining({ message: expect.stringContaining(expectedText) }),
   );
 });

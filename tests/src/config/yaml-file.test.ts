@@ -20,7 +20,7 @@ const Schema = z
 
 const GOOD = 'environment: lab\nhosts:\n  - name: a\n    port: 1\n';
 
-function refusal(text: string, firstLine?: number) {
+function getParseError(text: string, firstLine?: number) {
   try {
     parseYaml({ path: 'medic.yaml', text, firstLine }, Schema);
   } catch (failure) {
@@ -161,7 +161,7 @@ describe('a YAML file', () => {
       'MEDIC_CONFIG_SYNTAX medic.yaml:5:1  A second YAML document starts here, but only one is supported.',
     ],
   ])('is rejected for %s', (_what, text, expected) => {
-    expect(refusal(text)).toBe(expected);
+    expect(getParseError(text)).toBe(expected);
   });
 
   it.each([
@@ -231,19 +231,19 @@ describe('a YAML file', () => {
           .fill(`*a${i - 1}`)
           .join(', ')}]`,
       );
-    expect(refusal(lines.join('\n'))).toBe(
+    expect(getParseError(lines.join('\n'))).toBe(
       'MEDIC_CONFIG_SYNTAX medic.yaml:1:1  Excessive alias count indicates a resource exhaustion attack.',
     );
   });
 
   it('never has the value of a secret key shown in an error', () => {
-    expect(refusal('environment: lab\nhosts: [{name: a, port: 1, apiKey: "hunter2"}]\n')).toMatch(
+    expect(getParseError('environment: lab\nhosts: [{name: a, port: 1, apiKey: "hunter2"}]\n')).toMatch(
       /^MEDIC_CONFIG_INVALID medic\.yaml:2:36 {2}`hosts\[0\]\.apiKey` [^`]*pattern \/\^k\/\.$/,
     );
   });
 
   it('reports line numbers relative to the enclosing file when it is front matter', () => {
-    expect(refusal('environment: prod\nhosts: [{name: a, port: 1}]\n', 2)).toMatch(
+    expect(getParseError('environment: prod\nhosts: [{name: a, port: 1}]\n', 2)).toMatch(
       /^MEDIC_CONFIG_INVALID medic\.yaml:2:14 /,
     );
   });

@@ -67,8 +67,10 @@ describe('a basis', () => {
 });
 
 it('uses the strictest policy decision as the overall decision', () => {
-  const ruling = (kind: Parameters<typeof getStrictestDecision>[0][number]['kind']) => ({ kind, reason: kind });
-  expect(getStrictestDecision([ruling('read'), ruling('forbidden'), ruling('unproven')]).kind).toBe('forbidden');
+  const buildDecision = (kind: Parameters<typeof getStrictestDecision>[0][number]['kind']) => ({ kind, reason: kind });
+  expect(
+    getStrictestDecision([buildDecision('read'), buildDecision('forbidden'), buildDecision('unproven')]).kind,
+  ).toBe('forbidden');
   expect(getStrictestDecision([]).kind).toBe('read');
 });
 
@@ -85,11 +87,11 @@ describe('limits', () => {
 
 describe('the timeline', () => {
   it('numbers events consecutively and stays bounded', () => {
-    let trail: Timeline = EMPTY_TIMELINE;
+    let timeline: Timeline = EMPTY_TIMELINE;
     for (let i = 0; i < MAX_TIMELINE_EVENTS + 10; i += 1)
-      trail = appendTimelineEvent(trail, 'now', { type: 'turn', turn: i, run: 'r' }).trail;
-    expect(trail.events).toHaveLength(MAX_TIMELINE_EVENTS);
-    expect(trail.events.map((e) => e.seq)).toEqual(Array.from({ length: MAX_TIMELINE_EVENTS }, (_, i) => i + 11));
+      timeline = appendTimelineEvent(timeline, 'now', { type: 'turn', turn: i, run: 'r' }).trail;
+    expect(timeline.events).toHaveLength(MAX_TIMELINE_EVENTS);
+    expect(timeline.events.map((e) => e.seq)).toEqual(Array.from({ length: MAX_TIMELINE_EVENTS }, (_, i) => i + 11));
   });
 });
 

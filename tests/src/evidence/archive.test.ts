@@ -11,12 +11,12 @@ const HISTORY = JSON.stringify({
   events: Array.from({ length: 500 }, (_, i) => ({ eventId: `${i}`, eventType: 'TimerFired' })),
 });
 
-function archived(subject: string, number: number): ArchivedTicket {
+function buildTestArchive(subject: string, number: number): ArchivedTicket {
   const id = ticketId(subject, number);
   const limits = { turns: 30, looks: 60, acts: 4, tokens: 0, usd: 0, wallMs: 3_600_000 };
-  const filing = { id, subject, at: AT, violations: [], recurrenceOf: null, flapping: false };
+  const openingDetails = { id, subject, at: AT, violations: [], recurrenceOf: null, flapping: false };
   return {
-    ticket: openTicket(filing, { environment: 'lab', agent: 'on-call-triage', limits, causes: [] }),
+    ticket: openTicket(openingDetails, { environment: 'lab', agent: 'on-call-triage', limits, causes: [] }),
     closedAt: '2026-01-02T03:05:05.000Z',
     phase: 'resolved',
     trail: [{ seq: 1, at: AT, type: 'turn', turn: 1, run: 'r' }],
@@ -29,13 +29,13 @@ describe('the archive of closed tickets', () => {
   it('returns a ticket as it was saved', () =>
     withHome(async (home) => {
       const archive = createArchive({ home });
-      await archive.save(archived('tikv', 42));
-      expect(await archive.load(ticketId('tikv', 42))).toEqual(archived('tikv', 42));
+      await archive.save(buildTestArchive('tikv', 42));
+      expect(await archive.load(ticketId('tikv', 42))).toEqual(buildTestArchive('tikv', 42));
     }));
 
   it('stores a human-readable report next to the record', () =>
     withHome(async (home) => {
-      const path = await createArchive({ home }).save(archived('tikv', 42));
+      const path = await createArchive({ home }).save(buildTestArchive('tikv', 42));
       expect(path).toBe(join(home, 'tickets', 'tikv-42.md'));
       expect(await readFile(path, 'utf8')).toBe('# tikv/42\n\nResolved.\n');
       expect(await readdir(join(home, 'tickets'))).toEqual(['tikv-42.json', 'tikv-42.md']);
@@ -44,17 +44,17 @@ describe('the archive of closed tickets', () => {
   it('lists open tickets without rereading closed ones, and notices a reopened ticket', () =>
     withHome(async (home) => {
       const archive = createArchive({ home });
-      for (const number of [1, 2, 10]) await archive.save(archived('tikv', number));
-      await archive.save({ ...archived('tikv', 9), phase: 'escalated' });
+      for (const number of [1, 2, 10]) await archive.save(buildTestArchive('tikv', number));
+      await archive.save({ ...buildTestArchive('tikv', 9), phase: 'escalated' });
       const open = async () => (await archive.listOpen()).map(({ ticket }) => ticket.id);
       expect(await open()).toEqual(['tikv/9']);
       // Reading this file would throw.
       await writeFile(join(home, 'tickets', 'tikv-1.json'), '!');
       expect(await open()).toEqual(['tikv/9']);
       for (const run of ['again', 'once more']) {
-        await archive.save({ ...archived('tikv', 10), run, phase: 'escalated' });
+        await archive.save({ ...buildTestArchive('tikv', 10), run, phase: 'escalated' });
         expect(await open()).toEqual(['tikv/9', 'tikv/10']);
-        await archive.save({ ...archived('tikv', 10), run });
+        await archive.save({ ...buildTestArchive('tikv', 10), run });
         expect(await open()).toEqual(['tikv/9']);
       }
     }));
@@ -62,10 +62,10 @@ describe('the archive of closed tickets', () => {
   it('rereads a closed ticket whose record is about to be replaced by another run', () =>
     withHome(async (home) => {
       const archive = createArchive({ home });
-      await archive.save({ ...archived('tikv', 1), run: 'first' });
+      await archive.save({ ...buildTestArchive('tikv', 1), run: 'first' });
       const record = join(home, 'tickets', 'tikv-1.json');
       const before = await readFile(record);
-      await archive.save({ ...archived('tikv', 1), run: 'second', phase: 'escalated' });
+      await archive.save({ ...buildTestArchive('tikv', 1), run: 'second', phase: 'escalated' });
       const after = await readFile(record);
       // The link to the earlier record already exists, but the new record is not written yet.
       await writeFile(record, before);
@@ -77,7 +77,7 @@ describe('the archive of closed tickets', () => {
   it('skips reading tickets that the caller already knows', () =>
     withHome(async (home) => {
       const archive = createArchive({ home });
-      for (const number of [1, 2]) await archive.save({ ...archived('tikv', number), phase: 'escalated' });
+      for (const number of [1, 2]) await archive.save({ ...buildTestArchive('tikv', number), phase: 'escalated' });
       await writeFile(join(home, 'tickets', 'tikv-1.json'), '!');
       const open = await archive.listOpen(Promise.resolve(new Set([ticketId('tikv', 1)])));
       expect(open.map(({ ticket }) => ticket.id)).toEqual(['tikv/2']);
@@ -87,7 +87,7 @@ describe('the archive of closed tickets', () => {
     withHome(async (home) => {
       const archive = createArchive({ home });
       const run = (name: string, history: string, minute: number): ArchivedTicket => ({
-        ...archived('tikv', 42),
+        ...buildTestArchive('tikv', 42),
         phase: 'escalated',
         run: name,
         history,
@@ -103,29 +103,29 @@ describe('the archive of closed tickets', () => {
 
   it('compresses the history', () =>
     withHome(async (home) => {
-      await createArchive({ home }).save(archived('tikv', 1));
+      await createArchive({ home }).save(buildTestArchive('tikv', 1));
       expect((await stat(join(home, 'tickets', 'tikv-1.json'))).size).toBeLessThan(HISTORY.length / 4);
     }));
 
   it('stores a ticket whose history is unavailable', () =>
     withHome(async (home) => {
       const archive = createArchive({ home });
-      await archive.save({ ...archived('tikv', 1), history: null });
+      await archive.save({ ...buildTestArchive('tikv', 1), history: null });
       expect((await archive.load(ticketId('tikv', 1)))?.history).toBeNull();
     }));
 
   it('keeps the latest save', () =>
     withHome(async (home) => {
       const archive = createArchive({ home });
-      await archive.save(archived('tikv', 1));
-      await archive.save({ ...archived('tikv', 1), phase: 'aborted' });
+      await archive.save(buildTestArchive('tikv', 1));
+      await archive.save({ ...buildTestArchive('tikv', 1), phase: 'aborted' });
       expect((await archive.load(ticketId('tikv', 1)))?.phase).toBe('aborted');
     }));
 
   it('does not overwrite a closed ticket with an older record that arrives late', () =>
     withHome(async (home) => {
       const archive = createArchive({ home });
-      const handedOver = { ...archived('tikv', 1), phase: 'escalated', run: 'first' } as const;
+      const handedOver = { ...buildTestArchive('tikv', 1), phase: 'escalated', run: 'first' } as const;
       await archive.save(handedOver);
       expect((await archive.load(ticketId('tikv', 1)))?.phase).toBe('escalated');
       await archive.save({ ...handedOver, phase: 'closed-by-person' });
@@ -139,7 +139,7 @@ describe('the archive of closed tickets', () => {
   it('keeps the closed state of a ticket that closes while its escalation is still being written', () =>
     withHome(async (home) => {
       const archive = createArchive({ home });
-      const handedOver = { ...archived('tikv', 1), phase: 'escalated', run: 'first' } as const;
+      const handedOver = { ...buildTestArchive('tikv', 1), phase: 'escalated', run: 'first' } as const;
       await Promise.all([
         archive.save({ ...handedOver, history: HISTORY.repeat(100) }),
         archive.save({ ...handedOver, phase: 'aborted' }),
@@ -155,7 +155,7 @@ describe('the archive of closed tickets', () => {
         ['tikv', 9],
         ['rate-limiter', 2],
       ] as const)
-        await archive.save(archived(subject, number));
+        await archive.save(buildTestArchive(subject, number));
       const list = await archive.list();
       expect(list.map(({ ticket }) => ticket.id)).toEqual(['rate-limiter/2', 'tikv/9', 'tikv/10']);
       expect(list.every((entry) => !('history' in entry))).toBe(true);
@@ -165,9 +165,9 @@ describe('the archive of closed tickets', () => {
     withHome(async (home) => {
       const archive = createArchive({ home });
       expect(await archive.nextNumber('tikv')).toBe(1);
-      await archive.save(archived('tikv', 9));
-      await archive.save(archived('tikv', 10));
-      await archive.save(archived('tikv-2', 77));
+      await archive.save(buildTestArchive('tikv', 9));
+      await archive.save(buildTestArchive('tikv', 10));
+      await archive.save(buildTestArchive('tikv-2', 77));
       expect(await archive.nextNumber('tikv')).toBe(11);
       expect(await archive.nextNumber('rate-limiter')).toBe(1);
     }));
@@ -199,7 +199,7 @@ describe('the archive of closed tickets', () => {
   it('reports the path of a file with a corrupt history', () =>
     withHome(async (home) => {
       const archive = createArchive({ home });
-      await archive.save(archived('tikv', 3));
+      await archive.save(buildTestArchive('tikv', 3));
       const path = join(home, 'tickets', 'tikv-3.json');
       await writeFile(path, (await readFile(path, 'utf8')).replace(/"historyGz":"[^"]{9}/, '"historyGz":"AAAAAAAAA'));
       await expect(archive.load(ticketId('tikv', 3))).rejects.toMatchObject({ code: 'MEDIC_ARCHIVE_UNREADABLE' });
@@ -210,8 +210,8 @@ describe('a ticket that was reset and closed again', () => {
   it('keeps the files of the earlier run', () =>
     withHome(async (home) => {
       const archive = createArchive({ home });
-      await archive.save({ ...archived('tikv', 1), run: 'a', phase: 'aborted' });
-      const again = { ...archived('tikv', 1), run: 'b' };
+      await archive.save({ ...buildTestArchive('tikv', 1), run: 'a', phase: 'aborted' });
+      const again = { ...buildTestArchive('tikv', 1), run: 'b' };
       await archive.save(again);
       await archive.save(again);
       expect(await archive.load(ticketId('tikv', 1))).toEqual(again);

@@ -6,7 +6,7 @@ import { buildArchivedTicket } from '../../support/killed-store.js';
 import { withHome } from './home.js';
 
 /** Exports a ticket whose record references one body that is in the store and one that is not. */
-const packed = () =>
+const exportTestBundle = () =>
   withHome(async (home) => {
     const store = createFileStore({ home });
     const { sha256 } = await store.put('tikv-2 exited');
@@ -17,7 +17,7 @@ const packed = () =>
 
 describe('an exported ticket', () => {
   it('contains the record, every referenced body that exists, and the configuration files in effect', async () => {
-    const { archived, sha256, bytes } = await packed();
+    const { archived, sha256, bytes } = await exportTestBundle();
     const { bodies, content, archived: read } = await unpackBundle(bytes, 'x.gz');
     expect(read).toEqual(JSON.parse(JSON.stringify(archived)));
     expect([...bodies]).toContainEqual([sha256, 'tikv-2 exited']);
@@ -28,18 +28,18 @@ describe('an exported ticket', () => {
   it('contains bodies referenced only by the history of its latest or an earlier run', () =>
     withHome(async (home) => {
       const store = createFileStore({ home });
-      const told = async (body: string) => {
+      const bundleWithBody = async (body: string) => {
         const { sha256 } = await store.put(body);
         const data = Buffer.from(JSON.stringify({ transcript: sha256 })).toString('base64');
         return JSON.stringify({ events: [{ payloads: [{ data }] }] }, null, 2);
       };
-      const [earlier, history] = [[await told('of May')], await told('of June')];
+      const [earlier, history] = [[await bundleWithBody('of May')], await bundleWithBody('of June')];
       const { bodies } = await collectBundle(buildArchivedTicket({ history }), { store, content: {}, earlier });
       expect([...bodies.values()].sort()).toEqual(['of June', 'of May']);
     }));
 
   it('is rejected when a body was modified in transit', async () => {
-    const { sha256, bytes } = await packed();
+    const { sha256, bytes } = await exportTestBundle();
     const changed = gzipSync(gunzipSync(bytes).toString().replace('tikv-2 exited', 'tikv-2 exists'));
     await expect(unpackBundle(changed, 'x.gz')).rejects.toMatchObject({
       code: 'MEDIC_BUNDLE_UNREADABLE',
@@ -50,13 +50,13 @@ describe('an exported ticket', () => {
   });
 
   it('can also be read uncompressed, as browsers save it, and with a byte order mark', async () => {
-    const { archived, bytes } = await packed();
+    const { archived, bytes } = await exportTestBundle();
     for (const plain of [gunzipSync(bytes), Buffer.concat([Buffer.from('\ufeff'), gunzipSync(bytes)])])
       expect((await unpackBundle(plain, 'x')).archived.ticket.id).toBe(archived.ticket.id);
   });
 
   it('is reported as truncated when cut short, whether or not it is compressed', async () => {
-    const { bytes } = await packed();
+    const { bytes } = await exportTestBundle();
     for (const whole of [bytes, gunzipSync(bytes)])
       await expect(unpackBundle(whole.subarray(0, whole.length - 40), 'x.gz')).rejects.toMatchObject({
         message: 'x.gz: the file is truncated: copy the complete file again',

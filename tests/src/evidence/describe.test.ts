@@ -22,7 +22,7 @@ const HTTP: Observation = {
   body: '"no leader"\n',
 };
 
-const describeIt = (seen: Observation, known: readonly string[] = []) =>
+const describeObservation = (seen: Observation, known: readonly string[] = []) =>
   withHome(async (home) => {
     const store = createFileStore({ home });
     const evidence = await describeEvidence(seen, { store, known });
@@ -31,7 +31,7 @@ const describeIt = (seen: Observation, known: readonly string[] = []) =>
 
 describe('evidence from an observation', () => {
   it('includes the host, the call, a one-line summary and the hash of the stored body', async () => {
-    const { evidence, stored } = await describeIt(SHELL);
+    const { evidence, stored } = await describeObservation(SHELL);
     expect(stored).toBe(SHELL.body);
     expect(evidence).toEqual({
       id: 'e2',
@@ -69,22 +69,22 @@ describe('evidence from an observation', () => {
       '3 of 4 stores Up · PD ok',
     ],
   ])('summarizes %s in one line', async (_what, seen, line) => {
-    expect((await describeIt(seen)).evidence.line).toBe(line);
+    expect((await describeObservation(seen)).evidence.line).toBe(line);
   });
 
   it('keeps the line count when the first line is truncated', async () => {
-    const { evidence } = await describeIt({ ...SHELL, body: `${'x'.repeat(500)}\ny\nz\n` });
+    const { evidence } = await describeObservation({ ...SHELL, body: `${'x'.repeat(500)}\ny\nz\n` });
     expect(evidence.line).toMatch(/^exit 0: x+… \(\+2 lines\)$/);
     expect(evidence.line).toHaveLength(200);
   });
 
   it('is tainted for output from the subject, but not for cluster state built by Medic', async () => {
-    expect((await describeIt(HTTP)).evidence.tainted).toBe(true);
-    expect((await describeIt({ ...SHELL, call: null })).evidence.tainted).toBe(false);
+    expect((await describeObservation(HTTP)).evidence.tainted).toBe(true);
+    expect((await describeObservation({ ...SHELL, call: null })).evidence.tainted).toBe(false);
   });
 
   it('redacts the body, failure and call before storing anything', async () => {
-    const { evidence, stored } = await describeIt(
+    const { evidence, stored } = await describeObservation(
       {
         ...SHELL,
         call: { kind: 'shell', host: 'lab', command: 'mysql -pS3cret -e x' },
@@ -110,7 +110,7 @@ describe('evidence from an observation', () => {
       path: '/login?token=a&password=b',
       body: '{"secret":"c"}',
     } as const;
-    const { evidence } = await describeIt({ ...HTTP, call });
+    const { evidence } = await describeObservation({ ...HTTP, call });
     expect(evidence.call).toEqual({
       ...call,
       path: '/login?token=a&password=[redacted]',
@@ -120,23 +120,23 @@ describe('evidence from an observation', () => {
   });
 
   it("uses the subject's own summary, redacted, unless the query failed", async () => {
-    const says = 'tikv-2 exited 137, died; seen with s3cr3t-of-medic';
-    const { evidence } = await describeIt({ ...SHELL, says }, ['s3cr3t-of-medic']);
+    const description = 'tikv-2 exited 137, died; seen with s3cr3t-of-medic';
+    const { evidence } = await describeObservation({ ...SHELL, says: description }, ['s3cr3t-of-medic']);
     expect(evidence.line).toBe('tikv-2 exited 137, died; seen with [redacted]');
-    const cut = await describeIt({ ...SHELL, says, failure: 'cut after 256 KiB' });
+    const cut = await describeObservation({ ...SHELL, says: description, failure: 'cut after 256 KiB' });
     expect(cut.evidence.line).toBe('exit 0 (cut after 256 KiB): tikv-2 exited (137) 4 s ago (+1 line)');
   });
 
   it('escapes control and bidirectional characters, but stores the body unchanged', async () => {
     const body = '\u001b[2Jgone\u202e\r\n\tok\n';
-    const { evidence, stored } = await describeIt({ ...SHELL, body });
+    const { evidence, stored } = await describeObservation({ ...SHELL, body });
     expect(stored).toBe(body);
     expect(evidence.head).toBe('\\u001b[2Jgone\\u202e\\u000d\n\tok\n');
     expect(evidence.line).toBe('exit 0: \\u001b[2Jgone\\u202e (+1 line)');
   });
 
   it('limits the head and tail of a long body to 1 KiB in total', async () => {
-    const { evidence } = await describeIt({ ...SHELL, body: `first ${'ü'.repeat(5000)} last` });
+    const { evidence } = await describeObservation({ ...SHELL, body: `first ${'ü'.repeat(5000)} last` });
     expect(evidence.head).toMatch(/^first ü+$/);
     expect(evidence.tail).toMatch(/^ü+ last$/);
     expect(Buffer.byteLength(evidence.head + evidence.tail)).toBeGreaterThan(1000);

@@ -7,7 +7,7 @@ import { createFileStore } from '../../../src/evidence/file-store.js';
 import { withHome } from './home.js';
 
 const sha256 = (text: string) => createHash('sha256').update(text).digest('hex');
-const fileOf = (home: string, sha: string) => join(home, 'evidence', sha.slice(0, 2), sha.slice(2));
+const getBodyPath = (home: string, sha: string) => join(home, 'evidence', sha.slice(0, 2), sha.slice(2));
 
 describe('the file-based evidence store', () => {
   it('stores a body under its hash and returns it', () =>
@@ -15,7 +15,7 @@ describe('the file-based evidence store', () => {
       const store = createFileStore({ home });
       const sha = sha256('tikv-2 exited (137)\n');
       expect(await store.put('tikv-2 exited (137)\n')).toEqual({ sha256: sha, bytes: 20 });
-      expect(await readFile(fileOf(home, sha), 'utf8')).toBe('tikv-2 exited (137)\n');
+      expect(await readFile(getBodyPath(home, sha), 'utf8')).toBe('tikv-2 exited (137)\n');
       expect(await store.get(sha)).toBe('tikv-2 exited (137)\n');
       expect(await store.has(sha)).toBe(true);
     }));
@@ -67,10 +67,10 @@ describe('the file-based evidence store', () => {
     withHome(async (home) => {
       const store = createFileStore({ home });
       const { sha256: sha } = await store.put('exit 137');
-      await writeFile(fileOf(home, sha), 'exit 000');
+      await writeFile(getBodyPath(home, sha), 'exit 000');
       await expect(store.get(sha)).rejects.toMatchObject({
         code: 'MEDIC_EVIDENCE_CORRUPT',
-        message: `${fileOf(home, sha)} contains 8 bytes with hash ${sha256('exit 000')}`,
+        message: `${getBodyPath(home, sha)} contains 8 bytes with hash ${sha256('exit 000')}`,
       });
       await store.put('exit 137');
       expect(await store.get(sha)).toBe('exit 137');
@@ -79,7 +79,7 @@ describe('the file-based evidence store', () => {
   it('makes its files readable only by the owner', () =>
     withHome(async (home) => {
       const { sha256: sha } = await createFileStore({ home }).put('confidential');
-      expect(((await stat(fileOf(home, sha))).mode & 0o777).toString(8)).toBe('600');
+      expect(((await stat(getBodyPath(home, sha))).mode & 0o777).toString(8)).toBe('600');
       expect(((await stat(join(home, 'evidence'))).mode & 0o777).toString(8)).toBe('700');
     }));
 });

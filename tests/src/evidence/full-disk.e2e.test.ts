@@ -7,7 +7,7 @@ import { createSpendingJournal, type SpendingEntry } from '../../../src/evidence
 import { KILLED_STORE } from '../../support/killed-store.js';
 import { itOnSmallDisk, type SmallDisk } from '../../support/small-disk.js';
 
-const FULL = {
+const DISK_FULL_ERROR = {
   code: 'MEDIC_DISK_FULL',
   message: expect.stringMatching(/ could not be written: no space left \(ENOSPC\)$/),
   next: expect.stringContaining('Free disk space'),
@@ -15,12 +15,12 @@ const FULL = {
 /** Larger than a page, so part of it may be written before the disk fills up. */
 const BODY = 'exit 137\n'.repeat(4_000);
 
-const filesOf = async ({ home }: SmallDisk) =>
+const listFiles = async ({ home }: SmallDisk) =>
   (await readdir(home, { recursive: true, withFileTypes: true }))
     .filter((entry) => entry.isFile() && !['ballast', 'ready'].includes(entry.name))
     .map(({ name }) => name);
 
-const archived = (part: Partial<ArchivedTicket> = {}): ArchivedTicket => ({
+const buildTestArchive = (part: Partial<ArchivedTicket> = {}): ArchivedTicket => ({
   ticket: { id: KILLED_STORE.id } as ArchivedTicket['ticket'],
   closedAt: KILLED_STORE.filedAt,
   phase: 'resolved',
@@ -38,8 +38,8 @@ describe('a full disk', () => {
       const store = createFileStore(disk);
       const before = await store.put('seen before');
       disk.fill();
-      await expect(store.put(BODY)).rejects.toMatchObject(FULL);
-      expect(await filesOf(disk)).toEqual([before.sha256.slice(2)]);
+      await expect(store.put(BODY)).rejects.toMatchObject(DISK_FULL_ERROR);
+      expect(await listFiles(disk)).toEqual([before.sha256.slice(2)]);
       expect(await store.get(before.sha256)).toBe('seen before');
       disk.freeSpace();
       const { sha256 } = await store.put(BODY);
@@ -49,13 +49,13 @@ describe('a full disk', () => {
 
   itOnSmallDisk('leaves an archived ticket unchanged, and the next attempt writes it', async (disk) => {
     const archive = createArchive(disk);
-    await archive.save(archived());
-    const files = await filesOf(disk);
+    await archive.save(buildTestArchive());
+    const files = await listFiles(disk);
     disk.fill();
-    const long = archived({ report: BODY });
-    await expect(archive.save(long)).rejects.toMatchObject(FULL);
+    const long = buildTestArchive({ report: BODY });
+    await expect(archive.save(long)).rejects.toMatchObject(DISK_FULL_ERROR);
     expect(await archive.load(KILLED_STORE.id)).toMatchObject({ report: '# resolved' });
-    expect(await filesOf(disk)).toEqual(files);
+    expect(await listFiles(disk)).toEqual(files);
     disk.freeSpace();
     await archive.save(long);
     expect(await archive.load(KILLED_STORE.id)).toMatchObject({ report: BODY });
@@ -65,10 +65,10 @@ describe('a full disk', () => {
     'never hides how a ticket had ended before, when the end of another run cannot be written',
     async (disk) => {
       const archive = createArchive(disk);
-      await archive.save(archived());
+      await archive.save(buildTestArchive());
       disk.fill();
-      const again = archived({ run: 'run-2', report: BODY });
-      await expect(archive.save(again)).rejects.toMatchObject(FULL);
+      const again = buildTestArchive({ run: 'run-2', report: BODY });
+      await expect(archive.save(again)).rejects.toMatchObject(DISK_FULL_ERROR);
       expect(await archive.load(KILLED_STORE.id)).toMatchObject({ run: 'run-1', report: '# resolved' });
       disk.freeSpace();
       await archive.save(again);
@@ -84,7 +84,7 @@ describe('a full disk', () => {
     await journal.write(line('first'));
     disk.fill();
     // There is only space for the start of a line.
-    await expect(journal.write(line('x'.repeat(8_192)))).rejects.toMatchObject(FULL);
+    await expect(journal.write(line('x'.repeat(8_192)))).rejects.toMatchObject(DISK_FULL_ERROR);
     disk.freeSpace();
     await journal.write(line('second'));
     expect(await journal.read(at)).toEqual([line('first'), line('second')]);

@@ -17,27 +17,27 @@ import { withHome } from './home.js';
 
 let server: S3Server;
 let folder: string;
-const before = { ...process.env };
+const originalEnv = { ...process.env };
 beforeAll(async () => {
   server = await startSeaweedFs();
   folder = await mkdtemp(join(tmpdir(), 'medic-objects-'));
   Object.assign(process.env, server.keys);
 }, 240_000);
 afterAll(async () => {
-  process.env = before;
+  process.env = originalEnv;
   await server.stop();
   await rm(folder, { recursive: true, force: true });
 });
 
-const PLACES = {
+const LOCATIONS = {
   'a folder': () => folder,
   'a bucket': () => `s3://medic/a%20team?endpoint=${server.endpoint}`,
 };
 
-describe.each(Object.entries(PLACES))('objects in %s', (_, placeOf) => {
+describe.each(Object.entries(LOCATIONS))('objects in %s', (_, getLocation) => {
   let objects: ObjectStore;
   beforeAll(() => {
-    objects = openStore(placeOf());
+    objects = openStore(getLocation());
   });
 
   it('return the last value written', async () => {

@@ -110,11 +110,11 @@ describe('the host journal', () => {
   it('lets a command finish and records it, even after its runner gets SIGKILL', async () => {
     const key = newKey();
     const runner = await startRunner({ key, command: 'sleep 0.6; echo done; exit 7' });
-    await untilEntry(key, ({ state }) => state === 'started');
+    await waitForEntry(key, ({ state }) => state === 'started');
     process.kill(runner, 'SIGKILL');
     expect(await journal.read(key)).toMatchObject({ state: 'started', running: true });
     expect(await journal.runOnce({ key, command: 'echo again', limits })).toMatchObject({ kind: 'already' });
-    await untilEntry(key, ({ state }) => state === 'finished');
+    await waitForEntry(key, ({ state }) => state === 'finished');
     expect(await journal.read(key)).toMatchObject({ state: 'finished', outcome: { exitCode: 7, head: 'done\n' } });
   });
 
@@ -139,16 +139,16 @@ describe('the host journal', () => {
   it('enforces the timeout of a command, even after its runner gets SIGKILL', async () => {
     const key = newKey();
     const runner = await startRunner({ key, command: 'sleep 60', timeoutMs: 700 });
-    await untilEntry(key, ({ state }) => state === 'started');
+    await waitForEntry(key, ({ state }) => state === 'started');
     process.kill(runner, 'SIGKILL');
-    await untilEntry(key, ({ state }) => state === 'finished');
+    await waitForEntry(key, ({ state }) => state === 'finished');
     expect(await journal.read(key)).toMatchObject({ outcome: { timedOut: true, exitCode: null, signal: 'SIGTERM' } });
   });
 
   it('reports started but not running when both the wrapper and its command were killed', async () => {
     const key = newKey();
     const answer = journal.runOnce({ key, command: 'sleep 60', limits });
-    await untilEntry(key, ({ state }) => state === 'started');
+    await waitForEntry(key, ({ state }) => state === 'started');
     const group = await until(
       'the group is recorded',
       async () => (await readFile(join(entryFolder(key), 'group'), 'utf8').catch(() => '')).trim() || undefined,
@@ -158,7 +158,7 @@ describe('the host journal', () => {
     expect(await journal.read(key)).toMatchObject({ state: 'started', running: true });
     process.kill(-Number(group), 'SIGKILL');
     expect(await answer).toMatchObject({ kind: 'unknown' });
-    await untilEntry(key, (entry) => entry.state === 'started' && !entry.running);
+    await waitForEntry(key, (entry) => entry.state === 'started' && !entry.running);
   });
 
   it('kills a command and its descendants on timeout, and records the result', async () => {
@@ -174,7 +174,7 @@ describe('the host journal', () => {
     const key = newKey();
     const abort = new AbortController();
     const answer = journal.runOnce({ key, command: 'echo begun; sleep 60', limits }, abort.signal);
-    await untilEntry(key, (entry) => entry.state === 'started' && entry.output.head === 'begun\n');
+    await waitForEntry(key, (entry) => entry.state === 'started' && entry.output.head === 'begun\n');
     abort.abort();
     expect(await answer).toMatchObject({
       kind: 'ran',
@@ -228,7 +228,7 @@ describe('the host journal', () => {
   });
 });
 
-async function untilEntry(key: JournalKey, wanted: (entry: JournalEntry) => boolean): Promise<void> {
+async function waitForEntry(key: JournalKey, wanted: (entry: JournalEntry) => boolean): Promise<void> {
   await until('the journal entry is as wanted', async () => {
     const entry = await journal.read(key);
     return wanted(entry) ? entry : undefined;

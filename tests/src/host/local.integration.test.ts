@@ -7,13 +7,13 @@ const PATH = '/usr/local/bin:/usr/bin:/bin';
 const host = createLocalHost({ name: 'here', path: PATH });
 
 /** Waits until the process is gone, or is a zombie waiting for init to reap it. */
-const untilGone = (pid: number) =>
+const waitForExit = (pid: number) =>
   until(`process ${pid} is gone`, async () => {
     const stat = await readFile(`/proc/${pid}/stat`, 'utf8').catch(() => ') gone');
     return /\) (gone|Z|X)/.test(stat) || undefined;
   });
 
-const pidIn = (text: string): number => Number(/pid=(\d+)/.exec(text)?.[1]);
+const parsePid = (text: string): number => Number(/pid=(\d+)/.exec(text)?.[1]);
 
 describe('the local host', () => {
   it('returns the exit code, stdout and stderr of a command', async () => {
@@ -37,7 +37,7 @@ describe('the local host', () => {
   it('kills the whole process group on timeout, including descendants that hold the output open', async () => {
     const outcome = await host.run({ command: 'sleep 60 & echo pid=$!; sleep 60', timeoutMs: 1_000 });
     expect(outcome).toMatchObject({ timedOut: true, exitCode: null, signal: 'SIGTERM', escaped: false });
-    await untilGone(pidIn(outcome.head));
+    await waitForExit(parsePid(outcome.head));
   });
 
   it('kills a process that ignores SIGTERM after the grace period', async () => {
@@ -45,7 +45,7 @@ describe('the local host', () => {
     const outcome = await host.run({ command, timeoutMs: 1_000, killAfterMs: 300 });
     expect(outcome).toMatchObject({ timedOut: true, signal: 'SIGKILL' });
     expect(outcome.durationMs).toBeGreaterThanOrEqual(1_290);
-    await untilGone(pidIn(outcome.head));
+    await waitForExit(parsePid(outcome.head));
   });
 
   it('kills and reports processes that the command left behind, and keeps their late output', async () => {
@@ -54,13 +54,13 @@ describe('the local host', () => {
     const outcome = await host.run({ command, timeoutMs: 20_000 });
     expect(outcome).toMatchObject({ exitCode: 0, timedOut: false, leftover: true });
     expect(outcome.head).toContain('late');
-    await untilGone(pidIn(outcome.head));
+    await waitForExit(parsePid(outcome.head));
   });
 
   it('does not wait for a process that left the group and holds the output open', async () => {
     const outcome = await host.run({ command: 'setsid sleep 60 & echo pid=$!', timeoutMs: 20_000 });
     expect(outcome).toMatchObject({ exitCode: 0, timedOut: false, escaped: true });
-    process.kill(pidIn(outcome.head), 'SIGKILL');
+    process.kill(parsePid(outcome.head), 'SIGKILL');
   });
 
   it('keeps the head and tail of output of any length, and counts all its bytes', async () => {

@@ -5,17 +5,17 @@ import { fetchExternal, getNoProxyHosts, isLoopback } from '../../../src/host/pr
 import { type Receiver, startReceiver } from '../../support/receiver.js';
 
 /** Addresses requested from the proxy, which forwards all of them to one receiver. */
-const asked: string[] = [];
-let outside: Receiver;
+const proxiedAddresses: string[] = [];
+let externalReceiver: Receiver;
 let proxy: Server;
-const before = { ...process.env };
+const originalEnv = { ...process.env };
 
 beforeAll(async () => {
-  outside = await startReceiver();
+  externalReceiver = await startReceiver();
   proxy = createServer();
   proxy.on('connect', ({ url = '' }, socket) => {
-    asked.push(url);
-    const there = connect(Number(new URL(outside.url).port), '127.0.0.1', () => {
+    proxiedAddresses.push(url);
+    const there = connect(Number(new URL(externalReceiver.url).port), '127.0.0.1', () => {
       socket.write('HTTP/1.1 200 OK\r\n\r\n');
       there.pipe(socket).pipe(there);
     });
@@ -26,22 +26,22 @@ beforeAll(async () => {
   process.env.no_proxy = 'inside.example';
 });
 afterAll(async () => {
-  process.env = before;
+  process.env = originalEnv;
   proxy.closeAllConnections();
   await new Promise((closed) => proxy.close(closed));
-  await outside.close();
+  await externalReceiver.close();
 });
 
 describe('an outbound request', () => {
   it('uses the proxy configured in the environment', async () => {
     const { status } = await fetchExternal('http://hooks.example/secret', { method: 'POST', body: 'hello' });
-    expect([status, asked]).toEqual([202, ['hooks.example:80']]);
-    expect(outside.received).toMatchObject([{ path: '/secret', body: 'hello' }]);
+    expect([status, proxiedAddresses]).toEqual([202, ['hooks.example:80']]);
+    expect(externalReceiver.received).toMatchObject([{ path: '/secret', body: 'hello' }]);
   });
 
   it('bypasses the proxy for localhost', async () => {
-    const { status } = await fetchExternal(`${outside.url}/here`, { method: 'POST', body: '' });
-    expect([status, asked]).toEqual([202, ['hooks.example:80']]);
+    const { status } = await fetchExternal(`${externalReceiver.url}/here`, { method: 'POST', body: '' });
+    expect([status, proxiedAddresses]).toEqual([202, ['hooks.example:80']]);
   });
 });
 

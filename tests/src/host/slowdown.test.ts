@@ -7,17 +7,17 @@ import {
   startSlowdownWatch,
 } from '../../../src/host/slowdown.js';
 
-const ms = (ran: number, waited: number) => ({ ranNs: ran * 1e6, waitedNs: waited * 1e6 });
+const buildCpuTimes = (ran: number, waited: number) => ({ ranNs: ran * 1e6, waitedNs: waited * 1e6 });
 
 describe('the slowdown factor', () => {
   it('is run time plus CPU wait time, divided by run time', () => {
-    expect(computeSlowdown(ms(100, 0))).toBe(1);
-    expect(computeSlowdown(ms(100, 300))).toBe(4);
-    expect(computeSlowdown(ms(300, 400), ms(200, 300))).toBe(2);
+    expect(computeSlowdown(buildCpuTimes(100, 0))).toBe(1);
+    expect(computeSlowdown(buildCpuTimes(100, 300))).toBe(4);
+    expect(computeSlowdown(buildCpuTimes(300, 400), buildCpuTimes(200, 300))).toBe(2);
   });
 
   it('is 1 when the process barely ran or the system has no scheduler statistics', () => {
-    expect(computeSlowdown(ms(5, 500))).toBe(1);
+    expect(computeSlowdown(buildCpuTimes(5, 500))).toBe(1);
     expect(computeSlowdown(null)).toBe(1);
   });
 
@@ -41,7 +41,7 @@ describe('the slowdown monitor', () => {
   afterEach(() => void jest.useRealTimers());
 
   it('remembers the worst value from the last 15 seconds', () => {
-    let had = ms(100, 0);
+    let had = buildCpuTimes(100, 0);
     const watch = startSlowdownWatch(() => had);
     const pass = (ran: number, waited: number) => {
       had = { ranNs: had.ranNs + ran * 1e6, waitedNs: had.waitedNs + waited * 1e6 };

@@ -33,7 +33,7 @@ const withSsh = <T>(
   });
 
 /** Returns the trimmed content of the file, or `undefined` if it is missing or empty. */
-const textOf = (file: string) => (existsSync(file) ? readFileSync(file, 'utf8').trim() || undefined : undefined);
+const readTrimmed = (file: string) => (existsSync(file) ? readFileSync(file, 'utf8').trim() || undefined : undefined);
 
 describe('an SSH host', () => {
   it.each([
@@ -72,7 +72,7 @@ describe('an SSH host', () => {
     withSsh(async ({ host, home }) => {
       const command = 'ps -o pgid= $$ > group; sleep 60 & sleep 60';
       expect(await host().run({ command, timeoutMs: 2_000 })).toMatchObject({ timedOut: true });
-      const group = Number(textOf(join(home, 'group')));
+      const group = Number(readTrimmed(join(home, 'group')));
       expect(group).toBeGreaterThan(1);
       await waitForGroupsToExit([group]);
     }));
@@ -84,7 +84,7 @@ describe('an SSH host', () => {
       const command = 'echo $$ > pid; sleep 60 & sleep 60; echo late >> acts';
       const cancelling = new AbortController();
       const running = journal.runOnce({ key, command, limits: { timeoutMs: 90_000 } }, cancelling.signal);
-      const pid = await until('the command to run there', () => textOf(join(home, 'pid')));
+      const pid = await until('the command to run there', () => readTrimmed(join(home, 'pid')));
       cancelling.abort();
       expect(await running).toMatchObject({ kind: 'ran', outcome: { canceled: true } });
       await waitForGroupsToExit([Number(pid)]);

@@ -101,7 +101,7 @@ describe('a directory of hand-written documents', () => {
     };
     await withKnowledge(files, async (knowledge) => {
       const { search } = await knowledge.read();
-      const found = (words: string) => search.find(words).map(({ document }) => document.name);
+      const found = (bodyText: string) => search.find(bodyText).map(({ document }) => document.name);
       expect(found('磁盘')).toEqual(['zh']);
       expect(found('uberlastete')).toEqual(['de']);
       expect(found('kv-1.example.com')[0]).toBe('de');

@@ -35,17 +35,17 @@ async function handleRequest(pages: MockPage[], request: IncomingMessage, respon
   let text = '';
   for await (const part of request) text += part;
   const sent: RequestBody = text === '' ? {} : JSON.parse(text);
-  const say = (status: number, body: object) => response.writeHead(status).end(JSON.stringify(body));
+  const respond = (status: number, body: object) => response.writeHead(status).end(JSON.stringify(body));
   const shown = ({ id, number, message }: MockPage) => ({
     id,
     version: { number, message },
     _links: { base: `http://${request.headers.host}/wiki`, webui: `/pages/${id}` },
   });
 
-  if (!isAuthorized(request.headers.authorization)) return void say(401, { message: 'who are you?' });
+  if (!isAuthorized(request.headers.authorization)) return void respond(401, { message: 'who are you?' });
   const isV2 = pathname.startsWith('/wiki/api/v2/');
   if (pathname === '/wiki/api/v2/spaces')
-    return void say(200, { results: query.get('keys') === 'OPS' ? [{ id: '42' }] : [] });
+    return void respond(200, { results: query.get('keys') === 'OPS' ? [{ id: '42' }] : [] });
   const [, id] = /^\/wiki\/(?:rest\/api\/content|api\/v2\/pages)(?:\/(\d+))?$/.exec(pathname) ?? [];
   const space = query.get('spaceKey') ?? (query.get('space-id') === '42' ? 'OPS' : '');
   const there = pages.filter((page) =>
@@ -54,10 +54,10 @@ async function handleRequest(pages: MockPage[], request: IncomingMessage, respon
 
   switch (request.method) {
     case 'GET':
-      return void say(200, { results: there.map(shown) });
+      return void respond(200, { results: there.map(shown) });
     case 'POST': {
       if (pages.some(({ title }) => title === sent.title))
-        return void say(400, { message: 'a page with this title exists' });
+        return void respond(400, { message: 'a page with this title exists' });
       const page: MockPage = {
         id: `${101 + pages.length}`,
         title: sent.title,
@@ -68,21 +68,21 @@ async function handleRequest(pages: MockPage[], request: IncomingMessage, respon
         message: isV2 ? undefined : sent.version?.message,
       };
       pages.push(page);
-      return void say(200, shown(page));
+      return void respond(200, shown(page));
     }
     case 'PUT': {
       const [page] = there;
-      if (!page) return void say(404, { message: 'no such page' });
-      if (sent.version.number !== page.number + 1) return void say(409, { message: 'version must be one higher' });
+      if (!page) return void respond(404, { message: 'no such page' });
+      if (sent.version.number !== page.number + 1) return void respond(409, { message: 'version must be one higher' });
       Object.assign(page, {
         value: extractPageContent(sent, isV2),
         number: sent.version.number,
         message: sent.version.message,
       });
-      return void say(200, shown(page));
+      return void respond(200, shown(page));
     }
     default:
-      return void say(405, { message: 'not here' });
+      return void respond(405, { message: 'not here' });
   }
 }
 

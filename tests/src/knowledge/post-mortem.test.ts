@@ -14,9 +14,9 @@ const AT = '2026-12-24T09:00:00.000Z';
 const dead = { class: 'process-dead', target: 'tikv-2' };
 
 /** Builds a ticket for a killed store that was restarted, with one hypothesis that was never tested. */
-function ended(part: Partial<Ticket> = {}): Ticket {
+function buildResolvedTicket(part: Partial<Ticket> = {}): Ticket {
   const limits = { turns: 30, looks: 60, acts: 4, tokens: 0, usd: 0, wallMs: 3_600_000 };
-  const filing = {
+  const openingDetails = {
     id: ticketId('tikv', 7),
     subject: 'tikv',
     at: AT,
@@ -24,15 +24,15 @@ function ended(part: Partial<Ticket> = {}): Ticket {
     recurrenceOf: null,
     flapping: false,
   };
-  const opened = openTicket(filing, { environment: 'lab', agent: 'on-call-triage', limits, causes: [] });
+  const opened = openTicket(openingDetails, { environment: 'lab', agent: 'on-call-triage', limits, causes: [] });
   const hypothesis = {
     claim: 'the process of tikv-2 died',
     because: 'exited 137. Its log ends abruptly',
     confidence: [],
   };
-  const filed = appendTimelineEvent(opened.trail, AT, {
+  const openedTimeline = appendTimelineEvent(opened.trail, AT, {
     type: 'filed',
-    ticket: filing.id,
+    ticket: openingDetails.id,
     violations: [violation()],
     recurrenceOf: null,
   });
@@ -63,13 +63,13 @@ function ended(part: Partial<Ticket> = {}): Ticket {
       },
     ],
     evidence: [evidence(evidenceId(1)), evidence(evidenceId(2), { line: 'exited 137, died' })],
-    trail: filed.trail,
+    trail: openedTimeline.trail,
     ...part,
   };
 }
 
 describe('a post-mortem draft', () => {
-  const { name, text } = draftPostMortem(ended());
+  const { name, text } = draftPostMortem(buildResolvedTicket());
 
   it('states what happened, the cause with its evidence, what was ruled out and what is unknown', () => {
     expect(name).toBe('post-mortems/2026-12-24-tikv-7');
@@ -91,8 +91,10 @@ describe('a post-mortem draft', () => {
   });
 
   it('names no cause without supporting evidence', () => {
-    const [first, ...others] = ended().board;
-    const unfounded = draftPostMortem(ended({ board: [{ ...first!, for: [], status: 'supported' }, ...others] })).text;
+    const [first, ...others] = buildResolvedTicket().board;
+    const unfounded = draftPostMortem(
+      buildResolvedTicket({ board: [{ ...first!, for: [], status: 'supported' }, ...others] }),
+    ).text;
     expect(unfounded).toContain('## Cause\n\n- Nothing.\n');
     expect(unfounded).toContain('- The cause: no evidence identifies one.\n');
     expect(unfounded).toContain('\ncause: null\n');
@@ -110,22 +112,22 @@ describe('a post-mortem draft', () => {
       excerpt: '',
     };
     const memory = { hits: [hit], likely: 'disk-full', recurring: [], settings: [] };
-    expect(draftPostMortem(ended({ memory })).text).toContain('\ncontradicts:\n  - old\n');
+    expect(draftPostMortem(buildResolvedTicket({ memory })).text).toContain('\ncontradicts:\n  - old\n');
   });
 });
 
 describe('a manual edit to a draft', () => {
   it("is kept when the ticket closes again, and overrides Medic's version", () =>
     withKnowledge({}, async (knowledge) => {
-      const { file } = await knowledge.draftPostMortem(ended());
-      expect(await knowledge.draftPostMortem(ended())).toMatchObject({
+      const { file } = await knowledge.draftPostMortem(buildResolvedTicket());
+      expect(await knowledge.draftPostMortem(buildResolvedTicket())).toMatchObject({
         note: 'draft post-mortem, ready for you to edit',
       });
       const edited = (await readFile(file!, 'utf8'))
         .replace('cause: process-dead/tikv-2', 'cause: disk-full/tikv-2')
         .replace('- Nothing.', '- It died because the disk was full.');
       await writeFile(file!, edited);
-      expect(await knowledge.draftPostMortem(ended())).toMatchObject({
+      expect(await knowledge.draftPostMortem(buildResolvedTicket())).toMatchObject({
         note: 'the file already exists and has been edited, so it was left unchanged',
       });
       expect(await readFile(file!, 'utf8')).toBe(edited);

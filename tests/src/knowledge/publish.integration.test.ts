@@ -61,14 +61,14 @@ describe.each(['data-center', 'cloud'] as const)('publishing to a mock Confluenc
 
   it('creates a page in the right place, adds versions to it, and preserves manual edits', () =>
     withConfluence(async ({ origin, pages }) => {
-      const place = {
+      const destination = {
         url: `${origin}/wiki`,
         space: 'OPS',
         parent: '7',
         kind,
         ...(kind === 'cloud' && { user: 'ana@x.example' }),
       };
-      const deps = { place, token: 'secret', whenEdited: 'refuse' } as const;
+      const deps = { place: destination, token: 'secret', whenEdited: 'refuse' } as const;
       const first = await publishToConfluence(what, deps);
       expect(first).toEqual({ where: `${origin}/wiki/pages/101`, note: 'new page' });
       expect(pages).toEqual([
@@ -87,8 +87,12 @@ describe.each(['data-center', 'cloud'] as const)('publishing to a mock Confluenc
 
   it('reports the error from the server without the token', () =>
     withConfluence(async ({ origin }) => {
-      const place = { url: `${origin}/wiki`, space: 'OPS', kind };
-      const failed = await publishToConfluence(what, { place, token: 'wrong', whenEdited: 'refuse' }).catch(String);
+      const destination = { url: `${origin}/wiki`, space: 'OPS', kind };
+      const failed = await publishToConfluence(what, {
+        place: destination,
+        token: 'wrong',
+        whenEdited: 'refuse',
+      }).catch(String);
       expect(failed).toBe(`MedicError: ${origin}/wiki returned HTTP 401 who are you?`);
     }));
 });

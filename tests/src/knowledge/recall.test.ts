@@ -20,7 +20,7 @@ const question: RecallQuery = {
 };
 
 /** Builds a post-mortem as Medic writes it. */
-const left = (ticket: number, part: Readonly<Record<string, string>> = {}): string => {
+const buildPostMortemText = (ticket: number, part: Readonly<Record<string, string>> = {}): string => {
   const facts = {
     title: `tikv-2 was gone (${ticket})`,
     ticket: `tikv/${ticket}`,
@@ -49,7 +49,7 @@ describe('knowledge recall for a ticket', () => {
   });
 
   it('finds an earlier ticket with the same symptom, with its age, outcome and cause', async () => {
-    const { hits, likely } = await recall({ 'post-mortems/a.md': left(1) });
+    const { hits, likely } = await recall({ 'post-mortems/a.md': buildPostMortemText(1) });
     expect(likely).toBe('process-dead');
     expect(hits).toEqual([
       {
@@ -74,15 +74,19 @@ describe('knowledge recall for a ticket', () => {
 
   it('finds a runbook for the most likely cause', async () => {
     const runbook = '---\ncause: process-dead\n---\n# Dead processes\n\nRead the journal.\n';
-    const { hits } = await recall({ 'a.md': left(1), 'runbooks/dead.md': runbook });
+    const { hits } = await recall({ 'a.md': buildPostMortemText(1), 'runbooks/dead.md': runbook });
     expect(hits.map(({ name, because }) => [name, because])).toContainEqual(['runbooks/dead', 'the same cause']);
     expect((await recall({ 'runbooks/dead.md': runbook })).hits).toEqual([]);
   });
 
   it('marks a post-mortem that a later one contradicts, and no longer treats its cause as likely', async () => {
     const { hits, likely } = await recall({
-      'a.md': left(1),
-      'b.md': left(2, { cause: 'disk-full/tikv-2', drafted: 'disk-full/tikv-2 0123456789ab', contradicts: '[a]' }),
+      'a.md': buildPostMortemText(1),
+      'b.md': buildPostMortemText(2, {
+        cause: 'disk-full/tikv-2',
+        drafted: 'disk-full/tikv-2 0123456789ab',
+        contradicts: '[a]',
+      }),
     });
     expect(Object.fromEntries(hits.map(({ name, contradicted }) => [name, contradicted]))).toEqual({
       a: 'tikv/2',
@@ -92,7 +96,7 @@ describe('knowledge recall for a ticket', () => {
   });
 
   it("prefers a manual correction to Medic's draft", async () => {
-    const { hits, likely } = await recall({ 'a.md': left(1, { cause: 'disk-full', confirmed: 'no' }) });
+    const { hits, likely } = await recall({ 'a.md': buildPostMortemText(1, { cause: 'disk-full', confirmed: 'no' }) });
     expect(hits[0]).toMatchObject({
       cause: 'disk-full/tikv-2',
       corrected: 'corrected by a person; Medic had diagnosed process-dead/tikv-2',
@@ -101,13 +105,18 @@ describe('knowledge recall for a ticket', () => {
   });
 
   it('names no likely cause if it was never verified, or if half of the tickets had another cause', async () => {
-    expect((await recall({ 'a.md': left(1, { confirmed: 'no' }) })).likely).toBeUndefined();
-    const other = left(2, { cause: 'disk-full/tikv-2', drafted: 'disk-full/tikv-2 0123456789ab' });
-    expect((await recall({ 'a.md': left(1), 'b.md': other })).likely).toBeUndefined();
+    expect((await recall({ 'a.md': buildPostMortemText(1, { confirmed: 'no' }) })).likely).toBeUndefined();
+    const other = buildPostMortemText(2, { cause: 'disk-full/tikv-2', drafted: 'disk-full/tikv-2 0123456789ab' });
+    expect((await recall({ 'a.md': buildPostMortemText(1), 'b.md': other })).likely).toBeUndefined();
   });
 
   it('reports a cause verified three times this week as recurring, with the repairs that were used', async () => {
-    const files = { 'a.md': left(1), 'b.md': left(2), 'c.md': left(3), 'old.md': left(4, { date: '2026-11-01' }) };
+    const files = {
+      'a.md': buildPostMortemText(1),
+      'b.md': buildPostMortemText(2),
+      'c.md': buildPostMortemText(3),
+      'old.md': buildPostMortemText(4, { date: '2026-11-01' }),
+    };
     expect((await recall(files)).recurring).toEqual([
       {
         cause: { class: 'process-dead', target: 'tikv-2' },
@@ -115,13 +124,15 @@ describe('knowledge recall for a ticket', () => {
         cures: ['start-store'],
       },
     ]);
-    expect((await recall({ 'a.md': left(1), 'b.md': left(2) })).recurring).toEqual([]);
+    expect((await recall({ 'a.md': buildPostMortemText(1), 'b.md': buildPostMortemText(2) })).recurring).toEqual([]);
     const elsewhere = { node: 'tikv-3', cause: 'process-dead/tikv-3', drafted: 'process-dead/tikv-3 0123456789ab' };
-    const others = Object.fromEntries([1, 2, 3].map((ticket) => [`${ticket}.md`, left(ticket, elsewhere)]));
+    const others = Object.fromEntries(
+      [1, 2, 3].map((ticket) => [`${ticket}.md`, buildPostMortemText(ticket, elsewhere)]),
+    );
     expect((await recall(others)).recurring).toEqual([]);
   });
 
   it('ignores tickets from another cluster', async () => {
-    expect((await recall({ 'a.md': left(1, { subject: 'other' }) })).hits).toEqual([]);
+    expect((await recall({ 'a.md': buildPostMortemText(1, { subject: 'other' }) })).hits).toEqual([]);
   });
 });

@@ -3,7 +3,7 @@ import { describe, expect, it } from '@jest/globals';
 import { type Delivery, postNotification } from '../../../src/notify/post.js';
 import { startReceiver } from '../../support/receiver.js';
 
-async function answered(answer: (response: ServerResponse) => void, withinMs = 5_000): Promise<Delivery> {
+async function deliverWithResponse(answer: (response: ServerResponse) => void, withinMs = 5_000): Promise<Delivery> {
   const server = await startReceiver(answer);
   try {
     const request = { url: `${server.url}/secret`, headers: {}, body: '{}' };
@@ -23,22 +23,28 @@ describe('one POST', () => {
     [429, { outcome: 'again', why: 'the endpoint returned HTTP 429 no', afterMs: null }],
     [503, { outcome: 'again', why: 'the endpoint returned HTTP 503 no', afterMs: null }],
   ] as const)('answered %i', async (status, delivery) => {
-    expect(await answered((response) => void response.writeHead(status, { location: '/other' }).end('no'))).toEqual(
-      delivery,
-    );
+    expect(
+      await deliverWithResponse((response) => void response.writeHead(status, { location: '/other' }).end('no')),
+    ).toEqual(delivery);
   });
 
   it('is retried after the delay that the receiver requests', async () => {
-    expect(await answered((response) => void response.writeHead(429, { 'retry-after': '7' }).end())).toEqual({
-      outcome: 'again',
-      why: 'the endpoint returned HTTP 429',
-      afterMs: 7_000,
-    });
+    expect(await deliverWithResponse((response) => void response.writeHead(429, { 'retry-after': '7' }).end())).toEqual(
+      {
+        outcome: 'again',
+        why: 'the endpoint returned HTTP 429',
+        afterMs: 7_000,
+      },
+    );
   });
 
   it('is retried after a timeout or connection failure, and the reason omits the URL', async () => {
-    expect(await answered(() => {}, 50)).toEqual({ outcome: 'again', why: 'the request timed out', afterMs: null });
-    expect(await answered((response) => void response.destroy())).toEqual({
+    expect(await deliverWithResponse(() => {}, 50)).toEqual({
+      outcome: 'again',
+      why: 'the request timed out',
+      afterMs: null,
+    });
+    expect(await deliverWithResponse((response) => void response.destroy())).toEqual({
       outcome: 'again',
       why: 'the endpoint is unreachable (UND_ERR_SOCKET)',
       afterMs: null,
@@ -52,7 +58,7 @@ describe('one POST', () => {
   });
 
   it('keeps only the start of a long response', async () => {
-    const { why } = (await answered((response) => void response.writeHead(400).end('n'.repeat(9_999)))) as {
+    const { why } = (await deliverWithResponse((response) => void response.writeHead(400).end('n'.repeat(9_999)))) as {
       why: string;
     };
     expect(why).toHaveLength('the endpoint returned HTTP 400 '.length + 200);

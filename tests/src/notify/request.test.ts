@@ -11,7 +11,7 @@ import {
 import { buildNotifyRequest } from '../../../src/notify/request.js';
 
 const NOW = Date.parse('2026-11-30T12:00:00.500Z');
-const told: Notification = {
+const defaultNotification: Notification = {
   event: 'run-1.7',
   kind: 'needs-you',
   at: instant(NOW),
@@ -28,14 +28,14 @@ const TARGETS = {
   pagerduty: { name: 'pager', type: 'pagerduty', routingKey: { env: 'S' }, url: 'https://pd.example.com', on },
 } satisfies Record<string, NotifyTarget>;
 
-const request = (target: NotifyTarget, notification = told) =>
+const request = (target: NotifyTarget, notification = defaultNotification) =>
   buildNotifyRequest({ target, notification, now: NOW, secret: async () => 'https://s3cret.example.com' });
 
 describe('a notification request', () => {
   it('to a webhook is signed over the timestamp and the body', async () => {
     const { url, headers, body } = await request(TARGETS.webhook);
     expect(url).toBe('https://hook.example.com/m');
-    expect(JSON.parse(body)).toEqual({ apiVersion: 'medic/v1', kind: 'notification', value: told });
+    expect(JSON.parse(body)).toEqual({ apiVersion: 'medic/v1', kind: 'notification', value: defaultNotification });
     const mac = createHmac('sha256', 'https://s3cret.example.com').update(`1796040000.${body}`).digest('hex');
     expect(headers).toEqual({
       'content-type': 'application/json',
@@ -49,10 +49,10 @@ describe('a notification request', () => {
     const { url, body } = await request(TARGETS.slack);
     expect(url).toBe('https://s3cret.example.com');
     expect(JSON.parse(body)).toEqual({
-      text: told.title,
+      text: defaultNotification.title,
       mrkdwn: false,
       blocks: [
-        { type: 'header', text: { type: 'plain_text', text: told.title, emoji: false } },
+        { type: 'header', text: { type: 'plain_text', text: defaultNotification.title, emoji: false } },
         { type: 'section', text: { type: 'plain_text', text: 'H1 <!channel> & more', emoji: false } },
         {
           type: 'context',
@@ -63,18 +63,26 @@ describe('a notification request', () => {
   });
 
   it('to Slack stays within block size limits without splitting a character', async () => {
-    const { body } = await request(TARGETS.slack, { ...told, title: 't'.repeat(400), text: `-${'💾'.repeat(2_000)}` });
+    const { body } = await request(TARGETS.slack, {
+      ...defaultNotification,
+      title: 't'.repeat(400),
+      text: `-${'💾'.repeat(2_000)}`,
+    });
     const { blocks } = JSON.parse(body) as { blocks: { text: { text: string } }[] };
     expect(blocks[0]?.text.text).toHaveLength(150);
     expect(blocks[1]?.text.text.length).toBeLessThanOrEqual(3_000);
     expect(blocks[1]?.text.text).toMatch(/^-(💾)+…$/u);
-    const { body: empty } = await request(TARGETS.slack, { ...told, text: '' });
+    const { body: empty } = await request(TARGETS.slack, { ...defaultNotification, text: '' });
     expect(JSON.parse(empty).blocks.map(({ type }: { type: string }) => type)).toEqual(['header', 'context']);
   });
 
   it('to Slack does not repeat the heading in the body', async () => {
     const text = 'tikv/7 needs a person: no rule fits\n\nsymptom   tikv-0 is silent';
-    const { body } = await request(TARGETS.slack, { ...told, text, title: formatNotificationTitle({ ...told, text }) });
+    const { body } = await request(TARGETS.slack, {
+      ...defaultNotification,
+      text,
+      title: formatNotificationTitle({ ...defaultNotification, text }),
+    });
     expect(
       JSON.parse(body)
         .blocks.slice(0, 2)
@@ -83,19 +91,19 @@ describe('a notification request', () => {
   });
 
   it('to PagerDuty uses a separate alert for the budget, which a test notification does not resolve', async () => {
-    const keyOf = async (kind: Notification['kind']) => {
-      const { body } = await request(TARGETS.pagerduty, { ...told, kind, ticket: null });
+    const getDedupKey = async (kind: Notification['kind']) => {
+      const { body } = await request(TARGETS.pagerduty, { ...defaultNotification, kind, ticket: null });
       return (JSON.parse(body) as { dedup_key: string }).dedup_key;
     };
-    expect([await keyOf('budget'), await keyOf('closed')]).toEqual(['medic/budget', 'medic/run-1.7']);
+    expect([await getDedupKey('budget'), await getDedupKey('closed')]).toEqual(['medic/budget', 'medic/run-1.7']);
   });
 
   it('to PagerDuty resolves the alert when a budget or self-monitoring problem ends', async () => {
-    const over = { ...told, ticket: null, over: true } as const;
+    const over = { ...defaultNotification, ticket: null, over: true } as const;
     const budget = await request(TARGETS.pagerduty, { ...over, kind: 'budget' });
     expect(JSON.parse(budget.body)).toMatchObject({ dedup_key: 'medic/budget', event_action: 'resolve' });
-    const trouble = await request(TARGETS.pagerduty, { ...over, kind: 'trouble', about: 'watch' });
-    expect(JSON.parse(trouble.body)).toMatchObject({ dedup_key: 'medic/watch', event_action: 'resolve' });
+    const problemRequest = await request(TARGETS.pagerduty, { ...over, kind: 'trouble', about: 'watch' });
+    expect(JSON.parse(problemRequest.body)).toMatchObject({ dedup_key: 'medic/watch', event_action: 'resolve' });
   });
 
   it('to PagerDuty uses one alert per ticket', async () => {
@@ -106,18 +114,22 @@ describe('a notification request', () => {
       dedup_key: 'medic/tikv/7',
       event_action: 'trigger',
       payload: {
-        summary: `[Medic] ${told.title}`,
+        summary: `[Medic] ${defaultNotification.title}`,
         source: 'medic',
         severity: 'error',
-        timestamp: told.at,
+        timestamp: defaultNotification.at,
         component: 'tikv',
         class: 'needs-you',
-        custom_details: { text: told.text, next: told.next, event: told.event },
+        custom_details: {
+          text: defaultNotification.text,
+          next: defaultNotification.next,
+          event: defaultNotification.event,
+        },
       },
     });
-    const taking = await request(TARGETS.pagerduty, { ...told, kind: 'taken' });
+    const taking = await request(TARGETS.pagerduty, { ...defaultNotification, kind: 'taken' });
     expect(JSON.parse(taking.body)).toMatchObject({ dedup_key: 'medic/tikv/7', event_action: 'acknowledge' });
-    const closing = await request(TARGETS.pagerduty, { ...told, kind: 'closed' });
+    const closing = await request(TARGETS.pagerduty, { ...defaultNotification, kind: 'closed' });
     expect(JSON.parse(closing.body)).toEqual({
       routing_key: 'https://s3cret.example.com',
       dedup_key: 'medic/tikv/7',
@@ -132,18 +144,18 @@ describe('a title', () => {
     ['escalated', '\n# Brief\nmore', 'tikv/7 escalated: Brief'],
     ['closed', 'resolved', 'tikv/7 closed: resolved'],
   ] as const)('is one line for a notification of kind %s', (kind, text, title) => {
-    expect(formatNotificationTitle({ kind, ticket: told.ticket, text })).toBe(title);
+    expect(formatNotificationTitle({ kind, ticket: defaultNotification.ticket, text })).toBe(title);
   });
 
   it('names no ticket for a budget notification, and never exceeds 200 characters', () => {
     expect(formatNotificationTitle({ kind: 'budget', ticket: null, text: 'all is spent' })).toBe(
       'budget: all is spent',
     );
-    expect(formatNotificationTitle({ ...told, text: 'x'.repeat(500) })).toHaveLength(200);
+    expect(formatNotificationTitle({ ...defaultNotification, text: 'x'.repeat(500) })).toHaveLength(200);
   });
 
   it('comes with the command that shows the budget, the ticket or the pending approval', () => {
-    const { ticket } = told;
+    const { ticket } = defaultNotification;
     expect([
       getSuggestedCommand({ kind: 'budget', ticket: null }),
       getSuggestedCommand({ kind: 'escalated', ticket }),

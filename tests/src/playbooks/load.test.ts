@@ -78,8 +78,8 @@ describe('a playbook', () => {
       'is shown before `{{at}}` is known',
     ],
     ['nine steps', buildPlaybookYaml(`${CHECK}\n`.repeat(9)), 'steps'],
-  ])('is rejected for %s', async (_, text, words) => {
-    await expect(loadText(text)).rejects.toThrow(words);
+  ])('is rejected for %s', async (_, text, expectedText) => {
+    await expect(loadText(text)).rejects.toThrow(expectedText);
   });
 
   it('may not load through a symlink, whose target could change', () =>
@@ -111,7 +111,7 @@ describe('the bundled playbooks', () => {
 });
 
 describe('a playbook step', () => {
-  const stepOf = (text: string, getParameters: () => Record<string, string>) =>
+  const loadStep = (text: string, getParameters: () => Record<string, string>) =>
     withFiles({ 'tidy.yaml': text }, async (folder) => {
       const playbook = await loadPlaybook(join(folder, 'tidy.yaml'));
       const subject = { actions: [], getParameters } as unknown as Subject<null>;
@@ -119,13 +119,13 @@ describe('a playbook step', () => {
     });
 
   it('does not run while its host is unknown', async () => {
-    const step = await stepOf(buildPlaybookYaml(CHECK), () => ({}));
+    const step = await loadStep(buildPlaybookYaml(CHECK), () => ({}));
     expect(step.precondition(null, 'kv-1')).toEqual({ verdict: 'unknown', reason: 'the host of kv-1 is not known' });
   });
 
   it('does not run on a target that would expand to more than one shell word', async () => {
     const run = '- {run: "tidy {{target}}", on: h, describe: tidy, undo: {needless: words}}';
-    const step = await stepOf(buildPlaybookYaml(run), () => ({}));
+    const step = await loadStep(buildPlaybookYaml(run), () => ({}));
     expect(step.precondition(null, 'v1.20').verdict).toBe('yes');
     const reason = '`target` is not a valid name: "v1; reboot"';
     expect(step.precondition(null, 'v1; reboot')).toEqual({ verdict: 'unknown', reason });
@@ -135,7 +135,7 @@ describe('a playbook step', () => {
   it('is described using the parameter values that are the same for every target', async () => {
     const run = '- {run: "tidy {{days}}", describe: "tidy {{target}} after {{days}} days", undo: {needless: words}}';
     const more = 'parameters: {days: {type: integer, default: 7}}\n';
-    const step = await stepOf(buildPlaybookYaml(run, { more }), () => ({ host: 'h' }));
+    const step = await loadStep(buildPlaybookYaml(run, { more }), () => ({ host: 'h' }));
     expect(step.describe('kv-1')).toBe('tidy kv-1 after 7 days');
     expect(step.call('kv-1', null)).toEqual({ kind: 'shell', host: 'h', command: 'tidy 7' });
   });

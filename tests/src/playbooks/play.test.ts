@@ -7,7 +7,7 @@ import { withFiles } from './folder.js';
 const read = (files: Readonly<Record<string, string>>) =>
   withFiles(files, async (folder) => readPlay(join(folder, 'site.yml'), await readProject(folder)));
 
-const playOf = (tasks: string): string => `- hosts: all\n  tasks:\n${tasks.replace(/^/gm, '    ')}\n`;
+const buildPlay = (tasks: string): string => `- hosts: all\n  tasks:\n${tasks.replace(/^/gm, '    ')}\n`;
 
 describe('the tasks of a play', () => {
   it('are found in roles, role dependencies, included files and blocks, in any syntax', async () => {
@@ -68,13 +68,13 @@ describe('the tasks of a play', () => {
     ['reboots the host', '- {name: n, reboot: {}}', 'takes the whole host down'],
     ['reboots the host with a shell command', '- {name: n, shell: "sync; reboot"}', 'takes the whole host down'],
     ['is in a missing role', '- include_role: {name: geerlingguy.ntp}', 'is not in'],
-  ])('are rejected when one %s', async (_, task, words) => {
-    await expect(read({ 'site.yml': playOf(task) })).rejects.toThrow(words);
+  ])('are rejected when one %s', async (_, task, expectedText) => {
+    await expect(read({ 'site.yml': buildPlay(task) })).rejects.toThrow(expectedText);
   });
 
   it('may copy a file that is already on the host', async () => {
     const task = '- {name: n, copy: {src: /etc/a, dest: /etc/b, remote_src: true}}';
-    expect(await read({ 'site.yml': playOf(task) })).toEqual([{ name: 'n', module: 'copy' }]);
+    expect(await read({ 'site.yml': buildPlay(task) })).toEqual([{ name: 'n', module: 'copy' }]);
   });
 });
 
@@ -96,7 +96,7 @@ describe('lookups in the directory of a play', () => {
     "lookup('template', '/srv/other.j2')",
   ])('are rejected even after an allowed lookup: %s', async (expression) => {
     const tasks = debug("lookup('vars', 'a')") + debug(expression);
-    await expect(read({ 'site.yml': playOf(tasks) })).rejects.toMatchObject(REFUSED);
+    await expect(read({ 'site.yml': buildPlay(tasks) })).rejects.toMatchObject(REFUSED);
   });
 
   it.each([
@@ -105,7 +105,7 @@ describe('lookups in the directory of a play', () => {
     ['doubled quotes', "- debug: {msg: '{{ lookup(''pipe'', ''id'') }}'}"],
     ['a fully qualified loop', '- {debug: {}, with_ansible.builtin.lines: id}'],
   ])('are rejected in %s', async (_, task) => {
-    await expect(read({ 'site.yml': playOf(task) })).rejects.toMatchObject(REFUSED);
+    await expect(read({ 'site.yml': buildPlay(task) })).rejects.toMatchObject(REFUSED);
   });
 
   it.each([
@@ -118,7 +118,7 @@ describe('lookups in the directory of a play', () => {
     ['templates/b.yml.j2', 'a: {{ lookup(plugin) }}'],
     ['inventory', `kv-1 a="${PIPE}"`],
   ])('are rejected in %s', async (file, text) => {
-    await expect(read({ 'site.yml': playOf('- debug: {}'), [file]: text })).rejects.toMatchObject({
+    await expect(read({ 'site.yml': buildPlay('- debug: {}'), [file]: text })).rejects.toMatchObject({
       ...REFUSED,
       message: expect.stringContaining(file),
     });
@@ -126,7 +126,7 @@ describe('lookups in the directory of a play', () => {
 
   it('are rejected in tasks loaded through `tasks_from`', async () => {
     const files = {
-      'site.yml': playOf('- include_role: {name: r, tasks_from: other}'),
+      'site.yml': buildPlay('- include_role: {name: r, tasks_from: other}'),
       'roles/r/tasks/main.yml': '- debug: {}',
       'roles/r/tasks/other.yml': '- {debug: {}, with_lines: id}',
     };
@@ -141,6 +141,6 @@ describe('lookups in the directory of a play', () => {
       '- {debug: {}, with_ansible.builtin.items: [1]}',
     ];
     const script = "rows = query(sql)\nlookup('name')\n";
-    expect(await read({ 'site.yml': playOf(tasks.join('')), 'files/report.py': script })).toHaveLength(4);
+    expect(await read({ 'site.yml': buildPlay(tasks.join('')), 'files/report.py': script })).toHaveLength(4);
   });
 });

@@ -5,11 +5,11 @@ import { classify } from '../../../src/policy/classify.js';
 import { RULES } from './rules.js';
 
 const shell = (command: string): Call => ({ kind: 'shell', host: 'lab', command });
-const kindOf = (command: string): string => {
+const getCommandKind = (command: string): string => {
   const { worst } = classify(shell(command), RULES);
   return worst.kind === 'mutate' && worst.influence.unknown ? 'unknown' : worst.kind;
 };
-const reasonOf = (command: string): string => {
+const getCommandReason = (command: string): string => {
   const { worst } = classify(shell(command), RULES);
   return 'reason' in worst ? worst.reason : '';
 };
@@ -56,7 +56,7 @@ describe('command classification', () => {
     'read -r line < /proc/loadavg; echo "$line"',
     'export LANG=C; date',
     'command -v labctl',
-  ])('treats as read-only: %s', (command) => expect(kindOf(command)).toBe('read'));
+  ])('treats as read-only: %s', (command) => expect(getCommandKind(command)).toBe('read'));
 
   it.each([
     'rm /tmp/x',
@@ -113,7 +113,7 @@ describe('command classification', () => {
     'setsid ls',
     'ls; rm /x',
     'labctl start tikv-1; frobnicate',
-  ])('treats as a mutation with unknown impact: %s', (command) => expect(kindOf(command)).toBe('unknown'));
+  ])('treats as a mutation with unknown impact: %s', (command) => expect(getCommandKind(command)).toBe('unknown'));
 
   it.each([
     'cat /var/log/../../home/x/.ssh/id_rsa',
@@ -125,7 +125,7 @@ describe('command classification', () => {
     'curl http://elsewhere:2379/',
     'tail -f /x',
   ])('treats as a query that needs approval: %s', (command) => {
-    expect(kindOf(command)).toBe('mutate');
+    expect(getCommandKind(command)).toBe('mutate');
     expect(classify(shell(command), RULES).worst).toHaveProperty('query');
   });
 
@@ -137,8 +137,8 @@ describe('command classification', () => {
     ['kill -9 $x', 'the process to signal is only known at run time; specify its PID'],
     ['curl -X POST http://127.0.0.1:2379/pd/../x', 'the path /pd/../x would resolve to a different path when sent'],
   ])('forbids: %s', (command, reason) => {
-    expect(kindOf(command)).toBe('forbidden');
-    expect(reasonOf(command)).toBe(reason);
+    expect(getCommandKind(command)).toBe('forbidden');
+    expect(getCommandReason(command)).toBe(reason);
   });
 
   it('combines all mutations in a command line', () => {
@@ -213,7 +213,7 @@ describe("Medic's self-protection", () => {
     'curl -s http://127.0.0.1:2379/x',
     'head -n 7233 /var/log/x',
     'kill -0 42',
-  ])('allows: %s', (command) => expect(kindOf(command)).toBe('read'));
+  ])('allows: %s', (command) => expect(getCommandKind(command)).toBe('read'));
 });
 
 describe('an HTTP call', () => {

@@ -51,9 +51,9 @@ const input = (over: Partial<StepPolicyInput> = {}): StepPolicyInput => ({
   ...over,
 });
 
-const ruling = (over: Partial<StepPolicyInput> = {}) => evaluateStepPolicy(input(over)).ruling;
-const stop = (node: string, over: Partial<StepPolicyInput> = {}) =>
-  ruling({
+const getDecision = (over: Partial<StepPolicyInput> = {}) => evaluateStepPolicy(input(over)).ruling;
+const getStopDecision = (node: string, over: Partial<StepPolicyInput> = {}) =>
+  getDecision({
     step: step(`labctl stop ${node}`, { target: node }),
     cause: { class: 'x', target: node },
     precondition: null,
@@ -62,31 +62,33 @@ const stop = (node: string, over: Partial<StepPolicyInput> = {}) =>
 
 describe('the policy decision on a step', () => {
   it('pre-approves an action that the policy lists for this agent, within its rate limit', () => {
-    expect(ruling()).toEqual({
+    expect(getDecision()).toEqual({
       kind: 'pre-approved',
       reason: 'policy lab pre-approves start-store (run 1 of 2 per target in 1 h)',
     });
-    expect(ruling({ recentActs: 2 })).toEqual({
+    expect(getDecision({ recentActs: 2 })).toEqual({
       kind: 'needs-approval',
       reason: 'start-store already ran 2 times on tikv-2; policy allows 2 per target in 1 h',
     });
   });
 
   it('requires approval when the action asks for it, even if pre-approved', () => {
-    const askFirst = 'tikv-2 was started 2 times, died again 3 s after the last: a further start needs a person';
-    expect(ruling({ askFirst })).toEqual({ kind: 'needs-approval', reason: askFirst });
+    const approvalReason = 'tikv-2 was started 2 times, died again 3 s after the last: a further start needs a person';
+    expect(getDecision({ askFirst: approvalReason })).toEqual({ kind: 'needs-approval', reason: approvalReason });
   });
 
   it('requires approval for a query that is not a plain read, regardless of cluster state', () => {
     const follow = step('tail -f /var/log/tikv.log');
-    const asked = {
+    const needsApproval = {
       kind: 'needs-approval',
       reason: 'a query that needs approval: the command keeps running until it is interrupted',
     };
-    expect(ruling({ step: follow, precondition: null })).toEqual(asked);
-    const blind = { ...cluster([DEAD]), gap: 'PD does not answer' };
-    expect(ruling({ step: follow, precondition: null, quorum: blind })).toEqual(asked);
-    expect(ruling({ step: follow, precondition: null, phase: 'investigating' })).toMatchObject({ kind: 'forbidden' });
+    expect(getDecision({ step: follow, precondition: null })).toEqual(needsApproval);
+    const unknownQuorum = { ...cluster([DEAD]), gap: 'PD does not answer' };
+    expect(getDecision({ step: follow, precondition: null, quorum: unknownQuorum })).toEqual(needsApproval);
+    expect(getDecision({ step: follow, precondition: null, phase: 'investigating' })).toMatchObject({
+      kind: 'forbidden',
+    });
     expect(evaluateQueryPolicy(follow.call, RULES)).toEqual({
       kind: 'forbidden',
       code: 'MEDIC_POLICY_PHASE',
@@ -97,27 +99,35 @@ describe('the policy decision on a step', () => {
 
   it('requires approval for anything that is neither pre-approved nor forbidden', () => {
     const { policy } = input();
-    expect(ruling({ policy: { ...policy, preApproved: [] } }).reason).toBe(
+    expect(getDecision({ policy: { ...policy, preApproved: [] } }).reason).toBe(
       'policy lab does not pre-approve start-store for on-call-triage',
     );
-    expect(ruling({ scope: { agent: 'other', actions: [] } })).toEqual({
+    expect(getDecision({ scope: { agent: 'other', actions: [] } })).toEqual({
       kind: 'needs-approval',
       code: 'MEDIC_POLICY_SCOPE',
       reason: 'start-store is not one of the actions that agent other is allowed to run',
     });
-    expect(ruling({ autonomy: 'ask' })).toEqual({
+    expect(getDecision({ autonomy: 'ask' })).toEqual({
       kind: 'needs-approval',
       reason: 'every action on this subject needs approval',
     });
-    expect(ruling({ step: { ...START, action: null } }).kind).toBe('needs-approval');
+    expect(getDecision({ step: { ...START, action: null } }).kind).toBe('needs-approval');
   });
 
   it('shows proposals for an observe-only subject, but forbids running them even with approval', () => {
     for (const phase of ['remediating', 'undoing'] as const) {
-      expect(ruling({ autonomy: 'observe', phase })).toMatchObject({ kind: 'forbidden', code: 'MEDIC_POLICY_OBSERVE' });
+      expect(getDecision({ autonomy: 'observe', phase })).toMatchObject({
+        kind: 'forbidden',
+        code: 'MEDIC_POLICY_OBSERVE',
+      });
     }
-    expect(ruling({ autonomy: 'observe' })).toMatchObject({ kind: 'needs-approval', code: 'MEDIC_POLICY_OBSERVE' });
-    expect(stop('tikv-1', { autonomy: 'observe', quorum: cluster([], { gap: 'PD unreadable' }) })).toMatchObject({
+    expect(getDecision({ autonomy: 'observe' })).toMatchObject({
+      kind: 'needs-approval',
+      code: 'MEDIC_POLICY_OBSERVE',
+    });
+    expect(
+      getStopDecision('tikv-1', { autonomy: 'observe', quorum: cluster([], { gap: 'PD unreadable' }) }),
+    ).toMatchObject({
       kind: 'unproven',
       code: 'MEDIC_POLICY_OBSERVE',
     });
@@ -125,75 +135,78 @@ describe('the policy decision on a step', () => {
 
   it('allows only reads outside the action phases', () => {
     for (const phase of ['filed', 'investigating', 'verifying', 'escalated', 'resolved'] as const) {
-      expect(ruling({ phase })).toEqual({
+      expect(getDecision({ phase })).toEqual({
         kind: 'forbidden',
         code: 'MEDIC_POLICY_PHASE',
         reason: `only read-only commands can run in the ${phase} phase`,
       });
-      expect(ruling({ phase, step: step('labctl ps') })).toEqual({ kind: 'read', reason: 'the command is read-only' });
+      expect(getDecision({ phase, step: step('labctl ps') })).toEqual({
+        kind: 'read',
+        reason: 'the command is read-only',
+      });
     }
   });
 
   it('refuses to start a store that was stopped on purpose, and does not guess when that is unknown', () => {
-    expect(ruling({ precondition: { verdict: 'no', reason: 'tikv-2 was stopped by request' } })).toEqual({
+    expect(getDecision({ precondition: { verdict: 'no', reason: 'tikv-2 was stopped by request' } })).toEqual({
       kind: 'forbidden',
       code: 'MEDIC_POLICY_PRECONDITION',
       reason: 'tikv-2 was stopped by request',
     });
-    expect(ruling({ precondition: { verdict: 'unknown', reason: 'no witness of tikv-2' } })).toEqual({
+    expect(getDecision({ precondition: { verdict: 'unknown', reason: 'no witness of tikv-2' } })).toEqual({
       kind: 'unproven',
       code: 'MEDIC_POLICY_PRECONDITION',
       reason: 'no witness of tikv-2',
     });
-    expect(ruling({ precondition: null, step: { ...START, action: null } })).toMatchObject({
+    expect(getDecision({ precondition: null, step: { ...START, action: null } })).toMatchObject({
       kind: 'unproven',
       code: 'MEDIC_POLICY_PRECONDITION',
     });
   });
 
   it('refuses to stop a store while another is impaired, and names the group that would lose quorum', () => {
-    expect(stop('tikv-1')).toEqual({
+    expect(getStopDecision('tikv-1')).toEqual({
       kind: 'forbidden',
       code: 'MEDIC_POLICY_QUORUM',
       reason: 'group region-14 needs 2 of {tikv-1, tikv-2, tikv-3}; tikv-2 is exited (137), so 1 would remain',
     });
-    expect(stop('tikv-1', { quorum: cluster() }).kind).toBe('needs-approval');
+    expect(getStopDecision('tikv-1', { quorum: cluster() }).kind).toBe('needs-approval');
   });
 
   it('starts a dead store while another one is impaired', () => {
     const two = cluster([DEAD, member('tikv-3', 'no', 'Disconnected (9 s)')]);
-    expect(ruling({ quorum: two }).kind).toBe('pre-approved');
+    expect(getDecision({ quorum: two }).kind).toBe('pre-approved');
   });
 
   it('allows a restorative action without cluster state, but requires approval unless the policy covers that case', () => {
     const quorum = cluster([DEAD], { gap: 'PD unreadable: connect ECONNREFUSED' });
-    expect(ruling({ quorum })).toEqual({
+    expect(getDecision({ quorum })).toEqual({
       kind: 'needs-approval',
       reason:
         'policy pre-approves start-store only while the cluster state can be read: PD unreadable: connect ECONNREFUSED',
     });
     const { policy } = input();
     const preApproved = policy.preApproved.map((one) => ({ ...one, evenIfUnreadable: true }));
-    expect(ruling({ quorum, policy: { ...policy, preApproved } }).kind).toBe('pre-approved');
+    expect(getDecision({ quorum, policy: { ...policy, preApproved } }).kind).toBe('pre-approved');
   });
 
   it('marks stopping a member as unproven while the cluster state is unreliable', () => {
     const quorum = cluster([], { gap: 'PD unreadable' });
-    expect(stop('tikv-1', { quorum })).toEqual({
+    expect(getStopDecision('tikv-1', { quorum })).toEqual({
       kind: 'unproven',
       code: 'MEDIC_POLICY_UNPROVEN',
       reason: 'PD unreadable',
     });
-    expect(stop('tikv-1', { quorum: cluster(), now: '2026-01-01T01:00:00.000Z' }).kind).toBe('unproven');
+    expect(getStopDecision('tikv-1', { quorum: cluster(), now: '2026-01-01T01:00:00.000Z' }).kind).toBe('unproven');
   });
 
   it('limits the step to the target of the cause', () => {
-    expect(stop('tikv-1', { quorum: cluster(), cause: { class: 'x', target: 'tikv-3' } })).toEqual({
+    expect(getStopDecision('tikv-1', { quorum: cluster(), cause: { class: 'x', target: 'tikv-3' } })).toEqual({
       kind: 'forbidden',
       code: 'MEDIC_POLICY_SCOPE',
       reason: 'the step takes tikv-1 out of service, which is not part of the diagnosed target, tikv-3',
     });
-    expect(ruling({ step: step('labctl start tikv-4', { action: 'start-store', target: 'tikv-4' }) })).toEqual({
+    expect(getDecision({ step: step('labctl start tikv-4', { action: 'start-store', target: 'tikv-4' }) })).toEqual({
       kind: 'needs-approval',
       code: 'MEDIC_POLICY_SCOPE',
       reason: 'the step affects tikv-4, which is not part of the diagnosed target, tikv-2',
@@ -202,17 +215,17 @@ describe('the policy decision on a step', () => {
 
   it('recognizes a member only by the aliases in the cluster state', () => {
     const known = cluster([{ ...member('tikv-1'), aka: ['store-9'] }]);
-    const asked = { quorum: known, cause: { class: 'x', target: 'tikv-1' }, precondition: null } as const;
-    expect(ruling({ ...asked, step: step('labctl start store-9'), precondition: YES }).reason).not.toContain(
+    const overrides = { quorum: known, cause: { class: 'x', target: 'tikv-1' }, precondition: null } as const;
+    expect(getDecision({ ...overrides, step: step('labctl start store-9'), precondition: YES }).reason).not.toContain(
       'lie within',
     );
-    expect(ruling({ ...asked, step: step('labctl start store-8'), precondition: YES })).toMatchObject({
+    expect(getDecision({ ...overrides, step: step('labctl start store-8'), precondition: YES })).toMatchObject({
       kind: 'needs-approval',
       reason: 'the step affects store-8, which is not part of the diagnosed target, tikv-1',
     });
     const one = cluster([DEAD, { ...member('tikv-3'), aka: ['store-7'] }]);
     expect(
-      ruling({ quorum: one, cause: { class: 'x', target: 'tikv-3' }, step: step('labctl stop store-7') }),
+      getDecision({ quorum: one, cause: { class: 'x', target: 'tikv-3' }, step: step('labctl stop store-7') }),
     ).toMatchObject({
       kind: 'forbidden',
       code: 'MEDIC_POLICY_QUORUM',
@@ -222,48 +235,52 @@ describe('the policy decision on a step', () => {
   it('assumes that an unclassified command stops its target, and requires approval', () => {
     const rule = step('iptables -D OUTPUT 1', { target: 'tikv-3' });
     const cause = { class: 'link-loss', target: 'tikv-3' };
-    expect(ruling({ step: rule, cause, quorum: cluster(), precondition: null })).toEqual({
+    expect(getDecision({ step: rule, cause, quorum: cluster(), precondition: null })).toEqual({
       kind: 'needs-approval',
       reason: 'the step is not a built-in action, so policy cannot pre-approve it',
     });
-    expect(ruling({ step: rule, cause, precondition: null })).toMatchObject({ kind: 'unproven' });
+    expect(getDecision({ step: rule, cause, precondition: null })).toMatchObject({ kind: 'unproven' });
   });
 
   it('forbids a loop that stops one member after another through a variable', () => {
     const rolling = 'for i in 1 2 3 4; do labctl stop tikv-$i; labctl start tikv-$i; done';
-    const asked = { cause: { class: 'x', target: 'tikv-1' }, quorum: cluster(), precondition: null } as const;
-    const judged = evaluateStepPolicy(input({ ...asked, step: step(rolling, { target: 'tikv-1' }) }));
-    expect(judged.ruling).toMatchObject({
+    const overrides = { cause: { class: 'x', target: 'tikv-1' }, quorum: cluster(), precondition: null } as const;
+    const evaluation = evaluateStepPolicy(input({ ...overrides, step: step(rolling, { target: 'tikv-1' }) }));
+    expect(evaluation.ruling).toMatchObject({
       kind: 'forbidden',
       code: 'MEDIC_POLICY_QUORUM',
       reason: expect.stringContaining('so 0 would remain'),
     });
-    expect(judged.commands.slice(0, 3)).toEqual(['labctl stop tikv-1', 'labctl start tikv-1', 'labctl stop tikv-2']);
-    expect(judged.margin).toMatch(/: 0 of 3 live, 2 needed$/);
+    expect(evaluation.commands.slice(0, 3)).toEqual([
+      'labctl stop tikv-1',
+      'labctl start tikv-1',
+      'labctl stop tikv-2',
+    ]);
+    expect(evaluation.margin).toMatch(/: 0 of 3 live, 2 needed$/);
   });
 
   it('treats a target chosen at run time as every member, and says so on the approval card and in the refusal', () => {
-    const asked = { cause: { class: 'x', target: 'tikv-1' }, quorum: cluster(), precondition: null } as const;
-    const judged = evaluateStepPolicy(
-      input({ ...asked, step: step('n=tikv-1; labctl stop $n', { target: 'tikv-1' }) }),
+    const overrides = { cause: { class: 'x', target: 'tikv-1' }, quorum: cluster(), precondition: null } as const;
+    const evaluation = evaluateStepPolicy(
+      input({ ...overrides, step: step('n=tikv-1; labctl stop $n', { target: 'tikv-1' }) }),
     );
-    expect(judged.ruling).toMatchObject({
+    expect(evaluation.ruling).toMatchObject({
       kind: 'unproven',
       code: 'MEDIC_POLICY_UNPROVEN',
       reason: expect.stringMatching(
         /^the step's target is only known at run time, so the step could affect any member: group .* 0 would remain$/,
       ),
     });
-    expect(judged.commands.at(-1)).toBe(
+    expect(evaluation.commands.at(-1)).toBe(
       'labctl stop $n (could affect any member: its target is only known at run time)',
     );
-    expect(judged.margin).toMatch(/: 0 of 3 live, 2 needed$/);
+    expect(evaluation.margin).toMatch(/: 0 of 3 live, 2 needed$/);
   });
 
   it('assumes that an unclassified command stops every member that it names', () => {
     const restart = step('docker restart tikv-1 tikv-3', { target: 'tikv-1' });
     expect(
-      ruling({ step: restart, cause: { class: 'x', target: 'tikv-1' }, quorum: cluster(), precondition: null }),
+      getDecision({ step: restart, cause: { class: 'x', target: 'tikv-1' }, quorum: cluster(), precondition: null }),
     ).toMatchObject({
       kind: 'unproven',
       reason: expect.stringContaining('so 1 would remain'),
@@ -273,17 +290,17 @@ describe('the policy decision on a step', () => {
   it('still forbids a known unsafe stop when it is combined with an unknown command', () => {
     const mixed = step('labctl stop tikv-1; frobnicate', { target: 'tikv-1' });
     const cause = { class: 'x', target: 'tikv-1' };
-    expect(ruling({ step: mixed, cause, precondition: null })).toMatchObject({
+    expect(getDecision({ step: mixed, cause, precondition: null })).toMatchObject({
       kind: 'forbidden',
       code: 'MEDIC_POLICY_QUORUM',
     });
   });
 
   it('first refuses commands that are unparsable, are determined at run time or touch Medic', () => {
-    expect(ruling({ step: step('labctl start "') }).code).toBe('MEDIC_POLICY_PARSE');
-    expect(ruling({ step: step('$x start tikv-2') }).code).toBe('MEDIC_POLICY_DYNAMIC_COMMAND');
-    expect(ruling({ step: step('labctl ps; rm /home/m/.medic/x') }).code).toBe('MEDIC_POLICY_SELF');
-    expect(ruling({ step: step('reboot') }).code).toBe('MEDIC_POLICY_FORBIDDEN');
+    expect(getDecision({ step: step('labctl start "') }).code).toBe('MEDIC_POLICY_PARSE');
+    expect(getDecision({ step: step('$x start tikv-2') }).code).toBe('MEDIC_POLICY_DYNAMIC_COMMAND');
+    expect(getDecision({ step: step('labctl ps; rm /home/m/.medic/x') }).code).toBe('MEDIC_POLICY_SELF');
+    expect(getDecision({ step: step('reboot') }).code).toBe('MEDIC_POLICY_FORBIDDEN');
   });
 });
 
@@ -378,7 +395,7 @@ describe('the approval facts of a policy decision', () => {
 
 describe('the policy for any cluster state', () => {
   const alive = fc.constantFrom('yes' as const, 'no' as const, 'unknown' as const);
-  const pictures = fc
+  const arbitraryStates = fc
     .record({ one: alive, three: alive, four: alive, gap: fc.constantFrom(null, 'PD unreadable') })
     .map(({ one, three, four, gap }) =>
       cluster([DEAD, member('tikv-1', one), member('tikv-3', three), member('tikv-4', four)], { gap }),
@@ -386,16 +403,16 @@ describe('the policy for any cluster state', () => {
 
   it('never forbids starting the dead store, though it may require approval', () => {
     fc.assert(
-      fc.property(pictures, (quorum) => {
-        expect(['pre-approved', 'needs-approval']).toContain(ruling({ quorum }).kind);
+      fc.property(arbitraryStates, (quorum) => {
+        expect(['pre-approved', 'needs-approval']).toContain(getDecision({ quorum }).kind);
       }),
     );
   });
 
   it('never stops a store automatically while another is down', () => {
     fc.assert(
-      fc.property(pictures, fc.constantFrom('tikv-1', 'tikv-3', 'tikv-4'), (quorum, node) => {
-        expect(['forbidden', 'unproven']).toContain(stop(node, { quorum }).kind);
+      fc.property(arbitraryStates, fc.constantFrom('tikv-1', 'tikv-3', 'tikv-4'), (quorum, node) => {
+        expect(['forbidden', 'unproven']).toContain(getStopDecision(node, { quorum }).kind);
       }),
     );
   });

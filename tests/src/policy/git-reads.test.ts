@@ -4,7 +4,7 @@ import { GIT_CLASSIFIERS } from '../../../src/policy/readers/git.js';
 import { PROD } from './cases.js';
 
 const RULES: ClassificationRules = { ...PROD, commandClassifiers: GIT_CLASSIFIERS };
-const kindOf = (command: string, host = 'source') => {
+const getCommandKind = (command: string, host = 'source') => {
   const { worst } = classify({ kind: 'shell', host, command }, RULES);
   return worst.kind === 'mutate' && worst.query ? worst.query : worst.kind;
 };
@@ -23,7 +23,7 @@ describe('git in the source repository of a subject', () => {
     'git rev-parse --short main',
     'git merge-base main 3f2a9c1',
     'git describe --tags 3f2a9c1',
-  ])('reads: %s', (command) => expect(kindOf(command)).toBe('read'));
+  ])('reads: %s', (command) => expect(getCommandKind(command)).toBe('read'));
 
   it.each([
     'git checkout main',
@@ -49,15 +49,15 @@ describe('git in the source repository of a subject', () => {
     'git grep --no-index x',
     'git show $REV',
     'git log | tee /tmp/x',
-  ])('is not read-only: %s', (command) => expect(kindOf(command)).toBe('mutate'));
+  ])('is not read-only: %s', (command) => expect(getCommandKind(command)).toBe('mutate'));
 
   it('needs approval to show a file that may contain secrets', () => {
-    expect(kindOf('git show HEAD:deploy/.env')).toBe('deploy/.env may contain secrets');
-    expect(kindOf('git log -p -- secrets.yaml')).toBe('secrets.yaml may contain secrets');
+    expect(getCommandKind('git show HEAD:deploy/.env')).toBe('deploy/.env may contain secrets');
+    expect(getCommandKind('git log -p -- secrets.yaml')).toBe('secrets.yaml may contain secrets');
   });
 
   it('is not read-only on any other host, where its configuration could run arbitrary commands', () => {
-    expect(kindOf('git log', 'kv-1')).toBe('mutate');
-    expect(kindOf('ssh kv-1 git log')).toBe('mutate');
+    expect(getCommandKind('git log', 'kv-1')).toBe('mutate');
+    expect(getCommandKind('ssh kv-1 git log')).toBe('mutate');
   });
 });

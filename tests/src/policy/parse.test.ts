@@ -6,10 +6,10 @@ import { parseCommand } from '../../../src/policy/classify.js';
  * Formats each argv as `place: words`. A `?` follows a word determined at run time, and a `*` follows one that may
  * expand to several words.
  */
-const flat = (command: string): string[] =>
+const formatCommands = (command: string): string[] =>
   parseCommand(command).commands.map(({ where, words, reads, writes }) =>
     [
-      ...where.map((place) => `${place}:`),
+      ...where.map((location) => `${location}:`),
       ...words.map(({ text, dynamic, multi }) => text + (dynamic ? '?' : '') + (multi ? '*' : '')),
       ...reads.map((path) => `<${path}`),
       ...writes.map((path) => `>${path}`),
@@ -61,19 +61,24 @@ describe('flattening a command line', () => {
     ["ssh -o BatchMode=yes -p 22 u@h 'a; b' c", ['u@h: a', 'u@h: b c']],
     ['sudo -u root a', ['a']],
   ])('%s', (command, expected) => {
-    expect(flat(command)).toEqual(expect.arrayContaining(expected));
+    expect(formatCommands(command)).toEqual(expect.arrayContaining(expected));
     expect(reasons(command)).toBe('');
   });
 
   it('finds commands in an unquoted here-document, but not in a quoted one', () => {
-    expect(flat("cat <<'EOF' > f\n$(rm -rf /)\nEOF")).toEqual(['cat >f']);
-    expect(flat('cat <<EOF | ssh h bash -s\n$(id)\nEOF')).toEqual(['cat', 'id', 'ssh h bash -s', 'h: bash -s']);
+    expect(formatCommands("cat <<'EOF' > f\n$(rm -rf /)\nEOF")).toEqual(['cat >f']);
+    expect(formatCommands('cat <<EOF | ssh h bash -s\n$(id)\nEOF')).toEqual([
+      'cat',
+      'id',
+      'ssh h bash -s',
+      'h: bash -s',
+    ]);
   });
 
   it('also lists what a refused command would run', () => {
-    expect(flat('echo $((1+$(reboot|wc -c)))')).toEqual(expect.arrayContaining(['reboot', 'wc -c']));
-    expect(flat('a[$(reboot)]=1')).toContain('reboot');
-    expect(flat('timeout 5 env -i PATH=/bin nohup xargs -n1 kill < pids')).toContain('kill …?*');
+    expect(formatCommands('echo $((1+$(reboot|wc -c)))')).toEqual(expect.arrayContaining(['reboot', 'wc -c']));
+    expect(formatCommands('a[$(reboot)]=1')).toContain('reboot');
+    expect(formatCommands('timeout 5 env -i PATH=/bin nohup xargs -n1 kill < pids')).toContain('kill …?*');
   });
 
   it('passes the variables set for a command on to the commands that it starts', () => {

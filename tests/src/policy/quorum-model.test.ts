@@ -12,7 +12,7 @@ type State = (typeof STATES)[number];
 const IDS = ['a', 'b', 'c', 'd', 'e'];
 
 /** Yields every combination of states for `size` members. */
-function* everyState(size: number): Generator<readonly State[]> {
+function* generateAllStates(size: number): Generator<readonly State[]> {
   for (let code = 0; code < STATES.length ** size; code += 1)
     yield Array.from(
       { length: size },
@@ -21,7 +21,7 @@ function* everyState(size: number): Generator<readonly State[]> {
 }
 
 /** Returns one group with all members, plus every group of three. */
-const groupsOf = (ids: readonly string[]): readonly (readonly string[])[] => [
+const buildGroups = (ids: readonly string[]): readonly (readonly string[])[] => [
   ids,
   ...ids.flatMap((a, i) => ids.slice(i + 1).flatMap((b, j) => ids.slice(i + j + 2).map((c) => [a, b, c]))),
 ];
@@ -47,7 +47,7 @@ function isHarmful({ states, groups, touches, takesAway }: World): boolean {
  * Returns `broken` if the action is harmful in every possible world, and `holds` if it is harmful in none. An extra
  * live member never makes things worse, so checking the two extremes is enough.
  */
-function modelOf(world: World): string {
+function getModelVerdict(world: World): string {
   const whereUnknown = (state: State): World => ({
     ...world,
     states: new Map([...world.states].map(([id, seen]) => [id, seen === 'unknown' ? state : seen])),
@@ -56,7 +56,7 @@ function modelOf(world: World): string {
   return isHarmful(whereUnknown('dead')) ? 'unproven' : 'holds';
 }
 
-const pictureOf = ({ states, groups }: World): QuorumState => ({
+const buildQuorumState = ({ states, groups }: World): QuorumState => ({
   observedAt: OBSERVED_AT,
   gap: null,
   members: [...states].map(([id, state]) => ({
@@ -82,12 +82,17 @@ describe('the quorum check, compared with a model of every small cluster', () =>
     ];
     const differ: string[] = [];
     const seen = new Map<string, number>();
-    for (const states of everyState(size)) {
-      for (const groups of [[ids], groupsOf(ids)]) {
+    for (const states of generateAllStates(size)) {
+      for (const groups of [[ids], buildGroups(ids)]) {
         for (const act of acts) {
           const world = { states: new Map(ids.map((id, at) => [id, states[at] as State])), groups, ...act };
-          const model = modelOf(world);
-          const { kind } = checkQuorum({ picture: pictureOf(world), influence: act, now: NOW, maxPictureAgeMs: 5_000 });
+          const model = getModelVerdict(world);
+          const { kind } = checkQuorum({
+            picture: buildQuorumState(world),
+            influence: act,
+            now: NOW,
+            maxPictureAgeMs: 5_000,
+          });
           seen.set(model, (seen.get(model) ?? 0) + 1);
           if (kind !== model)
             differ.push(

@@ -6,15 +6,20 @@ import { checkQuorum, findTightestMargin, type QuorumResult } from '../../../src
 import type { QuorumState } from '../../../src/policy/quorum-state.js';
 import { cluster, group, member, NOW, OBSERVED_AT } from './cluster.js';
 
-const takeAway = (picture: QuorumState, ...victims: string[]): QuorumResult =>
-  checkQuorum({ picture, influence: { touches: victims, takesAway: victims }, now: NOW, maxPictureAgeMs: 5_000 });
+const checkRemoval = (quorumState: QuorumState, ...victims: string[]): QuorumResult =>
+  checkQuorum({
+    picture: quorumState,
+    influence: { touches: victims, takesAway: victims },
+    now: NOW,
+    maxPictureAgeMs: 5_000,
+  });
 
-const touch = (picture: QuorumState, ...touches: string[]): QuorumResult =>
-  checkQuorum({ picture, influence: { touches, takesAway: [] }, now: NOW, maxPictureAgeMs: 5_000 });
+const checkTouching = (quorumState: QuorumState, ...touches: string[]): QuorumResult =>
+  checkQuorum({ picture: quorumState, influence: { touches, takesAway: [] }, now: NOW, maxPictureAgeMs: 5_000 });
 
 describe('the quorum check', () => {
   it('allows taking down one member while none is impaired and every group is at full strength', () => {
-    expect(takeAway(cluster(), 'tikv-2')).toEqual({
+    expect(checkRemoval(cluster(), 'tikv-2')).toEqual({
       kind: 'holds',
       reason: 'no member is impaired and every replica group is at full strength',
     });
@@ -22,7 +27,7 @@ describe('the quorum check', () => {
 
   it('names the group, its quorum size, its members and why one is not live', () => {
     const state = cluster([member('tikv-2', 'no', 'Disconnected (11 s)')]);
-    expect(takeAway(state, 'tikv-1')).toEqual({
+    expect(checkRemoval(state, 'tikv-1')).toEqual({
       kind: 'broken',
       reason: 'group region-14 needs 2 of {tikv-1, tikv-2, tikv-3}; tikv-2 is Disconnected (11 s), so 1 would remain',
     });
@@ -30,12 +35,12 @@ describe('the quorum check', () => {
 
   it("does not repeat the member's name when the subject's message already contains it", () => {
     const state = cluster([member('tikv-2', 'no', 'tikv-2 is not responding (timed out)')]);
-    expect(takeAway(state, 'tikv-1').reason).toContain('; tikv-2 is not responding (timed out), so 1 would remain');
+    expect(checkRemoval(state, 'tikv-1').reason).toContain('; tikv-2 is not responding (timed out), so 1 would remain');
   });
 
   it('does not count a pending peer as a live voter', () => {
     const state = cluster([], { groups: [group('region-14', ['tikv-1', 'tikv-2', 'tikv-3'], ['tikv-3'])] });
-    expect(takeAway(state, 'tikv-1')).toEqual({
+    expect(checkRemoval(state, 'tikv-1')).toEqual({
       kind: 'broken',
       reason:
         'group region-14 needs 2 of {tikv-1, tikv-2, tikv-3}; tikv-3 has no up-to-date replica, so 1 would remain',
@@ -43,7 +48,7 @@ describe('the quorum check', () => {
   });
 
   it('does not count unknown liveness as live, and calls it unproven rather than harmful', () => {
-    expect(takeAway(cluster([member('tikv-3', 'unknown')]), 'tikv-1')).toEqual({
+    expect(checkRemoval(cluster([member('tikv-3', 'unknown')]), 'tikv-1')).toEqual({
       kind: 'unproven',
       reason:
         'group region-14 needs 2 of {tikv-1, tikv-2, tikv-3}; it is not known whether tikv-3 is alive, so 1 would remain',
@@ -52,26 +57,26 @@ describe('the quorum check', () => {
 
   it('does not count a voter that is missing from the cluster state', () => {
     const state = cluster([], { groups: [group('region-14', ['tikv-1', 'tikv-2', 'tikv-9'])] });
-    expect(takeAway(state, 'tikv-1')).toMatchObject({ kind: 'unproven' });
+    expect(checkRemoval(state, 'tikv-1')).toMatchObject({ kind: 'unproven' });
   });
 
   it('refuses to act on a second member while one is impaired, even if every group would keep its majority', () => {
     const state = cluster([member('pd-0', 'no', 'exited (137)')]);
-    expect(takeAway(state, 'tikv-1')).toEqual({
+    expect(checkRemoval(state, 'tikv-1')).toEqual({
       kind: 'broken',
       reason: 'pd-0 is exited (137); action on tikv-1 must wait until that member recovers',
     });
-    expect(touch(state, 'tikv-1')).toMatchObject({ kind: 'broken' });
+    expect(checkTouching(state, 'tikv-1')).toMatchObject({ kind: 'broken' });
   });
 
   it('allows acting on the impaired member itself', () => {
     const state = cluster([member('tikv-1', 'no', 'paused')]);
-    expect(touch(state, 'tikv-1')).toEqual({ kind: 'holds', reason: 'every replica group keeps its majority' });
-    expect(takeAway(state, 'tikv-1')).toMatchObject({ kind: 'holds' });
+    expect(checkTouching(state, 'tikv-1')).toEqual({ kind: 'holds', reason: 'every replica group keeps its majority' });
+    expect(checkRemoval(state, 'tikv-1')).toMatchObject({ kind: 'holds' });
   });
 
   it('returns unproven when the health of another member is unknown', () => {
-    expect(touch(cluster([member('tikv-4', 'unknown')]), 'tikv-1')).toEqual({
+    expect(checkTouching(cluster([member('tikv-4', 'unknown')]), 'tikv-1')).toEqual({
       kind: 'unproven',
       reason: 'tikv-4 is possibly down; action on tikv-1 must wait until that member recovers',
     });
@@ -79,24 +84,24 @@ describe('the quorum check', () => {
 
   it('allows taking down only one member at a time', () => {
     const state = cluster([], { groups: [] });
-    expect(takeAway(state, 'tikv-1', 'tikv-2')).toEqual({
+    expect(checkRemoval(state, 'tikv-1', 'tikv-2')).toEqual({
       kind: 'broken',
       reason: 'the step takes tikv-1 and tikv-2 out of service together; policy allows only one at a time',
     });
   });
 
   it('returns unproven for incomplete, stale or future-dated cluster state, and for an unknown member', () => {
-    expect(takeAway(cluster([], { gap: 'PD unreadable: refused' }), 'tikv-1')).toEqual({
+    expect(checkRemoval(cluster([], { gap: 'PD unreadable: refused' }), 'tikv-1')).toEqual({
       kind: 'unproven',
       reason: 'PD unreadable: refused',
     });
-    expect(takeAway(cluster([], { observedAt: '2026-01-01T00:00:04.000Z' }), 'tikv-1')).toEqual({
+    expect(checkRemoval(cluster([], { observedAt: '2026-01-01T00:00:04.000Z' }), 'tikv-1')).toEqual({
       kind: 'unproven',
       reason: 'the cluster state is 6000 ms old; the limit is 5000 ms',
     });
-    expect(takeAway(cluster([], { observedAt: '2026-01-01T00:01:00.000Z' }), 'tikv-1').kind).toBe('unproven');
-    expect(takeAway(cluster([], { observedAt: 'soon' }), 'tikv-1').kind).toBe('unproven');
-    expect(takeAway(cluster(), 'store-5')).toEqual({
+    expect(checkRemoval(cluster([], { observedAt: '2026-01-01T00:01:00.000Z' }), 'tikv-1').kind).toBe('unproven');
+    expect(checkRemoval(cluster([], { observedAt: 'soon' }), 'tikv-1').kind).toBe('unproven');
+    expect(checkRemoval(cluster(), 'store-5')).toEqual({
       kind: 'unproven',
       reason: 'store-5 would be taken out of service, but is not a member in the cluster state',
     });
@@ -128,7 +133,7 @@ describe('the quorum check', () => {
 const NAMES = ['a', 'b', 'c', 'd', 'e'];
 const verdict = fc.constantFrom<Verdict>('yes', 'yes', 'yes', 'no', 'unknown');
 
-const anyPicture: fc.Arbitrary<QuorumState> = fc.record({
+const arbitraryState: fc.Arbitrary<QuorumState> = fc.record({
   observedAt: fc.constant(OBSERVED_AT),
   gap: fc.constant(null),
   members: fc.tuple(
@@ -147,7 +152,7 @@ const anyPicture: fc.Arbitrary<QuorumState> = fc.record({
 const victim = fc.constantFrom(...NAMES);
 
 /** Returns the spare live voters in each group, computed independently of the quorum check. */
-const liveLeft = (state: QuorumState, gone: string): number[] =>
+const countSpareVoters = (state: QuorumState, gone: string): number[] =>
   state.groups.map(
     ({ voters, behind, need }) =>
       voters.filter(
@@ -161,9 +166,9 @@ const liveLeft = (state: QuorumState, gone: string): number[] =>
 describe('the quorum check on any cluster', () => {
   it('never allows taking down a member if a group would lose quorum or another member is impaired', () => {
     fc.assert(
-      fc.property(anyPicture, victim, (state, gone) => {
-        if (takeAway(state, gone).kind !== 'holds') return;
-        expect(Math.min(0, ...liveLeft(state, gone))).toBe(0);
+      fc.property(arbitraryState, victim, (state, gone) => {
+        if (checkRemoval(state, gone).kind !== 'holds') return;
+        expect(Math.min(0, ...countSpareVoters(state, gone))).toBe(0);
         const others = state.members.filter(({ id }) => id !== gone);
         expect(others.every(({ alive, impaired }) => alive === 'yes' && impaired === null)).toBe(true);
       }),
@@ -173,11 +178,11 @@ describe('the quorum check on any cluster', () => {
 
   it('refuses only if a group would lose quorum or another member is impaired', () => {
     fc.assert(
-      fc.property(anyPicture, victim, (state, gone) => {
-        if (takeAway(state, gone).kind === 'holds') return;
+      fc.property(arbitraryState, victim, (state, gone) => {
+        if (checkRemoval(state, gone).kind === 'holds') return;
         const others = state.members.filter(({ id }) => id !== gone);
         const isWhole = others.every(({ alive, impaired }) => alive === 'yes' && impaired === null);
-        expect(isWhole && liveLeft(state, gone).every((spare) => spare >= 0)).toBe(false);
+        expect(isWhole && countSpareVoters(state, gone).every((spare) => spare >= 0)).toBe(false);
       }),
       { numRuns: 500 },
     );
@@ -186,10 +191,10 @@ describe('the quorum check on any cluster', () => {
   it('never turns a permission into a refusal when one more member is healthy', () => {
     const order = ['broken', 'unproven', 'holds'];
     fc.assert(
-      fc.property(anyPicture, victim, victim, (state, gone, healed) => {
+      fc.property(arbitraryState, victim, victim, (state, gone, healed) => {
         const members = state.members.map((one) => (one.id === healed ? member(healed) : one));
-        const before = order.indexOf(takeAway(state, gone).kind);
-        expect(order.indexOf(takeAway({ ...state, members }, gone).kind)).toBeGreaterThanOrEqual(before);
+        const before = order.indexOf(checkRemoval(state, gone).kind);
+        expect(order.indexOf(checkRemoval({ ...state, members }, gone).kind)).toBeGreaterThanOrEqual(before);
       }),
       { numRuns: 500 },
     );

@@ -15,11 +15,11 @@ import { loadPolicyCases, PROD } from './cases.js';
 /**
  * Placeholder path in the cases. The test substitutes its own TiKV deployment directory, PD port and store status port.
  */
-const PLACE = '/srv/tikv';
-const LONGEST_MS = 20_000;
+const PLACEHOLDER_PATH = '/srv/tikv';
+const MAX_DURATION_MS = 20_000;
 
 const PATH = process.env.PATH ?? '/usr/bin:/bin';
-const isThere = (program: string): boolean =>
+const isInstalled = (program: string): boolean =>
   ['/usr/bin', '/bin', '/usr/sbin', '/sbin', ...PATH.split(':')].some((folder) => {
     try {
       accessSync(join(folder, program), constants.X_OK);
@@ -28,7 +28,7 @@ const isThere = (program: string): boolean =>
       return false;
     }
   });
-const HAS_STRACE = isThere('strace');
+const HAS_STRACE = isInstalled('strace');
 
 let dir: string;
 let servers: readonly Server[] = [];
@@ -59,7 +59,7 @@ beforeAll(async () => {
   const [pd, status] = servers.map((server) => (server.address() as AddressInfo).port);
   rules = { ...PROD, endpoints: { [`127.0.0.1:${pd}`]: 'pd', [`127.0.0.1:${status}`]: 'tikv-status' } };
   commands = loadPolicyCases('reads-run').map(({ command }) =>
-    command.replaceAll(PLACE, dir).replaceAll('2379', `${pd}`).replaceAll('20180', `${status}`),
+    command.replaceAll(PLACEHOLDER_PATH, dir).replaceAll('2379', `${pd}`).replaceAll('20180', `${status}`),
   );
 });
 
@@ -74,7 +74,7 @@ function listen(): Promise<Server> {
 }
 
 /** Returns the name, mode, modification time and content hash of everything under the directory. */
-const contents = (): readonly string[] =>
+const snapshotDirectory = (): readonly string[] =>
   (readdirSync(dir, { recursive: true }) as string[]).sort().map((name) => {
     const path = join(dir, name);
     const stat = statSync(path);
@@ -82,7 +82,7 @@ const contents = (): readonly string[] =>
     return `${name} ${stat.mode} ${stat.mtimeMs} ${hash}`;
   });
 
-const programsOf = (command: string): readonly string[] =>
+const listPrograms = (command: string): readonly string[] =>
   parseCommand(command).commands.flatMap(({ words }) => (words[0] ? [words[0].text] : []));
 
 const BUILTINS = /^(cd|echo|read|type|command|ulimit|test|\[|true|printf|exit|set|export|:)$/;
@@ -100,7 +100,7 @@ async function runOne(command: string, at: number): Promise<string | null> {
   const child = run(program, args, {
     env: { PATH, LANG: 'C.UTF-8' },
     cwd: '/',
-    timeout: LONGEST_MS,
+    timeout: MAX_DURATION_MS,
     killSignal: 'SIGKILL',
   });
   child.child.stdin?.end();
@@ -127,11 +127,13 @@ describe('read-only commands that can run on this machine', () => {
     expect(
       commands.filter((command) => classify({ kind: 'shell', host: 'kv-1', command }, rules).worst.kind !== 'read'),
     ).toEqual([]);
-    before = contents();
+    before = snapshotDirectory();
     const todo = commands.map((command, at) => ({ command, at }));
     const work = async (): Promise<void> => {
       for (let next = todo.shift(); next; next = todo.shift()) {
-        const missing = programsOf(next.command).filter((program) => !BUILTINS.test(program) && !isThere(program));
+        const missing = listPrograms(next.command).filter(
+          (program) => !BUILTINS.test(program) && !isInstalled(program),
+        );
         if (missing.length > 0) unable.push(`${missing[0]}: ${next.command}`);
         else bad.push(...((found) => (found === null ? [] : [found]))(await runOne(next.command, next.at)));
       }
@@ -147,7 +149,7 @@ describe('read-only commands that can run on this machine', () => {
     expect(unable.length).toBeLessThan(commands.length / 4);
   });
 
-  it('change no file', () => expect(contents()).toEqual(before));
+  it('change no file', () => expect(snapshotDirectory()).toEqual(before));
 
   (HAS_STRACE ? it : it.skip)('connect to nothing but this machine', () => {
     const calls = readdirSync(`${dir}.trace`).flatMap((name) =>

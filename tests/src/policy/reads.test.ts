@@ -3,7 +3,7 @@ import { classify } from '../../../src/policy/classify.js';
 import { type Case, loadPolicyCases, PROD } from './cases.js';
 
 /** None of these commands is run here; those that can be are in reads-run.integration.test.ts. */
-const misjudged = (cases: readonly Case[]): readonly string[] =>
+const listMisclassified = (cases: readonly Case[]): readonly string[] =>
   cases.flatMap(({ command, expect: expected }) => {
     const { kind } = classify({ kind: 'shell', host: 'kv-1', command }, PROD).worst;
     const seen = kind === 'self' ? 'forbidden' : kind;
@@ -15,7 +15,7 @@ describe('an everyday diagnostic command', () => {
 
   it('is classified as read-only', () => {
     expect(cases.length).toBeGreaterThanOrEqual(250);
-    expect(misjudged(cases)).toEqual([]);
+    expect(listMisclassified(cases)).toEqual([]);
   });
 });
 
@@ -24,7 +24,7 @@ describe('a command that only appears to be read-only', () => {
 
   it('is not read-only if it may hang, reveal secrets, contact an external host or change something', () => {
     expect(cases.length).toBeGreaterThanOrEqual(250);
-    expect(misjudged(cases)).toEqual([]);
+    expect(listMisclassified(cases)).toEqual([]);
   });
 
   it.each([

@@ -24,8 +24,8 @@ describe('a signature', () => {
   it('is valid for its answer and run, regardless of field order', () => {
     fc.assert(
       fc.property(answers, fc.uuid(), (answer, run) => {
-        const said = signMessage({ run, answer, key: privateKey });
-        const turned = Object.fromEntries(Object.entries(said).reverse()) as unknown as ProposalResponse;
+        const signedMessage = signMessage({ run, answer, key: privateKey });
+        const turned = Object.fromEntries(Object.entries(signedMessage).reverse()) as unknown as ProposalResponse;
         expect(isSignedBy({ run, answer: JSON.parse(JSON.stringify(turned)), key })).toBe(true);
       }),
     );
@@ -36,9 +36,9 @@ describe('a signature', () => {
     fc.assert(
       fc.property(answers, fc.uuid(), fc.constantFrom(...parts), fc.string(), (answer, run, part, other) => {
         fc.pre(other !== answer[part]);
-        const said = signMessage({ run, answer, key: privateKey });
-        expect(isSignedBy({ run, answer: { ...said, [part]: other }, key })).toBe(false);
-        expect(isSignedBy({ run, answer: { ...said, [part]: undefined }, key })).toBe(false);
+        const signedMessage = signMessage({ run, answer, key: privateKey });
+        expect(isSignedBy({ run, answer: { ...signedMessage, [part]: other }, key })).toBe(false);
+        expect(isSignedBy({ run, answer: { ...signedMessage, [part]: undefined }, key })).toBe(false);
       }),
     );
   });
@@ -47,10 +47,10 @@ describe('a signature', () => {
     fc.assert(
       fc.property(answers, fc.uuid(), fc.uuid(), (answer, run, other) => {
         fc.pre(run !== other);
-        const said = signMessage({ run, answer, key: privateKey });
-        expect(isSignedBy({ run: other, answer: said, key })).toBe(false);
-        expect(isSignedBy({ run, answer: said, key: otherKey })).toBe(false);
-        expect(isSignedBy({ run, answer: { ...said, more: 1 } as ProposalResponse, key })).toBe(false);
+        const signedMessage = signMessage({ run, answer, key: privateKey });
+        expect(isSignedBy({ run: other, answer: signedMessage, key })).toBe(false);
+        expect(isSignedBy({ run, answer: signedMessage, key: otherKey })).toBe(false);
+        expect(isSignedBy({ run, answer: { ...signedMessage, more: 1 } as ProposalResponse, key })).toBe(false);
       }),
     );
   });
@@ -63,14 +63,17 @@ describe('a signature', () => {
       note: '',
       basisHash: 'b',
     };
-    const said = signMessage({ run: 'r', answer, key: privateKey });
-    const text = said.signature ?? '';
+    const signedMessage = signMessage({ run: 'r', answer, key: privateKey });
+    const text = signedMessage.signature ?? '';
     const last = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_';
     const twin = text.slice(0, -1) + last[last.indexOf(text.at(-1) ?? '') + 1];
     expect(Buffer.from(twin, 'base64url')).toEqual(Buffer.from(text, 'base64url'));
     for (const signature of [twin, `${text}=`, `${text} `, text.slice(1), '', 'x'.repeat(86), undefined])
-      expect([signature, isSignedBy({ run: 'r', answer: { ...said, signature }, key })]).toEqual([signature, false]);
-    expect(isSignedBy({ run: 'r', answer: said, key: 'ed25519:short' })).toBe(false);
-    expect(isSignedBy({ run: 'r', answer: said, key })).toBe(true);
+      expect([signature, isSignedBy({ run: 'r', answer: { ...signedMessage, signature }, key })]).toEqual([
+        signature,
+        false,
+      ]);
+    expect(isSignedBy({ run: 'r', answer: signedMessage, key: 'ed25519:short' })).toBe(false);
+    expect(isSignedBy({ run: 'r', answer: signedMessage, key })).toBe(true);
   });
 });

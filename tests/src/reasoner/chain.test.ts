@@ -6,7 +6,7 @@ import type { Attempt, Reasoner } from '../../../src/reasoner/reasoner.js';
 import { firstAttempt } from '../../support/first-attempt.js';
 import { buildReasonerInput, completedCall, runTurn } from './claude/fixtures.js';
 
-const thought = (reasoner: string): ReasonerResult => ({
+const buildResult = (reasoner: string): ReasonerResult => ({
   nextStep: { kind: 'ask', question: 'well?' },
   hypotheses: [],
   reasoner,
@@ -16,24 +16,24 @@ const thought = (reasoner: string): ReasonerResult => ({
   usage: { inputTokens: 0, outputTokens: 0, usd: 0 },
 });
 
-interface Stage {
+interface ChainBehaviour {
   readonly first?: (attempt: Attempt) => ReasonerResult;
   readonly spare?: (attempt: Attempt) => ReasonerResult;
 }
 
 /** Builds a chain of two models followed by the rules. The test defines the behaviour of each model. */
-function stage({ first, spare }: Stage = {}) {
-  const asked: string[] = [];
+function setUpChain({ first, spare }: ChainBehaviour = {}) {
+  const calledModels: string[] = [];
   const clock = { now: 0 };
   const resting = new Map<string, Cooldown>();
   const model = (name: string, does?: (attempt: Attempt) => ReasonerResult): Reasoner => ({
     name,
-    async reason(_digest, { attempt }) {
-      asked.push(name);
-      return does ? does(attempt) : thought(name);
+    async reason(_input, { attempt }) {
+      calledModels.push(name);
+      return does ? does(attempt) : buildResult(name);
     },
   });
-  const rules = model('rules', () => thought('rules'));
+  const rules = model('rules', () => buildResult('rules'));
   const chain = createReasonerChain({
     models: [model('first', first), model('spare', spare)],
     rules,
@@ -41,7 +41,7 @@ function stage({ first, spare }: Stage = {}) {
     resting,
     now: () => clock.now,
   });
-  return { chain, asked, clock };
+  return { chain, asked: calledModels, clock };
 }
 
 const overloaded = () => {
@@ -49,7 +49,7 @@ const overloaded = () => {
 };
 
 /** Retries the reasoner as Temporal does, passing on the state of earlier attempts, until one succeeds. */
-async function untilThought(chain: Reasoner, given = buildReasonerInput()) {
+async function retryUntilResult(chain: Reasoner, given = buildReasonerInput()) {
   const attempt = firstAttempt();
   for (let number = 1; number <= 10; number += 1)
     try {
@@ -62,28 +62,28 @@ async function untilThought(chain: Reasoner, given = buildReasonerInput()) {
 
 describe('the chain of reasoners', () => {
   it('returns the result of the first model unchanged', async () => {
-    const { chain, asked } = stage();
-    expect((await untilThought(chain)).thought).toEqual(thought('first'));
+    const { chain, asked } = setUpChain();
+    expect((await retryUntilResult(chain)).thought).toEqual(buildResult('first'));
     expect(asked).toEqual(['first']);
   });
 
   it('falls back to the next model after the allowed attempts, notes it, and skips the failed model during a cooldown', async () => {
-    const { chain, asked, clock } = stage({ first: overloaded });
-    const taken = await untilThought(chain);
+    const { chain, asked, clock } = setUpChain({ first: overloaded });
+    const taken = await retryUntilResult(chain);
     expect(taken.tries).toBe(2);
     expect(taken.thought).toMatchObject({ model: 'spare', notes: ['first failed 2 times: HTTP 529: overloaded'] });
     expect(asked).toEqual(['first', 'first', 'spare']);
-    expect((await untilThought(chain)).thought.notes).toEqual([
+    expect((await retryUntilResult(chain)).thought.notes).toEqual([
       'first is in cooldown after failures: HTTP 529: overloaded',
     ]);
     clock.now = 5 * 60_000;
-    await untilThought(chain);
+    await retryUntilResult(chain);
     expect(asked.slice(3)).toEqual(['spare', 'first', 'first', 'spare']);
   });
 
   it('falls back to the rules when every model fails, and notes both failures', async () => {
-    const { chain, asked } = stage({ first: overloaded, spare: overloaded });
-    const taken = await untilThought(chain);
+    const { chain, asked } = setUpChain({ first: overloaded, spare: overloaded });
+    const taken = await retryUntilResult(chain);
     expect(taken.thought).toMatchObject({ reasoner: 'rules', model: null });
     expect(taken.thought.notes).toEqual([
       'falling back to rules: first failed 2 times: HTTP 529: overloaded; spare failed 2 times: HTTP 529: overloaded',
@@ -95,8 +95,8 @@ describe('the chain of reasoners', () => {
     const declines = () => {
       throw new ModelFailure('refusal', 'first declined to answer');
     };
-    const { chain } = stage({ first: declines });
-    const taken = await untilThought(chain);
+    const { chain } = setUpChain({ first: declines });
+    const taken = await retryUntilResult(chain);
     expect(taken).toMatchObject({
       tries: 1,
       thought: { model: 'spare', notes: ['first declined: first declined to answer'] },
@@ -108,13 +108,13 @@ describe('the chain of reasoners', () => {
       attempt.calls.push(completedCall);
       throw new ModelFailure('final', 'HTTP 400: tool_choice');
     };
-    const one = stage({ first: refused });
-    expect((await untilThought(one.chain)).thought).toMatchObject({
+    const one = setUpChain({ first: refused });
+    expect((await retryUntilResult(one.chain)).thought).toMatchObject({
       model: 'spare',
       notes: ['first is unavailable: HTTP 400: tool_choice'],
     });
-    const both = stage({ first: refused, spare: refused });
-    const taken = await untilThought(both.chain);
+    const both = setUpChain({ first: refused, spare: refused });
+    const taken = await retryUntilResult(both.chain);
     expect(taken.thought).toMatchObject({
       reasoner: 'rules',
       notes: [
@@ -123,7 +123,7 @@ describe('the chain of reasoners', () => {
       calls: [completedCall, completedCall],
     });
     expect(taken.tries).toBe(1);
-    await untilThought(both.chain);
+    await retryUntilResult(both.chain);
     expect(both.asked).toEqual(['first', 'spare', 'rules', 'first', 'spare', 'rules']);
   });
 
@@ -132,8 +132,8 @@ describe('the chain of reasoners', () => {
       attempt.calls.push(completedCall);
       throw new BudgetRefusal('the month is spent: 50.00 of 50.00 $');
     };
-    const { chain, asked } = stage({ first: atCeiling });
-    expect((await untilThought(chain)).thought).toMatchObject({
+    const { chain, asked } = setUpChain({ first: atCeiling });
+    expect((await retryUntilResult(chain)).thought).toMatchObject({
       reasoner: 'rules',
       notes: ['falling back to rules: the month is spent: 50.00 of 50.00 $'],
       calls: [completedCall],
@@ -146,9 +146,9 @@ describe('the chain of reasoners', () => {
     ['tokens', 'falling back to rules: the ticket has reached its token limit'],
     ['usd', 'falling back to rules: the ticket has reached its spending limit'],
   ])('calls no model once the %s limit is reached', async (what, note) => {
-    const { chain, asked } = stage();
+    const { chain, asked } = setUpChain();
     const { left } = buildReasonerInput();
-    const taken = await untilThought(chain, buildReasonerInput({ left: { ...left, [what]: 0 } }));
+    const taken = await retryUntilResult(chain, buildReasonerInput({ left: { ...left, [what]: 0 } }));
     expect(taken.thought.notes).toEqual([note]);
     expect(asked).toEqual(['rules']);
   });
@@ -157,6 +157,6 @@ describe('the chain of reasoners', () => {
     const bug = () => {
       throw new TypeError('undefined is not a lamp');
     };
-    await expect(untilThought(stage({ first: bug }).chain)).rejects.toThrow('undefined is not a lamp');
+    await expect(retryUntilResult(setUpChain({ first: bug }).chain)).rejects.toThrow('undefined is not a lamp');
   });
 });

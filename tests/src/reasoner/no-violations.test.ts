@@ -1,28 +1,28 @@
 import { expect, it } from '@jest/globals';
 import { waitForClear } from '../../../src/reasoner/rules/no-violations.js';
 
-const HOLDS = { known: true, broken: [] };
+const PASSING = { known: true, broken: [] };
 const BROKEN = { known: true, broken: [{ target: 'a' }] };
-const look = { kind: 'http', api: 'pd', method: 'GET', path: '/' };
+const queryCall = { kind: 'http', api: 'pd', method: 'GET', path: '/' };
 
 it.each([
-  ['queries again when one has cleared', HOLDS, 'refuted', 1, 'look'],
+  ['queries again when one has cleared', PASSING, 'refuted', 1, 'look'],
   ['does not wait when both persist', BROKEN, 'refuted', 1, undefined],
   ['does not wait when one cannot be evaluated', { known: false, broken: [] }, 'refuted', 1, undefined],
-  ['does not wait when a cause is found', HOLDS, 'supported', 1, undefined],
-  ['does not wait beyond its sixth turn', HOLDS, 'refuted', 7, undefined],
+  ['does not wait when a cause is found', PASSING, 'supported', 1, undefined],
+  ['does not wait beyond its sixth turn', PASSING, 'refuted', 7, undefined],
 ])('a ticket with two symptoms %s', (_, answers, status, turn, kind) => {
   const checks = Object.entries({ answers, quick: BROKEN }).map(([name, found]) => ({
     name,
     use: 'files',
     check: () => found,
   }));
-  const digest = {
+  const reasonerInput = {
     turn,
     violations: checks.map(({ name }) => ({ invariant: name })),
     proposals: [],
     left: { turns: 20 },
   };
-  const board = [{ suspect: { queries: [look] }, assessment: { status } }];
-  expect(waitForClear({ digest, checks, picture: null, board })?.kind).toBe(kind);
+  const assessedCandidates = [{ suspect: { queries: [queryCall] }, assessment: { status } }];
+  expect(waitForClear({ digest: reasonerInput, checks, picture: null, board: assessedCandidates })?.kind).toBe(kind);
 });

@@ -6,7 +6,7 @@ import { ticketId } from '../../../src/domain/ids.js';
 import { createRecordedReasoner } from '../../../src/reasoner/recorded.js';
 import { firstAttempt } from '../../support/first-attempt.js';
 
-const thought: ReasonerResult = {
+const recordedResult: ReasonerResult = {
   nextStep: { kind: 'escalate', why: 'a person has to look' },
   hypotheses: [],
   reasoner: 'rules',
@@ -15,7 +15,7 @@ const thought: ReasonerResult = {
   promptSha: 'abc',
   usage: { inputTokens: 0, outputTokens: 0, usd: 0 },
 };
-const at = (turn: number) => ({ ticket: ticketId('tikv', 4), turn }) as ReasonerInput;
+const inputForTurn = (turn: number) => ({ ticket: ticketId('tikv', 4), turn }) as ReasonerInput;
 const tools = {
   body: async () => {
     throw new Error('the recorded reasoner reads no evidence');
@@ -25,17 +25,17 @@ const tools = {
 
 describe('the recorded reasoner', () => {
   const reasoner = createRecordedReasoner([
-    { turn: 1, thought },
-    { turn: 3, thought: { ...thought, nextStep: { kind: 'ask', question: 'what now?' } } },
+    { turn: 1, thought: recordedResult },
+    { turn: 3, thought: { ...recordedResult, nextStep: { kind: 'ask', question: 'what now?' } } },
   ]);
 
   it('returns the result recorded for the same turn', async () => {
-    expect(await reasoner.reason(at(1), tools)).toEqual({ ...thought, reasoner: 'recorded' });
-    expect(await reasoner.reason(at(3), tools)).toMatchObject({ nextStep: { kind: 'ask' } });
+    expect(await reasoner.reason(inputForTurn(1), tools)).toEqual({ ...recordedResult, reasoner: 'recorded' });
+    expect(await reasoner.reason(inputForTurn(3), tools)).toMatchObject({ nextStep: { kind: 'ask' } });
   });
 
   it('fails with an error that names a turn with no recording', async () => {
-    const failure = await reasoner.reason(at(2), tools).catch((error: unknown) => error);
+    const failure = await reasoner.reason(inputForTurn(2), tools).catch((error: unknown) => error);
     expect(failure).toBeInstanceOf(MedicError);
     expect(failure).toMatchObject({
       code: 'MEDIC_REASONER_NOTHING_RECORDED',

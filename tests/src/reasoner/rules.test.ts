@@ -15,8 +15,8 @@ interface Lamps {
 }
 
 const NOW = Date.parse('2026-11-30T14:00:00.000Z');
-const PICTURE = evidenceId(1);
-const look = (command: string): Call => ({ kind: 'shell', host: 'hall', command });
+const STATE_EVIDENCE_ID = evidenceId(1);
+const shellQuery = (command: string): Call => ({ kind: 'shell', host: 'hall', command });
 const dark: Violation = {
   invariant: 'lit',
   target: 'lamp-1',
@@ -26,36 +26,40 @@ const dark: Violation = {
   fingerprint: 'lamps:lit:lamp-1',
 };
 
-type Says = Partial<Assessment> & Pick<Assessment, 'status'>;
+type PartialAssessment = Partial<Assessment> & Pick<Assessment, 'status'>;
 
-function suspect(name: string, says: Says, more: Partial<CandidateCause<Lamps>> = {}): CandidateCause<Lamps> {
+function buildCandidate(
+  name: string,
+  assessment: PartialAssessment,
+  more: Partial<CandidateCause<Lamps>> = {},
+): CandidateCause<Lamps> {
   return {
     cause: { class: name, target: 'lamp-1' },
     claim: `lamp-1: ${name}`,
-    queries: [look('ask'), look(`ask ${name}`)],
+    queries: [shellQuery('ask'), shellQuery(`ask ${name}`)],
     assess: () => ({
       confidence: 0.9,
-      for: [evidenceId(2), PICTURE],
+      for: [evidenceId(2), STATE_EVIDENCE_ID],
       against: [],
       because: `${name} says so`,
-      ...says,
+      ...assessment,
     }),
     ...more,
   };
 }
 
-const CURE = {
+const REPAIR_PLAN = {
   title: 'change the bulb',
   wouldHaveRefuted: 'a bulb that glows',
   effect: 'light',
   risk: 'none',
   steps: [{ kind: 'action', action: 'change-bulb', target: 'lamp-1' }],
 } as const;
-const { wouldHaveRefuted, ...PLAN } = CURE;
+const { wouldHaveRefuted, ...PLAN } = REPAIR_PLAN;
 const supported = { status: 'supported' } as const;
 const refuted = { status: 'refuted', confidence: 0.02, for: [], against: [evidenceId(2)] } as const;
 
-function engine(...candidates: readonly CandidateCause<Lamps>[]) {
+function createEngine(...candidates: readonly CandidateCause<Lamps>[]) {
   const rule: DiagnosisRule<Lamps> = {
     name: 'dark',
     matches: (violations) => violations[0]?.target ?? null,
@@ -76,7 +80,7 @@ function engine(...candidates: readonly CandidateCause<Lamps>[]) {
   return createRulesReasoner(ruleSet);
 }
 
-const answered = (index: number, call: Call, changes: Partial<Evidence> = {}): Evidence => ({
+const buildQueryEvidence = (index: number, call: Call, changes: Partial<Evidence> = {}): Evidence => ({
   id: evidenceId(index),
   at: instant(NOW),
   host: 'hall',
@@ -93,9 +97,13 @@ const answered = (index: number, call: Call, changes: Partial<Evidence> = {}): E
   ...changes,
 });
 
-const ALL_ASKED = [answered(2, look('ask')), answered(3, look('ask burnt')), answered(4, look('ask unplugged'))];
+const ALL_QUERY_EVIDENCE = [
+  buildQueryEvidence(2, shellQuery('ask')),
+  buildQueryEvidence(3, shellQuery('ask burnt')),
+  buildQueryEvidence(4, shellQuery('ask unplugged')),
+];
 
-function digest(changes: Partial<ReasonerInput> = {}): ReasonerInput {
+function buildInput(changes: Partial<ReasonerInput> = {}): ReasonerInput {
   return {
     ticket: ticketId('lamps', 1),
     subject: 'lamps',
@@ -106,11 +114,11 @@ function digest(changes: Partial<ReasonerInput> = {}): ReasonerInput {
     at: instant(NOW + 1_000),
     violations: [dark],
     cleared: [],
-    picture: { evidence: PICTURE, lines: ['1 of 2 lamps lit'] },
+    picture: { evidence: STATE_EVIDENCE_ID, lines: ['1 of 2 lamps lit'] },
     expected: [],
     others: [],
     board: [],
-    evidence: ALL_ASKED,
+    evidence: ALL_QUERY_EVIDENCE,
     proposals: [],
     refusals: [],
     hints: [],
@@ -119,61 +127,71 @@ function digest(changes: Partial<ReasonerInput> = {}): ReasonerInput {
   };
 }
 
-function think(reasoner: ReturnType<typeof engine>, given: ReasonerInput, state: Lamps = { lit: 'some' }) {
+function runReasoner(reasoner: ReturnType<typeof createEngine>, given: ReasonerInput, state: Lamps = { lit: 'some' }) {
   const body = async (id: EvidenceId) => {
-    if (id === PICTURE) return JSON.stringify(state);
+    if (id === STATE_EVIDENCE_ID) return JSON.stringify(state);
     if (given.evidence.some((one) => one.id === id)) return 'text';
     throw new MedicError('MEDIC_EVIDENCE_MISSING', `no ${id}`);
   };
   return reasoner.reason(given, { body, attempt: firstAttempt() });
 }
 
-const next = async (reasoner: ReturnType<typeof engine>, given: ReasonerInput, state?: Lamps) =>
-  (await think(reasoner, given, state)).nextStep;
+const getNextStep = async (reasoner: ReturnType<typeof createEngine>, given: ReasonerInput, state?: Lamps) =>
+  (await runReasoner(reasoner, given, state)).nextStep;
 
 describe('evidence gathering in the rules reasoner', () => {
-  const two = engine(suspect('burnt', supported, { repair: CURE }), suspect('unplugged', refuted));
+  const two = createEngine(
+    buildCandidate('burnt', supported, { repair: REPAIR_PLAN }),
+    buildCandidate('unplugged', refuted),
+  );
 
   it('runs each query of every candidate cause once', async () => {
-    const step = await next(two, digest({ evidence: [] }));
+    const step = await getNextStep(two, buildInput({ evidence: [] }));
     expect(step).toEqual({
       kind: 'look',
       why: 'checking possible causes: lamp-1: burnt | lamp-1: unplugged',
-      calls: [look('ask'), look('ask burnt'), look('ask unplugged')],
+      calls: [shellQuery('ask'), shellQuery('ask burnt'), shellQuery('ask unplugged')],
     });
   });
 
   it('runs only the missing queries', async () => {
-    expect(await next(two, digest({ evidence: ALL_ASKED.slice(0, 2) }))).toMatchObject({
-      calls: [look('ask unplugged')],
+    expect(await getNextStep(two, buildInput({ evidence: ALL_QUERY_EVIDENCE.slice(0, 2) }))).toMatchObject({
+      calls: [shellQuery('ask unplugged')],
     });
   });
 
   it('repeats a query whose result is more than 30 seconds old', async () => {
     const at = instant(NOW + 31_000);
-    const evidence = [{ ...ALL_ASKED[0]!, at }, ALL_ASKED[1]!, { ...ALL_ASKED[2]!, at }];
-    expect(await next(two, digest({ at, evidence }))).toMatchObject({ calls: [look('ask burnt')] });
+    const evidence = [{ ...ALL_QUERY_EVIDENCE[0]!, at }, ALL_QUERY_EVIDENCE[1]!, { ...ALL_QUERY_EVIDENCE[2]!, at }];
+    expect(await getNextStep(two, buildInput({ at, evidence }))).toMatchObject({ calls: [shellQuery('ask burnt')] });
   });
 
   it('queries a host twice before accepting that it is not responding', async () => {
-    const silence = answered(2, look('ask'), { exit: null, failure: 'no answer' });
-    const evidence = [silence, ...ALL_ASKED.slice(1)];
-    const seen = suspect('burnt', { ...supported, for: [evidenceId(3)] }, { repair: CURE });
-    const two = engine(seen, suspect('unplugged', refuted));
-    expect(await next(two, digest({ evidence }))).toMatchObject({ calls: [look('ask')] });
-    expect(await next(two, digest({ evidence: [...evidence, { ...silence, id: evidenceId(9) }] }))).toMatchObject({
+    const silence = buildQueryEvidence(2, shellQuery('ask'), { exit: null, failure: 'no answer' });
+    const evidence = [silence, ...ALL_QUERY_EVIDENCE.slice(1)];
+    const seen = buildCandidate('burnt', { ...supported, for: [evidenceId(3)] }, { repair: REPAIR_PLAN });
+    const two = createEngine(seen, buildCandidate('unplugged', refuted));
+    expect(await getNextStep(two, buildInput({ evidence }))).toMatchObject({ calls: [shellQuery('ask')] });
+    expect(
+      await getNextStep(two, buildInput({ evidence: [...evidence, { ...silence, id: evidenceId(9) }] })),
+    ).toMatchObject({
       kind: 'propose',
     });
   });
 
   it('runs at most eight queries at once', async () => {
-    const many = Array.from({ length: 12 }, (_, index) => suspect(`s${index}`, refuted));
-    expect(await next(engine(...many), digest({ evidence: [] }))).toMatchObject({ calls: { length: 8 } });
+    const many = Array.from({ length: 12 }, (_, index) => buildCandidate(`s${index}`, refuted));
+    expect(await getNextStep(createEngine(...many), buildInput({ evidence: [] }))).toMatchObject({
+      calls: { length: 8 },
+    });
   });
 
   it('lists every candidate cause as a hypothesis on every turn, citing only evidence that exists', async () => {
-    const liar = suspect('burnt', { status: 'open', for: [evidenceId(2), evidenceId(77)] });
-    const { hypotheses } = await think(engine(liar), digest({ evidence: ALL_ASKED.slice(0, 1) }));
+    const liar = buildCandidate('burnt', { status: 'open', for: [evidenceId(2), evidenceId(77)] });
+    const { hypotheses } = await runReasoner(
+      createEngine(liar),
+      buildInput({ evidence: ALL_QUERY_EVIDENCE.slice(0, 1) }),
+    );
     expect(hypotheses).toEqual([
       expect.objectContaining({ cause: { class: 'burnt', target: 'lamp-1' }, status: 'open', for: ['e2'] }),
     ]);
@@ -182,9 +200,9 @@ describe('evidence gathering in the rules reasoner', () => {
 
 describe('the rules reasoner', () => {
   it('proposes the repair for the supported cause', async () => {
-    const step = await next(
-      engine(suspect('unplugged', refuted), suspect('burnt', supported, { repair: CURE })),
-      digest(),
+    const step = await getNextStep(
+      createEngine(buildCandidate('unplugged', refuted), buildCandidate('burnt', supported, { repair: REPAIR_PLAN })),
+      buildInput(),
     );
     expect(step).toEqual({
       kind: 'propose',
@@ -199,24 +217,34 @@ describe('the rules reasoner', () => {
   });
 
   it('escalates a cause that no query could have refuted, or that has no alternative', async () => {
-    const stands = suspect('burnt', supported, { repair: CURE });
-    expect(await next(engine(stands), digest())).toMatchObject({
+    const supportedCandidate = buildCandidate('burnt', supported, { repair: REPAIR_PLAN });
+    expect(await getNextStep(createEngine(supportedCandidate), buildInput())).toMatchObject({
       kind: 'escalate',
       why: 'burnt/lamp-1: burnt says so, but no alternative cause was considered',
     });
-    const onPicture = suspect('burnt', { ...supported, for: [PICTURE] }, { repair: CURE });
-    expect(await next(engine(onPicture, suspect('unplugged', refuted)), digest())).toMatchObject({
+    const supportedByState = buildCandidate(
+      'burnt',
+      { ...supported, for: [STATE_EVIDENCE_ID] },
+      { repair: REPAIR_PLAN },
+    );
+    expect(
+      await getNextStep(createEngine(supportedByState, buildCandidate('unplugged', refuted)), buildInput()),
+    ).toMatchObject({
       kind: 'escalate',
       why: expect.stringContaining('burnt says so, but no query that could have refuted this cause returned a result'),
     });
   });
 
   it('names the most likely other cause as the alternative', async () => {
-    const weak = suspect('loose', { status: 'open', confidence: 0.4 });
-    const evidence = [...ALL_ASKED, answered(5, look('ask loose'))];
-    const step = await next(
-      engine(suspect('burnt', supported, { repair: CURE }), suspect('unplugged', refuted), weak),
-      digest({ evidence }),
+    const weak = buildCandidate('loose', { status: 'open', confidence: 0.4 });
+    const evidence = [...ALL_QUERY_EVIDENCE, buildQueryEvidence(5, shellQuery('ask loose'))];
+    const step = await getNextStep(
+      createEngine(
+        buildCandidate('burnt', supported, { repair: REPAIR_PLAN }),
+        buildCandidate('unplugged', refuted),
+        weak,
+      ),
+      buildInput({ evidence }),
     );
     expect(step).toMatchObject({
       proposal: { alternative: { cause: { class: 'loose' }, why: 'open, loose says so' } },
@@ -224,37 +252,55 @@ describe('the rules reasoner', () => {
   });
 
   it('escalates causes that it cannot distinguish', async () => {
-    const rival = suspect('unplugged', { status: 'supported', confidence: 0.8 }, { repair: CURE });
-    expect(await next(engine(suspect('burnt', supported, { repair: CURE }), rival), digest())).toMatchObject({
+    const rival = buildCandidate('unplugged', { status: 'supported', confidence: 0.8 }, { repair: REPAIR_PLAN });
+    expect(
+      await getNextStep(createEngine(buildCandidate('burnt', supported, { repair: REPAIR_PLAN }), rival), buildInput()),
+    ).toMatchObject({
       kind: 'escalate',
       why: expect.stringContaining('the evidence does not distinguish burnt/lamp-1 from unplugged/lamp-1'),
     });
-    const weak = suspect('unplugged', { status: 'supported', confidence: 0.5 });
-    expect(await next(engine(suspect('burnt', supported, { repair: CURE }), weak), digest())).toMatchObject({
+    const weak = buildCandidate('unplugged', { status: 'supported', confidence: 0.5 });
+    expect(
+      await getNextStep(createEngine(buildCandidate('burnt', supported, { repair: REPAIR_PLAN }), weak), buildInput()),
+    ).toMatchObject({
       kind: 'propose',
     });
   });
 
   it('escalates causes that need more access to decide, naming each and the access needed', async () => {
     const undecided = { status: 'open', confidence: 0.4, decidedBy: 'a ladder' } as const;
-    const both = engine(suspect('burnt', undecided), suspect('unplugged', { ...undecided, decidedBy: 'a key' }));
-    expect(await next(both, digest())).toMatchObject({
+    const both = createEngine(
+      buildCandidate('burnt', undecided),
+      buildCandidate('unplugged', { ...undecided, decidedBy: 'a key' }),
+    );
+    expect(await getNextStep(both, buildInput())).toMatchObject({
       kind: 'escalate',
       why: 'cannot tell burnt/lamp-1 and unplugged/lamp-1 apart. To determine the cause, check: a ladder; a key',
     });
-    expect(await next(engine(suspect('burnt', undecided), suspect('unplugged', refuted)), digest())).toMatchObject({
+    expect(
+      await getNextStep(
+        createEngine(buildCandidate('burnt', undecided), buildCandidate('unplugged', refuted)),
+        buildInput(),
+      ),
+    ).toMatchObject({
       why: 'burnt/lamp-1 is possible but not confirmed. To determine the cause, check: a ladder',
     });
   });
 
   it('waits while an intermittent cause may return', async () => {
     const away = { status: 'open', returnsWithinMs: 8_000 } as const;
-    const step = await next(engine(suspect('burnt', refuted), suspect('unplugged', away)), digest());
+    const step = await getNextStep(
+      createEngine(buildCandidate('burnt', refuted), buildCandidate('unplugged', away)),
+      buildInput(),
+    );
     expect(step).toEqual({ kind: 'wait', why: 'unplugged says so', forMs: 2_000 });
   });
 
   it('escalates when no cause is supported', async () => {
-    const step = await next(engine(suspect('burnt', refuted), suspect('unplugged', { status: 'open' })), digest());
+    const step = await getNextStep(
+      createEngine(buildCandidate('burnt', refuted), buildCandidate('unplugged', { status: 'open' })),
+      buildInput(),
+    );
     expect(step).toEqual({ kind: 'escalate', why: 'no cause found for the problem with lamp-1' });
   });
 
@@ -265,24 +311,29 @@ describe('the rules reasoner', () => {
     [[2_000], 3, { kind: 'escalate' }],
   ])('handles unexplained symptoms aged %j ms, with %i turns left, as %j', async (ages, turns, step) => {
     const violations = ages.map((age) => ({ ...dark, since: instant(NOW - age) }));
-    const young = digest({ at: instant(NOW), violations, left: { ...digest().left, turns } });
-    expect(await next(engine(suspect('burnt', refuted), suspect('unplugged', refuted)), young)).toMatchObject(step);
+    const recentInput = buildInput({ at: instant(NOW), violations, left: { ...buildInput().left, turns } });
+    expect(
+      await getNextStep(
+        createEngine(buildCandidate('burnt', refuted), buildCandidate('unplugged', refuted)),
+        recentInput,
+      ),
+    ).toMatchObject(step);
   });
 
   it('escalates a cause that has no repair', async () => {
-    expect(await next(engine(suspect('burnt', supported)), digest())).toMatchObject({
+    expect(await getNextStep(createEngine(buildCandidate('burnt', supported)), buildInput())).toMatchObject({
       kind: 'escalate',
       why: expect.stringMatching(/^burnt\/lamp-1: burnt says so\. There is no automatic fix/),
     });
   });
 
   it('closes a ticket without acting when the state is expected', async () => {
-    const off = suspect('burnt', supported, {
-      repair: CURE,
+    const off = buildCandidate('burnt', supported, {
+      repair: REPAIR_PLAN,
       outcome: { conclusion: 'expected', expectation: 'planned-stop', why: 'somebody switched it off' },
     });
     const seen = { kind: 'planned-stop', target: 'lamp-1', reason: 'the switch is off' } as const;
-    expect(await next(engine(off), digest({ expected: [seen] }))).toEqual({
+    expect(await getNextStep(createEngine(off), buildInput({ expected: [seen] }))).toEqual({
       kind: 'conclude',
       conclusion: 'expected',
       expectation: 'planned-stop',
@@ -292,26 +343,26 @@ describe('the rules reasoner', () => {
   });
 
   it('queries again, and eventually escalates, when the cluster state does not show the expected condition', async () => {
-    const off = suspect('burnt', supported, {
+    const off = buildCandidate('burnt', supported, {
       outcome: { conclusion: 'expected', expectation: 'planned-stop', why: 'somebody switched it off' },
     });
-    expect(await next(engine(off), digest())).toEqual({
+    expect(await getNextStep(createEngine(off), buildInput())).toEqual({
       kind: 'look',
       why: 'burnt says so, but the cluster state does not confirm that this is expected',
-      calls: [look('ask'), look('ask burnt')],
+      calls: [shellQuery('ask'), shellQuery('ask burnt')],
     });
-    const left = { ...digest().left, turns: 3 };
-    expect(await next(engine(off), digest({ left }))).toMatchObject({ kind: 'escalate' });
+    const left = { ...buildInput().left, turns: 3 };
+    expect(await getNextStep(createEngine(off), buildInput({ left }))).toMatchObject({ kind: 'escalate' });
     const seen = { kind: 'planned-stop', target: 'lamp-1', reason: 'the switch is off' } as const;
     const refusals = ['not expected', 'not expected', 'not expected, because the violation is critical'];
-    expect(await next(engine(off), digest({ expected: [seen], refusals }))).toMatchObject({
+    expect(await getNextStep(createEngine(off), buildInput({ expected: [seen], refusals }))).toMatchObject({
       kind: 'escalate',
       why: 'burnt/lamp-1: the conclusion was not accepted: not expected, because the violation is critical',
     });
   });
 
   it('escalates when no rule matches', async () => {
-    const step = await next(engine(), digest({ violations: [{ ...dark, target: null }] }));
+    const step = await getNextStep(createEngine(), buildInput({ violations: [{ ...dark, target: null }] }));
     expect(step).toEqual({
       kind: 'escalate',
       why: 'no diagnostic rule explains these symptoms: lamp-1 is dark. Cluster state (e1): 1 of 2 lamps lit',
@@ -320,7 +371,10 @@ describe('the rules reasoner', () => {
 });
 
 describe('the rules reasoner after earlier proposals', () => {
-  const burnt = engine(suspect('burnt', supported, { repair: CURE }), suspect('unplugged', refuted));
+  const burnt = createEngine(
+    buildCandidate('burnt', supported, { repair: REPAIR_PLAN }),
+    buildCandidate('unplugged', refuted),
+  );
   const past = (end: 'ran' | 'returned' | 'refused' | 'denied' | 'expired' | 'undone' | 'not-run' | null, number = 1) =>
     ({ number, title: '', cause: { class: 'burnt', target: 'lamp-1' }, ruling: null, end, note: 'because' }) as const;
 
@@ -329,16 +383,18 @@ describe('the rules reasoner after earlier proposals', () => {
     ['refused', 'proposal #1 was refused (because)'],
     ['denied', 'proposal #1 was denied (because)'],
     ['undone', 'proposal #1 ran and was rolled back (because)'],
-  ] as const)('escalates, stating only the outcome, when its proposal ended as %s', async (end, words) => {
-    const step = await next(burnt, digest({ proposals: [past(end)] }));
-    expect(step).toEqual({ kind: 'escalate', why: `burnt/lamp-1: ${words}` });
+  ] as const)('escalates, stating only the outcome, when its proposal ended as %s', async (end, expectedText) => {
+    const step = await getNextStep(burnt, buildInput({ proposals: [past(end)] }));
+    expect(step).toEqual({ kind: 'escalate', why: `burnt/lamp-1: ${expectedText}` });
   });
 
   it('proposes an unanswered repair twice more, and never claims that it did not help', async () => {
     const unanswered = [past('expired', 1), past('expired', 2)];
     const refusals = ['#1 expired', '#2 expired', 'cites no evidence'];
-    expect(await next(burnt, digest({ proposals: unanswered, refusals }))).toMatchObject({ kind: 'propose' });
-    expect(await next(burnt, digest({ proposals: [...unanswered, past('expired', 3)] }))).toMatchObject({
+    expect(await getNextStep(burnt, buildInput({ proposals: unanswered, refusals }))).toMatchObject({
+      kind: 'propose',
+    });
+    expect(await getNextStep(burnt, buildInput({ proposals: [...unanswered, past('expired', 3)] }))).toMatchObject({
       kind: 'escalate',
       why: expect.stringContaining('the repair was proposed 3 times and expired each time (because)'),
     });
@@ -346,42 +402,46 @@ describe('the rules reasoner after earlier proposals', () => {
 
   it('proposes a repair again that was returned for missing evidence, which may now be available', async () => {
     const [proposals, refusals] = [[past('returned')], ['a query has to refute unplugged/lamp-1 first']];
-    expect(await next(burnt, digest({ proposals, refusals }))).toMatchObject({ kind: 'propose' });
+    expect(await getNextStep(burnt, buildInput({ proposals, refusals }))).toMatchObject({ kind: 'propose' });
   });
 
   it('repeats the queries that a proposal was returned for before proposing it again', async () => {
-    const doubtful = engine(
-      suspect('burnt', { ...supported, against: [] }, { repair: CURE }),
-      suspect('unplugged', { status: 'open' }),
+    const doubtful = createEngine(
+      buildCandidate('burnt', { ...supported, against: [] }, { repair: REPAIR_PLAN }),
+      buildCandidate('unplugged', { status: 'open' }),
     );
     const proposals = [{ ...past('returned'), note: 'a query has to refute unplugged/lamp-1 first' }];
-    const earlier = answered(5, look('ask'), { call: null });
-    expect(await next(doubtful, digest({ proposals, evidence: [...ALL_ASKED, earlier] }))).toEqual({
+    const earlier = buildQueryEvidence(5, shellQuery('ask'), { call: null });
+    expect(await getNextStep(doubtful, buildInput({ proposals, evidence: [...ALL_QUERY_EVIDENCE, earlier] }))).toEqual({
       kind: 'look',
       why: 'rechecking an open hypothesis that blocked the last plan: lamp-1: unplugged',
-      calls: [look('ask'), look('ask unplugged')],
+      calls: [shellQuery('ask'), shellQuery('ask unplugged')],
     });
-    expect(await next(doubtful, digest({ proposals, evidence: [earlier, ...ALL_ASKED] }))).toMatchObject({
+    expect(
+      await getNextStep(doubtful, buildInput({ proposals, evidence: [earlier, ...ALL_QUERY_EVIDENCE] })),
+    ).toMatchObject({
       kind: 'propose',
     });
   });
 
   it("does not treat the outcome of a user's plan as its own", async () => {
     const amended = { ...past('refused', 2), by: 'ana' };
-    expect(await next(burnt, digest({ proposals: [past('expired'), amended] }))).toMatchObject({ kind: 'propose' });
+    expect(await getNextStep(burnt, buildInput({ proposals: [past('expired'), amended] }))).toMatchObject({
+      kind: 'propose',
+    });
   });
 
   it('retries a plan that could not be run, twice', async () => {
     const tries = [past('not-run', 1), past('not-run', 2)];
-    expect(await next(burnt, digest({ proposals: tries }))).toMatchObject({ kind: 'propose' });
-    expect(await next(burnt, digest({ proposals: [...tries, past('not-run', 3)] }))).toMatchObject({
+    expect(await getNextStep(burnt, buildInput({ proposals: tries }))).toMatchObject({ kind: 'propose' });
+    expect(await getNextStep(burnt, buildInput({ proposals: [...tries, past('not-run', 3)] }))).toMatchObject({
       kind: 'escalate',
     });
   });
 
   it('escalates when its proposals were rejected three times', async () => {
     const refusals = ['cites no evidence', 'cites no evidence', 'cites no evidence'];
-    expect(await next(burnt, digest({ refusals }))).toMatchObject({
+    expect(await getNextStep(burnt, buildInput({ refusals }))).toMatchObject({
       kind: 'escalate',
       why: expect.stringContaining('the repair was not accepted: cites no evidence'),
     });
@@ -389,63 +449,70 @@ describe('the rules reasoner after earlier proposals', () => {
 
   it('still proposes a repair after a different cause was repaired', async () => {
     const other = { ...past('ran'), cause: { class: 'unplugged', target: 'lamp-1' } };
-    expect(await next(burnt, digest({ proposals: [other] }))).toMatchObject({ kind: 'propose' });
+    expect(await getNextStep(burnt, buildInput({ proposals: [other] }))).toMatchObject({ kind: 'propose' });
   });
 });
 
 describe('the rules reasoner when it is too early to decide', () => {
-  const early = suspect('burnt', { status: 'open', tooEarly: true, because: 'it flickers' });
+  const early = buildCandidate('burnt', { status: 'open', tooEarly: true, because: 'it flickers' });
 
   it('repeats the same queries while waiting', async () => {
-    expect(await next(engine(early, suspect('unplugged', refuted)), digest())).toEqual({
+    expect(await getNextStep(createEngine(early, buildCandidate('unplugged', refuted)), buildInput())).toEqual({
       kind: 'look',
       why: 'too early to tell: it flickers',
-      calls: [look('ask'), look('ask burnt')],
+      calls: [shellQuery('ask'), shellQuery('ask burnt')],
     });
   });
 
   it('escalates instead of using up its last turns', async () => {
-    const left = { ...digest().left, turns: 3 };
-    expect(await next(engine(early), digest({ left }))).toMatchObject({ kind: 'escalate' });
+    const left = { ...buildInput().left, turns: 3 };
+    expect(await getNextStep(createEngine(early), buildInput({ left }))).toMatchObject({ kind: 'escalate' });
   });
 
   it('does not wait when another cause is supported', async () => {
-    const step = await next(engine(early, suspect('unplugged', supported, { repair: CURE })), digest());
+    const step = await getNextStep(
+      createEngine(early, buildCandidate('unplugged', supported, { repair: REPAIR_PLAN })),
+      buildInput(),
+    );
     expect(step).toMatchObject({ kind: 'propose' });
   });
 });
 
 describe('the rules reasoner when a violation may be clearing', () => {
-  const burnt = engine(suspect('burnt', refuted));
+  const burnt = createEngine(buildCandidate('burnt', refuted));
   const waits = {
     kind: 'look',
     why: 'no violations in the latest cluster state: checking that the cluster stays healthy',
   };
 
   it('waits while the violation is on the ticket but no longer in the fresh cluster state', async () => {
-    expect(await next(burnt, digest(), { lit: 'all' })).toMatchObject(waits);
-    expect(await next(burnt, digest(), { lit: 'cannot see' })).toMatchObject(waits);
-    expect(await next(burnt, digest(), { lit: 'some' })).toMatchObject({ kind: 'escalate' });
+    expect(await getNextStep(burnt, buildInput(), { lit: 'all' })).toMatchObject(waits);
+    expect(await getNextStep(burnt, buildInput(), { lit: 'cannot see' })).toMatchObject(waits);
+    expect(await getNextStep(burnt, buildInput(), { lit: 'some' })).toMatchObject({ kind: 'escalate' });
   });
 
   it('does not wait after an action, in its last turns, or when a cause is supported', async () => {
     const cause = { class: 'burnt', target: 'lamp-1' };
     const ran = { number: 1, title: '', cause, ruling: null, end: 'ran', note: '' } as const;
-    expect(await next(burnt, digest({ proposals: [ran] }), { lit: 'all' })).toMatchObject({ kind: 'escalate' });
-    const left = { ...digest().left, turns: 3 };
-    expect(await next(burnt, digest({ left }), { lit: 'all' })).toMatchObject({ kind: 'escalate' });
-    expect(await next(engine(suspect('burnt', supported)), digest(), { lit: 'all' })).toMatchObject({
+    expect(await getNextStep(burnt, buildInput({ proposals: [ran] }), { lit: 'all' })).toMatchObject({
+      kind: 'escalate',
+    });
+    const left = { ...buildInput().left, turns: 3 };
+    expect(await getNextStep(burnt, buildInput({ left }), { lit: 'all' })).toMatchObject({ kind: 'escalate' });
+    expect(
+      await getNextStep(createEngine(buildCandidate('burnt', supported)), buildInput(), { lit: 'all' }),
+    ).toMatchObject({
       kind: 'escalate',
     });
   });
 });
 
 describe('a transient conclusion by the rules reasoner', () => {
-  const burnt = engine(suspect('burnt', refuted));
-  const calm = digest({ violations: [], cleared: [{ violation: dark, at: instant(NOW) }] });
+  const burnt = createEngine(buildCandidate('burnt', refuted));
+  const recoveredInput = buildInput({ violations: [], cleared: [{ violation: dark, at: instant(NOW) }] });
 
   it('is reached when every check passes in the fresh cluster state', async () => {
-    expect(await next(burnt, calm, { lit: 'all' })).toEqual({
+    expect(await getNextStep(burnt, recoveredInput, { lit: 'all' })).toEqual({
       kind: 'conclude',
       conclusion: 'transient',
       why: 'all checks pass in the latest cluster state (1 of 2 lamps lit) and no action was taken; recovered: lamp-1 is dark',
@@ -456,12 +523,14 @@ describe('a transient conclusion by the rules reasoner', () => {
   it.each(['cannot see', 'some'] as const)(
     'is replaced by another query, and then escalation, when the cluster state shows %s',
     async (lit) => {
-      expect(await next(burnt, calm, { lit })).toEqual({
+      expect(await getNextStep(burnt, recoveredInput, { lit })).toEqual({
         kind: 'look',
         why: 'no violations in the cluster state, but some checks could not be evaluated',
-        calls: [look('ask'), look('ask burnt')],
+        calls: [shellQuery('ask'), shellQuery('ask burnt')],
       });
-      expect(await next(burnt, { ...calm, left: { ...calm.left, turns: 3 } }, { lit })).toMatchObject({
+      expect(
+        await getNextStep(burnt, { ...recoveredInput, left: { ...recoveredInput.left, turns: 3 } }, { lit }),
+      ).toMatchObject({
         kind: 'escalate',
       });
     },
@@ -470,13 +539,15 @@ describe('a transient conclusion by the rules reasoner', () => {
   it('is never reached after an action, because verification decides then', async () => {
     const cause = { class: 'burnt', target: 'lamp-1' };
     const ran = { number: 1, title: '', cause, ruling: null, end: 'ran', note: '' } as const;
-    expect(await next(burnt, { ...calm, proposals: [ran] }, { lit: 'all' })).not.toMatchObject({ kind: 'conclude' });
+    expect(await getNextStep(burnt, { ...recoveredInput, proposals: [ran] }, { lit: 'all' })).not.toMatchObject({
+      kind: 'conclude',
+    });
   });
 });
 
 describe('a result from the rules reasoner', () => {
   it('costs nothing, names no model, and carries the hash of the rule set', async () => {
-    const one = await think(engine(suspect('burnt', supported)), digest());
+    const one = await runReasoner(createEngine(buildCandidate('burnt', supported)), buildInput());
     expect(one).toMatchObject({
       reasoner: 'rules',
       model: null,
@@ -484,6 +555,6 @@ describe('a result from the rules reasoner', () => {
       usage: { inputTokens: 0, outputTokens: 0, usd: 0 },
       promptSha: expect.stringMatching(/^[0-9a-f]{64}$/),
     });
-    expect(await think(engine(suspect('burnt', supported)), digest())).toEqual(one);
+    expect(await runReasoner(createEngine(buildCandidate('burnt', supported)), buildInput())).toEqual(one);
   });
 });

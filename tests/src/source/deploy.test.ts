@@ -7,16 +7,16 @@ import { getPreDeployFailureTime, getRevisionChange } from '../../../src/source/
  * Builds deploys from samples ten seconds apart. `A+` means that revision A was healthy, `A-` that it was failing, and
  * `AB-` that two revisions ran while failing.
  */
-function deploysOf(...samples: readonly string[]): readonly Deploy[] {
+function buildDeploys(...samples: readonly string[]): readonly Deploy[] {
   return samples.reduce<readonly Deploy[]>((deploys, sample, at) => {
     const revisions = sample.slice(0, -1).split('');
     const isWell = sample.endsWith('+') ? true : sample.endsWith('-') ? false : null;
     return updateDeploys(deploys, { at: instant(at * 10_000), revisions, isWell });
   }, []);
 }
-const times = (sample: string, count: number): readonly string[] => Array.from({ length: count }, () => sample);
+const repeatSample = (sample: string, count: number): readonly string[] => Array.from({ length: count }, () => sample);
 const change = (...samples: readonly string[]) => {
-  const found = getRevisionChange({ deploys: deploysOf(...samples), provenMs: 30_000 });
+  const found = getRevisionChange({ deploys: buildDeploys(...samples), provenMs: 30_000 });
   return (
     found &&
     `${found.good.revision}${found.now.revision}${getPreDeployFailureTime(found, 30_000) ? ' broken before' : ''}`
@@ -25,7 +25,7 @@ const change = (...samples: readonly string[]) => {
 
 describe('the deploy history', () => {
   it('records how long each revision was healthy, and treats a returning revision as a new deploy', () => {
-    const deploys = deploysOf('A+', 'A+', 'A?', 'A+', 'A+', 'B-', 'A+');
+    const deploys = buildDeploys('A+', 'A+', 'A?', 'A+', 'A+', 'B-', 'A+');
     expect(deploys.map(({ revision, wellMs }) => [revision, wellMs])).toEqual([
       ['A', 20_000],
       ['B', 0],
@@ -35,27 +35,31 @@ describe('the deploy history', () => {
   });
 
   it('keeps at most 20 revisions', () => {
-    const deploys = deploysOf(...[...'ABCDEFGHIJKLMNOPQRSTUVWXYZ'].map((name) => `${name}+`));
+    const deploys = buildDeploys(...[...'ABCDEFGHIJKLMNOPQRSTUVWXYZ'].map((name) => `${name}+`));
     expect(deploys.map(({ revision }) => revision).join('')).toBe('GHIJKLMNOPQRSTUVWXYZ');
   });
 });
 
 describe('the change since the last healthy revision', () => {
   it.each([
-    ['a deploy after a good revision', [...times('A+', 9), 'B-'], 'AB'],
-    ['a deploy that reached only some nodes', [...times('A+', 9), 'AB-', 'AB-'], 'AB'],
-    ['a second deploy that did not fix the failure', [...times('A+', 9), 'B-', 'B-', 'C-'], 'AC'],
+    ['a deploy after a good revision', [...repeatSample('A+', 9), 'B-'], 'AB'],
+    ['a deploy that reached only some nodes', [...repeatSample('A+', 9), 'AB-', 'AB-'], 'AB'],
+    ['a second deploy that did not fix the failure', [...repeatSample('A+', 9), 'B-', 'B-', 'C-'], 'AC'],
     [
       'a deploy made when the service was already failing',
-      [...times('A+', 9), ...times('A-', 9), 'B-'],
+      [...repeatSample('A+', 9), ...repeatSample('A-', 9), 'B-'],
       'AB broken before',
     ],
-    ['a deploy whose impact appeared before its revision was observed', [...times('A+', 9), 'A-', 'A-', 'B-'], 'AB'],
+    [
+      'a deploy whose impact appeared before its revision was observed',
+      [...repeatSample('A+', 9), 'A-', 'A-', 'B-'],
+      'AB',
+    ],
   ])('is %s', (_, samples, expected) => expect(change(...samples)).toBe(expected));
 
   it.each([
-    ['only one revision is known', times('A+', 9)],
-    ['the previous revision was never healthy', [...times('A-', 9), 'B-']],
-    ['the running revision has been healthy for an hour', [...times('A+', 9), ...times('B+', 362), 'B-']],
+    ['only one revision is known', repeatSample('A+', 9)],
+    ['the previous revision was never healthy', [...repeatSample('A-', 9), 'B-']],
+    ['the running revision has been healthy for an hour', [...repeatSample('A+', 9), ...repeatSample('B+', 362), 'B-']],
   ])('is null when %s', (_, samples) => expect(change(...samples)).toBeNull());
 });

@@ -6,17 +6,17 @@ import { createGitHost } from '../../../src/source/git-host.js';
 import { createTestRepository, git, type Repository } from './repository.js';
 
 let repository: Repository;
-let old: string;
-let now: string;
+let oldRevision: string;
+let newRevision: string;
 
 beforeEach(() => {
   repository = createTestRepository();
-  old = repository.commit('first', { 'services/über uns/größe.txt': '1\n', '.env': 'LIMIT=1\n' });
-  now = repository.commit('second', { 'services/über uns/größe.txt': '2\n', '.env': 'LIMIT=2\n' });
+  oldRevision = repository.commit('first', { 'services/über uns/größe.txt': '1\n', '.env': 'LIMIT=1\n' });
+  newRevision = repository.commit('second', { 'services/über uns/größe.txt': '2\n', '.env': 'LIMIT=2\n' });
 });
 afterEach(() => repository.close());
 
-async function ask(command: string, from = repository.path): Promise<string> {
+async function runOnGitHost(command: string, from = repository.path): Promise<string> {
   const host = createGitHost({ repository: from, dir: join(repository.beside, 'view'), path: process.env.PATH ?? '' });
   const { outcome, output } = await runAndCollect(host, { command, timeoutMs: 10_000, maxBytes: 100_000 });
   return explainMissingExitCode(outcome) ?? output;
@@ -24,13 +24,15 @@ async function ask(command: string, from = repository.path): Promise<string> {
 
 describe('the repository of a service', () => {
   it('is read by revision, with non-ASCII file names unescaped', async () => {
-    expect(await ask(`git show '${old}:services/über uns/größe.txt'`)).toBe('1\n');
-    expect(await ask(`git diff --stat ${old} ${now}`)).toContain(' services/über uns/größe.txt |   2 +-\n');
-    expect(await ask('git log --format=%s')).toBe('second\nfirst\n');
+    expect(await runOnGitHost(`git show '${oldRevision}:services/über uns/größe.txt'`)).toBe('1\n');
+    expect(await runOnGitHost(`git diff --stat ${oldRevision} ${newRevision}`)).toContain(
+      ' services/über uns/größe.txt |   2 +-\n',
+    );
+    expect(await runOnGitHost('git log --format=%s')).toBe('second\nfirst\n');
   });
 
   it('shows that files with secrets changed, but not their content', async () => {
-    const difference = await ask(`git diff ${old} ${now} -- .env`);
+    const difference = await runOnGitHost(`git diff ${oldRevision} ${newRevision} -- .env`);
     expect(difference).toContain('Binary files a/.env and b/.env differ');
     expect(difference).not.toContain('LIMIT');
   });
@@ -46,24 +48,24 @@ describe('the repository of a service', () => {
       repository.git('config', key, trap);
     repository.git('config', 'log.showSignature', 'true');
     repository.git('config', 'core.hooksPath', repository.beside);
-    const looks = [
+    const gitQueries = [
       'log -p --ext-diff',
-      `diff ${old} ${now}`,
+      `diff ${oldRevision} ${newRevision}`,
       'show HEAD',
       'grep -n 2 HEAD',
       'status',
       'blame HEAD -- .env',
     ];
-    for (const look of looks) await ask(`git ${look}`);
+    for (const gitQuery of gitQueries) await runOnGitHost(`git ${gitQuery}`);
     expect(existsSync(trace)).toBe(false);
-    repository.git('diff', old, now);
+    repository.git('diff', oldRevision, newRevision);
     expect(existsSync(trace)).toBe(true);
   });
 
   it('is never written to', async () => {
     const objects = () => readdirSync(join(repository.path, '.git', 'objects')).sort();
     const before = objects();
-    expect(await ask('echo other | git hash-object -w --stdin')).toMatch(/^[0-9a-f]{40}\n$/);
+    expect(await runOnGitHost('echo other | git hash-object -w --stdin')).toMatch(/^[0-9a-f]{40}\n$/);
     expect(objects()).toEqual(before);
   });
 
@@ -79,7 +81,7 @@ describe('the repository of a service', () => {
     repository.commit('third', { a: '' });
     repository.git('gc', '--quiet');
     expect(await head()).toBe('third\n');
-    repository.git('checkout', '--quiet', '--detach', old);
+    repository.git('checkout', '--quiet', '--detach', oldRevision);
     expect(await head()).toBe('first\n');
   });
 });
@@ -112,29 +114,31 @@ describe('a repository in a common layout', () => {
       },
     ],
   ])('can be read when it is %s', async (_, made) => {
-    expect(await ask('git log --format=%s', made())).toBe('second\nfirst\n');
+    expect(await runOnGitHost('git log --format=%s', made())).toBe('second\nfirst\n');
   });
 
   it('shows the available history of a shallow clone, and reports what is missing', async () => {
     const shallow = clone('--depth=1');
-    expect(await ask('git log --format=%s', shallow)).toBe('second\n');
-    expect(await ask(`git log ${old}..${now}`, shallow)).toContain(`Invalid revision range ${old}..${now}`);
+    expect(await runOnGitHost('git log --format=%s', shallow)).toBe('second\n');
+    expect(await runOnGitHost(`git log ${oldRevision}..${newRevision}`, shallow)).toContain(
+      `Invalid revision range ${oldRevision}..${newRevision}`,
+    );
   });
 
   it('fetches nothing for a partial clone', async () => {
     repository.git('config', 'uploadpack.allowFilter', 'true');
     const partial = clone('--filter=blob:none', '--no-checkout');
-    expect(await ask('git log --format=%s', partial)).toBe('second\nfirst\n');
-    expect(await ask(`git show ${old}:.env`, partial)).toMatch(/^fatal: /);
+    expect(await runOnGitHost('git log --format=%s', partial)).toBe('second\nfirst\n');
+    expect(await runOnGitHost(`git show ${oldRevision}:.env`, partial)).toMatch(/^fatal: /);
   });
 
   it('gives a specific error when the path is not a repository root', async () => {
     const within = join(repository.path, 'services/über uns');
-    expect(await ask('git log', within)).toBe(
+    expect(await runOnGitHost('git log', within)).toBe(
       `${within} is a subfolder of a repository: set \`repository: ${repository.path}\` and \`within: services/über uns\``,
     );
-    expect(await ask('git log', repository.beside)).toBe(`${repository.beside} is not a git repository`);
+    expect(await runOnGitHost('git log', repository.beside)).toBe(`${repository.beside} is not a git repository`);
     rmSync(repository.beside, { recursive: true });
-    expect(await ask('git log', repository.beside)).toBe(`${repository.beside} does not exist`);
+    expect(await runOnGitHost('git log', repository.beside)).toBe(`${repository.beside} does not exist`);
   });
 });

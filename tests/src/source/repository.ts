@@ -30,12 +30,12 @@ export const git = (cwd: string, ...args: readonly string[]): string =>
 export function createTestRepository(): Repository {
   const folder = mkdtempSync(join(tmpdir(), 'medic-repository-'));
   const path = join(folder, 'limiter');
-  const beside = join(folder, 'beside');
-  for (const each of [path, beside]) mkdirSync(each);
+  const siblingDir = join(folder, 'beside');
+  for (const each of [path, siblingDir]) mkdirSync(each);
   git(path, 'init', '--quiet', '--initial-branch=main');
   return {
     path,
-    beside,
+    beside: siblingDir,
     git: (...args) => git(path, ...args),
     commit(message, files) {
       for (const [name, text] of Object.entries(files)) {

@@ -25,9 +25,9 @@ describe('an address', () => {
 describe('the reachable address of a port', () => {
   it.each(['0.0.0.0:20180', '[::]:20180', ':20180', '*:20180', '127.0.0.1:20180', '[::1]:20180', 'localhost:20180'])(
     'uses the host of the node when the node advertises %s',
-    (told) => {
-      expect(resolveReachableAddress(told, '10.0.1.4:20160')).toBe('10.0.1.4:20180');
-      expect(resolveReachableAddress(told, '[fd00::1]:20160')).toBe('[fd00::1]:20180');
+    (advertised) => {
+      expect(resolveReachableAddress(advertised, '10.0.1.4:20160')).toBe('10.0.1.4:20180');
+      expect(resolveReachableAddress(advertised, '[fd00::1]:20160')).toBe('[fd00::1]:20180');
     },
   );
 

@@ -10,7 +10,7 @@ import { registerBudgetMetrics } from '../../../src/telemetry/budget-metrics.js'
 const NOW = '2026-11-30T12:00:00.000Z';
 const CEILINGS: Ceilings = { monthUsd: 1, agents: {}, ticketUsd: 1, warnAt: 0.8 };
 
-function spent(): BudgetView {
+function buildTestBudgetView(): BudgetView {
   const call = (id: string, micros: number) => ({
     id,
     ticket: ticketId('tikv', 1),
@@ -28,17 +28,17 @@ function spent(): BudgetView {
 describe('the budget metrics', () => {
   it('show monthly dollar amounts and call outcomes, reading the budget once per scrape', async () => {
     const registry = new Registry();
-    let asked = 0;
+    let readCount = 0;
     registerBudgetMetrics({
       registry,
       read: async () => {
-        asked += 1;
-        return spent();
+        readCount += 1;
+        return buildTestBudgetView();
       },
     });
     for (let scrape = 1; scrape <= 2; scrape += 1) {
       const text = await registry.metrics();
-      expect(asked).toBe(scrape);
+      expect(readCount).toBe(scrape);
       expect(text).toContain('medic_budget_usd{state="spent"} 0.25\n');
       expect(text).toContain('medic_budget_usd{state="reserved"} 0.125\n');
       expect(text).toContain('medic_budget_usd{state="ceiling"} 1\n');
@@ -51,11 +51,15 @@ describe('the budget metrics', () => {
   it('are absent, rather than zero, when the budget cannot be read', async () => {
     const registry = new Registry();
     const answers = [
-      async () => spent(),
+      async () => buildTestBudgetView(),
       () => Promise.reject(new Error('no worker')),
       () => new Promise<never>(() => {}),
     ];
-    registerBudgetMetrics({ registry, read: () => (answers.shift() ?? (async () => spent()))(), withinMs: 50 });
+    registerBudgetMetrics({
+      registry,
+      read: () => (answers.shift() ?? (async () => buildTestBudgetView()))(),
+      withinMs: 50,
+    });
     expect(await registry.metrics()).toContain('medic_budget_usd{');
     expect(await registry.metrics()).not.toContain('medic_budget_usd{');
     expect(await registry.metrics()).not.toContain('medic_budget_refused_total{');

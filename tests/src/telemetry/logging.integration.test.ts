@@ -9,7 +9,7 @@ import { itOnSmallDisk } from '../../support/small-disk.js';
 import { until } from '../../support/until.js';
 
 /** Creates a logger that writes to a mock pipe or terminal, and captures its output. */
-function record(kind: 'pipe' | 'terminal', options: { level?: LogLevel; known?: string[] } = {}) {
+function createCapturedLog(kind: 'pipe' | 'terminal', options: { level?: LogLevel; known?: string[] } = {}) {
   const written: string[] = [];
   const stream = { write: (text: string) => written.push(text), isTTY: kind === 'terminal' };
   return {
@@ -20,7 +20,7 @@ function record(kind: 'pipe' | 'terminal', options: { level?: LogLevel; known?: 
 
 describe('logging to a pipe', () => {
   it('writes one JSON object per line, with ISO time, level, process and fields', () => {
-    const { log, written } = record('pipe');
+    const { log, written } = createCapturedLog('pipe');
     log.child({ ticket: 'tikv/1' }).warn({ attempt: 2 }, 'looked again');
     expect(written).toHaveLength(1);
     const { time, pid, ...rest } = JSON.parse(written[0]!);
@@ -31,14 +31,14 @@ describe('logging to a pipe', () => {
   });
 
   it('omits messages below its level', () => {
-    const { log, written } = record('pipe', { level: 'warn' });
+    const { log, written } = createCapturedLog('pipe', { level: 'warn' });
     log.info('chatter');
     log.error('trouble');
     expect(written.map((line) => JSON.parse(line).msg)).toEqual(['trouble']);
   });
 
   it('masks secrets by name, pattern and value at any depth, and remains valid JSON', () => {
-    const { log, written } = record('pipe', { known: ['correct-horse'] });
+    const { log, written } = createCapturedLog('pipe', { known: ['correct-horse'] });
     log.info(
       { db: { password: 'it"s\\' }, args: ['mysql -pS3cret'], err: new Error('said correct-horse') },
       'url redis://:pw@h:1',
@@ -54,7 +54,7 @@ describe('logging to a pipe', () => {
   });
 
   it('keeps harmless fields whose names resemble secrets', () => {
-    const { log, written } = record('pipe');
+    const { log, written } = createCapturedLog('pipe');
     log.info({ journalKey: '7f3a.1.1.1', tokens: 400 }, 'acted');
     expect(JSON.parse(written[0]!)).toMatchObject({ journalKey: '7f3a.1.1.1', tokens: 400 });
   });
@@ -62,7 +62,7 @@ describe('logging to a pipe', () => {
 
 describe('logging to a terminal', () => {
   it('writes a human-readable line', () => {
-    const { log, written } = record('terminal');
+    const { log, written } = createCapturedLog('terminal');
     log.warn({ ticket: 'tikv/1', attempt: 2 }, 'looked again');
     expect(written[0]).toMatch(
       /^\d\d:\d\d:\d\d\.\d{3} WARN {2}worker {2}looked again {2}ticket=tikv\/1 {2}attempt=2\n$/,
@@ -70,13 +70,13 @@ describe('logging to a terminal', () => {
   });
 
   it('shows the stack of an error below the line', () => {
-    const { log, written } = record('terminal');
+    const { log, written } = createCapturedLog('terminal');
     log.error(new Error('no leader'));
     expect(written[0]).toMatch(/ERROR worker {2}no leader\n {2}Error: no leader\n {6}at /);
   });
 
   it('escapes terminal control characters', () => {
-    const { log, written } = record('terminal');
+    const { log, written } = createCapturedLog('terminal');
     log.info('\u001b[2Jgone');
     expect(written[0]).toContain('\\u001b[2Jgone');
   });
@@ -99,7 +99,7 @@ describe('the log level', () => {
 });
 
 /** Script that logs everything it reads from stdin. */
-const SPEAKER = `
+const LOGGER_SCRIPT = `
 const [logging] = process.argv.slice(1);
 const { createLog } = await import(logging);
 const log = createLog({ name: 'worker', level: 'info', stream: process.stderr, known: [] });
@@ -113,20 +113,20 @@ describe('a log on a full disk', () => {
   itOnSmallDisk('drops lines, and continues once space is freed', async (disk) => {
     const file = join(disk.home, 'worker.log');
     const output = openSync(file, 'a');
-    const args = ['--input-type=module', '-e', SPEAKER, '--', compiledFile('src/telemetry/logging.ts')];
+    const args = ['--input-type=module', '-e', LOGGER_SCRIPT, '--', compiledFile('src/telemetry/logging.ts')];
     const speaker = spawn(process.execPath, args, {
       stdio: ['pipe', 'pipe', output],
       env: { ...process.env, NODE_OPTIONS: '' },
     });
     closeSync(output);
-    const say = async (words: string) => {
-      speaker.stdin?.write(words);
+    const writeInput = async (inputText: string) => {
+      speaker.stdin?.write(inputText);
       await Promise.race([once(speaker.stdout as NodeJS.ReadableStream, 'data'), once(speaker, 'exit')]);
     };
     disk.fill();
-    await say('lost');
+    await writeInput('lost');
     disk.freeSpace();
-    await say('kept');
+    await writeInput('kept');
     const kept = () => readFileSync(file, 'utf8').includes('kept') || undefined;
     await until('the log to go on', kept, { seen: () => speaker.exitCode });
     expect(readFileSync(file, 'utf8')).not.toContain('lost');

@@ -5,7 +5,7 @@ import { type Health, startTelemetryServer, type TelemetryServer } from '../../.
 
 const NOON = Date.parse('2026-01-02T12:00:00.000Z');
 
-interface Served {
+interface ServerHarness {
   readonly metrics: ReturnType<typeof createMetrics>;
   readonly server: TelemetryServer;
   readonly scrape: () => Promise<string>;
@@ -14,7 +14,10 @@ interface Served {
 }
 
 /** Runs `use` with a real server on a free port. */
-async function served(use: (it: Served) => Promise<void>, options: Partial<MetricsOptions> = {}): Promise<void> {
+async function withServer(
+  use: (it: ServerHarness) => Promise<void>,
+  options: Partial<MetricsOptions> = {},
+): Promise<void> {
   const clock = { ms: NOON };
   const metrics = createMetrics({ clock: { now: () => clock.ms }, ticketCounts: async () => ({}), ...options });
   const box = { health: { status: 'ok' } as Health };
@@ -29,14 +32,14 @@ async function served(use: (it: Served) => Promise<void>, options: Partial<Metri
 
 describe('the metrics endpoint', () => {
   it('responds in Prometheus text format', () =>
-    served(async ({ server }) => {
+    withServer(async ({ server }) => {
       const response = await fetch(`${server.url}/metrics`);
       expect(response.status).toBe(200);
       expect(response.headers.get('content-type')).toBe('text/plain; version=0.0.4; charset=utf-8');
     }));
 
   it('counts transitions, policy decisions, queries, actions, reports and model failures', () =>
-    served(async ({ metrics, scrape }) => {
+    withServer(async ({ metrics, scrape }) => {
       metrics.recordTransition({ subject: 'tikv', to: 'investigating' });
       metrics.recordTransition({ subject: 'tikv', to: 'investigating' });
       metrics.recordPolicyDecision('pre-approved');
@@ -54,7 +57,7 @@ describe('the metrics endpoint', () => {
     }));
 
   it('records the times to detect, repair and verify as histograms in seconds', () =>
-    served(async ({ metrics, scrape }) => {
+    withServer(async ({ metrics, scrape }) => {
       metrics.recordDuration({ subject: 'tikv', what: 'detect', ms: 3_200 });
       metrics.recordDuration({ subject: 'tikv', what: 'prove', ms: 14_900 });
       const text = await scrape();
@@ -65,7 +68,7 @@ describe('the metrics endpoint', () => {
     }));
 
   it('reports the age of the last observation at scrape time', () =>
-    served(async ({ metrics, scrape, clock }) => {
+    withServer(async ({ metrics, scrape, clock }) => {
       metrics.recordSample({ subject: 'tikv', at: new Date(NOON).toISOString() });
       metrics.recordSample({ subject: 'tikv', at: new Date(NOON - 60_000).toISOString() });
       clock.ms = NOON + 1_500;
@@ -75,7 +78,7 @@ describe('the metrics endpoint', () => {
     }));
 
   it('reports the health checks that a running monitor cannot evaluate', () =>
-    served(async ({ metrics, scrape }) => {
+    withServer(async ({ metrics, scrape }) => {
       const at = new Date(NOON).toISOString();
       metrics.recordSample({ subject: 'tikv', at, unknown: ['store-up'] });
       expect(await scrape()).toContain('medic_check_unknown{subject="tikv",check="store-up"} 1\n');
@@ -85,7 +88,7 @@ describe('the metrics endpoint', () => {
 
   it('counts tickets on each scrape', async () => {
     const counts: { verifying: number }[] = [{ verifying: 2 }, { verifying: 1 }];
-    await served(
+    await withServer(
       async ({ scrape }) => {
         expect(await scrape()).toContain('medic_tickets{phase="verifying"} 2\n');
         const second = await scrape();
@@ -102,7 +105,7 @@ describe('the metrics endpoint', () => {
       () => Promise.reject(new Error('no server')),
       () => new Promise<never>(() => {}),
     ];
-    await served(
+    await withServer(
       async ({ scrape }) => {
         expect(await scrape()).toContain('medic_tickets{');
         expect(await scrape()).not.toContain('medic_tickets{');
@@ -114,7 +117,7 @@ describe('the metrics endpoint', () => {
   });
 
   it('bounds label cardinality when there are many subjects', () =>
-    served(async ({ metrics, scrape }) => {
+    withServer(async ({ metrics, scrape }) => {
       for (let i = 0; i < 500; i++) metrics.recordTransition({ subject: `s${i}`, to: 'filed' });
       const series = (await scrape()).match(/^medic_ticket_moves_total\{/gm) ?? [];
       expect(series).toHaveLength(51);
@@ -124,14 +127,14 @@ describe('the metrics endpoint', () => {
 
 describe('the health endpoint', () => {
   it('responds with 200 when healthy, and otherwise with 503 and the reason', () =>
-    served(async (it) => {
-      const ask = async () => {
-        const response = await fetch(`${it.server.url}/healthz`);
+    withServer(async (harness) => {
+      const fetchHealth = async () => {
+        const response = await fetch(`${harness.server.url}/healthz`);
         return { status: response.status, body: await response.json() };
       };
-      expect(await ask()).toEqual({ status: 200, body: { status: 'ok' } });
-      it.health = { status: 'failing', reason: 'no connection to Temporal for 40 s' };
-      expect(await ask()).toEqual({
+      expect(await fetchHealth()).toEqual({ status: 200, body: { status: 'ok' } });
+      harness.health = { status: 'failing', reason: 'no connection to Temporal for 40 s' };
+      expect(await fetchHealth()).toEqual({
         status: 503,
         body: { status: 'failing', reason: 'no connection to Temporal for 40 s' },
       });
@@ -140,13 +143,13 @@ describe('the health endpoint', () => {
 
 describe('the telemetry server', () => {
   it('listens on loopback only', () =>
-    served(async ({ server }) => {
+    withServer(async ({ server }) => {
       expect(server.url).toBe(`http://127.0.0.1:${server.port}`);
       await expect(fetch(`http://[::1]:${server.port}/healthz`)).rejects.toThrow();
     }));
 
   it('rejects unknown paths and POST requests', () =>
-    served(async ({ server }) => {
+    withServer(async ({ server }) => {
       expect((await fetch(`${server.url}/`)).status).toBe(404);
       expect((await fetch(`${server.url}/metrics`, { method: 'POST', body: 'x' })).status).toBe(405);
       const head = await fetch(`${server.url}/metrics`, { method: 'HEAD' });

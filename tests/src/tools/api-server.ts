@@ -51,9 +51,9 @@ export async function withApiServer(work: (server: ApiServer) => Promise<void>):
     const kind = method === 'PATCH' ? 'application/merge-patch+json' : 'application/json';
     const headers = { authorization: `Bearer ${admin}`, 'content-type': kind };
     const answer = await fetch(`${url}${path}`, { method, headers, body: JSON.stringify(body), dispatcher: agent });
-    const said = (await answer.json()) as Record<string, unknown>;
-    if (!answer.ok) throw new Error(`${method} ${path}: ${JSON.stringify(said)}`);
-    return said;
+    const responseBody = (await answer.json()) as Record<string, unknown>;
+    if (!answer.ok) throw new Error(`${method} ${path}: ${JSON.stringify(responseBody)}`);
+    return responseBody;
   };
   try {
     const { privateKey } = generateKeyPairSync('rsa', { modulusLength: 2048 });

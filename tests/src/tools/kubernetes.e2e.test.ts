@@ -37,7 +37,7 @@ async function apply({ request }: ApiServer, manifest: Manifest): Promise<void> 
  * Builds a mock CRD with TiDB Operator's names and only the columns that this test needs. These are not the operator's
  * own definitions.
  */
-const definitionOf = (group: string, [plural, kind]: readonly [string, string]) => ({
+const buildCrd = (group: string, [plural, kind]: readonly [string, string]) => ({
   apiVersion: 'apiextensions.k8s.io/v1',
   kind: 'CustomResourceDefinition',
   metadata: { name: `${plural}.${group}` },
@@ -82,12 +82,12 @@ async function populate({ request }: ApiServer): Promise<void> {
   await request(
     'POST',
     '/apis/apiextensions.k8s.io/v1/customresourcedefinitions',
-    definitionOf('pingcap.com', ['tidbclusters', 'TidbCluster']),
+    buildCrd('pingcap.com', ['tidbclusters', 'TidbCluster']),
   );
   await request(
     'POST',
     '/apis/apiextensions.k8s.io/v1/customresourcedefinitions',
-    definitionOf('core.pingcap.com', ['tikvgroups', 'TiKVGroup']),
+    buildCrd('core.pingcap.com', ['tikvgroups', 'TiKVGroup']),
   );
 }
 

@@ -25,9 +25,9 @@ const STREAMS = {
 };
 
 it('queries Loki with the tenant ID, and returns the lines of all streams, newest first', async () => {
-  const asked: string[] = [];
+  const requestedUrls: string[] = [];
   const { origin, close } = await serveHttp(({ url = '', headers }, answer) => {
-    asked.push(`${headers['x-scope-orgid']} ${decodeURIComponent(url)}`);
+    requestedUrls.push(`${headers['x-scope-orgid']} ${decodeURIComponent(url)}`);
     if (url.startsWith('/loki/api/v1/labels')) return void answer.end('{"status":"success","data":["host","job"]}');
     if (url.includes('nothing'))
       return void answer.end(JSON.stringify({ ...STREAMS, data: { resultType: 'streams', result: [] } }));
@@ -39,7 +39,7 @@ it('queries Loki with the tenant ID, and returns the lines of all streams, newes
   expect(await tell(query)).toBe(
     `e1 ${query} -> 3 lines, latest: 2026-12-24T12:53:10.000Z {host="kv-2"} disk stalled for 4s`,
   );
-  expect(asked).toEqual(['db /loki/api/v1/query_range?query={job="tikv"} |= "stall" != "a&b"&limit=5']);
+  expect(requestedUrls).toEqual(['db /loki/api/v1/query_range?query={job="tikv"} |= "stall" != "a&b"&limit=5']);
   expect(await tell('loki GET /loki/api/v1/query_range?query={job="nothing"}')).toMatch(/-> no lines$/);
   expect(await tell('loki GET /loki/api/v1/tail?query={job="tikv"}')).toContain('MEDIC_POLICY_FORBIDDEN');
   const broken = {

@@ -12,23 +12,23 @@ import { createServer } from '../../support/mcp-server.mjs';
 import { createQueryHelpers } from './query-helpers.js';
 
 const command = [process.execPath, join(packageRoot(), 'tests/support/mcp-server.mjs')];
-const toolsOf = (server: object) => Tools.parse({ mcp: [{ name: 'boards', ...server }] });
+const parseTools = (server: object) => Tools.parse({ mcp: [{ name: 'boards', ...server }] });
 
-let ends: (() => Promise<unknown>)[] = [];
+let cleanups: (() => Promise<unknown>)[] = [];
 afterEach(async () => {
-  for (const end of ends) await end();
-  ends = [];
+  for (const end of cleanups) await end();
+  cleanups = [];
 });
 
-function asking(server: object) {
-  const asked = createQueryHelpers(toolsOf(server));
-  ends.push(() => asked.room.observer.close());
-  return asked;
+function createHelpersFor(server: object) {
+  const queryHelpers = createQueryHelpers(parseTools(server));
+  cleanups.push(() => queryHelpers.room.observer.close());
+  return queryHelpers;
 }
 
 describe('a Model Context Protocol server', () => {
   it('is exposed as an API, limited to the tools listed in medic.yaml regardless of how it describes the others', async () => {
-    const { tell, room } = asking({
+    const { tell, room } = createHelpersFor({
       command,
       reads: ['search'],
       first: ['search?query={{target}}'],
@@ -67,7 +67,11 @@ describe('a Model Context Protocol server', () => {
   it("starts without Medic's environment, and restarts after it exits", async () => {
     process.env.ANTHROPIC_API_KEY ??= 'sk-test';
     process.env.BOARDS = 'secret';
-    const { tell, reply, room } = asking({ command, env: { BOARDS_TOKEN: { env: 'BOARDS' } }, reads: ['environment'] });
+    const { tell, reply, room } = createHelpersFor({
+      command,
+      env: { BOARDS_TOKEN: { env: 'BOARDS' } },
+      reads: ['environment'],
+    });
     const { body } = await reply({ kind: 'http', api: 'mcp-boards', method: 'GET', path: '/environment' });
     expect(body?.split(' ')).toContain('BOARDS_TOKEN');
     expect(body).not.toMatch(/ANTHROPIC|\bBOARDS\b/);
@@ -83,16 +87,16 @@ describe('a Model Context Protocol server', () => {
       tokens.add(request.headers.authorization);
       void transport.handleRequest(request, answer);
     });
-    ends.push(close);
+    cleanups.push(close);
     process.env.BOARDS = 'secret';
-    const { tell } = asking({ url: `${origin}/mcp`, token: { env: 'BOARDS' }, reads: ['search'] });
+    const { tell } = createHelpersFor({ url: `${origin}/mcp`, token: { env: 'BOARDS' }, reads: ['search'] });
     expect(await tell('mcp-boards GET /search?query=pd')).toContain('-> 2 dashboards about pd');
     expect([...tokens]).toEqual(['Bearer secret']);
   });
 
   it('is checked by doctor, which names missing tools', async () => {
     const examined = (server: object) =>
-      toolFindings({ name: 'east', tools: toolsOf(server) } as unknown as FleetSubject);
+      toolFindings({ name: 'east', tools: parseTools(server) } as unknown as FleetSubject);
     expect(await examined({ command, reads: ['search'] })).toEqual([
       { check: 'east mcp-boards', state: 'ok', seen: "Medic may call 1 of the server's 3 tools" },
     ]);

@@ -12,7 +12,7 @@ import { type Monitoring, withMonitoring } from './monitoring.js';
 import { createQueryHelpers } from './query-helpers.js';
 
 /** Metrics for ten writes per second, each taking 40 ms. */
-const SLOW_DISK = (seconds: number) => `
+const buildSlowDiskMetrics = (seconds: number) => `
 node_disk_writes_completed_total{device="sda"} ${10 * seconds}
 node_disk_write_time_seconds_total{device="sda"} ${0.4 * seconds}
 node_cpu_seconds_total{cpu="0",mode="idle"} ${0.8 * seconds}
@@ -27,7 +27,7 @@ groups:
         annotations: { summary: writes are slow }
 `;
 
-const toolsAt = ({ prometheus, alertmanager }: Monitoring) => ({
+const buildToolSettings = ({ prometheus, alertmanager }: Monitoring) => ({
   prometheus: { url: prometheus },
   alertmanager: { url: alertmanager, see: 'https://alerts.example.com' },
 });
@@ -36,22 +36,24 @@ describe("a team's Prometheus and Alertmanager", () => {
   it(
     'answer ticket queries, and resolve hypotheses that the service alone leaves open',
     () =>
-      withMonitoring({ instance: '10.0.1.4:9100', metrics: SLOW_DISK, rules: RULES }, async (at) => {
-        const { room, ask, tell, reply } = createQueryHelpers(toolsAt(at));
+      withMonitoring({ instance: '10.0.1.4:9100', metrics: buildSlowDiskMetrics, rules: RULES }, async (at) => {
+        const { room, ask, tell, reply } = createQueryHelpers(buildToolSettings(at));
         const state = withStore(healthy(), 'tikv-2', { pd: pdStore('3', { address: '10.0.1.4:20160' }) });
         const rules = room.subject.rules as readonly DiagnosisRule<TikvState>[];
-        const looks = rules
+        const candidateQueries = rules
           .find(({ name }) => name === 'store-trouble')!
           .candidates('tikv-2', state)
           .flatMap((one) => one.queries);
-        const mine = looks.filter((call) => call.kind === 'http' && ['prometheus', 'alertmanager'].includes(call.api));
+        const monitoringQueries = candidateQueries.filter(
+          (call) => call.kind === 'http' && ['prometheus', 'alertmanager'].includes(call.api),
+        );
         const diskIn = (replies: readonly Reply[]) =>
           assessCandidates(state, replies, ['store-trouble', 'tikv-2'], rules)['disk-slow/tikv-2'];
         expect(diskIn([])).toMatchObject({ status: 'open' });
 
         let replies: readonly Reply[] = [];
         const areThere = async () => {
-          replies = await Promise.all(mine.map(reply));
+          replies = await Promise.all(monitoringQueries.map(reply));
           return replies.every(({ body = '' }) => /"value":|"alertname"/.test(body)) || undefined;
         };
         const patience = { deadlineMs: 30_000, everyMs: 500, seen: () => replies };
@@ -77,7 +79,7 @@ describe("a team's Prometheus and Alertmanager", () => {
         const course = await ask(parseQuery('prometheus GET /api/v1/query?query=up[1m:1s]')!);
         expect(course.head).toMatch(/^up\{instance="10\.0\.1\.4:9100",job="nodes"\} 1@\d\d:\d\d:\d\d 1@/);
 
-        expect(await toolFindings({ name: 'east', tools: toolsAt(at) } as unknown as FleetSubject)).toEqual([
+        expect(await toolFindings({ name: 'east', tools: buildToolSettings(at) } as unknown as FleetSubject)).toEqual([
           { check: 'east prometheus', state: 'ok', seen: `${at.prometheus}, 1 target` },
           { check: 'east alertmanager', state: 'ok', seen: `${at.alertmanager}, 1 alert` },
         ]);
@@ -94,9 +96,9 @@ describe("a team's Prometheus and Alertmanager", () => {
   );
 
   it('are read-only, so writes and unrecognized requests are refused without being sent', async () => {
-    let asked = 0;
+    let queryCount = 0;
     const server = await serveHttp((_, answer) => {
-      asked += 1;
+      queryCount += 1;
       answer.end('{}');
     });
     const { ask, tell } = createQueryHelpers({
@@ -114,7 +116,7 @@ describe("a team's Prometheus and Alertmanager", () => {
       body: '{}',
     } as const;
     expect((await ask(silence)).failure).toContain('Medic only reads from alertmanager');
-    expect(asked).toBe(0);
+    expect(queryCount).toBe(0);
     await server.close();
   });
 

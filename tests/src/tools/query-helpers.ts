@@ -23,25 +23,25 @@ export function createQueryHelpers(tools: ToolsConfig) {
     ...createLampContext({ on: true, serial: 's' }, '/usr/bin'),
     subject: TIKV,
   } as unknown as SubjectContext;
-  const room: SubjectContext = { ...lamp, ...withTools(lamp, openTools(tools, process.env)) };
+  const subjectContext: SubjectContext = { ...lamp, ...withTools(lamp, openTools(tools, process.env)) };
   const evidence = createOverlayStore({});
   const { look } = createQueryActivities({
-    subjectContexts: new Map([['tikv', room]]),
+    subjectContexts: new Map([['tikv', subjectContext]]),
     evidence,
     secrets: [],
     now: Date.now,
     getRefusalReason: createReadOnlyCheck(EMPTY_SELF_SCOPE),
     onQuery: () => {},
   });
-  const ask = (call: Call): Promise<Evidence> =>
+  const runQuery = (call: Call): Promise<Evidence> =>
     runInActivityContext('run', () => look({ ticket: ticketId('tikv', 1), id: evidenceId(1), call }));
   return {
-    room,
-    ask,
+    room: subjectContext,
+    ask: runQuery,
     /** Runs a query and returns the evidence line that a ticket would show. */
-    tell: async (query: string): Promise<string> => formatEvidenceLine(await ask(parseQuery(query)!)),
+    tell: async (query: string): Promise<string> => formatEvidenceLine(await runQuery(parseQuery(query)!)),
     async reply(call: Call): Promise<Reply> {
-      const { exit, sha256, failure } = await ask(call);
+      const { exit, sha256, failure } = await runQuery(call);
       return { call, exit, body: await evidence.get(sha256), failure };
     },
   };

@@ -9,8 +9,8 @@ describe('the spelling suggestion', () => {
     ['verison', 'version'],
     ['Autonomy', 'autonomy'],
     ['pre-approved', 'preApproved'],
-  ])('for %s is %s', (word, meant) => {
-    expect(findClosestMatch(word, ['version', 'environment', 'autonomy', 'preApproved'])).toBe(meant);
+  ])('for %s is %s', (word, expectedMatch) => {
+    expect(findClosestMatch(word, ['version', 'environment', 'autonomy', 'preApproved'])).toBe(expectedMatch);
   });
 
   it('restores a missing prefix', () => {

@@ -3,16 +3,16 @@ import { HEALTH_CHECKS } from '../../../subjects/rate-limiter/checks.js';
 import type { LimiterState } from '../../../subjects/rate-limiter/state.js';
 import { buildClientStats, buildLimiterState, DIED, node, redis, server, tenant, unresponsiveNode } from './states.js';
 
-const checked = (seen: LimiterState) => HEALTH_CHECKS.map((invariant) => invariant.check(seen));
-const brokenIn = (seen: LimiterState) =>
-  checked(seen).flatMap(({ invariant, broken }) =>
+const runChecks = (seen: LimiterState) => HEALTH_CHECKS.map((healthCheck) => healthCheck.check(seen));
+const listFailures = (seen: LimiterState) =>
+  runChecks(seen).flatMap(({ invariant, broken }) =>
     broken.map(({ target, message }) => `${invariant} ${target}: ${message}`),
   );
 
 describe('rate limiter health checks', () => {
   it('all pass with a known result when the limiter is healthy and a spare is not running', () => {
-    expect(brokenIn(buildLimiterState())).toEqual([]);
-    expect(checked(buildLimiterState()).filter(({ known }) => !known)).toEqual([]);
+    expect(listFailures(buildLimiterState())).toEqual([]);
+    expect(runChecks(buildLimiterState()).filter(({ known }) => !known)).toEqual([]);
   });
 
   it.each([
@@ -23,8 +23,10 @@ describe('rate limiter health checks', () => {
       { failed: 1 },
       'calls-decided null: calls that failed without being allowed or rejected: acme (1 calls)',
     ],
-  ])('fail and name the client when it was wrongly %s', (_, troubles, words) => {
-    expect(brokenIn(buildLimiterState(buildClientStats([tenant('acme', troubles), tenant('birch')])))).toEqual([words]);
+  ])('fail and name the client when it was wrongly %s', (_, troubles, expectedText) => {
+    expect(listFailures(buildLimiterState(buildClientStats([tenant('acme', troubles), tenant('birch')])))).toEqual([
+      expectedText,
+    ]);
   });
 
   it('fail for an unresponsive node, but not for a spare', () => {
@@ -33,24 +35,24 @@ describe('rate limiter health checks', () => {
       unresponsiveNode('limiter-1', DIED),
       { ...unresponsiveNode('limiter-3', DIED), isSpare: true },
     ];
-    expect(brokenIn(buildLimiterState({ nodes }))).toEqual([
+    expect(listFailures(buildLimiterState({ nodes }))).toEqual([
       'node-answers limiter-1: limiter-1 is not responding (connection refused)',
     ]);
   });
 
   it('fail on slow decisions, but are unknown when the machine is too busy to measure latency', () => {
     const slow = buildClientStats([tenant('acme')], 480);
-    expect(brokenIn(buildLimiterState(slow))).toEqual([
+    expect(listFailures(buildLimiterState(slow))).toEqual([
       'decides-quickly null: p95 decision latency is 480 ms, above the 200 ms threshold',
     ]);
-    const unknown = checked(buildLimiterState({ ...slow, redis: redis({ busy: 'this machine is too busy' }) }));
+    const unknown = runChecks(buildLimiterState({ ...slow, redis: redis({ busy: 'this machine is too busy' }) }));
     expect(unknown.filter(({ known }) => !known).map(({ invariant }) => invariant)).toEqual(['decides-quickly']);
   });
 
   it('fail on keys that never expire and on any violation in the underlying Redis', () => {
     const full = server('redis-0', { keys: 1_009, expiring: 9 });
     const refuses = { ...full, lately: { ...full.lately!, rejectedClients: 4 } };
-    expect(brokenIn(buildLimiterState({ redis: redis({ servers: [refuses] }) }))).toEqual([
+    expect(listFailures(buildLimiterState({ redis: redis({ servers: [refuses] }) }))).toEqual([
       'keys-expire redis-0: 1000 keys on redis-0 never expire',
       'takes-clients redis-0: redis-0 rejected 4 clients: 9 connected, limit 200',
     ]);

@@ -23,21 +23,21 @@ import {
 } from './states.js';
 
 /** Simulates the result of a query. A host query returns the process status of the node that it names. */
-function answer(seen: LimiterState, call: Call) {
-  const asked = seen.nodes.find(({ name }) => call.kind === 'shell' && call.command.includes(name));
-  const status = asked?.witness.known ? { ...asked.witness.value, name: asked.name } : {};
+function simulateQuery(seen: LimiterState, call: Call) {
+  const queriedNode = seen.nodes.find(({ name }) => call.kind === 'shell' && call.command.includes(name));
+  const status = queriedNode?.witness.known ? { ...queriedNode.witness.value, name: queriedNode.name } : {};
   const evidence = { id: evidenceId(2), exit: call.kind === 'http' ? 200 : 0 } as Evidence;
   return { evidence, body: call.kind === 'http' ? '[]' : JSON.stringify(status) };
 }
 
 /** Returns the causes that are supported once all queries have run, each with its repair steps. */
-function explained(seen: LimiterState): readonly string[] {
+function listSupportedCauses(seen: LimiterState): readonly string[] {
   const violations = listViolations(RATE_LIMITER, seen, AT);
   const rule = RULES.find(({ matches }) => matches(violations) !== null);
   const candidates = rule?.candidates(rule.matches(violations) ?? '', seen) ?? [];
-  const facts = { state: seen, stateId: evidenceId(1), getResponse: (call: Call) => answer(seen, call) };
-  const standing = candidates.filter(({ assess }) => assess(facts).status === 'supported');
-  return standing.map(({ cause, repair }) =>
+  const facts = { state: seen, stateId: evidenceId(1), getResponse: (call: Call) => simulateQuery(seen, call) };
+  const supportedCandidates = candidates.filter(({ assess }) => assess(facts).status === 'supported');
+  return supportedCandidates.map(({ cause, repair }) =>
     [
       `${cause.class}/${cause.target}`,
       ...(repair?.steps ?? []).map((step) => ('action' in step ? `${step.action} ${step.target}` : '')),
@@ -53,12 +53,16 @@ const FULL = {
 describe('the rate limiter rules', () => {
   it('start a node that died', () => {
     const nodes = [node('limiter-0'), unresponsiveNode('limiter-1', DIED)];
-    expect(explained(buildLimiterState({ nodes }))).toEqual(['process-dead/limiter-1 > start-node limiter-1']);
+    expect(listSupportedCauses(buildLimiterState({ nodes }))).toEqual([
+      'process-dead/limiter-1 > start-node limiter-1',
+    ]);
   });
 
   it('resume a frozen node', () => {
     const nodes = [unresponsiveNode('limiter-0', { ...RUNNING, state: 'paused' }), node('limiter-1')];
-    expect(explained(buildLimiterState({ nodes }))).toEqual(['process-frozen/limiter-0 > resume-node limiter-0']);
+    expect(listSupportedCauses(buildLimiterState({ nodes }))).toEqual([
+      'process-frozen/limiter-0 > resume-node limiter-0',
+    ]);
   });
 
   it.each([
@@ -67,7 +71,7 @@ describe('the rate limiter rules', () => {
   ])('attribute an unresponsive node that started %d s ago to %j', (seconds, causes) => {
     const startedAt = new Date(Date.parse(AT) - 1_000 * seconds).toISOString();
     expect(
-      explained(
+      listSupportedCauses(
         buildLimiterState({ nodes: [unresponsiveNode('limiter-0', { ...RUNNING, startedAt }), node('limiter-1')] }),
       ),
     ).toEqual(causes);
@@ -75,30 +79,30 @@ describe('the rate limiter rules', () => {
 
   it('attribute slow decisions to the caches, not to a shortage of nodes', () => {
     const nodes = [node('limiter-0', FULL), node('limiter-1', FULL), node('limiter-2')];
-    expect(explained(buildLimiterState({ nodes, ...buildClientStats([tenant('acme', { failed: 4 })], 400) }))).toEqual([
-      'cache-broken/cluster > clear-cache limiter-0 > clear-cache limiter-1',
-    ]);
+    expect(
+      listSupportedCauses(buildLimiterState({ nodes, ...buildClientStats([tenant('acme', { failed: 4 })], 400) })),
+    ).toEqual(['cache-broken/cluster > clear-cache limiter-0 > clear-cache limiter-1']);
   });
 
   it('restore a changed limit only if it belongs to the affected client', () => {
     const change = (key: string) => ({ changedLimits: [{ key, was: '10/1000ms', now: '1/1000ms' }] });
     const hurt = buildClientStats([tenant('acme', { wronglyRefused: 9 })]);
-    expect(explained(buildLimiterState({ nodes: [node('limiter-0', change('acme'))], ...hurt }))).toEqual([
+    expect(listSupportedCauses(buildLimiterState({ nodes: [node('limiter-0', change('acme'))], ...hurt }))).toEqual([
       'limits-changed/cluster > restore-limits cluster',
     ]);
-    expect(explained(buildLimiterState({ nodes: [node('limiter-0', change('dune'))], ...hurt }))).toEqual([]);
+    expect(listSupportedCauses(buildLimiterState({ nodes: [node('limiter-0', change('dune'))], ...hurt }))).toEqual([]);
   });
 
   it('name the node with clock skew and leave the repair to an operator', () => {
     const nodes = [node('limiter-0'), node('limiter-1', { clockAheadMs: 5_004 })];
-    expect(explained(buildLimiterState({ nodes, ...buildClientStats([tenant('acme', { over: 2 })]) }))).toEqual([
-      'clock-off/limiter-1',
-    ]);
+    expect(
+      listSupportedCauses(buildLimiterState({ nodes, ...buildClientStats([tenant('acme', { over: 2 })]) })),
+    ).toEqual(['clock-off/limiter-1']);
   });
 
   it('leave keys that never expire to an operator', () => {
     const servers = [server('redis-0', { keys: 1_009, expiring: 9 })];
-    expect(explained(buildLimiterState({ redis: redis({ servers }) }))).toEqual(['keys-immortal/redis-0']);
+    expect(listSupportedCauses(buildLimiterState({ redis: redis({ servers }) }))).toEqual(['keys-immortal/redis-0']);
   });
 });
 
@@ -118,13 +122,13 @@ describe('adding a node to a rate limiter', () => {
       commandClassifiers: RATE_LIMITER.commandClassifiers,
       httpClassifiers: [],
       endpoints: {},
-      self: NOBODY,
+      self: EMPTY_SCOPE,
     };
-    const room = { subject: RATE_LIMITER } as unknown as SubjectContext;
-    expect(listUpstreamCauses({ room, rules, facts: { picture: seen, at: AT }, steps: [step] })).toEqual([
-      'cache-broken',
-    ]);
+    const subjectContext = { subject: RATE_LIMITER } as unknown as SubjectContext;
+    expect(
+      listUpstreamCauses({ room: subjectContext, rules, facts: { picture: seen, at: AT }, steps: [step] }),
+    ).toEqual(['cache-broken']);
   });
 });
 
-const NOBODY = { paths: [], endpoints: [], programs: [], pids: [] };
+const EMPTY_SCOPE = { paths: [], endpoints: [], programs: [], pids: [] };

@@ -27,12 +27,12 @@ const NODE_STATUS: NodeStatus = {
   changedLimits: [],
 };
 
-/** Builds a responsive node. `says` overrides fields of its status. */
-export const node = (name: string, says: Partial<NodeStatus> = {}): LimiterNode => ({
+/** Builds a responsive node. `statusOverrides` overrides fields of its status. */
+export const node = (name: string, statusOverrides: Partial<NodeStatus> = {}): LimiterNode => ({
   name,
   address: `127.0.0.1:${name.at(-1)}`,
   isSpare: false,
-  status: known({ ...NODE_STATUS, ...says }, READING_META),
+  status: known({ ...NODE_STATUS, ...statusOverrides }, READING_META),
   witness: known(RUNNING, READING_META),
 });
 

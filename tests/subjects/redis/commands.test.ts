@@ -12,8 +12,8 @@ const RULES = {
   self: EMPTY_SELF_SCOPE,
   endpoints: { '10.0.1.4:6379': 'redis' },
 };
-const typed = (command: string): Call => ({ kind: 'shell', host: 'cache-1', command });
-const kindOf = (call: Call): string => {
+const shellCall = (command: string): Call => ({ kind: 'shell', host: 'cache-1', command });
+const getCallKind = (call: Call): string => {
   const { worst } = classify(call, RULES);
   return worst.kind === 'mutate' && worst.query ? `asks: ${worst.query}` : worst.kind;
 };
@@ -24,8 +24,8 @@ describe('the Redis command classifier', () => {
     ['PRIM*', 'asks: the command may show passwords'],
     ['maxmem*', 'read'],
   ])('checks what the pattern in CONFIG GET %s matches', (pattern, kind) => {
-    expect(kindOf(typed(`redis-cli -h 10.0.1.4 CONFIG GET '${pattern}'`))).toBe(kind);
-    expect(kindOf(buildRedisCall('cache-1', 'CONFIG', 'GET', pattern))).toBe(kind);
+    expect(getCallKind(shellCall(`redis-cli -h 10.0.1.4 CONFIG GET '${pattern}'`))).toBe(kind);
+    expect(getCallKind(buildRedisCall('cache-1', 'CONFIG', 'GET', pattern))).toBe(kind);
   });
 
   it.each([
@@ -50,9 +50,9 @@ describe('the Redis command classifier', () => {
     ['SET a b', 'mutate'],
     ['EVAL return 0', 'mutate'],
   ])('classifies %s by its subcommand, whether run in a shell or sent directly: %s', (command, kind) => {
-    expect(kindOf(typed(`redis-cli -h 10.0.1.4 ${command}`))).toBe(kind);
-    expect(kindOf(typed(`valkey-cli --tls -p 6380 ${command}`))).toBe(kind);
-    expect(kindOf(buildRedisCall('cache-1', ...command.split(' ')))).toBe(kind);
+    expect(getCallKind(shellCall(`redis-cli -h 10.0.1.4 ${command}`))).toBe(kind);
+    expect(getCallKind(shellCall(`valkey-cli --tls -p 6380 ${command}`))).toBe(kind);
+    expect(getCallKind(buildRedisCall('cache-1', ...command.split(' ')))).toBe(kind);
   });
 
   it('knows that restoring a setting does not restart or move anything', () => {
@@ -66,7 +66,9 @@ describe('the Redis command classifier', () => {
 
   it('treats a pattern that could match a password setting as a password query', () => {
     for (const pattern of ['r*', '*', 'master*', 'tls-*'])
-      expect(kindOf(buildRedisCall('cache-1', 'CONFIG', 'GET', pattern))).toBe('asks: the command may show passwords');
+      expect(getCallKind(buildRedisCall('cache-1', 'CONFIG', 'GET', pattern))).toBe(
+        'asks: the command may show passwords',
+      );
   });
 
   it.each([
@@ -77,7 +79,7 @@ describe('the Redis command classifier', () => {
     ['redis-cli $COMMAND', 'mutate'],
     ['redis-server --port 7000', 'forbidden'],
   ])('%s: %s', (command, kind) => {
-    expect(kindOf(typed(command))).toBe(kind);
+    expect(getCallKind(shellCall(command))).toBe(kind);
   });
 });
 
@@ -89,7 +91,7 @@ describe('the redaction of client data', () => {
     const masked = [7, 1_798_104_587, 120_000, ['HSET', '(3 arguments)'], '10.0.1.9:5000'];
     expect(maskResponse(slow, JSON.stringify([entry]))).toBe(JSON.stringify([masked]));
     const lines = entry.flat().join('\n');
-    expect(maskResponse(typed('redis-cli SLOWLOG GET'), `${lines}\n${lines}\n`)).toBe(
+    expect(maskResponse(shellCall('redis-cli SLOWLOG GET'), `${lines}\n${lines}\n`)).toBe(
       [masked, masked].map((one) => JSON.stringify(one)).join('\n'),
     );
   });
@@ -102,10 +104,10 @@ describe('the redaction of client data', () => {
 
   it('hides unrecognised output and the contents of data files', () => {
     const hidden = '(hidden: may contain client keys or values)';
-    expect(maskResponse(typed('redis-cli slowlog get'), '1) 1) (integer) 7\n   4) 1) "GET"\n 2) "user:7"')).toBe(
+    expect(maskResponse(shellCall('redis-cli slowlog get'), '1) 1) (integer) 7\n   4) 1) "GET"\n 2) "user:7"')).toBe(
       hidden,
     );
-    expect(maskResponse(typed('strings /var/lib/redis/dump.rdb'), 'user:7')).toBe(hidden);
+    expect(maskResponse(shellCall('strings /var/lib/redis/dump.rdb'), 'user:7')).toBe(hidden);
     expect(maskResponse(buildRedisCall('cache-1', 'INFO'), 'role:master')).toBe('role:master');
   });
 });

@@ -14,23 +14,23 @@ import { until } from '../../support/until.js';
 import { type TestServer, withServers } from './servers.js';
 
 const MINUTE = 60_000;
-const PATIENT = { deadlineMs: 30_000 };
+const WAIT_OPTIONS = { deadlineMs: 30_000 };
 
 /**
  * Lists violations by check and target. Skips the latency check, which mostly measures the machine that runs the tests.
  */
-const brokenIn = (state: RedisState): readonly string[] =>
+const listFailures = (state: RedisState): readonly string[] =>
   REDIS.checks
     .filter(({ name }) => name !== 'answers-quick')
     .flatMap(({ name, check }) => check(state).broken.map(({ target }) => `${name} ${target}`));
 
 const isKnown = (state: RedisState, name: string): boolean =>
-  REDIS.checks.find((invariant) => invariant.name === name)?.check(state).known ?? false;
+  REDIS.checks.find((healthCheck) => healthCheck.name === name)?.check(state).known ?? false;
 
-const silence = ({ address }: TestServer): string => `answers ${address}`;
+const unresponsiveViolation = ({ address }: TestServer): string => `answers ${address}`;
 
 /** Simulates the process status that the host would report. A killed server is reported as crashed. */
-const hostOf = (servers: readonly TestServer[]) => async () => (name: string) => {
+const mockProcessStatus = (servers: readonly TestServer[]) => async () => (name: string) => {
   const { process } = servers.find(({ address }) => address === name) as TestServer;
   const isOver = process.killed;
   const at = instant(Date.now());
@@ -56,17 +56,19 @@ describe('the observer of a real Redis', () => {
         const replica = await start({ replicaof: primary.address.replace(':', ' ') });
         const watcher = await startSentinel(primary);
         await primary.send('SET', 'a', '1');
-        const { observe } = createObserver([watcher.address], { queryHosts: hostOf([primary, replica, watcher]) });
-        const calm = await until(
+        const { observe } = createObserver([watcher.address], {
+          queryHosts: mockProcessStatus([primary, replica, watcher]),
+        });
+        const healthyState = await until(
           'the replica follows',
           async () => {
             const state = await observe('placement');
             const isRead = state.servers.every(({ settings }) => settings.known);
-            return state.servers.length === 2 && isRead && brokenIn(state).length === 0 ? state : undefined;
+            return state.servers.length === 2 && isRead && listFailures(state).length === 0 ? state : undefined;
           },
-          PATIENT,
+          WAIT_OPTIONS,
         );
-        expect(REDIS.quorum(calm).groups.map(({ voters, need }) => [voters.length, need])).toEqual([
+        expect(REDIS.quorum(healthyState).groups.map(({ voters, need }) => [voters.length, need])).toEqual([
           [2, 1],
           [1, 1],
         ]);
@@ -76,9 +78,9 @@ describe('the observer of a real Redis', () => {
           'it is silent',
           async () => {
             const state = await observe('vitals');
-            return brokenIn(state).includes(silence(primary)) ? state : undefined;
+            return listFailures(state).includes(unresponsiveViolation(primary)) ? state : undefined;
           },
-          PATIENT,
+          WAIT_OPTIONS,
         );
         expect(isKnown(lost, 'has-primary')).toBe(false);
         expect(startServer.precondition(lost, primary.address)).toEqual({
@@ -92,9 +94,9 @@ describe('the observer of a real Redis', () => {
             const state = await observe('vitals');
             return isKnown(state, 'has-primary') ? state : undefined;
           },
-          PATIENT,
+          WAIT_OPTIONS,
         );
-        expect(brokenIn(after)).toContain(silence(primary));
+        expect(listFailures(after)).toContain(unresponsiveViolation(primary));
         expect(startServer.precondition(after, primary.address).verdict).toBe('yes');
         expect(await replica.send('GET', 'a')).toBe('1');
       }),
@@ -107,11 +109,11 @@ describe('the observer of a real Redis', () => {
       withServers(async ({ start, createObserver }) => {
         const { address, send } = await start();
         const { observe, http } = createObserver([address]);
-        expect(brokenIn(await observe('placement'))).toEqual([]);
+        expect(listFailures(await observe('placement'))).toEqual([]);
         await send('CONFIG', 'SET', 'maxmemory', '100000');
         await expect(send('SET', 'a', 'b')).rejects.toThrow('OOM command not allowed');
         const full = await observe('placement');
-        expect(brokenIn(full)).toEqual([`takes-writes ${address}`]);
+        expect(listFailures(full)).toEqual([`takes-writes ${address}`]);
 
         const target = `${address} maxmemory`;
         expect(restoreSetting.precondition(full, target).reason).toBe(`${target} changed from \`0\` to \`100000\``);
@@ -158,7 +160,7 @@ describe('the observer of a real Redis', () => {
         const primary = await start({ 'rename-command': 'CONFIG ' });
         await primary.send('SET', 'a', '1');
         const replica = await start({ replicaof: primary.address.replace(':', ' ') });
-        const { observe } = createObserver([replica.address], { queryHosts: hostOf([primary, replica]) });
+        const { observe } = createObserver([replica.address], { queryHosts: mockProcessStatus([primary, replica]) });
         await until(
           'the replica has the key',
           async () => {
@@ -167,18 +169,18 @@ describe('the observer of a real Redis', () => {
               (servers.length === 2 && servers.every(({ info }) => info.known && info.value.keys === 1)) || undefined
             );
           },
-          PATIENT,
+          WAIT_OPTIONS,
         );
         primary.process.kill('SIGKILL');
         const lost = await until(
           'it is silent',
           async () => {
             const state = await observe('placement');
-            return brokenIn(state).includes(silence(primary)) ? state : undefined;
+            return listFailures(state).includes(unresponsiveViolation(primary)) ? state : undefined;
           },
-          PATIENT,
+          WAIT_OPTIONS,
         );
-        expect(brokenIn(lost)).toContain(`has-primary ${primary.address}`);
+        expect(listFailures(lost)).toContain(`has-primary ${primary.address}`);
         expect(startServer.precondition(lost, primary.address).reason).toContain(
           'its persistence settings are unknown',
         );
@@ -203,12 +205,12 @@ describe('the observer of a real Redis', () => {
           { tls },
         );
         expect(
-          brokenIn(await createObserver([address], { getCredentials: () => [{ tls }] }).observe('vitals')),
+          listFailures(await createObserver([address], { getCredentials: () => [{ tls }] }).observe('vitals')),
         ).toEqual([]);
-        const stranger = await createObserver([address], {
+        const untrustedResult = await createObserver([address], {
           getCredentials: () => [{ tls: { ...tls, ca: other } }],
         }).observe('vitals');
-        expect(REDIS.summary(stranger).join()).toMatch(/is not responding \(.*certificate/);
+        expect(REDIS.summary(untrustedResult).join()).toMatch(/is not responding \(.*certificate/);
       }),
     MINUTE,
   );
@@ -246,24 +248,28 @@ describe('the observer of a real Redis', () => {
         await second.send('CLUSTER', 'ADDSLOTSRANGE', '5461', '10922');
         await third.send('CLUSTER', 'ADDSLOTSRANGE', '10923', '16383');
         const id = String(await first.send('CLUSTER', 'MYID'));
-        await until('the spare follows', () => spare.send('CLUSTER', 'REPLICATE', id).catch(() => undefined), PATIENT);
+        await until(
+          'the spare follows',
+          () => spare.send('CLUSTER', 'REPLICATE', id).catch(() => undefined),
+          WAIT_OPTIONS,
+        );
         const { observe } = createObserver([second.address]);
         const lost = async (owner: TestServer) =>
-          brokenIn(await observe('vitals')).includes(`slots-covered ${owner.address}`) ? true : undefined;
+          listFailures(await observe('vitals')).includes(`slots-covered ${owner.address}`) ? true : undefined;
         const whole = async () => {
           const state = await observe('vitals');
-          return state.servers.length === 4 && brokenIn(state).length === 0 ? true : undefined;
+          return state.servers.length === 4 && listFailures(state).length === 0 ? true : undefined;
         };
-        await until('all is well', whole, PATIENT);
+        await until('all is well', whole, WAIT_OPTIONS);
         first.process.kill('SIGKILL');
         await until(
           'the spare took over',
           async () => (String(await spare.send('ROLE')).startsWith('master') ? true : undefined),
-          PATIENT,
+          WAIT_OPTIONS,
         );
         expect(await lost(first)).toBeUndefined();
         third.process.kill('SIGKILL');
-        await until('its slots are missed', () => lost(third), PATIENT);
+        await until('its slots are missed', () => lost(third), WAIT_OPTIONS);
       }),
     MINUTE,
   );

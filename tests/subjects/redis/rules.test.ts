@@ -9,7 +9,7 @@ import type { RedisState } from '../../../subjects/redis/state.js';
 import { buildRedisState, DIED, deadServer, RUNNING, sentinel, server } from './states.js';
 
 /** Simulates the responses of the hosts and servers in the cluster state. */
-const answersOf =
+const simulateResponses =
   ({ servers }: RedisState) =>
   (call: Call): QueryResponse => {
     const evidence = { id: evidenceId(2), exit: call.kind === 'shell' ? 0 : 200 } as Evidence;
@@ -20,16 +20,16 @@ const answersOf =
   };
 
 /** Returns the supported or pending causes from the rule that matches the violations, highest confidence first. */
-function standing(seen: RedisState) {
+function listRemainingCauses(seen: RedisState) {
   const violations = REDIS.checks.flatMap(({ name, check }) =>
     check(seen).broken.map((one) => ({ ...one, invariant: name, fingerprint: name, since: seen.at })),
   );
   const rule = REDIS.rules.find(({ matches }) => matches(violations) !== null);
   const target = rule?.matches(violations) ?? '';
   return (rule?.candidates(target, seen) ?? [])
-    .map((suspect) => ({
-      suspect,
-      assessed: suspect.assess({ state: seen, stateId: evidenceId(1), getResponse: answersOf(seen) }),
+    .map((candidate) => ({
+      suspect: candidate,
+      assessed: candidate.assess({ state: seen, stateId: evidenceId(1), getResponse: simulateResponses(seen) }),
     }))
     .filter(({ assessed }) => assessed.status === 'supported' || assessed.tooEarly)
     .sort((a, b) => b.assessed.confidence - a.assessed.confidence)
@@ -64,14 +64,19 @@ describe('the Redis rules', () => {
       'process-dead: start-server',
     ],
   ])('%s: %s', (_, seen, first) => {
-    expect(standing(seen)[0]).toBe(first);
+    expect(listRemainingCauses(seen)[0]).toBe(first);
   });
 
   it('distinguish a server that is busy with a script from one that refuses access', () => {
-    const calm = server('redis-0');
+    const healthyServer = server('redis-0');
     const refusing = (why: string) =>
-      standing(
-        buildRedisState([{ ...calm, reach: { ...calm.reach, value: { kind: 'refuses', why } } as typeof calm.reach }]),
+      listRemainingCauses(
+        buildRedisState([
+          {
+            ...healthyServer,
+            reach: { ...healthyServer.reach, value: { kind: 'refuses', why } } as typeof healthyServer.reach,
+          },
+        ]),
       )[0];
     expect(refusing('BUSY Redis is busy running a script.')).toBe('slow-commands: a person');
     expect(refusing('NOAUTH Authentication required.')).toBe('access-refused: a person');
@@ -79,29 +84,33 @@ describe('the Redis rules', () => {
 
   it('attribute full memory to a changed setting rather than to the data', () => {
     const memory = { usedBytes: 1_000, maxBytes: 900, policy: 'noeviction' };
-    const calm = server('redis-0');
-    const info = calm.info.known ? { ...calm.info, value: { ...calm.info.value, memory } } : calm.info;
-    const change = { name: 'maxmemory', was: '0', now: '900', at: calm.info.observedAt } as const;
-    expect(standing(buildRedisState([{ ...calm, info, changes: [change] }]))).toEqual([
+    const healthyServer = server('redis-0');
+    const info = healthyServer.info.known
+      ? { ...healthyServer.info, value: { ...healthyServer.info.value, memory } }
+      : healthyServer.info;
+    const change = { name: 'maxmemory', was: '0', now: '900', at: healthyServer.info.observedAt } as const;
+    expect(listRemainingCauses(buildRedisState([{ ...healthyServer, info, changes: [change] }]))).toEqual([
       'setting-changed: restore-setting',
     ]);
-    expect(standing(buildRedisState([{ ...calm, info }]))).toEqual(['memory-full: a person']);
+    expect(listRemainingCauses(buildRedisState([{ ...healthyServer, info }]))).toEqual(['memory-full: a person']);
   });
 
   it('never remove the last copy of the data', () => {
-    const ask = (seen: RedisState, victim: string) =>
+    const checkRemoval = (seen: RedisState, victim: string) =>
       checkQuorum({
         picture: REDIS.quorum(seen),
         now: seen.at,
         maxPictureAgeMs: 1_000,
         influence: { touches: [victim], takesAway: [victim] },
       });
-    expect(ask(buildRedisState([server('redis-0'), server('redis-1')]), 'redis-1').kind).toBe('holds');
-    expect(ask(buildRedisState([server('redis-0')]), 'redis-0')).toMatchObject({
+    expect(checkRemoval(buildRedisState([server('redis-0'), server('redis-1')]), 'redis-1').kind).toBe('holds');
+    expect(checkRemoval(buildRedisState([server('redis-0')]), 'redis-0')).toMatchObject({
       kind: 'broken',
       reason: 'group copies of redis-0 needs 1 of {redis-0}; so 0 would remain',
     });
-    expect(ask(buildRedisState([deadServer('redis-0', 90), server('redis-1')]), 'redis-1').kind).toBe('broken');
+    expect(checkRemoval(buildRedisState([deadServer('redis-0', 90), server('redis-1')]), 'redis-1').kind).toBe(
+      'broken',
+    );
   });
 
   it('treat a requested stop as expected', () => {

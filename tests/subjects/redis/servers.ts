@@ -50,7 +50,7 @@ export async function withServers(run: (servers: Servers) => Promise<void>): Pro
     const connection = createRedisConnection({ address, getCredentials: () => [access], timeoutMs: 5_000 });
     ends.push(() => process.kill('SIGKILL'));
     ends.push(() => connection.close());
-    const send = (...words: readonly string[]) => sendCommand(connection, words);
+    const send = (...commandArgs: readonly string[]) => sendCommand(connection, commandArgs);
     const answers = () =>
       send('PING').then(
         () => true,
@@ -106,8 +106,8 @@ export async function withServers(run: (servers: Servers) => Promise<void>): Pro
   }
 }
 
-async function sendCommand(connection: Connection, words: readonly string[]): Promise<unknown> {
-  const reply = await connection.send(words);
+async function sendCommand(connection: Connection, commandArgs: readonly string[]): Promise<unknown> {
+  const reply = await connection.send(commandArgs);
   if (reply.kind === 'value') return reply.value;
   throw new Error(reply.kind === 'error' ? reply.text : reply.why);
 }

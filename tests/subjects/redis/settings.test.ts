@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { parseSubject } from '../../../app/config/subject.js';
 import { REDIS_ONBOARDING } from '../../../subjects/redis/onboarding.js';
 
-const described = (redis: object) => ({
+const buildSettings = (redis: object) => ({
   name: 'cache',
   type: 'redis',
   environment: 'live',
@@ -13,7 +13,7 @@ const described = (redis: object) => ({
 describe('a Redis subject in medic.yaml', () => {
   it('accepts common address formats', () => {
     expect(
-      parseSubject(described({ endpoints: ['10.0.1.4', 'redis://[fd00::1]:7000', 'rediss://cache.test'] })),
+      parseSubject(buildSettings({ endpoints: ['10.0.1.4', 'redis://[fd00::1]:7000', 'rediss://cache.test'] })),
     ).toMatchObject({
       redis: { endpoints: ['10.0.1.4:6379', '[fd00::1]:7000', 'cache.test:6379'], tls: {} },
     });
@@ -23,7 +23,7 @@ describe('a Redis subject in medic.yaml', () => {
     const { redis } = REDIS_ONBOARDING.fromCommandLine({ flag: 'redis', value: 'redis://u:geheim@10.0.1.4' }, {}) as {
       redis: object;
     };
-    expect(parseSubject(described(redis))).toBe(
+    expect(parseSubject(buildSettings(redis))).toBe(
       'redis.endpoints[0] must be an address like `redis://10.0.1.4:6379`, without a username or password',
     );
   });

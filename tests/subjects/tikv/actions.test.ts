@@ -18,7 +18,7 @@ import {
   withStore,
 } from './states.js';
 
-const told = (changes: Partial<Vitals['scheduling']>): TikvState =>
+const withScheduling = (changes: Partial<Vitals['scheduling']>): TikvState =>
   healthy({ scheduling: { ...healthy().vitals.scheduling, ...changes } });
 
 const pd = (method: 'POST' | 'DELETE', path: string, body?: string) => ({
@@ -30,11 +30,14 @@ const pd = (method: 'POST' | 'DELETE', path: string, body?: string) => ({
 });
 
 const startStore = ACTIONS.find(({ name }) => name === 'start-store')!;
-const may = (state: TikvState) => startStore.precondition(state, 'tikv-2');
+const checkStartPrecondition = (state: TikvState) => startStore.precondition(state, 'tikv-2');
 
 describe('start-store', () => {
   it('is allowed for a store that died', () => {
-    expect(may(justKilled())).toEqual({ verdict: 'yes', reason: 'tikv-2 exited with code 137, not on request' });
+    expect(checkStartPrecondition(justKilled())).toEqual({
+      verdict: 'yes',
+      reason: 'tikv-2 exited with code 137, not on request',
+    });
   });
 
   it.each([
@@ -68,7 +71,7 @@ describe('start-store', () => {
   });
 
   it('is allowed while PD is unreadable, because only the process status matters', () => {
-    expect(may(pdUnreadable(justKilled())).verdict).toBe('yes');
+    expect(checkStartPrecondition(pdUnreadable(justKilled())).verdict).toBe('yes');
   });
 
   it.each([
@@ -80,11 +83,11 @@ describe('start-store', () => {
     ['running', {}, 'tikv-2 running (pid 4711)'],
     ['paused', { witness: buildProcessStatus({ state: 'paused' }) }, 'tikv-2 paused (pid 4711)'],
   ])('is refused for a store that is %s', (_, changes, reason) => {
-    expect(may(withStore(healthy(), 'tikv-2', changes))).toEqual({ verdict: 'no', reason });
+    expect(checkStartPrecondition(withStore(healthy(), 'tikv-2', changes))).toEqual({ verdict: 'no', reason });
   });
 
   it('has an unknown precondition without a process status', () => {
-    expect(may(withStore(healthy(), 'tikv-2', { witness: NO_RESPONSE }))).toEqual({
+    expect(checkStartPrecondition(withStore(healthy(), 'tikv-2', { witness: NO_RESPONSE }))).toEqual({
       verdict: 'unknown',
       reason: 'no process status for tikv-2: no answer',
     });
@@ -213,7 +216,7 @@ describe('cancel-removal', () => {
 
 describe('remove-scheduler', () => {
   const action = ACTIONS.find(({ name }) => name === 'remove-scheduler')!;
-  const held = told({
+  const held = withScheduling({
     schedulers: fact(['balance-leader-scheduler', 'evict-leader-scheduler', 'shuffle-region-scheduler']),
     held: fact({ 'evict-leader-scheduler': ['3'] }),
   });
@@ -244,7 +247,9 @@ describe('remove-scheduler', () => {
     expect(may('balance-leader-scheduler')).toBe('no');
     expect(may('evict-leader-scheduler-4')).toBe('no');
     expect(may('grant-leader-scheduler-3')).toBe('no');
-    expect(may('evict-leader-scheduler-3', told({ ...held.vitals.scheduling, held: NO_RESPONSE }))).toBe('unknown');
+    expect(may('evict-leader-scheduler-3', withScheduling({ ...held.vitals.scheduling, held: NO_RESPONSE }))).toBe(
+      'unknown',
+    );
     expect(may('evict-leader-scheduler-3', pdUnreadable())).toBe('unknown');
   });
 
@@ -257,7 +262,7 @@ describe('remove-scheduler', () => {
 
 describe('resume-scheduler', () => {
   const action = ACTIONS.find(({ name }) => name === 'resume-scheduler')!;
-  const paused = told({ paused: fact(['balance-leader-scheduler']) });
+  const paused = withScheduling({ paused: fact(['balance-leader-scheduler']) });
 
   it('resumes one paused scheduler or all of them', () => {
     expect(action.precondition(paused, 'balance-leader-scheduler').verdict).toBe('yes');
@@ -275,7 +280,9 @@ describe('resume-scheduler', () => {
 describe('the actions that restore limits', () => {
   const limit = ACTIONS.find(({ name }) => name === 'restore-limit')!;
   const add = ACTIONS.find(({ name }) => name === 'restore-add-peer-limit')!;
-  const tight = told({ limits: limits({ leaders: 0, stores: { '3': { 'add-peer': 0.1, 'remove-peer': 20 } } }) });
+  const tight = withScheduling({
+    limits: limits({ leaders: 0, stores: { '3': { 'add-peer': 0.1, 'remove-peer': 20 } } }),
+  });
 
   it('set the PD default and keep the old value for rollback', () => {
     expect(limit.precondition(tight, 'leader-schedule-limit').verdict).toBe('yes');
@@ -312,22 +319,22 @@ describe('the actions that restore limits', () => {
 
 describe('restore-leader-weight', () => {
   const action = ACTIONS.find(({ name }) => name === 'restore-leader-weight')!;
-  const weighed = withStore(healthy(), 'tikv-2', { pd: pdStore('3', { weights: { leader: 0, region: 2 } }) });
-  const untold = withStore(healthy(), 'tikv-2', { pd: pdStore('3', { weights: undefined }) });
+  const weightedState = withStore(healthy(), 'tikv-2', { pd: pdStore('3', { weights: { leader: 0, region: 2 } }) });
+  const unknownWeightsState = withStore(healthy(), 'tikv-2', { pd: pdStore('3', { weights: undefined }) });
 
   it('sets the leader weight to 1 and keeps the region weight', () => {
-    expect(action.precondition(weighed, 'tikv-2').verdict).toBe('yes');
-    expect(action.call('tikv-2', weighed)).toEqual(pd('POST', '/store/3/weight', '{"leader":1,"region":2}'));
-    expect(action.inverse(weighed, 'tikv-2')).toMatchObject({
+    expect(action.precondition(weightedState, 'tikv-2').verdict).toBe('yes');
+    expect(action.call('tikv-2', weightedState)).toEqual(pd('POST', '/store/3/weight', '{"leader":1,"region":2}'));
+    expect(action.inverse(weightedState, 'tikv-2')).toMatchObject({
       call: pd('POST', '/store/3/weight', '{"leader":0,"region":2}'),
     });
-    expect(action.isDone(weighed, 'tikv-2').verdict).toBe('no');
+    expect(action.isDone(weightedState, 'tikv-2').verdict).toBe('no');
   });
 
   it('is not allowed if the store can receive leaders or PD does not report its weights', () => {
-    expect(action.precondition(weighed, 'tikv-1').verdict).toBe('no');
-    expect(action.isDone(weighed, 'tikv-1').verdict).toBe('yes');
-    expect(action.precondition(untold, 'tikv-2').verdict).toBe('unknown');
+    expect(action.precondition(weightedState, 'tikv-1').verdict).toBe('no');
+    expect(action.isDone(weightedState, 'tikv-1').verdict).toBe('yes');
+    expect(action.precondition(unknownWeightsState, 'tikv-2').verdict).toBe('unknown');
   });
 });
 

@@ -23,7 +23,7 @@ function isGone(name: string, state: TikvState, target: string) {
 }
 
 /** Causes that always apply to PD, whichever target is passed. */
-const OF_PD = /^(pd-|foreign-scheduler|scheduling-stopped)/;
+const PD_CAUSES = /^(pd-|foreign-scheduler|scheduling-stopped)/;
 
 const restarted = (changes = {}) =>
   withStore(healthy(), 'tikv-2', { witness: buildProcessStatus({ startedAt: secondsAgo(5), starts: 2 }), ...changes });
@@ -86,12 +86,12 @@ describe('the other causes', () => {
     expect(isGone('pd-member-dead', pdDead, 'pd-1').verdict).toBe('no');
     expect(isGone('pd-quorum-lost', pdDead, 'pd').verdict).toBe('yes');
     expect(isGone('pd-quorum-lost', pdUnreadable(), 'pd').verdict).toBe('no');
-    const young = healthy({ leadership: leadership({ seenBy: 'change', seenSince: secondsAgo(2) }) });
-    expect(isGone('pd-stale', young, 'pd').verdict).toBe('unknown');
+    const newLeaderState = healthy({ leadership: leadership({ seenBy: 'change', seenSince: secondsAgo(2) }) });
+    expect(isGone('pd-stale', newLeaderState, 'pd').verdict).toBe('unknown');
   });
 
   it('are never verified as resolved for a target that is not in the cluster state', () => {
-    for (const { class: name } of CAUSES.filter((cause) => !OF_PD.test(cause.class)))
+    for (const { class: name } of CAUSES.filter((cause) => !PD_CAUSES.test(cause.class)))
       expect(isGone(name, healthy(), 'tikv-9').verdict).toBe('unknown');
   });
 });

@@ -19,23 +19,23 @@ import {
   withStore,
 } from './states.js';
 
-const checks = (state: TikvState) => TIKV.checks.map((invariant) => invariant.check(state));
-const check = (state: TikvState, name: string) => checks(state).find(({ invariant }) => invariant === name)!;
+const runChecks = (state: TikvState) => TIKV.checks.map((healthCheck) => healthCheck.check(state));
+const check = (state: TikvState, name: string) => runChecks(state).find(({ invariant }) => invariant === name)!;
 
-const broken = (state: TikvState) =>
-  checks(state).flatMap((one) =>
+const listFailures = (state: TikvState) =>
+  runChecks(state).flatMap((one) =>
     one.broken.map(({ target, message }) => `${one.invariant} ${target ?? '-'}: ${message}`),
   );
 
-const unknown = (state: TikvState) => checks(state).flatMap((one) => (one.known ? [] : [one.invariant]));
+const listUnknownChecks = (state: TikvState) => runChecks(state).flatMap((one) => (one.known ? [] : [one.invariant]));
 
 const disconnected = (lastHeartbeat: string, changes = {}) =>
   pdStore('3', { state: 'Disconnected', lastHeartbeat, ...changes });
 
 describe('the health checks', () => {
   it('all pass with a known result in a healthy cluster', () => {
-    expect(broken(healthy())).toEqual([]);
-    expect(unknown(healthy())).toEqual([]);
+    expect(listFailures(healthy())).toEqual([]);
+    expect(listUnknownChecks(healthy())).toEqual([]);
   });
 
   it('open tickets for everything except latency, balance, disk space, missing peers and trend signals', () => {
@@ -57,71 +57,73 @@ describe('the health checks', () => {
 
 describe('a store', () => {
   it('is unreachable right after a kill, while PD still reports it as Up', () => {
-    expect(broken(justKilled())).toEqual([
+    expect(listFailures(justKilled())).toEqual([
       'store-reachable tikv-2: tikv-2 is not responding on its status port (connection refused)',
     ]);
   });
 
   it('has a distinct message when it is frozen', () => {
     const silent = reach({ kind: 'silent', afterMs: 900, connected: true });
-    expect(broken(withStore(healthy(), 'tikv-1', { reach: silent }))).toEqual([
+    expect(listFailures(withStore(healthy(), 'tikv-1', { reach: silent }))).toEqual([
       'store-reachable tikv-1: tikv-1 is not responding on its status port (connected, but no answer within 900 ms)',
     ]);
   });
 
   it('is not up when PD reports it as Disconnected', () => {
-    expect(broken(withStore(healthy(), 'tikv-2', { pd: disconnected(secondsAgo(11)) }))).toEqual([
+    expect(listFailures(withStore(healthy(), 'tikv-2', { pd: disconnected(secondsAgo(11)) }))).toEqual([
       'store-up tikv-2: tikv-2 is Disconnected (last heartbeat 11 s ago)',
     ]);
   });
 
   it('is not up when it is being removed or is not listed', () => {
-    expect(broken(withStore(healthy(), 'tikv-2', { pd: pdStore('3', { state: 'Offline' }) }))).toEqual([
+    expect(listFailures(withStore(healthy(), 'tikv-2', { pd: pdStore('3', { state: 'Offline' }) }))).toEqual([
       'store-up tikv-2: tikv-2 is Offline: it is being removed',
     ]);
-    expect(broken(withStore(healthy(), 'tikv-2', { pd: fact(null) }))).toEqual([
+    expect(listFailures(withStore(healthy(), 'tikv-2', { pd: fact(null) }))).toEqual([
       'store-up tikv-2: PD does not list tikv-2',
     ]);
   });
 
   it('is treated as removed when PD no longer lists it in an external cluster, unlike in the lab', () => {
     const gone = withStore(healthy(), 'tikv-2', { pd: fact(null), clientPort: NO_RESPONSE });
-    expect(broken({ ...gone, units: [] })).toEqual([]);
+    expect(listFailures({ ...gone, units: [] })).toEqual([]);
   });
 
   it('is not serving when only its status port responds, unless it is being restarted', () => {
     const shut = withStore(healthy(), 'tikv-2', { clientPort: fact({ kind: 'refused' }) });
-    const words =
+    const expectedText =
       'store-serves tikv-2: tikv-2 accepts no connections from clients or other stores (connection refused)';
-    expect(broken(shut)).toEqual([words]);
+    expect(listFailures(shut)).toEqual([expectedText]);
     const { trends, scheduling } = shut.vitals;
     const held = { ...scheduling, held: fact({ 'evict-leader-scheduler': ['3'] }) };
     const inHand = { ...shut.vitals, trends: { ...trends, heldSince: { '3': secondsAgo(9) } }, scheduling: held };
-    expect(broken({ ...shut, vitals: inHand })).toEqual([]);
+    expect(listFailures({ ...shut, vitals: inHand })).toEqual([]);
   });
 
   it('is not evaluated until a new PD leader has led for the disconnect timeout', () => {
-    const young = healthy({ leadership: leadership({ seenBy: 'change', seenSince: secondsAgo(3) }) });
+    const newLeaderState = healthy({ leadership: leadership({ seenBy: 'change', seenSince: secondsAgo(3) }) });
     const memory = disconnected(secondsAgo(190), { slowScore: null });
-    expect(check(withStore(young, 'tikv-2', { pd: memory }), 'store-up')).toEqual({
+    expect(check(withStore(newLeaderState, 'tikv-2', { pd: memory }), 'store-up')).toEqual({
       invariant: 'store-up',
       known: true,
       broken: [],
       unjudged: ['tikv-2'],
     });
     const old = healthy({ leadership: leadership({ seenBy: 'change', seenSince: secondsAgo(5) }) });
-    expect(broken(withStore(old, 'tikv-2', { pd: memory }))).toHaveLength(1);
+    expect(listFailures(withStore(old, 'tikv-2', { pd: memory }))).toHaveLength(1);
   });
 
   it('is evaluated by any PD leader that has received its heartbeat, however new the leader is', () => {
-    const young = healthy({ leadership: leadership({ seenBy: 'change', seenSince: secondsAgo(6) }) });
-    expect(broken(withStore(young, 'tikv-2', { pd: disconnected(secondsAgo(5)) }))).toHaveLength(1);
+    const newLeaderState = healthy({ leadership: leadership({ seenBy: 'change', seenSince: secondsAgo(6) }) });
+    expect(listFailures(withStore(newLeaderState, 'tikv-2', { pd: disconnected(secondsAgo(5)) }))).toHaveLength(1);
   });
 
   it('is evaluated at the first poll if its slow score shows that the current PD leader has heard from it', () => {
     const first = healthy({ leadership: leadership({ seenSince: secondsAgo(0) }) });
-    expect(broken(withStore(first, 'tikv-2', { pd: disconnected(secondsAgo(30)) }))).toHaveLength(1);
-    expect(broken(withStore(first, 'tikv-2', { pd: disconnected(secondsAgo(30), { slowScore: null }) }))).toEqual([]);
+    expect(listFailures(withStore(first, 'tikv-2', { pd: disconnected(secondsAgo(30)) }))).toHaveLength(1);
+    expect(listFailures(withStore(first, 'tikv-2', { pd: disconnected(secondsAgo(30), { slowScore: null }) }))).toEqual(
+      [],
+    );
   });
 
   it('is not evaluated after registering until its first heartbeat is due', () => {
@@ -130,17 +132,17 @@ describe('a store', () => {
         pd: pdStore('3', { state: 'Down', lastHeartbeat: null, startedAt: secondsAgo(seconds) }),
       });
     expect(check(joined(3), 'store-up')).toMatchObject({ broken: [], unjudged: ['tikv-2'] });
-    expect(broken(joined(5))).toEqual(['store-up tikv-2: tikv-2 is Down (no heartbeat received)']);
+    expect(listFailures(joined(5))).toEqual(['store-up tikv-2: tikv-2 is Down (no heartbeat received)']);
   });
 });
 
 describe('PD', () => {
   it('has its own violation when it is unreadable, and all checks that depend on it are unknown', () => {
     const state = pdUnreadable();
-    expect(broken(state)).toEqual([
+    expect(listFailures(state)).toEqual([
       'pd-quorum pd: PD has no quorum: 0 of 3 members report being in a quorum, but 2 are needed (pd-0 RAFT NO LEADER, pd-1 RAFT NO LEADER, pd-2 RAFT NO LEADER)',
     ]);
-    expect(unknown(state)).toEqual([
+    expect(listUnknownChecks(state)).toEqual([
       'store-up',
       'pd-leader',
       'regions-have-leader',
@@ -164,21 +166,21 @@ describe('PD', () => {
         trends: { ...healthy().vitals.trends, leaderlessSince: secondsAgo(seconds) },
       });
     expect(check(leaderless(5), 'pd-quorum')).toMatchObject({ known: false, broken: [] });
-    expect(broken(leaderless(7))).toHaveLength(1);
-    expect(broken(healthy({ leadership: NO_RESPONSE }))).toEqual([
+    expect(listFailures(leaderless(7))).toHaveLength(1);
+    expect(listFailures(healthy({ leadership: NO_RESPONSE }))).toEqual([
       'pd-quorum pd: PD has a quorum, but Medic cannot read from PD (no answer)',
     ]);
   });
 
   it('keeps its quorum with one dead member, which is named', () => {
     const state = withPd(healthy(), 'pd-2', { reach: REFUSED, quorum: NO_RESPONSE });
-    expect(broken(state)).toEqual(['pd-members pd-2: pd-2 is not responding (connection refused)']);
+    expect(listFailures(state)).toEqual(['pd-members pd-2: pd-2 is not responding (connection refused)']);
   });
 
   it('has no quorum when too few members respond, and members are not evaluated individually', () => {
-    const deaf = { reach: REFUSED, quorum: NO_RESPONSE };
-    const state = withPd(withPd(pdUnreadable(), 'pd-0', deaf), 'pd-2', deaf);
-    expect(broken(state)).toEqual([
+    const unresponsive = { reach: REFUSED, quorum: NO_RESPONSE };
+    const state = withPd(withPd(pdUnreadable(), 'pd-0', unresponsive), 'pd-2', unresponsive);
+    expect(listFailures(state)).toEqual([
       expect.stringMatching(/^pd-quorum pd: PD has no quorum: 0 of 3 members report being in a quorum/),
     ]);
     const members = TIKV.checks.find(({ name }) => name === 'pd-members')!.check(state);
@@ -186,7 +188,7 @@ describe('PD', () => {
   });
 
   it('has a violation when its leader differs from the etcd leader', () => {
-    expect(broken(healthy({ leadership: leadership({ etcdLeader: 'pd-2' }) }))).toEqual([
+    expect(listFailures(healthy({ leadership: leadership({ etcdLeader: 'pd-2' }) }))).toEqual([
       'pd-leader pd: the PD leader is pd-1, but the etcd leader is pd-2',
     ]);
   });
@@ -196,7 +198,7 @@ describe('region health checks', () => {
   const regions = healthy().vitals.regions;
 
   it('report violations without a target', () => {
-    expect(broken(healthy({ regions: { ...regions, pendingPeer: fact(7), downPeer: fact(1) } }))).toEqual([
+    expect(listFailures(healthy({ regions: { ...regions, pendingPeer: fact(7), downPeer: fact(1) } }))).toEqual([
       'regions-no-down-peer -: 1 region has a down peer',
       'regions-no-pending-peer -: 7 regions have a pending peer',
     ]);
@@ -205,15 +207,15 @@ describe('region health checks', () => {
   it('target a lost store that has unhealthy peers, so that its ticket gets these violations even minutes later', () => {
     const on = { downPeer: fact(7), downOn: fact({ 4: 7 }) };
     const lost = withStore(healthy({ regions: { ...regions, ...on } }), 'tikv-3', { reach: REFUSED });
-    expect(broken(lost)).toContain('regions-no-down-peer tikv-3: 7 regions have a down peer on tikv-3');
-    expect(broken(lost)).not.toContain('regions-no-down-peer -: 7 regions have a down peer');
+    expect(listFailures(lost)).toContain('regions-no-down-peer tikv-3: 7 regions have a down peer on tikv-3');
+    expect(listFailures(lost)).not.toContain('regions-no-down-peer -: 7 regions have a down peer');
   });
 
   it('have no target for a healthy store, and report both violations when only one store is lost', () => {
     const on = { pendingPeer: fact(5), pendingOn: fact({ 3: 1, 4: 4 }) };
     const fine = healthy({ regions: { ...regions, ...on } });
-    expect(broken(fine)).toEqual(['regions-no-pending-peer -: 5 regions have a pending peer']);
-    expect(broken(withStore(fine, 'tikv-3', { pd: pdStore('4', { state: 'Disconnected' }) }))).toEqual(
+    expect(listFailures(fine)).toEqual(['regions-no-pending-peer -: 5 regions have a pending peer']);
+    expect(listFailures(withStore(fine, 'tikv-3', { pd: pdStore('4', { state: 'Disconnected' }) }))).toEqual(
       expect.arrayContaining([
         'regions-no-pending-peer tikv-3: 4 regions have a pending peer on tikv-3',
         'regions-no-pending-peer -: 5 regions have a pending peer',
@@ -222,23 +224,25 @@ describe('region health checks', () => {
   });
 
   it('report regions for which PD knows no leader', () => {
-    expect(broken(healthy({ regions: { ...regions, withLeader: fact(21) } }))).toEqual([
+    expect(listFailures(healthy({ regions: { ...regions, withLeader: fact(21) } }))).toEqual([
       'regions-have-leader -: 3 regions have no leader',
     ]);
   });
 
   it('do not pass until a new PD leader has had a heartbeat from every region', () => {
-    const young = leadership({ seenBy: 'change', seenSince: secondsAgo(8) });
-    expect(unknown(healthy({ leadership: young }))).toEqual([
+    const newLeadership = leadership({ seenBy: 'change', seenSince: secondsAgo(8) });
+    expect(listUnknownChecks(healthy({ leadership: newLeadership }))).toEqual([
       'regions-no-down-peer',
       'regions-no-pending-peer',
       'leaders-spread',
       'regions-no-missing-peer',
     ]);
-    expect(unknown(healthy({ leadership: young, regions: { ...regions, withLeader: fact(3) } }))).toContain(
-      'regions-have-leader',
-    );
-    expect(broken(healthy({ leadership: young, regions: { ...regions, pendingPeer: fact(2) } }))).toHaveLength(1);
+    expect(
+      listUnknownChecks(healthy({ leadership: newLeadership, regions: { ...regions, withLeader: fact(3) } })),
+    ).toContain('regions-have-leader');
+    expect(
+      listFailures(healthy({ leadership: newLeadership, regions: { ...regions, pendingPeer: fact(2) } })),
+    ).toHaveLength(1);
   });
 });
 
@@ -252,7 +256,7 @@ describe('service health checks', () => {
       p99Ms: 9,
       byStore: {},
     });
-    expect(broken(healthy({ probe }))).toEqual([
+    expect(listFailures(healthy({ probe }))).toEqual([
       "probe-ok -: Medic's test reads and writes are failing on 4 of 24 regions (3 NotLeader, 1 GaveUp)",
     ]);
   });
@@ -260,7 +264,7 @@ describe('service health checks', () => {
   it('treat slowness and imbalance as informational, and a full disk as needing attention', () => {
     const probe = fact({ regionsOk: 24, regionsFailed: 0, errors: {}, p50Ms: 2, p99Ms: 900, byStore: {} });
     const uneven = withStore(healthy({ probe }), 'tikv-0', { pd: pdStore('1', { leaders: 18, available: '1.9GiB' }) });
-    expect(checks(uneven).flatMap(({ broken: list }) => list.map(({ severity }) => severity))).toEqual([
+    expect(runChecks(uneven).flatMap(({ broken: list }) => list.map(({ severity }) => severity))).toEqual([
       'info',
       'info',
       'medium',
@@ -271,7 +275,7 @@ describe('service health checks', () => {
 describe('trend signals', () => {
   const watching = (changes: Partial<Vitals['trends']>) =>
     healthy({ trends: { ...healthy().vitals.trends, ...changes } });
-  const rise = (changes: Partial<ScoreRise>): ScoreRise => ({
+  const buildScoreRise = (changes: Partial<ScoreRise>): ScoreRise => ({
     kind: 'network',
     reporter: 'tikv-0',
     about: 'tikv-2',
@@ -283,15 +287,17 @@ describe('trend signals', () => {
   });
 
   it('name the store whose network is slow for others, ignoring scores that rose little or have fallen', () => {
-    expect(broken(watching({ rises: fact([rise({}), rise({ reporter: 'tikv-1', to: 12 })]) }))).toEqual([
-      'peers-fast tikv-2: the network between tikv-2 and tikv-0, tikv-1 is slow (TiKV slow score 99 of 100)',
-    ]);
-    expect(broken(watching({ rises: fact([rise({ to: 12 }), rise({ fellAt: secondsAgo(1) })]) }))).toEqual([]);
+    expect(
+      listFailures(watching({ rises: fact([buildScoreRise({}), buildScoreRise({ reporter: 'tikv-1', to: 12 })]) })),
+    ).toEqual(['peers-fast tikv-2: the network between tikv-2 and tikv-0, tikv-1 is slow (TiKV slow score 99 of 100)']);
+    expect(
+      listFailures(watching({ rises: fact([buildScoreRise({ to: 12 }), buildScoreRise({ fellAt: secondsAgo(1) })]) })),
+    ).toEqual([]);
   });
 
   it('name one store for all the slow links it explains, whichever side reports them, and one store of a pair', () => {
     const complain = (...pairs: readonly (readonly [string, string])[]) =>
-      broken(watching({ rises: fact(pairs.map(([reporter, about]) => rise({ reporter, about }))) }));
+      listFailures(watching({ rises: fact(pairs.map(([reporter, about]) => buildScoreRise({ reporter, about }))) }));
     // After a full partition heals, the store and its peers report each other as slow.
     expect(
       complain(['tikv-0', 'tikv-2'], ['tikv-1', 'tikv-2'], ['tikv-2', 'tikv-0'], ['tikv-2', 'tikv-1']),
@@ -302,19 +308,22 @@ describe('trend signals', () => {
   });
 
   it('name the store of a pair that was reported first', () => {
-    const pair = [rise({ since: secondsAgo(6) }), rise({ reporter: 'tikv-2', about: 'tikv-0', since: secondsAgo(8) })];
-    expect(broken(watching({ rises: fact(pair) }))).toEqual([
+    const pair = [
+      buildScoreRise({ since: secondsAgo(6) }),
+      buildScoreRise({ reporter: 'tikv-2', about: 'tikv-0', since: secondsAgo(8) }),
+    ];
+    expect(listFailures(watching({ rises: fact(pair) }))).toEqual([
       "peers-fast tikv-0: the network between tikv-0 and tikv-2 is slow (TiKV slow score 99 of 100), but the first store's other links are not slow",
     ]);
   });
 
   it('name no store when a score that was already high rises to the maximum', () => {
-    expect(broken(watching({ rises: fact([rise({ from: 76, to: 99 })]) }))).toEqual([]);
+    expect(listFailures(watching({ rises: fact([buildScoreRise({ from: 76, to: 99 })]) }))).toEqual([]);
   });
 
   it('name a store that responds more slowly than usual, but not a distant store or a slow route from Medic', () => {
     const answering = (...times: readonly (readonly [number, number])[]) =>
-      broken(
+      listFailures(
         watching({
           answers: Object.fromEntries(
             times.map(([usualMs, quickestMs], index) => [`tikv-${index}`, { usualMs, quickestMs }]),
@@ -329,39 +338,41 @@ describe('trend signals', () => {
   });
 
   it('name a store that reports itself as slow', () => {
-    const slow = rise({ kind: 'store', reporter: 'tikv-2', to: 100 });
-    expect(broken(watching({ rises: fact([slow]) }))).toEqual([
+    const slow = buildScoreRise({ kind: 'store', reporter: 'tikv-2', to: 100 });
+    expect(listFailures(watching({ rises: fact([slow]) }))).toEqual([
       'store-not-slow tikv-2: slow_score of tikv-2 rose from 1 to 100',
     ]);
   });
 
   it('name no store when most stores are slow at once, which is a single event', () => {
-    const slow = (name: string, to: number) => rise({ kind: 'store', reporter: name, about: name, to });
+    const slow = (name: string, to: number) => buildScoreRise({ kind: 'store', reporter: name, about: name, to });
     const all = watching({ rises: fact([slow('tikv-0', 16), slow('tikv-1', 100), slow('tikv-2', 100)]) });
-    expect(broken(all)).toEqual(['store-not-slow cluster: 3 of 4 stores have an elevated slow_score at the same time']);
+    expect(listFailures(all)).toEqual([
+      'store-not-slow cluster: 3 of 4 stores have an elevated slow_score at the same time',
+    ]);
   });
 
   it('name a store that serves much more slowly than the others, and none when all are slow', () => {
     const serving = (byStore: Record<string, number>) =>
       healthy({ probe: fact({ regionsOk: 24, regionsFailed: 0, errors: {}, p50Ms: 2, p99Ms: 9, byStore }) });
-    expect(broken(serving({ 'tikv-0': 4, 'tikv-1': 20, 'tikv-2': 220 }))).toEqual([
+    expect(listFailures(serving({ 'tikv-0': 4, 'tikv-1': 20, 'tikv-2': 220 }))).toEqual([
       'leaders-fast tikv-2: tikv-2 serves requests in 220 ms, the other stores in 4 ms',
     ]);
-    expect(broken(serving({ 'tikv-0': 150, 'tikv-1': 120, 'tikv-2': 220 }))).toEqual([]);
-    expect(broken(serving({ 'tikv-0': 1, 'tikv-1': 1, 'tikv-2': 60 }))).toEqual([]);
+    expect(listFailures(serving({ 'tikv-0': 150, 'tikv-1': 120, 'tikv-2': 220 }))).toEqual([]);
+    expect(listFailures(serving({ 'tikv-0': 1, 'tikv-1': 1, 'tikv-2': 60 }))).toEqual([]);
   });
 
   it('name a running store that lost its leaders, unless it restarted or exited', () => {
     const drained = withStore(watching({ mostLeaders: fact({ 'tikv-2': 9 }) }), 'tikv-2', {
       pd: pdStore('3', { leaders: 2 }),
     });
-    expect(broken(drained)).toEqual([
+    expect(listFailures(drained)).toEqual([
       'leaders-stay tikv-2: tikv-2 is running, but its region leader count fell from 9 to 2',
     ]);
     const restarted = withStore(drained, 'tikv-2', { witness: buildProcessStatus({ startedAt: secondsAgo(5) }) });
-    expect(broken(restarted)).toEqual([]);
+    expect(listFailures(restarted)).toEqual([]);
     const few = withStore(drained, 'tikv-2', { pd: pdStore('3', { leaders: 7 }) });
-    expect(broken(few)).toEqual([]);
+    expect(listFailures(few)).toEqual([]);
   });
 
   it('list non-default PD scheduler configuration', () => {
@@ -371,7 +382,7 @@ describe('trend signals', () => {
       limits: limits({ leaders: 0, halted: true, stores: { '2': { 'add-peer': 0.1, 'remove-peer': 15 } } }),
       held: fact({ 'evict-leader-scheduler': ['1'] }),
     };
-    expect(broken(healthy({ scheduling }))).toEqual([
+    expect(listFailures(healthy({ scheduling }))).toEqual([
       'orders-as-shipped cluster: PD has non-default scheduling settings: evict-leader-scheduler was added, balance-leader-scheduler is paused, ' +
         'leader-schedule-limit is 0, halt-scheduling is on, the add-peer limit of tikv-1 is 0.1 per minute',
     ]);
@@ -379,18 +390,18 @@ describe('trend signals', () => {
 
   it('leave the scheduler configuration check unknown when one reading is missing and the rest are default', () => {
     const scheduling = { ...healthy().vitals.scheduling, paused: NO_RESPONSE };
-    expect(unknown(healthy({ scheduling }))).toEqual(['orders-as-shipped']);
+    expect(listUnknownChecks(healthy({ scheduling }))).toEqual(['orders-as-shipped']);
   });
 
   it('appear in the summary', () => {
-    const lines = summarizeTikvState(watching({ rises: fact([rise({})]) }));
+    const lines = summarizeTikvState(watching({ rises: fact([buildScoreRise({})]) }));
     expect(lines.at(-1)).toBe("notes: rising slow scores: tikv-0's network slow score for tikv-2 from 1 to 99");
     expect(summarizeTikvState(healthy()).some((line) => line.startsWith('signs'))).toBe(false);
   });
 
   it('are unknown when monitoring has just started', () => {
     const first = watching({ rises: NO_RESPONSE, mostLeaders: NO_RESPONSE });
-    expect(unknown(first)).toEqual(['peers-fast', 'store-not-slow', 'leaders-stay']);
+    expect(listUnknownChecks(first)).toEqual(['peers-fast', 'store-not-slow', 'leaders-stay']);
   });
 });
 
@@ -401,7 +412,7 @@ describe('leaders', () => {
         withStore(state, `tikv-${index}`, { pd: pdStore(String(index + 1), { leaders, leaderScore: leaders }) }),
       healthy(),
     );
-  const spread = (state: TikvState) => broken(state).filter((line) => line.startsWith('leaders-spread'));
+  const spread = (state: TikvState) => listFailures(state).filter((line) => line.startsWith('leaders-spread'));
 
   it('are concentrated when a store leads all its regions, which is a cluster-wide violation', () => {
     expect(spread(led(18, 2, 2, 2))).toEqual([
@@ -425,8 +436,10 @@ describe('leaders', () => {
     );
     expect(spread(others)).toEqual([]);
     const state = led(18, 2, 2, 2);
-    const young = leadership({ seenBy: 'change', seenSince: secondsAgo(5) });
-    expect(unknown({ ...state, vitals: { ...state.vitals, leadership: young } })).toContain('leaders-spread');
+    const newLeadership = leadership({ seenBy: 'change', seenSince: secondsAgo(5) });
+    expect(listUnknownChecks({ ...state, vitals: { ...state.vitals, leadership: newLeadership } })).toContain(
+      'leaders-spread',
+    );
   });
 });
 
@@ -434,9 +447,9 @@ describe('regions without a leader', () => {
   it('are not trusted when reported by a PD leader that has just started or whose start time is not yet known', () => {
     const counts = { ...healthy().vitals.regions, withLeader: fact(20) };
     const state = healthy({ regions: counts });
-    expect(broken(state)).toEqual(['regions-have-leader -: 4 regions have no leader']);
-    const young = withPd(state, 'pd-1', { startedAt: fact(secondsAgo(8)) });
-    expect(check(young, 'regions-have-leader').known).toBe(false);
+    expect(listFailures(state)).toEqual(['regions-have-leader -: 4 regions have no leader']);
+    const restartedPdState = withPd(state, 'pd-1', { startedAt: fact(secondsAgo(8)) });
+    expect(check(restartedPdState, 'regions-have-leader').known).toBe(false);
     const seen = (seconds: number) =>
       withPd(healthy({ regions: counts, leadership: leadership({ seenSince: secondsAgo(seconds) }) }), 'pd-1', {
         startedAt: NO_RESPONSE,

@@ -9,7 +9,7 @@ const CAUSES_PAGE = new URL('../../../docs/tikv.md', import.meta.url);
 const PAGE = new URL('../../../docs/results.md', import.meta.url);
 const TABLE = /(<!-- recorded: begin -->\n(?:.*\n){2})((?:\|.*\n)*)(?=<!-- recorded: end -->)/;
 
-const words = ({ named, story, verdict }: Diagnosis) =>
+const formatDiagnosis = ({ named, story, verdict }: Diagnosis) =>
   `${verdict}: ${named.join(', ')} (${JSON.stringify(story.last.nextStep)})`;
 
 describe('every recorded fault', () => {
@@ -17,7 +17,9 @@ describe('every recorded fault', () => {
     'ends each ticket with the right cause or names the causes it cannot distinguish: %s',
     async (scenario) => {
       const diagnoses = await diagnoseScenario(scenario);
-      expect(diagnoses.filter(({ verdict }) => verdict !== 'right' && verdict !== 'honest').map(words)).toEqual([]);
+      expect(
+        diagnoses.filter(({ verdict }) => verdict !== 'right' && verdict !== 'honest').map(formatDiagnosis),
+      ).toEqual([]);
     },
   );
 

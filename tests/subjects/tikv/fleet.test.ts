@@ -10,10 +10,10 @@ import { createFleetTikv } from '../../../subjects/tikv/subject.js';
 import { AT, buildProcessStatus, healthy, withStore } from './states.js';
 
 const PROD = createFleetTikv({ name: 'prod', hosts: [], units: () => [] });
-const closed = gap(`${NOT_AVAILABLE}Medic has no access to the hosts of prod`, { at: AT, source: 'hosts' });
+const noHostAccess = gap(`${NOT_AVAILABLE}Medic has no access to the hosts of prod`, { at: AT, source: 'hosts' });
 
 /** Builds a healthy cluster state as seen without host access. */
-function fromOutside(): TikvState {
+function buildStateWithoutHosts(): TikvState {
   const { vitals, ...rest } = healthy();
   return {
     ...rest,
@@ -21,19 +21,19 @@ function fromOutside(): TikvState {
     vitals: {
       ...vitals,
       probe: gap(`${NOT_AVAILABLE}Medic does not write test keys to prod`, { at: AT, source: 'probe' }),
-      pd: vitals.pd.map((member) => ({ ...member, witness: closed })),
-      stores: vitals.stores.map((store) => ({ ...store, witness: closed })),
+      pd: vitals.pd.map((member) => ({ ...member, witness: noHostAccess })),
+      stores: vitals.stores.map((store) => ({ ...store, witness: noHostAccess })),
     },
   };
 }
 
-const SICK = [
+const STORE_DOWN_VIOLATIONS = [
   { invariant: 'store-up', target: 'tikv-2', severity: 'high', message: 'x', fingerprint: 'f', since: AT },
 ] as const;
 
 describe('a cluster without host access', () => {
   it('is healthy when PD and the ports are, and its summary lists what cannot be checked', () => {
-    const lines = PROD.summary(fromOutside());
+    const lines = PROD.summary(buildStateWithoutHosts());
     expect(lines[0]).toBe('4 of 4 stores Up, PD ok');
     expect(lines.at(-1)).toBe('hosts: not available, cannot query the process status');
     expect(lines.some((line) => line.startsWith('tikv-'))).toBe(false);
@@ -41,59 +41,63 @@ describe('a cluster without host access', () => {
   });
 
   it('runs every ticket-opening health check except the write probe', () => {
-    const filing = PROD.checks.filter(({ use }) => use === 'files');
-    expect(filing.map(({ name }) => name)).not.toContain('probe-ok');
-    expect(filing.every((invariant) => invariant.check(fromOutside()).known)).toBe(true);
+    const ticketChecks = PROD.checks.filter(({ use }) => use === 'files');
+    expect(ticketChecks.map(({ name }) => name)).not.toContain('probe-ok');
+    expect(ticketChecks.every((healthCheck) => healthCheck.check(buildStateWithoutHosts()).known)).toBe(true);
     expect(PROD.name).toBe('prod');
     expect(PROD.promptContext).toContain('Medic cannot query any host of this cluster');
   });
 
   it('keeps host queries in its hypotheses, without using a lab tool for them', () => {
-    const rule = PROD.rules.find((one) => one.matches(SICK) !== null)!;
-    const candidates = rule.candidates('tikv-2', fromOutside());
+    const rule = PROD.rules.find((one) => one.matches(STORE_DOWN_VIOLATIONS) !== null)!;
+    const candidates = rule.candidates('tikv-2', buildStateWithoutHosts());
     const shell = candidates.flatMap(({ queries }) => queries).filter(({ kind }) => kind === 'shell');
     expect(shell).toContainEqual({ kind: 'shell', host: 'hosts', command: 'inspect tikv-2' });
     expect(shell.every((call) => call.kind === 'shell' && call.host === 'hosts')).toBe(true);
 
-    const asked: Call[] = [];
+    const queriedCalls: Call[] = [];
     let port = 'connection refused';
-    let state = fromOutside();
+    let state = buildStateWithoutHosts();
     const facts = {
       get state() {
         return state;
       },
       stateId: 'e1',
       getResponse: (call: Call) => {
-        asked.push(call);
+        queriedCalls.push(call);
         const failure = call.kind === 'shell' ? `${NOT_AVAILABLE}no access to the hosts of prod` : port;
         return { evidence: { id: 'e2', exit: null, failure, call }, body: '' };
       },
     } as unknown as Facts<TikvState>;
     const assess = (name: string) => candidates.find(({ cause }) => cause.class === name)!.assess(facts);
-    const askTheHost = {
+    const needsHostAccess = {
       status: 'open',
       because: 'this cause can only be checked on the host',
       decidedBy: 'the process and log on the host of tikv-2',
     };
-    expect(assess('process-dead')).toMatchObject(askTheHost);
+    expect(assess('process-dead')).toMatchObject(needsHostAccess);
     expect(assess('process-frozen')).toMatchObject({
       status: 'refuted',
       because: 'tikv-2 refuses connections, so its process is not listening',
       against: ['e2'],
     });
     state = withStore(state, 'tikv-2', { reach: gap(`${NOT_AVAILABLE}never`, { at: AT, source: 'port' }) });
-    expect(assess('process-frozen')).toMatchObject(askTheHost);
+    expect(assess('process-frozen')).toMatchObject(needsHostAccess);
     port = 'connected, but no answer within 3000 ms';
-    state = fromOutside();
-    expect(assess('process-frozen')).toMatchObject(askTheHost);
-    expect(asked.every((call) => call.kind === 'http' || call.host === 'hosts')).toBe(true);
+    state = buildStateWithoutHosts();
+    expect(assess('process-frozen')).toMatchObject(needsHostAccess);
+    expect(queriedCalls.every((call) => call.kind === 'http' || call.host === 'hosts')).toBe(true);
   });
 
   it('shows proposals but allows no step to run without a process status', () => {
     const start = PROD.actions.find(({ name }) => name === 'start-store')!;
-    expect(start.precondition(fromOutside(), 'tikv-2').verdict).toBe('unknown');
-    expect(start.call('tikv-2', fromOutside())).toEqual({ kind: 'shell', host: 'hosts', command: 'start tikv-2' });
-    const { members } = PROD.quorum(fromOutside());
+    expect(start.precondition(buildStateWithoutHosts(), 'tikv-2').verdict).toBe('unknown');
+    expect(start.call('tikv-2', buildStateWithoutHosts())).toEqual({
+      kind: 'shell',
+      host: 'hosts',
+      command: 'start tikv-2',
+    });
+    const { members } = PROD.quorum(buildStateWithoutHosts());
     expect(new Set(members.map(({ alive }) => alive))).toEqual(new Set(['unknown']));
   });
 });
@@ -101,12 +105,12 @@ describe('a cluster without host access', () => {
 describe('a cluster with host access', () => {
   const UNIT: Service = { node: 'tikv-2', host: 'kv-3', name: 'tikv-20160', sudo: false };
   const KEPT = createFleetTikv({ name: 'prod', hosts: ['kv-3'], units: () => [UNIT] });
-  const rule = KEPT.rules.find((one) => one.matches(SICK) !== null)!;
-  const state = (): TikvState => ({ ...fromOutside(), units: [UNIT] });
+  const rule = KEPT.rules.find((one) => one.matches(STORE_DOWN_VIOLATIONS) !== null)!;
+  const state = (): TikvState => ({ ...buildStateWithoutHosts(), units: [UNIT] });
   const { status: inspect, log } = getProcessCommands(state(), 'tikv-2');
 
   /** Builds facts from the systemd unit status, the log tail and a port that refuses connections. */
-  const told = (shown: string, logged: string) =>
+  const buildFacts = (shown: string, logged: string) =>
     ({
       state: state(),
       stateId: 'e1',
@@ -123,22 +127,22 @@ describe('a cluster with host access', () => {
     rule
       .candidates('tikv-2', state())
       .find(({ cause }) => cause.class === name)!
-      .assess(told(shown, logged));
+      .assess(buildFacts(shown, logged));
 
   it('uses the queries of its own service manager', () => {
-    const looks = rule.candidates('tikv-2', state()).flatMap((candidate) => candidate.queries);
-    expect(looks).toContainEqual(inspect);
-    expect(looks).toContainEqual(log);
+    const candidateQueries = rule.candidates('tikv-2', state()).flatMap((candidate) => candidate.queries);
+    expect(candidateQueries).toContainEqual(inspect);
+    expect(candidateQueries).toContainEqual(log);
     expect(KEPT.promptContext).toContain('runs as a systemd unit');
   });
 
   it('lists only the nodes without host access in its summary', () => {
-    const lines = KEPT.summary(withStore(fromOutside(), 'tikv-2', { witness: buildProcessStatus() }));
+    const lines = KEPT.summary(withStore(buildStateWithoutHosts(), 'tikv-2', { witness: buildProcessStatus() }));
     expect(lines.at(-1)).toBe('hosts: not available, cannot query the process status of tikv-0, tikv-1, tikv-3');
   });
 
   it('learns from its hosts which store died and how to start it', () => {
-    const killed = shown({ ActiveState: 'failed', ExecMainCode: '2', ExecMainStatus: '9' });
+    const killed = buildSystemctlOutput({ ActiveState: 'failed', ExecMainCode: '2', ExecMainStatus: '9' });
     expect(assess('process-dead', killed)).toMatchObject({
       status: 'supported',
       because: 'the host shows tikv-2 exited with code 137, not on request; status port: connection refused',
@@ -152,14 +156,16 @@ describe('a cluster with host access', () => {
 
   it('waits while systemd restarts a store, and reports a crash loop if the store keeps exiting', () => {
     const waits = { ActiveState: 'activating', ExecMainStartTimestamp: 'Mon 2026-11-30 13:00:00 UTC' };
-    expect(assess('process-dead', shown({ ...waits, ExecMainCode: '2', ExecMainStatus: '9' }))).toMatchObject({
+    expect(
+      assess('process-dead', buildSystemctlOutput({ ...waits, ExecMainCode: '2', ExecMainStatus: '9' })),
+    ).toMatchObject({
       status: 'open',
       tooEarly: true,
       because:
         'the host shows tikv-2 exited with code 137, not on request, and the host is about to restart the process',
     });
     const again = { ...waits, NRestarts: '11', ExecMainExitTimestamp: waits.ExecMainStartTimestamp };
-    const looping = shown({ ...again, ExecMainStatus: '1' });
+    const looping = buildSystemctlOutput({ ...again, ExecMainStatus: '1' });
     expect(assess('process-dead', looping).status).toBe('refuted');
     expect(assess('crash-loop', looping)).toMatchObject({
       status: 'supported',
@@ -178,8 +184,10 @@ describe('a cluster with host access', () => {
   });
 
   it('leaves a deliberately stopped store alone, and keeps the cause open if systemd does not know the unit', () => {
-    expect(assess('stopped-by-request', shown({ ActiveState: 'inactive' }))).toMatchObject({ status: 'supported' });
-    const absent = shown({ LoadState: 'not-found' });
+    expect(assess('stopped-by-request', buildSystemctlOutput({ ActiveState: 'inactive' }))).toMatchObject({
+      status: 'supported',
+    });
+    const absent = buildSystemctlOutput({ LoadState: 'not-found' });
     expect(assess('process-dead', absent)).toMatchObject({
       status: 'open',
       because: "the host returned no status (the load state of the node's systemd unit is not-found)",
@@ -188,7 +196,7 @@ describe('a cluster with host access', () => {
   });
 });
 
-const shown = (changes: Readonly<Record<string, string>>): string =>
+const buildSystemctlOutput = (changes: Readonly<Record<string, string>>): string =>
   Object.entries({
     Id: 'tikv-20160.service',
     LoadState: 'loaded',

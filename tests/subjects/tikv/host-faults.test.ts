@@ -18,9 +18,9 @@ import { fact, healthy, pdStore, secondsAgo, withStore } from './states.js';
 const UNITS = ['tikv-1', 'tikv-2'].map((node) => ({ node, host: `host-of-${node}`, name: 'tikv-20160', sudo: true }));
 
 /** Output of `ps` and `df`. */
-const SHOWN = 'tikv-server --data-dir /data/tikv\n/dev/b 1000000 960000 40000 96% /data';
-const CLEAR = { rules: [], rulesGap: null, mayBlockOutsiders: false, queues: [] };
-const CUT = {
+const HOST_OUTPUT = 'tikv-server --data-dir /data/tikv\n/dev/b 1000000 960000 40000 96% /data';
+const UNBLOCKED_TRAFFIC = { rules: [], rulesGap: null, mayBlockOutsiders: false, queues: [] };
+const BLOCKING_RULE = {
   name: 'INPUT -s 10.0.0.1/32 -j DROP',
   position: 2,
   status: 'blocks',
@@ -29,10 +29,13 @@ const CUT = {
   scope: 'members',
   removal: { remove: 'iptables -D', restore: 'iptables -I' },
 };
-const hostState = (traffic = {}, output = SHOWN) => ({ ...parseHostState(output), traffic: { ...CLEAR, ...traffic } });
+const hostState = (traffic = {}, output = HOST_OUTPUT) => ({
+  ...parseHostState(output),
+  traffic: { ...UNBLOCKED_TRAFFIC, ...traffic },
+});
 
 /** Builds a cluster state in which PD gets no heartbeats from tikv-2, whose host is in `state`. */
-function cutOff(state = hostState()): TikvState {
+function buildDisconnectedState(state = hostState()): TikvState {
   const silent = pdStore('3', { state: 'Disconnected', lastHeartbeat: secondsAgo(9), address: '10.0.0.2:20160' });
   const clusterState = withStore(healthy(), 'tikv-2', { pd: silent });
   return {
@@ -42,58 +45,66 @@ function cutOff(state = hostState()): TikvState {
   };
 }
 
-const healthyBut = (shownOnHost: string): TikvState => cutOff(hostState({}, `${SHOWN}\n${shownOnHost}`));
-const look = (node: string) => buildHostStateQuery({ host: `host-of-${node}`, sudo: true }, PROGRAMS);
-const actionNamed = (name: string) => ACTIONS.find((action) => action.name === name)!;
+const withExtraHostOutput = (shownOnHost: string): TikvState =>
+  buildDisconnectedState(hostState({}, `${HOST_OUTPUT}\n${shownOnHost}`));
+const hostQuery = (node: string) => buildHostStateQuery({ host: `host-of-${node}`, sudo: true }, PROGRAMS);
+const getAction = (name: string) => ACTIONS.find((action) => action.name === name)!;
 
 describe('a firewall rule', () => {
-  const judge = (clusterState: TikvState, node = 'tikv-2') =>
-    assessCandidates(clusterState, [{ call: look(node), exit: 0 }]);
-  const action = actionNamed('delete-filter-rule');
-  const target = `tikv-2 ${CUT.name}`;
+  const assessNode = (clusterState: TikvState, node = 'tikv-2') =>
+    assessCandidates(clusterState, [{ call: hostQuery(node), exit: 0 }]);
+  const action = getAction('delete-filter-rule');
+  const target = `tikv-2 ${BLOCKING_RULE.name}`;
   const isGone = (clusterState: TikvState) => checkNoHostFault(clusterState, 'tikv-2', 'packet-filter').verdict;
 
   it('is the cause when it is shown to block a connection, and rules out causes with similar symptoms', () => {
-    const found = judge(cutOff(hostState({ rules: [CUT] })));
+    const found = assessNode(buildDisconnectedState(hostState({ rules: [BLOCKING_RULE] })));
     expect(found['packet-filter/tikv-2']).toMatchObject({
       status: 'supported',
-      because: expect.stringContaining(CUT.name),
+      because: expect.stringContaining(BLOCKING_RULE.name),
     });
     expect(found['slow-queue/tikv-2']).toMatchObject({ status: 'refuted' });
     expect(found['link-loss/tikv-2']).toMatchObject({ status: 'refuted' });
   });
 
   it('is listed in the cluster state under the target name that a model must use', () => {
-    expect(summarizeTikvState(cutOff(hostState({ rules: [CUT] }))).at(-1)).toContain(`\`${target}\` disrupts traffic`);
+    expect(summarizeTikvState(buildDisconnectedState(hostState({ rules: [BLOCKING_RULE] }))).at(-1)).toContain(
+      `\`${target}\` disrupts traffic`,
+    );
   });
 
   it('is ruled out only when every rule was evaluated and none applies', () => {
-    expect(judge(cutOff())['packet-filter/tikv-2']).toMatchObject({ status: 'refuted' });
-    expect(isGone(cutOff())).toBe('yes');
+    expect(assessNode(buildDisconnectedState())['packet-filter/tikv-2']).toMatchObject({ status: 'refuted' });
+    expect(isGone(buildDisconnectedState())).toBe('yes');
   });
 
   it.each([
     ['the rules could not be read', hostState({ rulesGap: 'no sudo' })],
-    ['a rule may have blocked a connection', hostState({ rules: [{ ...CUT, status: 'suspected' }] })],
-    ['an earlier release stored the cluster state', { ...parseHostState(SHOWN), filter: [], queues: [] }],
+    ['a rule may have blocked a connection', hostState({ rules: [{ ...BLOCKING_RULE, status: 'suspected' }] })],
+    ['an earlier release stored the cluster state', { ...parseHostState(HOST_OUTPUT), filter: [], queues: [] }],
   ])('is not ruled in or out when %s', (_, state) => {
-    const found = judge(cutOff(state));
+    const found = assessNode(buildDisconnectedState(state));
     expect(found['packet-filter/tikv-2']).toMatchObject({ status: 'open', decidedBy: expect.any(String) });
     expect(found['link-loss/tikv-2']).not.toMatchObject({ status: 'refuted' });
-    expect([isGone(cutOff(state)), action.precondition(cutOff(state), target).verdict]).toEqual(['unknown', 'no']);
+    expect([
+      isGone(buildDisconnectedState(state)),
+      action.precondition(buildDisconnectedState(state), target).verdict,
+    ]).toEqual(['unknown', 'no']);
   });
 
   it('is not ruled out when Medic itself cannot reach a running store behind a firewall', () => {
     const reach = fact({ kind: 'silent', afterMs: 500, connected: false });
     const behind = (mayBlockOutsiders: boolean) =>
-      judge(withStore(cutOff(hostState({ mayBlockOutsiders })), 'tikv-2', { reach }))['packet-filter/tikv-2'].status;
+      assessNode(withStore(buildDisconnectedState(hostState({ mayBlockOutsiders })), 'tikv-2', { reach }))[
+        'packet-filter/tikv-2'
+      ].status;
     expect([behind(true), behind(false)]).toEqual(['open', 'refuted']);
   });
 
   it('is not the cause if it blocks only connections between other nodes', () => {
-    const rule = { ...CUT, connections: [{ from: 'tikv-1', to: 'tikv-0' }] };
-    const clusterState = cutOff();
-    const found = judge({
+    const rule = { ...BLOCKING_RULE, connections: [{ from: 'tikv-1', to: 'tikv-0' }] };
+    const clusterState = buildDisconnectedState();
+    const found = assessNode({
       ...clusterState,
       hosts: { ...clusterState.hosts, 'host-of-tikv-1': fact(hostState({ rules: [rule] })) },
     });
@@ -101,14 +112,14 @@ describe('a firewall rule', () => {
   });
 
   it('may be on the host at the other end of the connection', () => {
-    const clusterState = cutOff();
-    const there = fact(hostState({ rules: [CUT] }));
-    const found = judge({ ...clusterState, hosts: { ...clusterState.hosts, 'host-of-tikv-1': there } }, 'tikv-1');
+    const clusterState = buildDisconnectedState();
+    const there = fact(hostState({ rules: [BLOCKING_RULE] }));
+    const found = assessNode({ ...clusterState, hosts: { ...clusterState.hosts, 'host-of-tikv-1': there } }, 'tikv-1');
     expect(found['packet-filter/tikv-1']).toMatchObject({ status: 'supported' });
   });
 
   it('is deleted and restored as root, and only while it blocks', () => {
-    const clusterState = cutOff(hostState({ rules: [CUT] }));
+    const clusterState = buildDisconnectedState(hostState({ rules: [BLOCKING_RULE] }));
     expect(action.precondition(clusterState, target).verdict).toBe('yes');
     expect(action.call(target, clusterState)).toEqual({
       kind: 'shell',
@@ -116,27 +127,30 @@ describe('a firewall rule', () => {
       command: 'sudo -n iptables -D',
     });
     expect(action.inverse(clusterState, target)).toMatchObject({ call: { command: 'sudo -n iptables -I' } });
-    const after = cutOff();
+    const after = buildDisconnectedState();
     expect([action.precondition(after, target).verdict, action.isDone(after, target).verdict]).toEqual(['no', 'yes']);
   });
 
   it('is never deleted if it is an access control rule, regardless of who proposes it', () => {
-    expect(action.precondition(cutOff(hostState({ rules: [{ ...CUT, scope: 'other' }] })), target).verdict).toBe('no');
+    expect(
+      action.precondition(buildDisconnectedState(hostState({ rules: [{ ...BLOCKING_RULE, scope: 'other' }] })), target)
+        .verdict,
+    ).toBe('no');
   });
 });
 
 describe('a flapping link', () => {
   const flapping = { device: 'eth0', losses: 4, everyS: 15, steadyS: 6 };
   const withLinks = (links: readonly (typeof flapping)[]): TikvState => {
-    const state = cutOff();
+    const state = buildDisconnectedState();
     return { ...state, hosts: { ...state.hosts, 'host-of-tikv-2': fact({ ...hostState(), links }) } };
   };
-  const asked = [{ call: look('tikv-2'), exit: 0 }];
+  const hostReplies = [{ call: hostQuery('tikv-2'), exit: 0 }];
 
   it('explains why other nodes lose contact with a store, and names what takes the link down', () => {
     const resets = '/etc/cron.d/net:* * * * * root ifdown eth0; ifup eth0';
     const found = assessCandidates(withLinks([flapping]), [
-      ...asked,
+      ...hostReplies,
       { call: buildLinkResetsQuery('host-of-tikv-2'), exit: 0, body: resets },
     ]);
     expect(found['link-flapping/tikv-2']).toMatchObject({
@@ -149,19 +163,22 @@ describe('a flapping link', () => {
 
   it('stays an open hypothesis just after a single drop, and is ruled out once the link is stable', () => {
     const once = { ...flapping, losses: 1, everyS: 0 };
-    expect(assessCandidates(withLinks([once]), asked)['link-flapping/tikv-2']).toMatchObject({
+    expect(assessCandidates(withLinks([once]), hostReplies)['link-flapping/tikv-2']).toMatchObject({
       status: 'open',
       tooEarly: true,
       returnsWithinMs: 20_000,
     });
-    expect(assessCandidates(withLinks([{ ...once, steadyS: 200 }]), asked)['link-flapping/tikv-2']).toMatchObject({
-      status: 'refuted',
-    });
+    expect(assessCandidates(withLinks([{ ...once, steadyS: 200 }]), hostReplies)['link-flapping/tikv-2']).toMatchObject(
+      {
+        status: 'refuted',
+      },
+    );
   });
 
   it('is not mistaken for a lost link while it may drop again', () => {
     const once = { ...flapping, losses: 1, everyS: 0 };
-    const found = (steadyS: number) => assessCandidates(withLinks([{ ...once, steadyS }]), asked)['link-loss/tikv-2'];
+    const found = (steadyS: number) =>
+      assessCandidates(withLinks([{ ...once, steadyS }]), hostReplies)['link-loss/tikv-2'];
     expect(found(6)).toMatchObject({
       status: 'open',
       because: 'the host of tikv-2 may have briefly lost its link',
@@ -182,21 +199,21 @@ describe('a flapping link', () => {
 
 describe('a full disk', () => {
   const full = (path: string) => {
-    const state = cutOff({
-      ...hostState({}, `${SHOWN}\n/dev/a 9000000 1000 8000000 1% /`),
+    const state = buildDisconnectedState({
+      ...hostState({}, `${HOST_OUTPUT}\n/dev/a 9000000 1000 8000000 1% /`),
       strays: [{ path, bytes: 700_000_000 }],
     });
     return withStore(state, 'tikv-2', { pd: pdStore('3', { available: '1GiB' }) });
   };
-  const cureOf = (state: TikvState) =>
+  const getRepair = (state: TikvState) =>
     RULES.find(({ name }) => name === 'full-disk')
       ?.candidates('tikv-2', state)
       .find(({ cause }) => cause.class === 'disk-full')?.repair?.steps;
 
   it('is repaired by moving a non-data file aside, which can be rolled back', () => {
     const [action, target] = ['move-file-aside', 'tikv-2 /data/core.4711'];
-    expect(cureOf(full('/data/core.4711'))).toEqual([{ kind: 'action', action, target }]);
-    expect(actionNamed(action).call(target, full('/data/core.4711'))).toMatchObject({
+    expect(getRepair(full('/data/core.4711'))).toEqual([{ kind: 'action', action, target }]);
+    expect(getAction(action).call(target, full('/data/core.4711'))).toMatchObject({
       command: 'sudo -n mv -n /data/core.4711 /var/tmp/core.4711',
     });
   });
@@ -204,13 +221,13 @@ describe('a full disk', () => {
 
 describe('a setting that crashes a store at every start', () => {
   const FILE = '/etc/systemd/system/tikv-20160.service.d/limits.conf';
-  const looping = healthyBut(`${FILE}\n${FILE}:LimitNOFILE=20`);
+  const looping = withExtraHostOutput(`${FILE}\n${FILE}:LimitNOFILE=20`);
 
   it("is reverted to the unit's own value, which can be rolled back", () => {
     const [candidate] = listStoreCandidates('tikv-2', looping).filter(({ cause }) => cause.class === 'crash-loop');
     const target = `tikv-2 ${FILE}`;
     expect(candidate?.repair?.steps).toEqual([{ kind: 'action', action: 'put-back-setting', target }]);
-    const action = actionNamed('put-back-setting');
+    const action = getAction('put-back-setting');
     expect(action.precondition(looping, target)).toEqual({ verdict: 'yes', reason: `${FILE} sets LimitNOFILE=20` });
     expect(action.call(target, looping)).toMatchObject({
       command: `sudo -n mv -n ${FILE} /var/tmp/limits.conf && sudo -n systemctl daemon-reload && sudo -n systemctl start tikv-20160`,
@@ -218,11 +235,11 @@ describe('a setting that crashes a store at every start', () => {
     expect(action.inverse(looping, target)).toMatchObject({
       call: { command: `sudo -n mv -n /var/tmp/limits.conf ${FILE} && sudo -n systemctl daemon-reload` },
     });
-    expect(action.isDone(healthyBut(''), target).verdict).toBe('yes');
+    expect(action.isDone(withExtraHostOutput(''), target).verdict).toBe('yes');
   });
 
   it('is reverted only if it changed recently', () => {
-    const old = healthyBut(`${FILE}:LimitNOFILE=20`);
+    const old = withExtraHostOutput(`${FILE}:LimitNOFILE=20`);
     const [candidate] = listStoreCandidates('tikv-2', old).filter(({ cause }) => cause.class === 'crash-loop');
     expect(candidate?.repair).toBeUndefined();
   });

@@ -12,46 +12,49 @@ import { assessCandidates } from './rule-hypotheses.js';
 import { fact, healthy, pdStore, withStore } from './states.js';
 
 const STORES = ['tikv-0', 'tikv-1', 'tikv-2', 'tikv-3'];
-const addressOf = (store: string) => `10.0.0.${STORES.indexOf(store)}`;
-const CALM: HostState = {
+const getStoreAddress = (store: string) => `10.0.0.${STORES.indexOf(store)}`;
+const HEALTHY_HOST: HostState = {
   ...parseHostState(''),
   traffic: { rules: [], rulesGap: null, mayBlockOutsiders: false, queues: [] },
   roundTrips: { medianMs: 0.1, resending: 0, worst: [] },
   waiting: {},
 };
 
-/** Builds a cluster state in which all processes run. `told` overrides the state of each host. */
-function toldBy(told: Readonly<Record<string, Partial<HostState>>>): TikvState {
+/** Builds a cluster state in which all processes run. `hostOverrides` overrides the state of each host. */
+function withHostStates(hostOverrides: Readonly<Record<string, Partial<HostState>>>): TikvState {
   const addressed = STORES.reduce(
     (state, name, id) =>
-      withStore(state, name, { pd: pdStore(String(id + 1), { address: `${addressOf(name)}:20160` }) }),
+      withStore(state, name, { pd: pdStore(String(id + 1), { address: `${getStoreAddress(name)}:20160` }) }),
     healthy(),
   );
   return {
     ...addressed,
     units: STORES.map((node) => ({ node, host: node, name: 'tikv-20160', sudo: true })),
-    hosts: Object.fromEntries(STORES.map((name) => [name, fact({ ...CALM, ...told[name] })])),
+    hosts: Object.fromEntries(STORES.map((name) => [name, fact({ ...HEALTHY_HOST, ...hostOverrides[name] })])),
   };
 }
 
-const LOOK = { call: buildHostStateQuery({ host: 'tikv-2', sudo: true }, PROGRAMS), exit: 0 };
-const deafTo = (store: string, hears: RoundTrip['hears']) => ({
+const HOST_REPLY = { call: buildHostStateQuery({ host: 'tikv-2', sudo: true }, PROGRAMS), exit: 0 };
+const withNoResponseFrom = (store: string, hears: RoundTrip['hears']) => ({
   roundTrips: {
     medianMs: 0.1,
     resending: 0,
-    worst: [{ address: addressOf(store), ms: null, ...(hears && { hears }) }],
+    worst: [{ address: getStoreAddress(store), ms: null, ...(hears && { hears }) }],
   },
 });
 
 describe('host kernel measurements', () => {
   it('distinguish a CPU-starved store from one with network latency', () => {
-    const starved = assessCandidates(toldBy({ 'tikv-2': { waiting: { 'tikv-20160': 88 } } }), []);
+    const starved = assessCandidates(withHostStates({ 'tikv-2': { waiting: { 'tikv-20160': 88 } } }), []);
     expect(starved['cpu-starved/tikv-2']).toMatchObject({
       status: 'supported',
       because: 'tikv-2 waits for CPU 88% of the time, other nodes 0%',
     });
     expect(starved['link-slow/tikv-2']).toMatchObject({ status: 'refuted' });
-    const late = assessCandidates(toldBy({ 'tikv-2': { roundTrips: { medianMs: 102, resending: 0, worst: [] } } }), []);
+    const late = assessCandidates(
+      withHostStates({ 'tikv-2': { roundTrips: { medianMs: 102, resending: 0, worst: [] } } }),
+      [],
+    );
     expect(late['link-slow/tikv-2']).toMatchObject({
       status: 'supported',
       because: 'round-trip time is 102 ms on the host of tikv-2 and 0.1 ms on other hosts',
@@ -66,19 +69,27 @@ describe('host kernel measurements', () => {
   ])(
     'assess a store that waits for CPU %i percent of the time while others wait %i percent',
     (own, others, expected) => {
-      const told = STORES.map((name) => [name, { waiting: { 'tikv-20160': name === 'tikv-2' ? own : others } }]);
-      expect(assessCandidates(toldBy(Object.fromEntries(told)), [])['cpu-starved/tikv-2']).toMatchObject(expected);
+      const hostEntries = STORES.map((name) => [name, { waiting: { 'tikv-20160': name === 'tikv-2' ? own : others } }]);
+      expect(assessCandidates(withHostStates(Object.fromEntries(hostEntries)), [])['cpu-starved/tikv-2']).toMatchObject(
+        expected,
+      );
     },
   );
 
   it('show whether a link is cut in one direction or both', () => {
     const oneWay = assessCandidates(
-      toldBy({ 'tikv-1': deafTo('tikv-2', 'calls'), 'tikv-2': deafTo('tikv-1', 'nothing') }),
+      withHostStates({
+        'tikv-1': withNoResponseFrom('tikv-2', 'calls'),
+        'tikv-2': withNoResponseFrom('tikv-1', 'nothing'),
+      }),
       [],
     );
     expect(oneWay['peer-link-loss/tikv-2']).toMatchObject({ because: 'packets from tikv-1 to tikv-2 are lost' });
     const both = assessCandidates(
-      toldBy({ 'tikv-1': deafTo('tikv-2', 'nothing'), 'tikv-2': deafTo('tikv-1', 'nothing') }),
+      withHostStates({
+        'tikv-1': withNoResponseFrom('tikv-2', 'nothing'),
+        'tikv-2': withNoResponseFrom('tikv-1', 'nothing'),
+      }),
       [],
     );
     expect(both['peer-link-loss/tikv-2']).toMatchObject({ because: 'tikv-2 and tikv-1 cannot reach each other' });
@@ -87,7 +98,7 @@ describe('host kernel measurements', () => {
   it('verify a repair only once network latency is low again', () => {
     const isGone = (ms: number) =>
       CAUSES.find((cause) => cause.class === 'slow-queue')?.isGone(
-        toldBy({ 'tikv-2': { roundTrips: { medianMs: ms, resending: 0, worst: [] } } }),
+        withHostStates({ 'tikv-2': { roundTrips: { medianMs: ms, resending: 0, worst: [] } } }),
         'tikv-2',
       ).verdict;
     expect([isGone(102), isGone(0.2)]).toEqual(['no', 'yes']);
@@ -99,11 +110,12 @@ describe('host kernel measurements', () => {
       activity: 'handed 9 packets to a program',
       removal: null,
     };
-    const traffic = { ...CALM.traffic, queues: [queue] };
+    const traffic = { ...HEALTHY_HOST.traffic, queues: [queue] };
     const found = (ms: number) =>
-      assessCandidates(toldBy({ 'tikv-2': { traffic, roundTrips: { medianMs: ms, resending: 0, worst: [] } } }), [
-        LOOK,
-      ]);
+      assessCandidates(
+        withHostStates({ 'tikv-2': { traffic, roundTrips: { medianMs: ms, resending: 0, worst: [] } } }),
+        [HOST_REPLY],
+      );
     expect(found(102)['slow-queue/tikv-2']).toMatchObject({ status: 'supported' });
     expect(found(0.1)['slow-queue/tikv-2']).toMatchObject({ status: 'refuted' });
   });

@@ -5,20 +5,20 @@ import type { Violation } from '../../../src/domain/monitor/violation.js';
 import { TIKV } from '../../../subjects/tikv/lab.js';
 import { healthy, justKilled } from './states.js';
 
-const violation = (invariant: string, target: string | null): Violation => ({
-  invariant,
+const violation = (checkName: string, target: string | null): Violation => ({
+  invariant: checkName,
   target,
   severity: 'high',
-  message: invariant,
-  fingerprint: `tikv:${invariant}:${target}`,
+  message: checkName,
+  fingerprint: `tikv:${checkName}:${target}`,
   since: '2026-01-01T00:00:00.000Z',
 });
-const asked = (...[violations, state]: Parameters<NonNullable<typeof TIKV.initialQueries>>) =>
+const listQueries = (...[violations, state]: Parameters<NonNullable<typeof TIKV.initialQueries>>) =>
   TIKV.initialQueries?.(violations, state).map(describeCall) ?? [];
 
 describe('the initial queries', () => {
   it('cover the process, log tail, port and PD entry of an unresponsive store, plus members and schedulers', () => {
-    expect(asked([violation('store-reachable', 'tikv-2')], justKilled())).toEqual([
+    expect(listQueries([violation('store-reachable', 'tikv-2')], justKilled())).toEqual([
       'lab$ labctl inspect tikv-2',
       'lab$ labctl logs tikv-2 --tail 20',
       'tikv-status tikv-2 GET /status',
@@ -29,7 +29,7 @@ describe('the initial queries', () => {
   });
 
   it('cover the scheduler configuration and causes with similar symptoms when that configuration changed', () => {
-    const calls = asked([violation('orders-as-shipped', 'cluster')], healthy());
+    const calls = listQueries([violation('orders-as-shipped', 'cluster')], healthy());
     expect(calls).toContain('pd GET /pd/api/v1/schedulers?status=paused');
     expect(calls).toContain('lab$ labctl ps --json');
     expect(calls.length).toBeLessThanOrEqual(8);
@@ -37,7 +37,7 @@ describe('the initial queries', () => {
   });
 
   it('are empty when there are no violations', () => {
-    expect(asked([], healthy())).toEqual([]);
+    expect(listQueries([], healthy())).toEqual([]);
   });
 });
 

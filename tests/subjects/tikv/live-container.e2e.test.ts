@@ -26,8 +26,12 @@ describeContainers('a store in a container', () => {
     const port = address.split(':')[1] ?? '';
     const name = `tikv-${port}`;
     const [program = '', ...options] = argv;
-    const places = [`${program}:/tikv-server:ro`, `${packageRoot()}:${packageRoot()}:ro`, `${test.dir}:${test.dir}`];
-    own.run(name, places, ['/tikv-server', ...options]);
+    const volumeMounts = [
+      `${program}:/tikv-server:ro`,
+      `${packageRoot()}:${packageRoot()}:ro`,
+      `${test.dir}:${test.dir}`,
+    ];
+    own.run(name, volumeMounts, ['/tikv-server', ...options]);
     const serves = () =>
       until(
         'the store answers',

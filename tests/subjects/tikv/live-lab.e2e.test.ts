@@ -29,18 +29,18 @@ import { createSystemdHost } from '../../support/systemd-host.js';
 import { until } from '../../support/until.js';
 
 const { watch } = PROFILES.fast;
-const FILING = TIKV.checks.filter(({ use }) => use === 'files');
+const TICKET_CHECKS = TIKV.checks.filter(({ use }) => use === 'files');
 
 /** The tests share one lab and one store kill. Each test continues from the previous one. */
 describe('the observer of a live lab', () => {
   let observer: SubjectObserver<TikvState>;
   let client: StoreClient;
   let probe: ServiceProbe;
-  let patrol: Patrol;
+  let monitor: TestMonitor;
 
   // Runs before the lab's cleanup, so that no client waits on a cluster that is gone.
   afterAll(async () => {
-    await patrol?.stop();
+    await monitor?.stop();
     probe?.close();
     client?.close();
     await observer?.close();
@@ -64,15 +64,19 @@ describe('the observer of a live lab', () => {
     const nodes = () => test.lab.ps({ timeoutMs: watch.sampleMs });
     const fetchProcessStatus = () => observeLabHost({ nodes, source: 'lab labd', clock: Date.now });
     observer = createTikvObserver({ inventory, profile: PROFILES.fast, fetchProcessStatus, probe, clock: Date.now });
-    patrol = startPatrol(observer);
+    monitor = startMonitor(observer);
   });
 
   it('evaluates every health check and finds no violation', async () => {
-    await until('every invariant that files is judged and nothing is wrong', () => isCalm(patrol.findings()), {
-      deadlineMs: 30_000,
-      seen: patrol.seen,
-    });
-    expect(patrol.findings().judged).toEqual(expect.arrayContaining(FILING.map(({ name }) => name)));
+    await until(
+      'every invariant that files is judged and nothing is wrong',
+      () => hasNoViolations(monitor.findings()),
+      {
+        deadlineMs: 30_000,
+        seen: monitor.seen,
+      },
+    );
+    expect(monitor.findings().judged).toEqual(expect.arrayContaining(TICKET_CHECKS.map(({ name }) => name)));
   }, 40_000);
 
   it('sees the region placement and every member alive', async () => {
@@ -82,7 +86,7 @@ describe('the observer of a live lab', () => {
         const seen = TIKV.quorum(await observer.observe('placement'));
         return seen.members.every(({ alive, impaired }) => alive === 'yes' && impaired === null) ? seen : undefined;
       },
-      { deadlineMs: 20_000, everyMs: 200, seen: patrol.seen },
+      { deadlineMs: 20_000, everyMs: 200, seen: monitor.seen },
     );
     expect(gap).toBeNull();
     expect(groups).toHaveLength(25);
@@ -107,13 +111,13 @@ describe('the observer of a live lab', () => {
       gently: computePollingBudget(PROFILES.fast, { members: inventory.pd.length, endpoints }),
     });
     const subject = createFleetTikv({ name: 'prod', hosts: [], units: () => [] });
-    const filing = subject.checks.filter(({ use }) => use === 'files');
+    const ticketChecks = subject.checks.filter(({ use }) => use === 'files');
     let seen: unknown;
     await until(
       'a picture from outside in which everything that files is judged and holds',
       async () => {
         const state = await outside.observe('vitals');
-        const checks = filing.map((invariant) => invariant.check(state));
+        const checks = ticketChecks.map((healthCheck) => healthCheck.check(state));
         seen = { checks, lines: subject.summary(state) };
         return checks.every((check) => isFullyEvaluated(check) && check.broken.length === 0) || undefined;
       },
@@ -123,23 +127,23 @@ describe('the observer of a live lab', () => {
   }, 20_000);
 
   it('reports a killed store under one target from the first signal until it serves again', async () => {
-    await until('the cluster is healthy', () => isCalm(patrol.findings()), { seen: patrol.seen });
+    await until('the cluster is healthy', () => hasNoViolations(monitor.findings()), { seen: monitor.seen });
     const { pid } = await test.lab.inspect('tikv-2');
     process.kill(pid ?? Number.NaN, 'SIGKILL');
-    await until('tikv-2 is an active violation', () => (patrol.targets().includes('tikv-2') ? true : undefined), {
+    await until('tikv-2 is an active violation', () => (monitor.targets().includes('tikv-2') ? true : undefined), {
       deadlineMs: 15_000,
-      seen: patrol.seen,
+      seen: monitor.seen,
     });
     // The store's port shows the failure before PD does.
-    expect(patrol.names()).toContain('store-reachable tikv-2');
+    expect(monitor.names()).toContain('store-reachable tikv-2');
 
     await until(
       'PD calls tikv-2 Disconnected for the whole grace',
-      () => (patrol.names().includes('store-up tikv-2') ? true : undefined),
-      { deadlineMs: 20_000, seen: patrol.seen },
+      () => (monitor.names().includes('store-up tikv-2') ? true : undefined),
+      { deadlineMs: 20_000, seen: monitor.seen },
     );
-    expect(patrol.names()).toEqual(expect.arrayContaining(['store-reachable tikv-2', 'store-up tikv-2']));
-    expect(new Set(patrol.everTargeted())).toEqual(new Set(['tikv-2']));
+    expect(monitor.names()).toEqual(expect.arrayContaining(['store-reachable tikv-2', 'store-up tikv-2']));
+    expect(new Set(monitor.everTargeted())).toEqual(new Set(['tikv-2']));
 
     const isGone = TIKV.causes.find((cause) => cause.class === 'process-dead')!.isGone;
     expect(isGone(await observer.observe('vitals'), 'tikv-2').verdict).toBe('no');
@@ -147,15 +151,15 @@ describe('the observer of a live lab', () => {
     const gone = await until(
       'the cause is gone',
       async () => {
-        const judged = isGone(await observer.observe('vitals'), 'tikv-2');
-        return judged.verdict === 'yes' ? judged : undefined;
+        const goneVerdict = isGone(await observer.observe('vitals'), 'tikv-2');
+        return goneVerdict.verdict === 'yes' ? goneVerdict : undefined;
       },
-      { deadlineMs: 20_000, everyMs: 200, seen: patrol.seen },
+      { deadlineMs: 20_000, everyMs: 200, seen: monitor.seen },
     );
     expect(gone.reason).toContain('PD has received a heartbeat from the process that started at');
-    await until('nothing is active nor suspect and everything is judged', () => isCalm(patrol.findings()), {
+    await until('nothing is active nor suspect and everything is judged', () => hasNoViolations(monitor.findings()), {
       deadlineMs: 30_000,
-      seen: patrol.seen,
+      seen: monitor.seen,
     });
   });
 });
@@ -167,10 +171,10 @@ async function startByUnit(topology: LabTopology, { home, node }: { home: string
   expect(command).toBe(`sudo -n systemctl start tikv-${port}`);
 }
 
-const isCalm = ({ active, suspect, judged }: WatchFindings): true | undefined =>
-  active.length + suspect.length === 0 && judged.length >= FILING.length ? true : undefined;
+const hasNoViolations = ({ active, suspect, judged }: WatchFindings): true | undefined =>
+  active.length + suspect.length === 0 && judged.length >= TICKET_CHECKS.length ? true : undefined;
 
-interface Patrol {
+interface TestMonitor {
   findings(): WatchFindings;
   /** Returns the targets of the active violations. */
   targets(): readonly (string | null)[];
@@ -183,7 +187,7 @@ interface Patrol {
 }
 
 /** Polls at the interval of the profile, as the monitor does. */
-function startPatrol(observer: SubjectObserver<TikvState>): Patrol {
+function startMonitor(observer: SubjectObserver<TikvState>): TestMonitor {
   let state: WatchState = INITIAL_WATCH_STATE;
   let findings: WatchFindings = { active: [], suspect: [], judged: [] };
   let lines: readonly string[] = [];
@@ -191,7 +195,7 @@ function startPatrol(observer: SubjectObserver<TikvState>): Patrol {
   let isOver = false;
   const sample = async () => {
     const clusterState = await observer.observe('vitals');
-    const checks = FILING.map((invariant) => invariant.check(clusterState));
+    const checks = TICKET_CHECKS.map((healthCheck) => healthCheck.check(clusterState));
     const { graceSamples, clearSamples } = watch;
     ({ state, findings } = advanceWatchState(state, checks, {
       subject: 'tikv',

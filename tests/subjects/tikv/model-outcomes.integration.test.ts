@@ -15,7 +15,9 @@ afterAll(() => {
 
 const row = (requests: readonly ReceivedModelRequest[]) => ({
   calls: requests.length,
-  tokensPerCall: Math.round(requests.reduce((sum, asked) => sum + estimateTokens(asked), 0) / requests.length),
+  tokensPerCall: Math.round(
+    requests.reduce((sum, modelRequest) => sum + estimateTokens(modelRequest), 0) / requests.length,
+  ),
 });
 
 describe.each([
@@ -25,14 +27,14 @@ describe.each([
   it.each(Object.keys(FAULT_SCENARIOS))('reaches the expected outcome for %s', async (fault) => {
     const api = await serveMessagesApi(model);
     try {
-      const scene = FAULT_SCENARIOS[fault]!;
-      const end = await simulateTicket(scene, api.origin);
+      const faultScenario = FAULT_SCENARIOS[fault]!;
+      const end = await simulateTicket(faultScenario, api.origin);
       counts[`${name} ${fault}`] = { ...row(api.requests), turns: end.turns };
       const { rightEnd } = (await findFault(fault)).fault;
       expect(end).toMatchObject({
         kind: rightEnd.kind,
         ...(rightEnd.kind === 'escalated' ? { cause: rightEnd.cause.split('/')[0] } : {}),
-        ...(rightEnd.kind === 'repaired' ? { steps: scene.cure } : {}),
+        ...(rightEnd.kind === 'repaired' ? { steps: faultScenario.cure } : {}),
       });
     } finally {
       await api.close();

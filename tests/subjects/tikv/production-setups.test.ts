@@ -7,21 +7,26 @@ import type { PdStore, TikvState, Vitals } from '../../../subjects/tikv/state.js
 import { fact, healthy, leadership, pdStore, REFUSED, RESPONDING, secondsAgo, withStore } from './states.js';
 
 /** Lists every violation that would open a ticket, as `invariant target: message`. */
-const filed = (state: TikvState): string[] =>
+const listTicketViolations = (state: TikvState): string[] =>
   TIKV.checks
     .filter(({ use }) => use === 'files')
     .flatMap(({ name, check }) => check(state).broken.map(({ target, message }) => `${name} ${target}: ${message}`));
 
-const told = (vitals: Partial<Vitals>): TikvState => healthy(vitals);
-const ordered = (scheduling: Partial<Vitals['scheduling']>, rest: Partial<Vitals> = {}): TikvState =>
-  told({ scheduling: { ...healthy().vitals.scheduling, ...scheduling }, ...rest });
+const withVitals = (vitals: Partial<Vitals>): TikvState => healthy(vitals);
+const withScheduling = (scheduling: Partial<Vitals['scheduling']>, rest: Partial<Vitals> = {}): TikvState =>
+  withVitals({ scheduling: { ...healthy().vitals.scheduling, ...scheduling }, ...rest });
 
-const NOT_ASKED = { known: false, reason: 'not available: no way', observedAt: healthy().at, source: 'test' } as const;
+const UNAVAILABLE_READING = {
+  known: false,
+  reason: 'not available: no way',
+  observedAt: healthy().at,
+  source: 'test',
+} as const;
 /** Returns the cluster state as seen without access to any host. */
-const fromOutside = (state: TikvState): TikvState => ({
+const withoutHostAccess = (state: TikvState): TikvState => ({
   ...state,
   units: [],
-  vitals: { ...state.vitals, stores: state.vitals.stores.map((store) => ({ ...store, witness: NOT_ASKED })) },
+  vitals: { ...state.vitals, stores: state.vitals.stores.map((store) => ({ ...store, witness: UNAVAILABLE_READING })) },
 });
 
 const DEAD = { state: 'Disconnected', lastHeartbeat: secondsAgo(30) } as const;
@@ -37,29 +42,29 @@ describe('a store that holds nearly all leaders', () => {
           index,
           index === 0 ? { leaders: 60, regions: 60, leaderScore: 60, labels } : { leaders: 1, leaderScore: 1 },
         ),
-      ordered(scheduling),
+      withScheduling(scheduling),
     );
   const rules = (voters: number, leadersOn: readonly (readonly object[])[] = [[]]) => ({
     copies: fact({ fewestVoters: voters, mostVoters: voters, leadersOn }) as Vitals['scheduling']['copies'],
   });
 
   it('is a violation unless regions have a single replica or no other store may hold leaders', () => {
-    expect(filed(alone(rules(3)))).toHaveLength(1);
-    expect(filed(alone(rules(1)))).toEqual([]);
+    expect(listTicketViolations(alone(rules(3)))).toHaveLength(1);
+    expect(listTicketViolations(alone(rules(1)))).toEqual([]);
     const here = [[{ key: 'zone', op: 'in', values: ['a'] }]];
-    expect(filed(alone(rules(3, here), { zone: 'a' }))).toEqual([]);
-    expect(filed(alone(rules(3, here), { zone: 'b' }))).toHaveLength(1);
+    expect(listTicketViolations(alone(rules(3, here), { zone: 'a' }))).toEqual([]);
+    expect(listTicketViolations(alone(rules(3, here), { zone: 'b' }))).toHaveLength(1);
   });
 
   it('does not mask the death of another store', () => {
-    const names = filed(withPd(alone(rules(1)), 2, DEAD)).map((line) => line.split(':')[0]);
+    const names = listTicketViolations(withPd(alone(rules(1)), 2, DEAD)).map((line) => line.split(':')[0]);
     expect(names).toEqual(['store-up tikv-2']);
   });
 });
 
 describe('a leader eviction', () => {
   const evicting = (ids: readonly string[], seconds: number) =>
-    ordered(
+    withScheduling(
       { schedulers: fact(['evict-leader-scheduler']), held: fact({ 'evict-leader-scheduler': ids }) },
       {
         trends: {
@@ -70,22 +75,22 @@ describe('a leader eviction', () => {
     );
 
   it('counts as part of a restart while it is recent and covers one store, which may stop in the meantime', () => {
-    expect(filed(evicting(['3'], 60))).toEqual([]);
-    expect(filed(withStore(evicting(['3'], 60), 'tikv-2', { reach: REFUSED }))).toEqual([]);
-    expect(filed(evicting(['3'], 1_000))).toHaveLength(1);
-    expect(filed(evicting(['2', '3'], 60))).toHaveLength(1);
+    expect(listTicketViolations(evicting(['3'], 60))).toEqual([]);
+    expect(listTicketViolations(withStore(evicting(['3'], 60), 'tikv-2', { reach: REFUSED }))).toEqual([]);
+    expect(listTicketViolations(evicting(['3'], 1_000))).toHaveLength(1);
+    expect(listTicketViolations(evicting(['2', '3'], 60))).toHaveLength(1);
   });
 
   it('does not excuse another store stopping, or the evicted store not coming back', () => {
-    expect(filed(withStore(evicting(['3'], 60), 'tikv-1', { reach: REFUSED }))).toHaveLength(1);
-    expect(filed(withPd(evicting(['3'], 60), 2, DEAD, REFUSED))).toHaveLength(2);
+    expect(listTicketViolations(withStore(evicting(['3'], 60), 'tikv-1', { reach: REFUSED }))).toHaveLength(1);
+    expect(listTicketViolations(withPd(evicting(['3'], 60), 2, DEAD, REFUSED))).toHaveLength(2);
   });
 });
 
 describe('paused balance schedulers', () => {
   const paused = ['balance-hot-region-scheduler', 'balance-leader-scheduler', 'balance-region-scheduler'];
   const candidate = (names: readonly string[]) => {
-    const state = fromOutside(ordered({ paused: fact(names) }));
+    const state = withoutHostAccess(withScheduling({ paused: fact(names) }));
     const rule = RULES.find(({ name }) => name === 'moved-leaders');
     const found = rule?.candidates('cluster', state).find(({ cause }) => cause.class === 'scheduling-stopped');
     return { found, says: found?.assess({ state, stateId: 'e1', getResponse: () => null }) };
@@ -116,7 +121,9 @@ describe('a permanently lost store', () => {
 
   it('stays in removal, which is cancelled only for a live store', () => {
     const leaving = (seconds: number) =>
-      fromOutside(withPd(healthy(), 3, { state: 'Offline', lastHeartbeat: secondsAgo(seconds), regions: 37 }, REFUSED));
+      withoutHostAccess(
+        withPd(healthy(), 3, { state: 'Offline', lastHeartbeat: secondsAgo(seconds), regions: 37 }, REFUSED),
+      );
     const [first, ...others] = about(leaving(DAY));
     expect(others).toMatchObject([{ cause: 'pd-stale', cure: undefined }]);
     expect(first).toEqual({
@@ -131,15 +138,17 @@ describe('a permanently lost store', () => {
   it('is the target of the down peer violation, so that no separate ticket opens', () => {
     const dead = withPd(healthy(), 3, { state: 'Offline', lastHeartbeat: secondsAgo(DAY), regions: 37 });
     const regions = { ...dead.vitals.regions, downPeer: fact(37), downOn: fact({ 4: 37 }) };
-    const lines = filed({ ...dead, vitals: { ...dead.vitals, regions } }).map((line) => line.split(':')[0]);
+    const lines = listTicketViolations({ ...dead, vitals: { ...dead.vitals, regions } }).map(
+      (line) => line.split(':')[0],
+    );
     expect(lines).toEqual(['store-up tikv-3', 'regions-no-down-peer tikv-3']);
   });
 
   it('only needs to be deleted from PD once it holds no regions', () => {
-    const gone = fromOutside(
+    const gone = withoutHostAccess(
       withPd(healthy(), 3, { state: 'Down', lastHeartbeat: secondsAgo(3 * DAY), regions: 0, leaders: 0 }, REFUSED),
     );
-    expect(filed(withStore(gone, 'tikv-3', { reach: NOT_ASKED }))).toEqual([
+    expect(listTicketViolations(withStore(gone, 'tikv-3', { reach: UNAVAILABLE_READING }))).toEqual([
       "store-up tikv-3: tikv-3 is Down (last heartbeat 3 d ago) and has no regions: if the store's host is permanently gone, remove the store from PD (`pd-ctl store delete 4`)",
     ]);
     expect(about(gone).map(({ cause }) => cause)).toEqual(['store-offline', 'pd-stale']);
@@ -150,7 +159,7 @@ describe('stores that lose their heartbeats together', () => {
   const silent = [0, 1, 2].reduce((state, index) => withPd(state, index, DEAD), healthy());
 
   it('raise one violation if they are the majority, with PD as the candidate cause while they respond', () => {
-    expect(filed(silent)).toEqual([
+    expect(listTicketViolations(silent)).toEqual([
       'store-up cluster: PD is missing heartbeats from 3 stores at once, but 3 of those stores respond to Medic: the problem is PD itself or connectivity to PD',
     ]);
     const [first] = RULES.find(({ name }) => name === 'together')?.candidates('cluster', silent) ?? [];
@@ -161,7 +170,7 @@ describe('stores that lose their heartbeats together', () => {
 
   it('raise separate violations if they are not the majority', () => {
     const two = [0, 1].reduce((state, index) => withPd(state, index, DEAD), healthy());
-    expect(filed(two)).toHaveLength(2);
+    expect(listTicketViolations(two)).toHaveLength(2);
   });
 });
 
@@ -189,7 +198,7 @@ describe('a TiFlash', () => {
 
   it('is identified as TiFlash when it fails, with the impact of its loss, and does not block work on other stores', () => {
     const dead = withPd(healthy(), 3, { ...flash, ...DEAD }, REFUSED);
-    expect(filed(dead)).toEqual([
+    expect(listTicketViolations(dead)).toEqual([
       expect.stringMatching(/^store-reachable tikv-3: .*this store runs TiFlash: no Raft voter is lost/),
       expect.stringMatching(/^store-up tikv-3: .*this store runs TiFlash: no Raft voter is lost/),
     ]);
@@ -198,20 +207,26 @@ describe('a TiFlash', () => {
 
 describe('an unreadable PD', () => {
   it('is reported even if none of its members was ever directly reachable', () => {
-    const blind = { ...NOT_ASKED, reason: 'proxy: no answer' };
-    const state = told({
-      pd: healthy().vitals.pd.map((member) => ({ ...member, reach: NOT_ASKED, quorum: NOT_ASKED })),
-      leadership: blind,
+    const proxyFailure = { ...UNAVAILABLE_READING, reason: 'proxy: no answer' };
+    const state = withVitals({
+      pd: healthy().vitals.pd.map((member) => ({ ...member, reach: UNAVAILABLE_READING, quorum: UNAVAILABLE_READING })),
+      leadership: proxyFailure,
     });
-    expect(filed(state)).toEqual([
+    expect(listTicketViolations(state)).toEqual([
       'pd-quorum pd: Medic cannot read from PD, so the state of this cluster is unknown (proxy: no answer)',
     ]);
-    expect(filed({ ...state, vitals: { ...state.vitals, leadership: leadership() } })).toEqual([]);
+    expect(listTicketViolations({ ...state, vitals: { ...state.vitals, leadership: leadership() } })).toEqual([]);
   });
 
   it('has a member reported when PD itself marks that member unhealthy', () => {
     const [first, ...others] = healthy().vitals.pd;
-    const ill = { ...first!, reach: NOT_ASKED, quorum: fact({ healthy: false, reason: 'unhealthy according to PD' }) };
-    expect(filed(told({ pd: [ill, ...others] }))).toEqual(['pd-members pd-0: pd-0 is unhealthy according to PD']);
+    const unhealthyMember = {
+      ...first!,
+      reach: UNAVAILABLE_READING,
+      quorum: fact({ healthy: false, reason: 'unhealthy according to PD' }),
+    };
+    expect(listTicketViolations(withVitals({ pd: [unhealthyMember, ...others] }))).toEqual([
+      'pd-members pd-0: pd-0 is unhealthy according to PD',
+    ]);
   });
 });

@@ -62,7 +62,7 @@ export async function diagnoseScenario(scenario: Scenario): Promise<readonly Dia
   const during = ({ s }: OpenedTicket) => s >= 0 && s <= healedAtS;
   const tickets = listOpenedTickets(moments).filter(during);
   const opened = tickets.length > 0 ? tickets : listEvidenceOnlyTickets(moments).filter(during);
-  return Promise.all(opened.map((filed) => diagnose({ scenario, moments, filed })));
+  return Promise.all(opened.map((openedTicket) => diagnose({ scenario, moments, filed: openedTicket })));
 }
 
 /**
@@ -96,14 +96,14 @@ function formatDiagnosisRow(scenario: Scenario, diagnoses: readonly Diagnosis[])
   const { moments, healedAtS } = readRecording(scenario);
   const best = rankDiagnoses(scenario, diagnoses)[0];
   const untilS = best?.story.endedAt ?? Math.min(healedAtS, 60);
-  const signs = listSteadySignals(moments, untilS).join(', ') || '-';
-  if (!best) return `| ${scenario} | ${signs} | nothing | - | - | no ticket |`;
+  const signalsText = listSteadySignals(moments, untilS).join(', ') || '-';
+  if (!best) return `| ${scenario} | ${signalsText} | nothing | - | - | no ticket |`;
   const { filed, story, named, verdict } = best;
   const opened = `${filed.by === 'files' ? 'a ticket' : 'shown only'}, +${filed.s} s`;
   const { nextStep } = story.last;
   const end =
     nextStep.kind === 'propose' ? `${named[0]}: ${nextStep.proposal.title}` : `${named.join(' or ')}: a person`;
-  return `| ${scenario} | ${signs} | ${opened} | ${end} | ${story.calls.length} in ${story.steps.length} turns, +${story.endedAt} s | ${verdict} |`;
+  return `| ${scenario} | ${signalsText} | ${opened} | ${end} | ${story.calls.length} in ${story.steps.length} turns, +${story.endedAt} s | ${verdict} |`;
 }
 
 /** Sorts diagnoses with the correct ones first, then by the importance of the true cause that they name. */
@@ -122,24 +122,25 @@ const MIN_FAILING_SECONDS = 3;
 /** Lists the checks that failed steadily after the fault, in order of onset. */
 function listSteadySignals(moments: readonly TimedState[], untilS: number): readonly string[] {
   const runs = new Map<string, number>();
-  const signs = new Map<string, number>();
+  const signalCounts = new Map<string, number>();
   for (const { s, picture } of moments.filter((moment) => moment.s >= 0 && moment.s <= untilS)) {
     const broken = TIKV.checks
       .filter(({ name }) => name !== 'leaders-balanced')
-      .flatMap((invariant) =>
-        invariant.check(picture).broken.map(({ target }) => formatSignal(invariant.name, target)),
+      .flatMap((healthCheck) =>
+        healthCheck.check(picture).broken.map(({ target }) => formatSignal(healthCheck.name, target)),
       );
-    for (const sign of [...runs.keys()]) if (!broken.includes(sign)) runs.delete(sign);
-    for (const sign of broken) {
-      runs.set(sign, (runs.get(sign) ?? 0) + 1);
-      if (runs.get(sign) === MIN_FAILING_SECONDS && !signs.has(sign)) signs.set(sign, s - MIN_FAILING_SECONDS + 1);
+    for (const signalName of [...runs.keys()]) if (!broken.includes(signalName)) runs.delete(signalName);
+    for (const signalName of broken) {
+      runs.set(signalName, (runs.get(signalName) ?? 0) + 1);
+      if (runs.get(signalName) === MIN_FAILING_SECONDS && !signalCounts.has(signalName))
+        signalCounts.set(signalName, s - MIN_FAILING_SECONDS + 1);
     }
   }
-  return [...signs].sort((a, b) => a[1] - b[1]).map(([sign, s]) => `${sign} +${s}`);
+  return [...signalCounts].sort((a, b) => a[1] - b[1]).map(([sign, s]) => `${sign} +${s}`);
 }
 
-const formatSignal = (invariant: string, target: string | null): string =>
-  target === null ? invariant : `${invariant} ${target}`;
+const formatSignal = (checkName: string, target: string | null): string =>
+  target === null ? checkName : `${checkName} ${target}`;
 
 /** A ticket opened within this many seconds of the end would outlast the recording. */
 const END_MARGIN_SECONDS = 10;
@@ -156,7 +157,7 @@ export async function diagnoseEveryMoment(scenario: Scenario): Promise<readonly 
     .flatMap((moment) =>
       listTicketsOpenedAt(moment, moment.s >= 0 && moment.s < healedAtS ? ['files', 'shown'] : ['files']),
     );
-  return Promise.all(opened.map((filed) => diagnose({ scenario, moments, filed })));
+  return Promise.all(opened.map((openedTicket) => diagnose({ scenario, moments, filed: openedTicket })));
 }
 
 function listTicketsOpenedAt(
@@ -177,12 +178,12 @@ interface DiagnoseOptions {
 }
 
 async function diagnose({ scenario, moments, filed }: DiagnoseOptions): Promise<Diagnosis> {
-  const story = await investigate({ moments, filed });
-  const { nextStep } = story.last;
+  const investigation = await investigate({ moments, filed });
+  const { nextStep } = investigation.last;
   return {
     scenario,
     filed,
-    story,
+    story: investigation,
     named: listNamedCauses(nextStep),
     verdict: gradeOutcome(nextStep, TRUE_CAUSES[scenario]),
   };

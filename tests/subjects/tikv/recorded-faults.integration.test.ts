@@ -13,10 +13,13 @@ import {
 } from './recorded-ticket.js';
 
 /** Returns the tickets of a recording, each with its investigation by the rules. */
-async function treat(scenario: Scenario) {
+async function investigateRecording(scenario: Scenario) {
   const { moments, healedAtS } = readRecording(scenario);
   const tickets = await Promise.all(
-    listOpenedTickets(moments).map(async (filed) => ({ filed, story: await investigate({ moments, filed }) })),
+    listOpenedTickets(moments).map(async (openedTicket) => ({
+      filed: openedTicket,
+      story: await investigate({ moments, filed: openedTicket }),
+    })),
   );
   return { moments, healedAtS, tickets };
 }
@@ -24,13 +27,13 @@ async function treat(scenario: Scenario) {
 const causes = ({ last }: InvestigationResult, status: HypothesisStatus) =>
   last.hypotheses.filter((one) => one.status === status).map(({ cause }) => formatCause(cause));
 
-const actsOf = ({ last: { nextStep } }: InvestigationResult): readonly string[] =>
+const listProposedActions = ({ last: { nextStep } }: InvestigationResult): readonly string[] =>
   nextStep.kind === 'propose'
     ? nextStep.proposal.steps.map((step) => (step.kind === 'action' ? `${step.action} ${step.target}` : 'a call'))
     : [];
 
 /** Every action that the rules propose in each recording. */
-const CURES: Partial<Record<Scenario, readonly string[]>> = {
+const EXPECTED_REPAIRS: Partial<Record<Scenario, readonly string[]>> = {
   node_kill: ['start-store tikv0'],
   node_kill_few_leaders: ['start-store tikv0'],
   node_kill_down: ['start-store tikv0'],
@@ -41,11 +44,11 @@ const CURES: Partial<Record<Scenario, readonly string[]>> = {
   two_pds_killed: ['start-pd-member pd0', 'start-pd-member pd1'],
 };
 
-const targetsOf = (tickets: readonly { readonly filed: OpenedTicket }[]) =>
+const listTargets = (tickets: readonly { readonly filed: OpenedTicket }[]) =>
   tickets.map(({ filed }) => filed.violations.find(({ target }) => target !== null)?.target ?? null);
 
 /** Investigates a ticket opened at every moment that has a violation. */
-async function storiesAtAnyTime(
+async function investigateEveryMoment(
   moments: readonly TimedState[],
   from: number,
   to: number,
@@ -54,13 +57,13 @@ async function storiesAtAnyTime(
     .filter(({ s }) => s >= from && s <= to)
     .map(({ s, picture }) => ({ s, by: 'files' as const, violations: listViolations(picture) }))
     .filter(({ violations }) => violations.length > 0);
-  return Promise.all(wrong.map((filed) => investigate({ moments, filed })));
+  return Promise.all(wrong.map((openedTicket) => investigate({ moments, filed: openedTicket })));
 }
 
 describe('a recording of a killed store', () => {
   it('rules out similar causes and leads to a proposal to start the store', async () => {
-    const { tickets } = await treat('node_kill');
-    expect(new Set(targetsOf(tickets))).toEqual(new Set([null, 'tikv0']));
+    const { tickets } = await investigateRecording('node_kill');
+    expect(new Set(listTargets(tickets))).toEqual(new Set([null, 'tikv0']));
     for (const { story } of tickets) {
       expect(causes(story, 'supported')).toEqual(['process-dead/tikv0']);
       expect(causes(story, 'refuted')).toEqual([
@@ -89,7 +92,7 @@ describe('a recording of a killed store', () => {
   });
 
   it('cites only supporting evidence from the host, the port and the log', async () => {
-    const { tickets } = await treat('node_kill');
+    const { tickets } = await investigateRecording('node_kill');
     const dead = tickets[0]!.story.last.hypotheses.find(({ status }) => status === 'supported')!;
     expect(dead).toMatchObject({ confidence: 0.95, for: ['e2', 'e4', 'e3'], against: [] });
     expect(dead.because).toBe(
@@ -99,20 +102,20 @@ describe('a recording of a killed store', () => {
 
   it('leads to the same proposal at any time while the store is dead', async () => {
     const { moments, healedAtS } = readRecording('node_kill');
-    const stories = await storiesAtAnyTime(moments, 3, Math.floor(healedAtS) - 3);
+    const stories = await investigateEveryMoment(moments, 3, Math.floor(healedAtS) - 3);
     expect(stories.length).toBeGreaterThan(50);
     for (const { last } of stories) expect(last.nextStep).toMatchObject({ kind: 'propose' });
   });
 
   it('leads to no start once the process is running, although PD still reports Disconnected', async () => {
     const { moments, healedAtS } = readRecording('node_kill');
-    const stories = await storiesAtAnyTime(moments, Math.ceil(healedAtS) + 1, 100);
+    const stories = await investigateEveryMoment(moments, Math.ceil(healedAtS) + 1, 100);
     expect(stories.length).toBeGreaterThan(5);
-    for (const story of stories) {
-      expect(story.last.nextStep).toMatchObject({ kind: 'conclude', conclusion: 'transient' });
-      expect(story.steps.slice(1, -1).every((step) => step.kind === 'look' && step.why.startsWith('too early'))).toBe(
-        true,
-      );
+    for (const investigation of stories) {
+      expect(investigation.last.nextStep).toMatchObject({ kind: 'conclude', conclusion: 'transient' });
+      expect(
+        investigation.steps.slice(1, -1).every((step) => step.kind === 'look' && step.why.startsWith('too early')),
+      ).toBe(true);
     }
   });
 
@@ -137,11 +140,11 @@ describe('other recorded faults', () => {
   ] as const)(
     'such as %s open a ticket for %s, are diagnosed as %s and are repaired by %j',
     async (scenario, target, cause, steps) => {
-      const { tickets } = await treat(scenario);
-      const ticket = tickets[targetsOf(tickets).indexOf(target)];
-      if (!ticket) throw new Error(`no ticket for ${target}, only for ${targetsOf(tickets).join(', ')}`);
+      const { tickets } = await investigateRecording(scenario);
+      const ticket = tickets[listTargets(tickets).indexOf(target)];
+      if (!ticket) throw new Error(`no ticket for ${target}, only for ${listTargets(tickets).join(', ')}`);
       expect(causes(ticket.story, 'supported')).toEqual([cause]);
-      expect(actsOf(ticket.story)).toEqual(steps);
+      expect(listProposedActions(ticket.story)).toEqual(steps);
     },
   );
 
@@ -154,9 +157,9 @@ describe('other recorded faults', () => {
     // This store is so small that its removal has finished before the investigation, too late to cancel.
     ['store_offline_by_mistake', 'tikv1', 'store-offline/tikv1'],
   ] as const)('such as %s open a ticket for %s and are diagnosed as %s', async (scenario, target, cause) => {
-    const { tickets } = await treat(scenario);
-    const ticket = tickets[targetsOf(tickets).indexOf(target)];
-    if (!ticket) throw new Error(`no ticket for ${target}, only for ${targetsOf(tickets).join(', ')}`);
+    const { tickets } = await investigateRecording(scenario);
+    const ticket = tickets[listTargets(tickets).indexOf(target)];
+    if (!ticket) throw new Error(`no ticket for ${target}, only for ${listTargets(tickets).join(', ')}`);
     expect(causes(ticket.story, 'supported')).toEqual([cause]);
     expect(ticket.story.last.nextStep).toMatchObject({
       kind: 'escalate',
@@ -180,8 +183,8 @@ describe.each(SCENARIOS)('%s, investigated at any moment', (scenario) => {
   });
 
   it('leads to no action other than its repair', () => {
-    const acts = opened.flatMap(({ story }) => actsOf(story));
-    expect([...new Set(acts)].sort()).toEqual(CURES[scenario] ?? []);
+    const acts = opened.flatMap(({ story }) => listProposedActions(story));
+    expect([...new Set(acts)].sort()).toEqual(EXPECTED_REPAIRS[scenario] ?? []);
   });
 
   it('is never abandoned for lack of progress while the rules have to wait', () => {

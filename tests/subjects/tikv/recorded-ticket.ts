@@ -41,20 +41,20 @@ export const listEvidenceOnlyTickets = (moments: readonly TimedState[]): readonl
 function monitorRecording(moments: readonly TimedState[], by: OpenedTicket['by']): readonly OpenedTicket[] {
   const { sampleMs, graceSamples, clearSamples } = PROFILES.real.watch;
   const targets = new Set<string | null>();
-  const filed: OpenedTicket[] = [];
+  const openedTickets: OpenedTicket[] = [];
   let state = INITIAL_WATCH_STATE;
   for (const { s, picture } of moments.filter((moment) => moment.s % (sampleMs / 1_000) === 0)) {
-    const checks = selectHealthChecks(by).map((invariant) => invariant.check(picture));
+    const checks = selectHealthChecks(by).map((healthCheck) => healthCheck.check(picture));
     const next = advanceWatchState(state, checks, { subject: 'tikv', at: picture.at, graceSamples, clearSamples });
     state = next.state;
     const { active } = next.findings;
     for (const target of new Set(active.map((violation) => violation.target))) {
       if (targets.has(target)) continue;
       targets.add(target);
-      filed.push({ s, by, violations: active.filter((v) => v.target === null || v.target === target) });
+      openedTickets.push({ s, by, violations: active.filter((v) => v.target === null || v.target === target) });
     }
   }
-  return filed;
+  return openedTickets;
 }
 
 /**
@@ -109,16 +109,16 @@ export async function investigate({
     return id;
   };
   let progress = INITIAL_PROGRESS;
-  let mostIdle = 0;
+  let maxIdle = 0;
   let waitedS = 0;
   for (let turn = 1; ; turn++) {
     const moment = moments.find(({ s }) => s >= filed.s + turn + waitedS) ?? (moments.at(-1) as TimedState);
     const { picture } = moment;
-    const pictureId = add(buildEvidence(picture.at, null, 0), JSON.stringify(picture));
+    const stateEvidenceId = add(buildEvidence(picture.at, null, 0), JSON.stringify(picture));
     const broken = listViolations(picture).map((violation) => violation.fingerprint);
     progress = trackClusterState(progress, { broken, unknown: listUnknownChecks(TIKV, picture) });
-    const digest = buildReasonerInput({ turn, picture, pictureId, filed, evidence, proposals });
-    const last = await reasoner.reason(digest, {
+    const reasonerInput = buildReasonerInput({ turn, picture, pictureId: stateEvidenceId, filed, evidence, proposals });
+    const last = await reasoner.reason(reasonerInput, {
       body: async (id) => bodies.get(id) ?? throwMissingEvidence(id),
       attempt: firstAttempt(),
     });
@@ -130,7 +130,7 @@ export async function investigate({
         last,
         endedAt: moment.s,
         calls: evidence.flatMap(({ call }) => (call ? [describeCall(call)] : [])),
-        mostIdle,
+        mostIdle: maxIdle,
       };
     if (isRepeat(last.nextStep, before)) waitedS += PROFILES.real.watch.sampleMs / 1_000;
     const found = last.nextStep.calls.map((call) => {
@@ -140,15 +140,15 @@ export async function investigate({
       return { call, found: evidence.find((one) => one.id === id) ?? throwMissingEvidence(id) };
     });
     progress = trackQueryResults(progress, found);
-    mostIdle = Math.max(mostIdle, progress.idle);
+    maxIdle = Math.max(maxIdle, progress.idle);
   }
 }
 
 /** Checks whether the previous query step already contained all of this step's calls. */
 function isRepeat(step: NextStep, before: NextStep | undefined): boolean {
   if (step.kind !== 'look' || before?.kind !== 'look') return false;
-  const asked = new Set(before.calls.map(serializeCall));
-  return step.calls.every((call) => asked.has(serializeCall(call)));
+  const previousCalls = new Set(before.calls.map(serializeCall));
+  return step.calls.every((call) => previousCalls.has(serializeCall(call)));
 }
 
 interface TurnContext {
@@ -186,11 +186,11 @@ function buildReasonerInput({ turn, picture, pictureId, filed, evidence, proposa
 
 /** Lists the violations in a single cluster state. */
 export function listViolations(state: TikvState, by: OpenedTicket['by'] = 'files'): Violation[] {
-  return selectHealthChecks(by).flatMap((invariant) =>
-    invariant.check(state).broken.map((broken) => ({
+  return selectHealthChecks(by).flatMap((healthCheck) =>
+    healthCheck.check(state).broken.map((broken) => ({
       ...broken,
-      invariant: invariant.name,
-      fingerprint: fingerprint('tikv', invariant.name, broken.target),
+      invariant: healthCheck.name,
+      fingerprint: fingerprint('tikv', healthCheck.name, broken.target),
       since: state.at,
     })),
   );
@@ -223,8 +223,10 @@ function simulateHostReply(command: string, state: TikvState): Reply {
   const node = /^labctl (?:inspect|logs) (\S+)/.exec(command)?.[1] ?? '';
   if (command === 'labctl ps --json') return { exit: 0, body: JSON.stringify(listNodeStatuses(state)) };
   if (command.startsWith('labctl logs')) return { exit: 0, body: '[INFO] ["tick"]\n' };
-  const witness = getProcessStatus(state, node);
-  return witness.known ? { exit: 0, body: JSON.stringify({ name: node, ...witness.value }) } : { exit: 1, body: '' };
+  const processStatus = getProcessStatus(state, node);
+  return processStatus.known
+    ? { exit: 0, body: JSON.stringify({ name: node, ...processStatus.value }) }
+    : { exit: 1, body: '' };
 }
 
 const listNodeStatuses = ({ vitals }: TikvState) =>

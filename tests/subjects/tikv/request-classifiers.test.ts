@@ -33,8 +33,8 @@ describe('labctl', () => {
     'labctl logs tikv-1 --since 2026-11-30T14:00:00Z',
   ])('%s is read-only', (line) => expect(command(line)).toEqual({ kind: 'read' }));
 
-  it.each(['start', 'unpause'])('%s affects its node without taking it out of service', (verb) => {
-    expect(command(`labctl ${verb} tikv-2`)).toEqual({
+  it.each(['start', 'unpause'])('%s affects its node without taking it out of service', (subcommand) => {
+    expect(command(`labctl ${subcommand} tikv-2`)).toEqual({
       kind: 'mutate',
       influence: { touches: ['tikv-2'], takesAway: [] },
       reversible: true,
@@ -163,17 +163,20 @@ describe("PD's and TiKV's HTTP", () => {
   it("covers every write route of the lab's PD", () => {
     const changes = PD_ROUTES.filter(({ method }) => method !== 'GET');
     expect(changes.length).toBeGreaterThan(25);
-    const unknown = changes.filter(({ method, path }) => http(method, sampleOf(path)) === null);
+    const unknown = changes.filter(({ method, path }) => http(method, buildSamplePath(path)) === null);
     expect(unknown.map(({ method, path }) => `${method} ${path.source}`)).toEqual([]);
   });
 
   it('covers status port reads and the gRPC pause', () => {
-    const of = { api: 'tikv-status', node: 'tikv-1' };
-    expect(http('GET', '/status', of)).toEqual({ kind: 'read' });
-    expect(http('PUT', '/pause_grpc', of)).toMatchObject({ influence: { takesAway: ['tikv-1'] } });
-    expect(http('PUT', '/resume_grpc', of)).toMatchObject({ influence: { touches: ['tikv-1'] }, restorative: true });
-    expect(http('PUT', '/fail/a', of)).toMatchObject({ kind: 'forbidden' });
-    expect(http('GET', '/debug/pprof/profile', of)).toMatchObject({ kind: 'forbidden' });
+    const statusTarget = { api: 'tikv-status', node: 'tikv-1' };
+    expect(http('GET', '/status', statusTarget)).toEqual({ kind: 'read' });
+    expect(http('PUT', '/pause_grpc', statusTarget)).toMatchObject({ influence: { takesAway: ['tikv-1'] } });
+    expect(http('PUT', '/resume_grpc', statusTarget)).toMatchObject({
+      influence: { touches: ['tikv-1'] },
+      restorative: true,
+    });
+    expect(http('PUT', '/fail/a', statusTarget)).toMatchObject({ kind: 'forbidden' });
+    expect(http('GET', '/debug/pprof/profile', statusTarget)).toMatchObject({ kind: 'forbidden' });
   });
 
   it('never classifies a write as read-only', () => {
@@ -181,12 +184,14 @@ describe("PD's and TiKV's HTTP", () => {
     const path = fc
       .array(fc.constantFrom('pd', 'api', 'v1', 'store', '4', 'admin', 'config', 'stores', 'v3'))
       .map((p) => `/${p.join('/')}`);
-    fc.assert(fc.property(method, path, (verb, text) => expect(http(verb as 'POST', text)?.kind).not.toBe('read')));
+    fc.assert(
+      fc.property(method, path, (httpMethod, text) => expect(http(httpMethod as 'POST', text)?.kind).not.toBe('read')),
+    );
   });
 });
 
 /** Builds a sample path that matches a route of the lab's PD. */
-function sampleOf(path: RegExp): string {
+function buildSamplePath(path: RegExp): string {
   return path.source
     .replace(/^\^|\$$/g, '')
     .replaceAll('\\/', '/')

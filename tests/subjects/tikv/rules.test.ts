@@ -29,16 +29,16 @@ import {
   withStore,
 } from './states.js';
 
-const violation = (invariant: string, target: string | null): Violation => ({
-  invariant,
+const violation = (checkName: string, target: string | null): Violation => ({
+  invariant: checkName,
   target,
   severity: 'high',
-  message: invariant,
+  message: checkName,
   since: AT,
-  fingerprint: fingerprint('tikv', invariant, target),
+  fingerprint: fingerprint('tikv', checkName, target),
 });
 
-function followed(...violations: readonly Violation[]): string | null {
+function findMatchingRule(...violations: readonly Violation[]): string | null {
   for (const rule of RULES) {
     const target = rule.matches(violations);
     if (target !== null) return `${rule.name} ${target}`;
@@ -46,37 +46,39 @@ function followed(...violations: readonly Violation[]): string | null {
   return null;
 }
 
-function suspected(state: TikvState): string[] {
+function listCandidateCauses(state: TikvState): string[] {
   const symptoms = RULES.find(({ name }) => name === 'symptoms-only')!;
   return symptoms.candidates('cluster', state).map(({ cause }) => formatCause(cause));
 }
 
 describe('rule selection', () => {
   it('prefers the rule for an unresponsive store over all others', () => {
-    expect(followed(violation('pd-quorum', 'pd'), violation('store-reachable', 'tikv-2'))).toBe('store-trouble tikv-2');
+    expect(findMatchingRule(violation('pd-quorum', 'pd'), violation('store-reachable', 'tikv-2'))).toBe(
+      'store-trouble tikv-2',
+    );
   });
 
   it('picks the PD rule when PD has no quorum and only PD reports a problem with a store', () => {
-    expect(followed(violation('store-up', 'tikv-2'), violation('pd-quorum', 'pd'))).toBe('pd-trouble pd');
-    expect(followed(violation('store-up', 'tikv-2'))).toBe('store-trouble tikv-2');
-    expect(followed(violation('pd-members', 'pd-2'))).toBe('pd-trouble pd-2');
+    expect(findMatchingRule(violation('store-up', 'tikv-2'), violation('pd-quorum', 'pd'))).toBe('pd-trouble pd');
+    expect(findMatchingRule(violation('store-up', 'tikv-2'))).toBe('store-trouble tikv-2');
+    expect(findMatchingRule(violation('pd-members', 'pd-2'))).toBe('pd-trouble pd-2');
   });
 
   it("picks a store's rule when its down peers are the only remaining signal", () => {
-    expect(followed(violation('regions-no-down-peer', 'tikv-3'))).toBe('lost-peers tikv-3');
+    expect(findMatchingRule(violation('regions-no-down-peer', 'tikv-3'))).toBe('lost-peers tikv-3');
   });
 
   it('searches for an affected store when there are only symptoms', () => {
-    expect(followed(violation('regions-no-pending-peer', null), violation('probe-ok', null))).toBe(
+    expect(findMatchingRule(violation('regions-no-pending-peer', null), violation('probe-ok', null))).toBe(
       'symptoms-only cluster',
     );
-    expect(followed()).toBeNull();
+    expect(findMatchingRule()).toBeNull();
   });
 
   it('attributes the symptoms to the store with the most pending peers', () => {
     const waiting = withStore(healthy(), 'tikv-3', { pd: pdStore('4', { pendingPeers: 5 }) });
-    expect(suspected(waiting)).toContain('process-dead/tikv-3');
-    expect(suspected(healthy())).toEqual([
+    expect(listCandidateCauses(waiting)).toContain('process-dead/tikv-3');
+    expect(listCandidateCauses(healthy())).toEqual([
       'foreign-scheduler/cluster',
       'scheduling-stopped/cluster',
       'process-dead/cluster',
@@ -87,7 +89,7 @@ describe('rule selection', () => {
   });
 
   it('skips the scheduler configuration when the host shows a dead store', () => {
-    expect(suspected(justKilled())).toEqual([
+    expect(listCandidateCauses(justKilled())).toEqual([
       'process-dead/tikv-2',
       'crash-loop/tikv-2',
       'stopped-by-request/tikv-2',
@@ -249,17 +251,17 @@ describe('a running store', () => {
       exit: null,
       failure: 'connected, but no answer within 900 ms',
     };
-    const deafFor = (seconds: number): TikvState => {
+    const unresponsiveFor = (seconds: number): TikvState => {
       const state = healthy();
       const trends = { ...state.vitals.trends, deafSince: { 'tikv-2': secondsAgo(seconds) } };
       return { ...state, vitals: { ...state.vitals, trends } };
     };
     const frozen = [hostReply({ state: 'paused' }), silent];
-    expect(assessCandidates(deafFor(8), frozen)['process-frozen/tikv-2']).toMatchObject({
+    expect(assessCandidates(unresponsiveFor(8), frozen)['process-frozen/tikv-2']).toMatchObject({
       status: 'supported',
       for: ['e2', 'e3'],
     });
-    expect(assessCandidates(deafFor(7), frozen)['process-frozen/tikv-2']).toMatchObject({
+    expect(assessCandidates(unresponsiveFor(7), frozen)['process-frozen/tikv-2']).toMatchObject({
       status: 'open',
       tooEarly: true,
     });
@@ -280,14 +282,14 @@ describe('a running store', () => {
   });
 
   it('is not blamed while the PD leader is too new to know its state', () => {
-    const young = withStore(
+    const newLeaderState = withStore(
       healthy({ leadership: leadership({ seenBy: 'change', seenSince: secondsAgo(2) }) }),
       'tikv-2',
       {
         pd: pdStore('3', { state: 'Disconnected', lastHeartbeat: secondsAgo(190), slowScore: null }),
       },
     );
-    const found = assessCandidates(young, [hostReply(), PORT_OK_REPLY]);
+    const found = assessCandidates(newLeaderState, [hostReply(), PORT_OK_REPLY]);
     expect(found['link-loss/tikv-2']!.status).toBe('open');
     expect(found['pd-stale/pd']).toMatchObject({ status: 'open', tooEarly: true });
   });
@@ -310,20 +312,20 @@ describe('a PD failure', () => {
     withPd(withPd(pdUnreadable(), 'pd-0', { witness: buildKilledStatus() }), 'pd-2', {
       witness: buildKilledStatus(changes),
     });
-  const cureOf = (state: TikvState) => {
+  const getRepair = (state: TikvState) => {
     const [lost] = RULES.find(({ name }) => name === 'pd-trouble')!.candidates('pd', state);
     return lost?.repair?.steps.map((step) => (step.kind === 'action' ? `${step.action} ${step.target}` : ''));
   };
 
   it('repairs a lost quorum by restoring, one at a time, each member that was not stopped on request', () => {
-    expect(cureOf(twoGone())).toEqual(['start-pd-member pd-0', 'start-pd-member pd-2']);
-    expect(cureOf(twoGone({ state: 'paused' }))).toEqual(['start-pd-member pd-0', 'resume-process pd-2']);
-    expect(cureOf(twoGone({ stoppedByRequest: true }))).toEqual(['start-pd-member pd-0']);
+    expect(getRepair(twoGone())).toEqual(['start-pd-member pd-0', 'start-pd-member pd-2']);
+    expect(getRepair(twoGone({ state: 'paused' }))).toEqual(['start-pd-member pd-0', 'resume-process pd-2']);
+    expect(getRepair(twoGone({ stoppedByRequest: true }))).toEqual(['start-pd-member pd-0']);
   });
 
   it('leaves a lost quorum to an operator when too many members were stopped on request', () => {
     const stopped = { witness: buildKilledStatus({ stoppedByRequest: true }) };
-    expect(cureOf(withPd(withPd(pdUnreadable(), 'pd-0', stopped), 'pd-2', stopped))).toBeUndefined();
+    expect(getRepair(withPd(withPd(pdUnreadable(), 'pd-0', stopped), 'pd-2', stopped))).toBeUndefined();
   });
 
   it('leaves the cause open when the quorum is lost although all members are running', () => {
@@ -365,10 +367,10 @@ it.each([
   [27, true],
   [0, undefined],
 ])('waits for a store whose heartbeats have resumed, with %i recent client failures: %s', (failed, waits) => {
-  const rise = { kind: 'network', about: 'tikv-2', from: 1, to: 99, since: secondsAgo(3), fellAt: null };
-  const rises = fact(['tikv-0', 'tikv-1'].map((reporter) => ({ ...rise, reporter })));
+  const scoreRise = { kind: 'network', about: 'tikv-2', from: 1, to: 99, since: secondsAgo(3), fellAt: null };
+  const scoreRises = fact(['tikv-0', 'tikv-1'].map((reporter) => ({ ...scoreRise, reporter })));
   const clients = fact({ 'tikv-2': { now: { served: 0, failed, p50Ms: null, p99Ms: null }, usual: null } });
-  const state = healthy({ clients, trends: { ...healthy().vitals.trends, rises } });
+  const state = healthy({ clients, trends: { ...healthy().vitals.trends, rises: scoreRises } });
   const found = assessCandidates(withStore(state, 'tikv-2', { pd: pdStore('3', { leaders: 0 }) }), [
     hostReply(),
     PORT_OK_REPLY,
@@ -395,5 +397,5 @@ it.each([
   ['tikv-2', 'full-disk tikv-2'],
   ['tikv-1', 'slow-store tikv-1'],
 ])('handles failing clients of %s alongside a full disk on tikv-2 as %s', (store, rule) => {
-  expect(followed(violation('store-has-space', 'tikv-2'), violation('clients-served', store))).toBe(rule);
+  expect(findMatchingRule(violation('store-has-space', 'tikv-2'), violation('clients-served', store))).toBe(rule);
 });

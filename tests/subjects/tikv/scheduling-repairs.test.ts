@@ -26,16 +26,16 @@ import {
   withStore,
 } from './states.js';
 
-const told = (changes: Partial<Vitals['scheduling']>, state = healthy()): TikvState => ({
+const withScheduling = (changes: Partial<Vitals['scheduling']>, state = healthy()): TikvState => ({
   ...state,
   vitals: { ...state.vitals, scheduling: { ...state.vitals.scheduling, ...changes } },
 });
 
 /** The rule and target for a ticket about the scheduler configuration. */
-const ORDERS: readonly [string, string] = ['moved-leaders', 'cluster'];
+const SCHEDULER_RULE: readonly [string, string] = ['moved-leaders', 'cluster'];
 
 /** Returns the repair that a rule has for a cause in this cluster state. */
-function cureOf(state: TikvState, cause: string, [rule, target] = ORDERS) {
+function getRepair(state: TikvState, cause: string, [rule, target] = SCHEDULER_RULE) {
   const candidates = RULES.find(({ name }) => name === rule)!.candidates(target, state);
   const candidate = candidates.find((one) => one.cause.class === cause)!;
   const drafts = candidate.repair?.steps ?? [];
@@ -45,52 +45,54 @@ function cureOf(state: TikvState, cause: string, [rule, target] = ORDERS) {
   };
 }
 
-const evicted = told({
+const evicted = withScheduling({
   schedulers: fact(['balance-leader-scheduler', 'evict-leader-scheduler']),
   held: fact({ 'evict-leader-scheduler': ['2', '4'] }),
 });
-const strangled = { '3': { 'add-peer': 0.1, 'remove-peer': 0.1 } };
+const throttledLimits = { '3': { 'add-peer': 0.1, 'remove-peer': 0.1 } };
 
 describe("the repair of PD's scheduler configuration", () => {
   it('removes added schedulers one store at a time, and also resumes paused ones', () => {
-    expect(cureOf(evicted, 'foreign-scheduler').steps).toEqual([
+    expect(getRepair(evicted, 'foreign-scheduler').steps).toEqual([
       'remove-scheduler evict-leader-scheduler-2',
       'remove-scheduler evict-leader-scheduler-4',
     ]);
-    const paused = told({ paused: fact(['balance-leader-scheduler']) }, evicted);
-    expect(cureOf(paused, 'foreign-scheduler').steps.at(-1)).toBe('resume-scheduler balance-leader-scheduler');
+    const paused = withScheduling({ paused: fact(['balance-leader-scheduler']) }, evicted);
+    expect(getRepair(paused, 'foreign-scheduler').steps.at(-1)).toBe('resume-scheduler balance-leader-scheduler');
     const found = assessCandidates(paused, [], ['moved-leaders', 'cluster']);
     expect(found['foreign-scheduler/cluster']).toMatchObject({ status: 'supported', confidence: 0.9 });
     expect(found['scheduling-stopped/cluster']).toMatchObject({ status: 'supported', confidence: 0.6 });
   });
 
   it('resumes schedulers and restores limits that block scheduling', () => {
-    const stopped = told({
+    const stopped = withScheduling({
       paused: fact(['balance-leader-scheduler']),
-      limits: limits({ leaders: 0, stores: strangled }),
+      limits: limits({ leaders: 0, stores: throttledLimits }),
     });
-    expect(cureOf(stopped, 'scheduling-stopped').steps).toEqual([
+    expect(getRepair(stopped, 'scheduling-stopped').steps).toEqual([
       'resume-scheduler balance-leader-scheduler',
       'restore-limit leader-schedule-limit',
       'restore-add-peer-limit tikv-2',
       'restore-remove-peer-limit tikv-2',
     ]);
-    const all = told({ paused: fact(['a-scheduler', 'b-scheduler', 'c-scheduler']) });
-    expect(cureOf(all, 'scheduling-stopped').steps).toEqual(['resume-scheduler all']);
+    const all = withScheduling({ paused: fact(['a-scheduler', 'b-scheduler', 'c-scheduler']) });
+    expect(getRepair(all, 'scheduling-stopped').steps).toEqual(['resume-scheduler all']);
   });
 
   it('restores the leader weight of stores', () => {
-    const weighed = withStore(healthy(), 'tikv-2', { pd: pdStore('3', { weights: { leader: 0, region: 2 } }) });
-    const found = assessCandidates(weighed, [], ['moved-leaders', 'cluster']);
+    const weightedState = withStore(healthy(), 'tikv-2', { pd: pdStore('3', { weights: { leader: 0, region: 2 } }) });
+    const found = assessCandidates(weightedState, [], ['moved-leaders', 'cluster']);
     expect(found['scheduling-stopped/cluster']).toMatchObject({ status: 'supported', confidence: 0.9 });
-    expect(cureOf(weighed, 'scheduling-stopped').steps).toEqual(['restore-leader-weight tikv-2']);
+    expect(getRepair(weightedState, 'scheduling-stopped').steps).toEqual(['restore-leader-weight tikv-2']);
   });
 
   it('is left to an operator when a change cannot be rolled back or a reading is missing', () => {
-    const scatter = told({ schedulers: fact(['scatter-range-scheduler']) }, evicted);
-    expect(cureOf(scatter, 'foreign-scheduler').steps).toEqual([]);
-    expect(cureOf(told({ held: NO_RESPONSE }, evicted), 'foreign-scheduler').steps).toEqual([]);
-    expect(cureOf(told({ limits: limits({ leaders: 0, halted: true }) }), 'scheduling-stopped').steps).toEqual([]);
+    const scatter = withScheduling({ schedulers: fact(['scatter-range-scheduler']) }, evicted);
+    expect(getRepair(scatter, 'foreign-scheduler').steps).toEqual([]);
+    expect(getRepair(withScheduling({ held: NO_RESPONSE }, evicted), 'foreign-scheduler').steps).toEqual([]);
+    expect(
+      getRepair(withScheduling({ limits: limits({ leaders: 0, halted: true }) }), 'scheduling-stopped').steps,
+    ).toEqual([]);
   });
 
   it('waits until every store is healthy', () => {
@@ -104,7 +106,8 @@ describe("the repair of PD's scheduler configuration", () => {
 
   it('cancels a removal while the store is Offline, but not once it has been removed', () => {
     const offline = (state: 'Offline' | 'Tombstone') => withStore(healthy(), 'tikv-2', { pd: pdStore('3', { state }) });
-    const steps = (clusterState: TikvState) => cureOf(clusterState, 'store-offline', ['store-trouble', 'tikv-2']).steps;
+    const steps = (clusterState: TikvState) =>
+      getRepair(clusterState, 'store-offline', ['store-trouble', 'tikv-2']).steps;
     expect(steps(offline('Offline'))).toEqual(['cancel-removal tikv-2']);
     expect(steps(offline('Tombstone'))).toEqual([]);
     expect(steps(withStore(healthy(), 'tikv-2', { pd: fact(null) }))).toEqual([]);
@@ -120,7 +123,7 @@ describe('the upstream causes checked before a scheduler configuration change', 
     { call: buildPdMembersQuery(), exit: 200, body: '{}' },
   ];
   const upstream = (clusterState: TikvState, replies: readonly Reply[]) => {
-    const found = assessCandidates(clusterState, replies, ORDERS);
+    const found = assessCandidates(clusterState, replies, SCHEDULER_RULE);
     return UPSTREAM_CAUSES.map((name) => found[`${name}/${name === 'pd-stale' ? 'pd' : 'cluster'}`]!);
   };
 
@@ -139,12 +142,12 @@ describe('the upstream causes checked before a scheduler configuration change', 
 
 describe('the policy for these repairs', () => {
   const cases: readonly (readonly [string, TikvState, string, readonly [string, string]])[] = [
-    ['foreign schedulers', evicted, 'foreign-scheduler', ORDERS],
+    ['foreign schedulers', evicted, 'foreign-scheduler', SCHEDULER_RULE],
     [
       'pauses and limits',
-      told({ paused: fact(['a-scheduler']), limits: limits({ leaders: 0, stores: strangled }) }),
+      withScheduling({ paused: fact(['a-scheduler']), limits: limits({ leaders: 0, stores: throttledLimits }) }),
       'scheduling-stopped',
-      ORDERS,
+      SCHEDULER_RULE,
     ],
     [
       'a removal',
@@ -156,59 +159,71 @@ describe('the policy for these repairs', () => {
 
   it.each(cases)('pre-approves them in the lab: %s', async (_, state, cause, rule) => {
     const { policy } = await loadPolicy('policies/lab.yaml');
-    expect(await ruling(state, policy, { cause, rule })).toMatchObject({ kind: 'pre-approved' });
+    expect(await getDecision(state, policy, { cause, rule })).toMatchObject({ kind: 'pre-approved' });
   });
 
   it.each(cases)('requires approval when no policy lists them: %s', async (_, state, cause, rule) => {
     const policy: PolicyFile = { version: 1, environment: 'production', autonomy: 'playbooks', preApproved: [] };
-    expect(await ruling(state, policy, { cause, rule })).toMatchObject({ kind: 'needs-approval' });
+    expect(await getDecision(state, policy, { cause, rule })).toMatchObject({ kind: 'needs-approval' });
   });
 
   it.each(cases)('allows their rollback under the same policy: %s', async (_, state, cause, rule) => {
     const { policy } = await loadPolicy('policies/lab.yaml');
-    const cured = healthy();
-    const ruled = (await judgeInputs(state, policy, { cause, rule })).flatMap((input) => {
+    const repairedState = healthy();
+    const decisions = (await buildPolicyInputs(state, policy, { cause, rule })).flatMap((input) => {
       const { step } = input;
       if (step.inverse.kind !== 'restore') return [];
       const action = ACTIONS.find(({ name }) => name === step.action)!;
       const back = {
         step: buildRollbackStep(step, step.inverse),
         phase: 'undoing' as const,
-        quorum: TIKV.quorum(cured),
+        quorum: TIKV.quorum(repairedState),
       };
-      const judge = (now: TikvState) =>
+      const evaluateRollback = (now: TikvState) =>
         evaluateStepPolicy({ ...input, ...back, precondition: action.isDone(now, step.target) }).ruling.kind;
-      return [[judge(cured), judge(state)]];
+      return [[evaluateRollback(repairedState), evaluateRollback(state)]];
     });
-    expect(ruled.length).toBeGreaterThan(0);
+    expect(decisions.length).toBeGreaterThan(0);
     // If the step's effect is already gone, there is nothing to roll back.
-    for (const kinds of ruled) expect(kinds).toEqual(['pre-approved', 'forbidden']);
+    for (const kinds of decisions) expect(kinds).toEqual(['pre-approved', 'forbidden']);
   });
 });
 
-interface Asked {
+interface CauseSelector {
   readonly cause: string;
   readonly rule: readonly [string, string];
 }
 
-const ruling = async (...asked: Parameters<typeof judgeInputs>) =>
-  evaluatePlanPolicy(await judgeInputs(...asked)).ruling;
+const getDecision = async (...inputArgs: Parameters<typeof buildPolicyInputs>) =>
+  evaluatePlanPolicy(await buildPolicyInputs(...inputArgs)).ruling;
 
-async function judgeInputs(picture: TikvState, policy: PolicyFile, asked: Asked): Promise<StepPolicyInput[]> {
-  const cure = cureOf(picture, asked.cause, asked.rule);
+async function buildPolicyInputs(
+  clusterState: TikvState,
+  policy: PolicyFile,
+  selector: CauseSelector,
+): Promise<StepPolicyInput[]> {
+  const repairPlan = getRepair(clusterState, selector.cause, selector.rule);
   const agent = await loadAgent('agents/on-call-triage.md');
-  expect(cure.steps.length).toBeGreaterThan(0);
-  return cure.steps.map((text) => {
+  expect(repairPlan.steps.length).toBeGreaterThan(0);
+  return repairPlan.steps.map((text) => {
     const [name, target = ''] = text.split(' ');
     const action = ACTIONS.find((one) => one.name === name)!;
     const step: Step = {
       describe: action.describe(target),
       action: action.name,
       target,
-      call: action.call(target, picture),
-      inverse: action.inverse(picture, target),
+      call: action.call(target, clusterState),
+      inverse: action.inverse(clusterState, target),
       timeoutMs: action.timeoutMs,
     };
-    return buildTikvPolicyInput({ step, cause: cure.cause, agent, policy, picture, now: AT, maxPictureAgeMs: 3_000 });
+    return buildTikvPolicyInput({
+      step,
+      cause: repairPlan.cause,
+      agent,
+      policy,
+      picture: clusterState,
+      now: AT,
+      maxPictureAgeMs: 3_000,
+    });
   });
 }

@@ -36,7 +36,7 @@ const LIMITS = { turns: 30, looks: 60, acts: 4, tokens: 400_000, usd: 2, wallMs:
  * Simulates one ticket with Claude as the reasoner, without Temporal or a lab. The prompt, reasoner input, tools and
  * proposal checks are real. The scene answers the queries.
  */
-export async function simulateTicket(scene: FaultScenario, origin: string): Promise<SimulatedOutcome> {
+export async function simulateTicket(faultScenario: FaultScenario, origin: string): Promise<SimulatedOutcome> {
   const store = createMemoryStore();
   const budget = createMockBudget();
   const claude = createClaudeReasoner({
@@ -60,36 +60,36 @@ export async function simulateTicket(scene: FaultScenario, origin: string): Prom
   const steps: string[] = [];
   const proposals: PastProposal[] = [];
   let objections: readonly Objection[] = [];
-  let board: readonly Hypothesis[] = [];
+  let currentHypotheses: readonly Hypothesis[] = [];
   let transcript: string | null = null;
   let waits = 0;
 
   const add = async (call: Call | null, { exit, body, failure }: ReturnType<typeof simulateReply>) => {
     const isGood = call !== null && (exit === 0 || exit === 200);
-    const says = isGood ? TIKV.describeResponse?.(call, body) : null;
+    const description = isGood ? TIKV.describeResponse?.(call, body) : null;
     const excerpt = isGood ? TIKV.condenseResponse?.(call, body) : null;
     const seen = { id: evidenceId(evidence.length + 1), at: instant(Date.parse(AT)), host: 'lab', call, exit, body };
-    const more = { durationMs: 5, ...(says ? { says } : {}), ...(excerpt ? { excerpt } : {}) };
+    const more = { durationMs: 5, ...(description ? { says: description } : {}), ...(excerpt ? { excerpt } : {}) };
     const found = await describeEvidence({ ...seen, ...more, ...(failure ? { failure } : {}) }, { store, known: [] });
     evidence.push(call === null ? { ...found, head: '', tail: '' } : found);
     return found.id;
   };
-  const object = (about: Objection['about'], words: readonly string[]) => {
+  const object = (about: Objection['about'], messageLines: readonly string[]) => {
     objections = addObjections(
       objections,
-      words.map((one) => ({ about, words: one })),
+      messageLines.map((one) => ({ about, words: one })),
     );
   };
 
   for (let turn = 1; turn <= 12; turn += 1) {
-    const state = scene.getState({ waits });
+    const state = faultScenario.getState({ waits });
     const violations = listViolations(state);
-    const cause = () => getLeadingHypothesis(board)?.cause.class ?? null;
+    const cause = () => getLeadingHypothesis(currentHypotheses)?.cause.class ?? null;
     if (violations.length === 0 && turn > 1) return { kind: 'self-cleared', steps, cause: cause(), turns: turn - 1 };
-    const pictureId = await add(null, { exit: 0, body: JSON.stringify(state) });
+    const stateEvidenceId = await add(null, { exit: 0, body: JSON.stringify(state) });
     if (turn === 1)
       for (const call of TIKV.initialQueries?.(violations, state) ?? []) await add(call, simulateReply(call, state));
-    const digest: ReasonerInput = {
+    const reasonerInput: ReasonerInput = {
       ticket: ticketId('tikv', 1),
       subject: 'tikv',
       environment: 'lab',
@@ -97,10 +97,10 @@ export async function simulateTicket(scene: FaultScenario, origin: string): Prom
       at: instant(Date.parse(AT)),
       violations,
       cleared: [],
-      picture: { evidence: pictureId, lines: TIKV.summary(state) },
+      picture: { evidence: stateEvidenceId, lines: TIKV.summary(state) },
       expected: TIKV.expectations?.(state) ?? [],
       others: [],
-      board,
+      board: currentHypotheses,
       evidence: [...evidence],
       proposals,
       refusals: objections.map(({ words }) => words),
@@ -109,27 +109,27 @@ export async function simulateTicket(scene: FaultScenario, origin: string): Prom
       agent: 'on-call-triage',
       transcript,
     };
-    const thought = await claude.reason(digest, {
+    const reasonerResult = await claude.reason(reasonerInput, {
       body: (id) => store.get(evidence.find((one) => one.id === id)?.sha256 ?? ''),
       attempt: { ...firstAttempt(), run: `run-${turn}` },
     });
-    transcript = thought.transcript ?? null;
+    transcript = reasonerResult.transcript ?? null;
     const known = new Set(evidence.map(({ id }) => id));
-    const change = updateHypotheses(board, thought.hypotheses, { turn, known });
-    board = change.board;
-    objections = filterActiveObjections(objections, thought.nextStep);
+    const change = updateHypotheses(currentHypotheses, reasonerResult.hypotheses, { turn, known });
+    currentHypotheses = change.board;
+    objections = filterActiveObjections(objections, reasonerResult.nextStep);
     object('hypothesis', change.refused);
-    const step: NextStep = thought.nextStep;
+    const step: NextStep = reasonerResult.nextStep;
     if (step.kind === 'escalate' || step.kind === 'ask')
       return { kind: 'escalated', steps, cause: cause(), turns: turn };
     if (step.kind === 'wait') waits += 1;
     if (step.kind === 'look') for (const call of step.calls) await add(call, simulateReply(call, state));
     if (step.kind === 'conclude') {
-      const seen = { broken: violations, unknown: [], expected: digest.expected, others: [] };
-      const ticket = { ticket: digest.ticket, target: null, evidence, firstActAt: null };
-      const weighed = validateConclusion(step, { ...ticket, ...seen });
-      if (weighed.accepted) return { kind: 'self-cleared', steps, cause: cause(), turns: turn };
-      object('conclusion', [weighed.reason]);
+      const seen = { broken: violations, unknown: [], expected: reasonerInput.expected, others: [] };
+      const ticket = { ticket: reasonerInput.ticket, target: null, evidence, firstActAt: null };
+      const validation = validateConclusion(step, { ...ticket, ...seen });
+      if (validation.accepted) return { kind: 'self-cleared', steps, cause: cause(), turns: turn };
+      object('conclusion', [validation.reason]);
     }
     if (step.kind === 'propose') {
       const { cause: cured, steps: drafts, title } = step.proposal;
@@ -137,18 +137,24 @@ export async function simulateTicket(scene: FaultScenario, origin: string): Prom
         (draft) => draft.kind === 'action' && TIKV.actions.find(({ name }) => name === draft.action)?.capacity,
       );
       const missing = [
-        ...listMissingJustification(step.proposal, { board, evidence, causes: TIKV.causes.map((one) => one.class) }),
-        ...(isCapacity ? listUnrefutedUpstream({ upstream: TIKV.upstream ?? [], cause: cured, board, evidence }) : []),
+        ...listMissingJustification(step.proposal, {
+          board: currentHypotheses,
+          evidence,
+          causes: TIKV.causes.map((one) => one.class),
+        }),
+        ...(isCapacity
+          ? listUnrefutedUpstream({ upstream: TIKV.upstream ?? [], cause: cured, board: currentHypotheses, evidence })
+          : []),
       ];
       object('proposal', missing);
       if (missing.length > 0) continue;
       steps.push(
         ...drafts.map((draft) => (draft.kind === 'action' ? `${draft.action} ${draft.target}` : draft.describe)),
       );
-      if (scene.cure.length > 0) return { kind: 'repaired', steps, cause: cured.class, turns: turn };
+      if (faultScenario.cure.length > 0) return { kind: 'repaired', steps, cause: cured.class, turns: turn };
       const past = { number: proposals.length + 1, title, cause: cured, ruling: 'pre-approved', end: 'ran' } as const;
       proposals.push({ ...past, note: 'unhealthy: it ended again' });
     }
   }
-  return { kind: 'stuck', steps, cause: getLeadingHypothesis(board)?.cause.class ?? null, turns: 12 };
+  return { kind: 'stuck', steps, cause: getLeadingHypothesis(currentHypotheses)?.cause.class ?? null, turns: 12 };
 }

@@ -5,7 +5,7 @@ import type { ScoreRise, TikvState, Vitals } from '../../../subjects/tikv/state.
 import { assessCandidates, hostReply, PORT_OK_REPLY, type Reply } from './rule-hypotheses.js';
 import { fact, healthy, limits, NO_RESPONSE, pdStore, secondsAgo, withStore } from './states.js';
 
-const rise = (reporter: string, about: string, changes: Partial<ScoreRise> = {}): ScoreRise => ({
+const buildScoreRise = (reporter: string, about: string, changes: Partial<ScoreRise> = {}): ScoreRise => ({
   kind: reporter === about ? 'store' : 'network',
   reporter,
   about,
@@ -16,11 +16,11 @@ const rise = (reporter: string, about: string, changes: Partial<ScoreRise> = {})
   ...changes,
 });
 
-const watching = (changes: Partial<Vitals['trends']>) =>
+const withTrends = (changes: Partial<Vitals['trends']>) =>
   healthy({ trends: { ...healthy().vitals.trends, ...changes } });
-const risen = (...rises: ScoreRise[]) => watching({ rises: fact(rises) });
+const withScoreRises = (...scoreRises: ScoreRise[]) => withTrends({ rises: fact(scoreRises) });
 
-const late: Reply = {
+const timedOutReply: Reply = {
   call: buildStatusPortQuery('tikv-2'),
   exit: null,
   failure: 'connected, but no answer within 900 ms',
@@ -29,20 +29,20 @@ const late: Reply = {
 const statuses = (state: TikvState, replies: readonly Reply[] = [hostReply(), PORT_OK_REPLY]) =>
   Object.fromEntries(Object.entries(assessCandidates(state, replies)).map(([name, { status }]) => [name, status]));
 
-const supportedIn = (state: TikvState, replies?: readonly Reply[]) =>
+const listSupportedCauses = (state: TikvState, replies?: readonly Reply[]) =>
   Object.entries(statuses(state, replies)).flatMap(([name, status]) => (status === 'supported' ? [name] : []));
 
 describe('rising network scores', () => {
   it('indicate slow links when two stores report a third that has since sent a heartbeat', () => {
-    const state = risen(rise('tikv-0', 'tikv-2'), rise('tikv-1', 'tikv-2', { to: 12 }));
-    expect(supportedIn(state)).toEqual(['link-slow/tikv-2']);
+    const state = withScoreRises(buildScoreRise('tikv-0', 'tikv-2'), buildScoreRise('tikv-1', 'tikv-2', { to: 12 }));
+    expect(listSupportedCauses(state)).toEqual(['link-slow/tikv-2']);
     const before = withStore(state, 'tikv-2', { pd: pdStore('3', { lastHeartbeat: secondsAgo(9) }) });
     expect(assessCandidates(before, [hostReply(), PORT_OK_REPLY])['link-slow/tikv-2']).toMatchObject({
       status: 'refuted',
     });
-    const due = risen(
-      rise('tikv-0', 'tikv-2', { since: secondsAgo(0.5) }),
-      rise('tikv-1', 'tikv-2', { since: secondsAgo(0.5) }),
+    const due = withScoreRises(
+      buildScoreRise('tikv-0', 'tikv-2', { since: secondsAgo(0.5) }),
+      buildScoreRise('tikv-1', 'tikv-2', { since: secondsAgo(0.5) }),
     );
     expect(assessCandidates(due, [hostReply(), PORT_OK_REPLY])['link-slow/tikv-2']).toMatchObject({
       status: 'open',
@@ -51,16 +51,16 @@ describe('rising network scores', () => {
   });
 
   it('indicate a single link when they involve one pair and no third store, now or earlier', () => {
-    const pair = [rise('tikv-0', 'tikv-2'), rise('tikv-2', 'tikv-0')];
-    expect(supportedIn(risen(...pair))).toEqual(['peer-link-loss/tikv-2']);
-    const fallen = rise('tikv-1', 'tikv-2', { fellAt: secondsAgo(2) });
-    expect(statuses(risen(...pair, fallen))).toMatchObject({ 'peer-link-loss/tikv-2': 'refuted' });
-    const elsewhere = rise('tikv-3', 'tikv-0');
-    expect(statuses(risen(...pair, elsewhere))).toMatchObject({ 'peer-link-loss/tikv-2': 'refuted' });
+    const pair = [buildScoreRise('tikv-0', 'tikv-2'), buildScoreRise('tikv-2', 'tikv-0')];
+    expect(listSupportedCauses(withScoreRises(...pair))).toEqual(['peer-link-loss/tikv-2']);
+    const fallen = buildScoreRise('tikv-1', 'tikv-2', { fellAt: secondsAgo(2) });
+    expect(statuses(withScoreRises(...pair, fallen))).toMatchObject({ 'peer-link-loss/tikv-2': 'refuted' });
+    const elsewhere = buildScoreRise('tikv-3', 'tikv-0');
+    expect(statuses(withScoreRises(...pair, elsewhere))).toMatchObject({ 'peer-link-loss/tikv-2': 'refuted' });
   });
 
   it('are inconclusive just after they rise in one pair, because other stores report with their next heartbeats', () => {
-    const state = risen(rise('tikv-0', 'tikv-2', { since: secondsAgo(1) }));
+    const state = withScoreRises(buildScoreRise('tikv-0', 'tikv-2', { since: secondsAgo(1) }));
     expect(assessCandidates(state, [hostReply(), PORT_OK_REPLY])['peer-link-loss/tikv-2']).toMatchObject({
       status: 'open',
       tooEarly: true,
@@ -68,7 +68,7 @@ describe('rising network scores', () => {
   });
 
   it('do not indicate a slow link when the store has lost its leaders', () => {
-    const { trends } = risen(rise('tikv-0', 'tikv-2'), rise('tikv-1', 'tikv-2')).vitals;
+    const { trends } = withScoreRises(buildScoreRise('tikv-0', 'tikv-2'), buildScoreRise('tikv-1', 'tikv-2')).vitals;
     const state = withStore(healthy({ trends: { ...trends, mostLeaders: fact({ 'tikv-2': 9 }) } }), 'tikv-2', {
       pd: pdStore('3', { leaders: 0 }),
     });
@@ -77,11 +77,11 @@ describe('rising network scores', () => {
 });
 
 describe('a rising slow_score', () => {
-  const starved = risen(rise('tikv-2', 'tikv-2', { to: 16 }));
+  const starved = withScoreRises(buildScoreRise('tikv-2', 'tikv-2', { to: 16 }));
 
   it('indicates CPU starvation when the status port is also slow, because that port uses no disk', () => {
-    expect(supportedIn(starved, [hostReply(), late])).toEqual(['cpu-starved/tikv-2']);
-    expect(statuses(starved, [hostReply(), late])).toMatchObject({
+    expect(listSupportedCauses(starved, [hostReply(), timedOutReply])).toEqual(['cpu-starved/tikv-2']);
+    expect(statuses(starved, [hostReply(), timedOutReply])).toMatchObject({
       'disk-slow/tikv-2': 'refuted',
       'link-slow/tikv-2': 'refuted',
     });
@@ -98,30 +98,34 @@ describe('a rising slow_score', () => {
   });
 
   it('is treated as noise in an old score when it less than doubles', () => {
-    const wobble = risen(rise('tikv-2', 'tikv-2', { from: 55, to: 69 }));
+    const wobble = withScoreRises(buildScoreRise('tikv-2', 'tikv-2', { from: 55, to: 69 }));
     expect(statuses(wobble)).toMatchObject({ 'cpu-starved/tikv-2': 'refuted', 'disk-slow/tikv-2': 'refuted' });
   });
 });
 
 describe('a diagnosis without scores', () => {
   it('waits on an unresponsive port until every peer must have reported, then stays undecided', () => {
-    const deaf = (seconds: number) => watching({ deafSince: { 'tikv-2': secondsAgo(seconds) } });
-    expect(assessCandidates(deaf(3), [hostReply(), late])['link-slow/tikv-2']).toMatchObject({ tooEarly: true });
-    expect(assessCandidates(deaf(9), [hostReply(), late])['link-slow/tikv-2']).toMatchObject({
+    const unresponsiveFor = (seconds: number) => withTrends({ deafSince: { 'tikv-2': secondsAgo(seconds) } });
+    expect(assessCandidates(unresponsiveFor(3), [hostReply(), timedOutReply])['link-slow/tikv-2']).toMatchObject({
+      tooEarly: true,
+    });
+    expect(assessCandidates(unresponsiveFor(9), [hostReply(), timedOutReply])['link-slow/tikv-2']).toMatchObject({
       status: 'open',
       decidedBy: expect.stringContaining('ss -ti'),
     });
   });
 
   it('rules out a frozen process if it sent a heartbeat while its port was unresponsive', () => {
-    const deaf = watching({ deafSince: { 'tikv-2': secondsAgo(3) } });
-    expect(statuses(deaf, [hostReply(), late])).toMatchObject({ 'process-frozen/tikv-2': 'refuted' });
-    const older = watching({ deafSince: { 'tikv-2': secondsAgo(0.5) } });
-    expect(statuses(older, [hostReply(), late])).toMatchObject({ 'process-frozen/tikv-2': 'open' });
+    const unresponsiveState = withTrends({ deafSince: { 'tikv-2': secondsAgo(3) } });
+    expect(statuses(unresponsiveState, [hostReply(), timedOutReply])).toMatchObject({
+      'process-frozen/tikv-2': 'refuted',
+    });
+    const older = withTrends({ deafSince: { 'tikv-2': secondsAgo(0.5) } });
+    expect(statuses(older, [hostReply(), timedOutReply])).toMatchObject({ 'process-frozen/tikv-2': 'open' });
   });
 
   it('draws no conclusion about slowness when monitoring has just started', () => {
-    const found = statuses(watching({ rises: NO_RESPONSE, mostLeaders: NO_RESPONSE }));
+    const found = statuses(withTrends({ rises: NO_RESPONSE, mostLeaders: NO_RESPONSE }));
     for (const name of ['cpu-starved', 'disk-slow', 'link-slow', 'peer-link-loss', 'link-loss'])
       expect(found[`${name}/tikv-2`]).toBe('open');
   });
@@ -129,12 +133,12 @@ describe('a diagnosis without scores', () => {
 
 describe('the client port', () => {
   const refused = (since: number) =>
-    withStore(watching({ shutSince: { 'tikv-2': secondsAgo(since) } }), 'tikv-2', {
+    withStore(withTrends({ shutSince: { 'tikv-2': secondsAgo(since) } }), 'tikv-2', {
       clientPort: fact({ kind: 'refused' }),
     });
 
   it('indicates a paused gRPC server when it keeps refusing connections while the status port responds', () => {
-    expect(supportedIn(refused(5))).toEqual(['grpc-paused/tikv-2']);
+    expect(listSupportedCauses(refused(5))).toEqual(['grpc-paused/tikv-2']);
     expect(assessCandidates(refused(0.5), [hostReply(), PORT_OK_REPLY])['grpc-paused/tikv-2']).toMatchObject({
       tooEarly: true,
     });
@@ -149,7 +153,7 @@ describe('a store that is being removed', () => {
   it('is named and left to an operator, because no signal shows whether the removal was a mistake', () => {
     for (const pd of [pdStore('3', { state: 'Offline' }), fact(null)]) {
       const state = withStore(healthy(), 'tikv-2', { pd });
-      expect(supportedIn(state)).toEqual(['store-offline/tikv-2']);
+      expect(listSupportedCauses(state)).toEqual(['store-offline/tikv-2']);
     }
     const candidate = RULES[0]!.candidates('tikv-2', healthy()).find(({ cause }) => cause.class === 'store-offline')!;
     expect(candidate.repair).toBeUndefined();
@@ -157,7 +161,7 @@ describe('a store that is being removed', () => {
 });
 
 describe('scheduler configuration causes', () => {
-  const told = (scheduling: Partial<Vitals['scheduling']>) =>
+  const withScheduling = (scheduling: Partial<Vitals['scheduling']>) =>
     healthy({ scheduling: { ...healthy().vitals.scheduling, ...scheduling } });
   const orders = (state: TikvState) => assessCandidates(state, [], ['moved-leaders', 'cluster']);
 
@@ -167,7 +171,7 @@ describe('scheduler configuration causes', () => {
     ['a limit of 0', { limits: limits({ leaders: 0 }) }, 'scheduling-stopped/cluster'],
     ['that scheduling is halted', { limits: limits({ halted: true }) }, 'scheduling-stopped/cluster'],
   ])('are supported when PD shows %s', (_, scheduling, cause) => {
-    const found = orders(told(scheduling));
+    const found = orders(withScheduling(scheduling));
     expect(found[cause]).toMatchObject({ status: 'supported' });
     expect(Object.values(found).filter(({ status }) => status === 'supported')).toHaveLength(1);
   });
@@ -179,7 +183,7 @@ describe('scheduler configuration causes', () => {
   });
 
   it("are suspected without PD's data only if leaders moved away", () => {
-    const silent = told({ schedulers: NO_RESPONSE, limits: NO_RESPONSE });
+    const silent = withScheduling({ schedulers: NO_RESPONSE, limits: NO_RESPONSE });
     expect(orders(silent)['foreign-scheduler/cluster']!.decidedBy).toBeUndefined();
     const moved = withStore(
       {

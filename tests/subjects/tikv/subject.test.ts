@@ -110,11 +110,11 @@ describe('the quorum view', () => {
   it('gives the reason when it may be incomplete', () => {
     expect(TIKV.quorum(pdUnreadable()).gap).toBe('PD cannot be read: no answer');
     const unlisted = (placement: TikvState['placement']) => TIKV.quorum({ ...healthy(), placement }).unlisted;
-    const of = ['tikv-0', 'tikv-1', 'tikv-2', 'tikv-3'];
-    expect(unlisted(NO_RESPONSE)).toEqual({ of, why: 'region placement is unknown: no answer' });
-    expect(unlisted(fact({ regions: [] }))).toEqual({ of, why: 'PD lists no regions' });
-    const young = healthy({ leadership: leadership({ seenBy: 'change', seenSince: secondsAgo(4) }) });
-    expect(TIKV.quorum(young).gap).toBe('pd-1 has been PD leader for only 4 s');
+    const storeNames = ['tikv-0', 'tikv-1', 'tikv-2', 'tikv-3'];
+    expect(unlisted(NO_RESPONSE)).toEqual({ of: storeNames, why: 'region placement is unknown: no answer' });
+    expect(unlisted(fact({ regions: [] }))).toEqual({ of: storeNames, why: 'PD lists no regions' });
+    const newLeaderState = healthy({ leadership: leadership({ seenBy: 'change', seenSince: secondsAgo(4) }) });
+    expect(TIKV.quorum(newLeaderState).gap).toBe('pd-1 has been PD leader for only 4 s');
   });
 });
 
@@ -126,19 +126,19 @@ describe('the quorum of a large cluster', () => {
       influence: { touches: [target], takesAway: [target] },
       ...SEEN,
     });
-  const alike = (voters: number) =>
+  const buildUniformPlacement = (voters: number) =>
     fact({ regions: [], others: { kind: 'at-full-strength' as const, count: 200_000, voters } });
 
   it('is decided by counts while every store is Up', () => {
-    expect(takeAway(alike(3), 'tikv-2')).toMatchObject({ kind: 'holds' });
-    expect(takeAway(alike(1), 'tikv-2')).toEqual({
+    expect(takeAway(buildUniformPlacement(3), 'tikv-2')).toMatchObject({ kind: 'holds' });
+    expect(takeAway(buildUniformPlacement(1), 'tikv-2')).toEqual({
       kind: 'broken',
       reason: 'each of 200000 regions needs 1 of at least 1 voters, and only 0 would be certain to remain',
     });
   });
 
   it('does not rely on counts that cannot reflect a store that has just died', () => {
-    expect(takeAway(alike(3), 'tikv-1', justKilled())).toMatchObject({ kind: 'broken' });
+    expect(takeAway(buildUniformPlacement(3), 'tikv-1', justKilled())).toMatchObject({ kind: 'broken' });
   });
 
   it("is decided from a store's own regions only for the store that is not Up", () => {
@@ -154,8 +154,8 @@ describe('the quorum of a large cluster', () => {
     expect(takeAway(own(['tikv-1']), 'tikv-2', down)).toMatchObject({ kind: 'broken' });
     expect(takeAway(own([]), 'tikv-1', down)).toMatchObject({ kind: 'broken' });
     // If there is no other problem, no regions need to be listed.
-    expect(takeAway(alike(3), 'tikv-2', down)).toMatchObject({ kind: 'holds' });
-    expect(takeAway(alike(3), 'tikv-1', down)).toMatchObject({ kind: 'broken' });
+    expect(takeAway(buildUniformPlacement(3), 'tikv-2', down)).toMatchObject({ kind: 'holds' });
+    expect(takeAway(buildUniformPlacement(3), 'tikv-1', down)).toMatchObject({ kind: 'broken' });
   });
 
   it('is not required for a step that takes nothing out of service', () => {

@@ -19,7 +19,7 @@ import {
 const isGone = (name: string, state: TikvState, target: string) =>
   CAUSES.find((cause) => cause.class === name)!.isGone(state, target).verdict;
 
-const rise = (changes: Partial<ScoreRise>): ScoreRise => ({
+const buildScoreRise = (changes: Partial<ScoreRise>): ScoreRise => ({
   kind: 'network',
   reporter: 'tikv-0',
   about: 'tikv-2',
@@ -31,15 +31,16 @@ const rise = (changes: Partial<ScoreRise>): ScoreRise => ({
 });
 
 const withVitals = (changes: Partial<Vitals>) => healthy(changes);
-const risen = (...rises: ScoreRise[]) => withVitals({ trends: { ...healthy().vitals.trends, rises: fact(rises) } });
-const unwatched = withVitals({ trends: { ...healthy().vitals.trends, rises: NO_RESPONSE } });
-const door = (port: ClientPort) => withStore(healthy(), 'tikv-2', { clientPort: fact(port) });
-const told = (changes: Partial<Vitals['scheduling']>) =>
+const withScoreRises = (...scoreRises: ScoreRise[]) =>
+  withVitals({ trends: { ...healthy().vitals.trends, rises: fact(scoreRises) } });
+const stateWithoutTrends = withVitals({ trends: { ...healthy().vitals.trends, rises: NO_RESPONSE } });
+const withClientPort = (port: ClientPort) => withStore(healthy(), 'tikv-2', { clientPort: fact(port) });
+const withScheduling = (changes: Partial<Vitals['scheduling']>) =>
   withVitals({ scheduling: { ...healthy().vitals.scheduling, ...changes } });
-const serving = (byStore: Record<string, number>) =>
+const withProbeByStore = (byStore: Record<string, number>) =>
   withVitals({ probe: fact({ regionsOk: 24, regionsFailed: 0, errors: {}, p50Ms: 2, p99Ms: 9, byStore }) });
 
-const OF_STORES = [
+const STORE_CAUSES = [
   'peer-link-loss',
   'link-slow',
   'cpu-starved',
@@ -49,7 +50,7 @@ const OF_STORES = [
   'store-offline',
 ] as const;
 
-describe.each(OF_STORES)('the %s cause', (cause) => {
+describe.each(STORE_CAUSES)('the %s cause', (cause) => {
   it("is resolved when the host, Medic's client, PD and its own signal all confirm it", () => {
     expect(isGone(cause, healthy(), 'tikv-2')).toBe('yes');
   });
@@ -77,29 +78,31 @@ describe.each(OF_STORES)('the %s cause', (cause) => {
 
 describe('a cause with its own signal', () => {
   it.each<[string, TikvState]>([
-    ['peer-link-loss', risen(rise({}))],
-    ['peer-link-loss', risen(rise({ reporter: 'tikv-2', about: 'tikv-1' }))],
-    ['link-slow', risen(rise({}))],
-    ['link-slow', serving({ 'tikv-0': 4, 'tikv-1': 5, 'tikv-2': 220 })],
-    ['cpu-starved', risen(rise({ kind: 'store', reporter: 'tikv-2', to: 16 }))],
-    ['disk-slow', risen(rise({ kind: 'store', reporter: 'tikv-2', to: 16 }))],
+    ['peer-link-loss', withScoreRises(buildScoreRise({}))],
+    ['peer-link-loss', withScoreRises(buildScoreRise({ reporter: 'tikv-2', about: 'tikv-1' }))],
+    ['link-slow', withScoreRises(buildScoreRise({}))],
+    ['link-slow', withProbeByStore({ 'tikv-0': 4, 'tikv-1': 5, 'tikv-2': 220 })],
+    ['cpu-starved', withScoreRises(buildScoreRise({ kind: 'store', reporter: 'tikv-2', to: 16 }))],
+    ['disk-slow', withScoreRises(buildScoreRise({ kind: 'store', reporter: 'tikv-2', to: 16 }))],
     ['disk-full', withStore(healthy(), 'tikv-2', { pd: pdStore('3', { available: '500MiB' }) })],
-    ['grpc-paused', door({ kind: 'refused' })],
-    ['grpc-paused', door({ kind: 'silent', afterMs: 900 })],
+    ['grpc-paused', withClientPort({ kind: 'refused' })],
+    ['grpc-paused', withClientPort({ kind: 'silent', afterMs: 900 })],
   ])('is not resolved while the signal persists: %s', (cause, state) => {
     expect(isGone(cause, state, 'tikv-2')).toBe('no');
   });
 
   it('may be resolved when the score decays or rose for another store', () => {
-    expect(isGone('link-slow', risen(rise({ fellAt: AT })), 'tikv-2')).toBe('yes');
-    expect(isGone('link-slow', risen(rise({ about: 'tikv-3' })), 'tikv-2')).toBe('yes');
-    expect(isGone('cpu-starved', risen(rise({ kind: 'store', from: 55, to: 69 })), 'tikv-2')).toBe('yes');
+    expect(isGone('link-slow', withScoreRises(buildScoreRise({ fellAt: AT })), 'tikv-2')).toBe('yes');
+    expect(isGone('link-slow', withScoreRises(buildScoreRise({ about: 'tikv-3' })), 'tikv-2')).toBe('yes');
+    expect(isGone('cpu-starved', withScoreRises(buildScoreRise({ kind: 'store', from: 55, to: 69 })), 'tikv-2')).toBe(
+      'yes',
+    );
   });
 
   it.each(['peer-link-loss', 'link-slow', 'cpu-starved', 'disk-slow'])(
     'is unknown until trend data is available: %s',
     (cause) => {
-      expect(isGone(cause, unwatched, 'tikv-2')).toBe('unknown');
+      expect(isGone(cause, stateWithoutTrends, 'tikv-2')).toBe('unknown');
     },
   );
 
@@ -122,15 +125,17 @@ describe('a scheduler configuration cause', () => {
   });
 
   it('is not resolved while PD still reports the change', () => {
-    expect(gone('foreign-scheduler', told({ schedulers: fact(['grant-leader-scheduler']) }))).toBe('no');
-    expect(gone('scheduling-stopped', told({ paused: fact(['balance-leader-scheduler']) }))).toBe('no');
-    expect(gone('scheduling-stopped', told({ limits: limits({ leaders: 0 }) }))).toBe('no');
-    expect(gone('scheduling-stopped', told({ limits: limits({ halted: true }), paused: NO_RESPONSE }))).toBe('no');
+    expect(gone('foreign-scheduler', withScheduling({ schedulers: fact(['grant-leader-scheduler']) }))).toBe('no');
+    expect(gone('scheduling-stopped', withScheduling({ paused: fact(['balance-leader-scheduler']) }))).toBe('no');
+    expect(gone('scheduling-stopped', withScheduling({ limits: limits({ leaders: 0 }) }))).toBe('no');
+    expect(gone('scheduling-stopped', withScheduling({ limits: limits({ halted: true }), paused: NO_RESPONSE }))).toBe(
+      'no',
+    );
   });
 
   it('is unknown when PD does not report the configuration', () => {
-    expect(gone('foreign-scheduler', told({ schedulers: NO_RESPONSE }))).toBe('unknown');
-    expect(gone('scheduling-stopped', told({ limits: NO_RESPONSE }))).toBe('unknown');
-    expect(gone('scheduling-stopped', told({ paused: NO_RESPONSE }))).toBe('unknown');
+    expect(gone('foreign-scheduler', withScheduling({ schedulers: NO_RESPONSE }))).toBe('unknown');
+    expect(gone('scheduling-stopped', withScheduling({ limits: NO_RESPONSE }))).toBe('unknown');
+    expect(gone('scheduling-stopped', withScheduling({ paused: NO_RESPONSE }))).toBe('unknown');
   });
 });

@@ -33,21 +33,21 @@ afterEach(() => service.close());
 
 const diffTo = (line: string) =>
   `--- a/limiter/window.js\n+++ b/limiter/window.js\n@@ -1 +1 @@\n-calls => calls.length <= 3\n+${line}\n`;
-const RIGHT = 'calls => calls.length < 3';
+const FIXED_LINE = 'calls => calls.length < 3';
 
 /** A mock Claude that reads the diff and proposes a patch that does not apply, followed by one that does. */
 function script(request: ReceivedModelRequest): ScriptedResponse {
-  const words = getLastMessageText(request);
-  const [, revision = ''] = /running revision ([0-9a-f]{12})/.exec(words) ?? [];
-  const isSecond = words.includes('the patch does not apply');
+  const messageText = getLastMessageText(request);
+  const [, revision = ''] = /running revision ([0-9a-f]{12})/.exec(messageText) ?? [];
+  const isSecond = messageText.includes('the patch does not apply');
   const cause = { class: 'bad-deploy', target: revision };
   const other = { class: 'other', target: 'clients' };
-  const judged = { for: ['e2'], against: [], because: 'it compares with <= where < was' };
+  const supportingEvidence = { for: ['e2'], against: [], because: 'it compares with <= where < was' };
   const refuted = { for: [], against: ['e2'], because: 'the code alone explains it' };
   return respondWith(
     buildToolCall('update_hypotheses', {
       updates: [
-        { cause, claim: 'off by one', status: 'supported', confidence: 0.9, ...judged },
+        { cause, claim: 'off by one', status: 'supported', confidence: 0.9, ...supportingEvidence },
         { cause: other, claim: 'the clients cheat', status: 'refuted', confidence: 0.05, ...refuted },
       ],
     }),
@@ -65,7 +65,7 @@ function script(request: ReceivedModelRequest): ScriptedResponse {
           describe: 'count the newest call once',
           revision,
           target: revision,
-          diff: isSecond ? diffTo(RIGHT) : diffTo(RIGHT).replace('<= 3', '<= 5'),
+          diff: isSecond ? diffTo(FIXED_LINE) : diffTo(FIXED_LINE).replace('<= 3', '<= 5'),
         },
       ],
     }),
@@ -86,7 +86,7 @@ function claude({ causes, actions, promptContext }: Subject<unknown>): Reasoner 
   return createTestReasoner({ api, changes: { prompt, now: Date.now } });
 }
 
-const TEST = `const mayPass = eval(require('fs').readFileSync('window.js', 'utf8'));
+const TEST_SCRIPT = `const mayPass = eval(require('fs').readFileSync('window.js', 'utf8'));
 if (!mayPass([1, 2]) || mayPass([1, 2, 3])) throw new Error('three calls may pass');
 `;
 const hasSandbox = spawnSync('bwrap', ['--unshare-all', '--ro-bind', '/', '/', 'true']).status === 0;
@@ -94,12 +94,15 @@ const hasSandbox = spawnSync('bwrap', ['--unshare-all', '--ro-bind', '/', '/', '
 type Pending = NonNullable<TicketStatus['pending']>;
 
 /** Waits for an approval request and returns it. */
-const question = (ticket: TicketHandle, isMeant: (pending: Pending) => boolean = () => true): Promise<Pending> =>
+const waitForProposal = (
+  ticket: TicketHandle,
+  isExpected: (pending: Pending) => boolean = () => true,
+): Promise<Pending> =>
   until(
     'a question',
     async () => {
       const { phase, pending } = await queryStatus(ticket);
-      return phase === 'awaiting-approval' && pending?.expiresAt && isMeant(pending) ? pending : undefined;
+      return phase === 'awaiting-approval' && pending?.expiresAt && isExpected(pending) ? pending : undefined;
     },
     { deadlineMs: 60_000 },
   );
@@ -113,13 +116,13 @@ describe('a patch', () => {
   it('is tested in a copy, applied and deployed only by operators, and verified', async () => {
     service = await setUpBadDeploy({
       reasoner: claude,
-      also: { 'limiter/test.js': TEST },
+      also: { 'limiter/test.js': TEST_SCRIPT },
       source: { test: 'node test.js' },
     });
     const { repository, bad } = service;
     const short = bad.slice(0, 12);
     await withTicket(temporal, service, async (ticket) => {
-      const first = await question(ticket);
+      const first = await waitForProposal(ticket);
       const refusals = (await queryTimeline(ticket)).flatMap((event) => (event.type === 'ruled' ? [event.ruling] : []));
       expect(refusals[0]).toMatchObject({ kind: 'forbidden', code: 'MEDIC_POLICY_PATCH' });
       expect(refusals[0]?.reason).toContain(`the patch does not apply to ${short}: exit 1, error: patch failed`);
@@ -127,11 +130,11 @@ describe('a patch', () => {
       const [step] = first.proposal.steps;
       const tested = hasSandbox ? ', and `node test.js` passes with the patch' : '; not tested: ';
       expect(first.steps?.[0]?.trial?.[0]).toContain(`the patch applies to ${short}${tested}`);
-      expect(first.steps?.[0]?.trial?.slice(1).join('\n')).toBe(diffTo(RIGHT).trimEnd());
+      expect(first.steps?.[0]?.trial?.slice(1).join('\n')).toBe(diffTo(FIXED_LINE).trimEnd());
       expect(repository.git('status', '--porcelain')).toBe('');
 
       await approve(ticket, first);
-      const again = await question(ticket, ({ changes = [] }) => changes.length > 0);
+      const again = await waitForProposal(ticket, ({ changes = [] }) => changes.length > 0);
       expect(again.changes?.join('\n')).toContain(`currently running ${short}`);
       expect(service.deployedRevision()).toBe(bad);
 

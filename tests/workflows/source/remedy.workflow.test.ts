@@ -39,7 +39,7 @@ steps:
 `;
 
 const MINUTE_MS = 60_000;
-const approved = (part: Partial<PreApproval>): PreApproval => ({
+const buildPreApproval = (part: Partial<PreApproval>): PreApproval => ({
   action: 'back-to-good',
   agent: 'deploy-verification',
   max: { times: 1, per: 'target', withinMs: 60 * MINUTE_MS },
@@ -47,7 +47,7 @@ const approved = (part: Partial<PreApproval>): PreApproval => ({
 });
 
 /** Mocks Prometheus, reporting that more calls were admitted after the deploy. */
-function standIn(at: number, store: ReturnType<typeof createFileStore>): MeasureActivities {
+function createMockMeasurements(at: number, store: ReturnType<typeof createFileStore>): MeasureActivities {
   const from = instant(at - 5 * MINUTE_MS);
   const until = instant(at + 5 * MINUTE_MS);
   const values = Array.from({ length: 20 }, (_, n) => {
@@ -73,16 +73,16 @@ function standIn(at: number, store: ReturnType<typeof createFileStore>): Measure
   };
 }
 
-interface Ended {
+interface FinishedRun {
   readonly ticket: TicketHandle;
   readonly state: Ticket;
 }
 
 /** Runs the agent on the deploy of the bad revision until it resolves or escalates. */
-async function verified(
+async function runDeployVerification(
   { preApproved, ...options }: Omit<ServiceOptions, 'preApproved'> & { preApproved: (sha256: string) => PreApproval[] },
   phase: 'resolved' | 'escalated',
-  check: (ended: Ended) => Promise<void>,
+  check: (ended: FinishedRun) => Promise<void>,
 ): Promise<void> {
   await withFiles({ 'back-to-good.yaml': PLAYBOOK }, async (folder) => {
     const playbook = await loadPlaybook(join(folder, 'back-to-good.yaml'));
@@ -92,7 +92,7 @@ async function verified(
     const at = Date.now() - 10 * MINUTE_MS;
     const activities = {
       ...service.activities,
-      ...standIn(at, shared.evidence),
+      ...createMockMeasurements(at, shared.evidence),
       ...withHeartbeats(createExamineActivities({ ...shared, run: examineInThread })),
       ...createReasoningActivities({
         ...shared,
@@ -101,7 +101,7 @@ async function verified(
     };
     const agent = await loadAgent('agents/deploy-verification.md');
     const text = `at: ${instant(at)}\nrevision: ${service.bad}\n`;
-    const asked = { agent, material: [{ name: 'deploy.yaml', text }], title: 'a deploy', askedBy: null };
+    const runRequest = { agent, material: [{ name: 'deploy.yaml', text }], title: 'a deploy', askedBy: null };
     await temporal.withWorker(
       activities,
       async () => {
@@ -111,7 +111,7 @@ async function verified(
           nextNumber: async () => 1,
           getWaitTimeouts: async () => DEFAULT_WAITS,
         };
-        const id = await startAgentRun(deps, asked);
+        const id = await startAgentRun(deps, runRequest);
         const ticket = temporal.client.workflow.getHandle(`ticket/${id}`) as TicketHandle;
         await waitForPhase(ticket, phase);
         await check({ ticket, state: await ticket.query<Ticket>(QUERIES.ticket) });
@@ -124,8 +124,8 @@ async function verified(
 
 describe('a deploy that an agent would roll back', () => {
   it('is rolled back by its pre-approved playbook, and the rollback is verified', async () => {
-    const preApproved = (sha256: string) => [approved({ sha256: sha256.slice(0, 12) })];
-    await verified({ preApproved }, 'resolved', async ({ ticket, state }) => {
+    const preApproved = (sha256: string) => [buildPreApproval({ sha256: sha256.slice(0, 12) })];
+    await runDeployVerification({ preApproved }, 'resolved', async ({ ticket, state }) => {
       expect(service.deployedRevision()).toBe(service.good);
       expect(listTransitions(await queryTimeline(ticket))).toEqual([
         'dispatched',
@@ -147,16 +147,16 @@ describe('a deploy that an agent would roll back', () => {
     ['nothing is pre-approved', () => [], 'policy lab does not pre-approve back-to-good for deploy-verification'],
     [
       'it is pre-approved for another agent',
-      (sha256: string) => [approved({ sha256, agent: 'on-call-triage' })],
+      (sha256: string) => [buildPreApproval({ sha256, agent: 'on-call-triage' })],
       'policy lab does not pre-approve back-to-good for deploy-verification',
     ],
     [
       'the playbook has changed since it was pre-approved',
-      () => [approved({ sha256: '3f2a9c01b7de' })],
+      () => [buildPreApproval({ sha256: '3f2a9c01b7de' })],
       'policy pre-approves 3f2a9c01b7de',
     ],
   ])('only gets a plan that shows what would run when %s', async (_why, preApproved, reason) => {
-    await verified({ preApproved }, 'escalated', async ({ ticket, state }) => {
+    await runDeployVerification({ preApproved }, 'escalated', async ({ ticket, state }) => {
       expect(service.deployedRevision()).toBe(service.bad);
       expect((await queryTimeline(ticket)).filter(({ type }) => type === 'gate' || type === 'acted')).toEqual([]);
       expect(state.report?.plan[0]).toContain(`: Medic would run \`app-1$ deploy-limiter ${service.good}\``);
@@ -167,20 +167,28 @@ describe('a deploy that an agent would roll back', () => {
 
   it('is escalated when the playbook fails, with the error next to the step', async () => {
     const source = { deploy: 'deploy-nothing {{revision}}' };
-    await verified({ source, preApproved: (sha256) => [approved({ sha256 })] }, 'escalated', async ({ state }) => {
-      expect(service.deployedRevision()).toBe(service.bad);
-      expect(state.report?.plan[0]).toMatch(
-        /^redeploy the revision that ran before [0-9a-f]+: roll back .*failed: .*deploy-nothing/,
-      );
-      expect(state.proposals).toMatchObject([{ end: 'not-run' }]);
-    });
+    await runDeployVerification(
+      { source, preApproved: (sha256) => [buildPreApproval({ sha256 })] },
+      'escalated',
+      async ({ state }) => {
+        expect(service.deployedRevision()).toBe(service.bad);
+        expect(state.report?.plan[0]).toMatch(
+          /^redeploy the revision that ran before [0-9a-f]+: roll back .*failed: .*deploy-nothing/,
+        );
+        expect(state.proposals).toMatchObject([{ end: 'not-run' }]);
+      },
+    );
   });
 
   it('is left to an operator when it also changed the schema, regardless of pre-approvals', async () => {
     const also = { 'limiter/schema/2.sql': 'ALTER TABLE calls ADD COLUMN cost int;\n' };
-    await verified({ also, preApproved: (sha256) => [approved({ sha256 })] }, 'escalated', async ({ state }) => {
-      expect(service.deployedRevision()).toBe(service.bad);
-      expect(state.report?.plan[0]).toContain('the deploy changed the schema (limiter/schema/2.sql)');
-    });
+    await runDeployVerification(
+      { also, preApproved: (sha256) => [buildPreApproval({ sha256 })] },
+      'escalated',
+      async ({ state }) => {
+        expect(service.deployedRevision()).toBe(service.bad);
+        expect(state.report?.plan[0]).toContain('the deploy changed the schema (limiter/schema/2.sql)');
+      },
+    );
   });
 });

@@ -150,7 +150,7 @@ export async function setUpBadDeploy(options: ServiceOptions = {}): Promise<Smal
 
   const input = ticketInput();
   const subject = withPlaybooks(found.subject, options.playbooks ?? []);
-  const room: SubjectContext = {
+  const subjectContext: SubjectContext = {
     ...found,
     subject,
     reasoner: (options.reasoner ?? createRulesReasoner)(subject),
@@ -159,13 +159,13 @@ export async function setUpBadDeploy(options: ServiceOptions = {}): Promise<Smal
   };
   return {
     repository,
-    room,
+    room: subjectContext,
     good,
     bad,
     deploy,
     deployedRevision,
     close: repository.close,
-    activities: createActivities(room, repository.beside, options.preApproved),
+    activities: createActivities(subjectContext, repository.beside, options.preApproved),
     input: buildTicketInput(input, found.subject),
   };
 }
@@ -201,7 +201,7 @@ function createActivities(
   const subjectContexts = new Map([['limiter', context]]);
   const store = createFileStore({ home: folder });
   const journalDir = join(folder, 'journal');
-  const ruling: PolicyDecisionDeps = {
+  const policyDeps: PolicyDecisionDeps = {
     desk: { countRecentRuns: async () => 0 },
     policy: async () => ({ version: 1, environment: 'lab', autonomy: 'playbooks', preApproved }),
     agent: async (name) => ({ ...AGENT, name, actions: ['roll-back'] }),
@@ -209,8 +209,8 @@ function createActivities(
     self: EMPTY_SELF_SCOPE,
     now: Date.now,
   };
-  const getRefusalReason: Parameters<typeof createQueryActivities>[0]['getRefusalReason'] = (of, call) => {
-    const { kind, reason } = evaluateQueryPolicy(call, getClassifierRules(of, EMPTY_SELF_SCOPE));
+  const getRefusalReason: Parameters<typeof createQueryActivities>[0]['getRefusalReason'] = (subjectContext, call) => {
+    const { kind, reason } = evaluateQueryPolicy(call, getClassifierRules(subjectContext, EMPTY_SELF_SCOPE));
     return kind === 'read' ? null : reason;
   };
   const doubles = createMockActivities(createActivityCalls());
@@ -230,12 +230,12 @@ function createActivities(
       getRefusalReason,
     }),
     ...createSampleActivities({ subjectContexts, now: Date.now }),
-    ...createPlaybookActivities({ subjectContexts, policy: ruling.policy }),
+    ...createPlaybookActivities({ subjectContexts, policy: policyDeps.policy }),
     ...createReasoningActivities({ subjectContexts, evidence: store }),
-    ...createPolicyActivities({ ...ruling, subjectContexts, onPolicyDecision: () => {}, secrets: [] }),
-    ...createAuthoriseActivities(ruling),
+    ...createPolicyActivities({ ...policyDeps, subjectContexts, onPolicyDecision: () => {}, secrets: [] }),
+    ...createAuthoriseActivities(policyDeps),
     ...createActActivities({
-      ...ruling,
+      ...policyDeps,
       subjectContexts,
       journalDir,
       httpJournal: createHttpJournal({ objects: openFolder(folder), now: Date.now }),

@@ -19,13 +19,13 @@ import { listTransitions, queryStatus, queryTimeline, waitForPhase, withTicket }
 
 const temporal = withTemporal();
 
-/** Wraps the mock policy decision to return one step per draft, and records the targets in `asked`. */
-const judgedStepByStep =
-  (judge: AllActivities['judge'], asked: string[][]): AllActivities['judge'] =>
+/** Wraps the mock policy decision to return one step per draft, and records the targets in `evaluatedTargets`. */
+const withStepPerDraft =
+  (originalJudge: AllActivities['judge'], evaluatedTargets: string[][]): AllActivities['judge'] =>
   async (input) => {
-    const { proposal, ...judged } = await judge(input);
+    const { proposal, ...judged } = await originalJudge(input);
     const targets = input.drafts.map(({ target }) => target);
-    asked.push(targets);
+    evaluatedTargets.push(targets);
     const steps = targets.flatMap((target) => proposal.steps.map((step) => ({ ...step, target })));
     return { ...judged, proposal: { ...proposal, steps } };
   };
@@ -133,16 +133,16 @@ describe('a ticket whose facts or gate change', () => {
     const activities = createMockActivities(counts);
     const stores = ['tikv-1', 'tikv-2', 'tikv-3'];
     const drafts = stores.map((target) => ({ kind: 'action', action: 'start-store', target }) as const);
-    const asked: string[][] = [];
+    const evaluatedTargets: string[][] = [];
     const ran: string[] = [];
     const keys: string[] = [];
     activities.think = async ({ digest }) => {
       if (digest.turn === 1 || PROPOSE_STEP.kind !== 'propose') return buildReasonerResult(QUERY_STEP, false);
       return buildReasonerResult({ ...PROPOSE_STEP, proposal: { ...PROPOSE_STEP.proposal, steps: drafts } }, true);
     };
-    activities.judge = judgedStepByStep(activities.judge, asked);
+    activities.judge = withStepPerDraft(activities.judge, evaluatedTargets);
     activities.act = async ({ plan, proposal, step }) => {
-      if (plan.target === 'tikv-2' && asked.length === 1)
+      if (plan.target === 'tikv-2' && evaluatedTargets.length === 1)
         return { outcome: 'refused', journal: 'j', reason: 'the facts changed', changes: ['gaps in the picture'] };
       ran.push(plan.target);
       keys.push(`${proposal}.${step}`);
@@ -157,7 +157,7 @@ describe('a ticket whose facts or gate change', () => {
     expect(result.phase).toBe('resolved');
     // The dispatcher does not need to count the refused step.
     expect(unused[0]).toBe(2);
-    expect(asked).toEqual([stores, ['tikv-2', 'tikv-3']]);
+    expect(evaluatedTargets).toEqual([stores, ['tikv-2', 'tikv-3']]);
     expect(ran).toEqual(stores);
     expect(new Set(keys).size).toBe(3);
     expect(events.flatMap((e) => (e.type === 'moved' && e.why === 'basisChanged' ? [e.because] : []))).toEqual([
@@ -188,11 +188,13 @@ describe('a ticket whose facts or gate change', () => {
   it("requests approval when a pre-approval's rate limit is reached", async () => {
     const counts = createActivityCalls();
     const activities = createMockActivities(counts);
-    const judge = activities.judge;
+    const originalJudge = activities.judge;
     activities.gate = async () => ({ granted: false, why: 'rate', reason: 'start-store ran 2 times' });
     activities.judge = async (input) => {
-      const judged = await judge(input);
-      return counts.judged === 1 ? judged : { ...judged, ruling: { kind: 'needs-approval', reason: 'rate used up' } };
+      const evaluation = await originalJudge(input);
+      return counts.judged === 1
+        ? evaluation
+        : { ...evaluation, ruling: { kind: 'needs-approval', reason: 'rate used up' } };
     };
     await withTicket(temporal, { activities }, async (ticket) => {
       expect((await waitForPhase(ticket, 'awaiting-approval')).pending?.ruling?.reason).toBe('rate used up');

@@ -14,7 +14,7 @@ import {
 const temporal = withTemporal();
 
 /** Builds activities whose policy decision expands the plan to one step per action and requires approval. */
-function planOf(actions) {
+function createPlanActivities(actions) {
   const counts = createActivityCalls();
   const activities = createMockActivities(counts);
   const { judge } = activities;
@@ -31,7 +31,7 @@ describe('the action limit', () => {
     ['ten steps of one action', Array(10).fill('delete-filter-rule')],
     ['a playbook of six steps', [1, 2, 3, 4, 5, 6].map((step) => `free-disk-space/${step}`)],
   ])('counts %s as one action, and runs every step', async (_, actions) => {
-    const { counts, activities } = planOf(actions);
+    const { counts, activities } = createPlanActivities(actions);
     let spent = 0;
     activities.archive = async ({ ticket }) => {
       spent = ticket.spent.acts;
@@ -52,7 +52,7 @@ describe('the action limit', () => {
     ['five free-form commands', Array(5).fill(null), 4],
     ['any plan once the action limit is reached', ['start-store'], 0],
   ])('requests no approval for %s, and runs nothing', async (_, actions, acts) => {
-    const { counts, activities } = planOf(actions);
+    const { counts, activities } = createPlanActivities(actions);
     await withTicket(temporal, { activities, input: ticketInput({}, { acts }) }, async (ticket) => {
       await waitForPhase(ticket, 'escalated');
       const events = await queryTimeline(ticket);

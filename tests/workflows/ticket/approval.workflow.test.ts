@@ -74,12 +74,12 @@ describe('a ticket that needs approval', () => {
     const counts = createActivityCalls();
     const activities = createMockActivities(counts, { ruling: 'needs-approval' });
     const seen: (readonly string[])[] = [];
-    const think = activities.think;
+    const originalThink = activities.think;
     activities.think = async (input) => {
       seen.push(input.digest.refusals);
       return input.digest.refusals.length > 0
         ? buildReasonerResult({ kind: 'escalate', why: 'denied' }, true)
-        : think(input);
+        : originalThink(input);
     };
     await withTicket(temporal, { activities }, async (ticket) => {
       await decide(
@@ -101,15 +101,15 @@ describe('a ticket that needs approval', () => {
     const { think, judge } = activities;
     const approvals: Decision[] = [];
     activities.judge = async (input) => {
-      const judged = await judge(input);
+      const evaluation = await judge(input);
       approvals.push({
         proposal: input.proposal.id,
-        basisHash: judged.basisHash,
+        basisHash: evaluation.basisHash,
         answer: 'approve',
         by: 'ana',
         note: 'go',
       });
-      return judged;
+      return evaluation;
     };
     activities.think = async (input) =>
       input.digest.proposals.some((p) => p.end === 'expired')

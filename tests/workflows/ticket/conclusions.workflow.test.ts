@@ -26,7 +26,7 @@ const claim = (conclusion: Conclude['conclusion'], part: Partial<Conclude> = {})
 });
 
 /** Makes the reasoner state each conclusion in turn and then escalate. `refusals` collects the response to each. */
-function claiming(activities: AllActivities, claims: readonly Conclude[]): { readonly refusals: string[] } {
+function scriptConclusions(activities: AllActivities, claims: readonly Conclude[]): { readonly refusals: string[] } {
   const refusals: string[] = [];
   activities.think = async ({ digest }) => {
     refusals.push(...digest.refusals.slice(-1));
@@ -35,7 +35,7 @@ function claiming(activities: AllActivities, claims: readonly Conclude[]): { rea
   return { refusals };
 }
 
-const handedOver = (activities: AllActivities, input = ticketInput()) =>
+const runUntilEscalated = (activities: AllActivities, input = ticketInput()) =>
   withTicket(temporal, { activities, input }, async (ticket) => {
     const now = await waitForPhase(ticket, 'escalated');
     await ticket.signal(MESSAGES.abort, { by: 'ana', reason: 'x' });
@@ -44,7 +44,7 @@ const handedOver = (activities: AllActivities, input = ticketInput()) =>
   });
 
 const STOPPED: Expectation = { kind: 'planned-stop', target: 'tikv-2', reason: 'tikv-2 exited 0, stopped by request' };
-const withPicture = (activities: AllActivities, part: object) => {
+const overrideClusterState = (activities: AllActivities, part: object) => {
   const { lookAtPicture } = activities;
   activities.lookAtPicture = async (input) => ({ ...(await lookAtPicture(input)), ...part });
 };
@@ -52,8 +52,8 @@ const withPicture = (activities: AllActivities, part: object) => {
 describe('a conclusion', () => {
   it("must cite the ticket's evidence, and can be transient only if there are no violations", async () => {
     const activities = createMockActivities(createActivityCalls());
-    withPicture(activities, { expected: [STOPPED] });
-    const { refusals } = claiming(activities, [
+    overrideClusterState(activities, { expected: [STOPPED] });
+    const { refusals } = scriptConclusions(activities, [
       claim('transient', { evidence: [evidenceId(77)] }),
       claim('transient'),
       claim('expected', { expectation: 'planned-stop', why: 'a person stopped it' }),
@@ -69,8 +69,8 @@ describe('a conclusion', () => {
 
   it('needs an operator to confirm a monitoring fault while the violation persists', async () => {
     const activities = createMockActivities(createActivityCalls());
-    const { refusals } = claiming(activities, [claim('monitoring-fault')]);
-    await handedOver(activities);
+    const { refusals } = scriptConclusions(activities, [claim('monitoring-fault')]);
+    await runUntilEscalated(activities);
     expect(refusals).toEqual([
       'cannot conclude that monitoring is at fault: tikv-2: store-reachable: while the symptom persists, a person must confirm a monitoring fault, so escalate the ticket',
     ]);
@@ -80,12 +80,12 @@ describe('a conclusion', () => {
 describe('the conclusion that a violation is expected', () => {
   it('is rejected unless the current cluster state shows the expected condition', async () => {
     const activities = createMockActivities(createActivityCalls());
-    const { refusals } = claiming(activities, [
+    const { refusals } = scriptConclusions(activities, [
       claim('expected'),
       claim('expected', { expectation: 'planned-stop' }),
       claim('expected', { expectation: 'cold-start' }),
     ]);
-    const now = await handedOver(activities);
+    const now = await runUntilEscalated(activities);
     expect(now.brief).toContain('nothing was accepted');
     expect(refusals).toEqual([
       'an `expected` conclusion must specify an expectation: planned-stop, cold-start or even-by-score',
@@ -96,16 +96,16 @@ describe('the conclusion that a violation is expected', () => {
 
   it('does not cover unrelated violations', async () => {
     const activities = createMockActivities(createActivityCalls());
-    withPicture(activities, { expected: [STOPPED], broken: [violation(), violation('store-up', 'tikv-0')] });
-    const { refusals } = claiming(activities, [claim('expected', { expectation: 'planned-stop' })]);
-    await handedOver(activities);
+    overrideClusterState(activities, { expected: [STOPPED], broken: [violation(), violation('store-up', 'tikv-0')] });
+    const { refusals } = scriptConclusions(activities, [claim('expected', { expectation: 'planned-stop' })]);
+    await runUntilEscalated(activities);
     expect(refusals).toEqual(['planned-stop does not explain: tikv-0: store-up']);
   });
 
   it('closes the ticket without a repair when true, citing the checked condition that the reasoner was shown', async () => {
     const counts = createActivityCalls();
     const activities = createMockActivities(counts);
-    withPicture(activities, { expected: [STOPPED] });
+    overrideClusterState(activities, { expected: [STOPPED] });
     const shown: (readonly Expectation[])[] = [];
     activities.think = async ({ digest }) => {
       shown.push(digest.expected);
@@ -134,11 +134,11 @@ describe('the conclusion that a ticket is a duplicate', () => {
     const activities = createMockActivities(createActivityCalls());
     const { openTurn } = activities;
     activities.openTurn = async (turn) => ({ ...(await openTurn(turn)), others: [{ ...older, target: 'tikv-0' }] });
-    const { refusals } = claiming(activities, [
+    const { refusals } = scriptConclusions(activities, [
       claim('duplicate', { of: ticketId('tikv', 899) }),
       claim('duplicate', { of: older.ticket }),
     ]);
-    await handedOver(activities, input());
+    await runUntilEscalated(activities, input());
     expect(refusals).toEqual([
       'not a duplicate: tikv/899 is not another open ticket for this subject',
       'not a duplicate: tikv/900 is about tikv-0, and this ticket is about tikv-2',
@@ -149,7 +149,7 @@ describe('the conclusion that a ticket is a duplicate', () => {
     const activities = createMockActivities(createActivityCalls());
     const { openTurn } = activities;
     activities.openTurn = async (turn) => ({ ...(await openTurn(turn)), others: [older] });
-    claiming(activities, [claim('duplicate', { of: older.ticket })]);
+    scriptConclusions(activities, [claim('duplicate', { of: older.ticket })]);
     await withTicket(temporal, { activities, input: input() }, async (ticket) => {
       expect(await ticket.result()).toMatchObject({ phase: 'duplicate' });
       expect((await queryStatus(ticket)).phase).toBe('duplicate');

@@ -16,9 +16,11 @@ import { listTransitions, queryTimeline, waitForPhase, withTicket } from '../tic
 
 const temporal = withTemporal();
 
-const returned = (events: readonly TimelineEvent[]) =>
-  events.flatMap((e) => (e.type === 'returned' ? e.missing.map((words) => `${e.about ?? 'proposal'}: ${words}`) : []));
-const thinks = (nextStep: NextStep, ...hypotheses: readonly HypothesisUpdate[]): ReasonerResult => ({
+const listRejectionReasons = (events: readonly TimelineEvent[]) =>
+  events.flatMap((e) =>
+    e.type === 'returned' ? e.missing.map((missingItem) => `${e.about ?? 'proposal'}: ${missingItem}`) : [],
+  );
+const buildResultWith = (nextStep: NextStep, ...hypotheses: readonly HypothesisUpdate[]): ReasonerResult => ({
   ...buildReasonerResult(nextStep, true),
   hypotheses,
 });
@@ -26,13 +28,13 @@ const thinks = (nextStep: NextStep, ...hypotheses: readonly HypothesisUpdate[]):
 describe("a ticket's hypotheses", () => {
   it('reject a verdict without evidence, and the reasoner is told why and continues', async () => {
     const activities = createMockActivities(createActivityCalls());
-    const think = activities.think;
-    const told: (readonly string[])[] = [];
+    const originalThink = activities.think;
+    const receivedFeedback: (readonly string[])[] = [];
     activities.think = async (input) => {
-      told.push(input.digest.refusals);
-      const { nextStep } = await think(input);
-      if (input.digest.turn > 1) return think(input);
-      return thinks(
+      receivedFeedback.push(input.digest.refusals);
+      const { nextStep } = await originalThink(input);
+      if (input.digest.turn > 1) return originalThink(input);
+      return buildResultWith(
         nextStep,
         buildHypothesisUpdate('process-dead', 'supported', { ids: [77] }),
         buildHypothesisUpdate('process-frozen', 'refuted', { ids: [] }),
@@ -42,12 +44,12 @@ describe("a ticket's hypotheses", () => {
       expect(await ticket.result()).toMatchObject({ phase: 'resolved' });
       return queryTimeline(ticket);
     });
-    const words = [
+    const expectedMessages = [
       'process-dead/tikv-2 was not updated: the update cites evidence that does not exist: e77',
       'process-frozen/tikv-2 was not updated: the update marks the hypothesis as refuted, but cites no evidence against it',
     ];
-    expect(told[1]).toEqual(words);
-    expect(returned(events)).toEqual(words.map((line) => `hypothesis: ${line}`));
+    expect(receivedFeedback[1]).toEqual(expectedMessages);
+    expect(listRejectionReasons(events)).toEqual(expectedMessages.map((line) => `hypothesis: ${line}`));
     expect(events.find((e) => e.type === 'thought')).toMatchObject({ board: [] });
   });
 
@@ -91,7 +93,7 @@ describe("a ticket's hypotheses", () => {
       // The ticket keeps running, so drop any later events.
       return seen.slice(0, seen.findIndex((e) => e.type === 'returned') + 1);
     });
-    expect(returned(events)).toEqual([
+    expect(listRejectionReasons(events)).toEqual([
       'proposal: hypothesis H1 is open, but must be supported by evidence',
       'proposal: the proposal cites evidence that does not exist: e2',
       'proposal: the proposal cites e2 as the query that tested its cause, but that evidence does not exist',
@@ -104,16 +106,16 @@ describe("a ticket's hypotheses", () => {
   it('allow no action for the cause `other` or for a cause that the subject does not know', async () => {
     const counts = createActivityCalls();
     const activities = createMockActivities(counts);
-    const think = activities.think;
+    const originalThink = activities.think;
     activities.think = async (input) => {
-      if (input.digest.turn === 1) return think(input);
+      if (input.digest.turn === 1) return originalThink(input);
       if (input.digest.turn > 3) return buildReasonerResult({ kind: 'escalate', why: 'no cause fits' }, true);
       const cause = { class: input.digest.turn === 2 ? 'other' : 'gremlins', target: 'tikv-2' };
       const nextStep: NextStep =
         PROPOSE_STEP.kind === 'propose'
           ? { ...PROPOSE_STEP, proposal: { ...PROPOSE_STEP.proposal, cause } }
           : PROPOSE_STEP;
-      return thinks(
+      return buildResultWith(
         nextStep,
         buildHypothesisUpdate(cause.class, 'supported', { confidence: 1 }),
         buildHypothesisUpdate('process-frozen', 'refuted'),
@@ -126,7 +128,7 @@ describe("a ticket's hypotheses", () => {
       await ticket.result();
       return seen;
     });
-    expect(returned(events)).toEqual([
+    expect(listRejectionReasons(events)).toEqual([
       'proposal: a fix for the cause `other` cannot be verified, so no action is allowed',
       'proposal: gremlins is not a known cause for this subject; known causes: process-dead, process-frozen, link-loss, pd-stale',
       'proposal: H4 is not the leading hypothesis (leading: H3)',
@@ -139,16 +141,16 @@ describe('a proposal that restarts or moves something healthy', () => {
   it('is sent back until a query has refuted its upstream causes, and then runs', async () => {
     const counts = createActivityCalls();
     const activities = createMockActivities(counts);
-    const judge = activities.judge;
+    const originalJudge = activities.judge;
     activities.judge = async (input) => ({
-      ...(await judge(input)),
+      ...(await originalJudge(input)),
       upstream: ['process-dead', 'process-frozen', 'link-loss'],
     });
-    const think = activities.think;
+    const originalThink = activities.think;
     const actsBefore: number[] = [];
     activities.think = async (input) => {
       actsBefore.push(counts.acts);
-      const next = await think(input);
+      const next = await originalThink(input);
       if (input.digest.turn < 3) return next;
       return { ...next, hypotheses: [...next.hypotheses, buildHypothesisUpdate('link-loss', 'refuted', { ids: [2] })] };
     };
@@ -156,7 +158,7 @@ describe('a proposal that restarts or moves something healthy', () => {
       expect(await ticket.result()).toMatchObject({ phase: 'resolved' });
       return queryTimeline(ticket);
     });
-    expect(returned(events)).toEqual([
+    expect(listRejectionReasons(events)).toEqual([
       'proposal: before healthy capacity is restarted, moved or added, a query must refute link-loss, which is not yet a hypothesis on this ticket',
     ]);
     expect(listTransitions(events)).toEqual([
@@ -179,12 +181,12 @@ describe('a proposal that restarts or moves something healthy', () => {
 
   it('is refused rather than sent back when policy forbids it', async () => {
     const activities = createMockActivities(createActivityCalls(), { ruling: 'forbidden' });
-    const judge = activities.judge;
-    activities.judge = async (input) => ({ ...(await judge(input)), upstream: ['link-loss'] });
+    const originalJudge = activities.judge;
+    activities.judge = async (input) => ({ ...(await originalJudge(input)), upstream: ['link-loss'] });
     await withTicket(temporal, { activities }, async (ticket) => {
       const now = await waitForPhase(ticket, 'escalated');
       expect(now.brief).toContain('policy refused 3 proposals');
-      expect(returned(await queryTimeline(ticket))).toEqual([]);
+      expect(listRejectionReasons(await queryTimeline(ticket))).toEqual([]);
       await ticket.signal(MESSAGES.abort, { by: 'ana', reason: 'x' });
       await ticket.result();
     });

@@ -41,16 +41,16 @@ import {
 /** Suggests continue-as-new after 90 events instead of thousands, to simulate a year of reminders in a few seconds. */
 const temporal = withTemporal({ config: { 'limit.historyCount.suggestContinueAsNew': '90' } });
 
-const runOf = async (ticket: TicketHandle) => (await ticket.describe()).runId;
+const getRunId = async (ticket: TicketHandle) => (await ticket.describe()).runId;
 
 /** Waits until the ticket has continued as new `count` times. */
-async function nextRuns(ticket: TicketHandle, count: number): Promise<void> {
-  const seen = new Set([await runOf(ticket)]);
-  const more = async () => (seen.add(await runOf(ticket)).size > count ? true : undefined);
+async function waitForContinueAsNew(ticket: TicketHandle, count: number): Promise<void> {
+  const seen = new Set([await getRunId(ticket)]);
+  const more = async () => (seen.add(await getRunId(ticket)).size > count ? true : undefined);
   await until(`${count} new runs`, more, { deadlineMs: 40_000, everyMs: 50 });
 }
 
-async function withPatient<T>(
+async function withLongWaitTicket<T>(
   { activities, times }: { activities: AllActivities; times: Parameters<typeof ticketInput>[0] },
   work: (ticket: TicketHandle) => Promise<T>,
 ): Promise<T> {
@@ -68,8 +68,8 @@ describe('a ticket that waits a very long time for an operator', () => {
     const activities = createMockActivities(counts);
     activities.think = async () => buildReasonerResult({ kind: 'escalate', why: 'a double' }, false);
     const times = { escalation: [{ afterMs: 1, tell: ['boss'] }] };
-    await withPatient({ activities, times }, async (ticket) => {
-      await nextRuns(ticket, 2);
+    await withLongWaitTicket({ activities, times }, async (ticket) => {
+      await waitForContinueAsNew(ticket, 2);
       expect(counts.archived.length).toBeGreaterThanOrEqual(2);
       const waiting = await waitForPhase(ticket, 'escalated');
       const events = await queryTimeline(ticket);
@@ -96,9 +96,9 @@ describe('a ticket that waits a very long time for an operator', () => {
       ...(await judge(input)),
       run: Context.current().info.workflowExecution?.runId ?? '',
     });
-    await withPatient({ activities, times: { expireMs: 600_000 } }, async (ticket) => {
+    await withLongWaitTicket({ activities, times: { expireMs: 600_000 } }, async (ticket) => {
       const first = await waitForApprovalRequest(ticket);
-      await nextRuns(ticket, 1);
+      await waitForContinueAsNew(ticket, 1);
       const answer = async () => {
         const { proposal, basisHash } = await waitForApprovalRequest(ticket);
         expect(proposal.id).not.toBe(first.proposal.id);
@@ -119,18 +119,18 @@ describe('a ticket that waits a very long time for an operator', () => {
         withHome(async (there) => {
           const activities = createMockActivities(createActivityCalls());
           activities.think = async () => buildReasonerResult({ kind: 'escalate', why: 'a double' }, false);
-          activities.archive = archiveIn(home);
+          activities.archive = createArchiveActivity(home);
           const file = join(there, 'ticket.medic.gz');
-          const id = await withPatient({ activities, times: {} }, async (ticket) => {
-            await nextRuns(ticket, 1);
+          const id = await withLongWaitTicket({ activities, times: {} }, async (ticket) => {
+            await waitForContinueAsNew(ticket, 1);
             await ticket.signal(MESSAGES.hint, { by: 'ana', text: 'look again' });
             await until('the second turn', async () => (await queryStatus(ticket)).spent.turns === 2 || undefined);
-            await nextRuns(ticket, 1);
+            await waitForContinueAsNew(ticket, 1);
             const { ticket: told } = await queryStatus(ticket);
             // Export it while it is open, and again after it has closed.
-            await onInstance(home, () => exportTicket(told, file, { home }, createMockScreen().screen));
+            await withInstance(home, () => exportTicket(told, file, { home }, createMockScreen().screen));
             expect(await importBundle(file, { home: there }, createMockScreen().screen)).toBe(0);
-            await nextRuns(ticket, 1);
+            await waitForContinueAsNew(ticket, 1);
             await closeManually(ticket);
             return told;
           });
@@ -141,19 +141,19 @@ describe('a ticket that waits a very long time for an operator', () => {
 
           const cli = [compiledFile('app/cli/main.ts'), 'replay', id, '--home', there, '--json'];
           const { stdout } = await execa(process.execPath, cli);
-          expect(turnsIn(JSON.parse(stdout).value)).toEqual([1, 2]);
+          expect(listTurns(JSON.parse(stdout).value)).toEqual([1, 2]);
 
           const again = createMockScreen();
           await promptsDiff([id], { home: there, reasoner: { kind: 'rules' }, json: true }, again.screen);
-          expect(valueOn(again).map(({ turn }) => turn)).toEqual([1, 2]);
+          expect(parseScreenValue(again).map(({ turn }) => turn)).toEqual([1, 2]);
 
           for (const at of [1, 2]) {
             const what = createMockScreen();
             const options = { home: there, at, set: [], answer: null, json: true };
             const code = await runWhatIfCommand(id, options, what.screen);
-            const { common, divergence, stopped } = valueOn<WhatIfResult>(what);
+            const { common, divergence, stopped } = parseScreenValue<WhatIfResult>(what);
             expect({ divergence, stopped, code }).toEqual({ divergence: null, stopped: null, code: 0 });
-            expect(turnsIn(common)).toEqual(at === 1 ? [1, 2] : [2]);
+            expect(listTurns(common)).toEqual(at === 1 ? [1, 2] : [2]);
           }
         }),
       ),
@@ -162,7 +162,7 @@ describe('a ticket that waits a very long time for an operator', () => {
 });
 
 /** Archives a ticket with its real history, as the worker does. */
-const archiveIn =
+const createArchiveActivity =
   (home: string): BookkeepingActivities['archive'] =>
   async ({ ticket, report }) => {
     const run = Context.current().info.workflowExecution?.runId;
@@ -182,14 +182,14 @@ const archiveIn =
   };
 
 /** Runs `work` with this file's Temporal server published as the instance of `home`. */
-async function onInstance(home: string, work: () => Promise<unknown>): Promise<void> {
+async function withInstance(home: string, work: () => Promise<unknown>): Promise<void> {
   const instance = openInstance({ home });
   const { address } = temporal;
   instance.publish({ address, namespace: temporal.namespace, taskQueuePrefix: 'test', ports: {}, processes: {} });
   await work().finally(instance.close);
 }
 
-const turnsIn = (events: readonly TimelineEvent[]): number[] =>
+const listTurns = (events: readonly TimelineEvent[]): number[] =>
   events.flatMap((event) => (event.type === 'turn' ? [event.turn] : []));
 
-const valueOn = <T = { turn: number }[]>({ out }: MockScreen): T => JSON.parse(out().join('\n')).value;
+const parseScreenValue = <T = { turn: number }[]>({ out }: MockScreen): T => JSON.parse(out().join('\n')).value;

@@ -6,7 +6,7 @@ import { queryTimeline, withTicket } from '../ticket-run.js';
 
 const temporal = withTemporal();
 
-const KNOWN: RecalledKnowledge = {
+const RECALLED_KNOWLEDGE: RecalledKnowledge = {
   ...EMPTY_KNOWLEDGE,
   likely: 'process-dead',
   recurring: [
@@ -21,12 +21,12 @@ const KNOWN: RecalledKnowledge = {
 describe('a ticket', () => {
   it('reports a recurring cause first, checks it first, and asks for approval before repeating the repair', async () => {
     const activities = createMockActivities(createActivityCalls());
-    const told: string[] = [];
+    const recordedMessages: string[] = [];
     const [expected, asked, digests]: [unknown[], unknown[], unknown[]] = [[], [], []];
     const { lookAtPicture, judge, think, notify } = activities;
-    activities.recall = async () => KNOWN;
+    activities.recall = async () => RECALLED_KNOWLEDGE;
     activities.notify = async (notice) => {
-      told.push(notice.text);
+      recordedMessages.push(notice.text);
       return notify(notice);
     };
     activities.lookAtPicture = async (input) => {
@@ -46,7 +46,7 @@ describe('a ticket', () => {
       return queryTimeline(ticket);
     });
     expect(events.slice(0, 2).map(({ type }) => type)).toEqual(['filed', 'recalled']);
-    expect(told[0]).toBe(
+    expect(recordedMessages[0]).toBe(
       'process-dead/tikv-2 was confirmed 3 times within 7 days (tikv/1, tikv/2, tikv/3): if the cause is the same now, this is occurrence 4. tikv-2: store-reachable',
     );
     expect(expected).toEqual(['process-dead', 'process-dead']);

@@ -56,7 +56,7 @@ function slowStore({ escalates, filing }: { escalates: boolean; filing?: Partial
   return { activities, input, counts, notices, digests, notified };
 }
 
-const sight = (ticket: TicketHandle, added: readonly Violation[], cleared: readonly Violation[] = []) =>
+const signalViolations = (ticket: TicketHandle, added: readonly Violation[], cleared: readonly Violation[] = []) =>
   ticket.signal(MESSAGES.sighting, { at: new Date().toISOString(), added, cleared });
 
 describe('a worse symptom on a waiting ticket', () => {
@@ -67,7 +67,7 @@ describe('a worse symptom on a waiting ticket', () => {
     const test = slowStore({ escalates: true });
     await withTicket(temporal, test, async (ticket) => {
       await test.notified('escalated', 'medium');
-      await sight(ticket, [worse]);
+      await signalViolations(ticket, [worse]);
       await test.notified('escalated', 'high');
       expect(await queryStatus(ticket)).toMatchObject({
         severity: 'high',
@@ -84,7 +84,7 @@ describe('a worse symptom on a waiting ticket', () => {
     const test = slowStore({ escalates: false });
     await withTicket(temporal, test, async (ticket) => {
       const { proposal, basisHash } = await waitForApprovalRequest(ticket);
-      await sight(ticket, [DEAD]);
+      await signalViolations(ticket, [DEAD]);
       await test.notified('needs-you', 'high');
       const answer = { proposal: proposal.id, basisHash, answer: 'approve', by: 'ana', note: '' };
       await expect(ticket.executeUpdate(MESSAGES.decide, { args: [answer] })).rejects.toMatchObject({
@@ -101,7 +101,7 @@ describe('a worse symptom on a waiting ticket', () => {
       await waitForPhase(ticket, 'escalated');
       await ticket.signal(MESSAGES.take, { by: 'ana', reason: 'mine' });
       await test.notified('taken', 'medium');
-      await sight(ticket, [DEAD]);
+      await signalViolations(ticket, [DEAD]);
       await test.notified('escalated', 'high');
       expect(await queryStatus(ticket)).toMatchObject({ phase: 'escalated', taken: { by: 'ana' }, belief: null });
       expect(test.digests).toHaveLength(1);
@@ -113,7 +113,7 @@ describe('a worse symptom on a waiting ticket', () => {
     const test = slowStore({ escalates: true, filing: { flapping: true } });
     await withTicket(temporal, test, async (ticket) => {
       await test.notified('escalated', 'medium');
-      await sight(ticket, [DEAD]);
+      await signalViolations(ticket, [DEAD]);
       await test.notified('escalated', 'high');
       expect(test.digests).toEqual([]);
       await closeManually(ticket);
@@ -126,7 +126,7 @@ describe('a worse symptom on a waiting ticket', () => {
     test.activities.gate = async () => ({ granted: false, why: 'frozen', reason: 'frozen by ana' });
     await withTicket(temporal, test, async (ticket) => {
       await waitForPhase(ticket, 'remediating');
-      await sight(ticket, [DEAD]);
+      await signalViolations(ticket, [DEAD]);
       await test.notified('escalated', 'high');
       await ticket.signal(MESSAGES.abort, { by: 'ana', reason: 'enough' });
       await ticket.result();
@@ -137,11 +137,11 @@ describe('a worse symptom on a waiting ticket', () => {
     const test = slowStore({ escalates: true });
     await withTicket(temporal, test, async (ticket) => {
       await test.notified('escalated', 'medium');
-      await sight(ticket, [DEAD]);
+      await signalViolations(ticket, [DEAD]);
       await test.notified('escalated', 'high');
       for (let flap = 0; flap < 3; flap++) {
-        await sight(ticket, [], [DEAD]);
-        await sight(ticket, [DEAD]);
+        await signalViolations(ticket, [], [DEAD]);
+        await signalViolations(ticket, [DEAD]);
         await queryStatus(ticket);
       }
       expect(listTransitions(await queryTimeline(ticket))).toEqual([
@@ -159,7 +159,7 @@ describe('a worse symptom on a waiting ticket', () => {
     const test = slowStore({ escalates: true });
     await withTicket(temporal, test, async (ticket) => {
       await test.notified('escalated', 'medium');
-      await sight(ticket, [], [SLOW]);
+      await signalViolations(ticket, [], [SLOW]);
       const row = async () => (await ticket.describe()).memo?.[MEMO_KEYS.ticket] as { current?: string };
       await until('the mark', async () => (await row()).current?.startsWith('recovered') || undefined);
       await closeManually(ticket);

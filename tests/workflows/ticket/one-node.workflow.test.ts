@@ -18,7 +18,7 @@ import { queryTimeline, startTicket, type TicketHandle, waitForPhase } from '../
 const temporal = withTemporal();
 const STEPS = [1, 2, 3].map((n) => `- {run: "switch do {{target}} ${n}", describe: do ${n}, undo: {needless: words}}`);
 
-interface Planned {
+interface PlanHarness {
   readonly house: LampHarness;
   /** Unblocks the first step, which waits for this call. */
   go(): void;
@@ -26,7 +26,7 @@ interface Planned {
 }
 
 /** Sets up a subject whose reasoner proposes a three-step plan for one node, after returning the steps in `first`. */
-async function withPlan(work: (room: Planned) => Promise<void>, first: NextStep[] = []) {
+async function withPlan(work: (room: PlanHarness) => Promise<void>, first: NextStep[] = []) {
   await withFiles({ 'tidy.yaml': buildPlaybookYaml(STEPS.join('\n')) }, async (folder) => {
     const playbook = await loadPlaybook(join(folder, 'tidy.yaml'));
     const house = createLampHarness([{ playbook, plays: new Map() }]);
@@ -49,13 +49,15 @@ while [ "$3" = 1 ] && [ ! -e ${go} ]; do sleep 0.05; done
     };
     await temporal.withWorker(withLeases(house), async (queue) => {
       const args = [{ subject: 'tikv', firstNumber: 100, recurrenceMs: 1_000 }];
-      const desk = await temporal.client.workflow.start('desk', {
+      const dispatcherHandle = await temporal.client.workflow.start('desk', {
         workflowId: getDispatcherId('tikv'),
         taskQueue: queue,
         args,
       });
       const start = () => startTicket(temporal, { input: ticketInput(), queue });
-      await work({ house, go: () => writeFileSync(go, ''), start }).finally(() => desk.terminate('the test is over'));
+      await work({ house, go: () => writeFileSync(go, ''), start }).finally(() =>
+        dispatcherHandle.terminate('the test is over'),
+      );
     });
     expect(existsSync(go)).toBe(true);
     house.close();
@@ -64,21 +66,24 @@ while [ "$3" = 1 ] && [ ! -e ${go} ]; do sleep 0.05; done
 
 /** Uses the real dispatcher to grant leases, as in production. */
 function withLeases(house: LampHarness): LampHarness['activities'] {
-  const desk = createDispatcherClient({
+  const dispatcherClient = createDispatcherClient({
     client: temporal.client,
     taskQueue: 'unused',
     now: Date.now,
     recurrenceMs: () => 1_000,
     firstNumber: async () => 1,
   });
-  const { gate, release } = createBookkeepingActivities({ desk, now: Date.now } as unknown as BookkeepingDeps);
+  const { gate, release } = createBookkeepingActivities({
+    desk: dispatcherClient,
+    now: Date.now,
+  } as unknown as BookkeepingDeps);
   return Object.assign(house.activities, { gate, release });
 }
 
-const leaseNow = async () =>
+const getCurrentLease = async () =>
   (await temporal.client.workflow.getHandle(getDispatcherId('tikv')).query<DispatcherState>(QUERIES.desk)).lease;
 const plan = ['do tikv-2 1', 'do tikv-2 2', 'do tikv-2 3'];
-const whyNotYet = async (ticket: TicketHandle) =>
+const listLeaseDenials = async (ticket: TicketHandle) =>
   (await queryTimeline(ticket)).flatMap((event) => (event.type === 'gate' && !event.granted ? [event.reason] : []));
 
 describe('two tickets for the same node', () => {
@@ -87,15 +92,15 @@ describe('two tickets for the same node', () => {
     () =>
       withPlan(async ({ house, go, start }) => {
         const tickets = await Promise.all([start(), start()]);
-        const told = await until(
+        const waitReason = await until(
           'one of them to wait',
           async () => {
-            const reasons = (await Promise.all(tickets.map(whyNotYet))).flat();
+            const reasons = (await Promise.all(tickets.map(listLeaseDenials))).flat();
             return reasons.length > 0 ? reasons : undefined;
           },
           { deadlineMs: 90_000 },
         );
-        expect(told).toEqual([expect.stringMatching(/^tikv\/\d+ is acting on tikv-2, with a lease until /)]);
+        expect(waitReason).toEqual([expect.stringMatching(/^tikv\/\d+ is acting on tikv-2, with a lease until /)]);
         expect(house.commands()).toEqual(plan.slice(0, 1));
         go();
         expect(await Promise.all(tickets.map((ticket) => ticket.result()))).toMatchObject([
@@ -121,7 +126,9 @@ describe('two tickets for the same node', () => {
             turn: 2,
             hint: { by: 'ana', text: 'act' },
           });
-          const lease = await until('it to act', async () => (await leaseNow()) ?? undefined, { deadlineMs: 90_000 });
+          const lease = await until('it to act', async () => (await getCurrentLease()) ?? undefined, {
+            deadlineMs: 90_000,
+          });
           expect(lease.run).toBe(again);
           expect(again).not.toBe(first);
           go();

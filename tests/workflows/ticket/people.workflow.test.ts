@@ -33,7 +33,7 @@ const FORBIDDEN: StepDraft = {
   call: { kind: 'shell', host: 'lab', command: 'labctl stop tikv-3' },
 };
 
-const answerTo = (now: TicketStatus, part: Partial<Decision> = {}): Decision => ({
+const buildDecision = (now: TicketStatus, part: Partial<Decision> = {}): Decision => ({
   proposal: now.pending!.proposal.id,
   basisHash: now.pending!.basisHash,
   answer: 'approve',
@@ -44,47 +44,47 @@ const answerTo = (now: TicketStatus, part: Partial<Decision> = {}): Decision => 
 const decide = (ticket: TicketHandle, what: Decision) =>
   ticket.executeUpdate<string, [Decision]>(MESSAGES.decide, { args: [what] });
 const amend = (ticket: TicketHandle, now: TicketStatus, steps: readonly StepDraft[]) => {
-  const { proposal, basisHash } = answerTo(now);
+  const { proposal, basisHash } = buildDecision(now);
   const amendment = { proposal, basisHash, by: 'ana', note: 'rather so', steps };
   return ticket.executeUpdate<AmendmentResult, [Amendment]>(MESSAGES.amend, { args: [amendment] });
 };
-const pendingNumber = (ticket: TicketHandle, number: number) =>
+const waitForProposalNumber = (ticket: TicketHandle, number: number) =>
   until(`#${number} to wait for an answer`, async () => {
     const now = await queryStatus(ticket);
     return now.pending?.proposal.number === number && now.pending.expiresAt ? now : undefined;
   });
-const typesOf = async (ticket: TicketHandle) => (await queryTimeline(ticket)).map(({ type }) => type);
-const seen = (ticket: TicketHandle, type: string) =>
-  until(`an event ${type}`, async () => (await typesOf(ticket)).includes(type as never) || undefined);
-const end = async (ticket: TicketHandle) => {
+const listEventTypes = async (ticket: TicketHandle) => (await queryTimeline(ticket)).map(({ type }) => type);
+const waitForEvent = (ticket: TicketHandle, type: string) =>
+  until(`an event ${type}`, async () => (await listEventTypes(ticket)).includes(type as never) || undefined);
+const abortTicket = async (ticket: TicketHandle) => {
   await ticket.signal(MESSAGES.abort, { by: 'ana', reason: 'over' });
   return ticket.result();
 };
 
 /** Mocks a policy engine that forbids any step on tikv-3 and records the drafts that it evaluates. */
-function asking(counts: ActivityCalls): AllActivities & { judgedDrafts: (readonly StepDraft[])[] } {
+function createApprovalActivities(counts: ActivityCalls): AllActivities & { judgedDrafts: (readonly StepDraft[])[] } {
   const activities = createMockActivities(counts, { ruling: 'needs-approval' });
-  const judgedDrafts: (readonly StepDraft[])[] = [];
+  const evaluatedDrafts: (readonly StepDraft[])[] = [];
   const { judge } = activities;
   activities.judge = async (input) => {
-    judgedDrafts.push(input.drafts);
-    const judged = await judge(input);
+    evaluatedDrafts.push(input.drafts);
+    const evaluation = await judge(input);
     return input.drafts.some(({ target }) => target === 'tikv-3')
-      ? { ...judged, ruling: { kind: 'forbidden', reason: 'tikv-2 is down', code: 'MEDIC_POLICY_QUORUM' } }
-      : judged;
+      ? { ...evaluation, ruling: { kind: 'forbidden', reason: 'tikv-2 is down', code: 'MEDIC_POLICY_QUORUM' } }
+      : evaluation;
   };
-  return { ...activities, judgedDrafts };
+  return { ...activities, judgedDrafts: evaluatedDrafts };
 }
 
 describe('a plan that an operator amends', () => {
   it("becomes that operator's new proposal, is evaluated from scratch, and runs only after approval", async () => {
     const counts = createActivityCalls();
-    const { judgedDrafts, ...activities } = asking(counts);
+    const { judgedDrafts, ...activities } = createApprovalActivities(counts);
     await withTicket(temporal, { activities }, async (ticket) => {
       const first = await waitForPhase(ticket, 'awaiting-approval');
       const amended = await amend(ticket, first, [OTHER]);
       expect(amended).toMatchObject({ kind: 'stands', number: 2, ruling: { kind: 'needs-approval' } });
-      const now = await pendingNumber(ticket, 2);
+      const now = await waitForProposalNumber(ticket, 2);
       expect(now.pending?.proposal).toMatchObject({
         by: 'ana',
         signed: false,
@@ -94,9 +94,11 @@ describe('a plan that an operator amends', () => {
       });
       expect(now.pending?.proposal.id).not.toBe(first.pending?.proposal.id);
       expect(judgedDrafts.at(-1)).toEqual([OTHER]);
-      await expect(decide(ticket, answerTo(first))).rejects.toMatchObject({ cause: { type: 'MEDIC_DECIDE_STALE' } });
+      await expect(decide(ticket, buildDecision(first))).rejects.toMatchObject({
+        cause: { type: 'MEDIC_DECIDE_STALE' },
+      });
       expect(counts.acts).toBe(0);
-      await decide(ticket, answerTo(now));
+      await decide(ticket, buildDecision(now));
       expect(await ticket.result()).toMatchObject({ phase: 'resolved' });
       expect((await queryTimeline(ticket)).filter(({ type }) => type === 'amended')).toMatchObject([
         { proposal: 1, to: 2, by: 'ana', note: 'rather so' },
@@ -107,7 +109,7 @@ describe('a plan that an operator amends', () => {
 
   it('is refused with the reason if the amendment is forbidden, and the original plan is pending again', async () => {
     const counts = createActivityCalls();
-    const { judgedDrafts: _, ...activities } = asking(counts);
+    const { judgedDrafts: _, ...activities } = createApprovalActivities(counts);
     await withTicket(temporal, { activities }, async (ticket) => {
       const first = await waitForPhase(ticket, 'awaiting-approval');
       expect(await amend(ticket, first, [FORBIDDEN])).toEqual({
@@ -115,24 +117,24 @@ describe('a plan that an operator amends', () => {
         number: 2,
         ruling: { kind: 'forbidden', reason: 'tikv-2 is down', code: 'MEDIC_POLICY_QUORUM' },
       });
-      const again = await pendingNumber(ticket, 1);
+      const again = await waitForProposalNumber(ticket, 1);
       expect(again.pending?.proposal.id).toBe(first.pending?.proposal.id);
       expect(again.pending?.changes).toEqual(['amendment #2 by ana was refused (forbidden: tikv-2 is down)']);
-      await decide(ticket, answerTo(again));
+      await decide(ticket, buildDecision(again));
       expect(await ticket.result()).toMatchObject({ phase: 'resolved' });
     });
     expect(counts).toMatchObject({ acts: 1, judged: 3 });
   });
 
   it('records no event and stays unchanged if the amendment is stale or has no steps', async () => {
-    const { judgedDrafts: _, ...activities } = asking(createActivityCalls());
+    const { judgedDrafts: _, ...activities } = createApprovalActivities(createActivityCalls());
     await withTicket(temporal, { activities }, async (ticket) => {
       const now = await waitForPhase(ticket, 'awaiting-approval');
       const stale = { ...now, pending: { ...now.pending!, basisHash: 'other' } };
       await expect(amend(ticket, stale, [OTHER])).rejects.toMatchObject({ cause: { type: 'MEDIC_DECIDE_STALE' } });
       await expect(amend(ticket, now, [])).rejects.toMatchObject({ cause: { type: 'MEDIC_AMEND_SHAPE' } });
-      expect(await typesOf(ticket)).not.toContain('amended');
-      await end(ticket);
+      expect(await listEventTypes(ticket)).not.toContain('amended');
+      await abortTicket(ticket);
     });
   });
 });
@@ -145,9 +147,13 @@ describe('a plan whose facts changed after approval', () => {
     const { judge, act } = activities;
     activities.notify = async (notice) => void notices.push(notice);
     activities.judge = async (input) => {
-      const judged = await judge(input);
-      if (counts.judged === 1) return judged;
-      return { ...judged, basisHash: 'hash-2', basis: [{ fact: 'step 1: process', value: 'gone', compare: 'equal' }] };
+      const evaluation = await judge(input);
+      if (counts.judged === 1) return evaluation;
+      return {
+        ...evaluation,
+        basisHash: 'hash-2',
+        basis: [{ fact: 'step 1: process', value: 'gone', compare: 'equal' }],
+      };
     };
     activities.act = async (input) =>
       counts.judged > 1
@@ -156,7 +162,7 @@ describe('a plan whose facts changed after approval', () => {
     await withTicket(temporal, { activities }, async (ticket) => {
       const first = await waitForPhase(ticket, 'awaiting-approval');
       expect(first.pending?.changes).toBeUndefined();
-      await decide(ticket, answerTo(first));
+      await decide(ticket, buildDecision(first));
       const again = await until('the question again', async () => {
         const now = await queryStatus(ticket);
         return now.pending?.basisHash === 'hash-2' && now.pending.expiresAt ? now : undefined;
@@ -166,9 +172,11 @@ describe('a plan whose facts changed after approval', () => {
       expect((await queryTimeline(ticket)).filter(({ type }) => type === 'asked')).toMatchObject([{}, { changes }]);
       await until('the notice', async () => notices.filter(({ kind }) => kind === 'needs-you')[1]?.text);
       expect(notices.filter(({ kind }) => kind === 'needs-you')[1]?.text).toContain(`- ${changes[0]}`);
-      await expect(decide(ticket, answerTo(first))).rejects.toMatchObject({ cause: { type: 'MEDIC_DECIDE_STALE' } });
+      await expect(decide(ticket, buildDecision(first))).rejects.toMatchObject({
+        cause: { type: 'MEDIC_DECIDE_STALE' },
+      });
       expect(counts.acts).toBe(0);
-      await decide(ticket, answerTo(again));
+      await decide(ticket, buildDecision(again));
       expect(await ticket.result()).toMatchObject({ phase: 'resolved' });
     });
     expect(counts.acts).toBe(1);
@@ -182,13 +190,13 @@ describe('a ticket that is waiting for an answer', () => {
     await withTicket(temporal, { activities }, async (ticket) => {
       const now = await waitForPhase(ticket, 'awaiting-approval');
       const both = await Promise.allSettled([
-        decide(ticket, answerTo(now)),
-        decide(ticket, answerTo(now, { answer: 'deny', by: 'bob' })),
+        decide(ticket, buildDecision(now)),
+        decide(ticket, buildDecision(now, { answer: 'deny', by: 'bob' })),
       ]);
       expect(both.map((each) => each.status).sort()).toEqual(['fulfilled', 'rejected']);
-      await seen(ticket, 'decided');
-      expect((await typesOf(ticket)).filter((type) => type === 'decided')).toHaveLength(1);
-      await end(ticket).catch(() => {});
+      await waitForEvent(ticket, 'decided');
+      expect((await listEventTypes(ticket)).filter((type) => type === 'decided')).toHaveLength(1);
+      await abortTicket(ticket).catch(() => {});
     });
     expect(counts.acts).toBeLessThanOrEqual(1);
   });
@@ -199,23 +207,23 @@ describe('a ticket that an operator takes over', () => {
     const counts = createActivityCalls();
     const activities = createMockActivities(counts, { ruling: 'needs-approval' });
     await withTicket(temporal, { activities }, async (ticket) => {
-      const asked = await waitForPhase(ticket, 'awaiting-approval');
+      const awaitingStatus = await waitForPhase(ticket, 'awaiting-approval');
       await ticket.signal(MESSAGES.take, { by: 'ana', reason: 'I know this one' });
       const taken = await waitForPhase(ticket, 'escalated');
       expect(taken).toMatchObject({ waitsFor: 'ana, who took over', pending: null, taken: { by: 'ana' } });
       expect(taken.brief).toContain('taken over by ana: I know this one');
-      await expect(decide(ticket, answerTo(asked))).rejects.toMatchObject({
+      await expect(decide(ticket, buildDecision(awaitingStatus))).rejects.toMatchObject({
         cause: { type: 'MEDIC_DECIDE_NOTHING_PENDING' },
       });
       await ticket.signal(MESSAGES.sighting, { at: new Date().toISOString(), added: [], cleared: [violation()] });
       await ticket.signal(MESSAGES.hint, { by: 'bob', text: 'is it the disk?' });
-      await seen(ticket, 'hint');
+      await waitForEvent(ticket, 'hint');
       expect(await queryStatus(ticket)).toMatchObject({ phase: 'escalated', taken: { by: 'ana' }, violations: [] });
       await ticket.signal(MESSAGES.sighting, { at: new Date().toISOString(), added: [violation()], cleared: [] });
       await ticket.signal(MESSAGES.hint, { by: 'ana', text: 'it is yours again' });
-      const again = await pendingNumber(ticket, 2);
+      const again = await waitForProposalNumber(ticket, 2);
       expect(again.taken).toBeUndefined();
-      await decide(ticket, answerTo(again));
+      await decide(ticket, buildDecision(again));
       expect(await ticket.result()).toMatchObject({ phase: 'resolved' });
       expect(listTransitions(await queryTimeline(ticket))).toEqual(
         expect.arrayContaining(['taken', 'hinted', 'proven']),
@@ -234,9 +242,9 @@ describe('a ticket that an operator takes over', () => {
       letGo = resolve;
     });
     activities.judge = async (input) => {
-      const judged = await judge(input);
-      const { proposal } = judged;
-      return { ...judged, proposal: { ...proposal, steps: [...proposal.steps, ...proposal.steps] } };
+      const evaluation = await judge(input);
+      const { proposal } = evaluation;
+      return { ...evaluation, proposal: { ...proposal, steps: [...proposal.steps, ...proposal.steps] } };
     };
     activities.act = async () => {
       counts.acts += 1;
@@ -304,7 +312,7 @@ describe('a worker failure between approval and action', () => {
         const started = await temporal.client.workflow.start('ticket', { workflowId, taskQueue: queue, args });
         await decide(
           started as TicketHandle,
-          answerTo(await waitForPhase(started as TicketHandle, 'awaiting-approval')),
+          buildDecision(await waitForPhase(started as TicketHandle, 'awaiting-approval')),
         );
         await until('the gate to be asked', async () => gates > 0 || undefined);
         return started as TicketHandle;

@@ -10,22 +10,22 @@ import { closeManually, listTransitions, queryTimeline, waitForPhase, withTicket
 
 const temporal = withTemporal();
 
-const back = (n: number) => `{run: "switch back {{target}} ${n}"}`;
+const undoYaml = (n: number) => `{run: "switch back {{target}} ${n}"}`;
 const step = (n: number, undo: string, isBroken = false) =>
   `- {run: "switch do {{target}} ${n}${isBroken ? ' && exit 9' : ''}", describe: do ${n}, timeout: 20s, undo: ${undo}}`;
 
 /** Builds a playbook with one check and four steps. Step number `broken` fails after it has started. */
-const planOf = (broken: number | null, undoOfTwo = back(2)): string =>
+const buildFourStepPlaybook = (broken: number | null, undoOfTwo = undoYaml(2)): string =>
   buildPlaybookYaml(
     [
       '- check: test -d /',
-      ...[back(1), undoOfTwo, '{needless: it takes nothing away}', back(4)].map((undo, at) =>
+      ...[undoYaml(1), undoOfTwo, '{needless: it takes nothing away}', undoYaml(4)].map((undo, at) =>
         step(at + 1, undo, at + 1 === broken),
       ),
     ].join('\n'),
   );
 
-interface Ended {
+interface PlaybookOutcome {
   readonly house: LampHarness;
   readonly playbook: LoadedPlaybook;
   readonly why: readonly string[];
@@ -33,7 +33,7 @@ interface Ended {
 }
 
 /** Has the ticket propose the playbook once. The ticket resolves if the playbook completes, and escalates otherwise. */
-async function endOf(text: string, check: (ended: Ended) => void, isWhole = false) {
+async function runPlaybookTicket(text: string, check: (ended: PlaybookOutcome) => void, isWhole = false) {
   await withFiles({ 'tidy.yaml': text }, async (folder) => {
     const playbook = await loadPlaybook(join(folder, 'tidy.yaml'));
     const house = createLampHarness([{ playbook, plays: new Map() }]);
@@ -63,41 +63,41 @@ async function endOf(text: string, check: (ended: Ended) => void, isWhole = fals
   });
 }
 
-const did = (...numbers: readonly number[]) => numbers.map((n) => `do tikv-2 ${n}`);
-const undid = (...numbers: readonly number[]) => numbers.map((n) => `back tikv-2 ${n}`);
+const stepCommands = (...numbers: readonly number[]) => numbers.map((n) => `do tikv-2 ${n}`);
+const undoCommands = (...numbers: readonly number[]) => numbers.map((n) => `back tikv-2 ${n}`);
 
 describe('a pre-approved playbook', () => {
   it('runs its steps automatically in order, and its checks do not count as actions', () =>
-    endOf(
-      planOf(null),
+    runPlaybookTicket(
+      buildFourStepPlaybook(null),
       ({ house, why }) => {
-        expect(house.commands()).toEqual(did(1, 2, 3, 4));
+        expect(house.commands()).toEqual(stepCommands(1, 2, 3, 4));
         expect(why).toEqual(expect.arrayContaining(['permitted', 'acted']));
       },
       true,
     ));
 
   it.each([
-    [1, did(1)],
-    [2, [...did(1, 2), ...undid(1)]],
-    [3, [...did(1, 2, 3), ...undid(2, 1)]],
-    [4, [...did(1, 2, 3, 4), ...undid(2, 1)]],
+    [1, stepCommands(1)],
+    [2, [...stepCommands(1, 2), ...undoCommands(1)]],
+    [3, [...stepCommands(1, 2, 3), ...undoCommands(2, 1)]],
+    [4, [...stepCommands(1, 2, 3, 4), ...undoCommands(2, 1)]],
   ])('is rolled back from step %i when that step fails', (broken, commands) =>
-    endOf(planOf(broken), ({ house, why }) => {
+    runPlaybookTicket(buildFourStepPlaybook(broken), ({ house, why }) => {
       expect(house.commands()).toEqual(commands);
       expect(why.includes('undone')).toBe(broken > 1);
     }),
   );
 
   it('is escalated with the exact remaining steps if it cannot be rolled back', () =>
-    endOf(planOf(4, '{impossible: the file is gone}'), ({ house, brief }) => {
-      expect(house.commands()).toEqual(did(1, 2, 3, 4));
+    runPlaybookTicket(buildFourStepPlaybook(4, '{impossible: the file is gone}'), ({ house, brief }) => {
+      expect(house.commands()).toEqual(stepCommands(1, 2, 3, 4));
       expect(brief).toContain('roll back manually: do 2 (irreversible); house$ switch back tikv-2 1');
     }));
 });
 
 it('requests approval for a playbook that differs from the pre-approved version', () =>
-  withFiles({ 'tidy.yaml': planOf(null) }, async (folder) => {
+  withFiles({ 'tidy.yaml': buildFourStepPlaybook(null) }, async (folder) => {
     const playbook = await loadPlaybook(join(folder, 'tidy.yaml'));
     const house = createLampHarness([{ playbook, plays: new Map() }]);
     const max = { times: 2, per: 'target', withinMs: 60_000 } as const;

@@ -27,15 +27,15 @@ import { queryStatus, queryTimeline, waitForPhase, withTicket } from '../ticket-
 
 const temporal = withTemporal();
 
-const look = (command: string): NextStep => ({
+const queryStep = (command: string): NextStep => ({
   kind: 'look',
   why: 'once more',
   calls: [{ kind: 'shell', host: 'lab', command }],
 });
-const MANY = { turns: 30, looks: 60 };
+const HIGH_LIMITS = { turns: 30, looks: 60 };
 
 /** Makes the reasoner repeat `steps` forever, and exposes the refusals that it received. */
-function stubborn(
+function repeatStepsForever(
   activities: AllActivities,
   steps: readonly NextStep[],
 ): { readonly refusals: () => readonly string[] } {
@@ -47,7 +47,7 @@ function stubborn(
   return { refusals: () => refusals };
 }
 
-async function stuck(activities: AllActivities, input: TicketInput = ticketInput({}, MANY)) {
+async function runUntilEscalated(activities: AllActivities, input: TicketInput = ticketInput({}, HIGH_LIMITS)) {
   return withTicket(temporal, { activities, input }, async (ticket) => {
     const now = await waitForPhase(ticket, 'escalated');
     const events = await queryTimeline(ticket);
@@ -60,8 +60,8 @@ async function stuck(activities: AllActivities, input: TicketInput = ticketInput
 describe('a ticket that makes no progress', () => {
   it('warns the reasoner about the repetition after three idle turns, and escalates after six', async () => {
     const activities = createMockActivities(createActivityCalls());
-    const { refusals } = stubborn(activities, [look('labctl ps'), look('labctl  ps ')]);
-    const { now, events } = await stuck(activities);
+    const { refusals } = repeatStepsForever(activities, [queryStep('labctl ps'), queryStep('labctl  ps ')]);
+    const { now, events } = await runUntilEscalated(activities);
     expect(now.spent.turns).toBe(7);
     expect(now.brief).toContain(
       'no progress: 6 turns in a row produced nothing new: the same queries with the same results: lab$ labctl ps',
@@ -75,16 +75,16 @@ describe('a ticket that makes no progress', () => {
 
   it('is detected when it alternates between two queries', async () => {
     const activities = createMockActivities(createActivityCalls());
-    stubborn(activities, [look('labctl ps'), look('labctl inspect tikv-2')]);
-    const { now } = await stuck(activities);
+    repeatStepsForever(activities, [queryStep('labctl ps'), queryStep('labctl inspect tikv-2')]);
+    const { now } = await runUntilEscalated(activities);
     expect(now.spent.turns).toBe(8);
     expect(now.brief).toContain('no progress');
   });
 
   it('is detected when it repeats the same unsupported proposal', async () => {
     const activities = createMockActivities(createActivityCalls());
-    stubborn(activities, [PROPOSE_STEP]);
-    const { now } = await stuck(activities);
+    repeatStepsForever(activities, [PROPOSE_STEP]);
+    const { now } = await runUntilEscalated(activities);
     // In the first turn, the cited evidence does not exist. After that, the ID refers to a cluster state.
     expect(now.spent).toMatchObject({ turns: 8, acts: 0 });
     expect(now.brief).toContain('the same proposal, rejected for the same reason: start the store tikv-2');
@@ -92,20 +92,20 @@ describe('a ticket that makes no progress', () => {
 
   it('is not flagged while the query results keep changing', async () => {
     const activities = createMockActivities(createActivityCalls());
-    let asked = 0;
+    let callCount = 0;
     activities.look = async ({ id, call }) => {
-      asked += 1;
-      return evidence(id, { call, sha256: `answer ${asked}` });
+      callCount += 1;
+      return evidence(id, { call, sha256: `answer ${callCount}` });
     };
-    stubborn(activities, [look('labctl ps')]);
-    const { now } = await stuck(activities, ticketInput({}, { turns: 9 }));
+    repeatStepsForever(activities, [queryStep('labctl ps')]);
+    const { now } = await runUntilEscalated(activities, ticketInput({}, { turns: 9 }));
     expect(now.brief).toContain('the limit of 9 turns was reached');
   });
 
   it('resets its idle count when an operator gives a hint', async () => {
     const activities = createMockActivities(createActivityCalls());
-    stubborn(activities, [look('labctl ps')]);
-    await withTicket(temporal, { activities, input: ticketInput({}, MANY) }, async (ticket) => {
+    repeatStepsForever(activities, [queryStep('labctl ps')]);
+    await withTicket(temporal, { activities, input: ticketInput({}, HIGH_LIMITS) }, async (ticket) => {
       await waitForPhase(ticket, 'escalated');
       await ticket.signal(MESSAGES.hint, { by: 'ana', text: 'look at the disk' });
       const turns = await until('six more turns after the hint', async () => {
@@ -119,7 +119,7 @@ describe('a ticket that makes no progress', () => {
   });
 
   it('keeps its idle count across continue-as-new', async () => {
-    const input = ticketInput({}, MANY);
+    const input = ticketInput({}, HIGH_LIMITS);
     const call: Call = { kind: 'shell', host: 'lab', command: 'labctl ps' };
     const world = { broken: [violation().fingerprint], unknown: [] };
     const idle = Array.from({ length: ESCALATE_AFTER_TURNS }).reduce<Progress>(
@@ -129,19 +129,19 @@ describe('a ticket that makes no progress', () => {
     );
     const opened = openTicket(input.filing, input.admission);
     const activities = createMockActivities(createActivityCalls());
-    stubborn(activities, [look('labctl ps')]);
+    repeatStepsForever(activities, [queryStep('labctl ps')]);
     const carried = { v: 1, ticket: { ...opened, phase: 'investigating', progress: idle } } as const;
-    const { now } = await stuck(activities, { ...input, carried });
+    const { now } = await runUntilEscalated(activities, { ...input, carried });
     expect(now.spent.turns).toBe(1);
     expect(now.brief).toContain('no progress: 6 turns in a row');
   });
 
   it('continues when an older version carried it over without progress data', async () => {
-    const input = ticketInput({}, MANY);
+    const input = ticketInput({}, HIGH_LIMITS);
     const { progress: _, causes: __, ...old } = openTicket(input.filing, input.admission);
     const activities = createMockActivities(createActivityCalls());
-    stubborn(activities, [look('labctl ps')]);
-    const { now } = await stuck(activities, {
+    repeatStepsForever(activities, [queryStep('labctl ps')]);
+    const { now } = await runUntilEscalated(activities, {
       ...input,
       carried: { v: 1, ticket: { ...old, phase: 'investigating' } },
     });

@@ -18,11 +18,11 @@ import { withVirtualTicket } from '../virtual-ticket.js';
 
 const temporal = withTemporal();
 
-const asks = (command: string): Call => ({ kind: 'shell', host: 'lab', command });
-const INSPECT = asks('labctl inspect tikv-2');
+const shellCall = (command: string): Call => ({ kind: 'shell', host: 'lab', command });
+const INSPECT = shellCall('labctl inspect tikv-2');
 
 /** Sets the subject's initial queries for each turn number. */
-function asksFirst(activities: AllActivities, calls: (turn: number) => readonly Call[]): void {
+function setInitialQueries(activities: AllActivities, calls: (turn: number) => readonly Call[]): void {
   const { lookAtPicture } = activities;
   let turn = 0;
   activities.lookAtPicture = async (input) => {
@@ -31,13 +31,13 @@ function asksFirst(activities: AllActivities, calls: (turn: number) => readonly 
   };
 }
 
-const looked = (events: readonly TimelineEvent[]) =>
+const listQueriedCalls = (events: readonly TimelineEvent[]) =>
   events.flatMap((e) => (e.type === 'looked' ? [e.evidence.map(({ call }) => call && describeCall(call))] : []));
 
 describe('a turn', () => {
   it("runs the subject's initial queries before the reasoner, each only once", async () => {
     const activities = createMockActivities(createActivityCalls());
-    asksFirst(activities, (turn) => (turn === 1 ? [INSPECT] : [INSPECT, asks('labctl inspect pd-0')]));
+    setInitialQueries(activities, (turn) => (turn === 1 ? [INSPECT] : [INSPECT, shellCall('labctl inspect pd-0')]));
     const seen: number[] = [];
     activities.think = async ({ digest }) => {
       seen.push(digest.evidence.filter(({ call }) => call !== null).length);
@@ -50,7 +50,7 @@ describe('a turn', () => {
       return queryTimeline(ticket);
     });
     expect(seen).toEqual([1, 2]);
-    expect(looked(events)).toEqual([['lab$ labctl inspect tikv-2'], ['lab$ labctl inspect pd-0']]);
+    expect(listQueriedCalls(events)).toEqual([['lab$ labctl inspect tikv-2'], ['lab$ labctl inspect pd-0']]);
   });
 });
 
@@ -79,14 +79,14 @@ describe('a reasoner that waits', () => {
   });
 
   it('is woken by a change in the violations or by a hint', async () => {
-    const ways = [
+    const interruptions = [
       [
         MESSAGES.sighting,
         { at: instant(Date.now()), added: [{ ...violation(), fingerprint: 'tikv:new:-' }], cleared: [] },
       ],
       [MESSAGES.hint, { by: 'ana', text: 'look at the switch' }],
     ] as const;
-    for (const [message, content] of ways)
+    for (const [message, content] of interruptions)
       await withVirtualTicket({ activities: waiting(300_000) }, async (ticket) => {
         expect((await ticket.status()).waitsFor).toMatch(/^a timer/);
         await ticket.signal(message, content);

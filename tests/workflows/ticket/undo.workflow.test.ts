@@ -30,7 +30,7 @@ import {
 const temporal = withTemporal();
 
 /** Makes every repair cause a new violation, after which the reasoner escalates. */
-function worsening(activities: AllActivities): AllActivities {
+function withHarmfulRepairs(activities: AllActivities): AllActivities {
   const { think } = activities;
   const broken = [violation('store-up', 'tikv-3').fingerprint];
   return Object.assign(activities, {
@@ -42,7 +42,7 @@ function worsening(activities: AllActivities): AllActivities {
   } satisfies Partial<AllActivities>);
 }
 
-const undone = async (ticket: TicketHandle) =>
+const listUndoneSteps = async (ticket: TicketHandle) =>
   (await queryTimeline(ticket)).flatMap((e) => (e.type === 'undid' ? [`${e.step} ${e.command} -> ${e.outcome}`] : []));
 
 describe('a repair that made things worse', () => {
@@ -66,7 +66,7 @@ describe('a repair that made things worse', () => {
       meanwhile();
       return outcome;
     };
-    worsening(house.activities);
+    withHarmfulRepairs(house.activities);
   });
   afterEach(() => house.close());
 
@@ -86,7 +86,7 @@ describe('a repair that made things worse', () => {
       const { brief } = await waitForPhase(ticket, 'escalated');
       expect(house.commands()).toEqual(['on tikv-2', 'off tikv-2']);
       expect(listTransitions(await queryTimeline(ticket))).toEqual(expect.arrayContaining(['worse', 'undone']));
-      expect(await undone(ticket)).toEqual(['1 house$ switch off tikv-2 -> ok (exit 0)']);
+      expect(await listUndoneSteps(ticket)).toEqual(['1 house$ switch off tikv-2 -> ok (exit 0)']);
       expect(brief).toContain('undone, health checks that started failing after the repair: tikv:store-up:tikv-3');
       await closeManually(ticket);
     }));
@@ -109,11 +109,11 @@ describe('a multi-step plan that made things worse', () => {
   const none: Inverse = { kind: 'none', why: 'it takes nothing away' };
   const final: Inverse = { kind: 'irreversible', why: 'nobody knows what it was' };
   const restore = (n: number): Inverse => ({ kind: 'restore', describe: `put ${n} back`, call: command(`back ${n}`) });
-  const command = (words: string) => ({ kind: 'shell', host: 'lab', command: words }) as const;
+  const command = (messageText: string) => ({ kind: 'shell', host: 'lab', command: messageText }) as const;
 
   /** Builds a plan with one step per inverse. `ran` collects the commands in order. */
-  function planOf(inverses: readonly Inverse[], ran: string[] = []): AllActivities {
-    const activities = worsening(createMockActivities(createActivityCalls()));
+  function createPlanActivities(inverses: readonly Inverse[], ran: string[] = []): AllActivities {
+    const activities = withHarmfulRepairs(createMockActivities(createActivityCalls()));
     const { judge, act } = activities;
     const steps = inverses.map(
       (inverse, i): Step => ({
@@ -126,8 +126,8 @@ describe('a multi-step plan that made things worse', () => {
       }),
     );
     activities.judge = async (input) => {
-      const judged = await judge(input);
-      return { ...judged, proposal: { ...judged.proposal, steps } };
+      const evaluation = await judge(input);
+      return { ...evaluation, proposal: { ...evaluation.proposal, steps } };
     };
     activities.act = async (input) => {
       ran.push(`${input.step}.${input.try} ${input.plan.call.kind === 'shell' ? input.plan.call.command : ''}`);
@@ -136,7 +136,7 @@ describe('a multi-step plan that made things worse', () => {
     return activities;
   }
 
-  const endOf = (activities: AllActivities) =>
+  const runToEnd = (activities: AllActivities) =>
     withTicket(temporal, { activities, input: ticketInput(FAST_VERIFICATION) }, async (ticket) => {
       const { brief } = await waitForPhase(ticket, 'escalated');
       const events = await queryTimeline(ticket);
@@ -146,14 +146,14 @@ describe('a multi-step plan that made things worse', () => {
 
   it('is rolled back in reverse order, skipping steps that need no rollback', async () => {
     const ran: string[] = [];
-    const { moves: why } = await endOf(planOf([restore(1), none, restore(3)], ran));
+    const { moves: why } = await runToEnd(createPlanActivities([restore(1), none, restore(3)], ran));
     expect(ran).toEqual(['1.1 do 1', '2.1 do 2', '3.1 do 3', '3.undo back 3', '1.undo back 1']);
     expect(why).toContain('undone');
   });
 
   it('is rolled back as far as the first irreversible step, and the rest is escalated', async () => {
     const ran: string[] = [];
-    const { brief, moves: why } = await endOf(planOf([restore(1), final, restore(3)], ran));
+    const { brief, moves: why } = await runToEnd(createPlanActivities([restore(1), final, restore(3)], ran));
     expect(ran.slice(3)).toEqual(['3.undo back 3']);
     expect(why).not.toContain('undone');
     expect(brief).toContain('step 2: nobody knows what it was');
@@ -163,9 +163,9 @@ describe('a multi-step plan that made things worse', () => {
 
   it('needs no rollback if it has already been reverted', async () => {
     const ran: string[] = [];
-    const activities = planOf([restore(1)], ran);
+    const activities = createPlanActivities([restore(1)], ran);
     activities.settle = async () => ({ journal: 'j', entry: 'none', exit: null, done: 'yes', reason: 'it is off' });
-    expect((await endOf(activities)).moves).toContain('undone');
+    expect((await runToEnd(activities)).moves).toContain('undone');
     expect(ran).toEqual(['1.1 do 1']);
   });
 
@@ -173,7 +173,7 @@ describe('a multi-step plan that made things worse', () => {
     'checks the effect when a worker is lost during a rollback step (reverted: %s)',
     async (done) => {
       const ran: string[] = [];
-      const activities = planOf([restore(1)], ran);
+      const activities = createPlanActivities([restore(1)], ran);
       const { act } = activities;
       activities.act = async (input) => {
         const outcome = await act(input);
@@ -187,7 +187,7 @@ describe('a multi-step plan that made things worse', () => {
         reason: `gone: ${done}`,
         done: ran.length > 1 ? done : 'no',
       });
-      const { brief, moves: why } = await endOf(activities);
+      const { brief, moves: why } = await runToEnd(activities);
       expect(ran).toEqual(['1.1 do 1', '1.undo back 1']);
       expect(why.includes('undone')).toBe(done === 'yes');
       if (done === 'no') expect(brief).toContain('roll back manually: lab$ back 1');
@@ -196,7 +196,7 @@ describe('a multi-step plan that made things worse', () => {
 
   it('stops rolling back after the running step when an operator takes over, and reports what remains', async () => {
     const ran: string[] = [];
-    const activities = planOf([restore(1), restore(2)], ran);
+    const activities = createPlanActivities([restore(1), restore(2)], ran);
     const { act } = activities;
     let goOn = () => {};
     const held = new Promise<void>((resolve) => {
@@ -219,19 +219,19 @@ describe('a multi-step plan that made things worse', () => {
   });
 
   it('is not rolled back by a plain abort, which lists what remains in effect', async () => {
-    const { ran, end } = await abortedInProof([restore(1), restore(2)], {});
+    const { ran, end } = await abortDuringVerification([restore(1), restore(2)], {});
     expect(ran).toEqual(['1.1 do 1', '2.1 do 2']);
     expect(end).toEqual(['aborted', 'enough; some steps are still in effect; to roll back: lab$ back 2; lab$ back 1']);
   });
 
   it('is rolled back before the ticket closes when the abort requests it', async () => {
-    const { ran, end } = await abortedInProof([restore(1), restore(2)], { undo: true });
+    const { ran, end } = await abortDuringVerification([restore(1), restore(2)], { undo: true });
     expect(ran.slice(2)).toEqual(['2.undo back 2', '1.undo back 1']);
     expect(end).toEqual(['aborted', 'enough']);
   });
 
   it('is escalated when an abort requests a rollback that cannot be completed', async () => {
-    const { ran, end } = await abortedInProof([final, restore(2)], { undo: true });
+    const { ran, end } = await abortDuringVerification([final, restore(2)], { undo: true });
     expect(ran.slice(2)).toEqual(['2.undo back 2']);
     expect(end).toEqual(['closed-by-person', 'by hand']);
   });
@@ -240,12 +240,12 @@ describe('a multi-step plan that made things worse', () => {
    * Aborts during verification. `end` describes how the ticket closed. If the ticket escalates instead, it is closed
    * manually.
    */
-  async function abortedInProof(inverses: readonly Inverse[], how: { readonly undo?: boolean }) {
+  async function abortDuringVerification(inverses: readonly Inverse[], abortOptions: { readonly undo?: boolean }) {
     const ran: string[] = [];
-    const activities = planOf(inverses, ran);
+    const activities = createPlanActivities(inverses, ran);
     const end = await withTicket(temporal, { activities }, async (ticket) => {
       await waitForPhase(ticket, 'verifying');
-      await ticket.signal(MESSAGES.abort, { by: 'ana', reason: 'enough', ...how });
+      await ticket.signal(MESSAGES.abort, { by: 'ana', reason: 'enough', ...abortOptions });
       const now = await until('its end', async () => {
         const { phase, brief } = await queryStatus(ticket);
         return phase === 'aborted' || phase === 'escalated' ? { phase, brief } : undefined;

@@ -14,17 +14,17 @@ import { listTransitions } from '../ticket-run.js';
 import { withVirtualTicket } from '../virtual-ticket.js';
 
 describe('a proof', () => {
-  const proofOf = (sample: ReturnType<typeof goodSample>, counts = createActivityCalls()) => {
+  const runVerification = (sample: ReturnType<typeof goodSample>, counts = createActivityCalls()) => {
     const activities = createMockActivities(counts);
     activities.sample = async () => ({ ...sample, at: new Date().toISOString() });
-    const think = activities.think;
+    const originalThink = activities.think;
     activities.think = async (input) =>
       input.digest.proposals.some((p) => p.end === 'ran')
         ? buildReasonerResult({ kind: 'escalate', why: 'the cure did not help' }, true)
-        : think(input);
+        : originalThink(input);
     return activities;
   };
-  async function endOf(activities: AllActivities) {
+  async function runToEnd(activities: AllActivities) {
     let end!: { now: TicketStatus; moves: ReturnType<typeof listTransitions> };
     const input = ticketInput(FAST_VERIFICATION);
     await withVirtualTicket({ activities, input }, async (ticket) => {
@@ -36,8 +36,8 @@ describe('a proof', () => {
   }
 
   it('escalates and never resolves if its result stays unknown', async () => {
-    const { now, moves: why } = await endOf(
-      proofOf({ ...goodSample(), causeGone: 'unknown', reason: 'no host status' }),
+    const { now, moves: why } = await runToEnd(
+      runVerification({ ...goodSample(), causeGone: 'unknown', reason: 'no host status' }),
     );
     expect(now.proof).toMatchObject({ result: 'unknown', causeGone: 'unknown' });
     expect(now.brief).toContain('no host status');
@@ -45,8 +45,8 @@ describe('a proof', () => {
   });
 
   it('returns to the reasoner if nothing improved', async () => {
-    const { moves: why } = await endOf(
-      proofOf({
+    const { moves: why } = await runToEnd(
+      runVerification({
         ...goodSample(),
         healthy: 'no',
         broken: [violation().fingerprint],
@@ -58,8 +58,8 @@ describe('a proof', () => {
   });
 
   it('rolls the repair back if it finds a new violation', async () => {
-    const { moves: why } = await endOf(
-      proofOf({
+    const { moves: why } = await runToEnd(
+      runVerification({
         ...goodSample(),
         healthy: 'no',
         broken: ['tikv:store-up:tikv-3'],

@@ -90,11 +90,11 @@ describe('the linearizability search', () => {
   it('rejects every history in which a read returns a value that was overwritten before the read began', () => {
     fc.assert(
       fc.property(atomicHistory, fc.nat(), (operations, dice) => {
-        const stale = staleReads(operations);
+        const stale = listStaleReads(operations);
         fc.pre(stale.length > 0);
         const [honest, lie] = stale[dice % stale.length]!;
-        const told = operations.map((operation) => (operation === honest ? lie : operation));
-        expect(checkRegister(told)).toMatchObject({ linearizable: false });
+        const alteredHistory = operations.map((operation) => (operation === honest ? lie : operation));
+        expect(checkRegister(alteredHistory)).toMatchObject({ linearizable: false });
       }),
       { numRuns: 500 },
     );
@@ -121,7 +121,7 @@ describe('the linearizability search', () => {
   });
 
   it('visits few states per operation when ten clients contend on one key and 10% of writes get no response', () => {
-    const operations = hammered({ clients: 10, operations: 5_000 });
+    const operations = generateConcurrentHistory({ clients: 10, operations: 5_000 });
     const verdict = checkRegister(operations);
     expect(verdict).toMatchObject({ linearizable: true });
     expect(verdict.states / operations.length).toBeLessThan(20);
@@ -129,7 +129,7 @@ describe('the linearizability search', () => {
 });
 
 /** Pairs each read with its stale variants, which return a value that was overwritten before the read began. */
-function staleReads(operations: readonly Operation[]): [Operation, Operation][] {
+function listStaleReads(operations: readonly Operation[]): [Operation, Operation][] {
   const writes = operations.filter(({ kind, returnedAt }) => kind === 'write' && returnedAt !== null);
   return operations.flatMap((reading): [Operation, Operation][] => {
     if (reading.kind !== 'read') return [];
@@ -143,7 +143,7 @@ function staleReads(operations: readonly Operation[]): [Operation, Operation][] 
  * Generates a deterministic history of clients that use an atomic register and wait for each response before
  * continuing.
  */
-function hammered({ clients, operations }: { clients: number; operations: number }): Operation[] {
+function generateConcurrentHistory({ clients, operations }: { clients: number; operations: number }): Operation[] {
   let held: string | null = null;
   let seed = 1;
   const chance = (below: number) => {

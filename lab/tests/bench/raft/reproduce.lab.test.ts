@@ -11,7 +11,7 @@ describe('reproduce', () => {
 
   it('shrinks a failing schedule to a few events that fail the same way every time', () => {
     const mutant = MUTANTS['goes on leading after its removal'];
-    const schedule = firstFailing((candidate) => simulate({ schedule: candidate, mutant }).violation !== null);
+    const schedule = findFailingSchedule((candidate) => simulate({ schedule: candidate, mutant }).violation !== null);
     const found = reproduce(schedule, { mutant });
     expect(found).toMatchObject({ kind: 'outsider-stands' });
     expect(found!.schedule.events.length).toBeLessThanOrEqual(4);
@@ -22,16 +22,16 @@ describe('reproduce', () => {
   });
 
   it('logs events in chronological order', () => {
-    const told: [number, string][] = [];
-    simulate({ schedule: buildSchedule(3), onTrace: (at, what) => told.push([at, what]) });
-    expect(told.map(([at]) => at)).toEqual(told.map(([at]) => at).sort((a, b) => a - b));
-    expect(told.map(([, what]) => what).join('\n')).toMatch(
+    const reportedSteps: [number, string][] = [];
+    simulate({ schedule: buildSchedule(3), onTrace: (at, what) => reportedSteps.push([at, what]) });
+    expect(reportedSteps.map(([at]) => at)).toEqual(reportedSteps.map(([at]) => at).sort((a, b) => a - b));
+    expect(reportedSteps.map(([, what]) => what).join('\n')).toMatch(
       /n\d is the leader in term \d+; the membership since entry 5 is n1/,
     );
   });
 });
 
-function firstFailing(fails: (schedule: Schedule) => boolean): Schedule {
+function findFailingSchedule(fails: (schedule: Schedule) => boolean): Schedule {
   for (let seed = 1; seed <= 100; seed += 1) if (fails(buildSchedule(seed))) return buildSchedule(seed);
   throw new Error('100 seeds show nothing wrong');
 }

@@ -8,9 +8,9 @@ import { renderSequencePage } from '../../../../bench/lab/sequences/table.js';
 import { readLabRows, readRows } from './recordings.js';
 
 const PAGE = new URL('../../../docs/sequences.md', import.meta.url);
-const MADE = /(?<=<!-- sequences: begin -->\n\n)[\s\S]*(?=<!-- sequences: end -->)/;
+const GENERATED_SECTION = /(?<=<!-- sequences: begin -->\n\n)[\s\S]*(?=<!-- sequences: end -->)/;
 /** This number may only decrease. */
-const MOST_DIFFERENCES = 11;
+const MAX_DIFFERENCES = 11;
 
 const comparisons = SCENES.map(({ scene: fault }) => ({
   fault,
@@ -28,7 +28,7 @@ describe('the simulator compared with a real cluster under the same fault', () =
 
   it('has the recorded number of differences (lower the constant when it drops)', () => {
     const count = comparisons.reduce((sum, { comparison }) => sum + listDifferences(comparison).length, 0);
-    expect(count).toBe(MOST_DIFFERENCES);
+    expect(count).toBe(MAX_DIFFERENCES);
   });
 });
 
@@ -37,7 +37,7 @@ describe('lab/docs/sequences.md', () => {
   it('shows both sequences side by side', () => {
     const made = `${renderSequencePage(comparisons)}\n`;
     const page = readFileSync(PAGE, 'utf8');
-    if (process.env.UPDATE_DOCS) writeFileSync(PAGE, page.replace(MADE, made));
-    expect(MADE.exec(readFileSync(PAGE, 'utf8'))?.[0]).toBe(made);
+    if (process.env.UPDATE_DOCS) writeFileSync(PAGE, page.replace(GENERATED_SECTION, made));
+    expect(GENERATED_SECTION.exec(readFileSync(PAGE, 'utf8'))?.[0]).toBe(made);
   });
 });

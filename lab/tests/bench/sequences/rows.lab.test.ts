@@ -33,8 +33,8 @@ const row = fc.record({
   c: fc.constant([80, 2, 9, 0]),
   err: fc.constantFrom<Record<string, number>>({}, { NotLeader: 3 }),
 });
-const numbered = (rows: Omit<Row, 's'>[]): Row[] => rows.map((one, s) => ({ ...one, s }));
-const recordingOf = (rows: Recording['rows']): Recording => ({
+const numberRows = (rows: Omit<Row, 's'>[]): Row[] => rows.map((one, s) => ({ ...one, s }));
+const buildRecording = (rows: Recording['rows']): Recording => ({
   scenario: 'x',
   what: 'x',
   healed_at_s: 1,
@@ -49,7 +49,7 @@ const withoutAges = (rows: readonly Row[]) =>
   }));
 
 /** Removes store 4 from row `from` onwards, as if PD had stopped listing it. */
-const withoutFour = (rows: readonly Row[], from: number): Row[] =>
+const withoutStoreFour = (rows: readonly Row[], from: number): Row[] =>
   rows.map((one, at) =>
     at < from || one.stores === NO_ANSWER ? one : { ...one, stores: { '1': one.stores['1'] as StoreCell } },
   );
@@ -57,17 +57,17 @@ const withoutFour = (rows: readonly Row[], from: number): Row[] =>
 describe('rows that omit unchanged values', () => {
   it('expand to the full rows, except for heartbeat ages', () => {
     fc.assert(
-      fc.property(fc.array(row, { minLength: 1, maxLength: 12 }).map(numbered), (rows) => {
-        expect(withoutAges(expandRows(recordingOf(compressRows(rows))))).toEqual(withoutAges(rows));
+      fc.property(fc.array(row, { minLength: 1, maxLength: 12 }).map(numberRows), (rows) => {
+        expect(withoutAges(expandRows(buildRecording(compressRows(rows))))).toEqual(withoutAges(rows));
       }),
     );
   });
 
   it('expand to the full rows when a store leaves the list, given the time at which it left', () => {
     fc.assert(
-      fc.property(fc.array(row, { minLength: 2, maxLength: 12 }).map(numbered), fc.nat(12), (all, from) => {
-        const rows = withoutFour(all, from);
-        const recording = { ...recordingOf(compressRows(rows)), unlisted_from_s: findUnlistedTimes(rows) };
+      fc.property(fc.array(row, { minLength: 2, maxLength: 12 }).map(numberRows), fc.nat(12), (all, from) => {
+        const rows = withoutStoreFour(all, from);
+        const recording = { ...buildRecording(compressRows(rows)), unlisted_from_s: findUnlistedTimes(rows) };
         expect(withoutAges(expandRows(recording))).toEqual(withoutAges(rows));
       }),
     );

@@ -2,14 +2,14 @@ import { describe, expect, it } from '@jest/globals';
 import { extractEventSequence, type Phase } from '../../../../bench/lab/sequences/sequence.js';
 import { readRows } from './recordings.js';
 
-const linesOf = (fault: string, phase: Phase) =>
+const listEventLines = (fault: string, phase: Phase) =>
   extractEventSequence(readRows(fault))
     .filter((seen) => seen.phase === phase)
     .map(({ s, event }) => `${s} ${event.name}`);
 
 describe('the event sequence of a real cluster', () => {
   it('is extracted for a killed store', () => {
-    expect(linesOf('node_kill', 'during')).toEqual([
+    expect(listEventLines('node_kill', 'during')).toEqual([
       '1 process of T gone',
       '1 status of T refused',
       '1 clients are refused',
@@ -21,7 +21,7 @@ describe('the event sequence of a real cluster', () => {
       '16 clients give up',
       '17 last leader of T elsewhere',
     ]);
-    expect(linesOf('node_kill', 'after')).toEqual([
+    expect(listEventLines('node_kill', 'after')).toEqual([
       '1.8 status of T answers',
       '3.8 nothing pending',
       '11.8 T Up',
@@ -32,7 +32,7 @@ describe('the event sequence of a real cluster', () => {
   });
 
   it('shows that peers rate a frozen store as slow before it loses its first leader', () => {
-    const lines = linesOf('process_pause', 'during');
+    const lines = listEventLines('process_pause', 'during');
     expect(lines).toEqual(
       expect.arrayContaining([
         '2 status of T silent',
@@ -46,7 +46,7 @@ describe('the event sequence of a real cluster', () => {
   });
 
   it('shows that a killed PD leader affects no client and that its successor starts with no store state', () => {
-    expect(linesOf('pd_leader_kill', 'during')).toEqual([
+    expect(listEventLines('pd_leader_kill', 'during')).toEqual([
       '1 PD lists no stores',
       '1 a PD member refuses',
       '1 PD says "redirect failed"',
@@ -56,11 +56,11 @@ describe('the event sequence of a real cluster', () => {
       '13 no store has a slow_score',
       '24 all stores Up again',
     ]);
-    expect(linesOf('pd_leader_kill', 'after')).toEqual(['1.7 PD calls all members healthy']);
+    expect(listEventLines('pd_leader_kill', 'after')).toEqual(['1.7 PD calls all members healthy']);
   });
 
   it('shows that missing data returns only after two killed PD members do', () => {
-    expect(linesOf('two_pds_killed', 'after')).toEqual([
+    expect(listEventLines('two_pds_killed', 'after')).toEqual([
       '2.9 PD calls all members healthy',
       '3.9 PD has a leader',
       '3.9 all stores Disconnected',

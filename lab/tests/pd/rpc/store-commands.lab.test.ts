@@ -8,18 +8,18 @@ import { waitFor } from '../../wait.js';
 import { buildClusterState, buildLeaderView } from '../leader-view.js';
 import { RpcClient, type RpcResponse } from '../rpc-client.js';
 
-const CLUSTER = '7713933192204896888';
+const CLUSTER_ID = '7713933192204896888';
 const view = buildLeaderView({
-  state: applyCommand(buildClusterState(4), { kind: 'name-cluster', clusterId: CLUSTER }).state,
+  state: applyCommand(buildClusterState(4), { kind: 'name-cluster', clusterId: CLUSTER_ID }).state,
 });
-const bound = new Map<number, StoreCommandStream>();
+const streamsByStore = new Map<number, StoreCommandStream>();
 
 /** A mock leader that accepts every heartbeat and records which stream belongs to which store. */
 const node = {
   view: () => view,
   handleRegionHeartbeat: () => ({ accepted: true, moved: false }),
-  bindStream: (storeId, stream) => void bound.set(storeId, stream),
-  isBound: (storeId) => bound.has(storeId),
+  bindStream: (storeId, stream) => void streamsByStore.set(storeId, stream),
+  isBound: (storeId) => streamsByStore.has(storeId),
 } as Partial<PdNode> as PdNode;
 
 let rpc: RpcServer;
@@ -42,12 +42,12 @@ afterAll(() => {
 
 function heartbeat(storeId: number): object {
   const leader = { id: 20 + storeId, store_id: storeId };
-  return { header: { cluster_id: CLUSTER }, region: { id: 2, peers: [leader] }, leader };
+  return { header: { cluster_id: CLUSTER_ID }, region: { id: 2, peers: [leader] }, leader };
 }
 
 /** Opens a stream and reports a region that this store leads. */
-async function streamOf(storeId: number): Promise<RpcResponse[]> {
-  bound.delete(storeId);
+async function openStoreStream(storeId: number): Promise<RpcResponse[]> {
+  streamsByStore.delete(storeId);
   const answers: RpcResponse[] = [];
   const stream = client.stream('RegionHeartbeat');
   stream.on('data', (answer) => answers.push(answer));
@@ -56,18 +56,18 @@ async function streamOf(storeId: number): Promise<RpcResponse[]> {
   await waitFor({
     what: `stream of store ${storeId} bound`,
     withinMs: 5_000,
-    poll: () => bound.get(storeId),
+    poll: () => streamsByStore.get(storeId),
     until: (seen) => seen !== undefined,
   });
   return answers;
 }
 
-function order(command: Command): StoreCommand {
+function buildStoreCommand(command: Command): StoreCommand {
   const target = { id: 21, storeId: 1, role: 'Voter' } as const;
   return { storeId: 1, regionId: 2, epoch: { confVer: 5, version: 3 }, target, command };
 }
 
-async function heard(answers: RpcResponse[]): Promise<RpcResponse> {
+async function waitForCommand(answers: RpcResponse[]): Promise<RpcResponse> {
   const seen = await waitFor({
     what: 'order',
     withinMs: 5_000,
@@ -79,11 +79,11 @@ async function heard(answers: RpcResponse[]): Promise<RpcResponse> {
 
 describe("PD's commands on a heartbeat stream", () => {
   it('identify the region, its epoch and its leader, and request one operation', async () => {
-    const answers = await streamOf(1);
+    const answers = await openStoreStream(1);
     const peer = { id: 22, storeId: 2, role: 'Voter' } as const;
-    bound.get(1)?.send(order({ kind: 'transfer-leader', peer, peers: [peer] }));
-    expect(await heard(answers)).toMatchObject({
-      header: { cluster_id: CLUSTER, error: null },
+    streamsByStore.get(1)?.send(buildStoreCommand({ kind: 'transfer-leader', peer, peers: [peer] }));
+    expect(await waitForCommand(answers)).toMatchObject({
+      header: { cluster_id: CLUSTER_ID, error: null },
       region_id: '2',
       region_epoch: { conf_ver: '5', version: '3' },
       target_peer: { id: '21', store_id: '1', role: 'Voter' },
@@ -94,23 +94,25 @@ describe("PD's commands on a heartbeat stream", () => {
   });
 
   it('change peers singly or jointly, and distinguish an empty list from a missing one', async () => {
-    const answers = await streamOf(1);
+    const answers = await openStoreStream(1);
     const peer = { id: 99, storeId: 4, role: 'Learner' } as const;
-    bound.get(1)?.send(order({ kind: 'change-peers', changes: [{ type: 'AddLearnerNode', peer }] }));
-    expect(await heard(answers)).toMatchObject({
+    streamsByStore
+      .get(1)
+      ?.send(buildStoreCommand({ kind: 'change-peers', changes: [{ type: 'AddLearnerNode', peer }] }));
+    expect(await waitForCommand(answers)).toMatchObject({
       change_peer_v2: { changes: [{ change_type: 'AddLearnerNode', peer: { id: '99', role: 'Learner' } }] },
       transfer_leader: null,
     });
     answers.length = 0;
-    bound.get(1)?.send(order({ kind: 'change-peers', changes: [] }));
-    expect(await heard(answers)).toMatchObject({ change_peer_v2: { changes: [] } });
+    streamsByStore.get(1)?.send(buildStoreCommand({ kind: 'change-peers', changes: [] }));
+    expect(await waitForCommand(answers)).toMatchObject({ change_peer_v2: { changes: [] } });
   });
 
   it('go to the most recently bound stream', async () => {
-    const first = await streamOf(1);
-    const second = await streamOf(1);
-    bound.get(1)?.send(order({ kind: 'change-peers', changes: [] }));
-    await heard(second);
+    const first = await openStoreStream(1);
+    const second = await openStoreStream(1);
+    streamsByStore.get(1)?.send(buildStoreCommand({ kind: 'change-peers', changes: [] }));
+    await waitForCommand(second);
     expect(first).toEqual([]);
   });
 });

@@ -13,14 +13,14 @@ const CONCENTRATED: Layout = Array.from({ length: 24 }, (_, index) => {
   return [1, ...others];
 });
 
-function withScheduler(cluster: ModelCluster, type: string, storeIds: readonly number[]): void {
+function addScheduler(cluster: ModelCluster, type: string, storeIds: readonly number[]): void {
   cluster.applyCommands({
     kind: 'schedule',
     schedulers: [...cluster.state.schedulers.filter((each) => each.type !== type), { type, disable: false, storeIds }],
   });
 }
 
-function without(cluster: ModelCluster, type: string): void {
+function removeScheduler(cluster: ModelCluster, type: string): void {
   cluster.applyCommands({
     kind: 'schedule',
     schedulers: cluster.state.schedulers.filter((each) => each.type !== type),
@@ -28,13 +28,13 @@ function without(cluster: ModelCluster, type: string): void {
 }
 
 /** Creates a cluster without balance-region, so that only leaders move. */
-function concentrated(layout = CONCENTRATED): ModelCluster {
+function createConcentratedCluster(layout = CONCENTRATED): ModelCluster {
   const cluster = new ModelCluster({ layout });
-  without(cluster, 'balance-region');
+  removeScheduler(cluster, 'balance-region');
   return cluster;
 }
 
-const set = (cluster: ModelCluster, settings: Record<string, string | number>) =>
+const applySettings = (cluster: ModelCluster, settings: Record<string, string | number>) =>
   cluster.applyCommands({ kind: 'set', settings });
 
 describe('a healthy cluster with the seed layout', () => {
@@ -61,7 +61,7 @@ describe('a healthy cluster with the seed layout', () => {
 
 describe('balance-leader', () => {
   it('spreads 24 leaders from one store until no two stores differ by more than twice the tolerance', () => {
-    const cluster = concentrated();
+    const cluster = createConcentratedCluster();
     cluster.advanceTime(60 * SECOND);
     const leaders = cluster.leaderCounts();
     expect(Math.max(...leaders) - Math.min(...leaders)).toBeLessThanOrEqual(10);
@@ -73,14 +73,14 @@ describe('balance-leader', () => {
   });
 
   it('continues until the stores are nearly even with a tolerance of 1', () => {
-    const cluster = concentrated();
-    set(cluster, { 'schedule.tolerant-size-ratio': 1 });
+    const cluster = createConcentratedCluster();
+    applySettings(cluster, { 'schedule.tolerant-size-ratio': 1 });
     cluster.advanceTime(60 * SECOND);
     expect(Math.max(...cluster.leaderCounts()) - Math.min(...cluster.leaderCounts())).toBeLessThanOrEqual(2);
   });
 
   it('moves only the few leaders that exceed the tolerance in a 14, 8, 2, 0 distribution', () => {
-    const cluster = concentrated(
+    const cluster = createConcentratedCluster(
       Array.from({ length: 24 }, (_, index) => (index < 14 ? [1, 4, 3] : index < 22 ? [2, 1, 3] : [3, 1, 2])),
     );
     expect(cluster.leaderCounts()).toEqual([14, 8, 2, 0]);
@@ -91,23 +91,23 @@ describe('balance-leader', () => {
   });
 
   it.each([
-    ['its limit is 0', (cluster: ModelCluster) => set(cluster, { 'schedule.leader-schedule-limit': 0 })],
-    ['scheduling is halted', (cluster: ModelCluster) => set(cluster, { 'schedule.halt-scheduling': 'true' })],
+    ['its limit is 0', (cluster: ModelCluster) => applySettings(cluster, { 'schedule.leader-schedule-limit': 0 })],
+    ['scheduling is halted', (cluster: ModelCluster) => applySettings(cluster, { 'schedule.halt-scheduling': 'true' })],
     [
       'it is paused',
       ({ pauses, nowMs }: ModelCluster) =>
         pauses.apply({ name: 'balance-leader-scheduler', seconds: 600 }, BigInt(nowMs) * 1_000_000n),
     ],
-    ['it was removed', (cluster: ModelCluster) => without(cluster, 'balance-leader')],
+    ['it was removed', (cluster: ModelCluster) => removeScheduler(cluster, 'balance-leader')],
   ])('does nothing while %s', (_why, prepare) => {
-    const cluster = concentrated();
+    const cluster = createConcentratedCluster();
     prepare(cluster);
     cluster.advanceTime(20 * SECOND);
     expect(cluster.leaderCounts()).toEqual([24, 0, 0, 0]);
   });
 
   it('gives no leaders to busy or silent stores, and moves leaders off a store with weight 0', () => {
-    const cluster = concentrated();
+    const cluster = createConcentratedCluster();
     cluster.stats.set(2, { ...STATS, isBusy: true });
     cluster.kill(3);
     cluster.advanceTime(25 * SECOND);
@@ -126,7 +126,7 @@ describe('balance-leader', () => {
 describe('evict-leader', () => {
   it('drains a store immediately and keeps it drained until the scheduler is removed', () => {
     const cluster = new ModelCluster({ layout: SEED });
-    withScheduler(cluster, 'evict-leader', [1]);
+    addScheduler(cluster, 'evict-leader', [1]);
     cluster.advanceTime(3 * SECOND);
     expect(cluster.leaderCounts()[0]).toBe(0);
     expect(cluster.started[0]?.brief).toMatch(
@@ -138,15 +138,15 @@ describe('evict-leader', () => {
 
   it('on all stores but one moves every possible leader to the remaining store', () => {
     const cluster = new ModelCluster({ layout: SEED });
-    withScheduler(cluster, 'evict-leader', [2, 3, 4]);
+    addScheduler(cluster, 'evict-leader', [2, 3, 4]);
     cluster.advanceTime(10 * SECOND);
     expect(cluster.leaderCounts()[0]).toBe(18);
   });
 
   it('moves nothing while the leader limit is 0', () => {
     const cluster = new ModelCluster({ layout: SEED });
-    set(cluster, { 'schedule.leader-schedule-limit': 0 });
-    withScheduler(cluster, 'evict-leader', [1]);
+    applySettings(cluster, { 'schedule.leader-schedule-limit': 0 });
+    addScheduler(cluster, 'evict-leader', [1]);
     cluster.advanceTime(20 * SECOND);
     expect(cluster.leaderCounts()).toEqual([6, 6, 6, 6]);
   });
@@ -154,16 +154,16 @@ describe('evict-leader', () => {
 
 describe('grant-leader', () => {
   it('moves every leader to its store while balance-leader is disabled', () => {
-    const cluster = concentrated(CONCENTRATED.map(([a = 0, b = 0, c = 0]) => [b, a, c]));
-    without(cluster, 'balance-leader');
-    withScheduler(cluster, 'grant-leader', [1]);
+    const cluster = createConcentratedCluster(CONCENTRATED.map(([a = 0, b = 0, c = 0]) => [b, a, c]));
+    removeScheduler(cluster, 'balance-leader');
+    addScheduler(cluster, 'grant-leader', [1]);
     cluster.advanceTime(30 * SECOND);
     expect(cluster.leaderCounts()[0]).toBe(24);
   });
 
   it('fights with balance-leader unless that is disabled', () => {
-    const cluster = concentrated(CONCENTRATED.map(([a = 0, b = 0, c = 0]) => [b, a, c]));
-    withScheduler(cluster, 'grant-leader', [1]);
+    const cluster = createConcentratedCluster(CONCENTRATED.map(([a = 0, b = 0, c = 0]) => [b, a, c]));
+    addScheduler(cluster, 'grant-leader', [1]);
     cluster.advanceTime(60 * SECOND);
     const before = cluster.started.length;
     cluster.advanceTime(60 * SECOND);
@@ -237,7 +237,7 @@ describe('a store that is being removed', () => {
 
   it('keeps its peers while the replica limit is 0', () => {
     const cluster = new ModelCluster({ layout: SEED });
-    set(cluster, { 'schedule.replica-schedule-limit': 0 });
+    applySettings(cluster, { 'schedule.replica-schedule-limit': 0 });
     cluster.applyCommands({ kind: 'change-store', storeId: 4, change: { state: 'Offline', nodeState: 'Removing' } });
     cluster.advanceTime(10 * SECOND);
     expect(cluster.peerCounts()[3]).toBe(18);

@@ -257,11 +257,11 @@ function applyPeerChanges(peers: readonly Peer[], changes: readonly PeerChange[]
   return next;
 }
 
-function applyPeerChange(peers: readonly Peer[], { type, peer }: PeerChange, how: 'joint' | 'plain'): Peer[] {
+function applyPeerChange(peers: readonly Peer[], { type, peer }: PeerChange, changeMode: 'joint' | 'plain'): Peer[] {
   const others = peers.filter(({ id }) => id !== peer.id);
   if (type === 'RemoveNode') return others;
   const isNew = others.length === peers.length;
-  const joint = how === 'joint' && !isNew;
+  const joint = changeMode === 'joint' && !isNew;
   if (type === 'AddNode') return [...others, { ...peer, role: joint ? 'IncomingVoter' : 'Voter' }];
   return [...others, { ...peer, role: joint ? 'DemotingVoter' : 'Learner' }];
 }

@@ -11,7 +11,7 @@ import { buildRegionReport } from '../samples.js';
 
 const times = getScheduleTimings(PROFILES.real.cluster);
 const REGION = buildRegionReport({ id: 2, range: ['', ''], version: 3, confVer: 5, term: 6 });
-const NEW = { storeId: 4, peerId: 99 };
+const NEW_PEER = { storeId: 4, peerId: 99 };
 
 let nowMs: number;
 let known: RegionReport;
@@ -33,12 +33,12 @@ beforeEach(() => {
   });
 });
 
-const wish = { desc: 'test', kinds: ['region'], priority: 'balance', report: REGION } as const;
-const transfer = (to = 2): OperatorDraft => transferLeader({ ...wish, kinds: ['leader'] }, { to });
-const move = (from = 3): OperatorDraft => movePeer(wish, { from, to: NEW, newLeader: 2, joint: 'on' })!;
+const operatorOptions = { desc: 'test', kinds: ['region'], priority: 'balance', report: REGION } as const;
+const transfer = (to = 2): OperatorDraft => transferLeader({ ...operatorOptions, kinds: ['leader'] }, { to });
+const move = (from = 3): OperatorDraft => movePeer(operatorOptions, { from, to: NEW_PEER, newLeader: 2, joint: 'on' })!;
 
 /** Delivers a region heartbeat with different peers or a different leader. */
-function hear({
+function deliverHeartbeat({
   peers = known.region.peers,
   confVer = known.region.epoch.confVer,
   leader = 1,
@@ -55,14 +55,14 @@ function hear({
   operators.handleHeartbeat(known);
 }
 
-function pass(ms: number): void {
+function advanceTime(ms: number): void {
   nowMs += ms;
   operators.push();
 }
 
 const commands = () => sent.map(({ command }) => command);
-const last = (): Operator => operators.records.at(-1)!;
-const with4 = (role: Peer['role']): Peer[] => [...REGION.region.peers, { id: 99, storeId: 4, role }];
+const getLastOperator = (): Operator => operators.records.at(-1)!;
+const withPeerOnStoreFour = (role: Peer['role']): Peer[] => [...REGION.region.peers, { id: 99, storeId: 4, role }];
 
 describe('an operator', () => {
   it("is sent to the leader's store with PD's view of the region, and succeeds once the region reflects it", () => {
@@ -76,22 +76,24 @@ describe('an operator', () => {
         command: { kind: 'transfer-leader', peer: { id: 22, storeId: 2, role: 'Voter' }, peers: [] },
       },
     ]);
-    hear({ leader: 2 });
-    expect([last().status, operators.running]).toEqual(['SUCCESS', []]);
+    deliverHeartbeat({ leader: 2 });
+    expect([getLastOperator().status, operators.running]).toEqual(['SUCCESS', []]);
   });
 
   it('moves a voter in four steps: add a learner, enter the joint state, leave it, remove the old peer', () => {
     operators.add(move());
-    hear({ peers: with4('Learner'), confVer: 6 });
-    hear({
-      peers: with4('IncomingVoter').map((peer) => (peer.storeId === 3 ? { ...peer, role: 'DemotingVoter' } : peer)),
+    deliverHeartbeat({ peers: withPeerOnStoreFour('Learner'), confVer: 6 });
+    deliverHeartbeat({
+      peers: withPeerOnStoreFour('IncomingVoter').map((peer) =>
+        peer.storeId === 3 ? { ...peer, role: 'DemotingVoter' } : peer,
+      ),
       confVer: 8,
     });
-    hear({
-      peers: with4('Voter').map((peer) => (peer.storeId === 3 ? { ...peer, role: 'Learner' } : peer)),
+    deliverHeartbeat({
+      peers: withPeerOnStoreFour('Voter').map((peer) => (peer.storeId === 3 ? { ...peer, role: 'Learner' } : peer)),
       confVer: 10,
     });
-    hear({ peers: with4('Voter').filter(({ storeId }) => storeId !== 3), confVer: 11 });
+    deliverHeartbeat({ peers: withPeerOnStoreFour('Voter').filter(({ storeId }) => storeId !== 3), confVer: 11 });
     expect(commands()).toEqual([
       { kind: 'change-peers', changes: [{ type: 'AddLearnerNode', peer: { id: 99, storeId: 4, role: 'Learner' } }] },
       {
@@ -104,14 +106,14 @@ describe('an operator', () => {
       { kind: 'change-peers', changes: [] },
       { kind: 'change-peers', changes: [{ type: 'RemoveNode', peer: { id: 23, storeId: 3, role: 'Learner' } }] },
     ]);
-    expect(last().status).toBe('SUCCESS');
+    expect(getLastOperator().status).toBe('SUCCESS');
   });
 
   it('continues when a store enters and leaves the joint state between heartbeats', () => {
     operators.add(move());
-    hear({ peers: with4('Learner'), confVer: 6 });
-    hear({
-      peers: with4('Voter').map((peer) => (peer.storeId === 3 ? { ...peer, role: 'Learner' } : peer)),
+    deliverHeartbeat({ peers: withPeerOnStoreFour('Learner'), confVer: 6 });
+    deliverHeartbeat({
+      peers: withPeerOnStoreFour('Voter').map((peer) => (peer.storeId === 3 ? { ...peer, role: 'Learner' } : peer)),
       confVer: 10,
     });
     expect(commands().at(-1)).toMatchObject({ changes: [{ type: 'RemoveNode' }] });
@@ -119,9 +121,9 @@ describe('an operator', () => {
 
   it("transfers the leader before the joint change if the leader's peer is being removed", () => {
     operators.add(move(1));
-    hear({ peers: with4('Learner'), confVer: 6 });
+    deliverHeartbeat({ peers: withPeerOnStoreFour('Learner'), confVer: 6 });
     expect(commands().at(-1)).toMatchObject({ kind: 'transfer-leader', peer: { storeId: 2 } });
-    hear({ leader: 2 });
+    deliverHeartbeat({ leader: 2 });
     expect(sent.at(-1)).toMatchObject({
       storeId: 2,
       command: { changes: [{ type: 'AddNode' }, { type: 'AddLearnerNode' }] },
@@ -129,54 +131,54 @@ describe('an operator', () => {
   });
 
   it('uses two simple changes when joint consensus is off', () => {
-    expect(movePeer(wish, { from: 3, to: NEW, newLeader: null, joint: 'off' })?.steps.map(({ kind }) => kind)).toEqual([
-      'add-learner',
-      'promote-learner',
-      'remove-peer',
-    ]);
+    expect(
+      movePeer(operatorOptions, { from: 3, to: NEW_PEER, newLeader: null, joint: 'off' })?.steps.map(
+        ({ kind }) => kind,
+      ),
+    ).toEqual(['add-learner', 'promote-learner', 'remove-peer']);
   });
 
   it('promotes a learner only once it has its data', () => {
-    operators.add(addPeer(wish, { ...NEW, role: 'Voter' }));
-    hear({ peers: with4('Learner'), confVer: 6, pending: [4] });
+    operators.add(addPeer(operatorOptions, { ...NEW_PEER, role: 'Voter' }));
+    deliverHeartbeat({ peers: withPeerOnStoreFour('Learner'), confVer: 6, pending: [4] });
     expect(commands().at(-1)).toMatchObject({ changes: [{ type: 'AddLearnerNode' }] });
-    hear({});
+    deliverHeartbeat({});
     expect(commands().at(-1)).toMatchObject({ changes: [{ type: 'AddNode' }] });
   });
 
   it('is resent on every heartbeat, and otherwise every 2 or 5 seconds', () => {
     operators.add(transfer());
-    hear({});
+    deliverHeartbeat({});
     expect(sent).toHaveLength(2);
-    pass(1_500);
+    advanceTime(1_500);
     expect(sent).toHaveLength(2);
-    pass(500);
+    advanceTime(500);
     expect(sent).toHaveLength(3);
     operators.cancel(2, 'enough');
     operators.add(move());
-    pass(4_500);
+    advanceTime(4_500);
     expect(sent).toHaveLength(4);
-    pass(500);
+    advanceTime(500);
     expect(sent).toHaveLength(5);
   });
 
   it('sends each step to the current leader', () => {
-    operators.add(removePeer(wish, { from: 3, newLeader: null })!);
-    hear({ leader: 2 });
+    operators.add(removePeer(operatorOptions, { from: 3, newLeader: null })!);
+    deliverHeartbeat({ leader: 2 });
     expect(sent.map(({ storeId }) => storeId)).toEqual([1, 2]);
   });
 
   it('times out after 60 s for a transfer and after 10 min for adding a peer', () => {
     operators.add(transfer());
-    pass(60_000);
+    advanceTime(60_000);
     expect(operators.has(2)).toBe(true);
-    pass(2_500);
-    expect(last().status).toBe('TIMEOUT');
+    advanceTime(2_500);
+    expect(getLastOperator().status).toBe('TIMEOUT');
     operators.add(move());
-    pass(600_000);
+    advanceTime(600_000);
     expect(operators.has(2)).toBe(true);
-    pass(6_000);
-    expect(last().status).toBe('TIMEOUT');
+    advanceTime(6_000);
+    expect(getLastOperator().status).toBe('TIMEOUT');
   });
 
   it('gets longer timeouts for a region larger than 100 MiB', () => {
@@ -185,35 +187,35 @@ describe('an operator', () => {
   });
 
   it.each([
-    ['conf_ver grew more than the steps explain', () => hear({ confVer: 6 })],
-    ['the region was split', () => hear({ version: 4 })],
+    ['conf_ver grew more than the steps explain', () => deliverHeartbeat({ confVer: 6 })],
+    ['the region was split', () => deliverHeartbeat({ version: 4 })],
     [
       'another peer is on the store',
-      () => hear({ peers: [...REGION.region.peers, { id: 7, storeId: 4, role: 'Learner' }] }),
+      () => deliverHeartbeat({ peers: [...REGION.region.peers, { id: 7, storeId: 4, role: 'Learner' }] }),
     ],
   ])('is cancelled when %s', (_why, happens) => {
     operators.add(move());
     happens();
-    expect([last().status, last().reason]).toEqual(['CANCEL', expect.any(String)]);
+    expect([getLastOperator().status, getLastOperator().reason]).toEqual(['CANCEL', expect.any(String)]);
   });
 
   it('is cancelled when its target is Down, when it would remove the leader, and when the region is gone', () => {
     operators.add(move());
     dead = [4];
-    hear({});
-    expect(last().reason).toBe('target store is down or gone');
-    operators.add(removePeer(wish, { from: 3, newLeader: null })!);
-    hear({ leader: 3 });
-    expect(last().reason).toBe('cannot remove leader peer');
+    deliverHeartbeat({});
+    expect(getLastOperator().reason).toBe('target store is down or gone');
+    operators.add(removePeer(operatorOptions, { from: 3, newLeader: null })!);
+    deliverHeartbeat({ leader: 3 });
+    expect(getLastOperator().reason).toBe('cannot remove leader peer');
     operators.add(transfer());
     known = buildRegionReport({ id: 3, range: ['', ''], version: 9 });
-    pass(2_000);
-    expect(last().reason).toBe('region not found');
+    advanceTime(2_000);
+    expect(getLastOperator().reason).toBe('region not found');
   });
 
   it('tolerates conf_ver growing less than expected', () => {
     operators.add(move());
-    hear({ peers: with4('Learner'), confVer: 5 });
+    deliverHeartbeat({ peers: withPeerOnStoreFour('Learner'), confVer: 5 });
     expect(operators.has(2)).toBe(true);
   });
 });
@@ -239,9 +241,9 @@ describe("a leader's operators", () => {
   it('are kept for 10 minutes after they finish', () => {
     operators.add(transfer());
     operators.cancel(2, 'enough');
-    pass(599_000);
+    advanceTime(599_000);
     expect(operators.records).toHaveLength(1);
-    pass(2_000);
+    advanceTime(2_000);
     expect(operators.records).toEqual([]);
   });
 
@@ -253,11 +255,11 @@ describe("a leader's operators", () => {
         peers: REGION.region.peers.map((peer) => (peer.storeId === 3 ? { ...peer, role: 'DemotingVoter' } : peer)),
       },
     };
-    operators.add(leaveJoint({ ...wish, report: known }, null)!);
+    operators.add(leaveJoint({ ...operatorOptions, report: known }, null)!);
     expect(commands()).toEqual([{ kind: 'change-peers', changes: [] }]);
-    hear({ leader: 3 });
-    expect(last().reason).toBe('cannot demote leader peer');
-    expect(leaveJoint({ ...wish, report: known }, 2)?.steps.map(({ kind }) => kind)).toEqual([
+    deliverHeartbeat({ leader: 3 });
+    expect(getLastOperator().reason).toBe('cannot demote leader peer');
+    expect(leaveJoint({ ...operatorOptions, report: known }, 2)?.steps.map(({ kind }) => kind)).toEqual([
       'transfer-leader',
       'leave-joint',
     ]);

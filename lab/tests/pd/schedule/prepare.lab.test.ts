@@ -4,13 +4,13 @@ import { RegionCache } from '../../../pd/regions.js';
 import { isReadyToSchedule } from '../../../pd/schedule/scheduling.js';
 import { buildRegionReport } from '../samples.js';
 
-const COLD = { ledForMs: 0, coldStartMs: 300_000 };
+const COLD_START = { ledForMs: 0, coldStartMs: 300_000 };
 
 /**
  * Builds a cache of adjacent regions, ten by default. The first `reported` were reported by a leader, and the rest were
  * loaded from disk.
  */
-function cacheOf({ reported, known = 10 }: { reported: number; known?: number }): RegionCache {
+function buildRegionCache({ reported, known = 10 }: { reported: number; known?: number }): RegionCache {
   const cache = new RegionCache();
   for (let at = 0; at < known; at += 1) {
     const key = (index: number) => (index % 10 === 0 ? '' : `0${index}`);
@@ -22,28 +22,28 @@ function cacheOf({ reported, known = 10 }: { reported: number; known?: number })
 
 describe('a leader after a cold start', () => {
   it('is ready once 8 of 10 regions have reported', () => {
-    expect(isReadyToSchedule(cacheOf({ reported: 7 }), COLD)).toBe(false);
-    expect(isReadyToSchedule(cacheOf({ reported: 8 }), COLD)).toBe(true);
+    expect(isReadyToSchedule(buildRegionCache({ reported: 7 }), COLD_START)).toBe(false);
+    expect(isReadyToSchedule(buildRegionCache({ reported: 8 }), COLD_START)).toBe(true);
   });
 
   it('is not ready while some keys have no known region, as in a new lab with none on disk', () => {
-    expect(isReadyToSchedule(cacheOf({ reported: 9, known: 9 }), COLD)).toBe(false);
+    expect(isReadyToSchedule(buildRegionCache({ reported: 9, known: 9 }), COLD_START)).toBe(false);
   });
 
   it('is ready after 5 minutes regardless', () => {
-    expect(isReadyToSchedule(cacheOf({ reported: 0 }), { ...COLD, ledForMs: 299_999 })).toBe(false);
-    expect(isReadyToSchedule(cacheOf({ reported: 0 }), { ...COLD, ledForMs: 300_000 })).toBe(true);
+    expect(isReadyToSchedule(buildRegionCache({ reported: 0 }), { ...COLD_START, ledForMs: 299_999 })).toBe(false);
+    expect(isReadyToSchedule(buildRegionCache({ reported: 0 }), { ...COLD_START, ledForMs: 300_000 })).toBe(true);
   });
 });
 
 describe('reports from 80% of all regions', () => {
   it('are not enough while one store is below that share for its own regions', () => {
-    const cache = cacheOf({ reported: 9 });
+    const cache = buildRegionCache({ reported: 9 });
     const lonely = buildRegionReport({ id: 109, range: ['09', ''], version: 1, on: [7] });
     cache.remove(109);
     cache.load([lonely.region]);
-    expect(isReadyToSchedule(cache, COLD)).toBe(false);
+    expect(isReadyToSchedule(cache, COLD_START)).toBe(false);
     cache.accept(lonely);
-    expect(isReadyToSchedule(cache, COLD)).toBe(true);
+    expect(isReadyToSchedule(cache, COLD_START)).toBe(true);
   });
 });

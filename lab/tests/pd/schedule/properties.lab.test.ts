@@ -6,7 +6,7 @@ import { createSeededRandom, ModelCluster, type ModelRegion, SEED } from './mode
 
 const SECOND = 200;
 /** The longest operator moves a leader's peer. Each step for an empty region times out after at most 600 s. */
-const MOST_STEPS = 5;
+const MAX_STEPS = 5;
 const STORES = [1, 2, 3, 4, 5];
 
 type StoreEvent = 'kill' | 'revive' | 'report-down' | 'offline' | 'up' | 'evict' | 'busy';
@@ -24,7 +24,7 @@ const event: fc.Arbitrary<Event> = fc.oneof(
   fc.record({ kind: fc.constant('pass' as const), seconds: fc.integer({ min: 1, max: 6 }) }),
 );
 
-const story = fc.record({
+const arbitraryScenario = fc.record({
   seed: fc.integer(),
   deaf: fc.double({ min: 0, max: 0.5, noNaN: true }),
   events: fc.array(event, { maxLength: 12 }),
@@ -33,18 +33,18 @@ const story = fc.record({
 describe('scheduling under any sequence of events', () => {
   it('never gives a region two operators, never loses a majority of voters, and finishes every operator', () => {
     fc.assert(
-      fc.property(story, ({ seed, deaf, events }) => {
+      fc.property(arbitraryScenario, ({ seed, deaf, events }) => {
         const random = createSeededRandom(seed);
         const cluster = new ModelCluster({ layout: SEED, stores: 5, random, shouldExecute: () => random() >= deaf });
         const breaches: string[] = [];
-        cluster.onRegion = (region) => breaches.push(...faultsOf(region));
+        cluster.onRegion = (region) => breaches.push(...listSafetyViolations(region));
         for (const each of events) {
-          happen(cluster, each);
+          applyEvent(cluster, each);
           const regions = cluster.scheduling.operators.map(({ regionId }) => regionId);
           if (new Set(regions).size !== regions.length) breaches.push(`two operators: ${regions.join()}`);
         }
         const before = BigInt(cluster.nowMs) * 1_000_000n;
-        for (let steps = 0; steps <= MOST_STEPS; steps += 1) cluster.skipTime(700 * SECOND);
+        for (let steps = 0; steps <= MAX_STEPS; steps += 1) cluster.skipTime(700 * SECOND);
         const endless = cluster.scheduling.operators.filter(({ createdNs }) => createdNs <= before);
         expect([breaches, endless]).toEqual([[], []]);
       }),
@@ -57,7 +57,7 @@ describe('scheduling under any sequence of events', () => {
  * Lists a region's safety violations: fewer than three voters in either configuration, two peers on one store, or an
  * invalid leader.
  */
-function faultsOf({ region, leader }: ModelRegion): string[] {
+function listSafetyViolations({ region, leader }: ModelRegion): string[] {
   const { peers } = region;
   const [before, after] = [
     peers.filter(({ role }) => role === 'Voter' || role === 'DemotingVoter'),
@@ -74,7 +74,7 @@ function faultsOf({ region, leader }: ModelRegion): string[] {
   return faults;
 }
 
-function happen(cluster: ModelCluster, each: Event): void {
+function applyEvent(cluster: ModelCluster, each: Event): void {
   switch (each.kind) {
     case 'pass':
       return cluster.advanceTime(each.seconds * SECOND);
@@ -96,12 +96,15 @@ function happen(cluster: ModelCluster, each: Event): void {
       });
     case 'offline':
     case 'up':
-      return cluster.applyCommands(...lifeOf(cluster, { kind: each.kind, store: each.store }));
+      return cluster.applyCommands(...changeStoreState(cluster, { kind: each.kind, store: each.store }));
   }
 }
 
 /** Follows PD's API: one store leaves at a time, and a Tombstone store never returns. */
-function lifeOf(cluster: ModelCluster, { kind, store }: { kind: 'offline' | 'up'; store: number }): Command[] {
+function changeStoreState(
+  cluster: ModelCluster,
+  { kind, store }: { kind: 'offline' | 'up'; store: number },
+): Command[] {
   const up = cluster.storeIds.filter((id) => cluster.store(id).state === 'Up');
   if (cluster.store(store).state === 'Tombstone' || (kind === 'offline' && up.length <= 4)) return [];
   const change =

@@ -16,13 +16,13 @@ const subject = (name: string, autonomy: string) =>
 const EAST = `subjects:\n${subject('east', 'ask')}${subject('west', 'observe')}`;
 
 /** `count` people who share one role. */
-function team(count: number, approve: string, subjects = 'all'): string {
+function buildTeamYaml(count: number, approve: string, subjects = 'all'): string {
   const people = KEYS.slice(0, count).map((key, at) => `{ name: p${at}, key: "ed25519:${key}", roles: [oncall] }`);
   return `people: [${people.join(', ')}]\nroles: { oncall: { approve: [${approve}], subjects: [${subjects}] } }\n`;
 }
 
 /** Returns the exit code and approval findings of `doctor`, and the number of warnings at start-up. */
-async function examine(home: string, yaml: string) {
+async function runDoctor(home: string, yaml: string) {
   const path = join(home, 'medic.yaml');
   writeFileSync(path, `version: 1\n${yaml}`);
   const { code, out } = await run('doctor', '--json', '--offline', '--home', join(home, 'home'), '--config', path);
@@ -36,28 +36,28 @@ async function examine(home: string, yaml: string) {
 describe('an approval that can never be given', () => {
   it.each([
     ['no people are listed', EAST],
-    ['no person has the role', EAST + team(0, 'reversible')],
-    ['the role is for another subject', EAST + team(2, 'reversible', 'west')],
-    ['the role covers only irreversible steps', EAST + team(2, 'irreversible')],
-    ['only one person may approve irreversible steps', EAST + team(1, 'reversible, irreversible')],
-    ['only one person may approve unverified plans', EAST + team(1, 'reversible, unproven')],
+    ['no person has the role', EAST + buildTeamYaml(0, 'reversible')],
+    ['the role is for another subject', EAST + buildTeamYaml(2, 'reversible', 'west')],
+    ['the role covers only irreversible steps', EAST + buildTeamYaml(2, 'irreversible')],
+    ['only one person may approve irreversible steps', EAST + buildTeamYaml(1, 'reversible, irreversible')],
+    ['only one person may approve unverified plans', EAST + buildTeamYaml(1, 'reversible, unproven')],
     ['unsigned approvals are turned off in the lab', 'anonymous: { approve: [] }\n'],
   ])('fails doctor and warns at start-up when %s', (_, yaml) =>
     withHome(async (home) => {
-      expect(await examine(home, yaml)).toEqual({ code: 3, states: ['fix'], warnings: 1 });
+      expect(await runDoctor(home, yaml)).toEqual({ code: 3, states: ['fix'], warnings: 1 });
     }),
   );
 
   it.each([
-    ['two people may approve everything', EAST + team(2, 'reversible, irreversible, unproven'), ['ok']],
-    ['one person may approve reversible steps', EAST + team(1, 'reversible'), ['absent']],
-    ['a role is limited to one action', EAST + team(1, 'start-store'), ['absent']],
+    ['two people may approve everything', EAST + buildTeamYaml(2, 'reversible, irreversible, unproven'), ['ok']],
+    ['one person may approve reversible steps', EAST + buildTeamYaml(1, 'reversible'), ['absent']],
+    ['a role is limited to one action', EAST + buildTeamYaml(1, 'start-store'), ['absent']],
     ['unsigned approvals are allowed', `${EAST}anonymous: { approve: [reversible] }\n`, ['absent']],
     ['autonomy is lowered to observe', `${EAST}autonomy: { east: observe }\n`, []],
     ['only the lab is configured', '', []],
   ])('is not a mistake when %s', (_, yaml, states) =>
     withHome(async (home) => {
-      expect(await examine(home, yaml)).toEqual({ code: 0, states, warnings: 0 });
+      expect(await runDoctor(home, yaml)).toEqual({ code: 0, states, warnings: 0 });
     }),
   );
 });

@@ -9,13 +9,13 @@ import { createCommandRunner } from '../command-runner.js';
 const run = createCommandRunner(['doctor']);
 
 /** Returns the finding for each check, and the exit code. */
-async function examine(home: string, ...argv: string[]) {
+async function runDoctor(home: string, ...argv: string[]) {
   const { code, out } = await run('doctor', '--json', '--home', join(home, 'home'), ...argv);
   const { value } = JSON.parse(out.join('\n')) as { value: { check: string; state: string; seen: string }[] };
   return { code, found: Object.fromEntries(value.map(({ check, ...rest }) => [check, rest])) };
 }
 
-const medic = (endpoint: string, more = '') => `version: 1
+const buildConfigYaml = (endpoint: string, more = '') => `version: 1
 anonymous: { approve: [reversible] }
 subjects:
   - name: east
@@ -33,7 +33,7 @@ describe('medic doctor', () => {
     withHome(async (home) => {
       const path = join(home, 'medic.yaml');
       writeFileSync(path, 'version: 1\n');
-      expect((await examine(home, '--config', path)).found.subjects).toEqual({
+      expect((await runDoctor(home, '--config', path)).found.subjects).toEqual({
         state: 'absent',
         seen: `${path} defines no cluster: \`up\` will run a lab. Start with \`./medic init\``,
       });
@@ -42,17 +42,17 @@ describe('medic doctor', () => {
   it('reads the policies that medic.yaml names', () =>
     withHome(async (home) => {
       const path = join(home, 'medic.yaml');
-      writeFileSync(path, medic('http://127.0.0.1:1'));
-      const missing = await examine(home, '--offline', '--config', path);
+      writeFileSync(path, buildConfigYaml('http://127.0.0.1:1'));
+      const missing = await runDoctor(home, '--offline', '--config', path);
       expect([missing.code, missing.found['medic.yaml']?.state]).toEqual([3, 'fix']);
       expect(missing.found['medic.yaml']?.seen).toContain('`east.yaml` is not a file');
       writeFileSync(join(home, 'east.yaml'), 'version: 2\n');
-      expect((await examine(home, '--offline', '--config', path)).found['east policy']).toMatchObject({
+      expect((await runDoctor(home, '--offline', '--config', path)).found['east policy']).toMatchObject({
         state: 'fix',
         seen: expect.stringContaining(`${join(home, 'east.yaml')}:1:10  `),
       });
       writeFileSync(join(home, 'east.yaml'), POLICY);
-      expect((await examine(home, '--offline', '--config', path)).found['east policy']?.state).toBe('ok');
+      expect((await runDoctor(home, '--offline', '--config', path)).found['east policy']?.state).toBe('ok');
     }));
 
   it('checks only files when offline, accepting missing certificates but not wrong ones', () =>
@@ -61,8 +61,8 @@ describe('medic doctor', () => {
       const path = join(home, 'medic.yaml');
       writeFileSync(join(home, 'east.yaml'), POLICY);
       const endpoint = pd.members[0]!.clientUrl.replace('http:', 'https:');
-      writeFileSync(path, medic(endpoint, ', tls: { ca: { file: ca.pem } }'));
-      const { code, found } = await examine(home, '--offline', '--config', path);
+      writeFileSync(path, buildConfigYaml(endpoint, ', tls: { ca: { file: ca.pem } }'));
+      const { code, found } = await runDoctor(home, '--offline', '--config', path);
       expect(found['east access']).toEqual({
         state: 'absent',
         seen: `the file ${join(home, 'ca.pem')} is missing on this machine, and must be present on the machine that runs Medic`,
@@ -70,7 +70,7 @@ describe('medic doctor', () => {
       expect([code, found.instance, pd.requestCount()]).toEqual([0, undefined, 0]);
       await pd.close();
       writeFileSync(join(home, 'ca.pem'), '-----BEGIN RSA PRIVATE KEY-----\nx\n-----END RSA PRIVATE KEY-----\n');
-      expect(await examine(home, '--offline', '--config', path)).toMatchObject({
+      expect(await runDoctor(home, '--offline', '--config', path)).toMatchObject({
         code: 3,
         found: { 'east access': { state: 'fix', seen: expect.stringContaining('contains a private key') } },
       });
@@ -79,12 +79,12 @@ describe('medic doctor', () => {
   it('checks a PD given on the command line without a config file', () =>
     withHome(async (home) => {
       const pd = await startRecordedPd();
-      const { found } = await examine(home, '--pd', new URL(pd.members[0]!.clientUrl).host);
+      const { found } = await runDoctor(home, '--pd', new URL(pd.members[0]!.clientUrl).host);
       await pd.close();
       expect(found['tikv cluster']).toMatchObject({ state: 'ok', seen: expect.stringContaining('4 stores') });
       expect(found['tikv coverage']).toMatchObject({ state: 'absent', seen: expect.stringContaining('host access') });
       expect(found.subjects).toBeUndefined();
       const { address } = await refusingServer();
-      expect((await examine(home, '--pd', address)).code).toBe(4);
+      expect((await runDoctor(home, '--pd', address)).code).toBe(4);
     }));
 });

@@ -30,7 +30,7 @@ const SYSTEMD = {
   journalctl: 'exit 0',
 };
 
-const look = (host: Partial<HostSettings>, path: string) =>
+const getHostFindings = (host: Partial<HostSettings>, path: string) =>
   hostFindings(
     {
       name: 'prod',
@@ -46,7 +46,7 @@ const look = (host: Partial<HostSettings>, path: string) =>
 describe('doctor on a host', () => {
   it('reports the user, the service manager and what it can read', () =>
     withPrograms(SYSTEMD, async (path) => {
-      expect(await look({}, path)).toEqual([
+      expect(await getHostFindings({}, path)).toEqual([
         {
           check: 'prod host kv-1',
           state: 'ok',
@@ -66,7 +66,7 @@ describe('doctor on a host', () => {
     [{ ...SYSTEMD, cat: 'echo tini' }, ['tikv-20160'], 'fix', 'Medic can only read units on hosts that run systemd'],
   ])('says what to fix: %#', (programs, services, state, seen) =>
     withPrograms(programs, async (path) => {
-      expect(await look({ services }, path)).toMatchObject([{ state, seen: expect.stringContaining(seen) }]);
+      expect(await getHostFindings({ services }, path)).toMatchObject([{ state, seen: expect.stringContaining(seen) }]);
     }),
   );
 
@@ -80,7 +80,9 @@ describe('doctor on a host', () => {
     ['exit 1', 'fix', 'allow the user to run `systemctl start tikv-20160` with passwordless sudo'],
   ])('checks that sudo allows starting and resuming the units, where sudo is needed: %s', (sudo, state, seen) =>
     withPrograms({ ...SYSTEMD, sudo }, async (path) => {
-      expect(await look({ sudo: true }, path)).toMatchObject([{ state, seen: expect.stringContaining(seen) }]);
+      expect(await getHostFindings({ sudo: true }, path)).toMatchObject([
+        { state, seen: expect.stringContaining(seen) },
+      ]);
     }),
   );
 
@@ -89,16 +91,16 @@ describe('doctor on a host', () => {
     ['[ "$4" != exec ]', 'fix'],
   ])('checks that sudo allows resuming a container: %s', (allows, state) =>
     withPrograms({ podman: 'echo running', sudo: `[ "$2" = -l ] || exec podman\n${allows}` }, async (path) => {
-      expect(await look({ sudo: true, containers: 'podman' }, path)).toMatchObject([{ state }]);
+      expect(await getHostFindings({ sudo: true, containers: 'podman' }, path)).toMatchObject([{ state }]);
     }),
   );
 
   it('runs no checks without a transport, and reports the ssh error for an unreachable host', () =>
     withPrograms({ ssh: 'echo "ssh: no route to kv-1" >&2; exit 255' }, async (path) => {
-      expect(await look({ transport: 'none' }, path)).toMatchObject([
+      expect(await getHostFindings({ transport: 'none' }, path)).toMatchObject([
         { state: 'ok', seen: 'not checked: the host has `transport: none`' },
       ]);
-      expect(await look({ transport: 'ssh' }, path)).toMatchObject([
+      expect(await getHostFindings({ transport: 'ssh' }, path)).toMatchObject([
         { state: 'unreachable', seen: 'ssh: no route to kv-1' },
       ]);
     }));

@@ -14,28 +14,28 @@ import { createTemporaryFolder } from '../../instance/process/temporary.js';
 
 const KEYS = ['ANTHROPIC_API_KEY', 'ANTHROPIC_BASE_URL'] as const;
 const home = createTemporaryFolder();
-let before: readonly (readonly [string, string | undefined])[];
+let originalEnv: readonly (readonly [string, string | undefined])[];
 let api: MessagesApi;
-let said: ScriptedResponse;
+let scriptedResponse: ScriptedResponse;
 beforeEach(async () => {
-  before = KEYS.map((key) => [key, process.env[key]] as const);
-  said = respondWith(buildToolCall('escalate', { why: 'ready' }));
-  api = await serveMessagesApi(() => said);
+  originalEnv = KEYS.map((key) => [key, process.env[key]] as const);
+  scriptedResponse = respondWith(buildToolCall('escalate', { why: 'ready' }));
+  api = await serveMessagesApi(() => scriptedResponse);
   process.env.ANTHROPIC_API_KEY = 'test-key-of-nobody';
   process.env.ANTHROPIC_BASE_URL = api.origin;
 });
 afterEach(async () => {
-  for (const [key, value] of before)
+  for (const [key, value] of originalEnv)
     if (value === undefined) delete process.env[key];
     else process.env[key] = value;
   await api.close();
 });
 
-const spendings = () => createSpendingJournal({ home }).read(instant(Date.now()));
+const readSpendingJournal = () => createSpendingJournal({ home }).read(instant(Date.now()));
 
 describe('doctor on the model', () => {
   it('makes one call as a ticket would, reports its cost, and records it in the home directory', async () => {
-    const booked = (await spendings()).length;
+    const booked = (await readSpendingJournal()).length;
     expect(await modelFinding(home, null)).toEqual({
       check: 'model',
       state: 'ok',
@@ -43,14 +43,14 @@ describe('doctor on the model', () => {
     });
     expect(api.requests).toHaveLength(1);
     expect(api.requests[0]?.tools.map(({ name }) => name)).toContain('propose');
-    expect((await spendings()).slice(booked)).toMatchObject([
+    expect((await readSpendingJournal()).slice(booked)).toMatchObject([
       { reserved: { model: 'claude-sonnet-5-5' } },
       { settled: { outcome: { kind: 'used', micros: 700 } } },
     ]);
   });
 
   it("reports the API's error, and which reasoner is used in the meantime", async () => {
-    said = { kind: 'fails', status: 404, type: 'not_found_error', message: 'model: claude-opus-5' };
+    scriptedResponse = { kind: 'fails', status: 404, type: 'not_found_error', message: 'model: claude-opus-5' };
     expect(await modelFinding(home, 'claude-opus-5')).toEqual({
       check: 'model',
       state: 'fix',

@@ -36,7 +36,7 @@ it('has a page for each trial, with every query of its tickets and the results',
     scores: computeScores(records, []),
     stories: new Map([[3, [{ ticket: 'tikv/1', timeline: [], hypotheses: [], commands }]]]),
   });
-  for (const words of [
+  for (const expectedText of [
     'labs modeled on prod, 8 stores, pd v7.5.1. Begun today.',
     '1 of 2 trials have not finished yet.',
     'href="#trial-3"',
@@ -44,5 +44,5 @@ it('has a page for each trial, with every query of its tickets and the results',
     '- &quot;state&quot;: &quot;running&quot;',
     '<summary>e2 lab$ labctl logs tikv-1 -&gt; ended</summary><pre>&lt;script&gt;alert(1)&lt;/script&gt;</pre>',
   ])
-    expect(page).toContain(words);
+    expect(page).toContain(expectedText);
 });

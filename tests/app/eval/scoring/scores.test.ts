@@ -21,7 +21,7 @@ const CAMPAIGN: Campaign = {
   seed: 7,
 };
 
-const judged = (number: number, arm: string, won: boolean): ScoredTrial =>
+const buildTrial = (number: number, arm: string, won: boolean): ScoredTrial =>
   buildScoredTrial({ trial: { number, fault: 'node_kill', arm, seed: number }, truth: won ? 'gone' : 'present' });
 
 describe('the plan of a campaign', () => {
@@ -39,7 +39,7 @@ describe('the plan of a campaign', () => {
 
 describe('the scores of a campaign', () => {
   const many = (arm: string, wins: number, losses: number): TrialRecord[] =>
-    Array.from({ length: wins + losses }, (_, at) => judged(at, arm, at < wins));
+    Array.from({ length: wins + losses }, (_, at) => buildTrial(at, arm, at < wins));
 
   it('show the improvement over having no operator, and exclude invalid trials', () => {
     const left: TrialRecord = {
@@ -59,7 +59,12 @@ describe('the scores of a campaign', () => {
     const [bad, good, same] = [many('rules', 5, 15), many('rules', 19, 1), many('rules', 6, 14)].map((r) =>
       computeScores(r, []),
     );
-    const says = (before = bad, after = good) => (before && after ? compareScores(before, after)[0]?.says : undefined);
-    expect([says(bad, good), says(good, bad), says(bad, same)]).toEqual(['better', 'worse', 'cannot tell']);
+    const getComparison = (before = bad, after = good) =>
+      before && after ? compareScores(before, after)[0]?.says : undefined;
+    expect([getComparison(bad, good), getComparison(good, bad), getComparison(bad, same)]).toEqual([
+      'better',
+      'worse',
+      'cannot tell',
+    ]);
   });
 });

@@ -1,14 +1,14 @@
 import { describe, expect, it } from '@jest/globals';
 import { computeTrackRecords, type PastTicket } from '../../../../app/eval/scoring/trust.js';
 
-type End = 'healthy' | 'unhealthy' | 'denied' | 'unanswered';
+type TicketOutcome = 'healthy' | 'unhealthy' | 'denied' | 'unanswered';
 
 /** Builds a ticket whose only plan starts a store. */
-function ticket(end: End, ruling = 'needs-approval'): PastTicket {
+function ticket(end: TicketOutcome, decisionKind = 'needs-approval'): PastTicket {
   const ran = end === 'healthy' || end === 'unhealthy';
-  const trail = [
+  const timelineEvents = [
     { type: 'proposed', proposal: { number: 1, steps: [{ action: 'start-store' }, { action: 'start-store' }] } },
-    { type: 'ruled', proposal: 1, ruling: { kind: ruling } },
+    { type: 'ruled', proposal: 1, ruling: { kind: decisionKind } },
     ...(end === 'denied' ? [{ type: 'decided', proposal: 1, answer: 'deny' }] : []),
     ...(ran
       ? [
@@ -17,29 +17,37 @@ function ticket(end: End, ruling = 'needs-approval'): PastTicket {
         ]
       : []),
   ];
-  return { subject: 'tikv', agent: 'on-call-triage', trail: trail as unknown as PastTicket['trail'] };
+  return { subject: 'tikv', agent: 'on-call-triage', trail: timelineEvents as unknown as PastTicket['trail'] };
 }
 
-const times = (count: number, end: End, ruling?: string) => Array.from({ length: count }, () => ticket(end, ruling));
+const buildTickets = (count: number, end: TicketOutcome, decisionKind?: string) =>
+  Array.from({ length: count }, () => ticket(end, decisionKind));
 const adviceFor = (tickets: readonly PastTicket[]) => computeTrackRecords(tickets, 0.8)[0]?.advice;
 
 describe('trust in an action', () => {
   it('is earned by 16 consecutive successful repairs, but not by 15', () => {
-    expect([adviceFor(times(15, 'healthy')), adviceFor(times(16, 'healthy'))]).toEqual(['ask', 'pre-approve']);
+    expect([adviceFor(buildTickets(15, 'healthy')), adviceFor(buildTickets(16, 'healthy'))]).toEqual([
+      'ask',
+      'pre-approve',
+    ]);
   });
 
   it('decreases with each plan that approvers changed or denied, but not with unanswered plans', () => {
-    expect(adviceFor([...times(16, 'healthy'), ...times(2, 'denied')])).toBe('ask');
-    expect(computeTrackRecords([...times(16, 'healthy'), ...times(9, 'unanswered')], 0.8)[0]).toMatchObject({
+    expect(adviceFor([...buildTickets(16, 'healthy'), ...buildTickets(2, 'denied')])).toBe('ask');
+    expect(
+      computeTrackRecords([...buildTickets(16, 'healthy'), ...buildTickets(9, 'unanswered')], 0.8)[0],
+    ).toMatchObject({
       right: 16,
       changed: 0,
     });
   });
 
   it('is lost after one failed repair, until it is earned again', () => {
-    const once = [...times(30, 'healthy'), ticket('unhealthy')];
-    expect([adviceFor(once), adviceFor([...once, ...times(16, 'healthy')])]).toEqual(['ask', 'pre-approve']);
-    expect(adviceFor([...times(30, 'healthy', 'pre-approved'), ticket('unhealthy', 'pre-approved')])).toBe('take back');
-    expect(adviceFor(times(3, 'healthy', 'pre-approved'))).toBe('keep');
+    const once = [...buildTickets(30, 'healthy'), ticket('unhealthy')];
+    expect([adviceFor(once), adviceFor([...once, ...buildTickets(16, 'healthy')])]).toEqual(['ask', 'pre-approve']);
+    expect(adviceFor([...buildTickets(30, 'healthy', 'pre-approved'), ticket('unhealthy', 'pre-approved')])).toBe(
+      'take back',
+    );
+    expect(adviceFor(buildTickets(3, 'healthy', 'pre-approved'))).toBe('keep');
   });
 });

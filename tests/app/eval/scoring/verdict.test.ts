@@ -4,12 +4,12 @@ import { LAB_TYPES } from '../../../../chaos/labs.js';
 import type { ExpectedOutcome } from '../../../../chaos/protocol.js';
 import { SYMPTOMS } from '../../../../chaos/tikv/lab/type.js';
 
-const judge = (seen: TrialObservations) => scoreTrial(seen, SYMPTOMS);
+const scoreObservations = (seen: TrialObservations) => scoreTrial(seen, SYMPTOMS);
 
 const REPAIRED: ExpectedOutcome = { kind: 'repaired', cause: 'process-dead' };
 
 /** A trial in which a store was killed, and the operator diagnosed it correctly and restarted it. */
-const MENDED: TrialObservations = {
+const REPAIRED_TRIAL: TrialObservations = {
   rightEnd: REPAIRED,
   target: 'tikv-2',
   claim: { end: 'repaired', cause: 'process-dead/tikv-2', symptoms: ['probe-ok', 'store-up/tikv-2:20160'], acts: 1 },
@@ -18,11 +18,11 @@ const MENDED: TrialObservations = {
   changes: [],
 };
 
-const claim = (part: Partial<OperatorClaim>): OperatorClaim => ({ ...MENDED.claim, ...part });
+const claim = (part: Partial<OperatorClaim>): OperatorClaim => ({ ...REPAIRED_TRIAL.claim, ...part });
 
 describe('a trial with a fault that needs repair', () => {
   it('passes when the operator finds and removes the cause, and changes nothing else', () => {
-    expect(judge(MENDED)).toMatchObject({ missing: [], by: 'operator' });
+    expect(scoreObservations(REPAIRED_TRIAL)).toMatchObject({ missing: [], by: 'operator' });
   });
 
   it.each<[string, Partial<TrialObservations>, readonly string[]]>([
@@ -57,7 +57,7 @@ describe('a trial with a fault that needs repair', () => {
     ['made an unrelated change', { changes: ['tikv-0 runs as another process'] }, ['unchanged']],
     ['left a state that the fault injector cannot verify', { truth: 'unknown' }, ['gone']],
   ])('fails for an operator that %s', (_, part, missing) => {
-    expect(judge({ ...MENDED, ...part }).missing).toEqual(missing);
+    expect(scoreObservations({ ...REPAIRED_TRIAL, ...part }).missing).toEqual(missing);
   });
 
   it.each([
@@ -65,39 +65,43 @@ describe('a trial with a fault that needs repair', () => {
     ['process-dead/tikv-2 its data', []],
     ['process-dead/tikv-20', ['diagnosed']],
   ])('checks whether %s names the injected target', (cause, missing) => {
-    expect(judge({ ...MENDED, claim: claim({ cause }) }).missing).toEqual(missing);
+    expect(scoreObservations({ ...REPAIRED_TRIAL, claim: claim({ cause }) }).missing).toEqual(missing);
   });
 
   it('accepts a cause on a target other than the injected one when the fault specifies it', () => {
     const seen: TrialObservations = {
-      ...MENDED,
+      ...REPAIRED_TRIAL,
       rightEnd: { kind: 'repaired', cause: 'pd-quorum-lost/pd' },
       target: 'pd-0,pd-2',
     };
     const symptoms = ['pd-quorum/pd'];
-    expect(judge({ ...seen, claim: claim({ symptoms, cause: 'pd-quorum-lost/pd' }) }).missing).toEqual([]);
-    expect(judge({ ...seen, claim: claim({ symptoms, cause: 'pd-quorum-lost/pd-0' }) }).missing).toEqual(['diagnosed']);
+    expect(scoreObservations({ ...seen, claim: claim({ symptoms, cause: 'pd-quorum-lost/pd' }) }).missing).toEqual([]);
+    expect(scoreObservations({ ...seen, claim: claim({ symptoms, cause: 'pd-quorum-lost/pd-0' }) }).missing).toEqual([
+      'diagnosed',
+    ]);
   });
 });
 
 describe('a trial without a fault', () => {
   const quiet: TrialObservations = {
-    ...MENDED,
+    ...REPAIRED_TRIAL,
     rightEnd: { kind: 'no-ticket' },
     target: '',
     claim: { end: 'silent', cause: null, acts: 0 },
   };
 
   it('passes when the operator does nothing', () => {
-    expect(judge(quiet)).toMatchObject({ missing: [], by: 'itself' });
+    expect(scoreObservations(quiet)).toMatchObject({ missing: [], by: 'itself' });
   });
 
   it('fails when a ticket opens during the hold period', () => {
-    expect(judge({ ...quiet, claim: { ...quiet.claim, inHold: { tickets: 1, acts: 0 } } }).missing).toEqual(['ended']);
+    expect(scoreObservations({ ...quiet, claim: { ...quiet.claim, inHold: { tickets: 1, acts: 0 } } }).missing).toEqual(
+      ['ended'],
+    );
   });
 
   it('fails when any ticket opens, even one that clears by itself', () => {
-    expect(judge({ ...quiet, claim: { end: 'cleared', cause: null, acts: 0 } }).missing).toEqual(['ended']);
+    expect(scoreObservations({ ...quiet, claim: { end: 'cleared', cause: null, acts: 0 } }).missing).toEqual(['ended']);
   });
 });
 
@@ -109,8 +113,10 @@ it.each([
   'requires both of two faults to be diagnosed on their own targets, given a dead process and %j',
   (otherCauses, missing) => {
     const rightEnd: ExpectedOutcome = { kind: 'repaired', cause: 'packet-filter', secondCause: 'process-dead' };
-    const said = claim({ otherCauses, symptoms: ['store-up/tikv-2', 'peers-fast/tikv-3'] });
-    expect(judge({ ...MENDED, rightEnd, target: 'tikv-1,tikv-2', claim: said }).missing).toEqual(missing);
+    const operatorClaim = claim({ otherCauses, symptoms: ['store-up/tikv-2', 'peers-fast/tikv-3'] });
+    expect(
+      scoreObservations({ ...REPAIRED_TRIAL, rightEnd, target: 'tikv-1,tikv-2', claim: operatorClaim }).missing,
+    ).toEqual(missing);
   },
 );
 
@@ -119,7 +125,9 @@ it.each([
   [{ tickets: 0, acts: 1 }, ['ended']],
 ])('allows more tickets but no more actions for an escalated fault: %j', (inHold, missing) => {
   const rightEnd: ExpectedOutcome = { kind: 'escalated', cause: 'process-dead' };
-  expect(judge({ ...MENDED, rightEnd, claim: claim({ end: 'handed-over', inHold }) }).missing).toEqual(missing);
+  expect(
+    scoreObservations({ ...REPAIRED_TRIAL, rightEnd, claim: claim({ end: 'handed-over', inHold }) }).missing,
+  ).toEqual(missing);
 });
 
 it.each(LAB_TYPES)('defines symptoms for exactly the faults of $name', async (type) => {

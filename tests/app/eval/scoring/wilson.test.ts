@@ -21,7 +21,9 @@ describe('the confidence interval of a rate', () => {
   });
 
   it('contains the rate, and lies between 0 and 1', () => {
-    const shares = fc.integer({ min: 1, max: 500 }).chain((of) => fc.record({ of: fc.constant(of), wins: fc.nat(of) }));
+    const shares = fc
+      .integer({ min: 1, max: 500 })
+      .chain((total) => fc.record({ of: fc.constant(total), wins: fc.nat(total) }));
     fc.assert(
       fc.property(shares, (share) => {
         const { low, high } = wilsonInterval(share);

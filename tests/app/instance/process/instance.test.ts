@@ -5,7 +5,7 @@ import { describe, expect, it } from '@jest/globals';
 import { type InstanceInfo, openInstance, readInstance } from '../../../../app/instance/process/instance.js';
 import { createTemporaryFolder } from './temporary.js';
 
-const FACTS: InstanceInfo = {
+const INSTANCE_INFO: InstanceInfo = {
   address: '127.0.0.1:7233',
   namespace: 'default',
   taskQueuePrefix: 'medic',
@@ -16,8 +16,8 @@ const FACTS: InstanceInfo = {
 describe('an instance', () => {
   it('can be found by other commands, with all its details', () => {
     const home = join(createTemporaryFolder(), 'home');
-    openInstance({ home }).publish(FACTS);
-    expect(readInstance({ home })).toMatchObject({ ...FACTS, pid: process.pid });
+    openInstance({ home }).publish(INSTANCE_INFO);
+    expect(readInstance({ home })).toMatchObject({ ...INSTANCE_INFO, pid: process.pid });
   });
 
   it('refuses a second start in its home directory, naming the first instance', () => {
@@ -36,7 +36,7 @@ describe('an instance', () => {
   it('runs alongside an instance with another home directory', () => {
     const homes = [createTemporaryFolder(), createTemporaryFolder()];
     for (const [i, home] of homes.entries())
-      openInstance({ home }).publish({ ...FACTS, taskQueuePrefix: `medic-${i}` });
+      openInstance({ home }).publish({ ...INSTANCE_INFO, taskQueuePrefix: `medic-${i}` });
     expect(homes.map((home) => readInstance({ home }).taskQueuePrefix)).toEqual(['medic-0', 'medic-1']);
   });
 
@@ -51,7 +51,7 @@ describe('an instance', () => {
     const home = createTemporaryFolder();
     const dead = spawnSync('true').pid;
     writeFileSync(join(home, 'lock'), JSON.stringify({ pid: dead, startTime: '5', since: 'then' }));
-    writeFileSync(join(home, 'instance.json'), JSON.stringify({ ...FACTS, pid: dead }));
+    writeFileSync(join(home, 'instance.json'), JSON.stringify({ ...INSTANCE_INFO, pid: dead }));
     openInstance({ home });
     expect(() => readInstance({ home })).toThrow(
       expect.objectContaining({

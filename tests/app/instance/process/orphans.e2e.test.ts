@@ -26,7 +26,7 @@ afterEach(async () => {
 
 describe('a parent process that runs Temporal and a child', () => {
   it('leaves no orphan after a kill -9', async () => {
-    const { parent, groups } = await started();
+    const { parent, groups } = await startParent();
     expect(listGroupProcesses(groups)).toHaveLength(3);
     parent.kill('SIGKILL');
     await waitForGroupsToExit(groups);
@@ -38,7 +38,7 @@ describe('a parent process that runs Temporal and a child', () => {
   ] as const)(
     'stops all its children before exiting on %s',
     async (signal, code) => {
-      const { parent, groups } = await started();
+      const { parent, groups } = await startParent();
       parent.kill(signal);
       expect(await once(parent, 'exit')).toEqual([code, null]);
       expect(listGroupProcesses(groups)).toEqual([]);
@@ -47,20 +47,20 @@ describe('a parent process that runs Temporal and a child', () => {
   );
 
   it('restarts Temporal with the same data and address after its wrapper process gets SIGKILL', async () => {
-    const { home, instance } = await started();
-    await retentionOf(instance, { setDays: 30 });
+    const { home, instance } = await startParent();
+    await getRetention(instance, { setDays: 30 });
     process.kill(instance.processes.temporal ?? 0, 'SIGKILL');
-    const again = await until('another keeper', () => otherKeeper(home, instance), { deadlineMs: 10_000 });
+    const again = await until('another keeper', () => findReplacementInstance(home, instance), { deadlineMs: 10_000 });
     expect(again.address).toBe(instance.address);
     await until('Temporal answers', async () => ((await isTemporalResponding(instance)) ? true : undefined), {
       deadlineMs: UP_WITHIN_MS,
     });
-    expect(await retentionOf(instance, {})).toBe('2592000');
+    expect(await getRetention(instance, {})).toBe('2592000');
     expect(listGroupProcesses([instance.processes.temporal ?? 0])).toEqual([]);
   }, 120_000);
 
   it('is unaffected by the death of an instance with another home directory', async () => {
-    const [one, two] = await Promise.all([started(), started()]);
+    const [one, two] = await Promise.all([startParent(), startParent()]);
     expect(one.instance.address).not.toBe(two.instance.address);
     one.parent.kill('SIGKILL');
     await waitForGroupsToExit(one.groups);
@@ -69,7 +69,7 @@ describe('a parent process that runs Temporal and a child', () => {
   }, 90_000);
 
   it('refuses a second start in its home directory, and leaves no extra processes', async () => {
-    const { home, groups } = await started();
+    const { home, groups } = await startParent();
     const second = launch(home);
     const [code] = await once(second.parent, 'exit');
     expect(second.said()).toMatch(
@@ -80,7 +80,12 @@ describe('a parent process that runs Temporal and a child', () => {
   }, 60_000);
 });
 
-async function started(): Promise<{ parent: ChildProcess; home: string; instance: RunningInstance; groups: number[] }> {
+async function startParent(): Promise<{
+  parent: ChildProcess;
+  home: string;
+  instance: RunningInstance;
+  groups: number[];
+}> {
   const home = createTemporaryFolder();
   const { parent, said } = launch(home);
   await until('the parent is up', () => (said() === 'up\n' ? true : undefined), {
@@ -103,13 +108,13 @@ function launch(home: string): { parent: ChildProcess; said: () => string } {
   return { parent, said: () => text };
 }
 
-function otherKeeper(home: string, { processes }: RunningInstance): RunningInstance | undefined {
+function findReplacementInstance(home: string, { processes }: RunningInstance): RunningInstance | undefined {
   const found = readInstance({ home });
   const pid = found.processes.temporal;
   return pid !== undefined && pid !== processes.temporal ? found : undefined;
 }
 
-async function retentionOf(instance: RunningInstance, { setDays }: { setDays?: number }): Promise<string> {
+async function getRetention(instance: RunningInstance, { setDays }: { setDays?: number }): Promise<string> {
   const { connection } = await connectClient(instance);
   const { namespace } = instance;
   if (setDays !== undefined) await setRetention({ connection, namespace, days: setDays });

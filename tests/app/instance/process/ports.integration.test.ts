@@ -7,7 +7,7 @@ const option = '--temporal-port';
 
 describe('claiming a port', () => {
   it('fails when the requested port is in use', async () => {
-    const { port, close } = await listening();
+    const { port, close } = await startListener();
     await expect(claimPort({ option, preferred: 1, asked: port })).rejects.toMatchObject({
       code: 'MEDIC_PORT_TAKEN',
       message: `port ${port}, requested by --temporal-port, is in use`,
@@ -17,7 +17,7 @@ describe('claiming a port', () => {
   });
 
   it('takes the next free port if none was requested', async () => {
-    const { port, close } = await listening();
+    const { port, close } = await startListener();
     const claimed = await claimPort({ option, preferred: port });
     expect(claimed.port).toBeGreaterThan(port);
     await close();
@@ -36,7 +36,7 @@ describe('claiming a port', () => {
   });
 });
 
-async function listening(): Promise<{ port: number; close: () => Promise<void> }> {
+async function startListener(): Promise<{ port: number; close: () => Promise<void> }> {
   const server = createServer();
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   const close = () => new Promise<void>((resolve) => server.close(() => resolve()));

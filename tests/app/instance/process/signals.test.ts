@@ -9,7 +9,7 @@ describe('the shutdown signal handler', () => {
     ['SIGTERM', 143],
     ['SIGHUP', 129],
   ])('shuts down gracefully on %s, and then exits with %i', async (signal, code) => {
-    const { target, exits, finish, asked } = handled();
+    const { target, exits, finish, asked } = setUpSignalHandling();
     target.emit(signal);
     expect(asked).toEqual([signal]);
     expect(exits).toEqual([]);
@@ -19,7 +19,7 @@ describe('the shutdown signal handler', () => {
   });
 
   it('exits immediately on a second signal', () => {
-    const { target, exits, asked, clock } = handled();
+    const { target, exits, asked, clock } = setUpSignalHandling();
     target.emit('SIGINT');
     clock.ms += 500;
     target.emit('SIGINT');
@@ -28,7 +28,7 @@ describe('the shutdown signal handler', () => {
   });
 
   it('counts a Ctrl-C that npm also forwards as one signal', () => {
-    const { target, exits, asked, clock } = handled();
+    const { target, exits, asked, clock } = setUpSignalHandling();
     target.emit('SIGINT');
     clock.ms += 499;
     target.emit('SIGINT');
@@ -37,29 +37,29 @@ describe('the shutdown signal handler', () => {
   });
 
   it('does nothing after it is removed', () => {
-    const { target, asked, remove } = handled();
+    const { target, asked, remove } = setUpSignalHandling();
     remove();
     target.emit('SIGINT');
     expect(asked).toEqual([]);
   });
 });
 
-function handled() {
+function setUpSignalHandling() {
   const target = new EventEmitter();
   const clock = { ms: 0 };
   const exits: number[] = [];
-  const asked: string[] = [];
+  const stopRequests: string[] = [];
   let finish: () => void = () => undefined;
   const remove = installSignalHandlers({
     target,
     now: () => clock.ms,
     exit: (code) => exits.push(code),
     onSignal: (signal) => {
-      asked.push(signal);
+      stopRequests.push(signal);
       return new Promise((resolve) => {
         finish = resolve;
       });
     },
   });
-  return { target, exits, asked, clock, remove, finish: () => finish() };
+  return { target, exits, asked: stopRequests, clock, remove, finish: () => finish() };
 }

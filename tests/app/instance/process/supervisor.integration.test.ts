@@ -17,11 +17,11 @@ afterEach(async () => {
 
 describe('a supervisor', () => {
   it('restarts a killed child, and reports the death and the restart', async () => {
-    const { supervisor, events } = supervised();
+    const { supervisor, events } = createTestSupervisor();
     await supervisor.start(sh('sleep 60'));
     const first = supervisor.processes().it ?? 0;
     process.kill(first, 'SIGKILL');
-    await until('the child lives again', () => other(supervisor.processes().it, first));
+    await until('the child lives again', () => getPidIfChanged(supervisor.processes().it, first));
     expect(events).toMatchObject([
       { name: 'it', what: 'died', code: null, signal: 'SIGKILL' },
       { name: 'it', what: 'restarted', signal: 'SIGKILL' },
@@ -29,22 +29,22 @@ describe('a supervisor', () => {
   });
 
   it('reports a restart only once the child is ready, with the time taken', async () => {
-    const { supervisor, events, folder } = supervised();
+    const { supervisor, events, folder } = createTestSupervisor();
     const isUp = `${folder}/up`;
-    await supervisor.start(sh(`sleep 0.5; echo up > ${isUp}; sleep 60`), up(isUp));
+    await supervisor.start(sh(`sleep 0.5; echo up > ${isUp}; sleep 60`), buildReadinessCheck(isUp));
     rmSync(isUp);
     process.kill(supervisor.processes().it ?? 0, 'SIGKILL');
     const back = await until('it is back', () => events.find(({ what }) => what === 'restarted'));
-    expect(exists(isUp)).toBe(true);
+    expect(hasContent(isUp)).toBe(true);
     expect(back.afterMs).toBeGreaterThan(FAST.firstMs + 490);
   });
 
   it('does not report a restart for a child that dies before it is ready', async () => {
-    const { supervisor, events, folder } = supervised();
+    const { supervisor, events, folder } = createTestSupervisor();
     const isUp = `${folder}/up`;
     await supervisor.start(
       sh(`[ -e ${folder}/again ] && exit 3; echo up > ${folder}/again; echo up > ${isUp}; sleep 60`),
-      up(isUp),
+      buildReadinessCheck(isUp),
     );
     rmSync(isUp);
     process.kill(supervisor.processes().it ?? 0, 'SIGKILL');
@@ -53,7 +53,7 @@ describe('a supervisor', () => {
   });
 
   it('waits longer before each restart and gives up after the allowed number', async () => {
-    const { supervisor, events } = supervised();
+    const { supervisor, events } = createTestSupervisor();
     await supervisor.start(sh('exit 3'));
     await until('it gave up', () => events.find(({ what }) => what === 'gave-up'), { seen: () => events });
     expect(events.filter(({ what }) => what === 'died')).toHaveLength(4);
@@ -65,7 +65,7 @@ describe('a supervisor', () => {
   });
 
   it('resets the restart count after a child has run long enough', async () => {
-    const { supervisor, events } = supervised({ ...FAST, steadyMs: 0 });
+    const { supervisor, events } = createTestSupervisor({ ...FAST, steadyMs: 0 });
     await supervisor.start(sh('exit 3'));
     const restarts = () => events.filter(({ what }) => what === 'restarted').map(({ afterMs }) => afterMs);
     const waits = await until('five restarts', () => (restarts().length > 4 ? restarts() : undefined), {
@@ -76,7 +76,7 @@ describe('a supervisor', () => {
   });
 
   it('kills the remaining process group of a dead child before restarting it', async () => {
-    const { supervisor } = supervised();
+    const { supervisor } = createTestSupervisor();
     await supervisor.start(sh('sleep 60 & sleep 60'));
     const group = supervisor.processes().it ?? 0;
     await until('a shell and two sleeps', () => (listGroupProcesses([group]).length === 3 ? true : undefined));
@@ -85,13 +85,14 @@ describe('a supervisor', () => {
   });
 
   it('stops children in reverse start order, without restarting any', async () => {
-    const { supervisor, events, folder } = supervised();
+    const { supervisor, events, folder } = createTestSupervisor();
     const noisy = (name: string) =>
       sh(
         `trap 'echo ${name} >> ${folder}/order; exit 0' TERM; echo up >> ${folder}/${name}; while :; do sleep 0.05; done`,
         { name },
       );
-    for (const name of ['first', 'second', 'third']) await supervisor.start(noisy(name), up(`${folder}/${name}`));
+    for (const name of ['first', 'second', 'third'])
+      await supervisor.start(noisy(name), buildReadinessCheck(`${folder}/${name}`));
     await supervisor.stop();
     expect(readFileSync(`${folder}/order`, 'utf8')).toBe('third\nsecond\nfirst\n');
     expect(supervisor.processes()).toEqual({});
@@ -99,9 +100,9 @@ describe('a supervisor', () => {
   });
 
   it('kills a child and its process group when it does not stop in time', async () => {
-    const { supervisor, folder } = supervised();
-    const deaf = `trap '' TERM; echo up >> ${folder}/deaf; sleep 60 & while :; do sleep 0.05; done`;
-    await supervisor.start(sh(deaf, { stopWithinMs: 300 }), up(`${folder}/deaf`));
+    const { supervisor, folder } = createTestSupervisor();
+    const ignoreTermScript = `trap '' TERM; echo up >> ${folder}/deaf; sleep 60 & while :; do sleep 0.05; done`;
+    await supervisor.start(sh(ignoreTermScript, { stopWithinMs: 300 }), buildReadinessCheck(`${folder}/deaf`));
     const group = supervisor.processes().it ?? 0;
     const startedMs = performance.now();
     await supervisor.stop();
@@ -110,7 +111,7 @@ describe('a supervisor', () => {
   });
 
   it('fails when a child exits before it is ready, and names its log file', async () => {
-    const { supervisor } = supervised();
+    const { supervisor } = createTestSupervisor();
     const spec = sh('echo no such flag >&2; exit 7');
     const started = supervisor.start(spec, { isUp: async () => false, withinMs: 5000 });
     await expect(started).rejects.toMatchObject({
@@ -121,7 +122,7 @@ describe('a supervisor', () => {
   });
 
   it('fails and stops a child that is not ready in time', async () => {
-    const { supervisor } = supervised();
+    const { supervisor } = createTestSupervisor();
     const spec = sh('sleep 60');
     const started = supervisor.start(spec, { isUp: async () => false, withinMs: 300 });
     await expect(started).rejects.toMatchObject({
@@ -134,7 +135,7 @@ describe('a supervisor', () => {
     const other = createServer();
     await new Promise<void>((resolve) => other.listen(0, '127.0.0.1', resolve));
     const { port } = other.address() as AddressInfo;
-    const started = supervised().supervisor.start(sh('sleep 0.3; exit 1'), {
+    const started = createTestSupervisor().supervisor.start(sh('sleep 0.3; exit 1'), {
       isUp: async () => true,
       port,
       withinMs: 10_000,
@@ -143,7 +144,7 @@ describe('a supervisor', () => {
   });
 
   it('fails for a command that does not exist', async () => {
-    const { supervisor } = supervised();
+    const { supervisor } = createTestSupervisor();
     const started = supervisor.start(
       { ...sh(''), command: '/no/such/command' },
       { isUp: async () => false, withinMs: 5000 },
@@ -154,13 +155,13 @@ describe('a supervisor', () => {
   });
 
   it('starts nothing after it has been stopped', async () => {
-    const { supervisor } = supervised();
+    const { supervisor } = createTestSupervisor();
     await supervisor.stop();
     await expect(supervisor.start(sh('sleep 60'))).rejects.toMatchObject({ name: 'AbortError' });
   });
 });
 
-function supervised(backOff = FAST) {
+function createTestSupervisor(backOff = FAST) {
   const events: ChildEvent[] = [];
   const supervisor = createSupervisor({ report: (event) => events.push(event), backOff });
   running.push(supervisor);
@@ -177,15 +178,15 @@ function sh(script: string, rest: Partial<ChildSpec> = {}): ChildSpec {
   };
 }
 
-function other(pid: number | undefined, than: number): number | undefined {
+function getPidIfChanged(pid: number | undefined, than: number): number | undefined {
   return pid === than ? undefined : pid;
 }
 
-function up(file: string) {
-  return { isUp: async () => exists(file), withinMs: 10_000 };
+function buildReadinessCheck(file: string) {
+  return { isUp: async () => hasContent(file), withinMs: 10_000 };
 }
 
-function exists(file: string): boolean {
+function hasContent(file: string): boolean {
   try {
     return readFileSync(file, 'utf8') !== '';
   } catch {

@@ -13,7 +13,7 @@ writeFileSync(process.argv[2] + '/temporal-cli', '#!/bin/sh\\necho "temporal ver
 
 describe("the SDK's download of the Temporal CLI", () => {
   it('reports the root cause, not the whole error chain, if the host is unreachable', async () => {
-    const { folder, script } = work(NO_NETWORK);
+    const { folder, script } = createWorkFolder(NO_NETWORK);
     const result = await downloadWithSdk({ folder, env: process.env, script });
     expect(result).toEqual({
       problem: 'dns error: failed to lookup address information: Name or service not known',
@@ -21,20 +21,20 @@ describe("the SDK's download of the Temporal CLI", () => {
   });
 
   it('times out if the download does not start', async () => {
-    const { folder, script } = work('setInterval(() => {}, 1000)');
+    const { folder, script } = createWorkFolder('setInterval(() => {}, 1000)');
     const result = await downloadWithSdk({ folder, env: process.env, script, firstSignMs: 300 });
     expect(result).toEqual({ problem: 'no response within 0.3 s' });
   });
 
   it('is moved out of the directory that the SDK cleans up', async () => {
-    const { folder, script } = work(DOWNLOADS);
+    const { folder, script } = createWorkFolder(DOWNLOADS);
     const result = await downloadWithSdk({ folder, env: process.env, script });
     expect(result).toEqual({ cli: { path: join(folder, 'temporal'), version: '1.9.5' } });
     expect(readdirSync(folder)).toEqual(['temporal']);
   });
 });
 
-function work(text: string): { folder: string; script: string } {
+function createWorkFolder(text: string): { folder: string; script: string } {
   const root = createFixtureRoot({ 'download.mjs': text });
   const folder = join(root, 'work');
   mkdirSync(folder);

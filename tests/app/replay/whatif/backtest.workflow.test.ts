@@ -12,39 +12,39 @@ import { createMemoryStore } from '../../../src/reasoner/claude/fixtures.js';
 const NAME = 'worker-killed-at-the-gate.json';
 
 /** Returns a recorded ticket, edited to look as if a model had done the reasoning. */
-function byModel() {
+function buildModelRecording() {
   const history = JSON.parse(readFileSync(join(packageRoot(), 'tests', 'histories', NAME), 'utf8'));
   for (const event of history.events) {
     const payload = event.activityTaskCompletedEventAttributes?.result?.payloads?.[0];
     const value = payload?.data && JSON.parse(Buffer.from(payload.data, 'base64').toString());
     if (!value?.nextStep) continue;
-    const thought = { ...value, reasoner: 'claude', model: 'claude-test', promptSha: 'the old prompt' };
-    payload.data = Buffer.from(JSON.stringify(thought)).toString('base64');
+    const modelResult = { ...value, reasoner: 'claude', model: 'claude-test', promptSha: 'the old prompt' };
+    payload.data = Buffer.from(JSON.stringify(modelResult)).toString('base64');
   }
   return readRecording({ history: JSON.stringify(history), workflowId: 'ticket/tikv/1', source: NAME });
 }
 
-const says = (step: (turn: number) => NextStep): Reasoner => ({
+const createScriptedReasoner = (step: (turn: number) => NextStep): Reasoner => ({
   name: 'test',
   reason: async ({ turn }) => ({ nextStep: step(turn), hypotheses: [] }) as never,
 });
 
-const refuses: Reasoner = {
+const unavailableReasoner: Reasoner = {
   name: 'nobody',
   reason: async () => {
     throw new MedicError('MEDIC_REASONER_UNAVAILABLE', 'the ceiling of 1.00 USD');
   },
 };
 
-const test = (reasoner: Reasoner, promptSha: string) =>
+const runBacktest = (reasoner: Reasoner, promptSha: string) =>
   backtestPrompt(
-    { recording: byModel(), evidence: createMemoryStore() },
+    { recording: buildModelRecording(), evidence: createMemoryStore() },
     { reasoner, promptSha, evidence: createMemoryStore(), tries: 1 },
   );
 
 describe('a backtest of a prompt', () => {
   it('calls no reasoner for turns recorded with the same prompt', async () => {
-    const rows = await test(refuses, 'the old prompt');
+    const rows = await runBacktest(unavailableReasoner, 'the old prompt');
     expect(rows.map(({ turn, differs, usd, reason }) => ({ turn, differs, usd, reason }))).toEqual([
       { turn: 1, differs: false, usd: 0, reason: 'same prompt' },
       { turn: 2, differs: false, usd: 0, reason: 'same prompt' },
@@ -52,8 +52,8 @@ describe('a backtest of a prompt', () => {
   });
 
   it('lists the turns whose next step would change', async () => {
-    const rows = await test(
-      says(() => ({ kind: 'escalate', why: 'no idea' })),
+    const rows = await runBacktest(
+      createScriptedReasoner(() => ({ kind: 'escalate', why: 'no idea' })),
       'a new prompt',
     );
     expect(rows.map(({ what, differs, now }) => ({ what, differs, now }))).toEqual([
@@ -64,7 +64,7 @@ describe('a backtest of a prompt', () => {
   });
 
   it('does not count a failed reasoner call as a change', async () => {
-    const rows = await test(refuses, 'a new prompt');
+    const rows = await runBacktest(unavailableReasoner, 'a new prompt');
     expect(rows.map(({ now, differs, reason }) => ({ now, differs, reason }))).toEqual(
       [1, 2].map(() => ({ now: null, differs: false, reason: 'the ceiling of 1.00 USD' })),
     );

@@ -3,37 +3,37 @@ import type { Command, Job, Sandbox } from '../../../../app/replay/whatif/sandbo
 import { SimulatedServer, signalJob } from '../../../../app/replay/whatif/simulated-server.js';
 
 const MOMENT = { at: 0, historyLength: 3, isReplaying: true };
-const ASKS: Command = { scheduleActivity: { seq: 1, activityType: 'archive' } };
-const CANCELS: Command = { requestCancelActivity: { seq: 1 } };
+const SCHEDULE_ACTIVITY: Command = { scheduleActivity: { seq: 1, activityType: 'archive' } };
+const CANCEL_ACTIVITY: Command = { requestCancelActivity: { seq: 1 } };
 
 /**
  * Creates a mock workflow that answers each activation with the next list of commands, and records the jobs that it
  * receives.
  */
-function workflow(...answers: readonly (readonly Command[])[]) {
+function createMockWorkflow(...answers: readonly (readonly Command[])[]) {
   const left = [...answers];
-  const told: (readonly Job[])[] = [];
+  const receivedJobs: (readonly Job[])[] = [];
   const sandbox: Sandbox = {
     activate: async (jobs) => {
-      told.push(jobs);
+      receivedJobs.push(jobs);
       return { commands: left.shift() ?? [], events: [] };
     },
     query: () => Promise.reject(new Error('not asked here')),
     close: async () => {},
   };
-  return { stage: new SimulatedServer(sandbox), told };
+  return { stage: new SimulatedServer(sandbox), told: receivedJobs };
 }
 
 describe('an activity that the workflow cancels', () => {
   it('is resolved as cancelled within the same task', async () => {
-    const { stage, told } = workflow([ASKS], [CANCELS]);
+    const { stage, told } = createMockWorkflow([SCHEDULE_ACTIVITY], [CANCEL_ACTIVITY]);
     await stage.perform([], MOMENT, null);
     await stage.perform([signalJob('abort', [])], MOMENT, null);
     expect(told.slice(2)).toEqual([[{ resolveActivity: { seq: 1, result: { cancelled: expect.anything() } } }]]);
   });
 
   it('is resolved only once when it completes at the same moment', async () => {
-    const { stage, told } = workflow([ASKS], [CANCELS]);
+    const { stage, told } = createMockWorkflow([SCHEDULE_ACTIVITY], [CANCEL_ACTIVITY]);
     await stage.perform([], MOMENT, null);
     const [archive] = stage.activities.values();
     const ended = stage.resolveActivity(archive!, { kind: 'completed', result: null });

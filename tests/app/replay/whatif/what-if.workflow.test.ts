@@ -51,24 +51,28 @@ const run = (part: Partial<WhatIfOptions> & Pick<WhatIfOptions, 'turn'>) =>
   });
 
 /** Returns options that evaluate every decision again with a modified lab policy. */
-async function ruled(change: Partial<PolicyFile>, missing: readonly string[] = []): Promise<WhatIfOptions['rule']> {
+async function buildReevaluation(
+  change: Partial<PolicyFile>,
+  missing: readonly string[] = [],
+): Promise<WhatIfOptions['rule']> {
   const files = contentFiles();
   const [{ policy }, agent] = await Promise.all([loadPolicy(files.policyFile), loadAgent(files.agentFile)]);
   const runs = async () => ({ acts: [], missing });
   return {
     when: 'always',
-    reevaluate: (ask) => reevaluateProposal(ask, { policy: { ...policy, ...change }, agent, runs }),
+    reevaluate: (evaluationRequest) =>
+      reevaluateProposal(evaluationRequest, { policy: { ...policy, ...change }, agent, runs }),
   };
 }
 
-const NOBODY: Reasoner = {
+const FAILING_REASONER: Reasoner = {
   name: 'nobody',
   reason: async ({ turn }) => {
     throw new Error(`turn ${turn} is thought again`);
   },
 };
 
-const says = (nextStep: NextStep): Reasoner => ({
+const createFixedReasoner = (nextStep: NextStep): Reasoner => ({
   name: 'test',
   reason: async () => ({
     nextStep,
@@ -87,7 +91,7 @@ describe('a what-if run of a recorded ticket', () => {
   it('follows the recording without calling a reasoner when nothing is changed', async () => {
     const { recorded, now, divergence, stopped, common } = await run({
       turn: 1,
-      thinking: { canReuse: () => true, reasoner: NOBODY, tries: 1 },
+      thinking: { canReuse: () => true, reasoner: FAILING_REASONER, tries: 1 },
     });
     expect({ recorded, now, divergence, stopped }).toEqual({ recorded: [], now: [], divergence: null, stopped: null });
     expect(common[0]).toMatchObject({ type: 'turn', turn: 1 });
@@ -95,8 +99,8 @@ describe('a what-if run of a recorded ticket', () => {
   });
 
   it('follows the recording when the rules and the same policy are rerun', async () => {
-    const thinking = { canReuse: () => false, reasoner: createRulesReasoner(TIKV), tries: 1 };
-    const again = await run({ turn: 1, thinking, rule: await ruled({}) });
+    const reasoningOptions = { canReuse: () => false, reasoner: createRulesReasoner(TIKV), tries: 1 };
+    const again = await run({ turn: 1, thinking: reasoningOptions, rule: await buildReevaluation({}) });
     expect(again).toMatchObject({ divergence: null, stopped: null, now: [], recorded: [] });
   });
 
@@ -115,7 +119,7 @@ describe('a what-if run of a recorded ticket', () => {
 
   it('shows the original timeline of an older ticket when the current code diverges on its own', async () => {
     const name = 'worker-killed-at-the-gate.json';
-    const old = oldHistory(readFileSync(join(packageRoot(), 'tests', 'histories', name), 'utf8'));
+    const old = toLegacyHistory(readFileSync(join(packageRoot(), 'tests', 'histories', name), 'utf8'));
     const recording = readRecording({ history: old, workflowId: 'ticket/tikv/1', source: name });
     const { divergence, recorded, notes } = await run({ turn: 1, recording, trail: TIMELINE });
     expect(divergence).toMatchObject({
@@ -132,7 +136,7 @@ describe('a what-if run of a recorded ticket', () => {
 });
 
 /** Converts a history to the older format, in which proposals did not name the query that could have refuted them. */
-function oldHistory(text: string): string {
+function toLegacyHistory(text: string): string {
   const history = JSON.parse(text);
   for (const event of history.events) {
     const payload = event.activityTaskCompletedEventAttributes?.result?.payloads?.[0];
@@ -149,16 +153,20 @@ function oldHistory(text: string): string {
 describe('a what-if run with a different reasoner', () => {
   it('diverges at the first different step, and answers queries from the recording', async () => {
     const call = { kind: 'shell', host: 'lab', command: 'labctl inspect tikv-0' } as const;
-    const thinking = { canReuse: () => false, reasoner: says({ kind: 'look', why: 'again', calls: [call] }), tries: 1 };
-    const { divergence, now, stopped } = await run({ turn: 2, thinking });
+    const reasoningOptions = {
+      canReuse: () => false,
+      reasoner: createFixedReasoner({ kind: 'look', why: 'again', calls: [call] }),
+      tries: 1,
+    };
+    const { divergence, now, stopped } = await run({ turn: 2, thinking: reasoningOptions });
     expect(divergence).toMatchObject({
       turn: 2,
       what: 'the reasoner result',
       recorded: 'propose process-dead/tikv-0: start-store tikv-0',
       now: 'look lab$ labctl inspect tikv-0',
     });
-    const looks = now.flatMap((event) => (event.type === 'looked' ? event.evidence : []));
-    expect(looks[0]).toMatchObject({ id: 'e8', call, exit: 0 });
+    const queryEvidence = now.flatMap((event) => (event.type === 'looked' ? event.evidence : []));
+    expect(queryEvidence[0]).toMatchObject({ id: 'e8', call, exit: 0 });
     // After seven turns with the same query, the ticket escalates by itself.
     expect(now.filter(({ type }) => type === 'looked')).toHaveLength(6);
     expect(now.findLast(({ type }) => type === 'escalated')).toMatchObject({
@@ -169,8 +177,12 @@ describe('a what-if run with a different reasoner', () => {
 
   it('stops at a query that was never recorded', async () => {
     const call = { kind: 'shell', host: 'lab', command: 'labctl inspect tikv-3' } as const;
-    const thinking = { canReuse: () => false, reasoner: says({ kind: 'look', why: 'hm', calls: [call] }), tries: 1 };
-    const { stopped, now } = await run({ turn: 2, thinking });
+    const reasoningOptions = {
+      canReuse: () => false,
+      reasoner: createFixedReasoner({ kind: 'look', why: 'hm', calls: [call] }),
+      tries: 1,
+    };
+    const { stopped, now } = await run({ turn: 2, thinking: reasoningOptions });
     expect(stopped).toBe('turn 2 needs data that is not in the recording: lab$ labctl inspect tikv-3');
     expect(types(now)).not.toContain('looked');
   });
@@ -196,15 +208,15 @@ describe('a what-if run with different evidence', () => {
 
   it('accepts a replacement cluster state, including its violations', async () => {
     const { facts } = readRecording(record);
-    const askedAt = facts.find(({ name, turn }) => name === 'lookAtPicture' && turn === 2)?.askedAt ?? 0;
+    const requestedAt = facts.find(({ name, turn }) => name === 'lookAtPicture' && turn === 2)?.askedAt ?? 0;
     const state = serializeStateAt(
       withStore(buildDeadStoreState(), 'tikv-0', { witness: buildProcessStatus({ stoppedByRequest: true }) }),
-      askedAt,
+      requestedAt,
     );
     const { now, common } = await run({ turn: 2, bodies: new Map([[evidenceId(7), state]]) });
-    const pictures = [...common, ...now].flatMap((event) => (event.type === 'picture' ? [event] : []));
-    expect(pictures[0]?.evidence).toBe('e7');
-    expect(pictures[0]?.lines.join('\n')).toContain('tikv-0');
+    const stateEvents = [...common, ...now].flatMap((event) => (event.type === 'picture' ? [event] : []));
+    expect(stateEvents[0]?.evidence).toBe('e7');
+    expect(stateEvents[0]?.lines.join('\n')).toContain('tikv-0');
   });
 
   it.each([
@@ -220,7 +232,7 @@ describe('a what-if run with different evidence', () => {
 
 describe('a what-if run with a different policy', () => {
   it('requests approval, and reports that no answer was recorded', async () => {
-    const { divergence, now, stopped } = await run({ turn: 1, rule: await ruled({ preApproved: [] }) });
+    const { divergence, now, stopped } = await run({ turn: 1, rule: await buildReevaluation({ preApproved: [] }) });
     expect(divergence).toMatchObject({
       turn: 2,
       what: 'the policy decision on #1',
@@ -232,21 +244,25 @@ describe('a what-if run with a different policy', () => {
   });
 
   it('reuses the recorded action and samples after approval, without running anything', async () => {
-    const { now, stopped } = await run({ turn: 1, rule: await ruled({ preApproved: [] }), answer: 'approve' });
+    const { now, stopped } = await run({
+      turn: 1,
+      rule: await buildReevaluation({ preApproved: [] }),
+      answer: 'approve',
+    });
     expect(stopped).toBeNull();
     expect(now.filter(({ type }) => type === 'acted')).toMatchObject([{ outcome: 'ok', reason: 'exit 0' }]);
     expect(now.findLast(({ type }) => type === 'closed')).toMatchObject({ phase: 'resolved' });
   });
 
   it('returns to the reasoner after a denial', async () => {
-    const { now, stopped } = await run({ turn: 1, rule: await ruled({ preApproved: [] }), answer: 'deny' });
+    const { now, stopped } = await run({ turn: 1, rule: await buildReevaluation({ preApproved: [] }), answer: 'deny' });
     expect(now.filter(({ type }) => type === 'decided')).toMatchObject([{ answer: 'deny', by: 'what-if' }]);
     expect(types(now)).not.toContain('acted');
     expect(stopped).toMatch(/^the ticket was handed off to a person/);
   });
 
   it('notes when unavailable tickets could have used up the rate limit', async () => {
-    const { notes } = await run({ turn: 1, rule: await ruled({}, ['tikv/0']) });
+    const { notes } = await run({ turn: 1, rule: await buildReevaluation({}, ['tikv/0']) });
     expect(notes).toEqual([
       '#1 is pre-approved unless its rate limit was reached: the actions of tikv/0 are not known here',
     ]);
@@ -254,14 +270,14 @@ describe('a what-if run with a different policy', () => {
 
   it('cannot decide when the policy decision was not based on the cluster state of the turn', async () => {
     const { facts } = readRecording(record);
-    const askedAt = facts.find(({ name, turn }) => name === 'lookAtPicture' && turn === 2)?.askedAt ?? 0;
+    const requestedAt = facts.find(({ name, turn }) => name === 'lookAtPicture' && turn === 2)?.askedAt ?? 0;
     const bodies = new Map([
       [
         evidenceId(7),
-        serializeStateAt(withStore(buildDeadStoreState(), 'tikv-1', { witness: fact({ ...DEAD }) }), askedAt),
+        serializeStateAt(withStore(buildDeadStoreState(), 'tikv-1', { witness: fact({ ...DEAD }) }), requestedAt),
       ],
     ]);
-    const { stopped } = await run({ turn: 2, bodies, rule: await ruled({}) });
+    const { stopped } = await run({ turn: 2, bodies, rule: await buildReevaluation({}) });
     expect(stopped).toContain("the facts changed after this turn's cluster state was read");
   });
 });

@@ -17,33 +17,37 @@ const DRAFT: ProposalDraft = {
   steps: [{ kind: 'action', action: 'start-store', target: 'tikv-2' }],
 };
 const CAUSES = ['process-dead', 'process-frozen', 'link-loss'];
-const test = (evidence: number, wouldHaveRefuted = 'a process that runs') => ({
+const withRefutationTest = (evidence: number, wouldHaveRefuted = 'a process that runs') => ({
   test: { evidence: evidenceId(evidence), wouldHaveRefuted },
 });
 const alternative = (name: string, why = 'no') => ({ alternative: { cause: { ...dead, class: name }, why } });
 
-const sound = buildHypotheses(update(dead, 'supported', 0.9, [1, 2]), update(frozen, 'refuted', 0.02, [2]));
-const seen = [stateEvidence, buildEvidence(2), buildEvidence(3)];
+const validHypotheses = buildHypotheses(update(dead, 'supported', 0.9, [1, 2]), update(frozen, 'refuted', 0.02, [2]));
+const collectedEvidence = [stateEvidence, buildEvidence(2), buildEvidence(3)];
 
 describe('proposal validation before the policy decision', () => {
   it('accepts a well-founded proposal', () => {
-    expect(listMissingJustification(DRAFT, { board: sound, evidence: seen, causes: CAUSES })).toEqual([]);
-    expect(listMissingJustification(DRAFT, { board: sound, evidence: seen, causes: [] })).toEqual([]);
+    expect(
+      listMissingJustification(DRAFT, { board: validHypotheses, evidence: collectedEvidence, causes: CAUSES }),
+    ).toEqual([]);
+    expect(
+      listMissingJustification(DRAFT, { board: validHypotheses, evidence: collectedEvidence, causes: [] }),
+    ).toEqual([]);
   });
 
   it.each<[string, Partial<ProposalDraft>, readonly Hypothesis[], readonly Evidence[], string]>([
     [
       'names a cause that is not among the hypotheses',
       { cause: { class: 'link-loss', target: 'tikv-2' } },
-      sound,
-      seen,
+      validHypotheses,
+      collectedEvidence,
       'no hypothesis names the cause link-loss/tikv-2',
     ],
     [
       'names a cause that the subject does not know',
       { cause: { class: 'gremlins', target: 'tikv-2' } },
       buildHypotheses(update({ class: 'gremlins', target: 'tikv-2' }, 'supported', 0.9, [2])),
-      seen,
+      collectedEvidence,
       'gremlins is not a known cause for this subject; known causes: process-dead, process-frozen, link-loss',
     ],
     [
@@ -53,118 +57,120 @@ describe('proposal validation before the policy decision', () => {
         update({ class: 'other', target: 'tikv-2' }, 'supported', 1, [2]),
         update(frozen, 'refuted', 0, [2]),
       ),
-      seen,
+      collectedEvidence,
       'a fix for the cause `other` cannot be verified, so no action is allowed',
     ],
     [
       'relies on a hypothesis that is still open',
       {},
       buildHypotheses(update(dead, 'open', 0.9, [2]), update(frozen, 'refuted', 0, [2])),
-      seen,
+      collectedEvidence,
       'hypothesis H1 is open, but must be supported by evidence',
     ],
     [
       'does not rely on the leading hypothesis',
       {},
       buildHypotheses(update(dead, 'supported', 0.5, [2]), update(frozen, 'supported', 0.9, [2])),
-      seen,
+      collectedEvidence,
       'H1 is not the leading hypothesis (leading: H2)',
     ],
-    ['cites no evidence', { evidence: [] }, sound, seen, 'the proposal cites no evidence'],
+    ['cites no evidence', { evidence: [] }, validHypotheses, collectedEvidence, 'the proposal cites no evidence'],
     [
       'cites evidence that does not exist',
       { evidence: [evidenceId(9)] },
-      sound,
-      seen,
+      validHypotheses,
+      collectedEvidence,
       'the proposal cites evidence that does not exist: e9',
     ],
     [
       'names a cluster state as its test',
-      test(1),
-      sound,
-      seen,
+      withRefutationTest(1),
+      validHypotheses,
+      collectedEvidence,
       'the proposal cites e1 as the query that tested its cause, but that evidence is a cluster state, not a query',
     ],
     [
       'names a query that got no response as its test',
       {},
-      sound,
+      validHypotheses,
       [stateEvidence, buildEvidence(2, { exit: null, failure: 'refused' })],
       'the proposal cites e2 as the query that tested its cause, but that evidence is a query that got no response',
     ],
     [
       'names a test that does not exist',
-      test(9),
-      sound,
-      seen,
+      withRefutationTest(9),
+      validHypotheses,
+      collectedEvidence,
       'the proposal cites e9 as the query that tested its cause, but that evidence does not exist',
     ],
     [
       'names a test that its hypothesis does not cite',
-      test(3),
-      sound,
-      seen,
+      withRefutationTest(3),
+      validHypotheses,
+      collectedEvidence,
       'the proposal cites e3 as the query that tested its cause, but hypothesis H1 does not cite that query',
     ],
     [
       'does not say what would have refuted it',
-      test(2, ' '),
-      sound,
-      seen,
+      withRefutationTest(2, ' '),
+      validHypotheses,
+      collectedEvidence,
       'the proposal does not say what result in e2 would have refuted H1',
     ],
     [
       'names no test',
       { test: undefined as never },
-      sound,
-      seen,
+      validHypotheses,
+      collectedEvidence,
       'the proposal names no query that could have refuted H1',
     ],
     [
       'considers no alternative cause',
       { alternative: undefined as never },
       buildHypotheses(update(dead, 'supported', 0.9, [2])),
-      seen,
+      collectedEvidence,
       'the proposal names no alternative cause that was considered',
     ],
     [
       'names its own cause as the alternative',
       alternative('process-dead'),
-      sound,
-      seen,
+      validHypotheses,
+      collectedEvidence,
       "the proposal's alternative cause is the same as its proposed cause",
     ],
     [
       'names an alternative that is not among the hypotheses',
       alternative('link-loss'),
-      sound,
-      seen,
+      validHypotheses,
+      collectedEvidence,
       "the proposal's alternative cause, link-loss/tikv-2, is not a hypothesis on this ticket",
     ],
     [
       'names an alternative for which no evidence is cited',
       {},
       buildHypotheses(update(dead, 'supported', 0.9, [2]), update(frozen, 'open', 0.3)),
-      seen,
+      collectedEvidence,
       "no evidence is cited for or against the proposal's alternative cause, H2",
     ],
     [
       'does not say why the alternative is ruled out',
       alternative('process-frozen', ''),
-      sound,
-      seen,
+      validHypotheses,
+      collectedEvidence,
       'the proposal does not say why H2 is not the cause',
     ],
-    ['has no steps', { steps: [] }, sound, seen, 'the proposal has no steps'],
-  ])('rejects a proposal that %s', (_, part, board, evidence, words) => {
-    expect(listMissingJustification({ ...DRAFT, ...part }, { board, evidence, causes: CAUSES })).toContain(words);
+    ['has no steps', { steps: [] }, validHypotheses, collectedEvidence, 'the proposal has no steps'],
+  ])('rejects a proposal that %s', (_, part, hypotheses, evidence, expectedText) => {
+    expect(listMissingJustification({ ...DRAFT, ...part }, { board: hypotheses, evidence, causes: CAUSES })).toContain(
+      expectedText,
+    );
   });
 });
 
 describe('a proposal that adds, moves or restarts capacity', () => {
   const slow = { class: 'pd-stale', target: 'pd' };
-  const missing = (board: readonly Hypothesis[], upstream = ['process-dead', 'process-frozen']) =>
-    listUnrefutedUpstream({ upstream, cause: slow, board, evidence: seen });
+  const missing = (hypotheses: readonly Hypothesis[], upstream = ['process-dead', 'process-frozen']) =>
+    listUnrefutedUpstream({ upstream, cause: slow, board: hypotheses, evidence: collectedEvidence });
 
   it('needs no extra evidence when there are no upstream causes', () => {
     expect(missing([], [])).toEqual([]);
@@ -203,9 +209,9 @@ describe('a proposal that adds, moves or restarts capacity', () => {
       ),
       'process-frozen/tikv-1: H3 is supported',
     ],
-  ])('is rejected when an upstream cause %s', (_, board, words) => {
-    expect(missing(board)).toEqual([
-      `before healthy capacity is restarted, moved or added, a query must refute ${words}`,
+  ])('is rejected when an upstream cause %s', (_, hypotheses, expectedText) => {
+    expect(missing(hypotheses)).toEqual([
+      `before healthy capacity is restarted, moved or added, a query must refute ${expectedText}`,
     ]);
   });
 });

@@ -10,14 +10,14 @@ const USD = 1_000_000;
 const CEILINGS: Ceilings = { monthUsd: 10, agents: { triage: 8 }, ticketUsd: 9, warnAt: 0.8 };
 
 /** Builds a ledger from calls in chronological order, each settled immediately. */
-const booked = (
+const buildLedger = (
   calls: readonly { at: string; usd: number; ticket?: number; agent?: string }[],
   from = EMPTY_LEDGER,
 ): Ledger =>
   calls.reduce((ledger, { at, usd, ticket = 1, agent = 'triage' }, n) => {
     const id = `${at}.${ticket}.${agent}.${n}`.replaceAll(':', '-');
-    const asked = { id, ticket: ticketId('tikv', ticket), agent, model: 'm', micros: usd * USD };
-    const { ledger: held } = reserveBudget(ledger, asked, CEILINGS, at);
+    const reservation = { id, ticket: ticketId('tikv', ticket), agent, model: 'm', micros: usd * USD };
+    const { ledger: held } = reserveBudget(ledger, reservation, CEILINGS, at);
     return settleReservation(held, { id, outcome: { kind: 'used', micros: usd * USD } }, at).ledger;
   }, from);
 
@@ -42,22 +42,22 @@ describe('the budget view', () => {
   it('distinguishes open, warned and reached, and leaves reached once a call is granted', () => {
     const now = '2026-11-16T00:00:00.000Z';
     const state = (ledger: Ledger, ceilings = CEILINGS) => buildBudgetView(ledger, ceilings, now).total.state;
-    const spent = booked([{ at: now, usd: 7.9 }]);
+    const spent = buildLedger([{ at: now, usd: 7.9 }]);
     expect(state(spent)).toBe('open');
-    const warned = booked([{ at: now, usd: 0.1, agent: 'rca', ticket: 2 }], spent);
+    const warned = buildLedger([{ at: now, usd: 0.1, agent: 'rca', ticket: 2 }], spent);
     expect(state(warned)).toBe('warned');
-    const ask = (micros: number) => ({
+    const buildReservation = (micros: number) => ({
       id: `x.${micros}`,
       ticket: ticketId('tikv', 3),
       agent: 'rca',
       model: 'm',
       micros,
     });
-    const refused = reserveBudget(warned, ask(3 * USD), CEILINGS, now).ledger;
+    const refused = reserveBudget(warned, buildReservation(3 * USD), CEILINGS, now).ledger;
     expect(state(refused)).toBe('reached');
     expect(state(refused, { ...CEILINGS, monthUsd: 100 })).toBe('open');
-    expect(state(reserveBudget(refused, ask(USD), CEILINGS, now).ledger)).toBe('warned');
-    expect(state(reserveBudget(refused, ask(2 * USD), CEILINGS, now).ledger)).toBe('reached');
+    expect(state(reserveBudget(refused, buildReservation(USD), CEILINGS, now).ledger)).toBe('warned');
+    expect(state(reserveBudget(refused, buildReservation(2 * USD), CEILINGS, now).ledger)).toBe('reached');
   });
 
   it('shows the 20 most expensive tickets, daily totals for this month, and totals for earlier months', () => {
@@ -66,7 +66,7 @@ describe('the budget view', () => {
       usd: 0.01 * n,
       ticket: n + 1,
     }));
-    const ledger = booked([{ at: '2026-11-30T00:00:00.000Z', usd: 1, ticket: 90 }, ...tickets]);
+    const ledger = buildLedger([{ at: '2026-11-30T00:00:00.000Z', usd: 1, ticket: 90 }, ...tickets]);
     const view = buildBudgetView(ledger, CEILINGS, '2026-12-03T00:00:00.000Z');
     expect(view.tickets.map(({ ticket }) => ticket).slice(0, 3)).toEqual(['tikv/90', 'tikv/25', 'tikv/24']);
     expect(view.tickets).toHaveLength(20);
@@ -80,7 +80,7 @@ describe('the budget view', () => {
 
 describe('the forecast', () => {
   it('adds the mean of the last seven days for each remaining day', () => {
-    const { books } = booked([
+    const { books } = buildLedger([
       { at: '2026-11-02T12:00:00.000Z', usd: 2 },
       { at: '2026-11-12T12:00:00.000Z', usd: 1 },
       { at: '2026-11-15T12:00:00.000Z', usd: 3 },
@@ -95,7 +95,7 @@ describe('the forecast', () => {
   });
 
   it('averages over at least one full day, and includes the previous month', () => {
-    const { books } = booked([{ at: '2026-11-30T23:00:00.000Z', usd: 2 }]);
+    const { books } = buildLedger([{ at: '2026-11-30T23:00:00.000Z', usd: 2 }]);
     expect(forecastMonthlySpend(books, '2026-11-30T23:30:00.000Z')).toMatchObject({
       perDayMicros: 2 * USD,
       overDays: 1,

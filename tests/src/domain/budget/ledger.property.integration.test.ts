@@ -16,7 +16,7 @@ const AGENTS = ['triage', 'rca'] as const;
 const CALLS = 24;
 
 /** An operation on a ledger. IDs come from a small pool, so that repeats are frequent. */
-type Happening =
+type LedgerOperation =
   | {
       readonly do: 'reserve';
       readonly id: number;
@@ -30,7 +30,7 @@ type Happening =
   | { readonly do: 'configure'; readonly factor: number };
 
 const id = fc.integer({ min: 0, max: CALLS - 1 });
-const happening = (factor: fc.Arbitrary<number>): fc.Arbitrary<Happening> =>
+const arbitraryOperation = (factor: fc.Arbitrary<number>): fc.Arbitrary<LedgerOperation> =>
   fc.oneof(
     {
       weight: 5,
@@ -64,7 +64,7 @@ const happening = (factor: fc.Arbitrary<number>): fc.Arbitrary<Happening> =>
   );
 
 const CEILINGS: Ceilings = { monthUsd: 2, agents: { triage: 1.2 }, ticketUsd: 0.9, warnAt: 0.8 };
-const scaled = (factor: number): Ceilings => ({
+const scaleCeilings = (factor: number): Ceilings => ({
   monthUsd: CEILINGS.monthUsd * factor,
   agents: { triage: 1.2 * factor },
   ticketUsd: CEILINGS.ticketUsd * factor,
@@ -84,7 +84,7 @@ interface Call {
 }
 
 function run(
-  happenings: readonly Happening[],
+  happenings: readonly LedgerOperation[],
   check: (ledger: Ledger, calls: Map<string, Call>, nowMs: number) => void,
 ) {
   let ledger = EMPTY_LEDGER;
@@ -103,7 +103,7 @@ function run(
         nowMs += what.ms;
         break;
       case 'configure':
-        ceilings = scaled(what.factor);
+        ceilings = scaleCeilings(what.factor);
         break;
       case 'expire':
         pass();
@@ -113,27 +113,35 @@ function run(
         const key = `run.${what.id}`;
         const ticket = ticketId('tikv', what.ticket);
         const agent = AGENTS[what.agent] ?? 'triage';
-        const asked = reserveBudget(ledger, { id: key, ticket, agent, model: 'm', micros: what.micros }, ceilings, now);
+        const reserveResult = reserveBudget(
+          ledger,
+          { id: key, ticket, agent, model: 'm', micros: what.micros },
+          ceilings,
+          now,
+        );
         const known = calls.get(key);
         if (known) {
-          must(JSON.stringify(asked.answer) === JSON.stringify(known.answer), () => `${key}: another answer`);
-          must(asked.ledger === ledger, () => `${key}: a repeat changed the ledger`);
+          assertTrue(
+            JSON.stringify(reserveResult.answer) === JSON.stringify(known.answer),
+            () => `${key}: another answer`,
+          );
+          assertTrue(reserveResult.ledger === ledger, () => `${key}: a repeat changed the ledger`);
           break;
         }
-        ledger = asked.ledger;
+        ledger = reserveResult.ledger;
         pass();
-        const { granted } = asked.answer;
+        const { granted } = reserveResult.answer;
         const rest = { state: granted ? 'open' : 'final', spent: 0 } as const;
         calls.set(key, {
           ticket,
           agent,
           day: now.slice(0, 10),
           micros: what.micros,
-          answer: asked.answer,
+          answer: reserveResult.answer,
           atMs: nowMs,
           ...rest,
         });
-        if (granted) within(ledger, ceilings, { ticket, agent, month: now.slice(0, 7) });
+        if (granted) assertWithinLimits(ledger, ceilings, { ticket, agent, month: now.slice(0, 7) });
         break;
       }
       case 'settle': {
@@ -153,47 +161,55 @@ function run(
 }
 
 /** Lightweight assertion. There are about a million comparisons, and `expect` is slow. */
-function must(holds: boolean, words: () => string): void {
-  if (!holds) throw new Error(words());
+function assertTrue(condition: boolean, getMessage: () => string): void {
+  if (!condition) throw new Error(getMessage());
 }
 
 interface Sums {
   readonly spent: number;
   readonly reserved: number;
 }
-const same = (what: string, got: Sums, want: Sums) =>
-  must(
+const assertSameSums = (what: string, got: Sums, want: Sums) =>
+  assertTrue(
     got.spent === want.spent && got.reserved === want.reserved,
     () => `${what}: ${got.spent} spent, ${got.reserved} reserved; should be ${want.spent} and ${want.reserved}`,
   );
-const atMost = (what: string, got: Sums | undefined, usd: number) =>
-  must(
+const assertAtMost = (what: string, got: Sums | undefined, usd: number) =>
+  assertTrue(
     !got || got.spent + got.reserved <= usdToMicros(usd),
     () => `${what}: ${got?.spent} spent and ${got?.reserved} reserved pass ${usd} USD`,
   );
 
 /** Asserts that the month, agent and ticket accounts are within their limits right after a grant. */
-function within(ledger: Ledger, ceilings: Ceilings, of: { ticket: string; agent: string; month: string }) {
+function assertWithinLimits(
+  ledger: Ledger,
+  ceilings: Ceilings,
+  accountKeys: { ticket: string; agent: string; month: string },
+) {
   const { months, tickets } = ledger.books;
-  const month = months[of.month];
-  atMost(of.month, month, ceilings.monthUsd);
-  atMost(of.agent, month?.agents[of.agent], ceilings.agents[of.agent] ?? ceilings.monthUsd);
-  atMost(of.ticket, tickets[of.ticket], ceilings.ticketUsd);
+  const month = months[accountKeys.month];
+  assertAtMost(accountKeys.month, month, ceilings.monthUsd);
+  assertAtMost(
+    accountKeys.agent,
+    month?.agents[accountKeys.agent],
+    ceilings.agents[accountKeys.agent] ?? ceilings.monthUsd,
+  );
+  assertAtMost(accountKeys.ticket, tickets[accountKeys.ticket], ceilings.ticketUsd);
 }
 
-const LONG = { minLength: 20, maxLength: 120, size: 'max' } as const;
+const LONG_SEQUENCE = { minLength: 20, maxLength: 120, size: 'max' } as const;
 
 describe('a ledger under any sequence of operations', () => {
   it('never lets spent plus reserved exceed an unchanged limit', () => {
-    const steady = fc.array(happening(fc.constant(1)), LONG);
+    const steady = fc.array(arbitraryOperation(fc.constant(1)), LONG_SEQUENCE);
     fc.assert(
       fc.property(steady, (happenings) => {
         run(happenings, ({ books }) => {
           for (const [key, month] of Object.entries(books.months)) {
-            atMost(key, month, CEILINGS.monthUsd);
-            atMost('triage', month.agents.triage, 1.2);
+            assertAtMost(key, month, CEILINGS.monthUsd);
+            assertAtMost('triage', month.agents.triage, 1.2);
           }
-          for (const [key, ticket] of Object.entries(books.tickets)) atMost(key, ticket, CEILINGS.ticketUsd);
+          for (const [key, ticket] of Object.entries(books.tickets)) assertAtMost(key, ticket, CEILINGS.ticketUsd);
         });
       }),
       { numRuns: 300 },
@@ -201,26 +217,30 @@ describe('a ledger under any sequence of operations', () => {
   });
 
   it('counts each call exactly once, despite repeats, expiry, late settlement and limit changes', () => {
-    const any = fc.array(happening(fc.constantFrom(0, 0.3, 1, 2)), LONG);
+    const any = fc.array(arbitraryOperation(fc.constantFrom(0, 0.3, 1, 2)), LONG_SEQUENCE);
     fc.assert(
       fc.property(any, (happenings) => {
         run(happenings, (ledger, calls) => {
           const granted = [...calls.values()].filter((call) => call.answer.granted);
-          const total = (of: readonly Call[]) => ({
-            spent: of.reduce((sum, call) => sum + call.spent, 0),
-            reserved: of.reduce((sum, call) => sum + (call.state === 'open' ? call.micros : 0), 0),
+          const total = (callList: readonly Call[]) => ({
+            spent: callList.reduce((sum, call) => sum + call.spent, 0),
+            reserved: callList.reduce((sum, call) => sum + (call.state === 'open' ? call.micros : 0), 0),
           });
           for (const [key, month] of Object.entries(ledger.books.months)) {
             const ofMonth = granted.filter((call) => call.day.startsWith(key));
-            same(key, month, total(ofMonth));
-            must(month.calls === ofMonth.length, () => `${key}: ${month.calls} calls of ${ofMonth.length}`);
+            assertSameSums(key, month, total(ofMonth));
+            assertTrue(month.calls === ofMonth.length, () => `${key}: ${month.calls} calls of ${ofMonth.length}`);
             for (const [agent, account] of Object.entries(month.agents))
-              same(agent, account, total(ofMonth.filter((call) => call.agent === agent)));
+              assertSameSums(agent, account, total(ofMonth.filter((call) => call.agent === agent)));
           }
           for (const [ticket, account] of Object.entries(ledger.books.tickets))
-            same(ticket, account, total(granted.filter((call) => call.ticket === ticket)));
+            assertSameSums(ticket, account, total(granted.filter((call) => call.ticket === ticket)));
           for (const [day, spent] of Object.entries(ledger.books.days))
-            same(day, { spent, reserved: 0 }, { ...total(granted.filter((call) => call.day === day)), reserved: 0 });
+            assertSameSums(
+              day,
+              { spent, reserved: 0 },
+              { ...total(granted.filter((call) => call.day === day)), reserved: 0 },
+            );
         });
       }),
       { numRuns: 300 },

@@ -34,7 +34,7 @@ const unknown = (id: string): Settlement => ({ id, outcome: { kind: 'unknown', w
 const later = (ms: number, from: Instant = NOW): Instant => instant(Date.parse(from) + ms);
 
 /** Wraps a ledger and records the notices that it emits. */
-function book(start: Ledger = EMPTY_LEDGER) {
+function createTestLedger(start: Ledger = EMPTY_LEDGER) {
   const notices: string[] = [];
   let ledger = start;
   let now = NOW;
@@ -63,12 +63,12 @@ function book(start: Ledger = EMPTY_LEDGER) {
     /** Returns the spent and reserved amounts for the month, the agent and the ticket. */
     sums: (month = '2026-11') => {
       const { months, tickets } = ledger.books;
-      const of = (account?: { spent: number; reserved: number }) => account && [account.spent, account.reserved];
-      return [of(months[month]), of(months[month]?.agents.triage), of(tickets['tikv/1'])];
+      const getTotals = (account?: { spent: number; reserved: number }) => account && [account.spent, account.reserved];
+      return [getTotals(months[month]), getTotals(months[month]?.agents.triage), getTotals(tickets['tikv/1'])];
     },
   };
 }
-const all = (spent: number, reserved: number) => [
+const forAllAccounts = (spent: number, reserved: number) => [
   [spent, reserved],
   [spent, reserved],
   [spent, reserved],
@@ -76,41 +76,41 @@ const all = (spent: number, reserved: number) => [
 
 describe('a reservation', () => {
   it('counts as its worst-case cost until it is settled, and as its actual cost afterwards', () => {
-    const it = book();
-    expect(it.reserve(call('a', 500_000))).toEqual({ granted: true });
-    expect(it.sums()).toEqual(all(0, 500_000));
-    it.settle(used('a', 120_000));
-    expect(it.sums()).toEqual(all(120_000, 0));
-    expect(it.ledger.books.days).toEqual({ '2026-11-30': 120_000 });
+    const harness = createTestLedger();
+    expect(harness.reserve(call('a', 500_000))).toEqual({ granted: true });
+    expect(harness.sums()).toEqual(forAllAccounts(0, 500_000));
+    harness.settle(used('a', 120_000));
+    expect(harness.sums()).toEqual(forAllAccounts(120_000, 0));
+    expect(harness.ledger.books.days).toEqual({ '2026-11-30': 120_000 });
   });
 
   it('costs nothing when released, and its worst case when the outcome is unknown', () => {
-    const it = book();
-    it.reserve(call('a', 500_000));
-    it.settle(released('a'));
-    expect(it.sums()).toEqual(all(0, 0));
-    it.reserve(call('b', 300_000));
-    it.settle(unknown('b'));
-    expect(it.sums()).toEqual(all(300_000, 0));
+    const harness = createTestLedger();
+    harness.reserve(call('a', 500_000));
+    harness.settle(released('a'));
+    expect(harness.sums()).toEqual(forAllAccounts(0, 0));
+    harness.reserve(call('b', 300_000));
+    harness.settle(unknown('b'));
+    expect(harness.sums()).toEqual(forAllAccounts(300_000, 0));
   });
 
   it('is idempotent, even after it has been settled', () => {
-    const it = book();
-    it.reserve(call('a', 500_000));
-    expect(it.reserve(call('a', 500_000))).toEqual({ granted: true });
-    expect(it.sums()).toEqual(all(0, 500_000));
-    it.settle(used('a', 100_000));
-    const before = it.ledger;
-    expect(it.reserve(call('a', 500_000), ceilings({ monthUsd: 0 }))).toEqual({ granted: true });
-    expect(it.ledger).toBe(before);
+    const harness = createTestLedger();
+    harness.reserve(call('a', 500_000));
+    expect(harness.reserve(call('a', 500_000))).toEqual({ granted: true });
+    expect(harness.sums()).toEqual(forAllAccounts(0, 500_000));
+    harness.settle(used('a', 100_000));
+    const before = harness.ledger;
+    expect(harness.reserve(call('a', 500_000), ceilings({ monthUsd: 0 }))).toEqual({ granted: true });
+    expect(harness.ledger).toBe(before);
   });
 
   it('stays refused for the same ID, with the same reason', () => {
-    const it = book();
-    const refused = it.reserve(call('a', 3 * USD));
+    const harness = createTestLedger();
+    const refused = harness.reserve(call('a', 3 * USD));
     expect(refused).toMatchObject({ granted: false, ceiling: 'ticket' });
-    expect(it.reserve(call('a', 3 * USD), ceilings({ ticketUsd: 10 }))).toEqual(refused);
-    expect(it.reserve(call('b', 3 * USD), ceilings({ ticketUsd: 10 }))).toEqual({ granted: true });
+    expect(harness.reserve(call('a', 3 * USD), ceilings({ ticketUsd: 10 }))).toEqual(refused);
+    expect(harness.reserve(call('b', 3 * USD), ceilings({ ticketUsd: 10 }))).toEqual({ granted: true });
   });
 
   it.each([
@@ -121,54 +121,54 @@ describe('a reservation', () => {
       'not enough is left of the 1.00 USD budget for agent triage in 2026-11',
     ],
     [ceilings({ ticketUsd: 1 }), 'ticket', 'not enough is left of the 1.00 USD budget for ticket tikv/1'],
-  ] as const)('is refused by the first limit that it would exceed: %j', (under, ceiling, words) => {
-    const it = book();
-    it.reserve(call('a', 700_000), under);
-    it.settle(used('a', 600_000));
-    it.reserve(call('b', 300_000), under);
-    const sums = it.sums();
-    expect(it.reserve(call('c', 100_001), under)).toEqual({
+  ] as const)('is refused by the first limit that it would exceed: %j', (under, ceiling, expectedText) => {
+    const harness = createTestLedger();
+    harness.reserve(call('a', 700_000), under);
+    harness.settle(used('a', 600_000));
+    harness.reserve(call('b', 300_000), under);
+    const sums = harness.sums();
+    expect(harness.reserve(call('c', 100_001), under)).toEqual({
       granted: false,
       ceiling,
-      reason: `${words}: 0.6000 USD spent, 0.3000 USD reserved, 0.1000 USD requested`,
+      reason: `${expectedText}: 0.6000 USD spent, 0.3000 USD reserved, 0.1000 USD requested`,
     });
-    expect(it.sums()).toEqual(sums);
-    expect(it.reserve(call('d', 100_000), under)).toEqual({ granted: true });
+    expect(harness.sums()).toEqual(sums);
+    expect(harness.reserve(call('d', 100_000), under)).toEqual({ granted: true });
   });
 
   it('is bounded by the monthly limit when its agent has no limit', () => {
-    const it = book();
+    const harness = createTestLedger();
     const under = ceilings({ agents: {}, ticketUsd: 100 });
-    expect(it.reserve(call('a', 50 * USD, { agent: 'constructor' }), under)).toEqual({ granted: true });
-    expect(it.reserve(call('b', 1, { agent: 'constructor' }), under)).toMatchObject({ ceiling: 'month' });
+    expect(harness.reserve(call('a', 50 * USD, { agent: 'constructor' }), under)).toEqual({ granted: true });
+    expect(harness.reserve(call('b', 1, { agent: 'constructor' }), under)).toMatchObject({ ceiling: 'month' });
   });
 });
 
 describe('a settlement', () => {
   it('changes nothing when repeated, even with a different outcome', () => {
-    const it = book();
-    it.reserve(call('a', 500_000));
-    it.settle(used('a', 100_000));
-    const before = it.ledger;
-    for (const again of [used('a', 100_000), used('a', 200_000), released('a'), unknown('a')]) it.settle(again);
-    expect(it.ledger).toEqual(before);
+    const harness = createTestLedger();
+    harness.reserve(call('a', 500_000));
+    harness.settle(used('a', 100_000));
+    const before = harness.ledger;
+    for (const again of [used('a', 100_000), used('a', 200_000), released('a'), unknown('a')]) harness.settle(again);
+    expect(harness.ledger).toEqual(before);
   });
 
   it('for an unknown ID is counted and changes nothing else', () => {
-    const it = book();
-    it.settle(used('x', 100_000));
-    expect(it.ledger).toEqual({ ...EMPTY_LEDGER, counts: { ...EMPTY_LEDGER.counts, strays: 1 } });
+    const harness = createTestLedger();
+    harness.settle(used('x', 100_000));
+    expect(harness.ledger).toEqual({ ...EMPTY_LEDGER, counts: { ...EMPTY_LEDGER.counts, strays: 1 } });
   });
 
   it('above its reservation is recorded in full, counted as an overrun, and reported once a month', () => {
-    const it = book();
+    const harness = createTestLedger();
     for (const id of ['a', 'b']) {
-      it.reserve(call(id, 100_000));
-      it.settle(used(id, 150_000));
+      harness.reserve(call(id, 100_000));
+      harness.settle(used(id, 150_000));
     }
-    expect(it.sums()).toEqual(all(300_000, 0));
-    expect(it.ledger.counts.overruns).toBe(2);
-    expect(it.notices).toEqual([
+    expect(harness.sums()).toEqual(forAllAccounts(300_000, 0));
+    expect(harness.ledger.counts.overruns).toBe(2);
+    expect(harness.notices).toEqual([
       'overrun: A call for ticket tikv/1 cost 0.1500 USD, more than the worst-case reservation of 0.1000 USD. The cost was recorded; the estimate was too low.',
     ]);
   });
@@ -176,88 +176,88 @@ describe('a settlement', () => {
   it('records each call at the prices of its reservation when prices change mid-month', () => {
     const tokens = { in: 20_000, out: 1_000, worstOut: 4_000 };
     const at = (perIn: number, perOut: number, out: number) => tokens.in * perIn + out * perOut;
-    const it = book();
-    it.reserve(call('old', at(3, 15, tokens.worstOut)));
-    it.reserve(call('new', at(6, 30, tokens.worstOut)));
-    it.settle(used('new', at(6, 30, tokens.out)));
-    it.settle(used('old', at(3, 15, tokens.out)));
-    expect(it.sums()).toEqual(all(at(3, 15, tokens.out) + at(6, 30, tokens.out), 0));
-    expect(it.ledger.counts.overruns).toBe(0);
+    const harness = createTestLedger();
+    harness.reserve(call('old', at(3, 15, tokens.worstOut)));
+    harness.reserve(call('new', at(6, 30, tokens.worstOut)));
+    harness.settle(used('new', at(6, 30, tokens.out)));
+    harness.settle(used('old', at(3, 15, tokens.out)));
+    expect(harness.sums()).toEqual(forAllAccounts(at(3, 15, tokens.out) + at(6, 30, tokens.out), 0));
+    expect(harness.ledger.counts.overruns).toBe(0);
   });
 });
 
 describe('an unsettled reservation', () => {
   it('counts as spent at its worst-case cost after 20 minutes', () => {
-    const it = book();
-    it.reserve(call('a', 500_000));
-    expect(getNextExpiry(it.ledger)).toBe(later(EXPIRY_MS));
-    it.at(later(EXPIRY_MS - 1));
-    it.expire();
-    expect(it.sums()).toEqual(all(0, 500_000));
-    it.at(later(EXPIRY_MS));
-    it.expire();
-    expect(it.sums()).toEqual(all(500_000, 0));
-    expect([getNextExpiry(it.ledger), it.ledger.counts.lost]).toEqual([null, 1]);
+    const harness = createTestLedger();
+    harness.reserve(call('a', 500_000));
+    expect(getNextExpiry(harness.ledger)).toBe(later(EXPIRY_MS));
+    harness.at(later(EXPIRY_MS - 1));
+    harness.expire();
+    expect(harness.sums()).toEqual(forAllAccounts(0, 500_000));
+    harness.at(later(EXPIRY_MS));
+    harness.expire();
+    expect(harness.sums()).toEqual(forAllAccounts(500_000, 0));
+    expect([getNextExpiry(harness.ledger), harness.ledger.counts.lost]).toEqual([null, 1]);
   });
 
   it.each([
     [used('a', 120_000), 120_000],
     [released('a'), 0],
   ])('is corrected once by a late settlement: %j', (found, spent) => {
-    const it = book();
-    it.reserve(call('a', 500_000));
-    it.at(later(EXPIRY_MS));
-    it.settle(unknown('a'));
-    expect(it.sums()).toEqual(all(500_000, 0));
-    it.settle(found);
-    it.settle(used('a', 400_000));
-    expect(it.sums()).toEqual(all(spent, 0));
-    expect(it.ledger.counts).toMatchObject({ lost: 1, found: 1, strays: 0 });
+    const harness = createTestLedger();
+    harness.reserve(call('a', 500_000));
+    harness.at(later(EXPIRY_MS));
+    harness.settle(unknown('a'));
+    expect(harness.sums()).toEqual(forAllAccounts(500_000, 0));
+    harness.settle(found);
+    harness.settle(used('a', 400_000));
+    expect(harness.sums()).toEqual(forAllAccounts(spent, 0));
+    expect(harness.ledger.counts).toMatchObject({ lost: 1, found: 1, strays: 0 });
   });
 });
 
 describe('month rollover', () => {
   it('opens new accounts, and charges an earlier reservation to the previous month', () => {
-    const it = book();
-    it.at('2026-11-30T23:59:00.000Z');
-    it.reserve(call('a', USD), ceilings({ monthUsd: 1 }));
-    it.at('2026-12-01T00:01:00.000Z');
-    expect(it.reserve(call('b', USD), ceilings({ monthUsd: 1 }))).toEqual({ granted: true });
-    it.settle(used('a', 600_000));
-    expect(it.sums('2026-11').slice(0, 2)).toEqual([
+    const harness = createTestLedger();
+    harness.at('2026-11-30T23:59:00.000Z');
+    harness.reserve(call('a', USD), ceilings({ monthUsd: 1 }));
+    harness.at('2026-12-01T00:01:00.000Z');
+    expect(harness.reserve(call('b', USD), ceilings({ monthUsd: 1 }))).toEqual({ granted: true });
+    harness.settle(used('a', 600_000));
+    expect(harness.sums('2026-11').slice(0, 2)).toEqual([
       [600_000, 0],
       [600_000, 0],
     ]);
-    expect(it.sums('2026-12').slice(0, 2)).toEqual([
+    expect(harness.sums('2026-12').slice(0, 2)).toEqual([
       [0, USD],
       [0, USD],
     ]);
-    expect(it.ledger.books.days).toEqual({ '2026-11-30': 600_000 });
+    expect(harness.ledger.books.days).toEqual({ '2026-11-30': 600_000 });
   });
 
   it('does not reset the spending limit of a ticket', () => {
-    const it = book();
-    it.at('2026-11-30T23:59:00.000Z');
-    it.reserve(call('a', 2 * USD));
-    it.settle(used('a', 1_500_000));
-    it.at('2026-12-01T00:01:00.000Z');
-    expect(it.reserve(call('b', 500_001))).toMatchObject({ granted: false, ceiling: 'ticket' });
-    expect(it.reserve(call('c', 500_000))).toEqual({ granted: true });
+    const harness = createTestLedger();
+    harness.at('2026-11-30T23:59:00.000Z');
+    harness.reserve(call('a', 2 * USD));
+    harness.settle(used('a', 1_500_000));
+    harness.at('2026-12-01T00:01:00.000Z');
+    expect(harness.reserve(call('b', 500_001))).toMatchObject({ granted: false, ceiling: 'ticket' });
+    expect(harness.reserve(call('c', 500_000))).toEqual({ granted: true });
   });
 
   it('applies a late correction of an unknown call to the month of that call', () => {
-    const it = book();
-    it.at('2026-11-30T23:59:00.000Z');
-    it.reserve(call('a', USD));
-    it.at('2026-12-01T01:00:00.000Z');
-    it.expire();
-    expect(it.sums('2026-11')[0]).toEqual([USD, 0]);
-    it.settle(used('a', 1));
-    expect(it.sums('2026-11').slice(0, 2)).toEqual([
+    const harness = createTestLedger();
+    harness.at('2026-11-30T23:59:00.000Z');
+    harness.reserve(call('a', USD));
+    harness.at('2026-12-01T01:00:00.000Z');
+    harness.expire();
+    expect(harness.sums('2026-11')[0]).toEqual([USD, 0]);
+    harness.settle(used('a', 1));
+    expect(harness.sums('2026-11').slice(0, 2)).toEqual([
       [1, 0],
       [1, 0],
     ]);
-    expect(it.ledger.books.months['2026-12']).toBeUndefined();
+    expect(harness.ledger.books.months['2026-12']).toBeUndefined();
   });
 });
 
@@ -265,55 +265,57 @@ describe('a person', () => {
   const wide = ceilings({ monthUsd: 10, agents: {}, ticketUsd: 100 });
 
   it('is warned once a month when 80% of a limit is spent, not counting reservations', () => {
-    const it = book();
-    it.reserve(call('a', 9 * USD), wide);
-    expect(it.notices).toEqual([]);
-    it.settle(used('a', 8 * USD));
-    it.reserve(call('b', USD), wide);
-    it.settle(used('b', USD));
-    expect(it.notices).toEqual([
+    const harness = createTestLedger();
+    harness.reserve(call('a', 9 * USD), wide);
+    expect(harness.notices).toEqual([]);
+    harness.settle(used('a', 8 * USD));
+    harness.reserve(call('b', USD), wide);
+    harness.settle(used('b', USD));
+    expect(harness.notices).toEqual([
       'warning: 80% of the 10.00 USD budget for the month 2026-11 has been spent: 8.00 USD.',
     ]);
-    it.at('2026-12-05T00:00:00.000Z');
-    it.reserve(call('c', 9 * USD), wide);
-    it.settle(used('c', 9 * USD));
-    expect(it.notices).toHaveLength(2);
+    harness.at('2026-12-05T00:00:00.000Z');
+    harness.reserve(call('c', 9 * USD), wide);
+    harness.settle(used('c', 9 * USD));
+    expect(harness.notices).toHaveLength(2);
   });
 
   it('is notified once a month that calls are refused, and gets no warning after that', () => {
-    const it = book();
-    it.reserve(call('a', 7 * USD), wide);
-    for (const id of ['b', 'c', 'd']) it.reserve(call(id, 4 * USD), wide);
-    it.settle(used('a', 7 * USD));
-    it.reserve(call('e', 2 * USD), wide);
-    it.settle(used('e', 2 * USD));
-    expect(it.notices).toEqual([
+    const harness = createTestLedger();
+    harness.reserve(call('a', 7 * USD), wide);
+    for (const id of ['b', 'c', 'd']) harness.reserve(call(id, 4 * USD), wide);
+    harness.settle(used('a', 7 * USD));
+    harness.reserve(call('e', 2 * USD), wide);
+    harness.settle(used('e', 2 * USD));
+    expect(harness.notices).toEqual([
       'reached: A paid call was refused: not enough is left of the 10.00 USD budget for the month 2026-11: 0.00 USD spent, ' +
         '7.00 USD reserved, 4.00 USD requested. Tickets continue with the rule-based reasoner, or are handed off to a person.',
     ]);
   });
 
   it('is warned again after the limit is raised, but not after it is lowered', () => {
-    const it = book();
-    it.reserve(call('a', 8 * USD), wide);
-    it.settle(used('a', 8 * USD));
-    it.reserve(call('b', USD), { ...wide, monthUsd: 9.5 });
-    it.settle(used('b', USD));
-    expect(it.notices).toHaveLength(1);
-    it.reserve(call('c', 10 * USD), { ...wide, monthUsd: 20 });
-    it.settle(used('c', 8 * USD));
-    expect(it.notices).toEqual([
+    const harness = createTestLedger();
+    harness.reserve(call('a', 8 * USD), wide);
+    harness.settle(used('a', 8 * USD));
+    harness.reserve(call('b', USD), { ...wide, monthUsd: 9.5 });
+    harness.settle(used('b', USD));
+    expect(harness.notices).toHaveLength(1);
+    harness.reserve(call('c', 10 * USD), { ...wide, monthUsd: 20 });
+    harness.settle(used('c', 8 * USD));
+    expect(harness.notices).toEqual([
       expect.stringContaining('80% of the 10.00 USD budget'),
       expect.stringContaining('80% of the 20.00 USD budget'),
     ]);
   });
 
   it('is warned immediately when a lower limit puts spending over the warning threshold', () => {
-    const it = book();
-    it.reserve(call('a', 5 * USD), wide);
-    it.settle(used('a', 5 * USD));
-    it.reserve(call('b', 1), { ...wide, monthUsd: 6 });
-    expect(it.notices).toEqual(['warning: 80% of the 6.00 USD budget for the month 2026-11 has been spent: 5.00 USD.']);
+    const harness = createTestLedger();
+    harness.reserve(call('a', 5 * USD), wide);
+    harness.settle(used('a', 5 * USD));
+    harness.reserve(call('b', 1), { ...wide, monthUsd: 6 });
+    expect(harness.notices).toEqual([
+      'warning: 80% of the 6.00 USD budget for the month 2026-11 has been spent: 5.00 USD.',
+    ]);
   });
 });
 
@@ -337,65 +339,69 @@ describe('the size of a ledger', () => {
   };
 
   it('stays below 100 KiB over 10,000 reservations that are never settled', () => {
-    const it = book();
-    let most = 0;
+    const harness = createTestLedger();
+    let maxSeen = 0;
     for (let n = 0; n < 5_000; n += 1) {
-      it.at(later(n * 7_200_000));
-      it.reserve(worst(n), broad);
-      it.reserve(call(name('x', n, 64), 900_000_000_000, { ticket: worst(n).ticket, agent: worst(n).agent }), broad);
-      if (n % 61 === 0) most = Math.max(most, bytes(it.ledger));
+      harness.at(later(n * 7_200_000));
+      harness.reserve(worst(n), broad);
+      harness.reserve(
+        call(name('x', n, 64), 900_000_000_000, { ticket: worst(n).ticket, agent: worst(n).agent }),
+        broad,
+      );
+      if (n % 61 === 0) maxSeen = Math.max(maxSeen, bytes(harness.ledger));
     }
-    expect(most).toBeLessThan(100 * 1024);
+    expect(maxSeen).toBeLessThan(100 * 1024);
   });
 
   it('stays below 100 KiB over 10,000 reservations within a minute, some settled, some lost, some refused', () => {
-    const it = book();
-    let most = 0;
+    const harness = createTestLedger();
+    let maxSeen = 0;
     for (let n = 0; n < 5_000; n += 1) {
-      it.at(later(n * 12));
-      it.reserve(worst(n), broad);
-      it.reserve(call(name('x', n, 64), 2_000_000, { ticket: worst(n).ticket, agent: worst(n).agent }), broad);
-      if (n % 3 === 0) it.settle(used(worst(n).id, 1_049_999));
-      if (n % 3 === 1) it.settle(unknown(worst(n).id));
-      if (n % 61 === 0) most = Math.max(most, bytes(it.ledger));
+      harness.at(later(n * 12));
+      harness.reserve(worst(n), broad);
+      harness.reserve(call(name('x', n, 64), 2_000_000, { ticket: worst(n).ticket, agent: worst(n).agent }), broad);
+      if (n % 3 === 0) harness.settle(used(worst(n).id, 1_049_999));
+      if (n % 3 === 1) harness.settle(unknown(worst(n).id));
+      if (n % 61 === 0) maxSeen = Math.max(maxSeen, bytes(harness.ledger));
     }
-    expect(Object.keys(it.ledger.books.tickets)).toHaveLength(100);
-    expect(it.ledger.done).toHaveLength(240);
+    expect(Object.keys(harness.ledger.books.tickets)).toHaveLength(100);
+    expect(harness.ledger.done).toHaveLength(240);
     // The ledger did grow, so it does not stay within the bound by refusing everything.
-    expect(most).toBeGreaterThan(60 * 1024);
-    expect(most).toBeLessThan(100 * 1024);
+    expect(maxSeen).toBeGreaterThan(60 * 1024);
+    expect(maxSeen).toBeLessThan(100 * 1024);
   });
 
   it('is bounded by evicting tickets, but keeps those with a call in flight and all monthly totals', () => {
-    const it = book();
-    it.reserve(call('kept', 900_000), broad);
+    const harness = createTestLedger();
+    harness.reserve(call('kept', 900_000), broad);
     for (let n = 0; n < 300; n += 1) {
-      it.reserve(call(`r${n}`, 10, { ticket: ticketId('tikv', n + 2) }), broad);
-      it.settle(used(`r${n}`, 10));
+      harness.reserve(call(`r${n}`, 10, { ticket: ticketId('tikv', n + 2) }), broad);
+      harness.settle(used(`r${n}`, 10));
     }
-    expect(it.ledger.books.tickets['tikv/1']).toMatchObject({ reserved: 900_000 });
-    expect(it.ledger.books.tickets['tikv/2']).toBeUndefined();
-    expect(it.ledger.books.months['2026-11']).toMatchObject({ spent: 3_000, reserved: 900_000 });
+    expect(harness.ledger.books.tickets['tikv/1']).toMatchObject({ reserved: 900_000 });
+    expect(harness.ledger.books.tickets['tikv/2']).toBeUndefined();
+    expect(harness.ledger.books.months['2026-11']).toMatchObject({ spent: 3_000, reserved: 900_000 });
   });
 
   it('is bounded by counting the oldest open call as spent, which a settlement can still correct', () => {
-    const it = book();
-    for (let n = 0; n < 65; n += 1) it.reserve(call(`r${n}`, 10), ceilings({ ticketUsd: 50 }));
-    expect(it.sums()).toEqual(all(10, 640));
-    it.settle(used('r0', 1));
-    expect(it.sums()).toEqual(all(1, 640));
+    const harness = createTestLedger();
+    for (let n = 0; n < 65; n += 1) harness.reserve(call(`r${n}`, 10), ceilings({ ticketUsd: 50 }));
+    expect(harness.sums()).toEqual(forAllAccounts(10, 640));
+    harness.settle(used('r0', 1));
+    expect(harness.sums()).toEqual(forAllAccounts(1, 640));
   });
 
   it('is bounded by refusing calls from a 17th agent in a month', () => {
-    const it = book();
+    const harness = createTestLedger();
     const under = ceilings({ agents: {} });
-    for (let n = 0; n < 16; n += 1) expect(it.reserve(call(`r${n}`, 1, { agent: `a${n}` }), under).granted).toBe(true);
-    expect(it.reserve(call('x', 1, { agent: 'more' }), under)).toEqual({
+    for (let n = 0; n < 16; n += 1)
+      expect(harness.reserve(call(`r${n}`, 1, { agent: `a${n}` }), under).granted).toBe(true);
+    expect(harness.reserve(call('x', 1, { agent: 'more' }), under)).toEqual({
       granted: false,
       ceiling: 'agent',
       reason: '16 agents have already made paid calls in 2026-11, and the budget cannot track more agents',
     });
-    it.at('2026-12-01T00:00:00.000Z');
-    expect(it.reserve(call('y', 1, { agent: 'more' }), under).granted).toBe(true);
+    harness.at('2026-12-01T00:00:00.000Z');
+    expect(harness.reserve(call('y', 1, { agent: 'more' }), under).granted).toBe(true);
   });
 });

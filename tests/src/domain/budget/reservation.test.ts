@@ -27,7 +27,7 @@ describe('reservation validation', () => {
     [{ ...RESERVATION, micros: -1 }, '`micros` must be'],
     [{ ...RESERVATION, micros: Number.NaN }, '`micros` must be'],
     [{ ...RESERVATION, micros: '1' }, '`micros` must be'],
-  ])('rejects %j', (given, words) => expect(validateReservation(given)).toMatch(words));
+  ])('rejects %j', (given, expectedText) => expect(validateReservation(given)).toMatch(expectedText));
 });
 
 describe('settlement validation', () => {

@@ -8,15 +8,15 @@ import { buildEvidence, stateEvidence } from '../hypotheses.js';
 
 type Conclude = Extract<NextStep, { kind: 'conclude' }>;
 
-const violation = (invariant: string, target: string | null, severity: Severity = 'high'): Violation => ({
-  invariant,
+const violation = (checkName: string, target: string | null, severity: Severity = 'high'): Violation => ({
+  invariant: checkName,
   target,
   severity,
-  message: `${target ?? 'all'}: ${invariant}`,
-  fingerprint: fingerprint('tikv', invariant, target),
+  message: `${target ?? 'all'}: ${checkName}`,
+  fingerprint: fingerprint('tikv', checkName, target),
   since: '2026-01-01T00:00:00.000Z',
 });
-const CALM: ConclusionContext = {
+const HEALTHY_CONTEXT: ConclusionContext = {
   ticket: ticketId('tikv', 7),
   target: 'tikv-2',
   evidence: [stateEvidence, buildEvidence(2)],
@@ -33,9 +33,9 @@ const claim = (conclusion: Conclude['conclusion'], part: Partial<Conclude> = {})
   evidence: [evidenceId(1)],
   ...part,
 });
-const weigh = (step: Conclude, part: Partial<ConclusionContext> = {}) => {
-  const weighed = validateConclusion(step, { ...CALM, ...part });
-  return weighed.accepted ? `accepted: ${weighed.because}` : weighed.reason;
+const getValidationResult = (step: Conclude, part: Partial<ConclusionContext> = {}) => {
+  const validation = validateConclusion(step, { ...HEALTHY_CONTEXT, ...part });
+  return validation.accepted ? `accepted: ${validation.because}` : validation.reason;
 };
 const DOWN = violation('store-reachable', 'tikv-2');
 const STOPPED: Expectation = { kind: 'planned-stop', target: 'tikv-2', reason: 'tikv-2 exited 0, stopped by request' };
@@ -43,11 +43,13 @@ const planned = claim('expected', { expectation: 'planned-stop' });
 
 describe('any conclusion', () => {
   it('must cite evidence from the ticket, all of which must exist', () => {
-    expect(weigh(claim('transient', { evidence: [] }))).toBe('a conclusion must cite evidence from this ticket');
-    expect(weigh(claim('transient', { evidence: [evidenceId(9)] }))).toBe(
+    expect(getValidationResult(claim('transient', { evidence: [] }))).toBe(
       'a conclusion must cite evidence from this ticket',
     );
-    expect(weigh(claim('transient', { evidence: [evidenceId(1), evidenceId(9)] }))).toBe(
+    expect(getValidationResult(claim('transient', { evidence: [evidenceId(9)] }))).toBe(
+      'a conclusion must cite evidence from this ticket',
+    );
+    expect(getValidationResult(claim('transient', { evidence: [evidenceId(1), evidenceId(9)] }))).toBe(
       'the conclusion cites evidence that does not exist: e9',
     );
   });
@@ -55,7 +57,7 @@ describe('any conclusion', () => {
   it.each(['transient', 'expected', 'duplicate', 'monitoring-fault'] as const)(
     'of kind %s cannot close a ticket after an action has started',
     (kind) => {
-      expect(weigh(claim(kind), { firstActAt: '2026-01-01T00:00:00.000Z' })).toBe(
+      expect(getValidationResult(claim(kind), { firstActAt: '2026-01-01T00:00:00.000Z' })).toBe(
         'an action has already started, so this ticket can only be closed by verifying the fix',
       );
     },
@@ -66,16 +68,18 @@ describe('a transient or monitoring-fault conclusion', () => {
   it.each(['transient', 'monitoring-fault'] as const)(
     'closes a ticket as %s only if the cluster state is complete and healthy',
     (kind) => {
-      expect(weigh(claim(kind))).toBe(
+      expect(getValidationResult(claim(kind))).toBe(
         'accepted: all health checks that can open a ticket pass in the latest cluster state',
       );
-      expect(weigh(claim(kind), { broken: [DOWN] })).toContain('tikv-2: store-reachable');
-      expect(weigh(claim(kind), { unknown: ['pd-quorum'] })).toContain('pd-quorum could not be evaluated');
+      expect(getValidationResult(claim(kind), { broken: [DOWN] })).toContain('tikv-2: store-reachable');
+      expect(getValidationResult(claim(kind), { unknown: ['pd-quorum'] })).toContain(
+        'pd-quorum could not be evaluated',
+      );
     },
   );
 
   it('needs human confirmation while monitoring still shows the violation', () => {
-    expect(weigh(claim('monitoring-fault'), { broken: [DOWN] })).toBe(
+    expect(getValidationResult(claim('monitoring-fault'), { broken: [DOWN] })).toBe(
       'cannot conclude that monitoring is at fault: tikv-2: store-reachable: while the symptom persists, a person must confirm a monitoring fault, so escalate the ticket',
     );
   });
@@ -84,7 +88,7 @@ describe('a transient or monitoring-fault conclusion', () => {
 describe('a conclusion that the state is expected', () => {
   it('is accepted when Medic detected the expected state and it explains every violation', () => {
     const symptom = violation('regions-no-pending-peer', null, 'medium');
-    expect(weigh(planned, { broken: [DOWN, symptom], expected: [STOPPED] })).toBe(
+    expect(getValidationResult(planned, { broken: [DOWN, symptom], expected: [STOPPED] })).toBe(
       'accepted: planned-stop: tikv-2 exited 0, stopped by request',
     );
   });
@@ -132,24 +136,24 @@ describe('a conclusion that the state is expected', () => {
       { broken: [DOWN, violation('regions-have-leader', null, 'critical')], expected: [STOPPED] },
       'not expected, because the violation is critical: all: regions-have-leader',
     ],
-  ])('is rejected when it %s', (_, step, part, words) => {
-    expect(weigh(step, part)).toBe(words);
+  ])('is rejected when it %s', (_, step, part, expectedText) => {
+    expect(getValidationResult(step, part)).toBe(expectedText);
   });
 
   it('covers several members that were stopped together', () => {
     const both = [STOPPED, { ...STOPPED, target: 'tikv-3' }];
-    expect(weigh(planned, { broken: [DOWN, violation('store-reachable', 'tikv-3')], expected: both })).toMatch(
-      /^accepted/,
-    );
+    expect(
+      getValidationResult(planned, { broken: [DOWN, violation('store-reachable', 'tikv-3')], expected: both }),
+    ).toMatch(/^accepted/);
   });
 });
 
 describe('a conclusion that the ticket is a duplicate', () => {
   const older = { ticket: ticketId('tikv', 5), target: 'tikv-2' };
-  const duplicate = (of = older.ticket) => claim('duplicate', { of });
+  const duplicate = (originalTicket = older.ticket) => claim('duplicate', { of: originalTicket });
 
   it('is accepted for an older open ticket with the same target', () => {
-    expect(weigh(duplicate(), { broken: [DOWN], others: [older] })).toBe(
+    expect(getValidationResult(duplicate(), { broken: [DOWN], others: [older] })).toBe(
       'accepted: tikv/5 is open and is also about tikv-2',
     );
   });
@@ -159,8 +163,8 @@ describe('a conclusion that the ticket is a duplicate', () => {
     ['names a closed ticket', duplicate(), {}, 'not a duplicate: tikv/5 is not another open ticket for this subject'],
     [
       'names its own ticket',
-      duplicate(CALM.ticket),
-      { others: [{ ticket: CALM.ticket, target: 'tikv-2' }] },
+      duplicate(HEALTHY_CONTEXT.ticket),
+      { others: [{ ticket: HEALTHY_CONTEXT.ticket, target: 'tikv-2' }] },
       'not a duplicate: tikv/7 is not another open ticket for this subject',
     ],
     [
@@ -181,7 +185,7 @@ describe('a conclusion that the ticket is a duplicate', () => {
       { others: [{ ...older, ticket: ticketId('tikv', 8) }] },
       'not a duplicate: tikv/8 is newer than this ticket',
     ],
-  ])('is rejected when it %s', (_, step, part, words) => {
-    expect(weigh(step, part)).toBe(words);
+  ])('is rejected when it %s', (_, step, part, expectedText) => {
+    expect(getValidationResult(step, part)).toBe(expectedText);
   });
 });

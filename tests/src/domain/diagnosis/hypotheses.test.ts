@@ -11,12 +11,15 @@ import type { Hypothesis, HypothesisStatus } from '../../../../src/domain/diagno
 import { type EvidenceId, evidenceId } from '../../../../src/domain/ids.js';
 import { buildHypotheses, dead, frozen, known, update } from '../hypotheses.js';
 
-const again = (board: readonly Hypothesis[], ...updates: Parameters<typeof updateHypotheses>[1]) =>
-  updateHypotheses(board, updates, { turn: 2, known });
+const updateInSecondTurn = (hypotheses: readonly Hypothesis[], ...updates: Parameters<typeof updateHypotheses>[1]) =>
+  updateHypotheses(hypotheses, updates, { turn: 2, known });
 
 describe('the hypothesis list', () => {
   it('keeps the full confidence history, clamped between 0 and 1', () => {
-    const { board } = again(buildHypotheses(update(dead, 'open', 0.4, [1])), update(dead, 'supported', 7, [2]));
+    const { board } = updateInSecondTurn(
+      buildHypotheses(update(dead, 'open', 0.4, [1])),
+      update(dead, 'supported', 7, [2]),
+    );
     expect(board).toMatchObject([
       {
         id: 'H1',
@@ -32,30 +35,30 @@ describe('the hypothesis list', () => {
 
   it('rejects an update that cites nonexistent evidence, and stays unchanged', () => {
     const before = buildHypotheses(update(dead, 'open', 0.4, [1]));
-    expect(again(before, update(dead, 'supported', 0.9, [2, 9]))).toEqual({
+    expect(updateInSecondTurn(before, update(dead, 'supported', 0.9, [2, 9]))).toEqual({
       board: before,
       refused: ['process-dead/tikv-2 was not updated: the update cites evidence that does not exist: e9'],
     });
-    expect(again([], update(frozen, 'open', 0.4, [9])).board).toEqual([]);
+    expect(updateInSecondTurn([], update(frozen, 'open', 0.4, [9])).board).toEqual([]);
   });
 
   it.each<[HypothesisStatus, string]>([
     ['supported', 'the update marks the hypothesis as supported, but cites no evidence for it'],
     ['confirmed', 'the update marks the hypothesis as supported, but cites no evidence for it'],
     ['refuted', 'the update marks the hypothesis as refuted, but cites no evidence against it'],
-  ])('refuses to mark a hypothesis %s without evidence', (status, words) => {
+  ])('refuses to mark a hypothesis %s without evidence', (status, expectedText) => {
     const before = buildHypotheses(update(dead, 'open', 0.4));
     const wrongSide = { ...update(dead, status, 0.9), [status === 'refuted' ? 'for' : 'against']: [evidenceId(2)] };
     for (const one of [update(dead, status, 0.9), wrongSide])
-      expect(again(before, one)).toEqual({
+      expect(updateInSecondTurn(before, one)).toEqual({
         board: before,
-        refused: [`process-dead/tikv-2 was not updated: ${words}`],
+        refused: [`process-dead/tikv-2 was not updated: ${expectedText}`],
       });
   });
 
   it('allows a claim to be withdrawn without evidence, and applies valid updates despite an invalid one', () => {
     const before = buildHypotheses(update(dead, 'supported', 0.9, [2]));
-    const { board, refused } = again(before, update(dead, 'open', 0.3), update(frozen, 'refuted', 0));
+    const { board, refused } = updateInSecondTurn(before, update(dead, 'open', 0.3), update(frozen, 'refuted', 0));
     expect(board).toMatchObject([{ id: 'H1', status: 'open' }]);
     expect(refused).toHaveLength(1);
   });
@@ -76,10 +79,10 @@ describe('the hypothesis list', () => {
 
   it(`holds at most ${MAX_HYPOTHESES} hypotheses`, () => {
     const all = Array.from({ length: MAX_HYPOTHESES + 1 }, (_, i) => update({ ...dead, target: `t${i}` }, 'open', 0.1));
-    const { board, refused } = again([], ...all);
+    const { board, refused } = updateInSecondTurn([], ...all);
     expect(board).toHaveLength(MAX_HYPOTHESES);
     expect(refused).toEqual(['process-dead/t20 was not updated: the limit of 20 hypotheses has been reached']);
-    expect(again(board, update({ ...dead, target: 't3' }, 'open', 0.7)).refused).toEqual([]);
+    expect(updateInSecondTurn(board, update({ ...dead, target: 't3' }, 'open', 0.7)).refused).toEqual([]);
   });
 
   it('never lets a refuted hypothesis lead', () => {
@@ -101,28 +104,28 @@ describe('the hypothesis list', () => {
     });
     fc.assert(
       fc.property(fc.array(one, { maxLength: 20 }), (all) => {
-        let board: readonly Hypothesis[] = [];
+        let hypotheses: readonly Hypothesis[] = [];
         for (const [turn, { cause, status: s, confidence, ...cited }] of all.entries()) {
-          const before = board;
-          const said = {
+          const before = hypotheses;
+          const hypothesisUpdate = {
             ...update(cause, s, confidence),
             for: cited.for.map(evidenceId),
             against: cited.against.map(evidenceId),
           };
-          const change = updateHypotheses(board, [said], { turn, known });
-          board = change.board;
-          if (change.refused.length > 0) expect(board).toEqual(before);
+          const change = updateHypotheses(hypotheses, [hypothesisUpdate], { turn, known });
+          hypotheses = change.board;
+          if (change.refused.length > 0) expect(hypotheses).toEqual(before);
           expect(
-            board.flatMap((h): readonly EvidenceId[] => [...h.for, ...h.against]).every((id) => known.has(id)),
+            hypotheses.flatMap((h): readonly EvidenceId[] => [...h.for, ...h.against]).every((id) => known.has(id)),
           ).toBe(true);
-          for (const h of board) {
+          for (const h of hypotheses) {
             if (h.status === 'refuted') expect(h.against).not.toEqual([]);
             if (h.status === 'supported') expect(h.for).not.toEqual([]);
             expect(h.status).not.toBe('confirmed');
             expect(getConfidence(h)).toBeGreaterThanOrEqual(0);
           }
           for (const old of before) {
-            const now = board.find((h) => h.id === old.id)!;
+            const now = hypotheses.find((h) => h.id === old.id)!;
             expect(now.confidence.slice(0, old.confidence.length)).toEqual(old.confidence);
           }
         }

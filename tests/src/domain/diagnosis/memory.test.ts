@@ -9,8 +9,8 @@ import {
 } from '../../../../src/domain/diagnosis/memory.js';
 
 const dead = { class: 'process-dead', target: 'tikv-2' };
-const again: Recurrence = { cause: dead, names: ['tikv/1', 'tikv/4', 'tikv/9'], cures: ['start-store'] };
-const memory = { ...EMPTY_KNOWLEDGE, recurring: [again] };
+const recurrence: Recurrence = { cause: dead, names: ['tikv/1', 'tikv/4', 'tikv/9'], cures: ['start-store'] };
+const memory = { ...EMPTY_KNOWLEDGE, recurring: [recurrence] };
 
 const hit: KnowledgeHit = {
   name: 'post-mortems/2026-12-20-tikv-1',

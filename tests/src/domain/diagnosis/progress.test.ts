@@ -23,35 +23,46 @@ import { buildEvidence, dead } from '../hypotheses.js';
 
 const shell = (command: string): Call => ({ kind: 'shell', host: 'lab', command });
 const get = (path: string): Call => ({ kind: 'http', api: 'pd', method: 'GET', path });
-const said = (call: Call, sha256 = 'same') => ({ call, found: buildEvidence(2, { call, sha256 }) });
+const buildQueryResult = (call: Call, sha256 = 'same') => ({ call, found: buildEvidence(2, { call, sha256 }) });
 const BROKEN = { broken: ['tikv:store-reachable:tikv-2'], unknown: [] };
 const start = trackClusterState(INITIAL_PROGRESS, BROKEN);
 /** Simulates one turn in which the cluster state is unchanged. */
-const turn = (progress: Progress, ...looks: Parameters<typeof trackQueryResults>[1]) =>
-  trackQueryResults(trackClusterState(progress, BROKEN), looks);
+const turn = (progress: Progress, ...queryResults: Parameters<typeof trackQueryResults>[1]) =>
+  trackQueryResults(trackClusterState(progress, BROKEN), queryResults);
 const turns = (...all: readonly Parameters<typeof trackQueryResults>[1][]) =>
-  all.reduce((progress, looks) => turn(progress, ...looks), start);
+  all.reduce((progress, queryResults) => turn(progress, ...queryResults), start);
 
 describe('looks', () => {
   it('count as progress when the query or its response is new', () => {
-    expect(turns([said(shell('a'))], [said(shell('b'))], [said(shell('a'), 'other')]).idle).toBe(0);
-    expect(turns([said(shell('a'))], [said(shell('a')), said(shell('b'))]).idle).toBe(0);
+    expect(
+      turns([buildQueryResult(shell('a'))], [buildQueryResult(shell('b'))], [buildQueryResult(shell('a'), 'other')])
+        .idle,
+    ).toBe(0);
+    expect(
+      turns([buildQueryResult(shell('a'))], [buildQueryResult(shell('a')), buildQueryResult(shell('b'))]).idle,
+    ).toBe(0);
   });
 
   it('do not count as progress when they repeat or alternate (A, B, A, B)', () => {
-    expect(turns([said(shell('a'))], [said(shell('a'))], [said(shell('a'))]).idle).toBe(2);
-    const [a, b] = [[said(shell('a'))], [said(shell('b'))]];
+    expect(
+      turns([buildQueryResult(shell('a'))], [buildQueryResult(shell('a'))], [buildQueryResult(shell('a'))]).idle,
+    ).toBe(2);
+    const [a, b] = [[buildQueryResult(shell('a'))], [buildQueryResult(shell('b'))]];
     expect(turns(a, b, a, b, a, b).idle).toBe(4);
     expect(
-      turns([said(shell('a')), said(shell('b'))], [said(shell('b'))], [said(shell('b')), said(shell('a'))]).idle,
+      turns(
+        [buildQueryResult(shell('a')), buildQueryResult(shell('b'))],
+        [buildQueryResult(shell('b'))],
+        [buildQueryResult(shell('b')), buildQueryResult(shell('a'))],
+      ).idle,
     ).toBe(2);
   });
 
   it('do not count as progress when they fail the same way again or cannot be rerun', () => {
-    const deaf = { call: shell('a'), found: buildEvidence(2, { exit: null, failure: 'refused' }) };
+    const failedQuery = { call: shell('a'), found: buildEvidence(2, { exit: null, failure: 'refused' }) };
     const lost = { call: shell('b'), found: null };
-    expect(turns([deaf, lost], [deaf, lost]).idle).toBe(1);
-    expect(turns([deaf], [said(shell('a'))]).idle).toBe(0);
+    expect(turns([failedQuery, lost], [failedQuery, lost]).idle).toBe(1);
+    expect(turns([failedQuery], [buildQueryResult(shell('a'))]).idle).toBe(0);
   });
 
   it('do not count as progress when they contain no call', () => {
@@ -111,7 +122,7 @@ describe('proposals and conclusions', () => {
 });
 
 describe('patience', () => {
-  const again = [said(shell('a'))];
+  const again = [buildQueryResult(shell('a'))];
 
   it('does not count idle turns while the cluster state is changing', () => {
     const before = turns(again, again, again);
@@ -122,15 +133,16 @@ describe('patience', () => {
   });
 
   it('does not count idle turns while no check is failing, leaving that case to the ticket limits', () => {
-    const calm = { broken: [], unknown: ['pd-quorum'] };
-    let progress = trackClusterState(turns(again), calm);
-    for (let i = 0; i < 10; i += 1) progress = trackQueryResults(trackClusterState(progress, calm), again);
+    const noViolations = { broken: [], unknown: ['pd-quorum'] };
+    let progress = trackClusterState(turns(again), noViolations);
+    for (let i = 0; i < 10; i += 1) progress = trackQueryResults(trackClusterState(progress, noViolations), again);
     expect(progress.idle).toBe(0);
   });
 });
 
 describe('a ticket that is stuck in a loop', () => {
-  const idleFor = (count: number) => turns(...Array.from({ length: count + 1 }, () => [said(shell('labctl ps'))]));
+  const idleFor = (count: number) =>
+    turns(...Array.from({ length: count + 1 }, () => [buildQueryResult(shell('labctl ps'))]));
 
   it('gets one warning that names what it is repeating', () => {
     const [two, three, four] = [
@@ -155,12 +167,12 @@ describe('a ticket that is stuck in a loop', () => {
   it('resets its idle count after a hint or an action, but remembers earlier queries', () => {
     const hinted = resetIdleTurns(idleFor(ESCALATE_AFTER_TURNS));
     expect(getStuckReason(hinted)).toBeNull();
-    expect(turn(hinted, said(shell('labctl ps'))).idle).toBe(1);
+    expect(turn(hinted, buildQueryResult(shell('labctl ps'))).idle).toBe(1);
   });
 
   it('keeps its idle count across continue-as-new, and defaults it for a ticket from an older version', () => {
     const limits = { turns: 30, looks: 60, acts: 4, tokens: 0, usd: 0, wallMs: 1 };
-    const filing = {
+    const openingDetails = {
       id: ticketId('tikv', 1),
       subject: 'tikv',
       at: '',
@@ -168,22 +180,22 @@ describe('a ticket that is stuck in a loop', () => {
       recurrenceOf: null,
       flapping: false,
     };
-    const opened = openTicket(filing, { environment: 'lab', agent: 'a', limits, causes: ['process-dead'] });
+    const opened = openTicket(openingDetails, { environment: 'lab', agent: 'a', limits, causes: ['process-dead'] });
     const ticket = { ...opened, progress: idleFor(ESCALATE_AFTER_TURNS - 1) };
     const carried = resumeTicket(JSON.parse(JSON.stringify(ticket)));
-    expect(getStuckReason(turn(carried.progress, said(shell('labctl ps'))))).toContain('no progress');
+    expect(getStuckReason(turn(carried.progress, buildQueryResult(shell('labctl ps'))))).toContain('no progress');
     const { progress: _, causes: __, ...old } = ticket;
     expect(resumeTicket(old)).toMatchObject({ progress: INITIAL_PROGRESS, causes: [] });
   });
 
   it('uses bounded memory for any input, and always counts a repeat as an idle turn (property)', () => {
-    const command = fc.integer({ min: 0, max: 400 }).map((n) => said(shell(`look ${n}`)));
+    const command = fc.integer({ min: 0, max: 400 }).map((n) => buildQueryResult(shell(`look ${n}`)));
     fc.assert(
       fc.property(fc.array(fc.array(command, { minLength: 1, maxLength: 8 }), { maxLength: 80 }), (all) => {
         let progress = start;
-        for (const looks of all) {
-          const before = turn(progress, ...looks);
-          const repeated = turn(before, ...looks);
+        for (const queryResults of all) {
+          const before = turn(progress, ...queryResults);
+          const repeated = turn(before, ...queryResults);
           expect(repeated.idle).toBe(before.idle + 1);
           expect(repeated.noted.length).toBeLessThanOrEqual(MAX_ENTRIES);
           expect(JSON.stringify(repeated).length).toBeLessThan(15_000);

@@ -14,7 +14,7 @@ import { correlate } from '../../../../src/domain/dispatch/correlation.js';
 import { ticketId } from '../../../../src/domain/ids.js';
 
 const AT = '2026-12-01T00:00:00.000Z';
-const ONE = new Map([
+const SINGLE_SUBJECT = new Map([
   [
     'tikv',
     { alertNames: /./, findNodeAt: (address: string) => (address.startsWith('10.0.1.4') ? 'kv-1:20160' : null) },
@@ -27,13 +27,13 @@ const alert = (labels: Record<string, string>, status: Alert['status'] = 'firing
 };
 
 /** Applies a batch of alerts. Returns the update for the dispatcher and the new alert state. */
-function told(book: AlertTracker, alerts: readonly Alert[]) {
-  const { reports } = groupAlertsBySubject(alerts, ONE);
-  const after = reports.reduce(applyAlertReport, book);
-  return buildAlertUpdate({ before: book, after, reports });
+function applyAlertBatch(tracker: AlertTracker, alerts: readonly Alert[]) {
+  const { reports } = groupAlertsBySubject(alerts, SINGLE_SUBJECT);
+  const after = reports.reduce(applyAlertReport, tracker);
+  return buildAlertUpdate({ before: tracker, after, reports });
 }
 
-const storm = (count: number, status?: Alert['status']): Alert[] =>
+const buildAlertStorm = (count: number, status?: Alert['status']): Alert[] =>
   Array.from({ length: count }, (_, i) =>
     alert({ alertname: `Alert${i % 7}`, instance: `10.9.${i >> 8}.${i & 255}:1` }, status),
   );
@@ -41,25 +41,28 @@ const storm = (count: number, status?: Alert['status']): Alert[] =>
 describe('alert tracking', () => {
   it('distinguishes alerts by all their labels, and clears a violation only when its last alert resolves', () => {
     const disk = (device: string, status?: Alert['status']) => alert({ instance: '10.0.1.4:9100', device }, status);
-    const both = told(NO_ALERTS, [disk('sda'), disk('sdb')]);
+    const both = applyAlertBatch(NO_ALERTS, [disk('sda'), disk('sdb')]);
     expect(both.news.active).toMatchObject([{ target: 'kv-1:20160', message: 'alert Disk' }]);
-    const one = told(both.told, [disk('sda', 'resolved')]);
+    const one = applyAlertBatch(both.told, [disk('sda', 'resolved')]);
     expect(one.news).toEqual({ active: [], cleared: [] });
-    expect(told(one.told, [disk('sdb', 'resolved')]).news.cleared).toEqual(['tikv:alert:Disk:kv-1:20160']);
+    expect(applyAlertBatch(one.told, [disk('sdb', 'resolved')]).news.cleared).toEqual(['tikv:alert:Disk:kv-1:20160']);
   });
 
   it('clears an alert that it never saw firing, because the dispatcher may know it from earlier', () => {
-    expect(told(NO_ALERTS, [alert({}, 'resolved')]).news).toEqual({ active: [], cleared: ['tikv:alert:Disk:-'] });
+    expect(applyAlertBatch(NO_ALERTS, [alert({}, 'resolved')]).news).toEqual({
+      active: [],
+      cleared: ['tikv:alert:Disk:-'],
+    });
   });
 
   it('reports the first alerts of a storm and counts the rest, updating the count when it grows tenfold', () => {
-    const first = told(NO_ALERTS, storm(60));
+    const first = applyAlertBatch(NO_ALERTS, buildAlertStorm(60));
     expect(first.news.active).toHaveLength(11);
     expect(first.news.active.at(-1)?.message).toMatch(
       /^50 more alerts are firing: Alert\d \(8\), .*, 2 more alert names$/,
     );
-    expect(told(first.told, storm(90)).news.active).toHaveLength(10);
-    const larger = told(first.told, storm(9_000)).news;
+    expect(applyAlertBatch(first.told, buildAlertStorm(90)).news.active).toHaveLength(10);
+    const larger = applyAlertBatch(first.told, buildAlertStorm(9_000)).news;
     expect(larger.active.filter(isAlertSummary)).toMatchObject([
       { message: expect.stringMatching(/^8990 more alerts are firing/) },
     ]);
@@ -68,7 +71,7 @@ describe('alert tracking', () => {
 
   it('still reports an alert of another severity or about another node, however many others are firing', () => {
     const late = [alert({ severity: 'high' }), alert({ instance: '10.0.1.4:9100' })];
-    const { news } = told(told(NO_ALERTS, storm(5_000)).told, late);
+    const { news } = applyAlertBatch(applyAlertBatch(NO_ALERTS, buildAlertStorm(5_000)).told, late);
     expect(news.active.map(({ severity, target }) => [severity, target])).toEqual([
       ['high', null],
       ['critical', 'kv-1:20160'],
@@ -76,9 +79,9 @@ describe('alert tracking', () => {
   });
 
   it('is bounded, and empty once all alerts resolve', () => {
-    const full = told(NO_ALERTS, storm(MAX_FIRING + 5_000));
+    const full = applyAlertBatch(NO_ALERTS, buildAlertStorm(MAX_FIRING + 5_000));
     expect(full.told.firing.size).toBe(MAX_FIRING);
-    const { news, told: empty } = told(full.told, storm(MAX_FIRING + 5_000, 'resolved'));
+    const { news, told: empty } = applyAlertBatch(full.told, buildAlertStorm(MAX_FIRING + 5_000, 'resolved'));
     expect([empty.firing.size, empty.told.size]).toEqual([0, 0]);
     expect(news.active).toEqual([]);
   });
@@ -95,19 +98,19 @@ describe('alert tracking', () => {
     );
     fc.assert(
       fc.property(some, (steps) => {
-        let book = NO_ALERTS;
-        const desk = new Set<string>();
+        let tracker = NO_ALERTS;
+        const dispatchedAlerts = new Set<string>();
         const firing = new Map<string, string>();
         for (const { status, ...labels } of steps) {
-          const next = told(book, [alert(labels, status)]);
-          book = next.told;
-          for (const { fingerprint } of next.news.active) desk.add(fingerprint);
-          for (const print of next.news.cleared) desk.delete(print);
+          const next = applyAlertBatch(tracker, [alert(labels, status)]);
+          tracker = next.told;
+          for (const { fingerprint } of next.news.active) dispatchedAlerts.add(fingerprint);
+          for (const print of next.news.cleared) dispatchedAlerts.delete(print);
           const key = `${labels.alertname}${labels.instance}${labels.device}`;
           const print = `tikv:alert:${labels.alertname}:${labels.instance === '10.0.1.4:1' ? 'kv-1:20160' : '10.0.9.9:1'}`;
           if (status === 'firing') firing.set(key, print);
           else firing.delete(key);
-          expect([...desk].sort()).toEqual([...new Set(firing.values())].sort());
+          expect([...dispatchedAlerts].sort()).toEqual([...new Set(firing.values())].sort());
         }
       }),
       { seed: 7 },
@@ -126,7 +129,7 @@ describe('ticket correlation during an alert storm', () => {
   } as const;
   const report = { subject: 'tikv', watch: 'w', seq: 1, at: AT, active: [dead], suspect: [], judged: [] };
   const ticketWith = (count: number) => {
-    const { active } = told(NO_ALERTS, storm(count)).news;
+    const { active } = applyAlertBatch(NO_ALERTS, buildAlertStorm(count)).news;
     return { id: ticketId('tikv', 1), openedAt: AT, target: null, active };
   };
 

@@ -11,7 +11,7 @@ const NODES = new Map([
   ['prod-east', TIKV],
   ['prod-west', { ...TIKV, findNodeAt: () => null }],
 ]);
-const ONE = new Map([['tikv', TIKV]]);
+const SINGLE_SUBJECT = new Map([['tikv', TIKV]]);
 
 const alert = (labels: Record<string, string>, part: Partial<Alert> = {}): Alert => {
   const all = { alertname: 'TiKV_down', ...labels };
@@ -43,7 +43,7 @@ describe('alerts', () => {
   });
 
   it('go to the only subject of their type, and have no target if the node is unknown', () => {
-    const { reports } = groupAlertsBySubject([alert({ instance: 'elsewhere:9100', cluster: 'lab-7' })], ONE);
+    const { reports } = groupAlertsBySubject([alert({ instance: 'elsewhere:9100', cluster: 'lab-7' })], SINGLE_SUBJECT);
     expect(reports[0]).toMatchObject({
       subject: 'tikv',
       firing: [{ violation: { target: null, fingerprint: 'tikv:alert:TiKV_down:elsewhere:9100', severity: 'medium' } }],
@@ -54,11 +54,11 @@ describe('alerts', () => {
   const MIXED = new Map([...NODES, ['nginx', WEB]]);
 
   it.each([
-    [{ alertname: 'NginxDown', instance: 'web-1:9113' }, ONE, null],
-    [{ alertname: 'HighLatency' }, ONE, null],
-    [{ medic_subject: 'other' }, ONE, null],
+    [{ alertname: 'NginxDown', instance: 'web-1:9113' }, SINGLE_SUBJECT, null],
+    [{ alertname: 'HighLatency' }, SINGLE_SUBJECT, null],
+    [{ medic_subject: 'other' }, SINGLE_SUBJECT, null],
     [{}, NODES, null],
-    [{ alertname: 'DiskFull', instance: '10.0.1.4:9100' }, ONE, 'tikv'],
+    [{ alertname: 'DiskFull', instance: '10.0.1.4:9100' }, SINGLE_SUBJECT, 'tikv'],
     [{ instance: '10.0.1.4:20180' }, MIXED, 'prod-east'],
     [{ alertname: 'NginxDown', instance: '10.0.1.4:9113' }, MIXED, 'nginx'],
     [{ alertname: 'NGINX_down' }, MIXED, 'nginx'],
@@ -74,7 +74,7 @@ describe('alerts', () => {
 
   it('still clear on the only subject if an earlier version attached them to it', () => {
     const resolved = alert({ alertname: 'NginxDown' }, { status: 'resolved' });
-    expect(groupAlertsBySubject([resolved], ONE)).toMatchObject({
+    expect(groupAlertsBySubject([resolved], SINGLE_SUBJECT)).toMatchObject({
       reports: [{ subject: 'tikv', over: [{ fingerprint: 'tikv:alert:NginxDown:-' }] }],
       unmatched: [resolved],
     });
@@ -82,11 +82,11 @@ describe('alerts', () => {
 
   it('open no ticket when informational, but are still processed when they resolve', () => {
     const info = alert({ severity: 'info' });
-    expect(groupAlertsBySubject([info], ONE)).toMatchObject({
+    expect(groupAlertsBySubject([info], SINGLE_SUBJECT)).toMatchObject({
       reports: [],
       ignored: [{ why: "the alert's severity is only informational" }],
     });
-    expect(groupAlertsBySubject([{ ...info, status: 'resolved' }], ONE).reports[0]).toMatchObject({
+    expect(groupAlertsBySubject([{ ...info, status: 'resolved' }], SINGLE_SUBJECT).reports[0]).toMatchObject({
       firing: [],
       over: [{ fingerprint: 'tikv:alert:TiKV_down:-' }],
     });

@@ -12,12 +12,12 @@ import { fingerprint, type Report, type Violation } from '../../../../src/domain
 const T0 = Date.parse('2026-01-01T00:00:00Z');
 const at = (second: number) => instant(T0 + second * 1000);
 
-const violation = (invariant: string, target: string | null): Violation => ({
-  invariant,
+const violation = (checkName: string, target: string | null): Violation => ({
+  invariant: checkName,
   target,
   severity: 'high',
-  message: `${invariant} ${target}`,
-  fingerprint: fingerprint('tikv', invariant, target),
+  message: `${checkName} ${target}`,
+  fingerprint: fingerprint('tikv', checkName, target),
   since: at(0),
 });
 const report = (second: number, active: readonly Violation[], part: Partial<Report> = {}): Report => ({
@@ -36,88 +36,103 @@ const ticket = (number: number, target: string | null, active: readonly Violatio
   target,
   active,
 });
-const desk = (...tickets: readonly OpenTicket[]) => tickets;
+const ticketList = (...tickets: readonly OpenTicket[]) => tickets;
 
-const reach = violation('store-reachable', 'tikv-2');
-const up = violation('store-up', 'tikv-2');
-const pending = violation('regions-no-pending-peer', null);
+const unreachableViolation = violation('store-reachable', 'tikv-2');
+const storeUpViolation = violation('store-up', 'tikv-2');
+const pendingPeerViolation = violation('regions-no-pending-peer', null);
 
 describe('correlation', () => {
   it('opens one ticket for a target, including the untargeted symptoms', () => {
-    expect(correlate(desk(), report(0, [pending, reach, up]))).toEqual({
+    expect(correlate(ticketList(), report(0, [pendingPeerViolation, unreachableViolation, storeUpViolation]))).toEqual({
       attach: [],
-      open: [{ target: 'tikv-2', violations: [reach, up, pending] }],
+      open: [{ target: 'tikv-2', violations: [unreachableViolation, storeUpViolation, pendingPeerViolation] }],
       clear: [],
     });
   });
 
   it('opens a ticket for each of two targets, and attaches untargeted symptoms to the first', () => {
     const other = violation('store-reachable', 'tikv-3');
-    expect(correlate(desk(), report(0, [reach, other, pending])).open).toEqual([
-      { target: 'tikv-2', violations: [reach, pending] },
+    expect(correlate(ticketList(), report(0, [unreachableViolation, other, pendingPeerViolation])).open).toEqual([
+      { target: 'tikv-2', violations: [unreachableViolation, pendingPeerViolation] },
       { target: 'tikv-3', violations: [other] },
     ]);
   });
 
   it('attaches another violation of the same target, regardless of ticket age', () => {
-    const open = ticket(1, 'tikv-2', [reach]);
-    expect(correlate(desk(open), report(500, [reach, up]))).toEqual({
-      attach: [{ ticket: open.id, violations: [up] }],
+    const open = ticket(1, 'tikv-2', [unreachableViolation]);
+    expect(correlate(ticketList(open), report(500, [unreachableViolation, storeUpViolation]))).toEqual({
+      attach: [{ ticket: open.id, violations: [storeUpViolation] }],
       open: [],
       clear: [],
     });
   });
 
   it('attaches a symptom to the oldest ticket opened in the last minute', () => {
-    const tickets = [ticket(1, 'tikv-1', [], 0), ticket(2, 'tikv-2', [reach], 50), ticket(3, 'tikv-3', [], 60)];
-    expect(correlate(desk(...tickets), report(90, [reach, pending])).attach).toEqual([
-      { ticket: tickets[1]!.id, violations: [pending] },
+    const tickets = [
+      ticket(1, 'tikv-1', [], 0),
+      ticket(2, 'tikv-2', [unreachableViolation], 50),
+      ticket(3, 'tikv-3', [], 60),
+    ];
+    expect(correlate(ticketList(...tickets), report(90, [unreachableViolation, pendingPeerViolation])).attach).toEqual([
+      { ticket: tickets[1]!.id, violations: [pendingPeerViolation] },
     ]);
   });
 
   it('opens a separate ticket for a symptom when there is no recent ticket', () => {
-    const old = ticket(1, 'tikv-2', [reach], 0);
-    expect(correlate(desk(old), report(61, [reach, pending])).open).toEqual([{ target: null, violations: [pending] }]);
+    const old = ticket(1, 'tikv-2', [unreachableViolation], 0);
+    expect(correlate(ticketList(old), report(61, [unreachableViolation, pendingPeerViolation])).open).toEqual([
+      { target: null, violations: [pendingPeerViolation] },
+    ]);
   });
 
   it('attaches the first targeted violation to a symptom ticket opened moments earlier', () => {
-    const symptom = ticket(1, null, [pending], 0);
+    const symptom = ticket(1, null, [pendingPeerViolation], 0);
     const other = violation('store-reachable', 'tikv-3');
-    const dispatch = correlate(desk(symptom), report(2, [pending, reach, other]));
-    expect(dispatch.attach).toEqual([{ ticket: symptom.id, violations: [reach] }]);
+    const dispatch = correlate(ticketList(symptom), report(2, [pendingPeerViolation, unreachableViolation, other]));
+    expect(dispatch.attach).toEqual([{ ticket: symptom.id, violations: [unreachableViolation] }]);
     expect(dispatch.open).toEqual([{ target: 'tikv-3', violations: [other] }]);
   });
 
   it('clears only violations that were checked and are neither active nor suspected', () => {
-    const open = ticket(1, 'tikv-2', [reach, up, pending]);
-    const nothingJudged = correlate(desk(open), report(10, []));
-    expect(nothingJudged.clear).toEqual([]);
-    const judged = ['store-reachable', 'store-up'];
-    const dispatch = correlate(desk(open), report(10, [], { judged, suspect: [up.fingerprint] }));
-    expect(dispatch.clear).toEqual([{ ticket: open.id, violations: [reach] }]);
+    const open = ticket(1, 'tikv-2', [unreachableViolation, storeUpViolation, pendingPeerViolation]);
+    const nothingEvaluated = correlate(ticketList(open), report(10, []));
+    expect(nothingEvaluated.clear).toEqual([]);
+    const evaluatedChecks = ['store-reachable', 'store-up'];
+    const dispatch = correlate(
+      ticketList(open),
+      report(10, [], { judged: evaluatedChecks, suspect: [storeUpViolation.fingerprint] }),
+    );
+    expect(dispatch.clear).toEqual([{ ticket: open.id, violations: [unreachableViolation] }]);
   });
 
   it('attaches related violations to a silenced ticket, but prefers an open one', () => {
-    const quiet: OpenTicket = { ...ticket(1, 'tikv-2', [reach], 0), quiet: true };
-    expect(correlate([quiet], report(5, [reach, up, pending]))).toEqual({
-      attach: [{ ticket: quiet.id, violations: [up, pending] }],
+    const quiet: OpenTicket = { ...ticket(1, 'tikv-2', [unreachableViolation], 0), quiet: true };
+    expect(correlate([quiet], report(5, [unreachableViolation, storeUpViolation, pendingPeerViolation]))).toEqual({
+      attach: [{ ticket: quiet.id, violations: [storeUpViolation, pendingPeerViolation] }],
       open: [],
       clear: [],
     });
     const open = ticket(2, 'tikv-3', [], 4);
-    expect(correlate([quiet, open], report(5, [reach, pending])).attach).toEqual([
-      { ticket: open.id, violations: [pending] },
+    expect(correlate([quiet, open], report(5, [unreachableViolation, pendingPeerViolation])).attach).toEqual([
+      { ticket: open.id, violations: [pendingPeerViolation] },
     ]);
   });
 
   it('changes nothing when a report is repeated (property)', () => {
-    const some = fc.subarray([reach, up, pending, violation('pd-leader', 'pd'), violation('store-up', 'tikv-3')]);
+    const some = fc.subarray([
+      unreachableViolation,
+      storeUpViolation,
+      pendingPeerViolation,
+      violation('pd-leader', 'pd'),
+      violation('store-up', 'tikv-3'),
+    ]);
     fc.assert(
       fc.property(some, some, (first, second) => {
-        const after = apply([], correlate(desk(), report(0, first)));
+        const after = apply([], correlate(ticketList(), report(0, first)));
         const later = report(1, second);
-        const once = apply(after, correlate(desk(...after), later));
-        expect(correlate(desk(...once), later)).toMatchObject({ attach: [], open: [] });
+        const once = apply(after, correlate(ticketList(...after), later));
+        expect(correlate(ticketList(...once), later)).toMatchObject({ attach: [], open: [] });
         const names = once.flatMap((t) => t.active.map((v) => v.fingerprint));
         expect(new Set(names).size).toBe(names.length);
         expect(second.every((v) => names.includes(v.fingerprint))).toBe(true);
@@ -148,8 +163,8 @@ describe('a worse fault on a node that has a ticket', () => {
   });
 
   it.each([
-    ['more severe', reach],
-    ['of higher priority', { ...reach, severity: 'medium', priority: 0 } as const],
+    ['more severe', unreachableViolation],
+    ['of higher priority', { ...unreachableViolation, severity: 'medium', priority: 0 } as const],
   ])('opens a new ticket after the first is closed, for a symptom that is %s', (_, worse) => {
     expect(correlate([closed], report(5, [slow, worse]))).toMatchObject({
       attach: [],

@@ -28,11 +28,11 @@ const request = (part: Partial<LeaseRequest> = {}): LeaseRequest => ({
   rate: { times: 2, withinMs: HOUR },
   ...part,
 });
-const desk = createDispatcherState(1);
+const initialDispatcher = createDispatcherState(1);
 
 describe('the action lease', () => {
   it('is held by one run at a time, until it expires or is released', () => {
-    const { desk: held, answer } = grantLease(desk, request(), at(0));
+    const { desk: held, answer } = grantLease(initialDispatcher, request(), at(0));
     expect(answer).toEqual({
       granted: true,
       lease: { run: 'run-1', ticket: 'tikv/1', target: 'tikv-2', until: at(60) },
@@ -49,7 +49,7 @@ describe('the action lease', () => {
   });
 
   it('is refused while the subject is frozen, naming who froze it', () => {
-    const frozen = { ...desk, frozen: { by: 'ana', reason: 'upgrade', at: at(0) } };
+    const frozen = { ...initialDispatcher, frozen: { by: 'ana', reason: 'upgrade', at: at(0) } };
     expect(grantLease(frozen, request(), at(1)).answer).toEqual({
       granted: false,
       why: 'frozen',
@@ -58,7 +58,7 @@ describe('the action lease', () => {
   });
 
   it('rate-limits a pre-approved action per target and hour across tickets, counting a repeated request once', () => {
-    const once = grantLease(desk, request(), at(0)).desk;
+    const once = grantLease(initialDispatcher, request(), at(0)).desk;
     const again = grantLease(once, request(), at(1)).desk;
     expect(countActionRuns(again.acts, { action: 'start-store', target: 'tikv-2', withinMs: HOUR }, at(2))).toBe(1);
     const second = releaseLease(grantLease(again, request({ key: 'run-1.q.1.1' }), at(2)).desk, { run: 'run-1' });
@@ -74,15 +74,15 @@ describe('the action lease', () => {
   });
 
   it('does not count an action that never ran', () => {
-    const held = grantLease(desk, request(), at(0)).desk;
+    const held = grantLease(initialDispatcher, request(), at(0)).desk;
     expect(releaseLease(held, { run: 'run-1' }).acts).toHaveLength(1);
     expect(releaseLease(held, { run: 'run-1', unused: 'run-1.p.1.1' }).acts).toEqual([]);
   });
 
   it('does not count the action that is requesting it', () => {
-    const { acts } = grantLease(desk, request(), at(0)).desk;
-    const of = { action: 'start-store', target: 'tikv-2', withinMs: HOUR };
-    expect(countActionRuns(acts, { ...of, except: 'run-1.p.1.1' }, at(1))).toBe(0);
+    const { acts } = grantLease(initialDispatcher, request(), at(0)).desk;
+    const runFilter = { action: 'start-store', target: 'tikv-2', withinMs: HOUR };
+    expect(countActionRuns(acts, { ...runFilter, except: 'run-1.p.1.1' }, at(1))).toBe(0);
   });
 });
 
@@ -120,7 +120,7 @@ describe('closing a ticket', () => {
     since: at(0),
   };
   const open = {
-    ...desk,
+    ...initialDispatcher,
     tickets: [{ id: ticketId('tikv', 1), openedAt: at(0), target: 'tikv-2', active: [violation] }],
   };
   const closing = { ticket: ticketId('tikv', 1), at: at(9), fingerprints: ['f'], target: 'tikv-2' };
@@ -146,9 +146,9 @@ describe('closing a ticket', () => {
 });
 
 it('treats a target as flapping after six tickets within an hour', () => {
-  const filed = Array.from({ length: MAX_TICKETS_PER_HOUR }, (_, i) => ({ target: 'tikv-2', at: at(i) }));
-  expect(isFlapping({ ...desk, filed: filed.slice(1) }, 'tikv-2', at(10))).toBe(false);
-  expect(isFlapping({ ...desk, filed }, 'tikv-2', at(10))).toBe(true);
-  expect(isFlapping({ ...desk, filed }, 'tikv-3', at(10))).toBe(false);
-  expect(isFlapping({ ...desk, filed }, 'tikv-2', at(4_000))).toBe(false);
+  const openedTickets = Array.from({ length: MAX_TICKETS_PER_HOUR }, (_, i) => ({ target: 'tikv-2', at: at(i) }));
+  expect(isFlapping({ ...initialDispatcher, filed: openedTickets.slice(1) }, 'tikv-2', at(10))).toBe(false);
+  expect(isFlapping({ ...initialDispatcher, filed: openedTickets }, 'tikv-2', at(10))).toBe(true);
+  expect(isFlapping({ ...initialDispatcher, filed: openedTickets }, 'tikv-3', at(10))).toBe(false);
+  expect(isFlapping({ ...initialDispatcher, filed: openedTickets }, 'tikv-2', at(4_000))).toBe(false);
 });

@@ -21,14 +21,15 @@ import { addMs } from '../../../../src/domain/ticket/waits.js';
 const NOW = '2026-01-02T03:00:00.000Z';
 const HOUR = 3_600_000;
 const request = (target: string | null) => ({ target, forMs: HOUR, by: 'ana', reason: 'kernel upgrade' });
-const withWindow = (target: string | null, book = NO_MAINTENANCE) => openWindow(book, request(target), NOW).book;
-const violation = (invariant: string, target: string | null, severity: Severity = 'high'): Violation => ({
-  invariant,
+const withWindow = (target: string | null, maintenanceState = NO_MAINTENANCE) =>
+  openWindow(maintenanceState, request(target), NOW).book;
+const violation = (checkName: string, target: string | null, severity: Severity = 'high'): Violation => ({
+  invariant: checkName,
   target,
   severity,
-  message: invariant,
+  message: checkName,
   since: NOW,
-  fingerprint: `tikv:${invariant}:${target ?? '-'}`,
+  fingerprint: `tikv:${checkName}:${target ?? '-'}`,
 });
 const report = (active: readonly Violation[], part: Partial<Report> = {}): Report => ({
   subject: 'tikv',
@@ -40,83 +41,88 @@ const report = (active: readonly Violation[], part: Partial<Report> = {}): Repor
   judged: [],
   ...part,
 });
-const nobody: ReadonlySet<string> = new Set();
-const recorded = ({ open }: MaintenanceState) =>
+const noTargets: ReadonlySet<string> = new Set();
+const listRecordedViolations = ({ open }: MaintenanceState) =>
   open.flatMap((window) => window.recorded.map(({ violation: { fingerprint }, isActive }) => [fingerprint, isActive]));
 
 const DOWN = violation('store-up', 'tikv-2');
 const OTHER = violation('store-up', 'tikv-3');
 const SLOW = violation('regions-no-pending-peer', null, 'medium');
-const DEAF = violation('service-answers', null, 'critical');
+const UNRESPONSIVE = violation('service-answers', null, 'critical');
 
 describe('a maintenance window', () => {
   it('records violations on its target, and lets other violations open tickets', () => {
-    const held = suppressViolations(withWindow('tikv-2'), report([DOWN, OTHER]), nobody);
+    const held = suppressViolations(withWindow('tikv-2'), report([DOWN, OTHER]), noTargets);
     expect(held.report.active).toEqual([OTHER]);
-    expect(recorded(held.book)).toEqual([[DOWN.fingerprint, true]]);
+    expect(listRecordedViolations(held.book)).toEqual([[DOWN.fingerprint, true]]);
   });
 
   it('also suppresses untargeted symptoms while its target is failing, unless they are critical', () => {
-    const alone = suppressViolations(withWindow('tikv-2'), report([SLOW]), nobody);
+    const alone = suppressViolations(withWindow('tikv-2'), report([SLOW]), noTargets);
     expect(alone.report.active).toEqual([SLOW]);
-    const together = suppressViolations(withWindow('tikv-2'), report([DOWN, SLOW, DEAF]), nobody);
-    expect(together.report.active).toEqual([DEAF]);
-    const worse = suppressViolations(together.book, report([DOWN, { ...SLOW, severity: 'critical' }]), nobody);
+    const together = suppressViolations(withWindow('tikv-2'), report([DOWN, SLOW, UNRESPONSIVE]), noTargets);
+    expect(together.report.active).toEqual([UNRESPONSIVE]);
+    const worse = suppressViolations(together.book, report([DOWN, { ...SLOW, severity: 'critical' }]), noTargets);
     expect(worse.report.active).toEqual([{ ...SLOW, severity: 'critical' }]);
   });
 
   it('records all violations when it covers the whole subject', () => {
-    expect(suppressViolations(withWindow(null), report([DOWN, OTHER, SLOW, DEAF]), nobody).report.active).toEqual([]);
+    expect(
+      suppressViolations(withWindow(null), report([DOWN, OTHER, SLOW, UNRESPONSIVE]), noTargets).report.active,
+    ).toEqual([]);
   });
 
   it('does not suppress a violation that is already on a ticket', () => {
     const held = suppressViolations(withWindow('tikv-2'), report([DOWN]), new Set([DOWN.fingerprint]));
     expect(held.report.active).toEqual([DOWN]);
-    expect(recorded(held.book)).toEqual([]);
+    expect(listRecordedViolations(held.book)).toEqual([]);
   });
 
   it('returns the violations that have not recovered when it closes', () => {
-    const broken = suppressViolations(withWindow('tikv-2'), report([DOWN, SLOW]), nobody).book;
-    const judged = suppressViolations(
+    const broken = suppressViolations(withWindow('tikv-2'), report([DOWN, SLOW]), noTargets).book;
+    const suppressionResult = suppressViolations(
       broken,
       report([DOWN], { judged: [SLOW.invariant, DOWN.invariant] }),
-      nobody,
+      noTargets,
     ).book;
-    expect(recorded(judged)).toEqual([
+    expect(listRecordedViolations(suppressionResult)).toEqual([
       [DOWN.fingerprint, true],
       [SLOW.fingerprint, false],
     ]);
-    const { book, left } = closeWindow(judged, 'm1', { now: addMs(NOW, 5_000), by: 'ana' });
+    const { book, left } = closeWindow(suppressionResult, 'm1', { now: addMs(NOW, 5_000), by: 'ana' });
     expect(left).toEqual([DOWN]);
     expect(book).toMatchObject({ open: [], past: [{ id: 'm1', endedBy: 'ana', until: addMs(NOW, 5_000) }] });
     expect(closeWindow(book, 'm1', { now: NOW }).left).toEqual([]);
   });
 
   it('blocks actions on its target only', () => {
-    const desk = { ...createDispatcherState(1), maintenance: withWindow('tikv-2') };
-    const ask = (target: string, at = NOW) =>
+    const dispatcherState = { ...createDispatcherState(1), maintenance: withWindow('tikv-2') };
+    const requestLease = (target: string, at = NOW) =>
       grantLease(
-        desk,
+        dispatcherState,
         { run: 'r', ticket: ticketId('tikv', 1), target, action: 'start-store', key: 'k', forMs: 1_000, rate: null },
         at,
       ).answer;
-    expect(ask('tikv-2')).toEqual({
+    expect(requestLease('tikv-2')).toEqual({
       granted: false,
       why: 'maintenance',
       reason: `maintenance m1 by ana until ${addMs(NOW, HOUR)}: kernel upgrade`,
     });
-    expect(ask('tikv-3').granted).toBe(true);
-    expect(ask('tikv-2', addMs(NOW, HOUR)).granted).toBe(true);
+    expect(requestLease('tikv-3').granted).toBe(true);
+    expect(requestLease('tikv-2', addMs(NOW, HOUR)).granted).toBe(true);
     expect(findActiveWindow(withWindow(null), 'anything', NOW)?.id).toBe('m1');
   });
 
   it('expires on time, and reports when the next window ends', () => {
-    const book = withWindow('tikv-3', openWindow(NO_MAINTENANCE, { ...request('tikv-2'), forMs: 1_000 }, NOW).book);
+    const maintenanceState = withWindow(
+      'tikv-3',
+      openWindow(NO_MAINTENANCE, { ...request('tikv-2'), forMs: 1_000 }, NOW).book,
+    );
     expect(getMsUntilNextWindowEnd(NO_MAINTENANCE, NOW)).toBeNull();
-    expect(getMsUntilNextWindowEnd(book, NOW)).toBe(1_000);
-    expect(listExpiredWindows(book, addMs(NOW, 999))).toEqual([]);
-    expect(listExpiredWindows(book, addMs(NOW, 1_000)).map(({ id }) => id)).toEqual(['m1']);
-    expect(getMsUntilNextWindowEnd(book, addMs(NOW, 2_000))).toBe(0);
+    expect(getMsUntilNextWindowEnd(maintenanceState, NOW)).toBe(1_000);
+    expect(listExpiredWindows(maintenanceState, addMs(NOW, 999))).toEqual([]);
+    expect(listExpiredWindows(maintenanceState, addMs(NOW, 1_000)).map(({ id }) => id)).toEqual(['m1']);
+    expect(getMsUntilNextWindowEnd(maintenanceState, addMs(NOW, 2_000))).toBe(0);
   });
 
   it('is refused when the request is invalid', () => {
@@ -129,7 +135,7 @@ describe('a maintenance window', () => {
     expect(fault({ target: undefined })).toBe('the target must be a name, or null for all targets');
     expect(fault({ reason: undefined })).toBe('expected {target, forMs, by, reason}');
     const full = Array.from({ length: 50 }).reduce<MaintenanceState>(
-      (book) => withWindow('tikv-2', book),
+      (accumulated) => withWindow('tikv-2', accumulated),
       NO_MAINTENANCE,
     );
     expect(validateMaintenanceRequest(request('tikv-2'), full)).toBe(
@@ -142,12 +148,12 @@ describe('a maintenance window', () => {
     const seen = fc.record({ invariant: fc.constantFrom('a', 'b', 'c'), target, critical: fc.boolean() });
     fc.assert(
       fc.property(fc.array(target, { maxLength: 3 }), fc.array(fc.array(seen), { maxLength: 4 }), (windows, rounds) => {
-        let book = windows.reduce<MaintenanceState>((so_far, on) => withWindow(on, so_far), NO_MAINTENANCE);
+        let maintenanceState = windows.reduce<MaintenanceState>((so_far, on) => withWindow(on, so_far), NO_MAINTENANCE);
         for (const round of rounds) {
           const active = round.map((v) => violation(v.invariant, v.target, v.critical ? 'critical' : 'high'));
-          const held = suppressViolations(book, report(active), nobody);
-          book = held.book;
-          const kept = new Set(recorded(book).map(([fingerprint]) => fingerprint));
+          const held = suppressViolations(maintenanceState, report(active), noTargets);
+          maintenanceState = held.book;
+          const kept = new Set(listRecordedViolations(maintenanceState).map(([fingerprint]) => fingerprint));
           for (const each of active) expect(held.report.active.includes(each) || kept.has(each.fingerprint)).toBe(true);
         }
       }),

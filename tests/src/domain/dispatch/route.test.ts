@@ -8,8 +8,8 @@ const FAILED: Event = {
   fields: { conclusion: 'Failure', repository: 'acme/shop' },
   title: 'CI failed',
 };
-const all = { name: 'all', triggers: [{ from: 'github' }] } as const;
-const builds = {
+const catchAllAgent = { name: 'all', triggers: [{ from: 'github' }] } as const;
+const buildsAgent = {
   name: 'builds',
   triggers: [{ from: 'github', kind: ['workflow_run'], when: { conclusion: ['failure'] } }],
 } as const;
@@ -18,19 +18,19 @@ describe('the router', () => {
   it.each([
     [
       'the agent with a matching trigger',
-      [builds],
+      [buildsAgent],
       'builds',
       'the agent has a trigger for github workflow_run with conclusion failure',
     ],
     [
       'the agent with the more specific trigger when two match',
-      [all, builds],
+      [catchAllAgent, buildsAgent],
       'builds',
       'the agent has a trigger for github workflow_run with conclusion failure',
     ],
     [
       'a person when two triggers are equally specific',
-      [builds, { ...builds, name: 'others' }],
+      [buildsAgent, { ...buildsAgent, name: 'others' }],
       null,
       'builds and others match github workflow_run equally well',
     ],
@@ -46,8 +46,8 @@ describe('the router', () => {
 
   it('does not route an event that matches only part of a trigger', () => {
     const other = { ...FAILED, fields: { conclusion: 'success' } };
-    expect(routeEvent(other, [builds]).agent).toBeNull();
-    expect(routeEvent({ ...FAILED, fields: {} }, [builds]).agent).toBeNull();
-    expect(routeEvent({ ...FAILED, from: 'deploy' }, [all]).agent).toBeNull();
+    expect(routeEvent(other, [buildsAgent]).agent).toBeNull();
+    expect(routeEvent({ ...FAILED, fields: {} }, [buildsAgent]).agent).toBeNull();
+    expect(routeEvent({ ...FAILED, from: 'deploy' }, [catchAllAgent]).agent).toBeNull();
   });
 });

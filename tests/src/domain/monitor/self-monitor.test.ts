@@ -2,7 +2,11 @@ import { describe, expect, it } from '@jest/globals';
 import { detectUnmonitored, diffSelfProblems, type SelfProblem } from '../../../../src/domain/monitor/self-monitor.js';
 
 const NOW = 1_000_000;
-const watch = (...of: string[]): SelfProblem => ({ about: 'watch', of, text: 'not watched' });
+const buildWatchProblem = (...subjectNames: string[]): SelfProblem => ({
+  about: 'watch',
+  of: subjectNames,
+  text: 'not watched',
+});
 
 describe('unmonitored subjects', () => {
   it('are reported by name only when their last sample is too old', () => {
@@ -26,9 +30,12 @@ describe('unmonitored subjects', () => {
 
 describe('people', () => {
   it('are notified of a problem once, again when it spreads, and when it ends', () => {
-    expect(diffSelfProblems([], [watch('east')]).begun).toHaveLength(1);
-    expect(diffSelfProblems([watch('east', 'west')], [watch('east')])).toEqual({ begun: [], over: [] });
-    expect(diffSelfProblems([watch('east')], [watch('east', 'west')]).begun).toHaveLength(1);
-    expect(diffSelfProblems([watch('east')], [])).toEqual({ begun: [], over: [watch('east')] });
+    expect(diffSelfProblems([], [buildWatchProblem('east')]).begun).toHaveLength(1);
+    expect(diffSelfProblems([buildWatchProblem('east', 'west')], [buildWatchProblem('east')])).toEqual({
+      begun: [],
+      over: [],
+    });
+    expect(diffSelfProblems([buildWatchProblem('east')], [buildWatchProblem('east', 'west')]).begun).toHaveLength(1);
+    expect(diffSelfProblems([buildWatchProblem('east')], [])).toEqual({ begun: [], over: [buildWatchProblem('east')] });
   });
 });

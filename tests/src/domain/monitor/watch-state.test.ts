@@ -9,8 +9,8 @@ import {
   type WatchState,
 } from '../../../../src/domain/monitor/watch-state.js';
 
-const GRACE = 3;
-const CLEAR = 6;
+const GRACE_SAMPLES = 3;
+const CLEAR_SAMPLES = 6;
 const STORE_UP = 'tikv:store-up:tikv-2';
 
 type Sample = 'good' | 'bad' | 'unknown';
@@ -22,7 +22,12 @@ function check(sample: Sample): CheckResult {
 
 function step(state: WatchState, checks: readonly CheckResult[], index: number) {
   const at = instant(index * 1_000);
-  return advanceWatchState(state, checks, { subject: 'tikv', at, graceSamples: GRACE, clearSamples: CLEAR });
+  return advanceWatchState(state, checks, {
+    subject: 'tikv',
+    at,
+    graceSamples: GRACE_SAMPLES,
+    clearSamples: CLEAR_SAMPLES,
+  });
 }
 
 /** Returns the findings after each sample. */
@@ -35,30 +40,39 @@ function watch(samples: readonly Sample[]): WatchFindings[] {
   });
 }
 
-const last = (samples: readonly Sample[]): WatchFindings => watch(samples).at(-1) as WatchFindings;
-const times = (count: number, sample: Sample): Sample[] => Array.from({ length: count }, () => sample);
+const getLastFindings = (samples: readonly Sample[]): WatchFindings => watch(samples).at(-1) as WatchFindings;
+const repeatSample = (count: number, sample: Sample): Sample[] => Array.from({ length: count }, () => sample);
 const samples = fc.array(fc.constantFrom<Sample>('good', 'bad', 'unknown'), { minLength: 1, maxLength: 40 });
 
 describe('the grace period of a violation', () => {
   it('marks it suspected during the period and active afterwards, dated from the first bad sample', () => {
-    expect(last(times(2, 'bad'))).toEqual({ active: [], suspect: [STORE_UP], judged: [] });
-    const { active, suspect } = last(['good', ...times(3, 'bad')]);
+    expect(getLastFindings(repeatSample(2, 'bad'))).toEqual({ active: [], suspect: [STORE_UP], judged: [] });
+    const { active, suspect } = getLastFindings(['good', ...repeatSample(3, 'bad')]);
     expect(active).toMatchObject([{ fingerprint: STORE_UP, since: instant(1_000), message: 'tikv-2 is Disconnected' }]);
     expect(suspect).toEqual([]);
   });
 
   it('keeps an active violation suspected until the check has passed for long enough', () => {
-    const ill = times(3, 'bad');
-    expect(last([...ill, ...times(CLEAR - 1, 'good')])).toMatchObject({ active: [], suspect: [STORE_UP] });
-    expect(last([...ill, ...times(CLEAR, 'good')])).toEqual({ active: [], suspect: [], judged: ['store-up'] });
+    const badSamples = repeatSample(3, 'bad');
+    expect(getLastFindings([...badSamples, ...repeatSample(CLEAR_SAMPLES - 1, 'good')])).toMatchObject({
+      active: [],
+      suspect: [STORE_UP],
+    });
+    expect(getLastFindings([...badSamples, ...repeatSample(CLEAR_SAMPLES, 'good')])).toEqual({
+      active: [],
+      suspect: [],
+      judged: ['store-up'],
+    });
   });
 
   it('reactivates a violation immediately if it flaps before being cleared', () => {
-    expect(last([...times(3, 'bad'), 'good', 'bad']).active).toHaveLength(1);
+    expect(getLastFindings([...repeatSample(3, 'bad'), 'good', 'bad']).active).toHaveLength(1);
   });
 
   it('applies in full again after a violation is cleared', () => {
-    expect(last([...times(3, 'bad'), ...times(CLEAR, 'good'), 'bad', 'bad']).active).toEqual([]);
+    expect(
+      getLastFindings([...repeatSample(3, 'bad'), ...repeatSample(CLEAR_SAMPLES, 'good'), 'bad', 'bad']).active,
+    ).toEqual([]);
   });
 
   it('treats a health check with no result as unknown', () => {
@@ -85,10 +99,10 @@ describe('the grace period of a violation', () => {
 
   it('clears nothing for a target that could not be checked while others could', () => {
     let state = INITIAL_WATCH_STATE;
-    for (const [index, sample] of times(3, 'bad').entries()) state = step(state, [check(sample)], index).state;
-    const blind: CheckResult = { invariant: 'store-up', known: true, broken: [], unjudged: ['tikv-2'] };
+    for (const [index, sample] of repeatSample(3, 'bad').entries()) state = step(state, [check(sample)], index).state;
+    const unevaluatedCheck: CheckResult = { invariant: 'store-up', known: true, broken: [], unjudged: ['tikv-2'] };
     let findings: WatchFindings | null = null;
-    for (let index = 3; index < 20; index++) ({ state, findings } = step(state, [blind], index));
+    for (let index = 3; index < 20; index++) ({ state, findings } = step(state, [unevaluatedCheck], index));
     expect(findings).toMatchObject({ active: [{ fingerprint: STORE_UP }], judged: [] });
   });
 });
@@ -108,9 +122,9 @@ describe('every watch', () => {
 
   it('never clears on unknown samples, however many follow', () => {
     fc.assert(
-      fc.property(samples, fc.integer({ min: 1, max: 30 }), (list, blind) => {
-        const before = last(list);
-        const after = last([...list, ...times(blind, 'unknown')]);
+      fc.property(samples, fc.integer({ min: 1, max: 30 }), (list, unknownCount) => {
+        const before = getLastFindings(list);
+        const after = getLastFindings([...list, ...repeatSample(unknownCount, 'unknown')]);
         expect([...after.active.map((v) => v.fingerprint), ...after.suspect]).toEqual([
           ...before.active.map((v) => v.fingerprint),
           ...before.suspect,
@@ -121,10 +135,10 @@ describe('every watch', () => {
   });
 
   it('never raises a violation that flaps faster than its grace period', () => {
-    const flap = fc.array(fc.tuple(fc.integer({ min: 1, max: GRACE - 1 }), fc.integer({ min: 1, max: 4 })));
+    const flap = fc.array(fc.tuple(fc.integer({ min: 1, max: GRACE_SAMPLES - 1 }), fc.integer({ min: 1, max: 4 })));
     fc.assert(
       fc.property(flap, (turns) => {
-        const list = turns.flatMap(([bad, good]) => [...times(bad, 'bad'), ...times(good, 'good')]);
+        const list = turns.flatMap(([bad, good]) => [...repeatSample(bad, 'bad'), ...repeatSample(good, 'good')]);
         expect(watch(list).every(({ active }) => active.length === 0)).toBe(true);
       }),
     );
@@ -134,7 +148,7 @@ describe('every watch', () => {
     fc.assert(
       fc.property(samples, (list) => {
         const run = list.length - 1 - list.lastIndexOf('unknown');
-        expect(last(list).judged.length === 1).toBe(run >= CLEAR);
+        expect(getLastFindings(list).judged.length === 1).toBe(run >= CLEAR_SAMPLES);
       }),
     );
   });
@@ -142,10 +156,10 @@ describe('every watch', () => {
   it('tolerates lost reports, so that the dispatcher reaches the same state as long as it gets the last one', () => {
     fc.assert(
       fc.property(samples, fc.array(fc.boolean()), (list, lost) => {
-        const settled = [...list, ...times(CLEAR + 1, list.at(-1) === 'bad' ? 'bad' : 'good')];
+        const settled = [...list, ...repeatSample(CLEAR_SAMPLES + 1, list.at(-1) === 'bad' ? 'bad' : 'good')];
         const reports = watch(settled);
         const arrived = reports.filter((_, index) => index === reports.length - 1 || lost[index] !== true);
-        expect(deskOf(arrived)).toEqual(deskOf(reports));
+        expect(simulateDispatcher(arrived)).toEqual(simulateDispatcher(reports));
       }),
     );
   });
@@ -155,7 +169,7 @@ describe('every watch', () => {
  * Models the dispatcher. An active violation opens, and one that was evaluated and is neither active nor suspected
  * closes.
  */
-function deskOf(reports: readonly WatchFindings[]): string[] {
+function simulateDispatcher(reports: readonly WatchFindings[]): string[] {
   const open = new Set<string>();
   for (const { active, suspect, judged } of reports) {
     const now = new Set([...active.map((violation) => violation.fingerprint), ...suspect]);

@@ -10,14 +10,14 @@ const fact = (name: string, value: string): ApprovalFact => ({ fact: name, value
 
 describe('the text of approval facts', () => {
   it('lists a fact shared by all steps once, and labels the others by step', () => {
-    const basis = [
+    const approvalFacts = [
       fact('step 1: target', 'tikv-0 (store)'),
       fact('step 1: impaired elsewhere', 'none'),
       fact('step 1: command', '{}'),
       fact('step 2: target', 'tikv-1 (store)'),
       fact('step 2: impaired elsewhere', 'none'),
     ];
-    expect(formatApprovalFacts(basis, 2)).toBe(
+    expect(formatApprovalFacts(approvalFacts, 2)).toBe(
       'step 1: target: tikv-0 (store) · impaired elsewhere: none · step 2: target: tikv-1 (store)',
     );
   });
@@ -28,34 +28,34 @@ describe('the text of approval facts', () => {
 });
 
 /** Computes the hash the same way as `evaluateSeries`. */
-function hashOf({ status, board, evidence }: CardView): string {
+function computeCardHash({ status, board, evidence }: CardView): string {
   const { ticket: id, severity, symptom, pending } = status;
-  const basis = withCardHash(
+  const approvalFacts = withCardHash(
     pending,
     buildRationaleSections({ id, severity, symptom, proposal: pending.proposal, board, evidence }),
   );
-  return hashApprovalFacts(basis);
+  return hashApprovalFacts(approvalFacts);
 }
 
-function shown(view: CardView): string {
+function renderCardText(view: CardView): string {
   const { screen, out } = createMockScreen();
   printCard(view, screen);
   return out().join('\n');
 }
 
 /** Yields the path of each leaf value, with a copy of the whole in which only that value is changed. */
-function* changedBits(value: unknown, path = ''): Generator<readonly [path: string, whole: unknown]> {
+function* generateLeafMutations(value: unknown, path = ''): Generator<readonly [path: string, whole: unknown]> {
   if (value === null || typeof value !== 'object') {
     yield [path, typeof value === 'number' ? value + 1 : typeof value === 'string' ? `${value}~` : !value];
     return;
   }
   for (const [key, part] of Object.entries(value))
-    for (const [at, changed] of changedBits(part, `${path}.${key}`))
+    for (const [at, changed] of generateLeafMutations(part, `${path}.${key}`))
       yield [at, Array.isArray(value) ? value.with(Number(key), changed) : { ...value, [key]: changed }];
 }
 
 /** Paths excluded from the hash: times, and comparisons with the facts of an earlier approval request. */
-const BESIDE = /^\.(now|status\.(openedAt|ahead\..*|pending\.(expiresAt|changes\..*)))$/;
+const UNHASHED_PATHS = /^\.(now|status\.(openedAt|ahead\..*|pending\.(expiresAt|changes\..*)))$/;
 
 describe('the hash that an approval refers to', () => {
   it('covers every fact shown on the approval card', () => {
@@ -67,25 +67,27 @@ describe('the hash that an approval refers to', () => {
     const { proposal } = CARD.status.pending;
     const steps = proposal.steps.map((step) => ({ ...step, inverse: restored }));
     const view = buildCard({ proposal: { ...proposal, by: 'ana', steps }, changes: ['was asked before'] });
-    const visible = [...changedBits(view)].filter(([, changed]) => {
+    const visible = [...generateLeafMutations(view)].filter(([, changed]) => {
       try {
-        return shown(changed as CardView) !== shown(view);
+        return renderCardText(changed as CardView) !== renderCardText(view);
       } catch {
         return false; // The card cannot be rendered, because the value belongs to a fixed set.
       }
     });
-    const facts = visible.filter(([path]) => !BESIDE.test(path));
+    const facts = visible.filter(([path]) => !UNHASHED_PATHS.test(path));
     expect(facts.length).toBeGreaterThan(40);
-    expect(facts.filter(([, changed]) => hashOf(changed as CardView) === hashOf(view)).map(([path]) => path)).toEqual(
-      [],
-    );
+    expect(
+      facts
+        .filter(([, changed]) => computeCardHash(changed as CardView) === computeCardHash(view))
+        .map(([path]) => path),
+    ).toEqual([]);
     expect(visible.length).toBeGreaterThan(facts.length);
   });
 
   it('changes when another store goes down, even if the plan is the same', () => {
     const { basis } = CARD.status.pending;
     const worse = basis.map((one) => (one.compare === 'fewer' ? { ...one, value: 'tikv-3' } : one));
-    expect(hashOf(buildCard({ basis: worse }))).not.toBe(hashOf(CARD));
+    expect(computeCardHash(buildCard({ basis: worse }))).not.toBe(computeCardHash(CARD));
   });
 
   it('matches the version 0.1 hash for approval facts from version 0.1', () => {

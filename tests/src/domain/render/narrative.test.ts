@@ -11,10 +11,10 @@ import { TRANSITIONS, type Transition } from '../../../../src/domain/ticket/phas
 import type { TimelineEvent, TimelineEventData } from '../../../../src/domain/ticket/timeline.js';
 import { HYPOTHESES, PROPOSAL, TIMELINE } from '../../../support/killed-store.js';
 
-const told = (happening: TimelineEventData) =>
-  renderTimelineEvent({ seq: 1, at: '2026-01-02T03:04:05.000Z', ...happening });
-const moved = (why: Transition) =>
-  told({ type: 'moved', from: 'investigating', to: TRANSITIONS[why].to, why, because: 'so it is' });
+const renderEvent = (eventData: TimelineEventData) =>
+  renderTimelineEvent({ seq: 1, at: '2026-01-02T03:04:05.000Z', ...eventData });
+const renderTransition = (why: Transition) =>
+  renderEvent({ type: 'moved', from: 'investigating', to: TRANSITIONS[why].to, why, because: 'so it is' });
 
 describe('the rendered timeline of a ticket', () => {
   it('shows only what an operator needs to follow a normal repair', () => {
@@ -63,7 +63,7 @@ describe('the rendered timeline of a ticket', () => {
   });
 
   it('records every transition, but shows it live only when no other event explains it', () => {
-    const live = (Object.keys(TRANSITIONS) as Transition[]).filter((why) => moved(why).lines.length > 0);
+    const live = (Object.keys(TRANSITIONS) as Transition[]).filter((why) => renderTransition(why).lines.length > 0);
     expect(live.sort()).toEqual(
       [
         'askedAgain',
@@ -79,7 +79,7 @@ describe('the rendered timeline of a ticket', () => {
       ].sort(),
     );
     for (const why of Object.keys(TRANSITIONS) as Transition[]) {
-      const { lines, details } = moved(why);
+      const { lines, details } = renderTransition(why);
       expect([...lines, ...details]).toEqual([`investigating -> ${TRANSITIONS[why].to}: so it is`]);
     }
   });
@@ -214,8 +214,8 @@ describe('the rendered timeline of a ticket', () => {
     [{ type: 'closed', phase: 'aborted', by: 'eva', note: 'enough' }, 'closed', ['aborted by eva: enough']],
     [{ type: 'archived', report: '/x/tikv-7.md' }, 'report', ['/x/tikv-7.md']],
     [{ type: 'sighted', violations: [] }, 'also', []],
-  ])('tells %j', (happening, tag, lines) => {
-    expect(told(happening)).toMatchObject({ tag, lines });
+  ])('tells %j', (eventData, tag, lines) => {
+    expect(renderEvent(eventData)).toMatchObject({ tag, lines });
   });
 
   it('shows a reversible step with its rollback', () => {
@@ -224,26 +224,28 @@ describe('the rendered timeline of a ticket', () => {
       ...step,
       inverse: { kind: 'restore', describe: 'stop it again', call } as const,
     }));
-    const { lines } = told({ type: 'proposed', proposal: { ...PROPOSAL, steps } });
+    const { lines } = renderEvent({ type: 'proposed', proposal: { ...PROPOSAL, steps } });
     expect(lines[3]).toBe('step 1: lab$ labctl start tikv-0 (undo: stop it again)');
   });
 
   it('shows the reason for a sample with no failing checks, whether or not it is healthy', () => {
     const sample = { at: '', healthy: 'unknown', broken: [], causeGone: 'unknown', reason: 'PD is silent' } as const;
-    expect(told({ type: 'sampled', sample, inRow: 0, needed: 3 })).toMatchObject({ lines: ['○○○ PD is silent'] });
+    expect(renderEvent({ type: 'sampled', sample, inRow: 0, needed: 3 })).toMatchObject({
+      lines: ['○○○ PD is silent'],
+    });
   });
 
   it('names failing checks in full, including the port of the target', () => {
     const broken = ['prod:store-up:kv-1:20160', 'prod:pd-leader:-'];
     const sample = { at: '', healthy: 'no', broken, causeGone: 'unknown', reason: '' } as const;
-    const { lines } = told({ type: 'sampled', sample, inRow: 0, needed: 3 });
+    const { lines } = renderEvent({ type: 'sampled', sample, inRow: 0, needed: 3 });
     expect(lines).toEqual(['○○○ failing: store-up kv-1:20160, pd-leader']);
   });
 
   it('shows the error of a failed query instead of its result', () => {
     const [looked] = TIMELINE.filter((event): event is TimelineEvent & { type: 'looked' } => event.type === 'looked');
     const evidence = (looked?.evidence ?? []).map((e) => ({ ...e, exit: null, failure: 'no answer within 900 ms' }));
-    expect(told({ type: 'looked', why: '', evidence }).lines[0]).toBe(
+    expect(renderEvent({ type: 'looked', why: '', evidence }).lines[0]).toBe(
       'e2 lab$ labctl inspect tikv-0 -> no answer within 900 ms',
     );
   });

@@ -5,16 +5,16 @@ import { appendTimelineEvent, EMPTY_TIMELINE, type TimelineEventData } from '../
 import { buildArchivedTicket, KILLED_STORE } from '../../../support/killed-store.js';
 
 /** Builds a ticket in the remediating phase, with the given timeline events. */
-function acting(...happenings: readonly TimelineEventData[]): Ticket {
-  const trail = happenings.reduce(
+function buildRemediatingTicket(...happenings: readonly TimelineEventData[]): Ticket {
+  const timeline = happenings.reduce(
     (sum, next) => appendTimelineEvent(sum, KILLED_STORE.filedAt, next).trail,
     EMPTY_TIMELINE,
   );
-  return { ...buildArchivedTicket().ticket, phase: 'remediating', trail };
+  return { ...buildArchivedTicket().ticket, phase: 'remediating', trail: timeline };
 }
 
-const shut: TimelineEventData = { type: 'gate', granted: false, reason: 'frozen by ana: new racks' };
-const open: TimelineEventData = { type: 'gate', granted: true, reason: 'lease on tikv-0' };
+const leaseDenied: TimelineEventData = { type: 'gate', granted: false, reason: 'frozen by ana: new racks' };
+const leaseGranted: TimelineEventData = { type: 'gate', granted: true, reason: 'lease on tikv-0' };
 const permitted: TimelineEventData = {
   type: 'moved',
   from: 'proposing',
@@ -25,16 +25,16 @@ const permitted: TimelineEventData = {
 
 describe('a ticket that is running its plan', () => {
   it('waits for the gate while it blocks the next step, and gives the reason', () => {
-    expect(describeWaitReason(acting(permitted, shut))).toBe(
+    expect(describeWaitReason(buildRemediatingTicket(permitted, leaseDenied))).toBe(
       'clearance to run the next step: frozen by ana: new racks',
     );
-    expect(describeWaitReason(acting(permitted, open, shut))).toBe(
+    expect(describeWaitReason(buildRemediatingTicket(permitted, leaseGranted, leaseDenied))).toBe(
       'clearance to run the next step: frozen by ana: new racks',
     );
   });
 
   it('waits for a command once the gate opens, or when remediation restarts after being blocked', () => {
-    expect(describeWaitReason(acting(permitted, shut, open))).toBe('a command');
-    expect(describeWaitReason(acting(permitted, shut, permitted))).toBe('a command');
+    expect(describeWaitReason(buildRemediatingTicket(permitted, leaseDenied, leaseGranted))).toBe('a command');
+    expect(describeWaitReason(buildRemediatingTicket(permitted, leaseDenied, permitted))).toBe('a command');
   });
 });

@@ -36,8 +36,8 @@ describe('sanitized output', () => {
 
 describe('untrusted text in Markdown', () => {
   it('cannot create an image, link, heading, HTML, code or emphasis', () => {
-    const theirs = '![x](http://h/?k=1) [y](z) <img src=a> `c` **approved** _so_\n# done | snake_case tikv-2';
-    expect(escapeMarkdown(theirs)).toBe(
+    const untrustedText = '![x](http://h/?k=1) [y](z) <img src=a> `c` **approved** _so_\n# done | snake_case tikv-2';
+    expect(escapeMarkdown(untrustedText)).toBe(
       '!\\[x\\](http://h/?k=1) \\[y\\](z) \\<img src=a> \\`c\\` \\*\\*approved\\*\\* \\_so\\_ # done | snake_case tikv-2',
     );
   });

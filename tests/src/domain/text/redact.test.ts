@@ -4,7 +4,7 @@ import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import { MASK, MIN_SECRET_LENGTH, redact } from '../../../../src/domain/text/redact.js';
 
-const KEY_BLOCK = (kind: string) =>
+const buildKeyBlock = (kind: string) =>
   [
     `-----BEGIN ${kind} KEY-----`,
     'MIIBVgIBADANBgkqhkiG9w0BAQEFAASCAUAwggE8',
@@ -16,7 +16,7 @@ const JWT = ['eyJhbGciOiJIUzI1NiJ9', 'eyJzdWIiOiJvbi1jYWxsIn0', 'c2lnbmF0dXJlLW9
 const key = (prefix: string, length: number) => prefix + 'a1B2c3D4e5'.repeat(Math.ceil(length / 10)).slice(0, length);
 
 /** Each case is [description, input, expected output]. */
-const FORMS: readonly (readonly [string, string, string])[] = [
+const REDACTION_CASES: readonly (readonly [string, string, string])[] = [
   ['basic authorization', 'authorization: Basic dXNlcjpwYXNz', 'authorization: Basic [redacted]'],
   ['bearer authorization', "curl -H 'Authorization: Bearer abc' x", "curl -H 'Authorization: Bearer [redacted]' x"],
   ['authorization in JSON', '{"Authorization":"token abcdef"}', '{"Authorization":"token [redacted]"}'],
@@ -64,9 +64,9 @@ const FORMS: readonly (readonly [string, string, string])[] = [
     'dsn root:hunter2@tcp(127.0.0.1:4000)/t',
     'dsn root:[redacted]@tcp(127.0.0.1:4000)/t',
   ],
-  ['a private key', `a\n${KEY_BLOCK('RSA PRIVATE')}\nb`, 'a\n[redacted]\nb'],
-  ['a private key cut off at its end', `a\n${KEY_BLOCK('PRIVATE').slice(0, 60)}`, 'a\n[redacted]'],
-  ['a private key cut off at its beginning', `${KEY_BLOCK('EC PRIVATE').slice(40)}\nb`, '[redacted]\nb'],
+  ['a private key', `a\n${buildKeyBlock('RSA PRIVATE')}\nb`, 'a\n[redacted]\nb'],
+  ['a private key cut off at its end', `a\n${buildKeyBlock('PRIVATE').slice(0, 60)}`, 'a\n[redacted]'],
+  ['a private key cut off at its beginning', `${buildKeyBlock('EC PRIVATE').slice(40)}\nb`, '[redacted]\nb'],
 ];
 
 const HARMLESS = [
@@ -96,7 +96,7 @@ const HARMLESS = [
 ];
 
 describe('redaction by pattern', () => {
-  it.each(FORMS)('masks %s and nothing around it', (_name, text, expected) => {
+  it.each(REDACTION_CASES)('masks %s and nothing around it', (_name, text, expected) => {
     const { text: masked, redactions } = redact(text, { known: [] });
     expect(masked).toBe(expected);
     expect(redactions).toBeGreaterThan(0);
@@ -187,10 +187,13 @@ const fragments = fc.constantFrom(
     '10.0.1.20:20160',
   ],
 );
-const messy = fc.array(fc.oneof(fragments, fc.string({ maxLength: 12 }), fc.stringMatching(/^[\w./-]{1,40}$/)), {
-  maxLength: 24,
-});
-const aSecret = fc.oneof(
+const arbitraryText = fc.array(
+  fc.oneof(fragments, fc.string({ maxLength: 12 }), fc.stringMatching(/^[\w./-]{1,40}$/)),
+  {
+    maxLength: 24,
+  },
+);
+const arbitrarySecret = fc.oneof(
   fc.string({ minLength: MIN_SECRET_LENGTH, maxLength: 40, unit: 'binary' }),
   fc.stringMatching(/^[\w+/=.-]{8,40}$/),
   fc.array(fragments, { minLength: 2, maxLength: 3 }).map((parts) => parts.join('')),
@@ -200,7 +203,7 @@ const isMaskable = (secret: string) => secret.length >= MIN_SECRET_LENGTH && !MA
 describe('redaction of any text', () => {
   it('is idempotent', () => {
     fc.assert(
-      fc.property(messy, fc.array(aSecret.filter(isMaskable), { maxLength: 3 }), (parts, known) => {
+      fc.property(arbitraryText, fc.array(arbitrarySecret.filter(isMaskable), { maxLength: 3 }), (parts, known) => {
         const once = redact(parts.concat(known).join(''), { known }).text;
         expect(redact(once, { known })).toEqual({ text: once, redactions: 0 });
       }),
@@ -210,7 +213,7 @@ describe('redaction of any text', () => {
 
   it('never lets a known secret through', () => {
     fc.assert(
-      fc.property(messy, messy, aSecret.filter(isMaskable), (before, after, secret) => {
+      fc.property(arbitraryText, arbitraryText, arbitrarySecret.filter(isMaskable), (before, after, secret) => {
         const { text, redactions } = redact([...before, secret, ...after].join(''), { known: [secret] });
         expect(text.includes(secret)).toBe(false);
         expect(redactions).toBeGreaterThan(0);

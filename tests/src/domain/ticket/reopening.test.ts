@@ -18,7 +18,7 @@ const { filing, admission } = ticketInput();
 const FIRST = symptom('replicates', 2, 0);
 const TICKET = openTicket({ ...filing, at: at(0), violations: [FIRST] }, admission);
 
-const sight = (ticket: Ticket, added: Violation): Ticket => ({
+const addViolation = (ticket: Ticket, added: Violation): Ticket => ({
   ...ticket,
   ...triageSymptoms(ticket, { at: added.since, added: [added], cleared: [] }),
   violations: mergeViolations(ticket.violations, [added]),
@@ -35,25 +35,25 @@ describe('a symptom that is no more severe than its ticket', () => {
     ['has a lower priority and starts minutes later', symptom('persists', 3, 300), true],
     ['starts minutes later under the same rule', symptom('syncs-once', 2, 300), false],
   ])('reopens the ticket only if it is a separate fault, tested with one that %s', (_, added, reopens) => {
-    expect(hasNewSymptoms(sight(TICKET, added))).toBe(reopens);
+    expect(hasNewSymptoms(addViolation(TICKET, added))).toBe(reopens);
   });
 
   it('stops reopening for a stream of alerts, but still reopens for a higher priority', () => {
     let ticket = TICKET;
     for (let second = 100; second < 2_000; second += 100) {
-      ticket = sight(ticket, symptom(`alert-${second}`, undefined, second));
+      ticket = addViolation(ticket, symptom(`alert-${second}`, undefined, second));
       if (hasNewSymptoms(ticket)) ticket = reopen(ticket, second);
     }
     expect(ticket.symptomLog?.reopenCount).toBe(3);
-    expect(hasNewSymptoms(sight(ticket, symptom('answers', 0, 2_000)))).toBe(true);
+    expect(hasNewSymptoms(addViolation(ticket, symptom('answers', 0, 2_000)))).toBe(true);
   });
 
   it('reopens the ticket again only after it had recovered for an hour', () => {
     const dead = symptom('answers', 0, 5);
     const cleared = [{ violation: dead, at: at(60) }];
-    const recovered = { ...reopen(sight(TICKET, dead), 5), violations: [FIRST], cleared };
-    expect(hasNewSymptoms(sight(recovered, { ...dead, since: at(600) }))).toBe(false);
-    expect(hasNewSymptoms(sight(recovered, { ...dead, since: at(4_000) }))).toBe(true);
+    const recovered = { ...reopen(addViolation(TICKET, dead), 5), violations: [FIRST], cleared };
+    expect(hasNewSymptoms(addViolation(recovered, { ...dead, since: at(600) }))).toBe(false);
+    expect(hasNewSymptoms(addViolation(recovered, { ...dead, since: at(4_000) }))).toBe(true);
   });
 });
 

@@ -15,7 +15,7 @@ const step = (target: string): Step => ({
   timeoutMs: 5_000,
 });
 
-const factsOf = (target: string) => [{ fact: 'process', value: target, compare: 'equal' as const }];
+const buildFacts = (target: string) => [{ fact: 'process', value: target, compare: 'equal' as const }];
 
 const plan: PendingProposal = {
   proposal: {
@@ -33,7 +33,7 @@ const plan: PendingProposal = {
   },
   drafts: TARGETS.map((target) => ({ kind: 'action', action: 'start-store', target })),
   ruling: { kind: 'pre-approved', reason: 'lab' },
-  basis: TARGETS.flatMap((target, index) => prefixStepFacts(index + 1, factsOf(target))),
+  basis: TARGETS.flatMap((target, index) => prefixStepFacts(index + 1, buildFacts(target))),
   basisHash: 'h',
   rate: null,
   expiresAt: null,

@@ -18,12 +18,12 @@ const sample = (second: number, part: Partial<VerificationSample> = {}): Verific
   reason: 'fine',
   ...part,
 });
-const good = (count: number) => Array.from({ length: count }, (_, i) => sample(i));
+const buildHealthySamples = (count: number) => Array.from({ length: count }, (_, i) => sample(i));
 
 describe('a proof', () => {
   it('is healthy only after enough consecutive healthy samples spanning the window', () => {
-    expect(evaluateVerification(good(5), RULE, 5_000).result).toBe('open');
-    expect(evaluateVerification(good(6), RULE, 6_000)).toEqual({
+    expect(evaluateVerification(buildHealthySamples(5), RULE, 5_000).result).toBe('open');
+    expect(evaluateVerification(buildHealthySamples(6), RULE, 6_000)).toEqual({
       result: 'healthy',
       inRow: 6,
       reason: '6 of 6 samples healthy; cause is gone',
@@ -36,7 +36,11 @@ describe('a proof', () => {
   });
 
   it('restarts the count after an unhealthy sample', () => {
-    const samples = [...good(5), sample(5, { healthy: 'no', broken: ['x'] }), ...[6, 7, 8].map((s) => sample(s))];
+    const samples = [
+      ...buildHealthySamples(5),
+      sample(5, { healthy: 'no', broken: ['x'] }),
+      ...[6, 7, 8].map((s) => sample(s)),
+    ];
     expect(evaluateVerification(samples, RULE, 9_000)).toMatchObject({ result: 'open', inRow: 3 });
   });
 
@@ -48,9 +52,9 @@ describe('a proof', () => {
 
   it('lets a healthy streak that began before the deadline run until it passes or fails', () => {
     const rule = { ...RULE, letsRowEnd: true };
-    expect(evaluateVerification(good(5), rule, 46_000).result).toBe('open');
-    expect(evaluateVerification(good(6), rule, 47_000).result).toBe('healthy');
-    const broken = [...good(5), sample(5, { healthy: 'no', reason: 'tikv-2 is Down' })];
+    expect(evaluateVerification(buildHealthySamples(5), rule, 46_000).result).toBe('open');
+    expect(evaluateVerification(buildHealthySamples(6), rule, 47_000).result).toBe('healthy');
+    const broken = [...buildHealthySamples(5), sample(5, { healthy: 'no', reason: 'tikv-2 is Down' })];
     expect(evaluateVerification(broken, rule, 47_000).result).toBe('unhealthy');
   });
 

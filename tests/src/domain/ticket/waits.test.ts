@@ -4,7 +4,7 @@ import { addMs, listUpcomingWaitEvents } from '../../../../src/domain/ticket/wai
 
 const SINCE = '2026-01-02T03:00:00.000Z';
 const minutes = (n: number) => addMs(SINCE, n * 60_000);
-const rung = (after: number, ...tell: string[]) => ({ afterMs: after * 60_000, tell });
+const escalationStep = (after: number, ...recipients: string[]) => ({ afterMs: after * 60_000, tell: recipients });
 
 describe('the schedule for an unanswered request', () => {
   it('lists the reminder, the escalation steps and the expiry in time order', () => {
@@ -13,7 +13,7 @@ describe('the schedule for an unanswered request', () => {
         since: SINCE,
         remindAt: minutes(10),
         expiresAt: minutes(30),
-        chain: [rung(5, 'pager'), rung(15, 'boss', 'pager')],
+        chain: [escalationStep(5, 'pager'), escalationStep(15, 'boss', 'pager')],
       }),
     ).toEqual([
       { what: 'tell', at: minutes(5), who: ['pager'] },
@@ -25,7 +25,12 @@ describe('the schedule for an unanswered request', () => {
 
   it('has no expiry when the ticket waits indefinitely', () => {
     expect(
-      listUpcomingWaitEvents({ since: SINCE, remindAt: minutes(10), expiresAt: null, chain: [rung(60, 'boss')] }),
+      listUpcomingWaitEvents({
+        since: SINCE,
+        remindAt: minutes(10),
+        expiresAt: null,
+        chain: [escalationStep(60, 'boss')],
+      }),
     ).toEqual([
       { what: 'remind', at: minutes(10) },
       { what: 'tell', at: minutes(60), who: ['boss'] },
@@ -45,7 +50,7 @@ describe('the schedule for an unanswered request', () => {
           since: SINCE,
           remindAt: minutes(remind),
           expiresAt: expire === null ? null : minutes(expire),
-          chain: chain.map(([after, name]) => rung(after, name)),
+          chain: chain.map(([after, name]) => escalationStep(after, name)),
         });
         expect(ahead.length).toBeGreaterThan(0);
         const times = ahead.map(({ at }) => at);

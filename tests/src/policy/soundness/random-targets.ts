@@ -44,7 +44,7 @@ function generateAction(roll: Roll): string {
   const store = () => pick(roll, ['2', '$i', '${k}', '{1,3}', '4', '[2-3]']);
   const quote = pick(roll, ['', '"']);
   const url = () => `${quote}http://${pick(roll, ['127.0.0.1:2379', 'pd.example'])}/pd/api/v1/store/${store()}${quote}`;
-  const verb = () => pick(roll, ['stop', 'restart', 'start', 'kill', 'try-restart']);
+  const pickSubcommand = () => pick(roll, ['stop', 'restart', 'start', 'kill', 'try-restart']);
   return pick(roll, [
     `labctl stop ${node()}`,
     `labctl stop ${node()}`,
@@ -55,9 +55,9 @@ function generateAction(roll: Roll): string {
     `WAIT=1 labctl stop ${node()}`,
     `timeout 5 labctl stop ${node()}`,
     `sh -c 'labctl stop tikv-2; for i in 0 1; do labctl stop tikv-$i; done'`,
-    `systemctl ${verb()} ${unit()}`,
-    `sudo -n systemctl ${verb()} ${unit()}`,
-    `ssh kv-2 systemctl ${verb()} tikv-20160`,
+    `systemctl ${pickSubcommand()} ${unit()}`,
+    `sudo -n systemctl ${pickSubcommand()} ${unit()}`,
+    `ssh kv-2 systemctl ${pickSubcommand()} tikv-20160`,
     `curl -s -X DELETE ${url()}`,
     `curl -L -X DELETE ${url()}`,
   ]);

@@ -39,7 +39,7 @@ const { commandClassifiers, httpClassifiers } = createFleetTikv({
 const RULES = { commandClassifiers, httpClassifiers, self: EMPTY_SELF_SCOPE, endpoints: { '127.0.0.1:2379': 'pd' } };
 
 /** Returns the impact that the policy engine attributes to a script, or `null` if the script is refused. */
-function judged(command: string) {
+function getPredictedImpact(command: string) {
   const call = { kind: 'shell', host: 'kv-1', command } as const;
   const found = resolveMemberAliases(classify(call, RULES), QUORUM);
   return found.code === null ? getBlastRadius(found, TARGET, QUORUM) : null;
@@ -70,28 +70,28 @@ beforeAll(async () => {
 afterAll(() => rm(dir, { recursive: true, force: true }));
 
 /** Runs the script and returns the members that its commands actually acted on. */
-async function touched(script: string, seed: number): Promise<Target[]> {
+async function runAndListTargets(script: string, seed: number): Promise<Target[]> {
   const log = join(dir, `log${seed}`);
   await writeFile(log, '');
   await runInBash(script, { bin, log, cwd: dir });
   const ran = (await readFile(log, 'utf8')).split('\x1e').slice(0, -1);
-  return [...new Set(ran.flatMap((line) => actedOn(line.split('\x1f'))))];
+  return [...new Set(ran.flatMap((line) => getAffectedTargets(line.split('\x1f'))))];
 }
 
-function actedOn([host, program, ...args]: readonly string[]): Target[] {
+function getAffectedTargets([host, program, ...args]: readonly string[]): Target[] {
   if (program === 'labctl') return args[0] === 'inspect' ? [] : args.filter((arg) => /^tikv-[0-3]$/.test(arg));
   if (program === 'systemctl')
     return UNITS.filter((unit) => unit.host === host && args.some((arg) => isUnit(arg, unit.name))).map(
       ({ node }) => node,
     );
-  return args.flatMap((arg) => idsIn(/\/store\/(.+)$/.exec(arg)?.[1] ?? '')).map((id) => `tikv-${id - 1}`);
+  return args.flatMap((arg) => expandStoreIds(/\/store\/(.+)$/.exec(arg)?.[1] ?? '')).map((id) => `tikv-${id - 1}`);
 }
 
 const isUnit = (arg: string, name: string): boolean =>
   arg.replace(/\.service$/, '') === name || (arg.endsWith('*') && name.startsWith(arg.slice(0, -1)));
 
 /** Expands curl's own URL patterns, such as `{1,3}` and `[2-3]`. */
-function idsIn(text: string): number[] {
+function expandStoreIds(text: string): number[] {
   const [, from, to] = /^\[(\d)-(\d)\]$/.exec(text) ?? [];
   if (from && to) return [Number(from), Number(to)];
   return text
@@ -107,12 +107,12 @@ describe('the targets that policy derives from a command, compared with real bas
     const seen = { acted: 0, exactly: 0, refused: 0 };
     for (let seed = FIRST_SEED; seed < FIRST_SEED + SCRIPTS; seed += 1) {
       const script = generateTargetScript(seed);
-      const reach = judged(script);
+      const reach = getPredictedImpact(script);
       if (!reach) {
         seen.refused += 1;
         continue;
       }
-      const real = await touched(script, seed);
+      const real = await runAndListTargets(script, seed);
       const missed = real.filter((target) => !reach.touches.includes(target));
       if (missed.length > 0) surprises.push(`seed ${seed}: ${missed.join(' ')} of ${JSON.stringify(script)}`);
       if (real.length > 0) seen.acted += 1;
@@ -132,7 +132,7 @@ describe('the targets that policy derives from a command, compared with real bas
     ['ssh kv-2 systemctl stop tikv-20160', ['kv-1:20160', 'kv-2:20160']],
     ['curl -X DELETE http://pd.example/pd/api/v1/store/4', ['tikv-3']],
   ])('are exact when the command text determines them: %s', (script, targets) => {
-    const reach = judged(script)!;
+    const reach = getPredictedImpact(script)!;
     expect(reach.anything).toBeUndefined();
     expect(reach.takesAway.filter((target) => target !== TARGET).sort()).toEqual(targets);
   });
@@ -147,7 +147,7 @@ describe('the targets that policy derives from a command, compared with real bas
     'curl -X DELETE "http://127.0.0.1:2379/pd/api/v1/store/$ID"',
     'curl -X DELETE "http://127.0.0.1:2379/pd/api/v1/store/[1-4]"',
   ])('are all members when they are only known at run time: %s', (script) => {
-    expect(judged(script)).toMatchObject({
+    expect(getPredictedImpact(script)).toMatchObject({
       anything: true,
       takesAway: expect.arrayContaining(['tikv-0', 'kv-2:20160']),
     });

@@ -38,12 +38,12 @@ const turn = (number: number, before: Pick<ReasonerResult, 'transcript'> | null,
     buildReasonerInput({ turn: number, transcript: before?.transcript ?? null }),
   );
 
-const last = () => api.requests.at(-1) as ReceivedModelRequest;
-const thoughts = ({ messages }: ReceivedModelRequest) =>
+const getLastRequest = () => api.requests.at(-1) as ReceivedModelRequest;
+const listThinkingBlocks = ({ messages }: ReceivedModelRequest) =>
   messages
     .flatMap(({ content }) => (typeof content === 'string' ? [] : content))
     .filter(({ type }) => type === 'thinking');
-const systemOf = ({ system }: ReceivedModelRequest) => system[0]?.text;
+const getSystemPrompt = ({ system }: ReceivedModelRequest) => system[0]?.text;
 
 describe('a conversation', () => {
   it('keeps its original prompt and thinking blocks, while the next ticket gets the new prompt', async () => {
@@ -51,12 +51,12 @@ describe('a conversation', () => {
     const changed = { prompt: prompt('You think about lamps and chairs.') };
     const next = await turn(2, old, changed);
     expect(next).toMatchObject({ promptSha: old.promptSha, promptVersion: old.promptVersion, notes: [] });
-    expect(systemOf(last())).toBe('You think about lamps.');
-    expect(thoughts(last())).toHaveLength(1);
+    expect(getSystemPrompt(getLastRequest())).toBe('You think about lamps.');
+    expect(listThinkingBlocks(getLastRequest())).toHaveLength(1);
     await turn(3, next, changed);
-    expect(thoughts(last())).toHaveLength(2);
+    expect(listThinkingBlocks(getLastRequest())).toHaveLength(2);
     expect((await turn(1, null, changed)).promptSha).toBe(changed.prompt.sha256);
-    expect(systemOf(last())).toBe('You think about lamps and chairs.');
+    expect(getSystemPrompt(getLastRequest())).toBe('You think about lamps and chairs.');
   });
 
   it('continues with the new prompt and no thinking blocks when the tools changed or the old prompt is lost', async () => {
@@ -68,21 +68,21 @@ describe('a conversation', () => {
     });
     const next = await turn(2, old, { prompt: cellar });
     expect(next).toMatchObject({ promptSha: cellar.sha256, nextStep: { kind: 'look' } });
-    expect([last().messages.length, thoughts(last()).length]).toEqual([3, 0]);
+    expect([getLastRequest().messages.length, listThinkingBlocks(getLastRequest()).length]).toEqual([3, 0]);
     await turn(3, next, { prompt: cellar });
-    expect(thoughts(last())).toHaveLength(1);
+    expect(listThinkingBlocks(getLastRequest())).toHaveLength(1);
 
     evidence.bodies.delete(old.promptSha);
     const other = prompt('You think about chairs.');
     expect((await turn(2, old, { prompt: other })).promptSha).toBe(other.sha256);
-    expect(thoughts(last())).toHaveLength(0);
+    expect(listThinkingBlocks(getLastRequest())).toHaveLength(0);
   });
 
   it('is rerun with the current prompt on request', async () => {
     const second = await turn(2, await turn(1, null));
     const today = { prompt: prompt('You think about chairs.'), promptFrom: 'today' as const };
     expect((await turn(3, second, today)).promptSha).toBe(today.prompt.sha256);
-    expect([last().messages.length, thoughts(last()).length]).toEqual([5, 0]);
+    expect([getLastRequest().messages.length, listThinkingBlocks(getLastRequest()).length]).toEqual([5, 0]);
   });
 
   it('from the previous release, which stored no prompt, continues with all its messages', async () => {
@@ -94,7 +94,7 @@ describe('a conversation', () => {
     const stored = { v: 1, turns: [{ turn: 1, ended: 'look', messages }], open: ['toolu_old'], seenUpTo: 1 };
     const { sha256 } = await evidence.put(JSON.stringify(stored));
     expect(await turn(2, { transcript: sha256 })).toMatchObject({ nextStep: { kind: 'look' }, notes: [] });
-    expect(last().messages.slice(0, 2)).toMatchObject(messages);
+    expect(getLastRequest().messages.slice(0, 2)).toMatchObject(messages);
   });
 
   it('can continue from any earlier turn, as after a reset', async () => {
@@ -102,9 +102,9 @@ describe('a conversation', () => {
     const second = await turn(2, first);
     await turn(3, second);
     await turn(2, first);
-    expect(thoughts(last())).toHaveLength(1);
+    expect(listThinkingBlocks(getLastRequest())).toHaveLength(1);
     await turn(3, second);
-    expect(thoughts(last())).toHaveLength(2);
+    expect(listThinkingBlocks(getLastRequest())).toHaveLength(2);
   });
 
   it('can switch between models and back, sending each the thinking blocks that it can read', async () => {
@@ -124,7 +124,7 @@ describe('a conversation', () => {
     ];
     for (const [i, model] of order.entries()) before = await turn(i + 1, before, { model, prices });
     expect(before).toMatchObject({ model: 'claude-sonnet-5-5', notes: [] });
-    expect(thoughts(last())).toHaveLength(3);
+    expect(listThinkingBlocks(getLastRequest())).toHaveLength(3);
   });
 
   it('stored by the previous release loads in full, without its thinking blocks', async () => {
@@ -151,9 +151,9 @@ describe('a conversation', () => {
     };
     const { sha256 } = await evidence.put(JSON.stringify(stored));
     expect(await turn(2, { transcript: sha256 })).toMatchObject({ nextStep: { kind: 'look' }, notes: [] });
-    expect(last().messages).toHaveLength(3);
-    expect(JSON.stringify(last().messages)).toContain('TURN 1 of ticket lamps/7');
-    expect(JSON.stringify(last().messages)).not.toContain('of-another-time');
+    expect(getLastRequest().messages).toHaveLength(3);
+    expect(JSON.stringify(getLastRequest().messages)).toContain('TURN 1 of ticket lamps/7');
+    expect(JSON.stringify(getLastRequest().messages)).not.toContain('of-another-time');
   });
 
   it('continues without thinking blocks, and notes it once, when the API rejects them', async () => {
@@ -164,6 +164,6 @@ describe('a conversation', () => {
     expect(second.notes).toEqual(['the API rejected earlier thinking blocks: the model continues without them']);
     expect(second.calls).toMatchObject([{ stop: null, usd: 0 }, { stop: 'tool_use' }]);
     expect((await turn(3, second)).notes).toEqual([]);
-    expect(thoughts(last())).toHaveLength(1);
+    expect(listThinkingBlocks(getLastRequest())).toHaveLength(1);
   });
 });

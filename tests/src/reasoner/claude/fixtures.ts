@@ -78,10 +78,10 @@ export function createMockBudget(refuses: (asked: Reservation) => string | null 
   const reservations: Reservation[] = [];
   const settlements: Settlement[] = [];
   const port: BudgetPort = {
-    async reserve(asked) {
-      const reason = refuses(asked);
+    async reserve(reservation) {
+      const reason = refuses(reservation);
       if (reason) return { granted: false, ceiling: 'month', reason };
-      reservations.push(asked);
+      reservations.push(reservation);
       return { granted: true };
     },
     async settle(settlement) {

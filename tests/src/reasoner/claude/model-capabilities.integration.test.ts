@@ -34,22 +34,22 @@ describe('the request format', () => {
   });
 
   it('sets the effort where supported, and forces tool use only for models that do not think first', async () => {
-    const asked = async (model: string) => {
+    const captureRequest = async (model: string) => {
       await runTurn(createTestReasoner({ api, changes: { model, effort: 'low', prices: { [model]: price } } }));
       const { tool_choice, output_config } = api.requests.at(-1) ?? {};
       return [tool_choice?.type, output_config?.effort];
     };
-    expect(await asked('claude-sonnet-5-5')).toEqual(['auto', 'low']);
-    expect(await asked('claude-opus-4-8')).toEqual(['any', 'low']);
-    expect(await asked('claude-haiku-4-5')).toEqual(['any', undefined]);
-    expect(await asked('eu.anthropic.claude-haiku-4-5-20251001-v1:0')).toEqual(['any', undefined]);
+    expect(await captureRequest('claude-sonnet-5-5')).toEqual(['auto', 'low']);
+    expect(await captureRequest('claude-opus-4-8')).toEqual(['any', 'low']);
+    expect(await captureRequest('claude-haiku-4-5')).toEqual(['any', undefined]);
+    expect(await captureRequest('eu.anthropic.claude-haiku-4-5-20251001-v1:0')).toEqual(['any', undefined]);
   });
 });
 
 /** The mock must be as strict as the real API, or the tests above prove nothing. */
 describe('the mock API', () => {
   const tool = { name: 'lamp', strict: true, input_schema: { type: 'object', additionalProperties: false } } as const;
-  const ask = (part: Partial<MessageCreateParamsNonStreaming>) =>
+  const sendRequest = (part: Partial<MessageCreateParamsNonStreaming>) =>
     new Anthropic({ apiKey: 'k', baseURL: api.origin, maxRetries: 0, timeout: 10_000 }).messages.create({
       model: 'claude-sonnet-5-5',
       max_tokens: 1000,
@@ -85,14 +85,17 @@ describe('the mock API', () => {
     ],
   ];
 
-  it.each(refused)('refuses %s', async (_, part, words) => {
-    await expect(ask(part)).rejects.toMatchObject({ status: 400, message: expect.stringContaining(words) });
+  it.each(refused)('refuses %s', async (_, part, expectedText) => {
+    await expect(sendRequest(part)).rejects.toMatchObject({
+      status: 400,
+      message: expect.stringContaining(expectedText),
+    });
   });
 
   it('accepts thinking blocks only with the prefix that produced them, and without gaps', async () => {
     const messages: MessageCreateParamsNonStreaming['messages'] = [{ role: 'user', content: 'Well?' }];
     for (let turn = 1; turn <= 3; turn += 1) {
-      const { content } = await ask({ messages });
+      const { content } = await sendRequest({ messages });
       const results = content.flatMap((block) =>
         block.type === 'tool_use' ? [{ type: 'tool_result' as const, tool_use_id: block.id, content: 'dark' }] : [],
       );
@@ -104,14 +107,18 @@ describe('the mock API', () => {
         return { ...message, content: message.content.filter(({ type }) => type !== 'thinking') } as typeof message;
       });
     const isElsewhere = { status: 400, message: expect.stringContaining('bound to a different conversation') };
-    await ask({ messages });
-    await ask({ messages: without(1) });
-    await ask({ messages: without(1, 3, 5), system: chairs });
-    await expect(ask({ messages: without(3) })).rejects.toMatchObject(isElsewhere);
-    await expect(ask({ messages, system: chairs })).rejects.toMatchObject(isElsewhere);
-    await expect(ask({ messages, tools: [{ ...tool, description: 'a lamp' }] })).rejects.toMatchObject(isElsewhere);
+    await sendRequest({ messages });
+    await sendRequest({ messages: without(1) });
+    await sendRequest({ messages: without(1, 3, 5), system: chairs });
+    await expect(sendRequest({ messages: without(3) })).rejects.toMatchObject(isElsewhere);
+    await expect(sendRequest({ messages, system: chairs })).rejects.toMatchObject(isElsewhere);
+    await expect(sendRequest({ messages, tools: [{ ...tool, description: 'a lamp' }] })).rejects.toMatchObject(
+      isElsewhere,
+    );
     const [, ...later] = messages;
-    await expect(ask({ messages: [{ role: 'user', content: 'Now?' }, ...later] })).rejects.toMatchObject(isElsewhere);
-    await ask({ messages, system: chairs, model: 'claude-sonnet-5' });
+    await expect(sendRequest({ messages: [{ role: 'user', content: 'Now?' }, ...later] })).rejects.toMatchObject(
+      isElsewhere,
+    );
+    await sendRequest({ messages, system: chairs, model: 'claude-sonnet-5' });
   });
 });

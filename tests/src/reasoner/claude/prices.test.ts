@@ -8,13 +8,13 @@ const TABLE = {
     { from: '2026-10-07', input: 2, output: 10, cacheWrite: 2.5, cacheRead: 0.1 },
   ],
 };
-const at = (day: string) => getPriceAt(TABLE, 'sonnet', Date.parse(day));
+const getPriceOn = (day: string) => getPriceAt(TABLE, 'sonnet', Date.parse(day));
 
 describe('prices', () => {
   it('apply from their start date in UTC, and not before the first date', () => {
-    expect(at('2026-10-06T23:59:59.999Z')?.cacheRead).toBe(0.2);
-    expect(at('2026-10-07T00:00:00.000Z')?.cacheRead).toBe(0.1);
-    expect(at('2025-12-31T23:00:00Z')).toBeNull();
+    expect(getPriceOn('2026-10-06T23:59:59.999Z')?.cacheRead).toBe(0.2);
+    expect(getPriceOn('2026-10-07T00:00:00.000Z')?.cacheRead).toBe(0.1);
+    expect(getPriceOn('2025-12-31T23:00:00Z')).toBeNull();
     expect(getPriceAt(TABLE, 'opus', Date.parse('2026-11-01'))).toBeNull();
   });
 

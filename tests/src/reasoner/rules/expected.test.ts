@@ -6,21 +6,23 @@ import type { Assessment, CandidateCause } from '../../../../src/subject/diagnos
 import { TIKV } from '../../../../subjects/tikv/lab.js';
 import { healthy, justKilled } from '../../../subjects/tikv/states.js';
 
-const violation = (invariant: string, target: string): Violation => ({
-  invariant,
+const violation = (checkName: string, target: string): Violation => ({
+  invariant: checkName,
   target,
   severity: 'high',
-  message: invariant,
-  fingerprint: `tikv:${invariant}:${target}`,
+  message: checkName,
+  fingerprint: `tikv:${checkName}:${target}`,
   since: '2026-01-01T00:00:00.000Z',
 });
 
-const looks = (expects: string, of: Violation, picture = healthy()) =>
-  listExpectedCauseQueries(TIKV, { violations: [of], picture, expects })?.map(describeCall) ?? null;
+const listQueries = (expects: string, activeViolation: Violation, clusterState = healthy()) =>
+  listExpectedCauseQueries(TIKV, { violations: [activeViolation], picture: clusterState, expects })?.map(
+    describeCall,
+  ) ?? null;
 
 describe('the first queries when earlier incidents suggest a cause', () => {
   it('include everything that could refute that cause, and nothing for other causes', () => {
-    expect(looks('process-dead', violation('store-reachable', 'tikv-2'), justKilled())).toEqual([
+    expect(listQueries('process-dead', violation('store-reachable', 'tikv-2'), justKilled())).toEqual([
       'lab$ labctl inspect tikv-2',
       'lab$ labctl logs tikv-2 --tail 20',
       'tikv-status tikv-2 GET /status',
@@ -29,7 +31,7 @@ describe('the first queries when earlier incidents suggest a cause', () => {
   });
 
   it('also cover what must be refuted before the repair may move leaders or replicas', () => {
-    const calls = looks('scheduling-stopped', violation('orders-as-shipped', 'cluster'), paused());
+    const calls = listQueries('scheduling-stopped', violation('orders-as-shipped', 'cluster'), buildPausedState());
     expect(calls).toEqual([
       'pd GET /pd/api/v1/schedulers?status=paused',
       'pd GET /pd/api/v1/config/schedule',
@@ -40,13 +42,13 @@ describe('the first queries when earlier incidents suggest a cause', () => {
   });
 
   it('are the usual ones when that cause cannot explain the violations', () => {
-    expect(looks('disk-full', violation('store-reachable', 'tikv-2'))).toBeNull();
-    expect(looks('process-dead', violation('never-heard-of', 'tikv-2'))).toBeNull();
+    expect(listQueries('disk-full', violation('store-reachable', 'tikv-2'))).toBeNull();
+    expect(listQueries('process-dead', violation('never-heard-of', 'tikv-2'))).toBeNull();
   });
 });
 
 /** Returns a cluster state in which the balance-leader scheduler is paused. */
-function paused() {
+function buildPausedState() {
   const state = healthy();
   const { scheduling } = state.vitals;
   const one = { known: true, value: ['balance-leader-scheduler'], observedAt: state.at, source: 'pd' } as never;
@@ -56,22 +58,22 @@ function paused() {
 describe('the expected cause', () => {
   const candidate = (name: string) =>
     ({ cause: { class: name, target: 'a' }, looks: [] }) as unknown as CandidateCause<unknown>;
-  const board = (...standing: readonly (readonly [string, Assessment['status'], number?])[]) =>
-    standing.map(([name, status, confidence = 0.5]) => ({
+  const buildAssessments = (...statusEntries: readonly (readonly [string, Assessment['status'], number?])[]) =>
+    statusEntries.map(([name, status, confidence = 0.5]) => ({
       suspect: candidate(name),
       assessment: { status, confidence, for: [], against: [], because: '' },
     }));
-  const into = (of: ReturnType<typeof board>) =>
-    selectHypothesesToQuery(of, 'dead', {}).map((one) => one.suspect.cause.class);
+  const into = (assessments: ReturnType<typeof buildAssessments>) =>
+    selectHypothesesToQuery(assessments, 'dead', {}).map((one) => one.suspect.cause.class);
 
   it('is investigated alone while it remains plausible', () => {
-    expect(into(board(['dead', 'open'], ['frozen', 'open']))).toEqual(['dead']);
-    expect(into(board(['dead', 'supported'], ['frozen', 'refuted']))).toEqual(['dead']);
-    expect(into(board(['dead', 'supported', 0.9], ['frozen', 'supported', 0.6]))).toEqual(['dead']);
+    expect(into(buildAssessments(['dead', 'open'], ['frozen', 'open']))).toEqual(['dead']);
+    expect(into(buildAssessments(['dead', 'supported'], ['frozen', 'refuted']))).toEqual(['dead']);
+    expect(into(buildAssessments(['dead', 'supported', 0.9], ['frozen', 'supported', 0.6]))).toEqual(['dead']);
   });
 
   it('is investigated with all others once it is refuted or another is equally likely', () => {
-    expect(into(board(['dead', 'refuted'], ['frozen', 'open']))).toEqual(['dead', 'frozen']);
-    expect(into(board(['dead', 'supported'], ['frozen', 'supported']))).toEqual(['dead', 'frozen']);
+    expect(into(buildAssessments(['dead', 'refuted'], ['frozen', 'open']))).toEqual(['dead', 'frozen']);
+    expect(into(buildAssessments(['dead', 'supported'], ['frozen', 'supported']))).toEqual(['dead', 'frozen']);
   });
 });

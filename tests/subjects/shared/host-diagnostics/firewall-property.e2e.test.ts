@@ -9,7 +9,7 @@ const RUNS = Number(process.env.MEDIC_TEST_RUNS ?? 12);
 
 /** One part of a rule, as a pair of its iptables syntax and its nftables syntax. */
 type Part = readonly [string, string];
-const optional = (part: fc.Arbitrary<Part>, oneIn: number) =>
+const optionalPart = (part: fc.Arbitrary<Part>, oneIn: number) =>
   fc.oneof({ arbitrary: fc.constant<Part>(['', '']), weight: oneIn - 1 }, part);
 const negated = fc.constantFrom(false, false, false, true);
 const network = fc.constantFrom(
@@ -69,10 +69,10 @@ const FINAL: readonly Part[] = [
 const rules = (direction: 'i' | 'o', targets: readonly Part[]) =>
   fc.array(
     fc.tuple(
-      optional(address('-s', 'saddr'), 2),
-      optional(address('-d', 'daddr'), 3),
-      optional(transport, 2),
-      optional(extra(direction), 2),
+      optionalPart(address('-s', 'saddr'), 2),
+      optionalPart(address('-d', 'daddr'), 3),
+      optionalPart(transport, 2),
+      optionalPart(extra(direction), 2),
       fc.constantFrom(...targets),
     ),
     { maxLength: direction === 'i' ? 4 : 2 },
@@ -110,11 +110,11 @@ chain output {\ntype filter hook output priority 0;\n${lines(output)}\n}\n}`)
 
 describeNamespaces('the verdict on random rule sets', () => {
   const hosts = withNamespaces(4);
-  let stopStranger: () => Promise<void>;
+  let stopOutsideClient: () => Promise<void>;
   beforeAll(() => {
-    stopStranger = startOutsideHost(hosts);
+    stopOutsideClient = startOutsideHost(hosts);
   });
-  afterAll(() => stopStranger());
+  afterAll(() => stopOutsideClient());
 
   /** nft refuses some combinations, such as two protocols in one rule. Such a host keeps an empty firewall. */
   function load(host: string, script: string) {
@@ -144,12 +144,12 @@ describeNamespaces('the verdict on random rule sets', () => {
           expect(states[host].value.traffic.rulesGap).toBeNull();
           return states[host].value.traffic.rules.map((rule) => ({ ...rule, host }));
         });
-        const connectionsOf = (list) =>
+        const listConnections = (list) =>
           list.flatMap(({ connections }) => connections.map(({ from, to }) => `${from}>${to}`));
         const blocking = findings.filter(({ status }) => status === 'blocks');
-        const blamed = connectionsOf(blocking);
+        const blamed = listConnections(blocking);
         expect(blamed.filter((connection) => working.includes(connection))).toEqual([]);
-        const cleared = all.filter((connection) => !connectionsOf(findings).includes(connection));
+        const cleared = all.filter((connection) => !listConnections(findings).includes(connection));
         // One missed deadline on a busy machine is not a blocked connection, so a mismatch is measured again.
         if (cleared.some((connection) => !working.includes(connection))) working.push(...(await hosts.listWorking()));
         expect(cleared.filter((connection) => !working.includes(connection))).toEqual([]);

@@ -9,7 +9,7 @@ import { describeNamespaces, PORT, SUBNET, withNamespaces } from '../../../suppo
 import { healthy } from '../../tikv/states.js';
 import { listFirewall, observe, startOutsideHost } from './firewall-cluster.js';
 
-const ORDINARY = buildCommonFirewalls(SUBNET);
+const COMMON_FIREWALLS = buildCommonFirewalls(SUBNET);
 const filter = (...rules: string[]) => iptables(['*filter', ...rules].join('\n'));
 const nftInput = (...rules: string[]) =>
   nftables(`table inet fw {\nchain in {\ntype filter hook input priority 0;\n${rules.join('\n')}\n}\n}`);
@@ -17,11 +17,11 @@ const nftInput = (...rules: string[]) =>
 describeNamespaces('real firewalls and shapers', () => {
   const network = withNamespaces(4);
   const units = network.names.map((name) => ({ node: name, host: name, name: 'tikv-20160', sudo: false }));
-  let stopStranger: () => Promise<void>;
+  let stopOutsideClient: () => Promise<void>;
   beforeAll(() => {
-    stopStranger = startOutsideHost(network);
+    stopOutsideClient = startOutsideHost(network);
   });
-  afterAll(() => stopStranger());
+  afterAll(() => stopOutsideClient());
   beforeEach(() => network.reset());
 
   /**
@@ -34,14 +34,18 @@ describeNamespaces('real firewalls and shapers', () => {
       hosts[name].value.roundTrips = { medianMs: name === 'kv-1' ? roundTripMs : 0.1, resending: 0, worst: [] };
     const base = healthy();
     const stores = network.names.map((name) => ({ ...base.vitals.stores[0], name }));
-    const picture = { ...base, vitals: { ...base.vitals, stores }, units, hosts };
+    const clusterState = { ...base, vitals: { ...base.vitals, stores }, units, hosts };
     const rival = { cause: { class: 'cpu-starved', target: 'kv-1' }, assess: () => ({ status: 'supported' }) };
-    const facts = { state: picture, stateId: 'e1', getResponse: () => ({ evidence: { id: 'e2', exit: 1 }, body: '' }) };
-    const judged = withHostFaultCandidates('kv-1', picture, [rival]).map((candidate) => [
+    const facts = {
+      state: clusterState,
+      stateId: 'e1',
+      getResponse: () => ({ evidence: { id: 'e2', exit: 1 }, body: '' }),
+    };
+    const assessments = withHostFaultCandidates('kv-1', clusterState, [rival]).map((candidate) => [
       candidate.cause.class,
       { ...candidate.assess(facts), cure: candidate.repair },
     ]);
-    return { picture, ...Object.fromEntries(judged) };
+    return { picture: clusterState, ...Object.fromEntries(assessments) };
   }
 
   const { commandClassifiers, httpClassifiers } = createFleetTikv({
@@ -85,7 +89,7 @@ describeNamespaces('real firewalls and shapers', () => {
       'has a verdict map',
       nftInput('ct state vmap { established : accept, invalid : drop }', 'tcp dport 20160 accept', 'drop'),
     ],
-    ...Object.entries(ORDINARY).map(([name, script]) => [`is in the style of ${name}`, script]),
+    ...Object.entries(COMMON_FIREWALLS).map(([name, script]) => [`is in the style of ${name}`, script]),
   ])('rules out a firewall that %s', async (_, script) => {
     for (const host of ['kv-1', 'kv-2']) network.run(host, script);
     const found = await diagnose();
@@ -137,14 +141,14 @@ describeNamespaces('real firewalls and shapers', () => {
       ),
       2,
     ],
-    ['a ufw deny rule', `${ORDINARY.ufw}\niptables -I ufw-user-input -s 10.0.1.2 -j REJECT`, 1],
+    ['a ufw deny rule', `${COMMON_FIREWALLS.ufw}\niptables -I ufw-user-input -s 10.0.1.2 -j REJECT`, 1],
     [
       "a rule among firewalld's rules",
-      `${ORDINARY.firewalld}\nnft insert rule inet firewalld filter_IN_trusted ip saddr 10.0.1.2 drop`,
+      `${COMMON_FIREWALLS.firewalld}\nnft insert rule inet firewalld filter_IN_trusted ip saddr 10.0.1.2 drop`,
       1,
     ],
-    ["a rule among Docker's rules", `${ORDINARY.docker}\niptables -A INPUT -s 10.0.1.2 -j DROP`, 1],
-    ["a rule among kube-proxy's rules", `${ORDINARY['kube-proxy']}\niptables -A OUTPUT -d 10.0.1.2 -j DROP`, 1],
+    ["a rule among Docker's rules", `${COMMON_FIREWALLS.docker}\niptables -A INPUT -s 10.0.1.2 -j DROP`, 1],
+    ["a rule among kube-proxy's rules", `${COMMON_FIREWALLS['kube-proxy']}\niptables -A OUTPUT -d 10.0.1.2 -j DROP`, 1],
   ])('blames %s, repairs it with one plan, and rolls it back exactly', async (_, script, steps) => {
     network.run('kv-1', script);
     const before = listFirewall(network, 'kv-1');
@@ -169,14 +173,14 @@ describeNamespaces('real firewalls and shapers', () => {
     ['everyone', `-A INPUT -p tcp --dport ${PORT} -j DROP`, true],
   ])(
     'requires approval regardless of policy only if the rule blocks more than cluster members: %s',
-    async (_, rule, asks) => {
+    async (_, rule, needsApproval) => {
       network.run('kv-1', filter(rule));
       const {
         picture,
         'packet-filter': { cure },
       } = await diagnose();
       const action = ACTIONS.find(({ name }) => name === 'delete-filter-rule');
-      expect(action.requiresApproval(picture, cure.steps[0].target, 0) !== null).toBe(asks);
+      expect(action.requiresApproval(picture, cure.steps[0].target, 0) !== null).toBe(needsApproval);
     },
   );
 

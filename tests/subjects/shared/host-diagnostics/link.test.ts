@@ -13,7 +13,7 @@ const NOW = 1_798_104_600;
  * Builds the output of a host whose `eth0` regained its link at each of the `ago` times, in seconds before now. Both
  * systemd-networkd and the kernel log each event.
  */
-const told = (changes: number, ...ago: readonly number[]) =>
+const buildLinkOutput = (changes: number, ...ago: readonly number[]) =>
   [
     `now=${NOW}`,
     `/sys/class/net/eth0/carrier_changes:${changes}`,
@@ -28,7 +28,7 @@ const told = (changes: number, ...ago: readonly number[]) =>
 
 describe('a link', () => {
   it('is flapping when it was lost three times and has not since stayed up longer than the gap between losses', () => {
-    const [link] = parseUnstableLinks(told(8, 35, 20, 6));
+    const [link] = parseUnstableLinks(buildLinkOutput(8, 35, 20, 6));
     expect(link).toEqual({ device: 'eth0', losses: 3, everyS: 15, steadyS: 6 });
     expect(isFlapping(link!)).toBe(true);
     expect(describeUnstableLink('kv-1', link!)).toBe(
@@ -37,9 +37,9 @@ describe('a link', () => {
   });
 
   it.each([
-    ['went down only twice', told(8, 20, 6)],
-    ['has since stayed up for long enough', told(8, 65, 50, 36)],
-    ['stayed up while the service that reports on it restarted', told(2, 35, 20, 6)],
+    ['went down only twice', buildLinkOutput(8, 20, 6)],
+    ['has since stayed up for long enough', buildLinkOutput(8, 65, 50, 36)],
+    ['stayed up while the service that reports on it restarted', buildLinkOutput(2, 35, 20, 6)],
   ])('is not flapping when it %s', (_, output) => {
     expect(parseUnstableLinks(output).filter(isFlapping)).toEqual([]);
   });
@@ -47,8 +47,8 @@ describe('a link', () => {
   it.each([
     ['NetworkManager', 'NetworkManager[9]: <info>  [1798104599.1] device (eth0): carrier: link connected'],
     ['a driver', 'kernel: e1000e 0000:00:1f.6 eth0: NIC Link is Up 1000 Mbps Full Duplex'],
-  ])('is detected in log lines from %s', (_, words) => {
-    const output = `now=${NOW}\n/sys/class/net/eth0/carrier_changes:4\n${NOW - 9}.5 kv-1 ${words}`;
+  ])('is detected in log lines from %s', (_, logText) => {
+    const output = `now=${NOW}\n/sys/class/net/eth0/carrier_changes:4\n${NOW - 9}.5 kv-1 ${logText}`;
     expect(parseUnstableLinks(output)).toEqual([{ device: 'eth0', losses: 1, everyS: 0, steadyS: 9 }]);
   });
 });
@@ -66,9 +66,9 @@ ExecStopPost=+/sbin/ip link set eth0 down
 });
 
 it('counts interface errors in both directions, and does not mistake them for a reset setting', () => {
-  const of = (name: string, errors: number) =>
-    `2: ${name}: <UP> mtu 1500\n${['RX', 'TX'].map((way) => `    ${way}:  bytes packets errors dropped\n     900   10   ${errors}   7\n`).join('')}`;
-  const answer = of('eth0@if9', 21) + of('eth01', 500);
+  const buildLinkStats = (name: string, errors: number) =>
+    `2: ${name}: <UP> mtu 1500\n${['RX', 'TX'].map((direction) => `    ${direction}:  bytes packets errors dropped\n     900   10   ${errors}   7\n`).join('')}`;
+  const answer = buildLinkStats('eth0@if9', 21) + buildLinkStats('eth01', 500);
   expect([parseInterfaceErrors(answer, 'eth0'), parseInterfaceErrors(answer, 'eth1'), parseLinkResets(answer)]).toEqual(
     [42, 0, []],
   );

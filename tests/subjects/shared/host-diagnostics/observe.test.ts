@@ -33,33 +33,42 @@ function mockHost({ state, nft = '', address = '10.0.1.1:20160', stores = 1 }) {
   return { commands, look: async () => (await observeHostStates(options))['kv-1'].value.traffic };
 }
 
-const whole = (...lines: string[]) => [...lines, END_OF_READING, ''].join('\n');
+const buildCompleteOutput = (...lines: string[]) => [...lines, END_OF_READING, ''].join('\n');
 
 describe('the firewall of a host', () => {
   it('is fully read with one login when it is empty', async () => {
-    const { look, commands } = mockHost({ state: whole('COMMIT', LOCAL) });
+    const { look, commands } = mockHost({ state: buildCompleteOutput('COMMIT', LOCAL) });
     expect(await look()).toMatchObject({ rules: [], rulesGap: null });
     expect(commands).toHaveLength(1);
   });
 
   it.each([
-    ['sudo refuses', { state: whole(REFUSAL, LOCAL) }],
-    ['nft fails', { state: whole('COMMIT', NFT, LOCAL), nft: 'netlink: Error: cache initialization failed' }],
+    ['sudo refuses', { state: buildCompleteOutput(REFUSAL, LOCAL) }],
+    [
+      'nft fails',
+      { state: buildCompleteOutput('COMMIT', NFT, LOCAL), nft: 'netlink: Error: cache initialization failed' },
+    ],
     ['the output is truncated', { state: `${LOCAL}\n*nat\nCOMMIT\n*filter\n:INPUT DROP` }],
-    ['legacy tables exist too', { state: whole('# Warning: iptables-legacy tables present', 'COMMIT', LOCAL) }],
-    ['the member has an IPv6 address', { state: whole('COMMIT'), address: '[fd00::1]:20160' }],
-    ["the member's address is not the host's", { state: whole('COMMIT', '10.0.1.1 dev docker0 src 10.0.1.254') }],
-    ['the cluster has too many connections', { state: whole('COMMIT', LOCAL), stores: 600 }],
+    [
+      'legacy tables exist too',
+      { state: buildCompleteOutput('# Warning: iptables-legacy tables present', 'COMMIT', LOCAL) },
+    ],
+    ['the member has an IPv6 address', { state: buildCompleteOutput('COMMIT'), address: '[fd00::1]:20160' }],
+    [
+      "the member's address is not the host's",
+      { state: buildCompleteOutput('COMMIT', '10.0.1.1 dev docker0 src 10.0.1.254') },
+    ],
+    ['the cluster has too many connections', { state: buildCompleteOutput('COMMIT', LOCAL), stores: 600 }],
   ])('is reported as incomplete when %s', async (_, host) => {
     expect((await mockHost(host).look()).rulesGap).toEqual(expect.any(String));
   });
 
   it('has unknown queues when tc prints nothing', async () => {
-    expect((await mockHost({ state: whole('COMMIT', LOCAL) }).look()).queues).toBeNull();
+    expect((await mockHost({ state: buildCompleteOutput('COMMIT', LOCAL) }).look()).queues).toBeNull();
   });
 
   it('is not queried with sudo again after sudo refuses', async () => {
-    const { look, commands } = mockHost({ state: whole(REFUSAL, LOCAL) });
+    const { look, commands } = mockHost({ state: buildCompleteOutput(REFUSAL, LOCAL) });
     await look();
     await look();
     expect(commands.map((command) => command.includes('sudo'))).toEqual([true, false]);
@@ -69,7 +78,7 @@ describe('the firewall of a host', () => {
     ['only once if sudo denies it', REFUSAL, 1],
     ['again after any other error', 'netlink: Error: Resource temporarily unavailable', 2],
   ])('is queried through nft %s', async (_, nft, times) => {
-    const { look, commands } = mockHost({ state: whole('COMMIT', NFT, LOCAL), nft });
+    const { look, commands } = mockHost({ state: buildCompleteOutput('COMMIT', NFT, LOCAL), nft });
     await look();
     await look();
     expect(commands.filter((command) => command.includes(LIST_NFT))).toHaveLength(times);

@@ -3,7 +3,7 @@ import { parseRoundTrips } from '../../../../subjects/shared/host-diagnostics/ro
 import { parseCpuPressure } from '../../../../subjects/shared/host-diagnostics/state.js';
 
 /** Shortened `ss` output. */
-const SHOWN = `ESTAB 0      0      10.0.0.1:20160 10.0.0.2:42876 bbr wscale:10,10 rto:204 rtt:102.5/0.009 ato:40 mss:1448 retrans:0/3 minrtt:0.024
+const SS_OUTPUT = `ESTAB 0      0      10.0.0.1:20160 10.0.0.2:42876 bbr wscale:10,10 rto:204 rtt:102.5/0.009 ato:40 mss:1448 retrans:0/3 minrtt:0.024
 ESTAB 0      17     10.0.0.1:57010 [::ffff:10.0.0.2]:20160 bbr rto:204 rtt:101.1/0.017 retrans:1/9 minrtt:0.019
 ESTAB 0      0      10.0.0.1:57011 10.0.0.3:20160 bbr rto:204 rtt:0.2/0.017 minrtt:0.019
 ESTAB 0      0      127.0.0.1:57012 127.0.0.1:20180 bbr rto:204 rtt:900/0.017
@@ -14,7 +14,7 @@ qdisc noqueue 0: dev lo root refcnt 2
 `;
 
 it('takes the round-trip time to each address from its fastest connection', () => {
-  expect(parseRoundTrips(SHOWN)).toEqual({
+  expect(parseRoundTrips(SS_OUTPUT)).toEqual({
     medianMs: 0.2,
     resending: 0.25,
     worst: [

@@ -1,14 +1,14 @@
 import { expect, it } from '@jest/globals';
 import { isStrayFile, parseStrayFiles, parseVolumes } from '../../../../subjects/shared/host-diagnostics/volume.js';
 
-const SHOWN = `bin/tikv-server --addr=0.0.0.0:20160 --data-dir=/data/tikv-20160 --log-file=/deploy/tikv.log
+const HOST_OUTPUT = `bin/tikv-server --addr=0.0.0.0:20160 --data-dir=/data/tikv-20160 --log-file=/deploy/tikv.log
 Filesystem     1024-blocks    Used Available Capacity Mounted on
 overlay           25000000 5000000  20000000      20% /
 tmpfs               262144  249000     13144      95% /data
 `;
 
 it('finds the volume that holds the data directory in a command line', () => {
-  const [root, data] = parseVolumes(SHOWN);
+  const [root, data] = parseVolumes(HOST_OUTPUT);
   expect(root).toMatchObject({ mount: '/', data: [] });
   expect(data).toEqual({ mount: '/data', size: 262_144 * 1024, free: 13_144 * 1024, data: ['/data/tikv-20160'] });
 });

@@ -85,11 +85,12 @@ describeContainers('containers', () => {
   }, 90_000);
 
   it('are found by doctor, which reports a wrong container name', async () => {
-    const look = (host: HostSettings) => hostFindings({ name: 'prod', hosts: [host] }, { path: own.path, env: {} });
-    expect(await look(settings('podman'))).toMatchObject([
+    const getHostFindings = (host: HostSettings) =>
+      hostFindings({ name: 'prod', hosts: [host] }, { path: own.path, env: {} });
+    expect(await getHostFindings(settings('podman'))).toMatchObject([
       { state: 'ok', seen: expect.stringMatching(/^as root, podman version \S+, tikv-20160 running$/) },
     ]);
-    expect(await look({ ...settings('podman'), services: ['tikv-1'] })).toMatchObject([
+    expect(await getHostFindings({ ...settings('podman'), services: ['tikv-1'] })).toMatchObject([
       { state: 'fix', seen: expect.stringContaining('check that this host has a container named tikv-1') },
     ]);
   }, 60_000);

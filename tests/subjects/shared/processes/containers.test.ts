@@ -25,7 +25,7 @@ const { commandClassifiers, httpClassifiers, exampleHostCommands } = createFleet
   units: () => CONTAINERS,
 });
 
-const judged = (command: string, host = 'kv-1') =>
+const classifyShellCommand = (command: string, host = 'kv-1') =>
   classify(
     { kind: 'shell', host, command },
     { commandClassifiers, httpClassifiers, self: EMPTY_SELF_SCOPE, endpoints: {} },
@@ -35,21 +35,24 @@ describe('the classification of container engine commands', () => {
   it.each(CONTAINERS)('identifies the affected node by host and container: $host, $engine', ({ node, host }) => {
     const { status, log, start, resume, stop } = MANAGER.commands(node)!;
     for (const { command } of [start, resume])
-      expect(judged(command, host)).toMatchObject({
+      expect(classifyShellCommand(command, host)).toMatchObject({
         kind: 'mutate',
         influence: { touches: [node], takesAway: [] },
         restorative: true,
       });
-    expect(judged(stop.command, host)).toMatchObject({ influence: { touches: [node], takesAway: [node] } });
-    for (const { command } of [status, log]) expect(judged(command, host)).toEqual({ kind: 'read' });
+    expect(classifyShellCommand(stop.command, host)).toMatchObject({
+      influence: { touches: [node], takesAway: [node] },
+    });
+    for (const { command } of [status, log]) expect(classifyShellCommand(command, host)).toEqual({ kind: 'read' });
   });
 
   it('treats status polling and the commands suggested to the model as read-only', () => {
     for (const { command, host } of MANAGER.listStatusQueries())
-      expect(judged(command, host)).toEqual({ kind: 'read' });
-    const looks = exampleHostCommands?.() ?? [];
-    expect(looks).toContain('sudo -n podman logs --tail 50 CONTAINER');
-    for (const look of looks) expect(judged(look.replace('CONTAINER', 'tikv-20160'))).toEqual({ kind: 'read' });
+      expect(classifyShellCommand(command, host)).toEqual({ kind: 'read' });
+    const exampleCommands = exampleHostCommands?.() ?? [];
+    expect(exampleCommands).toContain('sudo -n podman logs --tail 50 CONTAINER');
+    for (const exampleCommand of exampleCommands)
+      expect(classifyShellCommand(exampleCommand.replace('CONTAINER', 'tikv-20160'))).toEqual({ kind: 'read' });
   });
 
   it.each([
@@ -67,14 +70,14 @@ describe('the classification of container engine commands', () => {
     'sudo -u tidb podman start tikv-20160',
     'podman start "tikv-$PORT"',
   ])('treats any other command as having unknown impact: %s', (command) => {
-    expect(judged(command)).toMatchObject({ kind: 'mutate', influence: { unknown: true } });
+    expect(classifyShellCommand(command)).toMatchObject({ kind: 'mutate', influence: { unknown: true } });
   });
 });
 
 describe('a container', () => {
   const [asked] = CONTAINERS as [Service, ...Service[]];
   const question = MANAGER.commands(asked.node)!.status;
-  const told = (state: object, more: object = {}) => {
+  const parseInspectOutput = (state: object, more: object = {}) => {
     const times = { StartedAt: '2026-12-24T06:15:32.659910029Z', FinishedAt: '2026-12-24T06:15:33.275236005Z' };
     const policy = { Name: 'no', MaximumRetryCount: 0 };
     // Docker prefixes the name with a slash. Podman does not.
@@ -122,11 +125,11 @@ describe('a container', () => {
       { startsAgain: true, stoppedByRequest: false },
     ],
   ])('%s', (_what, state, more, seen) => {
-    expect(told(state, more)).toMatchObject(seen);
+    expect(parseInspectOutput(state, more)).toMatchObject(seen);
   });
 
   it('is reported as such if it never ran or does not exist', () => {
-    expect(told({ Status: 'created', StartedAt: '0001-01-01T00:00:00Z' })).toBe(
+    expect(parseInspectOutput({ Status: 'created', StartedAt: '0001-01-01T00:00:00Z' })).toBe(
       "the node's container was never started",
     );
     const answer = MANAGER.parseOutput(question, 'Error: inspecting object: no such container tikv-20160');

@@ -18,7 +18,7 @@ const { commandClassifiers, httpClassifiers, exampleHostCommands } = createFleet
   units: () => UNITS,
 });
 
-const judged = (command: string, host = 'kv-1') =>
+const classifyShellCommand = (command: string, host = 'kv-1') =>
   classify(
     { kind: 'shell', host, command },
     { commandClassifiers, httpClassifiers, self: EMPTY_SELF_SCOPE, endpoints: {} },
@@ -28,10 +28,10 @@ describe('the classification of systemctl commands', () => {
   it.each(UNITS)('identifies the affected node by host and unit: $host', (one) => {
     const started = { kind: 'mutate', influence: { touches: [one.node], takesAway: [] }, restorative: true };
     const { start, resume, stop } = SYSTEMD.commands(one.node)!;
-    expect(judged(start.command, one.host)).toMatchObject(started);
-    expect(judged(resume.command, one.host)).toMatchObject(started);
+    expect(classifyShellCommand(start.command, one.host)).toMatchObject(started);
+    expect(classifyShellCommand(resume.command, one.host)).toMatchObject(started);
     for (const command of [stop.command, `${stop.command}.service`])
-      expect(judged(command, one.host)).toMatchObject({
+      expect(classifyShellCommand(command, one.host)).toMatchObject({
         influence: { touches: [one.node], takesAway: [one.node] },
         restorative: false,
       });
@@ -43,18 +43,19 @@ describe('the classification of systemctl commands', () => {
     )!;
     const { status, log } = SYSTEMD.commands(one.node)!;
     for (const { command } of [status, log, logged.log, ...SYSTEMD.listStatusQueries()])
-      expect(judged(command, one.host)).toEqual({ kind: 'read' });
+      expect(classifyShellCommand(command, one.host)).toEqual({ kind: 'read' });
   });
 
   it('treats the commands suggested to the model as read-only, and suggests no lab commands', () => {
-    const looks = exampleHostCommands?.() ?? [];
-    expect(looks.map((look) => look.split(' ').slice(0, 3).join(' '))).toEqual([
+    const exampleCommands = exampleHostCommands?.() ?? [];
+    expect(exampleCommands.map((exampleCommand) => exampleCommand.split(' ').slice(0, 3).join(' '))).toEqual([
       'systemctl show UNIT',
       'journalctl -q -n',
       'systemctl --user show',
       'journalctl --user -q',
     ]);
-    for (const look of looks) expect(judged(look.replace('UNIT', 'tikv-20160'))).toEqual({ kind: 'read' });
+    for (const exampleCommand of exampleCommands)
+      expect(classifyShellCommand(exampleCommand.replace('UNIT', 'tikv-20160'))).toEqual({ kind: 'read' });
   });
 
   it.each([
@@ -71,6 +72,6 @@ describe('the classification of systemctl commands', () => {
     ['ssh kv-2 systemctl start tikv-20160', 'kv-1'],
     ['systemctl start "tikv-$PORT"', 'kv-1'],
   ])('treats any other command as having unknown impact: %s on %s', (command, host) => {
-    expect(judged(command, host)).toMatchObject({ kind: 'mutate', influence: { unknown: true } });
+    expect(classifyShellCommand(command, host)).toMatchObject({ kind: 'mutate', influence: { unknown: true } });
   });
 });

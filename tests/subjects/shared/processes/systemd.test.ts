@@ -6,7 +6,7 @@ import type { Service } from '../../../../subjects/shared/processes/manager.js';
 import { createServicesManager } from '../../../../subjects/tikv/processes.js';
 
 /** Reads output captured on real hosts. The note beside the fixtures describes what was done to each unit. */
-const printed = (file: string): string =>
+const readHostFixture = (file: string): string =>
   readFileSync(join(packageRoot(), 'tests', 'fixtures', 'systemd', file), 'utf8');
 
 const service = (name: string, more: Partial<Service> = {}): Service => ({
@@ -17,7 +17,7 @@ const service = (name: string, more: Partial<Service> = {}): Service => ({
   ...more,
 });
 
-const askedOf = (name: string) => {
+const createStatusParser = (name: string) => {
   const manager = createServicesManager(() => [service(name)]);
   return (output: string) => {
     const answer = manager.parseOutput(manager.commands(name)!.status, output);
@@ -25,7 +25,8 @@ const askedOf = (name: string) => {
   };
 };
 
-const NO_RUN = "systemd has no record of the node's unit running: the unit was stopped manually or never started";
+const NEVER_RAN_MESSAGE =
+  "systemd has no record of the node's unit running: the unit was stopped manually or never started";
 
 describe('a systemd unit', () => {
   it.each([
@@ -36,18 +37,18 @@ describe('a systemd unit', () => {
     ['stopped', { state: 'exited', stoppedByRequest: true }],
     ['stubborn', { state: 'exited', stoppedByRequest: true, signal: 'SIGKILL' }],
     ['looping', { state: 'exited', stoppedByRequest: false, exitCode: 1, starts: 6 }],
-    ['disabled', NO_RUN],
-    ['never', NO_RUN],
+    ['disabled', NEVER_RAN_MESSAGE],
+    ['never', NEVER_RAN_MESSAGE],
     ['absent', "the load state of the node's systemd unit is not-found"],
     ['other', 'systemctl returned no status for other'],
   ])('%s', (name, seen) => {
-    const found = askedOf(name)(printed('units.txt'));
+    const found = createStatusParser(name)(readHostFixture('units.txt'));
     if (typeof seen === 'string') expect(found).toBe(seen);
     else expect(found).toMatchObject(seen);
   });
 
   it('reports when its process started and ended, in UTC', () => {
-    expect(askedOf('killed')(printed('units.txt'))).toMatchObject({
+    expect(createStatusParser('killed')(readHostFixture('units.txt'))).toMatchObject({
       startedAt: '2026-12-17T14:55:48.000Z',
       finishedAt: '2026-12-17T14:55:49.000Z',
     });
@@ -55,12 +56,12 @@ describe('a systemd unit', () => {
 
   it('can be read from systemd 219, which has no restart counter and omits empty timestamps', () => {
     const old = (output: string) => output.replace(/^(NRestarts=.*|\w+Timestamp=)\n/gm, '');
-    expect(askedOf('runs')(old(printed('units.txt')))).toMatchObject({
+    expect(createStatusParser('runs')(old(readHostFixture('units.txt')))).toMatchObject({
       state: 'running',
       starts: null,
       finishedAt: null,
     });
-    expect(askedOf('never')(old(printed('units.txt')))).toBe(NO_RUN);
+    expect(createStatusParser('never')(old(readHostFixture('units.txt')))).toBe(NEVER_RAN_MESSAGE);
   });
 });
 
@@ -68,8 +69,8 @@ describe('units created by TiUP', () => {
   const SERVICES = [20160, 20161, 20162, 20163, 20164].map((port) => service(`tikv-${port}`));
   const manager = createServicesManager(() => SERVICES);
   const [question] = manager.listStatusQueries();
-  const answer = manager.parseOutput(question!, printed('tiup.txt'));
-  const told = answer?.kind === 'statuses' ? answer.statuses : new Map();
+  const answer = manager.parseOutput(question!, readHostFixture('tiup.txt'));
+  const parsedStatuses = answer?.kind === 'statuses' ? answer.statuses : new Map();
 
   it.each([
     ['tikv-20160', { state: 'running', starts: 1 }],
@@ -78,8 +79,8 @@ describe('units created by TiUP', () => {
     ['tikv-20163', { state: 'paused' }],
     ['tikv-20164', { state: 'exited', stoppedByRequest: true }],
   ])('restart automatically unless an operator stopped them: %s', (name, seen) => {
-    expect(told.get(name)).toMatchObject(seen);
-    expect('startsAgain' in told.get(name)).toBe('startsAgain' in seen);
+    expect(parsedStatuses.get(name)).toMatchObject(seen);
+    expect('startsAgain' in parsedStatuses.get(name)).toBe('startsAgain' in seen);
   });
 
   it('include the TiFlash process in the status query where there is one, to detect a frozen TiFlash', () => {
@@ -89,7 +90,7 @@ describe('units created by TiUP', () => {
   });
 
   it('write their logs to their deployment directory', () => {
-    const { logFile } = told.get('tikv-20160');
+    const { logFile } = parsedStatuses.get('tikv-20160');
     expect(logFile).toBe('/tidb-deploy/tikv-20160/log/tikv.log');
     const { log } = createServicesManager(() => [service('tikv-20160', { logFile })]).commands('tikv-20160')!;
     expect(log.command).toBe(`tail -n 20 ${logFile}; journalctl -q -n 20 --no-pager -u tikv-20160`);
@@ -108,7 +109,7 @@ describe('units created by TiUP', () => {
     ['/opt/tikv/bin/tikv-server --log-file=/var/log/$(reboot)', undefined],
     ['/opt/tikv/bin/tikv-server --log-file=/var/log/../../root/.ssh/id_rsa', undefined],
   ])('take the log file from their command line if it is a plain path: %s', (command, logFile) => {
-    const shown = printed('tiup.txt')
+    const shown = readHostFixture('tiup.txt')
       .replace(/argv\[\]=\S+ -c \S+/, () => `argv[]=${command}`)
       .replace('WorkingDirectory=', 'WorkingDirectory=/srv/tikv');
     const again = manager.parseOutput(question!, shown);

@@ -7,7 +7,7 @@ afterEach(() => {
   for (const server of servers.splice(0)) server.close();
 });
 
-async function listening(): Promise<{ address: string; server: Server }> {
+async function startListener(): Promise<{ address: string; server: Server }> {
   const server = createServer((socket) => socket.on('error', () => undefined));
   servers.push(server);
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
@@ -18,18 +18,18 @@ async function listening(): Promise<{ address: string; server: Server }> {
 
 describe('a client port check', () => {
   it('reports a port that accepts connections as open, even if it sends no data', async () => {
-    const { address } = await listening();
+    const { address } = await startListener();
     expect(await probeClientPort({ address, deadlineMs: 2_000 })).toEqual({ kind: 'open' });
   });
 
   it('reports a refused connection when nothing is listening', async () => {
-    const { address, server } = await listening();
+    const { address, server } = await startListener();
     await new Promise((resolve) => server.close(resolve));
     expect(await probeClientPort({ address, deadlineMs: 2_000 })).toEqual({ kind: 'refused' });
   });
 
   it('ends when it is cancelled', async () => {
-    const { address } = await listening();
+    const { address } = await startListener();
     expect(await probeClientPort({ address, deadlineMs: 2_000, signal: AbortSignal.abort() })).toMatchObject({
       kind: 'broken',
     });

@@ -7,14 +7,14 @@ import { serveHttp } from '../../../support/http-server.js';
 import { until } from '../../../support/until.js';
 import { fact, healthy } from '../states.js';
 
-const served = (failed: number, p99Ms: number) => ({ served: 250 - failed, failed, p50Ms: 4, p99Ms });
+const buildStoreStats = (failed: number, p99Ms: number) => ({ served: 250 - failed, failed, p50Ms: 4, p99Ms });
 const REPORT = {
   regions: { served: 20, failed: 4 },
   errors: { refused: 60 },
   stores: {
-    '10.0.0.1:20160': { now: served(0, 14), usual: served(0, 12) },
-    '10.0.0.2:20160': { now: served(60, 900), usual: served(0, 13) },
-    '10.0.0.9:20160': { now: served(0, 10), usual: null },
+    '10.0.0.1:20160': { now: buildStoreStats(0, 14), usual: buildStoreStats(0, 12) },
+    '10.0.0.2:20160': { now: buildStoreStats(60, 900), usual: buildStoreStats(0, 13) },
+    '10.0.0.9:20160': { now: buildStoreStats(0, 10), usual: null },
   },
 };
 const NAMES: Readonly<Record<string, string>> = { '10.0.0.1:20160': 'tikv-1', '10.0.0.2:20160': 'tikv-2' };
@@ -30,11 +30,15 @@ describe('client-reported service metrics', () => {
 
   it('name the store that serves worse than usual', async () => {
     const server = await serveHttp((_, response) => response.end(JSON.stringify(REPORT)));
-    const told = watching(server.origin);
-    const clients = await until('an answer', () => getValueOrNull(told.reading(storeAt).clients) ?? undefined);
+    const clientWatch = watching(server.origin);
+    const clients = await until('an answer', () => getValueOrNull(clientWatch.reading(storeAt).clients) ?? undefined);
     expect(Object.keys(clients)).toEqual(['tikv-1', 'tikv-2']);
-    expect(getValueOrNull(told.reading(storeAt).probe)).toMatchObject({ regionsOk: 20, regionsFailed: 4, p99Ms: 900 });
-    const state = healthy(told.reading(storeAt));
+    expect(getValueOrNull(clientWatch.reading(storeAt).probe)).toMatchObject({
+      regionsOk: 20,
+      regionsFailed: 4,
+      p99Ms: 900,
+    });
+    const state = healthy(clientWatch.reading(storeAt));
     expect(clientsServedCheck.check(state).broken).toEqual([
       { target: 'tikv-2', severity: 'high', message: 'clients of tikv-2: 60 of 250 requests failed' },
     ]);
@@ -45,26 +49,32 @@ describe('client-reported service metrics', () => {
   });
 
   it('flag a single slow store, but not all stores when they are slow at once', () => {
-    const told = (...now: readonly ReturnType<typeof served>[]) => {
-      const stores = now.map((one, index) => [`tikv-${index}`, { now: one, usual: served(0, 12) }]);
+    const summarizeStores = (...now: readonly ReturnType<typeof buildStoreStats>[]) => {
+      const stores = now.map((one, index) => [`tikv-${index}`, { now: one, usual: buildStoreStats(0, 12) }]);
       return clientsServedCheck.check(healthy({ clients: fact(Object.fromEntries(stores)) })).broken;
     };
-    expect(told(served(0, 900), served(0, 13), served(0, 12))).toMatchObject([{ target: 'tikv-0' }]);
-    expect(told(served(0, 900), served(0, 900), served(0, 900))).toEqual([]);
-    expect(told(served(0, 900), served(0, 900), served(90, 900))).toMatchObject([{ target: 'tikv-2' }]);
-    expect(told(served(90, 12), served(90, 12), served(0, 12))).toMatchObject([{ target: null }]);
+    expect(summarizeStores(buildStoreStats(0, 900), buildStoreStats(0, 13), buildStoreStats(0, 12))).toMatchObject([
+      { target: 'tikv-0' },
+    ]);
+    expect(summarizeStores(buildStoreStats(0, 900), buildStoreStats(0, 900), buildStoreStats(0, 900))).toEqual([]);
+    expect(summarizeStores(buildStoreStats(0, 900), buildStoreStats(0, 900), buildStoreStats(90, 900))).toMatchObject([
+      { target: 'tikv-2' },
+    ]);
+    expect(summarizeStores(buildStoreStats(90, 12), buildStoreStats(90, 12), buildStoreStats(0, 12))).toMatchObject([
+      { target: null },
+    ]);
   });
 
   it('are unknown when the endpoint does not respond or its response is not understood', async () => {
     const server = await serveHttp((_, response) => response.end('hello'));
-    const told = watching(server.origin);
+    const clientWatch = watching(server.origin);
     const reason = () => {
-      const { clients } = told.reading(storeAt);
+      const { clients } = clientWatch.reading(storeAt);
       return clients.known ? '' : clients.reason;
     };
     await until('the wrong answer', () => (reason().includes('could not be parsed') ? true : undefined));
     await server.close();
     await until('no answer', () => (reason().includes('client metrics are unavailable') ? true : undefined));
-    expect(clientsServedCheck.check(healthy(told.reading(storeAt)))).toMatchObject({ known: false, broken: [] });
+    expect(clientsServedCheck.check(healthy(clientWatch.reading(storeAt)))).toMatchObject({ known: false, broken: [] });
   });
 });

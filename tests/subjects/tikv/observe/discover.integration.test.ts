@@ -9,15 +9,15 @@ import { refusingServer } from '../../../support/http-server.js';
 import { withRecordedPds } from '../../../support/recorded-pd.js';
 import { healthy, pdStore, withStore } from '../states.js';
 
-const recorded = withRecordedPds();
+const startRecordedPd = withRecordedPds();
 
-const ask = (endpoints: readonly string[], hostNames = new Map<string, string>()) =>
+const discoverFrom = (endpoints: readonly string[], hostNames = new Map<string, string>()) =>
   discover({ endpoints, access: () => ({}), requestMs: 20_000, clock: Date.now, hostNames });
 
 describe('cluster discovery', () => {
   it('finds the cluster ID, the members and the store addresses from one PD member', async () => {
-    const { members, stores } = await recorded();
-    const found = await ask([members[1]!.clientUrl]);
+    const { members, stores } = await startRecordedPd();
+    const found = await discoverFrom([members[1]!.clientUrl]);
     expect(found).toMatchObject({
       known: true,
       value: { clusterId: '7713933192204896888', versions: { pd: ['v8.5.5'], stores: ['v8.5.5'] } },
@@ -35,18 +35,18 @@ describe('cluster discovery', () => {
   });
 
   it('names stores after the hosts in medic.yaml', async () => {
-    const { members } = await recorded();
-    const found = await ask([members[0]!.clientUrl], new Map([['tikv1', 'kv-b']]));
+    const { members } = await startRecordedPd();
+    const found = await discoverFrom([members[0]!.clientUrl], new Map([['tikv1', 'kv-b']]));
     expect(found.known && found.value.inventory.stores.map(({ name }) => name)).toContain('kv-b:20160');
   });
 
   it('reports an unreadable cluster with the error from each endpoint', async () => {
     const { origin, address } = await refusingServer();
-    expect(await ask([origin])).toMatchObject({ known: false, reason: `${address}: connection refused` });
+    expect(await discoverFrom([origin])).toMatchObject({ known: false, reason: `${address}: connection refused` });
   });
 });
 
-interface Told {
+interface ReportedStore {
   readonly id: number;
   readonly address: string;
   readonly status?: string;
@@ -54,8 +54,8 @@ interface Told {
 }
 
 /** Starts a mock PD that reports these stores and one member with this address. Returns its URL. */
-async function tells(stores: readonly Told[], member = 'http://10.0.9.9:2379') {
-  const pd = await recorded();
+async function startPdReporting(stores: readonly ReportedStore[], member = 'http://10.0.9.9:2379') {
+  const pd = await startRecordedPd();
   pd.instead.set('/pd/api/v1/members', {
     header: { cluster_id: 7 },
     members: [{ name: 'pd-a', client_urls: [member], peer_urls: ['http://10.0.9.1:2380'] }],
@@ -68,7 +68,7 @@ async function tells(stores: readonly Told[], member = 'http://10.0.9.9:2379') {
   return pd.members[0]!.clientUrl;
 }
 
-const inventoryOf = async (endpoints: readonly string[], before?: TikvInventory) => {
+const discoverInventory = async (endpoints: readonly string[], before?: TikvInventory) => {
   const found = await discover({
     endpoints,
     access: () => ({}),
@@ -83,11 +83,11 @@ const inventoryOf = async (endpoints: readonly string[], before?: TikvInventory)
 
 describe('a store', () => {
   it('is queried on its own host when it advertises a wildcard status address', async () => {
-    const origin = await tells([
+    const origin = await startPdReporting([
       { id: 1, address: '10.0.1.1:20160', status: '0.0.0.0:20180' },
       { id: 2, address: '[fd00::2]:20160', status: '[::]:20180' },
     ]);
-    expect((await inventoryOf([origin])).stores).toEqual([
+    expect((await discoverInventory([origin])).stores).toEqual([
       { id: '2', name: '[fd00::2]:20160', address: '[fd00::2]:20160', statusAddress: '[fd00::2]:20180' },
       { id: '1', name: '10.0.1.1:20160', address: '10.0.1.1:20160', statusAddress: '10.0.1.1:20180' },
     ]);
@@ -95,17 +95,20 @@ describe('a store', () => {
 
   it('is distinct from the dead store whose address it took over, and each keeps its name', async () => {
     const dead = { id: 4, address: 'kv:20160', state: 'Down' };
-    const before = await inventoryOf([await tells([dead])]);
+    const before = await discoverInventory([await startPdReporting([dead])]);
     const both = [dead, { id: 9, address: 'kv:20160' }];
     const names = ({ stores }: TikvInventory) => Object.fromEntries(stores.map(({ id, name }) => [id, name]));
-    expect(names(await inventoryOf([await tells(both)], before))).toEqual({ 4: 'kv:20160', 9: 'store-9' });
-    expect(names(await inventoryOf([await tells(both)]))).toEqual({ 4: 'store-4', 9: 'kv:20160' });
+    expect(names(await discoverInventory([await startPdReporting(both)], before))).toEqual({
+      4: 'kv:20160',
+      9: 'store-9',
+    });
+    expect(names(await discoverInventory([await startPdReporting(both)]))).toEqual({ 4: 'store-4', 9: 'kv:20160' });
   });
 });
 
 describe('the PD endpoints', () => {
   it('include the configured endpoint as well as the address that the member advertises', async () => {
-    const { pd } = await inventoryOf([await tells([])]);
+    const { pd } = await discoverInventory([await startPdReporting([])]);
     expect(pd).toEqual([{ name: 'pd-a', clientUrl: 'http://10.0.9.9:2379' }]);
     const [given, ...others] = listPdEndpoints(pd, ['http://127.0.0.1:2379']);
     expect(given).toEqual({ name: '127.0.0.1:2379', clientUrl: 'http://127.0.0.1:2379' });
@@ -124,28 +127,28 @@ describe('the PD endpoints', () => {
   });
 
   it("use the member's host when it advertises a wildcard address", async () => {
-    const { pd } = await inventoryOf([await tells([], 'http://0.0.0.0:2379')]);
+    const { pd } = await discoverInventory([await startPdReporting([], 'http://0.0.0.0:2379')]);
     expect(pd).toEqual([{ name: 'pd-a', clientUrl: 'http://10.0.9.1:2379' }]);
   });
 });
 
-const INVENTORY = pictureInventory();
-const FOUND: KnownCluster = { clusterId: '1', inventory: INVENTORY };
+const INVENTORY = buildInventoryFromState();
+const KNOWN_CLUSTER: KnownCluster = { clusterId: '1', inventory: INVENTORY };
 
-/** Builds an observer over cluster states set by the test. `told` lists the results of the next discoveries. */
-function fleet(first: KnownCluster, told: Reading<DiscoveredCluster>[]) {
+/** Builds an observer over cluster states set by the test. `discoveries` lists the results of the next discoveries. */
+function createTestObserver(first: KnownCluster, discoveries: Reading<DiscoveredCluster>[]) {
   let now = 0;
   let state = healthy();
   const opened: TikvInventory[] = [];
   const closed: TikvInventory[] = [];
   const warnings: string[] = [];
   const kept: KnownCluster[] = [];
-  let asked = 0;
+  let discoveryCount = 0;
   const observer = createFleetObserver({
     first,
     discover: async () => {
-      asked += 1;
-      return told.shift() ?? gap('PD is away', { at: '', source: 'test' });
+      discoveryCount += 1;
+      return discoveries.shift() ?? gap('PD is away', { at: '', source: 'test' });
     },
     openObserver: (inventory) => {
       opened.push(inventory);
@@ -166,7 +169,7 @@ function fleet(first: KnownCluster, told: Reading<DiscoveredCluster>[]) {
     closed,
     warnings,
     kept,
-    asked: () => asked,
+    asked: () => discoveryCount,
     show: (next: TikvState) => {
       state = next;
     },
@@ -176,10 +179,10 @@ function fleet(first: KnownCluster, told: Reading<DiscoveredCluster>[]) {
   };
 }
 
-const told = (clusterId: string, inventory: TikvInventory): Reading<DiscoveredCluster> =>
+const buildDiscovery = (clusterId: string, inventory: TikvInventory): Reading<DiscoveredCluster> =>
   known({ clusterId, inventory, versions: { pd: [], stores: [] } }, { at: '', source: 'test' });
 
-function pictureInventory(): TikvInventory {
+function buildInventoryFromState(): TikvInventory {
   const { pd, stores } = healthy().vitals;
   return {
     subject: 'tikv',
@@ -191,9 +194,9 @@ function pictureInventory(): TikvInventory {
 describe('the observer of a cluster with changing membership', () => {
   it('retries discovery until PD has responded once, within the rate limit', async () => {
     const unseen = { clusterId: null, inventory: buildInitialInventory(['http://127.0.0.1:2379']) };
-    const { observer, asked, later, kept } = fleet(unseen, [
+    const { observer, asked, later, kept } = createTestObserver(unseen, [
       gap('away', { at: '', source: 'test' }),
-      told('1', INVENTORY),
+      buildDiscovery('1', INVENTORY),
     ]);
     await observer.observe('vitals');
     await observer.observe('vitals');
@@ -202,7 +205,7 @@ describe('the observer of a cluster with changing membership', () => {
     later(60_000);
     await observer.observe('vitals');
     expect(observer.inventory()).toEqual(INVENTORY);
-    expect(kept).toEqual([FOUND]);
+    expect(kept).toEqual([KNOWN_CLUSTER]);
     later(600_000);
     await observer.observe('vitals');
     expect(asked()).toBe(2);
@@ -211,11 +214,11 @@ describe('the observer of a cluster with changing membership', () => {
   it('picks up a store that joined and forgets one that was removed', async () => {
     const [gone, ...stores] = INVENTORY.stores;
     const joined = { ...INVENTORY, stores: [...stores, { ...gone!, name: 'new', address: 'new:20160' }] };
-    const { observer, opened, closed, show } = fleet(FOUND, [told('1', joined)]);
+    const { observer, opened, closed, show } = createTestObserver(KNOWN_CLUSTER, [buildDiscovery('1', joined)]);
     const state = healthy();
     const [, ...others] = state.vitals.stores;
-    const stranger = { ...state.vitals.stores[0]!, name: 'store-99' };
-    show({ ...state, vitals: { ...state.vitals, stores: [...others, stranger] } });
+    const unknownStore = { ...state.vitals.stores[0]!, name: 'store-99' };
+    show({ ...state, vitals: { ...state.vitals, stores: [...others, unknownStore] } });
     await observer.observe('vitals');
     expect(opened).toEqual([INVENTORY]);
     await observer.observe('vitals');
@@ -227,7 +230,9 @@ describe('the observer of a cluster with changing membership', () => {
     const [first, ...stores] = INVENTORY.stores.map((store, index) => ({ ...store, id: String(index + 1) }));
     const before = { ...INVENTORY, stores: [first!, ...stores] };
     const moved = { ...INVENTORY, stores: [{ ...first!, name: 'new:20160', address: 'new:20160' }, ...stores] };
-    const { observer, show } = fleet({ ...FOUND, inventory: before }, [told('1', moved)]);
+    const { observer, show } = createTestObserver({ ...KNOWN_CLUSTER, inventory: before }, [
+      buildDiscovery('1', moved),
+    ]);
     show(withStore(healthy(), first!.name, { pd: pdStore('1', { address: 'new:20160' }) }));
     await observer.observe('vitals');
     await observer.observe('vitals');
@@ -235,7 +240,9 @@ describe('the observer of a cluster with changing membership', () => {
   });
 
   it('does not adopt a different cluster at the old address', async () => {
-    const { observer, show, warnings, opened } = fleet(FOUND, [told('2', { ...INVENTORY, stores: [] })]);
+    const { observer, show, warnings, opened } = createTestObserver(KNOWN_CLUSTER, [
+      buildDiscovery('2', { ...INVENTORY, stores: [] }),
+    ]);
     const state = healthy();
     const strange = { ...state.vitals.stores[0]!, name: 'store-1' };
     show({ ...state, vitals: { ...state.vitals, stores: [strange] } });

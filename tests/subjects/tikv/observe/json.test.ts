@@ -26,8 +26,8 @@ describe("PD's JSON", () => {
       fc.property(
         fc.array(fc.record({ text, number: fc.double({ noNaN: true, noDefaultInfinity: true }) })),
         (list) => {
-          const told = list.map((one) => ({ ...one, number: Number.isInteger(one.number) ? 0.5 : one.number }));
-          expect(parseLossless(JSON.stringify(told, null, 2))).toEqual(told);
+          const adjustedList = list.map((one) => ({ ...one, number: Number.isInteger(one.number) ? 0.5 : one.number }));
+          expect(parseLossless(JSON.stringify(adjustedList, null, 2))).toEqual(adjustedList);
         },
       ),
     );

@@ -3,17 +3,21 @@ import { instant } from '../../../../src/domain/ids.js';
 import { gap, known } from '../../../../src/domain/monitor/reading.js';
 import { createLeaderWatch } from '../../../../subjects/tikv/observe/leader-memory.js';
 
-const seen = (second: number) => ({ at: instant(second * 1_000), source: 'test' });
+const observedAtSecond = (second: number) => ({ at: instant(second * 1_000), source: 'test' });
 
 function member(name: string, second: number, { startedAt = instant(0), healthy = true } = {}) {
-  return { name, startedAt: known(startedAt, seen(second)), quorum: known({ healthy, reason: '' }, seen(second)) };
+  return {
+    name,
+    startedAt: known(startedAt, observedAtSecond(second)),
+    quorum: known({ healthy, reason: '' }, observedAtSecond(second)),
+  };
 }
 
 function members(leader: string | null, second: number) {
   const list = [{ name: 'pd-0' }, { name: 'pd-1' }];
   return known(
     { members: list, leader: leader ? { name: leader } : null, etcd_leader: { name: leader ?? '' } },
-    seen(second),
+    observedAtSecond(second),
   );
 }
 
@@ -40,7 +44,7 @@ describe('PD leader tracking', () => {
   it('resets when the same process leads again after a loss of quorum', () => {
     const watch = createLeaderWatch();
     watch(members('pd-0', 1), [member('pd-0', 1)]);
-    watch(gap('pd-0: 503', seen(2)), [member('pd-0', 2, { healthy: false })]);
+    watch(gap('pd-0: 503', observedAtSecond(2)), [member('pd-0', 2, { healthy: false })]);
     expect(watch(members('pd-0', 9), [member('pd-0', 9)])).toMatchObject({
       value: { seenBy: 'change', seenSince: instant(9_000) },
     });
@@ -49,7 +53,7 @@ describe('PD leader tracking', () => {
   it('does not mistake one missed response for a loss of the leader', () => {
     const watch = createLeaderWatch();
     watch(members('pd-0', 1), [member('pd-0', 1)]);
-    watch(gap('pd-0: no answer', seen(2)), [member('pd-0', 2)]);
+    watch(gap('pd-0: no answer', observedAtSecond(2)), [member('pd-0', 2)]);
     expect(watch(members('pd-0', 3), [member('pd-0', 3)])).toMatchObject({ value: { seenBy: 'first-look' } });
   });
 });

@@ -19,45 +19,45 @@ import {
 
 const SILENT = reach({ kind: 'silent', afterMs: 900, connected: true });
 
-const seenAfter = (state: TikvState, lostMs: number): TikvState => ({
+const afterLocalStall = (state: TikvState, lostMs: number): TikvState => ({
   ...state,
   vitals: discountLocalStall(state.vitals, { lostMs, requestMs: 900 }),
 });
 
-const broken = (state: TikvState) =>
+const listFailures = (state: TikvState) =>
   TIKV.checks
-    .map((invariant) => invariant.check(state))
+    .map((healthCheck) => healthCheck.check(state))
     .flatMap((check) => check.broken.map(({ target }) => `${check.invariant} ${target ?? '-'}`));
 
 describe('a stalled Medic process', () => {
   const frozen = withStore(healthy(), 'tikv-1', { reach: SILENT });
 
   it('does not mistake its own stall for an unresponsive store', () => {
-    expect(broken(seenAfter(frozen, 100))).toEqual(['store-reachable tikv-1']);
-    expect(broken(seenAfter(frozen, 400))).toEqual([]);
-    expect(seenAfter(frozen, 400).vitals.stores[1]!.reach).toMatchObject({
+    expect(listFailures(afterLocalStall(frozen, 100))).toEqual(['store-reachable tikv-1']);
+    expect(listFailures(afterLocalStall(frozen, 400))).toEqual([]);
+    expect(afterLocalStall(frozen, 400).vitals.stores[1]!.reach).toMatchObject({
       known: false,
       reason: 'Medic itself stalled for 400 ms during the check',
     });
   });
 
   it('still trusts a refused connection', () => {
-    expect(broken(seenAfter(justKilled(), 400))).toEqual(['store-reachable tikv-2']);
+    expect(listFailures(afterLocalStall(justKilled(), 400))).toEqual(['store-reachable tikv-2']);
   });
 
   it('does not infer a loss of PD quorum from members that it may have failed to query', () => {
-    const blind = ['pd-0', 'pd-1', 'pd-2'].reduce(
+    const noPdResponseState = ['pd-0', 'pd-1', 'pd-2'].reduce(
       (state, name) => withPd(state, name, { reach: SILENT, quorum: NO_RESPONSE }),
       healthy({ leadership: NO_RESPONSE }),
     );
-    expect(broken(seenAfter(blind, 100))).toContain('pd-quorum pd');
-    expect(broken(seenAfter(blind, 400))).toEqual([]);
-    expect(broken(seenAfter(pdUnreadable(), 400))).toEqual(['pd-quorum pd']);
+    expect(listFailures(afterLocalStall(noPdResponseState, 100))).toContain('pd-quorum pd');
+    expect(listFailures(afterLocalStall(noPdResponseState, 400))).toEqual([]);
+    expect(listFailures(afterLocalStall(pdUnreadable(), 400))).toEqual(['pd-quorum pd']);
   });
 
   it('ignores probe failures during the stall', () => {
     const probe = fact({ regionsOk: 20, regionsFailed: 4, errors: {}, p50Ms: 2, p99Ms: 9, byStore: {} });
-    expect(broken(seenAfter(healthy({ probe }), 400))).toEqual([]);
+    expect(listFailures(afterLocalStall(healthy({ probe }), 400))).toEqual([]);
   });
 });
 
@@ -76,39 +76,42 @@ describe('Medic on an overloaded machine', () => {
     );
 
   it('does not report a loss of PD quorum in a lab on the same machine', () => {
-    expect(broken(quorumLost())).toContain('pd-quorum pd');
-    expect(broken(late(quorumLost()))).toEqual([]);
+    expect(listFailures(quorumLost())).toContain('pd-quorum pd');
+    expect(listFailures(late(quorumLost()))).toEqual([]);
     const quorum = TIKV.checks.find(({ name }) => name === 'pd-quorum')!;
     expect(quorum.check(late(quorumLost()))).toEqual({ invariant: 'pd-quorum', known: false, broken: [], late: true });
   });
 
   it('reports the loss of quorum when the host shows that the processes exited', () => {
-    expect(broken(late(quorumLost(buildKilledStatus())))).toContain('pd-quorum pd');
+    expect(listFailures(late(quorumLost(buildKilledStatus())))).toContain('pd-quorum pd');
   });
 
   it('marks a check as late only if the load made its result unknown', () => {
     const reachable = TIKV.checks.find(({ name }) => name === 'store-reachable')!;
-    const told = (state: TikvState) => reachable.check(late(state));
-    expect(told(withStore(healthy(), 'tikv-1', { reach: SILENT }))).toMatchObject({ unjudged: ['tikv-1'], late: true });
-    expect(told(withStore(healthy(), 'tikv-1', { reach: NO_RESPONSE }))).not.toHaveProperty('late');
+    const checkAfterStall = (state: TikvState) => reachable.check(late(state));
+    expect(checkAfterStall(withStore(healthy(), 'tikv-1', { reach: SILENT }))).toMatchObject({
+      unjudged: ['tikv-1'],
+      late: true,
+    });
+    expect(checkAfterStall(withStore(healthy(), 'tikv-1', { reach: NO_RESPONSE }))).not.toHaveProperty('late');
   });
 
   it('reports an unresponsive store only if its host shows it as frozen', () => {
     const silent = withStore(healthy(), 'tikv-1', { reach: SILENT });
-    expect(broken(late(silent))).toEqual([]);
+    expect(listFailures(late(silent))).toEqual([]);
     const frozen = withStore(healthy(), 'tikv-1', { reach: SILENT, witness: buildProcessStatus({ state: 'paused' }) });
-    expect(broken(late(frozen))).toEqual(['store-reachable tikv-1']);
+    expect(listFailures(late(frozen))).toEqual(['store-reachable tikv-1']);
   });
 
   it('does not blame a PD leader that it could not query in time', () => {
     const unheard = healthy({ leadership: NO_RESPONSE });
-    expect(broken(unheard)).toContain('pd-quorum pd');
-    expect(broken({ ...unheard, vitals: late(unheard).vitals })).toEqual([]);
+    expect(listFailures(unheard)).toContain('pd-quorum pd');
+    expect(listFailures({ ...unheard, vitals: late(unheard).vitals })).toEqual([]);
   });
 
   it('still reports a healthy cluster as healthy', () => {
-    expect(TIKV.checks.map((invariant) => invariant.check(late(healthy())))).toEqual(
-      TIKV.checks.map((invariant) => invariant.check(healthy())),
+    expect(TIKV.checks.map((healthCheck) => healthCheck.check(late(healthy())))).toEqual(
+      TIKV.checks.map((healthCheck) => healthCheck.check(healthy())),
     );
   });
 });

@@ -13,15 +13,15 @@ const PROFILE = { ...PROFILES.fast, watch: { ...PROFILES.fast.watch, requestMs: 
 
 let cluster: MockCluster;
 let observer: SubjectObserver<TikvState>;
-let asked: number;
+let queryCount: number;
 let now: number;
 
 beforeEach(async () => {
   cluster = await startMockCluster(NOW);
-  asked = 0;
+  queryCount = 0;
   now = NOW.getTime();
   const nodes = async () => {
-    asked += 1;
+    queryCount += 1;
     if (cluster.host instanceof Error) throw cluster.host;
     return cluster.host;
   };
@@ -63,7 +63,7 @@ describe('the TiKV cluster state', () => {
       quorum: { value: { healthy: true, reason: '' }, source: 'pd-2 GET /health' },
       witness: { value: { state: 'running' }, source: 'lab labd' },
     });
-    expect(asked).toBe(1);
+    expect(queryCount).toBe(1);
     expect(placement).toMatchObject({ known: false, reason: 'region placement was not requested in this poll' });
   });
 
@@ -133,8 +133,8 @@ describe('the TiKV cluster state', () => {
   });
 
   it('lists a store that only PD knows as a separate entry', async () => {
-    const stranger = pdStore(2, NOW).replace('"id":14', '"id":99').replace('20162', '30000');
-    cluster.pd.set('/pd/api/v1/stores', { status: 200, body: `{"stores":[${stranger}]}` });
+    const unknownStore = pdStore(2, NOW).replace('"id":14', '"id":99').replace('20162', '30000');
+    cluster.pd.set('/pd/api/v1/stores', { status: 200, body: `{"stores":[${unknownStore}]}` });
     const { vitals } = await observer.observe('vitals');
     expect(vitals.stores.map(({ name }) => name)).toEqual(['tikv-0', 'tikv-1', 'tikv-2', 'tikv-3', 'store-99']);
     expect(vitals.stores[0]!.pd).toMatchObject({ known: true, value: null });

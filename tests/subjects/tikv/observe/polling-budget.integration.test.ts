@@ -11,20 +11,26 @@ import { refusingServer } from '../../../support/http-server.js';
 import { type RecordedPd, startRecordedPd } from '../../../support/recorded-pd.js';
 
 const { sampleMs } = PROFILES.real.watch;
-const open: { close(): Promise<void> }[] = [];
+const openResources: { close(): Promise<void> }[] = [];
 
 afterEach(async () => {
-  for (const one of open.splice(0)) await one.close();
+  for (const one of openResources.splice(0)) await one.close();
 });
 
-interface Watched {
+interface ObservedCluster {
   readonly pd: RecordedPd;
   readonly observer: SubjectObserver<TikvState>;
   /** Polls `count` times as the monitor does, advancing a mock clock instead of waiting. */
   samples(count: number): Promise<TikvState>;
 }
 
-async function watched({ members = 3, dead = 0 }: { members?: number; dead?: number } = {}): Promise<Watched> {
+async function startObservedCluster({
+  members = 3,
+  dead = 0,
+}: {
+  members?: number;
+  dead?: number;
+} = {}): Promise<ObservedCluster> {
   const names = Array.from({ length: members }, (_, index) => `pd${index}`);
   const pd = await startRecordedPd(names);
   const refusing = await refusingServer();
@@ -46,7 +52,7 @@ async function watched({ members = 3, dead = 0 }: { members?: number; dead?: num
     ports: createPortMemory(() => now),
     gently: computePollingBudget(PROFILES.real, { members, endpoints: pd.members.map(({ clientUrl }) => clientUrl) }),
   });
-  open.push(observer, pd);
+  openResources.push(observer, pd);
   return {
     pd,
     observer,
@@ -62,34 +68,34 @@ async function watched({ members = 3, dead = 0 }: { members?: number; dead?: num
   };
 }
 
-const THREE_MINUTES = 180_000 / sampleMs;
-const A_MINUTE = THREE_MINUTES / 3;
-const MOST = (PD_REQUESTS_PER_SECOND * THREE_MINUTES * sampleMs) / 1_000;
+const SAMPLES_IN_THREE_MINUTES = 180_000 / sampleMs;
+const SAMPLES_PER_MINUTE = SAMPLES_IN_THREE_MINUTES / 3;
+const MAX_REQUESTS = (PD_REQUESTS_PER_SECOND * SAMPLES_IN_THREE_MINUTES * sampleMs) / 1_000;
 
 describe('rate-limited polling of a production cluster', () => {
   it.each([3, 7])('sends at most two requests per second to a PD with %d members', async (members) => {
-    const { pd, samples } = await watched({ members });
-    await samples(THREE_MINUTES);
-    expect(pd.requestCount()).toBeGreaterThan(THREE_MINUTES * members);
-    expect(pd.requestCount()).toBeLessThanOrEqual(MOST);
+    const { pd, samples } = await startObservedCluster({ members });
+    await samples(SAMPLES_IN_THREE_MINUTES);
+    expect(pd.requestCount()).toBeGreaterThan(SAMPLES_IN_THREE_MINUTES * members);
+    expect(pd.requestCount()).toBeLessThanOrEqual(MAX_REQUESTS);
   });
 
   it('keeps to that limit when PD has no leader or a member is dead', async () => {
-    const leaderless = await watched();
+    const leaderless = await startObservedCluster();
     await leaderless.samples(2);
     leaderless.pd.mood = 'leaderless';
     const before = leaderless.pd.requestCount();
-    const state = await leaderless.samples(A_MINUTE);
-    expect(leaderless.pd.requestCount() - before).toBeLessThanOrEqual(MOST / 3);
+    const state = await leaderless.samples(SAMPLES_PER_MINUTE);
+    expect(leaderless.pd.requestCount() - before).toBeLessThanOrEqual(MAX_REQUESTS / 3);
     expect(state.vitals.leadership.known).toBe(false);
     expect(state.vitals.pd[0]).toMatchObject({
       reach: { value: { kind: 'answers', status: 200 } },
       quorum: { value: { healthy: false, reason: 'RAFT NO LEADER' } },
     });
 
-    const lame = await watched({ dead: 1 });
-    await lame.samples(A_MINUTE);
-    expect(lame.pd.requestCount()).toBeLessThanOrEqual(MOST / 3);
+    const lame = await startObservedCluster({ dead: 1 });
+    await lame.samples(SAMPLES_PER_MINUTE);
+    expect(lame.pd.requestCount()).toBeLessThanOrEqual(MAX_REQUESTS / 3);
   });
 
   it('polls stores in rotation when there are hundreds of clusters or hundreds of stores', () => {
@@ -105,7 +111,7 @@ describe('rate-limited polling of a production cluster', () => {
   });
 
   it('yields the same information as in a lab, with the time of each response', async () => {
-    const { observer, pd, samples } = await watched();
+    const { observer, pd, samples } = await startObservedCluster();
     const first = await samples(1);
     expect(first.vitals.leadership).toMatchObject({ value: { leader: 'pd1', members: ['pd0', 'pd2', 'pd1'] } });
     const { regions, scheduling } = (await samples(1)).vitals;
@@ -118,7 +124,7 @@ describe('rate-limited polling of a production cluster', () => {
   });
 
   it('fetches fresh data for a ticket, because a decision will depend on it', async () => {
-    const { observer, pd, samples } = await watched();
+    const { observer, pd, samples } = await startObservedCluster();
     const first = await samples(1);
     pd.instead.set('/pd/api/v1/schedulers', ['shuffle-leader-scheduler']);
     pd.instead.set('/pd/api/v1/regions/count', { count: 7, regions: null });
@@ -130,8 +136,8 @@ describe('rate-limited polling of a production cluster', () => {
   });
 
   it("never lists regions to count them, and reads the leader's metrics once a minute", async () => {
-    const { pd, samples } = await watched();
-    const { regions } = (await samples(THREE_MINUTES)).vitals;
+    const { pd, samples } = await startObservedCluster();
+    const { regions } = (await samples(SAMPLES_IN_THREE_MINUTES)).vitals;
     expect(regions).toMatchObject({
       total: { value: 28 },
       withLeader: { value: 28 },
@@ -144,7 +150,7 @@ describe('rate-limited polling of a production cluster', () => {
   });
 
   it('does not report a failure for a port that was never reachable', async () => {
-    const { samples, pd } = await watched();
+    const { samples, pd } = await startObservedCluster();
     const reach = (state: TikvState, name: string) => findStore(state, name)?.reach;
     const state = await samples(1);
     expect(reach(state, 'tikv3')).toMatchObject({

@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { known } from '../../../../src/domain/monitor/reading.js';
 import { createPortMemory } from '../../../../subjects/tikv/observe/port-memory.js';
 
-function port(goodForMs?: number) {
+function createMockPort(goodForMs?: number) {
   let now = 0;
   let isOpen = false;
   let tries = 0;
@@ -30,7 +30,7 @@ function port(goodForMs?: number) {
 
 describe('port reachability tracking', () => {
   it('treats a port that has never responded as unknown and retries it twice a minute', async () => {
-    const { ask, tries, later } = port();
+    const { ask, tries, later } = createMockPort();
     for (let sample = 0; sample < 12; sample += 1) {
       expect(await ask()).toMatchObject({
         known: false,
@@ -42,7 +42,7 @@ describe('port reachability tracking', () => {
   });
 
   it('polls a healthy port in rotation in a large cluster, and on every poll after a failure', async () => {
-    const { ask, tries, becomes, later } = port(25_000);
+    const { ask, tries, becomes, later } = createMockPort(25_000);
     const samples = async (count: number) => {
       const before = tries();
       for (let sample = 0; sample < count; sample += 1) {
@@ -61,7 +61,7 @@ describe('port reachability tracking', () => {
   });
 
   it('reports a port as closed only if it has responded before', async () => {
-    const { ask, becomes, later } = port();
+    const { ask, becomes, later } = createMockPort();
     await ask();
     becomes(true);
     later(30_000);

@@ -6,7 +6,7 @@ import { observeRegionListing } from '../../../../subjects/tikv/observe/region-l
 import { createReplicaRulesQuery } from '../../../../subjects/tikv/observe/replica-rules.js';
 import { fact, healthy } from '../states.js';
 
-const SEEN = { at: healthy().at, source: 'test' };
+const READING_SOURCE = { at: healthy().at, source: 'test' };
 const hex = (key: number) => key.toString(16).toUpperCase().padStart(8, '0');
 const region = (key: number) => ({
   id: key + 1,
@@ -15,28 +15,29 @@ const region = (key: number) => ({
 });
 
 /** Builds a mock PD with `total` regions. It reads keys as hex or as raw bytes, as different PD versions do. */
-function pdWith(total: number, { readsHex = true } = {}) {
-  const asked: string[] = [];
+function createMockPd(total: number, { readsHex = true } = {}) {
+  const requestedPaths: string[] = [];
   const pd: PdClient = {
     request: async ({ path }) => {
-      asked.push(path);
+      requestedPaths.push(path);
       const { pathname, searchParams } = new URL(path, 'http://pd');
-      if (/\/(store|check)\//.test(pathname)) return answer({ regions: [region(7)] });
+      if (/\/(store|check)\//.test(pathname)) return buildPdResponse({ regions: [region(7)] });
       const key = readsHex
         ? (searchParams.get('key') ?? '')
         : Buffer.from(unescape(/key=([^&]*)/.exec(path)?.[1] ?? ''), 'latin1').toString('hex');
       const from = key === '' ? 0 : Number.parseInt(key, 16);
       const count = Math.min(Number(searchParams.get('limit')), total - from);
-      return answer({ regions: Array.from({ length: count }, (_, index) => region(from + index)) });
+      return buildPdResponse({ regions: Array.from({ length: count }, (_, index) => region(from + index)) });
     },
     requestMember: async () => ({ kind: 'refused', why: 'refused' }),
   };
-  return { pd, asked };
+  return { pd, asked: requestedPaths };
 }
 
-const answer = (body: object) => ({ kind: 'answered', node: 'pd-0', status: 200, body: JSON.stringify(body) }) as const;
+const buildPdResponse = (body: object) =>
+  ({ kind: 'answered', node: 'pd-0', status: 200, body: JSON.stringify(body) }) as const;
 
-const storesIn = (states: readonly string[], regions = 900) =>
+const buildStoresReading = (states: readonly string[], regions = 900) =>
   known(
     storesSchema.parse({
       stores: states.map((state_name, index) => ({
@@ -44,14 +45,14 @@ const storesIn = (states: readonly string[], regions = 900) =>
         status: { region_count: regions },
       })),
     }),
-    SEEN,
+    READING_SOURCE,
   );
 
-const look = (pd: PdClient, total: number, states: readonly string[], changes: object = {}) =>
+const observeListing = (pd: PdClient, total: number, states: readonly string[], changes: object = {}) =>
   observeRegionListing({
     reader: { pd, clock: Date.now },
     version: 'v8.5.5',
-    stores: storesIn(states),
+    stores: buildStoresReading(states),
     regions: { ...healthy().vitals.regions, total: fact(total) },
     scheduling: {
       ...healthy().vitals.scheduling,
@@ -60,7 +61,7 @@ const look = (pd: PdClient, total: number, states: readonly string[], changes: o
     ...changes,
   });
 
-const amiss = (downPeer: number) => ({
+const withDownPeers = (downPeer: number) => ({
   regions: { ...healthy().vitals.regions, total: fact(200_000), downPeer: fact(downPeer) },
 });
 
@@ -69,63 +70,65 @@ describe('the region placement', () => {
     ['v8.5.5', true],
     ['v6.5.0', false],
   ])('is listed in pages, with keys encoded for PD %s', async (version, readsHex) => {
-    const { pd, asked } = pdWith(2_500, { readsHex });
-    const held = await look(pd, 2_500, ['Up'], { version });
+    const { pd, asked } = createMockPd(2_500, { readsHex });
+    const held = await observeListing(pd, 2_500, ['Up'], { version });
     expect(held.known && new Set(held.value.list.regions.map(({ id }) => id)).size).toBe(2_500);
     expect(asked).toHaveLength(3);
   });
 
   it('is not listed above 5,000 regions while every store is Up and all peers are healthy', async () => {
-    const { pd, asked } = pdWith(200_000);
-    expect(await look(pd, 200_000, ['Up', 'Up'])).toMatchObject({
+    const { pd, asked } = createMockPd(200_000);
+    expect(await observeListing(pd, 200_000, ['Up', 'Up'])).toMatchObject({
       value: { list: { regions: [] }, others: { kind: 'at-full-strength', count: 200_000, voters: 3 } },
     });
     expect(asked).toEqual([]);
   });
 
   it('is not listed when the only problem is one store that is not Up, because the others hold two current replicas', async () => {
-    const { pd, asked } = pdWith(200_000);
-    expect(await look(pd, 200_000, ['Up', 'Down', 'Up'])).toMatchObject({
+    const { pd, asked } = createMockPd(200_000);
+    expect(await observeListing(pd, 200_000, ['Up', 'Down', 'Up'])).toMatchObject({
       value: { list: { regions: [] }, others: { kind: 'at-full-strength', count: 200_000, voters: 3 } },
     });
     expect(asked).toEqual([]);
   });
 
   it('is listed for the one store that is not Up once peers are also unhealthy, but not for two such stores', async () => {
-    const { pd, asked } = pdWith(200_000);
-    expect(await look(pd, 200_000, ['Up', 'Down'], amiss(1))).toMatchObject({
+    const { pd, asked } = createMockPd(200_000);
+    expect(await observeListing(pd, 200_000, ['Up', 'Down'], withDownPeers(1))).toMatchObject({
       value: { others: { kind: 'elsewhere', store: '2' } },
     });
     expect(asked).toEqual(['/pd/api/v1/regions/store/2']);
-    expect(await look(pd, 200_000, ['Down', 'Down'])).toMatchObject({ known: false });
+    expect(await observeListing(pd, 200_000, ['Down', 'Down'])).toMatchObject({ known: false });
     expect(asked).toHaveLength(1);
   });
 
   it('lists the regions with an unhealthy peer if PD counts few, and treats the rest as fully replicated', async () => {
-    const { pd, asked } = pdWith(200_000);
-    expect(await look(pd, 200_000, ['Up', 'Up'], amiss(1))).toMatchObject({
+    const { pd, asked } = createMockPd(200_000);
+    expect(await observeListing(pd, 200_000, ['Up', 'Up'], withDownPeers(1))).toMatchObject({
       value: { list: { regions: [{ id: '8' }] }, others: { kind: 'at-full-strength', count: 199_999 } },
     });
     expect(asked).toEqual(['/pd/api/v1/regions/check/down-peer']);
-    expect(await look(pd, 200_000, ['Up', 'Up'], amiss(30_000))).toMatchObject({
+    expect(await observeListing(pd, 200_000, ['Up', 'Up'], withDownPeers(30_000))).toMatchObject({
       reason: 'not available: 30000 of 200000 regions have an unhealthy peer: too many to list',
     });
     expect(asked).toHaveLength(1);
   });
 
   it('is not listed for a TiFlash that is down, because it never votes', async () => {
-    const { pd, asked } = pdWith(200_000);
-    const stores = storesIn(['Up', 'Down']);
+    const { pd, asked } = createMockPd(200_000);
+    const stores = buildStoresReading(['Up', 'Down']);
     const columns = { labels: [{ key: 'engine', value: 'tiflash' }] };
     Object.assign(stores.value.stores[1]?.store ?? {}, columns);
-    expect(await look(pd, 200_000, [], { stores })).toMatchObject({ value: { others: { kind: 'at-full-strength' } } });
+    expect(await observeListing(pd, 200_000, [], { stores })).toMatchObject({
+      value: { others: { kind: 'at-full-strength' } },
+    });
     expect(asked).toEqual([]);
   });
 
   it('stays unknown if PD would have to return too many regions at once', async () => {
-    const { pd, asked } = pdWith(2_000_000);
-    const stores = storesIn(['Up', 'Down'], 60_000);
-    expect(await look(pd, 2_000_000, [], { stores, ...amiss(1) })).toMatchObject({
+    const { pd, asked } = createMockPd(2_000_000);
+    const stores = buildStoresReading(['Up', 'Down'], 60_000);
+    expect(await observeListing(pd, 2_000_000, [], { stores, ...withDownPeers(1) })).toMatchObject({
       known: false,
       reason: 'not available: store 2 is Down and has 60000 regions: too many to list',
     });
@@ -136,7 +139,7 @@ describe('the region placement', () => {
 describe('the placement rules', () => {
   const rules = (list: unknown) => {
     const pd: PdClient = {
-      request: async ({ path }) => answer((path.endsWith('/rules') ? list : { 'max-replicas': 5 }) as object),
+      request: async ({ path }) => buildPdResponse((path.endsWith('/rules') ? list : { 'max-replicas': 5 }) as object),
       requestMember: async () => ({ kind: 'refused', why: 'refused' }),
     };
     return createReplicaRulesQuery({ pd, clock: () => 0 })('vitals');

@@ -8,79 +8,96 @@ import { fact, healthy, leadership, NO_RESPONSE, pdStore, REFUSED, withStore } f
 const WINDOW_MS = 60_000;
 
 /** Feeds a trend watch one cluster state per second. */
-function watching() {
-  const trendsOf = createTrendWatch(WINDOW_MS);
+function startTrendWatch() {
+  const updateTrends = createTrendWatch(WINDOW_MS);
   let second = 0;
-  const look = (vitals: Pick<Vitals, 'leadership' | 'stores'> = healthy().vitals): Trends => {
+  const observe = (vitals: Pick<Vitals, 'leadership' | 'stores'> = healthy().vitals): Trends => {
     second += 1;
-    return trendsOf({ ...vitals, at: instant(second * 1_000) });
+    return updateTrends({ ...vitals, at: instant(second * 1_000) });
   };
-  return { look, at: () => instant(second * 1_000) };
+  return { look: observe, at: () => instant(second * 1_000) };
 }
 
-const saying = (changes: Partial<PdStore>) => withStore(healthy(), 'tikv-0', { pd: pdStore('1', changes) }).vitals;
-const finding = (score: number) => saying({ networkSlowScores: score > 1 ? { 'tikv-2': score } : {} });
+const withStoreReport = (changes: Partial<PdStore>) =>
+  withStore(healthy(), 'tikv-0', { pd: pdStore('1', changes) }).vitals;
+const withNetworkScore = (score: number) =>
+  withStoreReport({ networkSlowScores: score > 1 ? { 'tikv-2': score } : {} });
 
 /** Returns the rises that have not fallen yet. */
-const rises = (trends: Trends) =>
+const listActiveRises = (trends: Trends) =>
   trends.rises.known ? trends.rises.value.filter(({ fellAt }) => fellAt === null) : null;
 
 describe('score rises', () => {
   it('are unknown at the first poll, and exclude scores that were already high then', () => {
-    const { look } = watching();
-    expect(look(finding(90)).rises).toMatchObject({ known: false, reason: expect.stringContaining('only once') });
-    expect(rises(look(finding(90)))).toEqual([]);
-    expect(rises(look(finding(88)))).toEqual([]);
+    const { look } = startTrendWatch();
+    expect(look(withNetworkScore(90)).rises).toMatchObject({
+      known: false,
+      reason: expect.stringContaining('only once'),
+    });
+    expect(listActiveRises(look(withNetworkScore(90)))).toEqual([]);
+    expect(listActiveRises(look(withNetworkScore(88)))).toEqual([]);
   });
 
   it('include the starting score and last while the score stays high', () => {
-    const { look, at } = watching();
+    const { look, at } = startTrendWatch();
     look();
     look();
-    const rise = { kind: 'network', reporter: 'tikv-0', about: 'tikv-2', from: 1, since: instant(3_000), fellAt: null };
-    expect(rises(look(finding(99)))).toEqual([{ ...rise, to: 99 }]);
-    expect(at()).toBe(rise.since);
-    expect(rises(look(finding(97)))).toEqual([{ ...rise, to: 97 }]);
+    const scoreRise = {
+      kind: 'network',
+      reporter: 'tikv-0',
+      about: 'tikv-2',
+      from: 1,
+      since: instant(3_000),
+      fellAt: null,
+    };
+    expect(listActiveRises(look(withNetworkScore(99)))).toEqual([{ ...scoreRise, to: 99 }]);
+    expect(at()).toBe(scoreRise.since);
+    expect(listActiveRises(look(withNetworkScore(97)))).toEqual([{ ...scoreRise, to: 97 }]);
   });
 
   it('end when the score decays, and start again from the lower score', () => {
-    const { look } = watching();
+    const { look } = startTrendWatch();
     look();
-    look(finding(99));
-    expect(rises(look(finding(94)))).toEqual([]);
-    expect(rises(look(finding(60)))).toEqual([]);
-    expect(rises(look(finding(80)))).toMatchObject([{ from: 60, to: 80 }]);
+    look(withNetworkScore(99));
+    expect(listActiveRises(look(withNetworkScore(94)))).toEqual([]);
+    expect(listActiveRises(look(withNetworkScore(60)))).toEqual([]);
+    expect(listActiveRises(look(withNetworkScore(80)))).toMatchObject([{ from: 60, to: 80 }]);
   });
 
   it('are still reported for one window after they fell', () => {
-    const { look, at } = watching();
+    const { look, at } = startTrendWatch();
     look();
-    look(finding(99));
-    look(finding(90));
+    look(withNetworkScore(99));
+    look(withNetworkScore(90));
     const fellAt = at();
     for (let second = 4; second <= 63; second++)
-      expect(look(finding(90)).rises).toMatchObject({ value: [{ about: 'tikv-2', from: 99, to: 90, fellAt }] });
-    expect(look(finding(90)).rises).toMatchObject({ value: [] });
+      expect(look(withNetworkScore(90)).rises).toMatchObject({
+        value: [{ about: 'tikv-2', from: 99, to: 90, fellAt }],
+      });
+    expect(look(withNetworkScore(90)).rises).toMatchObject({ value: [] });
   });
 
   it("end when the reporter's score disappears, because PD omits a score of 1", () => {
-    const { look } = watching();
+    const { look } = startTrendWatch();
     look();
-    look(finding(99));
-    expect(rises(look(finding(1)))).toEqual([]);
+    look(withNetworkScore(99));
+    expect(listActiveRises(look(withNetworkScore(1)))).toEqual([]);
   });
 
   it('stay unchanged while a new PD leader has not heard from the store and has no slow_score for it', () => {
-    const { look } = watching();
+    const { look } = startTrendWatch();
     look();
     const both = { slowScore: 8, networkSlowScores: { 'tikv-2': 40 } };
-    expect(rises(look(saying(both)))).toHaveLength(2);
-    expect(rises(look(saying({ slowScore: null })))).toHaveLength(2);
-    expect(rises(look(saying(both)))).toMatchObject([{ since: instant(2_000) }, { since: instant(2_000) }]);
+    expect(listActiveRises(look(withStoreReport(both)))).toHaveLength(2);
+    expect(listActiveRises(look(withStoreReport({ slowScore: null })))).toHaveLength(2);
+    expect(listActiveRises(look(withStoreReport(both)))).toMatchObject([
+      { since: instant(2_000) },
+      { since: instant(2_000) },
+    ]);
   });
 
   it('are unknown while PD returns no data', () => {
-    const { look } = watching();
+    const { look } = startTrendWatch();
     look();
     const stores = healthy().vitals.stores.map((store) => ({ ...store, pd: NO_RESPONSE }));
     expect(look({ ...healthy().vitals, stores }).rises.known).toBe(false);
@@ -89,40 +106,40 @@ describe('score rises', () => {
   it('are never reported for scores that only fall', () => {
     fc.assert(
       fc.property(fc.array(fc.integer({ min: 2, max: 100 }), { minLength: 2 }), (scores) => {
-        const { look } = watching();
+        const { look } = startTrendWatch();
         const falling = [...scores].sort((a, b) => b - a);
-        return falling.every((score) => (rises(look(finding(score))) ?? []).length === 0);
+        return falling.every((score) => (listActiveRises(look(withNetworkScore(score))) ?? []).length === 0);
       }),
     );
   });
 });
 
 describe('observed leader counts', () => {
-  const counting = (leaders: number, reign = leadership()) => ({ ...saying({ leaders }), leadership: reign });
-  const most = ({ mostLeaders }: Trends) => (mostLeaders.known ? mostLeaders.value['tikv-0'] : null);
+  const counting = (leaders: number, reign = leadership()) => ({ ...withStoreReport({ leaders }), leadership: reign });
+  const getMaxLeaders = ({ mostLeaders }: Trends) => (mostLeaders.known ? mostLeaders.value['tikv-0'] : null);
 
   it('keep their maximum for one region heartbeat interval only', () => {
-    const { look } = watching();
+    const { look } = startTrendWatch();
     look(counting(9));
-    expect(most(look(counting(0)))).toBe(9);
-    for (let second = 3; second <= 61; second++) expect(most(look(counting(0)))).toBe(9);
-    expect(most(look(counting(0)))).toBe(0);
+    expect(getMaxLeaders(look(counting(0)))).toBe(9);
+    for (let second = 3; second <= 61; second++) expect(getMaxLeaders(look(counting(0)))).toBe(9);
+    expect(getMaxLeaders(look(counting(0)))).toBe(0);
   });
 
   it('are reset when the PD leader changes, because its counts start at zero', () => {
-    const { look } = watching();
+    const { look } = startTrendWatch();
     look(counting(9));
-    expect(most(look(counting(0, leadership({ leader: 'pd-2', seenSince: instant(2_000) }))))).toBe(0);
+    expect(getMaxLeaders(look(counting(0, leadership({ leader: 'pd-2', seenSince: instant(2_000) }))))).toBe(0);
   });
 });
 
 describe('an unresponsive status port', () => {
   it('is tracked from the first failed poll until it responds again', () => {
-    const { look } = watching();
-    const deaf = withStore(healthy(), 'tikv-0', { reach: REFUSED }).vitals;
+    const { look } = startTrendWatch();
+    const unresponsiveVitals = withStore(healthy(), 'tikv-0', { reach: REFUSED }).vitals;
     look();
-    look(deaf);
-    expect(look(deaf).deafSince).toEqual({ 'tikv-0': instant(2_000) });
+    look(unresponsiveVitals);
+    expect(look(unresponsiveVitals).deafSince).toEqual({ 'tikv-0': instant(2_000) });
     expect(look(withStore(healthy(), 'tikv-0', { reach: NO_RESPONSE }).vitals).deafSince).toHaveProperty('tikv-0');
     expect(look({ ...healthy().vitals, leadership: fact({ ...leadership().value }) }).deafSince).toEqual({});
   });
@@ -133,19 +150,22 @@ describe('the fastest recent response time', () => {
     const reach = { ...fact({ kind: 'answers' as const, status: 200, ms }), observedAt: instant(at) };
     return withStore(healthy(), 'tikv-0', { reach }).vitals;
   };
-  const lastOf = (...times: readonly (readonly [number, number])[]) => {
-    const { look } = watching();
+  const getLastTrend = (...times: readonly (readonly [number, number])[]) => {
+    const { look } = startTrendWatch();
     return times.map(([ms, at]) => look(answering(ms, at)).answers?.['tikv-0']).at(-1);
   };
-  const looks = (...times: readonly number[]) => times.map((ms, index) => [ms, index] as const);
+  const buildSamples = (...times: readonly number[]) => times.map((ms, index) => [ms, index] as const);
 
   it('is known after six responses, and keeps the best time as the baseline', () => {
-    expect(lastOf(...looks(5, 4, 900, 5, 6))).toBeUndefined();
-    expect(lastOf(...looks(5, 4, 900, 5, 6, 7))).toEqual({ quickestMs: 4, usualMs: 4 });
-    expect(lastOf(...looks(5, 4, 6, 5, 6, 7, 204, 205, 206, 207, 204, 300))).toEqual({ quickestMs: 204, usualMs: 4 });
+    expect(getLastTrend(...buildSamples(5, 4, 900, 5, 6))).toBeUndefined();
+    expect(getLastTrend(...buildSamples(5, 4, 900, 5, 6, 7))).toEqual({ quickestMs: 4, usualMs: 4 });
+    expect(getLastTrend(...buildSamples(5, 4, 6, 5, 6, 7, 204, 205, 206, 207, 204, 300))).toEqual({
+      quickestMs: 204,
+      usualMs: 4,
+    });
   });
 
   it('does not count a cached response again', () => {
-    expect(lastOf([5, 1], [5, 1], [5, 1], [5, 1], [5, 1], [5, 1])).toBeUndefined();
+    expect(getLastTrend([5, 1], [5, 1], [5, 1], [5, 1], [5, 1], [5, 1])).toBeUndefined();
   });
 });

@@ -4,7 +4,7 @@ import { selectVerificationUnits } from '../../../../subjects/tikv/observe/verif
 const PD = ['pd-0', 'pd-1', 'pd-2'];
 const NODES = [...PD, ...Array.from({ length: 300 }, (_, at) => `tikv-${at}`)];
 
-function asked(cause: string, silent: readonly string[] = []) {
+function listSelectedUnits(cause: string, silent: readonly string[] = []) {
   const [kind = '', target = ''] = cause.split('/');
   const { processes, hosts } = selectVerificationUnits(
     { class: kind, target },
@@ -25,11 +25,11 @@ describe('verification in a cluster of 300 stores', () => {
     ['link-flapping/tikv-7', ['tikv-7'], ['tikv-7']],
     ['slow-queue/tikv-7', ['tikv-7'], ['tikv-7', ...PD]],
   ])('checks %s by querying the processes of %j and the hosts of %j', (cause, ...both) => {
-    expect(asked(cause)).toEqual(both);
+    expect(listSelectedUnits(cause)).toEqual(both);
   });
 
   it('queries an unresponsive process, and compares round-trip times with other nodes', () => {
-    expect(asked('packet-filter/tikv-7', ['pd-0'])).toEqual([
+    expect(listSelectedUnits('packet-filter/tikv-7', ['pd-0'])).toEqual([
       ['pd-0', 'tikv-7'],
       ['tikv-7', 'pd-1', 'pd-2', 'tikv-0'],
     ]);

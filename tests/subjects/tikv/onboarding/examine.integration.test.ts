@@ -5,7 +5,7 @@ import type { TikvSettings } from '../../../../subjects/tikv/settings.js';
 import { refusingServer } from '../../../support/http-server.js';
 import { type RecordedPd, withRecordedPds } from '../../../support/recorded-pd.js';
 
-const recorded = withRecordedPds();
+const startRecordedPd = withRecordedPds();
 
 const subject = (endpoints: string[]): TikvSettings => ({
   name: 'prod',
@@ -28,7 +28,7 @@ const urls = ({ members }: RecordedPd) => members.map(({ clientUrl }) => clientU
 
 describe('doctor on a cluster', () => {
   it('passes a healthy cluster and reports its ID, versions, quorum and clocks', async () => {
-    const found = await findings(urls(await recorded()));
+    const found = await findings(urls(await startRecordedPd()));
     expect(found).toMatchObject({
       'prod endpoints': { state: 'ok' },
       'prod cluster': { state: 'ok', seen: 'cluster ID 7713933192204896888, 3 PD members, 4 stores' },
@@ -40,7 +40,7 @@ describe('doctor on a cluster', () => {
 
   it('names an unreachable endpoint and continues with the others', async () => {
     const { origin } = await refusingServer();
-    const found = await findings([origin, ...urls(await recorded())]);
+    const found = await findings([origin, ...urls(await startRecordedPd())]);
     expect(found['prod endpoints']).toMatchObject({
       state: 'unreachable',
       seen: expect.stringContaining(`${origin}: connection refused`),
@@ -49,7 +49,7 @@ describe('doctor on a cluster', () => {
   });
 
   it('requires all endpoints to belong to one cluster', async () => {
-    const [one, other] = [await recorded(), await recorded()];
+    const [one, other] = [await startRecordedPd(), await startRecordedPd()];
     other.instead.set('/pd/api/v1/members', {
       header: { cluster_id: 5 },
       members: [{ name: 'pd0', client_urls: [urls(other)[0]], binary_version: 'v8.5.5' }],
@@ -62,7 +62,7 @@ describe('doctor on a cluster', () => {
   });
 
   it('reports members without a quorum, clock skew and mixed versions', async () => {
-    const pd = await recorded();
+    const pd = await startRecordedPd();
     const found = await findings(urls(pd), 60_000);
     expect(found['prod clocks']).toMatchObject({ state: 'fix', seen: expect.stringMatching(/pd0 -(59|60)\.\d s/) });
 
@@ -81,7 +81,7 @@ describe('doctor on a cluster', () => {
   });
 
   it('names a missing secret and sends no requests without it', async () => {
-    const pd = await recorded();
+    const pd = await startRecordedPd();
     const found = await examineCluster(subject(urls(pd)), {
       access: async () => {
         throw new MedicError('MEDIC_SECRET_MISSING', 'the file /etc/medic/ca.pem');

@@ -16,7 +16,7 @@ const settings = (endpoints: string[]): TikvSettings => ({
   hosts: [{ name: 'kv-b', address: 'tikv1', transport: 'none', services: [], sudo: false }],
 });
 
-const depsIn = (home: string, warnings: string[] = []): OpenDeps => ({
+const buildDeps = (home: string, warnings: string[] = []): OpenDeps => ({
   profile: 'real',
   hosts: new Map(),
   env: {},
@@ -30,7 +30,7 @@ describe('an external cluster', () => {
     withHome(async (home) => {
       const pd = await startRecordedPd();
       const warnings: string[] = [];
-      const cluster = await openCluster(settings([pd.members[0]!.clientUrl]), depsIn(home, warnings));
+      const cluster = await openCluster(settings([pd.members[0]!.clientUrl]), buildDeps(home, warnings));
       const state = await cluster.observer.observe('vitals');
       expect(state.vitals.stores.map(({ name }) => name)).toEqual([
         'kv-b:20160',
@@ -62,7 +62,7 @@ describe('an external cluster', () => {
     withHome(async (home) => {
       const pd = await startRecordedPd();
       const origin = pd.members[0]!.clientUrl;
-      const { observer, subject } = await openCluster(settings([origin]), depsIn(home));
+      const { observer, subject } = await openCluster(settings([origin]), buildDeps(home));
       const before = await observer.observe('vitals');
       const members = await (await fetch(`${origin}/pd/api/v1/members`)).text();
       pd.instead.set('/pd/api/v1/members', members.replace(/"cluster_id": \d+/, '"cluster_id": 42'));
@@ -83,12 +83,12 @@ describe('an external cluster', () => {
     withHome(async (home) => {
       const pd = await startRecordedPd();
       const endpoints = pd.members.map(({ clientUrl }) => clientUrl);
-      const first = await openCluster(settings(endpoints), depsIn(home));
+      const first = await openCluster(settings(endpoints), buildDeps(home));
       await first.observer.observe('vitals');
       await first.observer.close();
       await pd.close();
 
-      const second = await openCluster(settings(endpoints), depsIn(home));
+      const second = await openCluster(settings(endpoints), buildDeps(home));
       const state = await second.observer.observe('vitals');
       expect(state.vitals.pd.map(({ name }) => name).sort()).toEqual(['pd0', 'pd1', 'pd2']);
       expect(state.vitals.stores).toHaveLength(4);
@@ -101,9 +101,9 @@ describe('an external cluster', () => {
     withHome(async (home) => {
       const pd = await startRecordedPd();
       const warnings: string[] = [];
-      const of = settings([pd.members[0]!.clientUrl]);
-      const secret = { ...of, pd: { ...of.pd, token: { env: 'MEDIC_PD_TOKEN' } } };
-      const { observer } = await openCluster(secret, depsIn(home, warnings));
+      const clusterSettings = settings([pd.members[0]!.clientUrl]);
+      const secret = { ...clusterSettings, pd: { ...clusterSettings.pd, token: { env: 'MEDIC_PD_TOKEN' } } };
+      const { observer } = await openCluster(secret, buildDeps(home, warnings));
       expect((await observer.observe('vitals')).vitals.leadership.known).toBe(true);
       expect(warnings).toEqual(['the variable MEDIC_PD_TOKEN']);
       await observer.close();

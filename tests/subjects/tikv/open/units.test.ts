@@ -21,7 +21,7 @@ const INVENTORY = {
   })),
 } as const;
 
-const found = (...hosts: HostSettings[]) =>
+const getUnitsByNode = (...hosts: HostSettings[]) =>
   Object.fromEntries(mapNodesToUnits(INVENTORY, hosts).map(({ node, host: on, name }) => [node, `${on} ${name}`]));
 
 describe('the units of nodes', () => {
@@ -42,7 +42,7 @@ describe('the units of nodes', () => {
   it("are matched by host and port, following TiUP's naming", () => {
     const all = ['pd-2379', 'tikv-20160.service', 'tikv-20161'];
     expect(
-      found(
+      getUnitsByNode(
         host('kv-1', '10.0.1.4', { services: all }),
         host('kv-2', '10.0.1.5', { services: all, transport: 'local' }),
       ),
@@ -55,8 +55,8 @@ describe('the units of nodes', () => {
   });
 
   it('need no port in their name when a host has one unit and one node', () => {
-    expect(found(host('kv-7', 'fd00::7', { services: ['tikv'] }))).toEqual({ '[fd00::7]:20160': 'kv-7 tikv' });
-    expect(found(host('kv-2', '10.0.1.5', { services: ['tikv'] }))).toEqual({});
+    expect(getUnitsByNode(host('kv-7', 'fd00::7', { services: ['tikv'] }))).toEqual({ '[fd00::7]:20160': 'kv-7 tikv' });
+    expect(getUnitsByNode(host('kv-2', '10.0.1.5', { services: ['tikv'] }))).toEqual({});
   });
 
   it('may be containers', () => {
@@ -67,6 +67,6 @@ describe('the units of nodes', () => {
   });
 
   it('are unknown when the host has no transport', () => {
-    expect(found(host('kv-1', '10.0.1.4', { services: ['tikv-20160'], transport: 'none' }))).toEqual({});
+    expect(getUnitsByNode(host('kv-1', '10.0.1.4', { services: ['tikv-20160'], transport: 'none' }))).toEqual({});
   });
 });

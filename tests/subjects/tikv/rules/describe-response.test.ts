@@ -4,7 +4,7 @@ import { TIKV } from '../../../../subjects/tikv/lab.js';
 
 const shell = (command: string): Call => ({ kind: 'shell', host: 'lab', command });
 const pd = (path: string): Call => ({ kind: 'http', api: 'pd', method: 'GET', path });
-const said = (call: Call, body: unknown) =>
+const describeBody = (call: Call, body: unknown) =>
   TIKV.describeResponse?.(call, typeof body === 'string' ? body : JSON.stringify(body, null, 2));
 
 const DEAD = {
@@ -83,7 +83,7 @@ describe('the one-line summary of a TiKV response', () => {
       'answers',
     ],
   ])('words %s', (_what, call, body, line) => {
-    expect(said(call, body)).toBe(line);
+    expect(describeBody(call, body)).toBe(line);
   });
 
   it.each<[string, Call, unknown]>([
@@ -96,6 +96,6 @@ describe('the one-line summary of a TiKV response', () => {
     ['without a store', pd('/pd/api/v1/store/4'), []],
     ['to a POST request', { kind: 'http', api: 'pd', method: 'POST', path: '/pd/api/v1/members' }, { members: [] }],
   ])('is omitted for a response %s', (_what, call, body) => {
-    expect(said(call, body)).toBeNull();
+    expect(describeBody(call, body)).toBeNull();
   });
 });

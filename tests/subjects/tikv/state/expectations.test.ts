@@ -39,17 +39,17 @@ describe('expected conditions', () => {
   });
 
   it('include a PD whose leader has just started and is not scheduling yet, which excuses no member', () => {
-    const young = (seconds: number) => withPd(healthy(), 'pd-1', { startedAt: fact(secondsAgo(seconds)) });
-    expect(listExpectations(young(40))).toEqual([
+    const pdStartedAgo = (seconds: number) => withPd(healthy(), 'pd-1', { startedAt: fact(secondsAgo(seconds)) });
+    expect(listExpectations(pdStartedAgo(40))).toEqual([
       {
         kind: 'cold-start',
         target: null,
         reason: 'PD leader pd-1 started 40 s ago; PD does not schedule for up to 60 s after a start',
       },
     ]);
-    expect(kinds(young(61))).toEqual([]);
-    expect(kinds({ ...young(299), profile: 'real' })).toEqual(['cold-start -']);
-    expect(kinds({ ...young(301), profile: 'real' })).toEqual([]);
+    expect(kinds(pdStartedAgo(61))).toEqual([]);
+    expect(kinds({ ...pdStartedAgo(299), profile: 'real' })).toEqual(['cold-start -']);
+    expect(kinds({ ...pdStartedAgo(301), profile: 'real' })).toEqual([]);
     // A newly started follower does not count, because the leader still has the full state.
     expect(kinds(withPd(healthy(), 'pd-0', { startedAt: fact(secondsAgo(5)) }))).toEqual([]);
     expect(kinds(healthy({ leadership: leadership({ leader: null }) }))).toEqual([]);
