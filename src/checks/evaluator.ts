@@ -91,7 +91,9 @@ export function createEvaluator(options: EvaluatorOptions = {}): Evaluator {
 }
 
 function getOrAdd<K, V>(map: Map<K, V>, key: K, create: () => V): V {
-  const value = map.get(key) ?? create();
+  const existing = map.get(key);
+  if (existing !== undefined) return existing;
+  const value = create();
   map.set(key, value);
   return value;
 }
@@ -117,6 +119,7 @@ class CheckRound implements TermContext {
   }
 
   forgetOtherNodes(): void {
+    if (this.histories.size - Number(this.histories.has(null)) <= this.nodes.length) return;
     const names = new Set(this.nodes.map(({ name }) => name));
     for (const [name, { terms }] of this.histories) {
       if (name === null || names.has(name)) continue;
@@ -139,13 +142,17 @@ class CheckRound implements TermContext {
   }
 
   getSampleTime({ uses, terms }: Expression, node: SubjectNode | null): SampleTime {
-    const { nowMs } = this.round;
-    const isOverNodes = terms.some(({ kind }) => OVER_NODES.includes(kind));
-    const readings = uses.map(({ source }) => this.round.getReading(source, node ?? this.nodes[0] ?? null));
-    const intervalMs = Math.max(0, ...readings.map((reading) => reading.intervalMs));
-    if (isOverNodes || readings.length === 0) return { atMs: nowMs, intervalMs, isStable: false };
-    const isStable = terms.length === 0 && uses.length === 1 && readings[0]?.kind === 'response';
-    return { atMs: Math.max(...readings.map(({ atMs }) => atMs)), intervalMs, isStable };
+    let atMs = Number.NEGATIVE_INFINITY;
+    let intervalMs = 0;
+    let isStable = terms.length === 0 && uses.length === 1;
+    for (const { source } of uses) {
+      const reading = this.round.getReading(source, node ?? this.nodes[0] ?? null);
+      atMs = Math.max(atMs, reading.atMs);
+      intervalMs = Math.max(intervalMs, reading.intervalMs);
+      isStable &&= reading.kind === 'response';
+    }
+    const hasOwnTime = uses.length > 0 && !terms.some(({ kind }) => OVER_NODES.includes(kind));
+    return { atMs: hasOwnTime ? atMs : this.round.nowMs, intervalMs, isStable };
   }
 
   judge(node: SubjectNode | null): Evaluation {
@@ -170,10 +177,10 @@ class CheckRound implements TermContext {
       history.hasPassed = true;
       return 'passing';
     }
+    if (this.check.forMs === 0 || this.options.ignoresFor) return 'failing';
     const { atMs } = this.getSampleTime(this.check.when, node);
     history.trueSinceMs ??= atMs;
-    const isDue = this.check.forMs === 0 || atMs - history.trueSinceMs >= this.check.forMs;
-    return isDue || this.options.ignoresFor ? 'failing' : 'pending';
+    return atMs - history.trueSinceMs >= this.check.forMs ? 'failing' : 'pending';
   }
 
   private show(expression: Expression, node: SubjectNode | null): ShownValue {

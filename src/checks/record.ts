@@ -49,12 +49,14 @@ export const recordDefinition = (
 
 /** Returns a check's results in the form that the cluster state stores. */
 export function recordCheck(check: Check, evaluations: readonly Evaluation[], context: RecordContext): RecordedCheck {
+  const definition = recordDefinition(check, context.repairable);
+  if (evaluations.every(({ verdict }) => verdict === 'passing')) return definition;
   const select = (verdict: Evaluation['verdict']) => evaluations.filter((one) => one.verdict === verdict);
   const failing = select('failing').map((one) => recordFailure(check, one, context));
   const pending = select('pending').map((one) => recordFailure(check, one, context));
   const unknown = select('unknown').map((one) => recordUnknown(check, one, context));
   return {
-    ...recordDefinition(check, context.repairable),
+    ...definition,
     ...(failing.length > 0 && { failing }),
     ...(pending.length > 0 && { pending }),
     ...(unknown.length > 0 && { unknown }),

@@ -62,11 +62,18 @@ export function createSampler({ sources }: CheckSet, plan: readonly PlannedSourc
     async read({ waitMs = 0, freshness, nodes } = {}) {
       if (latest) await waitForReads(poller.poll(nodes ?? latest.nodes, freshness), waitMs);
     },
-    getRound: (freshness) => ({
-      nodes: latest?.nodes ?? [],
-      nowMs: now(),
-      getReading: (name, node) => getReading(name, node, freshness),
-    }),
+    getRound(freshness) {
+      // Thousands of expressions ask for the same few readings.
+      const readings = new Map<SubjectNode | null, Map<string, SourceReading>>();
+      const getCachedReading: Round['getReading'] = (name, node) => {
+        const cached = readings.get(node)?.get(name);
+        if (cached) return cached;
+        const reading = getReading(name, node, freshness);
+        readings.set(node, (readings.get(node) ?? new Map<string, SourceReading>()).set(name, reading));
+        return reading;
+      };
+      return { nodes: latest?.nodes ?? [], nowMs: now(), getReading: getCachedReading };
+    },
     close: poller.close,
   };
 }

@@ -11,30 +11,25 @@ function getResponse(scope: Scope, source: string): SourceResponse {
 }
 
 /** Follows a path of fields from a source's value. */
-export function readSourcePath(scope: Scope, source: string, keys: readonly unknown[]): unknown {
+export function readSourcePath(scope: Scope, source: string, steps: readonly FieldStep[]): unknown {
   const { value, problem } = getResponse(scope, source);
   try {
     if (value === undefined) throw new Unknown('absent', `${source} has no value`);
-    let path = source;
-    return keys.reduce((holder: unknown, key) => {
-      const field = getField(scope, { holder, path }, key);
-      path = `${path}.${String(key)}`;
-      return field;
-    }, value);
+    return steps.reduce((holder: unknown, step) => getField(scope, holder, step), value);
   } catch (error) {
     // A field that an error response lacks is not known to be absent.
     throw problem === undefined ? error : new Unknown('failed', problem, source);
   }
 }
 
-interface Holder {
-  readonly holder: unknown;
+export interface FieldStep {
+  readonly key: unknown;
   /** The expression that produced the holder, for messages. */
   readonly path: string;
 }
 
 /** Returns an item of a list or a field of a mapping. `flow_control` also finds the field `flow-control`. */
-export function getField(scope: Scope, { holder, path }: Holder, key: unknown): unknown {
+export function getField(scope: Scope, holder: unknown, { key, path }: FieldStep): unknown {
   if (Array.isArray(holder) && typeof key === 'number') {
     const item: unknown = holder.at(toNumber(key));
     if (item === undefined) throw new Unknown('absent', `${path} has no item ${key}`);

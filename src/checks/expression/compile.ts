@@ -76,6 +76,7 @@ function compileNode(root: ASTNode, vocabulary: Vocabulary, outerVariables: read
     vocabulary,
     outerVariables,
     operations: [],
+    shortcuts: new Map(),
     uses: [],
     terms: [],
     variables: [],
@@ -86,7 +87,8 @@ function compileNode(root: ASTNode, vocabulary: Vocabulary, outerVariables: read
   const code = translate(translation, root);
   const { operations, uses, terms, isPerNode } = translation;
   try {
-    return { text: getSourceText(root), isPerNode, uses, terms, evaluate: buildProgram(code, operations) };
+    const evaluate = translation.shortcuts.get(code) ?? buildProgram(code, operations);
+    return { text: getSourceText(root), isPerNode, uses, terms, evaluate };
   } catch (error) {
     if (!(error instanceof CelTypeError || error instanceof ParseError)) throw error;
     throw new ExpressionError(`The expression is not valid: ${error.summary}.`, root.start);
@@ -97,7 +99,7 @@ function translate(translation: Translation, node: ASTNode): string {
   const inner = translation.translate;
   switch (node.op) {
     case 'value':
-      return translateLiteral(node);
+      return translateLiteral(translation, node);
     case 'id':
     case '.':
     case '[]':
@@ -138,10 +140,13 @@ function translate(translation: Translation, node: ASTNode): string {
   }
 }
 
-function translateLiteral({ args: value, start }: Extract<ASTNode, { op: 'value' }>): string {
-  if (typeof value === 'bigint' || typeof value === 'number') return Number(value).toExponential();
-  if (typeof value !== 'object' || value === null) return JSON.stringify(value);
-  throw new ExpressionError('Byte strings and unsigned integers are not supported.', start);
+function translateLiteral({ shortcuts }: Translation, { args, start }: Extract<ASTNode, { op: 'value' }>): string {
+  if (typeof args === 'object' && args !== null)
+    throw new ExpressionError('Byte strings and unsigned integers are not supported.', start);
+  const value = typeof args === 'bigint' ? Number(args) : args;
+  const code = typeof value === 'number' ? value.toExponential() : JSON.stringify(value);
+  shortcuts.set(code, () => value);
+  return code;
 }
 
 const translateOperator = (

@@ -32,6 +32,7 @@ const hasSeveralSeries = (value: unknown): value is Metric => value instanceof M
 
 /** A comparison with a metric is true if it is true for any series, as in a Prometheus alert. */
 function compareNumbers(left: unknown, right: unknown, test: (left: number, right: number) => boolean): boolean {
+  if (!hasSeveralSeries(left) && !hasSeveralSeries(right)) return test(toNumber(left), toNumber(right));
   const result = calculate(left, right, (a, b) => Number(test(a, b)));
   return result instanceof Metric ? result.series.some(({ value }) => value === 1) : result === 1;
 }

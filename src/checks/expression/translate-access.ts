@@ -30,7 +30,7 @@ export function translateAccess(translation: Translation, node: Access): string 
   const text = getSourceText(holder);
   return emit(
     translation,
-    ([value, name], scope) => getField(scope, { holder: value, path: text }, name),
+    ([value, name], scope) => getField(scope, value, { key: name, path: text }),
     translation.translate(holder),
     typeof key === 'string' ? JSON.stringify(key) : translation.translate(key),
   );
@@ -53,7 +53,8 @@ function translatePath(translation: Translation, { root, keys }: Path): string {
   if (traits.hasMetrics && typeof field !== 'string')
     throw new ExpressionError(`Name one metric of \`${source}\`, as in \`${source}.process_open_fds\`.`, root.start);
   recordSourceUse(translation, typeof field === 'string' ? { source, field } : { source });
-  return emit(translation, (_, scope) => readSourcePath(scope, source, keys));
+  const steps = keys.map((key, index) => ({ key, path: [source, ...keys.slice(0, index)].join('.') }));
+  return emit(translation, (_, scope) => readSourcePath(scope, source, steps));
 }
 
 function translateNodeField(translation: Translation, { root, keys }: Path): string {

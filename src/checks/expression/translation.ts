@@ -2,7 +2,7 @@ import type { ASTNode } from '@marcbachmann/cel-js';
 import { findClosestMatch } from '../../util/closest.js';
 import type { Operation } from './runtime.js';
 import { formatOperationCall } from './runtime.js';
-import type { Expression, SourceUse, Term } from './scope.js';
+import { chargeSteps, type Expression, type Scope, type SourceUse, type Term } from './scope.js';
 
 export type ParameterValue = string | number | boolean | readonly (string | number)[];
 
@@ -37,6 +37,8 @@ export class ExpressionError extends Error {
 export interface Translation {
   readonly vocabulary: Vocabulary;
   readonly operations: Operation[];
+  /** Evaluates the pieces of code that consist only of literals and operations, which is faster than the library's dispatch. */
+  readonly shortcuts: Map<string, (scope: Scope) => unknown>;
   readonly uses: SourceUse[];
   readonly terms: Term[];
   /** The variables of the enclosing loops. */
@@ -50,8 +52,19 @@ export interface Translation {
 }
 
 /** Registers an operation, and returns the code that calls it. */
-export function emit(translation: Translation, operation: Operation, ...args: readonly string[]): string {
-  return formatOperationCall(translation.operations.push(operation) - 1, args);
+export function emit({ operations, shortcuts }: Translation, operation: Operation, ...args: readonly string[]): string {
+  const getters = args.flatMap((code) => shortcuts.get(code) ?? []);
+  if (getters.length < args.length) return formatOperationCall(operations.push(operation) - 1, args);
+  const getValue = (scope: Scope) => {
+    chargeSteps(scope, 1);
+    return operation(
+      getters.map((getter) => getter(scope)),
+      scope,
+    );
+  };
+  const code = formatOperationCall(operations.push((_, scope) => getValue(scope)) - 1, []);
+  shortcuts.set(code, getValue);
+  return code;
 }
 
 export function recordSourceUse(translation: Translation, use: SourceUse): void {

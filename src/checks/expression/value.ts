@@ -51,8 +51,8 @@ export function toNumber(value: unknown): number {
   const number = typeof value === 'string' ? parseNumber(value.trim()) : null;
   if (number !== null) return number;
   if (!(value instanceof Metric)) throw new Unknown('invalid', `expected a number, but got ${describeType(value)}`);
-  const [only, second] = value.series;
-  if (only && !second) return only.value;
+  const only = value.series[0];
+  if (only && value.series.length === 1) return only.value;
   const advice = 'select one with where(), or combine them with sum() or max()';
   throw new Unknown('invalid', `expected one number, but got ${value.series.length} series: ${advice}`);
 }
@@ -70,7 +70,7 @@ export const toSeries = (value: unknown): readonly Series[] =>
 /** Applies a calculation to a number, or to each series of a metric. */
 export const mapNumbers = (value: unknown, calculate: (number: number) => number): number | Metric =>
   value instanceof Metric
-    ? new Metric(value.series.map((series) => ({ ...series, value: calculate(series.value) })))
+    ? new Metric(value.series.map(({ key, labels, value: number }) => ({ key, labels, value: calculate(number) })))
     : calculate(toNumber(value));
 
 /** Names the type only, because the value itself may be a secret. */

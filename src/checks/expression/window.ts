@@ -53,15 +53,19 @@ export function advanceWindow(
     const expiredBeforeMs = sample.atMs - Math.max(term.windowMs, 3 * sample.intervalMs);
     // If the clock was set back, the history is useless.
     const isEarlier = sample.atMs < (history.sampledAtMs ?? 0);
-    forgetTracks(history, isEarlier ? Number.POSITIVE_INFINITY : expiredBeforeMs, budget);
-    for (const series of observed) recordPoint(term, history, { ...series, atMs: sample.atMs }, budget);
+    const mayHaveExpired = history.tracks.size > observed.length || (history.sampledAtMs ?? 0) < expiredBeforeMs;
+    if (isEarlier || mayHaveExpired)
+      forgetTracks(history, isEarlier ? Number.POSITIVE_INFINITY : expiredBeforeMs, budget);
+    for (const series of observed)
+      recordPoint(term, history, { key: series.key, value: series.value, atMs: sample.atMs }, budget);
     history.sampledAtMs = sample.atMs;
   }
-  const series = observed.flatMap(({ key, labels }) => {
+  const series: Series[] = [];
+  for (const { key, labels } of observed) {
     const track = history.tracks.get(key);
     const value = track ? summarize(term, track) : null;
-    return value === null ? [] : [{ key, labels, value }];
-  });
+    if (value !== null) series.push({ key, labels, value });
+  }
   const [first] = series;
   if (!first) {
     const needed = term.kind === 'baseline' ? 'samples from a quarter of its window' : 'two samples';
@@ -99,7 +103,7 @@ const isCounter = ({ kind }: Term): boolean => kind === 'rate' || kind === 'incr
 function recordPoint(
   term: Term,
   history: WindowHistory,
-  { key, value, atMs }: Observed & { readonly atMs: number },
+  { key, value, atMs }: Pick<Observed, 'key' | 'value'> & { readonly atMs: number },
   budget: HistoryBudget,
 ): void {
   if (typeof value === 'number' && !Number.isFinite(value)) return;

@@ -3,9 +3,12 @@ import { Metric, type Series } from '../expression/value.js';
 
 const MAX_KEPT_SERIES = 50_000;
 
-const NAME = /[ \t]*([a-zA-Z_:][\w:]*)[ \t{]/y;
+const NAME = /[ \t]*([a-zA-Z_:][\w:]*)(?=[ \t{])/y;
+const LABELS_AND_VALUE =
+  /(?:[ \t]*\{([^"}\n]*(?:"[^"\\\n]*(?:\\.[^"\\\n]*)*"[^"}\n]*)*)\})?[ \t]+([-+]?(?:[\d.]+(?:e[-+]?\d+)?|inf|nan))(?!\S)/iy;
 const LABEL = /[ \t]*([a-zA-Z_]\w*)[ \t]*=[ \t]*"([^"\\]*(?:\\.[^"\\]*)*)"[ \t]*,?/y;
-const VALUE = /[ \t]*\}?[ \t]+([-+]?(?:[\d.]+(?:e[-+]?\d+)?|inf|nan))(?:\s|$)/iy;
+
+type LabelSet = Pick<Series, 'key' | 'labels'>;
 
 /**
  * Parses the Prometheus text format into metrics by name.
@@ -23,11 +26,8 @@ export function parsePrometheusText(text: string, wanted: ReadonlySet<string> | 
     NAME.lastIndex = start;
     const name = NAME.exec(text)?.[1];
     const isWanted = name !== undefined && (wanted?.has(name) ?? true);
-    if (isVerified && !isWanted) continue;
-    // A slice would keep the whole response in memory, so the line is copied.
-    const line = Buffer.from(text.slice(start, end).trim()).toString();
-    if (line === '' || line.startsWith('#')) continue;
-    const series = name === undefined ? null : parseSeries(line, name.length);
+    if (!isWanted && (isVerified || /^\s*(?:#|$)/.test(text.slice(start, end)))) continue;
+    const series = name === undefined ? null : parseSeries(text, NAME.lastIndex);
     if (name === undefined || !series) throw new Error('the response is not in the Prometheus text format');
     isVerified = true;
     if (!isWanted) continue;
@@ -36,24 +36,42 @@ export function parsePrometheusText(text: string, wanted: ReadonlySet<string> | 
     if (family) family.push(series);
     else found.set(name, [series]);
   }
-  return Object.fromEntries([...found].map(([name, series]) => [name, new Metric(series)]));
+  const metrics = Object.create(null) as Record<string, Metric>;
+  for (const [name, series] of found) metrics[name] = new Metric(series);
+  return metrics;
 }
 
-function parseSeries(line: string, nameLength: number): Series | null {
-  const labels: [string, string][] = [];
-  const opening = /^[ \t]*\{/.exec(line.slice(nameLength));
-  let at = nameLength + (opening?.[0].length ?? 0);
-  while (opening) {
-    LABEL.lastIndex = at;
-    const [, label, value = ''] = LABEL.exec(line) ?? [];
-    if (label === undefined) break;
-    labels.push([label, value.replace(/\\(.)/g, (_, char: string) => (char === 'n' ? '\n' : char))]);
-    at = LABEL.lastIndex;
-  }
-  VALUE.lastIndex = at;
-  const number = VALUE.exec(line)?.[1];
-  return number === undefined ? null : buildSeries(Object.fromEntries(labels), number);
+/** Parses the rest of a line, after the metric's name. */
+function parseSeries(text: string, at: number): Series | null {
+  LABELS_AND_VALUE.lastIndex = at;
+  const match = LABELS_AND_VALUE.exec(text);
+  const labelSet = match && getLabelSet(match[1] ?? '');
+  return labelSet && { key: labelSet.key, labels: labelSet.labels, value: parseValue(match[2] ?? '') };
 }
+
+/** The same labels recur in many metrics, on every node and in every scrape. */
+const labelSets = new Map<string, LabelSet>();
+const MAX_CACHED_LABEL_SETS = 20_000;
+const MAX_CACHED_LENGTH = 500;
+
+function getLabelSet(slice: string): LabelSet | null {
+  const cached = labelSets.get(slice);
+  if (cached) return cached;
+  // A slice would keep the whole response in memory, so it is copied.
+  const text = Buffer.from(slice).toString();
+  const labels: [string, string][] = [];
+  for (LABEL.lastIndex = 0; LABEL.lastIndex < text.trimEnd().length; ) {
+    const [, label, value = ''] = LABEL.exec(text) ?? [];
+    if (label === undefined) return null;
+    labels.push([label, value.replace(/\\(.)/g, (_, char: string) => (char === 'n' ? '\n' : char))]);
+  }
+  const labelSet = buildSeries(Object.fromEntries(labels), '0');
+  if (labelSets.size >= MAX_CACHED_LABEL_SETS) labelSets.clear();
+  if (text.length <= MAX_CACHED_LENGTH) labelSets.set(text, labelSet);
+  return labelSet;
+}
+
+const parseValue = (text: string): number => Number(text) || Number(text.replace(/inf$/i, 'Infinity'));
 
 /** Builds a series from its labels and its value as Prometheus writes it. */
 export function buildSeries(labels: Readonly<Record<string, string>>, value: string): Series {
@@ -61,7 +79,7 @@ export function buildSeries(labels: Readonly<Record<string, string>>, value: str
   return {
     key: sorted.length === 0 ? '' : formatSeriesLabels(Object.fromEntries(sorted)),
     labels,
-    value: Number(value.replace(/inf$/i, 'Infinity')),
+    value: parseValue(value),
   };
 }
 

@@ -24,7 +24,7 @@ disk{type="total",dev="a"} 1e2 1700000000
 busy{dev="a"} 1
 busy{dev="b"} 8
 limit{dev="a"} 2
-limit{dev="b"} 10
+limit{dev="b"} 10 # {trace="x"} 3
 odd{path="a \\"b\\", {c}",} +Inf
 fds 12`;
 
