@@ -1,3 +1,4 @@
+import type { SourceProtocol } from '../src/checks/definition.js';
 import type { KnownType, SubjectType } from '../src/subject/type.js';
 import { RATE_LIMITER_TYPE } from './rate-limiter/type.js';
 import { REDIS_TYPE } from './redis/type.js';
@@ -32,3 +33,7 @@ export function getSubjectType(name: string): SubjectType {
 
 /** Returns the type of a subject for which only a name is known, as in an old ticket's record. Falls back to TiKV. */
 export const inferSubjectType = (subject: string): KnownType => findKnownType(subject) ?? SUBJECT_TYPES[0];
+
+/** Lists the kinds of source that subject types add. A check of any subject can use them. */
+export const listSourceProtocols = (): readonly SourceProtocol[] =>
+  SUBJECT_TYPES.flatMap(({ sourceProtocol }) => sourceProtocol ?? []);

@@ -11,7 +11,7 @@ import { MedicError } from '../../src/domain/errors.js';
 import type { SelfScope } from '../../src/policy/classifiers/self.js';
 import type { KnownType } from '../../src/subject/type.js';
 import { packageRoot } from '../../src/util/package-root.js';
-import { getSubjectType } from '../../subjects/registry.js';
+import { getSubjectType, listSourceProtocols } from '../../subjects/registry.js';
 import type { FleetSubject } from './subject.js';
 
 /** A subject in medic.yaml, or a lab. */
@@ -62,6 +62,7 @@ export async function loadSubjectChecks(owner: CheckOwner, configFile: string | 
       self: OFFLINE_SELF,
     },
     hosts: owner.subject?.hosts.map(({ name }) => name),
+    protocols: listSourceProtocols(),
     hasPrometheus: owner.subject?.tools?.prometheus !== undefined,
   };
   return compileCheckSet({ ...entries, mistakes: [...mistakes, ...entries.mistakes] }, context);

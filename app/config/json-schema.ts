@@ -1,11 +1,14 @@
 import * as z from 'zod';
-import { CHECK_FIELDS, CheckSchema, ChecksFileSchema } from '../../src/checks/schema.js';
+import { buildChecksFileSchema, CHECK_FIELDS, CheckSchema } from '../../src/checks/schema.js';
 import { PlaybookSchema } from '../../src/config/playbook.js';
 import { readConfigText } from '../../src/config/yaml-file.js';
+import { listSourceProtocols } from '../../subjects/registry.js';
 import { buildMedicConfigSchema } from './medic.js';
 import { loadConfigModules } from './subject-modules.js';
 
 export type SchemaName = 'medic' | 'checks' | 'playbook';
+
+const ChecksFileSchema = buildChecksFileSchema(listSourceProtocols());
 
 const SCHEMAS: Readonly<Record<SchemaName, () => z.ZodType>> = {
   medic: buildMedicConfigSchema,

@@ -1,3 +1,4 @@
+import type { TlsTexts } from '../config/tls-files.js';
 import type { ErrorCode } from '../domain/errors.js';
 import type { Reading } from '../domain/monitor/reading.js';
 import type { Severity } from '../domain/monitor/violation.js';
@@ -25,12 +26,35 @@ export interface CheckSupport {
   readonly files?: readonly string[];
 }
 
+/** A kind of source that a subject type adds. Its value in a file is a host and a port. */
+export interface SourceProtocol {
+  /** The key that selects this kind in a source. */
+  readonly name: string;
+  readonly description: string;
+  readonly format: SourceEntry['format'];
+  /** Returns the server's response, or throws an error that says why there is none. */
+  read(request: ProtocolRequest): Promise<string>;
+}
+
+export interface ProtocolRequest {
+  readonly address: string;
+  readonly login: {
+    readonly username?: string;
+    readonly password?: string;
+    readonly tls?: TlsTexts & { readonly servername?: string };
+  };
+  readonly timeoutMs: number;
+  readonly signal: AbortSignal;
+}
+
 /** How a source is read on the nodes of some roles. */
 export type SourceVariant = RequestVariant | StateVariant;
 
 export interface RequestVariant
   extends Pick<SourceEntry, 'format' | 'roles' | 'on' | 'readOnly' | 'token' | 'user' | 'password' | 'tlsConfig'> {
-  readonly kind: (typeof SOURCE_KINDS)[number];
+  readonly kind: (typeof SOURCE_KINDS)[number] | 'protocol';
+  /** Set for the kind `protocol`. */
+  readonly protocol?: SourceProtocol;
   /** The URL, address, command or query, with its placeholders. */
   readonly template: string;
   /** The default time between reads, in samples. If omitted, it depends on the kind. */
@@ -112,7 +136,6 @@ export const findVariant = ({ variants }: Source, node: SubjectNode | null): Sou
 /** Returns how a variant's response is parsed. */
 export function getFormat(variant: SourceVariant): NonNullable<SourceEntry['format']> {
   if (variant.kind === 'prometheus') return 'prometheus';
-  if (variant.kind === 'redis') return 'info';
   return variant.kind === 'state' ? 'auto' : (variant.format ?? 'auto');
 }
 

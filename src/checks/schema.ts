@@ -3,17 +3,16 @@ import { Duration } from '../config/duration.js';
 import { SecretSource } from '../config/secret-source.js';
 import { tlsSettingsSchema } from '../config/tls-settings.js';
 
-export const SOURCE_KINDS = ['http', 'prometheus', 'redis', 'command', 'tcp', 'tls', 'promql', 'api'] as const;
+export const SOURCE_KINDS = ['http', 'prometheus', 'command', 'tcp', 'tls', 'promql', 'api'] as const;
 
 const text = (description: string, max = 4_000) => z.string().min(1).max(max).optional().describe(description);
 const roles = (description: string) => z.array(z.string().min(1)).min(1).max(20).optional().describe(description);
 const scope = (description: string) => z.enum(['node', 'cluster']).optional().describe(description);
 
-export const SourceSchema = z
+const SourceSchema = z
   .strictObject({
     http: text('A URL to GET. A JSON body is parsed.'),
     prometheus: text('The URL of an endpoint in the Prometheus text format.'),
-    redis: text('The host:port of a Redis or Valkey server, whose INFO is read.'),
     command: text("A read-only shell command that runs on the node's host. JSON output is parsed."),
     tcp: text('A host:port to connect to.'),
     tls: z
@@ -44,6 +43,14 @@ export const SourceSchema = z
   .describe('a source');
 
 export type SourceEntry = z.infer<typeof SourceSchema>;
+
+type Protocols = readonly { readonly name: string; readonly description: string }[];
+
+/** Builds the schema of a source, with one more kind for each protocol that a subject type provides. */
+export const buildSourceSchema = (protocols: Protocols): z.ZodType<SourceEntry> =>
+  SourceSchema.extend(Object.fromEntries(protocols.map(({ name, description }) => [name, text(description)]))).describe(
+    'a source',
+  );
 
 const Scalar = z.union([z.string().max(1_000), z.number()]);
 const Parameter = z.union([Scalar, z.boolean(), z.array(Scalar).max(100)], {
@@ -90,13 +97,14 @@ export type CheckEntry = z.infer<typeof CheckSchema>;
 const SOURCES_DESCRIPTION = 'The data that checks read, by name.';
 const CHECKS_DESCRIPTION = 'Checks, and the paths of files or folders that contain more of them.';
 
-/** A file of checks. */
-export const ChecksFileSchema = z
-  .strictObject({
-    sources: z.record(z.string(), SourceSchema).optional().describe(SOURCES_DESCRIPTION),
-    checks: z.array(CheckSchema).optional().describe('The checks.'),
-  })
-  .describe('a checks file');
+/** Builds the schema of a file of checks. */
+export const buildChecksFileSchema = (protocols: Protocols) =>
+  z
+    .strictObject({
+      sources: z.record(z.string(), buildSourceSchema(protocols)).optional().describe(SOURCES_DESCRIPTION),
+      checks: z.array(CheckSchema).optional().describe('The checks.'),
+    })
+    .describe('a checks file');
 
 /**
  * The keys `sources` and `checks` of medic.yaml. They are validated later and entry by entry, so that one mistake does not

@@ -1,5 +1,5 @@
 import type * as z from 'zod';
-import type { CheckSupport } from '../checks/definition.js';
+import type { CheckSupport, SourceProtocol } from '../checks/definition.js';
 import type { Patch } from '../domain/approval/patch.js';
 import type { Call } from '../domain/diagnosis/query.js';
 import type { Target } from '../domain/ids.js';
@@ -32,6 +32,8 @@ export interface KnownType {
    * @param settings - The subject's entry in medic.yaml. It is omitted for a lab.
    */
   checkSupport?(settings?: SubjectSettings): Promise<CheckSupport>;
+  /** A kind of source that uses this service's own protocol. */
+  readonly sourceProtocol?: SourceProtocol;
   /**
    * Opens a subject from one recorded cluster state, for a what-if run. `replaceClusterState` is the value that its
    * observer returned.

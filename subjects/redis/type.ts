@@ -19,6 +19,12 @@ export const REDIS_TYPE: SubjectType<RedisSettings> = {
   ],
   onboarding: async () => (await import('./onboarding.js')).REDIS_ONBOARDING,
   describe: async () => (await import('./lab.js')).REDIS,
+  sourceProtocol: {
+    name: 'redis',
+    description: 'The host:port of a Redis or Valkey server, whose INFO is read.',
+    format: 'info',
+    read: async (request) => (await import('./info-source.js')).readInfo(request),
+  },
   checkSupport: async () => (await import('./check-support.js')).REDIS_CHECK_SUPPORT,
   open: async (settings, deps) => (await import('./open/service.js')).openRedis(settings, deps),
   rules: async (settings, memory) => (await import('./open/offline.js')).loadOfflineRules(settings, memory),

@@ -105,7 +105,7 @@ function parseTime(time: unknown): number {
   return ms / 1000;
 }
 
-/** Converts `[key, value, key, value]`, as Redis replies, or the text `key=value key=value` to a mapping. */
+/** Converts `[key, value, key, value]` or the text `key=value key=value` to a mapping. */
 function toPairs(value: unknown): Record<string, unknown> {
   if (typeof value === 'string') {
     const parts = value.split(/[\s,]+/).filter((part) => part.includes('='));

@@ -4,7 +4,7 @@ import { OWN_HOST } from '../../host/own-host.js';
 import { parseAddress } from '../../subject/address.js';
 import type { RequestVariant, Source } from '../definition.js';
 import { suggestName } from '../expression/translation.js';
-import { SOURCE_KINDS, type SourceEntry, SourceSchema } from '../schema.js';
+import { buildSourceSchema, SOURCE_KINDS, type SourceEntry } from '../schema.js';
 import { fillTemplate } from '../sources/placeholders.js';
 import { findObjection } from '../sources/read-only.js';
 import { type Entry, type LoadContext, parseEntry, rejectEntry, validatePlaceholders, validateRoles } from './entry.js';
@@ -21,9 +21,9 @@ const KINDS_BY_SETTING: Readonly<Partial<Record<keyof SourceEntry, readonly Kind
   on: ['command'],
   readOnly: ['command'],
   token: ['http', 'prometheus'],
-  user: ['http', 'prometheus', 'redis'],
-  password: ['http', 'prometheus', 'redis'],
-  tlsConfig: ['http', 'prometheus', 'redis', 'tls'],
+  user: ['http', 'prometheus', 'protocol'],
+  password: ['http', 'prometheus', 'protocol'],
+  tlsConfig: ['http', 'prometheus', 'protocol', 'tls'],
 };
 
 /**
@@ -38,7 +38,7 @@ export function compileSource(name: string, entry: Entry, existing: Source | und
       [],
       `\`${name}\` cannot name a source. Use letters, digits and \`_\`, but not \`node\` or \`params\`.`,
     );
-  const settings = resolveFilePaths(parseEntry(entry, SourceSchema), entry.file).value;
+  const settings = resolveFilePaths(parseEntry(entry, buildSourceSchema(context.protocols)), entry.file).value;
   const { every: everyMs, timeout: timeoutMs, scope = 'node' } = settings;
   if ((everyMs ?? 0) > MAX_EVERY_MS) rejectEntry(entry, ['every'], '`every` must be at most `24h`.');
   if ((timeoutMs ?? 0) > MAX_TIMEOUT_MS) rejectEntry(entry, ['timeout'], '`timeout` must be at most `60s`.');
@@ -53,22 +53,34 @@ export function compileSource(name: string, entry: Entry, existing: Source | und
 }
 
 function compileVariant(entry: Entry, settings: SourceEntry, context: LoadContext): RequestVariant {
-  const [kind, other] = SOURCE_KINDS.filter((one) => settings[one] !== undefined);
-  if (kind === undefined || other !== undefined)
-    rejectEntry(entry, other ? [other] : [], `A source needs exactly one of ${SOURCE_KINDS.join(', ')}.`);
-  for (const [key, kinds] of Object.entries(KINDS_BY_SETTING))
-    if (key in settings && !kinds.includes(kind))
-      rejectEntry(entry, [key], `\`${key}\` applies only to these kinds of source: ${kinds.join(', ')}.`);
-  const { format, roles, on, readOnly, token, user, password, tlsConfig, scope } = settings;
-  const template = (settings[kind] ?? '').trim();
+  const { key, kind, protocol } = findKind(entry, settings, context);
+  const { format = protocol?.format, roles, on, readOnly, token, user, password, tlsConfig, scope } = settings;
+  const template = String((settings as Record<string, unknown>)[key]).trim();
   if (roles && scope === 'cluster') rejectEntry(entry, ['roles'], 'A source with `scope: cluster` has no `roles`.');
   validateRoles(entry, roles, context);
-  validatePlaceholders(entry, kind, template, scope === 'cluster' ? [] : ['node', 'role', ...context.placeholders]);
-  const variant = { kind, template, format, roles, on, readOnly, token, user, password, tlsConfig };
+  validatePlaceholders(entry, key, template, scope === 'cluster' ? [] : ['node', 'role', ...context.placeholders]);
+  const variant = { kind, protocol, template, format, roles, on, readOnly, token, user, password, tlsConfig };
   const filled = fillTemplate(variant, buildExampleValues(kind, context));
   if (filled.kind !== 'filled') rejectEntry(entry, [kind], 'A placeholder in a PromQL query must be inside quotes.');
-  VALIDATORS[kind](filled.text, { entry, settings, kind, context });
+  VALIDATORS[kind](filled.text, { entry, settings, kind: key, context });
   return variant;
+}
+
+/** Finds the one key that names the source's kind, and checks that the other settings apply to that kind. */
+function findKind(entry: Entry, settings: SourceEntry, { protocols }: LoadContext) {
+  const all = [
+    ...SOURCE_KINDS.map((kind) => ({ key: kind, kind, protocol: undefined })),
+    ...protocols.map((protocol) => ({ key: protocol.name, kind: 'protocol' as const, protocol })),
+  ];
+  const listKeys = (kinds: typeof all) => kinds.map(({ key }) => key).join(', ');
+  const [found, other] = all.filter(({ key }) => key in settings);
+  if (!found || other) rejectEntry(entry, other ? [other.key] : [], `A source needs exactly one of ${listKeys(all)}.`);
+  for (const [key, kinds] of Object.entries(KINDS_BY_SETTING)) {
+    const allowed = all.filter(({ kind }) => kinds.includes(kind));
+    if (key in settings && !allowed.includes(found))
+      rejectEntry(entry, [key], `\`${key}\` applies only to these kinds of source: ${listKeys(allowed)}.`);
+  }
+  return found;
 }
 
 /** Values for the placeholders, with which a template is validated before any node is known. */
@@ -84,7 +96,8 @@ function buildExampleValues(kind: Kind, { placeholders }: LoadContext): Record<s
 interface Validation {
   readonly entry: Entry;
   readonly settings: SourceEntry;
-  readonly kind: Kind;
+  /** The key that names the kind in the file. */
+  readonly kind: string;
   readonly context: LoadContext;
 }
 
@@ -148,7 +161,7 @@ function validatePromql(_: string, { entry, context }: Validation): void {
 const VALIDATORS: Readonly<Record<Kind, (text: string, validation: Validation) => void>> = {
   http: validateUrl,
   prometheus: validateUrl,
-  redis: validateAddress,
+  protocol: validateAddress,
   tcp: validateAddress,
   tls: validateAddress,
   command: validateCommand,

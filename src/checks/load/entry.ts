@@ -4,7 +4,7 @@ import { validateYaml } from '../../config/yaml-file.js';
 import { selectYaml, type YamlPath, type YamlSource } from '../../config/yaml-source.js';
 import { PLACEHOLDER } from '../../playbooks/fill.js';
 import type { ClassificationRules } from '../../policy/classify.js';
-import type { CheckSet, CheckSupport, Mistake } from '../definition.js';
+import type { CheckSet, CheckSupport, Mistake, SourceProtocol } from '../definition.js';
 import { suggestName } from '../expression/translation.js';
 import { isMapping } from '../expression/value.js';
 
@@ -25,6 +25,7 @@ export interface LoadContext extends CheckSupport {
   /** The names of the subject's hosts. Omitted for a lab. */
   readonly hosts?: readonly string[];
   readonly hasPrometheus: boolean;
+  readonly protocols: readonly SourceProtocol[];
 }
 
 /** Thrown to skip an entry. */

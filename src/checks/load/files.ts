@@ -8,7 +8,7 @@ import { MedicError } from '../../domain/errors.js';
 import type { Mistake } from '../definition.js';
 import { suggestName } from '../expression/translation.js';
 import { isMapping } from '../expression/value.js';
-import { ChecksFileSchema } from '../schema.js';
+import { CHECK_FIELDS } from '../schema.js';
 import { buildMistake, type Entry, selectEntry, toMistake } from './entry.js';
 
 /** The entries of all of a subject's files, before they are validated. */
@@ -91,7 +91,7 @@ function listLayoutMistakes(mapping: Entry): Mistake[] {
   if (value === null) return [];
   if (!isMapping(value) || 'id' in value)
     return [buildMistake(mapping, getPosition([]), 'A checks file must list its checks under the key `checks`.')];
-  const keys = Object.keys(ChecksFileSchema.shape);
+  const keys = Object.keys(CHECK_FIELDS);
   return Object.keys(value)
     .filter((key) => !keys.includes(key))
     .map((key) => {

@@ -56,7 +56,7 @@ const escapePromql: Escape = (value, before) => {
 const ESCAPES: Readonly<Record<RequestVariant['kind'], Escape>> = {
   http: escapeUrl,
   prometheus: escapeUrl,
-  redis: escapeAddress,
+  protocol: escapeAddress,
   tcp: escapeAddress,
   tls: escapeAddress,
   command: escapeShell,

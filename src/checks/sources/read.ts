@@ -125,21 +125,16 @@ const readCommand: Reader = async (command, { variant, node, needs, timeoutMs, s
   return parseBody({ body, status: outcome.exitCode, problem }, getFormat(variant), needs);
 };
 
-const readRedis: Reader = async (address, { variant, needs, timeoutMs, signal }, { env }) => {
-  // The client library takes long to load, and most subjects do not need it.
-  const { createRedisConnection } = await import('../../host/redis-connection.js');
-  const { user: username, password, tlsConfig } = variant;
-  const access = {
+const readProtocol: Reader = async (address, { variant, needs, timeoutMs, signal }, { env }) => {
+  const { protocol, user: username, password, tlsConfig } = variant;
+  if (!protocol) return unavailable('the source has no protocol');
+  const login = {
     username,
     password: password && (await readSecret(password, env)),
     tls: tlsConfig && { ...(await readTls(tlsConfig, env)), servername: tlsConfig.serverName },
   };
-  const connection = createRedisConnection({ address, getCredentials: () => [access], timeoutMs });
-  const reply = await connection.send(['INFO', 'all'], { signal });
-  connection.close();
-  if (reply.kind !== 'value') return failed(reply.kind === 'error' ? reply.text : reply.why);
-  const body = String(reply.value);
-  return body.length > getMaxBytes(variant) ? tooLarge(variant) : parseBody({ body }, 'info', needs);
+  const body = await protocol.read({ address, login, timeoutMs, signal });
+  return body.length > getMaxBytes(variant) ? tooLarge(variant) : parseBody({ body }, getFormat(variant), needs);
 };
 
 const readPromql: Reader = async (query, { timeoutMs, signal }, { prometheus, env }) => {
@@ -167,7 +162,7 @@ const READERS: Readonly<Record<RequestVariant['kind'], Reader>> = {
   prometheus: readUrl,
   api: readApi,
   command: readCommand,
-  redis: readRedis,
+  protocol: readProtocol,
   promql: readPromql,
   tcp: probeTcp,
   tls: readCertificate,

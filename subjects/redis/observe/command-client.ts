@@ -1,8 +1,8 @@
 import type { HttpCall } from '../../../src/domain/diagnosis/query.js';
-import type { Connection } from '../../../src/host/redis-connection.js';
 import type { HttpResult } from '../../../src/subject/observer.js';
 import { parseCommandPath } from '../commands.js';
 import type { RedisState } from '../state.js';
+import type { Connection } from './connection.js';
 
 export interface CommandClientOptions {
   /** Returns the latest cluster state, or `null` if there is none yet. */

@@ -1,10 +1,10 @@
 import { type Instant, instant } from '../../../src/domain/ids.js';
 import { gap, known, type Reading } from '../../../src/domain/monitor/reading.js';
 import { type InfoFields, parseInfoFields } from '../../../src/domain/text/redis-info.js';
-import type { Connection, Reply } from '../../../src/host/redis-connection.js';
 import type { ObservationTier } from '../../../src/subject/observer.js';
 import type { ClusterState, Reachability, RecentCounters, ServerInfo, SettingChange, Settings } from '../state.js';
 import { parseClusterState } from './cluster.js';
+import type { Connection, Reply } from './connection.js';
 import { type CounterWindows, createCounterTracker } from './counter-increases.js';
 import { getServerMode, parseServerInfo } from './info.js';
 import {

@@ -1,6 +1,5 @@
 import { instant, type Target } from '../../../src/domain/ids.js';
 import type { ProfileName } from '../../../src/domain/profile.js';
-import { createRedisConnection, type RedisAccess } from '../../../src/host/redis-connection.js';
 import { describeSlowdown, isTooSlowFor, type SlowdownWatch, startSlowdownWatch } from '../../../src/host/slowdown.js';
 import type { ObservationTier, SubjectObserver } from '../../../src/subject/observer.js';
 import type { Service } from '../../shared/processes/manager.js';
@@ -9,6 +8,7 @@ import { PROFILES } from '../profiles.js';
 import type { RedisState } from '../state.js';
 import { createCommandClient } from './command-client.js';
 import { composeTopology, listReplicationMembers, mergeNodeObservations, type NodeIdentity } from './compose.js';
+import { createRedisConnection, type RedisAccess } from './connection.js';
 import { createNodePoller, type NodeObservation, type StoredNode } from './node.js';
 import { createReplicaSetGrouper } from './replica-sets.js';
 import { createRoster } from './roster.js';

@@ -1,8 +1,8 @@
 import { NOT_AVAILABLE } from '../../../src/domain/diagnosis/evidence.js';
 import { type Instant, instant } from '../../../src/domain/ids.js';
 import { gap, known, type Reading } from '../../../src/domain/monitor/reading.js';
-import type { Connection, Reply } from '../../../src/host/redis-connection.js';
 import { SETTINGS, type SettingChange, type Settings } from '../state.js';
+import type { Connection, Reply } from './connection.js';
 import { parseReplyPairs } from './replies.js';
 
 /** Interval between reads during routine sampling. Settings change only when a person changes them. */

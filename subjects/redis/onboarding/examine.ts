@@ -1,7 +1,7 @@
 import { type Finding, fix, formatFindingError, ok, unreachable } from '../../../src/domain/finding.js';
-import { type Connection, createRedisConnection, type RedisAccess } from '../../../src/host/redis-connection.js';
 import { formatAddress, parseAddress } from '../../../src/subject/address.js';
 import type { DiscoveryDeps } from '../../../src/subject/onboarding.js';
+import { type Connection, createRedisConnection, type RedisAccess } from '../observe/connection.js';
 import { readAccess } from '../open/access.js';
 import { PROFILES } from '../profiles.js';
 import type { RedisSettings } from '../settings.js';

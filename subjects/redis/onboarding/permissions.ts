@@ -1,5 +1,5 @@
 import { type Finding, fix, ok } from '../../../src/domain/finding.js';
-import type { Connection, Reply } from '../../../src/host/redis-connection.js';
+import type { Connection, Reply } from '../observe/connection.js';
 
 /**
  * The commands that Medic runs on a server, each with its ACL permission and the information that is lost without it.

@@ -1,7 +1,7 @@
 import { readSecret } from '../../../src/config/secret-source.js';
 import { readTls } from '../../../src/config/tls-files.js';
-import type { RedisAccess } from '../../../src/host/redis-connection.js';
 import type { Env } from '../../../src/util/env.js';
+import type { RedisAccess } from '../observe/connection.js';
 import type { RedisSettings } from '../settings.js';
 
 type Login = Pick<RedisSettings['redis'], 'username' | 'password'>;

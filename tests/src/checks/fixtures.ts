@@ -8,6 +8,7 @@ import { evaluateSamples } from '../../../src/checks/run-test.js';
 import { parseYamlSource } from '../../../src/config/yaml-source.js';
 import { type HttpClassifier, READ } from '../../../src/policy/classifier.js';
 import type { SelfScope } from '../../../src/policy/classifiers/self.js';
+import { listSourceProtocols } from '../../../subjects/registry.js';
 
 export const NO_SELF: SelfScope = { paths: [], endpoints: [], programs: ['medic'], pids: [] };
 
@@ -24,6 +25,7 @@ const CONTEXT: LoadContext = {
   rules: { commandClassifiers: [], httpClassifiers: APP_CLASSIFIERS, endpoints: {}, self: NO_SELF },
   hosts: ['here'],
   hasPrometheus: true,
+  protocols: listSourceProtocols(),
 };
 
 /** Loads the `sources` and `checks` of a medic.yaml. */

@@ -5,7 +5,11 @@ import { join } from 'node:path';
 import { resolveRedisProgram } from '../../../lab/redis/program.js';
 import { instant } from '../../../src/domain/ids.js';
 import { gap } from '../../../src/domain/monitor/reading.js';
-import { type Connection, createRedisConnection, type RedisAccess } from '../../../src/host/redis-connection.js';
+import {
+  type Connection,
+  createRedisConnection,
+  type RedisAccess,
+} from '../../../subjects/redis/observe/connection.js';
 import { createRedisObserver, type RedisObserverOptions } from '../../../subjects/redis/observe/observer.js';
 import { findFreePort } from '../../support/free-port.js';
 import { until } from '../../support/until.js';

@@ -1,6 +1,6 @@
 import { ErrorReply, RedisClient } from '@redis/client';
-import { parseAddress } from '../subject/address.js';
-import { responsiveNow, startTimeout, withTimeout } from './responsive-clock.js';
+import { responsiveNow, startTimeout, withTimeout } from '../../../src/host/responsive-clock.js';
+import { parseAddress } from '../../../src/subject/address.js';
 
 /** Credentials and TLS settings for a connection. Omitted parts are not used. */
 export interface RedisAccess {
