@@ -54,7 +54,7 @@ function parse(text: string): ASTNode {
 const SYNTAX_HINTS: readonly (readonly [RegExp, string])[] = [
   [/\w\{/, 'Select labels with `.where(\'type="write"\')`.'],
   [/[[ ,]\d+[smhd] ?[\])]/, "Write a window in quotes, as in `rate(counter, '5m')`."],
-  [/\s(?:and|or)\s|\bnot\s/i, 'Write `&&`, `||` and `!` for and, or and not.'],
+  [/\s(?:and|or)\s|\bnot\s/i, 'Use `&&` instead of `and`, `||` instead of `or`, and `!` instead of `not`.'],
   [/\s=\s/, 'Compare with `==`.'],
   [/\d ?[KMGT]i?B\b/, "Write a size as `bytes('10GiB')`."],
 ];

@@ -56,7 +56,7 @@ function compileVariant(entry: Entry, settings: SourceEntry, context: LoadContex
   const { key, kind, protocol } = findKind(entry, settings, context);
   const { format = protocol?.format, roles, on, readOnly, token, user, password, tlsConfig, scope } = settings;
   const template = String((settings as Record<string, unknown>)[key]).trim();
-  if (roles && scope === 'cluster') rejectEntry(entry, ['roles'], 'A source with `scope: cluster` has no `roles`.');
+  if (roles && scope === 'cluster') rejectEntry(entry, ['roles'], 'A source with `scope: cluster` cannot set `roles`.');
   validateRoles(entry, roles, context);
   validatePlaceholders(entry, key, template, scope === 'cluster' ? [] : ['node', 'role', ...context.placeholders]);
   const variant = { kind, protocol, template, format, roles, on, readOnly, token, user, password, tlsConfig };

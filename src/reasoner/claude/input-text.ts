@@ -41,7 +41,7 @@ export function renderReasonerInput(reasonerInput: ReasonerInput, { detail, seen
     ),
     formatSection(`CLUSTER STATE ${reasonerInput.picture.evidence}`, reasonerInput.picture.lines),
     formatSection(
-      'EXPECTED CONDITIONS, according to the cluster state',
+      'EXPECTED CONDITIONS: things in the cluster state that look wrong but are not faults',
       reasonerInput.expected.map(
         ({ kind, target, reason }) => `${kind}${target === null ? '' : ` ${target}`}: ${reason}`,
       ),
