@@ -7,6 +7,7 @@ import { MedicError } from '../../src/domain/errors.js';
 import { contentFiles } from '../config/content.js';
 import { knownNames } from '../config/known-names.js';
 import { DEFAULT_CONFIG_FILE, loadMedicConfig } from '../config/medic.js';
+import { checkPlaybookReferences } from '../config/playbook-references.js';
 import { approvalFindings } from './doctor/approvals.js';
 import { checkFindings } from './doctor/checks.js';
 import type { Screen } from './screen.js';
@@ -53,5 +54,8 @@ async function loadAllConfig(path: string | null): Promise<{ readonly warnings: 
   const skipped = (await checkFindings(medic.subjects, path)).flatMap(({ state, seen }) =>
     state === 'fix' ? [`skipped because of a mistake: ${seen}`] : [],
   );
-  return { warnings: [...[medic, ...read].flatMap(({ warnings = [] }) => warnings), ...approvals, ...skipped] };
+  const unusable = (await checkPlaybookReferences(medic.subjects, path)).map(({ seen }) => seen);
+  return {
+    warnings: [...[medic, ...read].flatMap(({ warnings = [] }) => warnings), ...approvals, ...skipped, ...unusable],
+  };
 }

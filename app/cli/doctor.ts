@@ -11,6 +11,7 @@ import { connectClient } from '../client/connection.js';
 import { contentFiles } from '../config/content.js';
 import { knownNames } from '../config/known-names.js';
 import { loadMedicConfig, type MedicConfig } from '../config/medic.js';
+import { checkPlaybookReferences } from '../config/playbook-references.js';
 import { type RunningInstance, readInstance } from '../instance/process/instance.js';
 import { temporalCli } from '../instance/temporal-cli/provide.js';
 import { workflowBundlePath } from '../replay/replay.js';
@@ -69,6 +70,7 @@ export async function doctor(options: DoctorOptions & DiscoveryCliOptions, scree
     ...approvalFindings(read.config),
     ...(await policyFindings(read.config, known)),
     ...(await playbookFindings(read.config)),
+    ...(await checkPlaybookReferences(read.config.subjects, read.path ?? null)),
     ...(await installationFindings({ home, config: read.config, files, env: process.env, reach })),
     ...(model === undefined ? [] : [await runModelCheck(home, model)]),
     ...(await subjectFindings(read.config.subjects, reach, read.path)),

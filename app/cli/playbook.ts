@@ -15,6 +15,7 @@ import { getSubjectType, SUBJECT_TYPES } from '../../subjects/registry.js';
 import { openHosts } from '../config/hosts.js';
 import { knownNames } from '../config/known-names.js';
 import { loadMedicConfig } from '../config/medic.js';
+import { checkPlaybookReferences } from '../config/playbook-references.js';
 import { ansibleSearch, attachPlaybooks, installedPlaybooks } from '../config/playbooks.js';
 import type { FleetSubject } from '../config/subject.js';
 import { openJsonStore } from '../worker/json-store.js';
@@ -97,7 +98,14 @@ export async function checkPlaybooks(
   const chosen = name === undefined ? await loadAllPlaybooks(config) : [await findPlaybook(name, config)];
   const plays = chosen.flatMap((playbook) => [...playbook.projects.keys()].map((play) => ({ playbook, play })));
   const ansible = plays.length > 0 ? await ensureAnsible(ansibleSearch(process.env), screen.err) : null;
-  const findings: Finding[] = chosen.map(({ name: called, sha256 }) => ok(called, shortHash(sha256)));
+  const configFile = resolveConfigFile(config);
+  const unusable = await checkPlaybookReferences((await loadMedicConfig(configFile)).subjects, configFile);
+  const findings: Finding[] = [
+    ...chosen.flatMap(({ name: called, sha256 }) =>
+      unusable.some(({ check }) => check === called) ? [] : [ok(called, shortHash(sha256))],
+    ),
+    ...unusable.filter(({ check }) => name === undefined || check === name),
+  ];
   for (const { playbook, play } of plays) {
     const file = resolve(dirname(playbook.file), play);
     const syntaxCheckArgs = ['--syntax-check', '--inventory', 'target,', file];

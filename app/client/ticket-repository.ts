@@ -78,7 +78,9 @@ export function createTicketRepository({ client, archive }: TicketRepositoryOpti
       if (only && subjects.size === 1) return ticketId(only, Number(text));
       throw new MedicError(
         'MEDIC_TICKET_UNKNOWN',
-        `\`${text}\` needs a subject prefix: ${[...subjects].join(', ') || 'there are no tickets yet'}`,
+        only
+          ? `\`${text}\` needs a subject prefix: ${[...subjects].join(', ')}`
+          : `there is no ticket ${text}: there are no tickets yet`,
       );
     },
     async list() {

@@ -1,0 +1,54 @@
+import { type Finding, fix } from '../../src/domain/finding.js';
+import { type LoadedPlaybook, loadPlaybooks } from '../../src/playbooks/load.js';
+import { badDeploy } from '../../src/source/roll-back.js';
+import { findClosestMatch } from '../../src/util/closest.js';
+import { findKnownType, getSubjectType } from '../../subjects/registry.js';
+import { loadSubjectChecks } from './checks.js';
+import type { FleetSubject } from './subject.js';
+
+/** Finds the team's playbooks that could never be proposed, because `subjects` or `cures` names something that does not exist. */
+export async function checkPlaybookReferences(
+  subjects: readonly FleetSubject[],
+  configFile: string | null,
+): Promise<readonly Finding[]> {
+  const findings: Finding[] = [];
+  // Subjects may share a folder, so a cause only has to exist on one of them.
+  for (const folder of new Set(subjects.flatMap(({ playbooks }) => playbooks ?? []))) {
+    const users = subjects.filter(({ playbooks }) => playbooks === folder);
+    const causes = (await Promise.all(users.map((subject) => listCauses(subject, configFile)))).flat();
+    const types = users.map(({ type }) => type);
+    // A folder that does not load is reported where it is used.
+    for (const playbook of await loadPlaybooks(folder).catch(() => []))
+      for (const problem of listProblems(playbook, types, causes))
+        findings.push(fix(playbook.name, `${playbook.file}: ${problem}`));
+  }
+  return findings;
+}
+
+async function listCauses(subject: FleetSubject, configFile: string | null): Promise<readonly string[]> {
+  const type = getSubjectType(subject.type);
+  const [{ causes }, { checks }] = await Promise.all([
+    type.describe(),
+    loadSubjectChecks({ type, subject }, configFile),
+  ]);
+  return [...[...causes, badDeploy].map((cause) => cause.class), ...checks.map(({ id }) => id)];
+}
+
+function listProblems(
+  { subjects, cures }: LoadedPlaybook,
+  types: readonly string[],
+  causes: readonly string[],
+): string[] {
+  if (!subjects.some((type) => types.includes(type)))
+    return subjects
+      .filter((type) => !findKnownType(type))
+      .map((type) => `\`subjects\` lists subject types, such as \`${types[0]}\`, and \`${type}\` is not one.`);
+  // The causes of a type that this medic.yaml does not use are not known here.
+  if (!subjects.every((type) => types.includes(type))) return [];
+  return cures
+    .filter((cause) => !causes.includes(cause))
+    .map((cause) => {
+      const closest = findClosestMatch(cause, causes);
+      return `\`cures\` names \`${cause}\`, which is neither a cause nor a YAML check.${closest ? ` Did you mean \`${closest}\`?` : ''}`;
+    });
+}
