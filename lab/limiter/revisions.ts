@@ -20,10 +20,10 @@ export interface Revision {
  */
 const buildWindowScript = (
   isFull: string,
-): string => `-- Sliding window: remembers each call that was let through for as long as it counts.
+): string => `-- Sliding window: stores each allowed call until it leaves the window.
 local now, window, limit = tonumber(ARGV[1]), tonumber(ARGV[2]), tonumber(ARGV[3])
 redis.call('ZREMRANGEBYSCORE', KEYS[1], '-inf', now - window)
--- The clocks of the nodes differ a little, so what is soon to come counts, too.
+-- Node clocks differ slightly, so entries in the near future count too.
 if redis.call('ZCOUNT', KEYS[1], now - window, now + window) ${isFull} limit then
   local oldest = redis.call('ZRANGE', KEYS[1], 0, 0, 'WITHSCORES')[2]
   return {0, math.ceil(math.min(window, (oldest or now) + window - now))}

@@ -39,7 +39,7 @@ interface ParsedCommand {
   /** Empty if the command list is known to be complete. Any refusal makes the command `forbidden`. */
   readonly refusals: readonly Refusal[];
   /** Reasons that an otherwise read-only command line needs approval. */
-  readonly checkAliases: readonly ParseRejection[];
+  readonly approvalReasons: readonly ParseRejection[];
 }
 
 /** Classifiers for programs that are read-only for any subject. */
@@ -89,14 +89,14 @@ export function classify(call: Call, rules: ClassificationRules): Classification
 }
 
 function classifyShellCall({ command, host }: ShellCall, rules: ClassificationRules): ClassifiedPart[] {
-  const { commands, refusals, checkAliases } = parseCommand(command);
+  const { commands, refusals, approvalReasons } = parseCommand(command);
   const seen = commands.filter(
     (argv) => argv.words.length > 0 || argv.env.length + argv.reads.length + argv.writes.length > 0,
   );
   const parts = [
     ...refusals.map((refusal) => toRefusedPart(command, refusal)),
     ...seen.map((argv) => classifyArgvPart(argv, { rules, host })),
-    ...checkAliases.map(({ text, why }) => ({ text, class: restrictedQuery(why), code: null })),
+    ...approvalReasons.map(({ text, why }) => ({ text, class: restrictedQuery(why), code: null })),
   ];
   return parts.some(({ code }) => code !== null)
     ? parts
@@ -276,7 +276,7 @@ const distinct = (targets: readonly Target[]): Target[] => [...new Set(targets)]
  * run or redefine something outside the list. A refused command may still list what was found, for display.
  */
 export function parseCommand(command: string): ParsedCommand {
-  const out = { commands: [] as FlatArgv[], refusals: [] as Refusal[], checkAliases: [] as ParseRejection[] };
+  const out = { commands: [] as FlatArgv[], refusals: [] as Refusal[], approvalReasons: [] as ParseRejection[] };
   flattenScript(command, { shell: 'bash', where: [], depth: 0, isShared: false, times: 1 }, out);
   if (out.refusals.length === 0 && parse(command).commands.length === 0) {
     out.refusals.push({ code: 'MEDIC_POLICY_PARSE', reason: 'the command line is empty' });

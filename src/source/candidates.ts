@@ -20,9 +20,9 @@ type Rule = DiagnosisRule<WithDeploymentState>;
  * that no other rule explains.
  */
 export const withDeployCandidates = (rules: readonly Rule[]): readonly Rule[] => [
-  ...rules.map((rule) => ({
+  ...rules.map((rule): Rule => ({
     ...rule,
-    suspects: (target: string, state: WithDeploymentState) =>
+    candidates: (target: string, state: WithDeploymentState) =>
       addDeployCandidates(rule.candidates(target, state), state),
   })),
   {

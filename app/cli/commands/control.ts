@@ -48,7 +48,7 @@ export function addControlCommands(parent: ParentCommand, { screen, done }: Comm
   parent
     .command('abort <ticket>')
     .description('Abort a ticket after the current step finishes')
-    .requiredOption('--reason <text>', 'recorded')
+    .requiredOption('--reason <text>', 'Reason to record')
     .option('--kill', 'Kill the running command and its processes immediately')
     .option('--undo', 'Roll back the changes, then end the ticket')
     .addOption(byOption())
@@ -60,7 +60,7 @@ export function addControlCommands(parent: ParentCommand, { screen, done }: Comm
   parent
     .command('close <ticket>')
     .description('Close a ticket once no command is running')
-    .requiredOption('--reason <text>', 'recorded')
+    .requiredOption('--reason <text>', 'Reason to record')
     .addOption(byOption())
     .addOption(homeOption())
     .action(async (ticket, options) => {
@@ -83,7 +83,7 @@ export function addControlCommands(parent: ParentCommand, { screen, done }: Comm
   parent
     .command('freeze')
     .description('Block all actions on a subject (a monitored service)')
-    .requiredOption('--reason <text>', 'recorded')
+    .requiredOption('--reason <text>', 'Reason to record')
     .addOption(subjectOption())
     .addOption(byOption())
     .addOption(homeOption())

@@ -22,7 +22,7 @@ export function addDecisionCommands(parent: ParentCommand, { screen, done }: Com
     .command('amend <ticket>')
     .description('Replace the steps of the pending proposal; the new steps are checked against the policy')
     .option('--file <plan>', 'Plan in YAML or JSON (default: open the current plan in your editor)')
-    .requiredOption('--reason <text>', 'recorded')
+    .requiredOption('--reason <text>', 'Reason to record')
     .option('--approve', 'Also approve the amended plan, if it needs approval')
     .addOption(byOption())
     .addOption(identityOption())
@@ -43,7 +43,7 @@ export function addDecisionCommands(parent: ParentCommand, { screen, done }: Com
   parent
     .command('take <ticket>')
     .description('Take over a ticket; Medic stops proposing and acting, but keeps monitoring')
-    .requiredOption('--reason <text>', 'recorded')
+    .requiredOption('--reason <text>', 'Reason to record')
     .addOption(byOption())
     .addOption(homeOption())
     .action(async (ticket, options) => {

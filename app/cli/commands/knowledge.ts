@@ -38,7 +38,7 @@ export function addKnowledgeCommands(parent: ParentCommand, { screen, done }: Co
   knowledge
     .command('forget <name>')
     .description('Stop tickets from using a document, but keep its file')
-    .requiredOption('--reason <text>', 'why')
+    .requiredOption('--reason <text>', 'Reason to record')
     .addOption(byOption())
     .addOption(configOption())
     .addOption(homeOption())
@@ -51,9 +51,9 @@ export function addKnowledgeCommands(parent: ParentCommand, { screen, done }: Co
     .command('publish <name>')
     .description('Publish a document to a file, a Git branch or Confluence')
     .addOption(
-      new Option('--to <place>', 'where').choices(['markdown', 'git', 'confluence'] as const).makeOptionMandatory(),
+      new Option('--to <place>', 'Where to publish').choices(['markdown', 'git', 'confluence'] as const).makeOptionMandatory(),
     )
-    .option('--file <file>', 'of `markdown`')
+    .option('--file <file>', 'Output file, for `--to markdown`')
     .option('--branch <name>', 'Branch for `--to git` (default: the document name); the branch is not pushed')
     .option('--replace', 'Overwrite the page even if it was edited in Confluence')
     .addOption(byOption())

@@ -17,7 +17,7 @@ export function addMaintenanceCommands(parent: ParentCommand, { screen, done }: 
     .option('--target <name>', 'Node or other target that is under maintenance')
     .option('--all', 'Cover the whole service')
     .option('--for <time>', 'Duration, such as 30m or 2h (at most 7d)')
-    .option('--reason <text>', 'recorded')
+    .option('--reason <text>', 'Reason to record')
     .addOption(subjectOption())
     .addOption(byOption())
     .addOption(homeOption())

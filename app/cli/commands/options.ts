@@ -38,7 +38,7 @@ export function addDiscoveryOptions(
 }
 
 /** Creates `--subject`. An unnamed subject is named after its type. */
-export const subjectOption = (what = 'which') => new Option('--subject <name>', what).default(SUBJECT_TYPES[0].name);
+export const subjectOption = (what = 'Subject to act on') => new Option('--subject <name>', what).default(SUBJECT_TYPES[0].name);
 
 /** Creates `--type` for a new lab. It is hidden from help if there is only one type. */
 export const typeOption = () =>

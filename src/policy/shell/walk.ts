@@ -38,7 +38,7 @@ export interface ParseRejection {
 export interface Flattened {
   readonly commands: FlatArgv[];
   readonly refusals: Refusal[];
-  readonly checkAliases: ParseRejection[];
+  readonly approvalReasons: ParseRejection[];
 }
 
 /** Records a refusal once, however often its construct occurs. */
@@ -133,8 +133,8 @@ function collectRejections(node: bash.SyntaxNode, { own, times }: WalkContext, o
     (variable && `${variable} is an environment variable, which may contain a secret`) ??
     getUnboundedReason(node) ??
     (times === Number.POSITIVE_INFINITY && node.type === 'For' ? 'a nested loop may take a very long time' : null);
-  if (why && !out.checkAliases.some((known) => known.why === why))
-    out.checkAliases.push({ text: getNodeText(node), why });
+  if (why && !out.approvalReasons.some((known) => known.why === why))
+    out.approvalReasons.push({ text: getNodeText(node), why });
 }
 
 const getNodeText = (node: bash.SyntaxNode): string =>

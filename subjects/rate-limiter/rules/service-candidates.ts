@@ -133,7 +133,7 @@ function buildTooFewNodesCandidate(state: LimiterState): LimiterCandidate {
           against: evidenceIds,
         });
       if (hasNoFailedCalls(facts.state))
-        return refuted('decision latency is within the threshold', { against: evidenceIds });
+        return refuted('no client calls are failing', { against: evidenceIds });
       return undecided(describeRedisLoad(facts.state), "CPU usage on the nodes' hosts", { for: evidenceIds });
     },
   };

@@ -262,7 +262,7 @@ describe('text with deceptive characters', () => {
       refusals: [
         { code: 'MEDIC_POLICY_CONTROL_CHARACTER', reason: `the text contains the disallowed character ${where}` },
       ],
-      checkAliases: [],
+      approvalReasons: [],
     });
   });
 
