@@ -4,7 +4,13 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach } from '@jest/globals';
 
-const COPIED = ['scripts', 'src/util/process-lock.js', 'src/util/process-identity.js', 'tsconfig.build.json'];
+const COPIED = [
+  'scripts',
+  'src/util/process-lock.js',
+  'src/util/process-identity.js',
+  'tsconfig.build.json',
+  'tsconfig.types.json',
+];
 const createdFolders: string[] = [];
 
 afterEach(() => {
@@ -69,6 +75,7 @@ export const { setUpTemporalCli } = await import(built);
 `;
 
 const PACKAGE_FILES = {
+  'src/index.ts': 'export {};\n',
   'app/instance/temporal-cli/provide.ts': PROVIDE_SOURCE,
   'scripts/bundle.mjs': '',
   'package.json': JSON.stringify({ name: 'fixture', version: '1.0.0', type: 'module' }),

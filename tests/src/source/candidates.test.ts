@@ -2,7 +2,14 @@ import { expect, it } from '@jest/globals';
 import { withDeployCandidates } from '../../../src/source/candidates.js';
 
 const AT = '2026-12-01T00:00:00.000Z';
-const deploy = (revision: string, more: object) => ({ revision, from: AT, until: AT, wellAt: AT, wellMs: 60_000, ...more });
+const deploy = (revision: string, more: object) => ({
+  revision,
+  from: AT,
+  until: AT,
+  wellAt: AT,
+  wellMs: 60_000,
+  ...more,
+});
 
 const deployed = {
   running: { known: true, value: ['b'.repeat(40)], observedAt: AT, source: 'test' },
@@ -13,7 +20,12 @@ const deployed = {
 };
 
 it("adds a recent deploy to the candidate causes of the subject's own rules", () => {
-  const own = { cause: { class: 'process-dead', target: 'web-1' }, claim: 'web-1 is dead', queries: [], assess: () => ({}) };
+  const own = {
+    cause: { class: 'process-dead', target: 'web-1' },
+    claim: 'web-1 is dead',
+    queries: [],
+    assess: () => ({}),
+  };
   const [rule] = withDeployCandidates([{ name: 'down', matches: () => 'web-1', candidates: () => [own] }]);
   const listCauses = (state) => rule.candidates('web-1', state).map(({ cause }) => cause.class);
   expect(listCauses({ deployed })).toEqual(['process-dead', 'bad-deploy', 'other']);
