@@ -1,4 +1,7 @@
-/** One Jest project per test lane. Run Jest through the `test` scripts in package.json, which enable ES modules. */
+/**
+ * Settings shared by all Jest projects. There is one project per test lane, which is a category such as unit or
+ * workflow tests. Run Jest through the `test` scripts in package.json, which enable ES modules.
+ */
 import { LANES } from './scripts/test/lanes.mjs';
 
 const COMMON = {
@@ -19,7 +22,7 @@ const suffixed = Object.keys(LANES).filter((name) => name !== 'unit');
 
 const OVERRIDES = {
   unit: {
-    // Watch mode only sees changes under the roots.
+    // Include the source folders, because watch mode only sees changes under the roots.
     roots: [...COMMON.roots, ...[...SOURCE_FOLDERS, 'chaos', 'bench', 'lab'].map((name) => `<rootDir>/${name}`)],
     testMatch: ['**/*.test.ts', ...suffixed.map((name) => `!**/*.${name}.test.ts`)],
     setupFilesAfterEnv: ['<rootDir>/tests/support/unit-guard.ts'],
@@ -37,7 +40,7 @@ export default {
     testMatch: [`**/*.${name}.test.ts`],
     ...OVERRIDES[name],
   })),
-  // This only stops a test that hangs. It is long so that a busy machine does not fail a correct test.
+  // The timeout only stops a test that hangs. It is long so that a busy machine does not fail a correct test.
   testTimeout: 120_000,
   collectCoverageFrom: SOURCE_FOLDERS.map((name) => `${name}/**/*.ts`),
   coverageProvider: 'v8',

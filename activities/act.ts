@@ -28,15 +28,16 @@ export interface ActDeps extends PolicyDecisionDeps {
   readonly evidence: DescribeDeps;
 }
 
-/** Heartbeats deliver an abort to the running command. The host's journal, not the heartbeat, prevents a second run. */
+/**
+ * Interval between activity heartbeats, which let a cancellation reach the running command. Heartbeats do not prevent a
+ * second run. The host's journal does that.
+ */
 const HEARTBEAT_INTERVAL_MS = 1_000;
 
 /**
- * Creates the activity that runs one step at most once.
- *
- * It first checks that the lease outlasts the step, re-evaluates policy on fresh facts, revalidates the approvals and
- * compares the approval facts field by field. A journal records the step's key before the command starts or the call is
- * sent.
+ * Creates the activity that runs one step at most once. It first checks that the lease outlasts the step, re-evaluates
+ * policy on a fresh cluster state and revalidates the approvals. It also checks that the facts behind the approval have
+ * not changed. A journal records the step's key before the command starts or the call is sent.
  */
 export function createActActivities(deps: ActDeps): ActionActivities {
   return {
@@ -86,8 +87,8 @@ async function executeStep(deps: ActDeps, input: ActionInput): Promise<ActionOut
 }
 
 /**
- * Checks whether a step is the rollback that was approved with the plan. The other approval facts are not compared,
- * because the repair has changed them.
+ * Checks whether a step is the rollback that was approved with the plan. The other facts behind the approval are not
+ * compared, because the repair has changed them.
  */
 const isApprovedRollback = (seen: ApprovalFacts, { describe, call }: Step): boolean =>
   seen.find(({ fact }) => fact === 'undo')?.value === serializeRollback({ kind: 'restore', describe, call });

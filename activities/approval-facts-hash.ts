@@ -4,14 +4,14 @@ import { toCanonicalJson } from '../src/domain/canonical.js';
 import { buildPlanSections, type EvaluatedPlan, formatCardTitle, type Section } from '../src/domain/render/card.js';
 
 /**
- * Returns the hash that approvals reference and signatures cover. It includes the facts, the commands, their rollbacks
- * and everything on the approval card.
+ * Returns the hash that an approval refers to and its signature covers. The hash covers the observed facts, the
+ * commands, their rollbacks and everything on the decision card.
  */
 export const hashApprovalFacts = (approvalFacts: ApprovalFacts): string =>
   sha256(serializeApprovalFacts(approvalFacts));
 
 /**
- * Returns a plan's approval facts plus a hash of the card that the approver sees.
+ * Returns the facts on which a plan's approval is based, plus a hash of its decision card.
  *
  * @param why - Card sections that precede the plan.
  */

@@ -17,8 +17,8 @@ import { getCurrentRunId } from './run-id.js';
 export type AuthoriseDeps = Pick<PolicyDecisionDeps, 'policy' | 'authority' | 'now'>;
 
 /**
- * Reason for repeating a request from an older Medic, whose approvals covered the commands but not all the facts shown
- * with them.
+ * Reason shown when an approval requested by an older Medic version must be requested again. Those approvals covered
+ * the commands but not all the facts shown with them.
  */
 const OUTDATED_REQUEST_REASON =
   'an older Medic version requested this approval, and its approvals do not cover every fact shown to the approver, so the plan must be approved again';
@@ -27,8 +27,8 @@ const OUTDATED_REQUEST_REASON =
 const DEFAULT_VALIDITY_MS = 15 * 60_000;
 
 /**
- * Creates the activities that validate an answer against the current configuration. `act` validates it again just
- * before each step.
+ * Creates the activities that validate an approver's answer or a signed request against the current configuration. The
+ * `act` activity validates approvals again just before each step.
  */
 export function createAuthoriseActivities(deps: AuthoriseDeps): AuthoriseActivities {
   return {
@@ -49,7 +49,7 @@ export function createAuthoriseActivities(deps: AuthoriseDeps): AuthoriseActivit
   };
 }
 
-/** Converts a `MedicError` to a refusal, so that no answer is accepted while medic.yaml is invalid. */
+/** Converts a `MedicError` to a refusal, so that no approver's answer is accepted while medic.yaml is invalid. */
 async function refuseOnError<T>(weighing: () => Promise<T>): Promise<T | Extract<Authorisation, { kind: 'refused' }>> {
   try {
     return await weighing();

@@ -12,7 +12,7 @@ export interface BookkeepingDeps {
   readonly subjectContexts: SubjectContexts;
   readonly desk: DispatcherPort;
   readonly archive: Archive;
-  /** Returns the current admission settings. Called again for each ticket. */
+  /** Returns the current settings for a new ticket on this subject. Called again for each ticket. */
   readonly getAdmissionSettings: (subject: string) => Promise<Omit<TicketSettings, 'causes'>>;
   /** Returns the configured timeouts for human responses. Each ticket records them when it starts. */
   readonly getWaitTimeouts: () => Promise<WaitsConfig>;
@@ -39,7 +39,10 @@ function createStartLimiter(now: () => number): () => number {
   };
 }
 
-/** Creates the configuration and bookkeeping activities. All of them are short and safe to retry. */
+/**
+ * Creates the activities that load a ticket's settings, manage its lease, archive it and send its notifications. All of
+ * them are short and safe to retry.
+ */
 export function createBookkeepingActivities(deps: BookkeepingDeps): BookkeepingActivities {
   const { subjectContexts, desk, archive } = deps;
   const waitInARow = createStartLimiter(deps.now);

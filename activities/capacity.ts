@@ -14,8 +14,9 @@ export interface CapacityCheckInput {
 }
 
 /**
- * Returns the cause classes that must be refuted before these steps may run. The list is empty unless a step scales,
- * moves replicas or leaders, or restarts a target that is healthy according to `facts`.
+ * Returns the causes that must be ruled out before these steps may run, because the steps would only mask them. The
+ * list is empty unless a step scales the cluster, moves replicas or leaders, or restarts a target that is healthy
+ * according to `facts`.
  */
 export function listUpstreamCauses({ room, rules, facts, steps }: CapacityCheckInput): readonly string[] {
   const { upstream = [] } = room.subject;
@@ -44,8 +45,8 @@ function isCapacityStep({ room, rules, step, sick }: StepCapacityInput): boolean
 }
 
 /**
- * Returns a step's capacity classification. The call's classifier sets the minimum, and the catalogue action can be
- * stricter.
+ * Returns when a step requires underlying causes to be ruled out first: always, only if its target is healthy, or never
+ * (`null`). Uses the stricter of the settings from the command classifier and the catalogue action.
  */
 function classifyCapacity({ subject }: SubjectContext, step: Step, kind: CommandClass): Capacity | null {
   const action = subject.actions.find(({ name }) => name === step.action)?.capacity;
@@ -56,8 +57,8 @@ function classifyCapacity({ subject }: SubjectContext, step: Step, kind: Command
 const hasUnknownImpact = (kind: CommandClass): boolean => kind.kind === 'mutate' && kind.influence.anything === true;
 
 /**
- * Returns the targets that the classifier identifies. Adds the reasoner's target only if the classifier cannot
- * determine them.
+ * Returns the targets that a step affects, according to the command classifier. Adds the target that the reasoner named
+ * only if the classifier cannot determine them.
  */
 function listAffectedTargets({ target }: Step, kind: CommandClass): readonly Target[] {
   if (kind.kind !== 'mutate') return [target];

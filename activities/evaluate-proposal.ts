@@ -36,7 +36,8 @@ export interface PolicyActivityDeps extends PolicyDecisionDeps {
 }
 
 /**
- * Creates the activity that expands drafts into steps and evaluates them against the current policy and fresh facts.
+ * Creates the activity that expands the reasoner's draft steps into runnable steps and evaluates them against the
+ * current policy and a fresh cluster state.
  */
 export function createPolicyActivities(deps: PolicyActivityDeps): PolicyActivities {
   return {

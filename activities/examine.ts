@@ -10,7 +10,7 @@ import { getCurrentRunId } from './run-id.js';
 import { withStorageErrors } from './storage-errors.js';
 
 export interface ExamineDeps {
-  /** Runs an agent's tools on its packed input without blocking other work. */
+  /** Runs an agent's tools on its serialised input files without blocking other work. */
   readonly run: (
     asked: { readonly agent: string; readonly packed: string; readonly now: number },
     signal?: AbortSignal,

@@ -1,8 +1,8 @@
 import { Context } from '@temporalio/activity';
 
 /**
- * Minimum interval between the heartbeats that the SDK sends. With its default, 80% of the heartbeat timeout, an abort
- * would take 12 s to reach a paid model call.
+ * Minimum interval between the heartbeats that the Temporal SDK sends. Cancellation arrives in the heartbeat response.
+ * With the SDK's default, 80% of the heartbeat timeout, cancelling a paid model call would take 12 s.
  */
 export const HEARTBEAT_THROTTLE_MS = 3_000;
 

@@ -17,7 +17,8 @@ type PermissionDeps = Pick<PolicyDecisionDeps, 'policy' | 'authority' | 'now'>;
 
 /**
  * Returns the reason why a step is forbidden or lacks sufficient approvals, or `null` if it may run. Approvals are
- * validated against the current configuration and the approval facts, which include the exact bytes of the command.
+ * validated against the current configuration and the facts that were approved, which include the exact bytes of the
+ * command.
  */
 export async function getRefusalReason(
   deps: PermissionDeps,

@@ -44,11 +44,9 @@ const MISSING_READING_WAIT_MS = 3_000;
 const POLL_INTERVAL_MS = 500;
 
 /**
- * Makes a policy decision on fresh facts.
- *
- * A late response leaves a missing reading, which changes the approval facts. If readings are missing and the decision
- * needs an approver, the subject is polled again, at least once and for a few seconds. Steps that need no approval are
- * not delayed.
+ * Makes a policy decision on a fresh cluster state. A slow response from the subject leaves a reading missing, which
+ * changes the facts on which an approval is based. If readings are missing and the decision needs an approver, the
+ * subject is therefore polled again, at least once and for a few seconds. Steps that need no approval are not delayed.
  */
 export async function decideOnFreshState<R extends { readonly ruling: PolicyDecision }>(
   context: SubjectContext,
@@ -94,7 +92,7 @@ export async function buildPolicyInput(
     readonly agent: string;
     readonly facts: ObservedState;
     readonly key?: string;
-    /** Reason why approval is needed this time, used if the action itself gives none. */
+    /** Reason why this step needs approval even if it is pre-approved. Used if the action itself gives no reason. */
     readonly askFirst?: string;
   },
 ): Promise<StepPolicyInput> {

@@ -94,8 +94,9 @@ export function createQueryActivities(deps: QueryDeps): Pick<QueryActivities, 'l
 }
 
 /**
- * Chooses the initial queries. The rules reasoner starts with the remembered cause, since extra turns are free. A model
- * gets all initial queries to save a paid turn.
+ * Chooses the first queries of an investigation. The rules reasoner gets only the queries for the cause that earlier
+ * incidents suggest, if there is one, since its extra turns are free. A model gets all initial queries, to save a paid
+ * turn.
  */
 function chooseInitialQueries(
   { subject, reasoner }: SubjectContext,

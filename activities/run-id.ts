@@ -2,8 +2,9 @@ import { activityInfo } from '@temporalio/activity';
 import type { StepRef } from '../workflows/activity-contract.js';
 
 /**
- * Returns the workflow run ID as seen by the activity. Use only this ID to key data that outlives a reset, because the
- * workflow replays its retained history under the new run ID.
+ * Returns the workflow run ID as seen by the activity. Use only this ID to key data that outlives a Temporal workflow
+ * reset. The ID that workflow code sees is unsuitable, because a reset replays the retained history under the new run
+ * ID.
  */
 export const getCurrentRunId = (): string => activityInfo().workflowExecution?.runId ?? 'no-workflow';
 

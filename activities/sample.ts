@@ -15,8 +15,8 @@ export interface SampleDeps {
 }
 
 /**
- * Creates the activity that takes one verification sample. It relies on Medic's own client and the host's process
- * status, never on the reasoner.
+ * Creates the activity that takes one verification sample. The sample relies on Medic's own client for the service and
+ * on the host's process status, never on the reasoner.
  */
 export function createSampleActivities({ subjectContexts, now }: SampleDeps): Pick<QueryActivities, 'sample'> {
   return {

@@ -16,10 +16,9 @@ export interface SettleDeps {
 }
 
 /**
- * Creates the activity that resolves an action with an unknown outcome.
- *
- * The journal shows whether the command or call ran and how it ended. A fresh cluster state shows whether it took
- * effect. Nothing is run or sent again, and a worker that was presumed lost cannot start it late.
+ * Creates the activity that determines what happened to a step whose outcome is unknown. The journal shows whether the
+ * command or call ran and how it ended. A fresh cluster state shows whether it took effect. Nothing is run or sent
+ * again, and a worker that was presumed lost cannot start the step late.
  */
 export function createSettleActivities(deps: SettleDeps): Pick<QueryActivities, 'settle'> {
   return {
@@ -67,8 +66,8 @@ async function readHostJournal({ deps, room, key, look, host: name }: HostJourna
 }
 
 /**
- * Interprets an HTTP journal entry. The sender is gone, so a call with no recorded end is no longer in flight. Only its
- * effect can show whether it arrived.
+ * Interprets an HTTP journal entry. The activity that sent the request has ended, so a request with no recorded result
+ * is no longer in flight. Only its effect can show whether it arrived.
  */
 function interpretHttpEntry(entry: HttpEntry): JournalResult {
   if (entry.state === 'none') return { entry: 'none', exit: null, says: 'the request was never sent' };
@@ -84,7 +83,7 @@ function interpretHttpEntry(entry: HttpEntry): JournalResult {
 
 interface EffectCheckOptions {
   readonly found: JournalResult;
-  /** True if the action rolls back the step at the same position in the plan. */
+  /** True if the step being checked is the rollback of a plan step. */
   readonly isUndo: boolean;
 }
 

@@ -11,8 +11,9 @@ export async function withStorageErrors<T>(stored: Promise<T>): Promise<T> {
 }
 
 /**
- * Converts a full disk or an unreachable store to a retryable failure, since an operator may fix it. The message
- * includes the code and the next step, because handoff summaries, logs and pending activities show nothing else.
+ * Converts a full-disk or unreachable shared storage error to a retryable activity failure, since an operator may fix
+ * it. The message includes the error code and the suggested fix, because handoff summaries, logs and pending activities
+ * show only the message.
  *
  * @returns `null` for any other error.
  */

@@ -34,14 +34,14 @@ export interface WatchDeps {
 
 /** Readings that were missing from one sample. */
 export interface SampleGaps {
-  /** Checks that had no result at all. */
+  /** Health checks that had no result for any target. */
   readonly unknown: readonly string[];
   readonly coverage: Coverage;
 }
 
 /** Tracks the subjects that one worker monitors when there are several workers. */
 export interface WatchShare {
-  /** Registers a watch and returns a function to call when it ends. */
+  /** Records that this worker is monitoring a subject. Returns a function to call when it stops. */
   begin(subject: string): () => void;
   /** Checks whether this worker has too many subjects and should hand the current one to another worker. */
   isOverloaded(): boolean;
@@ -56,13 +56,12 @@ const KEEP_ALIVE_MS = 60_000;
 const HEARTBEAT_INTERVAL_MS = 1_000;
 
 /**
- * Creates the polling activity of the monitor workflow.
- *
- * Each watch starts with empty state, so after a restart no violation clears until its target is seen healthy again. An
- * ongoing violation is reported with the same fingerprint and joins its existing ticket.
+ * Creates `watch`, the polling activity of the monitor workflow. Each run of the activity starts with empty state, so
+ * after a restart no violation clears until its target is seen healthy again. An ongoing violation is reported with the
+ * same fingerprint and joins its existing ticket.
  */
 export function createWatchActivities(deps: WatchDeps): WatchActivities {
-  // Shared across watches, so that a source that fails near the end of one watch is still known to have worked.
+  // Shared across runs of the activity, so that the next run still knows that a data source worked before it failed.
   const histories = new Map<string, CheckHistories>();
   return {
     async watch({ subject }) {
@@ -130,14 +129,14 @@ const collectSampleGaps = (checks: readonly CheckResult[], sources: readonly Mis
 });
 
 /**
- * Checks that there are no active or suspected violations. Only then is a handover safe, because the next worker
- * restarts the count of failing samples.
+ * Checks that there are no active or suspected violations. Only then can the subject safely move to another worker,
+ * which counts failing samples from zero.
  */
 const hasNoViolations = ({ active, suspect }: WatchFindings): boolean => active.length + suspect.length === 0;
 
 /**
- * Creates a reporter that sends findings when they change and as a keep-alive. A failed report is retried with the next
- * sample.
+ * Creates a function that sends findings to the dispatcher when they change, and periodically as a keep-alive. A failed
+ * report is retried with the next sample.
  */
 function createReporter({ desk, now, warn }: WatchDeps, { name: subject, rules }: SubjectContext['subject']) {
   const watch = randomUUID();
@@ -162,7 +161,7 @@ function createReporter({ desk, now, warn }: WatchDeps, { name: subject, rules }
 
 /**
  * Summarises findings for change detection. Covers active violations with their severity, and the suspected and
- * evaluated checks. Ignores messages, which contain changing ages.
+ * evaluated checks. Ignores messages, because they contain elapsed times that change with every sample.
  */
 const summariseFindings = ({ active, suspect, judged }: WatchFindings): string =>
   JSON.stringify([active.map((v) => `${v.fingerprint} ${v.severity}`).sort(), [...suspect].sort(), [...judged].sort()]);

@@ -20,12 +20,12 @@ import { BUDGET_ID } from '../workflows/contract.js';
 import { getMeasuredCommit } from './commit.js';
 
 /*
- * Measures the overhead that the budget adds to a paid call. Runs reservations and settlements against a real server
- * with a database file, first serially and then from four concurrent clients.
+ * Measures the overhead that budget accounting adds to a paid model call. Runs reservations and settlements against a
+ * real Temporal server with a database file, first serially and then from four concurrent clients.
  *
  *     node dist/bench/budget.js [--calls 1000] [--out FILE] [--note TEXT]
  *
- * Exits with 1 if the totals are not exact or the carried state reaches its size limit.
+ * Exits with 1 if the totals are not exact or the budget workflow's state reaches its size limit.
  */
 
 const QUEUE = 'bench-budget';

@@ -25,8 +25,8 @@ import { startWorkerFleet, type WorkerFleet } from './worker-fleet.js';
 const PROFILE = 'real';
 const SAMPLE_MS = 5_000;
 /**
- * Limits on the time to open each ticket and on the PD load per cluster. They are promised for up to `upToClusters`
- * clusters.
+ * Limits on the time to open each ticket and on the PD load per cluster. The limits apply to fleets of up to
+ * `upToClusters` clusters.
  */
 const BOUNDS = {
   ticketsWithinMs: 60_000,
@@ -41,7 +41,10 @@ const FIRST_POLL_TIMEOUT_MS = 120_000;
 /** Warm-up time before steady state. The first samples discover which ports are open. */
 const WARM_UP_MS = 25_000;
 const HEALTHY_PHASE_MS = 30_000;
-/** Measurement time after the store loss. Long enough for tickets to investigate and for any false ticket to appear. */
+/**
+ * Measurement time after every cluster loses a store. Long enough for tickets to be investigated and for any false
+ * ticket to appear.
+ */
 const FAILURE_PHASE_MS = 75_000;
 /** Extra wait for tickets that missed the deadline, to measure how late they are. */
 const LATE_TICKET_POLLING = { withinMs: 180_000, everyMs: 5_000 };
@@ -101,7 +104,7 @@ const getBounds = ({ clusters }: FleetSize) => ({
   ...(clusters === 1 && { workerPercent: MAX_WORKER_CPU_PERCENT }),
 });
 
-/** Measures one fleet size, from a fresh Medic until every cluster has a ticket. */
+/** Runs the benchmark for one fleet size, from starting a fresh Medic until every cluster has a ticket. */
 async function measureSize(size: FleetSize) {
   const clusters = await Promise.all(
     Array.from({ length: size.clusters }, (_, id) => startSyntheticCluster({ id, ...size })),
@@ -164,7 +167,10 @@ interface MeasureOptions {
   readonly forMs: number;
 }
 
-/** Measures resource usage over an interval and the share of due samples that were taken. Memory is read at the end. */
+/**
+ * Measures resource usage over an interval, and the fraction of scheduled samples that were actually taken. Memory is
+ * read at the end.
+ */
 async function measure({ fleet, clusters, forMs }: MeasureOptions) {
   const pids = Object.entries(fleet.processes).map(([name, leader]) => [name, listProcessGroupPids(leader)] as const);
   const costs = () => pids.map(([name, group]) => ({ name, ...readTotalProcessCost(group) }));

@@ -8,12 +8,12 @@ import { createFleetTikv } from '../subjects/tikv/subject.js';
 import { getMeasuredCommit } from './commit.js';
 
 /*
- * Measures how long policy takes to classify a command line. Covers every policy test case, the longest command that is
- * parsed, and a 100 KiB command.
+ * Measures how long the policy takes to classify a command line. Covers every policy test case, a command of the
+ * maximum length that is parsed, and a 100 KiB command.
  *
  *     node dist/bench/judging.js [--out FILE]
  *
- * Exits with 1 if the median or the 100 KiB command exceeds its limit.
+ * Exits with 1 if the median time or the time for the 100 KiB command exceeds its limit.
  */
 
 const BOUNDS = { medianMs: 1, of100KiBMs: 20 };

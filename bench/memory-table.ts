@@ -4,11 +4,14 @@ export interface MemoryRun {
   readonly right: boolean;
   /** Number of queries. */
   readonly looks: number;
-  /** Names of the recalled entries. */
+  /** Names of the knowledge base entries, such as post-mortems, that the ticket recalled. */
   readonly cited: readonly string[];
 }
 
-/** Results for one fault with no memory, with the correct memory, and with a memory of a different cause. */
+/**
+ * Results for one fault with no earlier post-mortem, with the correct post-mortem, and with one that names a different
+ * cause.
+ */
 export interface MemoryRow {
   readonly fault: string;
   readonly at: string;
@@ -43,8 +46,8 @@ function formatRow({ fault, at, commit, first, again, other }: MemoryRow): strin
 }
 
 /**
- * Checks that neither a correct nor a wrong memory costs extra queries, that the correct one is cited, and that every
- * run has the expected outcome.
+ * Checks that neither a correct nor a misleading post-mortem costs extra queries, that the correct one is cited, and
+ * that every run has the expected outcome.
  */
 export const isNoWorse = ({ first, again, other }: MemoryRow): boolean =>
   again.looks <= first.looks &&

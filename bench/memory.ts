@@ -24,16 +24,19 @@ import { isNoWorse, type MemoryRow } from './memory-table.js';
  * worse.
  */
 
-/** Faults that work in a lab without machines and that Medic can repair. */
+/** Faults that Medic can repair and that work in a lab started without `--machines`. */
 const PORTABLE_FAULTS = [
   ...['node_kill', 'process_pause', 'pd_leader_kill', 'two_pds_down', 'scheduler_paused', 'store_offline_by_mistake'],
   ...['store_limit_strangled', 'leader_concentration', 'leader_concentration_grant', 'leader_concentration_weight'],
 ];
-/** Maximum attempts per run. On a busy machine a lab can fail before a ticket opens, which is unrelated to memory. */
+/**
+ * Maximum attempts per run. On a busy machine a lab can fail before a ticket opens, which is unrelated to incident
+ * memory.
+ */
 const MAX_ATTEMPTS = 4;
 
 type Run = Pick<DemoSummary, 'end' | 'right' | 'looks' | 'turns' | 'acts' | 'profile' | 'repairMs'> & {
-  /** Names of the recalled entries, in the order they were returned. */
+  /** Names of the knowledge base entries that the ticket recalled, in the order they were returned. */
   readonly cited: readonly string[];
   readonly cause: string | null;
   readonly load1: number;

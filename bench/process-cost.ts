@@ -1,6 +1,9 @@
 import { readdirSync, readFileSync } from 'node:fs';
 
-/** Linux reports CPU time to user space in hundredths of a second on every architecture. */
+/**
+ * Milliseconds per clock tick in `/proc`. Linux reports CPU time to user space in hundredths of a second on every
+ * architecture.
+ */
 const MS_PER_TICK = 10;
 
 /** Resource usage of a process so far. */

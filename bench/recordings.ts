@@ -11,8 +11,8 @@ import { readRecordingPdOnly, SCENARIOS, type Scenario, type TimedState } from '
 
 /*
  * Replays recordings of a real cluster under faults over HTTP, second by second, to a Medic that knows only the PD
- * addresses. Checks that it opens exactly the tickets that an on-call engineer needs. The observer, health checks and
- * dispatcher are those of `observe`, running on the recording's clock.
+ * addresses. Checks that Medic opens exactly the tickets that an on-call engineer needs. The observer, health checks
+ * and dispatcher are those of `medic observe`, running on the recording's clock.
  *
  *     node dist/bench/recordings.js [--folder DIR] [--out FILE] [SCENARIO...]
  *

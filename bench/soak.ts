@@ -18,7 +18,7 @@ import { watchApprovalFacts } from './soak/approval-facts.js';
 import { watchEvidenceChecks } from './soak/evidence-checks.js';
 
 const EVERY_MS = 1_000;
-/** Weight of the newest sample in the moving average, which covers about ten seconds. */
+/** Weight of the newest sample in the moving average of other processes' load. The average covers about ten seconds. */
 const SMOOTHING_FACTOR = 0.1;
 
 /** Returns the number of runnable tasks from the fourth field of `/proc/loadavg`, such as `3/412`. */
@@ -28,16 +28,17 @@ const countRunnableTasks = (): number =>
 /*
  * Runs a complete Medic against a healthy lab under load and checks for false tickets.
  *
- * A health check may open tickets only after 30 minutes without a false violation. A separate observer evaluates the
- * evidence-only checks with the same grace period and reports those that qualify as `promotable`.
+ * A health check is allowed to open tickets only once it has run for 30 minutes without a false violation. Other checks
+ * only provide evidence. A separate observer evaluates those with the same grace period, and reports the ones that
+ * qualify as `promotable`.
  *
- * One proposal is also evaluated repeatedly. Load alone must not change its approval facts, or approvers would be asked
- * again needlessly.
+ * One proposal is also evaluated repeatedly. Load alone must not change the facts on which its approval is based, or
+ * approvers would be asked again needlessly.
  *
  *     node dist/bench/soak.js [--minutes 30] [--ops 50] [--load N] [--profile fast|real] [--out FILE] [--note TEXT]
  *
- * `--load` holds the machine at that load average once the lab is healthy. Exits with 1 if a ticket opens, a
- * ticket-opening check has an active violation, or the approval facts change.
+ * `--load` holds the machine at that load average once the lab is healthy. Exits with 1 if a ticket opens, a check that
+ * can open tickets has an active violation, or the approval facts change.
  */
 
 const REGIONS = 24;
@@ -168,7 +169,7 @@ async function pollStats(running: RunningMedic, seen: SoakStats): Promise<void> 
 const queryDispatcherState = (running: RunningMedic): Promise<DispatcherState> =>
   running.client.workflow.getHandle(getDispatcherId('tikv')).query<DispatcherState>(QUERIES.desk);
 
-/** Waits until the dispatcher reports that every ticket-opening health check has been evaluated and passes. */
+/** Waits until the dispatcher reports that every health check that can open a ticket has been evaluated and passes. */
 async function waitUntilHealthy(running: RunningMedic, withinMs: number): Promise<void> {
   const ticketingCheckCount = TIKV.checks.filter((i) => i.use === 'files').length;
   const until = Date.now() + withinMs;
@@ -191,7 +192,7 @@ const getMedian = (values: readonly number[]): number =>
 
 await main();
 
-/** Runs enough CPU-bound threads to hold the machine's load average at `load`, until `end` is called. */
+/** Runs enough CPU-bound threads to hold the machine's load average at `load`, until `stop` is called. */
 function startCpuLoad(load: number): { stop(): Promise<void> } {
   const threads: Worker[] = [];
   let others = 0;

@@ -39,7 +39,7 @@ interface Store {
 }
 
 const REPLICAS = 3;
-/** Larger than 2^53, like real member IDs. */
+/** ID of the simulated PD member. It is larger than 2^53, like real member IDs. */
 const MEMBER_ID = '11494573939828987730';
 const HEARTBEAT_MS = 10_000;
 const DISCONNECTED_MS = 20_000;

@@ -13,7 +13,7 @@ import { NAMESPACE, startTemporal } from '../app/instance/start-temporal.js';
 export interface WorkerFleetOptions {
   /** Directory for all of the fleet's files. */
   readonly folder: string;
-  /** Number of workers. Multiple workers share a store, as they would on separate machines. */
+  /** Number of workers. Multiple workers use a shared storage directory, as they would on separate machines. */
   readonly workers: number;
   readonly subjects: readonly FleetSubject[];
   readonly report: (event: ChildEvent) => void;

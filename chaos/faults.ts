@@ -37,5 +37,5 @@ export async function findFault(name: string, subject?: string): Promise<FoundFa
   throw new MedicError('MEDIC_CHAOS_UNKNOWN_FAULT', `unknown fault ${name}${advice}`);
 }
 
-/** Returns the fault that an injection was made from. */
+/** Returns the definition of the fault that was injected. */
 export const getInjectedFault = async ({ fault }: Injection): Promise<Fault> => (await findFault(fault)).fault;

@@ -6,12 +6,15 @@ import type { HealResult, Injection } from './protocol.js';
 /** An injection and its current state. */
 export interface JournalEntry {
   readonly injection: Injection;
-  /** `begun` is recorded before the fault is applied, so after a crash the fault may or may not be present. */
+  /**
+   * Progress of the injection. `begun` is recorded before the fault is applied, so after a crash in that state the
+   * fault may or may not be present.
+   */
   readonly state: 'begun' | 'injected' | 'healed';
   readonly healing?: HealResult;
 }
 
-/** Records every injection of an instance, one file per injection. */
+/** Records every fault injection of a Medic instance, one file per injection. */
 export interface ChaosJournal {
   recordStarted(injection: Injection): void;
   recordInjected(injection: Injection): void;
@@ -29,8 +32,8 @@ export interface ChaosJournal {
 /**
  * Opens the chaos journal.
  *
- * @param dir - Must be outside the lab's directory, so that the operator under test cannot read which faults were
- *   injected.
+ * @param dir - The journal's directory. Must be outside the lab's directory, so that the operator under test cannot
+ *   read which faults were injected.
  */
 export function openChaosJournal(dir: string): ChaosJournal {
   const write = (entry: JournalEntry) => writeEntry(getEntryPath(dir, entry.injection.id), entry);

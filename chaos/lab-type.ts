@@ -8,7 +8,10 @@ import type { Fault, Symptoms } from './protocol.js';
 /** A service type for which Medic can create labs to practise on. */
 export interface LabSubjectType extends KnownType {
   lab(): Promise<LabType>;
-  /** Opens a lab, ready for monitoring and repair, with its own client that writes and reads. */
+  /**
+   * Opens a lab as a subject that Medic can monitor and repair. The subject includes a probe client that writes to and
+   * reads from the service.
+   */
   openLab(dir: string, deps: Pick<OpenDeps, 'profile' | 'now' | 'isOnDemand'>): Promise<OpenSubject>;
 }
 
@@ -21,7 +24,7 @@ export interface LabType {
   program(options: LabOptions): { readonly script: `${string}.ts`; readonly args: readonly string[] };
   /**
    * Creates a lab. With `leash: 'pipe'` (the default), the lab exits with this process. With `'none'`, it runs until
-   * `end` is called.
+   * `stop` is called.
    */
   launch(options: LabOptions & { readonly leash?: 'pipe' | 'none' }): LaunchedLab;
   /**
@@ -34,16 +37,16 @@ export interface LabType {
   stop(dir: string): Promise<'ended' | 'not-running'>;
   describe(dir: string): LabDescription;
   /**
-   * Downloads any missing programs that the nodes need. A lab also does this itself, but cannot report progress.
-   * Omitted if no programs are needed.
+   * Downloads any missing programs that the nodes need. A starting lab also downloads them itself, but cannot report
+   * progress. Omitted if no programs are needed.
    */
   downloadPrograms?(tell: (what: string) => void): Promise<void>;
   /** The available faults. The first is the default for a demo. */
   readonly faults: readonly Fault[];
   readonly symptoms: Symptoms;
-  /** Decoy faults for each kind of lab environment. */
+  /** Faults that are easy to misdiagnose, listed separately for a local lab and for a lab with a machine per node. */
   readonly decoys: Readonly<Record<'local' | 'machines', Decoys>>;
-  /** Lists the valid targets of a fault in a new lab of this shape. */
+  /** Lists the valid targets of a fault in a new lab of the given size. */
   listTargets(fault: Fault, shape: LabShape): readonly string[];
   /**
    * Captures the service's state, excluding anything that changes by itself. Equal snapshots before a fault and after
@@ -54,7 +57,10 @@ export interface LabType {
   startClients(dir: string, demand: LoadPattern): Promise<LabClients>;
   /** Applies the settings of a user's service to a healthy lab. Omitted if the lab has no such settings. */
   applySettings?(dir: string, settings: ClusterSpec['settings']): Promise<void>;
-  /** Checks that no data is being moved. Movement still in progress would be blamed on the next fault. */
+  /**
+   * Checks that the service is not moving any data. Movement still in progress would be attributed to the next injected
+   * fault.
+   */
   isIdle(dir: string): Promise<boolean>;
   /** Returns the lab type that runs the same service with each node on its own machine. Omitted if there is none. */
   machines?(): Promise<MachinesType>;
@@ -74,11 +80,14 @@ export interface MachinesType {
   launch(options: MachinesOptions): Promise<LaunchedMachines>;
   /** Throws `MEDIC_USAGE` if a lab cannot run with these programs. */
   checkPrograms(programs: MachinesOptions['programs']): void;
-  /** Checks whether the machines of a folder are running. */
+  /** Checks whether the machines of the lab in a folder are running. */
   isRunning(dir: string): boolean;
-  /** Stops the machines of a folder, whichever process started them. */
+  /** Stops the machines of the lab in a folder, whichever process started them. */
   stop(dir: string, how?: { readonly atOnce: boolean }): Promise<'ended' | 'not-running'>;
-  /** Returns the subject definition, with the health checks that every sample of such a cluster can evaluate. */
+  /**
+   * Returns the subject definition for a cluster on these machines, limited to the health checks that every sample can
+   * evaluate.
+   */
   getSubject(): Subject<unknown>;
 }
 
@@ -87,7 +96,7 @@ export interface MachinesOptions {
   readonly stores: number;
   /** Request rate of the lab's clients. If omitted, the default rate is used. */
   readonly requestsPerSecond?: number;
-  /** Other sizes that should differ from the defaults. */
+  /** Cluster sizes to override, other than the number of stores. */
   readonly shape?: LabShape;
   readonly profile: ProfileName;
   /** Paths of real binaries to run instead of the simulators, keyed by program name, such as `pd-server`. */
@@ -97,7 +106,10 @@ export interface MachinesOptions {
    * used.
    */
   readonly versions?: ClusterSpec['versions'];
-  /** With `pipe`, the machines stop when this process exits. With `none`, they run until `end` is called. */
+  /**
+   * Lifetime of the machines. With `pipe`, they stop when this process exits. With `none`, they run until `stop` is
+   * called.
+   */
   readonly leash: 'pipe' | 'none';
   /** Receives progress messages for slow steps. */
   readonly onProgress: (what: string) => void;

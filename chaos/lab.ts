@@ -2,11 +2,12 @@ import type { ProfileName } from '../src/domain/profile.js';
 import type { LabShape } from '../src/subject/onboarding.js';
 
 /**
- * A handle to one lab. Methods that contact its daemon throw `MEDIC_LAB_NOT_RUNNING` if the daemon is not responding.
+ * A handle to one lab. Methods that contact the lab's daemon (labd) throw `MEDIC_LAB_NOT_RUNNING` if it is not
+ * responding.
  */
 export interface Lab {
   readonly dir: string;
-  /** Identifies the daemon that responds. `dir` is the folder of the lab that it runs. */
+  /** Asks the lab's daemon for the ID and folder of the lab that it is running. */
   identity(): Promise<{ readonly labId: string; readonly dir: string }>;
   /** Lists all nodes. */
   ps(): Promise<readonly LabNode[]>;
@@ -21,7 +22,7 @@ export type LabHealth =
 export interface LabNode {
   readonly name: string;
   readonly role: string;
-  /** `paused` means that the process is frozen. */
+  /** State of the node's process. `paused` means that the process is frozen. */
   readonly state: 'running' | 'paused' | 'exited';
   readonly pid: number | null;
   readonly exitCode: number | null;
@@ -58,7 +59,8 @@ export interface LabClients {
   /** Returns the statistics since the previous call. */
   takeStats(): Promise<RequestStats>;
   /**
-   * Stops the clients and describes every guarantee to them that was violated. Repeated calls return the same result.
+   * Stops the clients and describes each service guarantee that was violated, such as a lost write. Repeated calls
+   * return the same result.
    */
   stop(): Promise<readonly string[]>;
 }
@@ -70,7 +72,7 @@ export interface LaunchedLab {
   stop(): Promise<void>;
 }
 
-/** Names of faults that catch out an operator that has memorised the usual ones. */
+/** Names of faults that are easy to misdiagnose. They expose an operator that has only memorised the usual faults. */
 export interface Decoys {
   /** Groups of faults that have similar symptoms but need different responses. */
   readonly alike: readonly (readonly string[])[];

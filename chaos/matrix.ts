@@ -13,13 +13,13 @@ export interface MatrixRow {
   /** True if the injector observed the effect. */
   readonly confirmed: boolean;
   /**
-   * True if the fault reported itself present and the cluster's snapshot changed. For `none`, true if there was no such
-   * effect.
+   * True if the injector reported the fault as present and the cluster's snapshot changed. For the no-fault control,
+   * true if there was no such effect.
    */
   readonly effect: boolean;
-  /** True if the fault reported itself gone after healing. */
+  /** True if the injector reported the fault as gone after healing. */
   readonly gone: boolean;
-  /** True if the cluster recovered and its snapshot matched the original. */
+  /** True if the cluster recovered and its snapshot matched the one taken before the fault. */
   readonly identical: boolean;
   readonly seconds: number;
   /** Reason why the fault was skipped as unsupported in this lab, or `null` if it was tested. */
@@ -121,8 +121,8 @@ async function waitUntilSettled({ kind, lab }: TypedLab): Promise<void> {
 }
 
 /**
- * Waits for the snapshot to match the original. PD lists no schedulers for a while after it starts, and shows learners
- * while it moves replicas.
+ * Waits for the lab's snapshot to match the one taken before the fault. This can take time, because PD lists no
+ * schedulers just after it starts and shows learners while it moves replicas.
  */
 const isRestored = (on: TypedLab, before: string): Promise<boolean> =>
   waitUntilTrue(async () => (await takeSnapshot(on)) === before, RESTORE_TIMEOUT_MS);
@@ -133,7 +133,7 @@ const takeSnapshot = ({ kind, lab }: TypedLab): Promise<string> =>
 const waitUntilTrue = (condition: () => Promise<boolean>, withinMs: number): Promise<boolean> =>
   pollUntil(condition, (isTrue) => isTrue, { withinMs, everyMs: POLL_INTERVAL_MS });
 
-/** Heals any remaining injections, so that a failed row does not affect the next. */
+/** Heals any remaining injections, so that a failed test of one fault does not affect the next. */
 async function healRemaining(journal: ChaosJournal): Promise<void> {
   const left = journal.list().filter(({ state }) => state !== 'healed');
   for (const { injection } of left) await healInjection({ injection, journal }).catch(() => undefined);

@@ -4,7 +4,7 @@ import type { Lab } from './lab.js';
 /** The injector's view of whether a fault is still present. `unknown` if it cannot check. */
 export type FaultPresence = 'present' | 'gone' | 'unknown';
 
-/** A lab verified by `openOwnLab`: Medic created it, and its labd accepted the token. */
+/** A lab that `openOwnLab` has verified. Medic created the lab, and its daemon (labd) accepted the lab's token. */
 export interface ChaosLab<L extends Lab = Lab> {
   readonly labId: string;
   readonly lab: L;
@@ -38,7 +38,7 @@ export interface Confirmation {
   readonly seen: string;
 }
 
-/** Result of healing a fault. `nothing-to-do` means that it had already been repaired. */
+/** Result of healing a fault. `nothing-to-do` means that the fault had already been repaired. */
 export interface HealResult {
   readonly outcome: 'healed' | 'nothing-to-do';
   readonly seen: string;
@@ -82,7 +82,7 @@ export interface Fault<Detail = unknown, L extends Lab = Lab> {
   /** Kind of target that the fault accepts, such as `store`. `nothing` if it takes no target. */
   readonly targets: string;
   readonly rightEnd: ExpectedOutcome;
-  /** Shape of a lab created for this fault. If omitted, any lab is suitable. */
+  /** Size of the lab to create for this fault. If omitted, any lab is suitable. */
   readonly wants?: LabShape;
   supports(lab: ChaosLab<L>): Promise<FaultSupport>;
   /**

@@ -37,14 +37,14 @@ export async function injectFault({
   throw new MedicError('MEDIC_CHAOS_NOT_CONFIRMED', `${injection.id}: ${confirmation.seen}`);
 }
 
-/** Returns the lab's service type, which is needed because several types share some faults. */
+/** Returns the lab's service type, which is needed because some fault names exist for several service types. */
 const detectServiceType = (labDir: string): Promise<string | undefined> =>
   detectLabType(labDir).then(
     ({ name }) => name,
     () => undefined,
   );
 
-/** Undoes an injection and records it. */
+/** Removes an injected fault and records the result in the journal. */
 export async function healInjection({
   injection,
   journal,

@@ -1,12 +1,14 @@
 import type { Socket } from 'node:net';
 
-/** Start of the HTTP/2 connection preface. It is unique, so three bytes distinguish gRPC from other protocols. */
+/**
+ * Start of the HTTP/2 connection preface. These three bytes are enough to distinguish gRPC from the other protocols.
+ */
 const HTTP2_PREFACE_START = Buffer.from('PRI');
 
 export interface ProtocolHandlers {
-  /** Handles a gRPC connection, with no bytes consumed. */
+  /** Handles a gRPC connection. No bytes have been consumed from the socket. */
   readonly grpc: (socket: Socket) => void;
-  /** Handles any other connection, with no bytes consumed. */
+  /** Handles a connection that is not gRPC. No bytes have been consumed from the socket. */
   readonly other: (socket: Socket) => void;
 }
 

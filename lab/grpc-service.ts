@@ -2,8 +2,8 @@ import type { ServiceDefinition } from '@grpc/grpc-js';
 import protobuf from 'protobufjs';
 
 /**
- * Decodes 64-bit numbers as strings, because IDs may exceed 2^53. Missing fields get their defaults, and keys are
- * buffers.
+ * Options for decoding protobuf messages. 64-bit numbers become strings, because IDs may exceed 2^53. Missing fields
+ * get their defaults, and byte fields such as keys become buffers.
  */
 const CONVERSION: protobuf.IConversionOptions = { longs: String, enums: String, bytes: Buffer, defaults: true };
 

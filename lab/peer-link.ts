@@ -28,7 +28,7 @@ export interface ListenOptions {
    * Receives gRPC connections to the same port, with their data still unread. If omitted, the port does not serve gRPC.
    */
   readonly onGrpc?: (socket: Socket) => void;
-  /** Defaults to {@link MAX_QUEUED_BYTES}. */
+  /** Maximum size of the send queue in bytes. Defaults to {@link MAX_QUEUED_BYTES}. */
   readonly maxQueuedBytes?: number;
 }
 
@@ -61,7 +61,7 @@ export interface LinkOptions {
    * omitted, the link connects once and does not retry.
    */
   readonly retryMs?: (failures: number) => number;
-  /** Defaults to {@link MAX_QUEUED_BYTES}. */
+  /** Maximum size of the send queue in bytes. Defaults to {@link MAX_QUEUED_BYTES}. */
   readonly maxQueuedBytes?: number;
 }
 
@@ -92,7 +92,7 @@ export async function listen(options: ListenOptions): Promise<LinkServer> {
     socket.on('close', () => open.delete(socket));
     if (options.onGrpc === undefined) return accept(socket, options);
     socket.setNoDelay(true);
-    // The socket has no other error handler until it is handed over.
+    // The socket has no other error handler until it is passed to the gRPC or JSON handler.
     socket.on('error', () => socket.destroy());
     routeByFirstBytes(socket, { grpc: options.onGrpc, other: (plain) => accept(plain, options) });
   });

@@ -1,6 +1,6 @@
 /**
- * Sets up this checkout and then runs a built module in the same process, so that a signal to `npm start` reaches
- * whichever is running.
+ * Sets up this checkout and then runs a built module in the same process, so that a signal sent to `npm start` reaches
+ * either setup or the module, whichever is running.
  *
  * Usage: after-setup.mjs MODULE ARGUMENT...
  */

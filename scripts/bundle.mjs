@@ -16,14 +16,14 @@ const { code } = await bundleWorkflowCode({
 writeFileSync(join(root, 'dist', 'workflow-bundle.js'), code);
 
 /**
- * Keeps the bundle small and the same on every machine. Stack traces need only names and lines, so the source map has no
- * sources, columns or absolute paths. Comments in dependencies are dropped.
+ * Adjusts the webpack configuration to keep the bundle small and identical on every machine. Stack traces need only
+ * names and lines, so the source map has no sources, columns or absolute paths. Comments in dependencies are dropped.
  */
 function shrink(config) {
   const devtoolModuleFilenameTemplate = ({ absoluteResourcePath: path }) =>
     path.startsWith(root) ? relative(root, path) : path;
   const output = { ...config.output, devtoolModuleFilenameTemplate, pathinfo: false };
-  // The SDK's own rule for TypeScript has the path of the compiler's loader.
+  // Take the path of the compiler's loader from the Temporal SDK's own webpack rule for TypeScript.
   const { loader } = config.module.rules.find(({ test }) => test.test('.ts')).use;
   const options = {
     isModule: 'unknown',

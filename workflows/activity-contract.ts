@@ -34,11 +34,11 @@ import type { CampaignTally, Decision, TicketTimes } from './contract.js';
  * code that wires them up.
  */
 
-/** `watch`: one long heartbeating activity, on its own task queue. */
+/** The monitor's sampling activity. It runs for a long time, sends heartbeats and has its own task queue. */
 export interface WatchActivities {
   /**
-   * Samples until it is cancelled or has taken `rounds` samples. Reports to the dispatcher on every change and once a
-   * minute.
+   * Samples the subject until the activity is cancelled or has taken its configured number of samples. Reports to the
+   * dispatcher on every change and once a minute.
    */
   watch(input: { readonly subject: string }): Promise<void>;
 }
@@ -51,14 +51,19 @@ export interface BookkeepingActivities {
   }): Promise<TicketSettings & { readonly times: TicketTimes }>;
   openTurn(input: { readonly ticket: TicketId; readonly turn: number }): Promise<TurnOpened>;
   gate(input: Omit<LeaseRequest, 'run' | 'key'> & StepRef): Promise<LeaseResponse>;
-  /** Releases the lease. `unused` names the step that the lease was for, if it is certain that none of the step ran. */
+  /**
+   * Releases the lease. `unused` names the step that the lease was for, if it is certain that no part of that step ran.
+   */
   release(input: ActionScope & { readonly unused?: StepRef }): Promise<void>;
   archive(input: { readonly ticket: Ticket; readonly report: string }): Promise<{ readonly path: string }>;
   /** Queues a notification for every recipient. Delivery runs separately, and the ticket does not wait for it. */
   notify(input: TicketNotice): Promise<void>;
 }
 
-/** Access to the team's knowledge files. Retried only a few times, because a ticket must not wait for a folder. */
+/**
+ * Activities that access the team's runbooks and post-mortems. They are retried only a few times, so that an unreadable
+ * folder does not hold up a ticket.
+ */
 export interface MemoryActivities {
   recall(input: { readonly ticket: TicketId; readonly violations: readonly Violation[] }): Promise<RecalledKnowledge>;
   /** Drafts the post-mortem for a finished ticket. Manual edits to an earlier draft are preserved. */
@@ -75,7 +80,7 @@ export interface TicketNotice {
   readonly ticket: TicketId;
   readonly kind: NoticeKind;
   readonly text: string;
-  /** Missing in histories from version 0.1. */
+  /** Number of the proposal that the step belongs to. Missing in histories from version 0.1. */
   readonly severity?: Severity;
   /**
    * Names of the only targets to notify, regardless of their subscriptions. If omitted, every subscriber to this kind
@@ -93,12 +98,8 @@ export interface TurnOpened {
 /** Read-only activities, retried while there is no response. */
 export interface QueryActivities {
   /**
-   * Collects the cluster state.
-   *
-   * `about` lists the ticket's targets, and violations elsewhere are left out. Older versions omit it and get all
-   * violations.
-   *
-   * `expects` is the cause class to investigate first, if any.
+   * Collects the cluster state. `about` lists the ticket's targets, and violations on other targets are left out. Older
+   * versions omit `about` and get all violations. `expects` is the cause class to investigate first, if any.
    */
   lookAtPicture(input: {
     readonly ticket: TicketId;
@@ -112,15 +113,21 @@ export interface QueryActivities {
     input: ActionScope & {
       readonly cause: Proposal['cause'];
       readonly since: Instant;
-      /** Older versions omit this, in which case every violation counts against the repair. */
+      /**
+       * The ticket's targets and the violations that were present before the repair. Older versions omit this, in which
+       * case every violation counts against the repair.
+       */
       readonly concern?: TicketScope;
     },
   ): Promise<VerificationSample>;
-  /** Returns the names that a maintenance window can apply to. Empty if they cannot be determined now. */
+  /**
+   * Returns the names of the subject's targets, to which a maintenance window can apply. Empty if they cannot be
+   * determined now.
+   */
   targets(input: { readonly subject: string }): Promise<readonly string[]>;
   /**
-   * Finds out what happened to an action whose outcome is unknown. `isGivenUp` means that its worker was lost, so an
-   * action that has not started by now never will.
+   * Finds out what happened to an action whose outcome is unknown. `isGivenUp` means that the worker running the action
+   * was lost, so if the action has not started by now, it never will.
    */
   settle(input: StepRef & { readonly plan: Step; readonly isGivenUp?: true }): Promise<StepReconciliation>;
 }
@@ -135,7 +142,7 @@ export interface StateObservation {
   readonly broken: readonly Violation[];
   /** Health checks that could not be evaluated. */
   readonly unknown: readonly string[];
-  /** Conditions in the cluster state that code recognized as expected. */
+  /** Conditions in the cluster state that look wrong but that Medic recognizes as expected, such as a planned stop. */
   readonly expected: readonly Expectation[];
   /** The first queries to run for these violations. Omitted in histories from version 0.1. */
   readonly firstLooks?: readonly Call[];
@@ -143,7 +150,7 @@ export interface StateObservation {
 
 /** Pure computation on stored data, which is safe to retry. */
 export interface ExamineActivities {
-  /** Runs an agent's tools on its input. `material` is the hash of that evidence. */
+  /** Runs an agent's tools on its input. `material` is the hash under which the input is stored as evidence. */
   examine(input: {
     readonly agent: string;
     readonly id: EvidenceId;
@@ -161,8 +168,8 @@ export interface MeasuredEvidence extends Omit<ObjectiveMeasurement, 'answer'> {
 /** Read-only activities, retried while there is no response. */
 export interface MeasureActivities {
   /**
-   * Returns the objectives that the deploy described in the material is measured against, or `null` if there is nothing
-   * to measure.
+   * Returns the service objectives against which a deploy is measured, or `null` if there is nothing to measure.
+   * `material` is the hash of the agent input that describes the deploy.
    */
   yardstick(input: { readonly material: string }): Promise<DeployCriteria | null>;
   /** Measures how well one objective was met in the given period. */
@@ -183,7 +190,7 @@ export interface ReasonerActivities {
 }
 
 export interface PolicyActivities {
-  /** Expands a draft into steps and makes a policy decision using the current policy and fresh facts. */
+  /** Expands a draft proposal into steps and makes a policy decision using the current policy and fresh facts. */
   judge(input: PolicyEvaluationInput): Promise<PolicyEvaluation>;
 }
 
@@ -222,18 +229,19 @@ export interface PolicyEvaluation {
   readonly steps: readonly StepPolicyDecision[];
   readonly basis: ApprovalFacts;
   readonly basisHash: string;
-  /** Describes the group with the smallest quorum margin, for display. */
+  /** Describes the replica group that is closest to losing its quorum, for display. */
   readonly margin: string;
   /** Fingerprints of the violations that were present when the decision was made. */
   readonly broken: readonly string[];
   readonly rate: { readonly times: number; readonly withinMs: number } | null;
   /**
-   * Cause classes that must be refuted first, because the plan adds, moves or restarts capacity. Empty for other plans.
+   * Underlying causes that could also explain the symptoms, and that must be refuted before a plan adds, moves or
+   * restarts nodes or their data. Empty for other plans.
    */
   readonly upstream: readonly string[];
   /**
-   * The workflow run that made the decision, used to detect a reset. This field and `need` are omitted in histories
-   * from version 0.1.
+   * The workflow run that made the policy decision, used to detect a Temporal workflow reset. This field and `need` are
+   * omitted in histories from version 0.1.
    */
   readonly run?: string;
   /** The approvals that are required. */
@@ -248,11 +256,14 @@ export interface AuthoriseActivities {
   authoriseRequest(input: RequestInput): Promise<RequestAuthorisation>;
 }
 
-/** An amendment, or a request to lift a freeze or a maintenance window. */
+/** A request to amend a proposal, lift a freeze or end a maintenance window. */
 export interface RequestInput {
   readonly purpose: Exclude<SignaturePurpose, 'decision'>;
   readonly subject: string;
-  /** The run that the request refers to, as it was signed. */
+  /**
+   * The ID that the request's signature covers: the workflow run for an amendment, or the ID of the freeze or
+   * maintenance window.
+   */
   readonly run: string;
   readonly request: UserMessage;
 }
@@ -266,7 +277,7 @@ export interface AuthoriseInput {
   readonly proposal: Proposal;
   readonly ruling: PolicyDecision['kind'];
   readonly basisHash: string;
-  /** Omitted by older versions. */
+  /** The facts on which the approval is based. Omitted by older versions. */
   readonly basis?: ApprovalFacts;
   /** The workflow run that made the policy decision. Omitted by older versions. */
   readonly run?: string;
@@ -276,13 +287,16 @@ export interface AuthoriseInput {
 }
 
 export type Authorisation =
-  /** A rejection, or enough approvals. `approvals` lists those that are currently valid. */
+  /**
+   * The decision takes effect, because it is a denial or there are now enough approvals. `approvals` lists the
+   * approvals that are currently valid.
+   */
   | { readonly kind: 'counts'; readonly approvals: readonly Approval[] }
   /** A valid approval, but more are needed. */
   | { readonly kind: 'more'; readonly approvals: readonly Approval[]; readonly need: ApprovalRequirement }
-  /** The response is not accepted. `code` comes from the error registry. */
+  /** The approver's decision is not accepted. `code` comes from the error registry. */
   | { readonly kind: 'refused'; readonly code: string; readonly reason: string }
-  /** The ticket was reset after it requested approval, so it must request approval again. */
+  /** The ticket's workflow was reset after it requested approval, so it must request approval again. */
   | { readonly kind: 'reset'; readonly reason: string };
 
 /** Mutating activities, which are never retried. */
@@ -297,7 +311,9 @@ export interface ActionScope {
   readonly subject?: string;
 }
 
-/** Identifies one attempt at one step of a proposal. The journal key is built from this and the run. */
+/**
+ * Identifies one attempt at one step of a proposal. The journal key is built from these fields and the workflow run ID.
+ */
 export interface StepRef extends ActionScope {
   readonly proposal: ProposalId;
   readonly step: number;
@@ -357,18 +373,25 @@ export interface StepReconciliation {
 
 /** Short, retried activities for budget bookkeeping. */
 export interface BudgetActivities {
-  /** Notifies an operator. Each notice is sent once, unless the worker dies right after sending it. */
+  /**
+   * Sends a budget notice to an operator. Each notice is sent once, but may be repeated if the worker dies right after
+   * sending it.
+   */
   tellBudget(notice: BudgetNotice): Promise<void>;
 }
 
 export interface NoticeInput {
   readonly notification: Notification;
-  /** Name of a target in medic.yaml. */
+  /** Name of a notification target in medic.yaml. */
   readonly target: string;
 }
 
 /** Activities that send notifications to external systems. */
 export interface DeliverActivities {
-  /** @returns A description of the delivery result. */
+  /**
+   * Sends one notification to one notification target.
+   *
+   * @returns A description of the delivery result.
+   */
   deliver(input: NoticeInput): Promise<string>;
 }

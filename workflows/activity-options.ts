@@ -34,14 +34,18 @@ export const authoriseActivities = proxyActivities<AuthoriseActivities>({
   retry: { initialInterval: '200ms', maximumInterval: '5s' },
 });
 
-/** Access to the team's knowledge files. It is helpful but optional, so nothing waits long for it. */
+/**
+ * Activities that access the team's runbooks and post-mortems. These files are helpful but optional, so nothing waits
+ * long for them.
+ */
 export const memoryActivities = proxyActivities<MemoryActivities>({
   startToCloseTimeout: '10s',
   retry: { initialInterval: '500ms', maximumInterval: '2s', maximumAttempts: 3 },
 });
 
 /**
- * Budget notifications. They are retried for a while and then again after a pause, so that they never block spending.
+ * Budget notifications. Retries stop after two minutes, and the budget workflow tries again after a pause, so a failing
+ * notification never blocks spending.
  */
 export const budgetActivities = proxyActivities<BudgetActivities>({
   startToCloseTimeout: '20s',
@@ -57,9 +61,9 @@ export const deliveryActivities = proxyActivities<DeliverActivities>({
 });
 
 /**
- * Retries for about a minute of failures. The limit is on attempts, not time. A time limit could expire while the
- * worker or server is down or the machine sleeps, and Medic's own outage would then escalate a ticket. Heartbeats
- * detect a dead worker sooner than the attempt timeout would.
+ * Options for read-only activities, which are retried for about a minute. The limit is on attempts, not time. A time
+ * limit could expire while the worker or server is down or the machine sleeps, and Medic's own outage would then
+ * escalate a ticket. Heartbeats detect a dead worker sooner than the attempt timeout would.
  */
 const READ_ACTIVITY_OPTIONS = {
   startToCloseTimeout: '20s',
@@ -67,7 +71,7 @@ const READ_ACTIVITY_OPTIONS = {
   retry: { initialInterval: '500ms', maximumInterval: '5s', maximumAttempts: 15 },
 } as const;
 
-/** Read-only queries. A failure after all retries is itself a result. */
+/** Read-only queries. If all retries fail, the ticket treats the failure as the query's result. */
 export const queryActivities = proxyActivities<QueryActivities>(READ_ACTIVITY_OPTIONS);
 
 /** Read-only queries to the team's own monitoring. */
@@ -76,15 +80,18 @@ export const measureActivities = proxyActivities<MeasureActivities>(READ_ACTIVIT
 /** Playbook lookup, which happens before anything is proposed. */
 export const playbookActivities = proxyActivities<PlaybookActivities>(READ_ACTIVITY_OPTIONS);
 
-/** Uses a longer timeout, because examining thousands of files takes a while. */
+/**
+ * Activities that run an agent's tools on its input. The timeout is longer than for a query, because examining
+ * thousands of files takes a while.
+ */
 export const examineActivities = proxyActivities<ExamineActivities>({
   ...READ_ACTIVITY_OPTIONS,
   startToCloseTimeout: '5m',
 });
 
 /**
- * Policy decisions, which are also safe to retry. They include dry runs on the host where possible, which take longer
- * than a query.
+ * Policy decisions, which are safe to retry. They include dry runs on the host where possible, so they take longer than
+ * a query.
  */
 export const policyActivities = proxyActivities<PolicyActivities>({
   ...READ_ACTIVITY_OPTIONS,
@@ -102,7 +109,7 @@ export const selectPolicyActivities = (drafts: readonly StepDraft[]): typeof pol
 
 /**
  * Reasoner calls. A model call can take minutes, and one reasoner result can need up to twelve calls. Retries are
- * limited so that an outage becomes a ticket state.
+ * limited so that the ticket reports a model outage instead of waiting indefinitely.
  */
 export const reasonerActivities = proxyActivities<ReasonerActivities>({
   startToCloseTimeout: '30m',
@@ -111,8 +118,8 @@ export const reasonerActivities = proxyActivities<ReasonerActivities>({
 });
 
 /**
- * Extra time beyond the command's own timeout, for queries and the policy check before it and for killing its process
- * group after it.
+ * Time added to a command's own timeout to get the activity timeout. It covers the queries and policy check before the
+ * command, and killing its process group afterwards.
  */
 const ACTION_MARGIN_MS = 30_000;
 
@@ -129,7 +136,10 @@ export const createActionActivities = (timeoutMs: number) =>
     retry: { maximumAttempts: 1 },
   });
 
-/** Runs for as long as the monitor workflow does. A dead worker is detected within seconds. */
+/**
+ * Creates the proxy for the monitor's sampling activity, which runs for as long as the monitor workflow does.
+ * Heartbeats detect a dead worker within seconds.
+ */
 export const createWatchActivities = (taskQueue: string, heartbeatMs = 5_000) =>
   proxyActivities<WatchActivities>({
     taskQueue,
@@ -138,7 +148,10 @@ export const createWatchActivities = (taskQueue: string, heartbeatMs = 5_000) =>
     retry: { initialInterval: '500ms', maximumInterval: '2s' },
   });
 
-/** If the runner dies, the trial restarts on a new service. A trial that kills its runner every time is abandoned. */
+/**
+ * Activities that run campaign trials. If the process running a trial dies, the trial restarts on a new service. A
+ * trial that kills that process every time is abandoned.
+ */
 export const trialActivities = proxyActivities<TrialActivities>({
   startToCloseTimeout: '2h',
   heartbeatTimeout: '20s',

@@ -30,7 +30,7 @@ const reserveUpdate = defineUpdate<ReserveResult, [ReserveRequest]>(MESSAGES.res
 const settleUpdate = defineUpdate<void, [Settlement]>(MESSAGES.settle);
 const ledgerQuery = defineQuery<Ledger>(QUERIES.ledger);
 
-/** Maximum number of queued notices. The oldest are dropped, which keeps the carried state bounded. */
+/** Maximum number of queued notices. The oldest are dropped, which bounds the state carried through continue-as-new. */
 const MAX_PENDING_NOTICES = 16;
 const NOTICE_RETRY_MS = 60_000;
 

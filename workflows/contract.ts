@@ -32,9 +32,9 @@ import type { EscalationLevel, ScheduledWaitEvent } from '../src/domain/ticket/w
 
 export const getMonitorId = (subject: string): string => `patrol/${subject}`;
 export const getDispatcherId = (subject: string): string => `desk/${subject}`;
-/** ID of the budget workflow. Each instance has one ledger. */
+/** ID of the budget workflow. Each Medic instance has one, which holds its spending ledger. */
 export const BUDGET_ID = 'budget/instance';
-/** Returns the ID of the workflow that delivers one notification to one target. */
+/** Returns the ID of the workflow that delivers one notification to one notification target. */
 export const getNoticeId = ({ event }: Notification, target: string): string => `notice/${event}/${target}`;
 /** Returns the ID of the workflow that runs an evaluation's trials. */
 export const getCampaignId = (name: string): string => `campaign/${name}`;
@@ -137,9 +137,11 @@ export interface TicketTimes {
   readonly remindMs: number;
   /** Time after which an unanswered proposal expires. */
   readonly expireMs: number;
-  /** Interval between lease requests while the subject is frozen or otherwise on hold. */
+  /**
+   * Interval between lease requests while the dispatcher refuses the lease, for example because the subject is frozen.
+   */
   readonly gateRetryMs: number;
-  /** Time that the gate may stay closed before the ticket is escalated. */
+  /** Time for which the dispatcher may keep refusing the lease before the ticket is escalated. */
   readonly gateGiveUpMs: number;
   /**
    * Additional recipients to notify while there is no response, earliest first. If omitted, there is no escalation
@@ -235,7 +237,10 @@ export interface TicketStatus {
   readonly phase: string;
   readonly severity: string;
   readonly symptom: string;
-  /** Set when `symptom` has recovered on an open ticket: the worst active symptom, or `recovered: ...` if none is left. */
+  /**
+   * The worst active symptom, or `recovered: ...` if none is left. Set only if the ticket is still open and `symptom`
+   * has cleared.
+   */
   readonly current?: string;
   /** Relevant notes from earlier incidents and runbooks, one per line. Omitted if there are none. */
   readonly known?: readonly string[];
@@ -256,7 +261,7 @@ export interface TicketStatus {
     readonly approvals: readonly Approval[];
     /** The commands that each step would run, flattened. */
     readonly steps?: readonly StepPolicyDecision[];
-    /** Description of the group with the smallest quorum margin. */
+    /** Description of the replica group that is closest to losing its quorum. */
     readonly margin?: string;
     /** Changes since an operator last saw the proposal. */
     readonly changes?: readonly string[];
@@ -280,14 +285,16 @@ export interface TicketStatus {
 export interface TicketRow
   extends Pick<TicketStatus, 'ticket' | 'phase' | 'symptom' | 'openedAt' | 'belief' | 'waitsFor' | 'current'> {
   readonly pending: { readonly expiresAt: Instant | null } | null;
-  /** Missing in the memo of a ticket that an older version started, as is `taken`. */
+  /**
+   * The ticket's severity. This field and `taken` are missing in the memo of a ticket that an older version started.
+   */
   readonly severity?: string;
   readonly taken?: Pick<Takeover, 'by'>;
 }
 
 /**
- * The dispatcher's `holds` memo. It shows whether a freeze or maintenance window is active, so lists query the
- * dispatcher only when needed.
+ * The dispatcher's `holds` memo. `back` is true if a freeze or maintenance window is active, so that ticket lists query
+ * the dispatcher only in that case.
  */
 export interface DispatcherHolds {
   readonly back: boolean;
@@ -319,7 +326,7 @@ export interface DispatcherPort {
 }
 
 /**
- * Payload of the `reserve` update. It includes the ceilings from the current configuration, which take effect
+ * Payload of the `reserve` update. It includes the spending limits from the current configuration, which take effect
  * immediately.
  */
 export interface ReserveRequest {

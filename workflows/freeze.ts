@@ -41,7 +41,10 @@ export async function handleUnfreezeSignal(context: DispatcherContext, request: 
   }
 }
 
-/** Dispatchers started by older versions did not authorize these requests. */
+/**
+ * Checks whether requests to lift a freeze or end a maintenance window must be authorized. Dispatchers started by older
+ * versions did not authorize them.
+ */
 export const isAuthorisationRequired = (): boolean => patched('opening-is-weighed');
 
 /**

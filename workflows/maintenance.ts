@@ -19,7 +19,7 @@ import { catchActivityFailure, queryActivities } from './activity-options.js';
 import type { DispatcherContext } from './dispatcher-context.js';
 import { authoriseReopening, isAuthorisationRequired } from './freeze.js';
 
-/** Validates the `openMaintenanceWindow` update. */
+/** Validates a request to open a maintenance window, and throws if it is malformed. */
 export function refuseMisshapen({ get }: DispatcherContext, request: MaintenanceRequest): void {
   const fault = validateMaintenanceRequest(request, getMaintenanceState(get()));
   if (fault) throw createRefusal('MEDIC_MAINTENANCE_SHAPE', fault);
@@ -54,7 +54,7 @@ async function validateTarget({ subject, get }: DispatcherContext, target: strin
   );
 }
 
-/** Validates the `endMaintenanceUpdate` update. */
+/** Validates a request to end a maintenance window, and throws if that window is not open. */
 export const validateWindowEnd = (context: DispatcherContext, end: EndMaintenanceRequest): void =>
   void requireOpenWindow(context, end);
 
@@ -87,8 +87,9 @@ function requireOpenWindow({ get }: DispatcherContext, { id }: EndMaintenanceReq
 }
 
 /**
- * Returns the correlation rules for this history. Older histories added faults to a storm's ticket and ignored symptoms
- * that got worse.
+ * Returns the rules for grouping violations into tickets, which depend on the version that recorded this workflow
+ * history. Older versions added further faults to the ticket for a storm of simultaneous violations, and ignored
+ * symptoms that got worse.
  */
 export const getCorrelationRules = (): CorrelationRules => ({
   storms: patched('storms-stay-apart') ? 'apart' : 'together',
@@ -96,8 +97,8 @@ export const getCorrelationRules = (): CorrelationRules => ({
 });
 
 /**
- * Returns the part of a report that the dispatcher must handle. The rest is recorded in the maintenance windows that
- * cover it.
+ * Returns the report without the violations that a maintenance window suppresses. Those are recorded in the windows
+ * that cover them.
  */
 export function filterSuppressedViolations({ get, update }: DispatcherContext, report: Report): Report {
   const dispatcher = get();
@@ -110,7 +111,8 @@ export function filterSuppressedViolations({ get, update }: DispatcherContext, r
 /**
  * Closes expired maintenance windows.
  *
- * @returns Dispatch work for the violations that remain and are in no other window, or `null` if no window expired.
+ * @returns The tickets to open or update for violations that are still active and that no other window covers, or
+ *   `null` if no window expired.
  */
 export function closeExpiredWindows(context: DispatcherContext): Dispatch | null {
   const at = context.now();
@@ -128,8 +130,8 @@ export function closeExpiredWindows(context: DispatcherContext): Dispatch | null
 }
 
 /**
- * Waits for `woken`, but no longer than until the next maintenance window ends. Without a window it sets no timer,
- * which matches older histories.
+ * Waits until `woken` returns true or the next maintenance window ends. If no window is open it sets no timer, which
+ * keeps older workflow histories replayable.
  */
 export async function waitUntilWokenOrWindowEnds({ get, now }: DispatcherContext, woken: () => boolean): Promise<void> {
   const leftMs = getMsUntilNextWindowEnd(getMaintenanceState(get()), now());

@@ -1,8 +1,8 @@
 import { patched, upsertMemo } from '@temporalio/workflow';
 
 /**
- * Creates a writer for a memo that lists can show without querying the workflow. Querying hundreds of workflows would
- * distract their worker from real work. The memo is written only when its value changes.
+ * Creates a writer for a Temporal memo, which ticket lists can read without querying the workflow. Querying hundreds of
+ * workflows would slow down their worker. The memo is written only when its value changes.
  */
 export function createMemoWriter(name: string): (value: object) => void {
   let written = '';

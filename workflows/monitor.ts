@@ -4,7 +4,7 @@ import type { MonitorInput } from './contract.js';
 
 /**
  * Monitors one subject indefinitely, by running one long heartbeating activity after another. Heartbeats add no history
- * events, so a round costs nine events regardless of its length.
+ * events, so each activity run costs nine events regardless of its length.
  */
 export async function patrol(input: MonitorInput): Promise<void> {
   setCurrentDetails(

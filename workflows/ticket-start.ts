@@ -15,7 +15,10 @@ export const ATTRIBUTES = {
   target: defineSearchAttributeKey('MedicTarget', SearchAttributeType.KEYWORD),
 };
 
-/** Maximum length of a search attribute. The server rejects longer values, and the workflow with them. */
+/**
+ * Maximum length of a search attribute. The Temporal server rejects a longer value, along with the workflow that sets
+ * it.
+ */
 const MAX_KEYWORD_CHARS = 200;
 
 /**

@@ -29,7 +29,7 @@ export interface AgentRunRequest {
   readonly title: string;
   /** @default 'medium' */
   readonly severity?: Severity;
-  /** See `AgentRun`. */
+  /** The user who requested the run, or `null` if no user did. See `AgentRun`. */
   readonly askedBy: string | null;
   readonly unrouted?: string;
 }

@@ -8,7 +8,7 @@ export interface DisruptionCheck {
   readonly verdict: 'safe' | 'unsafe' | 'unknown';
   /** The nodes that were assumed to be out of service. */
   readonly nodes: readonly Target[];
-  /** Whether they were checked one at a time, instead of all at once. */
+  /** Whether the nodes were checked one at a time, instead of all at once. */
   readonly isRolling: boolean;
   readonly reason: string;
 }
@@ -24,7 +24,10 @@ const VERDICTS = { holds: 'safe', broken: 'unsafe', unproven: 'unknown' } as con
 
 const ROLLING = /\b(?:one at a time|one by one|one after|rolling|in turn|sequentially)\b/i;
 
-/** Runs the policy's quorum check on the nodes that `text` names. It is never `safe` if a name was not recognized. */
+/**
+ * Runs the policy's quorum check on the nodes that `text` names. The verdict is never `safe` if a name was not
+ * recognized.
+ */
 export function checkDisruption<P>(text: string, { subject, picture, ...clock }: DisruptionInput<P>): DisruptionCheck {
   const facts = { ...clock, picture: subject.quorum(picture) };
   const { nodes, unresolved } = findNamedNodes(text, subject, picture);
@@ -39,8 +42,9 @@ export function checkDisruption<P>(text: string, { subject, picture, ...clock }:
 }
 
 /**
- * Policy never lets Medic stop two nodes at once. A person who reboots a host has to, so that rule is left out here: several nodes
- * may stop together if each may stop alone and every group keeps its majority.
+ * Checks whether the nodes can be stopped without losing quorum. Policy never lets Medic stop two nodes at once, but a
+ * person who reboots a host may have to, so that rule is not applied here. Several nodes may stop together if each may
+ * stop alone and every group keeps its majority.
  */
 function checkNodes(facts: QuorumFacts, nodes: readonly Target[], isRolling: boolean): QuorumResult {
   const margin = nodes.length > 1 && !isRolling ? findTightestMargin(facts.picture, nodes) : null;
@@ -55,7 +59,7 @@ function checkNodes(facts: QuorumFacts, nodes: readonly Target[], isRolling: boo
   return objection ?? { kind: 'holds', reason: 'no other node is impaired, and every group keeps its quorum' };
 }
 
-/** States the result in one line, for people and for a model. */
+/** Describes the result of a quorum check in one line, for people and for a model. */
 export function describeDisruption({ verdict, nodes, isRolling, reason }: DisruptionCheck): string {
   if (nodes.length === 0) return `Not checked: ${reason}.`;
   const manner = isRolling ? ' one at a time' : ' at once';

@@ -33,7 +33,7 @@ import { openSubjectContexts } from '../worker/subject-contexts.js';
 
 export interface InquiryOptions {
   readonly home: string;
-  /** `null` if there is no medic.yaml. */
+  /** Path of medic.yaml, or `null` if there is none. */
   readonly configFile: string | null;
   readonly warn: (why: string) => void;
   /** The reasoner that answers questions. Defaults to the rules. */
@@ -56,9 +56,8 @@ function rejectPaidCall(): Promise<never> {
 }
 
 /**
- * A session for a user's questions about an installation's subjects. It works with or without a running Medic. Queries
- * follow the same rules as in a ticket: they must be read-only, are redacted, and each result becomes evidence. Nothing
- * is persisted.
+ * A session for a user's questions about an installation's subjects. It works with or without a running Medic. As in a
+ * ticket, queries must be read-only, and each result is redacted and becomes evidence. Nothing is persisted.
  */
 export interface Inquiry {
   readonly subjectContexts: SubjectContexts;
@@ -66,16 +65,16 @@ export interface Inquiry {
   readonly evidence: EvidenceStore;
   query(subject: string, call: Call): Promise<Evidence>;
   /**
-   * Returns the cluster state once every health check can be evaluated. A new client must first observe a few
-   * heartbeats.
+   * Returns the cluster state. The first call for a subject retries until every health check can be evaluated, up to a
+   * limit, because a new client must first observe a few heartbeats.
    */
   observeState(subject: string): Promise<StateObservation>;
   think(digest: ReasonerInput): Promise<ReasonerResult>;
 }
 
 /**
- * Keeps the subjects open for the duration of `useInquiry`. Throws `MEDIC_INSTANCE_NOT_RUNNING` if there are none, and the
- * same errors as `openSubjectContexts`.
+ * Opens a question session, runs `useInquiry` with it and closes it. Throws `MEDIC_INSTANCE_NOT_RUNNING` if there are
+ * no subjects, and the same errors as `openSubjectContexts`.
  */
 export async function withInquiry<T>(
   options: InquiryOptions,
@@ -188,7 +187,9 @@ async function copyStateDir({ stateDir }: WorkerSettings): Promise<string> {
 /** Prefix of the temporary directories. It is followed by the creator's PID. */
 const TEMP_DIR_PREFIX = 'medic-inquiry-';
 
-/** Removes temporary directories left by killed inquiries. Those of other users remain. */
+/**
+ * Removes temporary directories left by question sessions whose process was killed. Directories of other users remain.
+ */
 async function removeAbandoned(): Promise<void> {
   for (const name of await readdir(tmpdir())) {
     const pid = Number.parseInt(name.slice(TEMP_DIR_PREFIX.length), 10);
@@ -201,7 +202,8 @@ async function removeAbandoned(): Promise<void> {
 async function readRunningSettings(home: string): Promise<WorkerSettings | null> {
   const instance = tryReadInstance(home);
   if (!instance) return null;
-  // A demo has its own folder, and the settings file from an earlier `up` may still exist beside it.
+  // A demo keeps its settings in its own folder, and a settings file from an earlier `medic up` may still exist. The
+  // metrics port identifies the current one.
   const workerSettings = ['.', 'demo']
     .map((stage) => join(resolve(home), stage, 'worker.json'))
     .filter((file) => existsSync(file));

@@ -12,18 +12,21 @@ export interface NamedNodes {
 
 interface Node {
   readonly id: Target;
-  /** In lower case: its name, aliases and address. */
+  /** The node's name, aliases and address, in lower case. */
   readonly names: readonly string[];
-  /** In lower case: the name and the address of its host, where known. */
+  /** The name and address of the node's host, where known, in lower case. */
   readonly hosts: readonly string[];
 }
 
 const SEPARATOR = /[,&+/]|\b(?:and|or|plus|then|with)\b/i;
-/** A name with a number, a bare number, or a role. */
+/** Matches text that seems to refer to a node: a name with a number, a bare number, an IP address or a role. */
 const NODE_REFERENCE_PATTERN =
   /[a-z][.:-]*\d|^\s*\d+\W*$|\d\.\d+\.\d+\.\d|\b(?:all|every|others?|leader|primary|master|replicas?|sentinels?|pd)\b/i;
 
-/** Every node in the question counts, so "restart tikv-1 while tikv-2 is down" assumes that both are out of service. */
+/**
+ * Finds the nodes that a question names. Every named node counts, so "restart tikv-1 while tikv-2 is down" assumes that
+ * both are out of service.
+ */
 export function findNamedNodes<P>(text: string, subject: Subject<P>, state: P): NamedNodes {
   const all = listNodes(subject, state);
   const parts = text.split(SEPARATOR).map((part) => ({ part: part.trim(), found: matchNodes(part, all) }));
@@ -37,7 +40,10 @@ export function findNamedNodes<P>(text: string, subject: Subject<P>, state: P): 
   };
 }
 
-/** Rebooting a node stops the other nodes on its host. Nodes on loopback are processes of a lab, so only the node is meant. */
+/**
+ * Checks whether the question is about a whole host, and so about every node on it. A reboot implies the whole host,
+ * except on a loopback address, where the nodes are lab processes.
+ */
 const affectsWholeHost = (text: string, host: string): boolean =>
   /\b(?:host|machine|box|vm)s?\b/i.test(text) || (/\b(?:reboot|power)/i.test(text) && !isLoopback(host));
 
@@ -51,7 +57,10 @@ function listNodes<P>({ quorum, getParameters }: Subject<P>, state: P): Node[] {
 const toLowerCase = (names: readonly (string | undefined)[]): string[] =>
   names.flatMap((name) => name?.toLowerCase() ?? []);
 
-/** A node's name wins over a host of the same name. `tikv 1` is read as `tikv-1`. */
+/**
+ * Returns the nodes that `text` refers to by node or host name. A node name takes precedence over a host of the same
+ * name. `tikv 1` is read as `tikv-1`.
+ */
 function matchNodes(text: string, all: readonly Node[]): Node[] {
   const words = [...splitWords(text), ...splitWords(text.replace(/([a-z]) ?(\d+)\b/gi, '$1-$2'))];
   return words.flatMap((word) => {

@@ -22,7 +22,10 @@ const PERMISSION_QUESTION_PATTERN = anyOf(
   '(?:un)?safe|safely|ready|allowed|risky|survive|tolerate|afford|if|(?:can|could|may|should|shall) (?:i|we)|(?:ok|okay|fine|good) to',
 );
 
-/** "Why did tikv-1 restart?" and "is tikv-1 stopped?" ask for a diagnosis. */
+/**
+ * Matches questions that ask for a diagnosis rather than for permission, such as "why did tikv-1 restart?" and "is
+ * tikv-1 stopped?".
+ */
 const EVENT_QUESTION_PATTERN =
   /^\W*(?:why|who|when did|what (?:happened|made|caused)|did|has|have|was|were|is(?! it| \w+ing\b)|are)\b/i;
 

@@ -32,10 +32,13 @@ export interface Answer {
   readonly broken: readonly Violation[];
   /** Violations on other members. */
   readonly brokenElsewhere: readonly Violation[];
-  /** Checks whose result is unknown. */
+  /** Health checks whose result is unknown. */
   readonly notChecked: readonly string[];
   readonly intent: Intent;
-  /** Set if the question is about taking nodes out of service. The reasoner cannot influence this result. */
+  /**
+   * Result of the quorum check, or `null` unless the question is about taking nodes out of service. The reasoner cannot
+   * influence this result.
+   */
   readonly quorum: DisruptionCheck | null;
   readonly board: readonly Hypothesis[];
   /** The queries and their results, in order. */
@@ -47,7 +50,10 @@ export interface Answer {
 }
 
 const MAX_TURNS = 6;
-/** Extra turns reported to the reasoner, because the rules reserve some for finishing a ticket. */
+/**
+ * Added to the number of remaining turns that the reasoner is told, because the rules reasoner holds some turns back
+ * for finishing a ticket.
+ */
 const RESERVED_TURNS = 3;
 const QUESTION_BUDGET = { looks: 48, acts: 0, tokens: 200_000, usd: 1, wallMs: 300_000 };
 const MAX_WAIT_MS = 10_000;
@@ -105,7 +111,7 @@ async function startInvestigation(inquiry: Inquiry, question: Question): Promise
       ? checkDisruption(text, { subject, picture: seen, now, maxPictureAgeMs: maxStateAgeMs })
       : null;
   const target = findNamedTarget(text, subject, seen);
-  // Whether a node may stop depends on all the others.
+  // Whether a node can safely stop depends on all other nodes, so every violation is relevant to a quorum check.
   const isRelevant = (one: Violation) => quorum !== null || target === null || one.target === target;
   const violations = listViolations(subject, seen, observation.evidence.at);
   const broken = violations.filter(isRelevant);

@@ -24,7 +24,7 @@ import {
 export interface BudgetClientOptions {
   readonly client: Client;
   readonly taskQueue: string;
-  /** Reads the current configuration for each reservation. `reserve` propagates its errors. */
+  /** Reads the current spending limits, once for each reservation. `reserve` propagates any error. */
   readonly ceilings: () => Promise<Ceilings>;
   readonly now: () => number;
   /** Returns the initial state for a new ledger. Defaults to no spending. */
@@ -35,7 +35,10 @@ export interface BudgetClientOptions {
   readonly giveUpMs?: number;
 }
 
-/** The server allows ten in-flight updates per workflow, across all clients. */
+/**
+ * Maximum number of concurrent updates from this client. Temporal allows ten in-flight updates per workflow, across all
+ * clients.
+ */
 const MAX_UPDATES_IN_FLIGHT = 4;
 const ATTEMPT_TIMEOUT_MS = 10_000;
 const TOTAL_TIMEOUT_MS = 45_000;
@@ -44,8 +47,8 @@ const MAX_BACKOFF_MS = 5_000;
 
 /**
  * Creates a client for the budget workflow, and starts that workflow if necessary. An unanswered call is retried with
- * the same update ID, so it takes effect once. The server deduplicates the ID within one workflow run, and the ledger
- * deduplicates the reservation across runs.
+ * the same update ID, so it takes effect once. Temporal deduplicates the ID within one workflow run, and the spending
+ * ledger deduplicates the reservation across runs.
  *
  * Both methods throw MedicError `MEDIC_BUDGET_UNREACHABLE` on timeout. The outcome is then unknown, and nothing may be
  * spent. `MEDIC_BUDGET_SHAPE` means that the request was malformed, which is a bug in the caller.
@@ -155,7 +158,10 @@ function unreachableError({ name, id }: Message<unknown>, error: unknown): Medic
 /** Query timeout. Without a worker, a query would otherwise take 30 seconds to fail. */
 const QUERY_TIMEOUT_MS = 8_000;
 
-/** Returns the current ledger, or `null` if no paid call was ever requested. Propagates Temporal client errors. */
+/**
+ * Returns the budget workflow's spending ledger, or `null` if no paid model call was ever requested. Propagates
+ * Temporal client errors.
+ */
 export async function readLedger(client: Client): Promise<Ledger | null> {
   try {
     const handle = client.workflow.getHandle(BUDGET_ID);

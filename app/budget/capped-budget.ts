@@ -2,15 +2,15 @@ import { formatUsd, type Micros } from '../../src/domain/budget/money.js';
 import type { BudgetPort, Reservation, ReserveResult } from '../../src/domain/budget/reservation.js';
 
 export interface CapOptions {
-  /** The spending cap. */
+  /** The spending cap, in millionths of a US dollar. */
   readonly micros: Micros;
   /** Receives the reason for every refusal, whether from the cap or from the underlying budget. */
   readonly onRefused: (reason: string) => void;
 }
 
 /**
- * Wraps a budget with a spending cap. A granted reservation counts at its worst case until it is settled. Requests over
- * the cap are refused without consulting the budget.
+ * Wraps a budget with a spending cap. A granted reservation counts at its worst-case cost until its actual cost is
+ * reported. Requests over the cap are refused without consulting the wrapped budget.
  */
 export function capBudget(budget: BudgetPort, { micros, onRefused }: CapOptions): BudgetPort {
   const open = new Map<string, number>();

@@ -21,8 +21,8 @@ export interface InstanceBudgetOptions {
 }
 
 /**
- * Builds a budget view from the spending journal, for use when the ledger is not responding. The latest entries may be
- * missing. Returns `null` if nothing was spent.
+ * Builds a budget view from the spending journal on disk, for use when the budget workflow is not responding. The
+ * latest entries may be missing. Returns `null` if nothing was spent.
  */
 export async function readBudgetViewFromJournal({
   home,
@@ -35,8 +35,9 @@ export async function readBudgetViewFromJournal({
 }
 
 /**
- * Creates a budget for a CLI command that makes its own model call while no Medic is running. It decides from the
- * spending journal and writes to it, so the next ledger includes the cost.
+ * Creates a budget for a CLI command that makes its own model call while no Medic is running. It checks requests
+ * against the spending journal and records them there, so that a ledger later rebuilt from the journal includes the
+ * cost.
  */
 export function createOfflineBudget({
   home,
@@ -59,8 +60,8 @@ export function createOfflineBudget({
 }
 
 /**
- * One instance's budget: the ledger in Temporal, the journal in its home directory, and the currently configured
- * ceilings.
+ * The budget of one Medic instance: the spending ledger in Temporal, the spending journal in the home directory, and
+ * the configured limits.
  */
 export interface InstanceBudget {
   readonly port: BudgetPort;

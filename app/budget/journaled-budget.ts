@@ -13,8 +13,8 @@ export interface JournaledBudgetDeps {
 }
 
 /**
- * Wraps a budget with a journal. A granted reservation is recorded before the call may be made, and a settlement after
- * it is booked.
+ * Wraps a budget so that spending is also written to a journal. A granted reservation is recorded before the model call
+ * may be made. The actual cost is recorded after the wrapped budget has accepted it.
  */
 export function createJournaledBudget({ budget, journal, now }: JournaledBudgetDeps): BudgetPort {
   return {
@@ -37,7 +37,10 @@ export async function restoreBudgetFromJournal(journal: SpendingJournal, now: In
   return { carried: { v: 1, ledger: spendings.reduce(applySpending, EMPTY_LEDGER), untold: [] } };
 }
 
-/** Journal entries were already granted, so they are replayed regardless of the current ceilings. */
+/**
+ * Spending limits high enough to grant everything. Journal entries were already granted, so they are replayed
+ * regardless of the current limits.
+ */
 const NO_CEILINGS = { monthUsd: MAX_USD, agents: {}, ticketUsd: MAX_USD, warnAt: 1 };
 
 function applySpending(ledger: Ledger, spending: SpendingEntry): Ledger {

@@ -30,7 +30,7 @@ import { type LiveSession, withSession } from './session.js';
 import { printTable } from './table.js';
 import { followTimeline } from './timeline.js';
 
-/** `medic agent list` */
+/** Implements `medic agent list`. */
 export async function listAgents({ json }: { readonly json?: boolean }, screen: Screen): Promise<number> {
   const agents = (await loadAgents()).map(({ name, version, runbook, triggers = [], actions, limits }) => ({
     name,
@@ -58,7 +58,7 @@ export interface RunAgentOptions {
 }
 
 interface AgentRunResult {
-  /** `null` if Medic is not running, so no ticket was stored. */
+  /** The run's ticket, or `null` if none was opened because Medic is not running. */
   readonly ticket: TicketId | null;
   readonly report: AgentReport;
   readonly explained?: string;
@@ -118,7 +118,7 @@ async function runAsTicket(
     title: formatTitle(inputFiles),
     askedBy: by,
   });
-  // The ticket is escalated immediately if the agent's tools fail.
+  // If the agent's tools fail, the ticket is escalated immediately, so the wait below also ends on escalation.
   const printWait = (event: TimelineEvent) => {
     if (event.type === 'waited')
       screen.err(
@@ -133,7 +133,7 @@ async function runAsTicket(
 
 const MAX_NAMES = 4;
 
-/** `3 files: a.xml, b.xml, c.xml` */
+/** Formats a title for the input files, such as `3 files: a.xml, b.xml, c.xml`. */
 export const formatTitle = (inputFiles: readonly InputFile[]): string =>
   `${formatCountWithNoun(inputFiles.length, 'file')}: ${truncateLines(
     inputFiles.map(({ name }) => name),

@@ -23,15 +23,15 @@ export interface AmendOptions extends SpeakerOptions {
   readonly file?: string;
   /** Approves the amended plan immediately if it needs approval. */
   readonly approve?: boolean;
-  /** The plan that was shown on the approval card. Defaults to the current plan. */
+  /** The plan that was shown on the decision card. Defaults to the current plan. */
   readonly seen?: ReviewedProposal;
 }
 
 type Pending = NonNullable<TicketStatus['pending']>;
 
 /**
- * Implements `medic amend T`. Replaces the steps of the pending proposal, and the policy engine evaluates them from
- * scratch. If it refuses them, its error is thrown and the original plan is pending again.
+ * Implements `medic amend T`. Replaces the steps of the pending proposal, and the policy engine evaluates the new steps
+ * from scratch. If policy refuses them, the command throws the policy error and the original plan is pending again.
  */
 export const amend = (text: string, options: AmendOptions, screen: Screen): Promise<number> =>
   withLiveSession(options.home, async (session) => {

@@ -30,8 +30,8 @@ export interface DecisionInput {
 }
 
 /**
- * Builds a decision on the pending proposal, bound to its approval facts and its workflow run. Throws the same errors
- * as `signUserMessage`.
+ * Builds a decision on the pending proposal. It is valid only for this workflow run and for the facts that the approver
+ * was shown. Throws the same errors as `signUserMessage`.
  */
 export const buildSignedDecision = (options: AnswerOptions, { pending, said, now }: DecisionInput): Promise<Decision> =>
   signUserMessage(options, {
@@ -46,7 +46,7 @@ export const buildSignedDecision = (options: AnswerOptions, { pending, said, now
 
 /** A user's message and the workflow run that it applies to. */
 export interface UserMessage<S> {
-  /** Defaults to a decision. */
+  /** The kind of message that is signed. Defaults to a decision on a proposal. */
   readonly purpose?: SignaturePurpose;
   readonly run: string;
   readonly said: S & { readonly expiresAt: string };
@@ -78,7 +78,9 @@ const identityMismatchError = (by: string, name: string): MedicError =>
   );
 
 const DEFAULT_VALIDITY_MS = 15 * 60_000;
-/** Slightly less than the maximum accepted validity, to allow for clock skew. */
+/**
+ * Maximum default validity of a decision. Slightly less than the maximum that Medic accepts, to allow for clock skew.
+ */
 const MAX_VALIDITY_MS = 23 * 3_600_000;
 
 /**

@@ -17,7 +17,7 @@ import { type Session, withSession } from './session.js';
 export interface AskOptions {
   readonly home: string;
   readonly config?: string;
-  /** Defaults to the only subject, or to the one named in the question. */
+  /** The subject to investigate. Defaults to the only subject, or to the one named in the question. */
   readonly subject?: string;
   readonly reasoner: WorkerSettings['reasoner'];
   readonly json?: boolean;
@@ -50,7 +50,9 @@ export async function ask(text: string, options: AskOptions, screen: Screen): Pr
   });
 }
 
-/** Returns `null` if the tickets cannot be listed, which is different from there being none. */
+/**
+ * Lists the subject's open tickets. Returns `null` if they cannot be listed, which is different from there being none.
+ */
 async function listOpenTickets({ book, isSilent }: Session, subject: string): Promise<readonly TicketRow[] | null> {
   const open = isSilent ? null : await book.listOpen().catch(() => null);
   return open?.filter(({ ticket }) => getTicketSubject(ticket) === subject) ?? null;

@@ -28,7 +28,7 @@ import { printTable } from './table.js';
 
 export interface BacktestOptions {
   readonly home: string;
-  /** Exactly one of `policy` and `prompt` is required. */
+  /** Policy file to test. Exactly one of `policy` and `prompt` is required. */
   readonly policy?: string;
   readonly prompt?: string;
   /** Maximum total cost of the model calls in one backtest, in USD. */
@@ -38,8 +38,8 @@ export interface BacktestOptions {
 
 /**
  * Implements `medic backtest --policy FILE | --prompt FILE [BUNDLE...]`. Re-evaluates the archived tickets and the
- * given bundles with another policy or prompt. Exits with 3 if any outcome would change. Undetermined outcomes are
- * listed and count as unchanged.
+ * given exported tickets with another policy or prompt. Exits with 3 if any outcome would change. Undetermined outcomes
+ * are listed and count as unchanged.
  */
 export async function backtest(files: readonly string[], options: BacktestOptions, screen: Screen): Promise<number> {
   if ((options.policy === undefined) === (options.prompt === undefined))
@@ -130,7 +130,7 @@ async function loadBundleTicket(file: string): Promise<TicketOrMissing> {
 }
 
 interface TicketSources extends Pick<BacktestTicket, 'evidence'> {
-  /** Loads the other runs that are known alongside the ticket. */
+  /** Loads the other ticket runs that are known from the same archive or export file. */
   runs(): Promise<(of: TicketId) => KnownRuns>;
 }
 

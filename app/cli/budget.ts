@@ -15,8 +15,8 @@ export interface BudgetOptions {
 }
 
 /**
- * Implements `medic budget`. Shows this month's spending on paid calls, the remaining budget and the forecast. If the
- * ledger is not responding, reads the journal in the home directory and prints a notice.
+ * Implements `medic budget`. Shows this month's spending on paid model calls, the remaining budget and the forecast. If
+ * the budget workflow is not responding, reads the spending journal in the home directory and prints a notice.
  */
 export async function showBudget({ home, json }: BudgetOptions, screen: Screen): Promise<number> {
   const { view, why } = await readBudget(home);
@@ -38,7 +38,7 @@ async function readBudget(home: string): Promise<{ readonly view: BudgetView; re
   }
 }
 
-/** Prints the summary to stderr and a table of the accounts to stdout. */
+/** Prints the summary to stderr, and a table of spending by month, agent, ticket and day to stdout. */
 export function printBudget(view: BudgetView, screen: Screen): void {
   for (const line of describeBudget(view)) screen.err(line);
   printTable(screen, {

@@ -50,8 +50,8 @@ export const exportTicket = (
   });
 
 /**
- * Implements `medic import FILE`. Adds a bundle to the archive in the home directory, where it can be read, replayed
- * and run through a reasoner again.
+ * Implements `medic import FILE`. Adds an exported ticket to the archive in the home directory, where it can be read,
+ * replayed and run through a reasoner again.
  */
 export async function importBundle(file: string, { home }: BundleOptions, screen: Screen): Promise<number> {
   const bytes = await readFile(file).catch((failure: Error) => {
@@ -90,7 +90,9 @@ async function describeImportConflict(
   return known.run !== run || known.closedAt > closedAt ? `a newer record of ${id} (${known.phase})` : null;
 }
 
-/** Reconstructs the final state of each earlier run from the input of the run that followed it. */
+/**
+ * Reconstructs the ticket's state at the end of each earlier workflow run, from the input of the run that followed it.
+ */
 function rebuildEarlierRuns({ archived, earlier = [] }: Bundle, source: string): ArchivedTicket[] {
   return earlier.flatMap((history, index) => {
     const next = parseHistory(earlier[index + 1] ?? archived.history ?? '', source);
@@ -118,8 +120,8 @@ const toArchivedTicket = (
 const QUERY_TIMEOUT_MS = 8_000;
 
 /**
- * Returns the ticket's live state if it is open on the server, even if it was reopened. Otherwise returns the archived
- * record.
+ * Returns the ticket's live state if it is open in Temporal, even if it was archived and then reopened. Otherwise
+ * returns the archived record.
  */
 async function loadTicketRecord(
   { book, client }: Session,

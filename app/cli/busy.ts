@@ -38,7 +38,10 @@ export function chooseTimingProfile(
 /** Start-up errors that an overloaded machine can cause. */
 const STARTUP_TIMEOUT_CODES = new Set(['MEDIC_LAB_UNHEALTHY', 'MEDIC_PROCESS_NOT_READY']);
 
-/** Awaits `work`. If it fails with a readiness timeout and the machine is overloaded, adds that to the error. */
+/**
+ * Awaits `work`. If it fails with a readiness timeout while the machine is overloaded, adds the overload to the error
+ * message.
+ */
 export async function withOverloadHint<T>(
   work: Promise<T>,
   slowdown = () => computeSlowdown(readSchedulerStats()),

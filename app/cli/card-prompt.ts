@@ -5,7 +5,7 @@ import type { Prompter } from './prompter.js';
 import type { Screen } from './screen.js';
 
 /**
- * Handlers for the keys on the approval card. Responses are bound to the proposal and approval facts that the card
+ * Handlers for the keys on the decision card. A response is valid only for the proposal and the facts that the card
  * showed.
  */
 export interface CardActions {
@@ -27,10 +27,10 @@ export interface CardPrompt {
 const KEY_PROMPT = '[a]pprove, [d]eny, a[m]end, [h]int, [t]ake over, show [e]vidence N, [q]uit > ';
 
 /**
- * Shows the card and handles input until the user responds. If the plan has changed in the meantime, the response is
- * not sent and the card is shown again with the changes.
+ * Shows the decision card and handles input until the user responds. If the plan has changed in the meantime, the
+ * response is not sent and the card is shown again with the changes.
  *
- * @returns The exit code of the response, or `pending` if the user postpones.
+ * @returns The exit code of the response, or `EXIT.pending` if the user postpones.
  */
 export async function promptForDecision({ view, actions, dialogue, screen }: CardPrompt): Promise<number> {
   let seen = view;

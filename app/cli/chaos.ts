@@ -19,7 +19,10 @@ interface ChaosOptions {
   readonly json?: boolean;
 }
 
-/** Opens the chaos journal. It is stored outside the lab directory, where the operator under test does not read. */
+/**
+ * Opens the journal of injected faults. It is stored outside the lab directory, so that the Medic instance under test
+ * cannot learn of the faults from it.
+ */
 const openHomeJournal = (home: string) => openChaosJournal(join(home, 'chaos'));
 
 /** Implements `medic chaos list`. Lists the available faults and the recorded injections. */
@@ -43,7 +46,7 @@ export async function listFaults({ home, json }: ChaosOptions, screen: Screen): 
   return EXIT.ok;
 }
 
-/** `medic chaos inject FAULT [--target NODE | --seed N] [--machines]` */
+/** Implements `medic chaos inject FAULT [--target NODE | --seed N] [--machines]`. */
 export async function inject(
   fault: string,
   options: ChaosOptions & { readonly target?: string; readonly seed?: number; readonly machines?: boolean },
@@ -72,8 +75,8 @@ export function toTargetSelector({
 }
 
 /**
- * Implements `medic chaos matrix`. Injects, confirms and heals every fault on a fresh, dedicated lab with no operator.
- * Exits with 3 if any row fails.
+ * Implements `medic chaos matrix`. Injects, confirms and removes every fault on a fresh, dedicated lab with no Medic
+ * running. Exits with 3 if any fault fails its checks.
  */
 export async function matrix(
   { home, type: name, json, machines }: ChaosOptions & { readonly type: string; readonly machines?: boolean },
@@ -86,8 +89,8 @@ export async function matrix(
   await kind.downloadPrograms?.(screen.err);
   const launched = machines ? await launchMachines(type, folder, screen) : kind.launch({ dir: join(folder, 'lab') });
   try {
-    // Lab machines respond too slowly for faults whose effect must be visible within a second, as it is in a regular
-    // lab.
+    // Skip faults whose effect must be visible within a second. A local lab responds that quickly, but a lab on
+    // separate machines does not.
     const faults = machines ? kind.faults.filter(({ wants }) => wants === undefined) : kind.faults;
     for (const { name: left } of kind.faults.filter((fault) => !faults.includes(fault)))
       screen.err(`${left}: skipped, because this fault needs a dedicated lab`);

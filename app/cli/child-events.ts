@@ -1,7 +1,7 @@
 import { formatMsAsSeconds } from '../../src/domain/render/format-values.js';
 import type { ChildEvent } from '../instance/process/supervisor.js';
 
-/** `worker died (SIGKILL) after 12.1 s` */
+/** Describes an event of a child process, such as `worker died (SIGKILL) after 12.1 s`. */
 export function describeChildEvent(event: ChildEvent): string {
   if (event.what === 'fetching') return event.words;
   const exitReason = event.signal ?? `exit ${event.code}`;

@@ -17,8 +17,8 @@ export interface Colours {
 }
 
 /**
- * Creates the colour functions. Coloured text carries markers that cannot be forged, because they are random in each
- * process. The markers become escape sequences after all other control characters have been neutralised.
+ * Creates the colour functions. They wrap text in markers that are random in each process, so that untrusted text
+ * cannot forge them. The markers become escape sequences after all other control characters have been neutralised.
  */
 export function createColours(isWanted: boolean, secrets: KnownSecrets): Colours {
   const mark = privateCharacter() + privateCharacter();
@@ -30,7 +30,8 @@ export function createColours(isWanted: boolean, secrets: KnownSecrets): Colours
   const marks = new RegExp(`${mark}(\\d)`);
   return {
     paint: { bold: painter('bold'), dim: painter('dim'), green: painter('green'), red: painter('red') },
-    // Sanitise the parts between markers separately, so that redacting a secret cannot remove the end of a colour.
+    // Sanitise the parts between markers separately, so that redacting a secret cannot remove the marker that ends a
+    // colour.
     toTerminalText: (text) =>
       text
         .split(marks)

@@ -49,8 +49,8 @@ async function reportFailure(
 }
 
 /**
- * Prints an error on one line if the output is piped. On a terminal, wraps it to the width and puts the next step on
- * its own line.
+ * Prints an error on one line if the output is piped. On a terminal, wraps it to the terminal width and puts the
+ * suggested fix on its own line.
  */
 function printError(screen: Screen, error: MedicError): void {
   const { errColumns } = screen;
@@ -77,7 +77,7 @@ const formatUsageError = ({ message }: CommanderError): string =>
     .trim();
 
 /**
- * Rewrites the commands in an error's next step to use the same home directory and medic.yaml as the command that
+ * Rewrites the commands in an error's suggested fix to use the same home directory and medic.yaml as the command that
  * failed.
  */
 function formatNextStep(

@@ -34,7 +34,7 @@ export async function complete(words: readonly string[], program: Command, scree
   return EXIT.ok;
 }
 
-/** An expected value, named as in the help text, such as `ticket` or `file`. */
+/** The value that is expected next on the command line, named as in the help text, such as `ticket` or `file`. */
 interface ExpectedValue {
   readonly name: string;
   readonly choices?: readonly string[];

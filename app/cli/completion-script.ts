@@ -9,7 +9,8 @@ export type Shell = 'bash' | 'zsh' | 'fish';
 
 /**
  * Implements `medic completion SHELL`. Prints the script that a shell loads at start-up. On each Tab, the script calls
- * `medic complete -- WORDS` to complete the last word. That prints one value and its description per line, or `:files`.
+ * `medic complete -- WORDS` to complete the last word. That command prints one value and its description per line, or
+ * `:files` to request file completion.
  */
 export function completionScript(shell: Shell, screen: Screen): number {
   const program = MEDIC === 'medic' ? MEDIC : quoteIfNeeded(join(packageRoot(), 'medic'));

@@ -25,8 +25,9 @@ export function resolveConfigFile(requestedPath: string | undefined): string | n
 }
 
 /**
- * Like {@link resolveConfigFile}, but also validates that file and the bundled files. Errors surface now rather than at the
- * first incident. References that match nothing produce a warning at every start.
+ * Like {@link resolveConfigFile}, but also validates medic.yaml and the configuration files bundled with Medic, so that
+ * errors surface now rather than at the first incident. A name in the configuration that refers to nothing produces a
+ * warning at every start.
  */
 export async function resolveValidatedConfig(
   requestedPath: string | undefined,
@@ -41,9 +42,10 @@ export async function resolveValidatedConfig(
 async function loadAllConfig(path: string | null): Promise<{ readonly warnings: readonly string[] }> {
   const { policyFile, budgetFile, agentFile } = contentFiles();
   const medic = await loadMedicConfig(path, await knownNames());
-  // Loading medic.yaml may have added subject types.
+  // Read the known names again, because loading medic.yaml may have added subject types.
   const known = await knownNames();
-  // A missing policy is already a medic.yaml warning, and must not block the other subjects.
+  // Skip missing policy files. Loading medic.yaml has already warned about them, and they must not block the other
+  // subjects.
   const policies = medic.subjects.flatMap(({ policy }) => (policy !== undefined && existsSync(policy) ? [policy] : []));
   const read = await Promise.all([
     ...[policyFile, ...new Set(policies)].map((file) => loadPolicy(file, known)),

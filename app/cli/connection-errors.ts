@@ -10,7 +10,10 @@ export async function toConnectionError(error: unknown): Promise<MedicError | nu
   return convertTemporalError(error);
 }
 
-/** Server errors that indicate an unresponsive worker: either none is polling, or the last workflow task failed. */
+/**
+ * Matches Temporal errors that indicate an unresponsive worker: either no worker is polling, or the last workflow task
+ * failed.
+ */
 const WORKER_DOWN_PATTERN =
   /no poller seen|worker may be down|unable to query workflow due to workflow task in failed state/i;
 
@@ -18,7 +21,8 @@ const WORKER_DOWN_PATTERN =
 async function convertTemporalError(error: unknown): Promise<MedicError | null> {
   const { isGrpcCancelledError, isGrpcDeadlineError, isGrpcServiceError } = await import('@temporalio/client');
   const cause = error instanceof Error ? (error.cause ?? error) : error;
-  // A call that times out fails with either error, depending on which side notices first.
+  // A call that times out fails with a deadline or a cancellation error, depending on whether the client or the server
+  // notices first.
   if (isGrpcDeadlineError(cause) || isGrpcCancelledError(cause))
     return new MedicError('MEDIC_WORKER_SILENT', 'no worker responded in time');
   if (!isGrpcServiceError(cause)) return null;

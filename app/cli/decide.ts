@@ -19,7 +19,7 @@ export interface DecideOptions {
 }
 
 /**
- * Implements `medic decide T`. On a terminal, shows the approval card and prompts for a decision. Otherwise only prints
+ * Implements `medic decide T`. On a terminal, shows the decision card and prompts for a decision. Otherwise only prints
  * the card and exits with 8 (waiting for a person).
  */
 export const runDecideCommand = (
@@ -41,7 +41,7 @@ export const runDecideCommand = (
 
 /**
  * Implements `medic approve T` and `medic deny T`. Sends the decision if a reason is given. Otherwise shows the
- * interactive card, on a terminal.
+ * interactive decision card, which requires a terminal.
  */
 export function decideOrPrompt(
   answer: 'approve' | 'deny',

@@ -12,7 +12,7 @@ import type { TicketStatus } from '../../workflows/contract.js';
 import { printLine, printSection } from './paragraph.js';
 import type { Screen } from './screen.js';
 
-/** The data shown on the approval card. */
+/** The data shown on the decision card. */
 export interface CardView {
   readonly status: TicketStatus & { readonly pending: PendingView };
   readonly board: readonly Hypothesis[];
@@ -24,13 +24,15 @@ export interface CardView {
 type PendingView = NonNullable<TicketStatus['pending']>;
 
 /**
- * Prints the approval card: the plan and its rationale, each step's command and policy decision, the rollback, the
- * approval facts, and what happens without a response. Lines are wrapped on a terminal but not in a pipe.
+ * Prints the decision card: the plan and its rationale, each step's command and policy decision, the rollback, the
+ * facts on which approval is based, and what happens without a response. Lines are wrapped on a terminal but not in a
+ * pipe.
  */
 export function printCard(view: CardView, screen: Screen): void {
   const { status, board, evidence, now } = view;
   const { ticket: id, severity, symptom, pending } = status;
-  // Everything that does not depend on the clock is covered by the hash that the decision refers to.
+  // The hash that the approver's decision refers to covers everything on the card that does not depend on the current
+  // time.
   const [[, [ticket]], first, ...why] = buildRationaleSections({
     id,
     severity,
@@ -54,7 +56,10 @@ function formatCardTimes({ status: { openedAt, pending }, now }: CardView): stri
 const buildChangeSections = (changes: readonly string[] = []): readonly Section[] =>
   changes.length > 0 ? [['changed', ['since the last review:', ...changes.map((line) => `- ${line}`)]]] : [];
 
-/** Returns the scheduled events. While the approval request is still being sent, only its expiry is known. */
+/**
+ * Returns the upcoming reminders, escalations and expiry of the pending proposal. While the approval request is still
+ * being sent, only the expiry is known.
+ */
 function listScheduledEvents({
   ahead = [],
   pending: { expiresAt },

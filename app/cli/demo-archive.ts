@@ -10,8 +10,8 @@ import { findOpenRunId } from '../client/open-run.js';
 import type { RunningMedic } from '../instance/bring-up.js';
 
 /**
- * Archives each open ticket in its current state, so that it can be read with `show` and `trail`. The demo's server
- * stops with the demo, so open tickets would otherwise be lost.
+ * Archives each open ticket in its current state, so that it can be read with `medic show` and `medic timeline`. The
+ * demo's Temporal server stops with the demo, so open tickets would otherwise be lost.
  */
 export async function archiveOpenTickets({ client, home }: Pick<RunningMedic, 'client' | 'home'>): Promise<void> {
   const open = (await readDispatchers(client)).flatMap(({ desk }) => desk.tickets.map(({ id }) => id));

@@ -53,7 +53,10 @@ function checkTarget(
   throw new MedicError('MEDIC_USAGE', message, 'See `./medic demo --help`.');
 }
 
-/** Opens the file for writing, because permissions alone do not reveal a full or read-only disk or a missing folder. */
+/**
+ * Checks that a file is writable by opening it, because permissions alone do not reveal a full or read-only disk or a
+ * missing folder.
+ */
 function checkWritable(file: string): void {
   const existed = existsSync(file);
   try {

@@ -25,7 +25,7 @@ export interface Heading {
   readonly reasoner: string;
 }
 
-/** `medic 0.1.0 · instance .medic · profile fast · reasoner rules (no ANTHROPIC_API_KEY)` */
+/** Prints a heading such as `medic 0.1.0 · instance .medic · profile fast · reasoner rules (no ANTHROPIC_API_KEY)`. */
 export function printHeading({ home, profile, reasoner }: Heading, screen: Screen): void {
   const text = `${VERSION} · instance ${home} · profile ${profile} · reasoner ${reasoner}`;
   if (!screen.isTty) return createLinePrinter(screen)('medic', text);
@@ -42,12 +42,13 @@ export interface DemoResult {
 }
 
 /**
- * Prints the verdict, the statistics and the next steps. Links to services that stop with the demo are shown only if it
- * keeps running.
+ * Prints the demo's verdict, statistics and next steps. Links to the Temporal UI and the metrics are shown only on a
+ * terminal, where the demo keeps running.
  */
 export function printDemoResult({ summary, brief, running, home }: DemoResult, screen: Screen): void {
   const printLine = createLinePrinter(screen);
-  // On a terminal, the timeline has just shown this summary and the available commands.
+  // On a terminal, the timeline has just shown the handoff summary and the available commands, so they are not
+  // repeated.
   if (brief && !screen.isTty) for (const line of brief.split('\n')) printLine('', line);
   const { ticket } = summary;
   printLine(ticket ?? 'end', formatVerdict(summary, screen));

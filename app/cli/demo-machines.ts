@@ -23,7 +23,10 @@ export interface MachineDemoOptions extends MachinesCliOptions {
   readonly metricsPort?: number;
 }
 
-/** Starts a new cluster on lab machines, and a Medic instance that knows the cluster only through its medic.yaml. */
+/**
+ * Starts a new lab cluster with each node on its own machine, and a Medic instance that knows the cluster only through
+ * its medic.yaml.
+ */
 export async function startMachineDemo(
   type: LabSubjectType,
   options: MachineDemoOptions,

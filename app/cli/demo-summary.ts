@@ -5,7 +5,10 @@ import type { TimelineEvent } from '../../src/domain/ticket/timeline.js';
 import type { VerificationResult } from '../../src/domain/ticket/verification.js';
 import type { TicketStatus } from '../../workflows/contract.js';
 
-/** The outcome of the demo, taking the injector's view into account. `other` means that no expected kind applies. */
+/**
+ * The outcome of the demo, based on the ticket and on whether the fault injector finds the fault gone. `other` means
+ * that none of the named outcomes applies.
+ */
 export type DemoOutcome = ExpectedOutcome['kind'] | 'other';
 
 /**
@@ -14,15 +17,15 @@ export type DemoOutcome = ExpectedOutcome['kind'] | 'other';
  */
 export interface DemoSummary {
   readonly fault: string;
-  /** `null` if no ticket was opened, in which case `phase` is `none`. */
+  /** The ticket's ID, or `null` if no ticket was opened, in which case `phase` is `none`. */
   readonly ticket: TicketId | null;
   readonly phase: string;
   readonly end: DemoOutcome;
-  /** True if this is the expected outcome for the fault. */
+  /** True if `end` is the expected outcome for the fault. */
   readonly right: boolean;
   readonly proof: VerificationResult;
   readonly causeGone: boolean | 'unknown';
-  /** The state of the fault according to the injector, not Medic. */
+  /** Whether the fault is still present, according to the fault injector rather than Medic. */
   readonly faultTruth: FaultPresence;
   readonly detectMs: number | null;
   /** Time of the last action in a verified repair. */

@@ -25,8 +25,8 @@ export interface FollowTicketsOptions {
 }
 
 /**
- * Follows the first ticket to its end, then later ones until a ticket has repaired everything or is waiting for a
- * person. One fault can open several tickets, of which one repairs it while the others self-clear. Two simultaneous
+ * Follows the first ticket to its end, then later tickets until one has repaired everything or is waiting for a person.
+ * One fault can open several tickets: one repairs the fault, and the others close without acting. Two simultaneous
  * faults need two tickets.
  */
 export async function followTickets(

@@ -39,7 +39,9 @@ export interface DemoOptions {
   /** Knowledge folder to start with. If omitted, the knowledge base is empty, as in every new lab. */
   readonly knowledge?: string;
   readonly profile: ProfileName;
-  /** True if the profile is the default and not the user's choice. A busy machine then uses the slower profile. */
+  /**
+   * True if the timing profile is the default and not the user's choice. A busy machine then uses the slower profile.
+   */
   readonly isUsualProfile?: boolean;
   readonly stores: number;
   /** Runs the nodes on separate lab machines, which Medic manages like a user's hosts. */
@@ -55,8 +57,8 @@ export interface DemoOptions {
 
 /**
  * Implements `medic demo`. Starts a fresh lab, injects one fault and shows live how Medic handles it. On a terminal it
- * keeps running for exploration. Otherwise it exits, with 0 only if the outcome is the expected one and the injector
- * agrees.
+ * keeps running for exploration. Otherwise it exits, with 0 only if the outcome is the expected one and the fault
+ * injector confirms it.
  */
 export async function demo(
   wished: Omit<DemoOptions, 'fault'> & { readonly fault?: string },
@@ -133,8 +135,8 @@ async function startDemo(options: DemoOptions, printLine: LinePrinter): Promise<
 }
 
 /**
- * Wait limit, in samples, because health checks follow the sampling interval. This is one minute in `fast` and five in
- * `real`.
+ * Maximum time to wait for the lab to become healthy. It is counted in samples, because health checks run once per
+ * sample. This is one minute in the `fast` profile and five in `real`.
  */
 const MAX_WAIT_SAMPLES = 60;
 
@@ -182,7 +184,7 @@ async function runFault(
     home: options.home,
   });
   const { ticket, phase } = followed;
-  // The closing lines refer to the archive, which a finishing ticket writes last.
+  // The demo's final output points to the archive, so wait until the ticket is archived, which is its last step.
   if (isClosed(phase)) await client.workflow.getHandle(ticketWorkflowId(ticket)).result();
   else await archiveOpenTickets(running);
   const status = await repository.status(ticket);

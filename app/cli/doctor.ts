@@ -31,7 +31,7 @@ import { printTable } from './table.js';
 export interface DoctorOptions {
   readonly home: string;
   readonly config?: string;
-  /** Checks only files. */
+  /** Checks only files and makes no network connections. */
   readonly offline?: boolean;
   readonly json?: boolean;
   /** Makes a paid test call to the named model, or to the primary model if `true`. */
@@ -44,7 +44,7 @@ export async function doctor(options: DoctorOptions & DiscoveryCliOptions, scree
   const { policyFile, budgetFile, agentFile, ...files } = contentFiles();
   const reach = options.offline ? 'files' : 'everything';
   const read = await checkMedicConfig(options, await knownNames());
-  // Loading medic.yaml may have added subject types.
+  // Read the known names again, because loading medic.yaml may have added subject types.
   const known = await knownNames();
   const findings: Finding[] = [
     await runDoctorCheck('node', () => process.versions.node),
@@ -86,7 +86,7 @@ export async function doctor(options: DoctorOptions & DiscoveryCliOptions, scree
   return findings.some((f) => f.state === 'fix') ? EXIT.findings : EXIT.ok;
 }
 
-/** Imports the model check lazily, because the API's SDK takes half a second to load. */
+/** Runs the model check. Imports it lazily, because the Anthropic SDK takes half a second to load. */
 async function runModelCheck(home: string, model: string | true): Promise<Finding> {
   const { modelFinding } = await import('./doctor/model.js');
   return modelFinding(home, model === true ? null : model);
@@ -135,7 +135,10 @@ interface LoadedFile {
   readonly warnings?: readonly string[];
 }
 
-/** Converts warnings to findings. They concern settings that load but have no effect, or will soon have none. */
+/**
+ * Converts a configuration file's warnings to findings. Warnings concern settings that are valid but have no effect, or
+ * will soon have none.
+ */
 const warningsToFindings = (name: string, { warnings = [] }: LoadedFile): Finding[] =>
   warnings.map((warning) => fix(name, warning));
 
@@ -188,7 +191,7 @@ async function playbookFindings({ subjects }: MedicConfig): Promise<Finding[]> {
   );
 }
 
-/** Checks that the home directory is writable, or else its nearest existing parent. */
+/** Checks that the home directory is writable. If it does not exist yet, checks its nearest existing parent. */
 function checkHomeWritable(home: string): string {
   const folder = resolve(home);
   let existing = folder;

@@ -29,7 +29,7 @@ export async function editText({ name, text, env }: EditOptions): Promise<string
   }
 }
 
-/** Runs the editor through the shell, as Git does, because the variable may include options. */
+/** Runs the editor through the shell, as Git does, because VISUAL or EDITOR may include options. */
 async function runEditor(editor: string, file: string): Promise<void> {
   const result = await execa('sh', ['-c', `${editor} "$@"`, 'sh', file], {
     stdio: 'inherit',

@@ -1,4 +1,4 @@
-/** Variables that Medic, Temporal's client, the model's SDK and TiUP read. */
+/** Matches the environment variables that Medic, the Temporal client, the Anthropic SDK and TiUP read. */
 const KNOWN_VARIABLES_PATTERN = /^(MEDIC|TEMPORAL|ANTHROPIC|TIUP|XDG)_|^HOME$/;
 
 /** Treats empty variables, as in `MEDIC_HOME= ./medic up`, as unset in this process and its children. */

@@ -21,7 +21,7 @@ export interface PlanOptions {
   readonly home: string;
   /** Path of a medic.yaml with the service that the labs should be modelled on. */
   readonly like?: string;
-  /** The service to use, if that file has several. */
+  /** The service to model the labs on, if the medic.yaml in `like` has several. */
   readonly subject?: string;
 }
 
@@ -66,7 +66,8 @@ export async function knownFaults(): Promise<ReadonlyMap<string, KnownFaults>> {
 }
 
 /**
- * Checks that the campaign's programs run, and makes their paths absolute so that it can be resumed from any folder.
+ * Checks that the service binaries named in a campaign can run, and makes their paths absolute so that the campaign can
+ * be resumed from any folder.
  */
 async function resolvePrograms(campaign: Campaign, folder: string): Promise<Campaign> {
   if (campaign.lab === 'local') return campaign;
@@ -87,7 +88,10 @@ async function readPrompt(file: string): Promise<string> {
   return (await readConfigText(resolveAgentFile(file))).text;
 }
 
-/** Checks for problems that would make trials invalid. Throws `MEDIC_MODEL_*` or `MEDIC_EVAL_UNKNOWN`. */
+/**
+ * Checks each operator configuration that a campaign compares for problems that would make its trials invalid. Throws
+ * `MEDIC_MODEL_*` or `MEDIC_EVAL_UNKNOWN`.
+ */
 export async function checkArms({ arms }: Campaign, home: string): Promise<void> {
   for (const { operator, model, answersOf } of arms) {
     if (operator === 'claude')

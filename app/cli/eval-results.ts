@@ -16,7 +16,7 @@ export interface EvalOptions {
   readonly json?: boolean;
 }
 
-/** `medic eval status [NAME]` */
+/** Implements `medic eval status [NAME]`. */
 export async function evalStatus(
   name: string | undefined,
   { home, json }: EvalOptions,
@@ -89,8 +89,8 @@ const formatScore = ({ wins, of, interval }: Score): string =>
 const formatInterval = ({ low, high }: Interval): string => `${Math.round(100 * low)} to ${Math.round(100 * high)} %`;
 
 /**
- * Writes the report. The JSON and CSV files stay in the campaign's folder, because next to `out` they could overwrite
- * the user's files.
+ * Writes a campaign's report as HTML, JSON and CSV, and returns the path of the HTML file. Only that file goes to
+ * `out`. The others stay in the campaign's folder, so that they cannot overwrite the user's files.
  */
 export async function writeReport(files: CampaignFiles, home: string, out?: string): Promise<string> {
   const stem = join(evalHome(home), files.campaign.name, 'report');
@@ -110,7 +110,7 @@ const serialiseCampaign = (files: CampaignFiles): string =>
     trials: files.records(),
   });
 
-/** `medic eval report NAME [--out FILE]` */
+/** Implements `medic eval report NAME [--out FILE]`. */
 export async function evalReport(
   name: string,
   { home, out }: EvalOptions & { readonly out?: string },

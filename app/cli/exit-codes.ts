@@ -12,7 +12,7 @@ export const EXIT = {
   connection: 4,
   denied: 5,
   notRemediated: 6,
-  /** Waiting for a person. */
+  /** A ticket is waiting for a person. */
   pending: 8,
 } as const;
 

@@ -28,7 +28,7 @@ export interface FleetUpOptions {
 /** Maximum number of concurrent first connections. An unresponsive cluster takes seconds, and there may be hundreds. */
 const MAX_CONCURRENT_CONNECTS = 32;
 
-/** Monitors and operates existing clusters until Ctrl-C. First prints what PD reports about each. */
+/** Monitors and operates existing clusters until Ctrl-C. First prints a one-line description of each cluster. */
 export async function runFleet(
   subjects: readonly FleetSubject[],
   { configFile, intake, ...options }: FleetUpOptions & Pick<FleetOptions, 'configFile' | 'intake'>,

@@ -23,7 +23,10 @@ export const openInstanceBudget = (home: string, client: Client): InstanceBudget
     now: Date.now,
   });
 
-/** Reads a home directory's budget from its journal alone. Returns `null` if the journal is empty. */
+/**
+ * Reads a home directory's budget from its spending journal alone, without Temporal. Returns `null` if the journal is
+ * empty.
+ */
 export const readJournalBudget = (home: string): Promise<BudgetView | null> =>
   readBudgetViewFromJournal({ home: resolve(home), budgetFile: contentFiles().budgetFile, now: Date.now });
 

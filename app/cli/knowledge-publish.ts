@@ -16,14 +16,16 @@ import { printJson, type Screen } from './screen.js';
 export interface PublishOptions extends KnowledgeOptions {
   readonly to: 'markdown' | 'git' | 'confluence';
   readonly by: string;
-  /** Output file for `markdown`. */
+  /** Output file for `--to markdown`. */
   readonly file?: string;
-  /** Branch for `git`. */
+  /** Branch for `--to git`. */
   readonly branch?: string;
   readonly replace?: boolean;
 }
 
-/** Implements `medic knowledge publish NAME --to PLACE`. This is the only way that anything gets published. */
+/**
+ * Implements `medic knowledge publish NAME --to PLACE`. Medic never publishes a document except through this command.
+ */
 export async function publishKnowledge(name: string, options: PublishOptions, screen: Screen): Promise<number> {
   const { folder, knowledge } = await openKnowledge(options);
   const document = findDocument((await knowledge.read()).documents, name);

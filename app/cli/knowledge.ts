@@ -31,8 +31,8 @@ export interface OpenKnowledge {
 }
 
 /**
- * Opens the knowledge folder set in medic.yaml. Defaults to the folder of `up`, or to that of the last demo if only the
- * demo has one.
+ * Opens the knowledge folder set in medic.yaml. Defaults to the folder that `medic up` uses, or to the last demo's
+ * folder if only that one exists.
  */
 export async function openKnowledge({ home, config }: KnowledgeOptions): Promise<OpenKnowledge> {
   const file = resolveConfigFile(config);
@@ -44,7 +44,7 @@ export async function openKnowledge({ home, config }: KnowledgeOptions): Promise
 
 const MAX_RESULTS = 20;
 
-/** `medic knowledge search WORDS` */
+/** Implements `medic knowledge search WORDS`. */
 export async function searchKnowledge(searchText: string, options: KnowledgeOptions, screen: Screen): Promise<number> {
   const { folder, knowledge } = await openKnowledge(options);
   const { search } = await knowledge.read();
@@ -69,7 +69,7 @@ export async function searchKnowledge(searchText: string, options: KnowledgeOpti
   return EXIT.ok;
 }
 
-/** `medic knowledge add FILE` or `add TICKET` */
+/** Implements `medic knowledge add FILE` and `medic knowledge add TICKET`. */
 export async function addKnowledge(what: string, options: KnowledgeOptions, screen: Screen): Promise<number> {
   const open = await openKnowledge(options);
   const added = parseTicketId(what)
@@ -132,7 +132,7 @@ export async function checkKnowledge(
   return findings.some(({ state }) => state === 'fix') ? EXIT.findings : EXIT.ok;
 }
 
-/** `medic knowledge forget NAME --reason TEXT` */
+/** Implements `medic knowledge forget NAME --reason TEXT`. */
 export async function forgetKnowledge(
   name: string,
   options: KnowledgeOptions & { readonly by: string; readonly reason: string },

@@ -14,7 +14,10 @@ export function resolveLabDir(home: string): string {
   }
 }
 
-/** Returns the directory for lab machines, next to the process-based lab in the home directory. */
+/**
+ * Returns the directory of the lab that `--machines` starts. It is next to the local lab's directory in the home
+ * directory.
+ */
 export const machinesDir = (home: string): string => join(resolve(home), 'machines');
 
 export const standaloneLabDir = (home: string): string => join(resolve(home), 'lab');

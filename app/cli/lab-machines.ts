@@ -13,7 +13,11 @@ export interface MachinesCliOptions extends Pick<MachinesOptions, 'stores' | 'sh
   readonly tikvServer?: string;
 }
 
-/** @throws MedicError `MEDIC_USAGE` if the service type has no machine-based lab. */
+/**
+ * Loads a service type's support for running a lab on separate machines.
+ *
+ * @throws MedicError `MEDIC_USAGE` if the service type has no machine-based lab.
+ */
 export async function loadMachinesType(type: LabSubjectType): Promise<MachinesType> {
   const machines = await (await type.lab()).machines?.();
   if (!machines) throw new MedicError('MEDIC_USAGE', `there is no machine-based lab for ${type.title}`);
@@ -50,7 +54,7 @@ async function listUnmetConditions(lab: Lab): Promise<readonly string[]> {
   return health.healthy ? [] : health.missing;
 }
 
-/** `medic lab up --machines` */
+/** Implements `medic lab up --machines`. */
 export async function machinesUp(
   options: MachinesCliOptions & { readonly type: string },
   screen: Screen,
@@ -74,7 +78,7 @@ export async function machinesUp(
   return EXIT.ok;
 }
 
-/** `medic lab down --machines` */
+/** Implements `medic lab down --machines`. */
 export async function machinesDown({ home }: { readonly home: string }, screen: Screen): Promise<number> {
   const labs = await Promise.all(LAB_TYPES.map((type) => type.lab()));
   const outcomes = await Promise.all(labs.map(async (lab) => (await lab.machines?.())?.stop(machinesDir(home))));

@@ -68,7 +68,7 @@ async function areMachinesRunning(home: string): Promise<boolean> {
   return false;
 }
 
-/** `medic lab status` */
+/** Implements `medic lab status`. */
 export async function labStatus(
   options: { readonly home: string; readonly json?: boolean; readonly machines?: boolean },
   screen: Screen,
@@ -84,7 +84,7 @@ const nodeTable = (nodes: readonly LabNode[]) => ({
   rows: nodes.map((n) => [n.name, n.role, formatNodeState(n), String(n.pid ?? '-'), String(n.starts), n.address]),
 });
 
-/** `running`, `exited 137, died` */
+/** Formats a node's state, such as `running` or `exited with code 137, died`. */
 function formatNodeState({ state, exitCode, stoppedByRequest }: LabNode): string {
   return state === 'exited'
     ? `exited with code ${exitCode}, ${stoppedByRequest ? 'stopped by request' : 'died'}`

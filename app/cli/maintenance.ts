@@ -38,7 +38,7 @@ export interface MaintenanceOptions extends CommonOptions {
   readonly reason?: string;
 }
 
-/** `medic maintenance --target T|--all --for 2h --reason TEXT` */
+/** Implements `medic maintenance --target T|--all --for 2h --reason TEXT`. */
 export async function beginMaintenance(options: MaintenanceOptions, screen: Screen): Promise<number> {
   const request = toRequest(options);
   return withLiveSession(options.home, async (session) => {
@@ -55,7 +55,11 @@ export async function beginMaintenance(options: MaintenanceOptions, screen: Scre
   });
 }
 
-/** @throws MedicError `MEDIC_USAGE` */
+/**
+ * Converts the command-line options to a request for a maintenance window.
+ *
+ * @throws MedicError `MEDIC_USAGE`
+ */
 function toRequest({ target, all, for: time, reason, by }: MaintenanceOptions): MaintenanceRequest {
   const usage = (text: string) => new MedicError('MEDIC_USAGE', text, 'See `./medic maintenance --help`.');
   if ((target === undefined) === (all !== true)) throw usage('maintenance requires either --target or --all');
@@ -66,7 +70,7 @@ function toRequest({ target, all, for: time, reason, by }: MaintenanceOptions): 
   return { target: target ?? null, forMs, by: getAuthorName(by), reason };
 }
 
-/** `medic maintenance end ID` */
+/** Implements `medic maintenance end ID`. */
 export const endMaintenance = (id: string, options: CommonOptions, screen: Screen): Promise<number> =>
   withLiveSession(options.home, async (session) => {
     const message = await buildWindowEnd(session, id, options);
@@ -156,13 +160,13 @@ export function printWindows(
   printTable(screen, { heads, rows, cut: ['REASON'] });
 }
 
-/** Returns the freezes, the current one first. */
+/** Returns a subject's current and past freezes, newest first. */
 const listFreezes = ({ frozen, pastFreezes = [] }: DispatcherState): readonly (Freeze & Partial<PastFreeze>)[] => [
   ...(frozen ? [frozen] : []),
   ...[...pastFreezes].reverse(),
 ];
 
-/** `ana`, or `ana, ended by ben` */
+/** Names the users who started and ended a window or freeze, such as `ana` or `ana, ended by ben`. */
 const formatAuthors = ({ by, endedBy, signed }: { by: string; endedBy?: string; signed?: boolean }): string =>
   endedBy === undefined ? by : `${by}, ended by ${formatAuthor({ by: endedBy, signed })}`;
 

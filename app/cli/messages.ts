@@ -22,7 +22,7 @@ interface CommonOptions {
   readonly by?: string;
 }
 
-/** `medic hint T TEXT` */
+/** Implements `medic hint T TEXT`. */
 export const hint = (ticket: string, text: string, options: CommonOptions, screen: Screen): Promise<number> =>
   send(ticket, options, screen, {
     name: MESSAGES.hint,
@@ -30,7 +30,7 @@ export const hint = (ticket: string, text: string, options: CommonOptions, scree
     said: 'hint',
   });
 
-/** `medic abort T --reason [--kill] [--undo]`, `medic close T --reason` and `medic take T --reason` */
+/** Implements `medic abort T --reason [--kill] [--undo]`, `medic close T --reason` and `medic take T --reason`. */
 export async function endTicket(
   kind: 'abort' | 'close' | 'take',
   ticket: string,
@@ -70,7 +70,7 @@ const send = (
     return EXIT.ok;
   });
 
-/** The proposal and approval facts that the user saw on the card. */
+/** Identifies the proposal and the supporting facts that the user saw on the decision card. */
 export interface ReviewedProposal {
   readonly proposal: { readonly id: Decision['proposal'] };
   readonly basisHash: string;

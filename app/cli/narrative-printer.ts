@@ -7,7 +7,7 @@ import { formatTicketCommands } from './command-hints.js';
 import { formatLineEnd, formatTag, printParagraph, printSection } from './paragraph.js';
 import type { Screen } from './screen.js';
 
-/** Prints one ticket's timeline for the demo, `watch`, `trail` and `replay`. */
+/** Prints one ticket's timeline for `medic demo`, `watch`, `timeline` and `replay`. */
 export interface NarrativePrinter {
   print(event: TimelineEvent): void;
 }
@@ -22,9 +22,9 @@ export interface NarrativePrinterOptions {
 }
 
 /**
- * Creates a printer that prints one paragraph per event. Verification is a line of dots that grows with each good
- * sample. In a pipe, it is one line at the first good sample and one at the end. A sample that repeats the previous
- * result is skipped.
+ * Creates a printer that prints one paragraph per event. Verification is shown as a line of dots that grows with each
+ * healthy sample. In a pipe, it is one line at the first healthy sample and one at the end. A sample that repeats the
+ * previous result is skipped.
  */
 export function createNarrativePrinter(
   screen: Screen,
@@ -61,7 +61,8 @@ export function createNarrativePrinter(
       const right = screen.isTty ? formatTimeSinceStart(event.at, began) : '';
       if (depth === 'brief' && event.type === 'sampled') return printSample(event, right);
       if (depth === 'brief' && event.type === 'proof') return printVerification(event, right);
-      // A good sample has already shown that all checks pass, and the monitor only confirms it.
+      // Skip the monitor's report that the violations cleared if a verification sample has already shown that all
+      // checks pass.
       if (depth === 'brief' && event.type === 'cleared' && row.inRow > 0) return;
       printNarrativeEvent(event, right);
       const phase = PHASE_BY_EVENT[event.type];

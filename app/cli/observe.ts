@@ -17,7 +17,7 @@ import { checkReasoner } from './reasoner.js';
 import type { Screen } from './screen.js';
 
 export interface ObserveOptions extends FleetUpOptions {
-  /** Defaults to the name of the subject type. */
+  /** Name for the monitored service. Defaults to the name of its subject type. */
   readonly subject?: string;
   readonly config?: string;
 }
@@ -37,8 +37,8 @@ export async function observe(options: ObserveOptions & DiscoveryCliOptions, scr
 }
 
 /**
- * Throws if the service is unreadable. A new address that is not responding is probably mistyped, whereas one that was
- * monitored before has an outage.
+ * Throws if the service cannot be read. Call it only for a new address, where no response probably means a typo. An
+ * address that was monitored before is more likely to have an outage.
  */
 async function requireReadable(subject: FleetSubject): Promise<void> {
   const onboarding = await loadOnboarding(subject.type);

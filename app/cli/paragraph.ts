@@ -2,7 +2,7 @@ import type { Instant } from '../../src/domain/ids.js';
 import type { Screen } from './screen.js';
 import { wrap } from './wrap.js';
 
-/** A paragraph of output: a tag with lines next to it. */
+/** A paragraph of output: a short label on the left, with lines of text next to it. */
 export interface ScreenParagraph {
   readonly tag: string;
   readonly lines: readonly string[];

@@ -29,7 +29,7 @@ interface PlaybookOptions {
   readonly json?: boolean;
 }
 
-/** `medic playbook list` */
+/** Implements `medic playbook list`. */
 export async function listPlaybooks({ config, json }: PlaybookOptions, screen: Screen): Promise<number> {
   const all = await loadAllPlaybooks(config);
   const entries = all.map(({ name, title, subjects, cures, steps, sha256, file, isShipped }) => ({
@@ -58,7 +58,7 @@ export async function listPlaybooks({ config, json }: PlaybookOptions, screen: S
   return EXIT.ok;
 }
 
-/** `medic playbook show NAME` */
+/** Implements `medic playbook show NAME`. */
 export async function showPlaybook(name: string, { config, json }: PlaybookOptions, screen: Screen): Promise<number> {
   const playbook = await findPlaybook(name, config);
   const { file, sha256, steps, projects, isShipped: _, ...rest } = playbook;
@@ -134,7 +134,7 @@ interface DryRunOptions extends PlaybookOptions {
   readonly subject?: string;
 }
 
-/** `medic playbook run NAME --target T --dry-run` */
+/** Implements `medic playbook run NAME --target T --dry-run`. */
 export async function dryRunPlaybook(name: string, options: DryRunOptions, screen: Screen): Promise<number> {
   const { subjects } = await loadMedicConfig(resolveConfigFile(options.config), await knownNames());
   const fleetSubject =

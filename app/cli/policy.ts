@@ -63,13 +63,16 @@ function findMismatch({ line, command, expect }: PolicyCase, { host, rules }: Of
   return expect.includes(seen) ? [] : [{ line, command, expect, class: seen, reason: getClassificationReason(found) }];
 }
 
-/** Returns the reason for the part that determines the overall class. */
+/** Explains a command line's classification, using the part of the command line that determined it. */
 function getClassificationReason({ parts, worst }: Classification): string {
   const part = parts.find((one) => one.class.kind === worst.kind);
   return part ? `${explainCommandClass(part.class)} (${part.text})` : explainCommandClass(worst);
 }
 
-/** Returns the displayed name of a class. Commands that touch Medic itself are shown as forbidden. */
+/**
+ * Returns the displayed name of a command's policy classification. Commands that touch Medic itself are shown as
+ * forbidden.
+ */
 const getClassName = ({ kind }: CommandClass): 'read' | 'mutate' | 'forbidden' =>
   kind === 'self' ? 'forbidden' : kind;
 

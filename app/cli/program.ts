@@ -75,7 +75,7 @@ export function createProgram(deps: CommandDeps): Command {
   const program = new Command('medic')
     .description('On-call operator for stateful services')
     .version(VERSION)
-    // The caller prints errors, with an error code.
+    // Suppress Commander's error output, because the caller prints errors with a Medic error code.
     .configureOutput({ writeOut: (text) => screen.out(text.trimEnd()), outputError: () => {} })
     .helpCommand(false)
     .addHelpText('after', HELP_FOOTER)
@@ -103,7 +103,7 @@ export function createProgram(deps: CommandDeps): Command {
   return program as unknown as Command;
 }
 
-/** `./medic chaos inject` */
+/** Returns the full name of a command, such as `./medic chaos inject`. */
 export const getCommandPath = (command: Command): string =>
   command.parent ? `${getCommandPath(command.parent as unknown as Command)} ${command.name()}` : MEDIC;
 

@@ -29,7 +29,7 @@ export async function checkReasoner(
     );
 }
 
-/** `rules (no ANTHROPIC_API_KEY)`, `claude`, `recorded tikv/1` */
+/** Describes the reasoner, such as `rules (no ANTHROPIC_API_KEY)`, `claude` or `recorded tikv/1`. */
 export function describeReasoner(requested: ReasonerSetting, env: Env): string {
   switch (requested.kind) {
     case 'rules':

@@ -21,7 +21,7 @@ export interface TicketRecord {
   /** Histories of the earlier runs that this one continues, oldest first. */
   readonly earlier: readonly string[];
   readonly workflowId: string;
-  /** `tikv/7 (archive)`, `tikv/7 (running)`, or the file, for messages. */
+  /** Origin of the record, for use in messages: `tikv/7 (archive)`, `tikv/7 (running)` or the file's path. */
   readonly source: string;
   /** True if the record came from a file, which may belong to another instance. */
   readonly isFile: boolean;
@@ -31,13 +31,16 @@ export interface TicketRecord {
   readonly trail: readonly TimelineEvent[] | null;
 }
 
-/** Loads a record from a file (an exported ticket or a Temporal history), or from a ticket in the home directory. */
+/**
+ * Loads a ticket's recorded workflow run from a file (an exported ticket or a Temporal history), or by ticket ID from
+ * the home directory.
+ */
 export const loadTicketRun = (what: string, session: Session, home: string): Promise<TicketRecord> =>
   isFile(what) ? loadFromFile(what) : loadFromTicket(what, session, home);
 
 /**
- * Returns the session options for reading a record. Notices about the home directory are suppressed when reading a
- * file.
+ * Returns the session options for reading a recorded ticket. Notices about the home directory are suppressed when the
+ * ticket is read from a file.
  */
 export const getSessionOptions = (what: string, { home }: { readonly home: string }, screen: Screen): SessionOptions =>
   isFile(what) ? { home } : { home, screen };
@@ -108,8 +111,8 @@ async function loadHistory(
 }
 
 /**
- * Returns the source label for a ticket that is open on the server. An escalated ticket is also archived, although it
- * has not closed.
+ * Returns the source label for a ticket that is open in Temporal. It says "running again" only if the archived copy is
+ * closed, because an escalated ticket is archived while still open.
  */
 export const describeRunningSource = (ticket: TicketId, archived: ArchivedTicket | null): string =>
   archived && isClosed(archived.phase)

@@ -16,11 +16,11 @@ import type { Session } from './session.js';
 export interface RerunReasonerOptions {
   readonly reasoner: WorkerSettings['reasoner'];
   readonly home: string;
-  /** The ticket that is replayed. Its deployment decides the hosts and tools in the prompt. */
+  /** The ticket that is replayed. The hosts and tools in the prompt are those of the deployment where it ran. */
   readonly recording: Recording;
   readonly session: Session;
   readonly evidence: EvidenceStore;
-  /** Overrides for the bundled files. */
+  /** Replacements for the files bundled with Medic, such as the system prompt. */
   readonly files?: Partial<ContentFiles>;
   /** Wraps the instance's budget before the reasoner uses it. */
   readonly wrapBudget?: (budget: BudgetPort) => BudgetPort;

@@ -2,7 +2,7 @@ import { MedicError } from '../../src/domain/errors.js';
 import type { Inquiry } from '../ask/inquiry.js';
 
 export interface SubjectHint {
-  /** Omitted if the user did not specify a subject. */
+  /** The subject's name. Omitted if the user did not specify one. */
   readonly subject?: string;
   /** Free text that may mention a subject. */
   readonly text?: string;

@@ -13,9 +13,9 @@ export interface Screen {
   err(line: string): void;
   /** Writes to stdout without a newline. The next call to `out` or `err` ends the line first. */
   writePartial(text: string): void;
-  /** True if the last write was a `part`. */
+  /** True if the last write was a `writePartial`, so the line is unfinished. */
   readonly isLineOpen: boolean;
-  /** Ends a line left open by `part`. */
+  /** Ends a line left open by `writePartial`. */
   endLine(): void;
   /** True if stdout is a terminal, which enables tables, line wrapping and relative times. */
   readonly isTty: boolean;

@@ -9,7 +9,7 @@ import type { Screen } from './screen.js';
 
 /** The context of a read-only command. */
 export interface Session {
-  /** `null` if only the archive in the home directory is read. */
+  /** The Temporal client, or `null` if only the archive in the home directory is read. */
   readonly client: Client | null;
   readonly book: TicketRepository;
   /** The reason that only the archive is read, or `null` if live data is available. */
@@ -27,14 +27,17 @@ export interface LiveSession extends Session {
 
 export interface SessionOptions {
   readonly home: string;
-  /** Receives the notice about what was unreachable. Omitted for commands that only concern the archive. */
+  /**
+   * Screen for the notice that Temporal or the worker was unreachable. Omitted for commands that only concern the
+   * archive.
+   */
   readonly screen?: Screen;
 }
 
 /**
  * Runs a read-only command against a home directory. Falls back to the archive if no instance is running, or if
- * Temporal or the worker is not responding, and prints a notice at the end in the latter case. A ticket missing from
- * the archive may then still exist, and the error says so.
+ * Temporal or the worker is not responding. In the latter case, prints a notice at the end. After a fallback, an
+ * unknown-ticket error says that only the archive was read, since the ticket may still exist.
  */
 export async function withSession<T>(options: SessionOptions, use: (session: Session) => Promise<T>): Promise<T> {
   const reached = await openSession(options.home);

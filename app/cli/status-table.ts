@@ -8,13 +8,16 @@ import type { Table } from './table.js';
 /** The data that `medic status` shows. Parts that could not be queried are `null`. */
 export interface MedicStatus {
   readonly home: string;
-  /** `null` if no instance is running. */
+  /** The Medic process, or `null` if no instance is running. */
   readonly medic: { readonly pid: number; readonly since: string; readonly isUp: boolean } | null;
   readonly temporal: { readonly address: string; readonly ui: string | null; readonly answers: boolean } | null;
-  /** `busy` is the reason that the worker is skipping some health checks. */
+  /** The worker's state. `busy` is the reason that it is skipping some health checks. */
   readonly worker: { readonly answers: boolean; readonly busy: string | null; readonly metrics: string } | null;
   readonly labs: readonly { readonly dir: string; readonly nodes: number; readonly running: number }[];
-  /** `lastLook` is `null` if a subject has not been polled yet or the time is unknown. */
+  /**
+   * The monitored subjects. `lastLook` is the time of a subject's last poll, or `null` if it has not been polled yet or
+   * the time is unknown.
+   */
   readonly subjects: readonly WatchedSubject[];
   readonly frozen: readonly { readonly subject: string; readonly by: string; readonly reason: string }[] | null;
   readonly tickets: {
@@ -24,12 +27,16 @@ export interface MedicStatus {
   };
 }
 
-/** Coverage is present only for subjects that this machine's worker watches. */
+/**
+ * A subject's monitoring status. Unknown checks and missing data sources are included only for subjects that this
+ * machine's worker monitors.
+ */
 interface WatchedSubject extends Partial<Coverage> {
   readonly name: string;
   readonly lastLook: Instant | null;
   /**
-   * The worker that monitors the subject, or `null` if none does, and since when. Present only in multi-worker setups.
+   * The worker that monitors the subject, or `null` if none does. `since` is the time at which that began. Both are
+   * present only in multi-worker setups.
    */
   readonly by?: string | null;
   readonly since?: Instant | null;
@@ -42,7 +49,7 @@ type WaitingTicketSummary = Pick<TicketStatus, 'ticket' | 'phase' | 'symptom' | 
 interface StatusTableOptions {
   /** The home directory as the user typed it. */
   readonly home: string;
-  /** Epoch ms. */
+  /** Current time, in epoch ms. */
   readonly now: number;
 }
 

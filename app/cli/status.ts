@@ -77,8 +77,9 @@ const getWorkerHealth = async (instance: RunningInstance | null) =>
   instance && fetchWorkerHealth(getMetricsUrl(instance));
 
 /**
- * Queries Temporal directly if no worker provides the lists. The client is imported lazily, because it takes a second
- * to load. Returns `null` if Temporal is not responding.
+ * Reads the running tickets, dispatchers and monitoring workers directly from Temporal, for when the local worker does
+ * not provide them. The client is imported lazily, because it takes a second to load. Returns `null` if Temporal is not
+ * responding.
  */
 async function queryTemporal(instance: RunningInstance, home: string, hasWorker: boolean) {
   const [{ connectClient }, { readWatchers }] = await Promise.all([
@@ -93,7 +94,7 @@ async function queryTemporal(instance: RunningInstance, home: string, hasWorker:
   try {
     const isShared = getSharedStoreLocation(resolve(home)) !== null;
     const watchers = isShared ? queryWithTimeout(() => readWatchers(client, instance.taskQueuePrefix)) : null;
-    // In a multi-worker setup, another worker may respond.
+    // Queries need a worker. In a multi-worker setup, another worker may respond even if the local one is down.
     if (!hasWorker && !isShared) return NO_LISTS;
     const repository = createTicketRepository({ client, archive: createArchive({ home: resolve(home) }) });
     const [desks, running] = await Promise.all([
@@ -122,8 +123,8 @@ function summariseTickets(open: readonly TicketRow[], from: MedicStatus['tickets
 }
 
 /**
- * Returns the status of the running instance's lab and of the `lab up` lab, which may be the same. Skips labs that were
- * never created.
+ * Returns the status of the running instance's lab and of the lab that `medic lab up` creates, which may be the same.
+ * Skips labs that were never created.
  */
 async function getLabStatuses(home: string, instance: RunningInstance | null): Promise<MedicStatus['labs']> {
   const dirs = new Set([instance?.labDir, standaloneLabDir(home)].filter((dir) => dir !== undefined));

@@ -99,7 +99,8 @@ export const pipedTicketTable = (tickets: readonly TicketRow[], now: number): Ta
 });
 
 /**
- * Returns text such as `you, 29 m left` while a proposal awaits approval, and otherwise the ticket's own description.
+ * Returns text such as `you, 29 m left` while a proposal awaits approval. Otherwise returns the ticket's own
+ * description of what it is waiting for.
  */
 function describeWaitingFor(
   { pending, waitsFor: words }: Pick<TicketRow, 'pending' | 'waitsFor'>,

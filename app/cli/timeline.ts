@@ -52,7 +52,8 @@ export const watchTicket = (text: string, options: TimelineOptions, screen: Scre
     const isRead = screen.isTty && !json;
     const { phase, trail } = await book.ticket(id);
     if (isRead) await showTicket(text, { home }, screen);
-    // The archive gets no new events, even if the ticket was still open.
+    // Do not wait for more events if only the archive is available. It gets none, even for a ticket that was still open
+    // when archived.
     if (client === null || (isRead && isClosed(phase))) {
       for (const event of isRead ? [] : await book.timeline(id)) printer.print(event);
       screen.endLine();
@@ -71,15 +72,18 @@ const POLL_MS = 250;
 export interface FollowOptions {
   /** Sequence number of the last event already printed. */
   readonly after?: number;
-  /** Also stops at an open phase that matches. A closed phase always stops. */
+  /**
+   * Also stops following when the ticket enters an open phase for which this returns true. Following always stops when
+   * the ticket closes.
+   */
   readonly until?: (phase: Phase) => boolean;
   /** Called once for each outage of the server or of the worker. */
   readonly onOutage?: () => void;
 }
 
 /**
- * Prints events as they arrive and returns the final phase. Keeps polling through a server or worker outage, and for a
- * ticket that has only just been announced.
+ * Prints a ticket's events as they arrive and returns its final phase. Keeps polling through a Temporal or worker
+ * outage, and while a newly opened ticket cannot be queried yet.
  */
 export async function followTimeline(
   repository: TicketRepository,

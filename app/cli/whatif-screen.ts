@@ -7,7 +7,7 @@ import type { Screen } from './screen.js';
 import { wrap } from './wrap.js';
 
 export interface WhatIfView extends WhatIfResult {
-  /** Location of the record. */
+  /** Origin of the recorded ticket, such as the archive or a file. */
   readonly source: string;
   /** The turn at which the what-if run starts. */
   readonly at: number;
@@ -82,5 +82,7 @@ const renderEventLines = (events: readonly TimelineEvent[], width: number): stri
     return wrapped.map((line, i) => (formatTag(i === 0 ? tag : '') + line).slice(0, width));
   });
 
-/** Skips samples, because the verification event summarises them. */
+/**
+ * Checks whether to display an event. Verification samples are skipped, because the verification event summarises them.
+ */
 const isDisplayed = (event: TimelineEvent): boolean => event.type !== 'sampled';

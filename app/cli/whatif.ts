@@ -31,13 +31,16 @@ export interface WhatIfCommandOptions {
   readonly at: number;
   readonly set: readonly Replacement[];
   readonly answer: Decision['answer'] | null;
-  /** Defaults to the recorded results. Beyond the recording, the rules take over if they were the original reasoner. */
+  /**
+   * The reasoner to use. If omitted, the recorded reasoner results are reused. Where the recording has none, the rules
+   * take over if they were the original reasoner.
+   */
   readonly reasoner?: WorkerSettings['reasoner'];
   readonly policy?: string;
   readonly json?: boolean;
 }
 
-/** `e12=FILE` */
+/** A file that replaces the content of an evidence item, from `--set e12=FILE`. */
 export interface Replacement {
   readonly evidence: EvidenceId;
   readonly file: string;
@@ -135,8 +138,8 @@ interface PolicySource {
 }
 
 /**
- * Sets up the policy decisions. Rate limits count runs in the home directory's archive. A file may come from another
- * instance, so it is evaluated alone.
+ * Builds the policy options for a what-if run. Rate limits count the action runs in the home directory's archive. A
+ * ticket read from a file may come from another instance, so it is evaluated without that archive.
  */
 async function buildPolicyOptions(
   { recording, isFile }: PolicySource,

@@ -10,7 +10,7 @@ import type { Screen } from './screen.js';
 
 export interface WorkerOptions extends Omit<FleetUpOptions, 'profile' | 'temporalPort' | 'uiPort'> {
   readonly config?: string;
-  /** The shared store. Defaults to the one that the home directory uses. */
+  /** The directory or bucket that all workers share. Defaults to the one that the home directory already uses. */
   readonly store?: string;
 }
 

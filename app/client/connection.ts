@@ -53,7 +53,8 @@ async function connect(options: ConnectOptions): Promise<Connection> {
     await connection.ensureConnected();
     return connection;
   } catch (error) {
-    // `Connection.connect` would leak its channel, which retries forever and keeps the process alive.
+    // Close the channel, which would otherwise retry forever and keep the process alive. `Connection.connect` is
+    // avoided because it leaks the channel on failure.
     await connection.close();
     const { address } = options;
     throw new MedicError(

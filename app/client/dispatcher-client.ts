@@ -19,14 +19,17 @@ import {
 export interface DispatcherClientOptions {
   readonly client: Client;
   readonly taskQueue: string;
-  /** Returns how long a subject is watched for a recurrence. */
+  /** Returns the period after a ticket is resolved in which the same problem counts as a recurrence, in ms. */
   readonly recurrenceMs: (subject: string) => number;
   /** Returns the first ticket number for a new dispatcher. */
   readonly firstNumber: (subject: string) => Promise<number>;
   readonly now: () => number;
 }
 
-/** The server allows ten in-flight updates per workflow across all clients, so each client takes only a share. */
+/**
+ * Maximum number of concurrent updates from this client. Temporal allows ten in-flight updates per workflow across all
+ * clients.
+ */
 const MAX_UPDATES_IN_FLIGHT = 4;
 /** Timeout for listing other open tickets. They are optional context, so a turn does not wait longer. */
 const QUERY_TIMEOUT_MS = 3_000;
@@ -42,7 +45,10 @@ async function trySignal(signal: () => Promise<void>): Promise<boolean> {
   }
 }
 
-/** Creates a client for the dispatcher workflows. A report starts its dispatcher if it is not running. */
+/**
+ * Creates a client for the dispatcher workflows. Sending a monitor's report starts the subject's dispatcher if it is
+ * not running.
+ */
 export function createDispatcherClient({
   client,
   taskQueue,

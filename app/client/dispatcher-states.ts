@@ -16,7 +16,7 @@ export const readDispatchers = (client: Client): Promise<readonly NamedDispatche
   readMatchingDispatchers(client, () => true);
 
 /**
- * Returns the dispatchers on which an operator has put a hold, according to their memo. Dispatchers started by an older
+ * Returns the dispatchers whose Temporal memo shows a freeze or a maintenance window. Dispatchers started by an older
  * version have no memo, so they are included too.
  */
 export const readDispatchersWithHolds = (client: Client): Promise<readonly NamedDispatcher[]> =>

@@ -64,7 +64,7 @@ export function parseHistory(text: string, source: string): History {
     const history = historyFromJSON(JSON.parse(text));
     if ((history.events ?? []).length > 0) return history;
   } catch (error) {
-    // The parser's message quotes the file, including its line breaks.
+    // Avoid the JSON parser's own message, because it quotes the file, including its line breaks.
     const why = error instanceof SyntaxError ? 'the history is not valid JSON' : (error as Error).message;
     throw new MedicError('MEDIC_HISTORY_UNREADABLE', `${source}: ${why}`);
   }

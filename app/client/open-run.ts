@@ -4,7 +4,8 @@ import { type TicketId, ticketWorkflowId } from '../../src/domain/ids.js';
 const DESCRIBE_TIMEOUT_MS = 8_000;
 
 /**
- * Returns the ID of a ticket's open run, including one that reopened it. Returns `null` if the server knows of none.
+ * Returns the ID of a ticket's running workflow run, even if the ticket was closed and then reopened. Returns `null` if
+ * Temporal knows of none.
  */
 export async function findOpenRunId(client: Client, ticket: TicketId): Promise<string | null> {
   const handle = client.workflow.getHandle(ticketWorkflowId(ticket));

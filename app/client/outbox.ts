@@ -18,7 +18,8 @@ export interface OutboxOptions {
 export interface Outbox {
   /**
    * Returns once Temporal has accepted the notification. Queuing the same event again has no effect. `to` names the
-   * targets regardless of their subscriptions. If it is omitted, all subscribers to this kind are notified.
+   * targets regardless of their subscriptions. If it is omitted, all targets that subscribe to this kind of
+   * notification receive it.
    */
   enqueue(notification: Omit<Notification, 'title' | 'next'> & { readonly to?: readonly string[] }): Promise<void>;
 }

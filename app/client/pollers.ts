@@ -1,6 +1,9 @@
 import type { Client } from '@temporalio/client';
 
-/** A poll lasts one minute, but a worker that is gone stays listed for five. */
+/**
+ * Time since its last poll after which a worker counts as gone. A poll lasts one minute, but Temporal keeps listing a
+ * stopped worker for five.
+ */
 const MAX_POLLER_AGE_MS = 75_000;
 
 /** Values of `temporal.api.enums.v1.TaskQueueType`. */

@@ -29,12 +29,13 @@ export interface ResetRequest {
 }
 
 /**
- * Resets an open or closed ticket to one of its turns. Earlier decisions remain, and everything from that turn onwards
- * is redone with current facts. Earlier approvals are not reapplied, and proposals get new IDs. For a closed ticket,
- * earlier signals are also excluded, because the abort that ended it would end it again.
+ * Resets an open or closed ticket to one of its turns. Earlier turns are kept, and everything from that turn onwards is
+ * redone with current facts. Earlier approvals are not reapplied, and proposals get new IDs. For a closed ticket,
+ * earlier signals are not reapplied either, because the abort that ended it would end it again.
  *
- * @returns The ID of the new run.
- * @throws MedicError `MEDIC_RESET_ACTING` while the ticket is acting, or `MEDIC_RESET_TURN` if there is no such turn.
+ * @returns The ID of the new workflow run.
+ * @throws MedicError `MEDIC_RESET_ACTING` while the ticket is running a repair or rollback, or `MEDIC_RESET_TURN` if
+ *   there is no such turn.
  */
 export async function resetTicket({ client, status, turn, hint }: ResetRequest): Promise<string> {
   const { ticket, phase } = status;
@@ -76,11 +77,14 @@ type Event = NonNullable<History['events']>[number];
 interface ResetPoint {
   readonly eventId: Event['eventId'];
   readonly runId: string;
-  /** True if the point is in a run that precedes the current one. */
+  /** True if the reset point is in a workflow run that precedes the current one. */
   readonly isEarlier: boolean;
 }
 
-/** Searches for the turn in the current run, and then in the preceding runs. */
+/**
+ * Finds the history event at which a turn can be redone. Searches the current workflow run, and then the preceding
+ * runs.
+ */
 async function findResetPoint(client: Client, workflowId: string, turn: number): Promise<ResetPoint> {
   const known: number[] = [];
   let { runId } = await client.workflow.getHandle(workflowId).describe();
@@ -98,9 +102,9 @@ async function findResetPoint(client: Client, workflowId: string, turn: number):
 }
 
 /**
- * Maps each turn to the end of the workflow task that observed the cluster state in it. The preceding task, which
- * opened the turn, is not used, because it may have received a person's answer that a reset would lose. This was
- * confirmed on a real server.
+ * Maps each turn to its reset point: the end of the workflow task that scheduled the turn's observation of the cluster
+ * state. The preceding task, which started the turn, is not used, because it may have received a person's answer that a
+ * reset would lose. This was confirmed on a real Temporal server.
  */
 function mapTurnsToEventIds({ events }: History): Map<number, Event['eventId']> {
   const turns = new Map<number, Event['eventId']>();

@@ -16,8 +16,8 @@ const MAX_CONCURRENCY = 8;
 const MAX_WORKFLOWS = 2_000;
 
 /**
- * Finds open workflows whose workflow task keeps failing. The server retries such tasks forever without reporting them.
- * Returns `null` if there are none. It makes one request per workflow, so call it only after a failure.
+ * Finds open workflows whose workflow task keeps failing. Temporal retries such tasks forever without reporting them.
+ * Returns `null` if there are none. This function makes one request per workflow, so call it only after a failure.
  */
 export async function findStuckWorkflows({ client, taskQueue }: StuckOptions): Promise<SelfProblem | null> {
   const turns = pLimit(MAX_CONCURRENCY);

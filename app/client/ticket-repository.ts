@@ -13,7 +13,10 @@ import { allSettled } from './all-settled.js';
 import { findOpenRunId, isNotFound } from './open-run.js';
 
 export interface TicketRepositoryOptions {
-  /** If `null`, only the archive is read, because Temporal is unreachable or no instance is running. */
+  /**
+   * The Temporal client. If `null`, only the archive is read, because Temporal is unreachable or no instance is
+   * running.
+   */
   readonly client: Client | null;
   readonly archive: Archive;
 }

@@ -10,14 +10,17 @@ export interface Watcher {
   readonly subject: string;
   /** The worker's PID and host, such as `4711@east-1`. `null` if no worker is monitoring the subject. */
   readonly by: string | null;
-  /** Time at which this state began, or `null` if unknown. */
+  /** Time since which this worker has monitored the subject, or since which no worker has. `null` if unknown. */
   readonly since: Instant | null;
 }
 
 const { PENDING_ACTIVITY_STATE_STARTED: STARTED } = proto.temporal.api.enums.v1.PendingActivityState;
 const MAX_CONCURRENCY = 32;
 
-/** Returns the watchers of all subjects that have a monitor workflow, sorted by name. Propagates client errors. */
+/**
+ * Returns the monitoring worker of each subject that has a monitor workflow, sorted by subject name. Propagates
+ * Temporal client errors.
+ */
 export async function readWatchers(client: Client, taskQueue: string): Promise<readonly Watcher[]> {
   const subjects: string[] = [];
   const query = `WorkflowType = "${WORKFLOWS.patrol}" AND ExecutionStatus = "Running" AND TaskQueue = "${taskQueue}"`;
@@ -26,13 +29,16 @@ export async function readWatchers(client: Client, taskQueue: string): Promise<r
   return findWatchers(client, subjects.sort());
 }
 
-/** Returns the watchers of these subjects, in the same order. */
+/** Returns the monitoring worker of each of these subjects, in the same order. */
 export function findWatchers(client: Client, subjects: readonly string[]): Promise<readonly Watcher[]> {
   const turns = pLimit(MAX_CONCURRENCY);
   return allSettled(subjects.map((subject) => turns(() => findWatcher(client, subject))));
 }
 
-/** Finds a subject's watcher from the watch activity, which is its monitor workflow's only long-running activity. */
+/**
+ * Finds the worker that monitors a subject. It is the worker running the `watch` activity, which is the monitor
+ * workflow's only long-running activity.
+ */
 async function findWatcher(client: Client, subject: string): Promise<Watcher> {
   const { raw } = await client.workflow.getHandle(getMonitorId(subject)).describe();
   const [watch] = raw.pendingActivities ?? [];

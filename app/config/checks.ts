@@ -14,10 +14,10 @@ import { packageRoot } from '../../src/util/package-root.js';
 import { getSubjectType, listSourceProtocols } from '../../subjects/registry.js';
 import type { FleetSubject } from './subject.js';
 
-/** A subject in medic.yaml, or a lab. */
+/** The owner of a set of health checks: a subject in medic.yaml, or a lab. */
 export interface CheckOwner {
   readonly type: KnownType;
-  /** Omitted for a lab, whose checks are at the top level of medic.yaml. */
+  /** The subject's settings. Omitted for a lab, whose checks are at the top level of medic.yaml. */
   readonly subject?: FleetSubject;
 }
 
@@ -32,11 +32,15 @@ export const listCheckOwners = (subjects: readonly FleetSubject[], lab: KnownTyp
 const DEFAULT_PLACEHOLDERS = ['address', 'hostname', 'port', 'host', 'unit'];
 const NO_STATE = { read: async () => null, write: async () => {} };
 
-/** Medic's files and ports are known only to a worker, which checks each command again before it runs. */
+/**
+ * Describes Medic's own resources, which commands must not touch, for use outside a worker. Only a worker knows Medic's
+ * files and ports, and it checks each command again before running it.
+ */
 export const OFFLINE_SELF: SelfScope = { paths: [], endpoints: [], programs: ['medic', 'temporal', 'labd'], pids: [] };
 
 /**
- * Loads a subject's sources and checks, without contacting the subject. Mistakes are returned, never thrown.
+ * Loads a subject's data sources and health checks, without contacting the subject. Errors in their definitions are
+ * returned, never thrown.
  *
  * @param configFile - The path of medic.yaml, or `null` if there is none.
  */
@@ -46,7 +50,8 @@ export async function loadSubjectChecks(owner: CheckOwner, configFile: string | 
   const { root, mistakes } = await findRoot(owner, configFile);
   const entries = await collectEntries(root, shipped);
   const knowledge = await owner.type.describe();
-  // Only sources are classified, and a worker may have hundreds of subjects without any.
+  // Load the subject's own classification rules only if it has data sources. Nothing else needs them, and a worker may
+  // have hundreds of subjects without any.
   const rules =
     owner.subject && entries.sources.length > 0
       ? await getSubjectType(owner.subject.type).rules(owner.subject, NO_STATE)
@@ -69,8 +74,8 @@ export async function loadSubjectChecks(owner: CheckOwner, configFile: string | 
 }
 
 /**
- * Finds the subject's mapping in medic.yaml, which gives mistakes their positions. If the file has become unusable since Medic
- * started, a restarted worker falls back on the entries that Medic was started with.
+ * Finds the subject's YAML mapping in medic.yaml, so that errors can be reported with a line and column. If the file
+ * has become unusable since Medic started, a restarted worker falls back on the entries that Medic was started with.
  */
 async function findRoot(
   { subject }: CheckOwner,

@@ -29,8 +29,8 @@ export function contentFiles(): ContentFiles {
 export const agentsFolder = (): string => join(packageRoot(), 'agents');
 
 /**
- * Determines which file a custom prompt replaces. It is an agent if it lists actions, and otherwise the system prompt.
- * Throws `MEDIC_CONFIG_*` if it cannot be read.
+ * Determines which bundled file a custom prompt replaces: the agent definition if it lists actions, and otherwise the
+ * system prompt. Throws `MEDIC_CONFIG_*` if the prompt cannot be read.
  */
 export async function resolvePromptOverride(prompt: string): Promise<Partial<ContentFiles>> {
   const { text } = await readConfigText(resolveAgentFile(prompt));

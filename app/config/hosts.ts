@@ -29,7 +29,10 @@ export function createHostTransport(
   }
 }
 
-/** Supervises local commands only on Linux, because their resource usage cannot be measured elsewhere. */
+/**
+ * Wraps a local host so that its commands are supervised. This is done only on Linux, because their resource usage
+ * cannot be measured elsewhere.
+ */
 const superviseLocalHost = (from: LocalHost): Host =>
   process.platform === 'linux'
     ? createSupervisedHost({ name: from.name, enter: 'bash --noprofile --norc', from, explain: (output) => output })

@@ -16,7 +16,10 @@ const SCHEMAS: Readonly<Record<SchemaName, () => z.ZodType>> = {
   playbook: () => PlaybookSchema,
 };
 
-/** medic.yaml accepts anything for these keys and validates each entry later. An editor needs their real shape. */
+/**
+ * Full schemas for `sources` and `checks`. The medic.yaml schema accepts anything for these keys, because each entry is
+ * validated later, but an editor needs their real shape.
+ */
 const DEFERRED = new Map<z.core.$ZodType, z.ZodType>([
   [CHECK_FIELDS.sources, ChecksFileSchema.shape.sources],
   [CHECK_FIELDS.checks, z.union([z.string(), z.array(z.union([z.string(), CheckSchema]))])],
@@ -35,7 +38,7 @@ export async function loadJsonSchema(name: SchemaName, configFile: string | null
 
 function convert(schema: z.ZodType): object {
   return z.toJSONSchema(schema, {
-    // Editors support this version best.
+    // Editors support this JSON Schema version best.
     target: 'draft-7',
     io: 'input',
     unrepresentable: 'any',

@@ -5,7 +5,10 @@ import type { KnownType } from '../../src/subject/type.js';
 import { listKnownTypes, SUBJECT_TYPES } from '../../subjects/registry.js';
 import { agentsFolder } from './content.js';
 
-/** The names for each number of registered types. Loading a module adds a type, and its actions. */
+/**
+ * Cache of the known names, keyed by the number of registered subject types. Loading a module adds a type and its
+ * actions, so the names must then be read again.
+ */
 const cache = new Map<number, Promise<KnownNames>>();
 
 /**
@@ -20,7 +23,7 @@ export function knownNames(): Promise<KnownNames> {
 async function readNames(): Promise<KnownNames> {
   const types = SUBJECT_TYPES.map(({ name }) => name);
   const subjects: Awaited<ReturnType<KnownType['describe']>>[] = [];
-  // Load sequentially, because they share much of their code.
+  // Load the subject types sequentially, because they share much of their code.
   for (const type of listKnownTypes()) subjects.push(await type.describe());
   return {
     subjects: listKnownTypes().map(({ name }) => name),

@@ -40,7 +40,7 @@ export const buildMedicConfigSchema = () =>
       knowledge: KnowledgeConfigSchema,
       tools: Tools.optional(),
       deploys: Deploys,
-      // Without subjects, these apply to the lab.
+      // Top-level `sources` and `checks`. They apply to the lab, which is monitored if there are no subjects.
       ...CHECK_FIELDS,
     })
     .describe('medic.yaml')
@@ -54,9 +54,12 @@ export interface MedicConfig {
   readonly waits: WaitsConfig;
   /** The monitored clusters. If empty, the lab in the home directory is monitored. */
   readonly subjects: readonly FleetSubject[];
-  /** If omitted, no alerts are accepted. */
+  /** Settings of the intake endpoint. If omitted, no alerts are accepted. */
   readonly intake?: IntakeConfig;
-  /** If omitted, `knowledge/` next to the file is used and no external publishing target is set. */
+  /**
+   * Knowledge base settings. If omitted, `knowledge/` next to medic.yaml is used and no external publishing target is
+   * set.
+   */
   readonly knowledge?: KnowledgeConfig;
   /** Additional data sources for all services. A subject's own tools apply only to that subject. */
   readonly tools?: ToolsConfig;

@@ -19,9 +19,9 @@ export interface OfflineRulesOptions {
 }
 
 /**
- * Builds each host's classification rules as a worker would, without contacting anything. Only members that medic.yaml
- * lists or that were discovered earlier are known. The host defaults to the first host of the first subject, or to the
- * lab if there are no subjects.
+ * Builds each host's command classification rules as a worker would, without contacting anything. Only cluster members
+ * that medic.yaml lists or that were discovered earlier are known. The returned function defaults to the first host of
+ * the first subject, or to the lab if there are no subjects.
  */
 export async function loadOfflineRules({
   home,

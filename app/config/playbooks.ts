@@ -40,12 +40,18 @@ function loadBuiltInPlaybooks(): Promise<readonly LoadedPlaybook[]> {
   return builtInCache;
 }
 
-/** A ticket's cluster state records the team's playbooks that need no Ansible, so that a what-if run can use them. */
+/**
+ * The part of a ticket's cluster state that records the team's playbooks, so that a what-if run can use them. Playbooks
+ * that need Ansible are not recorded.
+ */
 export interface WithRecordedPlaybooks {
   readonly playbooks?: readonly Omit<LoadedPlaybook, 'projects' | 'file'>[];
 }
 
-/** Adds the built-in playbooks that need no Ansible to a subject, as a lab's worker does, after any recorded ones. */
+/**
+ * Adds playbooks to a subject: first any that a ticket recorded, then the built-in ones that need no Ansible, as a
+ * lab's worker does.
+ */
 export async function withBuiltInPlaybooks(
   subject: Subject<unknown>,
   type: string,
@@ -62,7 +68,7 @@ export async function withBuiltInPlaybooks(
   );
 }
 
-/** Returns the folder in the user's cache for the private Ansible installation and the copies of plays. */
+/** Returns the folder in the user's cache for Medic's private Ansible installation and its copies of Ansible plays. */
 export function playbookCache({ XDG_CACHE_HOME = '', HOME = '/' }: Env): string {
   return join(isAbsolute(XDG_CACHE_HOME) ? XDG_CACHE_HOME : join(HOME, '.cache'), 'medic', 'ansible');
 }
@@ -79,8 +85,8 @@ export interface AttachPlaybooksDeps {
 }
 
 /**
- * Adds a subject's playbooks to its actions. If Ansible is missing, playbooks with plays are skipped, with a warning
- * for the team's own.
+ * Adds a subject's playbooks to its actions. If Ansible is missing, playbooks that need it are skipped. A warning lists
+ * the skipped playbooks that are the team's own.
  */
 export async function attachPlaybooks(
   open: OpenSubject,
@@ -118,7 +124,7 @@ function recordPlaybooks(observer: OpenSubject['observer'], all: readonly Loaded
   };
 }
 
-/** Prepares a playbook's plays to run on these hosts. */
+/** Prepares a playbook's Ansible plays to run on the subject's hosts. */
 async function preparePlaybook(
   playbook: LoadedPlaybook,
   { env, hosts }: AttachPlaybooksDeps,
@@ -130,6 +136,6 @@ async function preparePlaybook(
   return { playbook, plays };
 }
 
-/** Creates the local host on which plays are run. */
+/** Creates a host that represents this machine, with Ansible on its PATH, for running Ansible plays. */
 export const hereWith = ({ bin }: Ansible, env: Env): Host =>
   createOwnHost({ env, first: [bin], also: { ANSIBLE_NOCOLOR: '1' } });

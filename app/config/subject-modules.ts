@@ -51,7 +51,10 @@ export async function loadConfigModules(text: YamlText): Promise<void> {
   );
 }
 
-/** Registers the types of the `subjects` in unvalidated settings whose paths are absolute. Malformed entries are left to the schema. */
+/**
+ * Loads the module of each subject that names one, and registers its subject type. `settings` is not validated yet, but
+ * its paths must be absolute. Malformed entries are skipped, because schema validation reports them later.
+ */
 export async function loadSubjectModules(settings: unknown): Promise<readonly ModuleProblem[]> {
   const problems: ModuleProblem[] = [];
   for (const [index, subject] of (Entries.safeParse(settings).data?.subjects ?? []).entries()) {

@@ -12,7 +12,7 @@ import type { SubjectType } from '../../src/subject/type.js';
 import { registerSubjectType, SUBJECT_TYPES } from '../../subjects/registry.js';
 
 const ADDRESS_ERROR = 'must be a host name or an IP address';
-/** An IPv6 address may be in brackets, as it is written before a port. */
+/** Schema of a host name or IP address. An IPv6 address may be in brackets, as it is written before a port. */
 const Address = z
   .string()
   .transform((text) => text.replace(/^\[(.*)\]$/, '$1'))
@@ -74,7 +74,10 @@ const COMMON_FIELDS = {
   }),
   module: z.string().min(1).optional().describe('A JavaScript file whose default export defines the `type`.'),
   autonomy: z.enum(AUTONOMY).default('observe'),
-  /** Policy file with the pre-approved actions. Its own environment and autonomy are ignored here. */
+  /**
+   * Policy file with the pre-approved actions. The environment and autonomy in that file are ignored in favour of the
+   * subject's.
+   */
   policy: z.string().min(1).optional(),
   /** Folder with the team's playbooks. */
   playbooks: z.string().min(1).optional(),
@@ -113,7 +116,7 @@ type TypeSchema = Awaited<ReturnType<typeof buildTypeSchema>>;
 
 const typeSchemas = (await Promise.all(SUBJECT_TYPES.map(buildTypeSchema))) as [TypeSchema, ...TypeSchema[]];
 
-/** Makes a type from a user's module available to this process. */
+/** Registers a subject type from a user's module in this process. */
 export async function addSubjectType(type: SubjectType): Promise<void> {
   const schema = await buildTypeSchema(type);
   // Another load of medic.yaml may have added the type in the meantime.

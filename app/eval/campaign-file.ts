@@ -12,7 +12,7 @@ const SHARE_ERROR = 'must be a percentage below 100%, such as `20%`';
 
 const Arm = z
   .strictObject({
-    /** Defaults to the name of the operator. */
+    /** Name of this operator configuration (arm). Defaults to the name of the operator. */
     name: shortNameSchema('claude-small').optional(),
     operator: z.enum(['none', 'rules', 'claude', 'recorded']),
     model: z.string().min(1).optional(),
@@ -66,7 +66,10 @@ const CampaignFile = z
   })
   .describe('a campaign');
 
-/** The names of the faults and decoys available for one service type. */
+/**
+ * The names of the faults available for one service type, and of its decoys. A decoy is a fault that clears by itself
+ * or resembles another fault.
+ */
 export interface KnownFaults {
   readonly faults: readonly string[];
   readonly decoys: Readonly<Record<Campaign['lab'], Decoys>>;

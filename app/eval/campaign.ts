@@ -64,7 +64,8 @@ export const runCampaign = ({ home, files, report }: CampaignOptions): Promise<R
       workflowId: getCampaignId(name),
       taskQueue,
       args: [input],
-      // An interrupted workflow would first wait for its old worker. Trials that already have a record are not rerun.
+      // Replace an interrupted campaign workflow, because resuming it would first wait for its old worker. Trials that
+      // already have a result are not rerun.
       workflowIdConflictPolicy: 'TERMINATE_EXISTING',
       staticSummary: `${files.trials.length} trials of ${files.campaign.subject}`,
     });
@@ -84,8 +85,9 @@ const POLL_INTERVAL_MS = 1_000;
 const POLL_TIMEOUT_MS = 5_000;
 
 /**
- * Polls until the campaign ends. This takes hours, so it tolerates a server that is briefly unresponsive or restarts.
- * After `stop`, `ended` never resolves and polling stops, because a retried call would throw on the closed connection.
+ * Polls until the campaign ends. A campaign takes hours, so polling tolerates a Temporal server that is briefly
+ * unresponsive or restarts. After `stop`, `ended` never resolves and polling stops, because a retried call would throw
+ * on the closed connection.
  */
 function waitFor(client: Client, workflowId: string): { readonly ended: Promise<void>; stop(): Promise<void> } {
   const handle = client.workflow.getHandle(workflowId);

@@ -17,12 +17,15 @@ export interface ExportedCampaign {
   readonly trials: readonly TrialRecord[];
 }
 
-/** Maximum file size. A thousand trials take about 10% of this. */
+/** Maximum size of an exported campaign file. A thousand trials take about 10% of this. */
 const MAX_FILE_MIB = 64;
 
 const Share = z.number().min(0).max(1);
 
-/** Validates only the fields that determine the trial plan or are used as folder names. */
+/**
+ * Schema of an exported campaign. It validates only the fields that determine the trial plan or are used as folder
+ * names.
+ */
 const ExportFileSchema = z.object({
   kind: z.literal('evaluation'),
   value: z.object({

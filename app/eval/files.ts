@@ -18,11 +18,11 @@ export interface CampaignFiles {
   readonly campaign: Campaign;
   readonly conditions: CampaignEnvironment;
   readonly trials: readonly Trial[];
-  /** Returns the text of the arms' custom prompts. */
+  /** Returns the text of the custom prompt of each operator configuration (arm) that has one. */
   prompts(): Prompts;
   /**
-   * Returns the path of the copy of an arm's prompt that was made when the campaign started, or `null` if the arm has
-   * no custom prompt.
+   * Returns the path of the copy of an operator configuration's custom prompt, or `null` if it has none. The copy was
+   * made when the campaign started.
    */
   getPromptPath(arm: Arm): string | null;
   /** Returns the folder in which a trial stores its tickets and their evidence. */
@@ -48,7 +48,7 @@ export function campaignNames(home: string): readonly string[] {
     .sort();
 }
 
-/** Text of the custom prompts, by arm name. */
+/** Text of the custom prompts, keyed by the name of the operator configuration (arm). */
 export type Prompts = Readonly<Record<string, string>>;
 
 /** Creates a campaign's folder. Throws `MEDIC_EVAL_EXISTS` if the campaign already exists. */

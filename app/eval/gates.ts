@@ -19,8 +19,8 @@ export interface GateOptions {
 }
 
 /**
- * Adapts a subject type to a lab on machines. As in any cluster that Medic did not create, only health checks that need
- * no writes by Medic are expected.
+ * Adapts a subject type to a lab that runs on separate machines. Medic treats such a lab like any cluster that it did
+ * not create, so health checks that require Medic to write to the cluster are left out.
  */
 export const adaptTypeForMachines = (type: LabSubjectType): LabSubjectType => ({
   ...type,

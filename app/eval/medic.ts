@@ -26,10 +26,11 @@ import {
 import { deriveOutcome, isClosedOrWaiting } from './outcome.js';
 import type { TrialSite } from './site.js';
 
-/** Maximum duration of a ticket from opening to end, in samples. */
+/** Maximum duration of a ticket from opening to end, as a number of sample intervals. */
 const MAX_TICKET_SAMPLES = 300;
 /**
- * Each poll adds load to the Medic under test. Timings come from its timeline, so slow polling does not affect them.
+ * Interval for polling the Medic under test. It is long because each poll adds load. Measured times come from the
+ * ticket timelines, so slow polling does not affect them.
  */
 const POLL_MS = 1_500;
 
@@ -61,15 +62,16 @@ export const createMedicOperator = (folder: string, reasonerOptions: ReasonerOpt
 });
 
 /**
- * Raises the worker's CPU priority. In production Medic has its own machine. Here it would compete with the hosts for
- * CPU and then treat late responses as unknown.
+ * Raises the worker's CPU priority. In production Medic has its own machine. In a trial it would compete with the lab's
+ * hosts for CPU, and late responses would make health checks unknown.
  */
 function raiseWorkerPriority(home: string): void {
   const { worker } = readInstance({ home }).processes;
   try {
     if (worker !== undefined) setPriority(worker, constants.priority.PRIORITY_HIGHEST);
   } catch {
-    // Root in a container may lack this permission. Tickets then report when the machine was overloaded.
+    // Root in a container may lack permission to raise the priority. The trial continues, and its tickets report any
+    // overload of the machine.
   }
 }
 
@@ -95,7 +97,7 @@ interface OperatorContext {
 
 function createRunningOperator({ client, type, site, book, archive, stop }: OperatorContext): RunningOperator {
   const times = type.watch[site.profile];
-  // A ticket gets its number shortly before it can be queried.
+  // The dispatcher assigns a ticket's number shortly before the ticket can be queried, so a poll may fail briefly.
   const pollTickets = () => listAllTickets(client, type, book).catch(() => null);
   return {
     async waitForOutcome(about) {
@@ -127,7 +129,10 @@ function createRunningOperator({ client, type, site, book, archive, stop }: Oper
   };
 }
 
-/** Returns every ticket ever opened. This Medic instance was started for the trial, so they all belong to it. */
+/**
+ * Returns every ticket ever opened. This Medic instance was started for the trial, so all its tickets belong to the
+ * trial.
+ */
 async function listAllTickets(
   client: Client,
   { name }: LabSubjectType,
@@ -163,7 +168,7 @@ async function approveExpected(
 
 /**
  * Archives tickets that would otherwise be lost with the trial's Temporal server. A ticket archives itself only when it
- * ends or is handed over.
+ * ends or is escalated.
  */
 async function archiveUnfinished(
   tickets: readonly TicketStatus[],

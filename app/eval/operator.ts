@@ -6,7 +6,10 @@ import type { OperatorMetrics } from './scoring/record.js';
 import type { OperatorClaim, OperatorTotals } from './scoring/verdict.js';
 import type { TrialSite } from './site.js';
 
-/** The party that is expected to detect a fault and respond to it. */
+/**
+ * The operator under test in a trial, which is expected to detect a fault and respond to it. It is either Medic or a
+ * baseline that does nothing.
+ */
 export interface Operator {
   /** Starts monitoring a service, and returns once the operator considers it healthy. */
   start(site: TrialSite): Promise<RunningOperator>;
@@ -15,7 +18,7 @@ export interface Operator {
 export interface RunningOperator {
   /** Waits until the operator has finished handling what it detected, or until the timeout. */
   waitForOutcome(about: InjectedFault): Promise<Outcome>;
-  /** Returns the totals since the operator started. */
+  /** Returns the numbers of tickets and actions since the operator started. */
   getTotals(): Promise<OperatorTotals>;
   stop(): Promise<void>;
 }

@@ -12,7 +12,7 @@ export const isClosedOrWaiting = ({ phase }: TicketStatus): boolean =>
   isClosed(phase as Phase) || WAITING_PHASES.includes(phase);
 
 /**
- * Derives the outcome from the tickets, of which one fault may open several. The main ticket is the one that acted,
+ * Derives a trial's outcome from its tickets, since one fault may open several. The main ticket is the one that acted,
  * otherwise one that was escalated, otherwise the first.
  */
 export async function deriveOutcome(

@@ -52,8 +52,8 @@ async function runWithRetries(trial: Trial, attemptContext: Omit<TrialAttempt, '
 }
 
 /**
- * Returns the reason if an earlier trial found that this type of lab cannot support the fault, since the next lab could
- * not either.
+ * Returns a reason to skip the trial if an earlier trial found that this type of lab cannot support its fault. Returns
+ * `null` otherwise.
  */
 function getUnsupportedReason({ fault }: Trial, records: readonly TrialRecord[]): string | null {
   const voids = records.filter((record) => record.kind === 'void');

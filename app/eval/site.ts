@@ -14,7 +14,7 @@ export interface TrialSite {
   readonly kind: LabType;
   readonly lab: Lab;
   readonly profile: ProfileName;
-  /** Description of the programs that run on its machines. Omitted if it has no machines. */
+  /** Description of the binaries that run on the lab's machines. Omitted for a local lab. */
   readonly programs?: string;
   /** Path of the medic.yaml that describes the service. `null` for a local lab, which needs no configuration. */
   readonly configFile: string | null;
@@ -39,7 +39,10 @@ const REQUESTS_PER_SECOND = 40;
 const runExclusively = pLimit(1);
 const HEALTH_TIMEOUT_MS = { fast: 60_000, real: 300_000 };
 
-/** Creates a service and waits until it is healthy. It never outlives this process. Throws `MEDIC_LAB_UNHEALTHY`. */
+/**
+ * Creates the service for a trial and waits until it is healthy. The service never outlives this process. Throws
+ * `MEDIC_LAB_UNHEALTHY`.
+ */
 export async function openSite({ type, campaign, shape, folder }: SiteOptions): Promise<TrialSite> {
   const { profile, like, programs = {} } = campaign;
   const kind = await type.lab();
@@ -72,8 +75,8 @@ async function requireHealthy({ lab, profile }: OpenedLab): Promise<void> {
 }
 
 /**
- * Removes a trial's service. First stops any of it that is still running, because the process that created it may have
- * been killed.
+ * Removes a trial's service. First stops any of its processes that are still running, because the process that created
+ * it may have been killed.
  */
 export async function removeSite({ type, campaign, folder }: Omit<SiteOptions, 'shape'>): Promise<void> {
   const dir = getLabDir(folder);

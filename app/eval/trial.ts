@@ -106,7 +106,7 @@ async function injectAndScore(
     await sleep(site.type.watch[site.profile].holdMs);
     const after = await clients.takeStats();
     const claim = addHoldActivity(outcome, await operator.getTotals());
-    // A busy host may be slow to respond to the fault injector.
+    // Poll for the fault's state, because a busy host may be slow to respond to the fault injector.
     const [truth, troubles] = await Promise.all([
       pollUntil(
         () => fault.checkPresence(injection),

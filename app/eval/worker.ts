@@ -10,7 +10,7 @@ import { createTrialActivities } from './run-trial.js';
  * Worker that runs campaign trials, N at a time. It exits immediately with its parent or on SIGTERM, and everything it
  * started exits with it. The next worker restarts any interrupted trial.
  *
- * Usage: evaluation/worker.js --home DIR --address HOST:PORT --queue NAME --parallel N
+ * Usage: eval/worker.js --home DIR --address HOST:PORT --queue NAME --parallel N
  */
 dieWithParent();
 const { values } = parseArgs({

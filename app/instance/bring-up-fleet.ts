@@ -18,7 +18,12 @@ export interface FleetOptions extends InstanceOptions {
   readonly subjects: readonly FleetSubject[];
   /** The Temporal cluster to use. If `null`, Medic starts its own dev server with its data in the home directory. */
   readonly temporal: TemporalEndpoint | null;
-  /** @default 'kept' */
+  /**
+   * Selects where the Temporal database and logs are stored: the home directory (`kept`), or a folder that is emptied
+   * first (`demo`).
+   *
+   * @default 'kept'
+   */
   readonly stage?: Stage;
   /** Directory of the lab that these subjects belong to, for fault injection. Omitted if they are not a lab. */
   readonly labDir?: string;
@@ -35,7 +40,7 @@ export interface RunningFleet {
   /** `null` for an external Temporal cluster, whose UI address Medic does not know. */
   readonly uiUrl: string | null;
   readonly metricsUrl: string;
-  /** Stops everything that was started here, beginning with the worker. */
+  /** Stops all processes that this instance started, beginning with the worker. */
   readonly stop: () => Promise<void>;
 }
 

@@ -51,7 +51,10 @@ export interface RunningMedic {
  */
 const LAB_START_TIMEOUT_MS = { fast: 45_000, real: 225_000 };
 
-/** With a node down the lab cannot become healthy by itself. This is how long its other nodes get to start. */
+/**
+ * Start-up wait for a lab that has a node down. Such a lab cannot become healthy by itself, so this only gives its
+ * other nodes time to start.
+ */
 const BROKEN_LAB_WAIT_MS = { fast: 15_000, real: 45_000 };
 
 /**
@@ -72,7 +75,8 @@ async function startAll(
     ui: await port('--ui-port', 8233, options.ports.ui),
     metrics: await port('--metrics-port', 9464, options.ports.metrics),
   };
-  // Do this only now, so that a refused start leaves the previous demo intact.
+  // Prepare the folder only after the lock and ports are claimed, so that a failure to claim them leaves the previous
+  // demo's data intact.
   const stage = prepareStage(instance.home, options.stage);
   const address = `127.0.0.1:${ports.temporal}`;
   const labDir = options.labDir ?? join(stage, 'lab');
@@ -149,7 +153,10 @@ async function requireHealthy(lab: Lab, { profile }: BringUpOptions): Promise<vo
   );
 }
 
-/** Waits so that nodes that are still starting get no ticket. A kept lab may also have a real fault, which is the worker's job. */
+/**
+ * Waits for the lab's nodes, so that those that are still starting get no ticket. An unhealthy lab is not an error,
+ * because a lab reused from an earlier run may have a real fault for the worker to repair.
+ */
 async function waitForNodes(lab: Lab, { profile, onUnhealthyLab }: BringUpOptions): Promise<void> {
   const hasNodeDown = (await lab.ps()).some(({ state, starts }) => starts > 0 && state !== 'running');
   const deadlineMs = (hasNodeDown ? BROKEN_LAB_WAIT_MS : LAB_START_TIMEOUT_MS)[profile];

@@ -18,7 +18,7 @@ export interface InstanceOptions {
   readonly ports: { readonly temporal?: number; readonly ui?: number; readonly metrics?: number };
   /** The worker's environment, which contains the model API key. Defaults to this process's environment. */
   readonly workerEnv?: NodeJS.ProcessEnv;
-  /** Versioned files that replace the built-in ones. */
+  /** Replacements for the configuration files bundled with Medic, such as the policy or system prompt. */
   readonly content?: Partial<ContentFiles>;
   /** Path of medic.yaml. Omitted or `null` if there is none. */
   readonly configFile?: string | null;
@@ -26,7 +26,7 @@ export interface InstanceOptions {
   readonly intake?: IntakeConfig;
   /**
    * Directory of runbooks and post-mortems, if medic.yaml does not set one. Defaults to `knowledge/` beside the
-   * database.
+   * Temporal database.
    */
   readonly knowledgeDir?: string;
   readonly waits?: Partial<WorkerSettings['waits']>;
@@ -83,7 +83,10 @@ export async function withInstanceHandle<T>(
   }
 }
 
-/** Call this after all children have ended, so that a port in use belongs to another program. */
+/**
+ * Checks whether start-up failed because another program took one of `ports`. Call it after all child processes have
+ * exited, so that a port in use must belong to another program.
+ */
 async function hasLostPort(error: unknown, ports: readonly number[]): Promise<boolean> {
   if (!(error instanceof MedicError) || !['MEDIC_PORT_TAKEN', 'MEDIC_PROCESS_NOT_READY'].includes(error.code))
     return false;
@@ -91,8 +94,8 @@ async function hasLostPort(error: unknown, ports: readonly number[]): Promise<bo
 }
 
 /**
- * Selects the folder for the database, lab and logs in the home directory. `demo` is emptied first, so that an earlier
- * demo has no effect.
+ * Selects the folder for the Temporal database, lab and logs. `kept` uses the home directory itself. `demo` uses a
+ * subfolder that is emptied first, so that an earlier demo has no effect.
  */
 export type Stage = 'demo' | 'kept';
 

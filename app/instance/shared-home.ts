@@ -4,11 +4,11 @@ import { MedicError } from '../../src/domain/errors.js';
 import { getSharedStoreLocation, openStore, STORE_FILE } from '../../src/evidence/home.js';
 
 /**
- * Configures a home directory to use a shared store, or checks that the configured store still works.
+ * Configures a home directory to use a store that workers share, or checks that the configured store still works.
  *
- * @param location - Location of the store. Defaults to the one recorded in the home directory.
- * @throws MedicError `MEDIC_WORKER_SETUP` if there is no location, the store lacks exclusive create, or the home
- *   directory has tickets that would become invisible.
+ * @param location - Directory or bucket of the store. Defaults to the one recorded in the home directory.
+ * @throws MedicError `MEDIC_WORKER_SETUP` if there is no location, the store has no atomic create-if-absent, or the
+ *   home directory has local tickets that would become invisible.
  * @throws MedicError `MEDIC_STORE_UNREACHABLE`
  */
 export async function configureSharedStore(home: string, location: string | undefined): Promise<void> {
@@ -32,7 +32,10 @@ const STORE_MARKER = { name: 'shared', text: 'by workers of Medic\n' } as const;
 export const checkStoreWritable = (location: string): Promise<void> =>
   openStore(location).write(STORE_MARKER.name, STORE_MARKER.text);
 
-/** Rejects a store without exclusive create. Calls are deduplicated through objects that only one worker can create. */
+/**
+ * Rejects a shared store that has no atomic create-if-absent. Workers avoid sending a call twice by first creating an
+ * object that only one of them can create.
+ */
 async function assertExclusiveCreate(location: string): Promise<void> {
   const objects = openStore(location);
   await objects.create(STORE_MARKER.name, STORE_MARKER.text);

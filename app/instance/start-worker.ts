@@ -11,7 +11,10 @@ import { listOwnPaths } from './own-paths.js';
 import type { Supervisor } from './process/supervisor.js';
 
 export const TASK_QUEUE = 'medic';
-/** Worker start-up timeout. `real` is also the profile for busy machines. */
+/**
+ * Worker start-up timeout, by timing profile. It is longer for `real`, because that profile is also used on busy
+ * machines.
+ */
 const WORKER_START_TIMEOUT_MS = { fast: 45_000, real: 180_000 };
 
 /** Builds a worker's settings, for any Temporal cluster and any subjects. */

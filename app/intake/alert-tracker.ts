@@ -16,16 +16,16 @@ export interface AlertTrackerOptions {
   readonly getStateStore: (subject: string) => SubjectStateStore;
   /** True if other workers write to the same storage. */
   readonly isShared?: boolean;
-  /** Reports to the dispatcher. Rejects if it is unreachable. */
+  /** Sends alert changes to the subject's dispatcher. Rejects if the dispatcher is unreachable. */
   readonly report: (subject: string, news: AlertUpdate) => Promise<void>;
   /** Stores the full list of firing alerts, for a violation that shows only their count. */
   readonly storeAlertList: (lines: readonly string[]) => Promise<Violation['kept']>;
 }
 
 /**
- * Tracks firing and resolved alerts, and forwards as many to the dispatcher as tickets can carry. Reports that arrive
- * during a send are batched, so an alert storm results in only a few messages. Each call resolves once the dispatcher
- * has been notified.
+ * Tracks firing and resolved alerts, and forwards them to the dispatcher, up to the number that tickets can hold.
+ * Reports that arrive during a send are batched, so an alert storm results in only a few messages. Each call resolves
+ * once the dispatcher has been notified.
  */
 export function createAlertTracker(options: AlertTrackerOptions): (report: AlertReport) => Promise<void> {
   const subjects = new Map<string, (report: AlertReport) => Promise<void>>();
@@ -48,7 +48,8 @@ function createSubjectTracker(subject: string, options: AlertTrackerOptions): (r
     [waiting, next] = [[], null];
     const before = (options.isShared ? null : trackerState) ?? restoreAlertState(await memory.read());
     const after = reports.reduce(applyAlertReport, before);
-    // If sending fails, the changes go out with the next report, because the sender retries this one.
+    // Keep the new state even if sending fails. The alert's sender then retries, and the unsent changes go out with
+    // that report.
     trackerState = after;
     const { news, told } = buildAlertUpdate({ before, after, reports });
     await reportUpdate(news, after);
@@ -75,7 +76,7 @@ function createSubjectTracker(subject: string, options: AlertTrackerOptions): (r
   };
 }
 
-/** Maximum number of cleared fingerprints in one workflow message. */
+/** Maximum number of resolved alerts in one message to the dispatcher. */
 const MAX_CLEARED = 1_000;
 
 const formatFiringAlerts = (firing: AlertTracker['firing']): string[] =>

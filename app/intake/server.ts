@@ -14,9 +14,9 @@ import { hasBearerToken, hasValidSignature, type Signer } from './signature.js';
 
 export interface IntakeOptions {
   readonly host: string;
-  /** 0 selects any free port. */
+  /** Port to listen on. 0 selects any free port. */
   readonly port: number;
-  /** Reads the token for each request. Rejects with `MEDIC_SECRET_MISSING`. */
+  /** Reads the expected bearer token, once for each request. Rejects with `MEDIC_SECRET_MISSING`. */
   readonly token: () => Promise<string>;
   readonly subjects: AlertMatchers;
   /** Gives the alerts that belong to no subject their own tickets. Rejects if a ticket cannot be opened. */
@@ -26,13 +26,16 @@ export interface IntakeOptions {
   /** Forwards a report to the dispatcher. Rejects if it is unreachable. */
   readonly report: (report: AlertReport) => Promise<void>;
   /**
-   * Selects the alerts that are about services. The others go to the agents that declare them. If omitted, all alerts
-   * are about services.
+   * Selects the alerts that are about services. Each other alert goes to the agent whose triggers match it. If omitted,
+   * all alerts are about services.
    */
   readonly filterServiceAlerts?: (alerts: readonly Alert[]) => Promise<readonly Alert[]>;
   /** Signing secrets by sender. Endpoints of senders that are not listed are disabled. */
   readonly signers?: Partial<Readonly<Record<Signer, () => Promise<string>>>>;
-  /** Passes any other message to the agent that declares it. Rejects if the agent cannot be started. */
+  /**
+   * Passes a message that is not a service alert to the agent whose triggers match it. Rejects if the agent cannot be
+   * started.
+   */
   readonly deliver?: (letter: IntakeMessage) => Promise<object>;
   readonly log: (message: string, fields: Record<string, unknown>) => void;
 }
@@ -228,7 +231,7 @@ function send(request: IncomingMessage, response: ServerResponse, { status, body
     'content-type': 'application/json',
     'content-length': Buffer.byteLength(text),
     ...(status === 401 ? { 'www-authenticate': 'Bearer' } : {}),
-    // Unread body data would be parsed as the next request.
+    // Close the connection if the body was not fully read, because the rest would be parsed as the next request.
     ...(request.complete ? {} : { connection: 'close' }),
   });
   response.end(text);

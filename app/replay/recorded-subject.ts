@@ -15,7 +15,10 @@ export interface RecordedSubject {
   readonly forPrompt: Pick<LiveClaudeDeps, 'subject' | 'hosts'>;
 }
 
-/** Combines what the current code knows of a service with the deployment that a ticket recorded. */
+/**
+ * Rebuilds a recorded ticket's subject from the current code's definition of the service type and the hosts, tools and
+ * playbooks that the ticket recorded.
+ */
 export async function rebuildSubject(
   recording: Recording,
   evidence: Pick<EvidenceStore, 'get' | 'has'>,
@@ -43,7 +46,10 @@ export async function rebuildSubject(
   };
 }
 
-/** Older tickets have no list of hosts. Their cluster state names the hosts of the nodes; failing that, their queries do. */
+/**
+ * Infers the hosts of an older ticket, which recorded no list of them. Uses the hosts in its cluster state or, failing
+ * that, those that its queries ran on.
+ */
 function inferHosts({ facts }: Recording, state: string | null): readonly string[] {
   const { units = [] }: { units?: readonly Service[] } = JSON.parse(state ?? '{}');
   if (units.length > 0) return [...new Set(units.map(({ host }) => host))];

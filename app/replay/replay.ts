@@ -49,5 +49,8 @@ export function firstSentence(error: unknown): string {
   return /\[TMPRL1100\][^\n"]*/.exec(message)?.[0] ?? message.split('\n')[0] ?? message;
 }
 
-/** Silences Temporal Core logs, which are only noise during a replay. Call it before the first replay in a process. */
+/**
+ * Silences Temporal Core logs, which are only noise during a replay. Call this function before the first replay in a
+ * process.
+ */
 export const installQuietRuntime = (): Runtime => Runtime.install({ logger: new DefaultLogger('ERROR') });

@@ -22,10 +22,13 @@ export interface RerunTurnsDeps {
 export interface TurnComparison {
   readonly turn: number;
   readonly recorded: StepKey;
-  /** `null` if the turn could not be rerun. `note` gives the reason. */
+  /**
+   * The next step that the reasoner chooses now, or `null` if the turn could not be rerun. `note` then gives the
+   * reason.
+   */
   readonly now: StepKey | null;
   readonly differs: boolean;
-  /** `recorded` if the prompt is unchanged and the reasoner was not called. */
+  /** Origin of the current result. `recorded` means that the prompt is unchanged, so the reasoner was not called. */
   readonly source: 'recorded' | 'asked';
   readonly usd: number;
   readonly note: string;

@@ -167,7 +167,8 @@ export function createMainActivities(deps: ActivityDeps): MainActivities {
         await outbox.enqueue({ event, kind: 'budget', at: instant(now()), ticket: null, severity, text });
       },
     }),
-    // Do not use the cached config. Queued notifications wait until the file is readable again.
+    // Read medic.yaml afresh instead of using the cached config. While the file is unreadable, queued notifications
+    // wait.
     ...createDeliverActivities({
       targets: async () => (await loadMedicConfig(settings.configFile)).notify,
       secret: (source) => readSecret(source, process.env),
@@ -235,7 +236,9 @@ export const createWatchQueueActivities = (
     warn: (message, fields) => log.warn(fields, message),
   });
 
-/** Collects what a deployment adds to the prompt, so that a ticket can be replayed without its medic.yaml. */
+/**
+ * Collects the deployment-specific parts of the model prompt, so that a ticket can be replayed without its medic.yaml.
+ */
 export async function capturePromptInputs({ subject, hosts, type }: Deployment): Promise<PromptInputs> {
   const { promptContext: builtIn } = await inferSubjectType(type).describe();
   return {

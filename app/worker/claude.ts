@@ -30,14 +30,14 @@ export interface LiveClaudeDeps {
   readonly hosts: readonly string[];
   readonly rules: Reasoner;
   /**
-   * See `ClaudeDeps`.
+   * Source of the prompt, as described in `ClaudeDeps`.
    *
    * @default 'conversation'
    */
   readonly promptFrom?: ClaudeDeps['promptFrom'];
   readonly evidence: EvidenceStore;
   readonly budget: BudgetPort;
-  /** Values to redact wherever they appear. */
+  /** Secret values to redact wherever they appear. */
   readonly secrets: readonly string[];
   readonly now: () => number;
 }

@@ -5,7 +5,7 @@ import type { FleetView } from './self-monitor.js';
 
 export interface FleetViewOptions {
   readonly client: Client;
-  /** The managed subjects. There is at least one. */
+  /** Names of the managed subjects. There is at least one. */
   readonly subjects: readonly string[];
   /** Checks whether this worker is currently monitoring the subject. */
   readonly isWatchedHere: (subject: string) => boolean;
@@ -15,15 +15,15 @@ export interface FleetViewOptions {
 }
 
 /**
- * Creates a view of all workers' monitoring, as reported by Temporal. The one worker that monitors the first subject
- * checks on behalf of all. While no worker monitors that subject, every worker checks, because otherwise none would
- * report the problem.
+ * Creates a view of which subjects the workers are monitoring, as reported by Temporal. Only the worker that monitors
+ * the first subject looks for unmonitored subjects. While no worker monitors the first subject, every worker looks,
+ * because otherwise none would report the problem.
  */
 export function createFleetView({ client, subjects, isWatchedHere, onUnwatched, now }: FleetViewOptions): FleetView {
   const [first = ''] = subjects;
   /**
-   * Time since which each subject has been unmonitored. Uses this worker's own clock, because a monitor that keeps
-   * failing also keeps restarting.
+   * Time at which this worker first saw each subject unmonitored. A monitor's own start time cannot be used, because a
+   * monitor that keeps failing also keeps restarting.
    */
   let unwatchedMs: ReadonlyMap<string, number> = new Map();
   return {

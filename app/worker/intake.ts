@@ -24,7 +24,7 @@ import { type IntakeOptions, startIntake } from '../intake/server.js';
 import { openJsonStore } from './json-store.js';
 import { createRouting, filterServiceAlerts, type Routing, type RoutingDeps } from './routing.js';
 
-/** Maximum number of runs stored per workflow and branch. */
+/** Maximum number of CI runs stored per GitHub workflow and branch. */
 const MAX_RUNS = 50;
 
 export interface OpenIntakeOptions {
@@ -120,8 +120,8 @@ function buildRouting(
 }
 
 /**
- * Retargets alerts that name the component that reported a problem instead of the broken one. The fingerprint is still
- * based on the original name.
+ * Changes the target of an alert to the broken component if the alert names the component that reported the problem.
+ * The alert's fingerprint is still based on the original name.
  */
 function retargetAlerts(alerts: AlertReport, subjectContexts: SubjectContexts): AlertReport {
   const resolveTarget = subjectContexts.get(alerts.subject)?.getAlertTarget;
@@ -133,7 +133,10 @@ function retargetAlerts(alerts: AlertReport, subjectContexts: SubjectContexts): 
   };
 }
 
-/** Builds a dispatcher report for alerts, which are a separate source from the monitor. */
+/**
+ * Builds the report that tells the dispatcher about a subject's alerts. Alerts count as a separate source of violations
+ * from the monitor.
+ */
 export const buildAlertReport = (subject: string, { active, cleared }: AlertUpdate, now: number): Report => ({
   subject,
   watch: 'alertmanager',
@@ -158,8 +161,8 @@ async function storeAlertLines(
 }
 
 /**
- * Stores the runs that GitHub reports, including successful ones, because a single failure does not show when the
- * failures began. Returns all known runs of the workflow as a file for an agent.
+ * Creates a function that stores each CI run that GitHub reports. Successful runs are stored too, because they show
+ * when the failures began. The function returns all known runs of the GitHub workflow as an input file for an agent.
  */
 export const createBuildRecorder =
   (memory: (name: string) => SubjectStateStore) =>

@@ -15,7 +15,8 @@ export function openJsonStore(home: string, name: string): SubjectStateStore {
       try {
         return JSON.parse(String(await objects.read(name)));
       } catch (error) {
-        // The shared store is only unreachable. Treating it as empty would reset the shared state.
+        // A `MedicError` means that the shared store is unreachable. Treating the store as empty would reset the shared
+        // state.
         if (error instanceof MedicError) throw error;
         return null;
       }

@@ -13,13 +13,19 @@ export interface WorkerLists {
   readonly running: readonly TicketRow[];
   /** Dispatchers on which an operator has placed a hold. */
   readonly desks: readonly NamedDispatcher[];
-  /** `null` if there is only one worker, which reports its monitored subjects itself. */
+  /**
+   * The worker that monitors each subject. `null` if there is only one worker, which reports its monitored subjects
+   * itself.
+   */
   readonly watchers: readonly Watcher[] | null;
 }
 
 export type ListReaders = { readonly [Name in keyof WorkerLists]: () => Promise<WorkerLists[Name]> };
 
-/** Connection details for fetching the lists, available to anyone who can read the home directory. */
+/**
+ * Port and token of the worker's list server, which CLI commands query instead of Temporal. Anyone who can read the
+ * home directory can read them.
+ */
 export interface ListsAccess {
   readonly port: number;
   readonly token: string;
@@ -28,8 +34,9 @@ export interface ListsAccess {
 export const listsFile = (home: string): string => join(home, 'lists.json');
 
 /**
- * Queries Temporal on behalf of this home directory's CLI commands, for example at `GET /running,desks` on loopback.
- * Loading the Temporal client would take a command longer than the query itself. Nothing is cached.
+ * Starts a loopback HTTP server that queries Temporal for this home directory's CLI commands, for example at `GET
+ * /running,desks`. This speeds up the commands, because loading the Temporal client takes longer than the query itself.
+ * Nothing is cached.
  */
 export async function serveLists(home: string, readers: ListReaders): Promise<ListeningServer> {
   const token = randomUUID();
@@ -51,7 +58,7 @@ export async function serveLists(home: string, readers: ListReaders): Promise<Li
   });
   const listening = await listen(server, { host: '127.0.0.1', port: 0, words: 'the port for CLI list queries' });
   const access: ListsAccess = { port: listening.port, token };
-  // If the disk is full, the CLI commands query Temporal directly.
+  // Ignore a failed write, such as on a full disk. Without the file, the CLI commands query Temporal directly.
   await writeAtomically(listsFile(home), JSON.stringify(access)).catch(() => undefined);
   return listening;
 }

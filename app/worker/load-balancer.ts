@@ -10,7 +10,7 @@ export interface LoadBalancerOptions {
   readonly onChange: (subject: string, isWatched: boolean) => void;
   readonly now: () => number;
   /**
-   * Interval between checks.
+   * Interval between checks of this worker's load, in milliseconds.
    *
    * @default 15000
    */
@@ -20,14 +20,18 @@ export interface LoadBalancerOptions {
 /** Tracks the subjects that this worker monitors and whether they exceed its fair share. */
 export interface WatchLoadBalancer extends WatchShare {
   has(subject: string): boolean;
-  /** Compares the worker's load with its share until the signal is aborted. */
+  /**
+   * Periodically compares the number of subjects that this worker monitors with its fair share, until the signal is
+   * aborted.
+   */
   run(signal: AbortSignal): Promise<void>;
 }
 
 const POLL_INTERVAL_MS = 15_000;
 /**
- * Time to wait after taking on a subject before giving any up. A lost worker is still counted for this long, so the
- * workers that took over would otherwise release what they just received.
+ * Time that a worker waits after taking on a subject before it releases any. A dead worker stays in the worker count
+ * for this long. Without the wait, the workers that took over would appear overloaded and release the subjects that
+ * they just received.
  */
 const REBALANCE_DELAY_MS = 90_000;
 

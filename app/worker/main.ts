@@ -67,8 +67,8 @@ const now = Date.now;
 const secrets = listEnvSecrets(process.env);
 const log = createLog({ name: 'worker', level: getLogLevel(process.env), stream: process.stderr, known: secrets });
 const buffer = new MetricsBuffer(SDK_METRICS_BUFFER);
-// Long enough for the longest action plus reporting it. When Medic is stopped, the parent process does not wait this
-// long.
+// Time that running activities get to finish at shutdown. It is long enough to run the longest action and report its
+// result. When the whole of Medic is stopped, the parent process does not wait this long.
 const SHUTDOWN_GRACE_MS = 35_000;
 /** Number of monitors started concurrently. Starting hundreds one at a time is slow on a busy server. */
 const MAX_CONCURRENT_MONITOR_STARTS = 16;
@@ -98,7 +98,7 @@ metrics.registerSubjects(subjectContexts.keys());
 const getConfig = createConfigReloader({ file: settings.configFile, warn: (why) => log.error(why) });
 const outbox = createOutbox({ client, taskQueue: main, targets: async () => (await getConfig()).notify });
 const sharedStoreLocation = getSharedStoreLocation(settings.home);
-/** `undefined` if this is the only worker. */
+/** Checks that the shared store accepts writes. `undefined` if this is the only worker. */
 const store =
   sharedStoreLocation === null
     ? undefined
@@ -180,7 +180,8 @@ const mainWorker = await Worker.create({
   activities: createMainActivities(activityDeps),
   sinks: createNarrativeSink(createEventCounter(metrics), 'live'),
   maxCachedWorkflows: getWorkflowCacheSize(subjectContexts.size),
-  // Otherwise a killed worker would delay each of its workflows by 10 seconds.
+  // With the default timeout, each workflow cached by a killed worker would wait 10 seconds before another worker took
+  // it over.
   stickyQueueScheduleToStartTimeout: '1s',
   shutdownGraceTime: SHUTDOWN_GRACE_MS,
   shutdownForceTime: SHUTDOWN_GRACE_MS + 10_000,
@@ -210,7 +211,8 @@ const intake = await openIntake({
   log,
   now,
 }).catch(failStartup);
-// The parent reports "up" as soon as /healthz responds, so everything that can fail startup must come first.
+// The parent process reports the worker as up as soon as /healthz responds, so every step that can fail startup must
+// come before this one.
 const server = await startTelemetryServer({
   registry: metrics.registry,
   port: settings.metricsPort,

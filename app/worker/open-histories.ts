@@ -45,10 +45,9 @@ export async function findDivergedHistories({
 }
 
 /**
- * Refuses to start if an open workflow does not replay on this code. Await this before the first poll, because a worker
- * with incompatible code would stall such a workflow midway, possibly with an approval pending.
- *
- * The hash of the bundle that passed is stored in `stateDir`, so a plain restart skips the replay.
+ * Throws if an open workflow does not replay on this code. Await this before the worker first polls, because a worker
+ * with incompatible code would stall such a workflow midway, possibly with an approval pending. The hash of the
+ * workflow bundle that passed is stored in `stateDir`, so a restart with the same code skips the replay.
  *
  * @throws MedicError `MEDIC_REPLAY_DIVERGED`, listing every workflow that does not replay.
  */

@@ -3,7 +3,7 @@ import { type KnownSecrets, maskSecrets } from '../../src/domain/text/clean.js';
 
 /**
  * Redacts secrets from activity errors. Temporal stores failure messages verbatim, outside any payload, and an error
- * from a receiver may quote that receiver's key.
+ * from an external service may quote that service's API key.
  */
 export const createFailureRedactor =
   (secrets: KnownSecrets): ActivityInterceptorsFactory =>

@@ -18,7 +18,7 @@ import type { AgentRunRequest } from '../agents/agent-run.js';
 import type { IntakeMessage } from '../intake/intake-message.js';
 import { type AlertTopic, groupAlertsByTopic, UNMATCHED_REASON } from './unmatched-alerts.js';
 
-/** The routing result that is returned to the sender. */
+/** The result of routing an incoming message, which is returned to the message's sender. */
 export interface RoutingResult {
   readonly ticket?: TicketId;
   readonly because: string;
@@ -31,15 +31,15 @@ export interface RoutingDeps extends KnownSecrets {
   readonly hasEnded: (ticket: TicketId) => Promise<boolean>;
   /** Closes a ticket whose alert is resolved. */
   readonly close: (ticket: TicketId) => Promise<void>;
-  /** Maps each topic to its ticket. */
+  /** Persistent map from each topic to its ticket. A topic is a key that identifies what a message is about. */
   readonly tickets: SubjectStateStore;
   /**
    * Adds a CI run to its workflow's history and returns all known runs. Returns `null` if the message describes no run.
    */
   readonly recordBuild: (payload: unknown) => Promise<InputFile | null>;
-  /** Loads the rules by which deploys are measured. Also called again for each message. */
+  /** Loads the rules for measuring deploys. Called again for each incoming message. */
   readonly loadDeployRules: () => Promise<readonly DeployRule[]>;
-  /** Passes an alert on to the handler for service alerts. */
+  /** Reports an alert to the subject that it belongs to. Returns any alerts that matched no subject or were ignored. */
   readonly report: (alert: Alert) => Promise<Omit<GroupedAlerts, 'reports'>>;
   readonly now: () => number;
 }
@@ -50,12 +50,12 @@ export interface Routing {
   deliverUnmatched(alerts: readonly Alert[]): Promise<readonly (RoutingResult & { readonly alert: string })[]>;
 }
 
-/** Maximum number of tickets remembered. The oldest are dropped first. */
+/** Maximum number of entries in the map from topics to tickets. The oldest are dropped first. */
 const MAX_TRACKED_TICKETS = 500;
 
 /**
- * Routes incoming messages one at a time. Each goes to the agent that declares it, or to an operator along with the
- * reason.
+ * Routes incoming messages one at a time. Each goes to the agent whose definition matches it. If no agent matches, it
+ * goes to an operator with the reason.
  */
 export function createRouting(deps: RoutingDeps): Routing {
   const oneByOne = pLimit(1);
@@ -112,7 +112,10 @@ async function deliver(deps: Deps, intakeMessage: IntakeMessage): Promise<Routin
   return startOnce(deps, { about, title: event.title, material: inputFiles, agent: isTaken ? name : null, because });
 }
 
-/** Passes an alert to its subject. Returns a result only if no subject took the alert. */
+/**
+ * Reports an alert to its subject. Returns `null` if a subject accepted the alert, and otherwise says how the alert was
+ * handled.
+ */
 async function deliverAlert(deps: Deps, alert: Alert): Promise<RoutingResult | null> {
   const { unmatched, ignored } = await deps.report(alert);
   const [topic] = groupAlertsByTopic(unmatched);
@@ -132,8 +135,8 @@ async function deliverTopic(deps: Deps, { alerts, isResolved, ...topic }: AlertT
 }
 
 /**
- * Selects the alerts that go to the handler for service alerts. That handler groups them, so an alert storm becomes one
- * ticket.
+ * Selects the alerts to report to subjects instead of to an agent that analyzes files. A subject's alerts are grouped,
+ * so an alert storm becomes one ticket.
  */
 export const filterServiceAlerts = (alerts: readonly Alert[], agents: readonly Agent[]): readonly Alert[] =>
   alerts.filter((alert) => {
@@ -142,9 +145,9 @@ export const filterServiceAlerts = (alerts: readonly Alert[], agents: readonly A
   });
 
 interface RoutedMessage extends Pick<AgentRunRequest, 'title' | 'material' | 'severity'> {
-  /** Messages with the same value share a ticket. */
+  /** The message's topic. Messages with the same topic share a ticket. */
   readonly about: string;
-  /** `null` if the message goes to an operator. */
+  /** Name of the agent that handles the message, or `null` if it goes to an operator. */
   readonly agent: string | null;
   readonly because: string;
 }

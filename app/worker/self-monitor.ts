@@ -18,9 +18,9 @@ export interface SelfMonitorOptions {
   /** Returns the number of workflow tasks that have failed since the worker started. */
   readonly countTaskFailures: () => Promise<number>;
   readonly findStuckWorkflows: () => Promise<SelfProblem | null>;
-  /** Omitted if this is the only worker. */
+  /** View of all workers' monitoring. Omitted if this is the only worker. */
   readonly fleet?: FleetView;
-  /** Omitted if the worker does not use a shared store. */
+  /** Reports problems with the shared store. Omitted if the worker does not use one. */
   readonly store?: Pick<StoreWatch, 'getProblem'>;
   readonly budget: () => Promise<BudgetView>;
   readonly outbox: Outbox;
@@ -46,13 +46,13 @@ export interface FleetView {
   listUnwatched(): Promise<readonly string[]>;
 }
 
-/** Monitors Medic itself. Problems and recoveries are notified in the same way as tickets. */
+/** Monitors Medic itself. Problems and recoveries are sent to the same notification targets as tickets. */
 export interface SelfMonitor {
   /** Records that a subject was sampled. */
   recordSample(subject: string): void;
   /** Records that a budget notification was sent. */
   recordBudgetNotice(): Promise<void>;
-  /** Checks whether the problem behind a notification that has no ticket is resolved. */
+  /** Checks whether the problem in a notification about Medic itself, which has no ticket, is resolved. */
   isResolved(notice: Pick<Notification, 'about'>): boolean;
   /** Runs the checks until the signal is aborted. */
   run(signal: AbortSignal): Promise<void>;
@@ -61,7 +61,7 @@ export interface SelfMonitor {
 /** The problems that operators have been notified about. */
 interface NotifiedProblems {
   readonly troubles: readonly SelfProblem[];
-  /** Time of the last budget notification, or `null` if that problem is resolved. */
+  /** Time of the last budget notification, or `null` if no budget problem is active. */
   readonly budgetMs: number | null;
 }
 
@@ -122,8 +122,8 @@ export function createSelfMonitor(options: SelfMonitorOptions): SelfMonitor {
   }
 
   /**
-   * Checks the shared store. A notification about the store cannot be recorded in the store, so the worker that sent it
-   * also announces the recovery.
+   * Notifies operators when the shared store fails or recovers. The failure notification cannot be recorded in the
+   * failed store, so the worker that sent it also announces the recovery.
    */
   async function checkStore(): Promise<void> {
     const problem = store?.getProblem() ?? null;
@@ -134,7 +134,8 @@ export function createSelfMonitor(options: SelfMonitorOptions): SelfMonitor {
   }
 
   /**
-   * Reloads the notification state while another worker does the checking, because this worker may have to take over.
+   * Reloads the list of problems already notified. Called while another worker runs the fleet checks, so that this
+   * worker is ready to take over.
    */
   async function standBy(): Promise<void> {
     notified = null;
@@ -174,20 +175,20 @@ export function createSelfMonitor(options: SelfMonitorOptions): SelfMonitor {
         for (let at = now(), before = at; !signal.aborted; before = at) {
           await waitForNextCheck();
           at = now();
-          // No subject could be monitored while the machine was asleep.
+          // No subject could be sampled while the machine was asleep, so reset the sample times to avoid a false alarm.
           if (at - before > SLEEP_THRESHOLD_MS) for (const subject of lastMs.keys()) lastMs.set(subject, now());
           if (!signal.aborted) await runChecks();
         }
       };
-      // Run the loops separately, because the other checks are slow while the store is down.
+      // Check the shared store in its own loop, because the other checks are slow while the store is down.
       await Promise.all([runStoreLoop(), runCheckLoop()]);
     },
   };
 }
 
 /**
- * Checks whether the total and per-agent budgets are open. Ticket budgets are ignored, because only monthly and agent
- * budgets reset or get a higher limit.
+ * Checks whether the monthly total and every agent's budget allow spending without a warning. Ticket budgets are
+ * ignored, because only monthly and agent budgets reset or get a higher limit.
  */
 const isBudgetOpen = ({ total, agents }: BudgetView): boolean =>
   [total, ...agents].every(({ state }) => state === 'open');

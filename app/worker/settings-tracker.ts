@@ -6,7 +6,7 @@ import type { SubjectStateStore } from '../../src/subject/type.js';
 
 export interface SettingsTrackerOptions {
   readonly subjectContexts: SubjectContexts;
-  /** Returns the storage for a subject, which persists across restarts. */
+  /** Returns the storage for a subject's last seen settings, which persists across restarts. */
   readonly getStateStore: (subject: string) => SubjectStateStore;
   /** Describes who changed a setting, or returns `null` if that is unknown. */
   readonly describeLastChange: (setting: string) => Promise<string | null>;
@@ -20,7 +20,7 @@ export interface SettingsTracker {
    * responding.
    */
   listNonDefault(subject: string): Promise<readonly NonDefaultSetting[]>;
-  /** Polls periodically, so that the time of a change can be reported. */
+  /** Polls every subject's settings until the signal is aborted, so that the time of a change can be reported. */
   run(signal: AbortSignal): Promise<void>;
 }
 

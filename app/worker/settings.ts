@@ -16,12 +16,15 @@ const buildSettingsSchema = () =>
   z.strictObject({
     /** Absolute path of the directory that holds the evidence, archive and journal. */
     home: z.string(),
-    /** Absolute path of the directory next to this run's database. Holds state that applies only to these workflows. */
+    /**
+     * Absolute path of the state directory, next to the Temporal database. Holds state that applies only to the
+     * workflows in that database.
+     */
     stateDir: z.string(),
     address: z.string(),
     namespace: z.string(),
     taskQueue: z.string(),
-    /** `null` if no lab is managed. */
+    /** Directory of the lab, or `null` if no lab is managed. */
     labDir: z.string().nullable(),
     /** Clusters that Medic did not create. Includes the locations of their secrets, never the secrets themselves. */
     subjects: buildSubjectsSchema(),
@@ -56,7 +59,10 @@ const buildSettingsSchema = () =>
 /** Startup settings for a worker process, passed in a file that its parent writes. */
 export type WorkerSettings = z.infer<ReturnType<typeof buildSettingsSchema>>;
 
-/** Approvers have 30 minutes to answer. A request to act on a frozen subject is retried every 2 seconds. */
+/**
+ * Default timeouts. Approvers have 30 minutes to answer. While actions on a subject are frozen, a request to act is
+ * retried every 2 seconds.
+ */
 export const DEFAULT_WAITS: WorkerSettings['waits'] = {
   remindMs: 10 * 60_000,
   expireMs: 30 * 60_000,

@@ -11,12 +11,16 @@ const SPARE_SLOTS = 100;
  */
 export const watchSlots = (subjects: number): Slots => ({
   maxConcurrentActivityTaskExecutions: subjects + SPARE_SLOTS,
-  // Polls from a sleeping or disconnected worker stay open, and each would swallow a monitoring task for another
-  // heartbeat timeout. SDK 1.24 accepts `maxConcurrentActivityTaskPolls` but ignores it.
+  // Keep only one poll open. Polls from a sleeping or disconnected worker stay open, and each could receive a
+  // monitoring task that then stalls until its heartbeat timeout. SDK 1.24 accepts `maxConcurrentActivityTaskPolls` but
+  // ignores it.
   activityTaskPollerBehavior: { type: 'simple-maximum', maximum: 1 },
 });
 
-/** Above this number of subjects, heartbeats make up most of the writes on a single-machine server. */
+/**
+ * Maximum number of subjects for which the short heartbeat timeout is used. With more, heartbeats make up most of the
+ * writes on a single-machine Temporal server.
+ */
 const SMALL_FLEET_SIZE = 20;
 
 /**

@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { type ErrorCode, MedicError } from '../../src/domain/errors.js';
 
 /*
- * Path of the file that tells the parent, which otherwise sees only an exit code, why a worker refused to start. A file
- * is used because the worker's output is its log.
+ * Returns the path of the file that tells the parent process why a worker refused to start. The parent otherwise sees
+ * only an exit code, because the worker's output goes to its log.
  */
 
 const getErrorFile = (stateDir: string): string => join(stateDir, 'worker-error.json');

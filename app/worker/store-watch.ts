@@ -2,7 +2,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { buildStoreProblem, type SelfProblem } from '../../src/domain/monitor/self-monitor.js';
 
 export interface StoreWatchOptions {
-  /** Location of the store, for use in messages. */
+  /** Location of the shared store, for use in messages. */
   readonly place: string;
   /** Performs a test write, and throws if it fails. */
   readonly write: () => Promise<void>;
@@ -17,14 +17,17 @@ export interface StoreWatchOptions {
 
 /** Tracks whether the shared store accepts writes from this worker. */
 export interface StoreWatch {
-  /** Returns `null` if the store accepts writes or has failed only briefly. */
+  /** Returns the shared store's current problem, or `null` if the store accepts writes or has failed only briefly. */
   getProblem(): SelfProblem | null;
   /** Repeats the test write until the signal is aborted. */
   run(signal: AbortSignal): Promise<void>;
 }
 
 const CHECK_INTERVAL_MS = 20_000;
-/** Time for which writes must fail before it is reported, so that a server restart raises no alarm. */
+/**
+ * Time for which writes must fail before an outage is reported, so that a restart of the storage server raises no
+ * alarm.
+ */
 const OUTAGE_THRESHOLD_MS = 30_000;
 
 export function createStoreWatch({ place, write, now, everyMs = CHECK_INTERVAL_MS }: StoreWatchOptions): StoreWatch {

@@ -27,7 +27,7 @@ export interface OpenSubjectContexts {
 type Deps = Omit<ReasonerDeps, 'subject' | 'hosts'> & {
   readonly env: Env;
   readonly warn: (why: string) => void;
-  /** See `OpenDeps`. */
+  /** Passed on when each subject is opened. See `OpenDeps`. */
   readonly isOnDemand?: true;
 };
 

@@ -24,7 +24,8 @@ async function reloadSubject(
   started: FleetSubject,
   { configFile }: Pick<WorkerSettings, 'configFile'>,
 ): Promise<FleetSubject> {
-  // Raising autonomy above `observe` requires a restart. `medic observe` gets its cluster from the command line.
+  // A subject that started with `observe` keeps it until a restart. The file is not reread, because `medic observe`
+  // gets its cluster from the command line.
   if (started.autonomy === 'observe') return started;
   const { subjects } = await loadMedicConfig(configFile, await knownNames());
   return subjects.find(({ name }) => name === started.name) ?? { ...started, autonomy: 'observe' };

@@ -19,9 +19,9 @@ export function createEventCounter(metrics: Metrics): NarrativeSinks['story']['e
   };
 }
 
-/** Time for which the server's response is cached, however many scrapers there are. */
+/** Time for which the ticket counts from Temporal are cached, however many metrics scrapers there are. */
 const CACHE_TTL_MS = 10_000;
-/** The server's maximum page size. */
+/** The Temporal server's maximum page size for listing workflows. */
 const PAGE_SIZE = 1_000;
 
 /**

@@ -1,9 +1,9 @@
 import { type Alert, getAlertName, getAlertSeverity, listAlertAddresses } from '../../src/domain/dispatch/alert.js';
 import { isMoreSevere, type Severity } from '../../src/domain/monitor/violation.js';
 
-/** The alerts that share one ticket because they belong to no subject. */
+/** A group of alerts that match no subject and share one ticket. */
 export interface AlertTopic {
-  /** The key under which the ticket is remembered. */
+  /** Key that identifies this group, under which the ID of its ticket is stored. */
   readonly about: string;
   readonly name: string;
   readonly title: string;
@@ -20,7 +20,10 @@ const MAX_TICKETS_PER_REQUEST = 20;
 export const UNMATCHED_REASON =
   'the alert matches no subject in medic.yaml, so Medic cannot investigate it; to have it investigated, add a subject for the service or set the alert label `medic_subject`';
 
-/** Gives each alert its own topic, except that a storm of firing alerts is one topic. */
+/**
+ * Groups alerts into topics, each of which gets one ticket. Each alert is its own topic, except that a storm of firing
+ * alerts is a single topic.
+ */
 export function groupAlertsByTopic(alerts: readonly Alert[]): AlertTopic[] {
   const firing = new Map<string, Alert[]>();
   for (const alert of alerts.filter(({ status }) => status === 'firing')) {

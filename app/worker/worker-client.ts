@@ -31,7 +31,9 @@ export async function fetchWorkerLists<Name extends keyof WorkerLists>(
   }
 }
 
-/** Avoids `fetch`, whose first call in a process takes about 100 ms. */
+/**
+ * Sends a GET request and parses the JSON response. Avoids `fetch`, whose first call in a process takes about 100 ms.
+ */
 async function getJson<T>(path: string, base: string, headers: OutgoingHttpHeaders = {}): Promise<T | null> {
   const answer = await new Promise<IncomingMessage>((resolve, reject) => {
     get(new URL(path, base), { headers, agent: false, signal: AbortSignal.timeout(TIMEOUT_MS) }, resolve).on(

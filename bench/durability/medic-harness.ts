@@ -22,7 +22,10 @@ export interface MedicHarness {
   readonly book: TicketRepository;
   /** Exits and restarts of Medic's processes so far. */
   readonly children: readonly ChildEvent[];
-  /** Waits until every ticket-opening health check has been evaluated and there are no violations or open tickets. */
+  /**
+   * Waits until every health check that can open a ticket has been evaluated and there are no violations or open
+   * tickets.
+   */
   waitUntilHealthy(): Promise<void>;
   kill(store: string): Promise<void>;
   countStarts(store: string): Promise<number>;

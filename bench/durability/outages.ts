@@ -9,10 +9,10 @@ import type { MedicHarness } from './medic-harness.js';
 export interface Outage {
   readonly name: 'temporal' | 'worker' | 'sleep';
   readonly store: string;
-  /** Returns the instance's process groups to freeze. */
+  /** Returns the IDs of the process groups to freeze. */
   readonly listGroupsToFreeze: (medic: MedicHarness) => number[];
   readonly from: TimelineEvent['type'];
-  /** Fraction of the requested duration. */
+  /** Length of this outage, as a fraction of the duration given with `--minutes`. */
   readonly share: number;
 }
 
@@ -53,7 +53,7 @@ export interface OutageResult {
   readonly starts: number;
   /** Number of new entries in the host's journal. */
   readonly journal: number;
-  /** True if the timeline has no gaps from `filed` to `closed`. */
+  /** True if the ticket's timeline has no missing events between its opening and its closing. */
   readonly trailWhole: boolean;
   readonly trailEvents: number;
   readonly endedSecondsAfter: number;

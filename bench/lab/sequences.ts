@@ -12,7 +12,7 @@ import { SCENES } from './sequences/scenes.js';
  *
  *     node dist/bench/lab/sequences.js [--scene node_kill]... [--out FOLDER] [--note TEXT]
  *
- * Each scene uses a fresh lab. All scenes run if `--scene` is omitted.
+ * A scene reproduces one of the real recordings on a fresh lab. All scenes run if `--scene` is omitted.
  */
 
 async function main(): Promise<void> {

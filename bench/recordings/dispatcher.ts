@@ -14,9 +14,9 @@ import type { TimedState } from './states.js';
 /** A ticket that the dispatcher would have opened. */
 export interface SimulatedTicket {
   readonly target: string | null;
-  /** Seconds after the fault. */
+  /** Time at which the ticket opened, in seconds after the fault. */
   readonly fromS: number;
-  /** Time at which all its violations had cleared, or `null` if they did not clear during the recording. */
+  /** Time at which all the ticket's violations had cleared, or `null` if they did not clear during the recording. */
   readonly untilS: number | null;
   /** Violations reported to the ticket, in order, such as `+25 store-up tikv0: ...`. */
   readonly told: readonly string[];

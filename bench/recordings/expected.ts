@@ -22,12 +22,14 @@ export const EXPECTED_TICKET_TARGETS: Readonly<Record<Scenario, readonly string[
   disk_nearly_full: ['tikv3'],
   grpc_pause: ['tikv0'],
   graceful_restart: [],
-  // The restarted store behaves correctly. The schedule limit is what keeps its leaders from moving.
+  // The target is the cluster, because the restarted store behaves correctly. PD's leader schedule limit of 0 is what
+  // keeps leaders from moving.
   leader_schedule_limit_0: ['cluster'],
   leader_concentration: ['cluster'],
   leader_concentration_2: ['cluster'],
   leader_concentration_grant: ['cluster'],
-  // The store is so small that it drains without loss in 11 s, leaving nothing to fix or roll back.
+  // No ticket is needed. The store is so small that it drains without loss in 11 s, leaving nothing to fix or roll
+  // back.
   store_offline_by_mistake: [],
   store_join: [],
   pd_follower_kill: ['pd1'],

@@ -27,7 +27,7 @@ interface MockPort {
 }
 
 /**
- * Starts a player.
+ * Starts loopback servers that replay a recorded cluster's responses.
  *
  * @param first - A cluster state that includes every node in the recording.
  */

@@ -83,7 +83,7 @@ interface Recording {
   readonly what: string;
   readonly fault_at_unix: number;
   readonly stores_by_id: Readonly<Record<string, string>>;
-  /** Omitted if there was no fault. */
+  /** Seconds from the fault to its healing. Omitted if there was no fault. */
   readonly healed_at_s?: number;
   readonly schedulers_seen?: readonly [number, readonly string[]];
   readonly capacity?: Readonly<Record<string, string>>;
@@ -103,7 +103,7 @@ export interface Replay {
   readonly healedAtS: number;
 }
 
-/** Relative to the project root. */
+/** Directory of the recordings, relative to the project root. */
 const RECORDINGS_DIR = 'tests/fixtures/tikv-fault-rows';
 
 /**
@@ -396,7 +396,7 @@ function buildScheduling({ row, at, recording }: RowContext): Scheduling {
 
 /**
  * Returns the reachability of a store's status port. An isolated timeout counts as a missing reading, because the
- * recorder waited only 0.9 s and was itself busy every third second. Medic waits 3 s.
+ * recorder waited only 0.9 s, whereas Medic waits 3 s. The recorder was also busy itself every third second.
  */
 function buildReachability({ row, at, around }: RowContext, index: number): Reading<Reachability> {
   const status = row.status_ms[index] ?? '-';
@@ -459,8 +459,8 @@ function estimateStoreStart({ recording: { rows, fault_at_unix }, epoch }: RowCo
 }
 
 /**
- * Updates heartbeat times. Rows omit a store while its heartbeats arrive, so an unreported age that would reach 12 s
- * means that there was a new heartbeat.
+ * Updates the stores' heartbeat times. Rows omit a store while its last heartbeat is less than 12 s old. If an omitted
+ * store's heartbeat would have reached that age, the store must have sent a new one.
  */
 function trackHeartbeats(heartbeats: Map<string, number>, epoch: number, listed: Row['stores'] | undefined): void {
   const listedEntries = listed === undefined || listed === 'no answer' ? {} : listed;
@@ -490,8 +490,8 @@ function buildRegionReadings({ row, at }: RowContext): TikvState['vitals']['regi
 }
 
 /**
- * Builds the probe result. Refusals, deadline errors and abandoned operations count as failures. Leader redirects are
- * routine and do not.
+ * Builds the result of Medic's read and write probe from the recorded load client's statistics. Refusals, deadline
+ * errors and abandoned operations count as failures. Leader redirects are routine and do not.
  */
 function buildProbeResult({ err = {}, c, c_store = {} }: Row, names: Recording['stores_by_id']): Probe {
   const kinds = Object.entries(err).filter(([kind]) => /refused|Deadline|Unavailable|GAVE UP/.test(kind));

@@ -29,15 +29,15 @@ export interface ApprovalFactsResult {
   readonly rulings: number;
   readonly hashes: number;
   /**
-   * Changes from the first decision that would have required a new approval, with the number of decisions in which each
-   * appeared.
+   * Differences from the first policy decision's facts that would have required a new approval, each with the number of
+   * decisions in which it appeared.
    */
   readonly changes: Readonly<Record<string, number>>;
 }
 
 /**
- * Evaluates the same proposal once a second until `end` is called. Load on a healthy lab must not change its approval
- * facts.
+ * Evaluates the same proposal once a second until `stop` is called. Load on a healthy lab must not change the facts on
+ * which the proposal's approval is based.
  */
 export async function watchApprovalFacts(
   running: RunningMedic,

@@ -8,7 +8,7 @@ import { createSecondObserver } from './second-observer.js';
 
 const EVIDENCE_CHECKS = TIKV.checks.filter(({ use }) => use === 'evidence');
 
-/** Results of one evidence-only health check on a healthy lab. */
+/** Results on a healthy lab of a health check that only provides evidence and never opens tickets. */
 interface EvidenceCheckStats {
   readonly invariant: string;
   /** Number of samples in which the check could be evaluated for every target. */
@@ -18,7 +18,7 @@ interface EvidenceCheckStats {
   readonly messages: string[];
 }
 
-/** Evaluates the evidence-only health checks at the monitor's sample interval until `end` is called. */
+/** Evaluates the health checks that only provide evidence, at the monitor's sample interval, until `stop` is called. */
 export function watchEvidenceChecks(running: RunningMedic, profile: ProfileName) {
   const subjectContext = createSecondObserver(running, profile);
   const shown = EVIDENCE_CHECKS.map(

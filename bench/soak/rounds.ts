@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 
-/** Runs `work` once per interval, without overlap, until `end` is called. `end` waits for the last round. */
+/** Runs `work` once per interval, without overlap, until `stop` is called. `stop` waits for the last round. */
 export function startRounds(everyMs: number, work: () => Promise<void>): { stop(): Promise<void> } {
   let isOver = false;
   const working = (async () => {

@@ -4,7 +4,7 @@ import { deploy, resolveCommit } from '../../lab/limiter/source.js';
 import { WATCH_TIMINGS } from '../../subjects/rate-limiter/profiles.js';
 import { limiterFault } from './limiter-fault.js';
 
-/** A tag in the lab's repository. */
+/** Tag of the faulty revision in the lab's Git repository. */
 const BAD_REVISION = 'off-by-one';
 
 interface DeployDetail {
@@ -22,7 +22,7 @@ export const badDeploy = limiterFault<DeployDetail>({
     detail: { good: readLiveConfig(dir).revision },
   }),
   async apply(lab) {
-    // Give a newly started operator time to record a known-good revision.
+    // Give a newly started Medic time to record a known-good revision.
     await pause(WATCH_TIMINGS[lab.topology().profile].proofWindowMs);
     deploy(lab.dir, BAD_REVISION);
   },

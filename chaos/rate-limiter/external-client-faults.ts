@@ -5,9 +5,9 @@ import { runRedisCommand } from './own-lab.js';
 import { chooseNode } from './target.js';
 
 interface ExternalClientFaultSpec extends Pick<Fault, 'name' | 'describe' | 'rightEnd'> {
-  /** Name of a spare node in the lab. */
+  /** Name of the spare lab node that is started to act as the extra client. */
   readonly guest: string;
-  /** Returns the affected target. */
+  /** Returns the target that the extra client affects. */
   readonly getAffectedTarget: (lab: LimiterLab) => Promise<string>;
 }
 

@@ -5,7 +5,7 @@ import { pollUntil } from '../poll-until.js';
 import type { Fault, Injection, TargetSelector } from '../protocol.js';
 import { openLimiterLab, type VerifiedLimiterLab } from './own-lab.js';
 
-/** An observation of whether a fault is present. */
+/** An observation of whether a fault is present, with a description of what was seen. */
 export interface FaultObservation {
   readonly isThere: boolean;
   readonly words: string;
@@ -13,7 +13,10 @@ export interface FaultObservation {
 
 /** The fault-specific parts of a rate limiter fault. */
 export interface LimiterFaultSpec<Detail> extends Pick<Fault, 'name' | 'describe' | 'targets' | 'rightEnd'> {
-  /** Chooses the target and collects the data needed to undo the fault. Throws `MEDIC_CHAOS_TARGET`. */
+  /**
+   * Chooses the target and collects the data needed to undo the fault. Throws `MEDIC_CHAOS_TARGET` if there is no
+   * suitable target.
+   */
   plan(lab: LimiterLab, wish: TargetSelector): Promise<{ readonly target: string; readonly detail: Detail }>;
   apply(lab: LimiterLab, injection: Injection<Detail>): Promise<unknown>;
   observe(lab: LimiterLab, injection: Injection<Detail>): Promise<FaultObservation>;

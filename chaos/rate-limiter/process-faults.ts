@@ -12,7 +12,7 @@ interface ProcessFaultSpec extends Pick<Fault, 'name' | 'describe' | 'rightEnd'>
   readonly signal: 'SIGKILL' | 'SIGSTOP';
 }
 
-/** Builds a fault that sends one signal to a node's process. The fault is gone once that node responds. */
+/** Builds a fault that sends one signal to a node's process. The fault counts as gone once the node responds again. */
 const processFault = ({ role, signal, ...harm }: ProcessFaultSpec) =>
   limiterFault<ProcessIdentity>({
     ...harm,
@@ -31,7 +31,7 @@ const processFault = ({ role, signal, ...harm }: ProcessFaultSpec) =>
 
 async function observeNode(lab: LimiterLab, target: string): Promise<FaultObservation> {
   const { state, pid, processStart: start } = await lab.inspect(target);
-  // labd notices an exit slightly later than the kernel.
+  // Check the process directly, because the lab daemon (labd) notices an exit slightly later than the kernel.
   if (pid !== null && start !== null && !isAlive({ pid, start })) return { isThere: true, words: `${target} is dead` };
   if (state !== 'running') return { isThere: true, words: `${target} is ${state === 'exited' ? 'dead' : 'frozen'}` };
   const doesAnswer = await isResponding(lab, target);

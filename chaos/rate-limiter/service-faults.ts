@@ -6,7 +6,7 @@ import { filterByRole } from '../../lab/limiter/topology.js';
 import { limiterFault } from './limiter-fault.js';
 import { chooseNode } from './target.js';
 
-/** Returns a plan that targets the whole service. */
+/** Returns a fault plan whose target is the whole service instead of one node. */
 const planForWholeService = async <Detail>(detail: Detail) => ({ target: 'cluster', detail });
 
 const KEY = 'acme';
@@ -39,7 +39,10 @@ export const wrongLimit = limiterFault<null>({
 /** Number of concurrent calls to each node. Redis can handle this many on top of the client traffic. */
 const CONCURRENT_CALLS = 2;
 
-/** Fills the caches with day-long refusals. A full cache keeps the entries that expire last. */
+/**
+ * Fills the limiter nodes' caches with rejections that are valid for a day. A full cache keeps the entries that expire
+ * last, so these displace the useful ones.
+ */
 export const cacheBroken = limiterFault<null>({
   name: 'cache_broken',
   describe: "Calls from blocked keys fill every node's cache, so each call goes to Redis. Adding nodes does not help.",
@@ -75,8 +78,8 @@ async function fillCache(address: string, { free }: { readonly free: number }): 
     };
     const keys = Array.from({ length: CONCURRENT_CALLS }, (_, index) => `blocked:${free}-${from + index}`);
     await Promise.all(keys.map((key) => post(address, `/decide?key=${key}`)));
-    // Use the count from before these calls. It may have included a one-second refusal, which the calls have now
-    // evicted.
+    // Check the entry count from before these calls. It may have included a cached rejection that lasts only a second,
+    // which these calls have now replaced.
     if (status.cache.entries >= status.cache.capacity - free) return;
   }
 }

@@ -8,8 +8,8 @@ import { runRedisCommand } from './own-lab.js';
 const SETTINGS = ['maxmemory*', 'min-replicas*', 'maxclients', 'save', 'appendonly'];
 
 /**
- * Returns a snapshot of the service's nodes, their configuration, the Redis settings and any foreign keys. Ignores
- * counters and which node is primary.
+ * Returns a snapshot of the service's nodes, their configuration, the Redis settings and any keys written by other
+ * applications. Ignores counters and which node is primary.
  */
 export async function takeLimiterSnapshot(lab: LimiterLab): Promise<string> {
   const nodes = (await lab.ps()).map(({ name, state }) => ({ name, state, options: lab.options(name) }));

@@ -3,8 +3,8 @@ import { hostFault, runOnHost } from './host-fault.js';
 import { chooseTargetStore } from './process-fault.js';
 
 /**
- * Caps the bandwidth at 75% of the current send rate, so that traffic queues up. The queue is short so that the host
- * stays reachable.
+ * Script that caps a host's bandwidth at 75% of its current send rate, so that traffic queues up. The queue is short so
+ * that the host stays reachable.
  */
 const CAP_SCRIPT = `sent() { awk '$1 == "host0:" { print $10 }' /proc/net/dev; }
 before=$(sent); sleep 3

@@ -4,14 +4,19 @@ import { getNodeAddress } from './connectivity.js';
 import { hostFault, runOnHost } from './host-fault.js';
 import { chooseTargetStore } from './process-fault.js';
 
-/** With cgroup v1, a process on any lab machine can be limited without that machine's involvement. */
+/**
+ * Root of the cgroup v1 CPU hierarchy. It allows a process on any lab machine to be limited from outside that machine.
+ */
 const CGROUP_ROOT = '/sys/fs/cgroup/cpu';
 const PERIOD_US = 1_000_000;
 const CPU_SHARE = 0.02;
-/** Far longer than a status port takes to respond, even on a busy machine. */
+/** Response time that counts as slow. It is far longer than a status port normally takes, even on a busy machine. */
 const SLOW_RESPONSE_MS = 400;
 
-/** Simulates noisy neighbours on the underlying machine. It cannot be fixed from within the host. */
+/**
+ * Simulates noisy neighbours that starve a store of CPU on the machine underlying its host. The fault cannot be fixed
+ * from within the host.
+ */
 export const cpuThrottle = hostFault({
   name: 'cpu_throttle',
   describe: 'A store is limited to 2% of one CPU by the machine underlying its host. Requires --machines.',
@@ -50,8 +55,8 @@ export const cpuThrottle = hostFault({
 });
 
 /**
- * Returns the cgroup path for a process. It uses the machine's name from the other cgroup hierarchies, so that lab
- * teardown removes it too.
+ * Returns the CPU cgroup path for a process. The cgroup is named after the process's lab machine, as in the other
+ * cgroup hierarchies, so that lab teardown removes it too.
  */
 function getCgroupPath(pid: number): string {
   const [machine = `share-${pid}`] = /medic-[\da-f]{6}-[\w-]+/.exec(readFileSync(`/proc/${pid}/cgroup`, 'utf8')) ?? [];

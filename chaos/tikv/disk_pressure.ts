@@ -4,7 +4,7 @@ import { type HostDetail, hostFault, runOnHost } from './host-fault.js';
 import { chooseTargetStore } from './process-fault.js';
 
 const VOLUME = '/tidb-data';
-/** Named like the core dump of a crashed process. */
+/** The file that fills the disk. It is named like the core dump of a crashed process. */
 const FILE = `${VOLUME}/core.2817`;
 const FREE_PERCENT = 5;
 

@@ -10,8 +10,8 @@ import { openTikvLab, type TikvFault, type TikvLab } from './own-lab.js';
 export interface HostFaultScripts {
   readonly node: string;
   /**
-   * `beneath` runs the scripts on the machine underlying all hosts, so the host itself shows no trace of them. If
-   * omitted, they run on the host.
+   * If `beneath`, the scripts run on the machine underlying all hosts, so the node's host shows no trace of them. If
+   * omitted, they run on the node's host.
    */
   readonly from?: 'beneath';
   readonly harm: string;
@@ -24,11 +24,11 @@ export interface HostFaultScripts {
 export interface HostDetail extends HostFaultScripts {
   /** Nodes between which the effect is measured. */
   readonly pair: readonly [string, string];
-  /** Background process that undoes the fault if nothing else does. */
+  /** Background process that undoes the fault after a timeout, in case it is never healed. */
   readonly end: ProcessIdentity;
 }
 
-/** Result of a measurement between two nodes. */
+/** Result of measuring a fault's effect between two nodes. */
 export interface Measurement {
   readonly isThere: boolean;
   readonly words: string;
@@ -46,7 +46,7 @@ export interface HostFaultSpec extends Pick<Fault, 'name' | 'describe' | 'target
   measure(lab: Lab, detail: HostDetail): Promise<Measurement>;
 }
 
-/** Support result for a lab of plain processes. */
+/** The result of `supports` for a lab whose nodes are plain processes without their own hosts. */
 export const UNSUPPORTED_WITHOUT_HOSTS = {
   supported: false,
   reason: 'each node needs its own host; start the lab with `--machines`',

@@ -10,7 +10,7 @@ const BALANCE_SCHEDULER = 'balance-leader-scheduler';
  * with no peer on the store cannot move there.
  */
 const MIN_EXTRA_LEADERS = 2;
-/** Long because PD moves only a few leaders at a time. */
+/** Time allowed for the leaders to move to the target. It is long because PD moves only a few leaders at a time. */
 const CONFIRM_TIMEOUT_MS = 60_000;
 
 const COMMON = {
@@ -108,7 +108,8 @@ async function observeLeaders(topology: LabTopology, { target }: Injection<PdCon
   const isPresent = names.includes(scheduler);
   return {
     stands: isPresent,
-    // Leaders can move only to stores that have a peer of the region.
+    // The target can lead only regions of which it has a peer, so the fault has its full effect when it leads all of
+    // those.
     hasEffect: regions > 0 && leaders === regions,
     words: `${target} leads ${leaders} of its ${regions} regions; ${scheduler} ${isPresent ? 'is present' : 'is gone'}`,
   };

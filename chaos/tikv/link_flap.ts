@@ -11,7 +11,7 @@ const FLAP_SECONDS: Readonly<Record<ProfileName, { readonly up: number; readonly
 
 const FOLDER = '/run/systemd/system/systemd-networkd.service.d';
 const FILE = `${FOLDER}/50-limits.conf`;
-/** Location where the repair playbook saves a copy of the override. */
+/** Folder in which the repair playbook saves a copy of the systemd override file. */
 const BACKUP_FOLDER = '/var/tmp/systemd-networkd.service.d';
 
 /**
@@ -34,8 +34,8 @@ export const linkFlap = hostFault({
     ];
     return {
       node,
-      // If the service has already outlived the limit, it stops as soon as systemd reloads. Kill only the main process,
-      // so that its stop command survives.
+      // If systemd-networkd has already run for longer than `RuntimeMaxSec`, it stops as soon as systemd reloads, so
+      // the kill may fail. Kill only the main process, so that the `ExecStopPost` command survives.
       harm: `mkdir -p ${FOLDER} && printf '%s\\n' '[Service]' '${limits.join("' '")}' > ${FILE} && systemctl daemon-reload && { systemctl kill --kill-whom=main systemd-networkd || true; }`,
       undo: `rm -rf ${FILE} ${BACKUP_FOLDER}; rmdir ${FOLDER} 2>/dev/null; systemctl daemon-reload; systemctl restart systemd-networkd`,
       look: `ls ${FILE} 2>/dev/null; true`,

@@ -19,7 +19,7 @@ export interface NodeProcessDetail {
 
 type NodeInjection = Injection<NodeProcessDetail>;
 
-/** Builds an injection record without applying the fault. */
+/** Builds the injection record for a fault on one node, without applying the fault. */
 export const buildNodeInjection = (fault: string, node: NodeReport, { lab, labId }: TikvLab): NodeInjection => ({
   id: `${fault}-${randomUUID().slice(0, 8)}`,
   fault,
@@ -46,8 +46,8 @@ export async function supportsProcesses({ lab }: TikvLab, role: NodeReport['role
 }
 
 /**
- * `process` is the state of the targeted process. It is also `unknown` if the directory now contains a different lab.
- * `port` shows whether the node responds.
+ * The observed state of a fault's target node. `process` is the state of the targeted process, and is `unknown` if the
+ * lab cannot be queried or its directory now contains a different lab. `port` shows whether the node responds.
  */
 export interface NodeObservation {
   readonly process: 'running' | 'stopped' | 'dead' | 'replaced' | 'unknown';
@@ -56,14 +56,15 @@ export interface NodeObservation {
 
 const EXIT_NOTICED_MS = 2_000;
 
-/** Checks whether labd still reports a process as running although it has exited. */
+/** Checks whether the lab daemon (labd) still reports a process as running although it has exited. */
 function isStale(node: NodeReport | undefined): boolean {
   if (node?.state !== 'running' || node.pid === null || node.processStart === null) return false;
   return !isAlive(getProcessIdentity(node));
 }
 
 export async function observeNode(injection: NodeInjection): Promise<NodeObservation> {
-  // labd notices an exit slightly after the kernel does. Until then it would ignore a request to start the node.
+  // Wait for the lab daemon (labd) to notice an exit, which it does slightly after the kernel. Until then it would
+  // ignore a request to start the node.
   const node = await pollUntil(
     () => inspectTarget(injection),
     (report) => !isStale(report),
@@ -80,7 +81,7 @@ export async function observeNode(injection: NodeInjection): Promise<NodeObserva
   return { process: isSameProcess(now, injection.detail.process) ? readProcessState(now) : 'replaced', port };
 }
 
-/** Reads a process's state from the kernel, because labd notices an exit slightly later. */
+/** Reads a process's state from the kernel, because the lab daemon (labd) notices an exit slightly later. */
 function readProcessState(process: ProcessIdentity): 'running' | 'stopped' | 'dead' {
   if (!isAlive(process)) return 'dead';
   return readProcessStatus(process.pid)?.state === 'T' ? 'stopped' : 'running';

@@ -1,6 +1,6 @@
 /**
- * Perl program that talks to a netfilter queue over raw netlink. It uses only the POSIX module, so it runs on the
- * minimal Perl in every Debian install.
+ * Perl program that delays the packets in a netfilter queue, which it accesses over raw netlink. It uses only the POSIX
+ * module, so it runs on the minimal Perl in every Debian install.
  */
 const PROGRAM = String.raw`use strict;
 use POSIX ();

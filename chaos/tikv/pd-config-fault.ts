@@ -17,11 +17,11 @@ export interface PdConfigDetail {
   readonly storeId: number | null;
 }
 
-/** State of the configuration changes as reported by PD. */
+/** State of a fault's PD configuration changes, as reported by PD. */
 export interface PdConfigObservation {
-  /** True if the changes are still in place. */
+  /** True if the fault's configuration changes are still in place. */
   readonly stands: boolean;
-  /** True if the intended effect is visible. For most faults, the effect is the change itself. */
+  /** True if the fault's intended effect is visible. For most faults, the effect is the configuration change itself. */
   readonly hasEffect: boolean;
   readonly words: string;
 }
@@ -97,8 +97,8 @@ export function pdConfigFault(spec: PdConfigFaultSpec): TikvFault<PdConfigDetail
 const PD_UNREACHABLE_MESSAGE = 'cannot query PD in the lab where the fault was injected';
 
 /**
- * Ignores a 404, because one of several changes may already have been rolled back. The next query shows the actual
- * state.
+ * Ignores a 404 from a rollback request, because that change may already have been rolled back. The caller then queries
+ * PD for the actual state.
  */
 function ignoreNotFound(error: unknown): void {
   if (!(error instanceof MedicError) || !/ with 404 /.test(error.message)) throw error;

@@ -27,7 +27,7 @@ export interface ProcessFaultSpec extends Pick<Fault, 'name' | 'describe' | 'tar
   readonly signal: NodeJS.Signals;
   /** Prevents the service manager from restarting the process. */
   readonly staysDown?: true;
-  /** Past participle used in messages, such as `killed`. */
+  /** Word that describes the signal's effect in messages, such as `killed`. */
   readonly done: string;
   /** Expected observation once the fault has taken effect. */
   readonly effect: NodeObservation;

@@ -8,9 +8,9 @@ import { chooseTargetStore } from './process-fault.js';
 const THROTTLED_LIMIT = 0.1;
 
 /**
- * Lab size that resembles a cluster with real data. PD lets each store take 15 full regions a minute, and TiKV's
- * default split size was 96 MiB before 8.4. A store with a few tiny regions would become a Tombstone before it could be
- * observed.
+ * Lab size that resembles a cluster with real data, so that removing a store takes time. A store with a few tiny
+ * regions would become a Tombstone before it could be observed. PD moves 15 full regions a minute to each store, and
+ * TiKV's default region split size was 96 MiB before 8.4.
  */
 const LARGE_LAB_SHAPE = { regions: 60, regionMib: 96 };
 

@@ -8,7 +8,7 @@ import type { NodeProcessDetail } from './node-process.js';
 import type { TikvFault, TikvLab } from './own-lab.js';
 import { pickBySeed } from './target.js';
 
-/** The two component injections. Each is set as soon as it begins. */
+/** The injections of the network partition and the node kill. Each is set as soon as that injection begins. */
 interface TwoFaultDetail {
   readonly cut?: Injection<HostDetail>;
   readonly killed?: Injection<NodeProcessDetail>;
@@ -74,7 +74,10 @@ function chooseThirdStore(
   );
 }
 
-/** Applies `callback` to each component in order, because the second fault may mask the effect of the first. */
+/**
+ * Applies `callback` to the network partition and then to the node kill. The calls run in order, because the second
+ * fault may mask the effect of the first.
+ */
 async function mapComponents<T>(
   { cut, killed }: TwoFaultDetail,
   callback: (fault: Fault, part: Injection) => Promise<T>,

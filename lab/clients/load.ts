@@ -7,7 +7,7 @@ export interface LoadOptions {
   /** Returns the region routes, or `null` if PD does not provide them. */
   readonly readRoutes: () => Promise<readonly Route[] | null>;
   readonly tally: Tally;
-  /** Requests per second, regardless of whether earlier ones have completed. One in four is a write. */
+  /** Number of requests started per second, whether or not earlier ones have completed. One in four is a write. */
   readonly perSecond: number;
 }
 
@@ -110,7 +110,7 @@ export function startLoad({ client, readRoutes, tally, perSecond }: LoadOptions)
   return () => clearTimeout(timer);
 }
 
-/** Returns a load key inside a region, or `null` if the key would fall outside its range. */
+/** Returns a key for load requests inside a region, or `null` if the key would fall outside the region's range. */
 function buildKeyInRegion({ startKey, endKey }: Route, number: number): Buffer | null {
   const key = Buffer.concat([startKey, Buffer.from(`medic-load-${number}`)]);
   return endKey.length > 0 && key.compare(endKey) >= 0 ? null : key;

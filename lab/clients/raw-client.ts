@@ -46,7 +46,8 @@ export function createRawClient(): RawClient {
 
   function linkTo(address: string): StoreConnection {
     const known = links.get(address);
-    // Check the session's state, because its close event arrives slightly later.
+    // Check the session's state directly, because a closed session stays in the map until its close event arrives
+    // slightly later.
     if (known && !known.session.closed && !known.session.destroyed) return known;
     const session = connect(`http://${address}`);
     const link: StoreConnection = { session, heardAt: performance.now(), lostBy: null };
@@ -75,8 +76,8 @@ export function createRawClient(): RawClient {
         const timer = setTimeout(() => {
           end({ kind: 'failed', why: 'timeout' });
           stream.close(constants.NGHTTP2_CANCEL);
-          // The connection was silent for the whole request, so the peer may be unreachable or dead. Reconnect to find
-          // out.
+          // If the connection was silent for the whole request, the store may be unreachable or dead. Drop the
+          // connection so that the next request reconnects.
           if (link.heardAt < startedAt) link.session.destroy();
         }, timeoutMs);
         stream.on('data', (part: Buffer) => parts.push(part));

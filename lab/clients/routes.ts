@@ -1,7 +1,10 @@
 import { createPdReader, type PdEndpoints } from '../store/pd-http.js';
 import type { RegionContext } from '../tikvpb.js';
 
-/** A region and its replicas. Only `leader` is updated as stores respond. */
+/**
+ * A region and its replicas, used to route requests. `leader` is the only field that is updated from the stores'
+ * responses.
+ */
 export interface Route {
   readonly id: string;
   readonly epoch: RegionContext['region_epoch'];

@@ -9,7 +9,9 @@ export interface RequestResult {
   readonly failure: string | null;
 }
 
-/** One store's results in one window. Latencies cover successful requests only, and are `null` if there were none. */
+/**
+ * One store's results in one time window. Latencies cover successful requests only, and are `null` if there were none.
+ */
 export interface StoreWindowStats {
   readonly served: number;
   readonly failed: number;
@@ -42,8 +44,8 @@ export interface Tally {
 
 const WINDOW_MS = 5_000;
 /**
- * Number of windows retained, which covers ten minutes. A fault must last half that long before it becomes the
- * baseline.
+ * Number of time windows retained, which covers ten minutes. The baseline is their median, so a fault must last five
+ * minutes before it becomes the baseline.
  */
 const RETAINED_WINDOWS = 120;
 
@@ -116,7 +118,10 @@ function summariseResults(all: readonly RequestResult[]): StoreWindowStats {
   };
 }
 
-/** Returns the median of each field separately, so the result may not match any actual window. */
+/**
+ * Computes a store's baseline from past time windows. Takes the median of each field separately, so the result may not
+ * match any actual window.
+ */
 function computeBaseline(windows: readonly StoreWindowStats[]): StoreWindowStats | null {
   if (windows.length === 0) return null;
   const middle = (pick: (one: StoreWindowStats) => number | null) =>

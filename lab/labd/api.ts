@@ -9,7 +9,7 @@ import type { Supervisor } from './supervisor.js';
 /** Default time between SIGTERM and SIGKILL when stopping a node. Matches `docker stop`. */
 export const STOP_GRACE_MS = 10_000;
 
-/** Dependencies of labd's API. */
+/** Dependencies of the lab daemon's (labd's) API. */
 export interface ApiDeps {
   readonly identity: LabIdentity;
   readonly token: string;

@@ -10,9 +10,9 @@ export interface Lab extends LabNodes {
   readonly restartsNodes: boolean;
   /** Disables automatic restarts for a node, so that only an operator or Medic can start it after it dies. */
   disableRestarts(node: string): Promise<void>;
-  /** Omitted if the nodes have no hosts of their own. */
+  /** Root access to the nodes' hosts. Omitted if the nodes have no hosts of their own. */
   readonly hosts?: LabHosts;
-  /** Returns the lab's topology. Works without a running labd. */
+  /** Returns the lab's topology. Works even if the lab daemon (labd) is not running. */
   topology(): LabTopology;
   /** Waits until PD reports that the whole cluster is healthy. */
   waitHealthy: HealthWait;
@@ -32,7 +32,7 @@ export interface LabHosts {
 }
 
 /**
- * Connects to the lab in a directory. Its labd does not need to be running yet.
+ * Connects to the lab in a directory. The lab daemon (labd) does not need to be running yet.
  *
  * @throws MedicError `MEDIC_LAB_NOT_RUNNING` if no lab was ever created there.
  */

@@ -7,14 +7,17 @@ import { compiledFile } from '../../src/util/package-root.js';
 import { getLabPaths, readLabFile } from './files.js';
 import type { LabNodes } from './nodes-client.js';
 
-/** Options for starting labd as a separate process. */
+/** Options for starting the lab daemon (labd) as a separate process. */
 export interface DaemonOptions<L> {
   /** Absolute path of the lab directory. */
   readonly dir: string;
-  /** Source path relative to the project root. The compiled file is run, even in tests. */
+  /** Source path of the daemon's script, relative to the project root. The compiled file is run, even in tests. */
   readonly script: `${string}.ts`;
   readonly args: readonly string[];
-  /** `pipe` ties the daemon to this process. `none` leaves it running until it is explicitly stopped. */
+  /**
+   * Lifetime of the daemon. With `pipe`, it exits with this process. With `none`, it runs until it is explicitly
+   * stopped.
+   */
   readonly leash: 'pipe' | 'none';
   readonly connect: (dir: string) => L;
 }
@@ -62,7 +65,8 @@ function spawnLabd({ dir, script, args, leash }: DaemonOptions<unknown>): ChildP
     [resolveCompiledScript(script), ...args, ...(leash === 'none' ? ['--detach'] : [])],
     {
       stdio: [leash === 'pipe' ? 'pipe' : 'ignore', 'ignore', stderr],
-      // Linux allocates CPU by session. Labs left in the parent's session would all split one share.
+      // Start the daemon in its own session. Linux allocates CPU by session, so labs left in the parent's session would
+      // all split one share.
       detached: true,
       env: { PATH, HOME, TMPDIR, TZ: 'UTC' },
     },

@@ -11,7 +11,7 @@ import type { LabShape } from './topology.js';
  * mode 0600 because it contains the token.
  */
 export interface LabFile<Shape extends object = LabShape> {
-  /** Marker that chaos code requires before it touches a lab. */
+  /** Marks the directory as a Medic lab. Fault injection refuses to touch a directory without this marker. */
   readonly kind: 'medic-lab';
   readonly version: 1;
   /** Service type of the nodes, such as `tikv`. */

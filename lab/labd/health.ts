@@ -5,15 +5,17 @@ import type { LabTopology } from './topology.js';
 export interface HealthWaitOptions {
   readonly deadlineMs: number;
   /**
-   * `spread` requires every store to lead some regions and none to lead half of them, as in the initial layout. Use
-   * `anywhere` after a store was lost, because nothing moves leaders back.
+   * Required distribution of region leaders. `spread` requires every store to lead some regions and none to lead half
+   * of them, as in the initial layout. Use `anywhere` after a store was lost, because nothing moves leaders back.
    *
    * @default 'spread'
    */
   readonly leaders?: 'spread' | 'anywhere';
 }
 
-/** Result of a health wait, with descriptions of any conditions still unmet at the deadline. */
+/**
+ * Result of waiting for the cluster to become healthy, with descriptions of any conditions still unmet at the deadline.
+ */
 export type HealthWaitResult =
   | { readonly healthy: true; readonly tookMs: number }
   | { readonly healthy: false; readonly tookMs: number; readonly missing: readonly string[] };
@@ -79,7 +81,10 @@ async function listUnmetConditions({ topology, regions, leaders }: HealthCriteri
   ];
 }
 
-/** Only the fields in use. Their numbers are all small, so plain JSON parsing is safe. */
+/**
+ * A member in PD's health response. This type and the following ones list only the fields in use. Their numbers are all
+ * small, so plain JSON parsing loses no precision.
+ */
 interface Member {
   readonly name: string;
   readonly health: boolean;

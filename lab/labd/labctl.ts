@@ -21,7 +21,10 @@ const USAGE = `labctl: manage the nodes of a lab (each node is one process)
 Exit codes: 0 success, 1 refused or no such node, 2 usage error, 4 labd is not responding.
 `;
 
-/** Request timeout, added to the grace period for a stop. It also covers a start that waits for a stop in progress. */
+/**
+ * Timeout for a request to labd. For a stop request, the grace period is added to it. It is long enough for a start
+ * request that must wait for a stop in progress.
+ */
 const REQUEST_TIMEOUT_MS = 30_000;
 
 const OPTIONS = {

@@ -21,7 +21,7 @@ export interface Labd {
   stop(): Promise<void>;
 }
 
-/** Location and size of a lab. */
+/** Location and size of the lab that labd runs. */
 export interface LabdConfig<Shape extends object> {
   readonly dir: string;
   readonly profile: ProfileName;
@@ -108,7 +108,10 @@ function withUnwritableError<T>(dir: string, write: () => T): T {
   }
 }
 
-/** Resolves the lab's shape. It cannot change after the first start, because the nodes' data depends on it. */
+/**
+ * Resolves the lab's size from the defaults, the existing lab and the requested values. The size cannot change after
+ * the first start, because the nodes' data depends on it.
+ */
 function resolveShape<Shape extends object>(
   { usualShape }: Pick<LabKind<Shape, string>, 'usualShape'>,
   { made, wished }: { readonly made: Shape | undefined; readonly wished: Partial<Shape> },

@@ -14,7 +14,7 @@ export interface LaunchOptions {
   readonly regionMib?: number;
   readonly basePort?: number;
   /**
-   * `pipe` ties the lab to this process. `none` leaves it running until it is explicitly stopped.
+   * Lifetime of the lab. With `pipe`, it exits with this process. With `none`, it runs until it is explicitly stopped.
    *
    * @default 'pipe'
    */

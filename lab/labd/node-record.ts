@@ -2,7 +2,7 @@ import type { ChildProcess } from 'node:child_process';
 import { constants } from 'node:os';
 import { type ProcessIdentity, readProcessStatus } from './process-status.js';
 
-/** The part of a node's report that persists across labd restarts. */
+/** The state of a node's process that labd saves, so that it persists across labd restarts. */
 export interface NodeRecord {
   readonly starts: number;
   readonly pid: number | null;

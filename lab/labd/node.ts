@@ -13,7 +13,7 @@ import { isAlive, type ProcessIdentity, readProcessStatus } from './process-stat
 import type { NodeReport, NodeStartResult, NodeState, NodeStopResult, NodeUnpauseResult } from './report.js';
 import type { NodePlan } from './topology.js';
 
-/** A node and its process, if it is running. Nodes are never started automatically. */
+/** A node and its process, if it is running. A node whose process exits is never restarted automatically. */
 export interface LabNode {
   readonly name: string;
   record(): NodeRecord;
@@ -28,7 +28,7 @@ export interface LabNode {
   stopForShutdown(options: { graceMs: number }): Promise<void>;
 }
 
-/** Dependencies of a node. `onChange` runs synchronously after each change to the record. */
+/** Dependencies of a node. `onChange` runs synchronously after each change to the node's saved record. */
 export interface LabNodeDeps {
   readonly plan: NodePlan<string>;
   /** Returns the program and arguments. Called at each start. */
@@ -104,7 +104,8 @@ export function createLabNode({ plan, command, log, now, saved, onChange, onStar
     report,
     start: () =>
       inTurn(async () => {
-        // labd notices an exit slightly later than the kernel.
+        // If the kernel reports that the process has exited, wait for its exit event, which reaches labd slightly
+        // later.
         const identity = getProcessIdentity(record);
         if (identity && !isAlive(identity)) await running?.exited;
         if (running) return { outcome: 'already-running', node: report() };

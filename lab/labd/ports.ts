@@ -3,11 +3,14 @@ import { createServer, type Server } from 'node:net';
 import { MedicError } from '../../src/domain/errors.js';
 import { LOOPBACK, PORTS_PER_LAB } from './topology.js';
 
-/** Below Linux's ephemeral range (32768 and up), so that no outgoing connection takes a port while its node is down. */
+/**
+ * Lowest port that labs use. Lab ports are below Linux's ephemeral range (32768 and up), so that no outgoing connection
+ * takes a node's port while the node is down.
+ */
 const FIRST_PORT = 21_000;
 const PORT_BLOCK_COUNT = 360;
 
-/** Preferences for choosing a port block. */
+/** Preferences for choosing the block of consecutive ports that a lab uses. */
 export interface PortPreferences {
   readonly dir: string;
   /** Base port requested by the user. No other block is tried. */

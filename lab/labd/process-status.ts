@@ -9,7 +9,10 @@ export interface ProcessIdentity {
 
 /** Process status as reported by the kernel. */
 export interface KernelProcessStatus extends ProcessIdentity {
-  /** One letter: R, S, D, T (stopped), t (traced), Z (zombie) and so on. */
+  /**
+   * Process state letter, such as R (running), S (sleeping), D (uninterruptible), T (stopped), t (traced) or Z
+   * (zombie).
+   */
   readonly state: string;
 }
 

@@ -1,7 +1,7 @@
 /** A node is either a PD member or a store. */
 export type NodeRole = 'pd' | 'store';
 
-/** `paused` means that the kernel reports the process as stopped (SIGSTOP). */
+/** State of a node's process. `paused` means that the kernel reports the process as stopped (SIGSTOP). */
 export type NodeState = 'running' | 'paused' | 'exited';
 
 /**
@@ -18,7 +18,10 @@ export interface NodeReport<Role extends string = NodeRole> {
    * systems.
    */
   readonly processStart: string | null;
-  /** If a signal ended the process, this is 128 plus the signal number, as in shells and Docker. */
+  /**
+   * Exit code of the node's process. If a signal ended the process, this is 128 plus the signal number, as in shells
+   * and Docker.
+   */
   readonly exitCode: number | null;
   readonly signal: string | null;
   readonly startedAt: string;

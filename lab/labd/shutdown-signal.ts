@@ -1,6 +1,6 @@
 /**
- * Resolves on a termination signal or, if tied to the parent, when stdin closes. Call it before starting any node, so
- * that an early signal still stops them all.
+ * Resolves on a termination signal or, if `parentLink` is `pipe`, when stdin closes. Call this before starting any
+ * node, so that an early signal still stops all nodes.
  */
 export function waitForShutdownSignal(parentLink: 'pipe' | 'none'): Promise<void> {
   return new Promise((resolve) => {

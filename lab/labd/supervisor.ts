@@ -7,7 +7,7 @@ import { getProcessIdentity, type NodeRecord, shouldStartWithLabd } from './node
 import { isAlive, type ProcessIdentity, signalProcess } from './process-status.js';
 import type { NodePlan } from './topology.js';
 
-/** Manages a lab's nodes, in plan order. */
+/** Manages a lab's nodes, which are listed in the order in which they were planned. */
 export interface Supervisor {
   readonly nodes: readonly LabNode[];
   /**
@@ -94,7 +94,8 @@ export async function killLeftovers({ saved, deadlineMs }: { saved: StateFile; d
 }
 
 /**
- * Marks a record as finished. If the previous labd was killed, the record still shows a process that no longer exists.
+ * Marks a node's saved record as finished. If the previous labd was killed, the record still shows a process that no
+ * longer exists.
  */
 function markFinished(record: NodeRecord | undefined, at: Date): NodeRecord | undefined {
   if (record === undefined || record.finishedAt !== null) return record;

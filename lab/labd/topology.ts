@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import type { ProfileName } from '../../src/domain/profile.js';
 import type { NodeRole } from './report.js';
 
-/** All lab services listen on loopback only. */
+/** The loopback address, which is the only address that lab services listen on. */
 export const LOOPBACK = '127.0.0.1';
 
 /**
@@ -25,7 +25,7 @@ export interface LabShape {
 /** Default size of a new lab. */
 export const DEFAULT_SHAPE: LabShape = { pds: 3, stores: 4, regions: 24, regionMib: 0 };
 
-/** Overrides for the region settings of a lab shape. */
+/** Overrides for the number and size of a lab's regions. */
 export type LabRegions = Partial<Pick<LabShape, 'regions' | 'regionMib'>>;
 
 /** A node and its location. `Role` lists the node roles of its service. */
@@ -34,11 +34,11 @@ export interface NodePlan<Role extends string = NodeRole> {
   readonly role: Role;
   readonly address: string;
   readonly dataDir: string;
-  /** PD only. */
+  /** URL of the client API. Set only for PD members. */
   readonly clientUrl?: string;
-  /** PD only. */
+  /** URL for traffic between PD members. Set only for PD members. */
   readonly peerUrl?: string;
-  /** Store only. */
+  /** Address of the status port. Set only for stores. */
   readonly statusAddress?: string;
   /** True if the node does not start with the lab and is available to be added later. */
   readonly isSpare?: true;

@@ -9,16 +9,17 @@ export interface Watchdog {
 }
 
 /**
- * Starts the watchdog, a plain shell (1 MB) that reads from a pipe.
+ * Starts the watchdog, a plain shell (1 MB) that reads the processes to watch from a pipe.
  *
- * If labd is killed, nodes exit when their pipes close, but a frozen node cannot. When the watchdog's own pipe closes,
- * it waits briefly and kills each watched process that is still running. It compares start times to guard against PID
- * reuse.
+ * If labd is killed, nodes exit when their stdin pipes close, but a frozen node cannot. When the watchdog's own pipe
+ * closes, it waits briefly and kills each watched process that is still running. It compares start times to guard
+ * against PID reuse.
  */
 export function startWatchdog(): Watchdog {
   const shell = spawn('/bin/sh', ['-c', SCRIPT], { stdio: ['pipe', 'ignore', 'ignore'] });
   shell.stdin.on('error', () => undefined);
-  // The lab still works without a shell, but frozen nodes would outlive a killed labd.
+  // Ignore a failure to start the shell. The lab still works without the watchdog, but frozen nodes would outlive a
+  // killed labd.
   shell.on('error', () => undefined);
   return {
     watch: ({ pid, start }) => shell.stdin.write(`${pid} ${start}\n`),
@@ -26,7 +27,10 @@ export function startWatchdog(): Watchdog {
   };
 }
 
-/** In /proc/<pid>/stat, the start time is the 20th field after `pid (name) `. The name may contain spaces. */
+/**
+ * The watchdog's shell script. In /proc/<pid>/stat, the start time is the 20th field after `pid (name) `. The name may
+ * contain spaces.
+ */
 const SCRIPT = `
 trap '' INT TERM HUP
 watched=''

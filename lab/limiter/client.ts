@@ -7,7 +7,7 @@ import { type LimiterNode, type LimiterRole, planLimiter } from './topology.js';
 
 /** Client for a rate limiter lab. */
 export interface LimiterLab extends LabNodes<LimiterRole> {
-  /** Returns the lab's topology. Works without a running labd. */
+  /** Returns the lab's topology. Works even if the lab daemon (labd) is not running. */
   topology(): LimiterTopology;
   waitHealthy: LimiterHealthWait;
 }

@@ -7,7 +7,7 @@ import { getConfPath, writeRedisConfs } from './redis-conf.js';
 import { createSourceRepository } from './source.js';
 import { filterByRole, getLinkPort, getNodePort, type LimiterNode, type LimiterRole, planLimiter } from './topology.js';
 
-/** The rate limiter lab has a fixed size. */
+/** Size options of the rate limiter lab. There are none, because its size is fixed. */
 export type LimiterShape = Readonly<Record<string, never>>;
 
 const SCRIPTS = {

@@ -5,9 +5,17 @@ import { connectLimiter, type LimiterLab } from './client.js';
 
 export interface LimiterLaunchOptions {
   readonly dir: string;
-  /** @default 'fast' */
+  /**
+   * The lab's timing profile.
+   *
+   * @default 'fast'
+   */
   readonly profile?: ProfileName;
-  /** See `LaunchOptions` in `labd/launch.ts`. */
+  /**
+   * Lifetime of the lab. With `pipe`, it exits with this process. With `none`, it runs until it is explicitly stopped.
+   *
+   * @default 'pipe'
+   */
   readonly leash?: 'pipe' | 'none';
 }
 

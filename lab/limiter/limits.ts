@@ -6,7 +6,7 @@ export interface Limits {
   readonly keys: Readonly<Record<string, Limit>>;
 }
 
-/** Returns a key's own limit, falling back to its group's limit and then the default. */
+/** Returns a key's own limit, falling back to the limit for its prefix (`name:*`) and then the default. */
 export const getLimit = ({ keys, default: usual }: Limits, key: string): Limit =>
   keys[key] ?? keys[`${key.split(':', 1)[0]}:*`] ?? usual;
 

@@ -45,7 +45,10 @@ const buildCommonConf = (node: LimiterNode): readonly string[] => [
   `dir ${JSON.stringify(node.dataDir)}`,
 ];
 
-/** Persistence is off, so data is lost when a Redis process exits unless another server has a copy. */
+/**
+ * Settings shared by the Redis servers. Persistence is off, so data is lost when a Redis process exits unless another
+ * server has a copy.
+ */
 const REDIS_CONF = [
   'save ""',
   'appendonly no',
@@ -55,7 +58,10 @@ const REDIS_CONF = [
   'repl-diskless-sync-delay 0',
 ];
 
-/** Sentinel's default is 30 s, but most deployments that depend on it use a few seconds. */
+/**
+ * Time after which Sentinel considers an unresponsive server down. Sentinel's default is 30 s, but most deployments
+ * that depend on it use a few seconds.
+ */
 const DOWN_AFTER_MS: Readonly<Record<ProfileName, number>> = { fast: 2_000, real: 10_000 };
 
 const buildSentinelConf = (primary: LimiterNode, profile: ProfileName): readonly string[] => [

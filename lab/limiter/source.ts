@@ -9,8 +9,8 @@ import { REVISIONS } from './revisions.js';
 export const getSourceDir = (dir: string): string => join(dir, 'source');
 
 /**
- * Creates the repository with its history and deploys the initial revision, unless the repository already exists.
- * Requires `git`.
+ * Creates the rate limiter's Git repository with its history and deploys the initial revision, unless the repository
+ * already exists. Requires `git`.
  */
 export function createSourceRepository(dir: string): void {
   const folder = getSourceDir(dir);
@@ -47,7 +47,7 @@ export function deploy(dir: string, revision: string): LiveConfig {
 export const resolveCommit = (dir: string, revision: string): string =>
   git(dir, 'rev-parse', '--verify', '--quiet', '--end-of-options', `${revision}^{commit}`).trim();
 
-/** Ignores the user's Git configuration, including hooks, identity and signing. */
+/** Environment that makes Git ignore the user's configuration, including hooks, identity and signing. */
 const ISOLATED_GIT_ENV = { GIT_CONFIG_GLOBAL: '/dev/null', GIT_CONFIG_SYSTEM: '/dev/null' };
 const GIT_CONFIG_ARGS = [
   '-c',

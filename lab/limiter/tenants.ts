@@ -18,8 +18,8 @@ const DAY_MS = 86_400_000;
 const buildOrdinaryTenant = (key: string): Tenant => ({ key, limit: 10, windowMs: 1_000, perSecond: 4 });
 
 /**
- * Six tenants stay within their limits. One calls at 30 times its limit and is refused from the nodes' caches. One soon
- * uses up its daily quota, which Redis must not forget.
+ * The simulated customers. Six stay within their limits. `scraper` calls at 30 times its limit and is refused from the
+ * nodes' caches. `trial` soon uses up its daily quota, so Redis must not lose its count.
  */
 export const TENANTS: readonly Tenant[] = [
   ...['acme', 'birch', 'cobalt', 'dune', 'ember', 'fjord'].map(buildOrdinaryTenant),

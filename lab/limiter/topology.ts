@@ -46,7 +46,10 @@ export function planLimiter({ dir, basePort }: { readonly dir: string; readonly 
   ];
 }
 
-/** Returns the link's port for a Redis server. The link has one per server, counting up from its own port. */
+/**
+ * Returns the port on which the bandwidth-limited proxy forwards to the Redis server with index `redis`. The proxy has
+ * one port per server, counting up from its own.
+ */
 export const getLinkPort = (link: LimiterNode, redis: number): number => getNodePort(link) + redis;
 
 export const getNodePort = ({ address }: Pick<LimiterNode, 'address'>): number => Number(address.split(':').at(-1));

@@ -14,8 +14,8 @@ import { findInitPid, toHostPid } from './processes.js';
 import { readMachinesRecord, requireRunningMachines } from './record.js';
 
 /**
- * Creates a standard lab client for a cluster on machines. It enters them through kernel namespaces rather than the SSH
- * that Medic and operators use. Throws the same errors as `connectLab`.
+ * Creates a lab client for a cluster that runs on lab machines. The client enters the machines through kernel
+ * namespaces, not over SSH as Medic and operators do. Throws the same errors as `connectLab`.
  */
 export function connectMachines(folder: string): Lab {
   const dir = resolve(folder);

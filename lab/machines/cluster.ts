@@ -25,9 +25,9 @@ export interface MachineClusterSpec {
 export interface Deployment {
   /** The systemd unit name, such as `tikv-20160`. */
   readonly unit: string;
-  /** `/tidb-deploy/tikv-20160` */
+  /** The deployment directory, such as `/tidb-deploy/tikv-20160`. */
   readonly folder: string;
-  /** `/tidb-deploy/tikv-20160/log/tikv.log` */
+  /** Path of the log file, such as `/tidb-deploy/tikv-20160/log/tikv.log`. */
   readonly logFile: string;
   /** File of extra command-line options, one per line. It is read at each start. */
   readonly optionsFile: string;
@@ -113,7 +113,10 @@ function planClientsMachine(
 /** Location of the simulator inside a machine. */
 const MEDIC_INSTALL_DIR = '/opt/medic';
 
-/** Data volume of a simulated store. It can be filled quickly without affecting the rest of this machine. */
+/**
+ * Data volume of a simulated store. It is small, so that it can be filled quickly without affecting the underlying
+ * machine.
+ */
 const VOLUME = { there: '/tidb-data', mib: 256 } as const;
 
 function planNodeDeployment(
@@ -155,7 +158,7 @@ function planNodeDeployment(
   };
 }
 
-/** Returns the parts of this package that the simulator needs. */
+/** Returns the mounts that make the simulator's code and dependencies available inside a machine. */
 const listSimulatorMounts = (): NonNullable<MachinePlan['sees']> =>
   ['dist', 'lab', 'node_modules', 'package.json'].map((part) => ({
     here: join(packageRoot(), part),
@@ -208,7 +211,8 @@ function buildRealServerArgs(node: NodePlan, nodes: readonly NodePlan[]): string
 }
 
 /**
- * A machine's open-file limit is lower than TiKV expects, so TiKV exits at start-up unless configured for fewer files.
+ * Configuration files for PD and TiKV. A lab machine's open-file limit is lower than TiKV expects, so TiKV exits at
+ * start-up unless configured for fewer files.
  */
 const CONFIGURATION = {
   pd: '',
@@ -244,13 +248,16 @@ const renderDirectoryConfig = (node: NodePlan): string => {
 /** TiUP's restart delay. The `fast` profile runs all timings at 20%. */
 const RESTART_DELAY_S = { real: 15, fast: 3 } as const;
 
-/** Real hosts have their own CPUs. Here, nodes take priority over logins and over other machines that are booting. */
+/**
+ * Nice value of the nodes' processes. Lab machines share CPUs, unlike real hosts, so nodes take priority over SSH
+ * logins and over other machines that are booting.
+ */
 const NICE = -10;
 
 interface Unit {
   readonly what: string;
   readonly start: string;
-  /** If omitted, real cluster timings apply. */
+  /** Timing profile that sets the restart delay. If omitted, real cluster timings apply. */
   readonly profile?: ProfileName;
 }
 

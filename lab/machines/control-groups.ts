@@ -12,7 +12,9 @@ const SYSTEMD_HIERARCHIES = ['/sys/fs/cgroup/systemd', '/sys/fs/cgroup/unified',
 
 const PREFIX = 'medic-';
 
-/** Checks whether this machine runs systemd, which automatically gives each lab machine its own scope. */
+/**
+ * Checks whether the underlying machine runs systemd, which automatically gives each lab machine its own cgroup scope.
+ */
 const isBootedBySystemd = (): boolean => existsSync('/run/systemd/system');
 
 /**
@@ -27,7 +29,7 @@ export function wrapInOwnCgroup(name: string, command: readonly [string, ...stri
   return ['/bin/sh', '-c', [...enter, 'exec "$0" "$@"'].join('\n'), ...command, '--keep-unit'];
 }
 
-/** Hierarchies in which a machine may have been given a CPU limit. */
+/** The cgroup hierarchies in which a lab machine may have been given a CPU limit. */
 const CPU_HIERARCHIES = ['/sys/fs/cgroup/cpu'].filter((tree) => existsSync(join(tree, 'cgroup.procs')));
 
 /** Removes a lab's cgroups, whose processes have exited or are about to. */
@@ -45,7 +47,7 @@ async function removeCgroup(group: string): Promise<void> {
 
 const REMOVAL_TIMEOUT_MS = 10_000;
 
-/** Retries the removal, because a killed process stays in its cgroup for a moment. */
+/** Removes a cgroup, retrying while it is busy, because a killed process stays in its cgroup for a moment. */
 async function removeOnceEmpty(group: string): Promise<void> {
   for (const until = performance.now() + REMOVAL_TIMEOUT_MS; ; ) {
     try {

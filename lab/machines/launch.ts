@@ -17,7 +17,10 @@ import { requireMachines } from './system.js';
 export interface LaunchMachinesOptions {
   readonly dir: string;
   readonly wish: MachineClusterSpec;
-  /** `pipe` ties the machines to this process. `none` leaves them running until `stopMachines` is called. */
+  /**
+   * Lifetime of the machines. With `pipe`, they stop when this process exits. With `none`, they run until
+   * `stopMachines` is called.
+   */
   readonly leash: 'pipe' | 'none';
   /** Receives progress messages for slow steps. */
   readonly onProgress: (what: string) => void;
@@ -46,7 +49,8 @@ export async function launchMachines({ dir: folder, wish, leash, onProgress }: L
   const args = [compiledFile('lab/machines/main.ts'), '--dir', dir, '--wish', JSON.stringify(wish)];
   const child = spawn(process.execPath, [...args, ...(leash === 'none' ? ['--detach'] : [])], {
     stdio: [leash === 'pipe' ? 'pipe' : 'ignore', output, output],
-    // Ctrl-C in the terminal must reach only the parent, which then shuts the machines down cleanly.
+    // Detach the child so that Ctrl-C in the terminal reaches only the parent, which then shuts the machines down
+    // cleanly.
     detached: true,
   });
   closeSync(output);

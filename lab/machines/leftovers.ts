@@ -6,16 +6,16 @@ import { unmountBelow } from './mounts.js';
 import { getLabTag, removeBridge } from './network.js';
 
 /**
- * Returns the environment entry that marks every process that keeps a lab machine running, namely its nspawn and its
- * init.
+ * Returns the `NAME=value` environment entry that marks a process as belonging to a lab. Each machine's systemd-nspawn
+ * and init processes carry it.
  */
 export const getLabMarker = (dir: string): string => `${LAB_MARKER_VARIABLE}=${dir}`;
 const LAB_MARKER_VARIABLE = 'MEDIC_MACHINES_OF';
 
-/** Returns the same marker as an environment object for spawning a process. */
+/** Returns the marker that identifies a lab's processes, as an environment object for spawning a process. */
 export const getLabMarkerEnv = (dir: string): Readonly<Record<string, string>> => ({ [LAB_MARKER_VARIABLE]: dir });
 
-/** Additional environment variable that holds the machine's name in each init process. */
+/** Environment variable that holds a lab machine's name in that machine's init process. */
 export const MACHINE_NAME_VARIABLE = 'MEDIC_MACHINE';
 
 const EXIT_TIMEOUT_MS = 10_000;

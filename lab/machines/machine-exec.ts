@@ -32,8 +32,8 @@ function buildEnterCommand(dir: string, name: string): readonly string[] {
 }
 
 /**
- * Runs a command after a delay. The waiting shell has no child process, and it carries the lab's marker so that
- * teardown kills it.
+ * Runs a command after a delay. The shell waits without a child process. It carries the environment variable that marks
+ * the lab's processes, so that lab teardown kills it.
  */
 function runLater(dir: string, command: readonly string[], seconds: number): ProcessIdentity {
   const wait = `exec 3<> <(:); read -r -t ${seconds} -u 3; exec "$@"`;

@@ -29,7 +29,7 @@ export type MachineFile =
 /** Resources shared by all machines in a lab. */
 export interface SharedResources {
   readonly dir: string;
-  /** See `ensureRootFs`. */
+  /** Path of the shared read-only root file system. See `ensureRootFs`. */
   readonly rootFs: string;
   readonly network: LabNetwork;
 }
@@ -38,8 +38,8 @@ export interface SharedResources {
 export const getMachineRoot = (dir: string, name: string): string => join(dir, 'machines', name, 'root');
 
 /**
- * Mounts a machine's overlay file system and writes its files. The layer paths are relative to `cwd`, because overlayfs
- * treats commas and colons in its options as separators.
+ * Mounts a machine's overlay file system and writes its files. The layer paths are relative to the machine's folder,
+ * because overlayfs would treat commas and colons in an absolute path as separators.
  */
 export async function prepareFileSystem(
   { name, address, files = [] }: MachinePlan,

@@ -47,7 +47,8 @@ export async function startMachines({
     for (const { files = [], ...machine } of machines) {
       const plan = { ...machine, files: [...access, ...files] };
       await prepareFileSystem(plan, { dir, rootFs, network });
-      // Booting all machines at once is no faster, and it starves other processes of CPU.
+      // Boot at most one machine per CPU at a time. Booting all at once is no faster, and it starves other processes of
+      // CPU.
       await started.at(-availableParallelism())?.ready;
       started.push(powerOnMachine(plan, { dir, rootFs, network }));
     }

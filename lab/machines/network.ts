@@ -55,7 +55,10 @@ function listOtherRoutes(bridge: string): readonly string[] {
   );
 }
 
-/** If bridged traffic passes through iptables, Docker's rules would block traffic between the machines. */
+/**
+ * Kernel setting that says whether bridged traffic passes through iptables. If it does, Docker's rules would block
+ * traffic between the lab's machines.
+ */
 const BRIDGE_FILTER_FILE = '/proc/sys/net/bridge/bridge-nf-call-iptables';
 const isBridgeFiltered = (): boolean =>
   existsSync(BRIDGE_FILTER_FILE) && readFileSync(BRIDGE_FILTER_FILE, 'utf8').trim() === '1';
@@ -75,7 +78,8 @@ export async function removeBridge(dir: string): Promise<void> {
   while (await succeeds('iptables', ['--wait', '-C', ...buildForwardRule(bridge)]))
     await runSystemCommand('iptables', ['--wait', '-D', ...buildForwardRule(bridge)]);
   if (!existsSync(`/sys/class/net/${bridge}`)) return;
-  // The kernel is slow to remove the links of killed machines, and the next machines need those names.
+  // Delete the bridge's interfaces explicitly. The kernel is slow to remove those of killed machines, and the next
+  // machines need the same names.
   for (const link of readdirSync(`/sys/class/net/${bridge}/brif`)) await succeeds('ip', ['link', 'delete', link]);
   await runSystemCommand('ip', ['link', 'delete', bridge]);
 }

@@ -21,7 +21,10 @@ const listPids = (): readonly number[] =>
     .filter((name) => /^\d+$/.test(name))
     .map(Number);
 
-/** Returns the innermost PID from a line such as `NSpid: 4711 1`, which lists the outermost first. */
+/**
+ * Returns a process's PID in its innermost namespace. Parses a line such as `NSpid: 4711 1`, which lists the outermost
+ * PID first.
+ */
 const readInnerPid = (pid: number): number =>
   Number(/^NSpid:.*\s(\d+)$/m.exec(readOrEmpty(`/proc/${pid}/status`))?.[1]);
 
@@ -33,7 +36,10 @@ function readPidNamespace(pid: number): string | undefined {
   }
 }
 
-/** Returns a file's contents, or an empty string if it cannot be read or the process has exited. */
+/**
+ * Returns the contents of a file in `/proc`, or an empty string if it cannot be read, for example because its process
+ * has exited.
+ */
 function readOrEmpty(file: string): string {
   try {
     return readFileSync(file, 'utf8');

@@ -44,7 +44,11 @@ type Programs = Pick<MachineClusterSpec, 'pdServer' | 'tikvServer'>;
 export const describePrograms = ({ pdServer, tikvServer }: Programs): string =>
   pdServer ? `PD real, TiKV ${tikvServer ? 'real' : 'simulated'}` : 'simulated';
 
-/** Validates the named binaries and returns their absolute paths. Throws the same errors as `wishFor`. */
+/**
+ * Validates the named binaries and returns their absolute paths.
+ *
+ * @throws MedicError `MEDIC_USAGE` if no PD binary is given or a binary is not executable.
+ */
 export function resolveNamedPrograms({ pdServer, tikvServer }: Programs): Programs {
   if (!pdServer)
     throw new MedicError(

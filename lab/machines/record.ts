@@ -9,7 +9,7 @@ export interface MachinesRecord extends MachineClusterSpec {
   readonly kind: 'medic-machines';
   readonly version: 1;
   readonly labId: string;
-  /** See `LabNetwork`. */
+  /** Prefix of the machines' IP addresses, such as `10.213.7`. */
   readonly prefix: string;
   /** The supervising process, which stops the machines when it exits. */
   readonly keeper: ProcessIdentity;
@@ -17,7 +17,7 @@ export interface MachinesRecord extends MachineClusterSpec {
 
 const getRecordPath = (dir: string): string => join(dir, 'machines.json');
 
-/** Reads a directory's record. Returns `undefined` if it contains no lab of machines. */
+/** Reads a directory's `machines.json`. Returns `undefined` if the directory contains no lab of machines. */
 export function readMachinesRecord(dir: string): MachinesRecord | undefined {
   const found = readJson(getRecordPath(dir)) as Partial<MachinesRecord> | undefined;
   return found?.kind === 'medic-machines' && found.version === 1 ? (found as MachinesRecord) : undefined;
@@ -27,9 +27,9 @@ export const writeMachinesRecord = (dir: string, record: MachinesRecord): void =
   writeFileAtomically({ file: getRecordPath(dir), text: `${JSON.stringify(record, null, 2)}\n`, mode: 0o600 });
 
 /**
- * Returns the record of a running lab of machines.
+ * Returns the contents of `machines.json` for a running lab of machines.
  *
- * @throws MedicError `MEDIC_LAB_NOT_RUNNING`
+ * @throws MedicError `MEDIC_LAB_NOT_RUNNING` if the machines are not running.
  */
 export function requireRunningMachines(dir: string): MachinesRecord {
   const record = readMachinesRecord(dir);

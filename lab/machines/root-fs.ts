@@ -6,7 +6,8 @@ import { removeTree } from './mounts.js';
 import { runSystemCommand } from './system.js';
 
 /**
- * Change this name whenever the contents change, because each machine's overlay is tied to one exact root file system.
+ * Name of the cached root file system. Change it whenever the file system's contents change, because each machine's
+ * overlay is tied to one exact root file system.
  */
 const ROOT_FS_NAME = 'debian-bookworm-4';
 
@@ -57,7 +58,8 @@ export async function ensureRootFsWith(
     await runSystemCommand('cp', ['-a', base, root]);
     for (const file of ['/etc/resolv.conf', '/etc/hosts'])
       await runSystemCommand('cp', ['-L', '--remove-destination', file, join(root, file)]);
-    // The namespaces end any process that a package leaves behind, and remove the /proc mount.
+    // Install in new PID and mount namespaces. When the script exits, any process that a package left behind is killed
+    // and the /proc mount is removed.
     await runSystemCommand('unshare', [
       '--pid',
       '--fork',

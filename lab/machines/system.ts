@@ -3,7 +3,7 @@ import { delimiter, join } from 'node:path';
 import { execa } from 'execa';
 import { MedicError } from '../../src/domain/errors.js';
 
-/** Adds the directories of system binaries, which a user's PATH may lack. */
+/** The user's PATH plus the directories of system binaries, which it may lack. */
 const PATH = [process.env.PATH ?? '', '/usr/local/sbin', '/usr/sbin', '/sbin', '/usr/bin', '/bin'].join(delimiter);
 
 export const SYSTEM_ENV = { PATH, LANG: 'C.UTF-8', HOME: process.env.HOME ?? '/root' } as const;
@@ -31,7 +31,7 @@ const PACKAGES = {
   'ssh-keygen': 'openssh-client',
 } as const;
 
-/** Returns the reason why machines cannot run here and how to fix it, or `null` if they can. */
+/** Returns the reason why lab machines cannot run on this system and how to fix it, or `null` if they can. */
 export function findMachinesBlocker(): { readonly why: string; readonly next: string } | null {
   if (process.platform !== 'linux')
     return {
@@ -52,9 +52,9 @@ export function findMachinesBlocker(): { readonly why: string; readonly next: st
 }
 
 /**
- * Checks that machines can run here.
+ * Checks that lab machines can run on this system.
  *
- * @throws MedicError `MEDIC_LAB_NO_MACHINES`
+ * @throws MedicError `MEDIC_LAB_NO_MACHINES` if they cannot.
  */
 export function requireMachines(): void {
   const unsupportedReason = findMachinesBlocker();

@@ -27,10 +27,10 @@ const OPTIONS = {
 } as const;
 
 /**
- * Parses `--name pd-0 --data-dir D --client-url U --peer-url U --initial-cluster pd-0=U,... --initial-clients
- * pd-0=U,... --profile fast|real`.
+ * Parses a PD member's command line, `--name pd-0 --data-dir D --client-url U --peer-url U --initial-cluster pd-0=U,...
+ * --initial-clients pd-0=U,... --profile fast|real`.
  *
- * @throws BadArgs for a missing or invalid value, or TypeError for an unknown option.
+ * @throws InvalidArgsError for a missing or invalid value, or TypeError for an unknown option.
  */
 export function parsePdArgs(argv: readonly string[]): PdArgs {
   const { values } = parseArgs({ args: [...argv], options: OPTIONS });

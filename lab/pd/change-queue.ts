@@ -9,8 +9,9 @@ const WRITE_TIMEOUT_TEXT = '[PD:etcd:ErrEtcdKVPut]context deadline exceeded: con
 type WritableNode = Pick<PdNode, 'propose' | 'pause' | 'dropCachedRegion' | 'handleOperatorRequest'>;
 
 /**
- * Applies the changes that routes return. Changes are serialised and each sees the result of the previous one, so that
- * two store removals cannot each count on the other's store. Without a quorum, changes therefore queue up.
+ * Applies the state changes that HTTP route handlers return. Changes run one at a time and each sees the result of the
+ * previous one. This prevents two concurrent store removals from each assuming that the other store will remain.
+ * Without a quorum, changes therefore queue up.
  */
 export class ChangeQueue {
   readonly #node: WritableNode;

@@ -59,7 +59,7 @@ export const REPLICATION_DEFAULTS = {
   'isolation-level': '',
 } as const;
 
-/** Defaults of all remaining settings. */
+/** Defaults of all settings outside the `schedule` and `replication` sections. */
 export const SERVER_DEFAULTS = {
   'force-new-cluster': false,
   'enable-grpc-gateway': true,

@@ -4,11 +4,11 @@ import type { RouteRequest } from './route.js';
 import { findRoute, type RouteMatch } from './routes.js';
 import type { PdView } from './view.js';
 
-/** Header names are lower case, as Node reports them. */
+/** Request headers that control forwarding to the PD leader. The names are lower case, as Node reports them. */
 export const ALLOW_FOLLOWER_HEADER = 'pd-allow-follower-handle';
 export const REDIRECTOR_HEADER = 'pd-redirector';
 
-/** Start-up stage of a member. Until it has the group's state, a member serves only requests about itself. */
+/** Start-up stage of a PD member. Until it has the Raft group's state, a member serves only requests about itself. */
 export type Stage = 'starting' | 'started';
 
 /** A request with the headers that control forwarding. Only the member that serves the request reads its body. */
@@ -19,10 +19,13 @@ export interface Request extends Omit<RouteRequest, 'body'> {
 /** A member's decision on how to handle a request. */
 export type RequestPlan =
   | { readonly kind: 'answer'; readonly answer: PdResponse }
-  /** Serve the route locally, after satisfying its `need`. */
+  /** Serve the request on this member, after satisfying the precondition in the route's `need` field. */
   | { readonly kind: 'serve'; readonly found: RouteMatch }
   | { readonly kind: 'forward'; readonly to: Member }
-  /** Serve locally, using two config sections fetched from `from`. */
+  /**
+   * Serve the request on this member, using the `schedule` and `replication` config sections fetched from the leader,
+   * `from`.
+   */
   | { readonly kind: 'ask-config'; readonly from: Member }
   /** Poll until a leader is known. After PD's 3 s timeout, respond with {@link NO_LEADER}. */
   | { readonly kind: 'wait-for-leader' };

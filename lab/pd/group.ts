@@ -10,8 +10,8 @@ export const GROUP = 'pd';
 /** Number of entries after which the log is compacted. PD's state is small, so snapshots are cheap. */
 const ENTRIES_PER_SNAPSHOT = 256;
 /**
- * Number of entries retained after a snapshot. A member that is further behind receives the snapshot, which is barely
- * larger.
+ * Number of log entries retained after a snapshot. A member that is further behind receives the snapshot, which is
+ * barely larger than these entries.
  */
 const RETAINED_ENTRIES = 8;
 
@@ -28,9 +28,9 @@ export interface GroupOptions {
   /** Monotonic clock. */
   readonly nowMs: () => number;
   readonly send: (message: Message) => void;
-  /** Called when the state, the leader or the role changes. */
+  /** Called when the replicated state, the Raft leader or this member's role changes. */
   readonly onChange: () => void;
-  /** Called when the disk fails. No guarantees apply after that. */
+  /** Called when the disk fails. The member then stops, because Raft's guarantees no longer hold. */
   readonly onFailure: (error: unknown) => void;
 }
 
@@ -77,8 +77,8 @@ export class Group {
    * Advances Raft by the time elapsed since the last call.
    *
    * A leader replays every missed tick, so that it does not trust its lease after a pause. A stalled follower counts
-   * only one tick. Its stall says nothing about the leader, whose messages may be queued, and honouring that leader's
-   * lease for longer is safe.
+   * only one tick, because the leader may be healthy and its messages merely queued. The follower then honours the
+   * leader's lease for longer, which is safe.
    */
   tick(): void {
     const { tickMs, nowMs } = this.#options;
@@ -99,7 +99,7 @@ export class Group {
   /**
    * Appends a command to the log and waits until it is applied on this member.
    *
-   * @throws ProposalLost if this member is not the Raft leader, or if no majority accepted the command in time.
+   * @throws ProposalLostError if this member is not the Raft leader, or if no majority accepted the command in time.
    */
   propose(command: Command): Promise<ApplyResult> {
     const result = this.raft.propose(JSON.stringify(command));
@@ -107,11 +107,11 @@ export class Group {
   }
 
   /**
-   * Removes a member from the Raft group and records the removal in the state, in a single entry. The Raft core allows
-   * membership changes only once its log starts with a snapshot, so this takes one first.
+   * Removes a member from the Raft group and records the removal in the replicated state, in a single log entry. Takes
+   * a snapshot first, because the Raft core allows membership changes only once its log starts with one.
    *
-   * @throws ProposalLost in the same cases as {@link propose}, while another change is in progress, or if the remaining
-   *   live members would not form a majority (etcd: `strict-reconfig-check`).
+   * @throws ProposalLostError in the same cases as {@link propose}, while another change is in progress, or if the
+   *   remaining live members would not form a majority (etcd: `strict-reconfig-check`).
    */
   removeMember(command: Extract<Command, { kind: 'remove-member' }>): Promise<ApplyResult> {
     if (!this.#survivesWithout(command.member))

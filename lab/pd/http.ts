@@ -14,8 +14,8 @@ export interface HttpOptions {
   readonly node: PdNode;
   readonly forwarder: Forwarder;
   /**
-   * Time a follower waits for a leader to be known. PD waits 3 s, checking first after 100 ms and then doubling the
-   * interval.
+   * Maximum time that a follower waits to learn which member is the leader. PD waits 3 s, checking first after 100 ms
+   * and then doubling the interval.
    */
   readonly redirectWaitMs: number;
 }
@@ -25,7 +25,7 @@ const NO_TRANSFER_TARGET = json('no valid pd to transfer etcd leader', 500);
 const TRANSFER_TIMED_OUT = json('etcdserver: request timed out, leader transfer took too long', 500);
 const MEMBERS_TIMED_OUT = json('[PD:etcd:ErrEtcdMemberList]context deadline exceeded: context deadline exceeded', 500);
 
-/** Creates PD's HTTP server, which receives its connections from the shared port. */
+/** Creates PD's HTTP server, which receives its connections from the client port that it shares with gRPC. */
 export function createHttpServer(options: HttpOptions): Server {
   const turns = new ChangeQueue(options.node);
   return createServer((incoming, outgoing) => {
@@ -47,7 +47,10 @@ async function handle(incoming: IncomingMessage, outgoing: ServerResponse, optio
   send(outgoing, await executePlan(planned, apiRequest, options));
 }
 
-/** Returns the plan for a request, first waiting for a leader if necessary. */
+/**
+ * Decides how to handle a request, such as serving it locally or forwarding it. First waits for a leader if the request
+ * needs one.
+ */
 async function waitForPlan(request: Request, { node, redirectWaitMs }: HttpOptions): Promise<RequestPlan> {
   let planned = planRequest(node.view(), node.stage, request);
   let pauseMs = redirectWaitMs / INITIAL_BACKOFF_DIVISOR;

@@ -25,7 +25,11 @@ export class IdAllocator {
     this.#blockEnd = this.#last;
   }
 
-  /** @throws ProposalLost if a new block is needed and no majority accepts it. */
+  /**
+   * Allocates the next ID.
+   *
+   * @throws ProposalLostError if a new block of IDs is needed and no majority accepts it.
+   */
   async allocate(): Promise<number> {
     await this.reserve();
     return this.tryAllocate() ?? this.allocate();
@@ -44,7 +48,7 @@ export class IdAllocator {
   /**
    * Resolves when an ID is available.
    *
-   * @throws ProposalLost if no majority accepts the new block.
+   * @throws ProposalLostError if a new block of IDs is needed and no majority accepts it.
    */
   async reserve(): Promise<void> {
     while (this.#last >= this.#blockEnd) {

@@ -8,11 +8,13 @@ export interface LeaderChecksOptions {
   readonly self: string;
   readonly times: Pick<ClusterTimes, 'storeHeartbeatMs' | 'pdPriorityCheckMs'>;
   readonly regions: RegionCache;
-  /** Returns the state, or `null` while this member is not serving as the PD leader. */
+  /** Returns PD's replicated state, or `null` while this member is not serving as the PD leader. */
   readonly state: () => PdState | null;
-  /** Returns the other members that could currently take over. */
+  /** Returns the other members that could currently take over leadership. */
   readonly listOtherMembers: () => readonly string[];
-  /** Proposes a command on a best-effort basis. A lost command is proposed again in the next round. */
+  /**
+   * Proposes a command to the Raft group on a best-effort basis. A lost command is proposed again in the next round.
+   */
   readonly tryPropose: (command: Command) => void;
   readonly transfer: (to: string) => void;
   readonly every: (ms: number, run: () => void) => void;

@@ -14,9 +14,9 @@ export interface LeaderStateOptions {
   readonly propose: (command: Command) => Promise<ApplyResult>;
   /** Returns the wall-clock time in Unix milliseconds. */
   readonly wallMs: () => number;
-  /** Returns the cluster state, without the parts that the tenure supplies itself. */
+  /** Returns the inputs to scheduling, except those that {@link LeaderState} supplies itself. */
   readonly getClusterView: () => Omit<SchedulingInput, 'heartbeats' | 'pauses' | 'state'>;
-  /** Called when an operator starts or ends. */
+  /** Called when a scheduling operator starts or ends. */
   readonly onOperator: (operator: Operator) => void;
 }
 

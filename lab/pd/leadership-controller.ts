@@ -51,12 +51,12 @@ export class LeadershipController {
     this.#leadership = new Leadership(options);
   }
 
-  /** `null` unless this member is serving as the PD leader. */
+  /** The leader-only state, or `null` if this member is not serving as the PD leader. */
   get tenure(): LeaderState | null {
     return this.#tenure;
   }
 
-  /** Cluster version at the last leader change. PD followers reload settings only at that point. */
+  /** Cluster version at the last leader change. PD followers reload settings only when the leader changes. */
   get knownClusterVersion(): string {
     return this.#knownClusterVersion;
   }
@@ -74,7 +74,7 @@ export class LeadershipController {
     return this.#leadership.getReportedLeader(this.#sight());
   }
 
-  /** Re-evaluates leadership. Call this on every tick and after every change in the group. */
+  /** Re-evaluates leadership. Call this on every tick and after every change in the Raft group. */
   updateLeadership(): void {
     const leadershipView = this.#sight();
     this.#noticeTenure(this.#leadership.isServing(leadershipView));
@@ -82,7 +82,7 @@ export class LeadershipController {
     this.#carryOut(this.#leadership.getNextKeyChange(leadershipView), leadershipView);
   }
 
-  /** Renews the lease for its full duration after a majority has confirmed leadership. */
+  /** Renews the leader lease for its full duration after a majority has confirmed this member's leadership. */
   renewLease({ askedAtMs }: LeaderConfirmation): void {
     this.#leadership.renewLease(askedAtMs);
   }
@@ -145,8 +145,8 @@ export class LeadershipController {
   }
 
   /**
-   * Proposes one command at a time, because the same decision would be repeated until the proposal is applied. A lost
-   * proposal is retried on the next tick.
+   * Proposes a command unless an earlier one is still pending, because every tick repeats the same command until it is
+   * applied. A lost proposal is retried on the next tick.
    */
   #attempt(command: Command, done: () => void = () => undefined): void {
     if (this.#busy) return;

@@ -5,10 +5,10 @@ import type { LeaderKey } from './state.js';
 export interface LeadershipInput {
   readonly nowMs: number;
   readonly isRaftLeader: boolean;
-  /** `null` while the Raft group has no leader. */
+  /** Name of the Raft leader, or `null` while the Raft group has none. */
   readonly raftLeader: string | null;
   readonly raftTerm: number;
-  /** The leader key as this member has applied it. */
+  /** The leased key that names the PD leader, according to the Raft log that this member has applied. */
   readonly key: LeaderKey | null;
 }
 
@@ -30,21 +30,20 @@ export interface LeadershipOptions {
 
 /**
  * PD leadership, implemented as a leased key on top of the Raft group (PD: `member.EmbeddedEtcdMember`,
- * `election.Lease`).
+ * `election.Lease`). Only the Raft leader tries to acquire the key, and only while no key exists.
  *
- * Only the Raft leader campaigns, and only while no key exists. The key of a dead leader remains until its lease
- * expires. A new Raft leader cannot know when the lease was last renewed, so like etcd's lessor it allows the full
- * lease time plus one election timeout.
+ * The key of a dead leader remains until its lease expires. A new Raft leader cannot know when the lease was last
+ * renewed, so like etcd it waits for the full lease time plus one election timeout.
  *
- * A killed leader is therefore still reported as leader for the election (1-2 x `pdElectionMs`, randomised by Raft) +
- * `pdLeaseMs` + `pdElectionMs`. That is 11 to 14 s in `real`, matching measurements of a real PD (11.3-12.8 s), and 20%
- * of that in `fast`.
+ * A killed leader is therefore still reported as leader for the duration of the election (1-2 x `pdElectionMs`,
+ * randomised by Raft) + `pdLeaseMs` + `pdElectionMs`. That is 11 to 14 s in the `real` timing profile, matching
+ * measurements of a real PD (11.3-12.8 s), and 20% of that in `fast`.
  */
 export class Leadership {
   readonly #options: LeadershipOptions;
   #held: { readonly key: LeaderKey; readonly untilMs: number } | null = null;
   #raftTerm = -1;
-  /** Expiry time of a key left by another member. Only the Raft leader knows it. */
+  /** Expiry time of a leader key left by another member. Only the Raft leader tracks this time. */
   #othersUntilMs = 0;
 
   constructor(options: LeadershipOptions) {
@@ -52,8 +51,8 @@ export class Leadership {
   }
 
   /**
-   * Checks whether this member is serving as the PD leader. A different Raft leader ends this immediately. With no Raft
-   * leader, it lasts until the lease expires.
+   * Checks whether this member is serving as the PD leader. It stops serving as soon as another member becomes the Raft
+   * leader. While there is no Raft leader, it serves until its lease expires.
    */
   isServing({ nowMs, isRaftLeader, raftLeader, key }: LeadershipInput): boolean {
     if (this.#held === null || key?.lease !== this.#held.key.lease || nowMs >= this.#held.untilMs) return false;
@@ -61,8 +60,8 @@ export class Leadership {
   }
 
   /**
-   * Returns the PD leader that this member reports, which is the key holder. Returns `null` if the key is this member's
-   * own stale key.
+   * Returns the PD leader that this member reports, which is the holder of the leader key. Returns `null` if there is
+   * no key, or if the key is this member's own and is stale.
    */
   getReportedLeader(view: LeadershipInput): string | null {
     const holder = view.key?.member ?? null;
@@ -81,7 +80,7 @@ export class Leadership {
     return view.isRaftLeader && view.nowMs >= this.#othersUntilMs ? { kind: 'leave', key } : NO_ACTION;
   }
 
-  /** Records that the key was acquired by a proposal made at `requestedAtMs`. */
+  /** Records that this member acquired the leader key with a proposal made at `requestedAtMs`. */
   recordAcquired(key: LeaderKey, requestedAtMs: number): void {
     this.#held = { key, untilMs: requestedAtMs + this.#options.times.pdLeaseMs };
   }
@@ -100,8 +99,8 @@ export class Leadership {
   }
 
   /**
-   * Creates a key with a unique lease ID. Within a Raft term a member holds at most one lease at a time, so the
-   * timestamp distinguishes them.
+   * Creates a leader key with a unique lease ID. Within a Raft term a member holds at most one lease at a time, so the
+   * timestamp distinguishes its leases.
    */
   #newKey({ nowMs, raftTerm }: LeadershipInput): LeaderKey {
     return { member: this.#options.self, lease: `${this.#options.self}/${raftTerm}/${Math.floor(nowMs)}` };

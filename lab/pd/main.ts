@@ -10,11 +10,14 @@ import { openMember } from './member.js';
 import { openClientPort } from './port.js';
 import { createRpcServer } from './rpc/server.js';
 
-/** Runs one PD member as a process. It exits on SIGTERM or when stdin closes, so that it never outlives labd. */
+/**
+ * Runs one PD member as a process. The process exits on SIGTERM or when stdin closes, so that it never outlives the lab
+ * daemon (labd).
+ */
 async function main(log: Log): Promise<void> {
   const { self, members, dataDir, profile } = parsePdArgs(process.argv.slice(2));
   const times = profile.cluster;
-  // The response to the request that removed this member may still be in flight.
+  // Called one tick after this member is removed, because the response to the removal request may still be in flight.
   let leaveGroup: () => void = () => process.exit(0);
   const { storage, groups, droppedBytes } = await openStorage({ dir: join(dataDir, 'raft') });
   const member = await openMember({
@@ -62,7 +65,8 @@ async function main(log: Log): Promise<void> {
   };
   leaveGroup = () => abandon('the member has been permanently removed from the cluster');
   const leave = (signal: string) => void stop(signal, () => member.resignLeadership());
-  // If the parent is gone, the whole lab is shutting down, so no member can take over leadership.
+  // Stops without transferring leadership. If the parent process is gone, the whole lab is shutting down, so no member
+  // can take over.
   const abandon = (reason: string) => void stop(reason, async () => undefined);
   process.on('SIGTERM', leave);
   process.on('SIGINT', leave);

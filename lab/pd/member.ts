@@ -44,7 +44,7 @@ export interface MemberOptions {
   readonly onRemoved: () => void;
 }
 
-/** PD renews its lease three times per lease period (PD: `lease.KeepAlive`). */
+/** Number of times that PD renews its leader lease per lease period (PD: `lease.KeepAlive`). */
 const RENEWALS_PER_LEASE = 3;
 /** Timeout of a linearizable etcd read, in lease periods (PD: 10 s). */
 const READ_TIMEOUT_LEASES = 2;
@@ -69,8 +69,8 @@ export class PdMember implements PdNode {
   readonly #reign: LeadershipController;
   readonly #timers: NodeJS.Timeout[] = [];
   /**
-   * Unreachable peers, reported to Raft only once per tick. Each report triggers a new probe, which would fail again
-   * immediately.
+   * Unreachable peers, reported to Raft only once per tick. Each report triggers a new probe, so reporting failures
+   * immediately would cause a busy loop.
    */
   readonly #unreachable = new Set<string>();
   #peers: Peers | null = null;
@@ -122,7 +122,11 @@ export class PdMember implements PdNode {
     return this.#watch.joined;
   }
 
-  /** @throws If the peer address is already in use. */
+  /**
+   * Loads the saved regions, connects to the other members and starts the timers.
+   *
+   * @throws If the peer address is already in use.
+   */
   async join(): Promise<void> {
     await this.#regions.load();
     const { self, members, times } = this.#options;

@@ -24,7 +24,7 @@ export interface StoreMeta {
   readonly peerAddress: string;
   readonly statusAddress: string;
   readonly gitHash: string;
-  /** Unix seconds. */
+  /** Start time of the store, in Unix seconds. */
   readonly startTimestamp: number;
   readonly deployPath: string;
   /**
@@ -43,7 +43,10 @@ export interface StoreLimit {
   readonly 'remove-peer': number;
 }
 
-/** Weights that set a store's share of leaders and regions. Its counts are divided by these before balancing. */
+/**
+ * Weights that set a store's share of leaders and regions. PD divides the store's leader and region counts by these
+ * weights before balancing.
+ */
 export interface StoreWeight {
   readonly leader: number;
   readonly region: number;
@@ -56,7 +59,7 @@ export interface StoreStats {
   readonly usedSize: number;
   readonly sendingSnapCount: number;
   readonly receivingSnapCount: number;
-  /** A score of 1 is healthy, 80 or more is slow, and 0 is unknown. */
+  /** PD's measure of how slow the store is. A score of 1 is healthy, 80 or more is slow, and 0 is unknown. */
   readonly slowScore: number;
   /**
    * Slow scores (1 to 100) of this store's connections to other stores, keyed by store ID. Healthy connections (1) are
@@ -83,19 +86,25 @@ export interface PeerStats {
 
 export interface Region {
   readonly id: number;
-  /** Upper-case hex, so that string order matches key order. `''` marks either end of the key space. */
+  /**
+   * Start of the key range, in upper-case hex so that string order matches key order. `''` marks either end of the key
+   * space.
+   */
   readonly startKey: string;
   readonly endKey: string;
   readonly epoch: { readonly confVer: number; readonly version: number };
   readonly peers: readonly Peer[];
 }
 
-/** A region heartbeat, as also stored in the region cache. Read and write volumes are per heartbeat interval. */
+/**
+ * The contents of a region heartbeat, which the region cache also stores. Read and write volumes are per heartbeat
+ * interval.
+ */
 export interface RegionReport {
   readonly region: Region;
-  /** `null` if no leader has reported since PD loaded the region from disk. */
+  /** The region's leader, or `null` if no leader has reported since PD loaded the region from disk. */
   readonly leader: Peer | null;
-  /** 0 if the sender did not report a term. */
+  /** The Raft term, or 0 if the sender did not report one. */
   readonly term: number;
   readonly downPeers: readonly PeerStats[];
   readonly pendingPeers: readonly Peer[];

@@ -15,27 +15,39 @@ export type TransferOutcome = 'moved' | 'no-target' | 'too-slow';
 export interface PdNode {
   readonly stage: Stage;
   view(reachable?: ReadonlySet<string>): PdView;
-  /** @throws ProposalLost */
+  /**
+   * Proposes a command to the Raft group and resolves once it is applied.
+   *
+   * @throws ProposalLostError if the command is not committed.
+   */
   propose(command: Command): Promise<ApplyResult>;
   /**
    * Pauses a scheduler or checker. The pause is stored only in this leader's memory.
    *
-   * @throws ProposalLost if this member is not the leader.
+   * @throws ProposalLostError if this member is not the leader.
    */
   pause(order: PauseRequest): void;
   /** Drops a region from this member's cache. The next heartbeat from the region's leader restores it. */
   dropCachedRegion(id: number): void;
-  /** @throws ProposalLost */
+  /**
+   * Allocates a unique ID.
+   *
+   * @throws ProposalLostError if this member is not the leader or cannot reserve more IDs.
+   */
   allocateId(): Promise<number>;
-  /** @throws ProposalLost */
+  /**
+   * Allocates `count` timestamps.
+   *
+   * @throws ProposalLostError if this member is not the leader or cannot reserve more timestamps.
+   */
   timestamp(count: number): Promise<Timestamp>;
   handleStoreHeartbeat(storeId: number, stats: StoreStats): void;
   handleRegionHeartbeat(report: RegionReport): RegionHeartbeatResult;
   /**
-   * Starts a manual operator, or cancels a region's operator. Returns `refused` if the operator cannot be started or
-   * there is none to cancel.
+   * Starts a manually requested operator, or cancels a region's operator. Returns `refused` if the operator cannot be
+   * started or there is none to cancel.
    *
-   * @throws ProposalLost
+   * @throws ProposalLostError if this member is not the leader or cannot reserve more IDs.
    */
   handleOperatorRequest(order: OperatorRequest): Promise<'done' | 'refused'>;
   /**

@@ -10,7 +10,10 @@ export interface PauseRequest {
   readonly seconds: number;
 }
 
-/** One leader's pauses. As in PD, they are stored only in memory, so the next leader does not inherit them. */
+/**
+ * The scheduler and checker pauses of one PD leader. As in PD, they are stored only in memory, so the next leader does
+ * not inherit them.
+ */
 export class Pauses {
   readonly #pauses = new Map<string, Pause>();
 
@@ -28,8 +31,8 @@ export class Pauses {
 }
 
 /**
- * Returns the pause key of a checker. Checkers and schedulers are named separately: `rule` is a checker, and
- * `label-scheduler` is a scheduler.
+ * Returns the name under which a checker's pause is stored. The prefix keeps checker names, such as `rule`, separate
+ * from scheduler names, such as `label-scheduler`.
  */
 export const getCheckerPauseKey = (name: string): string => `checker/${name}`;
 

@@ -24,7 +24,7 @@ export type PeerBody =
 
 const KINDS = ['raft', 'leave-lead', 'confirm', 'confirmed', 'read', 'read-at', 'removed', 'regions'];
 
-/** Checks whether a value is a peer message. Only the envelope is validated, because members trust each other. */
+/** Checks whether a value is a peer message. Only `from` and `kind` are validated, because members trust each other. */
 export function isPeerMessage(value: unknown): value is PeerMessage {
   if (typeof value !== 'object' || value === null) return false;
   const { from, kind } = value as { from?: unknown; kind?: unknown };

@@ -22,7 +22,11 @@ export interface Peers {
   close(): Promise<void>;
 }
 
-/** @throws If the peer address is already in use. */
+/**
+ * Listens on this member's peer address and connects to the other members.
+ *
+ * @throws If the peer address is already in use.
+ */
 export async function openPeers({
   self,
   members,

@@ -8,7 +8,10 @@ export interface PortOptions {
   readonly http: HttpServer;
   /** Receives a gRPC connection with its data still unread. */
   readonly grpc: (socket: Socket) => void;
-  /** Until this resolves, connections are accepted but not served, as etcd does before it has joined. */
+  /**
+   * Until this resolves, connections are accepted but not served. etcd behaves the same way before it has joined its
+   * cluster.
+   */
   readonly opens: Promise<void>;
 }
 
@@ -17,7 +20,11 @@ export interface ClientPort {
   close(): void;
 }
 
-/** @throws The error from `listen(2)`, usually EADDRINUSE. */
+/**
+ * Starts listening on the client port.
+ *
+ * @throws The error from `listen(2)`, usually EADDRINUSE.
+ */
 export async function openClientPort({ host, port, http, grpc, opens }: PortOptions): Promise<ClientPort> {
   const open = new Set<Socket>();
   const server = createServer({ pauseOnConnect: true }, (socket) => {

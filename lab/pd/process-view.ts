@@ -21,8 +21,8 @@ export function wallNs(): bigint {
 }
 
 /**
- * Returns the start time and resource usage of this process. Usage is read lazily, because every request builds a view
- * but only metrics need it.
+ * Returns the start time and resource usage of this process. Usage is read lazily, because this function runs for every
+ * request but only metrics requests need the usage.
  */
 export function getProcessView(dataDir: string): ProcessView {
   return {

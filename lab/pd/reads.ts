@@ -10,7 +10,9 @@ export interface LinearizableReadsOptions {
   readonly nowMs: () => number;
 }
 
-/** Age at which an unanswered confirmation round is discarded. By then, any waiting reader has retried. */
+/**
+ * Age at which an unanswered round of leadership confirmation is discarded. By then, any waiting reader has retried.
+ */
 const ROUND_EXPIRY_MS = 10_000;
 
 interface ConfirmationRound {
@@ -87,7 +89,9 @@ export class LinearizableReads {
     });
   }
 
-  /** Retries pending reads against the current leader. Call this on every tick and after every change. */
+  /**
+   * Retries pending reads against the current leader. Call this on every tick and after every change in the Raft group.
+   */
   retry(): void {
     const { raft, nowMs } = this.#options;
     for (const [round, { term, startedMs }] of this.#rounds) {
@@ -114,8 +118,8 @@ export class LinearizableReads {
 
   /**
    * Checks whether this member can confirm reads. A leader knows the commit index only after committing an entry in its
-   * own term, which the Raft core signals with its first read index. After that, reads rely on each round's responses,
-   * not on the core's lease.
+   * own term, which `raft.readIndex()` signals by first returning an index. After that, reads rely on the responses in
+   * each confirmation round, not on the Raft implementation's own lease.
    */
   #mayConfirm(): boolean {
     const { raft } = this.#options;
@@ -136,7 +140,7 @@ export class LinearizableReads {
     this.#close(round);
   }
 
-  /** Completes the round if a majority has confirmed. */
+  /** Completes a confirmation round if a majority has confirmed this member's leadership. */
   #close(round: number): void {
     const open = this.#rounds.get(round);
     if (open === undefined || open.agreed.size * 2 <= this.#options.listOtherMembers().length + 1) return;

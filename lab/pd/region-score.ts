@@ -1,7 +1,7 @@
 const GIB = 2 ** 30;
 /**
- * Constants of PD's v2 formula: the weight of free space in the score, and the free GiB below which a store counts as
- * nearly full.
+ * Constants of PD's v2 region score formula: the weight of free space in the score, and the free space in GiB below
+ * which a store counts as nearly full.
  */
 const SPACE_WEIGHT = 256;
 const NEARLY_FULL_GIB = 50;

@@ -1,14 +1,14 @@
 import type { RegionReport } from './model.js';
 import type { PeerBody } from './peer-messages.js';
 
-/** Time for which reports are batched before sending. A follower may lag by this much. */
+/** Time for which region reports are batched before they are sent to followers. A follower may lag by this much. */
 const BATCH_MS = 100;
 const REPORTS_PER_MESSAGE = 200;
 
 export interface RegionSyncOptions {
   readonly others: readonly string[];
   readonly send: (to: string, body: PeerBody) => void;
-  /** Returns all reports, for filling a follower's empty cache. */
+  /** Returns all region reports, for filling a follower's empty cache. */
   readonly listAllReports: () => readonly RegionReport[];
 }
 
@@ -26,7 +26,7 @@ export class RegionSync {
     this.#options = options;
   }
 
-  /** Queues a report that the leader accepted. */
+  /** Queues a region report that the leader accepted, to be sent to the followers. */
   enqueue(report: RegionReport): void {
     this.#changed.set(report.region.id, report);
     this.#timer ??= setTimeout(() => this.#flush(), BATCH_MS);

@@ -7,19 +7,19 @@ import type { PdView } from './view.js';
 /**
  * The member that serves a route.
  *
- * - `own`: any member, by itself.
+ * - `own`: the member that receives the request.
  * - `leader`: the leader, to which followers forward the request.
- * - `config`: any member, using data fetched from the leader.
+ * - `config`: the member that receives the request, using settings fetched from the leader.
  */
 export type Scope = 'own' | 'leader' | 'config';
 
 /**
  * Prerequisite for serving a route.
  *
- * - `pings`: ping all members.
- * - `read`, `raft-read`: a linearizable read of the group's state.
- * - `raft-health`: a Raft leader and a read (etcd's own health check).
- * - `transfer`: a leadership transfer.
+ * - `pings`: all members have been pinged.
+ * - `read`, `raft-read`: a linearizable read of the Raft group's state has completed.
+ * - `raft-health`: there is a Raft leader and a linearizable read has completed (etcd's own health check).
+ * - `transfer`: a leadership transfer has been attempted.
  * - `cluster`: this member is the leader and a store has joined.
  */
 export type RoutePrerequisite = 'nothing' | 'pings' | 'read' | 'raft-health' | 'raft-read' | 'transfer' | 'cluster';
@@ -31,7 +31,7 @@ export interface RouteRequest {
   readonly method: string;
   readonly path: string;
   readonly query: URLSearchParams;
-  /** `''` if the request has no body. */
+  /** The request body, or `''` if there is none. */
   readonly body: string;
 }
 
@@ -39,7 +39,7 @@ export interface RouteRequest {
 export interface RouteChange {
   /** Commands to append to the Raft log, in order. */
   readonly commands: readonly Command[];
-  /** Pauses to apply in the leader's memory. */
+  /** Scheduler and checker pauses to apply in the leader's memory. */
   readonly pauses?: readonly PauseRequest[];
   /** Regions to drop from the PD leader's cache until their own leaders report again. */
   readonly forgottenRegions?: readonly number[];
@@ -60,7 +60,8 @@ export interface Route {
   readonly scope: Scope;
   readonly need: RoutePrerequisite;
   /**
-   * Handles the request, given the capture groups of `path`. It is pure, so it describes a change without applying it.
+   * Handles the request, given the capture groups of `path`. The handler has no side effects, so it describes a change
+   * without applying it.
    */
   readonly handle: (view: PdView, ask: RouteRequest, caught: readonly string[]) => RouteOutcome;
 }

@@ -33,8 +33,8 @@ export type RouteMatch =
   | { readonly route: null; readonly scope: 'own' | 'leader'; readonly answer: PdResponse };
 
 /**
- * Finds the route for a request. Followers also forward unknown paths, so even a 404 has a scope. The leader responds
- * for paths under `/pd`, and the local etcd responds for all others.
+ * Finds the route for a request. Followers also forward unknown paths, so even a 404 result says which member responds.
+ * The leader responds for paths under `/pd`, and the local etcd responds for all others.
  */
 export function findRoute({ method, path }: Pick<RouteRequest, 'method' | 'path'>): RouteMatch {
   const here = PD_ROUTES.filter((route) => route.path.test(path));
@@ -55,7 +55,9 @@ export function serveLocally(view: PdView, found: RouteMatch, request: RouteRequ
   return route.handle(view, request, caught);
 }
 
-/** Checks whether cluster routes are available, which requires being the leader and having a store that has joined. */
+/**
+ * Checks whether this member can serve cluster routes. It must be the leader, and at least one store must have joined.
+ */
 function canServeCluster(view: PdView): boolean {
   return view.isLeader && view.state.bootstrappedAtNs !== null;
 }

@@ -1,12 +1,12 @@
 /** A scheduler as stored in PD's configuration (PD: `schedulers-v2`). */
 export interface SchedulerEntry {
-  /** PD's internal name, see {@link getSchedulerName}. */
+  /** PD's internal name for the scheduler. {@link getSchedulerName} converts it to the API name. */
   readonly type: string;
   /** True for a default scheduler that was removed. Such a scheduler stays in the configuration. */
   readonly disable: boolean;
   /**
-   * The stores of an evict or grant scheduler, in the order in which they were added. For evict-slow-store, this is the
-   * evicted store.
+   * The stores that an evict or grant scheduler applies to, in the order in which they were added. For
+   * evict-slow-store, the list contains the evicted store.
    */
   readonly storeIds?: readonly number[];
   /** Number of leaders that an evict scheduler or balance-leader moves per batch, if explicitly set. */

@@ -3,7 +3,9 @@ import { getGoKind } from './go-json.js';
 import type { SettingValue } from './setting-value.js';
 import type { SectionName } from './settings.js';
 
-/** An accepted value in the form that PD displays, or PD's error message. */
+/**
+ * Result of parsing a setting, which is either the accepted value in the form that PD displays or PD's error message.
+ */
 export type SettingParseResult =
   | { readonly ok: true; readonly value: SettingValue }
   | { readonly ok: false; readonly fault: string };

@@ -1,6 +1,6 @@
 import type { SettingValue } from './setting-value.js';
 
-/** A config section that includes the new value. */
+/** The settings of one configuration section, with the requested change already applied. */
 type Section = Readonly<Record<string, SettingValue>>;
 
 /**

@@ -5,13 +5,18 @@ import type { PdState } from './state.js';
 import type { HeartbeatTimeouts } from './stores.js';
 import type { PdView } from './view.js';
 
-/** PD: `ScheduleConfig.GetMaxMergeRegionKeys`. */
+/**
+ * Keys per MiB, used to derive the default key limit for region merges (PD: `ScheduleConfig.GetMaxMergeRegionKeys`).
+ */
 const KEYS_PER_MIB = 10_000;
 
-/** The sections that can be changed while PD runs. */
+/** The configuration sections that can be changed while PD runs. */
 export type SectionName = 'schedule' | 'replication' | 'pd-server' | 'log';
 
-/** PD's default settings for each section. The timing profile overrides one of them. See {@link settingsOf}. */
+/**
+ * PD's default settings for each section. The timing profile overrides `max-store-down-time`. See {@link
+ * getSectionSettings}.
+ */
 export const SECTIONS: Readonly<Record<SectionName, Readonly<Record<string, SettingValue>>>> = {
   schedule: { ...SCHEDULE_DEFAULTS, 'max-store-down-time': '30m0s', 'halt-scheduling': 'false' },
   replication: REPLICATION_DEFAULTS,

@@ -4,7 +4,10 @@ import { DEFAULT_SCHEDULERS, type SchedulerEntry, upsertEntry } from './schedule
 import type { SettingValue, TtlSetting } from './setting-value.js';
 import { findLowestVersion } from './versions.js';
 
-/** The holder of the leader key. The lease ID distinguishes two terms of the same member. */
+/**
+ * The leased key that names the PD leader. The lease ID distinguishes separate periods of leadership by the same
+ * member.
+ */
 export interface LeaderKey {
   readonly member: string;
   readonly lease: string;
@@ -12,19 +15,22 @@ export interface LeaderKey {
 
 /** The state replicated through Raft, equivalent to PD's data in etcd. It is plain JSON. */
 export interface PdState {
-  /** A uint64 as a decimal string. `null` only until the very first leader assigns the cluster ID. */
+  /** The cluster ID, a uint64 as a decimal string. It is `null` only until the very first leader assigns it. */
   readonly clusterId: string | null;
   readonly leaderKey: LeaderKey | null;
   /** Upper bound of all allocated IDs. */
   readonly idEnd: number;
-  /** Unix nanoseconds as a decimal string, or `null` until the first store joins. */
+  /**
+   * Time at which the first store joined, in Unix nanoseconds as a decimal string, or `null` if no store has joined
+   * yet.
+   */
   readonly bootstrappedAtNs: string | null;
   readonly stores: Readonly<Record<string, StoreMeta>>;
   /** The lowest version among the stores. `0.0.0` until the first PutStore. */
   readonly clusterVersion: string;
   /** Exclusive upper bound of all allocated timestamps, in Unix milliseconds. */
   readonly tsoEndMs: number;
-  /** Keyed by store ID. A store with no entry uses PD's defaults. */
+  /** Store limits, keyed by store ID. A store with no entry uses PD's defaults. */
   readonly limits: Readonly<Record<string, StoreLimit>>;
   readonly weights: Readonly<Record<string, StoreWeight>>;
   /**
@@ -69,9 +75,11 @@ export type Command =
   | { readonly kind: 'take-back'; readonly names: readonly string[] }
   | { readonly kind: 'set-cluster-version'; readonly version: string }
   | { readonly kind: 'schedule'; readonly schedulers: readonly SchedulerEntry[] }
-  /** Records the stores that a running scheduler has selected by itself. */
+  /**
+   * Records the stores that a running scheduler has selected by itself, such as the store evicted by evict-slow-store.
+   */
   | { readonly kind: 'hold-store'; readonly type: string; readonly storeIds: readonly number[] }
-  /** Shares one log entry with the Raft membership change. */
+  /** Removes a PD member. This command shares one log entry with the Raft membership change. */
   | { readonly kind: 'remove-member'; readonly member: string }
   | { readonly kind: 'prioritize'; readonly member: string; readonly priority: number };
 

@@ -1,7 +1,7 @@
 import type { ClusterTimes } from '../../subjects/tikv/profiles.js';
 import type { StoreMeta, StoreStats } from './model.js';
 
-/** A store's state as shown by PD's API. Offline and Tombstone do not indicate whether it is alive. */
+/** A store's state as shown by PD's API. Offline and Tombstone do not indicate whether the store is alive. */
 export type StateName = 'Up' | 'Disconnected' | 'Down' | 'Offline' | 'Tombstone';
 
 /** The heartbeat timeouts that determine a store's state name. */
@@ -25,7 +25,10 @@ export function getStoreStateName(store: StoreMeta, silence: HeartbeatTimeouts, 
   return silentNs > toNanos(silence.disconnectedMs) ? 'Disconnected' : 'Up';
 }
 
-/** The store heartbeats received by one leader. A new leader starts with none and falls back to the persisted times. */
+/**
+ * The store heartbeats received by one PD leader. A new leader starts with none and falls back to each store's
+ * persisted heartbeat time.
+ */
 export class StoreHeartbeats {
   readonly #heard = new Map<number, HeartbeatRecord>();
   readonly #savedNs = new Map<number, bigint>();

@@ -36,7 +36,7 @@ export function listActiveMembers({ raft }: Pick<Group, 'raft'>): string[] {
 export interface LeaderPriorityInput {
   readonly priorities: PdState['priorities'];
   readonly leader: string;
-  /** Members that could take over. */
+  /** Members that could take over leadership. */
   readonly others: readonly string[];
 }
 

@@ -5,7 +5,10 @@ import type { ApplyResult, Command } from './state.js';
  * `tso-save-interval`, 5 s).
  */
 const WINDOW_MS = 5_000;
-/** The logical counter within one millisecond has 18 bits. */
+/**
+ * Exclusive upper bound of a timestamp's logical counter, which has 18 bits and orders timestamps within one
+ * millisecond.
+ */
 const MAX_LOGICAL = 1 << 18;
 
 export interface TimestampAllocatorOptions {
@@ -16,7 +19,10 @@ export interface TimestampAllocatorOptions {
   readonly nowMs: () => number;
 }
 
-/** Unix milliseconds and a logical counter within that millisecond. For a batch, this is the last timestamp. */
+/**
+ * A PD timestamp, consisting of Unix milliseconds and a logical counter within that millisecond. A batch is represented
+ * by its last timestamp.
+ */
 export interface Timestamp {
   readonly physical: number;
   readonly logical: number;
@@ -41,7 +47,11 @@ export class TimestampAllocator {
     return this.#physical;
   }
 
-  /** @throws ProposalLost if a new window must be reserved and no majority accepts it. */
+  /**
+   * Allocates `count` timestamps and returns the last one.
+   *
+   * @throws ProposalLostError if a new time window must be reserved and no majority accepts it.
+   */
   async next(count: number): Promise<Timestamp> {
     this.#advance(count);
     while (this.#physical >= this.#reservedMs) {

@@ -19,7 +19,7 @@ export interface RaftView {
 
 /** Information that the process reports about itself. */
 export interface ProcessView {
-  /** Unix seconds, fractional. */
+  /** Start time of the process, in fractional Unix seconds. */
   readonly startedAt: number;
   readonly cpuSeconds: number;
   readonly residentBytes: number;
@@ -27,8 +27,8 @@ export interface ProcessView {
 }
 
 /**
- * A snapshot of everything that a response may depend on. Responses are pure functions of this view, so they can be
- * computed in virtual time, with the clock set to the time of a recording.
+ * A snapshot of everything that a PD response may depend on. Responses are pure functions of this view, so they can be
+ * computed without a real clock, for example at the time when a real PD's response was recorded.
  */
 export interface PdView {
   readonly nowNs: bigint;
@@ -46,7 +46,7 @@ export interface PdView {
   readonly knownClusterVersion: string;
   readonly heartbeats: StoreHeartbeats;
   readonly regions: RegionCache;
-  /** Pauses requested during this leader's term. */
+  /** Scheduler and checker pauses requested since this leader took over. */
   readonly pauses: Pauses;
   /** This leader's scheduling state. */
   readonly schedule: ScheduleView;

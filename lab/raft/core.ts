@@ -17,8 +17,8 @@ export interface Transfer {
 }
 
 /**
- * A Ready that the adapter is processing, with the indexes that the disk and state machine will have reached when it
- * finishes.
+ * A Ready (batch of work) that the caller is processing, with the log indexes that the disk and state machine will have
+ * reached when it is done.
  */
 export interface InFlight {
   durable: number;
@@ -30,23 +30,25 @@ export interface InFlight {
 type OutgoingMessage<M> = M extends Message ? Omit<M, 'from' | 'term'> & { term?: number; from?: NodeId } : never;
 
 /**
- * The state of one Raft member. The functions in neighbouring files implement its behaviour. Adapters see only
- * `RaftNode`.
+ * The state of one Raft member. The functions in neighbouring files implement its behaviour. Code outside this
+ * directory sees only `RaftNode`.
  */
 export class Core {
   readonly id: NodeId;
   readonly electionTicks: number;
   readonly heartbeatTicks: number;
   /**
-   * Lease duration in leader ticks. Within the allowed clock drift, it is shorter than any follower's `electionTicks -
-   * 1`.
+   * Duration of the leader's lease, in the leader's ticks. Within the allowed clock drift, the lease is shorter than
+   * `electionTicks - 1` ticks on any follower.
    */
   readonly leaseTicks: number;
   readonly maxEntriesPerMessage: number;
   readonly trailingEntries: number;
   readonly random: () => number;
   readonly log: RaftLog;
-  /** Configurations since the latest snapshot, starting with the snapshot's own. The last one is in effect. */
+  /**
+   * Membership configurations since the latest snapshot, starting with the snapshot's own. The last one is in effect.
+   */
   memberships: [IndexedMembership, ...IndexedMembership[]];
   electorate: QuorumConfig;
 
@@ -60,14 +62,14 @@ export class Core {
   elapsed = 0;
   timeout = 0;
   /**
-   * Ticks since this member last responded to a leader. While this is below `electionTicks`, the member refuses votes
-   * in any term, because that leader's lease may depend on it. The value is not persisted, so after a restart it counts
-   * from start-up.
+   * Ticks since this member last responded to a leader. While this is below `electionTicks`, the member refuses to vote
+   * in any term, because that leader's lease may rely on the refusal. The value is not persisted, so after a restart it
+   * counts from start-up.
    */
   sinceLeader: number;
-  /** Votes received in this member's current campaign. */
+  /** Votes received in the election or pre-vote that this member is currently running. */
   votes = new Map<NodeId, boolean>();
-  /** True if the leader requested this campaign as part of a transfer. */
+  /** True if the leader asked this member to start the current election, as part of a leadership transfer. */
   handover = false;
   /** Replication progress of the other members. Used only by a leader. */
   peers = new Map<NodeId, Progress>();
@@ -76,8 +78,8 @@ export class Core {
    */
   readsFrom = 0;
   /**
-   * Index that must be applied before the next membership change, because an earlier change may be at or before it.
-   * Used only by a leader.
+   * Log index that must be applied before another membership change is accepted, because the log up to this index may
+   * contain an earlier change. Used only by a leader.
    */
   changesFrom = 0;
   transfer: Transfer | null = null;
@@ -116,7 +118,7 @@ export class Core {
     return this.electorate.voters.has(this.id);
   }
 
-  /** Completes a draft in place and queues it as a message. The caller must not reuse the draft. */
+  /** Fills in the sender and term of `draft` in place and queues it for sending. The caller must not reuse `draft`. */
   send(draft: OutgoingMessage<Message>): void {
     draft.term ??= this.term;
     draft.from = this.id;

@@ -6,9 +6,9 @@ import { becomeCandidate, becomeFollower, becomeLeader, becomePreCandidate } fro
 import type { NodeId } from './types.js';
 
 /**
- * Checks whether this member may campaign (raft-rs: `hup`). It must be a voter and have applied every membership change
- * that it knows is committed. Otherwise, it could be elected by a majority of an old configuration that does not
- * overlap the current one.
+ * Checks whether this member may start an election (raft-rs: `hup`). It must be a voter and have applied every
+ * membership change that it knows is committed. Otherwise, it could be elected by a majority of an old configuration
+ * that does not overlap the current one.
  */
 function canCampaign({ isVoter, log }: Core): boolean {
   const isBehind = log.slice({ from: log.applied + 1, to: log.commit }).some(({ change }) => change);
@@ -16,9 +16,10 @@ function canCampaign({ isVoter, log }: Core): boolean {
 }
 
 /**
- * Updates the commit index from a vote request or response (raft-rs: `maybe_commit_by_vote`). After a removal, the only
- * members that know it is committed may be ineligible to lead, with logs too long for the others to win their votes. A
- * campaign that turns out to use an old configuration is abandoned.
+ * Updates the commit index from a vote request or response (raft-rs: `maybe_commit_by_vote`). This prevents a deadlock
+ * after a member is removed. The only members that know the removal is committed may be ineligible to lead, and may
+ * also refuse to vote for the others because their own logs are longer. A candidate that finds that it is using an old
+ * configuration abandons its election.
  */
 export function maybeCommitByVote(core: Core, committed: CommitPoint): void {
   if (core.role === 'leader') return;
@@ -63,11 +64,9 @@ export function onPreVoteReply(core: Core, { from, term, granted }: PreVoteReply
 }
 
 /**
- * Handles a vote request. A learner also votes, because being asked means that it has been promoted, and the candidate
- * must not have to wait for it to learn that.
- *
- * The caller has already dropped requests from older terms, and requests without `handover` while a leader's lease may
- * be valid.
+ * Handles a vote request. A learner also votes, because a request means that it has been promoted, and the candidate
+ * must not have to wait until the learner finds that out. The caller has already dropped requests from older terms.
+ * While a leader's lease may be valid, it has also dropped requests that are not part of a leadership transfer.
  */
 export function onVote(core: Core, message: Vote): void {
   const free = core.vote === message.from || (core.vote === null && core.leader === null);
@@ -86,8 +85,9 @@ export function onVoteReply(core: Core, { from, granted }: VoteReply): void {
 }
 
 /**
- * Starts the election for a leadership transfer, but only if this log still ends where the leader's did. A leader that
- * abandons a transfer appends a no-op before trusting its lease again, so a late request fails here or at the voters.
+ * Starts the election for a leadership transfer, but only if this member's log still ends where the leader's did when
+ * it sent the request. A leader that abandons a transfer appends a no-op before trusting its lease again, so a delayed
+ * request fails either this check or the voters' log check.
  */
 export function onTimeoutNow(core: Core, { from, lastIndex }: TimeoutNow): void {
   if (core.role !== 'follower' || core.leader !== from || core.log.lastIndex !== lastIndex) return;

@@ -1,8 +1,8 @@
 import type { Core } from './core.js';
 
 /**
- * Checks whether a majority (of each half, if joint) has responded within `electionTicks`. If not, the leader steps
- * down.
+ * Checks whether a majority of voters has responded within `electionTicks`. A joint configuration needs a majority of
+ * both the old and the new voters. Without one, the leader steps down.
  */
 export function hasActiveQuorum(core: Core): boolean {
   const quorumAckAt = core.electorate.getQuorumValue((id) =>
@@ -11,17 +11,18 @@ export function hasActiveQuorum(core: Core): boolean {
   return core.now - quorumAckAt < core.electionTicks;
 }
 
-/** Checks whether this member must refuse votes because a leader's lease may depend on it. */
+/** Checks whether this member must refuse to vote, because a leader's lease may rely on that refusal. */
 export function isInLeaderLease(core: Core): boolean {
   return core.role === 'leader' ? hasActiveQuorum(core) : core.sinceLeader < core.electionTicks;
 }
 
 /**
- * Checks whether a majority has acknowledged heartbeats that were *sent* within the lease period. Those members still
- * refuse to vote, except in an election that this leader requested for a transfer.
+ * Checks whether the leader's lease is valid, which requires that a majority has acknowledged heartbeats *sent* within
+ * the lease period. Those members still refuse to vote, except in an election that this leader requested for a
+ * transfer.
  *
- * Membership changes are safe too. A member whose configuration is one change ahead or behind needs a majority that
- * overlaps this one, and a member with an older configuration has a log that cannot win.
+ * The lease also holds across membership changes. A member whose configuration is one change ahead or behind needs a
+ * majority that overlaps this one. A member with an older configuration has a log that is too old to win an election.
  */
 export function isLeaseValid(core: Core): boolean {
   if (core.role !== 'leader' || core.transfer !== null) return false;

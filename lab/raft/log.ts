@@ -1,7 +1,10 @@
 import type { CommitPoint, LogEnd } from './messages.js';
 import type { Entry, RaftRestored, Snapshot } from './types.js';
 
-/** Cached because global lookups are slow in the module context in which the simulation tests run. */
+/**
+ * Local references to the `Math` functions, because global lookups are slow in the module context in which the
+ * simulation tests run.
+ */
 const { max, min } = Math;
 
 /** A position in the log. A log segment is identified by the entry just before it. */
@@ -14,9 +17,9 @@ export interface LogPoint {
 export type MergeResult = { ok: true; lastIndex: number } | { ok: false; hint: LogPoint };
 
 /**
- * The in-memory log. It contains the entries after `base`, the latest snapshot, the commit index, and the progress of
- * the disk and state machine. The snapshot may be ahead of `base`, because the entries between them are retained for
- * slow followers.
+ * The in-memory Raft log. It contains the entries after `base`, the latest snapshot, the commit index, and the indexes
+ * that have been persisted and applied. The snapshot may be ahead of `base`, because the entries between the two are
+ * retained for slow followers.
  */
 export class RaftLog {
   /** The entry just before the first retained one. */
@@ -25,7 +28,7 @@ export class RaftLog {
   commit: number;
   /** Highest index returned in a Ready for writing. */
   handed: number;
-  /** Highest index known to be on disk. A leader's own log counts towards a majority only up to here. */
+  /** Highest index known to be on disk. A leader's own log counts towards a majority only up to this index. */
   durable: number;
   /** Highest index returned in a Ready for applying. */
   delivered: number;
@@ -103,8 +106,8 @@ export class RaftLog {
   }
 
   /**
-   * Returns the last retained entry at or before `index` whose term is at most `term`. The two logs cannot match beyond
-   * that point.
+   * Returns the last retained entry at or before `index` whose term is at most `term`. The leader's and the follower's
+   * logs cannot match beyond that entry.
    */
   findConflictByTerm({ index, term }: LogPoint): LogPoint {
     let at = index;

@@ -2,33 +2,37 @@ import type { Message } from './messages.js';
 import type { Entry, HardState, IndexedMembership, Membership, MembershipChange, NodeId, Snapshot } from './types.js';
 
 /*
- * Inputs and outputs of the Raft core. The core is pure, and an adapter owns the clock, disk, network and state
- * machine.
+ * Inputs and outputs of the Raft core. The core has no side effects. The code that embeds it, called the adapter, owns
+ * the clock, disk, network and state machine.
  */
 
 export interface RaftOptions {
   id: NodeId;
   /**
-   * The group's founding voters, including `id`. Empty for a member that joins a running group. Persisted state takes
-   * precedence.
+   * The group's initial voters, including `id`. Empty for a member that joins a running group. Persisted state takes
+   * precedence over this list.
    *
-   * If membership will ever change, every founder must start with a snapshot at an index above 0. No log entry records
-   * the founding voters, so a joining member can learn them only from a snapshot.
+   * If membership will ever change, every initial voter must start with a snapshot at an index above 0. No log entry
+   * records the initial voters, so a joining member can learn them only from a snapshot.
    */
   voters: NodeId[];
   /**
-   * Election timeout. A follower campaigns after n to 2n ticks without a leader, chosen randomly each time. Must be at
-   * least 3 and greater than `heartbeatTicks`.
+   * Election timeout in ticks. A follower without a leader starts an election after a random delay of one to two times
+   * this value. Must be at least 3 and greater than `heartbeatTicks`.
    */
   electionTicks: number;
   heartbeatTicks: number;
   /** Returns a uniform random number in [0, 1). Tests use a seeded generator. */
   random: () => number;
-  /** @default 64 */
+  /**
+   * Maximum number of log entries in one append message.
+   *
+   * @default 64
+   */
   maxEntriesPerMessage?: number;
   /**
-   * Number of entries retained in memory before a snapshot, so that a slightly lagging follower does not need the
-   * snapshot. They are not persisted.
+   * Number of entries before the snapshot index that stay in memory after compaction, so that a slightly lagging
+   * follower does not need the snapshot. These entries are not persisted.
    *
    * @default 64
    */
@@ -42,7 +46,7 @@ export interface RaftOptions {
 }
 
 /**
- * Work for the adapter, to be done in this order:
+ * A batch of work that the caller must do in this order:
  *
  * 1. Persist `snapshot`, `compacted`, `entries` and `hardState`, with fsync if `mustSync` is set.
  * 2. Send `messages`.
@@ -53,7 +57,7 @@ export interface RaftOptions {
  * `step`, `tick` and `propose` may be called in between. `ready()` returns `null` until `advance()` is called.
  */
 export interface Ready {
-  /** Present only if the hard state changed. */
+  /** The term, vote and commit index to persist. Present only if one of them changed. */
   hardState?: HardState;
   /** Entries to append. They replace any existing entries from `entries[0].index` onwards. */
   entries: Entry[];
@@ -74,8 +78,8 @@ export interface Ready {
   changes: IndexedMembership[];
   /**
    * True if the write needs an fsync. False if losing it in a power failure is harmless, because only the commit index
-   * moved or there is nothing to persist. Committing a membership change always needs an fsync, because the removed
-   * member may be gone afterwards.
+   * moved or there is nothing to persist. Committing a membership change always needs an fsync, because a member that
+   * the change removes may no longer be available after a restart.
    */
   mustSync: boolean;
 }
@@ -85,8 +89,8 @@ export type Role = 'follower' | 'pre-candidate' | 'candidate' | 'leader';
 /**
  * Replication state of a follower.
  *
- * - `probe`: searching for the point where the logs match, one message at a time.
- * - `replicate`: streaming entries.
+ * - `probe`: the leader is searching for the point where the logs match, one message at a time.
+ * - `replicate`: the leader is streaming entries.
  * - `snapshot`: a snapshot is in flight.
  */
 export type ReplicationState = 'probe' | 'replicate' | 'snapshot';
@@ -114,7 +118,7 @@ export type TransferResult =
   | { ok: false; reason: 'not-leader' | 'already-leader' | 'unknown-member' | 'not-voter' | 'transfer-in-progress' };
 
 /**
- * Reason why a change is invalid for the current configuration.
+ * Reason why a membership change is invalid for the current configuration.
  *
  * - `joint`: the joint configuration must be exited first.
  * - `not-joint`: there is no joint configuration to exit.
@@ -129,7 +133,8 @@ export type ChangeRefusal = 'joint' | 'not-joint' | 'no-effect' | 'repeated-memb
  *
  * - `not-ready`: no entry from this leader's term is committed, or an earlier change may not be applied yet. Retry
  *   later.
- * - `no-snapshot`: the log still goes back to the group's founding. See `RaftOptions.voters`.
+ * - `no-snapshot`: the log has never been truncated, so a joining member would get no snapshot. See
+ *   `RaftOptions.voters`.
  */
 export type ChangeResult =
   | { ok: true; index: number; term: number }
@@ -170,17 +175,17 @@ export interface RaftMember {
    */
   propose(data: string): ProposeResult;
   /**
-   * Proposes a membership change. It is complete when it appears in `committed` with the returned index and term. That
-   * Ready's `changes` contains the new configuration. Further changes are refused until this one is applied here. A
-   * leader that is no longer a voter notifies the others and steps down when it applies the change.
+   * Proposes a membership change. The change is complete when it appears in `committed` with the returned index and
+   * term. That Ready's `changes` contains the new configuration. Further changes are refused until this member has
+   * applied this one. A leader that is no longer a voter notifies the others and steps down when it applies the change.
    *
    * Members that have not yet learned of a removal may still need the removed member's vote. Keep that member running
    * until `progress()` shows that all remaining members have applied the removal, and never reuse its name.
    */
   proposeChange(change: MembershipChange): ChangeResult;
   /**
-   * Transfers leadership to a voter. The target cannot be a learner, or a voter only in the old half of a joint
-   * configuration.
+   * Transfers leadership to a voter. The target cannot be a learner, or a member that is only among the old voters of a
+   * joint configuration.
    */
   transferLeader(to: NodeId): TransferResult;
   /** Returns the pending work, or `null` if there is none or the previous Ready has not been advanced. */

@@ -5,8 +5,8 @@ import type { ChangeStep, Membership, NodeId } from './types.js';
 export type ChangeOutcome = { ok: true; membership: Membership } | { ok: false; reason: ChangeRefusal };
 
 /**
- * A member's role, using TiKV's names. A `leaving-voter` votes only in the old half and is removed when the joint
- * configuration is exited. `null` means that it is not a member.
+ * A member's role, using TiKV's names. A `leaving-voter` is only among the old voters of a joint configuration and is
+ * removed when that configuration is exited. `null` means that the node is not a member.
  */
 export type MemberRole = 'voter' | 'learner' | 'incoming-voter' | 'demoting-voter' | 'leaving-voter' | null;
 
@@ -57,8 +57,8 @@ function leaveJoint({ voters, outgoing, learners = [], learnersNext = [] }: Memb
 }
 
 /**
- * Applies one step. A demoted voter keeps its vote in the old half, so it becomes a learner only when the joint
- * configuration is exited.
+ * Applies one step of a membership change. In a joint configuration, a demoted voter stays among the old voters, so it
+ * becomes a learner only when that configuration is exited.
  */
 function withStep({ voters, outgoing, learners, learnersNext }: Membership, { kind, id }: ChangeStep): Membership {
   const next = {

@@ -24,8 +24,8 @@ export interface CommitPoint {
 }
 
 /**
- * Asks whether the receiver would grant its vote. No term changes, so a member that was partitioned cannot depose a
- * healthy leader.
+ * Asks whether the receiver would grant its vote. A pre-vote does not change any member's term, so a member that was
+ * partitioned cannot depose a healthy leader.
  */
 export interface PreVote extends Envelope, LogEnd, CommitPoint {
   type: 'pre-vote';
@@ -101,7 +101,10 @@ export interface InstallSnapshot extends Envelope {
   snapshot: Snapshot;
 }
 
-/** Tells the target of a transfer to start an election now. Both its log and the leader's end at `lastIndex`. */
+/**
+ * Tells the target of a leadership transfer to start an election now. Both the target's log and the leader's end at
+ * `lastIndex`.
+ */
 export interface TimeoutNow extends Envelope {
   type: 'timeout-now';
   lastIndex: number;

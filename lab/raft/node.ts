@@ -88,8 +88,8 @@ export class RaftNode implements RaftMember {
 
   step(message: Message): void {
     const { core } = this;
-    // Accept unknown senders, which may have joined through a change not yet applied here. Only responses that this
-    // member requested are counted.
+    // Accept unknown senders, which may have joined through a membership change that this member has not applied yet.
+    // This is safe because only responses that this member requested are counted.
     if (message.to !== core.id || message.from === core.id) return;
     if (message.type === 'vote' && !message.handover && isInLeaderLease(core)) return;
     if (message.term > core.term && !isFutureTermProbe(message))
@@ -134,7 +134,8 @@ export class RaftNode implements RaftMember {
 
   reportUnreachable(peer: NodeId): void {
     const progress = this.core.peers.get(peer);
-    // Lost probes and snapshots are retried automatically. Reacting to reports about them would retry endlessly.
+    // Lost probes and snapshots are retried automatically. Resending them on every unreachable report would cause an
+    // endless retry loop.
     if (progress?.state === 'replicate') progress.becomeProbe(progress.match + 1);
   }
 

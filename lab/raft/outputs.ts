@@ -3,7 +3,10 @@ import type { Ready } from './member.js';
 import { applyMembership, listMembershipChanges } from './reconfigure.js';
 import { advanceCommit, sendAppends } from './replication.js';
 
-/** Cached because global lookups are slow in the module context in which the simulation tests run. */
+/**
+ * Local references to the `Math` functions, because global lookups are slow in the module context in which the
+ * simulation tests run.
+ */
 const { max, min } = Math;
 
 /** Collects all work since the last Ready. Returns `null` if there is none or the last Ready is not finished. */
@@ -20,7 +23,8 @@ export function takeReady(core: Core): Ready | null {
 export function finishReady(core: Core): void {
   if (!core.inFlight) throw new Error('advance() without a Ready');
   const { log } = core;
-  // Entries that were replaced in the meantime are not durable, even though the write succeeded.
+  // Entries that a leader replaced while the Ready was being processed are not durable, even though the write
+  // succeeded.
   log.durable = max(log.durable, min(core.inFlight.durable, log.handed));
   const { applied, changes } = core.inFlight;
   log.applied = applied;

@@ -1,7 +1,10 @@
 import type { PeerProgress, ReplicationState } from './member.js';
 import type { NodeId } from './types.js';
 
-/** Cached because global lookups are slow in the module context in which the simulation tests run. */
+/**
+ * Local references to the `Math` functions, because global lookups are slow in the module context in which the
+ * simulation tests run.
+ */
 const { max } = Math;
 
 /** Maximum number of unacknowledged entries that a leader sends to one follower. */
@@ -25,7 +28,7 @@ export class Progress {
    * empty one.
    */
   doubted = false;
-  /** Highest commit index sent. */
+  /** Highest commit index sent to the peer. */
   commitSent = 0;
   snapshotSentAt = 0;
 

@@ -8,7 +8,8 @@ export type VoteResult = 'won' | 'lost' | 'open';
 const NOT_REACHED = Number.NEGATIVE_INFINITY;
 
 /**
- * A configuration prepared for quorum calculations. In a joint configuration, a quorum needs a majority of both halves.
+ * A membership configuration prepared for quorum calculations. In a joint configuration, a quorum needs a majority of
+ * both the old and the new voters.
  */
 export class QuorumConfig {
   readonly membership: Membership;
@@ -25,7 +26,10 @@ export class QuorumConfig {
     this.members = listMembers(membership);
   }
 
-  /** Returns the largest value that a majority of every half has reached. */
+  /**
+   * Returns the largest value that a majority of voters has reached. A joint configuration needs a majority of both the
+   * old and the new voters.
+   */
   getQuorumValue(reachedBy: (voter: NodeId) => number): number {
     let lowest = getMajorityValue(this.membership.voters, reachedBy);
     for (let at = 1; at < this.halves.length; at += 1) {

@@ -37,7 +37,10 @@ export function listMembershipChanges(core: Core, committed: readonly Entry[]): 
   return changes;
 }
 
-/** Puts an applied change into effect, unless a snapshot received in the meantime already includes it. */
+/**
+ * Puts an applied membership change into effect, unless a snapshot received since the Ready was built already includes
+ * it.
+ */
 export function applyMembership(core: Core, change: IndexedMembership): void {
   const last = core.memberships.at(-1) ?? core.memberships[0];
   if (change.index <= last.index) return;

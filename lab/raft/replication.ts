@@ -5,7 +5,10 @@ import type { Progress } from './progress.js';
 import { QuorumConfig } from './quorum.js';
 import { onLeaderContact } from './roles.js';
 
-/** Cached because global lookups are slow in the module context in which the simulation tests run. */
+/**
+ * Local references to the `Math` functions, because global lookups are slow in the module context in which the
+ * simulation tests run.
+ */
 const { max, min } = Math;
 
 export function sendHeartbeats(core: Core): void {
@@ -16,8 +19,8 @@ export function sendHeartbeats(core: Core): void {
 }
 
 /**
- * Queues the entries that each follower still needs. Called once per Ready, so that proposals made in between are
- * batched.
+ * Queues the entries that each follower still needs. Called once per Ready, so that all proposals since the previous
+ * Ready are batched.
  */
 export function sendAppends(core: Core): void {
   for (const peer of core.peers.values()) {
@@ -29,8 +32,8 @@ export function sendAppends(core: Core): void {
 }
 
 /**
- * Commits entries that are durable on a majority (of each half, if joint). Only entries from the current term are
- * committed by counting replicas (Raft, section 5.4.2).
+ * Commits entries that are durable on a majority of voters. A joint configuration needs a majority of both the old and
+ * the new voters. Only entries from the current term are committed by counting replicas (Raft, section 5.4.2).
  */
 export function advanceCommit(core: Core): void {
   const { durable } = core.log;
@@ -40,7 +43,7 @@ export function advanceCommit(core: Core): void {
 
 export function onAppend(core: Core, message: Append): void {
   onLeaderContact(core, message.from);
-  // The log does not record the founding members, so a joining member waits for a snapshot.
+  // The log does not record the group's initial members, so a joining member waits for a snapshot.
   if (message.prevIndex === 0 && core.electorate.members.length === 0) return;
   const merge = core.log.merge(message);
   const { from: to, prevIndex } = message;
@@ -121,7 +124,10 @@ function streamEntries(core: Core, peer: Progress): void {
   if (peer.doubted || peer.commitSent < core.log.commit) sendAppend(core, peer);
 }
 
-/** Sends one append and returns the number of entries in it, which is 0 if the follower's window is full. */
+/**
+ * Sends one append and returns the number of entries in it, which is 0 if the follower already has the maximum number
+ * of unacknowledged entries.
+ */
 function sendAppend(core: Core, peer: Progress): number {
   const { log } = core;
   const prevIndex = peer.next - 1;

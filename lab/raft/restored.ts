@@ -1,10 +1,16 @@
 import type { Ready } from './member.js';
 import type { RaftRestored } from './types.js';
 
-/** The part of a Ready that is written to disk. A seed layout may construct one directly. */
+/**
+ * The part of a Ready that is written to disk. The code that creates a new cluster's initial regions may construct one
+ * directly.
+ */
 export type Persistable = Pick<Ready, 'hardState' | 'entries' | 'snapshot' | 'compacted'>;
 
-/** Returns the disk state of a member that has never run. No lease depends on it, so it may vote immediately. */
+/**
+ * Returns the disk state of a member that has never run. No leader's lease depends on such a member, so it may vote
+ * immediately.
+ */
 export function createEmptyRestored(): RaftRestored {
   return { hardState: { term: 0, vote: null, commit: 0 }, entries: [], snapshot: null };
 }

@@ -13,16 +13,20 @@ const MAGIC = Buffer.from('RAFTWAL1');
 const TMPFS = 0x01021994;
 const DEFAULT_COMPACT_AT_BYTES = 4 * 1024 * 1024;
 
-/** One group's part of a batch. A seed layout may construct a group's initial state directly. */
+/**
+ * One Raft group's part of a batched write. The code that creates a new cluster's initial regions may construct one
+ * directly.
+ */
 export interface GroupWrite {
-  /** The adapter's name for the group, e.g. a region id. */
+  /** The caller's name for the Raft group, such as a region ID. */
   group: string;
   ready: Persistable & Pick<Ready, 'mustSync'>;
   /**
-   * Erases all stored state of the group before the rest of this write. Used when its member is removed or replaced.
+   * Erases all stored state of the group before the rest of this write is applied. Used when the local member of the
+   * group is removed or replaced.
    */
   erase?: true;
-  /** Adapter metadata about the group, stored alongside the Raft state. Replaces the previous note. */
+  /** The caller's own metadata about the group, stored alongside the Raft state. Replaces the previous note. */
   note?: string;
 }
 
@@ -43,7 +47,7 @@ export interface OpenedStorage {
   storage: RaftStorage;
   /** State of every group that was ever saved. A missing group starts from `createEmptyRestored()`. */
   groups: Map<string, StoredGroup>;
-  /** Size of the torn tail that was discarded. The caller should log it. */
+  /** Size of the incomplete or corrupt data that was discarded from the end of the file. The caller should log it. */
   droppedBytes: number;
 }
 
@@ -138,7 +142,8 @@ export class RaftStorage {
   private async write(writes: GroupWrite[]): Promise<void> {
     if (!this.file) throw new Error(`${this.path} is closed`);
     const frame = encodeFrame(JSON.stringify(writes.map(toRecord)));
-    // This writes only to the page cache, which is cheaper than waking another thread.
+    // A synchronous append writes only to the page cache, which is cheaper than waking another thread for an
+    // asynchronous one.
     appendFileSync(this.file.fd, frame);
     if (writes.some(({ ready }) => ready.mustSync)) await this.deps.sync(this.file);
     this.deps.bytes += frame.length;

@@ -19,8 +19,8 @@ export function startTransfer(core: Core, to: NodeId): TransferResult {
 }
 
 /**
- * Tells the target to start an election once its log has caught up. Repeated on every response from the target, because
- * messages can be lost.
+ * Tells the target of a leadership transfer to start an election once its log has caught up. The request is repeated on
+ * every response from the target, because messages can be lost.
  */
 export function continueTransfer(core: Core, sender: NodeId): void {
   const { transfer } = core;
@@ -37,8 +37,9 @@ export function expireTransfer(core: Core): void {
 }
 
 /**
- * Cancels a transfer. The request may still be in flight, and voters would honour it despite the lease. The lease
- * therefore becomes valid again only after another entry is committed, at which point that request can no longer win.
+ * Cancels a leadership transfer. The request for the target to start an election may still be in flight, and voters
+ * would take part in that election despite the lease. The lease therefore becomes valid again only after another entry
+ * is committed, at which point the delayed request can no longer lead to a win.
  */
 export function cancelTransfer(core: Core): void {
   const { transfer } = core;

@@ -1,6 +1,6 @@
 /* Types for a Raft group's membership, log and persisted state. */
 
-/** The adapter's name for one member of a group, e.g. `1001` (a peer of a region) or `pd-0`. */
+/** The caller's name for one member of a Raft group, such as `1001` (a peer of a region) or `pd-0`. */
 export type NodeId = string;
 
 /**
@@ -10,12 +10,14 @@ export type NodeId = string;
  * then need a majority of both `voters` (the new half) *and* `outgoing` (the old half).
  */
 export interface Membership {
-  /** Empty on a member that joins a running group, until it receives the leader's first snapshot. */
+  /**
+   * The voting members. Empty on a member that joins a running group, until it receives the leader's first snapshot.
+   */
   voters: NodeId[];
   /** Members that receive the log and snapshots, but do not vote or count towards quorum. */
   learners?: NodeId[];
   outgoing?: NodeId[];
-  /** Voters of the old half that become learners when the joint configuration is exited. */
+  /** Members of `outgoing` that become learners when the joint configuration is exited. */
   learnersNext?: NodeId[];
 }
 
@@ -64,8 +66,8 @@ export interface HardState {
 }
 
 /**
- * The applied state at `index`, with the configuration in effect at that point. `data` is opaque text created by the
- * adapter.
+ * The applied state at `index`, with the membership configuration in effect at that point. `data` is opaque text
+ * created by the caller.
  */
 export interface Snapshot extends Membership {
   index: number;

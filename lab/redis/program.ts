@@ -4,10 +4,10 @@ import { delimiter, dirname, isAbsolute, join } from 'node:path';
 import { MedicError } from '../../src/domain/errors.js';
 import { type CondaArchive, downloadFromConda, getBinaryCacheDir } from '../conda.js';
 
-/** The last release line that is unambiguously free software (BSD licence). */
+/** The Redis version to download. 7.2 is the last release line that is unambiguously free software (BSD licence). */
 const REDIS_VERSION = '7.2.11';
 
-/** All packages that the server needs apart from the C library. */
+/** The conda-forge packages that the Redis server needs apart from the C library, by platform. */
 const ARCHIVES: Readonly<Record<string, readonly CondaArchive[]>> = {
   'linux-x64': [
     {
@@ -46,8 +46,8 @@ export interface RedisSearchOptions {
 }
 
 /**
- * Minimum Redis version. The lab depends on how Sentinel announces its nodes, and how scripts take keys, from this
- * version on.
+ * Minimum Redis version. The lab relies on the way that Sentinel announces its nodes, and that scripts take keys, in
+ * this version and later.
  */
 const MIN_REDIS_VERSION = '6.2.0';
 

@@ -23,7 +23,10 @@ export interface Addresses {
   refresh(storeId: number): Promise<void>;
 }
 
-/** Minimum interval between lookups of one store. Senders with messages for that store request lookups repeatedly. */
+/**
+ * Minimum interval between address lookups for one store. The limit is needed because code that has messages for that
+ * store requests a lookup repeatedly.
+ */
 const MIN_LOOKUP_INTERVAL_MS = 300;
 
 /** Opens the address book with the addresses saved in the data directory. */

@@ -1,7 +1,7 @@
 import { connectLink, type Link } from '../peer-link.js';
 import type { ClientReply, ClientRequest, RegionError } from './client-protocol.js';
 
-/** A client request without its ID, which the link assigns. */
+/** A client request without its ID, which is assigned when the request is sent. */
 export type ClientRequestBody =
   | Omit<Extract<ClientRequest, { kind: 'get' }>, 'id'>
   | Omit<Extract<ClientRequest, { kind: 'put' }>, 'id'>;

@@ -9,7 +9,7 @@ export type ClientRequest =
       readonly value: string;
     };
 
-/** The probable location of the leader. A follower may still name a store that is gone. */
+/** The probable location of a region's leader. A follower may still name a store that is gone. */
 export interface LeaderHint {
   readonly storeId: number;
   readonly address: string;

@@ -11,7 +11,7 @@ export interface StoreClientOptions {
   readonly giveUpMs: number;
 }
 
-/** Reason why an attempt failed. `no-region` means that PD listed no store to send it to. */
+/** Reason why an attempt failed. `no-region` means that PD listed no store to send the request to. */
 export type FailureKind = Exclude<Attempt['kind'], 'ok'> | 'no-region';
 
 /** Failure counts by kind. Kinds that never occurred are omitted. */
@@ -20,7 +20,7 @@ export type FailureCounts = Readonly<Partial<Record<FailureKind, number>>>;
 /** One failed attempt. */
 export interface Failure {
   readonly kind: FailureKind;
-  /** `null` if no store was contacted. */
+  /** Address of the store that was contacted, or `null` if none was. */
   readonly address: string | null;
 }
 
@@ -29,7 +29,7 @@ export interface Failure {
  * retry may repeat a write that an earlier attempt already made.
  */
 export type RequestResult<T> =
-  /** `address` is the store that served the request. */
+  /** A successful request. `address` is the store that served it. */
   | { readonly ok: true; readonly value: T; readonly address: string | null; readonly failures: readonly Failure[] }
   | { readonly ok: false; readonly reason: 'gave-up'; readonly failures: readonly Failure[] };
 
@@ -46,7 +46,7 @@ export interface StoreClient {
 /** Initial delay between retries of a request. It doubles each time, up to the maximum. */
 const INITIAL_RETRY_DELAY_MS = 20;
 const MAX_RETRY_DELAY_MS = 320;
-/** Minimum interval between refreshes from PD, regardless of how many requests fail. */
+/** Minimum interval between refreshes of the region cache from PD, regardless of how many requests fail. */
 const MIN_REFRESH_MS = 500;
 /** Maximum number of failures listed in a request's result. Later failures are only counted. */
 export const MAX_RECORDED_FAILURES = 64;

@@ -12,7 +12,10 @@ export interface Contacts {
   recordPeerStore(peerId: string, storeId: number): void;
   /** Marks the given peers as just heard from, unless they already have a recorded time. */
   markActiveIfNew(peers: readonly PeerLocation[]): void;
-  /** Marks all the given peers as just heard from. A new leader cannot know how long they have been unresponsive. */
+  /**
+   * Marks all the given peers as just heard from. A new leader does this because it cannot know how long they have been
+   * unresponsive.
+   */
   markAllActive(peers: readonly PeerLocation[]): void;
   /** Returns the milliseconds since the peer's last message. */
   silentMs(peerId: number): number;
@@ -21,7 +24,8 @@ export interface Contacts {
   /** Records that this peer is the leader. */
   recordOwnLeadership(): void;
   /**
-   * Store IDs of the known peers, keyed by peer ID. These peers may not appear in any configuration known to this peer.
+   * Store IDs of the peers that this peer has learned of through messages, keyed by peer ID. Some may be absent from
+   * every membership configuration that this peer knows.
    */
   readonly places: ReadonlyMap<string, number>;
 }

@@ -6,7 +6,7 @@ export interface EvictionOptions {
   readonly countLeaders: () => number;
   /** Notifies PD that this store is about to stop. Returns `false` if PD did not accept the notification. */
   readonly notifyPd: () => Promise<boolean>;
-  /** Maximum time to wait (TiKV: `graceful-shutdown-timeout`). */
+  /** Maximum time to wait for PD to move the leaders off this store (TiKV: `graceful-shutdown-timeout`). */
   readonly timeoutMs: number;
   readonly monotonicMs: () => number;
   readonly log: Log;
@@ -14,8 +14,8 @@ export interface EvictionOptions {
 
 const POLL_INTERVAL_MS = 200;
 /**
- * Time to keep waiting while PD is not responding. Without PD no leaders will move, but PD may just be electing a
- * leader.
+ * Time to keep waiting while PD is not responding. No leaders move without PD, but a short wait is worthwhile because
+ * PD may only be electing its own leader.
  */
 const PD_UNRESPONSIVE_TIMEOUT_MS = 600;
 

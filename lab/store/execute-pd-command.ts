@@ -6,7 +6,7 @@ import { planChange } from './region-change.js';
 import type { RegionPeer } from './region-peer.js';
 
 /**
- * Result of executing a PD command. `why` uses TiKV's wording where it has any. PD resends commands that it still
+ * Result of executing a PD command. `why` uses TiKV's error text where TiKV has one. PD resends commands that it still
  * needs.
  */
 export type PdCommandResult = { readonly ok: true } | { readonly ok: false; readonly why: string };

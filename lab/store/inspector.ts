@@ -23,29 +23,35 @@ export interface Inspector {
    */
   networkSlowScores(): Record<string, number>;
   onPong(storeId: number, seq: number): void;
-  /** Discards in-flight probes after a connection breaks, since they say nothing about latency. */
+  /** Discards a store's in-flight probes after the connection to it breaks, since they say nothing about latency. */
   onDown(storeId: number): void;
   /** Evaluates the previous round of probes and sends the next. Call this every `everyMs`. */
   runRound(): void;
 }
 
 /**
- * The store's own score is evaluated every ten seconds and falls from 100 to 1 in five minutes, matching the
- * recordings. These times apply in every profile, because CPU starvation on a busy machine does not scale with the
- * profile, and a score of 100 gets the store's leaders evicted.
+ * The store's own slow score is evaluated every ten seconds and recovers from 100 to 1 in five minutes, matching
+ * recordings of a real TiKV. These times apply in every timing profile, because CPU starvation on a busy machine does
+ * not scale with the profile, and a score of 100 gets the store's leaders evicted.
  */
 const STORE_ROUND_MS = 10_000;
 const STORE_RECOVERY_MS = 300_000;
-/** Maximum time that one stall contributes. A stall counts as a single late sample, regardless of its length. */
+/**
+ * Maximum time that one stall of this process adds to the current scoring period. A stall counts as a single late
+ * sample, regardless of its length.
+ */
 const MAX_STALL_MS = 1_000;
-/** Timer delay above which a probe of the store itself counts as slow. */
+/** Timer delay above which a sample counts as slow in the store's own slow score. */
 const SLOW_TIMER_THRESHOLD_MS = 500;
-/** TiKV does not record faster responses, so the number of samples is the signal. */
+/**
+ * Minimum probe latency that is recorded in the histogram. TiKV does not record faster responses, so the number of
+ * samples itself indicates a slow network.
+ */
 const MIN_RECORDED_LATENCY_MS = 100;
 const MAX_PROBES_IN_FLIGHT = 60;
 /**
- * Fraction of the slow-round threshold. If the process wakes up later than this, it cannot know whether the other
- * stores responded in time.
+ * Fraction of the latency at which a probe counts as slow. If this process's timer is late by more than this, it cannot
+ * know whether the other stores responded in time, so it discards the in-flight probes.
  */
 const STALL_THRESHOLD_RATIO = 0.5;
 
@@ -55,8 +61,8 @@ interface Probe {
 }
 
 /**
- * Creates an inspector with no timer of its own. Probes are sent with the Raft heartbeats, which saves every store an
- * extra wake-up per probe.
+ * Creates an inspector, which measures slow scores and has no timer of its own. Probes are sent with the Raft
+ * heartbeats, which saves every store an extra wake-up per probe.
  */
 export function createInspector(options: InspectorOptions): Inspector {
   const { metrics, monotonicMs, times } = options;
@@ -95,7 +101,7 @@ export function createInspector(options: InspectorOptions): Inspector {
   }
 
   function probe(storeId: number, now: number): void {
-    // A refused connection indicates a problem with the process, not with the network.
+    // A refused connection indicates a problem with the other store's process, not with the network.
     const refused = options.linkState(storeId) === 'refused';
     const unanswered = refused ? [] : (inFlight.get(storeId) ?? []);
     score(storeId).endRound({ slow: unanswered.length >= times.slowFrom ? 1 : 0, total: 1, elapsedMs: times.everyMs });

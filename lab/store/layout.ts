@@ -18,16 +18,18 @@ export interface PeerMeta extends PeerLocation {
 /** Region metadata that PD and every replica must agree on (`metapb.Region`). Only applied log entries change it. */
 export interface RegionMeta {
   readonly id: number;
-  /** Inclusive, where empty means minus infinity. Keys are strings here and bytes on the wire. */
+  /**
+   * Inclusive start of the key range, where empty means minus infinity. Keys are strings here and bytes on the wire.
+   */
   readonly startKey: string;
-  /** Exclusive, where empty means plus infinity. */
+  /** Exclusive end of the key range, where empty means plus infinity. */
   readonly endKey: string;
   readonly confVer: number;
   readonly version: number;
   readonly peers: readonly PeerMeta[];
 }
 
-/** A region of the seed layout, with its initial leader. */
+/** One of a new cluster's initial regions, with its initial leader. */
 export interface SeedRegion {
   readonly meta: RegionMeta;
   readonly firstLeader: PeerMeta;
@@ -44,8 +46,8 @@ export interface SeedOptions {
 export const REPLICAS = 3;
 
 /**
- * First ID of the seed layout. PD allocates the lower IDs during cluster setup, for the stores and the bootstrap
- * region.
+ * First ID used for a new cluster's initial regions and peers. PD allocates the lower IDs during cluster setup, for the
+ * stores and the bootstrap region.
  */
 const FIRST_ID = 10;
 
@@ -53,10 +55,10 @@ const FIRST_ID = 10;
  * Computes the region placement of a new cluster. Both the leader and the store left out of each region rotate across
  * the stores. This balances leaders and peers, and lets a lost store's leaders move to every other store.
  *
- * The region version is above the bootstrap region's 1, so that these regions replace it. PD rejects an overlap only
- * with a region of higher version.
+ * These regions have a higher version than the bootstrap region (version 1), so that they replace it. PD rejects a
+ * region only if it overlaps one with a higher version.
  *
- * @throws RangeError if there are fewer stores than replicas, or more regions than prefixes.
+ * @throws RangeError if there are fewer stores than replicas, or more regions than key prefixes.
  */
 export function buildSeedLayout({ storeIds, regions }: SeedOptions): SeedRegion[] {
   if (storeIds.length < REPLICAS) throw new RangeError(`${storeIds.length} stores cannot hold ${REPLICAS} replicas`);
@@ -69,7 +71,7 @@ export function getLastSeedId(regions: number): number {
   return FIRST_ID + regions * (REPLICAS + 1) - 1;
 }
 
-/** Returns a key in the seed region with the given index, such as `t07-probe` for 7 and `-probe`. */
+/** Returns a key in the initial region with the given index, such as `t07-probe` for 7 and `-probe`. */
 export function regionKey(index: number, suffix = ''): string {
   return `t${String(index).padStart(2, '0')}${suffix}`;
 }

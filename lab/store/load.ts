@@ -7,7 +7,7 @@ export interface LoadOptions {
    * Requests started per second, regardless of whether earlier ones have finished (open loop). Half of them are writes.
    */
   readonly opsPerSecond: number;
-  /** Number of regions in the seed layout. Requests are spread across them round-robin. */
+  /** Number of regions that the cluster was created with. Requests are spread across them round-robin. */
   readonly regions: number;
 }
 
@@ -37,7 +37,7 @@ export interface Load {
 export const MAX_LATENCY_SAMPLES = 10_000;
 /** Number of distinct keys per region, so that a long-running load does not grow the data. */
 const KEYS_PER_REGION = 16;
-/** Maximum number of in-flight requests. Beyond this, the load itself would become the fault. */
+/** Maximum number of in-flight requests. Any more would let the load generator itself overload the cluster. */
 const MAX_IN_FLIGHT = 2_000;
 const VALUE = 'x'.repeat(128);
 

@@ -33,7 +33,8 @@ async function run(): Promise<void> {
   };
   process.on('SIGTERM', () => void stopGracefully('receive signal 15, stopping server...'));
   process.on('SIGINT', () => void stopGracefully('receive signal 2, stopping server...'));
-  // The parent daemon holds the other end of stdin. A lab must not outlive it, so skip the graceful drain.
+  // The lab daemon holds the other end of stdin. A store must not outlive the daemon, so stop without waiting for
+  // leaders to be evicted.
   process.stdin.on('close', () => void stop()).resume();
   process.stdout.on('error', () => undefined);
 }

@@ -17,7 +17,7 @@ export interface MultiRaftOptions extends Omit<ReadyLoopOptions, 'table' | 'onDo
   readonly peers: readonly RegionPeer[];
   /** ID of the last peer destroyed on this store, keyed by region ID. */
   readonly gone: ReadonlyMap<number, number>;
-  /** Creates an empty peer when a leader says that it belongs to the region. */
+  /** Creates an empty peer when a region's leader sends a message to a peer that does not exist on this store yet. */
   readonly createPeer: (place: Omit<StoredPeer, 'restored'>) => RegionPeer;
   /** Checks whether there is a connection to the store. */
   readonly isReachable: (storeId: number) => boolean;
@@ -25,11 +25,19 @@ export interface MultiRaftOptions extends Omit<ReadyLoopOptions, 'table' | 'onDo
   readonly monotonicMs: () => number;
   readonly times: ClusterTimes;
   readonly random: () => number;
-  /** Called after each tick. Messages sent to other stores at this point share a write with the heartbeats. */
+  /**
+   * Called after each tick. Messages that the callback sends to other stores go out in the same network write as the
+   * Raft heartbeats.
+   */
   readonly onTick: () => void;
-  /** Called when the leader, the end of its log or its followers change, which may need reporting to PD. */
+  /**
+   * Called when a region's leader, the end of the leader's log or its followers change, which may need reporting to PD.
+   */
   readonly onChange: (region: RegionPeer) => void;
-  /** Called when a peer has not heard from a leader for a long time. PD may know whether it is still a member. */
+  /**
+   * Called when a peer has not heard from a leader for a long time. PD may know whether the peer is still a member of
+   * its region.
+   */
   readonly onLeaderMissing: (region: RegionPeer) => void;
 }
 
@@ -46,8 +54,8 @@ export interface MultiRaft {
   write(regionId: number, command: PutCommand): Promise<RegionResult<null>>;
   /**
    * Runs a new cluster's first elections, given the intended leader's peer ID for each region ID. The intended peer
-   * campaigns until its region has a leader. If another peer wins because the machine was slow, it transfers
-   * leadership. The preference is not enforced after that.
+   * starts elections until its region has a leader. If another peer wins because the machine was slow, the winner
+   * transfers leadership to the intended peer. The preference is not enforced after that.
    */
   runInitialElections(firstLeaders: ReadonlyMap<number, number>): void;
   /** Executes one step of a PD operator. A step that does not apply is logged and dropped. */
@@ -60,13 +68,14 @@ export interface MultiRaft {
 }
 
 /**
- * Maximum number of missed ticks to replay. This is longer than any election, so further ticks would change nothing.
+ * Maximum number of missed ticks to replay. This many ticks last longer than any election timeout, so further ticks
+ * would change nothing.
  */
 const MAX_MISSED_TICKS = 100;
 
 /**
- * Starts ticking at a random offset within one tick. Otherwise, stores that start together would tick in lockstep,
- * unlike real ones, and split the vote in 10% of elections.
+ * Creates the store's Raft groups and starts ticking at a random offset within one tick. Without the offset, stores
+ * that start together would tick in lockstep, unlike real ones, and split the vote in 10% of elections.
  */
 export function createMultiRaft(options: MultiRaftOptions): MultiRaft {
   const { flush, isReachable, log, metrics, monotonicMs, send } = options;
@@ -102,8 +111,8 @@ export function createMultiRaft(options: MultiRaftOptions): MultiRaft {
   }
 
   /**
-   * Moves each region towards its intended first leader. A candidate retries its vote requests by itself, and
-   * campaigning again would discard the votes received.
+   * Moves each region's leadership towards its intended first leader. A peer that is already a candidate is left alone,
+   * because it retries its vote requests by itself and a new election would discard the votes received.
    */
   function settle(): void {
     for (const [region, peerId] of unsettled) {
@@ -219,7 +228,8 @@ export function createMultiRaft(options: MultiRaftOptions): MultiRaft {
     reportUnreachable(storeId) {
       for (const region of table.all) {
         const peer = String(region.meta.peers.find((candidate) => candidate.storeId === storeId)?.id);
-        // A lost probe is retried after the next heartbeat response. Reporting it as well would resend it endlessly.
+        // A lost probe is retried after the next heartbeat response. Also reporting a peer as unreachable while it is
+        // being probed would resend the probe endlessly.
         if (region.node.progress().get(peer)?.state === 'replicate') region.node.reportUnreachable(peer);
       }
     },

@@ -13,9 +13,12 @@ interface PdCommandTarget {
 
 /** One step of a PD operator, as received on the region heartbeat stream. */
 export type PdCommand =
-  /** Any of `targets` is acceptable. */
+  /** Transfers leadership to any one of `targets`. */
   | (PdCommandTarget & { readonly kind: 'transfer leader'; readonly targets: readonly PeerLocation[] })
-  /** A single change is applied directly, several enter a joint configuration, and an empty list exits it. */
+  /**
+   * Changes the region's peers. A single change is applied directly, several enter a joint configuration, and an empty
+   * list exits it.
+   */
   | (PdCommandTarget & { readonly kind: 'change peer'; readonly changes: readonly PeerChange[] });
 
 /**

@@ -7,13 +7,13 @@ export interface ListedStore {
   readonly address: string;
 }
 
-/** A region as PD lists it, with its keys decoded back to the strings that the layout uses. */
+/** A region as PD lists it, with its keys decoded from hex to plain strings. */
 export interface ListedRegion {
   readonly id: number;
   readonly startKey: string;
   readonly endKey: string;
   readonly storeIds: readonly number[];
-  /** `null` while PD knows of no leader. */
+  /** ID of the store with the region's leader, or `null` while PD knows of no leader. */
   readonly leaderStore: number | null;
 }
 
@@ -29,14 +29,14 @@ export interface PdDirectory {
 }
 
 /**
- * Duration of the pause. A new PD leader does not inherit it, so it must be requested again as soon as that leader asks
- * for a split.
+ * Duration for which PD's split checker is paused. A new PD leader does not inherit the pause, so it must be requested
+ * again as soon as that leader asks for a split.
  */
 const PAUSE_SECONDS = 86_400;
 
 /**
- * Creates a reader that tries each member in turn, starting with the last one that responded. The reader returns `null`
- * if none responds.
+ * Creates a function that reads from PD's HTTP API by trying each member in turn, starting with the last one that
+ * responded. The function returns `null` if none responds.
  */
 export function createPdReader(pd: PdEndpoints, timeoutMs: number): (path: string) => Promise<unknown> {
   let order = [...pd];

@@ -11,17 +11,15 @@ export interface JoinOptions {
   readonly retryMs: number;
   /** The store metadata to register with PD, without the ID. */
   readonly store: Omit<StoreMessage, 'id'>;
-  /** `null` on the first start. */
+  /** The saved cluster and store IDs, or `null` on the first start. */
   readonly identity: Identity | null;
   readonly saveIdentity: (identity: Identity) => void;
 }
 
 /**
  * Joins the cluster, retrying until PD responds. Obtains a permanent store ID, bootstraps the cluster if necessary, and
- * registers the current address, version and start time.
- *
- * PutStore is sent on every start, even by the store that bootstrapped, because PD reports cluster version 0.0.0 until
- * the first one.
+ * registers the current address, version and start time. PutStore is sent on every start, even by the store that
+ * bootstrapped, because PD reports cluster version 0.0.0 until the first PutStore.
  *
  * @throws PdRefused if PD rejects this store (tombstone or duplicate address).
  */
@@ -53,8 +51,8 @@ async function bootstrapIfNeeded(store: StoreMessage, options: JoinOptions): Pro
 }
 
 /**
- * Bootstraps with the region that PD requires, which covers the whole key space and has one peer on this store. The
- * seed regions later replace it.
+ * Bootstraps the cluster with the region that PD requires, which covers the whole key space and has one peer on this
+ * store. The lab's initial regions later replace it.
  */
 async function bootstrap(store: StoreMessage, options: JoinOptions): Promise<void> {
   const { id } = await callWithRetry(options, 'AllocID', {});
@@ -71,8 +69,8 @@ async function bootstrap(store: StoreMessage, options: JoinOptions): Promise<voi
 }
 
 /**
- * Allocates IDs from PD until they exceed `last`. The seed layout chooses its own IDs, which PD must not reuse for
- * peers that it adds later. All stores share this work.
+ * Allocates IDs from PD until they exceed `last`. The lab chooses the IDs of its initial regions and peers itself, and
+ * PD must not reuse them for peers that it adds later. All stores share this work.
  */
 export async function allocateIdsPast(options: Pick<JoinOptions, 'link' | 'retryMs'>, last: number): Promise<void> {
   for (let id = 0; id <= last; ) id = Number((await callWithRetry(options, 'AllocID', {})).id);

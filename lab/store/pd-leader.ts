@@ -1,6 +1,6 @@
 import { createPdStub, type PdStub, type PdStubOptions } from './pd-stub.js';
 
-/** The PD leader as reported by one member. It may no longer be serving. */
+/** The PD leader as reported by one member. The reported leader may no longer be serving. */
 export interface ReportedLeader {
   readonly clusterId: string;
   readonly url: string;

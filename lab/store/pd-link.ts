@@ -7,7 +7,7 @@ import type { PdErrorType, PdMethods, WithHeader } from './pd-messages.js';
 import { createPdStub, type PdStub, type RegionHeartbeatStream } from './pd-stub.js';
 import type { PdTimings } from './timings.js';
 
-/** Thrown when no PD leader responds. The caller should retry once the link has found one. */
+/** Thrown when no PD leader responds. The caller should retry once {@link PdLink} has found a leader. */
 export class PdUnavailable extends Error {}
 
 /** Thrown when PD responds with an error. */
@@ -20,7 +20,7 @@ export class PdRefused extends Error {
   }
 }
 
-/** A request without its header, which the link adds. */
+/** A PD request without its header, which {@link PdLink} adds. */
 export type RequestWithoutHeader<M extends keyof PdMethods> = Omit<PdMethods[M]['request'], 'header'>;
 
 /** A connection that follows the current PD leader. */
@@ -32,7 +32,7 @@ export interface PdLink {
    * PdRefused}.
    */
   call<M extends keyof PdMethods>(method: M, request: RequestWithoutHeader<M>): Promise<PdMethods[M]['response']>;
-  /** Opens a new heartbeat stream to the leader. Returns `null` while there is no leader. */
+  /** Opens a new region heartbeat stream to the PD leader. Returns `null` while there is no leader. */
   openStream(): RegionHeartbeatStream | null;
   /** Reports a leader failure that the caller detected outside a unary call. */
   reportLeaderLost(why: string): void;

@@ -52,7 +52,7 @@ export interface StoreMessage {
   status_address: string;
   version: string;
   git_hash: string;
-  /** Unix seconds. */
+  /** Start time of the store, in Unix seconds. */
   start_timestamp: number;
   deploy_path: string;
   labels: { key: string; value: string }[];
@@ -60,12 +60,12 @@ export interface StoreMessage {
 
 export interface StoreStatsMessage {
   store_id: Uint64;
-  /** Bytes. */
+  /** Disk capacity in bytes. */
   capacity: number;
   available: number;
   used_size: number;
   region_count: number;
-  /** Unix seconds. */
+  /** Start time of the store, in Unix seconds. */
   start_time: number;
   is_busy: boolean;
   interval: { start_timestamp: number; end_timestamp: number };
@@ -95,7 +95,9 @@ export interface RegionHeartbeatResponse extends WithHeader {
   target_peer: IncomingPeer | null;
   transfer_leader: { peer: IncomingPeer | null; peers: IncomingPeer[] } | null;
   change_peer: ChangePeerMessage | null;
-  /** An empty list differs from an absent field, because it exits a joint configuration. */
+  /**
+   * Peer changes requested by PD. An empty list differs from an absent field, because it exits a joint configuration.
+   */
   change_peer_v2: { changes: ChangePeerMessage[] } | null;
   merge: object | null;
   split_region: object | null;

@@ -36,8 +36,8 @@ export interface PdSessionOptions {
 /** A store's ongoing heartbeats to PD after it has joined. */
 export interface PdSession {
   /**
-   * Handles a newly found PD leader. Replaces the stream, sends a store heartbeat, and then reports every region that
-   * this store leads.
+   * Handles a newly found PD leader. Replaces the region heartbeat stream, sends a store heartbeat, and then reports
+   * every region that this store leads.
    */
   onLeader(): Promise<void>;
   /** Signals that a region led by this store may have changes to report. */
@@ -49,7 +49,7 @@ export interface PdSession {
   close(): void;
 }
 
-/** Starts the heartbeats. */
+/** Starts sending store and region heartbeats to PD. */
 export function startPdSession(options: PdSessionOptions): PdSession {
   const { link, log, metrics } = options;
   let stream: RegionHeartbeatStream | null = null;
@@ -105,7 +105,7 @@ export function startPdSession(options: PdSessionOptions): PdSession {
     };
     fresh.on('data', (message: RegionHeartbeatResponse) => {
       receive(message);
-      // NOT_BOOTSTRAPPED means that the member has lost leadership and will read nothing more from this stream.
+      // NOT_BOOTSTRAPPED means that the PD member has lost leadership and will read nothing more from this stream.
       if (message.header?.error?.type === 'NOT_BOOTSTRAPPED') ended(message.header.error.message);
     });
     // Treat the end of the stream as a lost leader regardless of status, because a follower ends it with OK.

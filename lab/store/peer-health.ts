@@ -30,8 +30,9 @@ export interface PeerHealth {
  * Returns the peers that a region leader reports to PD as pending or down. A peer is pending if it is too far behind to
  * catch up from the leader's log (TiKV: `matched` below the truncated index).
  *
- * A *new* leader has no progress information, so a dead peer becomes pending after each election, but not while the
- * leader is unchanged. PD therefore counts one pending peer per lost leader, not per lost replica.
+ * A *new* leader does not know how far its followers have replicated, so a dead peer becomes pending after each
+ * election, but not while the leader is unchanged. When a store dies, PD therefore counts one pending peer for each
+ * region that the store led, not for each replica that it held.
  */
 export function getPeerHealth(question: PeerHealthInput): PeerHealth {
   const { region, selfPeerId, progress, truncatedIndex, silentMs, peerDownMs } = question;

@@ -15,7 +15,11 @@ export function encodePeerRecord(note: PeerRecord): string {
   return JSON.stringify(note);
 }
 
-/** @throws SyntaxError if the text was not produced by {@link encodePeerRecord}. */
+/**
+ * Parses a stored peer record.
+ *
+ * @throws SyntaxError if the text was not produced by {@link encodePeerRecord}.
+ */
 export function decodePeerRecord(text: string): PeerRecord {
   return JSON.parse(text) as PeerRecord;
 }

@@ -3,10 +3,10 @@ import type { RegionPeer } from './region-peer.js';
 import type { PeerMessage } from './store-frames.js';
 
 /**
- * Classification of an incoming message by its target peer.
+ * Classification of an incoming message by the peer that it is addressed to.
  *
  * - `stale`: the peer was destroyed or never existed.
- * - `occupied`: the peer is newer than this store's current one, which must be destroyed first.
+ * - `occupied`: the peer is newer than this store's current peer of the region, which must be destroyed first.
  * - `unknown`: a leader is addressing a peer that does not exist yet.
  */
 export type MessageAdmission =

@@ -17,7 +17,10 @@ export interface PeersOnDisk {
   readonly gone: ReadonlyMap<number, number>;
 }
 
-/** Splits the stored groups into live and destroyed peers, based on their notes. Groups without a note are ignored. */
+/**
+ * Splits the stored Raft groups into live and destroyed peers, based on the peer record in each group's `note`. Groups
+ * without one are ignored.
+ */
 export function loadStoredPeers(groups: ReadonlyMap<string, StoredGroup>): PeersOnDisk {
   const storedPeers: StoredPeer[] = [];
   const gone = new Map<number, number>();

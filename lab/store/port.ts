@@ -9,7 +9,10 @@ import { isIncomingFrame, type RaftFrame } from './store-frames.js';
 export interface PortOptions {
   readonly host: string;
   readonly port: number;
-  /** Returns `null` until the regions exist. Until then, every region is reported as not found. */
+  /**
+   * Returns the store's Raft groups, or `null` until its regions exist. Until then, every region is reported as not
+   * found.
+   */
   readonly raft: () => MultiRaft | null;
   readonly getStoreAddress: (storeId: number) => string | undefined;
   readonly metrics: StoreMetrics;

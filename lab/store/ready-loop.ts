@@ -11,12 +11,15 @@ export interface ReadyLoopOptions {
   readonly table: PeerTable;
   /** Storage that persists the writes of many regions with one write and one sync. */
   readonly disk: Pick<RaftStorage, 'save'>;
-  /** Queues a message in the transport. `flush` is called once after all messages of a round. */
+  /** Queues a message in the transport. `flush` is called once after all messages of a processing round are queued. */
   readonly send: (storeId: number, letter: RaftEnvelope) => void;
   readonly flush: () => void;
-  /** Called when a region has finished its work for a round. */
+  /** Called when a region's Raft work in one processing round has been persisted, sent and applied. */
   readonly onDone: (region: RegionPeer) => void;
-  /** Called when a membership change takes effect on the region's leader. PD is waiting for this. */
+  /**
+   * Called when a membership change takes effect on the region's leader. PD is waiting for a heartbeat that reports the
+   * change.
+   */
   readonly onMembershipChange: (region: RegionPeer) => void;
   /** Called when the disk fails. A store that cannot persist must stop. */
   readonly onFatal: (error: Error) => void;
@@ -41,7 +44,7 @@ interface Round {
   readonly ending: readonly RegionPeer[];
 }
 
-/** Creates the processing loop. Peers already in the table get their first round at the first `wake`. */
+/** Creates the processing loop. Peers already in `table` are first processed at the first call to `wake`. */
 export function createReadyLoop(options: ReadyLoopOptions): ReadyLoop {
   const { disk, log, metrics, table } = options;
   const dirty = new Set<RegionPeer>(table.all);
@@ -57,7 +60,8 @@ export function createReadyLoop(options: ReadyLoopOptions): ReadyLoop {
 
   async function run(): Promise<void> {
     running = true;
-    // Yield, so that work from the same event loop turn shares a round and the loop is never blocked.
+    // Yield, so that all work from the same event loop turn is processed in one round and the event loop is never
+    // blocked.
     await new Promise(setImmediate);
     for (let round = takeRound(); !isEmpty(round) && !stopped; round = takeRound()) {
       const took = metrics.appendSeconds.startTimer();

@@ -15,7 +15,7 @@ export interface RegionCache {
    * one either.
    */
   find(key: string): Promise<CachedRegion | null>;
-  /** Updates a region's leader after a store named the leader or turned out not to be it. */
+  /** Updates a region's cached leader, after a store named the leader or turned out not to be the leader. */
   setLeader(regionId: number, address: string | null): void;
   /** Reloads the cache from PD after it proved stale, at most once per `minRefreshMs`. */
   refresh(): Promise<void>;

@@ -17,7 +17,10 @@ export interface ChangeRequest {
   readonly meta: RegionMeta;
   /** Peer ID of the leader that received the request. */
   readonly leader: number;
-  /** A single change is applied directly, several enter a joint configuration, and an empty list exits it. */
+  /**
+   * Changes the region's peers. A single change is applied directly, several enter a joint configuration, and an empty
+   * list exits it.
+   */
   readonly changes: readonly PeerChange[];
 }
 
@@ -78,8 +81,8 @@ function getRefusalReason({ meta, leader, changes }: ChangeRequest): string | un
 }
 
 /**
- * Checks whether a change adds or demotes a voter. Without such a change, a joint configuration would be identical to
- * its result, and PD never requests one.
+ * Checks whether a change adds or demotes a voter. Without such a change, the old and new voters of a joint
+ * configuration would be identical, and PD never requests that.
  */
 function isVoterChange(meta: RegionMeta, { kind, peer }: PeerChange): boolean {
   const isVoter = findPeer(meta, peer.id)?.role === 'Voter';

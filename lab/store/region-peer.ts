@@ -47,7 +47,7 @@ export class RegionPeer {
     this.contacts = createContacts(monotonicMs);
     this.#state = createPeerState(regionId);
     const { raftElectionTicks: electionTicks, raftHeartbeatTicks: heartbeatTicks } = times;
-    // The membership comes from the snapshot that every region starts with.
+    // `voters` is empty because the membership comes from the snapshot that every region starts with.
     this.node = new RaftNode({ id: String(peerId), voters: [], electionTicks, heartbeatTicks, random }, restored);
     if (restored.snapshot !== null) this.#state.restore(restored.snapshot);
   }
@@ -93,7 +93,8 @@ export class RegionPeer {
   }
 
   /**
-   * True if every voter has applied the latest membership change, so that the peers it removed are no longer needed.
+   * True if every voter has applied the latest membership change, so that the peers that the change removed are no
+   * longer needed.
    */
   get isSettled(): boolean {
     const { membership } = this.node;
@@ -159,7 +160,7 @@ export class RegionPeer {
     this.node.compact(this.node.appliedIndex, this.#state.snapshot());
   }
 
-  /** Wraps a message in its envelope for sending. */
+  /** Wraps a message with the region's ID and `conf_ver` for sending. */
   wrapMessage(message: PeerMessage): RaftEnvelope {
     return { regionId: this.regionId, confVer: this.meta.confVer, message };
   }

@@ -24,7 +24,7 @@ export interface RegionReporterOptions {
  * Decides when to send region heartbeats, which is at every interval and shortly after any change that matters to PD.
  */
 export interface RegionReporter {
-  /** Signals a possible change, which is checked after a short debounce. */
+  /** Signals that a region may have changed. The regions are checked after a short debounce delay. */
   notifyChange(): void;
   /** Signals a change that PD is waiting for, which is reported without the debounce. */
   notifyUrgentChange(): void;
@@ -85,7 +85,9 @@ export function startRegionReporter(options: RegionReporterOptions): RegionRepor
   };
 }
 
-/** Summarises the fields whose changes must be reported promptly. Sizes and durations are excluded. */
+/**
+ * Summarises the fields of a region report whose changes must be sent to PD promptly. Sizes and durations are excluded.
+ */
 function getReportFingerprint({ meta, term, leaderPeer, pending, down }: RegionReport): string {
   const peers = [pending.map(({ id }) => id), down.map(({ peer }) => peer.id)];
   return JSON.stringify([meta.confVer, meta.version, term, leaderPeer.id, ...peers]);

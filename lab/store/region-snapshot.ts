@@ -15,7 +15,11 @@ export function encodeSnapshot(snapshot: RegionSnapshot): string {
   return JSON.stringify(snapshot);
 }
 
-/** @throws SyntaxError if the text was not produced by {@link encodeSnapshot}. */
+/**
+ * Parses the data of a Raft snapshot.
+ *
+ * @throws SyntaxError if the text was not produced by {@link encodeSnapshot}.
+ */
 export function decodeSnapshot(data: string): RegionSnapshot {
   return JSON.parse(data) as RegionSnapshot;
 }

@@ -7,27 +7,33 @@ export interface RemovalCheckerOptions {
   readonly send: (storeId: number, letter: RaftEnvelope) => void;
   readonly monotonicMs: () => number;
   /**
-   * Called when a peer has had no leader for a long time and has not been dismissed. PD may know whether it is still a
-   * member.
+   * Called when a peer has had no leader for a long time and has received no removal notice. PD may know whether the
+   * peer is still a member of its region.
    */
   readonly onLeaderMissing: (region: RegionPeer) => void;
 }
 
 /**
- * The protocol by which a peer learns that it was removed. A peer must not destroy itself, because its vote may be
- * needed until every voter has applied the removal. Instead it asks the other peers, and the leader dismisses it once
- * that is safe. A peer that finds no leader asks PD.
+ * The protocol by which a peer learns that it was removed from its region. A peer must not destroy itself, because its
+ * vote may be needed until every voter has applied the removal. Instead it asks the other peers, and the leader sends
+ * it a removal notice once that is safe. A peer that finds no leader asks PD.
  */
 export interface RemovalChecker {
-  /** Asks whether the peer is still a member, if there is reason to doubt it. Called on every tick. */
+  /**
+   * Asks the other peers whether this peer is still a member, if it has no leader or is missing from its own
+   * configuration. Called on every tick.
+   */
   checkMembershipIfDue(region: RegionPeer): void;
-  /** Asks immediately. Used when a newer peer of the region is about to be placed on this store. */
+  /**
+   * Asks the other peers immediately whether this peer is still a member. Used when a newer peer of the region is about
+   * to be placed on this store.
+   */
   checkMembershipNow(region: RegionPeer): void;
 }
 
 /**
- * Number of election timeouts without a leader before a peer asks PD. TiKV waits two hours, which is far too long for a
- * lab.
+ * Number of election timeouts without a leader before a peer asks PD whether it was removed. TiKV waits two hours,
+ * which is far too long for a lab.
  */
 const MAX_LEADERLESS_TIMEOUTS = 4;
 
@@ -69,11 +75,11 @@ export function createRemovalChecker({
 }
 
 /**
- * Builds the leader's dismissal of a peer that asked whether it is still a member. Returns `null` if the peer is a
- * member, may still be needed, or this peer is not an up-to-date leader.
+ * Builds the leader's removal notice for a peer that asked whether it is still a member. Returns `null` if the asking
+ * peer is a member or may still be needed, or if the local peer is not an up-to-date leader.
  *
- * A peer is created only by an applied change. If a leader has applied everything committed and does not list the peer,
- * the peer must have been removed.
+ * A peer is created only by an applied membership change. If a leader has applied everything committed and does not
+ * list the peer, the peer must therefore have been removed.
  */
 export function buildRemovalNotice(region: RegionPeer | undefined, message: PeerMessage): RaftEnvelope | null {
   if (region === undefined || !isConfirmedLeader(region)) return null;

@@ -20,7 +20,7 @@ export interface Seed {
   readonly addresses: AddressBook;
 }
 
-/** Waits until PD lists every seed store, and then computes the layout from their IDs. */
+/** Waits until PD lists all of the cluster's initial stores, and then computes the region placement from their IDs. */
 export async function resolveSeed({ directory, seeds, regions, retryMs }: ResolveSeedOptions): Promise<Seed> {
   for (;;) {
     const listed = await directory.stores();
@@ -35,8 +35,8 @@ export async function resolveSeed({ directory, seeds, regions, retryMs }: Resolv
 }
 
 /**
- * TiKV regions start with a log that is already truncated at index 5. A peer at index 0 is therefore known to be
- * behind, which is why a new leader's followers count as pending until they respond.
+ * Log index at which a new region starts. TiKV regions start with a log that is already truncated at index 5. A peer at
+ * index 0 is therefore known to be behind, which is why a new leader's followers count as pending until they respond.
  */
 const INITIAL_INDEX = 5;
 
@@ -55,7 +55,11 @@ export async function writeSeedLogs(
   return groups;
 }
 
-/** @throws Error if the region has no peer on this store. */
+/**
+ * Builds the initial Raft state of this store's peer of a region.
+ *
+ * @throws Error if the region has no peer on this store.
+ */
 function buildSeedGroup(region: RegionMeta, storeId: number) {
   const self = region.peers.find((peer) => peer.storeId === storeId);
   if (self === undefined) throw new Error(`region ${region.id} has no peer on store ${storeId}`);

@@ -5,8 +5,8 @@ export interface SlowScoreOptions {
 }
 
 /**
- * A score from 1 (healthy) to 100 (worst). It up to doubles in each round with a slow probe, and otherwise falls in
- * proportion to the elapsed time.
+ * A slow score, from 1 (healthy) to 100 (worst). The score grows by up to a factor of two in each round with a slow
+ * probe, and otherwise falls in proportion to the elapsed time.
  */
 export interface SlowScore {
   /** The score, rounded as it is sent to PD. */
@@ -20,8 +20,8 @@ const RATIO_THRESHOLD = 0.1;
 const MAX_SCORE = 100;
 
 /**
- * Implements TiKV's SlowScore. A bad round multiplies the score by up to two, and a good round reduces it linearly. The
- * score stays between 1 and 100.
+ * Implements TiKV's SlowScore. A round with slow probes multiplies the score by up to two, and a round without any
+ * reduces it linearly. The score stays between 1 and 100.
  */
 export function createSlowScore({ recoveryMs }: SlowScoreOptions): SlowScore {
   let score = 1;

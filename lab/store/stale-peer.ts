@@ -2,8 +2,8 @@ import type { PdLink } from './pd-link.js';
 import type { RegionPeer } from './region-peer.js';
 
 /**
- * Asks PD whether a leaderless peer has been removed. This usually happens when its store was down while the region
- * changed.
+ * Asks PD whether a leaderless peer has been removed. A peer usually misses its own removal because its store was down
+ * while the region changed.
  *
  * @returns `true` if PD has a newer configuration of the region without this peer. `false` otherwise, including if PD
  *   is unreachable or does not know the region.
@@ -13,8 +13,8 @@ export async function isPeerRemoved(region: RegionPeer, link: Pick<PdLink, 'call
   const reply = await link.call('GetRegionByID', { region_id: regionId }).catch(() => null);
   const known = reply?.region ?? null;
   if (known === null) return false;
-  // Compare with `since`, not the peer's own epoch. A peer waiting for its data has no epoch, and PD may not know about
-  // it yet.
+  // Compare with `since`, the `conf_ver` of a configuration that included the peer, not with the peer's own epoch. A
+  // peer that is waiting for its data has no epoch, and PD may not know about that peer yet.
   const isNewer = Number(known.region_epoch?.conf_ver ?? 0) > since;
   return isNewer && !known.peers.some(({ id }) => Number(id) === peerId);
 }

@@ -4,7 +4,7 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 export interface StatusSources {
   readonly metricsText: () => Promise<string>;
   readonly config: () => object;
-  /** Returns `null` if the region has no peer on this store. */
+  /** Returns the response body for a region, or `null` if the region has no peer on this store. */
   readonly region: (regionId: number) => object | null;
 }
 
@@ -47,7 +47,7 @@ async function handleStatusRequest(
 
 interface StatusResponse {
   readonly status: number;
-  /** `null` where TiKV sends plain text without a content type. */
+  /** The content type, or `null` where TiKV sends plain text without one. */
   readonly type: string | null;
   readonly body: string;
 }

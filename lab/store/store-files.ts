@@ -18,7 +18,7 @@ export type AddressBook = Readonly<Record<number, string>>;
 /** The small files stored next to the Raft log in a data directory. */
 export interface StoreFiles {
   readonly raftDir: string;
-  /** Returns `null` until the store has obtained an ID on its first start. */
+  /** Returns the saved cluster and store IDs, or `null` until the store has obtained an ID on its first start. */
   identity(): Identity | null;
   saveIdentity(identity: Identity): void;
   /**

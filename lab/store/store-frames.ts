@@ -22,7 +22,7 @@ export interface RemovalNotice {
 /** A message between the peers of a region. */
 export type PeerMessage = Message | MembershipQuery | RemovalNotice;
 
-/** A peer message with its envelope. */
+/** A peer message with the region information needed to deliver it. */
 export interface RaftEnvelope {
   readonly regionId: number;
   /** The `conf_ver` in effect at the sender. A leader sends only to members of that configuration. */

@@ -7,7 +7,7 @@ export interface StoreStatsSources {
   readonly sendingSnapshots: number;
   readonly receivingSnapshots: number;
   readonly usedBytes: number;
-  /** Free fraction of the store's data volume. Omitted if the volume is shared. */
+  /** Fraction of the store's data volume that is free. Omitted if the volume is shared. */
   readonly freeShare?: number;
   readonly isBusy: boolean;
   readonly isStopping: boolean;
@@ -18,8 +18,8 @@ export interface StoreStatsSources {
 }
 
 /**
- * Capacity that a store reports, like TiKV's `raftstore.capacity`. PD treats less than 50 GiB free as nearly full
- * regardless of capacity, so a smaller value would make it move regions away.
+ * Disk capacity that a store reports, like TiKV's `raftstore.capacity`. PD treats a store with less than 50 GiB free as
+ * nearly full regardless of capacity, so a smaller value would make PD move regions away.
  */
 export const CAPACITY_BYTES = 100 * 1024 ** 3;
 

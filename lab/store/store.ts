@@ -50,15 +50,15 @@ export interface StoreOptions {
   readonly args: StoreArgs;
   readonly clock: Clock;
   readonly log: Log;
-  /** Called when the disk fails or PD rejects this store. It must terminate the process. */
+  /** Called when the disk fails or PD rejects this store. The callback must terminate the process. */
   readonly onFatal: (error: Error) => void;
 }
 
 /** A running store. */
 export interface Store {
   /**
-   * Notifies PD that this store is stopping, and waits until its leaders are evicted or eviction appears not to be
-   * happening.
+   * Notifies PD that this store is stopping, and waits until its leaders are evicted. Stops waiting on timeout or if PD
+   * is not responding.
    */
   drain(): Promise<void>;
   /** Stops quickly and cleanly. Acknowledged writes are already on disk. */
@@ -67,7 +67,8 @@ export interface Store {
 
 /**
  * Starts a store, including any existing regions, its ports and its connection to PD. A restarted store restores its
- * regions from disk without needing PD. A new store first joins PD and waits until all seed stores have joined.
+ * regions from disk without needing PD. A new store first joins PD and waits until all of the cluster's initial stores
+ * have joined.
  */
 export async function startStore(options: StoreOptions): Promise<Store> {
   const store = new RunningStore(options, await openStorage({ dir: openStoreFiles(options.args.dataDir).raftDir }));
@@ -223,8 +224,8 @@ class RunningStore implements Store {
   }
 
   /**
-   * Advances PD's ID allocator past the seed IDs. This must run after every seed store has its ID, so that store IDs
-   * stay small, and before PD can add a peer.
+   * Advances PD's ID allocator past the IDs of the initial regions and peers. This must run after every initial store
+   * has its ID, so that store IDs stay small, and before PD can add a peer.
    */
   #passSeedIds(): Promise<void> {
     const { regions } = this.#options.args;

@@ -16,20 +16,21 @@ export interface ProbeTimings {
   readonly everyMs: number;
   /** A round counts as slow if at least this many earlier probes are unanswered. */
   readonly slowFrom: number;
-  /** Time for the score to fall from worst to best if no round is slow. */
+  /** Time for the slow score to fall from worst to best if no round of probes is slow. */
   readonly recoveryMs: number;
 }
 
 /**
- * Minimum timeouts for every profile, because delays on a busy machine do not scale with the profile. Shorter timeouts
- * would add load by triggering PD leader discovery, or report a store as slow when it was only waiting for CPU.
+ * Minimum timeouts for every timing profile, because delays on a busy machine do not scale with the profile. Shorter
+ * timeouts would add load by triggering PD leader discovery, or report a store as slow when it was only waiting for
+ * CPU.
  */
 const MIN_TIMEOUTS = { unaryMs: 2_000, keepAliveTimeoutMs: 1_500, slowProbeMs: 500 } as const;
 
 /**
- * Returns TiKV's PD timings, scaled to the profile. The base values are 3 s per call, a keep-alive every 10 s with a 3
- * s timeout, and 1 to 3 s between leader discovery attempts. A real PD disconnects clients that ping more often than
- * every 5 s, so `fast` works only with the simulator.
+ * Returns TiKV's timings for its connection to PD, scaled to the timing profile. The base values are 3 s per call, a
+ * keep-alive every 10 s with a 3 s timeout, and 1 to 3 s between leader discovery attempts. A real PD disconnects
+ * clients that ping more often than every 5 s, so the `fast` profile works only with the simulated PD.
  */
 export function getPdTimings({ storeHeartbeatMs }: ClusterTimes): PdTimings {
   const tenth = storeHeartbeatMs / 10;

@@ -7,7 +7,7 @@ export interface TransportOptions {
   readonly storeId: number;
   /** Returns the last known address of a store. */
   readonly getStoreAddress: (storeId: number) => string | undefined;
-  /** Called when a store has been unreachable for a while or has no known address. PD may know its current one. */
+  /** Called when a store has been unreachable for a while or has no known address. PD may know its current address. */
   readonly onStaleAddress: (storeId: number) => void;
   /** Called when messages to a store are lost. */
   readonly onUnreachable: (storeId: number) => void;
@@ -40,12 +40,12 @@ interface StoreConnection {
   lastReason: DownReason | null;
 }
 
-/** Number of consecutive failures after which the address is fetched from PD again. */
+/** Number of consecutive connection failures after which a store's address is fetched from PD again. */
 const STALE_ADDRESS_FAILURES = 5;
 
 /**
- * Creates a transport that connects to a store on the first message for it, and keeps reconnecting until its address
- * changes.
+ * Creates a transport that connects to a store on the first message for that store, and keeps reconnecting until the
+ * store's address changes.
  */
 export function createTransport(options: TransportOptions): Transport {
   const { log, metrics } = options;

@@ -10,9 +10,8 @@ const FOLDERS = ['src', 'workflows', 'activities', 'subjects', 'lab', 'chaos', '
 
 /**
  * Checks the import rules in .dependency-cruiser.cjs, and that every TypeScript file was analysed. The second check is
- * needed because dependency-cruiser finds no modules, and so no violations, with an unsupported compiler.
- *
- * Also searches the core's source text for service names, which import rules cannot detect.
+ * needed because with an unsupported compiler dependency-cruiser finds no modules, and so no violations. Also searches
+ * the code that all services share for service names, which import rules cannot detect.
  */
 export async function checkBoundaries({ root }) {
   const folders = FOLDERS.filter((folder) => existsSync(join(root, folder)));

@@ -14,7 +14,8 @@ const CORE_PATHS = /^(src|workflows|activities|app)\/|^chaos\/(?!labs\.ts$)[^/]+
  * Finds lines in core code that use a service name as a string (`'tikv'`) or in an identifier (`TIKV`, `TikvPicture`).
  */
 export function findServiceNameUses(root, files) {
-  // The generic type `service` stands for no particular software, and its name is an ordinary word in the core.
+  // The generic subject type `service` is not a specific product, and the shared code uses its name as an ordinary
+  // word.
   const services = listServices(join(root, 'subjects')).filter((name) => name !== 'service');
   if (services.length === 0) return [];
   const own = services.flatMap((name) => [name.toUpperCase(), name[0].toUpperCase() + name.slice(1)]);
@@ -29,7 +30,7 @@ export function findServiceNameUses(root, files) {
   );
 }
 
-/** These folders are about no particular service, so their names are ordinary words. */
+/** Folders under `subjects/` that do not belong to a specific service, so their names are allowed as ordinary words. */
 const GENERIC_FOLDERS = ['shared', 'service'];
 
 function listServices(folder) {

@@ -49,7 +49,8 @@ function listSourceFiles(root) {
     .filter((file) => !left.some((folder) => file.startsWith(folder)));
 }
 
-// The lock file is included because a different Temporal SDK version produces a different bundle.
+// Lists the configuration files that affect the build. The lock file is included because a different Temporal SDK
+// version produces a different bundle.
 function listBuildConfigFiles(root) {
   return [
     'tsconfig.json',
@@ -62,7 +63,8 @@ function listBuildConfigFiles(root) {
     .filter(existsSync);
 }
 
-// tsc never deletes the output of a removed source file, and imports would still resolve to the stale module.
+// Deletes build output whose source file no longer exists. tsc never does this, and imports would still resolve to the
+// stale module.
 function removeOrphans(root, sources) {
   const dist = join(root, 'dist');
   const expected = new Set(sources.map((file) => relative(root, file).replace(/\.[jt]s$/, '')));

@@ -1,6 +1,9 @@
 import { SetupFailure } from './failure.mjs';
 
-/** Node versions that support the checks and `require()` of an ES module. Must match `engines` in package.json. */
+/**
+ * Node versions that can run the lint and type checks and `require()` an ES module. Must match `engines` in
+ * package.json.
+ */
 export const NODE_RANGE = '^20.19 || ^22.13 || >=24';
 
 /**

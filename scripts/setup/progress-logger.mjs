@@ -5,7 +5,7 @@ const WIDTH = 80;
  * ok 3.1 s`.
  */
 export function createProgressLogger({ out = process.stdout, err = process.stderr } = {}) {
-  // When output is piped, add a timestamp to every line, matching the demo output that follows.
+  // When output is piped, add a timestamp to every line, to match the output of the demo that may run after setup.
   const printLine = (line) => out.write(`${out.isTTY ? '' : `${new Date().toISOString()} `}${line}\n`);
   return {
     step: (text, durationMs) => printLine(formatRow('setup', text, durationMs)),

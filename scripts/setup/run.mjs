@@ -2,8 +2,8 @@ import { spawn } from 'node:child_process';
 
 const TAIL_BYTES = 64 * 1024;
 
-// Execs the program alongside a watchdog that reads file descriptor 3 and kills the process group when the other end
-// closes. Nothing is ever written to that pipe.
+// Shell script that runs a program alongside a watchdog. The watchdog reads file descriptor 3 and kills the process
+// group when the parent's end of that pipe closes. Nothing is ever written to the pipe.
 const KILL_WITH_PARENT_SCRIPT = '(read -r _; kill -KILL 0) <&3 >/dev/null 2>&1 & exec "$@" 3<&-';
 
 /**

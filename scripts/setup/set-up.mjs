@@ -2,10 +2,8 @@ import { requireNode } from './node-version.mjs';
 
 /**
  * Sets up this checkout in the current process, and resolves to `true` on success. On failure, prints the reason and
- * sets the exit code.
- *
- * This file and its static imports must work on old Node versions, so that those print a one-line message instead of a
- * syntax error. The setup steps are loaded after the version check.
+ * sets the exit code. This file and its static imports must work on old Node versions, so that users of those versions
+ * see a one-line message instead of a syntax error. The setup steps are loaded after the version check.
  */
 export async function setUp(args) {
   try {

@@ -24,7 +24,10 @@ export function hashFiles(root, files) {
   return hash.digest('hex');
 }
 
-/** Returns the contents of a stamp file, or `undefined` if it does not exist. */
+/**
+ * Returns the contents of a stamp file, which records the hash of the last build's inputs, or `undefined` if the file
+ * does not exist.
+ */
 export function readStamp(file) {
   return existsSync(file) ? readFileSync(file, 'utf8') : undefined;
 }

@@ -3,8 +3,8 @@ import { pathToFileURL } from 'node:url';
 import { SetupFailure } from './failure.mjs';
 
 /**
- * Finds or downloads a Temporal CLI using the built product's own logic, and records the choice so that this checkout
- * keeps using it.
+ * Finds or downloads a Temporal CLI using Medic's own compiled code, and records the choice so that this checkout keeps
+ * using it.
  */
 export async function requireTemporal({ root, env, offline, logger }) {
   const provide = join(root, 'dist', 'app', 'instance', 'temporal-cli', 'provide.js');

@@ -11,7 +11,7 @@ export function countTests(report) {
   };
 }
 
-/** Formats the last line of a run, which other tools parse. */
+/** Formats the last line of a test run's output, which other tools parse. */
 export function formatCounts({ passed, failed, skipped }) {
   return `${passed} passed, ${failed} failed, ${skipped} skipped`;
 }

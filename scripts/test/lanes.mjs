@@ -6,14 +6,16 @@ const CORES = availableParallelism();
 const IO_BOUND_WORKERS = Math.min(2 * CORES, 8);
 
 /**
- * The test lanes. A test file belongs to the lane that its suffix names, such as `ssh.integration.test.ts`; a plain `*.test.ts`
- * file is a unit test. `workers` is the number of files that run at the same time.
+ * The groups of tests, called lanes. A test file belongs to the lane that its suffix names, such as
+ * `ssh.integration.test.ts`. A plain `*.test.ts` file is a unit test. `workers` is the number of files that run at the
+ * same time.
  */
 export const LANES = {
   unit: { workers: CORES },
   workflow: { workers: IO_BOUND_WORKERS },
   integration: { workers: IO_BOUND_WORKERS },
-  // These mostly wait, but their clusters run on real election timers. Each file needs a core to itself.
+  // End-to-end and lab tests mostly wait, but their clusters run on real election timers, so each file needs a CPU core
+  // to itself.
   e2e: { workers: Math.min(CORES, 4) },
   lab: { workers: Math.min(CORES, 4) },
 };
@@ -23,11 +25,11 @@ const DEFAULT_LANES = ['unit', 'workflow', 'integration'];
 const LANE_FLAG = '--lane=';
 
 /**
- * Decides what a test command runs. `--lane=NAME` selects one lane. Otherwise a path selects its files in any lane, and no path
- * selects the default lanes. All other arguments go to Jest.
+ * Decides which tests to run. `--lane=NAME` selects one lane (group of tests). Otherwise, a path selects the files
+ * under it in any lane. With neither, the default lanes run. All other arguments go to Jest.
  *
- * @param {readonly string[]} args
- * @returns the selected `lanes`, the lanes that are `leftOut`, and the arguments for Jest
+ * @param {string[]} args
+ * @returns The selected `lanes`, the lanes that are `leftOut`, and the arguments for Jest.
  */
 export function planRun(args) {
   const named = args.filter((arg) => arg.startsWith(LANE_FLAG)).map((arg) => arg.slice(LANE_FLAG.length));
@@ -42,12 +44,12 @@ export function planRun(args) {
   return {
     lanes,
     leftOut: ALL_LANES.filter((name) => !lanes.includes(name)),
-    // --selectProjects comes last because it takes every word that follows it.
+    // --selectProjects comes last because Jest treats every argument after it as a project name.
     jestArgs: [...rest, ...(hasWorkers ? [] : [`--maxWorkers=${workers}`]), '--selectProjects', ...lanes],
   };
 }
 
-/** Names the lanes that a run left out, each with the command that runs it. */
+/** Formats the list of test lanes that were not run, each with the command that runs it. */
 export function formatLeftOut(lanes) {
   return `Lanes not run: ${lanes.map((name) => `${name} (npm run test:${name})`).join(', ')}.`;
 }

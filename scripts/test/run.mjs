@@ -37,7 +37,8 @@ function runJest(args) {
     detached,
     stdio: 'inherit',
   });
-  // Not `once`: npm forwards a Ctrl-C that the terminal has already delivered.
+  // Use `on`, not `once`, because the signal can arrive twice. npm forwards a Ctrl-C that the terminal has already
+  // delivered.
   for (const signal of ['SIGINT', 'SIGTERM'])
     process.on(signal, () => {
       try {

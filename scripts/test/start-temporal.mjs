@@ -5,7 +5,10 @@ import { join } from 'node:path';
 
 const importBuilt = (path) => import(new URL(`../../dist/app/instance/${path}`, import.meta.url).href);
 
-/** Each test file registers a namespace, and waits until every service of the server has it in its cache. */
+/**
+ * Refresh interval of the Temporal server's namespace cache. Each test file registers a namespace, and waits until
+ * every service of the server has cached it.
+ */
 export const NAMESPACE_REFRESH_MS = 250;
 const FAST_NAMESPACES = ['--dynamic-config-value', `system.namespaceCacheRefreshInterval="${NAMESPACE_REFRESH_MS}ms"`];
 

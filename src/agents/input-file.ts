@@ -30,7 +30,7 @@ export function getJsonParseError(text: string): string | null {
   }
 }
 
-/** Serialises the input files into one text that can be read line by line. {@link unpack} reverses this. */
+/** Serialises the input files into one text that can be read line by line. {@link unpackInputFiles} reverses this. */
 export const packInputFiles = (inputFiles: readonly InputFile[]): string =>
   JSON.stringify(
     inputFiles.map(({ name, text }) => ({ name, lines: text.split('\n') })),

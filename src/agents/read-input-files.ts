@@ -14,7 +14,7 @@ export interface ReadInputFilesResult {
 const MAX_FILES = 2_000;
 const MAX_MIB = 64;
 const MAX_BYTES = MAX_MIB * 1024 ** 2;
-/** Folders to skip: a project's dependencies and its Git history are never the intended input. */
+/** Folders to skip, because a project's dependencies and its Git history are never the intended input. */
 const SKIPPED_FOLDERS: ReadonlySet<string> = new Set(['node_modules', '.git']);
 
 /**

@@ -6,9 +6,9 @@ import { getAgentAnalyzer } from './tools.js';
 /** Input for the worker thread, which posts its report and exits. */
 export interface ThreadData {
   readonly agent: string;
-  /** See `pack`. */
+  /** The input files, serialised by `packInputFiles`. */
   readonly packed: string;
-  /** Epoch ms. */
+  /** Current time, in epoch milliseconds. */
   readonly now: number;
 }
 

@@ -5,11 +5,14 @@ import { examineDependencies } from './dependency-triage/examine.js';
 import { examineDeploy } from './deploy-verification/examine.js';
 import type { InputFile } from './input-file.js';
 
-/** An agent's analysis that needs no model. It is deterministic and free, and a model builds on its result. */
+/**
+ * The part of an agent's analysis that needs no language model. It is deterministic and costs nothing to run, and a
+ * model can build on its result.
+ */
 export type AgentAnalyzer = (material: readonly InputFile[], options: AnalyzerOptions) => AgentReport;
 
 export interface AnalyzerOptions {
-  /** Epoch ms. */
+  /** Current time, in epoch milliseconds. */
   readonly now: number;
 }
 
@@ -20,6 +23,8 @@ const TOOLS: Readonly<Record<string, AgentAnalyzer>> = {
   'dependency-triage': examineDependencies,
 };
 
-/** Returns an agent's analysis function, or `undefined` if the agent works on services through tickets. */
+/**
+ * Returns an agent's analysis function, or `undefined` if the agent investigates live services instead of input files.
+ */
 export const getAgentAnalyzer = (agent: string): AgentAnalyzer | undefined =>
   Object.hasOwn(TOOLS, agent) ? TOOLS[agent] : undefined;

@@ -8,21 +8,29 @@ import type { Expression } from './expression/scope.js';
 import type { ParameterValue } from './expression/translation.js';
 import type { SOURCE_KINDS, SourceEntry } from './schema.js';
 
-/** What a subject type offers to checks that are defined in YAML. */
+/** The roles, placeholders and data sources that a subject type provides for health checks defined in YAML. */
 export interface CheckSupport {
-  /** The roles that its nodes can have. If omitted, any role is accepted. */
+  /** The roles that the subject's nodes can have. If omitted, any role is accepted. */
   readonly roles?: readonly string[];
   /**
-   * The names of its nodes' `parameters`.
+   * The names of each node's `parameters`, which checks can use as placeholders.
    *
    * @default ['address', 'hostname', 'port', 'host', 'unit']
    */
   readonly placeholders?: readonly string[];
-  /** Ready-made sources. A source has several variants if it is read differently for different roles. */
+  /**
+   * Predefined data sources, by name. A source has several variants if it is read differently for different node roles.
+   */
   readonly sources?: Readonly<Record<string, readonly SourceVariant[]>>;
-  /** The subject's coded checks, if they depend on its settings. The default is those of the type's `describe()`. */
+  /**
+   * The subject's health checks that are implemented in code, if they depend on its settings. Defaults to the checks
+   * from the subject type's `describe()`.
+   */
   readonly codedChecks?: readonly Pick<HealthCheck<unknown>, 'name' | 'title' | 'use'>[];
-  /** Absolute paths of the files or folders with its shipped checks. The default is `checks/TYPE` in Medic's package. */
+  /**
+   * Absolute paths of the files or folders with the subject type's built-in YAML checks. The default is `checks/TYPE`
+   * in Medic's package.
+   */
   readonly files?: readonly string[];
 }
 
@@ -47,7 +55,7 @@ export interface ProtocolRequest {
   readonly signal: AbortSignal;
 }
 
-/** How a source is read on the nodes of some roles. */
+/** The method for reading a data source on nodes with particular roles. */
 export type SourceVariant = RequestVariant | StateVariant;
 
 export interface RequestVariant
@@ -61,7 +69,7 @@ export interface RequestVariant
   readonly everySamples?: number;
 }
 
-/** A source that is a part of the cluster state, and so costs no request. */
+/** A data source that is read from the cluster state, and so needs no request of its own. */
 export interface StateVariant extends Pick<SourceEntry, 'roles'> {
   readonly kind: 'state';
   read(state: unknown, node: SubjectNode): Reading<unknown>;
@@ -78,23 +86,23 @@ export interface Source {
 /** A check whose expressions are compiled. */
 export interface Check {
   readonly id: string;
-  /** The title. Parameters are filled in, and the node's placeholders are not. */
+  /** The check's title. Its parameters are already substituted, but node placeholders are not. */
   readonly title: string;
   readonly advice?: string;
   readonly severity: Severity;
   readonly forMs: number;
   readonly scope: 'node' | 'cluster';
-  /** If omitted, the check covers every node. */
+  /** The node roles that the check applies to. If omitted, the check covers every node. */
   readonly roles?: readonly string[];
   readonly params: Readonly<Record<string, ParameterValue>>;
   readonly when: Expression;
   readonly show: readonly Expression[];
   readonly enabled: boolean;
-  /** `file:line`, or `shipped`. */
+  /** Location of the check's definition as `file:line`, or `shipped` for a built-in check. */
   readonly origin: string;
 }
 
-/** A change to one of the subject's coded checks. */
+/** An override of the settings of a health check that is implemented in code. */
 export interface Tuning {
   readonly id: string;
   readonly enabled?: boolean;
@@ -102,7 +110,7 @@ export interface Tuning {
   readonly forMs?: number;
 }
 
-/** A mistake in a file. The entry that contains it is skipped. */
+/** An error in a check file. The entry that contains the error is skipped. */
 export interface Mistake {
   readonly code: ErrorCode;
   readonly file: string;
@@ -111,7 +119,7 @@ export interface Mistake {
   readonly message: string;
 }
 
-/** Everything that a subject's files define. */
+/** The data sources, checks and overrides defined in a subject's check files, and any errors in those files. */
 export interface CheckSet {
   readonly sources: ReadonlyMap<string, Source>;
   /** The valid checks, including those that are disabled. */
@@ -129,11 +137,14 @@ export const listEnabledChecks = ({ checks }: CheckSet): readonly Check[] => che
 export const coversNode = ({ roles }: { readonly roles?: readonly string[] }, node: SubjectNode | null): boolean =>
   node === null || (roles?.includes(node.role) ?? true);
 
-/** Returns how a source is read on a node, or `undefined` if the node's role does not have the source. */
+/**
+ * Returns the variant of a data source that applies to a node, or `undefined` if the source does not exist for the
+ * node's role.
+ */
 export const findVariant = ({ variants }: Source, node: SubjectNode | null): SourceVariant | undefined =>
   variants.find((variant) => coversNode(variant, node));
 
-/** Returns how a variant's response is parsed. */
+/** Returns the format in which the response of a source variant is parsed. */
 export function getFormat(variant: SourceVariant): NonNullable<SourceEntry['format']> {
   if (variant.kind === 'prometheus') return 'prometheus';
   return variant.kind === 'state' ? 'auto' : (variant.format ?? 'auto');

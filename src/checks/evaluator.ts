@@ -27,14 +27,20 @@ export const VERDICTS = ['passing', 'pending', 'failing', 'unknown'] as const;
 /** The result of one check on one target. */
 export interface Evaluation {
   readonly target: Target;
-  /** `null` for the whole cluster. */
+  /** The node that was checked, or `null` for the whole cluster. */
   readonly node: SubjectNode | null;
-  /** `pending` means that the condition is true, but has not been for as long as `for` requires. */
+  /**
+   * The check's status. `pending` means that the failure condition is true, but has not yet lasted for the check's
+   * `for` duration.
+   */
   readonly verdict: (typeof VERDICTS)[number];
   readonly unknown?: Unknown;
   /** True if the check has not passed on this target since the evaluator was created. */
   readonly hasNeverPassed: boolean;
-  /** Evaluates the check's `show`. The values are not redacted, and are valid only until the next round. */
+  /**
+   * Evaluates the check's `show` expressions. The values are not redacted, and are valid only until the checks are next
+   * evaluated.
+   */
   getShownValues(): readonly ShownValue[];
 }
 
@@ -44,20 +50,25 @@ export interface ShownValue {
 }
 
 export interface EvaluatorOptions {
-  /** Set for a one-off evaluation, which cannot wait for `for`. */
+  /** Ignores each check's `for` duration. Set for a one-off evaluation, which cannot wait that long. */
   readonly ignoresFor?: boolean;
-  /** See `Scope`. */
+  /** Whether the error for a missing field suggests a similar name. This is too slow to do for every sample. */
   readonly suggestsNames?: boolean;
 }
 
-/** Evaluates checks round by round. It keeps their histories, does no I/O and reads no clock. */
+/**
+ * Evaluates checks on successive samples and keeps each check's history. The evaluator does no I/O and reads no clock.
+ */
 export interface Evaluator {
   evaluate(check: Check, round: Round): readonly Evaluation[];
-  /** Makes a check's windows on a target start at `fromMs`. Baselines are kept. */
+  /**
+   * Restarts a check's time windows on a target at `fromMs`, discarding earlier samples. The history used by
+   * `baseline()` is kept.
+   */
   restartWindows(check: Check, target: Target, fromMs: number): void;
 }
 
-/** The history of one check on one node. The key `null` is the whole cluster. */
+/** The history of one check, keyed by node. The key `null` stands for the whole cluster. */
 type Histories = Map<Target | null, TargetHistory>;
 
 interface TargetHistory {
@@ -102,10 +113,10 @@ const createTargetHistory = (): TargetHistory => ({ terms: new Map(), trueSinceM
 
 const OVER_NODES: readonly Term['kind'][] = ['nodes', 'peers', 'peerMedian'];
 
-/** The evaluation of one check in one round. */
+/** The evaluation of one check on one sample. */
 class CheckRound implements TermContext {
   readonly nodes: readonly SubjectNode[];
-  /** Set once an expression has exceeded the step limit. The check's other nodes are then skipped in this round. */
+  /** Set once an expression has exceeded `MAX_STEPS`. The check's other nodes are then skipped for this sample. */
   private overrun: Unknown | null = null;
 
   constructor(
@@ -170,7 +181,10 @@ class CheckRound implements TermContext {
     };
   }
 
-  /** `for` is measured between readings, so that one reading of a rarely polled source cannot satisfy it. */
+  /**
+   * Tracks how long the condition has been true and returns the check's status. The `for` duration is measured between
+   * readings, so that one reading of a rarely polled source cannot satisfy it.
+   */
   private advanceCondition(history: TargetHistory, isTrue: boolean, node: SubjectNode | null): Evaluation['verdict'] {
     if (!isTrue) {
       history.trueSinceMs = null;

@@ -38,9 +38,11 @@ function toCheckResult(state: unknown, invariant: string): CheckResult {
   const { severity, failing = [], pending = [], unknown = [] } = recorded;
   const broken = failing.map(({ target, message }) => ({ target, severity, message }));
   if (unknown.length + pending.length === 0) return { invariant, known: true, broken };
-  // No ticket exists for a target that never had a result. Listing it would keep the tickets of other targets open forever.
+  // Leave out targets that never had a result. They have no ticket, and reporting them as unknown would keep the
+  // tickets of other targets open forever.
   const lost = unknown.filter(({ neverKnown }) => !neverKnown);
-  // After a restart, a condition that is still true must not clear its ticket while `for` is counted again.
+  // A restart of Medic resets the check's `for` timer. A condition that is still true must not clear its ticket while
+  // that timer runs again.
   const unjudged = [...lost, ...pending.filter(({ sinceStart }) => sinceStart)].map(({ target }) => target);
   const known = unknown.length < listTargets(state, recorded).length;
   const isIncomplete = !known || unjudged.length > 0;

@@ -17,7 +17,10 @@ export interface KnownTargets {
 
 const Stored = z.record(z.string(), z.record(z.string(), z.string()));
 
-/** A check whose condition was edited starts again. */
+/**
+ * Returns a check's storage key. The key includes a hash of the condition, so editing the condition resets the check's
+ * known targets.
+ */
 const getKey = ({ id, when }: Check): string =>
   `${id} ${createHash('sha256').update(when.text).digest('hex').slice(0, 12)}`;
 

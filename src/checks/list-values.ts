@@ -11,7 +11,7 @@ export interface ListedValue {
 const MAX_VALUE_LENGTH = 200;
 const MAX_DEPTH = 10;
 
-/** Lists every value in a response. Of a list, only the first item is shown. */
+/** Lists the values in a source's response. For an array of objects, only the size and the first item are listed. */
 export function listValues(expression: string, value: unknown, redactor: Redactor, depth = 0): ListedValue[] {
   const descend = (path: string, item: unknown) => listValues(path, item, redactor, depth + 1);
   if (value instanceof Metric)
@@ -26,7 +26,8 @@ export function listValues(expression: string, value: unknown, redactor: Redacto
 }
 
 function formatField(path: string, name: string): string {
-  // An underscore also finds a hyphen, but not in a name that has both.
+  // In an expression, an underscore also matches a hyphen in a field name. A name that contains both needs bracket
+  // notation.
   const isPlain = /^[a-zA-Z_]\w*$/.test(name) || /^[a-zA-Z][a-zA-Z0-9-]*$/.test(name);
   return isPlain && name !== 'in' ? `${path}.${name.replaceAll('-', '_')}` : `${path}[${JSON.stringify(name)}]`;
 }

@@ -45,7 +45,7 @@ export async function openChecks(open: OpenSubject, set: CheckSet, deps: ChecksD
   };
 }
 
-/** A query gets as much time as one on a host. */
+/** The longest time that a check query waits for its sources. A query on a host has the same timeout. */
 const QUERY_WAIT_MS = 10_000;
 const MAX_REMEMBERED_VERIFICATIONS = 100;
 
@@ -56,7 +56,7 @@ class CheckMonitor {
   private readonly evaluator: Evaluator;
   private readonly redactor: Redactor;
   private readonly recordTunings: (state: unknown, nowMs: number) => readonly RecordedTuning[];
-  /** When each verification began on this worker. */
+  /** The time at which each verification began on this worker. */
   private readonly verifications = new Map<string, number>();
   private last: ChecksState | null = null;
 
@@ -74,7 +74,10 @@ class CheckMonitor {
     this.recordTunings = createTuningRecorder(open.subject.checks, tunings);
   }
 
-  /** A routine sample never waits for a source. A ticket's sample waits briefly, while the subject's own observer runs. */
+  /**
+   * Takes a sample and adds the results of the YAML checks. A routine sample never waits for a source. A ticket's
+   * sample waits briefly, in parallel with the subject's own observer.
+   */
   async observe(...[tier, signal, cause]: Parameters<SubjectObserver<unknown>['observe']>): Promise<unknown> {
     const { now, watch, isOnDemand } = this.deps;
     const startedAtMs = now();
@@ -87,7 +90,7 @@ class CheckMonitor {
       this.redactor.refresh(),
     ]);
     this.sampler.setState(state);
-    // This starts the reads of nodes that were not known before.
+    // Read again to include any nodes that first appeared in the new cluster state.
     await this.sampler.read({ waitMs: isOnDemand ? waitMs : waitMs - (now() - startedAtMs) });
     this.last = this.evaluateAll(state, verified);
     await this.known
@@ -103,7 +106,7 @@ class CheckMonitor {
     if (!this.last) await this.observe('vitals');
     const isAsked = (node: Target | null) => node === null || check.scope === 'cluster' || (target ?? node) === node;
     const sources = new Set(listSourceUses(check).map(({ source }) => source));
-    // Repeated queries must not read a source more often than once in a sample.
+    // Reuse recent readings, so that repeated queries read a source at most once per sample interval.
     const oldestMs = this.deps.now() - this.deps.watch.sampleMs;
     const freshness: FreshnessRule = (source, node) => (sources.has(source) && isAsked(node) ? oldestMs : 0);
     await this.sampler.read({ waitMs: QUERY_WAIT_MS, freshness });
@@ -124,10 +127,10 @@ class CheckMonitor {
   }
 
   /**
-   * At a verification's first sample, restarts the windows of the checks that fail on its targets. They would otherwise contain
-   * the incident until long after the repair.
+   * On a verification's first sample, resets the time windows of the checks that fail on the verified targets. The
+   * windows would otherwise include the incident until long after the repair.
    *
-   * @returns The rule that excludes readings of those targets from before the repair.
+   * @returns A freshness rule that rejects readings of those targets from before the repair.
    */
   private startVerification(cause: CauseUnderVerification): FreshnessRule {
     const targets = [cause.target, ...(cause.targets ?? []), CLUSTER];

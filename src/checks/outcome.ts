@@ -15,13 +15,16 @@ export interface ChecksState {
   /** The role of each node that was checked, by node name. */
   readonly nodes: Readonly<Record<Target, string>>;
   readonly results: readonly RecordedCheck[];
-  /** Changes to the subject's coded checks. */
+  /** The overrides of the subject's built-in checks, which are written in code rather than YAML. */
   readonly tuned?: readonly RecordedTuning[];
-  /** The mistakes for which checks or sources were skipped. */
+  /** The configuration errors that caused checks or sources to be skipped. */
   readonly mistakes?: readonly string[];
 }
 
-/** One check and its exceptions. It passed on every node that it applies to and that is not listed. */
+/**
+ * The result of one YAML check. Only targets that did not pass are listed, so the check passed on every other node that
+ * it applies to.
+ */
 export interface RecordedCheck {
   readonly id: string;
   readonly severity: Severity;
@@ -34,14 +37,14 @@ export interface RecordedCheck {
   /** Set if a playbook repairs the check. */
   readonly hasRepair?: true;
   readonly failing?: readonly RecordedFailure[];
-  /** Targets on which the condition is true, but has not been for as long as `for` requires. */
+  /** Targets on which the check's condition has been true for less than the `for` duration. */
   readonly pending?: readonly RecordedFailure[];
   readonly unknown?: readonly RecordedUnknown[];
 }
 
 export interface RecordedFailure {
   readonly target: Target;
-  /** The title and the shown values. */
+  /** The check's title, followed by the values of its `show` expressions. */
   readonly message: string;
   readonly advice?: string;
   /** Set if the condition has been true ever since Medic started, so it may have been true for much longer. */
@@ -52,12 +55,13 @@ export interface RecordedUnknown {
   readonly target: Target;
   readonly reason: string;
   /**
-   * - `waiting`: a read is in progress, or a window has too few samples.
-   * - `explained`: a coded check already fails on the node that the data comes from.
-   * - `missing`: anything else.
+   * The reason that the verdict is unknown:
+   * - `waiting`: a read is in progress, or a time window has too few samples.
+   * - `explained`: a built-in check already fails on the node that the data comes from.
+   * - `missing`: any other reason.
    */
   readonly kind: 'waiting' | 'explained' | 'missing';
-  /** The source that could not be read, if that is the reason. */
+  /** The name of the source that could not be read, if that is why the verdict is unknown. */
   readonly source?: string;
   /** Set if the check has never had a result on this target, which is a coverage gap. */
   readonly neverKnown?: true;
@@ -67,7 +71,7 @@ export interface RecordedTuning {
   readonly id: string;
   readonly enabled?: boolean;
   readonly severity?: Severity;
-  /** Targets that have not failed for as long as `for` requires. */
+  /** Targets that have been failing for less than the `for` duration. */
   readonly pending?: readonly (Target | null)[];
   /** Set if the check has been failing ever since Medic started. */
   readonly sinceStart?: true;

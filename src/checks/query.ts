@@ -28,7 +28,7 @@ export const CHECK_CLASSIFIERS: readonly HttpClassifier[] = (['GET', 'POST', 'PU
 export interface CheckReport {
   readonly target: Target;
   readonly verdict: Evaluation['verdict'];
-  /** The shown values, or the reason that the verdict is unknown. */
+  /** The values of the check's `show` expressions, or the reason that the verdict is unknown. */
   readonly details: string;
 }
 

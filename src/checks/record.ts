@@ -13,21 +13,24 @@ export interface RecordContext {
   /** The IDs of the checks that a playbook repairs. */
   readonly repairable: ReadonlySet<string>;
   wasEverKnown(check: Check, evaluation: Evaluation): boolean;
-  /** Returns the targets on which a coded check fails. */
+  /** Returns the targets on which one of the subject's built-in checks fails. */
   getFailingTargets(): ReadonlySet<Target | null>;
 }
 
 const MAX_VALUE_LENGTH = 200;
 const MAX_REASON_LENGTH = 300;
 
-/** Returns the shown values of an evaluation, redacted and each on one line. */
+/** Returns the values of a check's `show` expressions, each redacted and on one line. */
 export const listShownValues = (evaluation: Evaluation, redactor: Redactor) =>
   evaluation.getShownValues().map(({ expression, value }) => ({
     expression,
     value: toOneLine(redactor.redactField(expression, value), MAX_VALUE_LENGTH),
   }));
 
-/** Describes an evaluation by its shown values, or by the reason that it is unknown. */
+/**
+ * Describes an evaluation by the values of the check's `show` expressions, or by the reason that the verdict is
+ * unknown.
+ */
 export function describeEvaluation(evaluation: Evaluation, redactor: Redactor): string {
   const { unknown } = evaluation;
   if (unknown) return toOneLine(redactor.redact(unknown.message), MAX_REASON_LENGTH);
@@ -89,7 +92,8 @@ function recordUnknown(check: Check, evaluation: Evaluation, context: RecordCont
 
 function classifyUnknown({ target, unknown }: Evaluation, context: RecordContext): RecordedUnknown['kind'] {
   const { kind, source } = unknown ?? {};
-  // A repair is not verified while a source of its node has not been read again.
+  // During verification, a source that has not been read since the repair counts as missing, so the repair cannot be
+  // verified yet.
   if (kind === 'waiting') return context.isVerifying && source !== undefined ? 'missing' : 'waiting';
   const failing = context.getFailingTargets();
   const isFromAnotherNode =

@@ -16,7 +16,7 @@ export interface Redactor {
 
 const SECRET_FIELD =
   /(?:password|passwd|passphrase|pass|auth|secret|token|credentials?|(?:api|access|private|secret)[-_]?key)['"\]]*$/i;
-/** The same messages recur in every sample, and redaction is slow. */
+/** Maximum number of cached redaction results. Redaction is slow, and the same messages recur in every sample. */
 const MAX_CACHED_TEXTS = 5_000;
 const MAX_CACHED_LENGTH = 1_000;
 

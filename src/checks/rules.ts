@@ -8,7 +8,10 @@ import { buildCheckQuery, isFailingResponse } from './query.js';
 
 type Candidate = CandidateCause<unknown>;
 
-/** Adds the failing YAML checks as candidate causes to a subject's rules, and a last rule for those checks alone. */
+/**
+ * Adds failing YAML checks as candidate causes to each of a subject's diagnosis rules. Also appends a fallback rule
+ * that matches violations of YAML checks.
+ */
 export function withCheckRules(
   subject: Pick<Subject<unknown>, 'name' | 'rules' | 'checks'>,
   ids: ReadonlySet<string>,
@@ -25,7 +28,8 @@ export function withCheckRules(
         violations.find(({ invariant, target }) => ids.has(invariant) && target !== null)?.target ?? null,
       candidates(target, state) {
         const failing = listFailingChecks(state, target);
-        // A worker that started after the ticket was opened is still counting the check's `for`.
+        // Fall back to pending checks, because a worker that started after the ticket was opened is still waiting out
+        // the check's `for` duration.
         const checks = failing.length > 0 ? failing : listFailingChecks(state, target, 'pending');
         return addCheckCandidates(listOwnCandidates(subject, target, state), checks);
       },
@@ -33,7 +37,10 @@ export function withCheckRules(
   ];
 }
 
-/** A coded check may already fail on the node although the ticket does not have that violation yet. */
+/**
+ * Lists the candidate causes that the subject's own rules give for the checks that fail on `target` now. A built-in
+ * check may already fail there before its violation is added to the ticket.
+ */
 function listOwnCandidates(
   { name, rules, checks }: Pick<Subject<unknown>, 'name' | 'rules' | 'checks'>,
   target: Target,
@@ -79,7 +86,10 @@ function addCheckCandidates(own: readonly Candidate[], failing: readonly Failing
   return [...own, ...failing.map((one) => buildCheckCandidate(one, failing, own)), buildBriefFailureCandidate(first)];
 }
 
-/** These are below the confidence in a faulty deploy, and far enough apart that one check leads. */
+/**
+ * Confidence in the top failing check as the cause. It is below the confidence in a faulty deploy, and far enough above
+ * `FURTHER_CONFIDENCE` that one check clearly leads.
+ */
 const LEADING_CONFIDENCE = 0.5;
 const FURTHER_CONFIDENCE = 0.3;
 const OPEN = { status: 'open', confidence: 0.2, for: [], against: [] } as const;
@@ -133,7 +143,7 @@ const describeFailure = ({ message, advice }: RecordedFailure): string =>
 
 const BRIEF_FAILURE = 'brief-failure';
 
-/** The alternative that a repair must rule out: the failure is already over. */
+/** Builds the hypothesis that the check failed only briefly and has recovered. It must be ruled out before a repair. */
 function buildBriefFailureCandidate(failing: FailingCheck): Candidate {
   const { check, failure } = failing;
   return {

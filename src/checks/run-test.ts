@@ -10,7 +10,7 @@ import { failed, type SourceResult } from './sources/reading.js';
 
 /** An expectation that was not met, or a mistake in the test. */
 export interface TestFailure {
-  /** The place in the test. */
+  /** The YAML path of the failure within the test. */
   readonly path: YamlPath;
   readonly message: string;
 }
@@ -42,7 +42,8 @@ export function* evaluateSamples(test: CheckTest, set: CheckSet) {
     const getReading: Round['getReading'] = (source, node) => {
       const owner = set.sources.get(source)?.scope === 'node' ? node : null;
       const result = responses.get(getKey(source, owner)) ?? failed(`the test has no response of ${source}`);
-      // However far apart the samples are, they are consecutive readings.
+      // Set the polling interval large enough that the samples count as consecutive readings, however far apart they
+      // are.
       return { ...result, atMs: nowMs, intervalMs: sample.at };
     };
     const results = new Map(
@@ -52,7 +53,9 @@ export function* evaluateSamples(test: CheckTest, set: CheckSet) {
   }
 }
 
-/** A node without a role gets the first role of the first tested check that has any. */
+/**
+ * Lists the nodes of a test. A node without a role gets the first role of the first tested check that specifies roles.
+ */
 function listNodes({ roles, samples }: CheckTest, { checks }: CheckSet): readonly SubjectNode[] {
   const names = new Set([...Object.keys(roles), ...samples.flatMap(({ nodes }) => Object.keys(nodes))]);
   const tested = checks.find((check) => check.roles && samples.some(({ expect }) => check.id in expect));

@@ -13,7 +13,9 @@ export interface SamplerDeps extends ReadDeps {
   readonly watch: Pick<WatchTimings, 'sampleMs'>;
 }
 
-/** Returns the time of the oldest acceptable reading of a source on a node. `null` is the whole cluster. */
+/**
+ * Returns the time of the oldest acceptable reading of a source on a node. A `node` of `null` means the whole cluster.
+ */
 export type FreshnessRule = (source: string, node: Target | null) => number;
 
 export interface ReadOptions {

@@ -86,7 +86,7 @@ export function fromSample(written: unknown, source: Source, node: SubjectNode |
   return { ...parseBody(raw, format === 'info' && typeof $body !== 'string' ? 'auto' : format, EVERYTHING), latencyMs };
 }
 
-/** Metrics may be written as a mapping from series to values. */
+/** Converts a test's response body to text. Prometheus metrics may be written as a mapping from series to values. */
 function toBody(body: unknown, hasMetrics: boolean): string {
   if (typeof body === 'string') return body;
   if (!hasMetrics || !isMapping(body)) return JSON.stringify(body);

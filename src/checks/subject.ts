@@ -8,15 +8,15 @@ import { buildCheckQuery, CHECK_CLASSIFIERS, CHECKS_API, isCheckQuery } from './
 import { listFailingChecks, withCheckRules } from './rules.js';
 import { tuneChecks } from './tuning.js';
 
-/** Version of these rules, appended to the version of the subject's own rules. */
+/** Version of the diagnosis rules for YAML checks. It is appended to the version of the subject's own rules. */
 const RULES_VERSION = 'checks-1';
 
 const PROMPT_CONTEXT = `Some checks are defined in YAML. The ID of each is also a cause class, which is gone when the check passes. Name it as the cause only if you
 find no deeper one. \`GET /ID\` on the API \`${CHECKS_API}\`, with the node, evaluates a check on fresh values and returns its condition and its advice.`;
 
 /**
- * Extends a subject with YAML checks. Every member stays a pure function of the cluster state, so a recorded state is enough
- * to rebuild the subject.
+ * Extends a subject with YAML checks. Every method remains a pure function of the cluster state, so a recorded state is
+ * enough to rebuild the subject.
  */
 export function withChecks(
   inner: Subject<unknown>,
@@ -48,7 +48,10 @@ export function withChecks(
   };
 }
 
-/** The subject's own check reports a node that was stopped on purpose. Other checks that fail on that node must not page anyone. */
+/**
+ * Wraps a health check so that it ignores nodes that were stopped on purpose. A built-in check already reports those
+ * nodes, and other checks that fail on them must not page anyone.
+ */
 const ignoreStoppedNodes = (healthCheck: HealthCheck<unknown>, subject: Subject<unknown>): HealthCheck<unknown> => ({
   ...healthCheck,
   check(state) {

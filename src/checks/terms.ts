@@ -4,17 +4,17 @@ import type { Expression, Term } from './expression/scope.js';
 import { describeType, toNumber, Unknown } from './expression/value.js';
 import { advanceWindow, type HistoryBudget, type WindowHistory } from './expression/window.js';
 
-/** The state of one term on one node, or for the whole cluster. */
+/** The state of one term, such as a call to `rate()` or `peers()` in a check, on one node or for the whole cluster. */
 export interface TermState extends WindowHistory {
-  /** Returns the term's value in the current round, or throws `Unknown`. */
+  /** Returns the term's value for the current sample, or throws `Unknown`. */
   getValue: () => unknown;
   /** The time of the readings from which `getValue` was computed, or `null` if it must be computed again. */
   computedForMs: number | null;
-  /** For `durationOf`, when the condition became true. */
+  /** The time at which the condition passed to `durationOf` became true, or `null` if it is not true. */
   trueSinceMs: number | null;
 }
 
-/** When the readings behind an expression were taken. */
+/** The time and polling interval of the readings that an expression uses. */
 export interface SampleTime {
   readonly atMs: number;
   readonly intervalMs: number;
@@ -22,12 +22,12 @@ export interface SampleTime {
   readonly isStable: boolean;
 }
 
-/** One check's view of a round of evaluation. */
+/** The nodes, state and evaluator that one check uses to compute its terms for a sample. */
 export interface TermContext {
   readonly nodes: readonly SubjectNode[];
   readonly budget: HistoryBudget;
   getState(term: Term, node: SubjectNode | null): TermState;
-  /** Returns the value, or an `Unknown`. */
+  /** Returns the expression's value, or an `Unknown` if it cannot be computed. */
   evaluate(expression: Expression, node: SubjectNode | null): unknown;
   getSampleTime(expression: Expression, node: SubjectNode | null): SampleTime;
 }
@@ -41,7 +41,10 @@ export const createTermState = (): TermState => ({
   trueSinceMs: null,
 });
 
-/** Runs a calculation, and returns any error as an `Unknown`, so that no response can stop the other checks. */
+/**
+ * Runs a calculation and returns any error as an `Unknown`, so that a bad response from one source cannot stop the
+ * other checks.
+ */
 export function catchUnknown(calculate: () => unknown): unknown {
   try {
     return calculate();
@@ -89,7 +92,10 @@ function updateNodes(term: Term, context: TermContext): void {
   context.getState(term, null).getValue = toGetter(values.length > 0 ? values : none);
 }
 
-/** A node's peers are the other nodes with its role. Peers without a value are left out. */
+/**
+ * Computes `peers()` or `peerMedian()` for each node. A node's peers are the other nodes with the same role. Peers
+ * without a value are left out.
+ */
 function updatePeers(term: Term, context: TermContext): void {
   const isMedian = term.kind === 'peerMedian';
   const all = context.nodes.map((node) => {

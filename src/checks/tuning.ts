@@ -3,7 +3,7 @@ import type { HealthCheck } from '../subject/health-check.js';
 import type { Tuning } from './definition.js';
 import { getChecksState, type RecordedTuning } from './outcome.js';
 
-/** Applies a user's changes to a subject's coded checks. */
+/** Applies the user's overrides to a subject's built-in checks. */
 export function tuneChecks(
   checks: readonly HealthCheck<unknown>[],
   tunings: readonly RecordedTuning[],
@@ -24,13 +24,17 @@ const tuneCheck = (original: HealthCheck<unknown>, { id, severity }: RecordedTun
     const broken = result.broken
       .filter(({ target }) => !pending.includes(target))
       .map((failure) => ({ ...failure, severity: severity ?? failure.severity }));
-    // After a restart, a failure that continues must not clear its ticket while `for` is counted again.
+    // A restart of Medic resets the check's `for` timer. An ongoing failure must not clear its ticket while that timer
+    // runs again.
     const isUndecided = sinceStart === true && broken.length === 0;
     return isUndecided ? { ...result, known: false, broken, unavailable: true } : { ...result, broken };
   },
 });
 
-/** Creates a function that records the tunings for a cluster state, with the failures that `for` still holds back. */
+/**
+ * Creates a function that returns the check overrides to store in a cluster state. Each override lists the targets that
+ * have been failing for less than its `for` duration.
+ */
 export function createTuningRecorder(
   checks: readonly HealthCheck<unknown>[],
   tunings: readonly Tuning[],

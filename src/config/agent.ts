@@ -55,7 +55,10 @@ const FrontMatter = z
   })
   .describe('an agent');
 
-/** `warnings` has one line per unknown name in the front matter, and is omitted if there are none. */
+/**
+ * An agent loaded from its file. `warnings` has one line per unknown name in the front matter, and is omitted if there
+ * are none.
+ */
 export type LoadedAgent = Agent & { readonly warnings?: readonly string[] };
 
 const RUNBOOK = 'runbook.md';

@@ -27,7 +27,7 @@ export interface NameReference {
   readonly known: readonly string[] | undefined;
   /** True if other valid names may exist, so only likely typos are reported. */
   readonly isOpen?: boolean;
-  /** The consequence of an unknown name, for the warning. Defaults to "it has no effect". */
+  /** The consequence of an unknown name, for the warning. Defaults to "the setting has no effect". */
   readonly so?: string;
 }
 

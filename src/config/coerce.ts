@@ -52,7 +52,7 @@ const NUMBER = /^[-+]?(?:\d+(?:\.\d*)?|\.\d+)(?:e[-+]?\d+)?$/i;
  * Guesses the value that the user meant.
  *
  * @param written - The scalar as it appears in the file.
- * @returns `null` if there is no other reading.
+ * @returns `null` if the value cannot be coerced.
  */
 function coerceValue(issue: z.core.$ZodIssue, written: string | undefined): { value: unknown } | null {
   const { input, path } = issue;

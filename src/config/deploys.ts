@@ -8,7 +8,7 @@ const MINUTE_MS = 60_000;
  */
 const MIN_WINDOW_MS = 5 * MINUTE_MS;
 const MAX_WINDOW_MS = 60 * MINUTE_MS;
-/** Maximum number of objectives. Each one costs a query. */
+/** Maximum number of objectives per deploy, because each one needs its own query. */
 const MAX_OBJECTIVES = 20;
 
 const Objective = z

@@ -21,7 +21,7 @@ export const Intake = z
   .strictObject({
     listen: Listen.default({ host: '127.0.0.1', port: DEFAULT_INTAKE_PORT }),
     token: SecretSource,
-    // The secrets that these services sign their webhooks with.
+    // The secrets that GitHub and PagerDuty sign their webhooks with.
     github: SecretSource.optional(),
     pagerduty: SecretSource.optional(),
   })

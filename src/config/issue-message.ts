@@ -55,7 +55,7 @@ const UNITS: Readonly<Record<string, readonly [one: string, many: string]>> = {
   array: ['entry', 'entries'],
 };
 
-/** `1 entry long`, `3 characters long`, `65535` */
+/** Formats a size limit for an error message, such as `1 entry long`, `3 characters long` or `65535`. */
 function formatLimit(limit: number | bigint, origin: string): string {
   const unit = UNITS[origin];
   return unit ? `${limit} ${unit[Number(limit) === 1 ? 0 : 1]} long` : String(limit);

@@ -8,11 +8,11 @@ import { parseYaml, readConfigText } from './yaml-file.js';
 export interface Models {
   readonly use: string;
   readonly fallback: string | null;
-  /** Number of failed attempts at one turn before the next model or the rules take over. */
+  /** Number of failed attempts at one turn before the fallback model or the rule-based reasoner takes over. */
   readonly triesEach: number;
   /** Default token limit for one response, including thinking. */
   readonly maxTokens: number;
-  /** `null` uses each model's default. */
+  /** The reasoning effort to request. `null` uses each model's default. */
   readonly effort: Effort | null;
   readonly contextTokens: number;
   readonly callTimeoutMs: number;

@@ -71,7 +71,7 @@ export function checkPeople({ people }: Pick<ParsedAuthority, 'people'>, context
   }
 }
 
-/** Rejects anonymous approval of the kinds that need two distinct, identified approvers. */
+/** Rejects anonymous approval of irreversible or unproven plans, which need two distinct, identified approvers. */
 function checkAnonymousApprovals(words: readonly string[], context: z.RefinementCtx): void {
   for (const [index, word] of words.entries())
     if (word === 'irreversible' || word === 'unproven')

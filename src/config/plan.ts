@@ -84,7 +84,7 @@ const HELP = `# Edit the steps and save. Policy evaluates the edited plan from s
 # risk: TEXT
 `;
 
-/** Formats a plan for editing. Catalogue actions appear by name. */
+/** Formats a plan as YAML for editing. Built-in actions appear by name. */
 export function formatPlanForEditing({
   title,
   steps,

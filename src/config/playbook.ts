@@ -48,7 +48,7 @@ const Step = z
     run: Text.optional(),
     /** Path of an Ansible play, relative to the playbook's folder. */
     play: Text.optional(),
-    /** A catalogue action. */
+    /** The name of a built-in action. */
     action: ShortName.optional(),
     /** The host to run on. Defaults to the target's host. */
     on: Text.optional(),

@@ -13,7 +13,7 @@ export interface PolicyCase {
   readonly line: number;
   readonly command: string;
   readonly host?: string;
-  /** The case passes if the class is any of these. */
+  /** The accepted classes. The test case passes if the command has any of them. */
   readonly expect: readonly Expectation[];
 }
 

@@ -4,7 +4,7 @@ export interface RefreshableOptions<T> {
   readonly read: () => Promise<T>;
   /** Called with the reason when a read fails. */
   readonly warn: (why: string) => void;
-  /** Epoch ms. */
+  /** Returns the current time in epoch milliseconds. */
   readonly clock: () => number;
 }
 

@@ -9,7 +9,10 @@ const RelativePath = z
   .max(500)
   .refine((path) => !/^[/~]|(^|\/)\.\.(\/|$)|\n/.test(path), { error: RELATIVE_PATH_ERROR });
 
-/** The command must be simple, because policy has to recognise it when it is proposed. */
+/**
+ * Error message for a `deploy` command that is not a single plain command. Policy must be able to recognise the command
+ * when a plan proposes it.
+ */
 const DEPLOY_COMMAND_ERROR =
   'must be a single command with `{{revision}}` as an argument; use a script if you need quotes or several commands';
 const Deploy = Command.refine((text) => /^[\w@%+=:,./{} -]+$/.test(text) && text.includes('{{revision}}'), {
@@ -28,7 +31,7 @@ export const Source = z
     schema: z.array(RelativePath).max(20).default([]),
     test: Command.optional(),
   })
-  // Only the running revision shows whether a rollback took effect.
+  // Verifying a rollback requires `running`, the command that reports the deployed revision.
   .refine(({ running, deploy }) => running !== undefined || deploy === undefined, {
     path: ['deploy'],
     error: 'needs `running`, which is used to verify the deploy',

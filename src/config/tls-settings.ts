@@ -2,10 +2,10 @@ import * as z from 'zod';
 import { SecretSource } from './secret-source.js';
 
 /**
- * Schema for a service's TLS settings in medic.yaml, which are locations of PEM texts. Without `ca`, the system's CAs
- * are trusted. `cert` and `key` are for services that require a client certificate.
+ * Builds the schema for a service's TLS settings in medic.yaml, which give the locations of PEM texts. Without `ca`,
+ * the system's CAs are trusted. `cert` and `key` are for services that require a client certificate.
  *
- * @param of - The service, for error messages, such as `a PD`.
+ * @param owner - The service's name for error messages, such as `a PD`.
  */
 export const tlsSettingsSchema = (owner: string) =>
   z

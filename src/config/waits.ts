@@ -6,7 +6,10 @@ const Step = z
   .strictObject({ after: Duration, tell: z.array(z.string().min(1)).min(1) })
   .describe('an escalation step');
 
-/** Timeouts for waiting on people and on the gate. */
+/**
+ * The `waits` section of medic.yaml: timeouts for waiting on people, and for retrying an action that is blocked from
+ * starting.
+ */
 export const Waits = z
   .strictObject({
     remindAfter: Duration.optional(),

@@ -23,7 +23,7 @@ export interface ConfigText {
 /** Maximum file size. The topology of a 1,000-node cluster is about half of this. */
 const MAX_BYTES = 4 * 1024 * 1024;
 
-/** Throws `MEDIC_CONFIG_UNREADABLE`. */
+/** Reads a configuration file as text and hashes it. Throws `MEDIC_CONFIG_UNREADABLE`. */
 export async function readConfigText(path: string): Promise<ConfigText> {
   const bytes = await readBytes(path).catch((failure: Error) => throwUnreadable(path, failure.message));
   if (bytes.length > MAX_BYTES) return throwUnreadable(path, `the file is larger than ${MAX_BYTES / 1024 ** 2} MiB`);

@@ -19,7 +19,7 @@ export type YamlPath = readonly PropertyKey[];
 
 /** Parsed YAML with source positions. */
 export interface YamlSource {
-  /** Plain objects, lists and scalars. */
+  /** The parsed document, as plain objects, lists and scalars. */
   readonly value: unknown;
   /** Returns a scalar's source text, such as `0.10` or `yes`. */
   getSourceText(path: YamlPath): string | undefined;
@@ -147,7 +147,10 @@ function getValueOffset(document: Document.Parsed, path: YamlPath): number {
   return path.length === 0 ? 0 : getValueOffset(document, path.slice(0, -1));
 }
 
-/** Finds a character of a scalar's value in the file, where quotes, escapes and folded lines shift it. */
+/**
+ * Converts an offset within a scalar's value to an offset in the file. The two differ because of quotes, escapes and
+ * folded lines.
+ */
 function getCharacterOffset(node: unknown, text: string, offset: number): number | undefined {
   if (!isScalar(node) || typeof node.value !== 'string' || !node.range) return undefined;
   const [start, end] = node.range;

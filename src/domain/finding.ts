@@ -7,7 +7,7 @@ import { formatErrorLine, MedicError } from './errors.js';
 export interface Finding {
   readonly check: string;
   readonly state: 'ok' | 'fix' | 'unreachable' | 'not running' | 'absent' | 'busy';
-  /** The observation, and for `fix` the suggested remedy. */
+  /** A description of what the check found. For the state `fix`, it includes the suggested remedy. */
   readonly seen: string;
 }
 

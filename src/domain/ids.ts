@@ -7,14 +7,17 @@ export type TicketId = Branded<'TicketId'>;
 export type EvidenceId = Branded<'EvidenceId'>;
 /** ID of one hypothesis in a ticket, such as `H1`. */
 export type HypothesisId = Branded<'HypothesisId'>;
-/** A UUID that is never reused after a reset. Users see the proposal's number (`#2`) instead. */
+/**
+ * A proposal's UUID, which is never reused, even after a workflow reset. Users see the proposal's number (`#2`)
+ * instead.
+ */
 export type ProposalId = Branded<'ProposalId'>;
 /**
  * Name of a subject's member, one of its parts, or the whole subject, such as `tikv-2`, `pd-0`, `region-14`, `pd` or
  * `cluster`.
  */
 export type Target = string;
-/** RFC 3339 with milliseconds, UTC. Sorts as text. */
+/** A UTC timestamp in RFC 3339 format with milliseconds. Sorting these as text sorts them by time. */
 export type Instant = string;
 
 export const ticketId = (subject: string, number: number): TicketId => `${subject}/${number}` as TicketId;

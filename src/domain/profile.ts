@@ -13,7 +13,7 @@ export interface WatchTimings {
   readonly requestMs: number;
   /** Number of consecutive healthy samples that verification needs. */
   readonly proofSamples: number;
-  /** Minimum time that those samples must span. */
+  /** Minimum time that the healthy samples of a verification must span. */
   readonly proofWindowMs: number;
   /** Time allowed for verification after the action. After that, the result is `unknown` or `unhealthy`. */
   readonly proofDeadlineMs: number;
@@ -25,7 +25,7 @@ export interface WatchTimings {
   readonly recurrenceMs: number;
 }
 
-/** Timings that suit a service about which nothing more is known. */
+/** Default timings for a service that does not define its own. */
 export const DEFAULT_WATCH: Readonly<Record<ProfileName, WatchTimings>> = {
   real: {
     sampleMs: 5_000,

@@ -12,7 +12,7 @@ const ArchiveRecord = z.object({
   phase: z.custom<Phase>((value) => typeof value === 'string'),
   trail: z.custom<readonly TimelineEvent[]>(Array.isArray),
   report: z.string(),
-  /** The history, gzipped and base64-encoded. This shrinks it to about 10% of its size. */
+  /** The workflow history, gzipped and base64-encoded. This shrinks it to about 10% of its size. */
   historyGz: z.string().nullable(),
   run: z.string().optional(),
 });

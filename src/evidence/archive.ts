@@ -17,7 +17,9 @@ import type { ObjectStore } from './object-store.js';
  * retention.
  */
 export interface ArchivedTicket {
-  /** The ticket's last state. Its embedded timeline is truncated, while `trail` is complete. */
+  /**
+   * The ticket's last state. The timeline inside it may be truncated, but this record's own `trail` field is complete.
+   */
   readonly ticket: Ticket;
   /** Time at which this record was written. */
   readonly closedAt: Instant;
@@ -28,8 +30,8 @@ export interface ArchivedTicket {
   /** The workflow history as replayable JSON text, or `null` if it could not be fetched. */
   readonly history: string | null;
   /**
-   * ID of the workflow run that produced this record. Missing in records from version 0.1. A ticket that is reset ends
-   * again in another run.
+   * ID of the workflow run that produced this record. A ticket that is reset ends again in another run. Missing in
+   * records from version 0.1.
    */
   readonly run?: string;
 }
@@ -133,7 +135,8 @@ export function createArchive({ home }: { readonly home: string }): Archive {
 
     async saveEarlierRun(archived) {
       const { ticket, run } = archived;
-      // If the ticket was imported while open, this run is its current record and may have progressed since.
+      // If the ticket was imported while it was open, this run is already its current record. The run may have
+      // progressed since, so update that record.
       const isPresent = run !== undefined && (await readRecord(objects, getRecordName(ticket.id)))?.run === run;
       if (isPresent) return void (await oneByOne(() => save(archived)));
       if (run !== undefined && (await getRunHistory(ticket.id, run)) !== null) return;
@@ -172,8 +175,8 @@ export function createArchive({ home }: { readonly home: string }): Archive {
       const readOpen = async (id: TicketId): Promise<ArchivedSummary[]> => {
         const record = await readRecord(objects, getRecordName(id));
         if (record && !isClosed(record.phase)) return [toSummary(record)];
-        // A record is linked into `earlier/` before another run replaces it, so do not cache it as closed once that
-        // link exists.
+        // A record that is already linked into `earlier/` is about to be replaced by another run, so do not cache its
+        // ticket as closed.
         if (record && `${EARLIER_RUNS_FOLDER}/${before.get(toFileName(id))}` !== `${getEarlierRunName(record)}.json`)
           ended.push(id);
         return [];
@@ -231,7 +234,7 @@ async function readRecord(objects: ObjectStore, name: string): Promise<ArchiveRe
   return parseRecord(objects.getLocation(name), content.toString('utf8'));
 }
 
-/** Maps each ticket's plain name to the file of its most recent earlier run. */
+/** Maps each ticket's base file name, such as `tikv-42`, to the file of its most recent earlier run. */
 const indexLatestEarlierRuns = (earlier: readonly string[]): ReadonlyMap<string, string> =>
   new Map(
     earlier

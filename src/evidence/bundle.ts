@@ -11,9 +11,9 @@ export interface Bundle {
   readonly archived: ArchivedTicket;
   /** Histories of the ticket's preceding runs, oldest first. Omitted if there are none. */
   readonly earlier?: readonly string[];
-  /** Evidence bodies and conversations, by hash. */
+  /** Evidence bodies and model conversations, by hash. */
   readonly bodies: ReadonlyMap<string, string>;
-  /** Hashes of the files that were in effect at export time, by name. */
+  /** Hashes of the configuration files that were in effect at export time, by name. */
   readonly content: Readonly<Record<string, string>>;
 }
 

@@ -1,8 +1,8 @@
 import type { ObjectStore } from './object-store.js';
 
 /**
- * Archived tickets that are known to be closed. Maps each ID to the ticket's latest earlier run at that time, because
- * only a new run can reopen a ticket.
+ * Archived tickets that are known to be closed. Each ID maps to the file name of the ticket's latest earlier run when
+ * the entry was cached. Only a new run can reopen a ticket, so the entry is valid while that name is unchanged.
  */
 export type ClosedRecords = ReadonlyMap<string, string>;
 

@@ -17,9 +17,15 @@ export interface Observation {
   readonly exit: number | null;
   readonly durationMs: number;
   readonly body: string;
-  /** The subject's one-line summary of a successful response. Defaults to the first line of the response. */
+  /**
+   * A one-line summary of a successful response, written by the subject's code. Defaults to the first line of the
+   * response.
+   */
   readonly says?: string;
-  /** The subject's excerpt of the relevant part of a long response. Defaults to the start and end of the response. */
+  /**
+   * The relevant part of a long response, selected by the subject's code. Defaults to the start and end of the
+   * response.
+   */
   readonly excerpt?: string;
   /** Link to where a user can see the same data. */
   readonly seenAt?: string;
@@ -63,7 +69,8 @@ export async function describeEvidence(seen: Observation, { store, known }: Desc
     ),
     ...(await store.put(body.text)),
     redactions: body.redactions + (failure?.redactions ?? 0) + (call?.redactions ?? 0),
-    // Cluster state is typed data from Medic's own clients. A query response is arbitrary text from the remote side.
+    // Only query responses are untrusted, because they are arbitrary text from the remote side. A cluster state is
+    // typed data from Medic's own clients.
     tainted: seen.call !== null,
     ...(seen.seenAt && { seenAt: clean(seen.seenAt).text.slice(0, MAX_LINK) }),
     ...(failure && { failure: failure.text }),

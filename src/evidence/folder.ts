@@ -28,7 +28,9 @@ export function openFolder(folder: string): ObjectStore {
   };
 }
 
-/** Creates a file atomically by hard-linking a fully written draft. Returns false if the file already exists. */
+/**
+ * Creates a file atomically by hard-linking a fully written temporary file. Returns false if the file already exists.
+ */
 async function createFile(path: string, content: string | Uint8Array): Promise<boolean> {
   const draft = join(dirname(path), `.${randomUUID()}.new`);
   try {

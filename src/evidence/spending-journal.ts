@@ -15,11 +15,11 @@ export type SpendingEntry =
   | { readonly at: Instant; readonly settled: Settlement };
 
 /**
- * Records the cost of paid calls on disk, outside Temporal. A demo starts with an empty database, which must not reset
- * the budget.
+ * Records the cost of paid model calls on disk, outside Temporal. A demo starts with an empty Temporal database, which
+ * must not reset the budget.
  */
 export interface SpendingJournal {
-  /** The entry is on disk when this returns. Throws `MEDIC_DISK_FULL`. */
+  /** Appends an entry, which is on disk when this returns. Throws `MEDIC_DISK_FULL`. */
   write(spending: SpendingEntry): Promise<void>;
   /** Returns the entries for the month of `now` and the previous month, in the order they were written. */
   read(now: Instant): Promise<readonly SpendingEntry[]>;
@@ -54,8 +54,8 @@ function createObjectJournal(objects: ObjectStore): SpendingJournal {
 const MAX_CONCURRENT_READS = 32;
 
 /**
- * Stores entries in `<home>/spending/2026-11.jsonl`. A last line truncated by a crash is ignored, because its call was
- * never sent.
+ * Stores entries in `<home>/spending/2026-11.jsonl`. A last line truncated by a crash is ignored, because the model
+ * call that it describes was never sent.
  */
 function createJsonlJournal(home: string): SpendingJournal {
   const folder = join(home, 'spending');

@@ -1,11 +1,14 @@
-/** A command's exit status, as reported by its supervisor. */
+/** A command's exit status, as reported by the shell script that supervises it. */
 export interface FramedEnd {
   readonly code: number;
   readonly why: string;
   readonly leftover: boolean;
 }
 
-/** Number of bytes kept from the end of the login banner. Its last lines explain why no output followed. */
+/**
+ * Number of bytes kept from the end of the host's login banner. If the command never starts, the banner's last lines
+ * explain why.
+ */
 const BANNER_TAIL_BYTES = 4_096;
 
 /**
@@ -29,12 +32,12 @@ export class FramedOutput {
     return this.#hasBegun;
   }
 
-  /** `null` while the command is running, or if the connection was lost. */
+  /** The command's exit status, or `null` while the command is running or if the connection was lost. */
   get end(): FramedEnd | null {
     return this.#end;
   }
 
-  /** The text received if the command's output never began. */
+  /** The text that the host sent, such as a login banner, if the command's output never began. Otherwise empty. */
   get greeting(): string {
     return this.#hasBegun ? '' : this.#held.toString('utf8').trim();
   }

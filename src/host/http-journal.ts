@@ -18,7 +18,7 @@ export interface HttpReply {
 export type HttpEntry =
   /** The call was not sent. */
   | { readonly state: 'none' }
-  /** The sender was lost before recording a result. The call may or may not have arrived. */
+  /** The worker that claimed the call stopped before recording a result. The call may or may not have arrived. */
   | { readonly state: 'started'; readonly startedAt: Instant }
   | {
       readonly state: 'finished';
@@ -91,7 +91,10 @@ export function createHttpJournal({
   };
 }
 
-/** A sender that stalled for this long is considered lost, and its ticket may have moved on. */
+/**
+ * Maximum delay between claiming a key and sending the request. A worker that stalls for longer does not send it,
+ * because the ticket may have moved on without that worker.
+ */
 const MAX_SENDER_STALL_MS = 10_000;
 const STALLED_REPLY: HttpReply = {
   status: null,
@@ -100,7 +103,7 @@ const STALLED_REPLY: HttpReply = {
   sent: false,
 };
 
-/** Marker stored instead of a call when a key is closed unused. */
+/** Marker stored in place of a call when an unused key is closed, so that no call can be sent under it. */
 const CLOSED_MARKER = { closed: true };
 
 const getEntryFolder = (key: JournalKey): string => `journal/${formatJournalKey(key)}`;

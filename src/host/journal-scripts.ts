@@ -1,19 +1,19 @@
 import { quote } from './quote.js';
 import { buildSupervisorScript, CLOCK_SCRIPT, type SupervisedCommand } from './supervisor.js';
 
-/** Exit code meaning that the key was already claimed and nothing was run. */
+/** Exit code meaning that the journal key was already claimed and nothing was run. */
 export const EXIT_CLAIMED = 91;
 /** Exit code meaning that the journal could not be written and nothing was run. */
 export const EXIT_UNWRITABLE = 73;
 
 export interface WrapperInput extends SupervisedCommand {
-  /** The entry's folder on the host. */
+  /** The journal entry's folder on the host. */
   readonly entry: string;
   /** Maximum amount of output that the journal keeps. */
   readonly outBytes: number;
 }
 
-/** Builds the script that claims an entry, runs the command once and records the result, all on the host. */
+/** Builds the script that claims a journal entry, runs the command once and records the result, all on the host. */
 export const buildWrapperScript = (input: WrapperInput): string =>
   [
     `entry=${quote(input.entry)}`,
@@ -23,7 +23,7 @@ export const buildWrapperScript = (input: WrapperInput): string =>
     WRAPPER,
   ].join('\n');
 
-/** Builds the script that prints an entry and reports whether its command is still running. */
+/** Builds the script that prints a journal entry and reports whether its command is still running. */
 export const buildReaderScript = (input: { entry: string; headBytes: number; tailBytes: number }): string =>
   [
     `entry=${quote(input.entry)}`,
@@ -35,9 +35,9 @@ export const buildReaderScript = (input: { entry: string; headBytes: number; tai
   ].join('\n');
 
 /**
- * Like `buildReaderScript`, but first closes the entry if it has not started. A worker that stalled or was disconnected
- * before claiming the entry then finds it closed. If the marker cannot be written, a command could not claim the entry
- * either.
+ * Like `buildReaderScript`, but first marks the journal entry as closed if its command has not started. A worker that
+ * stalled or was disconnected before claiming the entry then cannot run the command. Failing to write the marker is
+ * safe, because a command could not claim the entry either.
  */
 export const buildCloserScript = (input: Parameters<typeof buildReaderScript>[0]): string => {
   const preamble = [`entry=${quote(input.entry)}`, CLOCK_SCRIPT, SHARED_FUNCTIONS, CLOSER].join('\n');
@@ -45,9 +45,9 @@ export const buildCloserScript = (input: Parameters<typeof buildReaderScript>[0]
 };
 
 /**
- * Builds the script that stops an entry's command. The wrapper terminates the process group and records the result. The
- * script returns when that is done, or after `waitMs`. A wrapper that has not yet claimed the entry finds it already
- * claimed and finished.
+ * Builds the script that stops a journal entry's command. It signals the wrapper script, which terminates the process
+ * group and records the result. The script returns when that is done, or after `waitMs`. If the entry is still
+ * unclaimed, the script records it as canceled so that the command never starts.
  */
 export const buildStopperScript = ({ entry, waitMs }: { readonly entry: string; readonly waitMs: number }): string =>
   [`entry=${quote(entry)}`, `tries=${Math.ceil(waitMs / 100)}`, CLOCK_SCRIPT, SHARED_FUNCTIONS, STOPPER].join('\n');
@@ -69,9 +69,11 @@ supervised() { [ "$BOOT" = "$booted" ] && kill -0 "$pid" && [ "$BORN" = "$was" ]
 `;
 
 /*
- * The claim is a hard link to a fully written file, so it is atomic and a wrapper killed earlier has claimed nothing.
- * Space for the result is reserved before the command starts, because the command may fill the disk. A collector
- * discards output beyond the cap, so that a full journal never interrupts a repair.
+ * The script that runs a command at most once. It claims the journal entry by hard-linking a fully written file, so the
+ * claim is atomic and a script killed before then has claimed nothing.
+ *
+ * Space for the result is reserved before the command starts, because the command may fill the disk. Output beyond the
+ * size limit is discarded, so that a full journal never interrupts a repair.
  */
 const WRAPPER = String.raw`
 umask 077; home=$PWD
@@ -115,7 +117,7 @@ while supervised && [ ! -e exit ] && [ $tries -gt 0 ]; do sleep 0.1; tries=$((tr
 exit 0
 `;
 
-/* Marks an entry that was claimed only to close it. No command runs for it. */
+/* Marks a journal entry that was claimed only to prevent its command from ever running. */
 const CLOSED_MARKER = 'closed=1';
 
 const CLOSER = `

@@ -36,7 +36,10 @@ export interface JournalLimits {
 export type JournalEntry =
   /** The command was not started and left no trace. */
   | { readonly state: 'none' }
-  /** If `running` is false, the command's supervisor was killed and the result is unknown. */
+  /**
+   * The command started and has no result yet. If `running` is false, the script that supervised it was killed and the
+   * result is unknown.
+   */
   | { readonly state: 'started'; readonly startedAt: Instant; readonly running: boolean; readonly output: Output }
   | {
       readonly state: 'finished';
@@ -85,7 +88,7 @@ const DEFAULTS = {
   tailBytes: 16_384,
 };
 
-/** Extra time that the wrapper needs to terminate the command and record the result. */
+/** Extra time that the wrapper script on the host needs to terminate the command and record the result. */
 const WRAPPER_GRACE_MS = 5_000;
 
 const READ_TIMEOUT_MS = 10_000;

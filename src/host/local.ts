@@ -118,9 +118,9 @@ interface SuperviseOptions {
 type Flags = Pick<CommandOutcome, 'exitCode' | 'signal' | 'timedOut' | 'canceled' | 'leftover' | 'escaped'>;
 
 /**
- * Supervises a child with its own timers, because execa's wait for pipes that a grandchild may keep open. A timeout or
- * cancellation terminates the whole process group. Leftover processes are killed once the output goes quiet after the
- * exit. The wait for the streams is bounded.
+ * Supervises a child process. It uses its own timers, because execa's timeout waits for pipes that a grandchild may
+ * keep open. A timeout or cancellation terminates the whole process group. Leftover processes are killed once the
+ * output goes quiet after the exit. The wait for the streams is bounded.
  */
 async function supervise({ child, group, request, output, signal }: SuperviseOptions): Promise<Flags> {
   const ended = { timedOut: false, canceled: false };

@@ -1,10 +1,11 @@
 /*
- * When Medic's event loop is blocked or its process is starved of CPU, replies wait unread while timers expire. A latency or
- * timeout measured with the ordinary clock would blame the server for that. Measure both with this module.
+ * A clock that excludes time in which Medic's own process is stalled. When the event loop is blocked or the process is
+ * starved of CPU, replies wait unread while timers expire. An ordinary clock would blame the server for that delay, so
+ * measure latencies and timeouts with this module.
  */
 
 const TICK_MS = 20;
-/** At most this much of the time between two ticks counts. The rest was a stall. */
+/** Longest normal time between two ticks. Any time beyond this counts as a stall. */
 const MAX_STEP_MS = 30;
 /** The ticker stops when the clock has not been read for this long. */
 const IDLE_MS = 60_000;

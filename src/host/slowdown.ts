@@ -9,8 +9,9 @@ export interface SchedulerStats {
 }
 
 /**
- * Maximum tolerated slowdown relative to an idle machine, by timing profile. Beyond it, missed deadlines reflect this
- * machine more than the monitored service. The deadlines of `real` are five times as long.
+ * Maximum tolerated slowdown relative to an idle machine, by timing profile. Beyond this, timeouts are more likely
+ * caused by Medic's own machine than by the monitored service. The `real` profile tolerates more because its timeouts
+ * are five times as long.
  */
 const MAX_SLOWDOWN: Readonly<Record<ProfileName, number>> = { fast: 2, real: 10 };
 
@@ -29,7 +30,7 @@ export function readSchedulerStats(): SchedulerStats | null {
 
 /**
  * Returns the slowdown factor: 1 if the process never waited for a CPU, 4 if everything took four times as long. Also
- * returns 1 if it ran too little to measure.
+ * returns 1 if the process used too little CPU time to measure.
  */
 export function computeSlowdown(
   now: SchedulerStats | null,

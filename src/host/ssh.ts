@@ -7,7 +7,7 @@ export interface SshHostOptions {
   readonly name: string;
   /** Destination for `ssh`: a host name, an address, or an alias from the user's SSH configuration. */
   readonly address: string;
-  /** Defaults to the user's SSH configuration. */
+  /** The SSH port. If omitted, the user's SSH configuration decides. */
   readonly port?: number;
   readonly user?: string;
   /** Path of a private key file. */
@@ -19,8 +19,8 @@ export interface SshHostOptions {
 }
 
 /**
- * SSH runs non-interactively, so it cannot prompt for a password or accept a new host key. A host that is down, or goes
- * down mid-command, must not block a query.
+ * Options for `ssh`. It runs non-interactively, so it must not prompt for a password or accept a new host key. The
+ * timeouts keep a host that is down, or goes down mid-command, from blocking a query.
  */
 const OPTIONS =
   '-T -o BatchMode=yes -o ConnectTimeout=5 -o StrictHostKeyChecking=yes -o ServerAliveInterval=3 -o ServerAliveCountMax=2';

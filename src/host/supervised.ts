@@ -10,20 +10,20 @@ export interface Transport extends Pick<Host, 'name' | 'journalDir' | 'isRemote'
   readonly enter: string;
   /** The host on which `enter` runs. */
   readonly from: LocalHost;
-  /** Explains the output that was received if bash did not start. */
+  /** Builds an error message from the output that was received when bash did not start. */
   readonly explain: (words: string) => string;
 }
 
-/** Resource limits for any command on a cluster host, where the service takes priority. */
+/** Resource limits for any command on a cluster host, so that the command cannot starve the monitored service. */
 const RESOURCE_LIMITS: ResourceLimits = { memoryMib: 1_024, processes: 250 };
 const MAX_OUTPUT_BYTES = 64 * 1024 * 1024;
 
-/** Extra time for the connection, and for the host to report the timeout itself. */
+/** Time added to a command's timeout for connecting, and for the host to report the timeout itself. */
 const CONNECTION_GRACE_MS = 2_000;
 
 /**
- * Time that the connection may stay open after the command exits. After that, an escaped process is assumed to be
- * holding it.
+ * Time that the connection may stay open after the command exits. After that, a process that left the command's process
+ * group is assumed to be holding it open.
  */
 const ESCAPE_TIMEOUT_MS = 500;
 
@@ -145,7 +145,8 @@ const buildScript = ({ command, timeoutMs, killAfterMs }: Request, mark: string)
 mark=${mark}${SCRIPT}}`;
 
 /*
- * Sets XDG_RUNTIME_DIR because a user without a login session still has a systemd user manager if lingering is enabled.
+ * The script that runs the command and prints markers around its output. It sets XDG_RUNTIME_DIR if that is missing,
+ * because a user without a login session still has a systemd user manager if lingering is enabled.
  */
 const SCRIPT = String.raw`
 home=$PWD; asked=

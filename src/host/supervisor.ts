@@ -38,9 +38,11 @@ now() { NOW=$EPOCHREALTIME; NOW=\${NOW/[.,]/}; NOW=\${NOW%???}; [ -n "$NOW" ] ||
 `;
 
 /*
- * A waiter outside the command's process group reports the exit through a pipe, so that `read` can wait for it with a
- * timeout. A read that times out may consume part of the line, so the parts are concatenated. Only unshared memory
- * counts towards the limit, which excludes file-backed pages.
+ * The bash functions that supervise a command. A subshell outside the command's process group waits for the command and
+ * reports its exit code through a pipe, so that `read` can wait with a timeout. A read that times out may consume part
+ * of the line, so the parts are concatenated.
+ *
+ * Only unshared memory counts towards the memory limit, which excludes file-backed pages.
  */
 const SUPERVISOR = String.raw`
 launch() {
@@ -86,8 +88,8 @@ attend() {
 `;
 
 /**
- * Converts the supervisor's report into an outcome. Bash reports a signal as 128 plus its number, and `why` shows
- * whether Medic sent it.
+ * Converts the supervisor script's report into an outcome. Bash reports a signal as 128 plus its number, and `why`
+ * shows whether Medic sent the signal.
  */
 export function parseSupervisorExit({
   code,

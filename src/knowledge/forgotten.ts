@@ -9,7 +9,10 @@ const Entry = z
   .describe('a forgotten-document entry');
 const Entries = z.array(Entry);
 
-/** A document that is excluded from searches. Its file is left unchanged, so removing the entry restores it. */
+/**
+ * An entry in `forgotten.yaml`, which excludes a document from searches. The document's file is left unchanged, so
+ * removing the entry restores it.
+ */
 export type ForgottenEntry = z.infer<typeof Entry>;
 
 const getForgottenFile = (folder: string): string => join(folder, 'forgotten.yaml');
@@ -24,7 +27,9 @@ export async function readForgotten(folder: string): Promise<readonly ForgottenE
   return written === null || written.text.trim() === '' ? [] : parseYaml({ path, text: written.text }, Entries);
 }
 
-/** Adds an entry, replacing any existing entry with the same name. */
+/**
+ * Excludes a document from searches by adding it to `forgotten.yaml`. Replaces any existing entry with the same name.
+ */
 export async function forgetDocument(folder: string, entry: ForgottenEntry): Promise<string> {
   const others = (await readForgotten(folder)).filter(({ name }) => name !== entry.name);
   await writeUserFile(getForgottenFile(folder), stringify([...others, entry], { lineWidth: 0 }));

@@ -13,7 +13,7 @@ import { writeUserFile } from './write-user-file.js';
 
 /** A team's knowledge base, stored as files in a folder that the team owns. */
 export interface KnowledgeBase {
-  /** Returns all documents except the forgotten ones. */
+  /** Returns all documents except those excluded in `forgotten.yaml`. */
   read(): Promise<KnowledgeFolder & { readonly search: KnowledgeSearch }>;
   recall(question: RecallQuery): Promise<Omit<RecalledKnowledge, 'settings'>>;
   /** Returns the name of the newest document that mentions a setting, or `null` if none does. */
@@ -22,7 +22,11 @@ export interface KnowledgeBase {
   draftPostMortem(ticket: Ticket): Promise<PostMortemDraftResult>;
 }
 
-/** @param folder - Returns the current folder, which medic.yaml may change at any time. */
+/**
+ * Creates a knowledge base.
+ *
+ * @param folder - Returns the current folder, which medic.yaml may change at any time.
+ */
 export function createKnowledgeBase(folder: () => Promise<string>): KnowledgeBase {
   const readFolder = createFolderReader();
   let indexed: { readonly documents: readonly KnowledgeDocument[]; readonly search: KnowledgeSearch } | null = null;

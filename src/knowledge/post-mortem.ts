@@ -14,7 +14,7 @@ import { findUnsupportedClaims } from './claims.js';
 
 /** A post-mortem drafted by Medic. */
 export interface PostMortemDraft {
-  /** `post-mortems/2026-12-24-tikv-12` */
+  /** The draft's path without its extension, such as `post-mortems/2026-12-24-tikv-12`. */
   readonly name: string;
   /** The file content: front matter for searching, followed by Markdown for readers. */
   readonly text: string;
@@ -66,8 +66,8 @@ export const hashDraft = (body: string): string =>
   createHash('sha256').update(body.replace(/\s+/g, ' ').trim()).digest('hex').slice(0, 12);
 
 /**
- * Applies the evidence rule for human authors to Medic's own draft. A draft that breaks it indicates a bug and is not
- * written.
+ * Checks that Medic's own draft cites evidence for every cause, as human authors must. A failure indicates a bug, so
+ * this throws and the draft is not written.
  */
 function assertClaimsSupported(ticket: Ticket, body: string): void {
   const [first] = findUnsupportedClaims(body, new Set(ticket.evidence.map(({ id }) => id)));
@@ -103,7 +103,8 @@ function buildFrontMatter(
 }
 
 /**
- * Returns the recalled incident that had the same symptom but suggested a cause that turned out to be wrong this time.
+ * Returns the name of a past incident that had the same symptom but suggested a cause that turned out to be wrong for
+ * this ticket.
  */
 function listContradictedIncidents({ memory }: Ticket, cause: Hypothesis | null): string[] {
   if (!memory?.likely || cause?.status !== 'confirmed' || cause.cause.class === memory.likely) return [];
@@ -171,7 +172,7 @@ function listRollbacks({ trail }: Ticket): string[] {
   );
 }
 
-/** Event types shown in the post-mortem's timeline. Samples, turns and reminders appear only in the report. */
+/** Event types shown in the post-mortem's timeline. Samples, turns and reminders appear only in the ticket's report. */
 const SHOWN_EVENT_TYPES: readonly TimelineEvent['type'][] = [
   ...(['filed', 'recalled', 'sighted', 'cleared', 'proposed', 'asked', 'decided', 'amended', 'taken', 'hint'] as const),
   ...(['acted', 'undid', 'proof', 'concluded', 'escalated', 'closed'] as const),

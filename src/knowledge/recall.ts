@@ -34,7 +34,7 @@ const DAY_MS = 86_400_000;
 /** Minimum similarity, relative to the best match. Documents below it are considered unrelated. */
 const MIN_SIMILARITY = 0.25;
 
-/** A document, and how it matches the question. */
+/** A document, and how it matches the current incident. */
 interface Match {
   readonly document: KnowledgeDocument;
   readonly cause: KnownCause | null;

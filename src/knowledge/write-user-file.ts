@@ -16,7 +16,8 @@ export const writeUserFile = (path: string, text: string): Promise<void> =>
     const draft = join(folder, `.${randomUUID()}.tmp`);
     try {
       await writeFile(draft, text, { flag: 'wx' });
-      // Only root can change ownership, and without this it would leave files that the folder's owner cannot edit.
+      // When running as root, give the new files to the folder's owner, who could not otherwise edit them. Only root
+      // can change ownership.
       if (process.getuid?.() === 0)
         for (const one of [draft, ...(made === undefined ? [] : [made])]) await chown(one, uid, gid);
       await rename(draft, path);

@@ -16,8 +16,8 @@ const SEVERITIES: Readonly<Record<Severity, 'critical' | 'error' | 'warning' | '
 };
 
 /**
- * Checks whether a notification must page again. Events added to an acknowledged alert page no one, so the alert is
- * resolved first.
+ * Checks whether a notification must page again. Events added to an acknowledged PagerDuty alert page no one, so the
+ * existing alert has to be resolved first.
  */
 export const shouldPageAgain = ({ kind, over }: Notification): boolean =>
   !over && ['needs-you', 'escalated', 'budget', 'trouble'].includes(kind);

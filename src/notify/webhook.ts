@@ -1,7 +1,10 @@
 import { createHmac } from 'node:crypto';
 import type { Notification } from '../domain/ticket/notification.js';
 
-/** `{apiVersion: "medic/v1", kind: "notification", value: Notification}` */
+/**
+ * Builds the webhook's JSON body, which has the form `{apiVersion: "medic/v1", kind: "notification", value:
+ * Notification}`.
+ */
 export const buildWebhookBody = (notification: Notification): string =>
   JSON.stringify({ apiVersion: 'medic/v1', kind: 'notification', value: notification });
 

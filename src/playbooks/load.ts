@@ -14,7 +14,7 @@ export interface LoadedPlaybook extends PlaybookDefinition {
   /** Hash of the playbook file and everything that its plays could load. */
   readonly sha256: string;
   readonly isShipped: boolean;
-  /** The project folders of its plays, keyed by each step's `play`. */
+  /** The Ansible project of each of the playbook's plays, keyed by each step's `play`. */
   readonly projects: ReadonlyMap<string, Project>;
 }
 

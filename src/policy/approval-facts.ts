@@ -19,7 +19,7 @@ export interface ApprovalFactsInput {
 
 /**
  * Returns the facts that a policy decision is based on. They are always in the same order and exclude times, ages and
- * leaders, so they stay stable on a busy cluster until something relevant changes.
+ * current leaders, so they stay stable on a busy cluster until something relevant changes.
  */
 export function buildApprovalFacts({
   step,
@@ -46,7 +46,7 @@ export function buildApprovalFacts({
   ];
 }
 
-/** Describes the group with the smallest quorum margin, for display. */
+/** Describes the replica group that is closest to losing quorum, for display. */
 export function describeQuorumMargin(quorum: QuorumState, victims: readonly Target[]): string {
   const margin = findTightestMargin(quorum, victims);
   if (!margin) return 'no group';

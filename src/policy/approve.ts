@@ -15,7 +15,10 @@ export interface ApprovalInput {
   readonly recentActs: number;
   /** Reason that a person must decide this time regardless of pre-approval, or `null` if there is none. */
   readonly askFirst: string | null;
-  /** Reason that the cluster state is unreliable. Only restorative steps reach this point with a reason set. */
+  /**
+   * Reason that the cluster state is unreliable, or `null` if it is reliable. Only steps that take nothing out of
+   * service are considered for approval while this is set.
+   */
   readonly unreadable: string | null;
 }
 

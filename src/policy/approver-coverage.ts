@@ -9,7 +9,10 @@ import { getEffectiveAutonomy } from './policy-file.js';
 
 /** Whether the approvers in medic.yaml are enough for one subject. */
 export interface ApproverCoverage {
-  /** `partial`: some kinds of plan are granted to nobody, which can be deliberate. `broken`: the configuration cannot work. */
+  /**
+   * The result of the check. `partial` means that no one may approve some kinds of plan, which can be deliberate.
+   * `broken` means that the configuration cannot work.
+   */
   readonly kind: 'complete' | 'partial' | 'broken';
   readonly message: string;
 }

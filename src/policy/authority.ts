@@ -11,7 +11,7 @@ export const APPROVABLE = ['reversible', 'irreversible', 'unproven'] as const;
 
 /** Permission to approve certain steps on certain subjects. */
 export interface Grant {
-  /** Values from `APPROVABLE`, or names of catalogue actions. */
+  /** Values from `APPROVABLE`, or names of built-in actions. */
   readonly approve: readonly string[];
   /** Subject names, or `all` for every subject. */
   readonly subjects: readonly string[];
@@ -30,8 +30,8 @@ export interface Authority {
   readonly people: readonly Person[];
   readonly roles: Readonly<Record<string, Grant>>;
   /**
-   * The grant for unsigned responses. If `null`, they can approve reversible steps in the `lab` environment and nothing
-   * elsewhere.
+   * The permissions of unsigned approvals. If `null`, they can approve reversible steps in the `lab` environment and
+   * nothing elsewhere.
    */
   readonly anonymous: Grant | null;
   /** Per-subject overrides that lower the autonomy level. */

@@ -4,10 +4,11 @@ import type { Classification } from './classify.js';
 import type { Member, QuorumState } from './quorum-state.js';
 
 /**
- * Returns everything that a step may act on. If no classifier knows this for certain, it assumes the worst: the target
- * and every member named in the command stop serving. If the names are decided at run time, it assumes all members.
+ * Returns everything that a step may act on. If no classifier knows this for certain, assumes that the target and every
+ * member named in the command stop serving. If the names are decided at run time, assumes that all members do.
  *
- * @param host - The host of a shell command. Its members are assumed to stop serving too, unless the target is one of them.
+ * @param host - The host of a shell command. The members on that host are assumed to stop serving too, unless the
+ *   target is one of them.
  */
 export function getBlastRadius(
   { worst: verdict, parts }: Classification,

@@ -8,23 +8,25 @@ export interface Influence {
   readonly touches: readonly Target[];
   /** Members that the command takes out of service, for the quorum check. */
   readonly takesAway: readonly Target[];
-  /** No classifier knows what the command touches, so the two lists may be incomplete. */
+  /** Set if no classifier knows what the command acts on, so `touches` and `takesAway` may be incomplete. */
   readonly unknown?: true;
-  /** The targets are decided at run time, so they could be anything that the command can name. */
+  /** Set if the targets are decided at run time, so they could be anything that the command can name. */
   readonly anything?: true;
 }
 
 /**
- * Marks steps that add, move or restart capacity. They are the wrong fix for a problem that only looks like a capacity
- * shortage, so upstream causes must be refuted first.
- *
- * - `always`: the step scales, or moves replicas or leaders.
- * - `when-healthy`: the step stops or restarts its target. That repairs a broken target, but is only a guess for a
- *   healthy one.
+ * Marks steps that add or restart nodes, or move load between them. A fault such as a dead or partitioned node can look
+ * like overload, so those causes must be refuted before such a step runs.
+ * - `always`: the step scales the cluster, or moves replicas or leaders.
+ * - `when-healthy`: the step stops or restarts its target. That repairs a broken target but is only a guess for a
+ *   healthy one, so the rule applies only if the target is healthy.
  */
 export type Capacity = 'always' | 'when-healthy';
 
-/** The class of a program or call that has no classifier. It is a mutation of unknown reach, never a read. */
+/**
+ * The class of a program or call that has no classifier. It counts as a change with unknown targets, never as
+ * read-only.
+ */
 export const UNKNOWN_MUTATION: Mutation = {
   kind: 'mutate',
   influence: { touches: [], takesAway: [], unknown: true },
@@ -43,9 +45,11 @@ export interface Mutation {
   readonly kind: 'mutate';
   readonly influence: Influence;
   readonly reversible: boolean;
-  /** True if it takes nothing out of service, such as starting a dead process or resuming a frozen one. */
+  /** True if the command takes nothing out of service, as when it starts a dead process or resumes a frozen one. */
   readonly restorative: boolean;
-  /** Omitted if the mutation is unrelated to capacity. */
+  /**
+   * Set if the command adds or restarts nodes, or moves load between them. Other causes must then be ruled out first.
+   */
   readonly capacity?: Capacity;
   /**
    * Reason that a read-only command still needs approval: it may not terminate, may reveal secrets, or may contact an
@@ -73,8 +77,8 @@ export const restrictedQuery = (why: string): Mutation => ({
 });
 
 /**
- * One argv flattened out of a command line. The program is `words[0]` without its folder. `words` is empty for a
- * redirection or assignment without a command.
+ * One simple command extracted from a command line. The program is `words[0]` without its folder. `words` is empty for
+ * a redirection or assignment without a command.
  */
 export interface Argv {
   readonly words: readonly Word[];
@@ -84,7 +88,7 @@ export interface Argv {
   /** Working directory for relative paths. Omitted if unknown. */
   readonly folder?: string;
   /**
-   * Set if exactly one wrapper (`docker exec`, `ssh`) carries the command from the call's host into a container or to
+   * Set if exactly one wrapper (`docker exec`, `ssh`) forwards the command from the call's host into a container or to
    * another host.
    */
   readonly carried?: { readonly from: string; readonly into: string };
@@ -98,18 +102,18 @@ export interface Word {
   readonly text: string;
   readonly dynamic: boolean;
   readonly multi: boolean;
-  /** Set for `<(…)`, the output of commands that are listed separately. */
+  /** Set if the word is a process substitution, `<(…)`. The commands inside it are listed separately. */
   readonly pipe?: true;
   /**
-   * The word with `1` substituted for each process lookup and each date, for words such as `/proc/$(pidof
-   * tikv-server)/limits`.
+   * An example expansion of a word such as `/proc/$(pidof tikv-server)/limits`, in which each process lookup and each
+   * date is replaced with `1`.
    */
   readonly sample?: string;
 }
 
 /**
- * A classifier for one program. The first classifier that returns a result wins. A program without one counts as a
- * mutation of unknown reach, never as a read.
+ * A classifier for one program. The first classifier that returns a result wins. A program without a classifier counts
+ * as a change with unknown targets, never as read-only.
  */
 export interface CommandClassifier {
   readonly program: string;

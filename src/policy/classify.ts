@@ -36,7 +36,10 @@ import { getProgramName } from './shell/wrappers.js';
 /** Every argv that a command line would run, and any reasons to refuse it. */
 interface ParsedCommand {
   readonly commands: readonly FlatArgv[];
-  /** Empty if the command list is known to be complete. Any refusal makes the command `forbidden`. */
+  /**
+   * Reasons to refuse the command line. Any refusal makes it `forbidden`. If there are none, `commands` is known to be
+   * complete.
+   */
   readonly refusals: readonly Refusal[];
   /** Reasons that an otherwise read-only command line needs approval. */
   readonly approvalReasons: readonly ParseRejection[];
@@ -158,11 +161,15 @@ function classifyArgv(argv: FlatArgv, rules: ClassificationRules, host: string |
   if (own.kind === 'read' && own.seconds) return classifyWait(own.seconds * argv.times);
   const isMore = writesFile(argv) || hasRestrictedInput(argv) || hasUnsafeEnv(argv);
   const whole = isMore ? combineClasses([own, UNKNOWN_MUTATION]) : own;
-  // A classifier sees a variable as plain text. Its value could be anything, whatever the classifier concluded.
+  // A classifier sees a variable as plain text, but its value could be anything at run time. A mutation with such a
+  // word may therefore affect any member.
   return whole.kind === 'mutate' && !whole.query && !argv.words.every(isLiteral) ? ANY_MUTATION : whole;
 }
 
-/** Classifies a read that waits. The wait time is kept so that it can be summed over all parts. */
+/**
+ * Classifies a read-only command that waits. The wait time is kept so that it can be summed over the whole command
+ * line.
+ */
 const classifyWait = (seconds: number): CommandClass =>
   seconds === Number.POSITIVE_INFINITY
     ? restrictedQuery('the command waits repeatedly, and the total wait is only known at run time')
@@ -259,7 +266,10 @@ function combineClasses(classes: readonly CommandClass[]): CommandClass {
   };
 }
 
-/** Returns the strictest capacity requirement among the parts. */
+/**
+ * Returns the strictest `capacity` flag of the parts. The flag marks a step that scales, moves or restarts nodes, and
+ * `always` is its strictest value.
+ */
 function getStrictestCapacity(parts: readonly (Capacity | undefined)[]): { readonly capacity?: Capacity } {
   const capacity = parts.includes('always') ? 'always' : parts.find((part) => part !== undefined);
   return capacity ? { capacity } : {};
@@ -272,8 +282,9 @@ const distinct = (targets: readonly Target[]): Target[] => [...new Set(targets)]
  * inside `sh -c`, `docker exec`, `ssh`, `env`, `xargs`, `trap` and similar. The line is parsed as bash parses it, so it
  * must be run unchanged by `bash --noprofile --norc -c`.
  *
- * Fails closed. The parser is tolerant, so any error at any nesting level is a refusal. So is any construct that could
- * run or redefine something outside the list. A refused command may still list what was found, for display.
+ * Fails closed. The parser continues past syntax errors, so an error at any nesting level is turned into a refusal. So
+ * is any construct that could run or redefine a command that is not listed. The result for a refused line may still
+ * list the commands that were found, for display.
  */
 export function parseCommand(command: string): ParsedCommand {
   const out = { commands: [] as FlatArgv[], refusals: [] as Refusal[], approvalReasons: [] as ParseRejection[] };

@@ -12,7 +12,7 @@ export function describeArgv({ where, words, reads, writes, env }: FlatArgv): st
   return locationPrefix + [...command, ...files].join(' ');
 }
 
-/** Formats a part, adding a warning if it could act on any member. */
+/** Formats one part of a classified call, adding a warning if it could act on any cluster member. */
 export const describePart = ({
   text,
   class: verdict,
@@ -29,7 +29,7 @@ function describeWord({ text, dynamic, multi }: Word): string {
   return /^[A-Za-z0-9_@%+=:,./-]+$/.test(text) ? text : `'${text.replace(/'/g, String.raw`'\''`)}'`;
 }
 
-/** Explains a part's classification to the user. */
+/** Explains a command's classification to the user. */
 export function explainCommandClass(verdict: CommandClass): string {
   if (verdict.kind === 'read') return 'the command is read-only';
   if (verdict.kind !== 'mutate') return verdict.reason;

@@ -42,7 +42,10 @@ export interface StepPolicyInput {
   readonly policy: PolicyFile;
   readonly rules: ClassificationRules;
   readonly quorum: QuorumState;
-  /** The action's precondition, evaluated on the same facts. `null` if the step is not a catalogue action. */
+  /**
+   * Result of the action's precondition, evaluated on the same cluster state as `quorum`. `null` if the step is not a
+   * catalogue action.
+   */
   readonly precondition: { readonly verdict: Verdict; readonly reason: string } | null;
   /** Number of runs of this action on this target within its pre-approval window, across all tickets. */
   readonly recentActs: number;
@@ -59,9 +62,12 @@ export interface StepEvaluation {
   readonly basis: ApprovalFacts;
   /** Every command that would run, flattened for the approver. */
   readonly commands: readonly string[];
-  /** Description of the group with the smallest quorum margin. */
+  /** Description of the replica group that is closest to losing its quorum. */
   readonly margin: string;
-  /** Rate limit of the applicable pre-approval, for the gate to enforce. `null` if there is none. */
+  /**
+   * Rate limit of the pre-approval that applies to the step, to be enforced before the step runs. `null` if the step is
+   * not pre-approved.
+   */
   readonly rate: Rate | null;
 }
 
@@ -102,7 +108,7 @@ function evaluatePatchPolicy(input: StepPolicyInput): StepEvaluation {
   };
 }
 
-/** Makes the policy decision for a plan, which is that of its worst step. */
+/** Makes the policy decision for a plan, which is the strictest of the decisions for its steps. */
 export function evaluatePlanPolicy(inputs: readonly StepPolicyInput[]): {
   readonly ruling: PolicyDecision;
   /** Approval facts of all steps. Those of step N are prefixed with `step N: `. */
@@ -182,15 +188,18 @@ function checkPhase({ phase }: StepPolicyInput): PolicyDecision | null {
     : createDecision('forbidden', 'MEDIC_POLICY_PHASE', `only read-only commands can run in the ${phase} phase`);
 }
 
-/** Requires approval for a restricted query. A query changes nothing, so the cluster state is irrelevant to it. */
+/**
+ * Requires approval for a restricted query, which is read-only but may not finish, may reveal secrets or may contact an
+ * outside host. A query changes nothing, so the cluster state is not checked.
+ */
 const checkRestrictedQuery = (verdict: CommandClass): PolicyDecision | null =>
   verdict.kind === 'mutate' && verdict.query
     ? { kind: 'needs-approval', reason: `a query that needs approval: ${verdict.query}` }
     : null;
 
 /**
- * Checks the action's precondition. A restorative step must have one, because it relies on the process status that the
- * host reports.
+ * Checks the action's precondition. A step that restores a dead or frozen process must have one, because only the
+ * process status that the host reports shows that the step is safe.
  */
 function checkPrecondition(verdict: CommandClass, { precondition: judged }: StepPolicyInput): PolicyDecision | null {
   const code = 'MEDIC_POLICY_PRECONDITION';
@@ -204,8 +213,9 @@ const isRestorative = (verdict: CommandClass): boolean =>
   verdict.kind === 'mutate' && verdict.restorative && verdict.influence.takesAway.length === 0;
 
 /**
- * Checks quorum against the members that the classifiers say are taken out of service, and against those assumed for a
- * part of unknown reach. Only the former can forbid the step.
+ * Checks quorum twice: for the members that the classifiers say the step takes out of service, and for those that a
+ * command of unknown effect is assumed to take out. Only the first check can forbid the step. A failure of the second
+ * makes it `unproven`.
  */
 function checkStepQuorum(verdict: CommandClass, assumed: Influence, input: StepPolicyInput): PolicyDecision | null {
   const declared = verdict.kind === 'mutate' ? verdict.influence : assumed;

@@ -6,11 +6,11 @@ import type { QuorumState } from './quorum-state.js';
 export interface ImpairedMember {
   readonly id: Target;
   readonly words: string;
-  /** `false` if the only problem is that its liveness is unknown. */
+  /** `false` if the only problem is that the member's liveness is unknown. */
   readonly certain: boolean;
 }
 
-/** Returns the members that an influence touches or takes out of service. */
+/** Returns the members that a step affects or takes out of service. */
 export function listAffectedMembers({ members }: QuorumState, { touches, takesAway }: Influence): Target[] {
   const named = new Set([...touches, ...takesAway]);
   return members.filter(({ id }) => named.has(id)).map(({ id }) => id);

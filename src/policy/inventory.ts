@@ -1,4 +1,4 @@
-/** The parts of the subject that a command line can refer to. */
+/** The subject's endpoints and hosts, which a command line may refer to. */
 export interface Inventory {
   /** Maps `host:port` to an API name. Used to recognize HTTP requests that a program sends. */
   readonly endpoints: Readonly<Record<string, string>>;

@@ -29,13 +29,13 @@ export interface PreApproval {
   /** Rate limit, counted across tickets by the dispatcher. */
   readonly max: Rate;
   /**
-   * Also applies while the cluster state is unreadable. Only for restorative actions, which then rely solely on the
-   * process status that the host reports.
+   * If true, the pre-approval also applies while the cluster state is unreadable. This is only for actions that restore
+   * a dead or frozen process, which then rely solely on the process status that the host reports.
    */
   readonly evenIfUnreadable?: boolean;
 }
 
-/** At most `times` runs for each target within `withinMs`. */
+/** A rate limit of at most `times` runs for each target within `withinMs`. */
 export interface Rate {
   readonly times: number;
   readonly per: 'target';

@@ -25,8 +25,8 @@ export interface Member {
   /** The host that runs the member. If set, a command of unknown effect on that host is assumed to stop the member. */
   readonly host?: string;
   /**
-   * Based on both a fresh heartbeat and the process status that Medic reads from the host. `unknown` if either is
-   * missing or they disagree.
+   * Liveness of the member, based on both a fresh heartbeat and the process status that Medic reads from the host.
+   * `unknown` if either is missing or they disagree.
    */
   readonly alive: Verdict;
   /**
@@ -54,7 +54,7 @@ export interface QuorumState {
   readonly observedAt: Instant;
   readonly groups: readonly Group[];
   readonly members: readonly Member[];
-  /** Omitted if every group is listed. */
+  /** Summary of the groups that are not listed in `groups`. Omitted if every group is listed. */
   readonly alike?: GroupSummary;
   /** Members whose groups are unknown, and the reason. This only affects steps that take one of them out of service. */
   readonly unlisted?: { readonly of: readonly Target[]; readonly why: string };

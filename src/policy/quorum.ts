@@ -18,11 +18,12 @@ export interface QuorumInput {
 export type QuorumResult = { readonly kind: 'holds' | 'broken' | 'unproven'; readonly reason: string };
 
 /**
- * Checks that every group would keep its majority and that no other member is impaired. It works on abstract groups and
- * members. A voter counts as live only if its member is certainly alive and has a current replica. Members with
- * `unknown` liveness, pending peers and unlisted members do not count.
+ * Checks that every group would keep its majority after a step, and that no member other than the step's target is
+ * unhealthy. The check is independent of the type of service. A voter counts as live only if its member is certainly
+ * alive and has a current replica. Members with `unknown` liveness, pending peers and unlisted members do not count.
  *
- * @returns The result. For `broken`, the reason is a counter-example for the refusal message.
+ * @returns The result. For `broken`, the reason names the group or member that fails the check, for use in the refusal
+ *   message.
  */
 export function checkQuorum(question: QuorumInput): QuorumResult {
   const { picture, influence } = question;
@@ -63,8 +64,8 @@ export function getUnreliableStateReason({
 }
 
 /**
- * Returns the reason that the victims' groups are unknown, or `null` if they are all listed. A step without victims
- * needs no group list.
+ * Returns the reason that the groups of `victims`, the members to be taken out of service, are unknown. Returns `null`
+ * if those groups are all listed, or if the step takes no member out of service.
  */
 export const getUnlistedReason = ({ unlisted }: QuorumState, victims: readonly Target[]): string | null =>
   unlisted && victims.some((victim) => unlisted.of.includes(victim)) ? unlisted.why : null;
@@ -77,7 +78,7 @@ export interface Margin {
   readonly unknown: number;
   readonly voters: number;
   readonly need: number;
-  /** `live - need` */
+  /** Number of live voters beyond those needed, which is `live - need`. */
   readonly spare: number;
 }
 
@@ -100,8 +101,8 @@ export function findTightestMargin(state: QuorumState, victims: readonly Target[
 }
 
 /**
- * Computes the worst-case margin of the summarized groups. All victims and all members of uncertain liveness may vote
- * in the same group.
+ * Computes the worst-case quorum margin of the summarized groups. It assumes that the members taken out of service and
+ * all members of uncertain liveness vote in the same group.
  */
 function getSummaryMargin({ alike, members }: QuorumState, victims: readonly Target[]): Margin[] {
   if (!alike) return [];
@@ -131,7 +132,9 @@ const canLoseOne = ({ groups, alike }: QuorumState, victims: readonly Target[]):
 
 type LivenessCheck = (group: Group, voter: Target) => Verdict;
 
-/** Returns a function that checks whether a voter would count once the victims are removed. */
+/**
+ * Returns a function that checks whether a voter would still count towards quorum once `victims` are out of service.
+ */
 function createLivenessCheck({ members }: QuorumState, victims: readonly Target[]): LivenessCheck {
   const alive = new Map(members.map((member) => [member.id, member.alive]));
   const gone = new Set(victims);
@@ -183,7 +186,10 @@ function explainNotLive({ members }: QuorumState, { behind }: Group, voter: Targ
 const prefixMemberName = (member: Target, message: string): string =>
   message.includes(member) ? message : `${member} is ${message}`;
 
-/** Enforces one member at a time. No other member may be touched while one is impaired. */
+/**
+ * Enforces the rule of one member at a time. A step may take at most one member out of service, and may not act on a
+ * member while another one is unhealthy.
+ */
 function checkOneMemberAtATime(state: QuorumState, influence: Influence): QuorumResult | null {
   const acted = listAffectedMembers(state, influence);
   if (influence.takesAway.length > 1) {

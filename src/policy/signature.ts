@@ -9,7 +9,7 @@ const SIGNATURE = /^[A-Za-z0-9_-]{86}$/;
 
 /** A message to sign, and its context. For a ticket, `run` is the workflow run that made the request. */
 export interface SigningInput<S extends UserMessage = UserMessage> {
-  /** Defaults to `decision`. */
+  /** The kind of message that is signed. Defaults to `decision`. */
   readonly purpose?: SignaturePurpose;
   readonly run: string;
   readonly answer: S;
@@ -23,7 +23,8 @@ export function signMessage<S extends UserMessage>(signing: SigningInput<S> & { 
 }
 
 /**
- * Checks whether this exact answer, in this exact run, was signed by the owner of a key from medic.yaml. Never throws.
+ * Checks whether this exact answer was signed for this exact workflow run by the owner of `key`, a public key from
+ * medic.yaml. Never throws.
  */
 export function isSignedBy({
   purpose = 'decision',

@@ -28,7 +28,10 @@ export type ApprovalValidation =
 /** Maximum validity of an approval. A cluster's state cannot be predicted for longer than this. */
 const MAX_APPROVAL_VALIDITY_MS = 24 * 3_600_000;
 
-/** Validates an answer. Anyone may reject a proposal, provided that they do not impersonate someone else. */
+/**
+ * Validates an approval or rejection of a proposal. Anyone may reject a proposal, provided that they do not impersonate
+ * someone else.
+ */
 export function validateApproval(approvalContext: ApprovalContext, answer: ProposalResponse): ApprovalValidation {
   return (
     checkNotStale(approvalContext, answer) ??
@@ -41,7 +44,7 @@ export function validateApproval(approvalContext: ApprovalContext, answer: Propo
   );
 }
 
-/** The context for validating a request that permits more activity but is not an approval. */
+/** The context for validating a user request, other than an approval, that allows Medic to do more. */
 export interface SignedRequestContext extends Pick<ApprovalContext, 'authority' | 'run' | 'now'> {
   readonly purpose: Exclude<SignaturePurpose, 'decision'>;
   readonly subject: string;

@@ -53,7 +53,10 @@ export function createReasonerChain(deps: ChainDeps): Reasoner {
   };
 }
 
-/** Checks the ticket's own limits. The budget enforces the monthly and per-agent ceilings. */
+/**
+ * Returns the reason that the ticket's own token or spending limit forbids a model call, or `null` if neither does. The
+ * monthly and per-agent ceilings are enforced separately, by the budget.
+ */
 function checkSpendingLimits({ left }: ReasonerInput): string | null {
   if (left.tokens <= 0) return 'the ticket has reached its token limit';
   return left.usd <= 0 ? 'the ticket has reached its spending limit' : null;
@@ -66,7 +69,7 @@ interface ReasonerRequest {
 
 type ModelOutcome =
   | { readonly kind: 'thought'; readonly thought: ReasonerResult }
-  /** Fall back to the next model. */
+  /** This model is skipped, and the next one is tried. */
   | { readonly kind: 'passed'; readonly why: string }
   /** The budget allows no model to be called. */
   | { readonly kind: 'unpaid'; readonly why: string };
@@ -92,7 +95,8 @@ async function tryModel(deps: ChainDeps, model: Reasoner, { digest, tools }: Rea
 }
 
 /**
- * Returns the reason to skip a model: it has no attempts left in this turn, or it is in cooldown after an earlier one.
+ * Returns the reason to skip a model, or `null` to try it. A model is skipped if it declined, failed permanently or has
+ * no attempts left in this turn, or if it is in cooldown after an earlier turn.
  */
 function getSkipReason({ triesEach, resting, now }: ChainDeps, { name }: Reasoner, attempt: Attempt): string | null {
   const own = attempt.failures.filter(({ model }) => model === name);

@@ -4,8 +4,8 @@ import type { EvidenceId } from '../domain/ids.js';
 import type { ModelFailure } from './model-failure.js';
 
 /**
- * Turns evidence into exactly one next step. The implementations are claude, rules, recorded, and a chain of the first
- * two.
+ * Turns evidence into exactly one next step. It is implemented by a Claude model, the rules, a recording, or a chain
+ * that falls back from models to the rules.
  */
 export interface Reasoner {
   readonly name: string;

@@ -34,7 +34,9 @@ export function createRulesReasoner<P>(ruleSet: RuleSet<P>): Reasoner {
   };
 }
 
-/** Returns the hash that identifies a version of the rules in histories, as a prompt hash identifies a prompt. */
+/**
+ * Returns the hash that identifies a version of the rules in workflow histories, as a prompt hash identifies a prompt.
+ */
 export const hashRulesVersion = (version: string): string =>
   createHash('sha256').update(`rules:${version}`).digest('hex');
 
@@ -83,8 +85,8 @@ async function runRules<P>({
 }
 
 /**
- * Returns the violations to investigate. If none is active but some checks are unknown, cleared violations still show
- * where to look.
+ * Returns the violations to investigate. If none is active but some checks are unknown, it returns the cleared
+ * violations, which still show where to investigate.
  */
 const getSymptoms = ({ violations, cleared }: ReasonerInput): readonly Violation[] =>
   violations.length > 0 ? violations : cleared.map(({ violation }) => violation);

@@ -20,11 +20,13 @@ type Rule = DiagnosisRule<WithDeploymentState>;
  * that no other rule explains.
  */
 export const withDeployCandidates = (rules: readonly Rule[]): readonly Rule[] => [
-  ...rules.map((rule): Rule => ({
-    ...rule,
-    candidates: (target: string, state: WithDeploymentState) =>
-      addDeployCandidates(rule.candidates(target, state), state),
-  })),
+  ...rules.map(
+    (rule): Rule => ({
+      ...rule,
+      candidates: (target: string, state: WithDeploymentState) =>
+        addDeployCandidates(rule.candidates(target, state), state),
+    }),
+  ),
   {
     name: 'since-a-deploy',
     matches: (violations) => (violations.length > 0 ? 'cluster' : null),
@@ -52,7 +54,7 @@ interface DeployContext {
 }
 
 /**
- * The candidate cause that the new revision broke the service. It is supported only if nothing else explains the
+ * Builds the candidate cause that the new revision broke the service. It is supported only if nothing else explains the
  * problem.
  */
 function buildNewRevisionCandidate(
@@ -99,8 +101,8 @@ function buildNewRevisionCandidate(
 }
 
 /**
- * The competing hypothesis that the problem predates the deploy, so a rollback would not help. It must be refuted
- * before rolling back.
+ * Builds the competing hypothesis that the problem predates the deploy, in which case a rollback would not help. It
+ * must be refuted before rolling back.
  */
 function buildOldRevisionCandidate({ deployed, change }: DeployContext): CandidateCause<WithDeploymentState> {
   const good = shortenRevision(change.good.revision);

@@ -9,7 +9,7 @@ export interface Deploy {
   readonly until: Instant;
   /** Total time for which the service was healthy on this revision. */
   readonly wellMs: number;
-  /** The last time the service was healthy, or `null` if it never was. */
+  /** The last time that the service was healthy on this revision, or `null` if it never was. */
   readonly wellAt: Instant | null;
 }
 
@@ -22,7 +22,7 @@ export interface DeployObservation {
   readonly at: Instant;
   /** All running revisions. There are several while a deploy is in progress or has stopped halfway. */
   readonly revisions: readonly string[];
-  /** `null` if some health checks could not be evaluated. */
+  /** True if the service is healthy. `null` if some health checks could not be evaluated. */
   readonly isWell: boolean | null;
 }
 

@@ -16,7 +16,7 @@ export interface DeploymentState {
   readonly source: SourceSettings;
 }
 
-/** Paths in the repository. Long lists are truncated. */
+/** Repository paths of the configuration and schema files that a deploy changed. Long lists are truncated. */
 export interface ChangedFiles {
   readonly configuration: readonly string[];
   readonly schema: readonly string[];

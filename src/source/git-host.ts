@@ -5,8 +5,8 @@ import { SOURCE_HOST } from '../policy/readers/git.js';
 import { openRepositoryView, type RepositoryView } from './view.js';
 
 /**
- * Environment that adds to the view's isolation. It disables machine-wide configuration, prompts, file writes and
- * network access.
+ * Environment variables that isolate git further than Medic's read-only view of the repository does. They disable
+ * machine-wide configuration, prompts, file writes and network access.
  */
 const ISOLATED_GIT_ENV = {
   GIT_CONFIG_NOSYSTEM: '1',
@@ -21,7 +21,7 @@ const ISOLATED_GIT_ENV = {
 
 export interface GitHostOptions {
   readonly repository: string;
-  /** A Medic-owned folder for its view of the repository. */
+  /** The folder in which Medic creates its read-only view of the repository. */
   readonly dir: string;
   /** PATH used to find `git`. */
   readonly path: string;

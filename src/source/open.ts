@@ -14,7 +14,7 @@ import { withSource } from './subject.js';
 import { type DeployWatch, watchDeploys } from './watch-deploys.js';
 
 export interface SourceDeps {
-  /** Folder for Medic's view of the repository. */
+  /** The folder in which Medic creates its read-only view of the repository. */
   readonly dir: string;
   readonly memory: SubjectStateStore;
   readonly watch: Pick<WatchTimings, 'proofWindowMs' | 'sampleMs'>;

@@ -6,11 +6,16 @@ import type { ChangedFiles } from './deployed.js';
 
 const COMMAND_TIMEOUT_MS = 10_000;
 const MAX_BYTES = 64 * 1024;
-/** Maximum number of distinct words read from the command's output. Allows for one per node and more. */
+/**
+ * Maximum number of distinct words read from the output of the command that prints the running revisions. This is more
+ * than enough for one revision per node.
+ */
 const MAX_WORDS = 100;
 const MAX_PATHS = 10;
 
-/** The host that runs the subject's command, and the host that reads its repository. */
+/**
+ * The host that runs the command that prints the running revisions, and the host that reads the subject's repository.
+ */
 export interface RevisionHosts {
   readonly host: Host;
   readonly git: Host;

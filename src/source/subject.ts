@@ -10,7 +10,7 @@ import {
 } from './deployed.js';
 import { badDeploy, buildDeployClassifier, ROLL_BACK, rollBack } from './roll-back.js';
 
-/** Version of these rules, appended to the version of the subject's own rules. */
+/** Version of the deploy diagnosis rules, appended to the version of the subject's own rules. */
 const RULES_VERSION = 'source-1';
 
 /** Extends a subject whose source is available, so that its deploys are candidate causes and can be rolled back. */

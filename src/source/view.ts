@@ -9,12 +9,12 @@ import { writeAtomically } from '../evidence/write-atomically.js';
  * the configuration, so no configured hook, pager, filter, external diff, file monitor or remote can run.
  */
 export interface RepositoryView {
-  /** Updates HEAD, which a checkout may have changed. */
+  /** Updates the view's HEAD, because a checkout in the user's repository may have changed it. */
   refresh(): Promise<void>;
 }
 
 /**
- * Creates the view in `dir`, for use as `GIT_DIR`.
+ * Creates a read-only view of the repository in `dir`, for use as `GIT_DIR`.
  *
  * @throws `MEDIC_SOURCE_REPOSITORY` if there is no repository.
  */

@@ -11,7 +11,7 @@ export interface WatchDeploysOptions {
   readonly source: SourceSettings;
   readonly places: RevisionHosts;
   readonly memory: SubjectStateStore;
-  /** See {@link Deployed}. */
+  /** Time for which a revision must run healthily to count as good. */
   readonly provenMs: number;
   /** Interval between polls of the running revisions. A ticket always triggers a fresh poll. */
   readonly everyMs: number;
@@ -20,7 +20,7 @@ export interface WatchDeploysOptions {
 }
 
 export interface DeployWatch {
-  /** Polls the running revisions. With `usual`, polls only if one is due and does not wait for the result. */
+  /** Polls the running revisions. With `usual`, polls only if a poll is due and does not wait for the result. */
   poll(how: 'usual' | 'now'): Promise<void>;
   /** Records the service's health on the running revisions. */
   recordHealth(isWell: boolean | null): Promise<DeploymentState>;

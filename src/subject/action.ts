@@ -28,7 +28,10 @@ export interface Action<P> {
   /** Checks whether the action has taken effect. Used to determine the outcome of an interrupted action. */
   isDone(state: P, target: Target): CheckVerdict;
   readonly timeoutMs: number;
-  /** Set if the action adds, moves or restarts capacity. */
+  /**
+   * Set if the action scales the service, moves replicas or leaders, or restarts a node. Causes that only resemble a
+   * resource shortage must then be refuted first.
+   */
   readonly capacity?: Capacity;
   /** Set if the action is a playbook step. */
   readonly playbookStep?: PlaybookStep<P>;
@@ -38,7 +41,9 @@ export interface Action<P> {
 export interface PlaybookStep<P> {
   /** Hash of everything that the playbook runs. Policy approves exactly that content. */
   readonly sha256: string;
-  /** True if the effect is not visible in the cluster state, so the command's exit status decides the outcome. */
+  /**
+   * True if the step's effect is not visible in the cluster state, so the command's exit status decides the outcome.
+   */
   readonly endTells: boolean;
   /** True if the step is a read-only check rather than an action. */
   readonly isCheck: boolean;

@@ -1,6 +1,6 @@
 /** A host and port on which a service listens. */
 export interface Address {
-  /** In the form that a socket expects, which is lower case and without brackets. */
+  /** The host in the form that a socket expects, which is lower case and without brackets. */
   readonly host: string;
   /** Empty if no port was given. */
   readonly port: string;
@@ -20,7 +20,7 @@ export function formatAddress({ host, port }: Address): string {
   return port === '' ? shown : `${shown}:${port}`;
 }
 
-/** Returns the placeholders that describe a node's address, for the sources of checks. */
+/** Returns the placeholder values that describe a node's address, for use in the data sources of health checks. */
 export function getAddressParameters(address: string): Record<'address' | 'hostname' | 'port', string> {
   const { host: hostname, port } = parseAddress(address);
   return { address, hostname, port };

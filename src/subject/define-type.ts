@@ -16,7 +16,9 @@ export interface SubjectTypeDefinition<P, Shape extends z.ZodRawShape> {
   readonly settings?: Shape;
   /** The checks, causes, actions and rules. Medic replaces `name` with the name of each subject in medic.yaml. */
   readonly subject: Omit<Subject<P>, 'name'>;
-  /** Creates the part that reads the live service. It must not throw because the service is not responding. */
+  /**
+   * Creates the observer, which reads the live service. The observer must not throw when the service is not responding.
+   */
   createObserver(
     settings: SubjectSettings & z.output<z.ZodObject<Shape>>,
     deps: OpenDeps,

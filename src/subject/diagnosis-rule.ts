@@ -31,7 +31,7 @@ export interface CandidateCause<P> {
   assess(facts: Facts<P>): Assessment;
   /** The repair to apply if this cause is confirmed. If omitted, a person has to decide. */
   readonly repair?: RepairPlan;
-  /** True if the current state is needed for now, so that no playbook changes it either. */
+  /** True if the service needs to stay in this state for now, so that not even a playbook is proposed for the cause. */
   readonly isNeeded?: boolean;
   /** Set if the candidate only restates a failing check, so that it does not rule out a deploy as the cause. */
   readonly isSymptom?: true;
@@ -57,7 +57,7 @@ export interface RepairPlan {
 
 export interface Assessment {
   readonly status: HypothesisStatus;
-  /** A value from 0 to 1. */
+  /** Confidence in the cause, from 0 to 1. */
   readonly confidence: number;
   readonly for: readonly EvidenceId[];
   readonly against: readonly EvidenceId[];
@@ -73,7 +73,7 @@ export interface Assessment {
    */
   readonly returnsWithinMs?: number;
   /**
-   * The query or access that would decide an open hypothesis that the available signals cannot. If no cause is
+   * The query or access that would confirm or refute this hypothesis, if the available data cannot. If no cause is
    * supported, the escalation lists every such candidate with this text.
    */
   readonly decidedBy?: string;
@@ -82,7 +82,7 @@ export interface Assessment {
 /** The facts available for assessing a candidate cause. */
 export interface Facts<P> {
   readonly state: P;
-  /** Evidence ID of that cluster state. */
+  /** Evidence ID of the cluster state in `state`. */
   readonly stateId: EvidenceId;
   /** Returns this ticket's latest response to a call, with its full body, or `null` if the call has not been made. */
   getResponse(call: Call): QueryResponse | null;

@@ -10,14 +10,20 @@ export interface HealthCheck<P> {
    * `evidence` until the check has raised no false alarms on a healthy lab under load.
    */
   readonly use: 'files' | 'evidence';
-  /** Set if only a configuration change can fail this check, so an unrelated repair is never blamed. */
+  /**
+   * Set if only a configuration change can make this check fail, so that a failure is never blamed on an unrelated
+   * repair.
+   */
   readonly configOnly?: true;
   /**
-   * Medic can do without this check. If its source has never worked, that is a coverage gap. A check without this flag is a core check,
-   * which opens a ticket whenever it stays unknown.
+   * Set if Medic can work without this check. If its data source has never worked, that is reported as a coverage gap.
+   * A check without this flag is a core check, which opens a ticket whenever it stays unknown.
    */
   readonly optional?: true;
-  /** A violation of this check explains why other checks are unknown, so those open no second ticket. Critical violations always do. */
+  /**
+   * Set if a violation of this check explains why other checks are unknown, so that those checks do not open a second
+   * ticket. Critical violations are always treated this way.
+   */
   readonly explainsUnknown?: true;
   check(state: P): CheckResult;
 }
@@ -25,7 +31,10 @@ export interface HealthCheck<P> {
 export interface CauseClass<P> {
   readonly class: string;
   readonly title: string;
-  /** Verifies a repair with every source that Medic has access to: the service's API, its ports and its hosts. */
+  /**
+   * Checks whether the cause is gone after a repair, using every source that Medic has access to: the service's API,
+   * its ports and its hosts.
+   */
   isGone(state: P, target: Target): CheckVerdict;
 }
 

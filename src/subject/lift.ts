@@ -3,11 +3,11 @@ import type { CandidateCause, DiagnosisRule } from './diagnosis-rule.js';
 import type { CauseClass, HealthCheck } from './health-check.js';
 
 /*
- * One service may be part of another, like the store behind a rate limiter. What is known of it then holds for its part of the whole
- * picture: each function here carries one piece of that knowledge over.
+ * One service can be part of another, such as the data store behind a rate limiter. These functions adapt the inner
+ * service's health checks, causes, actions and rules to the cluster state of the outer service.
  */
 
-/** Selects the inner service's state from the state of the whole. */
+/** Selects the inner service's state from the outer service's cluster state. */
 export type PartSelector<Whole, Part> = (whole: Whole) => Part;
 
 export const liftHealthCheck = <Whole, Part>(

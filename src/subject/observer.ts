@@ -10,7 +10,7 @@ export type ObservationTier = 'vitals' | 'placement';
 
 /** The cause whose repair a sample verifies. */
 export interface CauseUnderVerification extends Cause {
-  /** When the repair's last step started. It is the same in all samples of one verification. */
+  /** Start time of the repair's last step. It is the same in all samples of one verification. */
   readonly since?: Instant;
   /** The other targets of the ticket. */
   readonly targets?: readonly Target[];
@@ -22,8 +22,8 @@ export interface SubjectObserver<P> {
    * Reads the cluster state. Never throws if the cluster is not responding, because missing readings are part of the
    * state.
    *
-   * @param proving - Set if the sample verifies that this cause is gone. Hosts that are irrelevant to it can be
-   *   skipped.
+   * @param proving - The cause whose repair this sample verifies, if any. Hosts that are irrelevant to that cause can
+   *   be skipped.
    */
   observe(tier: ObservationTier, signal?: AbortSignal, proving?: CauseUnderVerification): Promise<P>;
   /** Sends an HTTP call that is read-only or that policy has allowed. The endpoint comes from the inventory. */

@@ -42,7 +42,7 @@ export interface Onboarding<Settings extends SubjectSettings> {
   examineHosts?(settings: Settings, hosts: ReadonlyMap<string, Host>): Promise<readonly Finding[]>;
 }
 
-/** A flag that gives `observe` or `init` its starting point. */
+/** A flag that tells `medic observe` or `medic init` where to find the service. */
 export interface DiscoveryOption {
   /** The flag name, such as `pd` for `--pd`. */
   readonly flag: string;
@@ -55,7 +55,10 @@ export interface DiscoveryOption {
   readonly of: 'observe and init' | 'init';
 }
 
-/** The starting flag that was given, and the TLS flags common to all types. File paths are absolute. */
+/**
+ * The flag that says where to find the service, with its value and the TLS flags common to all subject types. File
+ * paths are absolute.
+ */
 export interface DiscoveryFlags {
   readonly flag: string;
   readonly value: string;
@@ -74,7 +77,10 @@ export interface DiscoveryDeps {
 export interface SubjectDraft {
   /** The name that the service was deployed under. */
   readonly name?: string;
-  /** Source description for the file's first line, such as `the PD of cluster 7`. */
+  /**
+   * Describes where the draft's data came from, such as `the PD of cluster 7`. It is written on the first line of
+   * medic.yaml.
+   */
   readonly from: string;
   /** The type-specific keys and their comments, as unindented YAML lines. */
   readonly lines: readonly string[];
@@ -86,7 +92,7 @@ export interface SubjectDraft {
 /** A host entry for medic.yaml that does not have a name or an access method yet. */
 export type HostDraft = Pick<HostSettings, 'address' | 'services' | 'ssh' | 'systemd'>;
 
-/** Sizes by name, such as `{ stores: 4 }`. Omitted sizes use their defaults. */
+/** Sizes of a lab cluster by name, such as `{ stores: 4 }`. Omitted sizes use their defaults. */
 export type LabShape = Readonly<Record<string, number>>;
 
 /** The spec of a user's cluster, limited to what a lab can reproduce. */

@@ -10,7 +10,7 @@ export interface SubjectSettings {
 export interface SettingsProblem {
   /** The keys and list positions that lead from the subject to the setting. */
   readonly path: readonly (string | number)[];
-  /** Completes the sentence "`setting` ...", for example `must be one of the hosts`. */
+  /** The error text that follows the setting's name, such as `must be one of the hosts`. */
   readonly message: string;
   /** The value received. If omitted, the message does not show one. */
   readonly value?: string | number;

@@ -24,7 +24,10 @@ export interface KnownType {
   /** Display name, such as `TiKV`. */
   readonly title: string;
   readonly watch: Readonly<Record<ProfileName, WatchTimings>>;
-  /** Returns the knowledge about this service that applies wherever it runs, in the form used for a lab. */
+  /**
+   * Returns the subject definition (checks, causes, actions and rules) that applies wherever the service runs, in the
+   * form used for a lab.
+   */
   describe(): Promise<Subject<unknown>>;
   /**
    * Returns what the type offers to checks that are defined in YAML.
@@ -35,7 +38,7 @@ export interface KnownType {
   /** A kind of source that uses this service's own protocol. */
   readonly sourceProtocol?: SourceProtocol;
   /**
-   * Opens a subject from one recorded cluster state, for a what-if run. `replaceClusterState` is the value that its
+   * Opens a subject from one recorded cluster state, for a what-if run. `state` is the value that the subject's
    * observer returned.
    */
   openRecorded(state: unknown): Promise<OpenSubject>;
@@ -51,7 +54,7 @@ export interface SubjectType<Settings extends SubjectSettings = SubjectSettings>
   readonly discoveryOptions?: readonly DiscoveryOption[];
   onboarding?(): Promise<Onboarding<Settings>>;
   /**
-   * Opens a service that Medic did not create, ready for monitoring and repair. Never throws because the service is not
+   * Opens a service that Medic did not create, ready for monitoring and repair. Does not throw if the service is not
    * responding.
    */
   open(settings: Settings, deps: OpenDeps): Promise<OpenSubject>;
@@ -68,7 +71,10 @@ export interface OpenDeps {
   readonly profile: ProfileName;
   /** The subject's hosts that medic.yaml gives access to, by name. */
   readonly hosts: ReadonlyMap<string, Host>;
-  /** Environment variables. The settings name secrets, which are read from here or from files. */
+  /**
+   * Environment variables. The settings contain only references to secrets, whose values are read from these variables
+   * or from files.
+   */
   readonly env: Env;
   /** Storage that persists across restarts. */
   readonly memory: SubjectStateStore;
@@ -82,8 +88,8 @@ export interface OpenDeps {
    */
   readonly watched?: number;
   /**
-   * Set for an on-demand investigation with no monitoring history. Values that are already high then count as having
-   * risen.
+   * Set for an on-demand investigation, which has no monitoring history to compare with. Values that are already high
+   * then count as having risen.
    */
   readonly isOnDemand?: true;
 }
@@ -117,8 +123,8 @@ export interface OpenSubject<P = unknown> {
   /** Finds the node that an external address refers to. Returns `null` if no node or several nodes match. */
   findNodeAt?(address: string): Target | null;
   /**
-   * Returns the real target of an external alert whose named node only reported the problem. If omitted, the named node
-   * is always the target.
+   * Returns the node that an external alert is really about, when the node that the alert names only reported the
+   * problem. If omitted, the named node is always the target.
    */
   getAlertTarget?(alert: Violation): Target | null;
 }

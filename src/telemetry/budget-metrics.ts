@@ -5,7 +5,10 @@ import { MICROS_PER_USD } from '../domain/budget/money.js';
 
 export interface BudgetMetricsOptions {
   readonly registry: Registry;
-  /** Called once per scrape. If it fails or times out, the budget metrics are omitted rather than reported as zero. */
+  /**
+   * Reads the budget, once per scrape. If it fails or times out, the budget metrics are omitted rather than reported as
+   * zero.
+   */
   readonly read: () => Promise<BudgetView>;
   /**
    * Timeout for `read`.

@@ -21,9 +21,9 @@ export interface LogStream {
 export interface LogOptions {
   /** Name of the logging process, such as `worker` or `lab`. */
   readonly name: string;
-  /** Minimum level that is written. See `logLevel`. */
+  /** Minimum level that is written. See `getLogLevel`. */
   readonly level: LogLevel;
-  /** Normally `process.stderr`, because standard output is reserved for command output. */
+  /** The stream to write to. Normally `process.stderr`, because standard output is reserved for command output. */
   readonly stream: LogStream;
   /** Values to redact wherever they appear. See `listEnvSecrets`. */
   readonly known: readonly string[];

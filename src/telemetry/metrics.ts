@@ -5,7 +5,7 @@ import { type Instant, instant } from '../domain/ids.js';
 import type { Phase } from '../domain/ticket/phases.js';
 import { OPEN_PHASES } from '../domain/ticket/phases.js';
 
-/** Label value used for all values beyond the limit. */
+/** Label value that replaces all values beyond a label's cardinality limit. */
 const OVERFLOW_LABEL = 'other';
 
 /**
@@ -42,8 +42,8 @@ export interface MetricsOptions {
 export interface Metrics {
   readonly registry: Registry;
   /**
-   * Registers the subjects to be monitored. A subject that is never sampled then shows a growing observation age, and
-   * none of them is labelled `other`.
+   * Registers the subjects to be monitored. A registered subject is never labelled `other`, and its observation age
+   * grows even if it is never sampled.
    */
   registerSubjects(subjects: Iterable<string>): void;
   recordTransition(move: { readonly subject: string; readonly to: Phase }): void;
@@ -221,8 +221,8 @@ function registerObservationAge({ clock, registry }: { clock: MetricsOptions['cl
 }
 
 /**
- * Registers a gauge that reveals a monitor that is running but getting no data. It is 1 for a check until a sample can
- * evaluate that check.
+ * Registers a gauge that reveals a monitor that is running but getting no data. For each health check, the gauge is 1
+ * while the latest sample could not evaluate that check.
  */
 function registerUnknownChecks(registry: Registry) {
   const gauge = new Gauge({

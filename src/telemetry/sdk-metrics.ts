@@ -11,7 +11,10 @@ export interface SdkMetricsSource {
  */
 export const SDK_METRICS_BUFFER = { useSecondsForDurations: true, maxBufferSize: 50_000 } as const;
 
-/** SDK attributes that become labels. Others are dropped, because any code can put IDs in them. */
+/**
+ * SDK attributes that become labels. Others are dropped, because any code can put IDs in them, which would make the
+ * label cardinality unbounded.
+ */
 const LABELS = [
   ...['service_name', 'namespace', 'task_queue', 'worker_type', 'poller_type', 'workflow_type', 'activity_type'],
   ...['operation', 'status_code', 'failure_reason', 'eager', 'resource_type', 'attempt_type'],

@@ -10,7 +10,10 @@ export type Health = HealthyWorker | { readonly status: 'failing'; readonly reas
 
 export interface HealthyWorker {
   readonly status: 'ok';
-  /** The reason checks that could fail merely from slowness are being skipped. Omitted if all checks are evaluated. */
+  /**
+   * The reason that health checks that could fail merely because this machine is slow are being skipped. Omitted if all
+   * checks are evaluated.
+   */
   readonly busy?: string;
   /** Time of each subject's last observation, or `null` if there has been none. */
   readonly watched?: Readonly<Record<string, Instant | null>>;
@@ -20,15 +23,15 @@ export interface HealthyWorker {
 
 export interface TelemetryServerOptions {
   readonly registry: Registry;
-  /** 0 selects any free port. */
+  /** The port to listen on. 0 selects any free port. */
   readonly port: number;
-  /** Defaults to loopback, because the metrics would reveal weak points to outsiders. */
+  /** The address to listen on. Defaults to loopback, because the metrics would reveal weak points to outsiders. */
   readonly host?: string;
   readonly health: () => Health | Promise<Health>;
 }
 
 export interface TelemetryServer extends ListeningServer {
-  /** `http://127.0.0.1:9464` */
+  /** The server's base URL, such as `http://127.0.0.1:9464`. */
   readonly url: string;
 }
 

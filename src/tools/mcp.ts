@@ -36,7 +36,8 @@ export function createMcpTool(settings: McpServerConfig, env: Env): Tool {
       );
     },
     usage() {
-      // If the server has not been queried yet, its tools' parameters are known only from the next ticket on.
+      // The tools' parameters are known only once the server is connected. Until a query connects to it, the tools are
+      // listed without them.
       const schemas = server.getIfConnected()?.schemas;
       return `\`${api}\` supports GET ${reads.map((tool) => `/${tool}${describeToolArguments(schemas?.get(tool))}`).join(', ')}.`;
     },

@@ -18,7 +18,11 @@ export interface WebRequest {
   /** Headers to send in addition to the authentication headers. */
   readonly headers?: Readonly<Record<string, string>>;
   readonly signal?: AbortSignal;
-  /** @default 10 seconds */
+  /**
+   * Request timeout.
+   *
+   * @default 10 seconds
+   */
   readonly timeoutMs?: number;
   /** The limit on the size of the response, after decompression. @default 1 MiB */
   readonly maxBytes?: number;
@@ -43,7 +47,7 @@ export async function requestWebTool(
     const answer = await fetch(joinUrl(tool.url, path), {
       headers: { ...(await buildAuthHeaders(tool, env)), ...headers },
       dispatcher: agent,
-      // A redirect may lead to a login page or to a different server.
+      // Do not follow redirects, which may lead to a login page or to a different server.
       redirect: 'manual',
       signal: signal ? AbortSignal.any([signal, late]) : late,
     });

@@ -7,7 +7,7 @@ import type { OpenSubject } from '../subject/type.js';
 import { withSignals } from './signals.js';
 import type { Tool } from './tool.js';
 
-/** Version of these rules, appended to the version of the subject's own rules. */
+/** Version of the rules that use monitoring signals, appended to the version of the subject's own rules. */
 const RULES_VERSION = 'signs-1';
 
 /** Extends a subject so that these tools can be queried as if they were its own APIs. */
@@ -63,7 +63,10 @@ function extendSubject(subject: Subject<unknown>, { tools, findTool }: ToolLooku
   };
 }
 
-/** Maximum number of initial tool queries. The other half is reserved for the subject's own queries. */
+/**
+ * Maximum number of initial tool queries. It is half of the limit for one step, and the other half is reserved for the
+ * subject's own queries.
+ */
 const MAX_INITIAL_QUERIES = MAX_CALLS_PER_QUERY / 2;
 
 /** Returns the template values for the first violation that has a target. */

@@ -20,9 +20,11 @@ export function findClosestMatch(word: string, candidates: readonly string[]): s
  */
 export function editDistance(a: string, b: string): number {
   const [longer, shorter] = a.length >= b.length ? [a, b] : [b, a];
-  // The library allocates a square matrix for the longer word, which a user's text can make very large.
+  // Return early for very different lengths. The library allocates a square matrix sized by the longer word, which user
+  // input can make very large.
   if (longer.length > 2 * shorter.length + 1) return longer.length;
-  // The library gives up once the beginnings differ by five edits, as in `leader_kill` and `pd_leader_kill`.
+  // Also compare the reversed words, because the library gives up once the beginnings differ by five edits, as in
+  // `leader_kill` and `pd_leader_kill`.
   return Math.min(
     damerauLevenshtein(longer, shorter).steps,
     damerauLevenshtein(reverse(longer), reverse(shorter)).steps,

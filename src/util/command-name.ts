@@ -20,11 +20,17 @@ export function getInvokedCommand({ script, cwd, env }: Invocation): string | nu
   return env.npm_command === 'exec' ? 'npx medic' : 'medic';
 }
 
-/** The command that runs Medic: as it was invoked, or else as is usual for an installed package or a checkout. */
+/**
+ * The command that runs Medic, as the user typed it. If that is unknown, it is `medic` for an installed package and
+ * `./medic` for a checkout.
+ */
 export const MEDIC =
   getInvokedCommand({ script: process.argv[1] ?? '', cwd: process.cwd(), env: process.env }) ??
   (packageRoot().includes(`${sep}node_modules${sep}`) ? 'medic' : './medic');
 
-/** Replaces `./medic` with the command of this installation. Workflows and the domain cannot know it, so their text says `./medic`. */
+/**
+ * Replaces `./medic` in a text with the command that runs this installation. Workflow and domain code cannot know that
+ * command, so their messages always say `./medic`.
+ */
 export const withCommandName = (text: string, command = MEDIC): string =>
   text.replace(/(?<![\w./~-])\.\/medic(?= [a-z-]|`)/g, () => command);

@@ -5,8 +5,8 @@ export function median(values: readonly number[]): number {
 }
 
 /**
- * Returns the lower of the two middle values, so that the result is one that was measured. `null` stands for a stage
- * that was never reached, and sorts last.
+ * Returns the median, taking the lower of two middle values so that the result is an actual measurement. A `null` value
+ * stands for a duration whose end was never reached, and sorts last.
  */
 export const lowerMedian = (values: readonly (number | null)[]): number | null => findMiddle(values)[0];
 

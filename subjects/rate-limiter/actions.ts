@@ -47,7 +47,10 @@ const resumeNode: LimiterAction = {
   timeoutMs: 15_000,
 };
 
-/** Available to a reasoner that concludes that there are too few nodes. See `UPSTREAM`. */
+/**
+ * Starts a spare node, for a reasoner that concludes that there are too few nodes. The causes in `UPSTREAM_CAUSES` must
+ * be refuted first.
+ */
 const addNode: LimiterAction = {
   name: 'add-node',
   describe: (target) => `add the node ${target}`,

@@ -107,5 +107,8 @@ export const CAUSES: readonly Cause[] = [
   ...OF_REDIS.map((cause) => extendToLimiterNodes(liftCause(cause, ({ redis }: LimiterState) => redis))),
 ];
 
-/** Causes that look like a shortage of nodes. Adding nodes would only increase the load on Redis. */
+/**
+ * Causes that look like a shortage of nodes, and must be refuted before a node is added. Adding nodes would only
+ * increase the load on Redis.
+ */
 export const UPSTREAM_CAUSES: readonly CauseName[] = ['cache-broken'];

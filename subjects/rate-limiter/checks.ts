@@ -29,7 +29,7 @@ function checkNodeResponds({ name, status }: LimiterNode): Finding {
 /** Builds a health check for a client-visible symptom, whichever component causes it. */
 const buildClientCheck = (
   { name, title, severity }: { readonly name: string; readonly title: string; readonly severity: Severity },
-  /** Returns `null` if the check passes. */
+  /** Returns a failure message or a finding, or `null` if the check passes. */
   evaluate: (clients: ClientReport, state: LimiterState) => string | Finding | null,
 ): LimiterHealthCheck => ({
   name,

@@ -7,7 +7,7 @@ export const HTTP_CLASSIFIERS: readonly HttpClassifier[] = [
     api: 'limiter',
     method: 'POST',
     path: /^\/cache\/clear$/,
-    // Everything cleared from the cache is still in Redis.
+    // Clearing the cache loses nothing, because all cached data is also in Redis.
     classify: ({ node }) => ({
       kind: 'mutate',
       reversible: true,

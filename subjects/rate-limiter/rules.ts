@@ -64,7 +64,8 @@ const clientSymptomsRule: Rule = {
     const silent = state.redis.servers.find(isUnresponsive);
     if (silent) return listRedisCandidates('node-silent', silent.name, state);
     const [primary] = listReplicaSets(state.redis).flatMap((set) => listPrimaries(state.redis, set));
-    // Commands that were slow in the last few minutes may not explain the current slowness.
+    // If a cache is full, do not suspect slow Redis commands. The slow log covers the last few minutes, so its entries
+    // may not explain the current slowness.
     const isExplained = listRespondingNodes(state).some(({ said }) => isCacheFull(said));
     const slow = primary && !isExplained ? listRedisCandidates('slow', primary.name, state) : [];
     return [...listServiceCandidates(state), ...slow];
@@ -77,11 +78,11 @@ const listRedisCandidates = (rule: string, server: Target, state: LimiterState) 
 /** The diagnosis rules. The first match is used. */
 export const RULES: readonly Rule[] = [nodeUnresponsiveRule, ...REDIS_RULES, keysWithoutExpiryRule, clientSymptomsRule];
 
-/** Changes whenever a rule, a query or a confidence value changes. */
+/** Version of the diagnosis rules. It changes whenever a rule, a query or a confidence value changes. */
 export const RULES_VERSION = `limiter-rules-3, ${REDIS_VERSION}`;
 
 /**
- * Implements `Subject.firstLooks`. Returns the distinct queries that distinguish the candidate causes of the first
+ * Implements `Subject.initialQueries`. Returns the distinct queries that distinguish the candidate causes of the first
  * matching rule.
  */
 export function getInitialQueries(violations: readonly Violation[], state: LimiterState): readonly Call[] {

@@ -26,7 +26,7 @@ export interface LimiterNode {
 }
 
 export interface NoResponse {
-  /** The reason there was no response, such as `connection refused` or `no answer within 900 ms`. */
+  /** The reason there was no response, such as `connection refused` or a timeout. */
   readonly silent: string;
 }
 
@@ -40,7 +40,10 @@ export interface NodeStatus {
   readonly clockAheadMs: number;
   /** Counts of decisions and Redis calls in the last few seconds. */
   readonly lately: Readonly<Record<'allowed' | 'refused' | 'failed' | 'redisCalls', number>>;
-  /** Cache of refusals that stay valid for a while, which avoids repeated Redis calls. */
+  /**
+   * Usage of the node's cache of rejections. A rejection stays valid for a while, so caching it avoids repeated Redis
+   * calls.
+   */
   readonly cache: { readonly entries: number; readonly capacity: number };
   /** Limits that were changed since the deploy. */
   readonly changedLimits: readonly LimitChange[];

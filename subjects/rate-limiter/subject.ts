@@ -66,7 +66,10 @@ function toQuorumMember(node: LimiterNode): Member {
   return { id: name, alive: doesAnswer ? 'yes' : 'unknown', impaired: doesAnswer ? null : `${name} is not responding` };
 }
 
-/** Identifies a node by its process, and the whole service by its changed limits. */
+/**
+ * Returns the facts that identify a target for an approval. A node is identified by its process, and the whole service
+ * by its changed limits.
+ */
 function getIdentityFacts(state: LimiterState, target: Target): readonly ApprovalFact[] {
   const node = findNode(state, target);
   if (node) {

@@ -19,7 +19,7 @@ import type { RedisState } from './state.js';
 
 type RedisCause = CauseClass<RedisState>;
 
-/** The complete set of names in {@link CAUSES}. */
+/** The names of all cause classes in {@link CAUSES}. */
 export type CauseName =
   | 'process-dead'
   | 'process-frozen'
@@ -45,7 +45,7 @@ const checkServing: RedisCause['isGone'] = (state, node) =>
     evaluateCheck(state, node, respondsCheck),
   );
 
-/** Builds the recovery check for a cause whose only symptom is that these health checks fail for the target. */
+/** Builds the recovery check for a cause whose only symptom is that the given health checks fail for the target. */
 const buildRecoveryCheck =
   (...healthChecks: readonly HealthCheck<RedisState>[]): RedisCause['isGone'] =>
   (state, target) =>

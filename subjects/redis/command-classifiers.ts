@@ -20,8 +20,8 @@ export const TOOL_CLASSIFIERS: readonly CommandClassifier[] = ['redis', 'valkey'
 ]);
 
 /**
- * Options that do not change the meaning of the command. Password options are excluded, because any user on the host
- * can read a command line.
+ * The `redis-cli` options that do not change the meaning of the command. Password options are excluded, because any
+ * user on the host can read a command line.
  */
 const OPTIONS: OptionSpec = {
   flags: '23',

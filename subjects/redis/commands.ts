@@ -19,7 +19,7 @@ export const buildRedisCall = (node: Target, ...commandArgs: readonly string[]):
   path: `/${commandArgs.map(encodeURIComponent).join('/')}`,
 });
 
-/** Splits such a path into the command's words. Throws `URIError` if the path is malformed. */
+/** Splits a path built by `buildRedisCall` into the command's words. Throws `URIError` if the path is malformed. */
 export const parseCommandPath = (path: string): readonly string[] => path.slice(1).split('/').map(decodeURIComponent);
 
 /**
@@ -92,8 +92,8 @@ const buildDefaultMutation = (node: Target | null): Mutation => ({
 const REVERSIBLE = { reversible: true } as const;
 
 /**
- * Classification of a failover. It is restorative only when no server accepts writes, which the action's precondition
- * checks.
+ * Classification of a failover. It counts as restoring service, which is true only when no server accepts writes. The
+ * action's precondition checks that.
  */
 const FAILOVER_MUTATION: Partial<Mutation> = {
   reversible: true,
@@ -134,7 +134,7 @@ function classifyConfigSet([name = '', ...rest]: readonly string[], node: Target
   const setting = SETTINGS.find((one) => one === name.toLowerCase());
   if (rest.length !== 1 || !setting || node === null)
     return { ...buildDefaultMutation(node), reversible: setting !== undefined };
-  // This restarts and moves nothing, so no upstream cause has to be ruled out first.
+  // Changing a setting restarts no node and moves no data, so no other cause has to be ruled out first.
   return {
     kind: 'mutate',
     influence: { touches: [buildSettingTarget({ name: node }, setting)], takesAway: [] },

@@ -33,7 +33,7 @@ export const RULES: readonly Rule[] = [
   defineRule('slow', ['answers-quick'], listSlowCommandCandidates),
 ];
 
-/** Changes whenever a rule, a query or a confidence value changes. */
+/** Version of the diagnosis rules. It changes whenever a rule, a query or a confidence value changes. */
 export const RULES_VERSION = 'redis-rules-5';
 
 /**
@@ -48,7 +48,7 @@ function findViolationTarget(violations: readonly Violation[], checkNames: reado
 }
 
 /**
- * Implements `Subject.firstLooks`. Returns the distinct queries that distinguish the candidate causes of the first
+ * Implements `Subject.initialQueries`. Returns the distinct queries that distinguish the candidate causes of the first
  * matching rule.
  */
 export function getInitialQueries(violations: readonly Violation[], state: RedisState): readonly Call[] {

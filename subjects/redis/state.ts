@@ -15,9 +15,9 @@ export interface RedisState {
   readonly sentinels: readonly Sentinel[];
   /** `null` if this is not a Redis Cluster. */
   readonly cluster: Reading<ClusterState> | null;
-  /** The services that run the servers, on hosts that Medic can access. Omitted if unknown. */
+  /** The systemd units or containers that run the servers, on hosts that Medic can access. Omitted if unknown. */
   readonly units?: readonly Service[];
-  /** Set if Medic's own machine was too busy to tell whether servers are slow. */
+  /** Describes the load on Medic's own machine, if it was too busy to tell whether servers are slow. */
   readonly busy?: string;
 }
 
@@ -119,7 +119,10 @@ export type Refusal = (typeof REFUSALS)[number];
 
 /** Recent increases of the counters. */
 export interface RecentCounters extends Omit<Counts, 'fullSyncs'> {
-  /** Measured over a longer window than the other counters, because each full sync takes a while. */
+  /**
+   * Number of recent full syncs. It is measured over a longer window than the other counters, because each full sync
+   * takes a while.
+   */
   readonly fullSyncs: number;
 }
 

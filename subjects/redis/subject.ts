@@ -21,7 +21,7 @@ import type { RedisState } from './state.js';
 
 export interface FleetOptions {
   readonly name: string;
-  /** Returns the currently known services that run the servers, on hosts that Medic can access. */
+  /** Returns the currently known systemd units or containers that run the servers, on hosts that Medic can access. */
   readonly units: () => readonly Service[];
 }
 

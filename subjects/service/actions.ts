@@ -14,13 +14,16 @@ export const ACTIONS: readonly Action<ServiceState>[] = [
     name: 'start-node',
     requiresApproval: (state, target, runs) =>
       explainMissingData(state, target) ?? START.requiresApproval(state, target, runs),
-    // `systemctl start` waits until the service is ready, which systemd allows 90 seconds for by default.
+    // `systemctl start` waits until the service is ready, and systemd allows 90 seconds for that by default.
     timeoutMs: 100_000,
   },
   buildResumeAction(PROCESSES),
 ];
 
-/** A node that starts without its data may initialise an empty store, and then serve or replicate it. */
+/**
+ * Returns a reason to require approval if a node's data directory is missing or empty, and otherwise `null`. A node
+ * that starts without its data may initialise an empty store, and then serve or replicate it.
+ */
 function explainMissingData(state: ServiceState, target: Target): string | null {
   const [directory] = findNode(state, target)?.emptyDataDirs ?? [];
   return directory

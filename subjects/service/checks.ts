@@ -16,7 +16,10 @@ interface NodeCheck {
   readonly describeProblem: (node: ServiceNode) => string | null;
 }
 
-/** Builds a check of every node. A failure is critical if fewer nodes remain than must stay up, or if none remains. */
+/**
+ * Builds a health check that is evaluated for every node. A failure is critical if fewer than `minUp` nodes remain up,
+ * or if none does.
+ */
 const defineCheck = ({ name, title, source, describeProblem }: NodeCheck): HealthCheck<ServiceState> => ({
   name,
   title,

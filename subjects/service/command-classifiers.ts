@@ -20,7 +20,10 @@ export const buildCommandClassifiers = (
   ...createProcessManager(layout).rows,
 ];
 
-/** The host is `null` if a wrapper such as `ssh` runs the command elsewhere, which may be on any host. */
+/**
+ * Lists the nodes on a host. `host` is `null` if a wrapper such as `ssh` runs the command elsewhere. That could be any
+ * host, so all nodes are returned.
+ */
 const listNodesOnHost = ({ nodes }: ServiceLayout, host: string | null): readonly NodeLayout[] =>
   nodes.filter((node) => host === null || node.host === host);
 
@@ -52,10 +55,13 @@ const buildKillClassifier = (layout: ServiceLayout, getState: () => ServiceState
   },
 });
 
-/** The name under which the nodes' ports are listed as endpoints. */
+/** The API name under which the nodes' ports are listed as endpoints. */
 export const SERVICE_API = 'service';
 
-/** Medic does not know a service's API, so only the conventional status paths count as read-only for `curl` and `wget`. */
+/**
+ * Classifiers for HTTP requests that `curl` and `wget` send to a node. Medic does not know a service's API, so only the
+ * conventional status paths count as read-only.
+ */
 export const HTTP_CLASSIFIERS: readonly HttpClassifier[] = [
   {
     api: SERVICE_API,

@@ -14,13 +14,19 @@ export const listLogQueries = (node: NodeLayout): readonly ShellCall[] =>
     node.logFiles.map((file) => `tail -n 50 ${formatPath(file)}`),
   );
 
-/** The queries leave out comments and empty lines, which make up most of a packaged configuration file. */
+/**
+ * Builds the queries that read a node's configuration files. They leave out comments and empty lines, which make up
+ * most of a packaged configuration file.
+ */
 export const listConfigQueries = (node: NodeLayout): readonly ShellCall[] =>
   buildQueries(
     node,
     node.configFiles.map((file) => `grep -nEv '^[[:space:]]*(#|$)' ${formatPath(file)}`),
   );
 
-/** Lists every file system, because `df` refuses a data directory that the login user cannot enter. */
+/**
+ * Builds the disk usage query for a node that has data directories. It lists every file system, because `df` fails on a
+ * data directory that the login user cannot enter.
+ */
 export const listDiskQueries = (node: NodeLayout): readonly ShellCall[] =>
   buildQueries(node, node.dataDirs.length > 0 ? ['df -Pk'] : []);

@@ -4,7 +4,10 @@ import { buildService } from '../shared/processes/build-service.js';
 import type { NodeSettings, ServiceSettings } from './settings.js';
 import type { NodeLayout, ServiceLayout } from './state.js';
 
-/** Lists the nodes with the subject's defaults applied. A node's own `unit` or `container` replaces both defaults. */
+/**
+ * Lists the nodes with the subject's defaults applied. A node that sets its own `unit` or `container` inherits neither
+ * of those two settings.
+ */
 export function listNodeSettings(settings: ServiceSettings): readonly NodeSettings[] {
   const { hosts, unit, container, port, logFiles, configFiles, dataDirs } = settings;
   const nodes: readonly NodeSettings[] = settings.nodes ?? hosts.map(({ name }) => ({ name, host: name }));

@@ -4,7 +4,7 @@ export interface Profile {
   readonly watch: WatchTimings;
   /** Interval between status queries on a host whose nodes look healthy. Each query is an SSH login unless connections are shared. */
   readonly hostPollMs: number;
-  /** A process that has run for this long is no longer restarting. */
+  /** Time for which a process must run before it no longer counts as restarting. */
   readonly stableMs: number;
 }
 

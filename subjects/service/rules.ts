@@ -19,12 +19,13 @@ export const RULES: readonly DiagnosisRule<ServiceState>[] = [
   },
 ];
 
-/** Changes whenever a rule, a query or a confidence value changes. */
+/** Version of the diagnosis rules. It changes whenever a rule, a query or a confidence value changes. */
 export const RULES_VERSION = 'service-rules-1';
 
 /**
- * Returns the first queries for the affected node, or for the first accessible node if the whole service is affected. Only the first
- * few are run, so one file of each kind comes before the others.
+ * Returns the initial queries for the affected node, or for the first accessible node if the whole service is affected.
+ * Only the first few are run, so one log query, one configuration query and the disk query come before the queries for
+ * other files.
  */
 export function getInitialQueries(violations: readonly Violation[], state: ServiceState): readonly Call[] {
   const [node = state.nodes.find(({ hasHostAccess }) => hasHostAccess)] = violations.flatMap(

@@ -16,11 +16,11 @@ export interface NodeLayout {
   readonly role: string;
   /** The name of the node's entry in `hosts`. */
   readonly host: string;
-  /** The address of that host. */
+  /** The address of the node's host. */
   readonly hostname: string;
   readonly hasHostAccess: boolean;
   readonly port?: number;
-  /** `hostname:port`. Omitted if the node has no port. */
+  /** The node's address, as `hostname:port`. Omitted if the node has no port. */
   readonly address?: string;
   /** The node's unit or container. Omitted if it has none, or if Medic has no access to the host. */
   readonly service?: Service;

@@ -11,7 +11,7 @@ export function validateService(settings: ServiceSettings): readonly SettingsPro
     ...checkMinUp(settings, nodes.length),
     ...nodes.flatMap((node, index) => checkNode(settings, { node, index, earlier: nodes.slice(0, index) }) ?? []),
   ];
-  // A wrong default is wrong for every node, and is reported once.
+  // A wrong default setting causes the same problem for every node, so report it only once.
   return [...new Map(problems.map((problem) => [problem.path.join(), problem])).values()];
 }
 
@@ -38,7 +38,10 @@ interface NodeInList {
   readonly earlier: readonly NodeSettings[];
 }
 
-/** Returns a node's first problem, located where the user wrote the setting. */
+/**
+ * Returns the first problem in a node's settings. Its path points to where the user wrote the setting, which may be the
+ * subject's defaults.
+ */
 function checkNode(settings: ServiceSettings, { node, index, earlier }: NodeInList): SettingsProblem | null {
   const written = settings.nodes?.[index];
   const path = [written ? 'nodes' : 'hosts', index];

@@ -231,8 +231,9 @@ export const CAUSES: readonly CauseClass<ClusterState>[] = [
 ];
 
 /**
- * Causes that appear elsewhere as slowness, leader imbalance or missing replicas, so that the healthy stores seem too
- * few or too busy. The same queries also detect a store that was stopped on request and a PD without quorum.
+ * Causes that can be behind other symptoms, such as slowness, leader imbalance or missing replicas, because they make
+ * the healthy stores seem too few or too busy. The queries for these causes also detect a store that was stopped on
+ * request and a PD without quorum.
  */
 export const UPSTREAM_CAUSES: readonly CauseName[] = ['process-dead', 'process-frozen', 'link-loss', 'pd-stale'];
 
@@ -242,8 +243,8 @@ const checkRunningAndResponding = (state: ClusterState, node: Target): readonly 
 ];
 
 /**
- * Checks that the hosts report a running majority of PD. Skipped if Medic lacks access to any member's host, in which
- * case PD's own quorum is enough.
+ * Checks that the hosts report a majority of PD members as running. Returns no verdict if Medic lacks access to one of
+ * those hosts, in which case the quorum that PD itself reports is enough.
  */
 const checkPdMajorityIfAvailable = (state: ClusterState): readonly CheckVerdict[] =>
   state.vitals.pd.some(({ witness }) => isUnavailable(witness)) ? [] : [checkPdMajorityRunning(state)];

@@ -5,10 +5,13 @@ import type { TikvSettings } from './settings.js';
 import { findStore } from './state/lookup.js';
 import type { TikvState } from './state.js';
 
-/** Settings rarely change, so they are read once a minute. */
+/** Number of samples between reads of a node's configuration. It rarely changes, so it is read once a minute. */
 const CONFIG_EVERY_SAMPLES = 12;
 
-/** The roles, placeholders and ready-made sources of a TiKV cluster. Requests use the cluster's own TLS settings. */
+/**
+ * The node roles, placeholders and built-in data sources that user-defined checks can use on a TiKV cluster. Requests
+ * use the cluster's own TLS settings.
+ */
 const TIKV_CHECK_SUPPORT: CheckSupport = {
   roles: ['store', 'pd', 'tiflash'],
   placeholders: ['address', 'hostname', 'port', 'host', 'unit', 'id'],
@@ -37,7 +40,10 @@ const TIKV_CHECK_SUPPORT: CheckSupport = {
   },
 };
 
-/** A lab has no settings. It is the only kind of cluster that Medic sends probes to. */
+/**
+ * Returns the support for user-defined checks, along with the cluster's built-in health checks. `settings` is
+ * `undefined` for a lab cluster, which is the only kind that Medic sends probes to.
+ */
 export const getCheckSupport = (settings: TikvSettings | undefined): CheckSupport => ({
   ...TIKV_CHECK_SUPPORT,
   codedChecks: buildHealthChecks(settings === undefined ? 'probes' : settings.clients ? 'metrics' : 'none'),

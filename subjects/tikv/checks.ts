@@ -25,12 +25,12 @@ type TikvCheck = HealthCheck<TikvState>;
 export type ClientData = 'metrics' | 'probes' | 'none';
 
 /**
- * Builds the health checks for a TiKV cluster. The `evidence` checks open no tickets until a recorded soak test under
- * load shows that they do not fire.
+ * Builds the health checks for a TiKV cluster. Checks marked `use: 'evidence'` open no tickets. They stay that way
+ * until a recorded soak test under load shows that they raise no false alarms.
  */
 export function buildHealthChecks(clientData: ClientData): readonly TikvCheck[] {
   const hasProbes = clientData === 'probes';
-  // These checks open tickets unless there are probes, which report the same problems.
+  // Makes a check open tickets, unless the cluster has probes, which already report the same problems.
   const ticketing = (check: TikvCheck): TikvCheck => (hasProbes ? check : { ...check, use: 'files' });
   const timed = (check: TikvCheck): TikvCheck => (hasProbes ? check : ticketing(ignoreWhenOverloaded(check)));
   return [
@@ -50,7 +50,7 @@ export function buildHealthChecks(clientData: ClientData): readonly TikvCheck[] 
     noMissingPeerCheck,
     probeLatencyCheck,
     leadersBalancedCheck,
-    // An overloaded machine cannot cause low disk space.
+    // Not wrapped in `ignoreWhenOverloaded`, because an overloaded machine cannot cause low disk space.
     ticketing(storeHasSpaceCheck),
     ...[storeServesCheck, peerNetworkCheck, responseLatencyCheck, storeNotSlowCheck].map(timed),
     leaderLatencyCheck,

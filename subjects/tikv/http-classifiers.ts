@@ -9,12 +9,15 @@ import type { CommandClass, HttpClassifier, Influence } from '../../src/policy/c
 const PD_API_PREFIX = '^/pd/api/v1';
 const READ: CommandClass = { kind: 'read' };
 
-/** Affects the whole cluster, because there is no way to predict what PD will move. */
+/**
+ * Marks a request as affecting the whole cluster, because there is no way to predict which leaders or replicas PD will
+ * move.
+ */
 const CLUSTER_INFLUENCE: Influence = { touches: ['cluster'], takesAway: [] };
 
 /**
- * Names the store in the path by its ID. PD's API does not use Medic's store names, so the target is outside the scope
- * of any cause and the call needs approval.
+ * Returns `store-<id>` for the store ID in a request path. This does not match Medic's own store names, so the target
+ * is outside the scope of any diagnosed cause and the call needs approval.
  */
 const getStoreTarget = ({ path }: HttpCall): string => `store-${/\/store\/(\d+)/.exec(path)?.[1] ?? 'unknown'}`;
 
@@ -142,7 +145,10 @@ function defineMutation(
   return { api: 'pd', method, path: buildPdPathPattern(path), classify: () => answer };
 }
 
-/** Marks a call as affecting capacity, because it makes PD start or stop moving leaders or replicas. */
+/**
+ * Wraps a classifier so that its mutations count as affecting the cluster's serving capacity. Such calls make PD start
+ * or stop moving leaders or replicas.
+ */
 function markAsMovingData(row: HttpClassifier): HttpClassifier {
   const classify: HttpClassifier['classify'] = (call) => {
     const verdict = row.classify(call);
@@ -189,8 +195,8 @@ function classifySetState(call: HttpCall): CommandClass {
 }
 
 /**
- * Classifies a change to any named setting. Setting the cluster version is forbidden because it cannot be rolled back.
- * An unparsable body might set it, so it counts as irreversible.
+ * Classifies a request that changes PD settings by name. Setting the cluster version is forbidden because it cannot be
+ * rolled back. A body that cannot be parsed might set the version, so such a request counts as irreversible.
  */
 function classifySetConfig({ body }: HttpCall): CommandClass {
   const names = parseSettingNames(body);

@@ -23,8 +23,8 @@ export interface InventoryStore {
 }
 
 /**
- * Finds the node that an external address refers to. Matches by name, ID or either port. If only the port differs,
- * matches the only node on that host.
+ * Finds the node that an address from outside Medic refers to. Matches the node's name, store ID, client address or
+ * status address. Failing that, matches the host if it runs only one node.
  *
  * @returns `null` if no node or several nodes match.
  */

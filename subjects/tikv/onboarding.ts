@@ -64,7 +64,7 @@ function describeCluster({ clusterId, inventory, versions }: DiscoveredCluster):
   return `cluster ${clusterId}, ${versions.pd.join(' and ')}, ${sizes}`;
 }
 
-/** `--pd` accepts comma-separated addresses, as `pd-ctl` does. */
+/** Builds the PD settings from the command-line flags. `--pd` accepts comma-separated addresses, as `pd-ctl` does. */
 function buildPdSettings({ value, serverName, ...flags }: DiscoveryFlags): Record<string, unknown> {
   const tls = { ...getTlsSources(flags), ...(serverName ? { serverName } : {}) };
   const endpoints = value.split(',').map((text) => text.trim());

@@ -42,8 +42,8 @@ export const PROGRAMS = ['tikv-server', 'pd-server'] as const;
 const TIFLASH_PROGRAMS = ['tiflash', 'TiFlashMain'] as const;
 
 /**
- * Includes TiFlash only if the cluster has it, because archived tickets match stored responses to the exact bytes of
- * the query.
+ * Lists the process names to look for with `ps`. TiFlash is included only if the cluster has it, because archived
+ * tickets match stored responses to the exact command text.
  */
 const listPrograms = (units: readonly Service[]): readonly string[] =>
   units.some(({ name }) => name.startsWith('tiflash')) ? [...PROGRAMS, ...TIFLASH_PROGRAMS] : PROGRAMS;

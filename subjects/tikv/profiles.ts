@@ -45,7 +45,7 @@ export interface ClusterTimes {
 
 /** Thresholds beyond which a reading is considered abnormal. Health checks and diagnosis rules use them. */
 export interface WarningThresholds {
-  /** 99th percentile of the probe's write and read of one key. */
+  /** Limit on the 99th percentile of the time that the probe takes to write and read one key. */
   readonly probeP99Ms: number;
   /**
    * Maximum difference between the stores' leader counts. PD ignores differences up to about 10 (tolerance 5 x 2 when
@@ -65,14 +65,18 @@ export interface WarningThresholds {
    */
   readonly slowScore: number;
   /**
-   * Value at which either score fails a health check. PD evicts the leaders of a store whose `slow_score` reaches 80.
+   * Value at which `slow_score` or `network_slow_score` fails a health check. PD evicts the leaders of a store whose
+   * `slow_score` reaches 80.
    */
   readonly filedScore: number;
   /** Losing fewer leaders than this is normal balancing. PD moves up to 4 at a time. */
   readonly leaderLoss: number;
   /** A store whose median latency is below this is never slow, however fast the others are. */
   readonly storeP50Ms: number;
-  /** Multiple of the other stores' median latency that general load cannot explain. */
+  /**
+   * A store counts as slow if its median latency is this many times that of the other stores. General load cannot
+   * explain such a difference.
+   */
   readonly slowerThanOthers: number;
 }
 
@@ -133,7 +137,10 @@ const REAL: Profile = {
   remark: WARNING_THRESHOLDS,
 };
 
-/** Raft tick counts are unchanged. Only the length of a tick is shorter. */
+/**
+ * The profile for the simulator, which runs at five times the real speed. Raft tick counts match the `real` profile,
+ * and only the length of a tick is shorter.
+ */
 const FAST: Profile = {
   name: 'fast',
   cluster: {

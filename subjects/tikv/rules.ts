@@ -38,7 +38,9 @@ const manyStoresDownRule: Rule = {
   candidates: listClusterWideCandidates,
 };
 
-/** Matches when one store is not serving. A problem that only PD reports is ignored while PD itself is unhealthy. */
+/**
+ * Matches when one store is not serving. A store problem that only PD reports is ignored while PD itself is unhealthy.
+ */
 const storeFailureRule: Rule = {
   name: 'store-trouble',
   matches: (violations) => {
@@ -92,7 +94,10 @@ function findFailingStoreWithSpace(violations: readonly Violation[]): Target | n
   return failing === findViolationTarget(violations, 'store-has-space') ? null : failing;
 }
 
-/** Returns the slowest of several stores that are slow together. They are assumed to share its cause. */
+/**
+ * Returns the store with the highest `slow_score` when several are slow together. The others are assumed to be slow for
+ * the same reason.
+ */
 function findSlowestStore(state: TikvState): Target | null {
   const scoreRises = state.vitals.stores.flatMap(({ name }) => getValueOrNull(getSlowScoreRise(state, name)) ?? []);
   return scoreRises.sort((a, b) => b.to - a.to)[0]?.about ?? null;
@@ -164,8 +169,8 @@ function findViolationTarget(violations: readonly Violation[], checkName: string
 }
 
 /**
- * Lists the candidate causes for the PD group. If quorum is lost, the dead members are the reason for it rather than
- * competing causes.
+ * Lists the candidate causes for a problem with PD as a whole. If quorum is lost, dead members are treated as part of
+ * that cause rather than as competing causes.
  */
 function listPdGroupCandidates(state: TikvState): readonly CandidateCause<TikvState>[] {
   if (state.vitals.clusterIdChange) return [buildPdDataLostCandidate()];
@@ -212,8 +217,8 @@ function findStoreWithMostPending({ vitals }: TikvState): Target | null {
 }
 
 /**
- * Implements `Subject.firstLooks`. Returns the queries that distinguish the candidate causes of the first matching
- * rule, followed by queries for the PD leader and its schedulers. Duplicates are removed.
+ * Returns the first queries of an investigation. These are the queries that distinguish the candidate causes of the
+ * first matching rule, followed by queries for the PD leader and its schedulers. Duplicates are removed.
  */
 export function getInitialQueries(violations: readonly Violation[], state: TikvState): readonly Call[] {
   return listRuleQueries(RULES, { violations, state }, [buildPdMembersQuery(), buildSchedulersQuery()]);

@@ -4,7 +4,10 @@ import { tlsSettingsSchema } from '../../src/config/tls-settings.js';
 import type { SubjectSettings } from '../../src/subject/settings.js';
 
 const ENDPOINT_ERROR = 'must be an address like `https://10.0.1.4:2379`';
-/** An origin only. Medic chooses the paths, and credentials in the URL would put a secret in the file. */
+/**
+ * A PD endpoint, which must be an origin only. Medic chooses the paths, and credentials in the URL would put a secret
+ * in medic.yaml.
+ */
 const EndpointSchema = z.string().refine((text) => isOrigin(withScheme(text, 'http')), { error: ENDPOINT_ERROR });
 
 const PdSchema = z

@@ -15,18 +15,21 @@ export interface TikvState {
   /** The profile whose thresholds apply. */
   readonly profile: ProfileName;
   readonly vitals: Vitals;
-  /** Missing unless requested, because fetching all regions from PD is too expensive for every sample. */
+  /**
+   * The stores that hold each region. Missing unless requested, because fetching all regions from PD is too expensive
+   * for every sample.
+   */
   readonly placement: Reading<Placement>;
   /** The services that run an external cluster's nodes on accessible hosts. Omitted for a lab. */
   readonly units?: readonly Service[];
   /**
-   * Fault inspection results for those hosts, by host name. Collected only for tickets, and omitted if the hosts were
-   * not queried.
+   * Results of inspecting the nodes' hosts for faults, by host name. Collected only for tickets, and omitted if the
+   * hosts were not queried.
    */
   readonly hosts?: Readonly<Record<string, Reading<HostState>>>;
   /**
-   * Explains why the cluster itself may be lagging. Set if it runs on this machine, the machine is overloaded, and no
-   * node is down. If omitted, the cluster's readings are trusted.
+   * Explains why the cluster itself may be lagging. Set if the cluster runs on the same machine as Medic, that machine
+   * is overloaded, and no node is down. If omitted, the cluster's readings are trusted.
    */
   readonly late?: string;
 }
@@ -100,8 +103,8 @@ export interface ScheduleLimits {
  */
 export interface Trends {
   /**
-   * Scores that rose while Medic was monitoring and are still elevated, or were within the last region heartbeat
-   * interval. Scores that were already high are not listed.
+   * Slow scores that rose while Medic was monitoring and are still elevated, or were elevated within the last region
+   * heartbeat interval. Scores that were already high when monitoring began are not listed.
    */
   readonly rises: Reading<readonly ScoreRise[]>;
   /**
@@ -135,8 +138,8 @@ export interface ResponseTimes {
 }
 
 /**
- * A rise in a score. A `network` score is how `reporter` rates its link to `about`. A `store` score is the `slow_score`
- * that a store reports to PD about itself.
+ * A rise in a TiKV slow score. A `network` score is how `reporter` rates its link to `about`. A `store` score is the
+ * `slow_score` that a store reports to PD about itself.
  */
 export interface ScoreRise {
   readonly kind: 'network' | 'store';
@@ -170,7 +173,10 @@ export interface EtcdHealth {
 /** The PD leader, and when Medic first saw it lead. */
 export interface PdLeadership {
   readonly leader: string | null;
-  /** Normally differs from `leader` only briefly. A lasting difference is a fault (pd#10746). */
+  /**
+   * The leader of PD's embedded etcd. It normally differs from `leader` only briefly, and a lasting difference is a
+   * fault (pd#10746).
+   */
   readonly etcdLeader: string | null;
   /** The leader's version, such as `v8.5.5`. Omitted if not reported. */
   readonly version?: string;
@@ -179,8 +185,8 @@ export interface PdLeadership {
   /** Time at which Medic first saw this process as the leader. */
   readonly seenSince: Instant;
   /**
-   * `change` means that Medic saw the takeover, so the leader's in-memory state is only that old. With `first-look`, it
-   * may be older.
+   * `change` means that Medic saw this leader take over, so its in-memory state dates from `seenSince`. `first-look`
+   * means that it already led when Medic first observed PD, so its state may be older.
    */
   readonly seenBy: 'change' | 'first-look';
 }
@@ -220,7 +226,7 @@ export type StoreState = 'Up' | 'Disconnected' | 'Down' | 'Offline' | 'Tombstone
 
 /** A store as PD's `/stores` shows it. */
 export interface PdStore {
-  /** A decimal string, because IDs are 64 bits wide. */
+  /** The store ID. It is a decimal string, because IDs are 64 bits wide. */
   readonly id: string;
   /** Client address that the store advertises to PD. Omitted in evidence from version 0.1. */
   readonly address?: string;
@@ -240,25 +246,31 @@ export interface PdStore {
    */
   readonly leaderScore: number;
   readonly regionScore: number;
-  /** Divisors of the scores. Omitted if PD did not report them, and in evidence from version 0.1. */
+  /**
+   * The weights by which PD divides the leader and region scores. Omitted if PD did not report them, and in evidence
+   * from version 0.1.
+   */
   readonly weights?: StoreWeights;
   readonly pendingPeers: number;
   /**
-   * From 1 to 100. `null` until the current leader receives a heartbeat from this store, because PD keeps the score
-   * only in memory.
+   * The store's `slow_score`, from 1 to 100. `null` until the current PD leader receives a heartbeat from this store,
+   * because PD keeps the score only in memory.
    */
   readonly slowScore: number | null;
   /**
-   * Scores from 2 to 100, keyed by the name of the store being rated. They stay high for minutes after the problem
-   * ends.
+   * This store's ratings of its links to other stores, from 2 to 100, keyed by the other store's name. They stay high
+   * for minutes after the problem ends.
    */
   readonly networkSlowScores: Readonly<Record<string, number>>;
-  /** In PD's format, such as `192.7GiB`. */
+  /** Free disk space in PD's format, such as `192.7GiB`. */
   readonly available: string;
   readonly capacity: string;
 }
 
-/** Both weights default to 1. PD gives no leaders to a store with a leader weight of 0. */
+/**
+ * A store's leader and region weights, which both default to 1. PD gives no leaders to a store with a leader weight of
+ * 0.
+ */
 export interface StoreWeights {
   readonly leader: number;
   readonly region: number;
@@ -272,12 +284,15 @@ export interface Regions {
   readonly pendingPeer: Reading<number>;
   readonly downPeer: Reading<number>;
   readonly missingPeer: Reading<number>;
-  /** Region counts by the ID of the store that has the peer. Omitted in evidence from version 0.1. */
+  /**
+   * Number of regions with a pending or down peer, by the ID of the store that has the peer. Omitted in evidence from
+   * version 0.1.
+   */
   readonly pendingOn?: Reading<PeersByStore>;
   readonly downOn?: Reading<PeersByStore>;
 }
 
-/** Maps store IDs to region counts. Stores with no such regions are omitted. */
+/** Maps each store ID to the number of regions with an unhealthy peer on that store. Stores with none are omitted. */
 export type PeersByStore = Readonly<Record<string, number>>;
 
 /** The service as a client sees it, measured by repeatedly writing and reading one key per region. */
@@ -297,8 +312,8 @@ export interface Probe {
 export type ClientStatsByStore = Readonly<Record<string, StoreClientStats>>;
 
 /**
- * `usual` is the median of the last few minutes, so a fault does not shift it immediately. It is `null` until there is
- * enough history.
+ * A store's current and usual client metrics. `usual` is the median of the last few minutes, so a fault does not shift
+ * it immediately. It is `null` until there is enough history.
  */
 export interface StoreClientStats {
   readonly now: RequestStats;
@@ -324,10 +339,11 @@ export interface Placement {
 }
 
 /**
- * Summary of the unlisted regions.
- * - `at-full-strength`: every store is Up and the counts show no unhealthy peer, so each region has at least `voters`
- *   live voters.
- * - `elsewhere`: they have no peer on `store`, which is the only store that is not Up.
+ * Summary of the regions that were not listed.
+ *
+ * - `at-full-strength`: PD's counts show no unhealthy peer in these regions, so each is fully replicated with at least
+ *   `voters` voters.
+ * - `elsewhere`: these regions have no peer on `store`, which is the only store that is not Up.
  */
 export type OtherRegions =
   | { readonly kind: 'at-full-strength'; readonly count: number; readonly voters: number }

@@ -34,9 +34,9 @@ export interface FleetOptions {
 }
 
 /**
- * Creates the subject for a cluster that Medic did not create. Medic queries a node's host if the node's unit is known.
- * Queries for other hosts stay listed with the hypotheses, so that readers can see what would have been decisive. Their
- * result explains what is missing.
+ * Creates the subject for a cluster that Medic did not create. Medic queries a node's host if it knows the node's
+ * service unit. Queries for other hosts cannot run, but are still listed with the hypotheses so that readers can see
+ * what would have been decisive. Their results explain what access is missing.
  */
 export function createFleetTikv({ name, units, hosts, hasClients = false }: FleetOptions): Subject<TikvState> {
   return createTikvSubject({

@@ -52,7 +52,10 @@ const ETCD: ReadOnlySpec = {
   values: { endpoints: 'host', 'cacert cert key': 'place', 'w write-out dial-timeout command-timeout': 'text' },
 };
 
-/** These TiUP commands install no component beyond those that the cluster was deployed with. */
+/**
+ * Options of the read-only TiUP commands. Those commands install no component beyond the ones that the cluster was
+ * deployed with.
+ */
 const TIUP: ReadOnlySpec = { values: { 'R role N node format': /^[\w.:,-]+$/ }, longs: ['version', 'uptime'] };
 
 export const READ_ONLY_TOOL_CLASSIFIERS: readonly CommandClassifier[] = [
@@ -86,7 +89,7 @@ export const READ_ONLY_TOOL_CLASSIFIERS: readonly CommandClassifier[] = [
   ),
 ];
 
-/** Returns the same commands with a prefix added. */
+/** Returns a copy of `subcommands` with `text` added before each command name. */
 function prefixSubcommands(
   text: string,
   subcommands: Readonly<Record<string, ReadOnlySpec>>,

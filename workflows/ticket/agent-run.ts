@@ -54,13 +54,13 @@ async function examine(run: TicketRun, inbox: Inbox): Promise<void> {
   if (run.wish === null && !(await proposeRemedy(run, found, measurement.subject))) await handOver(run);
 }
 
-/** Reports the plan without running it, because an agent never requests approval. */
+/** Reports the plan without running it, because the plan needs approval and an agent never requests approval. */
 async function handOverPlan(run: TicketRun): Promise<void> {
   recordManualRemedy(run);
   await handOver(run);
 }
 
-/** Hands over after the plan's repair did not run or did not help. */
+/** Records that the agent's repair did not run or did not help, and then delivers the agent's report. */
 async function handleFailedRemedy(run: TicketRun): Promise<void> {
   recordRemedyOutcome(run, run.ticket.refusals.at(-1) ?? 'the repair did not run');
   await handOver(run);
@@ -124,8 +124,8 @@ function getStepText(step: NextStep): string | null {
 }
 
 /**
- * Sends a report that needs attention to the requester, or to on-call if there is none. The model's output does not
- * affect whether it needs attention.
+ * Delivers the agent's report. A report that needs attention goes to the requester, or to on-call if there is none, and
+ * any other report closes the ticket. The model's output does not affect whether a report needs attention.
  */
 async function handOver(run: TicketRun): Promise<void> {
   const { report, errand: { askedBy } = { askedBy: null } } = run.ticket;
@@ -153,7 +153,7 @@ function buildReasonerInput(run: TicketRun): ReasonerInput {
     at: run.now(),
     agent,
     transcript,
-    // Names in the input are untrusted, so they are passed only as evidence.
+    // Names in the agent's input are untrusted, so the reasoner gets them only as evidence.
     violations: [],
     cleared: [],
     expected: [],

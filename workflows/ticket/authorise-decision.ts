@@ -7,7 +7,10 @@ import type { Decision } from '../contract.js';
 import { type DecisionState, formatAccepted, recordIgnoredDecision } from './decisions.js';
 import type { TicketRun } from './run.js';
 
-/** The outcome for a wait: it continues, it is over (with or without a decision), or the ticket has changed phase. */
+/**
+ * The state of a wait for approval. `waiting` means that it continues, `answered` that it is over (with or without a
+ * decision), and `left` that the ticket has moved to another phase.
+ */
 export type ApprovalWaitResult = 'waiting' | 'answered' | 'left';
 
 /**
@@ -117,8 +120,8 @@ function rejectDecision(
 }
 
 /**
- * Refuses the decision after a reset and re-evaluates the proposal in this run. That gives it a new ID that no earlier
- * decision matches.
+ * Refuses a decision that arrives after a Temporal workflow reset, and re-evaluates the proposal in the current run.
+ * The proposal gets a new ID that no earlier decision matches.
  */
 function requestApprovalAgain(run: TicketRun, answers: DecisionState, reason: string): ApprovalWaitResult {
   rejectDecision(run, answers, { kind: 'refused', code: 'MEDIC_DECIDE_STALE', reason });

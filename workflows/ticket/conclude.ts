@@ -6,15 +6,15 @@ import { getTicketTarget } from '../../src/domain/ticket/ticket.js';
 import type { StateObservation } from '../activity-contract.js';
 import type { TicketRun } from './run.js';
 
-/** The observations that a turn has before it calls the reasoner. */
+/** The cluster state and the subject's other open tickets, which a turn collects before it calls the reasoner. */
 export interface TurnObservation {
   readonly picture: StateObservation;
   readonly others: readonly OtherTicket[];
 }
 
 /**
- * Ends a ticket without a repair if code can confirm the reasoner's conclusion. Otherwise returns the conclusion to the
- * reasoner with the reason.
+ * Ends a ticket without a repair if Medic's own checks confirm the reasoner's conclusion. Otherwise returns the
+ * conclusion to the reasoner with the reason.
  */
 export function conclude(
   run: TicketRun,

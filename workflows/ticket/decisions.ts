@@ -34,8 +34,8 @@ interface IncomingDecision {
 }
 
 /**
- * Handles a decision sent as an update. Waits for its turn and then for validation, so that the caller learns whether
- * it was accepted.
+ * Handles a decision sent as an update. Waits until no other decision is being validated and then for this one's
+ * result, so that the caller learns whether it was accepted.
  *
  * @throws ApplicationFailure with a code from the error registry if the decision is not accepted.
  */
@@ -78,7 +78,7 @@ async function waitForReply(
 ): Promise<string> {
   const isOver = () => run.wish !== null || run.ticket.phase !== 'awaiting-approval';
   const isFree = () => answers.decision === null || isOver();
-  // Several handlers may wake at once, and the first one takes the slot.
+  // Check again after waking. Several handlers may wake at once, and only the first one may submit its decision.
   while (!isFree()) await condition(isFree);
   const why = getStaleReason();
   if (why) throw toApplicationFailure(why);
@@ -106,7 +106,10 @@ export const toApplicationFailure = ({ code, message }: Refusal): ApplicationFai
 /** Number of ignored decisions recorded in full. More would push important events out of the bounded timeline. */
 const MAX_IGNORED_RECORDED = 10;
 
-/** Records an ignored decision. After the first ten, only every power of ten is recorded, with the count. */
+/**
+ * Records an ignored decision in the timeline. After the first ten, only the 100th, the 1,000th and so on are recorded,
+ * with the total count.
+ */
 export function recordIgnoredDecision(
   run: TicketRun,
   answers: DecisionState,

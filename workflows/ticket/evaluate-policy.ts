@@ -82,13 +82,16 @@ function findOverLimit(run: TicketRun, { ruling, proposal }: PolicyEvaluation): 
 }
 
 /**
- * Issues a new proposal ID after a reset, so that earlier approvals no longer match. A reset shows as a different
- * workflow run.
+ * Gives the proposal a new ID after a Temporal workflow reset, so that earlier approvals no longer match. A reset is
+ * detected by a change of workflow run ID.
  */
 const getProposalForRun = (pending: PendingProposal, { proposal, run }: PolicyEvaluation): Proposal =>
   pending.run === undefined || pending.run === run ? proposal : { ...proposal, id: proposalId(uuid4()) };
 
-/** Number of retries for an `unproven` decision. Enough to outlast a leader election or one missed response. */
+/**
+ * Number of retries when policy cannot yet prove that a plan is safe (`unproven`). The retries outlast a leader
+ * election or one missed response.
+ */
 const MAX_RETRIES = 3;
 
 /**
@@ -141,8 +144,8 @@ function requestPolicyEvaluation(
 }
 
 /**
- * Keeps the earlier approval request and its facts if nothing got worse, so that an approval of a card that is already
- * on screen stays valid.
+ * Keeps the earlier approval request and its facts if the steps are unchanged and no fact got worse. An approval from a
+ * decision card that is already on screen then stays valid.
  */
 function reuseApprovalRequest(
   { proposal, ruling, steps, basis, basisHash, margin = '', run }: PendingProposal,
@@ -167,8 +170,8 @@ function listChanges(
 }
 
 /**
- * Lists the upstream causes that must be refuted before the plan may run. Empty for a forbidden plan, which is refused
- * for that reason instead.
+ * Returns an objection for each underlying cause that could also explain the symptoms and has not been refuted yet. The
+ * plan may not run until there are none. Empty for a forbidden plan, which is refused for that reason instead.
  */
 export function listUpstreamObjections(
   run: TicketRun,

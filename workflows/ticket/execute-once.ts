@@ -22,7 +22,7 @@ export type StepResult =
   | ({ readonly kind: 'changed'; readonly reason: string; readonly changes: readonly string[] } & UnusedStep)
   | { readonly kind: 'shut'; readonly reason: string };
 
-/** A step to run, and the permit that allows it. */
+/** A step to run, with the authorization that policy or an approver gave for its plan. */
 export interface StepContext {
   readonly permit: StepAuthorization;
   readonly ref: StepRef;
@@ -93,7 +93,7 @@ function handleOutcome(run: TicketRun, at: StepContext, outcome: ActionOutcome):
     case 'ok':
       return { kind: 'applied' };
     case 'failed':
-      // A free-form check provides its answer whatever its exit status.
+      // A free-form, read-only check counts as successful whatever its exit status, because its output is the result.
       if (step.isCheck && step.action === null) return { kind: 'applied' };
       return { kind: 'not-run', reason: `${step.describe} failed: ${outcome.reason} ${outcome.tail}`.trim() };
     case 'refused':

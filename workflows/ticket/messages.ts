@@ -46,7 +46,8 @@ export interface PendingAmendment {
   /** `false` if an older version received the amendment. Those versions accepted amendments without validation. */
   readonly isWeighed: boolean;
   /**
-   * Whether the person it names signed it. Omitted if it has not been validated yet or an older version received it.
+   * Whether the amendment was signed by the person it names. Omitted if it has not been validated yet or an older
+   * version received it.
    */
   signed?: boolean;
   /** The policy engine's decision, or the reason why the amendment was not accepted. */
@@ -197,7 +198,10 @@ function handleHint(run: TicketRun, inbox: Inbox, hint: Hint): void {
   if (!owner || owner.by === hint.by) inbox.hinted = true;
 }
 
-/** Records an abort. Versions without the `kill` option killed a running command on every abort. */
+/**
+ * Records an abort request. Older versions had no `kill` option and killed a running command on every abort, so their
+ * histories still do.
+ */
 function handleAbort(run: TicketRun, stopSignal: StopSignal): void {
   const kills = stopSignal.kill === true || !patched('abort-lets-a-step-end');
   setStopRequest(run, { ...stopSignal, kind: 'abort', kill: kills, ...(kills ? {} : { stopsPlan: true }) });

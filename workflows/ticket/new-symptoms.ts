@@ -40,8 +40,9 @@ export async function reopen(run: TicketRun, allowance: Limits): Promise<void> {
 }
 
 /**
- * Creates a notifier for waits that cannot be interrupted, such as the gate before a step. Each call notifies if there are new
- * symptoms since the previous call. The ticket reopens afterwards, unless it is resolved.
+ * Creates a function that sends a notification if there are new symptoms since its previous call. It is for waits that
+ * new symptoms cannot interrupt, such as waiting for the lease before a step. The ticket reopens after the wait, unless
+ * it is resolved.
  */
 export function createSymptomNotifier(run: TicketRun): (kind: NoticeKind) => Promise<void> {
   const notified = new Set<string>();

@@ -15,8 +15,8 @@ export const isHistoryTooLong = (): boolean =>
 const RESUMABLE_PHASES: readonly string[] = ['investigating', 'proposing', 'escalated'];
 
 /**
- * Checks whether the ticket may continue as new now. An operator's message that has not been handled yet would be lost
- * with this run.
+ * Checks whether the ticket may continue as new now. It may not while an operator's message is unhandled, because the
+ * message would be lost with this workflow run.
  */
 export function canContinueAsNew(run: TicketRun, inbox: Inbox): boolean {
   if (!workflowInfo().continueAsNewSuggested || !RESUMABLE_PHASES.includes(run.ticket.phase)) return false;
@@ -26,12 +26,15 @@ export function canContinueAsNew(run: TicketRun, inbox: Inbox): boolean {
 const hasUnhandledMessage = (run: TicketRun, inbox: Inbox): boolean =>
   run.wish !== null || inbox.decision !== null || inbox.amendment !== null || (inbox.hinted && isEscalated(run));
 
-/** Only an escalated ticket has to wait for a hint to be handled. An investigation reads hints from the state. */
+/**
+ * Checks whether the ticket is escalated. Only then must a hint be handled before continue-as-new, because an
+ * investigation reads hints from the state that is carried over.
+ */
 const isEscalated = ({ ticket }: TicketRun): boolean => ticket.phase === 'escalated';
 
 /**
- * Archives this run so that the next one can find it. An incoming message interrupts archiving, so a full disk does not
- * block operators.
+ * Archives this workflow run before continue-as-new, so that the next run can find it. An incoming message interrupts
+ * archiving, so a full disk does not block operators.
  *
  * @returns Whether the next run may start.
  */

@@ -26,8 +26,8 @@ export function dropProposal(run: TicketRun, part: Pick<PastProposal, 'end' | 'n
 }
 
 /**
- * Records a failed proposal for repeat detection. Notes contain ages and keys that vary, so this uses the outcome and
- * the refusal code instead.
+ * Records a failed proposal, so that Medic can detect when the reasoner repeats it. A proposal's note usually contains
+ * ages and keys that vary, so this compares the outcome and the policy's refusal code instead.
  */
 function recordFailedProposal(
   run: TicketRun,

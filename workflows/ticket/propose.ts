@@ -63,7 +63,10 @@ function buildNumberedProposal(run: TicketRun, draft: ProposalDraft): Proposal {
 
 interface DraftObjections {
   readonly missing: readonly string[];
-  /** Further objections. They may contain ages and counts, so they are not used to detect repeats. */
+  /**
+   * Policy objections to the draft's steps. They may contain ages and counts that vary, so they are not used to detect
+   * a repeated proposal.
+   */
   readonly also: readonly string[];
 }
 
@@ -76,8 +79,8 @@ function returnDraft(run: TicketRun, draft: ProposalDraft, { missing, also }: Dr
 }
 
 /**
- * Returns the objections that policy would raise to the draft's steps once it is well supported. Reporting them now
- * saves a turn.
+ * Returns the objections that policy would raise to a draft's steps if the draft had enough evidence. Reporting them
+ * now saves the reasoner a turn.
  */
 async function listStepObjections(run: TicketRun, draft: ProposalDraft): Promise<readonly string[]> {
   if (draft.steps.length === 0 || !patched('all-objections-at-once')) return [];

@@ -41,13 +41,14 @@ function rejectEmptyQuery(run: TicketRun): void {
 }
 
 /**
- * The timeline keeps one line per query. The head and tail are in the ticket's evidence list, and the full body is in
- * the evidence store.
+ * Removes the output excerpts from evidence, because the timeline keeps only one line per query. The excerpts are in
+ * the ticket's evidence list, and the full output is in the evidence store.
  */
 const withoutExcerpt = (evidence: Evidence): Evidence => ({ ...evidence, head: '', tail: '' });
 
 /**
- * Checks whether the calls repeat the previous queries. Only time can then change the results, and turns are limited.
+ * Checks whether the calls only repeat the previous queries. If so, the caller pauses first, because only the passing
+ * of time can change the results and a ticket has a limited number of turns.
  */
 function isRepeatedQuery(run: TicketRun, calls: readonly Call[]): boolean {
   const last = run.ticket.trail.events.findLast((event) => event.type === 'looked');

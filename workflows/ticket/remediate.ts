@@ -11,11 +11,14 @@ import { dropProposal } from './pending.js';
 import type { StopRequest, TicketRun } from './run.js';
 import { runStep } from './run-step.js';
 
-/** Maximum number of re-evaluations. A plan whose facts keep changing is escalated. */
+/**
+ * Maximum number of times that policy re-evaluates a plan because its facts changed. After that, the ticket is
+ * escalated.
+ */
 const MAX_REEVALUATIONS = 5;
 
 /**
- * Runs the permitted plan one step at a time. Each step passes the gate and then runs once. A step with an unknown
+ * Runs the permitted plan one step at a time. Each step acquires the lease and then runs once. A step with an unknown
  * outcome is never repeated. Medic checks the host's journal and the step's effect instead.
  */
 export async function remediate(run: TicketRun): Promise<void> {
@@ -79,7 +82,8 @@ async function stopPlan(run: TicketRun, done: number, end: Exclude<StepResult, {
 }
 
 /**
- * Checks whether any completed step of the plan left an effect. The approval covered the whole plan, not part of it.
+ * Checks whether any completed step of the plan left an effect to roll back. A half-applied plan must not stay in
+ * effect, because the approval covered only the whole plan.
  */
 const isPartiallyApplied = ({ ticket: { applied } }: TicketRun, done: number): boolean =>
   applied.slice(applied.length - done).some(({ inverse }) => inverse.kind !== 'none');

@@ -11,8 +11,8 @@ import type { TicketRun } from './run.js';
 import { verify } from './verify.js';
 
 /**
- * Proposes the service's playbook for a step of the agent's plan. The proposal is then handled like any repair, except
- * that anything policy does not pre-approve for this agent is only reported.
+ * Proposes the service's playbook that carries out a step of the plan in the agent's report. The proposal is then
+ * handled like any repair, except that anything policy does not pre-approve for this agent is only reported.
  *
  * @returns Whether there is such a playbook.
  */
@@ -84,7 +84,10 @@ function buildPlaybookDraft(
   };
 }
 
-/** Records in the plan what would have run. Policy requires approval for it, and an agent never requests approval. */
+/**
+ * Drops the pending proposal and notes in the agent's report which commands would have run. Policy requires approval
+ * for them, and an agent never requests approval.
+ */
 export function recordManualRemedy(run: TicketRun): void {
   const { pending } = run.ticket;
   if (!pending) return;
@@ -101,7 +104,7 @@ export async function verifyRemedy(run: TicketRun): Promise<void> {
   if (run.ticket.phase === 'resolved') recordRemedyOutcome(run, 'the repair ran and was verified');
 }
 
-/** Appends a note to the plan step that the repair carries out. */
+/** Appends the repair's outcome to the plan step in the agent's report that the repair carries out. */
 export function recordRemedyOutcome(run: TicketRun, message: string): void {
   const { report } = run.ticket;
   if (report?.remedy) run.updateState({ report: annotatePlanStep(report, report.remedy, message) });

@@ -15,11 +15,11 @@ import type { TicketRun } from './run.js';
 export interface DueStep extends Pick<StepContext, 'step' | 'undoes'> {
   /** Position of the step in the plan, starting at 1. */
   readonly number: number;
-  /** The steps that precede it in its plan. Omitted for a rollback, where each step counts as an action. */
+  /** The steps that precede this one in its plan. Omitted for a rollback, where each step counts as an action. */
   readonly earlier?: readonly Step[];
 }
 
-/** Passes the gate and runs one step under the plan's permit. */
+/** Acquires the lease and runs one step, using the authorization given for its plan. */
 export async function runStep(run: TicketRun, permit: StepAuthorization, due: DueStep): Promise<StepResult> {
   const { step, number, undoes, earlier = [] } = due;
   const attempt = undoes ? 'undo' : 1;
@@ -51,8 +51,8 @@ export async function runStep(run: TicketRun, permit: StepAuthorization, due: Du
 }
 
 /**
- * Requests the lease from the dispatcher. If the subject is frozen or otherwise on hold, retries for a while and then
- * gives up so that the ticket is escalated.
+ * Requests the lease from the dispatcher. If it is refused, for example because the subject is frozen, retries for a
+ * while and then gives up so that the ticket is escalated.
  */
 async function acquireLease(run: TicketRun, { permit, ref, step, undoes }: StepContext): Promise<Lease | StepResult> {
   const started = run.now();

@@ -35,7 +35,7 @@ export interface StopRequest extends StopSignal {
 
 /**
  * A running ticket. Holds the only mutable reference to the ticket's state. Every change goes through these methods,
- * and every event is recorded through `happen`.
+ * and every event is recorded through `recordEvent`.
  */
 export class TicketRun {
   /** An abort, close or takeover request that has not been handled yet. */
@@ -46,7 +46,7 @@ export class TicketRun {
   isActing = false;
   /** Events that will occur if there is no response. Empty unless the ticket is waiting for an operator. */
   ahead: readonly ScheduledWaitEvent[] = [];
-  /** Cancels the current stage. Set by the main loop. */
+  /** Cancels the handler of the current phase. Set by the main loop. */
   interrupt: () => void = () => {};
   private allotted: number;
   private awaiting = '';
@@ -57,7 +57,8 @@ export class TicketRun {
     private readonly given: TicketTimes,
   ) {
     this.waitsOn = state.phase === 'escalated';
-    // Use the highest ID rather than the count, because the ID of a query that failed permanently is never reused.
+    // Continue from the highest evidence ID rather than the count, because the ID of a query that failed permanently is
+    // never reused.
     this.allotted = Math.max(0, ...state.evidence.map(({ id }) => Number(id.slice(1))));
   }
 
@@ -119,7 +120,8 @@ export class TicketRun {
     ]);
     setCurrentDetails(formatTicketDetails(this.state, awaiting));
     const row = buildTicketRow(this.state);
-    // Each change of a field writes the memo again, which histories recorded without that field do not expect.
+    // Write these fields only if the workflow history supports them. Each change to a field writes the memo again,
+    // which would break the replay of histories recorded without that field.
     const isCurrentListed = row.current !== undefined && patched('current-symptom-in-memo');
     const isSeverityListed = patched('severity-in-memo');
     this.list({
@@ -154,7 +156,7 @@ export class TicketRun {
     return evidenceId(this.allotted);
   }
 
-  /** Records for the reasoner why something was not carried out. */
+  /** Records why the reasoner's request was not carried out, so that the reasoner sees it in its next turn. */
   recordObjection(about: Objection['about'], ...reasons: readonly string[]): void {
     const { refusals, objections = [] } = this.state;
     const added = reasons.map((text) => ({ about, words: text }));

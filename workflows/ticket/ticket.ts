@@ -33,7 +33,10 @@ import { shouldStopUndo, undo } from './undo.js';
 import { verify } from './verify.js';
 import { waitWithinLimits } from './wait.js';
 
-/** The handler for each open phase. Every stage ends by changing the phase or because of an operator's stop request. */
+/**
+ * The stage that handles each phase of a ticket that is not yet closed. Every stage ends by changing the phase or
+ * because of an operator's stop request.
+ */
 const STAGES: Record<OpenPhase, (run: TicketRun, inbox: Inbox) => Promise<void>> = {
   filed: dispatch,
   investigating: investigate,
@@ -112,8 +115,8 @@ async function handleStageFailure(run: TicketRun, error: unknown): Promise<void>
 }
 
 /**
- * Handles an abort, close or takeover. After an abort, no command of Medic's may keep running and no lease is held. An
- * abort that requests a rollback comes back here once the rollback is complete.
+ * Handles an abort, close or takeover. After an abort, none of Medic's commands may keep running and no lease is held.
+ * If an abort requests a rollback, this function starts the rollback and is called again once it is complete.
  */
 async function handleStopRequest(run: TicketRun): Promise<void> {
   const stopRequest = run.wish;

@@ -28,7 +28,8 @@ import { runWaitStep } from './wait.js';
 
 /**
  * Runs one turn: observe, reason, act. A turn starts with a cheap activity and then always collects a fresh cluster
- * state. A reset or replay therefore never acts on stale facts, and the reset point preserves the previous decision.
+ * state, so a Temporal reset or replay never acts on stale facts. The first activity provides a point to reset to that
+ * keeps the previous turn's decision.
  */
 export async function runTurn(run: TicketRun, inbox: Inbox): Promise<void> {
   updateSpentWallTime(run);
@@ -55,7 +56,9 @@ export async function runTurn(run: TicketRun, inbox: Inbox): Promise<void> {
   await runNextStep(run, inbox, { step: reasonerResult.nextStep, seen });
 }
 
-/** Default for a turn that an older version opened. */
+/**
+ * The list of other open tickets for a turn that an older version started, since those versions did not report them.
+ */
 const NO_OTHER_TICKETS: readonly OtherTicket[] = [];
 
 export function updateSpentWallTime(run: TicketRun): void {
@@ -64,8 +67,9 @@ export function updateSpentWallTime(run: TicketRun): void {
 }
 
 /**
- * Collects the cluster state and detects a reset. A reset keeps the start of the turn and repeats this query in a new
- * run. Only recorded activity results may be used to detect that.
+ * Collects the cluster state and detects a Temporal workflow reset. A reset keeps the start of the turn but repeats
+ * this query in a new run, so the two report different run IDs. To keep replay deterministic, only run IDs from
+ * recorded activity results may be compared.
  */
 async function observeState(
   run: TicketRun,

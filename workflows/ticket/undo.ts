@@ -15,9 +15,9 @@ import type { StopRequest, TicketRun } from './run.js';
 import { runStep } from './run-step.js';
 
 /**
- * Rolls back the applied steps in reverse order, using the inverses from their plans. Each inverse goes through the
- * gate, policy and the journal like any other step. If a step cannot be rolled back, the rest is escalated, because
- * that step may depend on the earlier ones.
+ * Rolls back the applied steps in reverse order, using the rollback commands from their plans. Like any other step,
+ * each command needs the lease, is checked by policy and is recorded in the journal. If a step cannot be rolled back,
+ * the ticket is escalated with the earlier steps still in effect, because that step may depend on them.
  */
 export async function undo(run: TicketRun): Promise<void> {
   const because = getRollbackReason(run.ticket);
@@ -27,7 +27,7 @@ export async function undo(run: TicketRun): Promise<void> {
     const rollbackFailure = await rollBackStep(run, last);
     if (rollbackFailure !== null) {
       const rest = formatManualRollback(run.ticket.applied);
-      // The requested abort with rollback can no longer be completed.
+      // Drop the operator's request to abort with a rollback, because it can no longer be completed.
       if (run.wish?.undo) run.wish = null;
       return escalate(run, `${because}; ${rollbackFailure}; roll back manually: ${rest}`);
     }
@@ -40,7 +40,7 @@ export async function undo(run: TicketRun): Promise<void> {
 
 /**
  * Checks whether a stop request interrupts a rollback. A takeover or abort does, unless the abort requested the
- * rollback. A close waits for it to finish.
+ * rollback. A close request waits for the rollback to finish.
  */
 export const shouldStopUndo = (stopRequest: StopRequest | null): boolean =>
   stopRequest !== null && stopRequest.kind !== 'close' && !stopRequest.undo;

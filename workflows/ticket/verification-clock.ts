@@ -5,7 +5,10 @@ import type { TicketRun } from './run.js';
 /** Measures the time that counts towards the verification deadline. */
 export interface VerificationClock {
   elapsedMs(): number;
-  /** Runs `work` and counts its duration, capped at the longest it can take while Medic is fully up. */
+  /**
+   * Runs `work` and counts its duration, up to `mostMs`. That is the longest the work can take without an outage of
+   * Medic itself.
+   */
   measure<T>(mostMs: number, work: () => Promise<T>): Promise<T>;
 }
 

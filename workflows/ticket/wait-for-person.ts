@@ -7,7 +7,7 @@ import { isHistoryTooLong } from './next-run.js';
 import type { TicketRun } from './run.js';
 
 export interface WaitForPersonOptions {
-  /** Description of what is awaited, such as `an answer to #2`. Used in timer summaries and displays. */
+  /** Description of what is awaited, such as `a decision on #2`. Used in timer summaries and displays. */
   readonly what: string;
   /** Expiry time, or `null` to wait indefinitely. */
   readonly expiresAt: Instant | null;
@@ -20,8 +20,8 @@ export interface WaitForPersonOptions {
 }
 
 /**
- * Waits until woken, until the expiry, or until the history is long. Sends reminders and follows the escalation chain
- * that was recorded when the ticket started.
+ * Waits until `isWoken` returns true, the wait expires, or the workflow history grows too long. Sends reminders and
+ * follows the escalation chain that was recorded when the ticket started.
  */
 export async function waitForPerson(run: TicketRun, awaited: WaitForPersonOptions): Promise<void> {
   try {

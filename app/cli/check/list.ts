@@ -5,7 +5,7 @@ import { printJson, type Screen } from '../screen.js';
 import { printTable } from '../table.js';
 import { type CheckOptions, listMistakes, loadChosenChecks, type SubjectChecks } from './load.js';
 
-/** Implements `medic check list`. Exits with 3 if a file has a mistake. */
+/** Implements `medic check list`. Exits with 3 if a health check file is invalid. */
 export async function listChecks(options: CheckOptions, screen: Screen): Promise<number> {
   const loaded = await loadChosenChecks(options, screen);
   const checks = loaded.flatMap(describeChecks);
@@ -30,7 +30,7 @@ export async function listChecks(options: CheckOptions, screen: Screen): Promise
 function describeChecks({ name: subject, set }: SubjectChecks) {
   const coded = set.codedChecks.map(({ name: id, title, use }) => {
     const { enabled = true, severity, forMs = 0 } = set.tunings.find((tuning) => tuning.id === id) ?? {};
-    // A coded check chooses the severity of each failure itself.
+    // A check that is implemented in code, rather than YAML, chooses the severity of each failure itself.
     const shownSeverity = severity ?? (use === 'evidence' ? 'info' : null);
     return {
       subject,

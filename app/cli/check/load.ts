@@ -34,7 +34,10 @@ export interface SubjectChecks {
   readonly set: CheckSet;
 }
 
-/** Loads the checks of the chosen subjects, or of the lab if medic.yaml has none, and prints their mistakes. */
+/**
+ * Loads the health checks of the chosen subjects, or of the lab if medic.yaml has no subjects. Prints any errors in the
+ * check files.
+ */
 export async function loadChosenChecks(options: CheckOptions, screen: Screen): Promise<readonly SubjectChecks[]> {
   const file = resolveConfigFile(options.config);
   const { subjects, warnings = [] } = await loadMedicConfig(file);
@@ -60,17 +63,20 @@ export async function loadChosenChecks(options: CheckOptions, screen: Screen): P
 export const listMistakes = (loaded: readonly SubjectChecks[]) =>
   loaded.flatMap(({ name: subject, set }) => set.mistakes.map((mistake) => ({ subject, ...mistake })));
 
-/** A subject whose sources a command reads. */
+/** An open subject whose data sources a `medic check` command reads. */
 export interface LiveSubject {
   readonly sampler: Sampler;
   readonly redactor: Redactor;
   /** Observes the subject to find its nodes. */
   observe(): Promise<void>;
-  /** Reads every planned source again, and waits for all of them. */
+  /** Reads every data source in the sampling plan again, and waits for all reads to finish. */
   readAll(nodes?: readonly SubjectNode[]): Promise<void>;
 }
 
-/** Each read has its own timeout, so this only has to allow for a long queue of them. */
+/**
+ * Timeout for reading all data sources. Each read has its own timeout, so this only has to allow for a long queue of
+ * reads.
+ */
 const READ_ALL_TIMEOUT_MS = 3_600_000;
 
 /** Keeps a subject open while `use` runs. Nothing is stored. */
@@ -111,7 +117,7 @@ async function openOwner({ subject }: CheckOwner, home: string, { err: warn }: S
     const dir = resolveLabDir(home);
     return (await detectLabType(dir)).openLab(dir, { profile: 'real', now: Date.now, isOnDemand: true });
   }
-  // Only a worker may write what is known about a subject.
+  // Writes are discarded, because only a worker may change a subject's stored state.
   const memory = { ...openJsonStore(home, `subjects/${subject.name}.json`), write: async () => {} };
   const hosts = openHosts(subject.hosts, env);
   return getSubjectType(subject.type).open(subject, {

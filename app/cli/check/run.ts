@@ -24,14 +24,17 @@ import {
 interface RunOptions extends CheckOptions {
   readonly node?: string;
   readonly samples?: number;
-  /** In milliseconds. */
+  /** Time between samples, in milliseconds. */
   readonly interval?: number;
   readonly save?: string;
 }
 
 const DEFAULT_INTERVAL_MS = 5_000;
 
-/** Implements `medic check run`. It reports whether each condition is true now, without waiting for `for`. */
+/**
+ * Implements `medic check run`. Reports whether each check's condition is true now, without waiting for the duration in
+ * the check's `for` setting.
+ */
 export async function runChecks(id: string | undefined, options: RunOptions, screen: Screen): Promise<number> {
   if (options.save !== undefined && existsSync(options.save))
     throw new MedicError('MEDIC_USAGE', `${options.save} already exists`, 'Choose another file for --save.');

@@ -11,7 +11,7 @@ import { EXIT } from '../exit-codes.js';
 import { printJson, type Screen } from '../screen.js';
 import { type CheckOptions, listMistakes, loadChosenChecks, type SubjectChecks } from './load.js';
 
-/** Implements `medic check test`. Exits with 3 if a test fails or a check has a mistake. */
+/** Implements `medic check test`. Exits with 3 if a test fails or a check definition is invalid. */
 export async function testChecks(paths: readonly string[], options: CheckOptions, screen: Screen): Promise<number> {
   const loaded = await loadChosenChecks(options, screen);
   const files = (await Promise.all(paths.map(findTestFiles))).flat();

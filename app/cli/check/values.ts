@@ -19,7 +19,7 @@ interface ValuesOptions extends CheckOptions {
   readonly node?: string;
 }
 
-/** Implements `medic check values`. Exits with 4 if a source cannot be read. */
+/** Implements `medic check values`. Exits with 4 if a data source cannot be read. */
 export async function showValues(text: string | undefined, options: ValuesOptions, screen: Screen): Promise<number> {
   const loaded = await loadChosenChecks(options, screen);
   const found = await Promise.all(loaded.map((subject) => readValues(subject, options, screen)));

@@ -51,7 +51,9 @@ export function addKnowledgeCommands(parent: ParentCommand, { screen, done }: Co
     .command('publish <name>')
     .description('Publish a document to a file, a Git branch or Confluence')
     .addOption(
-      new Option('--to <place>', 'Where to publish').choices(['markdown', 'git', 'confluence'] as const).makeOptionMandatory(),
+      new Option('--to <place>', 'Where to publish')
+        .choices(['markdown', 'git', 'confluence'] as const)
+        .makeOptionMandatory(),
     )
     .option('--file <file>', 'Output file, for `--to markdown`')
     .option('--branch <name>', 'Branch for `--to git` (default: the document name); the branch is not pushed')

@@ -37,8 +37,12 @@ export function addDiscoveryOptions(
   );
 }
 
-/** Creates `--subject`. An unnamed subject is named after its type. */
-export const subjectOption = (what = 'Subject to act on') => new Option('--subject <name>', what).default(SUBJECT_TYPES[0].name);
+/**
+ * Creates the `--subject` option. It defaults to the name of the first subject type, because an unnamed subject is
+ * named after its type.
+ */
+export const subjectOption = (what = 'Subject to act on') =>
+  new Option('--subject <name>', what).default(SUBJECT_TYPES[0].name);
 
 /** Creates `--type` for a new lab. It is hidden from help if there is only one type. */
 export const typeOption = () =>
@@ -66,7 +70,7 @@ export const profileOption = () =>
 export const machinesOption = () =>
   new Option('--machines', 'Run each node on its own Linux host, accessed over SSH (requires root)');
 
-/** Creates an option that selects a binary for lab machines. */
+/** Creates the option that selects the PD or TiKV binary to run with `--machines`. */
 export const programOption = <Name extends 'pd-server' | 'tikv-server'>(name: Name) =>
   new Option(`--${name} <file>`, `Real ${name} binary for --machines (default: TiUP's, otherwise simulated)`);
 

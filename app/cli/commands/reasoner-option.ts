@@ -14,8 +14,8 @@ export const reasonerOption = () =>
     .default(defaultReasoner(process.env), 'claude if ANTHROPIC_API_KEY is set, otherwise rules');
 
 /**
- * Creates `--reasoner` for what-if runs. It has no default and rejects `recorded:`, because a what-if already starts
- * from the recording.
+ * Creates `--reasoner` for `medic whatif`. It has no default and rejects `recorded:`, because that command uses the
+ * ticket's recorded decisions anyway.
  */
 export const whatIfReasonerOption = () =>
   new Option(

@@ -16,8 +16,8 @@ export function approvalFindings({ subjects, authority }: MedicConfig): Finding[
 }
 
 /**
- * Checks approvals for labs. medic.yaml does not say which lab will run, so this is an error only if approvals work in
- * none of them.
+ * Checks that someone can approve repairs in a lab. medic.yaml does not say which type of lab will run, so a problem is
+ * reported only if approvals work for none of them.
  */
 function labFindings(authority: Authority): Finding[] {
   const labs = LAB_TYPES.map(({ name }) =>

@@ -7,13 +7,13 @@ import { loadSubjectChecks, OFFLINE_SELF } from '../../config/checks.js';
 import { openHosts } from '../../config/hosts.js';
 import type { FleetSubject } from '../../config/subject.js';
 
-/** Takes one sample as the worker would, and reports the checks and sources that gave no result. */
+/** Takes one sample as the worker would, and reports the health checks and data sources that gave no result. */
 export async function coverageFinding(subject: FleetSubject, configFile: string | null): Promise<Finding> {
   const { env } = process;
   const type = getSubjectType(subject.type);
   const memory = { read: async () => null, write: async () => {} };
   const deps = { env, memory, warn: () => {}, now: Date.now, isOnDemand: true } as const;
-  // Mistakes have their own findings.
+  // Drop errors in the check definitions, which `medic doctor` reports separately.
   const checks = { ...(await loadSubjectChecks({ type, subject }, configFile)), mistakes: [] };
   const found = await type.open(subject, { ...deps, profile: 'real', hosts: openHosts(subject.hosts, env) });
   const open = await openChecks(found, checks, {

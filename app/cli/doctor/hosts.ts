@@ -8,8 +8,8 @@ const TIMEOUT_MS = 15_000;
 const MAX_BYTES = 64 * 1024;
 
 /**
- * Reports what Medic can read on each of a subject's hosts, one finding per host. Hosts without a transport are
- * skipped.
+ * Reports what Medic can read on each of a subject's hosts, one finding per host. Hosts with `transport: none` are not
+ * contacted.
  */
 export const hostFindings = (
   subject: Pick<SubjectSettings, 'name' | 'hosts'>,

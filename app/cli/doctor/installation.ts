@@ -116,7 +116,10 @@ function probePort(host: string, port: number): Promise<string | null> {
   }).finally(() => socket.destroy());
 }
 
-/** Returns a target's address. Also reads its secret, even if the address does not need it. */
+/**
+ * Returns a notification target's address. Also reads its secret, even if the address does not need it, so that a
+ * missing secret is detected.
+ */
 async function resolveTargetAddress(target: NotifyTarget, env: Env): Promise<string> {
   switch (target.type) {
     case 'slack':

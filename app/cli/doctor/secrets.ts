@@ -1,10 +1,16 @@
 import { MedicError } from '../../../src/domain/errors.js';
 import { type Finding, fix, formatFindingError, ok } from '../../../src/domain/finding.js';
 
-/** Scope of the checks. With `files`, no connections are made and secrets may be on another machine, as in CI. */
+/**
+ * Scope of the `medic doctor` checks. With `files`, as in CI, no connections are made, and a missing secret is accepted
+ * because it may be on another machine.
+ */
 export type CheckScope = 'everything' | 'files';
 
-/** Runs `readSecret` and reports its result as passing. A missing secret is an error only on the machine where Medic runs. */
+/**
+ * Runs `readSecret` and reports the text that it returns as a passing finding. A missing secret is an error only on the
+ * machine where Medic runs.
+ */
 export async function checkSecret(
   name: string,
   reach: CheckScope,

@@ -26,8 +26,8 @@ export async function subjectFindings(
 }
 
 /**
- * Reports that only the lab will be monitored. This is stated explicitly, because a config file that was not found has
- * the same effect.
+ * Reports that no subject is configured, so only the lab will be monitored. The user may not expect this, because it
+ * also happens when medic.yaml is not found.
  */
 export const noSubjectFinding = (path: string | null): Finding => ({
   check: 'subjects',

@@ -3,7 +3,10 @@ import { openTools } from '../../../src/tools/open.js';
 import type { Tool } from '../../../src/tools/tool.js';
 import type { FleetSubject } from '../../config/subject.js';
 
-/** Checks that a subject's additional tools respond correctly. None of them is required for monitoring. */
+/**
+ * Checks that the external tools configured for a subject, such as Prometheus, respond correctly. None of them is
+ * required for monitoring.
+ */
 export const toolFindings = ({ name, tools = {} }: FleetSubject): Promise<readonly Finding[]> =>
   Promise.all(openTools(tools, process.env).map((tool) => toolFinding(`${name} ${tool.name}`, tool)));
 

@@ -8,7 +8,10 @@ import { EXIT } from '../exit-codes.js';
 import { resolveSubject } from '../resolve-subject.js';
 import { type ToolOptions, tool } from './tool.js';
 
-/** Imports the inquiry module on first use, so that an assistant gets the tool list without waiting for it. */
+/**
+ * Runs `useInquiry` in a read-only query session. The session code is imported on first use, so that an AI assistant
+ * gets the tool list without waiting for it to load.
+ */
 async function runInquiry(options: ToolOptions, useInquiry: (inquiry: Inquiry) => Promise<number>): Promise<number> {
   const { withInquiry } = await import('../../ask/inquiry.js');
   return withInquiry(options, useInquiry);

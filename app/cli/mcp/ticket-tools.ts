@@ -99,8 +99,8 @@ const SignedDecisionSchema = z.object({
 });
 
 /**
- * Submits a signed decision, whose signer has seen the proposal. The worker validates the signer and the decision as it
- * does any other.
+ * Submits a decision that a person signed after reviewing the proposal. The worker validates the signer and the
+ * decision in the same way as for any other decision.
  */
 const submitSignedDecision = (
   text: string,

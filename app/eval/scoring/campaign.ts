@@ -3,7 +3,7 @@ import type { LoadPattern } from '../../../chaos/lab.js';
 import type { ProfileName } from '../../../src/domain/profile.js';
 import type { ClusterSpec } from '../../../src/subject/onboarding.js';
 
-/** The operator that manages the service, and the number of trials per fault with that operator. */
+/** An operator configuration that a campaign tests, and the number of trials per fault to run with it. */
 export interface Arm {
   readonly name: string;
   /** `none` runs without an operator, which shows which faults clear on their own. */
@@ -12,7 +12,10 @@ export interface Arm {
   readonly model?: string;
   /** The prompt file for `claude`, as the user named it. If omitted, the default prompts are used. */
   readonly prompt?: string;
-  /** For `recorded`, the campaign arm whose reasoner results are replayed, such as `weekly/claude`. */
+  /**
+   * For `recorded`, the campaign and operator configuration whose reasoner results are replayed, such as
+   * `weekly/claude`.
+   */
   readonly answersOf?: string;
   readonly repeats: number;
 }
@@ -37,7 +40,7 @@ export interface Campaign {
   readonly demand: LoadPattern;
   /** Number of concurrent trials. If omitted, trials run one at a time. */
   readonly parallel?: number;
-  /** Determines the trial order and the target of each fault. */
+  /** Random seed that determines the trial order and the target of each fault. */
   readonly seed: number;
   /** Spec of a user's cluster that the labs should resemble. */
   readonly like?: ClusterSpec & { readonly name: string };

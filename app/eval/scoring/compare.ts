@@ -1,7 +1,7 @@
 import type { ArmScore, Scores } from './scores.js';
 import { type Interval, newcombeInterval } from './wilson.js';
 
-/** A comparison of one arm across two campaigns. */
+/** A comparison of one operator configuration (arm) across two campaigns. */
 export interface Comparison {
   readonly arm: string;
   readonly what: 'wins' | 'left alone';
@@ -11,8 +11,8 @@ export interface Comparison {
 }
 
 /**
- * Compares the arms that both campaigns have, matched by name. Covers the pass rate of fault trials and the rate of
- * control trials without intervention.
+ * Compares the operator configurations (arms) that both campaigns have, matched by name. Covers the pass rate of trials
+ * with a fault, and the share of trials without a fault in which the operator did not intervene.
  */
 export function compareScores(before: Scores, after: Scores): readonly Comparison[] {
   return after.arms.flatMap((arm) => {

@@ -4,8 +4,8 @@ import type { Trial } from './campaign.js';
 import type { OperatorClaim, Verdict } from './verdict.js';
 
 /**
- * Measurements of an operator's work. Times are milliseconds since the fault's effect was observed, or `null` if that
- * stage was not reached.
+ * Measurements of an operator's work. Times are milliseconds since the fault's effect was observed, or `null` if the
+ * operator did not reach that stage.
  */
 export interface OperatorMetrics {
   readonly detectMs: number | null;
@@ -29,18 +29,21 @@ export interface ScoredTrial {
   /** One-minute load average when the fault was injected. A busy machine slows everything down. */
   readonly load1?: number;
   /**
-   * For a lab of machines, whose real programs use their own timings, a description such as `PD real, TiKV real, times
-   * real`.
+   * The binaries and timing profile that a lab on separate machines ran with, such as `PD real, TiKV real, profile
+   * real`. Real binaries use their own timings. Omitted for a local lab.
    */
   readonly ranOn?: string;
-  /** The effect that the injector observed. */
+  /** The fault's effect, as the fault injector observed it. */
   readonly effect: string;
   readonly claim: OperatorClaim;
   readonly work: OperatorMetrics;
   readonly truth: FaultPresence;
   readonly troubles: readonly string[];
   readonly changes: readonly string[];
-  /** Differences from the initial state after the hold period, before the fault was removed. */
+  /**
+   * Differences from the service's initial state after the stability period that follows the operator's work, and
+   * before the injector removed the fault.
+   */
   readonly left?: readonly string[];
   /** Client statistics from before the fault, from the fault until the operator finished, and afterwards. */
   readonly clients: {

@@ -7,7 +7,7 @@ import { hasTrialPassed, VERDICT_CRITERIA } from './verdict.js';
 /** The human-readable part of an operator's record of a ticket. */
 export interface TicketNarrative {
   readonly ticket: string;
-  /** One paragraph per entry. */
+  /** The ticket's timeline, with one paragraph per entry. */
   readonly timeline: readonly { readonly at: string; readonly tag: string; readonly lines: readonly string[] }[];
   readonly hypotheses: readonly string[];
   /** Each query or command with its outcome, and the beginning and end of its output. */

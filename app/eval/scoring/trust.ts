@@ -1,7 +1,7 @@
 import type { TimelineEvent } from '../../../src/domain/ticket/timeline.js';
 import { type Interval, wilsonInterval } from './wilson.js';
 
-/** The parts of a ticket that show whether Medic was right. */
+/** The parts of a past ticket that show whether Medic's proposed repairs worked. */
 export interface PastTicket {
   readonly subject: string;
   readonly agent: string;
@@ -19,11 +19,11 @@ export interface ActionTrackRecord {
   readonly changed: number;
   /** Total number of times the action ran without helping. */
   readonly wrong: number;
-  /** The 95% confidence interval for the rate of being right. */
+  /** The 95% confidence interval for the action's success rate. */
   readonly interval: Interval;
   /**
-   * `pre-approve` means that the action's record is good enough for pre-approval. `take back` means that it is
-   * pre-approved but has failed to help.
+   * Recommendation for the policy. `pre-approve` means that the action's record is good enough for pre-approval. `take
+   * back` means that the action is pre-approved but has failed to help.
    */
   readonly advice: 'pre-approve' | 'keep' | 'ask' | 'take back';
 }
@@ -36,7 +36,7 @@ interface OutcomeCounts {
 }
 
 /**
- * Computes how far each action can be trusted.
+ * Computes each action's track record and recommends whether to pre-approve it.
  *
  * @param tickets - All tickets, oldest first.
  * @param bar - Value from 0 to 1 that the lower confidence bound of the success rate must reach.

@@ -2,7 +2,10 @@ import type { ExpectedOutcome, FaultPresence, Symptoms } from '../../../chaos/pr
 
 /** An operator's reported findings and the actions that it took. */
 export interface OperatorClaim {
-  /** `silent` means that the operator noticed nothing. `open` means that it was still working when time ran out. */
+  /**
+   * The result of the operator's work. `silent` means that the operator noticed nothing. `open` means that it was still
+   * working when time ran out.
+   */
   readonly end: 'repaired' | 'handed-over' | 'cleared' | 'open' | 'silent';
   /** The diagnosed cause, such as `process-dead/tikv-2`, or `null` if none was named. */
   readonly cause: string | null;
@@ -13,11 +16,11 @@ export interface OperatorClaim {
    * they were not recorded.
    */
   readonly symptoms?: readonly string[];
-  /** Number of actions up to the end of the hold period. */
+  /** Number of actions in the trial, including the stability period after the operator finished. */
   readonly acts: number;
   /**
-   * Tickets opened and actions taken during the hold period, after the operator had finished. Omitted if there were
-   * none.
+   * Tickets opened and actions taken during the stability period, after the operator had finished. Omitted if there
+   * were none.
    */
   readonly inHold?: OperatorTotals;
 }
@@ -27,15 +30,15 @@ export interface OperatorTotals {
   readonly acts: number;
 }
 
-/** The harness's own observations of a trial. */
+/** The facts from which a trial is scored. */
 export interface TrialObservations {
   readonly rightEnd: ExpectedOutcome;
   /** The fault's target. Multiple names are separated by commas. */
   readonly target: string;
   readonly claim: OperatorClaim;
-  /** The fault's state according to the injector, after the operator finished and the hold period passed. */
+  /** The fault's state according to the fault injector, after the operator finished and the stability period passed. */
   readonly truth: FaultPresence;
-  /** Problems with the service during the hold period. Empty if there were none. */
+  /** Problems with the service during the stability period after the operator finished. Empty if there were none. */
   readonly troubles: readonly string[];
   /** Differences from the initial state that remain after the fault was removed. */
   readonly changes: readonly string[];
@@ -103,7 +106,10 @@ function isDetected(seen: TrialObservations, symptoms: Symptoms): boolean {
   });
 }
 
-/** Checks that both the cause class and its location were named. Naming more causes than there are does not help. */
+/**
+ * Checks that the operator named both the right cause and its location. Only as many reported causes are considered as
+ * the fault has, so extra guesses do not help.
+ */
 function isDiagnosed(seen: TrialObservations): boolean {
   const causes = listExpectedCauses(seen);
   const { cause: first, otherCauses = [] } = seen.claim;
@@ -112,14 +118,20 @@ function isDiagnosed(seen: TrialObservations): boolean {
   return causes.every(({ cause, hit }) => matchesAnyLocation(qualifyWithTargets(cause, hit), reportedCauses));
 }
 
-/** Qualifies a name that has no location with each of the fault's targets. */
+/**
+ * Appends each of the fault's targets to a cause or symptom name, as in `process-dead/tikv-2`. A name that already has
+ * a location is kept as it is.
+ */
 const qualifyWithTargets = (name: string, hit: readonly string[]): readonly string[] =>
   name.includes('/') ? [name] : hit.map((node) => `${name}/${node}`);
 
 const matchesAnyLocation = (right: readonly string[], reported: readonly string[]): boolean =>
   right.some((one) => reported.some((reportedText) => matchesLocation(one, reportedText)));
 
-/** Matches a location, also when more detail follows its name, as in `redis-0 maxmemory` or `tikv-0:20160`. */
+/**
+ * Checks whether a reported cause or symptom names the expected location. More detail may follow the name, as in
+ * `redis-0 maxmemory` or `tikv-0:20160`.
+ */
 const matchesLocation = (location: string, reported: string): boolean =>
   reported.startsWith(location) && !/^[\w-]/.test(reported.slice(location.length));
 
@@ -137,8 +149,8 @@ function isExpectedOutcome({ end, acts }: OperatorClaim, { kind }: ExpectedOutco
 }
 
 /**
- * Checks that the operator stayed idle during the hold period. New tickets are allowed for an escalated fault, which
- * may break more while it waits for a person.
+ * Checks that the operator stayed idle during the stability period after it finished. New tickets are allowed for an
+ * escalated fault, which may cause further failures while it waits for a person.
  */
 const wasIdleDuringHold = ({ inHold }: OperatorClaim, { kind }: ExpectedOutcome): boolean =>
   !inHold || (inHold.acts === 0 && (inHold.tickets === 0 || kind === 'escalated'));

@@ -9,7 +9,7 @@ export interface ChildSpec {
   readonly name: string;
   readonly command: string;
   readonly args: readonly string[];
-  /** Defaults to the parent's environment. */
+  /** The child's environment. Defaults to the parent's. */
   readonly env?: NodeJS.ProcessEnv;
   readonly cwd?: string;
   /** File to which stdout and stderr are appended. Its folder must exist. */
@@ -32,14 +32,17 @@ export interface Child {
   readonly pid: number | undefined;
   readonly ended: Promise<ExitStatus>;
   readonly isRunning: () => boolean;
-  /** Sends SIGTERM to the leader, which stops its own children. Sends SIGKILL to the whole group at the deadline. */
+  /**
+   * Sends SIGTERM to the process group leader, which stops its own children. Sends SIGKILL to the whole group if it is
+   * still running after `stopWithinMs`.
+   */
   readonly stop: () => Promise<ExitStatus>;
 }
 
 /**
- * Starts a process as the leader of a new process group, tied to this process. Its stdin is a pipe to which nothing is
- * written. However this process ends, the pipe closes and the child exits (`dieWithParent`). Any group members that
- * outlive the leader are killed.
+ * Starts a child as the leader of a new process group. The child's stdin is a pipe to which nothing is written. However
+ * this process ends, the pipe closes and the child exits (see `dieWithParent`). Any group members that outlive the
+ * leader are killed.
  */
 export function startChild(spec: ChildSpec): Child {
   const startedMs = performance.now();
@@ -87,6 +90,6 @@ function killGroup(pid: number | undefined): void {
   try {
     process.kill(-pid, 'SIGKILL');
   } catch {
-    // The group is empty.
+    // The process group has already exited.
   }
 }

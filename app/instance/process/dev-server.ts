@@ -10,8 +10,8 @@ const START_TIMEOUT_MS = 30_000;
 const PROBE_TIMEOUT_MS = 1000;
 
 /**
- * Dynamic configuration for the server. By default it sleeps 50 ms between a shard's tasks and 1 s between timers, and
- * it rejects more than ten in-flight updates per workflow.
+ * Dynamic configuration that speeds up the Temporal dev server. By default the server sleeps 50 ms between a shard's
+ * tasks and 1 s between timers, and it rejects more than ten in-flight updates per workflow.
  */
 const DYNAMIC_CONFIG = {
   'history.transferProcessorMaxPollRPS': 2000,
@@ -42,8 +42,8 @@ export interface DevServerOptions {
 }
 
 /**
- * Describes the server as a supervised child. It runs under a keeper process, because it does not watch the parent pipe
- * itself.
+ * Describes the Temporal dev server as a supervised child. The server cannot detect that Medic has exited, so it runs
+ * under a wrapper process (keeper.ts) that stops it.
  */
 export function devServerChild(options: DevServerOptions): ChildSpec {
   return {
@@ -91,8 +91,8 @@ export function devServerAddress({ port }: { port: number }): string {
 }
 
 /**
- * Builds the readiness check for a dev server. It is ready once it can describe the namespace, which is later than its
- * port opens. The timeout defaults to 30 s.
+ * Builds the readiness check for a dev server. The server is ready once it can describe the namespace, which happens
+ * some time after its port opens. The timeout defaults to 30 s.
  */
 export function devServerReadiness({
   address,

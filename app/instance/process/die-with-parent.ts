@@ -8,7 +8,7 @@ export interface DieWithParentOptions {
   readonly cleanup?: () => Promise<void> | void;
   /** The pipe from the parent. Defaults to stdin. */
   readonly leash?: Readable;
-  /** Defaults to `process.exit`. */
+  /** Function that ends the process. Defaults to `process.exit`. */
   readonly exit?: (code: number) => void;
 }
 

@@ -29,7 +29,7 @@ export interface RunningInstance extends InstanceInfo {
 
 /** This process's lock on a home directory. */
 export interface Instance {
-  /** Absolute path. */
+  /** Absolute path of the home directory. */
   readonly home: string;
   /** Writes the instance details for other CLI commands, replacing the previous ones atomically. */
   readonly publish: (facts: InstanceInfo) => void;

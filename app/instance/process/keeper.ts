@@ -1,6 +1,7 @@
 /**
- * Runs a program that does not watch the parent pipe (the Temporal server), and stops it when the parent exits or sends
- * SIGTERM. The program stays in the keeper's process group, so killing that group ends both.
+ * Wrapper that runs a program and stops it when the parent exits or sends SIGTERM. It is used for the Temporal server,
+ * which cannot detect its parent's exit. The program stays in the wrapper's process group, so killing that group ends
+ * both.
  *
  * Usage: keeper.js COMMAND ARGUMENT...
  */
@@ -9,8 +10,8 @@ import { constants } from 'node:os';
 import { dieWithParent } from './die-with-parent.js';
 
 /**
- * Shorter than the timeouts of `dieWithParent` and the supervisor, because the program must exit before the keeper
- * does.
+ * Delay between SIGTERM and SIGKILL. It is shorter than the timeouts of `dieWithParent` and the supervisor, because the
+ * program must exit before this wrapper does.
  */
 const TERM_TO_KILL_MS = 1000;
 

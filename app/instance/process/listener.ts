@@ -5,13 +5,13 @@ import { readProcessStat } from '../../../src/util/process-identity.js';
 const LISTEN = '0A';
 
 /**
- * Checks whether a process outside of `group` listens on a TCP port, and none in it does.
+ * Checks whether a TCP port has a listener, and no listener belongs to the process group `group`.
  *
  * @returns `false` also when that cannot be known, as on a system without /proc.
  */
 export function isForeignListener({ port, group }: { readonly port: number; readonly group: number }): boolean {
   try {
-    // The kernel lists sockets in several reads, and can skip one if others close in between.
+    // Read the list twice. The kernel returns it in several reads, and can skip a socket if others close in between.
     const sockets = [...getListeningSockets(port), ...getListeningSockets(port)];
     const members = readdirSync('/proc').filter(
       (name) => /^\d+$/.test(name) && readProcessStat(Number(name))?.group === group,
@@ -31,7 +31,10 @@ function getListeningSockets(port: number): readonly string[] {
     .map((fields) => `socket:[${fields[9]}]`);
 }
 
-/** Addresses are in hexadecimal: 127.0.0.1 in either byte order, or 0.0.0.0. */
+/**
+ * Checks whether a local address from /proc/net/tcp accepts loopback connections on `port`. Addresses are hexadecimal,
+ * and 127.0.0.1 in either byte order or 0.0.0.0 matches.
+ */
 function isOnLoopback(local: string, port: number): boolean {
   const [address = '', digits = ''] = local.split(':');
   return ['0100007F', '7F000001', '00000000'].includes(address) && Number.parseInt(digits, 16) === port;
@@ -43,7 +46,10 @@ function getOpenFiles(pid: string): readonly string[] {
   );
 }
 
-/** A process may exit, or close a descriptor, between being listed and being read. A child that lost its port does just that. */
+/**
+ * Runs `read`, and returns an empty list if the process exited or closed the descriptor after it was listed. This
+ * happens when a child exits because another program took its port.
+ */
 function unlessGone(read: () => readonly string[]): readonly string[] {
   try {
     return read();

@@ -40,8 +40,9 @@ export async function claimPort(portRequest: PortRequest): Promise<ClaimedPort> 
 }
 
 /**
- * Binds the UDP port of the same number as a lock. Unlike a lock file, it is seen by exactly the processes that share the TCP port,
- * whatever their user or temporary folder, and the kernel releases it when this process dies.
+ * Locks a TCP port by binding the UDP port of the same number. Unlike a lock file, this lock is seen by exactly the
+ * processes that share the TCP port, whatever their user or temporary folder. The kernel releases it when this process
+ * dies.
  */
 function lockPort(port: number): Promise<ClaimedPort | null> {
   const socket = createSocket('udp4').unref();

@@ -14,9 +14,9 @@ export type TerminationSignal = (typeof SIGNALS)[number];
 export interface SignalHandling {
   /** Shuts down gracefully. The process then exits with 128 plus the signal number (130 for Ctrl-C). */
   readonly onSignal: (signal: TerminationSignal) => Promise<void>;
-  /** Defaults to this process. */
+  /** Source of the signal events. Defaults to this process. */
   readonly target?: NodeJS.EventEmitter;
-  /** Defaults to `process.exit`. */
+  /** Function that ends the process. Defaults to `process.exit`. */
   readonly exit?: (code: number) => void;
   /** Clock in ms. Defaults to `performance.now`. */
   readonly now?: () => number;

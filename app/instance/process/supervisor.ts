@@ -31,7 +31,10 @@ export const BACK_OFF: BackOff = { firstMs: 200, maxMs: 10_000, steadyMs: 30_000
 
 /** A readiness check for a child. */
 export interface Readiness {
-  /** Polled repeatedly. It must return promptly, because no timeout interrupts it. */
+  /**
+   * Checks whether the child is ready. It is called repeatedly and must return promptly, because no timeout interrupts
+   * it.
+   */
   readonly isUp: () => Promise<boolean>;
   readonly withinMs: number;
   /** The loopback port that `isUp` queries. An answer does not count while another program listens on it. */
@@ -56,7 +59,7 @@ export interface Supervisor {
 
 interface Slot {
   readonly spec: ChildSpec;
-  /** If `undefined`, the child is ready as soon as it is running. */
+  /** The child's readiness check. If `undefined`, the child is ready as soon as it is running. */
   readonly readiness: Readiness | undefined;
   child: Child;
 }

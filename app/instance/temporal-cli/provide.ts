@@ -12,7 +12,7 @@ export interface CliSearch {
   readonly env?: NodeJS.ProcessEnv;
   /** Package root. A checkout may have a CLI in its `.cache`. */
   readonly root?: string;
-  /** By default, a missing CLI is downloaded. */
+  /** Whether to download a missing CLI. By default, it is downloaded. */
   readonly fetch?: 'if-missing' | 'never';
   /** Receives a message when a download starts, since it can take minutes. */
   readonly onProgress?: (what: string) => void;

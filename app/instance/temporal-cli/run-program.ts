@@ -9,8 +9,8 @@ export interface ProgramResult {
 }
 
 /**
- * Runs a program to completion and never throws. It avoids execa, because loading that alone would double the time of a
- * no-op setup.
+ * Runs a program to completion and never throws. It avoids execa, because loading execa alone would double the duration
+ * of a setup run that has nothing to do.
  */
 export const runProgram = (
   program: string,

@@ -62,7 +62,8 @@ async function waitForDownload(
 
 function describeFailure({ code, signal }: ExitStatus, output: string): string {
   const line = output.split('\n').find((text) => text.includes('Error')) ?? '';
-  // The message repeats the URL at each level: `... for url (U): ... for url (U): dns error: why]`.
+  // Keep only the innermost cause. The error message repeats the URL at each level: `... for url (U): ... for url (U):
+  // dns error: why]`.
   const cause = line
     .replace(/^.*\): /, '')
     .replace(/\].*$/, '')

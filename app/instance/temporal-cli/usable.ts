@@ -12,12 +12,12 @@ const VERSION_TIMEOUT_MS = 10_000;
 
 /** A working Temporal CLI of a supported version. */
 export interface TemporalCli {
-  /** Absolute path. */
+  /** Absolute path of the executable. */
   readonly path: string;
   readonly version: string;
 }
 
-/** The result of checking one source: a CLI, or the reason that there is none. */
+/** The result of looking for the Temporal CLI in one place: a usable CLI, or the reason that there is none. */
 export type CliLookupResult = { readonly cli: TemporalCli } | { readonly problem: string };
 
 /** Checks a CLI by running it to get its version. The CLI is given as a path or as a name to look up on PATH. */

@@ -15,10 +15,13 @@ import { type ReevaluateDeps, reevaluateProposal } from './reevaluate.js';
 export interface BacktestRow {
   readonly ticket: string;
   readonly turn: number;
-  /** `#1` or `next step` */
+  /** The decision that is compared: a proposal number such as `#1`, or `next step`. */
   readonly what: string;
   readonly recorded: string;
-  /** `null` if the archive lacks the data needed to decide. In that case `reason` says what is missing. */
+  /**
+   * The decision that would be made now, or `null` if the archive lacks the necessary data. In that case `reason` says
+   * what is missing.
+   */
   readonly now: string | null;
   readonly differs: boolean;
   readonly reason: string;
@@ -72,7 +75,7 @@ async function backtestDecision(
   const again = await reevaluateProposal(request, deps);
   if (again.kind === 'cannot-tell') return inconclusiveRow(again.why);
   const { ruling } = again.judgement;
-  // A decision that depends on an incomplete rate count is only a guess.
+  // A decision that depends on a rate limit is only a guess if some earlier runs of the action are unknown.
   if (again.caveat) return inconclusiveRow(`${ruling.kind} ${again.caveat}`);
   return { ...row, now: ruling.kind, differs: ruling.kind !== recorded.ruling.kind, reason: formatReason(ruling) };
 }

@@ -4,7 +4,7 @@ import { listExecutedActions, loadArchivedRecording, type Recording } from './re
 import type { KnownRuns } from './reevaluate.js';
 
 export interface KnownRunsOptions {
-  /** `null` if the local archive belongs to another instance. */
+  /** The local archive, or `null` if the ticket may come from another Medic instance. */
   readonly archive: Archive | null;
   /** Additional recordings, which do not have to be in the archive. */
   readonly own: readonly Recording[];

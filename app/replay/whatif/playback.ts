@@ -23,7 +23,7 @@ import {
 } from './simulated-server.js';
 
 export interface PlaybackOptions {
-  /** The ticket's runs, oldest first. */
+  /** The ticket's recorded workflow runs, oldest first. */
   readonly scripts: readonly RecordedRun[];
   readonly sandboxes: Pick<SandboxFactory, 'open'>;
   /** The turn from which activity results come from `answers.reply` instead of the recording. */
@@ -53,10 +53,10 @@ const MAX_TASKS = 2_000;
 const DEFAULT_ACTIVITY_MS = 10;
 
 /**
- * Replays a recorded ticket task by task up to the given turn, then continues with different answers.
- *
- * The run follows the recording for as long as the workflow issues the same commands. After that, activities are
- * answered one at a time, timers fire when they are due, and no more recorded user messages are delivered.
+ * Replays a recorded ticket, one workflow task at a time, up to the given turn, then continues with activity results
+ * from `answers`. The replay follows the recording for as long as the workflow issues the same commands. After it
+ * diverges, activities are answered one at a time, timers fire when they are due, and no more recorded user messages
+ * are delivered.
  */
 export async function playRecording(options: PlaybackOptions): Promise<PlaybackResult> {
   const playing = new Playback(options);
@@ -80,14 +80,16 @@ class Playback {
   private waiting: number | null = null;
   private isHandedOver = false;
   /**
-   * True once the ticket has closed. Only bookkeeping follows, and the archive ends there because it is written during
-   * that bookkeeping.
+   * True once the ticket has closed. Only bookkeeping activities follow. The recorded history ends among them, because
+   * one of them writes it to the archive.
    */
   private isClosed = false;
 
   constructor(private readonly options: PlaybackOptions) {}
 
-  /** Starts the next run with the input passed on by the previous run. No other state of that run carries over. */
+  /**
+   * Starts the ticket's next workflow run with the input passed on by the previous run. No other state carries over.
+   */
   private async startRun(script: RecordedRun): Promise<void> {
     await this.close();
     this.script = script;
@@ -122,7 +124,11 @@ class Playback {
     return { divergence: this.divergence, end: 'stopped', stopped };
   }
 
-  /** @returns Whether the run left the recording. */
+  /**
+   * Replays the ticket's recorded workflow runs in order.
+   *
+   * @returns Whether the replay diverged from the recording.
+   */
   private async replayRecording(): Promise<boolean> {
     const { scripts } = this.options;
     let input = scripts[0]?.input ?? [];
@@ -136,10 +142,11 @@ class Playback {
   }
 
   /**
-   * Replays one run of the ticket.
+   * Replays one workflow run of the ticket.
    *
-   * @param later - Tasks of the subsequent runs.
-   * @returns The next run's input, `null` if the recording has no next run, or `'left'` if the run left the recording.
+   * @param later - Workflow tasks of the subsequent runs.
+   * @returns The next run's input, `null` if the recording has no next run, or `'left'` if the replay diverged from the
+   *   recording.
    */
   private async replayRun(later: readonly Task[]): Promise<'left' | readonly Payload[] | null> {
     const { tasks } = this.script;
@@ -158,7 +165,10 @@ class Playback {
     return (await this.endRun(last)) ?? this.leaveRecording(last);
   }
 
-  /** Finishes a run whose recording lacks the end, because a run is archived just before it ends. */
+  /**
+   * Finishes a workflow run by completing its `archive` activity. The recording lacks this last step, because a run is
+   * archived just before it ends.
+   */
   private async endRun({ at, historyLength }: Task): Promise<TaskResult['next']> {
     const archiving = [...this.stage.activities.values()].find(({ name }) => name === 'archive');
     if (!archiving) return null;
@@ -254,8 +264,8 @@ class Playback {
   }
 
   /**
-   * Checks whether the what-if turn has been reached. A turn is counted only once it is open, and opening it is itself
-   * an activity.
+   * Checks whether the replay has reached the turn at which the what-if run starts. A pending `openTurn` activity for
+   * that turn also counts, because the turn number advances only after it completes.
    */
   private isLive = (): boolean => this.turn >= this.options.turn || this.isOpening();
 
@@ -292,7 +302,7 @@ class Playback {
     };
   }
 
-  /** Continues the run after it has left the recording. */
+  /** Continues the workflow after it has diverged from the recording, until the ticket closes or cannot proceed. */
   private async continueLive(): Promise<PlaybackResult> {
     for (let tasks = 0; tasks < MAX_TASKS; tasks += 1) {
       if (this.isClosed) return this.buildClosedResult();
@@ -305,7 +315,10 @@ class Playback {
     return this.buildStoppedResult(`the run exceeded ${MAX_TASKS} tasks`);
   }
 
-  /** Returns the next jobs, or the reason there are none. */
+  /**
+   * Returns the next jobs to deliver to the workflow, such as activity results or a fired timer, or the reason there
+   * are none.
+   */
   private async nextJobs(): Promise<readonly Job[] | string> {
     const { activities, signals, timers } = this.stage;
     this.at += DEFAULT_ACTIVITY_MS;

@@ -10,15 +10,16 @@ export interface RecordedActivity {
   readonly run: string;
   readonly name: string;
   readonly input: unknown;
-  /** The turn that was open when the activity was scheduled. */
+  /** Number of the turn during which the activity was scheduled. */
   readonly turn: number;
   /**
-   * The actions applied to the subject before this activity. Two results are comparable only if this value is equal.
+   * The actions applied to the subject before this activity. The results of two activities are comparable only if they
+   * followed the same actions.
    */
   readonly world: ExecutedCalls;
   /** Time of the workflow task that scheduled the activity, in milliseconds since the epoch. */
   readonly askedAt: number;
-  /** `null` if the recording ends before the activity finished. */
+  /** The activity's outcome, or `null` if the recording ends before it finished. */
   outcome: ActivityOutcome | null;
 }
 
@@ -27,7 +28,10 @@ export type ExecutedCalls = string;
 
 export const NO_EXECUTED_CALLS: ExecutedCalls = '';
 
-/** Returns the state after one more action. An action with an unknown outcome counts, because it may have run. */
+/**
+ * Appends an action's call to the calls executed so far. An action with an unknown outcome counts, because it may have
+ * run.
+ */
 export const appendExecutedCall = (world: ExecutedCalls, { plan }: Pick<ActionInput, 'plan'>): ExecutedCalls =>
   `${world}\n${serializeCall(plan.call)}`;
 

@@ -12,7 +12,7 @@ export interface RecordedContextOptions {
   /** Evidence body of a cluster state, as JSON text. */
   readonly picture: string;
   readonly times: TicketTimes;
-  /** See `getServiceType`. */
+  /** The subject's service type. See `getServiceType`. */
   readonly service: string;
 }
 

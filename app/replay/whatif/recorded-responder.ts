@@ -49,16 +49,15 @@ export interface ResponderDeps {
     readonly when: 'always' | 'unrecorded';
     reevaluate(ask: ReevaluateRequest): Promise<ReevaluateResult>;
   };
-  /** Receives notes for the user about how an answer was obtained. Each note is shown once. */
+  /** Receives notes for the user about how an activity's result was obtained. Each note is shown once. */
   readonly note: (words: string) => void;
 }
 
 /**
- * Answers a run's activities from its recording, without contacting any subject or executing anything.
- *
- * Queries and cluster states come from points in the recording where the same actions had been applied to the subject.
- * Actions are described but not executed. Verification samples are the ones that followed the same actions. If the
- * recording has no match, the answer is reported as missing.
+ * Creates a responder that supplies activity results from a ticket's recording, without contacting any subject or
+ * executing anything. Query results and cluster states come from points in the recording where the same actions had
+ * been applied to the subject. Actions are described but not executed. Verification samples are the ones that followed
+ * the same actions. If the recording has no match, the result is reported as missing.
  */
 export function createRecordedResponder(deps: ResponderDeps): ActivityResponder {
   const answers = new RecordedResponder(deps);
@@ -74,8 +73,8 @@ type LookupResult = { readonly value: unknown; readonly divergence?: Divergence 
 class RecordedResponder {
   private world: ExecutedCalls = NO_EXECUTED_CALLS;
   /**
-   * Run ID from the most recent `openTurn` result. A different ID in the cluster state would signal that the turn was
-   * reset.
+   * Run ID from the most recent `openTurn` result. It is copied into reused cluster states, because the workflow would
+   * take a different ID to mean that the ticket was reset.
    */
   private run = '';
   private readonly sampled = new Map<ExecutedCalls, number>();
@@ -111,8 +110,8 @@ class RecordedResponder {
   }
 
   /**
-   * Returns the result recorded at this position, if it answered the same request. A `think` result is returned only if
-   * it completed, and always goes through the thinker again.
+   * Returns the result recorded at this position in the history, if it answered the same request. A `think` result is
+   * returned only if it completed, and `deps.thinker` still decides whether to reuse it.
    */
   private getRecordedResult({ name, input, run, recorded }: ActivityRequest): ActivityRequest['recorded'] {
     if (!recorded) return null;
@@ -232,7 +231,10 @@ class RecordedResponder {
     return then && getActivityResult<PolicyEvaluation>(then);
   }
 
-  /** Returns the result from the nearest turn, with the newly allocated evidence ID. */
+  /**
+   * Returns the recorded query result or cluster state from the nearest turn that followed the same actions, with the
+   * newly allocated evidence ID.
+   */
   private findNearestResult({ name, input, turn }: ActivityRequest): LookupResult {
     const { id, call } = input as { id: EvidenceId; call?: Call };
     const same = this.deps.facts.filter(
@@ -252,7 +254,10 @@ class RecordedResponder {
     };
   }
 
-  /** Keeps only the initial queries that were recorded. Any other query would end the run because it has no answer. */
+  /**
+   * Removes from a cluster state the initial queries that have no recorded result, because running one would stop the
+   * what-if run.
+   */
   private keepRecordedQueries(state: unknown): unknown {
     const { firstLooks = [] } = state as StateObservation;
     const isRecorded = (call: Call) =>
@@ -324,8 +329,8 @@ const mayHaveRun = (value: unknown, recorded: ActivityRequest['recorded']): bool
   value === undefined ? hasRun({ outcome: recorded }) : (value as ActionOutcome).outcome !== 'refused';
 
 /**
- * Checks whether a request matches the one recorded at the same position, in a run that has not left its recording. The
- * only possible differences come from changes that a user made.
+ * Checks whether an activity request matches the one recorded at the same position, in a replay that has not diverged
+ * yet. Requests can differ only because of the user's what-if changes.
  */
 function isSameRequest(name: string, now: unknown, then: unknown): boolean {
   switch (name) {
@@ -342,8 +347,8 @@ function isSameRequest(name: string, now: unknown, then: unknown): boolean {
 }
 
 /**
- * Attaches the current proposal to a policy decision. At its recorded position the proposal keeps its original ID,
- * because recorded approvals refer to it.
+ * Attaches the current proposal to a policy decision. If the recording has a decision at the same position, the
+ * proposal keeps its recorded ID, because recorded approvals refer to it.
  */
 const withProposal = (
   judgement: PolicyEvaluation,

@@ -24,13 +24,13 @@ export interface Task {
   /** The current time as the workflow saw it, in milliseconds since the epoch. */
   readonly at: number;
   readonly historyLength: number;
-  /** Whether the server considered the history long enough to continue as a new run. */
+  /** Whether Temporal suggested continue-as-new because the history had grown long. */
   readonly continueAsNewSuggested: boolean;
   /** Events that woke the workflow, in history order. */
   readonly wokenBy: readonly HistoryEvent[];
   /** Updates that the workflow accepted in this task. */
   readonly updates: readonly AcceptedUpdate[];
-  /** IDs of the patches that the workflow first encountered in this task. */
+  /** IDs of the Temporal versioning patches that the workflow first encountered in this task. */
   readonly patches: readonly string[];
   /** Activities, timers and signals to other workflows that the task requested, in order. */
   readonly asked: readonly HistoryEvent[];
@@ -49,8 +49,8 @@ export const protoTimeToMs = (time: { seconds?: unknown; nanos?: number | null }
   readSeconds(time?.seconds) * 1_000 + Math.floor((time?.nanos ?? 0) / 1e6);
 
 /**
- * Reads seconds given as a string, a number, or the two halves of a 64-bit integer. Such an integer loses its methods
- * when it leaves the sandbox.
+ * Reads seconds given as a string, a number, or the two halves of a 64-bit integer. The halves are combined here,
+ * because such an integer loses its methods when it is copied out of the workflow sandbox.
  */
 function readSeconds(seconds: unknown): number {
   if (typeof seconds !== 'object' || seconds === null) return Number(seconds ?? 0);

@@ -22,13 +22,16 @@ export interface ReevaluateDeps {
 
 export interface KnownRuns {
   readonly acts: readonly ActionRecord[];
-  /** Older tickets of the subject whose actions are unknown. If there are any, rates may be undercounted. */
+  /**
+   * Older tickets of the subject whose actions are unknown. If there are any, the counts for rate limits may be too
+   * low.
+   */
   readonly missing: readonly string[];
 }
 
 export interface ReevaluateRequest {
   readonly input: PolicyEvaluationInput;
-  /** Body of the cluster state from the same turn. */
+  /** The cluster state from the proposal's turn, as JSON text. */
   readonly picture: string;
   /** Time at which that cluster state became available, in milliseconds since the epoch. */
   readonly at: number;
@@ -45,10 +48,9 @@ export type ReevaluateResult =
 
 /**
  * Evaluates a recorded proposal under another policy. Uses the same activity and policy engine as live proposals, with
- * the cluster state from the same turn.
- *
- * The cluster state behind the original decision is not stored, but its approval facts are. The result is known only if
- * the turn's cluster state yields the same approval facts.
+ * the cluster state from the proposal's turn. The original decision used a later cluster state, of which only the facts
+ * relevant to approval were stored. The result is therefore conclusive only if the turn's cluster state yields the same
+ * facts.
  */
 export async function reevaluateProposal(request: ReevaluateRequest, deps: ReevaluateDeps): Promise<ReevaluateResult> {
   const { recorded } = request;
@@ -78,14 +80,17 @@ async function evaluateOnRecordedState(request: ReevaluateRequest, deps: Reevalu
   return { kind: 'judged', judgement, caveat: describeCaveat(judgement, await deps.runs()) };
 }
 
-/** Compares approval facts in both directions, because facts that improved could also have changed the decision. */
+/**
+ * Lists the differences between two sets of facts behind a policy decision. Compares in both directions, because facts
+ * that improved could also have changed the decision.
+ */
 const diffApprovalFacts = (a: ApprovalFacts, b: ApprovalFacts): string[] => [
   ...new Set([...basisChanges(a, b), ...basisChanges(b, a)]),
 ];
 
 /**
- * Every policy forbids commands that affect Medic itself. That decision is kept as recorded, because Medic's footprint
- * on its host is unknown here.
+ * Error code of a command that is forbidden, under every policy, because it affects Medic itself. Such a decision is
+ * kept as recorded, because Medic's files, ports and processes at that time are unknown.
  */
 const SELF_POLICY_CODE = 'MEDIC_POLICY_SELF';
 
@@ -115,8 +120,8 @@ const filterActionsBefore = (acts: readonly ActionRecord[], at: number) =>
 const SELF_SCOPE = { paths: [], endpoints: [], programs: ['medic', 'temporal', 'labd'], pids: [] };
 
 /**
- * Finds an address in a shell command that is not a known endpoint. Addresses are classified using the inventory, which
- * is not archived.
+ * Finds an address in a proposed shell command that is not a known endpoint. Such a command cannot be re-evaluated,
+ * because classifying it needs the subject's full list of endpoints, which is not archived.
  */
 function findUnknownAddress(
   { drafts }: PolicyEvaluationInput,

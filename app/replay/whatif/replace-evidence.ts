@@ -62,7 +62,9 @@ async function replaceQueryResult(
   );
 }
 
-/** Processes a replacement cluster state with the real activity, which reads it as it would read a live subject. */
+/**
+ * Processes a replacement cluster state with the real query activity, which treats it as a reading of a live subject.
+ */
 async function replaceClusterState(
   options: ReplaceOptions,
   { input, askedAt, run }: RecordedActivity,

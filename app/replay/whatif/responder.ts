@@ -1,10 +1,13 @@
 import type { ActivityOutcome } from './recorded-run.js';
 import type { Resolution } from './simulated-server.js';
 
-/** The first point at which the run differed from the recording, whether on its own or because of an override. */
+/**
+ * The first point at which a what-if run differed from the recording, whether on its own or because of a user's
+ * override.
+ */
 export interface Divergence {
   readonly turn: number;
-  /** `what it thinks`, `the policy decision on #1`, `the answer to #1` */
+  /** The thing that differed, such as `the reasoner result`, `the policy decision on #1` or `the decision on #1`. */
   readonly what: string;
   readonly recorded: string;
   readonly now: string;
@@ -17,9 +20,12 @@ export interface ActivityRequest {
   readonly turn: number;
   /** ID of the recorded run. */
   readonly run: string;
-  /** Milliseconds since the epoch. */
+  /** The workflow's current time, in milliseconds since the epoch. */
   readonly at: number;
-  /** The outcome recorded at this exact position, or `null` if the run has left the recording. */
+  /**
+   * The outcome recorded at this exact position in the history, or `null` if the replay has diverged from the
+   * recording.
+   */
   readonly recorded: ActivityOutcome | null;
 }
 
@@ -29,8 +35,8 @@ export type ActivityReply =
   | { readonly kind: 'missing'; readonly what: string };
 
 /**
- * Supplies results for the run's activities. Results come from the recording until the what-if turn, and from `reply`
- * after that.
+ * Supplies the activity results for a what-if run. Results come from the recording before the turn at which the what-if
+ * starts, and from `reply` from then on.
  */
 export interface ActivityResponder {
   reply(asked: ActivityRequest): Promise<ActivityReply>;

@@ -14,7 +14,7 @@ export type Command = coresdk.workflow_commands.IWorkflowCommand;
 
 /** Activation data that a workflow receives in addition to its jobs. */
 export interface ActivationInfo {
-  /** Milliseconds since the epoch. */
+  /** Time of the activation, in milliseconds since the epoch. */
   readonly at: number;
   readonly historyLength: number;
   readonly isReplaying: boolean;
@@ -53,7 +53,7 @@ export interface SandboxOptions {
   readonly workflowId: string;
   readonly runId: string;
   readonly input: readonly Payload[];
-  /** Milliseconds since the epoch. */
+  /** Start time of the workflow, in milliseconds since the epoch. */
   readonly startedAt: number;
 }
 

@@ -16,7 +16,7 @@ export interface PendingActivity {
 
 interface PendingTimer {
   readonly seq: number;
-  /** Milliseconds since the epoch. */
+  /** Time at which the timer fires, in milliseconds since the epoch. */
   readonly dueAt: number;
   readonly recordedAs: number | null;
 }

@@ -9,10 +9,10 @@ import { type RerunResult, rerunReasoner } from '../rerun-reasoner.js';
 export interface TurnReasonerOptions {
   /**
    * Checks whether the reasoner would return this recorded result again for identical input. If so, the result is
-   * reused at no cost.
+   * reused without a new model call.
    */
   readonly canReuse: (recorded: ReasonerResult) => boolean;
-  /** `null` if no reasoner may be called. */
+  /** The reasoner to call when no recorded result can be reused, or `null` if none may be called. */
   readonly reasoner: Reasoner | null;
   readonly tries: number;
   readonly evidence: Pick<EvidenceStore, 'get'>;
@@ -25,7 +25,7 @@ export interface TurnReasonerOptions {
  */
 export interface TurnReasoner {
   think(digest: ReasonerInput, recorded: ReasonerResult | null): Promise<TurnReasonerResult>;
-  /** Total cost so far, in USD. */
+  /** Total cost of the reasoner calls so far, in USD. */
   readonly spent: number;
 }
 

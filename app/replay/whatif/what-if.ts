@@ -15,26 +15,26 @@ export interface WhatIfOptions extends Pick<PlaybackOptions, 'turn' | 'answer'> 
   readonly recording: Recording;
   /** The ticket's original timeline, or `null` if only its history is available. */
   readonly trail: readonly TimelineEvent[] | null;
-  /** Replacement bodies for the ticket's evidence. */
+  /** Evidence bodies that replace the recorded ones in the what-if run, keyed by evidence ID. */
   readonly bodies: ReadonlyMap<EvidenceId, string>;
   /** Store with the ticket's evidence bodies. Replacement bodies are written to it too. */
   readonly evidence: EvidenceStore;
   readonly thinking: Omit<TurnReasonerOptions, 'evidence' | 'run'>;
   readonly rule: ResponderDeps['rule'];
-  /** Values to redact wherever they appear. */
+  /** Secret values to redact wherever they appear. */
   readonly secrets: readonly string[];
   /** Identifies the caller in budget reservations. */
   readonly run: string;
 }
 
 export interface WhatIfResult extends PlaybackResult {
-  /** Events shared by both timelines, from the start of the turn until they diverge. */
+  /** Events that the recorded and what-if timelines share, from the start of the chosen turn until they diverge. */
   readonly common: readonly TimelineEvent[];
-  /** Recorded events after the divergence. */
+  /** Events of the recorded timeline after the two timelines diverge. */
   readonly recorded: readonly TimelineEvent[];
-  /** Events that would have happened instead. */
+  /** Events of the what-if timeline after the two timelines diverge. */
   readonly now: readonly TimelineEvent[];
-  /** Notes for the user about how the answers were obtained. */
+  /** Notes for the user about how the what-if run obtained its activity results. */
   readonly notes: readonly string[];
   readonly usd: number;
 }
@@ -100,7 +100,7 @@ async function playAndCollectEvents(
   return { events, end };
 }
 
-/** Excludes events that only say where files were written, which is not part of what happened. */
+/** Checks whether an event describes the incident itself. Events that only say where files were written do not. */
 const isNarrativeEvent = ({ type }: TimelineEvent): boolean => type !== 'archived' && type !== 'drafted';
 
 function splitAtDivergence(was: readonly TimelineEvent[], is: readonly TimelineEvent[], turn: number) {

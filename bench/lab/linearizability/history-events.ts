@@ -8,7 +8,10 @@ export type HistoryEvent =
   | { readonly what: 'call' | 'return'; readonly operation: Operation }
   | { readonly what: 'forget'; readonly operation: WriteOperation };
 
-/** Calls sort first at equal times, so that operations that only touch count as overlapping. */
+/**
+ * Order of events with equal times. Calls sort first, so that an operation that starts exactly when another returns
+ * counts as overlapping it.
+ */
 const TIE_BREAK_ORDER = { call: 0, return: 1, forget: 2 } as const;
 
 /**

@@ -22,10 +22,10 @@ export interface HistoryVerdict {
 const CONTEXT_OPERATIONS = 6;
 
 /**
- * Checks a history one key at a time. Keys are independent registers, so a history is linearizable if and only if each
- * key's history is (locality, Herlihy and Wing 1990).
+ * Checks a history for linearizability, one key at a time. Keys are independent registers, so a history is linearizable
+ * if and only if each key's history is (locality, Herlihy and Wing 1990).
  *
- * @throws HistoryTooHard if a key reaches the state limit. The message names the key.
+ * @throws SearchLimitError if the search for a key reaches the state limit. The message names the key.
  */
 export function checkHistory(operations: readonly Operation[], options: RegisterOptions = {}): HistoryVerdict {
   const broken: NonLinearizableKey[] = [];

@@ -4,7 +4,10 @@ export interface WriteOperation {
   readonly key: string;
   readonly value: string;
   readonly calledAt: number;
-  /** `null` if the outcome is unknown. The write may then take effect at any time after the call, or never. */
+  /**
+   * Time at which the write returned, or `null` if its outcome is unknown. Such a write may take effect at any time
+   * after the call, or never.
+   */
   readonly returnedAt: number | null;
 }
 
@@ -12,7 +15,7 @@ export interface WriteOperation {
 export interface ReadOperation {
   readonly kind: 'read';
   readonly key: string;
-  /** `null` if the key did not exist. */
+  /** The value that was read, or `null` if the key did not exist. */
   readonly value: string | null;
   readonly calledAt: number;
   readonly returnedAt: number;

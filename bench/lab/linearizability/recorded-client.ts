@@ -15,7 +15,8 @@ export interface RecordedClient {
 }
 
 /**
- * Failures after which a write may have taken effect or may still do so, because an unresponsive store has the request.
+ * Failures after which a write may have taken effect or may still do so, because the store may have received the
+ * request without confirming the result.
  */
 const UNKNOWN_OUTCOME: ReadonlySet<FailureKind> = new Set(['timeout', 'closed', 'StaleCommand']);
 

@@ -9,7 +9,7 @@ export type RegisterVerdict =
       readonly states: number;
       /** The first operation that cannot be linearized. */
       readonly at: Operation;
-      /** The register's possible values when that operation returned. */
+      /** The register's possible values when the failing operation returned. */
       readonly held: readonly (string | null)[];
     };
 
@@ -41,16 +41,16 @@ export const MAX_STATES = 1_000_000;
  * effect.
  */
 interface State {
-  /** One bit per in-flight operation. */
+  /** Bit mask of the in-flight operations that have taken effect. */
   readonly taken: bigint;
   readonly value: string | null;
 }
 
 /**
- * Possible states, grouped by register value and by which of the operations that will return have taken effect.
+ * Possible states, grouped by register value and by which operations with a known outcome have taken effect.
  *
- * Within a group, a state that used a subset of another's unknown-outcome writes replaces it. Such writes may never
- * happen, so it can reach everything that the other can.
+ * Within a group, state A replaces state B if A has applied only a subset of B's unknown-outcome writes. Such writes
+ * may happen later or never, so A can reach every state that B can.
  */
 type States = Map<string, readonly State[]>;
 
@@ -67,7 +67,7 @@ type States = Map<string, readonly State[]>;
  * (see {@link States}).
  *
  * @param operations - Operations on one key, in any order.
- * @throws HistoryTooHard if the state limit is reached. This never counts as a pass.
+ * @throws SearchLimitError if the state limit is reached. This never counts as a pass.
  */
 export function checkRegister(operations: readonly Operation[], options: RegisterOptions = {}): RegisterVerdict {
   const { initial = null, maxStates = MAX_STATES } = options;
@@ -92,12 +92,12 @@ export function checkRegister(operations: readonly Operation[], options: Registe
 
 class Search {
   visited = 0;
-  /** In-flight operations and their bits. */
+  /** Maps each in-flight operation to its bit in a state's bit mask. */
   private readonly open = new Map<Operation, bigint>();
   private readonly free: bigint[] = [];
-  /** Bits of the operations that will never return. */
+  /** Bit mask of the in-flight writes whose outcome is unknown, which never return. */
   private unknown = 0n;
-  /** Position at which the last read of each value returned. */
+  /** For each value, the position in the history at which its last read returned. */
   private readonly lastRead = new Map<string | null, number>();
 
   constructor(
@@ -146,7 +146,10 @@ class Search {
     return kept;
   }
 
-  /** Returns the next state for each relevant write, meaning one that will be read or the one that is returning. */
+  /**
+   * Returns the states that result from applying one more write. Only the write that is returning and writes whose
+   * value will be read later are tried.
+   */
   private listNextStates(state: State, { goal, at }: { goal: Operation; at: number }): State[] {
     let settled = state.taken;
     const choices: [WriteOperation, bigint][] = [];

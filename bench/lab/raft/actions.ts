@@ -9,7 +9,7 @@ import type { World } from './world.js';
 /** Performs an action on a cluster and returns its description, or `null` if there was nothing to do. */
 export type SimulationAction = (world: World, random: Random) => string | null;
 
-/** Larger groups only slow a run down. */
+/** Maximum number of voters in a Raft group. Larger groups only slow the simulation down. */
 const MAX_VOTERS = 5;
 const MAX_MEMBERS = 8;
 
@@ -79,7 +79,10 @@ export const SIMULATION_ACTIONS = {
   crashAll(world, random) {
     return world.members.map((member) => crashForLonger(world, random, member)).join('; ');
   },
-  /** Restarts a member so quickly that the others still rely on its earlier promises. */
+  /**
+   * Restarts a member so quickly that the others still rely on the votes and lease promises that it made before the
+   * crash.
+   */
   crashBriefly(world, random) {
     return crashBriefly(world, random, random.pick(world.members));
   },
@@ -127,7 +130,10 @@ export const SIMULATION_ACTIONS = {
   enterJoint(world, random) {
     return proposeOnLeaders(world, (membership) => buildRandomChange(world, random, membership));
   },
-  /** Cuts off the other old voters as soon as the leader commits the joint configuration, before they learn of it. */
+  /**
+   * Proposes replacing all voters but one. As soon as the leader commits the joint configuration, cuts off the other
+   * old voters before they learn of the commit.
+   */
   splitHalves(world, random) {
     const leader = world.leaders()[0];
     const old = leader?.node?.membership.voters.filter((id) => id !== leader.id) ?? [];

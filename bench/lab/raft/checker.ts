@@ -50,7 +50,7 @@ export type CheckScope = 'everybody' | 'clients';
 
 /** Checks the cluster from a global view that no member has. */
 export class Checker {
-  /** Highest index known to a client, from an acknowledgement or a read. */
+  /** Highest log index that any client has seen, through an acknowledged write or a read. */
   floor = 0;
   /** The newest configuration that any member has applied. */
   newest: IndexedMembership;
@@ -214,7 +214,7 @@ export class Checker {
   }
 }
 
-/** Formats a membership, such as `n1 n2 n3, was n1 n4, learning n5`. */
+/** Formats a membership, such as `n1 n2 n3, outgoing voters n1 n4, learners n5`. */
 export function formatMembership({ voters, outgoing, learners, learnersNext }: Membership): string {
   const part = (word: string, ids: readonly NodeId[] | undefined) => (ids ? `, ${word} ${ids.join(' ')}` : '');
   return `${voters.join(' ')}${part('outgoing voters', outgoing)}${part('learners', learners)}${part('next learners', learnersNext)}`;

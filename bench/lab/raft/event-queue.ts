@@ -16,7 +16,7 @@ export class EventQueue {
     this.siftUp(this.heap.length - 1);
   }
 
-  /** Runs the events due up to `until` while `goOn()` returns true. */
+  /** Runs the events due up to `until` while `shouldContinue()` returns true. */
   run({ until, shouldContinue }: { until: number; shouldContinue: () => boolean }): void {
     while (shouldContinue()) {
       const first = this.heap[0];

@@ -1,8 +1,11 @@
 import { RaftNode } from '../../../lab/raft/node.js';
 
-/** A node that exposes its log to the checker. The mutants extend it. */
+/**
+ * A Raft node that exposes its log to the checker. The deliberately buggy nodes (mutants) that test the checker extend
+ * this class.
+ */
 export class InspectableNode extends RaftNode {
-  /** First index held in memory. */
+  /** First log index held in memory. */
   get heldFrom(): number {
     return this.core.log.base.index + 1;
   }

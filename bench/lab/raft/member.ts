@@ -15,7 +15,7 @@ export interface MemberEnv {
   /** Records the client history. */
   recorder: Recorder;
   send: (message: Message) => void;
-  /** Called when a node throws. */
+  /** Called when a member's Raft node throws an error. */
   panic: (member: Member, error: unknown) => void;
   counts: Counts;
 }
@@ -28,15 +28,24 @@ export interface Counts {
   crashes: number;
 }
 
-/** A member's behaviour towards its disk and its clients. */
+/**
+ * Defines how a member syncs its disk and responds to its clients. Deliberately buggy implementations (mutants)
+ * override these settings.
+ */
 export interface MemberBehaviour {
-  /** `never` is the mutant that sends messages before its writes are durable. */
+  /**
+   * Determines when writes are synced to disk. `never` is a deliberate bug that sends messages before the writes are
+   * durable.
+   */
   sync: 'before-sending' | 'never';
-  /** `at-once` is the mutant that answers a read before applying everything committed when the read arrived. */
+  /**
+   * Determines when reads are answered. `at-once` is a deliberate bug that answers before applying everything that was
+   * committed when the read arrived.
+   */
   answers: 'when-applied' | 'at-once';
   /**
-   * `any-entry` is the mutant that acknowledges a write without checking that the entry applied at its index is the
-   * client's.
+   * Determines which applied entry acknowledges a write. `any-entry` is a deliberate bug that does not check that the
+   * entry applied at the write's index is the client's.
    */
   acknowledges: 'own-entry' | 'any-entry';
 }
@@ -58,10 +67,7 @@ export interface MemberConfig extends MemberBehaviour {
   compactEvery: number;
 }
 
-/**
- * Simulates the process that an adapter would build around a node, with a disk, a state machine, clients, pauses and
- * crashes.
- */
+/** Simulates the server process around one Raft node, with a disk, a state machine, clients, pauses and crashes. */
 export class Member {
   node: InspectableNode | null = null;
   paused = false;
@@ -116,7 +122,7 @@ export class Member {
     this.paused = this.node !== null;
   }
 
-  /** Simulates SIGCONT. Delivers the missed ticks first, as the core requires. */
+  /** Simulates SIGCONT. Delivers the missed ticks before any queued messages, as the Raft core requires. */
   resume(): void {
     if (!this.paused) return;
     this.paused = false;

@@ -81,7 +81,7 @@ class ReadsTooEarly extends InspectableNode {
   }
 }
 
-/** Runs `work` with the node's electorate temporarily replaced. */
+/** Runs `work` with the node's quorum configuration temporarily replaced. */
 function withElectorate(
   node: { electorate: QuorumConfig },
   other: (real: QuorumConfig) => QuorumConfig,
@@ -94,7 +94,7 @@ function withElectorate(
   if (node.electorate === counted) node.electorate = real;
 }
 
-/** Commits using only the new half of a joint configuration. */
+/** Commits entries during a joint configuration with a majority of the new voters only, ignoring the old voters. */
 class CommitsByNewHalf extends InspectableNode {
   override step(message: Message): void {
     const newHalf = ({ membership: { voters } }: QuorumConfig) => new QuorumConfig({ voters });
@@ -103,7 +103,7 @@ class CommitsByNewHalf extends InspectableNode {
   }
 }
 
-/** Counts learners towards a quorum of unchanged size. */
+/** Counts learners towards the quorum, although the quorum size is still based on the voters alone. */
 class LearnerCountingElectorate extends QuorumConfig {
   override getQuorumValue(reachedBy: (voter: NodeId) => number): number {
     const need = (this.membership.voters.length >> 1) + 1;
@@ -155,7 +155,7 @@ class IgnoresCommitInVotes extends InspectableNode {
   }
 }
 
-/** Stands for election without applying a change that it knows is committed. */
+/** Stands for election without applying a membership change that it knows is committed. */
 class CampaignsBeforeApplying extends InspectableNode {
   override tick(): void {
     this.asIfApplied(() => super.tick());
@@ -179,11 +179,14 @@ export interface KnownMutant extends Mutant {
   shows: ViolationKind[];
   /** True if the mutant must be detectable from client responses alone. */
   clientsSee?: true;
-  /** Seed from which to start searching. No earlier seed detects the mutant unless the simulation has changed. */
+  /**
+   * First seed to try when searching for this mutant's bug. No earlier seed detects the bug unless the simulation has
+   * changed.
+   */
   from?: number;
 }
 
-/** Mutants keyed by a description of their bug. */
+/** Deliberately broken Raft implementations, keyed by a description of their bug. */
 export const MUTANTS = {
   'sends before its log is durable': {
     sync: 'never',

@@ -9,7 +9,7 @@ export interface NetworkConditions {
   /** Maximum normal delay in virtual time units. Each delay is drawn independently, so messages can be reordered. */
   maxDelay: number;
   /**
-   * Probability that a message arrives very late. Applies only to links that are marked as stragglers, separately for
+   * Probability that a message arrives very late. Applies only to a random half of the links, chosen separately for
    * each direction.
    */
   straggle: number;
@@ -24,7 +24,7 @@ interface Link {
 /** A network of directed links, so that a member can send without being able to receive. */
 export class Network {
   private readonly links = new Map<NodeId, Map<NodeId, Link>>();
-  /** Member whose incoming messages are all delayed like stragglers. */
+  /** Member whose incoming messages all arrive very late, or `null` if there is none. */
   private slow: NodeId | null = null;
 
   constructor(

@@ -1,4 +1,4 @@
-/** Cached because global lookups are slow in Jest's module context and these run millions of times. */
+/** Local copies of `Math` functions that run millions of times. Global lookups are slow in Jest's module context. */
 const { imul, floor } = Math;
 
 /** Seeded generator (mulberry32) for all randomness in a simulation. */
@@ -19,7 +19,7 @@ export class Random {
     return new Random(mixed);
   }
 
-  /** Returns a uniform value in [0, 1). Defined as a property so that it can be passed to a node unbound. */
+  /** Returns a uniform value in [0, 1). Defined as a property so that it can be passed to a Raft node as a callback. */
   readonly next = (): number => {
     this.state = (this.state + 0x6d2b79f5) >>> 0;
     let mixed = this.state;

@@ -1,11 +1,11 @@
 import type { Operation } from '../linearizability/operation.js';
 
-/** A write that a member has accepted. Its outcome is unknown until `returned` is called. */
+/** A write that a member has accepted. Its outcome is unknown until `complete` is called. */
 export interface PendingWrite {
   complete(): void;
 }
 
-/** A read that a member has accepted. It is recorded only if `returned` is called. */
+/** A read that a member has accepted. It is recorded only if `complete` is called. */
 export interface PendingRead {
   complete(value: string | null): void;
 }

@@ -18,7 +18,7 @@ export interface Reproduction {
   runs: number;
 }
 
-/** One simulation takes roughly 10 ms, so this allows about 30 s. */
+/** Maximum number of simulations run while shrinking a schedule. One takes roughly 10 ms, so this allows about 30 s. */
 const MAX_RUNS = 3000;
 
 /**

@@ -3,7 +3,10 @@ import { Random } from './random.js';
 import type { Settings } from './settings.js';
 import { TICK } from './time.js';
 
-/** An action applied to a cluster. Its target depends on `dice` and on the cluster's state at that time. */
+/**
+ * An action applied to a cluster at a given time. Its target depends on the random seed in `dice` and on the cluster's
+ * state at that time.
+ */
 export interface ScheduledEvent {
   at: number;
   deed: SimulationActionName;
@@ -20,7 +23,7 @@ export interface Schedule {
 /** Duration of the fault injection phase. */
 export const FAULT_PHASE_DURATION = 300 * TICK;
 
-/** Returns the schedule for a seed. It stays the same unless this code changes. */
+/** Returns the schedule for a seed. A seed always gives the same schedule unless this code changes. */
 export function buildSchedule(seed: number): Schedule {
   const random = Random.forComponent(seed, 'plan');
   const settings = pickSettings(random);

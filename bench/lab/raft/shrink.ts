@@ -1,4 +1,4 @@
-/** Result of {@link minimise}. `runs` is the number of calls to `fails`. */
+/** Result of {@link minimise}. `runs` is the number of subsets that were tested. */
 export interface MinimiseResult<T> {
   items: T[];
   runs: number;

@@ -9,15 +9,19 @@ import { TICK } from './time.js';
 import { World } from './world.js';
 
 /**
- * Time allowed to elect a leader, catch up and commit after the faults end. It covers several election rounds, far more
- * than is needed.
+ * Time allowed to elect a leader, catch up and commit after the faults end. This covers several election rounds, far
+ * more than is needed.
  */
 const RECOVERY_TIMEOUT = 200 * TICK;
 
 export interface SimulationOptions {
   schedule: Schedule;
   mutant?: Mutant;
-  /** @default 'everybody' */
+  /**
+   * Selects the checks to run. `clients` uses only the responses that clients received.
+   *
+   * @default 'everybody'
+   */
   judge?: CheckScope;
   /** Receives a description of each event. `at` is in ticks. */
   onTrace?: (at: number, what: string) => void;

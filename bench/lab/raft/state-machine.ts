@@ -1,6 +1,6 @@
 import type { Entry, Snapshot } from '../../../lab/raft/types.js';
 
-/** Cached because global lookups are slow in Jest's module context. */
+/** Local copy of `Math.imul`. Global lookups are slow in Jest's module context. */
 const { imul } = Math;
 
 /** The replicated state. The digest covers every applied entry, so any divergence stays visible. */

@@ -16,15 +16,19 @@ export interface WorldOptions {
   seed: number;
   settings: Settings;
   mutant?: Mutant;
-  /** @default 'everybody' */
+  /**
+   * Selects the checks to run. `clients` uses only the responses that clients received.
+   *
+   * @default 'everybody'
+   */
   judge?: CheckScope;
   /** Receives a description of each event. `at` is in ticks. */
   onTrace?: (at: number, what: string) => void;
 }
 
 /**
- * All founding members start from the same snapshot, as the stores' regions do, so that the group can change its
- * membership.
+ * Log index of the snapshot from which all founding members start. Starting from a snapshot, as the stores' regions do,
+ * allows the group to change its membership.
  */
 const BOOTSTRAP_INDEX = 5;
 const SWEEP_INTERVAL = 10 * TICK;
@@ -65,7 +69,8 @@ export class World {
   }
 
   /**
-   * Returns an unused ID. IDs are never reused, because a member that returned empty would have forgotten its votes.
+   * Returns an unused member ID. IDs are never reused, because a member that rejoined with an empty disk would have
+   * forgotten its votes.
    */
   newId(): NodeId {
     this.ids += 1;
@@ -114,7 +119,7 @@ export class World {
     this.submitWrites();
   }
 
-  /** The members of the newest configuration. */
+  /** Returns the members of the newest Raft configuration. */
   group(): Member[] {
     const { voters, outgoing = [], learners = [] } = this.checker.newest.membership;
     return this.members.filter(({ id }) => [voters, outgoing, learners].some((ids) => ids.includes(id)));
@@ -229,8 +234,8 @@ export class World {
   }
 
   /**
-   * Handles an error thrown by a node. It is a violation in the real implementation. A mutant just crashes, because
-   * only the checker's findings count against it.
+   * Handles an error thrown by a Raft node. In the real implementation, the error is a violation. A deliberately buggy
+   * implementation (mutant) only crashes and restarts, because its bug must be found by the checker.
    */
   private panic(member: Member, error: unknown): void {
     if (error instanceof Violation || !this.options.mutant) {

@@ -15,7 +15,9 @@ const FAILURE_MESSAGES: Readonly<Record<FailureKind, string>> = {
   'no-region': 'no region',
 };
 
-/** Creates a function that returns the load client's results since its previous call, as row fields. */
+/**
+ * Creates a function that returns the load client's statistics since its previous call, as fields of a recording row.
+ */
 export function createClientObserver(load: Load): () => Pick<Row, 'c' | 'err'> {
   let last = load.counters();
   return () => {

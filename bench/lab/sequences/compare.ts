@@ -3,7 +3,10 @@ import type { EventOccurrence, Phase } from './sequence.js';
 
 export type Verdict = 'agrees' | 'earlier' | 'later' | 'only real' | 'only simulated';
 
-/** An event's time in both recordings. A time is `null` if the event never occurred. */
+/**
+ * An event's time in the real cluster's recording and in the simulator's. A time is `null` if the event never occurred
+ * in that recording.
+ */
 export interface EventComparison {
   readonly phase: Phase;
   readonly event: string;

@@ -1,24 +1,24 @@
 import { NO_ANSWER, type Row, type StoreCell } from './rows.js';
 
-/** The targeted store. `number` is its index in `proc` and `status_ms`. */
+/** The store that a fault targets. `number` is its index in a row's `proc` and `status_ms` fields. */
 export interface Target {
   readonly id: string;
   readonly number: number;
 }
 
-/** A row and the context that an event can compare it with. */
+/** A recording row, with the earlier rows and fault details needed to detect an event in it. */
 export interface RowContext {
   readonly row: Row;
   /** The previous row. */
   readonly last: Row;
   /** The row before the fault. */
   readonly before: Row;
-  /** `null` for PD faults. */
+  /** The store that the fault targets, or `null` for PD faults. */
   readonly target: Target | null;
   readonly pdLeaderBefore: string;
 }
 
-/** An event that can be detected in a row. */
+/** An event that can be detected in a row of a recording. */
 export interface SequenceEvent {
   readonly name: string;
   /** Maximum time difference at which the simulator and the real cluster agree, in seconds of the `real` profile. */
@@ -26,16 +26,19 @@ export interface SequenceEvent {
   matches(scene: RowContext): boolean;
 }
 
-/** Tolerance of three rows. An immediate effect appears in the first or second. */
+/**
+ * Time tolerance for immediate effects. It covers three one-second rows, and such an effect appears in the first or
+ * second.
+ */
 const IMMEDIATE_TOLERANCE_S = 3;
-/** The election timeout is random, between 10 and 20 s. */
+/** Time tolerance for events that depend on a Raft election. The election timeout is random, between 10 and 20 s. */
 const ELECTION_TOLERANCE_S = 6;
 /** Tolerance for data that arrives with store heartbeats. Each store sends one every 10 s on its own schedule. */
 const HEARTBEAT_TOLERANCE_S = 10;
 
 /**
- * Threshold for a significant network_slow_score. The score must also have risen, so that leftovers from earlier faults
- * do not count.
+ * Threshold for a significant `network_slow_score`. The score must also have risen, so that a high score left by an
+ * earlier fault does not count.
  */
 const SLOW_SCORE_THRESHOLD = 80;
 const MIN_SLOW_SCORE_RISE = 10;
@@ -46,7 +49,7 @@ const defineEvent = (name: string, toleranceS: number, matches: (scene: RowConte
   matches,
 });
 
-/** Builds an event that tests the target's entry in PD's store list. */
+/** Builds an event that is detected from the targeted store's entry in PD's store list. */
 const defineTargetEvent = (
   name: string,
   toleranceS: number,
@@ -97,7 +100,7 @@ export const FAULT_EVENTS: readonly SequenceEvent[] = [
     IMMEDIATE_TOLERANCE_S,
     ({ row, target }) => row.status_ms[target?.number ?? -1] === 'refused',
   ),
-  // A timeout in a single row may be caused by the recorder.
+  // Require timeouts in two consecutive rows, because a single one may be caused by the recorder itself.
   defineEvent('status of T silent', IMMEDIATE_TOLERANCE_S, ({ row, last, target }) =>
     [row, last].every(({ status_ms }) => status_ms[target?.number ?? -1] === 'timeout'),
   ),

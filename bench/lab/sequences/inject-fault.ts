@@ -8,7 +8,7 @@ import type { SceneFault } from './scenes.js';
 
 /** An applied fault and the means to undo it. */
 export interface InjectedFault {
-  /** Description that names the targeted store. */
+  /** Description of the fault, which names the targeted store. */
   readonly what: string;
   /** Injection time in epoch milliseconds. */
   readonly at: number;
@@ -30,7 +30,7 @@ function ignoreTombstoneError(error: unknown): void {
   if (!(error instanceof MedicError && error.code === 'MEDIC_CHAOS_TARGET')) throw error;
 }
 
-/** Applies a fault. A restart is complete once the store has started again. */
+/** Injects a scene's fault into the lab. For a restart, resolves once the store has started again. */
 export async function injectSceneFault(
   fault: SceneFault,
   { lab, most, target, folder }: InjectFaultOptions,

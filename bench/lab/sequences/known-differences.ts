@@ -1,4 +1,7 @@
-/** A known difference, given as a line from `listDifferences`, and its explanation. */
+/**
+ * A known difference between the simulator and the real cluster, given as a line from `listDifferences`, and its
+ * explanation.
+ */
 export interface KnownDifference {
   readonly what: string;
   readonly why: string;

@@ -1,22 +1,22 @@
 import { type ProbeResult, probe } from './probe.js';
 import { NO_ANSWER, type Row, type StoreCell } from './rows.js';
 
-/** The row fields that come from one poll of PD. */
+/** The fields of a recording row that come from one poll of PD. */
 export type PdObservation = Pick<Row, 'pd' | 'stores' | 'unhealthy' | 'check' | 'ops'>;
 
 export interface ObservePdOptions {
   /** Client URLs of the members, ordered by member number. */
   readonly members: readonly string[];
   readonly limitMs: number;
-  /** Multiplier for heartbeat ages. */
+  /** The lab's speed-up factor, which converts heartbeat ages to seconds of the `real` profile. */
   readonly scale: number;
 }
 
 const CHECKS = ['miss-peer', 'extra-peer', 'down-peer', 'pending-peer', 'offline-peer', 'learner-peer'];
 
 /**
- * Asks every member for the leader, and sends the other queries to a member that knows it. `/health` works even without
- * a leader.
+ * Polls PD once. Asks every member for the leader, and sends the other queries to a member that knows the leader.
+ * `/health` works even without a leader.
  */
 export async function observePd({ members, limitMs, scale }: ObservePdOptions): Promise<PdObservation> {
   const leaderReplies = await Promise.all(

@@ -20,7 +20,9 @@ export const LAB_DESCRIPTION = `simulated, 3 PDs, 4 stores, ${REGIONS} regions, 
 const HEALTHY_TIMEOUT_MS = 60_000;
 /** Time recorded before a fault, in seconds of the `real` profile. */
 const PRE_FAULT_S = 12;
-/** Tolerance for matching the heartbeat age that a scene requires. */
+/**
+ * Allowed difference, in seconds, between a store's heartbeat age and the age at which a fault is meant to be injected.
+ */
 const AGE_TOLERANCE_S = 1;
 
 /** Runs a fault on a fresh lab and records it. */

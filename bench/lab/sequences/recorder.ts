@@ -7,11 +7,14 @@ import { observePd } from './pd-observer.js';
 import type { Row } from './rows.js';
 import { observeStores } from './store-observer.js';
 
-/** One second in the `real` profile. */
+/** Interval between recorded rows, which is one second in the `real` profile. */
 const ROW_INTERVAL_MS = 1_000;
 /** The `/status` timeout that the real cluster's recorder used. */
 const STATUS_TIMEOUT_MS = 900;
-/** PD gets a longer timeout, so that a busy machine is not recorded as an unresponsive PD. */
+/**
+ * Timeout for PD requests. It is longer than the `/status` timeout, so that a busy machine is not recorded as an
+ * unresponsive PD.
+ */
 const PD_TIMEOUT_MS = 2_500;
 
 /** Polls a lab from the outside once per second of the `real` profile until stopped. */
@@ -32,7 +35,7 @@ export function getTimeScale(lab: Lab): number {
   return PROFILES.real.cluster.storeHeartbeatMs / PROFILES[profile].cluster.storeHeartbeatMs;
 }
 
-/** Starts recording immediately. */
+/** Creates a recorder for a lab and starts it immediately. */
 export function startRecorder({ lab, load }: { readonly lab: Lab; readonly load: Load }): Recorder {
   const scale = getTimeScale(lab);
   const members = lab.topology().pd.map(({ clientUrl }) => clientUrl);

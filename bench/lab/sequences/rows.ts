@@ -25,7 +25,10 @@ export interface Row {
   readonly pd: string | readonly string[];
   /** Members that PD's `/health` reports as unhealthy. */
   readonly unhealthy: readonly string[];
-  /** One process state letter per store, in store order. `-` is gone, `T` is stopped and `Z` is just killed. */
+  /**
+   * One process state letter per store, in store order. `-` means that the process is gone, `T` that it is stopped, and
+   * `Z` that it was just killed.
+   */
   readonly proc: string;
   /** Counts from `/regions/check/...`. Zero counts are omitted. */
   readonly check: Readonly<Record<string, number>> | typeof NO_ANSWER;
@@ -49,7 +52,7 @@ export type CompressedRow = Partial<Row> & { readonly s: number };
 export interface Recording {
   readonly scenario: string;
   readonly what: string;
-  /** Omitted if there was no fault. */
+  /** Seconds from the fault to its healing. Omitted if there was no fault. */
   readonly healed_at_s?: number;
   /** Store names by id. */
   readonly stores_by_id: Readonly<Record<string, string>>;
@@ -91,7 +94,10 @@ function mergeStores(before: Row['stores'], now: CompressedRow['stores']): Row['
   return { ...before, ...now };
 }
 
-/** Drops tombstoned stores, whose removal the rows do not record. */
+/**
+ * Drops the stores that PD no longer lists at second `s` because they became Tombstone. The rows themselves do not
+ * record a store's removal.
+ */
 function dropUnlistedStores(
   stores: Row['stores'],
   s: number,
@@ -117,7 +123,10 @@ export function findUnlistedTimes(rows: readonly Row[]): Record<string, number> 
   );
 }
 
-/** From this heartbeat age on, a store is recorded in every row. */
+/**
+ * Heartbeat age, in seconds, from which a store is written in every compressed row even if nothing else about it
+ * changed.
+ */
 const STALE_HEARTBEAT_AGE_S = 12;
 
 /**

@@ -15,7 +15,10 @@ export interface FaultScene {
   readonly heldS: number;
   /** Seconds to keep recording after healing. */
   readonly watchedS: number;
-  /** Required age of the target's last heartbeat at injection. Set if it determines when PD notices the failure. */
+  /**
+   * Age, in seconds, that the targeted store's last heartbeat must have when the fault is injected. Set for faults
+   * where this age determines when PD notices the failure.
+   */
   readonly heartbeatAgeS?: number;
 }
 

@@ -12,8 +12,8 @@ export interface EventOccurrence {
 }
 
 /**
- * Allowance for healing time. The real cluster's recorder logged the end of healing, so its first effects appear
- * earlier.
+ * Seconds before the recorded healing time at which the recovery phase starts. The real cluster's recorder logged when
+ * healing finished, so the first effects of healing appear earlier.
  */
 const HEALING_ALLOWANCE_S = 1;
 

@@ -3,7 +3,7 @@ import type { NodeReport } from '../../../lab/labd/report.js';
 import { probe } from './probe.js';
 import type { Row } from './rows.js';
 
-/** Returns the row fields for all stores' process states and status ports. */
+/** Reads every store's process state and status port, and returns them as fields of a recording row. */
 export async function observeStores(lab: Lab, limitMs: number): Promise<Pick<Row, 'proc' | 'status_ms'>> {
   const { stores } = lab.topology();
   const [nodes, ...statuses] = await Promise.all([

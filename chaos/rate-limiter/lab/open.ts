@@ -10,7 +10,10 @@ import { RATE_LIMITER } from '../../../subjects/rate-limiter/subject.js';
 import { createRedisObserver } from '../../../subjects/redis/observe/observer.js';
 import { observeLabHost } from '../../../subjects/shared/processes/observe-lab.js';
 
-/** Opens the lab in a folder as a subject. Its clients act as the probe, because they know the agreed limits. */
+/**
+ * Opens the rate limiter lab in a folder as a subject. The lab's clients act as the probe, because they know the rate
+ * limits that should apply.
+ */
 export function openLab(dir: string, { profile, now }: Pick<OpenDeps, 'profile' | 'now'>): OpenSubject<LimiterState> {
   const lab = connectLimiter(dir);
   const { nodes, host } = lab.topology();

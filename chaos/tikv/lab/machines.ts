@@ -7,8 +7,8 @@ import { createFleetTikv } from '../../../subjects/tikv/subject.js';
 import type { MachinesType } from '../../lab-type.js';
 
 /**
- * Health checks that every sample updates. Regions and scheduler configuration are polled rarely in a cluster that may
- * be in production.
+ * Matches the names of the health checks that every sample updates. Region and scheduler checks are excluded, because
+ * their data is polled rarely in a cluster that may be in production.
  */
 const PER_SAMPLE_CHECKS = /^(store|pd|probe|clients)-/;
 

@@ -3,22 +3,26 @@ import type { LabClients, LoadPattern } from '../../lab.js';
 /** A key-value store, used to check availability and that acknowledged writes survive. */
 export interface Registers {
   /**
-   * Returns one key in each of several locations that can fail independently. Each name gives a different set of keys.
+   * Returns one key in each of several locations, such as regions, that can fail independently. Each name gives a
+   * different set of keys.
    */
   keys(name: string): readonly string[];
   /** Returns `false` if the write was not acknowledged. It may still have been applied. */
   write(key: string, value: string): Promise<boolean>;
-  /** Returns `null` if the key was never written. Throws if there is no response. */
+  /** Returns a key's value, or `null` if the key was never written. Throws if there is no response. */
   read(key: string): Promise<string | null>;
   close(): void;
 }
 
-/** Requests are sent in batches, because waking every store for each request takes twice the CPU time. */
+/**
+ * Interval between batches of requests. Requests are batched because waking every store for each request takes twice
+ * the CPU time.
+ */
 const TICK_MS = 500;
 const MAX_IN_FLIGHT = 200;
 const MAX_READ_ATTEMPTS = 5;
 
-/** Requests per second for each demand pattern, as a function of elapsed seconds. */
+/** Requests per second for each load pattern, as a function of elapsed seconds. */
 const RATES: Readonly<Record<LoadPattern, (seconds: number) => number>> = {
   steady: () => 20,
   'hot-key': () => 50,
@@ -33,7 +37,10 @@ interface RegisterState {
   kept: number;
 }
 
-/** Starts clients that write and read keys. When they end, they read back every key that had an acknowledged write. */
+/**
+ * Starts clients that write and read keys. When stopped, they read back every key that had an acknowledged write, to
+ * detect lost writes.
+ */
 export function startRegisterClients(registers: Registers, demand: LoadPattern): LabClients {
   const registerStates: RegisterState[] = registers.keys('0').map((key) => ({ key, isWriting: false, kept: 0 }));
   const given: { readonly key: string; readonly kept: number }[] = [];

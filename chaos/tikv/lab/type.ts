@@ -33,7 +33,7 @@ export const SYMPTOMS: Symptoms = {
   'store-offline': { there: ['store-up'], anywhere: ['orders-as-shipped'] },
   'scheduling-stopped': { anywhere: ['orders-as-shipped'] },
   'foreign-scheduler': { anywhere: ['leaders-spread', 'orders-as-shipped'] },
-  // A broken link affects both of its ends.
+  // A broken link affects the stores at both ends, so some checks can fail on other targets too.
   'packet-filter': { there: STORE_DEGRADED_CHECKS, anywhere: ['peers-fast', 'regions-no-pending-peer'] },
   'slow-queue': { there: STORE_DEGRADED_CHECKS },
   'link-flapping': { there: STORE_DEGRADED_CHECKS },
@@ -50,7 +50,7 @@ const LOCAL_DECOYS: Decoys = {
   passing: ['transient_pause'],
 };
 
-/** Decoy faults for each lab environment. */
+/** Faults that are easy to misdiagnose, listed separately for a local lab and for a lab with a machine per node. */
 const DECOYS: Readonly<Record<'local' | 'machines', Decoys>> = {
   local: LOCAL_DECOYS,
   machines: {
@@ -98,7 +98,10 @@ export const TIKV_LAB: LabType = {
   machines: async () => (await import('./machines.js')).TIKV_MACHINES,
 };
 
-/** Applies the settings that this PD also supports and currently has different values for. */
+/**
+ * Copies a user's cluster settings to the lab's PD. Skips settings that the lab's PD does not support or that already
+ * have the same value.
+ */
 async function adoptSettings(topology: LabTopology, settings: ClusterSpec['settings']): Promise<void> {
   const config = await readPd<Record<'schedule' | 'replication', Readonly<Record<string, unknown>>>>(
     topology,
@@ -110,14 +113,17 @@ async function adoptSettings(topology: LabTopology, settings: ClusterSpec['setti
       await sendPdChange(topology, { method: 'POST', path: '/config', body: { [name]: value } });
 }
 
-/** Converts a shape to labd options. For example, `regionMib` becomes `--region-mib`. */
+/**
+ * Converts a lab's sizes to command-line options for its daemon (labd). For example, `regionMib` becomes
+ * `--region-mib`.
+ */
 const shapeOptions = (shape: LabShape): string[] =>
   Object.entries(shape).flatMap(([name, size]) => [
     `--${name.replaceAll(/[A-Z]/g, (big) => `-${big.toLowerCase()}`)}`,
     String(size),
   ]);
 
-/** Creates registers on the simulator's stores. Real stores do not support this client. */
+/** Creates a key-value client for the simulator's stores. Real stores do not support this client. */
 function createRegisters({ pd }: LabTopology): Registers {
   const client = createStoreClient({ pd: pd.map(({ clientUrl }) => clientUrl), attemptMs: 500, giveUpMs: 3_000 });
   return {

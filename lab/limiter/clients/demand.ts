@@ -8,7 +8,10 @@ export const DEMANDS = ['steady', 'growing', 'hot-key'] as const;
 export type Demand = (typeof DEMANDS)[number];
 
 const RAMP_UP_S = 60;
-/** Two below the limit, because a busy machine delays calls and then sends two at once. */
+/**
+ * Call rate of the busiest tenant in the `hot-key` pattern. It is two below the tenant's limit, because a busy machine
+ * delays calls and then sends two at once.
+ */
 const HOT_PER_SECOND = 8;
 const COLD_PER_SECOND = 3;
 

@@ -61,7 +61,9 @@ function startTenant(tenant: Tenant) {
   return () => ({ key, ...recentCounters.sums() });
 }
 
-/** Calls are sent in batches, because waking a process for each call doubles the CPU usage. */
+/**
+ * Interval between batches of calls. Calls are batched because waking a process for each call doubles the CPU usage.
+ */
 const TICK_MS = 100;
 const MAX_OVERDUE_MS = 2 * TICK_MS;
 
@@ -69,8 +71,8 @@ const MAX_OVERDUE_MS = 2 * TICK_MS;
 const FLOOD_DURATION_MS = 10_000;
 
 /**
- * Starts calls at the given rate, whether or not earlier ones have finished. It makes up for timer lag on a busy
- * machine, but drops long-overdue calls, which would push the client over its limit.
+ * Starts calls at the given rate, whether or not earlier ones have finished. Makes up for timer lag on a busy machine,
+ * but drops long-overdue calls, because sending them in a burst would push the client over its limit.
  */
 function callAtRate(perSecond: () => number, call: () => Promise<void>): void {
   let dueAt = now();

@@ -13,7 +13,7 @@ export interface ServedReport {
   readonly wrong: readonly { readonly key: string; readonly trouble: WrongDecision; readonly times: number }[];
 }
 
-/** Decisions that no client should ever receive. */
+/** Kinds of incorrect decision, namely a call allowed above the limit or refused below it. */
 export type WrongDecision = Extract<TenantCounter, 'over' | 'wronglyRefused'>;
 
 /** Maximum number of latency samples retained. The newest are kept. */

@@ -8,11 +8,14 @@ export interface Call {
   readonly end: 'allowed' | 'refused' | 'failed';
 }
 
-/** `over` counts calls allowed beyond the limit. `wronglyRefused` counts calls refused below it. */
+/**
+ * Names of the counters kept per tenant. `over` counts calls allowed beyond the limit. `wronglyRefused` counts calls
+ * refused below it.
+ */
 export const TENANT_COUNTERS = ['calls', 'failed', 'over', 'wronglyRefused'] as const;
 export type TenantCounter = (typeof TENANT_COUNTERS)[number];
 
-/** Tolerance for clocks that both sides read in whole milliseconds. */
+/** Tolerance for rounding errors, because the client and the limiter both read their clocks in whole milliseconds. */
 const CLOCK_TOLERANCE_MS = 5;
 
 /**
@@ -42,7 +45,10 @@ export function createTenantTally(
     return last.length > limit && (last.at(-1)?.answeredAt ?? 0) - first < windowMs - CLOCK_TOLERANCE_MS;
   }
 
-  /** Checks whether the tenant was below its limit even if every uncertain call was counted. */
+  /**
+   * Checks whether the tenant was certainly below its limit when a call was sent. Assumes that Redis counted every call
+   * with an unknown outcome.
+   */
   function wasUnderLimit({ sentAt }: Call): boolean {
     const isKnown = sentAt - startedAt > windowMs;
     const inWindow = counted.filter(({ answeredAt }) => answeredAt > sentAt - windowMs - CLOCK_TOLERANCE_MS);

@@ -19,7 +19,7 @@ return sum`;
 
 const REPORT_DURATION_MS = 400;
 const PAUSE_MS = 30;
-/** Maximum factor by which a report can grow over the previous one. */
+/** Maximum factor by which the job's row count can grow from one run of the script to the next. */
 const MAX_GROWTH_FACTOR = 4;
 
 exitWithLabd();

@@ -1,4 +1,7 @@
-/** Caches refusals until they expire, to avoid querying Redis again. */
+/**
+ * Caches the rate limiter's refusals by key until they expire, so that further calls for a refused key do not query
+ * Redis.
+ */
 export interface RefusalCache {
   /** Returns the time left on a key's refusal. Returns 0 if there is none, in which case Redis must be queried. */
   refusedForMs(key: string): number;
@@ -10,10 +13,9 @@ export interface RefusalCache {
 }
 
 /**
- * Creates a cache that evicts the earliest-expiring refusal when full, since long refusals save the most calls.
- *
- * Once it is full of day-long refusals, it cannot keep the far more common one-second refusals. This is the service's
- * deliberate flaw, which a repair has to find.
+ * Creates a cache that evicts the earliest-expiring refusal when full, because long refusals save the most Redis
+ * queries. Once the cache is full of day-long refusals, it cannot keep the far more common one-second refusals. This
+ * flaw is deliberate, for Medic to diagnose and repair.
  *
  * @param now - A monotonic clock in milliseconds.
  */

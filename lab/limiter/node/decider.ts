@@ -6,7 +6,7 @@ import type { RefusalCache } from './cache.js';
 import type { LimitStore } from './redis.js';
 import type { LimiterCounter } from './status.js';
 
-/** The result of one call. */
+/** The rate limiter's decision on one call. */
 export type Decision =
   | { readonly kind: 'allowed' }
   | { readonly kind: 'refused'; readonly retryMs: number }
@@ -23,10 +23,11 @@ export interface DeciderDeps {
 }
 
 /**
- * Creates a function that decides from the cache if possible, and otherwise from the window in Redis.
+ * Creates a function that allows or refuses a call. It uses a cached refusal if there is one, and otherwise checks the
+ * key's sliding window in Redis.
  *
- * When a refusal expires, one call queries Redis while the others for that key wait. Querying all at once would slow
- * Redis down, so refusals would expire before they were cached.
+ * When a cached refusal expires, one call queries Redis while the other calls for that key wait. Querying all at once
+ * would slow Redis down so much that refusals would expire before they were cached.
  */
 export function createDecider({ getLiveConfig, store, cache, counts, clock }: DeciderDeps) {
   const renewals = new Map<string, Promise<Decision>>();

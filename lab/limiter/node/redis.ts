@@ -12,24 +12,28 @@ export interface LimitStore {
 
 export interface LimitStoreOptions {
   readonly sentinels: readonly number[];
-  /** Maps each Redis port to the port of its link. */
+  /** Maps each Redis port to the port of the bandwidth-limited proxy in front of it. */
   readonly links: ReadonlyMap<number, number>;
 }
 
-/** Maximum pending calls per node. The link carries about 90 calls a second, so further calls would only time out. */
+/**
+ * Maximum pending Redis calls per node. The bandwidth-limited link to Redis carries about 90 calls a second, so further
+ * calls would only time out.
+ */
 const MAX_PENDING_CALLS = 8;
 const REDIS_TIMEOUT_MS = 400;
 
 const parsePort = (address: string): number => Number(address.split(':').at(-1));
 
-/** Connects in the background, retrying until it succeeds. */
+/** Creates a Redis client that connects in the background, retrying until it succeeds. */
 export function connectStore({ sentinels, links }: LimitStoreOptions): LimitStore {
   const at = (port: number) => ({ host: LOOPBACK, port });
   const redis = createSentinel({
     name: PRIMARY_NAME,
     RESP: 2,
     sentinelRootNodes: sentinels.map(at),
-    // Also called for Sentinels, which are reached directly.
+    // Route Redis connections through the bandwidth-limited proxy. This function is also called for Sentinels, which
+    // are reached directly.
     nodeAddressMap: (address) => at(links.get(parsePort(address)) ?? parsePort(address)),
     nodeClientOptions: { disableOfflineQueue: true, socket: { connectTimeout: 1_000 } },
     scanInterval: 1_000,

@@ -6,13 +6,15 @@ export interface LimiterStatus {
   readonly revision: string;
   /** The node's current time in epoch milliseconds. */
   readonly clock: number;
-  /** Counts for the last two seconds. */
+  /** Counts of decisions and Redis calls in the last two seconds. */
   readonly lately: Readonly<Record<LimiterCounter, number>>;
   /** Limits that have been changed since the deploy. */
   readonly changedLimits: readonly LimitChange[];
   readonly cache: { readonly entries: number; readonly capacity: number };
 }
 
-/** `redisCalls` counts decisions that queried Redis. The others came from the cache. */
+/**
+ * Names of a node's counters. `redisCalls` counts the decisions that queried Redis instead of coming from the cache.
+ */
 export const LIMITER_COUNTERS = ['allowed', 'refused', 'failed', 'redisCalls'] as const;
 export type LimiterCounter = (typeof LIMITER_COUNTERS)[number];

@@ -7,7 +7,10 @@ import type { PdView } from '../view.js';
 import { parseJsonBody, parseObjectBody } from './body.js';
 
 const RECOVERY_ERROR_PREFIX = '[PD:unsaferecovery:ErrUnsafeRecoveryInvalidInput]invalid input';
-/** Unsafe recovery rewrites the stores' Raft groups, which the lab's stores do not support. */
+/**
+ * Response to a valid unsafe recovery request. Unsafe recovery rewrites the stores' Raft groups, which the lab's stores
+ * do not support.
+ */
 const CANNOT_RECOVER = json('this PD simulator cannot recover regions by force', 501);
 
 /** Response to `GET /metric/query` from a PD with no Prometheus configured. */
@@ -42,7 +45,10 @@ export function removeFailedStores(view: PdView, { body }: RouteRequest): RouteO
     : json(`${RECOVERY_ERROR_PREFIX} store ${alive} is up and connected`, 500);
 }
 
-/** Handles `POST /admin/reset-ts`. Moving backwards is rejected, as in PD. Moving forwards is not supported. */
+/**
+ * Handles `POST /admin/reset-ts`. Moving the timestamp backwards is rejected, as in PD. Moving it forwards is not
+ * supported.
+ */
 export function resetTimestamp(view: PdView, { body }: RouteRequest): RouteOutcome {
   const read = parseObjectBody(body);
   if (!read.ok) return read.answer;
@@ -55,8 +61,8 @@ export function resetTimestamp(view: PdView, { body }: RouteRequest): RouteOutco
 }
 
 /**
- * Handles `DELETE /admin/cache/region/{id}`. Drops the region until its leader's next heartbeat. An unknown region is
- * not an error.
+ * Handles `DELETE /admin/cache/region/{id}`. Drops the region from PD's cache until its leader's next heartbeat. An
+ * unknown region is not an error.
  */
 export function dropCachedRegion(id: string): RouteOutcome {
   if (!/^\d+$/.test(id)) return json(formatStrconvError('ParseUint', id), 400);

@@ -47,7 +47,10 @@ export function buildTypeErrorResponse({ got, goType, offset }: TypeMismatch): P
   return inputError(`json: cannot unmarshal ${got} into Go value of type ${goType}`, data);
 }
 
-/** Returns the offset that Go reports, which is the first byte of an array or the last byte of a scalar. */
+/**
+ * Returns the byte offset that Go reports for a JSON body of the wrong type, which is the first byte of an array or the
+ * last byte of a scalar.
+ */
 function getTypeErrorOffset(value: unknown, body: string): number {
   return Array.isArray(value) ? 1 : body.trimEnd().length;
 }

@@ -33,7 +33,8 @@ type ParsedSetting =
 
 /**
  * Handles `POST /config[?ttlSecond=]`. Settings are applied in order, so those before an invalid one persist. With
- * `ttlSecond`, they apply for that long and are not shown in the configuration. A TTL of 0 removes them.
+ * `ttlSecond`, the settings are temporary overrides that last that long and are not shown in the configuration. A TTL
+ * of 0 removes the overrides.
  */
 export function setConfig(view: PdView, { body, query }: RouteRequest): RouteOutcome {
   const read = parseObjectBody(body);
@@ -118,7 +119,9 @@ type SettingLocation =
   | { readonly section: SectionName; readonly name: string; readonly known: SettingValue }
   | { readonly fault: string };
 
-/** Resolves a key to its section. PD searches every section for a name without a prefix. */
+/**
+ * Finds the configuration section that contains a setting. If the key has no section prefix, PD searches every section.
+ */
 function resolveSettingKey(key: string): SettingLocation {
   const dot = key.indexOf('.');
   const [prefix, name] = dot === -1 ? [null, key] : [key.slice(0, dot), key.slice(dot + 1)];
@@ -144,7 +147,10 @@ function setTtlSettings(view: PdView, requested: Readonly<Record<string, unknown
   return { commands: [{ kind: 'lend', settings }], answer: json('The ttl config is updated.'), lostStatus: 400 };
 }
 
-/** PD stores a TTL value as text and checks its type only when it is used. */
+/**
+ * Converts the value of a temporary (TTL) setting without validating it. PD stores such a value as text and checks its
+ * type only when it is used.
+ */
 function toTtlValue(value: unknown): SettingValue {
   return typeof value === 'number' ? value : String(value);
 }
@@ -164,12 +170,15 @@ function pickSectionSettings(
   return Object.fromEntries(sectionEntries.map(([name, value]) => [name.slice(section.length + 1), value]));
 }
 
-/** On `/config`, PD returns the bare error message that other routes wrap in an object. */
+/**
+ * Unwraps an error response to its bare message. PD returns the bare message on `/config`, whereas other routes wrap it
+ * in an object.
+ */
 function unwrapErrorResponse(body: string): RouteOutcome {
   return json((JSON.parse(body) as { readonly msg: string }).msg, 400);
 }
 
-/** Returns the JSON fields of Go's error, for errors that have them. */
+/** Returns the detail fields of Go's JSON type error for a setting, or an empty object for any other error. */
 function buildGoErrorData({ fault, name, body }: { fault: string; name: string; body: string }): object {
   const typed = /^json: cannot unmarshal (.+) into Go struct field (\w+)\.\S+ of type/.exec(fault);
   if (typed === null) return {};

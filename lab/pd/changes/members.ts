@@ -3,7 +3,7 @@ import type { RouteOutcome, RouteRequest } from '../route.js';
 import type { PdView } from '../view.js';
 import { parseObjectBody } from './body.js';
 
-/** etcd refuses to remove a member if the remaining live members would not form a quorum. */
+/** etcd's error when removing a member would leave too few live members for a quorum. */
 const NOT_ENOUGH_MEMBERS_TEXT = 'etcdserver: re-configuration failed due to not enough started members';
 const NOT_ENOUGH_MEMBERS = json(
   `[PD:etcd:ErrEtcdMemberRemove]${NOT_ENOUGH_MEMBERS_TEXT}: ${NOT_ENOUGH_MEMBERS_TEXT}`,
@@ -27,7 +27,7 @@ export function removeMemberByName(view: PdView, name: string): RouteOutcome {
   return isMember(view, name) ? buildMemberRemoval(name, name) : notFound(name);
 }
 
-/** `DELETE /members/id/{id}` */
+/** Handles `DELETE /members/id/{id}`. */
 export function removeMemberById(view: PdView, id: string): RouteOutcome {
   if (!/^\d+$/.test(id)) return json(formatStrconvError('ParseUint', id), 400);
   const member = view.members.find(({ memberId }) => memberId === id);

@@ -19,7 +19,7 @@ const CREATED = json('The operator is created.');
 const NOT_ADDED = json('[PD:operator:ErrAddOperator]failed to add operator, maybe already have one', 500);
 const NO_STEP = json('no operator step is built', 500);
 
-/** PD's error response for a request body, or the operator to start. */
+/** The result of parsing an operator request, which is either PD's error response or the PD operator to start. */
 type ParsedOperator = PdResponse | ManualOperatorRequest;
 
 const OPERATOR_PARSERS: Readonly<Record<string, (view: PdView, asked: JsonObject) => ParsedOperator>> = {
@@ -40,8 +40,8 @@ const OPERATOR_PARSERS: Readonly<Record<string, (view: PdView, asked: JsonObject
 };
 
 /**
- * Handles `POST /operators`. "Created" means that the first step was sent to the region's leader, not that the operator
- * has finished.
+ * Handles `POST /operators`. A "created" response means that the operator's first step was sent to the region's leader,
+ * not that the operator has finished.
  */
 export function addOperator(view: PdView, { body }: RouteRequest): RouteOutcome {
   const read = parseObjectBody(body);
@@ -61,7 +61,7 @@ export function removeOperators({ schedule }: PdView): RouteOutcome {
   return { commands: [], operators, answer: json('All pending operators are canceled.') };
 }
 
-/** `DELETE /operators/{region}` */
+/** Handles `DELETE /operators/{region}`. Cancels the region's operator. */
 export function removeOperator({ schedule }: PdView, id: string): RouteOutcome {
   if (!/^\d+$/.test(id)) return json(formatStrconvError('ParseUint', id), 400);
   const regionId = Number(id);

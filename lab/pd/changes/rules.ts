@@ -7,7 +7,10 @@ import { type JsonObject, parseObjectBody } from './body.js';
 
 const ROLES = ['voter', 'leader', 'follower', 'learner'];
 
-/** The simulator supports only the default rule. A real PD would accept a new or modified rule. */
+/**
+ * Response to a valid new or modified placement rule. A real PD would accept the rule, but the simulator supports only
+ * the default one.
+ */
 const NOT_IMPLEMENTED = json('this PD simulator keeps the default placement rule only', 501);
 
 /** Handles `POST /config/rule`. Reproduces PD's validation errors. A valid rule gets a 501. */

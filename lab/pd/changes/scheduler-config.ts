@@ -5,7 +5,7 @@ import type { PdView } from '../view.js';
 import { parseObjectBody } from './body.js';
 import { addStore, removeSchedulerStore } from './schedulers.js';
 
-/** Maximum batch size (PD: `evict_leader.go`, `balance_leader.go`). */
+/** Maximum number of leaders that a scheduler moves per batch (PD: `evict_leader.go`, `balance_leader.go`). */
 const MAX_BATCH_SIZE = 10;
 
 /** PD's response to a settings update of an evict or grant scheduler, even if no value changed. */

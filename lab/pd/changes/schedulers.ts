@@ -83,7 +83,7 @@ export function pauseChecker(name: string, { body }: RouteRequest): RouteOutcome
   };
 }
 
-/** One store of an evict or grant scheduler. */
+/** A store to add to or remove from an evict-leader or grant-leader scheduler. */
 export interface SchedulerStore {
   readonly name: StoreSchedulerName;
   readonly storeId: number;
@@ -125,8 +125,8 @@ export function removeSchedulerStore({ state }: PdView, { name, storeId }: Sched
 }
 
 /**
- * Builds the outcome that saves the scheduler list. Clears any pause of `resumed`, so that the scheduler is not paused
- * if it is added again.
+ * Builds the route outcome that saves the scheduler list. Clears any pause of the scheduler named `resumed`, so that a
+ * removed scheduler is not paused if it is added again.
  */
 function buildSchedulersChange(
   schedulers: readonly SchedulerEntry[],

@@ -6,8 +6,8 @@ import type { JsonObject } from './body.js';
 import { findRequestedRegion, validateRegionId } from './requested-region.js';
 
 /*
- * Response to valid operators that split, merge or scatter regions. Requests first go through PD's checks in PD's order
- * (`handler.go` in PD). Valid ones are then refused, because the lab's stores cannot split or merge and the operator
+ * Response to a valid request to split, merge or scatter regions. Requests are first validated in the same order as in
+ * PD (`handler.go`). Valid ones are then refused, because the lab's stores cannot split or merge and the PD operator
  * would only time out.
  */
 

@@ -59,8 +59,8 @@ interface RemovalRequest {
 }
 
 /**
- * Sets a store Offline (PD: `RaftCluster.RemoveStore`). The count of remaining Up stores uses their state, so it
- * includes dead stores.
+ * Sets a store Offline (PD: `RaftCluster.RemoveStore`). The check that enough stores remain counts every store whose
+ * recorded state is Up, including dead ones.
  */
 function setStoreOffline(view: PdView, { store, removal, answer }: RemovalRequest): RouteOutcome {
   if (store.state === 'Tombstone') return storeRemovedError(store);

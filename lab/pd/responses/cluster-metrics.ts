@@ -10,8 +10,8 @@ import { listRunningSchedulers } from './schedulers.js';
 import { getStoreLimits } from './store-limits.js';
 
 /**
- * Multiple of the disconnect timeout after which a store counts as "unhealth", in the metrics only. PD hard-codes 10
- * min, which is 30 times its 20 s timeout.
+ * Multiple of the disconnect timeout after which a store is counted in `store_unhealth_count`. This state appears only
+ * in metrics. PD hard-codes 10 min, which is 30 times its 20 s timeout.
  */
 const UNHEALTHY_TIMEOUT_FACTOR = 30;
 /** Free-space ratio below which a store counts as low on space. Matches PD's `low-space-ratio` of 0.8. */
@@ -19,8 +19,8 @@ const LOW_SPACE_FREE_RATIO = 0.2;
 const SLOW_SCORE = 80;
 
 /**
- * Returns the metric families for stores, regions, settings and schedulers. A follower exports only the scheduling
- * allowance and the region gauges, which are 0.
+ * Returns the metric families for stores, regions, settings and schedulers. A follower exports only
+ * `pd_scheduling_allowance_status` and the region gauges, and its region gauges are 0.
  */
 export function buildClusterMetrics(view: PdView): MetricFamily[] {
   const serves = view.isLeader && view.state.bootstrappedAtNs !== null;

@@ -3,7 +3,7 @@ import { sum } from '../totals.js';
 import type { PdView } from '../view.js';
 import { json, type PdResponse } from './response.js';
 
-/** PD dereferences a nil cluster, and its HTTP server responds with the stack trace. */
+/** Response of a real PD when it dereferences a nil cluster. Its HTTP server returns the stack trace of the panic. */
 const PANIC: PdResponse = {
   status: 500,
   contentType: 'text/plain; charset=utf-8',
@@ -37,8 +37,8 @@ export function handleGetHotStores(view: PdView): PdResponse {
 }
 
 /**
- * Handles `GET /hotspot/regions/read|write[?store_id=]`. Returns each store's flow. The simulator never reports a
- * region as hot.
+ * Handles `GET /hotspot/regions/read|write[?store_id=]`. Returns each store's read or write rate. The simulator never
+ * reports a region as hot.
  */
 export function handleGetHotRegions(
   view: PdView,

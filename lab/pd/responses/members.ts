@@ -21,7 +21,9 @@ export function handleGetLeader(view: PdView): PdResponse {
   return json(view.leader === null ? null : buildMemberSummary(view.leader));
 }
 
-/** Handles `GET /health`. The status is always 200, and a member that failed a ping has `health: false`. */
+/**
+ * Handles `GET /health`. The HTTP status is always 200, and a member that did not answer a ping has `health: false`.
+ */
 export function handleGetHealth(view: PdView): PdResponse {
   return json(
     view.members.map((member) => ({

@@ -8,7 +8,7 @@ const ETCD_CLIENT = 'server-etcd-client';
 
 /**
  * Handles `GET /metrics` for this member. Only the leader exports store metrics, and a follower's region gauges are 0.
- * Clients must use `etcd_server_is_leader` to distinguish the two.
+ * Clients must use `etcd_server_is_leader` to tell the leader from a follower.
  */
 export function handleGetMetrics(view: PdView): PdResponse {
   const families = [...buildEtcdMetrics(view), ...buildServerMetrics(view), ...buildClusterMetrics(view)];

@@ -12,8 +12,8 @@ import { formatStrconvError, json, type PdResponse } from './response.js';
 export const OPERATOR_NOT_FOUND = json('[PD:operator:ErrOperatorNotFound]operator not found', 500);
 
 /**
- * Supported values of `?kind=`. The simulator has no waiting operators, because one that cannot start is recreated
- * later.
+ * Supported values of `?kind=`. The simulator has no waiting operators, because an operator that cannot start is
+ * dropped and created again later.
  */
 const KINDS: readonly string[] = ['admin', 'leader', 'region'] satisfies OperatorKind[];
 

@@ -12,7 +12,7 @@ export const EMPTY_REGION_MIB = 1;
 const OVERSIZED_MIB = 144;
 const OVERSIZED_KEYS = 1_440_000;
 
-/** The classes of `GET /regions/check/{class}`. */
+/** The classes of regions that `GET /regions/check/{class}` can list. */
 export type CheckClass =
   | 'miss-peer'
   | 'extra-peer'
@@ -27,8 +27,8 @@ export type CheckClass =
 type RegionPredicate = (report: RegionReport, state: PdState) => boolean;
 
 /**
- * Membership test for each check class. Down and pending peers come from the leader's last heartbeat and persist until
- * it sends another.
+ * For each class of `GET /regions/check/{class}`, the test of whether a region belongs to it. Down and pending peers
+ * come from the region leader's last heartbeat and persist until it sends another.
  */
 export const CHECK_CLASS_PREDICATES: Readonly<Record<CheckClass, RegionPredicate>> = {
   'miss-peer': ({ region }, state) => region.peers.length < getMaxReplicas(state),
@@ -58,7 +58,10 @@ export function handleGetRegionCheck(view: PdView, name: CheckClass): PdResponse
   );
 }
 
-/** `GET /regions/check/hist-size` and `hist-keys`, in buckets of `bound`. */
+/**
+ * Handles `GET /regions/check/hist-size` and `hist-keys`. The `bound` query parameter sets the width of the histogram
+ * buckets.
+ */
 export function handleGetRegionHistogram(
   view: PdView,
   options: { readonly of: keyof typeof HISTOGRAMS; readonly query: URLSearchParams },

@@ -25,7 +25,7 @@ const KEYSPACE_0_RANGES = [
   { startKey: '7800000000000000FB', endKey: '7800000100000000FB', limit: 0 },
 ];
 
-/** `GET /regions/writeflow` and the other top lists. */
+/** Handles `GET /regions/writeflow` and the other routes that list the top regions by a statistic. */
 export function handleGetTopRegions(
   view: PdView,
   options: { readonly by: string; readonly query: URLSearchParams },

@@ -3,17 +3,17 @@ import { stringify } from 'lossless-json';
 /** A complete HTTP response. */
 export interface PdResponse {
   readonly status: number;
-  /** Omitted if the body is empty. */
+  /** The `Content-Type` header, which is omitted if the body is empty. */
   readonly contentType?: string;
   /** Disables content sniffing, as Go's `http.Error` and its 404 handler do. */
   readonly noSniff?: true;
   readonly body: string;
 }
 
-/** Content type of most v1 responses. The charset is upper case, unlike in v2. */
+/** Content type of most v1 API responses. The charset is upper case, unlike in the v2 API. */
 export const JSON_V1 = 'application/json; charset=UTF-8';
 export const JSON_V2 = 'application/json; charset=utf-8';
-/** PD encodes region lists with custom code and sends them without a JSON content type. */
+/** Content type of region lists. PD encodes them as JSON with custom code and does not label them as JSON. */
 export const OCTET_STREAM = 'application/octet-stream';
 const TEXT = 'text/plain; charset=utf-8';
 
@@ -22,7 +22,9 @@ export function json(value: unknown, status = 200): PdResponse {
   return { status, contentType: JSON_V1, body: `${toJson(value, 2)}\n` };
 }
 
-/** Builds a response in PD's compact encoding for regions. */
+/**
+ * Builds a response in the format that PD uses for regions, which is compact JSON sent as `application/octet-stream`.
+ */
 export function octetStreamResponse(value: unknown): PdResponse {
   return { status: 200, contentType: OCTET_STREAM, body: toJson(value) };
 }
@@ -48,7 +50,10 @@ export function empty(status = 200): PdResponse {
 }
 
 export const NOT_FOUND = plainError(404, '404 page not found');
-/** Gin's 404 under /pd/api/v2 has no trailing newline and no charset. */
+/**
+ * The 404 response under `/pd/api/v2`. It comes from the Gin web framework, so it has no trailing newline and no
+ * charset.
+ */
 export const NOT_FOUND_V2: PdResponse = { status: 404, contentType: 'text/plain', body: '404 page not found' };
 export const METHOD_NOT_ALLOWED = empty(405);
 
@@ -67,7 +72,10 @@ export function inputError(msg: string, data: object = {}): PdResponse {
   return json({ code: 'input', msg, data }, 400);
 }
 
-/** The v2 error message for an unknown leader. v1 has its own in the forwarding layer. */
+/**
+ * The v2 API's error message when no leader is known. The v1 API uses a different message, which comes from the request
+ * forwarding code.
+ */
 export const LEADER_NIL_TEXT = '[PD:server:ErrLeaderNil]leader is nil';
 
 /** Returns Go's `strconv` error message for an invalid number. */

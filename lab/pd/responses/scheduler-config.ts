@@ -52,8 +52,8 @@ export function handleGetSchedulerConfig(view: PdView, name: string): PdResponse
 }
 
 /**
- * Returns the evict-slow-store configuration, including the evicted store. Slow links never cause an eviction, because
- * PD's `enable-network-slow-store` is false.
+ * Returns the evict-slow-store configuration, including the evicted store. Slow network connections never cause an
+ * eviction, because PD's `enable-network-slow-store` is false.
  */
 function buildEvictSlowStoreConfig(
   { storeIds = [], recoverySeconds, batch = EVICT_BATCH }: SchedulerEntry,

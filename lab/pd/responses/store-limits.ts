@@ -6,7 +6,10 @@ import { json, type PdResponse } from './response.js';
 /** PD's suggested store limits by cluster load (`storelimit.Scene` in PD). */
 const SCENES = { Idle: 100, Low: 50, Normal: 32, High: 12 };
 
-/** Handles `GET /stores/limit`. Returns peers per minute by store, excluding Tombstones. */
+/**
+ * Handles `GET /stores/limit`. Returns the number of peers per minute that each store may add and remove, excluding
+ * Tombstone stores.
+ */
 export function handleGetStoreLimits(view: PdView): PdResponse {
   return json(getStoreLimits(view));
 }

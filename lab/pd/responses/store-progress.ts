@@ -6,8 +6,8 @@ import { formatStrconvError, json, type PdResponse } from './response.js';
 const UNKNOWN_REMAINING_SECONDS = Number.MAX_VALUE;
 
 /**
- * Actions that report progress. `preparing` is left out, because on a small cluster a store starts serving in PD's next
- * round.
+ * Values of `?action=` for which progress is reported. `preparing` is left out, because on a small cluster a store
+ * starts serving at PD's next check of store states.
  */
 const ACTIONS: Readonly<Record<string, NodeState>> = { removing: 'Removing' };
 

@@ -11,7 +11,7 @@ import { formatStrconvError, inputError, json, type PdResponse } from './respons
 const STATES: readonly StoreState[] = ['Up', 'Offline', 'Tombstone'];
 const NODE_STATES: readonly NodeState[] = ['Preparing', 'Serving', 'Removing', 'Removed'];
 const NANOS_PER_SECOND = 1_000_000_000n;
-/** Matches `minWeight` in PD. */
+/** Minimum store weight used when computing scores (`minWeight` in PD). */
 const MIN_WEIGHT = 1e-6;
 
 const NO_STATS: StoreStats = {

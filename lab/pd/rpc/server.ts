@@ -20,7 +20,7 @@ export interface RpcOptions {
   readonly keepAliveMs: number;
 }
 
-/** PD's gRPC server, which receives its connections from the shared port. */
+/** PD's gRPC server, which receives its connections from the client port that it shares with HTTP. */
 export interface RpcServer {
   accept(socket: Socket): void;
   close(): void;

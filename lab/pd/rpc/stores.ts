@@ -73,8 +73,8 @@ export async function putStore(node: PdNode, { store }: PutStoreRequest): Promis
 }
 
 /**
- * Handles a store heartbeat, which is the only thing that keeps a store Up. The response contains the state from before
- * this heartbeat.
+ * Handles a store heartbeat, which is the only thing that keeps a store Up. The response contains the store's state
+ * from before this heartbeat.
  */
 export function storeHeartbeat(node: PdNode, { stats }: StoreHeartbeatRequest): object {
   if (stats === null) throw new RpcFailure(status.UNKNOWN, 'invalid store heartbeat command, but it has no stats');

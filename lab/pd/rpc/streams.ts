@@ -18,7 +18,10 @@ interface TsoRequest {
   readonly count: number;
 }
 
-/** The binding of a stream to a store. PD refreshes it once a minute, on the next heartbeat. */
+/**
+ * Records which store a heartbeat stream belongs to. PD refreshes this binding on the first heartbeat after it is a
+ * minute old.
+ */
 interface Binding {
   readonly storeId: number;
   readonly atMs: number;
@@ -54,8 +57,8 @@ export function serveRegionHeartbeats(
   onMessages(stream, {
     onEnd: () => clearInterval(keepAlive),
     onMessage: (heartbeat) => {
-      // Ignore heartbeats that were in flight when the stream ended. Writing now would break the stream, and the store
-      // would never be notified.
+      // Ignore heartbeats that were in flight when the stream ended. Writing a reply now would break the stream, and
+      // the store would never learn that it had ended.
       if (stream.writableEnded) return;
       if (!node.view().isLeader || !isBootstrapped(node)) {
         refuse(NOT_BOOTSTRAPPED);
@@ -122,7 +125,7 @@ function requireStore(node: PdNode, { leader }: WireRegionHeartbeat): void {
   throw new RpcFailure(status.UNKNOWN, `invalid store ID ${storeId}, not found`);
 }
 
-/** Applies a heartbeat. Returns PD's error message, or `null` if it was accepted. */
+/** Applies a region heartbeat. Returns PD's error message, or `null` if the heartbeat was accepted. */
 function applyHeartbeat(node: PdNode, heartbeat: WireRegionHeartbeat): string | null {
   const { region } = heartbeat;
   if (region === null || region.id === '0') return 'invalid request region, it has no id';

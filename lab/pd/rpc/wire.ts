@@ -119,8 +119,8 @@ export function statsFromWire(stats: WireStoreStats): StoreStats {
 }
 
 /**
- * Decodes a 64-bit map key. protobufjs returns these as eight little-endian bytes, regardless of `longs`. No ID encoded
- * that way looks like a string of digits.
+ * Decodes a 64-bit map key. protobufjs returns such keys as eight little-endian bytes, regardless of the `longs`
+ * option. An ID encoded that way never consists only of digits, so a key that does is returned unchanged.
  */
 function decodeMapKey(key: string): string {
   if (/^\d+$/.test(key)) return key;
@@ -210,7 +210,7 @@ function commandToWire(command: StoreCommand['command']): object {
   }
 }
 
-/** Converts a key to upper-case hex, the form that the cache sorts by and the HTTP API returns. */
+/** Converts a key to upper-case hex, the form that the region cache sorts by and the HTTP API returns. */
 export function toHexKey(key: Buffer): string {
   return key.toString('hex').toUpperCase();
 }

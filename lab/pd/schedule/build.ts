@@ -3,10 +3,16 @@ import { normaliseKinds } from './kind.js';
 import type { OperatorDraft } from './operator.js';
 import { findPeerOnStore, isInJointState, type PeerRef, type Step } from './step.js';
 
-/** Fields that the caller supplies for every draft. The builder derives the rest from the operation. */
+/**
+ * Fields that the caller supplies for every proposed operator (draft). The builder functions derive the other fields
+ * from the operation.
+ */
 export type DraftBase = Pick<OperatorDraft, 'desc' | 'kinds' | 'report' | 'priority'>;
 
-/** Builds a leader transfer to the voter on `to`. A transfer to any of `candidates` also counts as success. */
+/**
+ * Builds an operator draft that transfers leadership to the voter on store `to`. A transfer to any of `candidates` also
+ * counts as success.
+ */
 export function transferLeader(
   spec: DraftBase,
   { to, candidates = [] }: { readonly to: number; readonly candidates?: readonly number[] },
@@ -20,8 +26,8 @@ export function transferLeader(
 }
 
 /**
- * Builds a draft that adds a peer. A voter joins as a learner first, so that it does not count towards quorum before it
- * has its data.
+ * Builds an operator draft that adds a peer. A voter joins as a learner first, so that it does not count towards quorum
+ * before it has its data.
  */
 export function addPeer(spec: DraftBase, peer: PeerRef & { readonly role: 'Voter' | 'Learner' }): OperatorDraft {
   const { storeId, peerId, role } = peer;
@@ -30,14 +36,15 @@ export function addPeer(spec: DraftBase, peer: PeerRef & { readonly role: 'Voter
   return { ...withRegionKind(spec), brief: `add peer: store [${storeId}]`, steps };
 }
 
-/** Builds a draft that promotes an existing learner. */
+/** Builds an operator draft that promotes an existing learner to voter. */
 export function promotePeer(spec: DraftBase, { id, storeId }: Peer): OperatorDraft {
   const steps: Step[] = [{ kind: 'promote-learner', storeId, peerId: id }];
   return { ...withRegionKind(spec), brief: `promote peer: store [${storeId}]`, steps };
 }
 
 /**
- * Builds a draft that removes the peer on `from`. If that peer is the leader, leadership first moves to `newLeader`.
+ * Builds an operator draft that removes the peer on store `from`. If that peer is the leader, leadership first moves to
+ * `newLeader`.
  */
 export function removePeer(
   spec: DraftBase,
@@ -56,15 +63,18 @@ export function removePeer(
 export interface MovePeerOptions {
   readonly from: number;
   readonly to: PeerRef;
-  /** Store that takes over if the moved peer is the leader, or `null` if none can. */
+  /** Store that takes over leadership if the moved peer is the leader, or `null` if no store can. */
   readonly newLeader: number | null;
-  /** `off` uses two simple membership changes instead of a joint one (PD: `enable-joint-consensus`). */
+  /**
+   * Whether to use joint consensus (PD: `enable-joint-consensus`). `off` uses two simple membership changes instead of
+   * a joint one.
+   */
   readonly joint: 'on' | 'off';
 }
 
 /**
- * Builds a draft that replaces the peer on `from` with a new peer or an existing learner. Returns `null` if that peer
- * is the leader and has no successor.
+ * Builds an operator draft that replaces the peer on store `from` with a new peer or an existing learner. Returns
+ * `null` if the peer to replace is the leader and has no successor.
  */
 export function movePeer(spec: DraftBase, { from, to, newLeader, joint }: MovePeerOptions): OperatorDraft | null {
   const old = findPeerOnStore(spec.report, from);
@@ -89,8 +99,8 @@ export function movePeer(spec: DraftBase, { from, to, newLeader, joint }: MovePe
 }
 
 /**
- * Builds a draft that exits a joint state left by an operator that no longer exists. A leader that is being demoted
- * transfers leadership first.
+ * Builds an operator draft that takes a region out of a joint consensus state left by an operator that no longer
+ * exists. A leader that is being demoted transfers leadership first.
  */
 export function leaveJoint(spec: DraftBase, newLeader: number | null): OperatorDraft | null {
   const { report } = spec;

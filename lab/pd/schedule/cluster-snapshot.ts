@@ -16,7 +16,7 @@ export interface StoreSnapshot {
   readonly meta: StoreMeta;
   /** Liveness based only on the age of the last heartbeat, even for an Offline store. */
   readonly hearing: 'heard' | 'disconnected' | 'down';
-  /** `null` until the store's first heartbeat to this leader. */
+  /** Statistics from the store's last heartbeat, or `null` until its first heartbeat to this PD leader. */
   readonly stats: StoreStats | null;
   readonly totals: StoreTotals;
   /** Total size of the store's regions in MiB. See {@link getRegionSizeMib}. */
@@ -35,7 +35,7 @@ const GIB = 2 ** 30;
  */
 const SMALL_STORE_REGION_COUNT = 100;
 const MIN_FREE_BYTES = 8 * GIB;
-/** PD treats a weight of 0 as one millionth. */
+/** Minimum store weight. PD treats a weight of 0 as one millionth. */
 const MIN_WEIGHT = 1e-6;
 
 /** A view of the cluster for one scheduling round. Values are computed lazily and then cached. */

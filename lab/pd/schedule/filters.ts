@@ -2,8 +2,8 @@ import { type ClusterSnapshot, isLowOnSpace, type StoreSnapshot } from './cluste
 import type { StoreLimits } from './limits.js';
 
 /**
- * Reasons why a store cannot currently be a source or target, using PD's names (PD: `filter.StoreStateFilter`). Filters
- * return `null` for an eligible store.
+ * Reasons why a store cannot currently be the source or target of a leader or peer move, using PD's names (PD:
+ * `filter.StoreStateFilter`). Filters return `null` for an eligible store.
  */
 export type FilterReason =
   | 'StoreRemoving'

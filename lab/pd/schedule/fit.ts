@@ -12,8 +12,8 @@ export interface Fit {
 }
 
 /**
- * Chooses the peers to keep. In order, it prefers voters over learners, better-isolated stores, healthy peers, and
- * older peers.
+ * Chooses which of a region's peers to keep as its replicas. In order, it prefers voters over learners, better-isolated
+ * stores, healthy peers, and older peers.
  */
 export function fitRegion(survey: ClusterSnapshot, report: RegionReport): Fit {
   const count = Number(survey.replication['max-replicas']);

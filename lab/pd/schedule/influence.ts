@@ -3,7 +3,10 @@ import { getRegionSizeMib } from './cluster-snapshot.js';
 import type { Operator, OperatorDraft } from './operator.js';
 import { isFinished, type Step } from './step.js';
 
-/** Remaining effect of running operators on a store (PD: `operator.StoreInfluence`). Sizes are in MiB. */
+/**
+ * Change in a store's leader count and data size that running operators have yet to make (PD:
+ * `operator.StoreInfluence`). Sizes are in MiB.
+ */
 export interface Influence {
   readonly leaders: number;
   readonly sizeMib: number;
@@ -11,7 +14,7 @@ export interface Influence {
 
 const NO_INFLUENCE: Influence = { leaders: 0, sizeMib: 0 };
 
-/** Influence of all unfinished steps, by store. */
+/** Expected effect of all unfinished operator steps on each store's leader count and data size. */
 export class Influences {
   readonly #byStore = new Map<number, Influence>();
 
@@ -19,7 +22,7 @@ export class Influences {
     return this.#byStore.get(storeId) ?? NO_INFLUENCE;
   }
 
-  /** Adds the influence of an operator's unfinished steps. */
+  /** Adds the expected effect of an operator's unfinished steps. */
   addOperator({ steps, currentStep }: Operator, report: RegionReport): void {
     for (const step of steps.slice(currentStep)) if (!isFinished(step, report)) this.#addStep(step, report);
   }

@@ -1,6 +1,8 @@
 import type { ClusterSnapshot, StoreSnapshot } from './cluster-snapshot.js';
 
-/** Factor by which each label level outweighs the level below it (PD: `replicaBaseScore`). */
+/**
+ * Factor by which each location label outweighs the next narrower one in the isolation score (PD: `replicaBaseScore`).
+ */
 const REPLICA_BASE_SCORE = 100;
 
 /** Returns the labels that define the topology, broadest first (PD: `location-labels`). */

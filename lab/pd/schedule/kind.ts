@@ -1,7 +1,7 @@
 /** Category of an operator, by what it changes and who requested it (PD: `operator.OpKind`). */
 export type OperatorKind = 'admin' | 'replica' | 'region' | 'leader';
 
-/** Bit flags that PD's API uses to encode kinds as a number, in the order in which PD lists them. */
+/** Bit flags that PD's API uses to encode operator kinds as a number, in the order in which PD lists them. */
 const KIND_BITS = { admin: 1, replica: 16, region: 128, leader: 256 } as const satisfies Record<OperatorKind, number>;
 
 export function encodeKinds(kinds: readonly OperatorKind[]): number {

@@ -6,8 +6,8 @@ import type { Step } from './step.js';
 export type LimitKind = keyof StoreLimit;
 
 /**
- * Token cost of one peer (PD: `storelimit`). Regions over 20 MiB cost the full amount, smaller ones cost less, and
- * empty ones are free.
+ * Tokens that adding or removing one peer takes from a store's rate limit (PD: `storelimit`). Regions over 20 MiB cost
+ * the full amount, smaller ones cost less, and empty ones are free.
  */
 const REGION_COST = 1_000;
 const SMALL_REGION_COST = 200;
@@ -41,14 +41,17 @@ export class StoreLimits {
   }
 
   /**
-   * Checks whether the bucket has enough tokens for a full-size region. If not, the store cannot be the source or
-   * target of a move.
+   * Checks whether the store's token bucket has enough tokens for a full-size region. If not, the store cannot be the
+   * source or target of a move.
    */
   hasCapacity(storeId: number, kind: LimitKind): boolean {
     return this.#hasTokens(storeId, kind, REGION_COST);
   }
 
-  /** Charges the cost of a draft atomically. If any store has too few tokens, nothing is charged. */
+  /**
+   * Takes the tokens for an operator draft from all the stores involved. If any store has too few tokens, none are
+   * taken.
+   */
   tryCharge({ steps, report }: OperatorDraft): boolean {
     const cost = getTokenCost(report.approximateSize);
     const charges = steps.map(getChargedLimit).filter((charge) => charge !== null);
@@ -67,7 +70,7 @@ export class StoreLimits {
     this.#buckets.set(`${kind}/${storeId}`, { ...bucket, tokens: bucket.tokens - cost });
   }
 
-  /** Returns the bucket, refilled up to the current time. Changing a limit resets its bucket to full. */
+  /** Returns a store's token bucket, refilled up to the current time. Changing a limit resets its bucket to full. */
   #bucket(storeId: number, kind: LimitKind): Bucket {
     const { minuteMs, state } = this.#options;
     const atMs = this.#options.nowMs();
@@ -80,7 +83,10 @@ export class StoreLimits {
   }
 }
 
-/** Returns the bucket capacity, which is one full-size region or one second of refill, whichever is larger. */
+/**
+ * Returns the size of a token bucket, which is the cost of one full-size region or one second of refill, whichever is
+ * larger.
+ */
 function getBucketCapacity(perMinute: number): number {
   return Math.max(1, perMinute / 60) * REGION_COST;
 }

@@ -8,7 +8,7 @@ const STATUS_DISPLAY_NAMES: Readonly<Partial<Record<Operator['status'], string>>
 
 /**
  * Formats an operator as `GET /operators` lists it. `startedNs` is the start time of the PD process, from which Go
- * counts `m=`.
+ * measures the monotonic clock reading (`m=`) in timestamps.
  */
 export function formatOperator(operator: Operator, startedNs: bigint): string {
   const { desc, brief, kinds, regionId, epoch, createdNs, currentStep, sizeMib, steps, timeoutMs, status } = operator;

@@ -20,15 +20,15 @@ export interface OperatorControllerOptions {
   readonly times: ScheduleTimes;
   readonly limits: StoreLimits;
   readonly region: (id: number) => RegionReport | undefined;
-  /** Checks whether a store can still be the target of a step. */
+  /** Checks whether a store can still be the target of an operator step. */
   readonly isAlive: (storeId: number) => boolean;
   readonly nowNs: () => bigint;
   readonly send: (order: StoreCommand) => void;
-  /** Called when an operator starts or ends. */
+  /** Called when a scheduling operator starts or ends. */
   readonly onChange: (operator: Operator) => void;
 }
 
-/** Result of adding a draft. */
+/** Result of trying to start an operator from a draft. */
 export type AddOperatorResult = 'added' | 'region-gone' | 'region-changed' | 'region-busy' | 'store-limited';
 
 interface RunningOperator {
@@ -72,7 +72,7 @@ export class OperatorController {
     return this.running.filter(({ kinds }) => getSchedulerKind(kinds) === kind).length;
   }
 
-  /** Returns the remaining influence of all running operators. */
+  /** Returns the changes that the running operators have yet to make to each store's leader count and data size. */
   influences(): Influences {
     const influences = new Influences();
     for (const operator of this.running) {
@@ -82,7 +82,10 @@ export class OperatorController {
     return influences;
   }
 
-  /** Starts an operator from a draft, replacing any with lower priority, and sends its first step. */
+  /**
+   * Starts an operator from a draft and sends its first step. Replaces the region's running operator if that has lower
+   * priority.
+   */
   add(draft: OperatorDraft): AddOperatorResult {
     const refusal = this.#refusal(draft);
     if (refusal !== null) return refusal;

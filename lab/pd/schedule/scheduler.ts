@@ -7,7 +7,7 @@ import type { OperatorDraft } from './operator.js';
 /** The inputs and resources available to a scheduler or checker in one round. */
 export interface SchedulingRound {
   readonly survey: ClusterSnapshot;
-  /** Remaining influence of running operators and of this round's drafts. */
+  /** Changes to each store that the running operators and this round's proposed operators have yet to make. */
   readonly influences: Influences;
   readonly limits: StoreLimits;
   /** Returns the store's leader count from the previous round. */
@@ -20,7 +20,7 @@ export interface SchedulingRound {
   readonly random: () => number;
 }
 
-/** Returns the drafts that one scheduler proposes in this round, if any. */
+/** Returns the operators that one scheduler proposes in this round, if any. */
 export type Scheduler = (round: SchedulingRound) => readonly OperatorDraft[];
 
 /** Checks that the region has no down or pending peers. Balancers skip unhealthy regions. */

@@ -85,9 +85,11 @@ export interface SchedulingOptions {
   /** Returns a random number in [0, 1). */
   readonly random: () => number;
   readonly send: (order: StoreCommand) => void;
-  /** Proposes a command on a best-effort basis. A lost command is proposed again in the next round. */
+  /**
+   * Proposes a command to the Raft group on a best-effort basis. A lost command is proposed again in the next round.
+   */
   readonly tryPropose: (command: Command) => void;
-  /** Called when an operator starts or ends. */
+  /** Called when a scheduling operator starts or ends. */
   readonly onChange: (operator: Operator) => void;
 }
 
@@ -102,7 +104,7 @@ export class Scheduling implements ScheduleView {
   readonly #sinceNs: bigint;
   #isPrepared = false;
   #leaders: ReadonlyMap<number, number> = new Map();
-  /** Cached survey, or `null` after a change has invalidated it. */
+  /** Cached cluster snapshot, or `null` after a change has invalidated it. */
   #survey: ClusterSnapshot | null = null;
 
   constructor(options: SchedulingOptions) {
@@ -213,8 +215,8 @@ export class Scheduling implements ScheduleView {
   }
 
   /**
-   * Returns the cached survey, which is at most one round old. Takes a new one if an operator or the group's state has
-   * changed.
+   * Returns the cached cluster snapshot, which is at most one scheduling round old. Takes a new one if an operator has
+   * started or ended, or if PD's replicated state has changed.
    */
   #recentSnapshot(): ClusterSnapshot {
     const { state } = this.#options.getClusterView();
@@ -242,18 +244,16 @@ export class Scheduling implements ScheduleView {
   }
 }
 
-/** Checks whether a store can still be the target of a step. */
+/** Checks whether a store can still be the target of an operator step. */
 function isAlive(survey: ClusterSnapshot, storeId: number): boolean {
   const store = survey.store(storeId);
   return store !== undefined && store.meta.state !== 'Tombstone' && store.hearing !== 'down';
 }
 
 /**
- * Checks whether the PD leader knows enough about its regions to schedule. After `coldStartMs`, it schedules
- * regardless.
- *
- * A key range with no known region also counts as unreported. This happens in a new lab, where all regions exist from
- * the start and report one by one.
+ * Checks whether enough regions have reported for the PD leader to start scheduling. After `coldStartMs`, it schedules
+ * regardless. A key range with no known region also delays scheduling. Such ranges occur in a new lab, where all
+ * regions exist from the start and report one by one.
  */
 export function isReadyToSchedule(
   regions: RegionCache,

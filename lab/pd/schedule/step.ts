@@ -14,7 +14,7 @@ interface JointChange {
 
 /** A single action that PD requests from a region's leader (PD: `operator.OpStep`). */
 export type Step =
-  /** A transfer to any of `candidates` also counts as success. */
+  /** Transfers leadership to store `to`. A transfer to any of `candidates` also counts as success. */
   | {
       readonly kind: 'transfer-leader';
       readonly from: number;
@@ -30,7 +30,10 @@ export type Step =
 /** Returns all peers whose role changes. */
 export const listChangedPeers = ({ promote, demote }: JointChange): readonly PeerRef[] => [...promote, ...demote];
 
-/** Checks whether the region report shows the step as finished. A pending peer does not count. */
+/**
+ * Checks whether the region report shows the step as finished. A step that adds or promotes a peer is not finished
+ * while that peer is pending.
+ */
 export function isFinished(step: Step, report: RegionReport): boolean {
   switch (step.kind) {
     case 'transfer-leader':

@@ -1,7 +1,7 @@
 import type { Peer, RegionReport } from '../model.js';
 import { findPeerOnStore, type PeerRef, type Step } from './step.js';
 
-/** A command sent to a region's leader. An empty `changes` list exits the joint state. */
+/** A command sent to a region's leader. An empty `changes` list exits the joint consensus state. */
 export type Command =
   | { readonly kind: 'transfer-leader'; readonly peer: Peer; readonly peers: readonly Peer[] }
   | { readonly kind: 'change-peers'; readonly changes: readonly PeerChange[] };

@@ -1,7 +1,10 @@
 import type { ClusterTimes } from '../../../subjects/tikv/profiles.js';
 import { listChangedPeers, type Step } from './step.js';
 
-/** PD's tick in the `real` profile. Timings that a profile does not define scale with its tick. */
+/**
+ * PD's tick interval in the `real` timing profile. Timings that a profile does not define are scaled by the ratio of
+ * its tick interval to this one.
+ */
 const REAL_TICK_MS = 500;
 
 /** PD's scheduling timings in milliseconds (PD: `operator_controller.go`, `schedule_controller.go`, `step.go`). */
@@ -10,7 +13,10 @@ export interface ScheduleTimes {
   readonly roundMs: number;
   /** Maximum backoff of a scheduler that finds no work. */
   readonly longestRestMs: number;
-  /** Resend interval for steps that a store should complete immediately. Other steps use {@link repeatSlowMs}. */
+  /**
+   * Resend interval for steps that a store should complete immediately. Steps that add a learner or remove a peer use
+   * {@link repeatSlowMs}.
+   */
   readonly repeatFastMs: number;
   readonly repeatSlowMs: number;
   /** Retention time for the records of ended operators. */

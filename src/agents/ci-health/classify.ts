@@ -10,7 +10,10 @@ export type TestClassification =
   | { readonly kind: 'passing' }
   /** The test both passed and failed on one commit, or fails intermittently. */
   | { readonly kind: 'flaky'; readonly failed: readonly ResultWithRun[]; readonly why: string }
-  /** The test's most recent runs failed. `good` is the last pass before them, or `null` if there was none. */
+  /**
+   * The test failed in its most recent runs (`broken`) or only in the last one (`once`). `good` is the last pass before
+   * those failures, or `null` if there was none.
+   */
   | {
       readonly kind: 'broken' | 'once';
       readonly failed: readonly ResultWithRun[];

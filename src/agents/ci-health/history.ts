@@ -25,7 +25,10 @@ export function buildTestHistories(
   return histories;
 }
 
-/** Sorts runs by the first key that is known for all of them: time, commit order, or file name in natural order. */
+/**
+ * Sorts runs by time if every run has one, otherwise by commit order if that is known for every run, and otherwise by
+ * file name in natural order.
+ */
 function sortRuns(runs: readonly TestRun[], commits: readonly Commit[]): readonly TestRun[] {
   const byTime = runs.map(({ at }) => at);
   if (!byTime.includes(null)) return sortByKeys(runs, byTime as number[]);

@@ -9,8 +9,8 @@ export type ParsedJunit = TestRun & { readonly isCut: boolean };
 
 const MAX_TEXT_CHARS = 200;
 /**
- * Child elements that mark a test case as other than a plain pass, across all JUnit dialects. A later element never
- * overrides a failure.
+ * Child elements that give a test case an outcome other than a plain pass, across all JUnit variants. A later element
+ * never overrides a failure.
  */
 const OUTCOME_BY_ELEMENT: Readonly<Record<string, TestResult['outcome'] | 'skipped'>> = {
   failure: 'failed',
@@ -18,11 +18,11 @@ const OUTCOME_BY_ELEMENT: Readonly<Record<string, TestResult['outcome'] | 'skipp
   skipped: 'skipped',
   ignored: 'skipped',
   disabled: 'skipped',
-  // Surefire uses these for a test that passed on a rerun.
+  // Maven Surefire uses these elements for a test that passed on a rerun.
   flakyfailure: 'flaky',
   flakyerror: 'flaky',
 };
-/** Values of the `status` and `result` attributes, for tools that do not use a child element. */
+/** Outcomes for the values of the `status` and `result` attributes, which some tools use instead of a child element. */
 const OUTCOME_BY_STATUS: Readonly<Record<string, TestResult['outcome'] | 'skipped'>> = {
   failed: 'failed',
   failure: 'failed',
@@ -157,7 +157,10 @@ function buildTestCase(
   return { test: toOneLine(test, MAX_TEXT_CHARS), outcome: state, says: '' };
 }
 
-/** Applies an outcome to a test case. A failure overrides a flake, because the test never passed. */
+/**
+ * Applies an outcome to a test case. `failed` takes precedence over `flaky`, because it means that the test never
+ * passed.
+ */
 function applyOutcome(open: TestCase, outcome: TestCase['outcome'], message: string): TestCase {
   if (open.outcome !== 'failed') return { ...open, outcome, says: firstLine(message) };
   return open.says === '' ? { ...open, says: firstLine(message) } : open;

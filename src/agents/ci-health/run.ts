@@ -2,7 +2,7 @@
 export interface TestRun {
   /** Name of the report file. */
   readonly name: string;
-  /** Time in epoch milliseconds, or `null` if the report has none. */
+  /** Time of the run in epoch milliseconds, or `null` if the report has none. */
   readonly at: number | null;
   readonly commit: string | null;
   /** Author of the commit. */

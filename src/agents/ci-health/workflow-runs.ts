@@ -62,7 +62,10 @@ const RunListSchema = z.union([
   RunSchema.transform((run) => [run]),
 ]);
 
-/** Conclusions that indicate whether the code works. Cancelled and skipped runs do not. */
+/**
+ * Test outcomes for the workflow conclusions that show whether the code works. Cancelled and skipped runs show nothing
+ * and are omitted.
+ */
 const OUTCOMES: Readonly<Record<string, TestResult['outcome']>> = {
   success: 'passed',
   failure: 'failed',
@@ -93,8 +96,8 @@ export function readWorkflowRuns(json: unknown, file: string): readonly TestRun[
 }
 
 /**
- * Converts a conclusion to a result. Passing runs are not rerun, so a pass on a later attempt implies an earlier
- * failure on the same commit.
+ * Converts a workflow's conclusion to a test result. Passing runs are not rerun, so a pass on a later attempt implies
+ * an earlier failure on the same commit.
  */
 function toTestResult(outcome: TestResult['outcome'], attempt: number, conclusion: string): TestResult {
   if (outcome === 'passed' && attempt > 1)

@@ -6,7 +6,7 @@ export interface CostIncrease {
   /** Indexes of the period's first and last day. */
   readonly from: number;
   readonly to: number;
-  /** Median daily cost at baseline and during the period. */
+  /** Median daily cost before the increase (`usual`) and during it (`now`). */
   readonly usual: number;
   readonly now: number;
 }
@@ -15,8 +15,8 @@ export interface CostIncrease {
 const BASELINE_DAYS = 28;
 const MIN_BASELINE_DAYS = 7;
 /**
- * Thresholds for a rise, as a multiple of the baseline's spread and as a fraction of the baseline. Both must be
- * exceeded.
+ * Thresholds for a cost increase, as a multiple of the baseline's estimated standard deviation and as a fraction of the
+ * baseline. Both must be exceeded.
  */
 const SPREAD_THRESHOLD = 5;
 const MIN_RELATIVE_RISE = 0.3;
@@ -24,9 +24,9 @@ const MIN_RELATIVE_RISE = 0.3;
 const MAD_TO_SIGMA = 1.4826;
 
 /**
- * Returns the most recent rise above the baseline, or `null` if there was none in the last four weeks. Weekend days are
- * compared with other weekend days. The days of a rise are excluded from the baseline, so it is reported for as long as
- * it lasts.
+ * Returns the most recent cost increase above the baseline, or `null` if there was none in the last four weeks. Weekend
+ * days are compared with other weekend days. The days of an increase are excluded from the baseline, so the increase is
+ * reported for as long as it lasts.
  */
 export function findCostIncrease(costs: DailyCosts): CostIncrease | null {
   const { days } = costs;

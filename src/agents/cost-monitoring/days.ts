@@ -12,7 +12,10 @@ export interface DailyCosts {
   readonly days: readonly number[];
 }
 
-/** Aggregates a `Series` by day. Amounts are summed, and levels are averaged. A day with no value costs 0. */
+/**
+ * Aggregates a `Series` by day. Values are summed for a `sum` series and averaged for a `level` (gauge) series. A day
+ * with no value costs 0.
+ */
 export function aggregateByDay({ name, points, kind }: Series): DailyCosts {
   const days = new Map<number, number[]>();
   for (const { at, value } of points) {

@@ -97,7 +97,7 @@ interface Forecast {
   /** The month, such as `2026-12`. */
   readonly month: string;
   readonly spent: number;
-  /** Projected total for the month, if each remaining day costs the average of the last seven. */
+  /** Projected total for the month, if each remaining day costs the average of the last seven days. */
   readonly total: number;
   /** Returns the date on which spending reaches `budget`. */
   readonly getDateReaching: (budget: number) => string;

@@ -4,14 +4,14 @@ export type Severity = (typeof SEVERITIES)[number];
 
 /** One known vulnerability of one package, in a form common to all report formats. */
 export interface Advisory {
-  /** `GHSA-...`, `CVE-...`, or the report's own ID. */
+  /** The vulnerability's ID, which is `GHSA-...`, `CVE-...` or the report's own ID. */
   readonly id: string;
   readonly title: string;
   readonly severity: Severity;
   readonly package: string;
   /** Ecosystem name as used by OSV, such as `npm`, `PyPI` or `Go`. */
   readonly ecosystem: string;
-  /** Installed versions listed in the report. If empty, they must come from a lock file. */
+  /** Installed versions listed in the report. If the list is empty, the versions must come from a lock file. */
   readonly versions: readonly string[];
   /** Affected versions as an npm range, or `null` if not reported. */
   readonly vulnerable: string | null;

@@ -181,7 +181,7 @@ function buildFinding(one: TriagedPackage): Finding {
   };
 }
 
-/** Builds one step per command, in the order of the cases that it fixes. */
+/** Builds the plan with one step per distinct fix, in the order of the packages that the steps fix. */
 function buildPlan(cases: readonly TriagedPackage[]): string[] {
   const steps = new Map<string, string[]>();
   for (const { name, packageFix } of cases) {

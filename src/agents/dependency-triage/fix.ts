@@ -4,7 +4,9 @@ import type { InstalledPackage } from './lock.js';
 
 /** The fix for a package's vulnerabilities. */
 export type PackageFix =
-  /** `to` describes the fixed version. `step` is the action to take, given as an npm command where possible. */
+  /**
+   * An update. `to` describes the fixed version. `step` is the action to take, given as an npm command where possible.
+   */
   | { readonly kind: 'update'; readonly to: string; readonly step: string; readonly isBreaking: boolean }
   | { readonly kind: 'none'; readonly why: string };
 
@@ -73,7 +75,7 @@ function findLowestFixedVersion({ version, advisories }: VulnerablePackage): str
   return needed.includes(undefined) ? null : ((needed as string[]).sort(compareVersions).at(-1) ?? null);
 }
 
-/** Compares two versions. Versions from other ecosystems are compared as semver where possible. */
+/** Compares two versions. Versions from ecosystems other than npm are compared as semver where possible. */
 function compareVersions(a: string, b: string): number {
   const [left, right] = [semver.parse(a) ?? semver.coerce(a), semver.parse(b) ?? semver.coerce(b)];
   return left && right ? semver.compare(left, right) : a.localeCompare(b, 'en', { numeric: true });

@@ -132,7 +132,7 @@ export function findDependencyPath(
   return [];
 }
 
-/** Returns the packages whose dependency on this name resolves to `wanted`. */
+/** Returns the packages that depend on the installed copy `wanted`, as opposed to another copy of the same package. */
 export function listDependents({ packages }: Lockfile, wanted: InstalledPackage): readonly InstalledPackage[] {
   const byPath = new Map(packages.map((one) => [one.path, one]));
   return packages.filter(

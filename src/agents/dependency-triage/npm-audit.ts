@@ -140,8 +140,8 @@ function parseV1Fix({ action, module, target, isMajor }: AuditReportV1['actions'
 }
 
 /**
- * Returns the lower bounds of a range. For example, `>=2.6.9 <3.0.0 || >=3.1.0` gives `2.6.9` and `3.1.0`. `<0.0.0`
- * means that there is no fix.
+ * Returns the lower bounds of a range of patched versions. For example, `>=2.6.9 <3.0.0 || >=3.1.0` gives `2.6.9` and
+ * `3.1.0`. The range `<0.0.0` means that there is no fix, and gives an empty list.
  */
 const listLowerBounds = (range: string): string[] =>
   range

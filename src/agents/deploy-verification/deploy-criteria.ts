@@ -5,9 +5,12 @@ import { parseJsonOrUndefined } from '../../domain/text/json.js';
 import type { InputFile } from '../input-file.js';
 import { parseJsonOrYaml, readDeploy, readObjectives } from './deploy.js';
 
-/** Measurement window used when the input files define the objectives. */
+/**
+ * Length of the measurement window on each side of the deploy, used when the objectives come from the input files
+ * instead of medic.yaml.
+ */
 const DEFAULT_WINDOW_MS = 30 * 60_000;
-/** Maximum wait for measurements, in case the deploy is dated in the future or a clock is wrong. */
+/** Maximum time to wait for measurements, in case the deploy is dated in the future or a clock is wrong. */
 const MAX_WAIT_MS = 60 * 60_000;
 
 /**
@@ -37,5 +40,5 @@ export function getDeployCriteria(
   };
 }
 
-/** Maximum number of objectives. Each one costs a query. */
+/** Maximum number of objectives per deploy, because each one needs its own query. */
 const MAX_OBJECTIVES = 20;

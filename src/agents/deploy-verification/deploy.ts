@@ -20,7 +20,10 @@ export interface Deploy extends DeployScope {
 
 const Name = z.union([z.string(), z.number()]).transform((name) => toOneLine(`${name}`, 80));
 
-/** Coerced from a string, because YAML is parsed as text to keep `revision: 1.20` from becoming a number. */
+/**
+ * An objective's threshold. It is coerced from a string, because YAML values are parsed as text to keep `revision:
+ * 1.20` from becoming a number.
+ */
 const Bound = z.coerce.number().optional();
 
 const Objectives = z.array(
@@ -52,8 +55,8 @@ const DeploymentStatusSchema = z.object({
 });
 
 /**
- * Returns the parsed JSON or YAML of a file that may describe a deploy or objectives. Returns `undefined` for any other
- * file.
+ * Returns `json` if the file was valid JSON. Otherwise, parses the file as YAML if it may describe a deploy or
+ * objectives. Returns `undefined` for any other file.
  */
 export const parseJsonOrYaml = ({ text }: Pick<InputFile, 'text'>, json: unknown): unknown =>
   json ?? tryParseYaml(text);

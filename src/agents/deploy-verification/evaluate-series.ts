@@ -12,13 +12,18 @@ export interface SeriesVerdict {
   readonly seenAt?: string;
 }
 
-/** Maximum length of the comparison window, which is the same before and after the deploy. */
+/** Maximum length of the comparison window. The windows before and after the deploy have the same length. */
 const MAX_WINDOW_MS = 60 * 60_000;
 /** Minimum number of data points on each side of the deploy. */
 const MIN_POINTS = 8;
-/** Z-score threshold for significance. Chance alone reaches it once in 700 times. */
+/**
+ * Z-score at which a change counts as statistically significant. Chance alone reaches it about once in 700 comparisons.
+ */
 const Z_THRESHOLD = 3;
-/** Minimum relative change in the median. Smaller changes do not affect users, even if they are significant. */
+/**
+ * Minimum relative change in the median. Smaller changes do not affect users, even if they are statistically
+ * significant.
+ */
 const MIN_RELATIVE_CHANGE = 0.1;
 
 /** Name patterns that show which direction is worse, for series that have no objective. */
@@ -59,8 +64,8 @@ const isSignificant = ({ before, after, z }: Shift, sure = Z_THRESHOLD): boolean
   Math.abs(z) >= sure && Math.abs(after - before) > MIN_RELATIVE_CHANGE * Math.abs(before);
 
 /**
- * Checks whether the regression began before the deploy, by running the same test on the two halves of the earlier
- * window.
+ * Checks whether the regression began before the deploy, by running the rank-sum test on the two halves of the window
+ * before the deploy.
  */
 function hasRegressedBeforeDeploy(before: readonly number[], bad: number): boolean {
   const half = Math.floor(before.length / 2);

@@ -33,8 +33,8 @@ const MeasurementSchema = z.object({
 });
 
 /**
- * Maximum number of series per objective. More means that the query did not aggregate, and the report would be
- * unreadable.
+ * Maximum number of series per objective. More series than this mean that the query did not aggregate, and the report
+ * would be unreadable.
  */
 const MAX_SERIES = 20;
 

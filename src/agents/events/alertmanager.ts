@@ -32,11 +32,11 @@ const Webhook = z.object({
 
 export type ParseAlertsResult =
   | { readonly ok: true; readonly alerts: readonly Alert[] }
-  /** `why` is an error message for the sender. */
+  /** An invalid webhook. `why` is an error message for the sender. */
   | { readonly ok: false; readonly why: string };
 
 const MAX_TEXT = 200;
-/** 72 bits. */
+/** Length of an alert's key in base64url characters, which gives 72 bits of the hash. */
 const KEY_CHARACTERS = 12;
 const MAX_NAME = 100;
 
@@ -64,12 +64,12 @@ function toAlert(alert: z.infer<typeof Webhook>['alerts'][number], secrets: Know
   const annotationText = annotations.summary ?? annotations.message ?? annotations.description ?? '';
   const alertText =
     annotationText.trim() === '' ? `alert ${labels.alertname}` : `alert ${labels.alertname}: ${annotationText}`;
-  // Hash the original labels, because the truncated part may be the only difference between two alerts.
+  // Hash the original labels, because the part that truncation removes may be the only difference between two alerts.
   const key = createHash('sha256').update(toCanonicalJson(labels)).digest('base64url').slice(0, KEY_CHARACTERS);
   return { key, status, labels: clean, text: toOneLine(alertText, MAX_TEXT), since: instant(Date.parse(startsAt)) };
 }
 
-/** Converts an alert to the event that agent triggers match: its name and all of its labels. */
+/** Converts an alert to an event, with the alert's name and all of its labels, for agent triggers to match. */
 export const alertToEvent = ({ labels, text }: Alert): Event => ({
   from: 'alertmanager',
   kind: labels.alertname ?? '',
@@ -77,7 +77,10 @@ export const alertToEvent = ({ labels, text }: Alert): Event => ({
   title: text,
 });
 
-/** Interprets an alert for an agent that examines supplied input. A resolved alert needs no action. */
+/**
+ * Converts an alert to an event for an agent that analyses input files. A resolved alert, or one that Medic itself
+ * raised, needs no action.
+ */
 export function interpretAlert(alert: Alert): ParsedEvent {
   if (alert.status === 'resolved') return { quiet: `the alert ${alert.labels.alertname} is resolved` };
   if (isOwnAlert(alert.text)) return { quiet: OWN_ALERT_REASON };

@@ -51,7 +51,8 @@ function interpretPayload(kind: string, payload: Payload): ParsedEvent {
   return {
     event: { from: 'github', kind, fields, title },
     about: ['github', kind, ...getDedupKeys(payload, repository)].join(' '),
-    // Only metrics show how the deployment affected the service, and the webhook includes none.
+    // A successful deployment needs no action by default, because only metrics show how it affected the service, and
+    // the webhook includes none.
     ...(payload.deployment_status?.state === 'success' && { isWell: 'the deployment completed' }),
   };
 }
@@ -78,8 +79,8 @@ function getEventFields({
 }
 
 /**
- * Returns the deduplication keys. Each deployed revision is separate, but repeated failures of a workflow are the same
- * problem.
+ * Returns the parts of an event's deduplication key. Each deployed revision is a separate problem, but repeated
+ * failures of a workflow are the same problem.
  */
 function getDedupKeys({ workflow_run: run, deployment, alert }: Payload, repository: string): readonly string[] {
   if (run) return [repository, run.name ?? '', run.head_branch ?? ''];

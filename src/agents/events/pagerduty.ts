@@ -21,7 +21,10 @@ const Message = z.object({
   }),
 });
 
-/** The `dedup_key` of Medic's pages. It is returned only by services that create incidents without alerts. */
+/**
+ * Matches the `dedup_key` of the pages that Medic sends. PagerDuty includes this key in webhooks only for services that
+ * create incidents without alerts.
+ */
 const MEDIC_DEDUP_KEY = /^medic\//;
 const OPENED = ['incident.triggered', 'incident.reopened', 'incident.unacknowledged'];
 

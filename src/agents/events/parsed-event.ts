@@ -1,24 +1,25 @@
 import { type DeployRule, findDeployRule } from '../../domain/agents/deploy-rule.js';
 import type { Event } from '../../domain/dispatch/event.js';
 
-/** The interpretation of an incoming message. */
+/** Result of parsing an incoming webhook or file, which is either an event to handle or a reason to ignore it. */
 export type ParsedEvent =
   /**
-   * `about` is the deduplication key. Further events with the same key open no new ticket while one is being handled.
+   * An event to handle. `about` is the deduplication key. Further events with the same key open no new ticket while one
+   * is being handled.
    */
   | {
       readonly event: Event;
       readonly about: string;
       /**
-       * The reason that no action is needed unless the owner has configured objectives for this deploy. If omitted, the
-       * event needs attention.
+       * Set for a successful deploy, which needs no action unless objectives are configured for it. The value is the
+       * reason to give for ignoring the event. If omitted, the event needs attention.
        */
       readonly isWell?: string;
     }
-  /** No action is needed. */
+  /** A message that needs no action. `quiet` gives the reason. */
   | { readonly quiet: string };
 
-/** Applies the deploy rules to an event. A successful deploy that matches no rule needs no action. */
+/** Applies the configured deploy rules to an event. A successful deploy that matches no rule needs no action. */
 export const applyDeployRules = (seen: ParsedEvent, rules: readonly DeployRule[]): ParsedEvent =>
   'event' in seen && seen.isWell !== undefined && !findDeployRule(seen.event.fields, rules)
     ? { quiet: seen.isWell }

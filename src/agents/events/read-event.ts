@@ -10,8 +10,8 @@ import { parsePagerdutyWebhook } from './pagerduty.js';
 import type { ParsedEvent } from './parsed-event.js';
 
 /**
- * Extracts the events from a file. A saved webhook is treated as that webhook, with one event per alert for
- * Alertmanager. Any other file yields an event for its format.
+ * Extracts the events from a file. A file that contains a webhook payload is handled like that webhook, with one event
+ * per alert for Alertmanager. Any other file yields one event whose kind is the file's format.
  */
 export function readEvents(file: InputFile): readonly ParsedEvent[] {
   const json = parseJsonOrUndefined(file.text);

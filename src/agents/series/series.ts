@@ -7,7 +7,7 @@ export interface Series {
 }
 
 export interface Point {
-  /** Epoch ms. */
+  /** Time of the point, in epoch milliseconds. */
   readonly at: number;
   readonly value: number;
 }

@@ -13,7 +13,7 @@ const NAME_HEADER = /service|product|project|category|resource|team|account|name
 
 /**
  * Parses a table that has a date column, with any delimiter and any leading rows. Each numeric column becomes a series.
- * If dates repeat, each name becomes a series instead.
+ * If dates repeat, the rows are instead grouped by a name column, such as the service, with one series per name.
  *
  * @returns `null` if the text is not such a table.
  */
@@ -81,8 +81,8 @@ interface Column {
 }
 
 /**
- * Splits the body into columns. The header is the row above the body with the most distinct cells, which excludes title
- * and unit rows.
+ * Splits the table's data rows into columns. Of the rows above the data, the one with the most distinct cells is the
+ * header, which rules out title and unit rows.
  */
 function splitColumns(rows: readonly (readonly string[])[], body: readonly (readonly string[])[]): Column[] {
   const above = rows.slice(0, rows.indexOf(body[0] ?? []));
@@ -103,7 +103,7 @@ const filterNumericColumns = (columns: readonly Column[]): readonly Column[] =>
     return filled.filter((cell) => extractDigits(cell) !== null).length > filled.length / 2;
   });
 
-/** Returns all numeric columns. Totals are dropped as redundant if their parts are present. */
+/** Returns all numeric columns. Columns with totals are dropped as redundant if there are other numeric columns. */
 function listAmountColumns(columns: readonly Column[]): readonly Column[] {
   const numbers = filterNumericColumns(columns);
   const parts = numbers.filter(({ head }) => !/total|summe/i.test(head));

@@ -17,14 +17,15 @@ export function readSourcePath(scope: Scope, source: string, steps: readonly Fie
     if (value === undefined) throw new Unknown('absent', `${source} has no value`);
     return steps.reduce((holder: unknown, step) => getField(scope, holder, step), value);
   } catch (error) {
-    // A field that an error response lacks is not known to be absent.
+    // If the response was an error, a missing field is reported as a failed read, because the field may exist in a
+    // normal response.
     throw problem === undefined ? error : new Unknown('failed', problem, source);
   }
 }
 
 export interface FieldStep {
   readonly key: unknown;
-  /** The expression that produced the holder, for messages. */
+  /** The expression that produced `holder`, for use in error messages. */
   readonly path: string;
 }
 

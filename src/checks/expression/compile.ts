@@ -8,8 +8,10 @@ import { ExpressionError, emit, getSourceText, type Translation, type Vocabulary
 import { mapNumbers } from './value.js';
 
 /*
- * The CEL library parses an expression, and evaluates its logic and loops. In between, the expression is translated so that
- * reading a source, arithmetic and Medic's functions become calls of operations. That step also finds unknown names.
+ * Compiles check expressions, which are written in CEL (Common Expression Language). The CEL library parses an
+ * expression, and evaluates its logic and loops. Between those two steps, the expression is translated so that source
+ * reads, arithmetic and Medic's functions become calls to operations that Medic implements. The translation also
+ * detects unknown names.
  */
 
 /** Compiles an expression. Throws `ExpressionError`. */
@@ -50,7 +52,9 @@ function parse(text: string): ASTNode {
   }
 }
 
-/** Habits from PromQL and other languages, and what to write instead. */
+/**
+ * Patterns of syntax from PromQL and other languages that is invalid here, each with a hint on what to write instead.
+ */
 const SYNTAX_HINTS: readonly (readonly [RegExp, string])[] = [
   [/\w\{/, 'Select labels with `.where(\'type="write"\')`.'],
   [/[[ ,]\d+[smhd] ?[\])]/, "Write a window in quotes, as in `rate(counter, '5m')`."],

@@ -4,7 +4,7 @@ import { describeType, isMapping, Metric, mapNumbers, parseNumber, toNumber, toT
 
 /** A function whose result depends only on its arguments and the time. */
 export interface PlainFunction {
-  /** How to call the function. The number of arguments is taken from this text. */
+  /** An example call, shown in error messages. The number of arguments is taken from this text. */
   readonly usage: string;
   call(values: readonly unknown[], scope: Scope): unknown;
 }
@@ -16,7 +16,10 @@ const aggregate = (name: string, combine: (numbers: readonly number[]) => number
 
 const add = (numbers: readonly number[]): number => numbers.reduce((total, number) => total + number, 0);
 
-/** An empty list has no maximum or mean. NaN makes every comparison false. */
+/**
+ * Wraps an aggregate so that it returns NaN for an empty list, which has no maximum or median. NaN makes every
+ * comparison false.
+ */
 const unlessEmpty = (combine: (numbers: readonly number[]) => number) => (numbers: readonly number[]) =>
   numbers.length === 0 ? Number.NaN : combine(numbers);
 
@@ -42,7 +45,7 @@ export const FUNCTIONS: Readonly<Record<string, PlainFunction>> = {
   pairs: { usage: 'pairs(value)', call: ([value]) => toPairs(value) },
 };
 
-/** Methods of text, which the CEL library implements, with the number of arguments that each takes. */
+/** String methods, which the CEL library implements, with the number of arguments that each takes. */
 export const TEXT_METHODS: Readonly<Record<string, number>> = {
   contains: 1,
   startsWith: 1,
@@ -97,7 +100,10 @@ function parseSeconds(value: unknown): number {
   return add(parts.map(([, number, unit]) => Number(number) * SECONDS_BY_UNIT[unit as keyof typeof SECONDS_BY_UNIT]));
 }
 
-/** Returns seconds since the epoch. A time without a zone is refused, because it would depend on Medic's machine. */
+/**
+ * Parses a time to seconds since the epoch. A time without a time zone is rejected, because its meaning would depend on
+ * the machine that runs Medic.
+ */
 function parseTime(time: unknown): number {
   if (typeof time !== 'string' || parseNumber(time) !== null) return toNumber(time);
   const ms = /(?:Z|:\d\d(?:\.\d+)? ?[-+]\d\d(?::?\d\d)?)$/i.test(time.slice(-40)) ? Date.parse(time) : Number.NaN;

@@ -2,14 +2,18 @@ import { toCanonicalJson } from '../../domain/canonical.js';
 import { describeType, isMapping, Metric, mapNumbers, toNumber, toText, Unknown } from './value.js';
 
 /*
- * CEL separates integers from doubles, and treats values of different types as unequal. Monitoring data is loosely typed,
- * so here every number is a double, text that spells a number or a boolean counts as one, and any other mismatch is unknown.
+ * Operators for check expressions. Standard CEL separates integers from doubles, and treats values of different types
+ * as unequal. Monitoring data is loosely typed, so here every number is a double, and a string that contains a number
+ * or a boolean is treated as one. Any other type mismatch makes the result unknown.
  */
 
 type Operator = (left: unknown, right: unknown) => unknown;
 type Calculation = (left: number, right: number) => number;
 
-/** Calculates with numbers and metrics. Two metrics are matched by their labels, unless one has a single series. */
+/**
+ * Applies an arithmetic operation to numbers or metrics. The series of two metrics are paired by their labels, unless
+ * one metric has a single series.
+ */
 function calculate(left: unknown, right: unknown, calculation: Calculation): number | Metric {
   if (!hasSeveralSeries(right)) {
     const number = toNumber(right);
@@ -30,7 +34,10 @@ function calculate(left: unknown, right: unknown, calculation: Calculation): num
 
 const hasSeveralSeries = (value: unknown): value is Metric => value instanceof Metric && value.series.length > 1;
 
-/** A comparison with a metric is true if it is true for any series, as in a Prometheus alert. */
+/**
+ * Compares numbers or metrics. A comparison with a metric is true if it is true for any series, as in a Prometheus
+ * alert.
+ */
 function compareNumbers(left: unknown, right: unknown, test: (left: number, right: number) => boolean): boolean {
   if (!hasSeveralSeries(left) && !hasSeveralSeries(right)) return test(toNumber(left), toNumber(right));
   const result = calculate(left, right, (a, b) => Number(test(a, b)));

@@ -2,10 +2,10 @@ import { type ASTNode, Environment, EvaluationError } from '@marcbachmann/cel-js
 import { chargeSteps, type Scope } from './scope.js';
 import { Metric, Unknown } from './value.js';
 
-/** A step of an expression that Medic implements instead of the CEL library. */
+/** A part of an expression that is evaluated by Medic rather than by the CEL library. */
 export type Operation = (values: readonly unknown[], scope: Scope) => unknown;
 
-/** Gives the library's calls access to one evaluation. */
+/** The operations and inputs of one evaluation, which the CEL library passes back to Medic in each operation call. */
 class Frame {
   constructor(
     readonly operations: readonly Operation[],
@@ -33,14 +33,15 @@ function runOperation({ operations, scope }: Frame, index: bigint, ...values: un
 for (const parameters of ['', ', dyn', ', dyn, dyn'])
   RUNTIME.registerFunction(`_run(Frame, int${parameters}): dyn`, runOperation);
 
-/** The hooks that the library passes to a macro. */
+/** The hooks that the CEL library passes to a macro. */
 interface MacroHost {
   check(node: ASTNode, context: unknown): unknown;
   getType(name: string): unknown;
   run(node: ASTNode, context: unknown): unknown;
 }
 
-// `_try(x)` is `[x]`, or `[]` if the response lacks the value. It is a macro, because a function's arguments are evaluated first.
+// `_try(x)` returns `[x]`, or `[]` if the source's response lacks the value. It must be a macro, because a function's
+// argument would be evaluated, and throw, before the function ran.
 RUNTIME.registerFunction('_try(ast): dyn', ({ args: [argument] }: { args: [ASTNode] }) => ({
   async: false,
   typeCheck(checker: MacroHost, _: unknown, context: unknown) {
@@ -57,14 +58,14 @@ RUNTIME.registerFunction('_try(ast): dyn', ({ args: [argument] }: { args: [ASTNo
   },
 }));
 
-/** Parses what a user wrote. Throws the library's `ParseError`. */
+/** Parses an expression as the user wrote it. Throws the CEL library's `ParseError`. */
 export const parseCel = (text: string): ASTNode => PARSER.parse(text).ast;
 
 /** Returns the CEL code that runs the operation at `index` on at most two arguments. */
 export const formatOperationCall = (index: number, args: readonly string[]): string =>
   `_run(${['_frame', index, ...args].join(', ')})`;
 
-/** Compiles translated code. Throws the library's `TypeError` if its types do not fit. */
+/** Compiles translated CEL code to a function. Throws the CEL library's `TypeError` if the code fails type checking. */
 export function buildProgram(code: string, operations: readonly Operation[]): (scope: Scope) => unknown {
   const program = RUNTIME.parse(code);
   const { error } = program.check();

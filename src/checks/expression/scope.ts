@@ -7,11 +7,18 @@ export interface Expression {
   readonly text: string;
   /** True if the value depends on the node that it is evaluated for. */
   readonly isPerNode: boolean;
-  /** Every use of a source, including those in the arguments of terms. */
+  /** Every use of a data source, including uses in the arguments of calls such as `rate()`. */
   readonly uses: readonly SourceUse[];
-  /** Every term, with inner terms before those that contain them. */
+  /**
+   * Every call of a function over time or over nodes, such as `rate()` or `peers()`. Inner calls come before the calls
+   * that contain them.
+   */
   readonly terms: readonly Term[];
-  /** @throws Unknown if the value is not known. */
+  /**
+   * Evaluates the expression.
+   *
+   * @throws Unknown if the value is not known.
+   */
   evaluate(scope: Scope): unknown;
 }
 
@@ -24,13 +31,13 @@ export interface SourceUse {
 }
 
 /**
- * A call of a function over time or over nodes. Terms are evaluated in every sample, before the expression that contains
- * them, so that `&&` and `||` leave no holes in their history.
+ * A call of a function over time or over nodes, such as `rate()` or `peers()`. Terms are evaluated in every sample,
+ * before the expression that contains them, so that short-circuiting in `&&` and `||` leaves no gaps in their history.
  */
 export interface Term {
   readonly kind: TermKind;
   readonly argument: Expression;
-  /** 0 for a function without a window. */
+  /** Length of the time window, or 0 for a function without one. */
   readonly windowMs: number;
   /** The first argument of `quantile`. */
   readonly quantile: number;
@@ -51,19 +58,26 @@ export type TermKind =
 
 /** The inputs of one evaluation. */
 export interface Scope {
-  /** `null` in an evaluation for the whole cluster. */
+  /** The node being checked, or `null` in an evaluation for the whole cluster. */
   readonly node: SubjectNode | null;
   readonly nowMs: number;
-  /** Whether a missing field is reported with the name of a similar one, which is too slow for every sample. */
+  /** Whether the error for a missing field suggests a similar name. This is too slow to do for every sample. */
   readonly suggestsNames: boolean;
-  /** The work done so far. */
+  /** Number of evaluation steps used so far, which is limited to `MAX_STEPS`. */
   steps: number;
   getReading(source: string): SourceReading;
-  /** @throws Unknown if the term has no value. */
+  /**
+   * Returns the current value of a call such as `rate()` or `peers()`.
+   *
+   * @throws Unknown if the call has no value.
+   */
   getTerm(term: Term): unknown;
 }
 
-/** CEL always terminates, but nested loops over a large response could still block the monitor for minutes. */
+/**
+ * Maximum number of steps in one evaluation. CEL always terminates, but nested loops over a large response could still
+ * block the monitor for minutes.
+ */
 export const MAX_STEPS = 200_000;
 const CHARACTERS_PER_STEP = 16;
 
@@ -72,7 +86,10 @@ export function chargeSteps(scope: Scope, steps: number): void {
   if (scope.steps > MAX_STEPS) throw new Unknown('invalid', `the expression needs more than ${MAX_STEPS} steps`);
 }
 
-/** Charges for the whole size of a value, which bounds both the time and the memory that an operation on it takes. */
+/**
+ * Adds steps to the evaluation's count in proportion to the total size of a value. This bounds both the time and the
+ * memory that an operation on the value takes.
+ */
 export function chargeForSize(scope: Scope, value: unknown): void {
   if (typeof value === 'string') chargeSteps(scope, 1 + value.length / CHARACTERS_PER_STEP);
   else if (value instanceof Metric) chargeSteps(scope, value.series.length);

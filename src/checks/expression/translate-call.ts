@@ -19,7 +19,7 @@ const USAGES: ReadonlyMap<string, string> = new Map([
   ['coalesce', 'coalesce(value, fallback)'],
 ]);
 
-/** Names from PromQL and from CEL itself that mean something that has another name here. */
+/** Function names from PromQL and standard CEL, mapped to the names of their equivalents in check expressions. */
 const SYNONYMS: ReadonlyMap<string, string> = new Map([
   ['histogram_quantile', 'quantile'],
   ['irate', 'rate'],
@@ -67,7 +67,10 @@ function translateSourceCall(translation: Translation, { args: [name, args] }: C
   return emit(translation, (_, scope) => SOURCE_FUNCTIONS[name]?.(scope, source));
 }
 
-/** Translates `has` and `coalesce`. They handle a value that a response lacks, but never a source that failed. */
+/**
+ * Translates `has` and `coalesce`. They handle a value that is missing from a response, but do not hide a failure to
+ * read the source.
+ */
 function translateTry(translation: Translation, { args: [name, args] }: Call): string {
   const [value, fallback] = args as [ASTNode, ASTNode?];
   const attempt = `_try(${translation.translate(value)})`;
@@ -124,7 +127,10 @@ function translateLoop(translation: Translation, { args: [name, receiver, args] 
   return `${items}.${name}(v_${variable.args}, ${code})`;
 }
 
-/** Patterns are compiled when the check is loaded. RE2 matches in linear time, unlike JavaScript's own engine. */
+/**
+ * Translates `where`, `matches` and `extract`. Their patterns are compiled when the check is loaded, with RE2, which
+ * matches in linear time unlike JavaScript's own engine.
+ */
 function translatePatternMethod(translation: Translation, { args: [name, receiver, args] }: MethodCall): string {
   const argument = args[0] as ASTNode;
   const pattern = getConstant(translation, argument);

@@ -3,7 +3,7 @@ import { parseDuration } from '../../config/parse-duration.js';
 import type { Expression, Term, TermKind } from './scope.js';
 import { ExpressionError, emit, getConstant, type Translation } from './translation.js';
 
-/** How to call each function over time or over nodes. */
+/** An example call of each function over time or over nodes. */
 export const TERM_USAGES: Readonly<Record<TermKind, string>> = {
   rate: "rate(counter, '5m')",
   increase: "increase(counter, '5m')",
@@ -20,7 +20,7 @@ export const TERM_USAGES: Readonly<Record<TermKind, string>> = {
 const MIN_WINDOW_MS = 1_000;
 const MAX_WINDOW_MS = 24 * 3_600_000;
 
-/** Translates the call of such a function. The number of arguments has been checked. */
+/** Translates a call of a function over time or over nodes. The caller has already checked the number of arguments. */
 export function translateTerm(translation: Translation, kind: TermKind, args: readonly ASTNode[]): string {
   const [value, window] = (kind === 'quantile' ? args.slice(1) : args) as [ASTNode, ASTNode?];
   const argument = translation.compileArgument(value);

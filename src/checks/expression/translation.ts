@@ -16,7 +16,7 @@ export interface Vocabulary {
 
 export interface SourceTraits {
   readonly scope: 'node' | 'cluster';
-  /** True if the value is a mapping from metric names to metrics. */
+  /** True if the source's value is a mapping from metric names to metrics. */
   readonly hasMetrics: boolean;
   /** The polling interval, if the source sets one. */
   readonly everyMs?: number;
@@ -33,7 +33,7 @@ export class ExpressionError extends Error {
   }
 }
 
-/** The state of translating one expression into code for the runtime. */
+/** State used while translating one expression into the CEL code that is actually run. */
 export interface Translation {
   readonly vocabulary: Vocabulary;
   readonly operations: Operation[];
@@ -51,7 +51,7 @@ export interface Translation {
   compileArgument(node: ASTNode): Expression;
 }
 
-/** Registers an operation, and returns the code that calls it. */
+/** Registers an operation that Medic implements, and returns the CEL code that calls it. */
 export function emit({ operations, shortcuts }: Translation, operation: Operation, ...args: readonly string[]): string {
   const getters = args.flatMap((code) => shortcuts.get(code) ?? []);
   if (getters.length < args.length) return formatOperationCall(operations.push(operation) - 1, args);
@@ -88,7 +88,10 @@ export function suggestName(name: string, known: readonly string[]): string {
   return known.length === 0 ? 'There are none.' : `Available: ${known.map((one) => `\`${one}\``).join(', ')}.`;
 }
 
-/** Returns a part of an expression as it was written. The parser's ranges can start or end inside parentheses. */
+/**
+ * Returns a part of an expression as it was written. Adds any missing parentheses, because the parser's ranges can
+ * start or end inside them.
+ */
 export function getSourceText({ input, start, end }: ASTNode): string {
   const text = input.slice(start, end).replace(/\s+/g, ' ');
   let [depth, lowest] = [0, 0];

@@ -19,7 +19,7 @@ export type UnknownKind =
   | 'unavailable'
   /** The source responded, but without this value. */
   | 'absent'
-  /** The source has not been read yet, or a window has too few samples. */
+  /** The source has not been read yet, or a time window has too few samples. */
   | 'waiting'
   /** The value has the wrong type, or a limit was exceeded. */
   | 'invalid';
@@ -29,7 +29,7 @@ export class Unknown extends Error {
   constructor(
     readonly kind: UnknownKind,
     message: string,
-    /** The source that could not be read, if that is the reason. */
+    /** The name of the source that could not be read, if that is why the verdict is unknown. */
     readonly source?: string,
   ) {
     super(message);
@@ -41,7 +41,7 @@ export const isMapping = (value: unknown): value is Readonly<Record<string, unkn
 
 const NUMBER = /^[-+]?(?:\d+(?:\.\d*)?|\.\d+)(?:e[-+]?\d+)?$/i;
 
-/** Returns the number that a text spells, or `null`. */
+/** Parses text as a decimal number. Returns `null` if it is not one. */
 export const parseNumber = (text: string): number | null =>
   text.length <= 40 && NUMBER.test(text) ? Number(text) : null;
 
@@ -73,7 +73,7 @@ export const mapNumbers = (value: unknown, calculate: (number: number) => number
     ? new Metric(value.series.map(({ key, labels, value: number }) => ({ key, labels, value: calculate(number) })))
     : calculate(toNumber(value));
 
-/** Names the type only, because the value itself may be a secret. */
+/** Describes a value's type for an error message. The value itself is left out, because it may be a secret. */
 export function describeType(value: unknown): string {
   if (value === null) return 'null';
   if (value instanceof Metric) return 'a metric';
@@ -84,7 +84,7 @@ export function describeType(value: unknown): string {
 
 const MAX_SERIES_SHOWN = 3;
 
-/** Formats a value for a person. A metric shows its highest series. */
+/** Formats a value for display. For a metric, shows the series with the highest values. */
 export function formatValue(value: unknown): string {
   if (typeof value === 'number') return formatNumber(value);
   if (!(value instanceof Metric))

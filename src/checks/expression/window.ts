@@ -13,7 +13,7 @@ interface Track {
   last: number | string;
 }
 
-/** The history of one windowed term on one node. */
+/** The history of one windowed function call, such as `rate()`, on one node. */
 export interface WindowHistory {
   readonly tracks: Map<string, Track>;
   /** Time of the latest sample, or `null` if there is none. */
@@ -36,12 +36,15 @@ export interface HistoryBudget {
 
 export const MAX_HISTORY_SERIES = 200_000;
 const POINTS_PER_WINDOW = 30;
-/** The share of its window that a baseline must have seen. */
+/** The minimum fraction of its window that samples must span before `baseline()` has a value. */
 const MIN_BASELINE_COVERAGE = 0.25;
 
 type Observed = Omit<Series, 'value'> & { readonly value: number | string };
 
-/** Records a sample and returns the term's value. Throws `Unknown` while there are too few samples. */
+/**
+ * Records a sample and returns the value of the windowed function call. Throws `Unknown` while there are too few
+ * samples.
+ */
 export function advanceWindow(
   term: Term,
   history: WindowHistory,
@@ -111,7 +114,8 @@ function recordPoint(
   const { timesMs, values } = track;
   const next = getNextValue(term, track, value);
   track.last = value;
-  // The latest point is replaced until it is far enough from the one before.
+  // To limit the number of points, the latest point is overwritten until it is far enough in time from the previous
+  // one.
   if ((timesMs.at(-1) ?? 0) - (timesMs.at(-2) ?? Number.NEGATIVE_INFINITY) < term.windowMs / POINTS_PER_WINDOW) {
     timesMs.pop();
     values.pop();

@@ -15,7 +15,7 @@ const RESERVED_NAMES = ['node', 'params', 'in', 'true', 'false', 'null'];
 const MAX_TIMEOUT_MS = 60_000;
 const MAX_EVERY_MS = 24 * 3_600_000;
 
-/** The settings that only some kinds of source take. */
+/** Maps each setting that applies only to some kinds of source to those kinds. */
 const KINDS_BY_SETTING: Readonly<Partial<Record<keyof SourceEntry, readonly Kind[]>>> = {
   format: ['http', 'command', 'api'],
   on: ['command'],
@@ -27,9 +27,9 @@ const KINDS_BY_SETTING: Readonly<Partial<Record<keyof SourceEntry, readonly Kind
 };
 
 /**
- * Validates a source. Throws `InvalidEntry`.
+ * Validates and compiles a source. Throws `InvalidEntry`.
  *
- * @param existing - The source that already has this name. An entry with only `every` and `timeout` tunes it.
+ * @param existing - The source that already has this name. The entry may override only its `every` and `timeout`.
  */
 export function compileSource(name: string, entry: Entry, existing: Source | undefined, context: LoadContext): Source {
   if (!/^[a-zA-Z]\w{0,39}$/.test(name) || RESERVED_NAMES.includes(name))
@@ -83,7 +83,7 @@ function findKind(entry: Entry, settings: SourceEntry, { protocols }: LoadContex
   return found;
 }
 
-/** Values for the placeholders, with which a template is validated before any node is known. */
+/** Builds example values for the placeholders, so that a template can be validated before any node is known. */
 function buildExampleValues(kind: Kind, { placeholders }: LoadContext): Record<string, string> {
   const getExample = (name: string) => {
     if (/address$/i.test(name)) return '127.0.0.1:1';
@@ -152,7 +152,10 @@ function validateApiRequest(text: string, { entry, context: { rules } }: Validat
   if (objection) rejectEntry(entry, ['api'], `${objection.reason}. A source may only read.`);
 }
 
-/** A shipped source may need a Prometheus that this installation lacks, which is a coverage gap and not a mistake. */
+/**
+ * Requires Prometheus to be configured, unless the source ships with Medic. For those sources, a missing Prometheus is
+ * a coverage gap, not a configuration error.
+ */
 function validatePromql(_: string, { entry, context }: Validation): void {
   if (!context.hasPrometheus && entry.origin !== 'shipped')
     rejectEntry(entry, ['promql'], 'A `promql` source needs `tools.prometheus` in medic.yaml.');

@@ -12,11 +12,13 @@ import { isMapping } from '../expression/value.js';
 export interface Entry {
   readonly file: string;
   readonly yaml: YamlSource;
-  /** Whether the file is medic.yaml, a file that it lists, or a file of the subject type. */
+  /**
+   * Indicates whether the file is medic.yaml, a file that medic.yaml lists, or a file that ships with the subject type.
+   */
   readonly origin: 'config' | 'included' | 'shipped';
 }
 
-/** What the loader knows about the subject without contacting it. */
+/** The facts about a subject that the check loader knows without contacting the subject. */
 export interface LoadContext extends CheckSupport {
   readonly placeholders: readonly string[];
   readonly codedChecks: CheckSet['codedChecks'];
@@ -28,7 +30,7 @@ export interface LoadContext extends CheckSupport {
   readonly protocols: readonly SourceProtocol[];
 }
 
-/** Thrown to skip an entry. */
+/** Thrown when a check or source definition is invalid, so that the loader skips it. */
 export class InvalidEntry extends Error {
   constructor(readonly mistakes: readonly Mistake[]) {
     super(mistakes.map(({ message }) => message).join(' '));
@@ -47,13 +49,16 @@ export const toMistake = (file: string, { code, at, words }: ConfigIssue): Mista
 export const buildMistake = ({ file }: Entry, at: Position, message: string): Mistake =>
   toMistake(file, { code: 'MEDIC_CONFIG_INVALID', at, words: message });
 
-/** Skips an entry because of its value at `path`. `offset` is a position within that value's text. */
+/**
+ * Throws `InvalidEntry` for the entry's value at `path`, so that the entry is skipped. `offset` is a position within
+ * that value's text.
+ */
 export function rejectEntry(entry: Entry, path: YamlPath, message: string, offset?: number): never {
   const at = offset === undefined ? entry.yaml.getPosition(path) : entry.yaml.getTextPosition(path, offset);
   throw new InvalidEntry([buildMistake(entry, at, message)]);
 }
 
-/** Runs `load`, and adds its mistakes to a list. Returns `undefined` if there were any. */
+/** Runs `load`. If it throws `InvalidEntry`, appends the errors to `mistakes` and returns `undefined`. */
 export function collectMistakes<T>(mistakes: Mistake[], load: () => T): T | undefined {
   try {
     return load();

@@ -47,7 +47,7 @@ async function addMapping(entries: Entries, mapping: Entry): Promise<void> {
   else if (checks !== undefined && checks !== null) reject('checks', 'a list: start each check with `-`');
 }
 
-/** Adds a check, or in medic.yaml the file or folder that a text names. */
+/** Adds one item of a `checks` list. In medic.yaml, a string item is the path of a file or folder to load. */
 async function addItem(entries: Entries, item: Entry): Promise<void> {
   const { value } = item.yaml;
   if (typeof value !== 'string' || item.origin !== 'config') return void entries.checks.push(item);
@@ -62,7 +62,9 @@ async function addItem(entries: Entries, item: Entry): Promise<void> {
   }
 }
 
-/** The samples for `medic check test` may be kept next to the checks. */
+/**
+ * Checks whether a file name is that of a test for `medic check test`. Tests may be in the same folder as the checks.
+ */
 export const isTestFile = (name: string): boolean => /\.test\.ya?ml$/i.test(name);
 
 /** Returns the file itself, or the YAML files of a folder in the order of their names. */

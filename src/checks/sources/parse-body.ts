@@ -23,7 +23,7 @@ export interface RawResponse {
 
 type Format = NonNullable<SourceEntry['format']>;
 
-/** Parses a response. Of an error response, only the fields of a JSON object are usable. */
+/** Parses a source's response. The body of an error response is usable only if it is a JSON object. */
 export function parseBody({ body, status, problem }: RawResponse, format: Format, needs: SourceNeeds): SourceResponse {
   const response = { kind: 'response', status, bytes: body.length, text: needs.needsText ? body : undefined } as const;
   try {
@@ -62,5 +62,8 @@ function parseInfoValue(value: string): unknown {
   return Object.fromEntries(pairs.map(([name = '', ...rest]) => [name, toScalar(rest.join('='))]));
 }
 
-/** An ID can consist of digits only, and a number would lose most of them. */
+/**
+ * Converts numeric text to a number. Text over 20 characters is kept, because it may be an all-digit ID that would lose
+ * precision as a number.
+ */
 const toScalar = (text: string): string | number => (text.length > 20 ? text : (parseNumber(text) ?? text));

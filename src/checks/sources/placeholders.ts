@@ -14,7 +14,10 @@ const isBareIpv6 = (value: string): boolean => /^[\da-f]*:[\da-f]*:[\da-f:.]*$/i
 
 const escapeAddress: Escape = (value) => (isBareIpv6(value) ? `[${value}]` : ADDRESS.test(value) ? value : null);
 
-/** A segment of only dots would be resolved against the rest of the path, however it is encoded. */
+/**
+ * Encodes a value for a URL path. A value of only dots is rejected, because `..` would traverse the path however it is
+ * encoded.
+ */
 const escapePath: Escape = (value) => (/^\.+$/.test(value) ? null : encodeURIComponent(value));
 
 const escapeUrl: Escape = (value, before) =>
@@ -23,7 +26,7 @@ const escapeUrl: Escape = (value, before) =>
 const escapeApiRequest: Escape = (value, before) =>
   before.includes('/') ? escapePath(value, before) : ADDRESS.test(value) ? value : null;
 
-/** Returns the quote that is open at the end of a text, or an empty text if there is none. */
+/** Returns the quote character that is still unclosed at the end of `text`, or an empty string if there is none. */
 function findOpenQuote(text: string, isRaw: (quote: string) => boolean): string {
   let open = '';
   for (let at = 0; at < text.length; at++) {
@@ -36,8 +39,9 @@ function findOpenQuote(text: string, isRaw: (quote: string) => boolean): string 
 }
 
 /**
- * A command may pass its argument on to another shell or to SQL, where no single escaping is right. Values are therefore
- * limited to characters that cannot end a string or start a command, and must not look like an option.
+ * Escapes a value for a shell command. The command may pass the value on to another shell or to SQL, so no single
+ * escaping is safe. Values are therefore limited to characters that cannot end a string or start a command, and must
+ * not look like an option.
  */
 const escapeShell: Escape = (value, before) => {
   if (!/^[\w./:@[][\w./:@+=,%[\] -]*$/.test(value)) return null;

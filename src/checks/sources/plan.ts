@@ -2,7 +2,7 @@ import type { SubjectNode } from '../../subject/capabilities/nodes.js';
 import { type Check, type CheckSet, coversNode, findVariant, type Source } from '../definition.js';
 import type { SourceNeeds } from './parse-body.js';
 
-/** A source that is polled, and what is needed of it. */
+/** A source to poll, and the parts of its response that the checks use. */
 export interface PlannedSource extends SourceNeeds {
   readonly source: Source;
   /** If omitted, the source is read on every node that has it. */

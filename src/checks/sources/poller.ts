@@ -33,7 +33,7 @@ export interface PendingRead {
   readonly previousMs: number;
 }
 
-/** One source on one node. */
+/** The polling state of one source on one node. */
 interface Slot {
   reading: SourceReading | null;
   inProgress: Promise<void> | null;
@@ -46,18 +46,24 @@ interface Slot {
 interface PolledSource {
   readonly planned: PlannedSource;
   readonly slots: Map<Target | null, Slot>;
-  /** Each source has its own queue, so that one that hangs delays no other. */
+  /** Limits concurrent reads. Each source has its own queue, so a source that hangs does not delay the others. */
   readonly queue: LimitFunction;
 }
 
 export const DEFAULT_TIMEOUT_MS = 5_000;
 const CONCURRENT_READS = 16;
-/** The default time between reads, in samples, for kinds that cost a login, a handshake or a query. */
+/**
+ * The default polling interval, in samples, for kinds of source where each read needs a login, a TLS handshake or a
+ * PromQL query.
+ */
 const DEFAULT_SAMPLES: Partial<Record<RequestVariant['kind'], number>> = { command: 3, promql: 3, tls: 12 };
-/** A source without `every` is read so rarely that all its nodes together send no more than this. */
+/**
+ * Bandwidth limit for one source across all nodes. A source without an `every` setting is polled less often to stay
+ * within this limit.
+ */
 const BYTES_PER_SECOND = 256 * 1024;
 const MAX_DEFAULT_INTERVAL_MS = 300_000;
-/** A source that failed is tried again after this many samples at the latest. */
+/** Maximum number of samples before a failed source is retried. */
 const RETRY_SAMPLES = 6;
 
 export function createPoller(options: PollerOptions): Poller {
@@ -76,7 +82,8 @@ export function createPoller(options: PollerOptions): Poller {
           if (!variant || variant.kind === 'state') return [];
           const slot = getSlot(polled, node);
           const isTooOld = (slot.reading?.atMs ?? 0) < (getOldestMs?.(name, node?.name ?? null) ?? 0);
-          // Samples do not start at exact intervals, so a read that is nearly due is not left for the next one.
+          // Start a read up to half a sample interval early. Sample times vary, so a nearly due read could otherwise be
+          // a whole sample late.
           if (isTooOld || now() >= slot.dueAtMs - sampleMs / 2) {
             const read = { variant, node, signal: closing.signal, phase: (index + 1) / targets.length };
             slot.inProgress ??= polled.queue(() => readIntoSlot(polled, slot, read, options));
@@ -114,7 +121,7 @@ function forgetOtherNodes({ slots }: PolledSource, targets: readonly (SubjectNod
 }
 
 interface SlotRead extends Pick<ReadRequest, 'variant' | 'node' | 'signal'> {
-  /** The node's place in the rotation, above 0 and at most 1. */
+  /** The fraction of the polling interval by which this node's reads are staggered. It is above 0 and at most 1. */
   readonly phase: number;
 }
 
@@ -129,7 +136,8 @@ async function readIntoSlot(polled: PolledSource, slot: Slot, read: SlotRead, op
   });
   if (result.kind === 'response') slot.bytes = result.bytes ?? 0;
   const intervalMs = getIntervalMs(polled, { variant: read.variant, bytes: slot.bytes }, options.sampleMs);
-  // The first reads happen together. The second ones are spread over the interval, and later ones stay spread.
+  // All nodes are first read at the same time. Stagger their second reads over the polling interval, which keeps later
+  // reads staggered too.
   const waitMs = slot.reading === null ? intervalMs * read.phase : intervalMs;
   slot.dueAtMs = atMs + (result.kind === 'response' ? waitMs : Math.min(waitMs, RETRY_SAMPLES * options.sampleMs));
   slot.reading = { ...result, atMs, intervalMs };

@@ -27,7 +27,10 @@ export interface TlsProbeOptions extends ProbeOptions, TlsTexts {
   readonly nowMs: number;
 }
 
-/** Reads a server's certificate. An expired or untrusted certificate is a result, so the handshake accepts any. */
+/**
+ * Reads a server's certificate. The handshake accepts any certificate, so that an expired or untrusted one can be
+ * reported.
+ */
 export async function probeTls(address: string, options: TlsProbeOptions): Promise<SourceResult> {
   const { host, port } = parseAddress(address);
   const { ca, cert, key, serverName: servername = isIP(host) ? undefined : host } = options;

@@ -1,7 +1,7 @@
 import type { Call } from '../../domain/diagnosis/query.js';
 import { type ClassificationRules, type ClassifiedPart, classify } from '../../policy/classify.js';
 
-/** The reason that a source may not send a call. */
+/** The reason that a check's source is not allowed to run a command or send a request. */
 export interface Objection {
   readonly reason: string;
   /** True if Medic only lacks proof that the call is read-only, so that `readOnly: true` would allow it. */
@@ -9,10 +9,10 @@ export interface Objection {
 }
 
 /**
- * Checks a source's call with the classifier that checks a model's queries. Vouching affects only this function, so it
- * never widens what a model may run.
+ * Checks that a source's command or request is read-only, using the same classifier as for a model's queries. A
+ * source's `readOnly: true` affects only this function, so it never widens what a model may run.
  *
- * @returns `null` if the call may be sent.
+ * @returns `null` if the call is allowed.
  */
 export function findObjection(call: Call, rules: ClassificationRules, isVouchedFor: boolean): Objection | null {
   const objections = classify(call, rules).parts.flatMap(toObjections);

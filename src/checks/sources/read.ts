@@ -36,7 +36,7 @@ export interface ReadDeps {
 
 export interface ReadRequest {
   readonly variant: RequestVariant;
-  /** `null` for a source of the whole cluster. */
+  /** The node to read from, or `null` for a cluster-wide source. */
   readonly node: SubjectNode | null;
   readonly needs: SourceNeeds;
   readonly timeoutMs: number;
@@ -113,7 +113,7 @@ const readCommand: Reader = async (command, { variant, node, needs, timeoutMs, s
   if (name === undefined) return unavailable("the node's host is not known");
   const host = name === OWN_HOST ? createOwnHost(deps) : deps.open.hosts.get(name);
   if (!host) return unavailable(`Medic has no access to the host ${name}`);
-  // At load time, the command was classified with example values for its placeholders.
+  // Classify the command again with the real placeholder values. At load time, only example values were available.
   const objection = findObjection({ kind: 'shell', host: name, command }, getRules(deps), variant.readOnly === true);
   if (objection) return unavailable(objection.reason);
   const maxBytes = getMaxBytes(variant);

@@ -4,7 +4,7 @@ import type { Cause } from '../diagnosis/cause.js';
 export interface AgentReport {
   /** An agent-specific verdict, such as `broken`, `roll back` or `cannot tell`. */
   readonly verdict: string;
-  /** `nobody` means that no action is needed. */
+  /** Indicates whether a person has to act. `nobody` means that no action is needed. */
   readonly needs: 'nobody' | 'person';
   /** The verdict and its reason, in one line. */
   readonly summary: string;
@@ -14,11 +14,11 @@ export interface AgentReport {
   readonly plan: readonly string[];
   /** Inputs that could not be read or evaluated, with the reasons. */
   readonly gaps: readonly string[];
-  /** Omitted if Medic cannot carry out any step of the plan. */
+  /** The step of the plan that Medic can carry out itself. Omitted if there is none. */
   readonly remedy?: Remedy;
 }
 
-/** A plan step that a playbook for this cause can carry out. */
+/** A step of a report's plan that Medic can carry out with a playbook for `cause`. */
 export interface Remedy {
   /** Zero-based index of the step in the plan. */
   readonly step: number;
@@ -61,7 +61,7 @@ export const truncateLines = (lines: readonly string[], limit: number): readonly
 export const formatReportLines = (report: AgentReport): readonly string[] =>
   formatReportSections(report).flatMap(([name, lines]) => lines.map((line) => `${name}: ${line}`));
 
-/** Formats a report as card sections. */
+/** Formats a report as named sections for display. */
 export const formatReportSections = ({ findings, plan, gaps }: AgentReport): readonly ReportSection[] => [
   ...findings.map(({ kind, about, because }): ReportSection => [kind, [about, ...because]]),
   ...(plan.length > 0 ? [['plan', plan.map((step, at) => `${at + 1}. ${step}`)] satisfies ReportSection] : []),

@@ -4,8 +4,8 @@ import type { UserMessage } from './approval.js';
 import type { PolicyDecision, StepDraft } from './proposal.js';
 
 /**
- * Payload of the `amend` update, in which a user replaces the steps of the pending proposal. It is a request, not an
- * approval.
+ * Payload of the `amend` update, in which a user replaces the steps of the pending proposal. Sending it does not
+ * approve the new steps.
  */
 export interface Amendment extends UserMessage {
   readonly proposal: ProposalId;
@@ -50,13 +50,13 @@ export type AmendmentResult =
     }
   /** The policy engine refused the amendment. The original plan is pending again. */
   | { readonly kind: 'refused'; readonly number: number; readonly ruling: PolicyDecision }
-  /** The ticket moved on before the amendment was evaluated. */
+  /** The ticket moved to another phase before policy evaluated the amendment. */
   | { readonly kind: 'overtaken'; readonly phase: string };
 
 const MAX_STEPS = 8;
 /**
- * Maximum total size of the steps. A 100 KB payload does not belong in workflow history, and a person has to read the
- * plan.
+ * Maximum total size of the steps. The steps are stored in workflow history and a person has to read them, so they must
+ * stay small.
  */
 const MAX_BYTES = 16_000;
 const MAX_CHARACTERS = { title: 200, effect: 500, risk: 500 };

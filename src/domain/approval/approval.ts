@@ -43,7 +43,7 @@ export interface ApprovalRequirement {
 export const hasEnoughApprovers = ({ people, unsigned, who }: ApprovalRequirement): boolean =>
   unsigned || who.length >= people;
 
-/** `two people, of ana, ben, eva`, `anybody, unsigned too` */
+/** Describes who must approve, such as `two people of ana, ben, eva` or `anyone, no signature needed`. */
 export function describeRequiredApprovers({ people, unsigned, who }: ApprovalRequirement): string {
   if (unsigned) return 'anyone, no signature needed';
   const count = people === 2 ? 'two people' : 'one person';

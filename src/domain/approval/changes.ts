@@ -1,10 +1,10 @@
 import { type ApprovalFacts, basisChanges, type PolicyDecision } from './proposal.js';
 
-/** A plan's approval facts and policy decision, before and now. */
+/** The facts behind a plan's approval and its policy decision, both when a user last saw the plan and now. */
 export interface PlanComparison {
   readonly before: { readonly basis: ApprovalFacts; readonly ruling: PolicyDecision };
   readonly now: { readonly basis: ApprovalFacts; readonly ruling: PolicyDecision };
-  /** Observations or messages from when the plan could not run. */
+  /** Observations or messages that were recorded while the plan was blocked from running. */
   readonly told: readonly string[];
 }
 

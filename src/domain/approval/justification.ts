@@ -69,7 +69,7 @@ function checkRefutationTest(
   hypothesis: Hypothesis | null,
   evidence: readonly Evidence[],
 ): string[] {
-  // Drafts in older histories have no test.
+  // Drafts in older workflow histories have no `test` field.
   const { test }: Partial<ProposalDraft> = draft;
   const name = hypothesis?.id ?? formatCause(draft.cause);
   if (!test) return [`the proposal names no query that could have refuted ${name}`];
@@ -110,18 +110,19 @@ function checkAlternative(draft: ProposalDraft, hypotheses: readonly Hypothesis[
 
 export interface UpstreamCheckInput extends Omit<ProposalEvidence, 'causes'> {
   /**
-   * Cause classes that make healthy members appear short of capacity. Empty if the proposal neither adds nor moves
-   * capacity.
+   * Cause classes that must be ruled out first, because they can make healthy nodes look overloaded or too few. Empty
+   * if the proposal neither adds nor moves nodes or load.
    */
   readonly upstream: readonly string[];
   readonly cause: ProposalDraft['cause'];
 }
 
 /**
- * Lists what is missing before capacity may be added, moved or restarted. Each upstream cause must be a hypothesis that
- * a query result has refuted. {@link listMissingJustification} checks the proposal's own cause.
+ * Lists the causes that must still be ruled out before a plan may add, move or restart healthy nodes. Each cause in
+ * `upstream` must be a hypothesis that a query result has refuted. Symptoms often suggest adding nodes when the real
+ * cause is a dead or partitioned node.
  *
- * Correlated symptoms often suggest adding capacity when the real cause is a dead or partitioned member.
+ * {@link listMissingJustification} checks the proposal's own cause.
  */
 export function listUnrefutedUpstream({ upstream, cause, board, evidence }: UpstreamCheckInput): string[] {
   const queryIds = new Set(evidence.filter(isCompletedQuery).map(({ id }) => id));

@@ -27,7 +27,7 @@ export interface RefutationTest {
 /** Another hypothesis that was seriously considered, with evidence cited for or against it. */
 export interface AlternativeCause {
   readonly cause: { readonly class: string; readonly target: Target };
-  /** The reason that it is not the cause. */
+  /** The reason that this alternative was rejected. */
   readonly why: string;
 }
 
@@ -59,9 +59,7 @@ export interface Step {
   readonly inverse: Inverse;
   /** Hard timeout for the command. */
   readonly timeoutMs: number;
-  /**
-   * True if the step is a query and not an action, either as a check before later steps or because it needed approval.
-   */
+  /** True if the step is a read-only query. A query is a plan step if it guards later steps or needs approval. */
   readonly isCheck?: true;
   /** Set if a person has to change code. `call` is the command for them to type, and Medic runs nothing. */
   readonly patch?: Patch;
@@ -76,14 +74,14 @@ export interface Proposal {
   readonly title: string;
   /** The user who wrote the proposal. Omitted if the reasoner did. */
   readonly by?: string;
-  /** True if that user signed it. Missing in records from before amendments were signed. */
+  /** True if the proposal's author signed it. Missing in records from before amendments were signed. */
   readonly signed?: boolean;
   readonly hypothesis: HypothesisId;
   readonly cause: { readonly class: string; readonly target: Target };
   readonly evidence: readonly EvidenceId[];
-  /** Missing in archives from before this field was required. */
+  /** The query that could have refuted the cause. Missing in archives from before this field was required. */
   readonly test?: RefutationTest;
-  /** Missing in archives from before this field was required. */
+  /** The alternative cause that was considered. Missing in archives from before this field was required. */
   readonly alternative?: AlternativeCause;
   readonly effect: string;
   readonly risk: string;
@@ -91,12 +89,12 @@ export interface Proposal {
 }
 
 /**
- * One fact that a policy decision depends on. An improvement never invalidates the decision.
- *
- * - `margin` facts are compared with `>=`.
- * - `fewer` facts are lists of problems (`none` if empty), which may shrink.
- * - `shown` records what the approver saw. It is not about the subject and is never compared.
- * - All other facts are compared for equality.
+ * One fact that a policy decision depends on. A change for the better never invalidates the decision. `compare` says
+ * how the fact may change:
+ * - `margin`: a number that may rise but not fall.
+ * - `fewer`: a list of problems (`none` if empty) that may shrink but not grow.
+ * - `shown`: a record of what the approver saw. It is not about the subject and is never compared.
+ * - `equal`: a value that must not change.
  */
 export interface ApprovalFact {
   readonly fact: string;
@@ -116,7 +114,7 @@ export interface PolicyDecision {
   readonly code?: string;
 }
 
-/** The flattened commands of one step, and the policy decision on it. */
+/** The individual commands that one step runs, and the policy decision on the step. */
 export interface StepPolicyDecision {
   readonly commands: readonly string[];
   readonly ruling: PolicyDecision;
@@ -141,7 +139,7 @@ export const getStrictestDecision = (rulings: readonly PolicyDecision[]): Policy
 
 /**
  * Lists the changes between two sets of approval facts, one per line. The list is empty if the old decision still
- * applies. A margin that was unknown and is now known counts as an improvement.
+ * applies. A `margin` fact that was unknown and is now known counts as an improvement, and is not listed.
  */
 export function basisChanges(before: ApprovalFacts, now: ApprovalFacts): string[] {
   const current = new Map(now.map((fact) => [fact.fact, fact.value]));
@@ -166,8 +164,8 @@ function isFactStillValid(fact: ApprovalFact, value: string | number | undefined
 const parseNameList = (list: string | number): string[] => (list === 'none' ? [] : String(list).split(', '));
 
 /**
- * Returns the text that is hashed for `basisHash`, which decisions refer to. It covers the equality facts and the
- * displayed card, which contains all the others. Approval facts from version 0.1 have no card.
+ * Returns the text that is hashed for `basisHash`, which approvals refer to. It covers the `equal` facts and the
+ * decision card, which displays all other facts. Approval facts from version 0.1 do not include the card.
  */
 export const serializeApprovalFacts = (approvalFacts: ApprovalFacts): string =>
   toCanonicalJson(
@@ -176,7 +174,10 @@ export const serializeApprovalFacts = (approvalFacts: ApprovalFacts): string =>
       .sort((a, b) => a.fact.localeCompare(b.fact)),
   );
 
-/** Checks whether a decision on these facts covers everything that the card shows. */
+/**
+ * Checks whether the approval facts include the decision card, so that an approval covers everything that the approver
+ * saw.
+ */
 export const hasCardFact = (approvalFacts: ApprovalFacts): boolean =>
   approvalFacts.some(({ compare }) => compare === 'shown');
 

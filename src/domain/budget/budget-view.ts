@@ -11,7 +11,7 @@ export interface AccountView {
   readonly reservedMicros: Micros;
   /** `null` if the account has no ceiling of its own. */
   readonly ceilingMicros: Micros | null;
-  /** Never negative. */
+  /** The remaining budget, which is never negative. `null` if the account has no ceiling of its own. */
   readonly leftMicros: Micros | null;
   readonly state: BudgetState;
 }

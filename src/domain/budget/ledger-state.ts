@@ -17,11 +17,11 @@ import type { CeilingKind, ReserveResult } from './reservation.js';
  */
 export interface Ledger {
   readonly books: LedgerTotals;
-  /** Reservations that are granted but not settled, oldest first. */
+  /** Reservations that are granted but whose actual cost is not yet recorded, oldest first. */
   readonly open: readonly GrantedReservation[];
   /** Calls with an unknown outcome, charged at their worst-case cost. A later settlement still corrects them. */
   readonly unknown: readonly GrantedReservation[];
-  /** IDs of reservations that were granted and finally settled. */
+  /** IDs of granted reservations whose cost is final. */
   readonly done: readonly string[];
   readonly refused: readonly RefusedReservation[];
   readonly counts: LedgerCounts;
@@ -42,7 +42,7 @@ export interface LedgerCounts {
   readonly lost: number;
   readonly found: number;
   readonly overruns: number;
-  /** Settlements for unknown or evicted IDs, which have no effect. */
+  /** Number of settlements that were ignored because their reservation ID was unknown or had been evicted. */
   readonly strays: number;
 }
 

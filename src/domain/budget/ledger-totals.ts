@@ -5,18 +5,18 @@ import type { Micros } from './money.js';
 export interface Account {
   readonly spent: Micros;
   readonly reserved: Micros;
-  /** The ceiling for which a warning was sent. Another is sent only for a higher ceiling. */
+  /** The spending limit at the time of the last warning. Another warning is sent only if the limit is raised. */
   readonly warned?: Micros;
-  /** The ceiling for which a notice of refused calls was sent. */
+  /** The spending limit at the time of the last notification that calls are being refused. */
   readonly reached?: Micros;
-  /** The ceiling that refused the most recent call. Cleared when a call is granted. */
+  /** The spending limit under which the most recent call was refused. Cleared when a call is granted. */
   readonly refusing?: Micros;
 }
 
 export interface MonthAccount extends Account {
   /**
-   * Call counts, in field order: granted, refused, unsettled or settled as `unknown`, settled later after all, and over
-   * their reservation.
+   * Number of calls granted this month. The next fields count calls that were `refused`, whose cost was never reported
+   * (`lost`), whose cost was reported late (`found`), and that cost more than was reserved (`overruns`).
    */
   readonly calls: number;
   readonly refused: number;
@@ -77,8 +77,8 @@ const RETENTION_MONTHS = 12;
 /** Maximum number of agent accounts per month, which bounds the ledger's size. Further agents get no paid calls. */
 export const MAX_AGENTS = 16;
 /**
- * Maximum number of ticket accounts. It exceeds the combined limit on open and unknown reservations, so an account can
- * always be evicted.
+ * Maximum number of ticket accounts. Accounts with unsettled reservations cannot be evicted, so this exceeds the
+ * maximum number of such reservations.
  */
 export const MAX_TICKETS = 100;
 
@@ -176,7 +176,7 @@ export function openAccounts(totals: LedgerTotals, asker: BudgetRequester): Ledg
   };
 }
 
-/** Adds amounts to all accounts of a reservation. */
+/** Adds amounts to the month, agent and ticket accounts of a reservation. */
 export function addToAccounts(
   totals: LedgerTotals,
   held: GrantedReservation,
@@ -194,8 +194,8 @@ export function addToAccounts(
 }
 
 /**
- * Prunes old entries. If there are too many tickets, evicts the least recently active, but never one with an open or
- * unknown call (`pinned`). An evicted ticket starts a new account on its next request.
+ * Prunes old entries from the ledger. If there are too many ticket accounts, evicts the least recently active ones,
+ * except those with unsettled calls (`pinned`). An evicted ticket starts a new account on its next request.
  */
 export function pruneLedgerTotals(
   totals: LedgerTotals,

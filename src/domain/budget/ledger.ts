@@ -31,8 +31,8 @@ import type { Reservation, ReserveResult, Settlement } from './reservation.js';
 export const EXPIRY_MS = 20 * 60_000;
 
 /**
- * Size limits for each list. On overflow, the oldest entry moves from open to unknown, then to done, and is then
- * dropped.
+ * Maximum length of each list in the ledger. On overflow, the oldest entry moves from `open` to `unknown`, or from
+ * `unknown` to `done`. The oldest entry in `done` or `refused` is dropped.
  */
 const MAX_ENTRIES = { open: 64, unknown: 32, done: 240, refused: 32 } as const;
 
@@ -177,7 +177,7 @@ function chargeWorstCase(ledger: Ledger, held: GrantedReservation): Ledger {
 }
 
 /**
- * Settles a call permanently. If the two changes sum to more than zero, the call exceeded its reservation by that
+ * Records a call's final cost. If `by.spent + by.reserved` is positive, the call exceeded its reservation by that
  * amount.
  */
 function finalizeReservation(
@@ -198,7 +198,10 @@ function finalizeReservation(
   return { ledger: counted, notices: isFirst ? [{ kind: 'overrun', text }] : [] };
 }
 
-/** Issues warnings for the affected accounts, except those of past months. */
+/**
+ * Adds a warning for each account of the given reservations that has reached its warning threshold. Accounts of past
+ * months are skipped.
+ */
 function addWarnings(ledger: Ledger, touched: readonly GrantedReservation[], now: Instant): LedgerUpdate {
   if (!ledger.ceilings) return { ledger, notices: [] };
   const scopes = touched

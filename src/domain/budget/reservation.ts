@@ -45,7 +45,10 @@ export interface BudgetPort {
   settle(settlement: Settlement): Promise<void>;
 }
 
-/** Names have length limits, because they are stored in the size-bounded ledger. The model name is not stored. */
+/**
+ * Pattern for reservation IDs. IDs and names have length limits because they are stored in the ledger, whose size is
+ * bounded. The model name is not stored.
+ */
 const ID = /^[\w.-]{1,64}$/;
 const TICKET = /^(?=.{1,40}$)[a-z][a-z0-9-]*\/[1-9][0-9]*$/;
 export const AGENT_NAME = /^(?=.{1,40}$)[a-z][a-z0-9-]*$/;

@@ -18,7 +18,9 @@ export interface ConclusionContext {
   readonly broken: readonly Violation[];
   /** Health checks that had no result in this cluster state. */
   readonly unknown: readonly string[];
-  /** Expected conditions that code recognised in this cluster state. */
+  /**
+   * Conditions that explain an apparent fault, such as a planned stop, which Medic's code found in this cluster state.
+   */
   readonly expected: readonly Expectation[];
   /** The other open tickets of the subject. */
   readonly others: readonly OtherTicket[];
@@ -34,7 +36,8 @@ export type ConclusionVerdict =
  * independently. After an action, only verification can close the ticket. All objections are returned together.
  */
 export function validateConclusion(step: ConcludeStep, seen: ConclusionContext): ConclusionVerdict {
-  // Current violations are irrelevant once only verification can close the ticket.
+  // After an action, only verification can close the ticket, so the conclusion is refused regardless of the current
+  // violations.
   if (seen.firstActAt) return refuse([...checkCitedEvidence(step, seen.evidence), ACTION_STARTED_MESSAGE]);
   const kind = validateByKind(step, seen);
   const reasons = [...checkCitedEvidence(step, seen.evidence), ...(kind.accepted ? [] : [kind.reason])];
@@ -93,7 +96,8 @@ function validateExpected(
   const reasons = [
     ...(own ? [] : [`not expected: the cluster state shows no ${expectation}${target ? ` of ${target}` : ''}`]),
     ...(critical.length > 0 ? [`not expected, because the violation is critical: ${joinMessages(critical)}`] : []),
-    // Report unexplained violations only if an expected condition was recognised.
+    // Report the violations that the expected condition does not explain only if that condition was found in the
+    // cluster state.
     ...(own && beyond.length > 0 ? [`${expectation} does not explain: ${joinMessages(beyond)}`] : []),
   ];
   return own && reasons.length === 0 ? accept(`${expectation}: ${own.reason}`) : refuse(reasons);

@@ -3,12 +3,12 @@ import type { Call } from './query.js';
 
 /**
  * One observation as stored in workflow history. Its body stays in the evidence store under `sha256`. The workflow
- * assigns the IDs, which are scoped to the run that the activity saw.
+ * assigns the ID, which is valid only within the workflow run that the activity ran for.
  */
 export interface Evidence {
   readonly id: EvidenceId;
   readonly at: Instant;
-  /** The source that was queried: a host name, `pd` or `picture`. */
+  /** The source that was queried: a host name, `pd`, or `picture` for the cluster state. */
   readonly host: string;
   /** The call, or `null` for a snapshot of the cluster state. */
   readonly call: Call | null;
@@ -38,10 +38,7 @@ export interface Evidence {
   readonly failure?: string;
 }
 
-/**
- * Prefix for the reason of a missing reading or response when the source is permanently inaccessible, so retrying is
- * pointless.
- */
+/** Prefix of a failure reason that marks the data source as permanently inaccessible, so that retrying is pointless. */
 export const NOT_AVAILABLE = 'not available: ';
 
 export const isNotAvailable = (reason: string | undefined): boolean => reason?.startsWith(NOT_AVAILABLE) ?? false;

@@ -9,7 +9,10 @@ import type { Target } from '../ids.js';
  */
 export type ExpectationKind = 'planned-stop' | 'cold-start' | 'even-by-score';
 
-/** An expected condition that code recognised in the cluster state. A reasoner can only refer to one. */
+/**
+ * A condition that explains an apparent fault, such as a planned stop. Medic's code finds these in the cluster state,
+ * and a reasoner can cite them but not create them.
+ */
 export interface Expectation {
   readonly kind: ExpectationKind;
   /** The affected member. If `null`, the condition concerns no member and explains no targeted violation. */

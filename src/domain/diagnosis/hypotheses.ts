@@ -45,7 +45,10 @@ export function updateHypotheses(
   return { board: change.board, refused };
 }
 
-/** `refused` groups the rejected cause names by reason. */
+/**
+ * The hypotheses so far while updates are applied. `refused` maps each rejection reason to the names of the rejected
+ * causes.
+ */
 interface UpdateAccumulator {
   readonly board: readonly Hypothesis[];
   readonly refused: ReadonlyMap<string, readonly string[]>;
@@ -122,8 +125,8 @@ export function confirmCause(
 export const getConfidence = (hypothesis: Hypothesis): number => hypothesis.confidence.at(-1)?.value ?? 0;
 
 /**
- * Checks for a possible intermittent cause, in which case having no violations now does not mean that the problem is
- * over.
+ * Checks whether an intermittent cause has not been refuted. If so, having no violations now does not mean that the
+ * problem is over.
  */
 export const hasIntermittentCause = (hypotheses: readonly Hypothesis[]): boolean =>
   hypotheses.some(({ status, returnsWithinMs }) => status !== 'refuted' && returnsWithinMs !== undefined);

@@ -9,7 +9,7 @@ export interface Hypothesis {
   readonly claim: string;
   readonly cause: Cause;
   readonly status: HypothesisStatus;
-  /** Append-only history of values from 0 to 1. The last one is current. */
+  /** Append-only history of the reasoner's confidence, from 0 to 1. The last value is current. */
   readonly confidence: readonly { readonly turn: number; readonly value: number }[];
   readonly for: readonly EvidenceId[];
   readonly against: readonly EvidenceId[];

@@ -14,7 +14,7 @@ export interface KnowledgeHit {
   readonly outcome: string;
   /** The cause, such as `process-dead/tikv-2` or free text. Empty if none is named. */
   readonly cause: string;
-  /** The reason that it matched, such as `the same symptom on the same node`. */
+  /** The reason that the document matched the ticket, such as `the same symptom on the same node`. */
   readonly because: string;
   /** The person or source that contradicts the document, if any. */
   readonly contradicted?: string;
@@ -26,9 +26,9 @@ export interface KnowledgeHit {
 /** A cause that has been confirmed repeatedly. */
 export interface Recurrence {
   readonly cause: Cause;
-  /** The documents in which it was confirmed in the last week, oldest first. */
+  /** Names of the documents that confirmed this cause in the last week, oldest first. */
   readonly names: readonly string[];
-  /** Actions that repaired it each time, but only temporarily. */
+  /** Actions that repaired this cause each time, but only temporarily. */
   readonly cures: readonly string[];
 }
 
@@ -37,7 +37,7 @@ export interface NonDefaultSetting {
   readonly name: string;
   readonly value: string;
   readonly shipped: string;
-  /** When, by whom and why it was changed, if known. */
+  /** A note on when, by whom and why the setting was changed, if known. */
   readonly history?: string;
 }
 
@@ -45,9 +45,12 @@ export interface NonDefaultSetting {
  * Background knowledge looked up when a ticket was opened. It is bounded in size, and is context rather than evidence.
  */
 export interface RecalledKnowledge {
-  /** Matches, most relevant first. */
+  /** Matching incidents and runbooks, most relevant first. */
   readonly hits: readonly KnowledgeHit[];
-  /** The confirmed cause class of past incidents with this symptom. Omitted if there are none or they disagree. */
+  /**
+   * The confirmed cause class of past incidents with the same symptom as the ticket. Omitted if there are none or they
+   * disagree.
+   */
   readonly likely?: string;
   readonly recurring: readonly Recurrence[];
   readonly settings: readonly NonDefaultSetting[];
@@ -72,14 +75,14 @@ export const isKnowledgeEmpty = ({ hits, recurring, settings }: RecalledKnowledg
 
 /**
  * Describes how often a cause was recently confirmed. The wording is conditional, because only evidence can show that
- * this is the same cause.
+ * the current ticket has the same cause.
  */
 export const describeRecurrence = ({ cause, names }: Recurrence): string =>
   `${formatCause(cause)} was confirmed ${names.length} times within ${RECURRENCE_DAYS} days (${names.slice(-RECURRENCE_THRESHOLD).join(', ')}): if the cause is the same now, this is occurrence ${names.length + 1}`;
 
 /**
- * Explains why a repair that did not last needs a person's decision. Returns `null` if it did last or the plan uses
- * another repair.
+ * Explains that a plan needs a person's decision because it repeats a repair that did not last. Returns `null` if the
+ * cause is not recurring or the plan uses a different repair.
  *
  * @param actions - The plan's actions, with `null` for a custom call.
  */
@@ -104,7 +107,10 @@ export function formatRecalledKnowledge({ hits, recurring, settings }: RecalledK
   return [...recurring.map(describeRecurrence), ...hits.map(formatHit), ...settings.map(formatSetting)];
 }
 
-/** For example, `4 days ago process-dead/tikv-2, resolved: tikv-2 is not responding (the same symptom; post-mortems/2026-12-20-tikv-1)` */
+/**
+ * Formats a matching document as one line, such as `4 days ago process-dead/tikv-2, resolved: tikv-2 is not responding
+ * (the same symptom; post-mortems/2026-12-20-tikv-1)`.
+ */
 export function formatHit({
   title,
   age,

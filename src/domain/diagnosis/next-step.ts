@@ -22,7 +22,10 @@ export type NextStep =
       readonly conclusion: Conclusion;
       readonly why: string;
       readonly evidence: readonly EvidenceId[];
-      /** For `expected`, the expected condition. Code must have recognised it in this turn's cluster state. */
+      /**
+       * For the conclusion `expected`, the condition that explains the apparent fault. Medic's code must have found it
+       * in this turn's cluster state.
+       */
       readonly expectation?: ExpectationKind;
       /** For `duplicate`, the other ticket. It must be open, be older and have the same target. */
       readonly of?: TicketId;
@@ -37,7 +40,7 @@ export interface ReasonerResult {
   /** `null` if the reasoner is not a model. */
   readonly model: string | null;
   readonly requestId: string | null;
-  /** Hash of the prompt or of the rule set that produced it. */
+  /** Hash of the prompt or rule set that produced this result. */
   readonly promptSha: string;
   /** Names and versions of the prompt files, such as `system@1 on-call-triage@2`. Omitted if no prompt was used. */
   readonly promptVersion?: string;
@@ -45,9 +48,15 @@ export interface ReasonerResult {
   readonly usage: Usage;
   /** Every model call made, including those in attempts that later failed. Omitted if there were none. */
   readonly calls?: readonly ModelCall[];
-  /** Notes for the user, such as a failed model, a ceiling that was reached, or a summarised context. */
+  /**
+   * Notes for the user, such as that a model failed, a spending limit was reached, or the model's context was
+   * summarised.
+   */
   readonly notes?: readonly string[];
-  /** Evidence store hash of the transcript so far, for the next turn. Omitted if there is none. */
+  /**
+   * The hash under which the model's conversation so far is kept in the evidence store for the next turn. Omitted if
+   * there is no conversation.
+   */
   readonly transcript?: string;
 }
 

@@ -6,7 +6,10 @@ export interface Objection {
   readonly words: string;
 }
 
-/** Maximum number of stored objections. Any more would share a cause, which the newest ones show. */
+/**
+ * Maximum number of stored objections. Older ones are dropped, because so many objections would share an underlying
+ * problem that the newest ones still show.
+ */
 const MAX_OBJECTIONS = 20;
 
 /** Appends new objections, skipping duplicates. */
@@ -19,8 +22,9 @@ export function addObjections(openObjections: readonly Objection[], added: reado
 }
 
 /**
- * Returns the objections that still apply after the reasoner's next result. Hypotheses and a step of the same kind are
- * evaluated again, so their old objections are dropped. An objection to repetition remains until a turn makes progress.
+ * Returns the objections that still apply after the reasoner's next result. Objections to hypotheses, or to the kind of
+ * step just returned, are dropped because those are validated again. An objection to repetition remains until a turn
+ * makes progress.
  */
 export const filterActiveObjections = (openObjections: readonly Objection[], answer: NextStep): readonly Objection[] =>
   openObjections.filter(({ about }) => isStillActive(about, answer));

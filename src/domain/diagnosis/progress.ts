@@ -15,13 +15,13 @@ export interface Progress {
   readonly noted: readonly ProgressEntry[];
   /** Number of consecutive turns without progress. */
   readonly idle: number;
-  /** Distinct one-line descriptions of what those turns repeated. */
+  /** Distinct one-line descriptions of what the turns without progress repeated. */
   readonly repeats: readonly string[];
   /** Short hash of the violations and unknown checks in the last cluster state. */
   readonly world: string;
   /**
-   * True if the cluster state changed since the last turn or has no violations. A repeat is then reasonable and is not
-   * counted.
+   * True if the cluster state changed since the last turn or has no violations. Repeating a step is then reasonable,
+   * and does not count as a turn without progress.
    */
   readonly excused: boolean;
 }
@@ -106,10 +106,16 @@ export function trackRejectedConclusion(progress: Progress, step: Extract<NextSt
   return recordEntries(progress, [{ key: `conclude ${claim}`, outcome: '' }], `the same rejected conclusion: ${claim}`);
 }
 
-/** Resets the idle count after a repair or a user's message, because the situation has changed. The history is kept. */
+/**
+ * Resets the count of turns without progress after a repair or a user's message, because the situation has changed.
+ * Past queries and proposals are still remembered.
+ */
 export const resetIdleTurns = (progress: Progress): Progress => ({ ...progress, ...NOT_IDLE });
 
-/** Returns a warning for the reasoner, once per run of idle turns, and otherwise `null`. */
+/**
+ * Returns a warning for the reasoner when the number of turns without progress first reaches the warning threshold.
+ * Otherwise returns `null`.
+ */
 export function getNoProgressWarning(before: Progress, now: Progress): string | null {
   if (now.idle < WARN_AFTER_TURNS || before.idle >= WARN_AFTER_TURNS) return null;
   return `${describeIdleTurns(now)}. Run a different query, propose a different plan, or hand off. After ${ESCALATE_AFTER_TURNS} turns without progress, a person takes over`;

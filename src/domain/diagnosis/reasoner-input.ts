@@ -21,7 +21,9 @@ export interface ReasonerInput {
   /** When a new or worse symptom last reopened the ticket. Earlier query results are outdated. */
   readonly reopenedAt?: Instant;
   readonly picture: { readonly evidence: EvidenceId; readonly lines: readonly string[] };
-  /** Expected conditions that code recognised in this cluster state. */
+  /**
+   * Conditions that explain an apparent fault, such as a planned stop, which Medic's code found in this cluster state.
+   */
   readonly expected: readonly Expectation[];
   /** The other open tickets of the subject. */
   readonly others: readonly OtherTicket[];
@@ -35,16 +37,19 @@ export interface ReasonerInput {
   readonly board: readonly Hypothesis[];
   readonly evidence: readonly Evidence[];
   readonly proposals: readonly PastProposal[];
-  /** The reasons that this ticket's steps were not carried out, where they still apply, newest last. */
+  /**
+   * The reasons that the reasoner's earlier steps on this ticket were not carried out, newest last. Only reasons that
+   * still apply are listed.
+   */
   readonly refusals: readonly string[];
   /**
-   * Number of recent rejections, resolved or not. It is missing in inputs from version 0.1, where the number of
-   * refusals applies.
+   * Number of the reasoner's results that were recently rejected, including those since corrected. Inputs from version
+   * 0.1 lack this field, and the length of `refusals` is used instead.
    */
   readonly sentBack?: number;
   readonly hints: readonly { readonly by: string; readonly text: string; readonly at: Instant }[];
   readonly left: Limits;
-  /** Name of the catalogue agent working on the ticket. */
+  /** Name of the agent working on the ticket. */
   readonly agent: string;
   /** Hash of the transcript of earlier turns, or `null` if there is none. */
   readonly transcript: string | null;

@@ -11,8 +11,9 @@ export interface FiringGroup {
 }
 
 /**
- * All firing alerts of one subject, keyed by fingerprint, oldest first. An alert storm can bring thousands, more than
- * the dispatcher or a ticket can store. They receive only the first ones and a count of the rest.
+ * All firing alerts of one subject, keyed by fingerprint, oldest first. An alert storm can bring thousands of alerts,
+ * more than the dispatcher or a ticket can store. The dispatcher therefore receives only the oldest alerts and a count
+ * of the rest.
  */
 export interface AlertTracker {
   readonly firing: ReadonlyMap<string, FiringGroup>;
@@ -30,7 +31,10 @@ export const NO_ALERTS: AlertTracker = { firing: new Map(), told: new Set() };
 
 /** Maximum number of tracked alerts. Further alerts are dropped, but the sender repeats them while they fire. */
 export const MAX_FIRING = 20_000;
-/** Limits on individually reported alerts: per severity and node (or no node), and in total. */
+/**
+ * Maximum number of alerts reported individually for each combination of severity and node. Alerts without a node are
+ * grouped by severity alone.
+ */
 const MAX_REPORTED_PER_GROUP = 10;
 const MAX_REPORTED = 100;
 /** Maximum number of alert names in the summary of the remaining alerts. */
@@ -65,8 +69,8 @@ export interface AlertBatch {
 }
 
 /**
- * Returns the update for the dispatcher, and the alert state after sending it. A firing alert is re-sent with each
- * report of it, in case the dispatcher lost it. A resolved alert is sent even if it was never seen firing.
+ * Returns the update for the dispatcher, and the alert state after sending it. A firing alert is sent again whenever
+ * its source repeats it, in case the dispatcher lost it. A resolved alert is sent even if it was never seen firing.
  */
 export function buildAlertUpdate({ before, after, reports }: AlertBatch): {
   readonly news: AlertUpdate;
@@ -82,8 +86,8 @@ export function buildAlertUpdate({ before, after, reports }: AlertBatch): {
 }
 
 /**
- * Selects the first alerts of each kind, plus a summary of the rest. The oldest come first, so an alert that was
- * already reported is never withdrawn.
+ * Selects the oldest alerts for each severity and node, plus a summary of the rest. Choosing the oldest ensures that an
+ * alert that was already reported is never withdrawn.
  */
 function selectReportedAlerts({ firing }: AlertTracker): Map<string, Violation> {
   const similarCounts = new Map<string, number>();
@@ -102,7 +106,10 @@ function selectReportedAlerts({ firing }: AlertTracker): Map<string, Violation> 
 
 const SEVERITIES: readonly Severity[] = ['critical', 'high', 'medium', 'info'];
 
-/** Builds the summary violation. A reported message never changes, so a new summary is issued at each power of ten. */
+/**
+ * Builds one violation that summarises the alerts that are not reported individually. A violation's message cannot
+ * change once reported, so a new violation is issued whenever the count reaches another power of ten.
+ */
 function buildSummaryViolation(others: readonly Violation[]): Violation | null {
   const [first] = others;
   if (!first) return null;

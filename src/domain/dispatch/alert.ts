@@ -28,7 +28,7 @@ export interface GroupedAlerts {
   readonly ignored: readonly { readonly alert: string; readonly why: string }[];
 }
 
-/** How a subject recognises its own alerts. */
+/** The rules by which alerts are matched to one subject. */
 export interface AlertMatcher {
   /** Returns the node at an address, or `null` if no node or several nodes match. */
   readonly findNodeAt?: (address: string) => Target | null;
@@ -36,7 +36,7 @@ export interface AlertMatcher {
   readonly alertNames?: RegExp;
 }
 
-/** A worker's subjects, by name. */
+/** The alert matcher of each of a worker's subjects, by subject name. */
 export type AlertMatchers = ReadonlyMap<string, AlertMatcher>;
 
 /** Labels that may identify a node. The first match is used. */
@@ -71,7 +71,8 @@ export function groupAlertsBySubject(alerts: readonly Alert[], subjects: AlertMa
     }
     const matched = findSubject(alert, subjects);
     if (matched === null) unmatched.push(alert);
-    // Version 0.1 gave every alert to the only subject. Such an alert may still be firing there after an upgrade.
+    // Version 0.1 assigned every alert to the subject if there was only one. An unmatched alert may still be active on
+    // that subject after an upgrade, so its resolution is sent there too.
     const subject = matched ?? (alert.status === 'resolved' ? getOnly([...subjects.keys()]) : null);
     if (subject === null) continue;
     const group = groups.get(subject) ?? { firing: new Map(), over: new Map() };
@@ -88,12 +89,15 @@ export function groupAlertsBySubject(alerts: readonly Alert[], subjects: AlertMa
   return { reports, unmatched, ignored };
 }
 
-/** Finds the subject that an alert names. Failing that, exactly one subject must fit the alert's node or its name. */
+/**
+ * Finds the subject that an alert's labels name. Otherwise, returns the one subject that matches the alert's node or
+ * name, or `null` if there is not exactly one.
+ */
 function findSubject(alert: Alert, subjects: AlertMatchers): string | null {
   const { labels } = alert;
   const named = SUBJECT_LABELS.map((label) => labels[label]).find((name) => name !== undefined && subjects.has(name));
   if (named !== undefined) return named;
-  // An explicit subject name that is unknown here refers to another cluster.
+  // A `medic_subject` label that matches none of these subjects refers to another cluster.
   if (labels.medic_subject !== undefined) return null;
   const alertName = getAlertName(alert);
   const firstWord = /^[A-Z]?[a-z0-9]+|^[A-Z0-9]+(?![a-z])/.exec(alertName)?.[0].toLowerCase();
@@ -101,7 +105,7 @@ function findSubject(alert: Alert, subjects: AlertMatchers): string | null {
   const byName = [...subjects].flatMap(([name, { alertNames }]) =>
     name === firstWord || alertNames?.test(alertName) ? [name] : [],
   );
-  // The name decides between services that share a host.
+  // If several services share the alert's host, the alert's name decides between them.
   return getOnly(byName.filter((name) => byNode.includes(name))) ?? getOnly(byName.length > 0 ? byName : byNode);
 }
 

@@ -11,34 +11,40 @@ export interface OpenTicket {
   /** All violations assigned to the ticket that have not cleared. */
   readonly active: readonly Violation[];
   /**
-   * True if the workflow ended unresolved, by a deliberate decision, while violations were active. Related violations
-   * are still collected here and open no new ticket, until all of them have cleared once.
+   * True if the ticket was deliberately closed without a repair while violations were active. Related violations are
+   * still added to this record and open no new ticket, until all of them have cleared once.
    */
   readonly quiet?: true;
 }
 
-/** The dispatcher's work for one report, in this order. */
+/** The changes to tickets that one report requires. The dispatcher applies them in field order. */
 export interface Dispatch {
   readonly attach: readonly { readonly ticket: TicketId; readonly violations: readonly Violation[] }[];
   readonly open: readonly { readonly target: Target | null; readonly violations: readonly Violation[] }[];
   readonly clear: readonly { readonly ticket: TicketId; readonly violations: readonly Violation[] }[];
 }
 
-/** Untargeted symptoms join the oldest ticket opened within this window. */
+/** Violations without a target join the oldest ticket that was opened within this time. */
 export const SYMPTOM_WINDOW_MS = 60_000;
 
-/** Number of untargeted symptoms that counts as a storm. Faults detected during a storm may be unrelated to it. */
+/**
+ * Number of violations without a target on one ticket that counts as an alert storm. Faults detected during a storm may
+ * be unrelated to it.
+ */
 const STORM_THRESHOLD = 10;
 
-/** With `apart`, a ticket in a storm accepts no targeted faults. With `together`, it does, as in version 0.1. */
+/**
+ * Controls whether a violation with a target may join a ticket that has an alert storm. With `apart`, it may not. With
+ * `together`, it may, as in version 0.1.
+ */
 export type StormRule = 'apart' | 'together';
 
 export interface CorrelationRules {
   /** @default 'apart' */
   readonly storms?: StormRule;
   /**
-   * Whether a rise in severity reaches its ticket, and a worse fault than that of a closed ticket opens a new one.
-   * It is `false` only while an older history replays.
+   * If true, a violation's rise in severity is sent to its ticket, and a fault that is worse than a closed ticket's
+   * fault opens a new ticket. It is `false` only while an older workflow history is replayed.
    *
    * @default true
    */
@@ -46,13 +52,13 @@ export interface CorrelationRules {
 }
 
 /**
- * Turns one level-triggered report into work for the dispatcher.
- *
- * - Violations with the same declared target share a ticket.
- * - Untargeted symptoms join the oldest ticket from the last minute. Otherwise they get their own ticket, which the
- *   first targeted violation in that minute joins.
- * - A violation clears only if its health check has had results for long enough and it is neither active nor suspected,
- *   or if the external source that reported it says that it has resolved.
+ * Assigns the violations in a report to tickets. A report lists everything that is currently failing, not only the
+ * changes.
+ * - Violations with the same target share a ticket.
+ * - Violations without a target join the oldest ticket from the last minute. Otherwise they get their own ticket, which
+ *   the first violation with a target in that minute joins.
+ * - A violation clears if its health check has had results for long enough and it is neither active nor in the report's
+ *   `suspect` list. It also clears if the external source that reported it says that it has resolved.
  */
 export function correlate(tickets: readonly OpenTicket[], report: Report, rules: CorrelationRules = {}): Dispatch {
   const { storms = 'apart', routesWorseSymptoms = true } = rules;
@@ -82,7 +88,10 @@ export function correlate(tickets: readonly OpenTicket[], report: Report, rules:
   };
 }
 
-/** Finds known violations whose severity rose. They are moved off a quiet ticket, because that ticket is unattended. */
+/**
+ * Finds known violations whose severity rose. Those on a closed (`quiet`) ticket are flagged to be moved, because no
+ * one is working on that ticket.
+ */
 function findWorsened(tickets: readonly OpenTicket[], { active }: Report) {
   const reported = new Map(active.map((violation) => [violation.fingerprint, violation]));
   return tickets.flatMap(({ id, quiet, active: known }) => {
@@ -151,7 +160,10 @@ class DispatchBuilder {
     this.attached.set(ticket, [...(this.attached.get(ticket) ?? []), ...violations]);
   }
 
-  /** A quiet ticket only takes symptoms of the fault that it was closed with, never a worse one. */
+  /**
+   * Lists the tickets that the violations may join. A closed (`quiet`) ticket accepts only violations that are no worse
+   * than the ones it already has.
+   */
   private listCandidateTickets(violations: readonly Violation[]): readonly OpenTicket[] {
     const hides = ({ quiet, active }: OpenTicket) =>
       quiet === true &&
@@ -167,7 +179,7 @@ class DispatchBuilder {
     );
   }
 
-  /** Sorts open tickets before quiet ones, oldest first. */
+  /** Sorts open tickets before closed (`quiet`) ones, and the oldest first within each group. */
   private sortOpenFirst(): readonly OpenTicket[] {
     return [...this.tickets].sort(
       (a, b) => Number(a.quiet ?? false) - Number(b.quiet ?? false) || a.openedAt.localeCompare(b.openedAt),

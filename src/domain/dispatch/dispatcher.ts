@@ -36,7 +36,7 @@ export type Unfreeze = UserMessage;
 export interface PastFreeze extends Freeze {
   readonly endedBy: string;
   readonly endedAt: Instant;
-  /** True if the request to lift it was signed. Missing in records from older versions. */
+  /** True if the request to lift the freeze was signed. Missing in records from older versions. */
   readonly signed?: boolean;
 }
 
@@ -70,11 +70,11 @@ export interface LastReport {
   readonly watch: string;
   readonly seq: number;
   readonly at: Instant;
-  /** Time at which the reporting watch was assigned. */
+  /** Time at which Temporal assigned the monitoring activity that sent the report, in epoch milliseconds. */
   readonly givenOutMs?: number;
   /** Number of health checks with enough samples for a result. */
   readonly judged: number;
-  /** True if no violation is active or suspected, and at least one check has a result. */
+  /** True if no violation is active, in its grace period or still recovering, and at least one check has a result. */
   readonly quiet: boolean;
 }
 
@@ -88,8 +88,8 @@ export const summarizeReport = ({ watch, seq, at, givenOutMs, active, suspect, j
 });
 
 /**
- * Checks whether a report is a repeat, is out of order, or comes from a superseded watch. A worker that was suspended
- * or partitioned keeps reporting briefly after another has taken over.
+ * Checks whether a report is a duplicate, is out of order, or comes from a monitoring activity that has been replaced.
+ * A worker that was suspended or partitioned keeps reporting briefly after another has taken over.
  */
 export function isOutdated(last: LastReport | null, { watch, seq, givenOutMs = 0 }: Report): boolean {
   if (!last) return false;
@@ -99,7 +99,7 @@ export function isOutdated(last: LastReport | null, { watch, seq, givenOutMs = 0
 /** The dispatcher's whole state. It is bounded in size and carried through continue-as-new. */
 export interface DispatcherState {
   readonly nextNumber: number;
-  /** Open tickets, and quiet ones that still have active violations. */
+  /** Open tickets, and closed (`quiet`) tickets that still have active violations. */
   readonly tickets: readonly OpenTicket[];
   readonly lease: Lease | null;
   readonly acts: readonly ActionRecord[];
@@ -107,7 +107,8 @@ export interface DispatcherState {
   /** Lifted freezes, newest last. Missing if none has been recorded. */
   readonly pastFreezes?: readonly PastFreeze[];
   /**
-   * Description of the last rejected request to lift a restriction. It is stored here because a signal gets no reply.
+   * Description of the last rejected request to lift a restriction, such as a freeze. It is stored here because a
+   * Temporal signal cannot return an error to its sender.
    */
   readonly refused?: string;
   readonly resolved: readonly ResolvedTicket[];
@@ -170,8 +171,8 @@ export interface TicketClosure {
 
 /**
  * Removes a closed ticket from the dispatcher. A violation still active after a verified repair is a new fault, and the
- * next report opens a ticket for it. Any other outcome was a deliberate decision, so the ticket stays quiet until its
- * violations clear.
+ * next report opens a ticket for it. Any other outcome was a deliberate decision, so the ticket is kept as `quiet` and
+ * suppresses new tickets until its violations clear.
  */
 export function closeTicket(
   dispatcher: DispatcherState,

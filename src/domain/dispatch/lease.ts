@@ -65,7 +65,10 @@ export interface ActionRunFilter {
   readonly action: string;
   readonly target: Target;
   readonly withinMs: number;
-  /** Key of the requesting action, which is excluded because the gate has already recorded it. */
+  /**
+   * Journal key of the requesting action. That action is not counted, because it was already recorded when its lease
+   * was granted.
+   */
   readonly except?: string;
 }
 
@@ -90,8 +93,8 @@ function recordAction(
 export interface LeaseRelease {
   readonly run: string;
   /**
-   * Key of the action that the lease was granted for, if it certainly did not run. It then does not count towards the
-   * rate limit.
+   * Journal key of the action that the lease was granted for, if the action certainly did not run. The action then does
+   * not count towards the rate limit.
    */
   readonly unused?: string;
 }

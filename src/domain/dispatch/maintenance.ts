@@ -10,7 +10,7 @@ import { addMs } from '../ticket/waits.js';
 export interface MaintenanceWindow {
   /** The ID that users type, such as `m3`. */
   readonly id: string;
-  /** `null` for the whole subject. */
+  /** The target under maintenance, or `null` for the whole subject. */
   readonly target: Target | null;
   readonly from: Instant;
   readonly until: Instant;
@@ -19,7 +19,7 @@ export interface MaintenanceWindow {
   readonly recorded: readonly RecordedViolation[];
   /** The user who ended the window. Omitted if it expired or is still open. */
   readonly endedBy?: string;
-  /** True if the request to end it was signed. Missing in records from older versions. */
+  /** True if the request to end the window was signed. Missing in records from older versions. */
   readonly signed?: boolean;
 }
 
@@ -114,16 +114,17 @@ export const getMsUntilNextWindowEnd = ({ open }: MaintenanceState, now: Instant
 
 export interface SuppressionResult {
   readonly book: MaintenanceState;
-  /** The rest of the report, for the dispatcher to open tickets from. */
+  /** The report without the suppressed violations. The dispatcher opens tickets from it. */
   readonly report: Report;
 }
 
 /**
- * Moves the violations that a window covers out of a report and records them in the window. Violations already on a
- * ticket (`known` fingerprints) stay there.
+ * Moves the violations that a maintenance window covers out of a report and records them in the window. Violations
+ * already on a ticket (`known` fingerprints) stay in the report.
  *
- * A single-target window covers untargeted symptoms only while its target has a violation. It never covers critical
- * ones, which indicate a fault beyond the planned work.
+ * A window for one target also covers violations without a target, but only while its own target has a violation.
+ * Critical violations without a target are never covered by such a window, because they indicate a fault beyond the
+ * planned work.
  */
 export function suppressViolations(
   maintenance: MaintenanceState,
@@ -165,8 +166,8 @@ const isSymptomOf = (
 ): boolean => target === null || (hasOwn && severity !== 'critical');
 
 /**
- * Uses the same rule as for tickets: a violation clears only if its check has had results for long enough and it is
- * neither active nor suspected.
+ * Builds a test for whether a recorded violation is still active. As for tickets, a violation clears only if its check
+ * has had results for long enough and the report lists it in neither `active` nor `suspect`.
  */
 function buildStillActivePredicate({
   active,

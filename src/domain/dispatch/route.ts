@@ -67,7 +67,7 @@ const includesIgnoringCase = (values: readonly string[], given: string): boolean
 
 const describeRoutedEvent = ({ from, kind }: Event): string => `${from} ${kind}`;
 
-/** `file junit or test-log`, `github workflow_run with conclusion failure` */
+/** Describes a trigger, such as `file junit or test-log` or `github workflow_run with conclusion failure`. */
 export function describeTrigger({ from, kind = [], when = {} }: Trigger): string {
   const fields = Object.entries(when).map(([name, values]) => `${name} ${values.join(' or ')}`);
   return [from, kind.join(' or '), fields.length > 0 ? `with ${fields.join(', ')}` : ''].filter(Boolean).join(' ');

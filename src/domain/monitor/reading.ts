@@ -2,8 +2,8 @@ import { isNotAvailable } from '../diagnosis/evidence.js';
 import type { Instant } from '../ids.js';
 
 /**
- * One fact in the cluster state with its time and source, or an explicit unknown. A missing response is never an empty
- * result, so callers must treat it as empty explicitly.
+ * One fact in the cluster state with its time and source, or an explicit unknown. A missing response is recorded as
+ * unknown rather than as an empty result, so callers have to handle that case.
  */
 export type Reading<T> = Known<T> | Gap;
 

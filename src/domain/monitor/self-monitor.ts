@@ -1,11 +1,11 @@
 /** A problem with Medic itself. */
 export interface SelfProblem {
   /**
-   * `watch` means that clusters are unmonitored, `workflows` that some workflows are stuck, and `store` that the shared
-   * store is not writable.
+   * The kind of problem. `watch` means that subjects are not being monitored, `workflows` that some workflows are
+   * stuck, and `store` that the workers' shared storage is not writable.
    */
   readonly about: 'watch' | 'workflows' | 'store';
-  /** Names of the currently affected items. Never empty. */
+  /** Names of the affected subjects, workflows or storage locations. Never empty. */
   readonly of: readonly string[];
   /** Description of the problem and its impact. The first line is the title. */
   readonly text: string;

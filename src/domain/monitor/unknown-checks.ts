@@ -21,11 +21,14 @@ export interface Coverage {
 export type CheckHistories = Readonly<Record<string, CheckHistory>>;
 
 interface CheckHistory {
-  /** The check had a result for at least one target. */
+  /** True if the check has ever had a result for at least one target. */
   readonly everKnown: boolean;
-  /** The check had a result for all of its targets. */
+  /** True if the check has ever had a result for all of its targets. */
   readonly everComplete: boolean;
-  /** The current run of unknown samples that no other violation explains. */
+  /**
+   * The current series of consecutive samples in which the check was unknown and no other violation explained why.
+   * `null` if there is none.
+   */
   readonly outage: { readonly since: Instant; readonly samples: number } | null;
 }
 
@@ -40,9 +43,15 @@ export interface UnknownChecksInput {
   readonly reason: string | null;
 }
 
-/** With 5 s samples this is 2 minutes: longer than a PD election plus the time a new leader needs to hear from every region. */
+/**
+ * Number of consecutive unknown samples after which a required check becomes a violation. With 5 s samples this is 2
+ * minutes, which is longer than a PD election plus the time that a new leader needs to hear from every region.
+ */
 const CORE_GRACE_SAMPLES = 24;
-/** With 5 s samples this is 3 minutes. Optional sources are polled as rarely as once a minute. */
+/**
+ * Number of consecutive unknown samples after which an optional check becomes a violation. With 5 s samples this is 3
+ * minutes, because optional sources may be polled only once a minute.
+ */
 const OPTIONAL_GRACE_SAMPLES = 36;
 
 const NO_HISTORY: CheckHistory = { everKnown: false, everComplete: false, outage: null };
@@ -88,7 +97,8 @@ function nextOutage(history: CheckHistory, defined: DefinedCheck, input: Unknown
   const { outage } = history;
   if (isFullyEvaluated(defined.check) || isCoverageGap(history, defined)) return null;
   const isReported = outage !== null && outage.samples >= getGraceSamples(defined.definition);
-  // An overloaded machine says nothing about the source, and `status` reports the overload.
+  // Leave the count unchanged if the outage is already reported, or if the response was late because Medic's own
+  // machine was overloaded. An overload says nothing about the source, and `medic status` reports it.
   if (isReported || defined.check.late) return outage;
   if (isExplained(defined.check, input)) return null;
   return { since: outage?.since ?? input.at, samples: (outage?.samples ?? 0) + 1 };

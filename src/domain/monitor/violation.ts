@@ -37,11 +37,14 @@ export interface CheckResult {
    * Set if the only reason the check is unknown is that a response was late while this machine was itself overloaded.
    */
   readonly late?: true;
-  /** Everything that is unknown here needs a source that Medic has no access to. This is a coverage gap, not a failure. */
+  /**
+   * Set if the check is unknown only because it needs a source that Medic has no access to. This is a coverage gap, not
+   * a failure.
+   */
   readonly unavailable?: true;
-  /** Everything that is unknown here is explained by another violation, or only needs more samples. */
+  /** Set if the check is unknown only for reasons that another violation explains, or because it needs more samples. */
   readonly explained?: true;
-  /** The check has never had a result, so it cannot be the reason for any ticket. */
+  /** Set if the check has never had a result, so it cannot be the reason for any ticket. */
   readonly neverKnown?: true;
   /**
    * Time at which the underlying facts were reported. A repeated timestamp means a cached response, which is not a new
@@ -71,9 +74,12 @@ export interface Violation extends CheckFailure {
   readonly fingerprint: string;
   /** Time of the first failing sample. */
   readonly since: Instant;
-  /** Position of the first diagnosis rule that covers it; 0 is investigated first. Absent if no rule does, as for an alert. */
+  /**
+   * Index of the first diagnosis rule that covers the violation. Lower values are investigated first. Omitted if no
+   * rule covers it, as for an alert.
+   */
   readonly priority?: number;
-  /** The check did not fail: it has been unknown for too long. */
+  /** Set if the violation is for a check that has been unknown for too long, rather than one that failed. */
   readonly unknown?: true;
   /** Details that do not fit in a one-line message. The ticket assigns them an ID and stores them with its evidence. */
   readonly kept?: Omit<Evidence, 'id'>;
@@ -103,13 +109,16 @@ export const formatViolationName = ({ invariant, target }: Pick<Violation, 'inva
  */
 export interface Report {
   readonly subject: string;
-  /** Sequence number that increases within one `watch`. A new watch has a new ID and restarts the sequence. */
+  /**
+   * Sequence number that increases with each report from one monitoring activity, identified by `watch`. A new activity
+   * has a new ID and restarts the sequence.
+   */
   readonly seq: number;
   readonly watch: string;
   readonly at: Instant;
   /**
-   * Time at which the server assigned the watch, in epoch ms. The later of two watches wins, regardless of their
-   * workers' clocks.
+   * Time at which the Temporal server assigned the monitoring activity, in epoch ms. If two activities send reports,
+   * the one assigned later wins, regardless of their workers' clocks.
    */
   readonly givenOutMs?: number;
   /** All violations that are past their grace period. */

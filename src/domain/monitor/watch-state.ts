@@ -9,13 +9,13 @@ import {
 } from './violation.js';
 
 /**
- * State that a watch carries between samples. It is plain JSON. Its size is bounded by the number of health checks and
- * of current or recent violations.
+ * State that the monitor carries between samples. It is plain JSON. Its size is bounded by the number of health checks
+ * and of current or recent violations.
  */
 export interface WatchState {
   /** Violations that are failing or have not yet passed for long enough, by fingerprint. */
   readonly tracks: Readonly<Record<string, TrackedViolation>>;
-  /** Number of consecutive known samples up to the current one, by health check. */
+  /** Number of consecutive samples, up to the current one, in which each health check had a result. */
   readonly knownRuns: Readonly<Record<string, number>>;
   /**
    * Timestamp of the facts behind the last evaluation, by health check. Only checks that use cached observations have
@@ -51,7 +51,7 @@ export type WatchFindings = Pick<Report, 'active' | 'suspect' | 'judged'>;
 export const INITIAL_WATCH_STATE: WatchState = { tracks: {}, knownRuns: {} };
 
 /**
- * Updates the watch state with one sample. Unknown results never count, and a cached response counts only once. A
+ * Updates the monitor's state with one sample. Unknown results never count, and a cached response counts only once. A
  * cleared violation that returns gets a full grace period again. An active violation that flaps stays active.
  *
  * @param checks - The results of this sample. A health check without a result counts as unknown.
@@ -73,7 +73,10 @@ export function advanceWatchState(
   return { state: next, findings: buildFindings(next, sampling) };
 }
 
-/** Lists what was broken when it was last checked, including violations that are still within their grace period. */
+/**
+ * Lists the violations whose health check failed when it last had a result, including those that are still within their
+ * grace period.
+ */
 export const listCurrentViolations = ({ tracks }: WatchState): readonly Violation[] =>
   Object.values(tracks).flatMap(({ bad, violation }) => (bad > 0 ? [violation] : []));
 

@@ -9,8 +9,8 @@ import { formatEvidenceLine } from './narrative.js';
 import { describeJustification, describeRollback, formatAuthor, formatPolicyDecision } from './proposal-lines.js';
 
 /*
- * The content of the approval card, except for time-dependent parts. It is both displayed and hashed, and a decision
- * refers to the hash, so the decision covers everything on the card.
+ * Builds the content of the decision card, except for time-dependent parts. The content is both displayed and hashed.
+ * An approval refers to the hash, so it covers everything on the card.
  */
 
 /** One section of the card, such as `risk`, with its lines. */
@@ -37,7 +37,7 @@ export const buildRationaleSections = (rationale: ProposalRationale): readonly [
 /** A plan and its policy decisions. */
 export interface EvaluatedPlan {
   readonly proposal: Proposal;
-  /** Missing in tickets from version 0.1, as is the margin. */
+  /** The policy decision on each step. Tickets from version 0.1 lack this field and `margin`. */
   readonly steps?: readonly StepPolicyDecision[];
   readonly basis: ApprovalFacts;
   readonly margin?: string;
@@ -52,11 +52,11 @@ export const buildPlanSections = ({ proposal, steps, basis, margin }: EvaluatedP
   ...(proposal.steps.some(({ inverse }) => inverse.kind === 'restore') ? [ROLLBACK_SECTION] : []),
 ];
 
-/** `PROPOSAL #2  start the store tikv-0 (by ana)` */
+/** Formats the decision card's title, such as `PROPOSAL #2 start the store tikv-0 (by ana)`. */
 export const formatCardTitle = ({ number, title, by, signed }: Omit<Proposal, 'steps'>): string =>
   `PROPOSAL #${number}  ${title}${by === undefined ? '' : ` (by ${formatAuthor({ by, signed })})`}`;
 
-/** Approving a plan also approves its automatic rollback. */
+/** The card section that tells the approver about the automatic rollback, which is approved along with the plan. */
 const ROLLBACK_SECTION: Section = ['if worse', ['completed steps are rolled back automatically, in reverse order']];
 
 /** Lists the cause, all evidence that supports it, and the causes that were ruled out. */
@@ -74,7 +74,10 @@ function formatReasoning({ proposal, board, evidence }: ProposalRationale): stri
 const formatLeadingHypothesis = (h: Hypothesis): string =>
   `${h.id} ${formatCause(h.cause)} (${getConfidence(h).toFixed(2)}): ${h.because}${h.against.length > 0 ? `; evidence against: ${h.against.join(' ')}` : ''}`;
 
-/** Formats a refuted hypothesis. The reason is in its evidence, which `e N` displays. */
+/**
+ * Formats a refuted hypothesis with the IDs of the evidence against it. The user can display that evidence by typing `e
+ * N`.
+ */
 const formatRefutedHypothesis = ({ id, cause, against }: Hypothesis): string =>
   `${id} ${formatCause(cause)} (${against.join(' ')})`;
 

@@ -5,17 +5,17 @@ import type { TicketUsage } from '../ticket/limits.js';
 export const dots = (filled: number, of: number): string =>
   '●'.repeat(Math.min(filled, of)) + '○'.repeat(Math.max(0, of - filled));
 
-/** `2 turns · 5 queries · 1 act · 0.00 $` */
+/** Formats a ticket's usage, such as `2 turns · 5 queries · 1 act · 0.00 $`. */
 export const formatTicketUsage = ({ turns, looks, acts, usd }: TicketUsage): string =>
   `${formatCountWithNoun(turns, 'turn')} · ${formatCountWithNoun(looks, 'query')} · ${formatCountWithNoun(acts, 'act')} · ${usd.toFixed(2)} $`;
 
-/** `1 act`, `5 queries` */
+/** Formats a count with a singular or plural noun, such as `1 act` or `5 queries`. */
 export const formatCountWithNoun = (count: number, noun: string): string =>
   `${count} ${count === 1 ? noun : `${noun}s`.replace(/([^aeiou])ys$/, '$1ies')}`;
 
-/** `3.2 s` */
+/** Formats milliseconds as seconds, such as `3.2 s`. */
 export const formatMsAsSeconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`;
 
-/** Time since a start, as screens show it: `t+3.2`. */
+/** Formats the seconds elapsed since `start`, such as `t+3.2`. */
 export const formatTimeSinceStart = (at: Instant, start: Instant): string =>
   `t+${(msBetween(start, at) / 1000).toFixed(1)}`;

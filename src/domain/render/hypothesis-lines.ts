@@ -30,7 +30,7 @@ function formatHypothesisEvidence(h: Hypothesis): string {
   return `${h.status.padEnd(9)}  for ${formatEvidenceIds(h.for)}${against}`;
 }
 
-/** `e2 e4`, or `-` for none. */
+/** Formats evidence IDs as `e2 e4`, or as `-` if there are none. */
 const formatEvidenceIds = (list: readonly EvidenceId[]): string => (list.length > 0 ? list.join(' ') : '-');
 
 /** Maximum number of confidence values on one line. */

@@ -21,7 +21,10 @@ export interface Paragraph {
   readonly details: readonly string[];
 }
 
-/** Renders one timeline event. The demo, `watch`, `trail`, `replay` and the report all use it. */
+/**
+ * Renders one timeline event. The demo, the ticket report and the commands that watch, show or replay a timeline all
+ * use it.
+ */
 export function renderTimelineEvent(event: TimelineEvent): Paragraph {
   const { tag, lines, details = [] } = describeEventData(event);
   return { tag, lines, details };
@@ -163,7 +166,10 @@ function describeEventData(event: TimelineEventData): PartialParagraph {
   }
 }
 
-/** `claude (claude-sonnet-5-5, system@1 on-call-triage@2)`, `rules` */
+/**
+ * Formats the reasoner's name with its model and prompts, such as `claude (claude-sonnet-5-5, system@1
+ * on-call-triage@2)` or `rules`.
+ */
 function formatReasoner({ reasoner, model, prompt }: Extract<TimelineEventData, { type: 'thought' }>): string {
   const by = [model, prompt].filter((part) => part !== null && part !== undefined);
   return by.length === 0 ? reasoner : `${reasoner} (${by.join(', ')})`;
@@ -236,7 +242,10 @@ function describeVerification({ result, reason, overMs }: Extract<TimelineEventD
     : `${result} after ${formatMsAsSeconds(overMs)}: ${reason}`;
 }
 
-/** Formats a sample. Client health is shown with the last sample, and is in the details of the others. */
+/**
+ * Formats a verification sample. Client health is in the main lines for the sample that completes the verification, and
+ * in the details for the others.
+ */
 function describeSampleEvent({
   sample,
   inRow,
@@ -266,7 +275,7 @@ function formatFingerprint(print: string): string {
   return formatViolationName({ invariant, target: target === '-' || target === '' ? null : target });
 }
 
-/** `e2 lab$ labctl inspect tikv-2 -> tikv-2 exited 137, died` */
+/** Formats evidence as one line, such as `e2 lab$ labctl inspect tikv-2 -> tikv-2 exited 137, died`. */
 export function formatEvidenceLine(evidence: Evidence): string {
   const { id, call, host, failure, line, seenAt } = evidence;
   return `${id} ${call ? describeCall(call) : host} -> ${failure ?? line}${seenAt ? ` (see ${seenAt})` : ''}`;
@@ -292,7 +301,7 @@ function describeProposal({
   };
 }
 
-/** `#2 approve by ana (signed, 1 of 2): go` */
+/** Formats a user's response to a proposal, such as `#2 approve by ana (signed, 1 of 2): go`. */
 function formatProposalResponse({
   proposal,
   answer,

@@ -30,7 +30,10 @@ const MIN_LABEL_WIDTH = 10;
 export const buildOverview = (ticket: Ticket, now?: Instant): readonly Section[] =>
   Object.values(buildOverviewParts(ticket, now)).flat();
 
-/** Returns the overview in the parts that a screen separates with blank lines. Empty sections are left out. */
+/**
+ * Returns the overview's sections in three groups, which the CLI separates with blank lines. Empty sections are left
+ * out.
+ */
 export function buildOverviewParts(ticket: Ticket, now?: Instant) {
   const { errand, symptom, phase, spent } = ticket;
   return {
@@ -79,7 +82,7 @@ function keepLastLines(lines: readonly string[]): readonly string[] {
   return more > 0 ? [`${more} earlier`, ...lines.slice(-MAX_SECTION_LINES)] : lines;
 }
 
-/** Describes the most recent cluster state, and how clients were served in it. */
+/** Summarises the most recent cluster state and its impact on the service's clients. */
 function formatImpact({ trail, phase, symptomLog }: Ticket, now?: Instant): readonly string[] {
   const last = trail.events.findLast((event) => event.type === 'picture');
   if (last?.type !== 'picture' || isClosed(phase) || last.at < (symptomLog?.reopenedAt ?? '')) return [];

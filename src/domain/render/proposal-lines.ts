@@ -5,7 +5,10 @@ import { formatCause } from '../diagnosis/cause.js';
 export const formatAuthor = ({ by, signed }: { readonly by?: string; readonly signed?: boolean }): string =>
   signed === false ? `${by}, unsigned` : `${by}`;
 
-/** Returns one line for the proposal's test and one for its alternative, omitting those that it does not have. */
+/**
+ * Returns one line for the query that tested the proposal's cause, and one for the alternative cause that was
+ * considered. Either line is omitted if the proposal lacks that part.
+ */
 export function describeJustification({
   test,
   alternative,

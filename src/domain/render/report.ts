@@ -29,7 +29,10 @@ export function renderHandoffSummary(ticket: Ticket, reason: string): string {
   ].join('\n');
 }
 
-/** Regenerates an escalated ticket's handoff summary, with the same reason but its current symptoms. */
+/**
+ * Regenerates an escalated ticket's handoff summary with the ticket's current symptoms. The reason for the escalation
+ * is unchanged.
+ */
 export function refreshHandoffSummary(ticket: Ticket): string {
   const handOver = ticket.trail.events.findLast((event) => event.type === 'moved');
   if (handOver?.type !== 'moved') return ticket.brief ?? ticket.symptom;

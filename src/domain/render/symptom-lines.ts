@@ -11,7 +11,8 @@ const MAX_LINES = 3;
 const CURRENT_FOR_MS = 30_000;
 
 /**
- * Describes when a fact was observed, such as `as of 6 min ago`. Text that is stored or sent has no `now`, and gets the time.
+ * Describes when a fact was observed, such as `as of 6 min ago`. If `now` is omitted, as for text that is stored or
+ * sent, gives the absolute time instead.
  *
  * @returns `null` if the fact is still current.
  */

@@ -1,8 +1,8 @@
 import type { Ticket } from '../ticket/ticket.js';
 
 /**
- * Describes what the ticket is waiting for, such as `a person`, `the reasoner` or `the gate: frozen by ana`. Returns
- * `-` for a closed ticket.
+ * Describes what the ticket is waiting for, such as `a person`, `the reasoner` or `clearance to run the next step:
+ * frozen by ana`. Returns `-` for a closed ticket.
  */
 export function describeWaitReason(ticket: Ticket): string {
   const { phase, pending, taken } = ticket;

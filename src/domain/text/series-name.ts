@@ -1,6 +1,6 @@
 type Labels = Readonly<Record<string, string>>;
 
-/** `{service="shop",code="500"}`, as Prometheus and Loki write them. */
+/** Formats labels as Prometheus and Loki write them, such as `{service="shop",code="500"}`. */
 export const formatSeriesLabels = (labels: Labels): string =>
   `{${Object.entries(labels)
     .map(([name, value]) => `${name}="${value}"`)

@@ -25,16 +25,18 @@ export interface Notification {
   readonly at: Instant;
   /** `null` for notifications about the budget or Medic's own health, which have no ticket. */
   readonly ticket: TicketId | null;
-  /** Name of a problem with Medic itself. It stays the same while the problem lasts. */
+  /**
+   * Name of the problem, if the notification is about Medic itself. The name stays the same while the problem lasts.
+   */
   readonly about?: string;
-  /** True if the problem previously reported under the same name is resolved. */
+  /** True if the problem previously reported with the same `about` name is resolved. */
   readonly over?: true;
   readonly severity: Severity;
   /** A one-line summary. */
   readonly title: string;
   /** Full details in Markdown. A handoff summary may be a page long. */
   readonly text: string;
-  /** The suggested command. */
+  /** The command that the recipient should run next. */
   readonly next: string;
 }
 
@@ -51,7 +53,7 @@ const KIND_LABELS: Readonly<Record<NotificationKind, string>> = {
 
 const MAX_TITLE_CHARACTERS = 200;
 
-/** `tikv/1 needs you: #2 start-store tikv-2` */
+/** Formats a notification's title, such as `tikv/1 needs you: #2 start-store tikv-2`. */
 export function formatNotificationTitle({
   kind,
   ticket,
@@ -74,7 +76,10 @@ export function getTextAfterTitle({ title, text }: Pick<Notification, 'title' | 
     : text;
 }
 
-/** Returns the suggested command. It opens the approval card if a decision is pending. */
+/**
+ * Returns the command that the recipient should run next. If a decision is pending, the command opens the decision
+ * card.
+ */
 export function getSuggestedCommand({ kind, ticket }: Pick<Notification, 'kind' | 'ticket'>): string {
   if (kind === 'trouble') return './medic doctor';
   if (ticket === null) return './medic budget';

@@ -71,7 +71,7 @@ export const TRANSITIONS = {
   closedByPerson: { from: INTERRUPTIBLE_PHASES, to: 'closed-by-person' },
 } as const satisfies Record<string, { from: readonly OpenPhase[]; to: Phase }>;
 
-/** A bug in Medic, never a user error. */
+/** Thrown for an invalid phase transition, which is always a bug in Medic and never a user error. */
 export class IllegalMove extends Error {
   override readonly name = 'IllegalMove';
   constructor(phase: Phase, why: Transition) {

@@ -48,8 +48,9 @@ export function triageSymptoms(
 }
 
 /**
- * One fault usually breaks several checks within seconds. A symptom that is no worse than the known ones counts as a separate
- * fault only if it started later, and a different diagnosis rule covers it.
+ * Checks whether a symptom needs a new investigation. One fault usually breaks several checks within seconds. A symptom
+ * that is no worse than the known ones therefore counts as a separate fault only if it started later and a different
+ * diagnosis rule covers it.
  */
 function needsInvestigation(ticket: Ticket, symptom: Violation, at: Instant): boolean {
   if (isMoreSevere(symptom.severity, ticket.severity)) return true;
@@ -82,10 +83,10 @@ export function markHandled(ticket: Ticket, symptoms: readonly Violation[]): Sym
 }
 
 /**
- * Discards the diagnosis that the new symptoms outdate, and renews the turns, queries and time for another one.
- * The limits on acts and on cost still apply to the ticket as a whole.
+ * Discards a diagnosis that new symptoms have made outdated, and renews the limits on turns, queries and time for a new
+ * investigation. The limits on actions and cost still apply to the ticket as a whole.
  *
- * @param allowance - The limits that the ticket was admitted with.
+ * @param allowance - The limits that the ticket was opened with.
  */
 export function discardDiagnosis(ticket: Ticket, at: Instant, allowance: Limits): Partial<Ticket> {
   const { limits, spent, violations, brokenBefore } = ticket;

@@ -6,7 +6,10 @@ import { describeCall } from '../diagnosis/query.js';
 /** The key for comparing next steps: their kind and target, never their wording. */
 export interface StepKey {
   readonly kind: NextStep['kind'];
-  /** For example `process-dead/tikv-2: start-store tikv-2`, the sorted calls of a query step, or a conclusion. */
+  /**
+   * A description of what the step applies to, such as `process-dead/tikv-2: start-store tikv-2`, the sorted calls of a
+   * query step, or a conclusion.
+   */
   readonly target: string;
 }
 

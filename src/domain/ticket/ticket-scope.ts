@@ -2,7 +2,7 @@ import type { Target } from '../ids.js';
 import type { Violation } from '../monitor/violation.js';
 import { listAllViolations, type Ticket } from './ticket.js';
 
-/** The scope of one ticket. Any other violation gets its own ticket. */
+/** Defines which violations belong to one ticket. Any other violation gets its own ticket. */
 export interface TicketScope {
   /**
    * Declared targets of the ticket's violations and of the cause that was acted on. If empty, every violation is in

@@ -40,7 +40,10 @@ export interface Ticket {
   readonly severity: Severity;
   readonly violations: readonly Violation[];
   readonly cleared: readonly { readonly violation: Violation; readonly at: Instant }[];
-  /** Absent until the first turn or the first change of its symptoms. */
+  /**
+   * The record of which symptoms have been handled. Omitted until the ticket's first turn or the first change in its
+   * symptoms.
+   */
   readonly symptomLog?: SymptomLog;
   /** Background knowledge from when the ticket was opened. Omitted if no lookup was made. */
   readonly memory?: RecalledKnowledge;
@@ -51,9 +54,9 @@ export interface Ticket {
   readonly evidence: readonly Evidence[];
   readonly proposals: readonly PastProposal[];
   readonly pending: PendingProposal | null;
-  /** The last ten rejections sent to the reasoner, newest last. */
+  /** The last ten messages that told the reasoner why its result was rejected, newest last. */
   readonly refusals: readonly string[];
-  /** The rejections that still apply. Missing in tickets from version 0.1. */
+  /** The objections to the reasoner's results that still apply. Missing in tickets from version 0.1. */
   readonly objections?: readonly Objection[];
   readonly hints: readonly { readonly by: string; readonly text: string; readonly at: Instant }[];
   /** Tracks whether the turns are still making progress. */
@@ -62,13 +65,19 @@ export interface Ticket {
   readonly causes: readonly string[];
   readonly limits: Limits;
   readonly spent: TicketUsage;
-  /** Time spent waiting for people and for the gate. It does not count against the wall-time limit. */
+  /** Time spent waiting for people or for clearance to run a step. It does not count against the wall-time limit. */
   readonly waitedMs: number;
-  /** The violations just before the first action. Any new one after that means the repair made things worse. */
+  /**
+   * Fingerprints of the violations just before the first action. Any new violation after that means that the repair
+   * made things worse.
+   */
   readonly brokenBefore: readonly string[];
   /** Steps that are in effect, in execution order, for rollback. */
   readonly applied: readonly AppliedStep[];
-  /** The authorisation for those steps, one per plan. Missing if nothing ran or an older version ran them. */
+  /**
+   * The authorisations for the steps in `applied`, one per plan. Missing if nothing ran or an older version ran the
+   * steps.
+   */
   readonly permits?: readonly StepAuthorization[];
   /**
    * Time of the first action that may have started. From then on, a cleared violation is evidence but does not close
@@ -89,18 +98,18 @@ export interface Ticket {
   readonly errand?: AgentRun;
   /** The agent's findings. Omitted if it has not finished or the ticket is an incident. */
   readonly report?: AgentReport;
-  /** A model's explanation of the findings, if there is one. */
+  /** A model's explanation of the agent's findings, if there is one. */
   readonly explained?: string;
 }
 
 /** Tracks the symptoms that a ticket has handled, so that each one reopens it only once. */
 export interface SymptomLog {
-  /** By fingerprint: the severity at which a symptom was investigated or reported to a person. */
+  /** The severity at which each symptom was investigated or reported to a person, by fingerprint. */
   readonly handled: Readonly<Record<string, Severity>>;
   /** New or worse symptoms that the current diagnosis does not account for. */
   readonly unhandled: readonly Violation[];
   readonly reopenCount: number;
-  /** Diagnoses and query results from before this time describe a different fault. */
+  /** Time at which the ticket was last reopened. Earlier diagnoses and query results describe a different fault. */
   readonly reopenedAt?: Instant;
 }
 
@@ -113,7 +122,10 @@ export interface AgentRun {
   readonly askedBy: string | null;
   /** The reason that the input went to a person instead of an agent. Omitted if an agent examines it. */
   readonly unrouted?: string;
-  /** The subject on which a plan step is carried out, and the rule for verifying it. Omitted until there is one. */
+  /**
+   * The subject on which Medic carries out a step of the agent's plan, and the rule for verifying that step. Omitted
+   * until there is such a step.
+   */
   readonly actsOn?: { readonly subject: string; readonly proof: VerificationRule };
 }
 
@@ -145,7 +157,7 @@ export interface PendingProposal {
   readonly ruling: PolicyDecision | null;
   readonly basis: ApprovalFacts;
   readonly basisHash: string;
-  /** The rate limit of the applicable pre-approval, for the gate. */
+  /** The rate limit of the pre-approval that covers this plan. It is enforced when the lease is requested. */
   readonly rate: { readonly times: number; readonly withinMs: number } | null;
   readonly expiresAt: Instant | null;
   readonly approvedBy: string | null;
@@ -159,17 +171,21 @@ export interface PendingProposal {
   readonly approvals?: readonly Approval[];
   /** Signatures already accepted. Each counts only once, even if approval is requested again. */
   readonly usedSignatures?: readonly string[];
-  /** Number of times that the facts had changed when the plan was about to run. */
+  /**
+   * Number of times that policy had to evaluate the plan again, because the facts had changed when it was about to run.
+   */
   readonly rejudged: number;
   /** Number of steps that ran before the plan stopped, if any. Only the remaining steps are stored here. */
   readonly ran?: number;
-  /** The flattened commands of each step. Omitted until policy has evaluated the proposal. */
+  /** The commands of each step and the policy decision on them. Omitted until policy has evaluated the proposal. */
   readonly steps?: readonly StepPolicyDecision[];
-  /** Description of the group with the smallest quorum margin. Omitted until policy has evaluated the proposal. */
+  /**
+   * Description of the replica group that is closest to losing quorum. Omitted until policy has evaluated the proposal.
+   */
   readonly margin?: string;
   /** Changes since a user last saw the plan. Omitted if it has not been seen or nothing changed. */
   readonly changes?: readonly string[];
-  /** The original plan, kept until policy has evaluated its amendment. */
+  /** The original plan that this proposal amends. It is kept until policy has evaluated the amendment. */
   readonly amends?: PendingProposal;
 }
 
@@ -196,7 +212,7 @@ export interface TicketSettings {
   readonly limits: Limits;
   /** The subject's fixed list of cause classes. */
   readonly causes: readonly string[];
-  /** Absent in tickets of older versions. */
+  /** The deployment-specific parts of the model's prompt. Missing in tickets from older versions. */
   readonly promptInputs?: PromptInputs;
 }
 
@@ -235,7 +251,7 @@ export function openTicket(input: NewTicketInput, admission: TicketSettings): Ti
     refusals: [],
     hints: [],
     progress: INITIAL_PROGRESS,
-    // Admissions in older histories have no list of causes.
+    // Ticket settings in older workflow histories have no list of causes.
     causes: admission.causes ?? [],
     limits: admission.limits,
     spent: ZERO_USAGE,

@@ -37,13 +37,13 @@ export type TimelineEventData =
   | { readonly type: 'sighted'; readonly violations: readonly Violation[] }
   | { readonly type: 'cleared'; readonly violations: readonly Violation[] }
   | { readonly type: 'turn'; readonly turn: number; readonly run: string }
-  /** The turn is being redone in this run. */
+  /** A workflow reset is repeating this turn in a new run. */
   | { readonly type: 'reset'; readonly turn: number; readonly run: string }
   | {
       readonly type: 'picture';
       readonly evidence: EvidenceId;
       readonly lines: readonly string[];
-      /** A summary of how clients were served. Omitted if there is no such data. */
+      /** A summary of the health of the service's clients. Omitted if there is no such data. */
       readonly clients?: string;
     }
   /** An agent examined its input. */
@@ -58,14 +58,14 @@ export type TimelineEventData =
       readonly board: readonly Hypothesis[];
       readonly next: string;
       readonly usd: number;
-      /** Notes for the user on how the result was produced. */
+      /** Notes for the user on how the reasoner produced its result. */
       readonly notes?: readonly string[];
       /** Versions of the prompt's parts, such as `system@1 on-call-triage@2`. */
       readonly prompt?: string;
     }
   | {
       readonly type: 'returned';
-      /** The kind of result that was returned to the reasoner. Omitted for a proposal. */
+      /** The kind of result that was rejected and sent back to the reasoner. Omitted for a proposal. */
       readonly about?: 'hypothesis' | 'conclusion' | 'repetition';
       readonly missing: readonly string[];
     }
@@ -94,12 +94,12 @@ export type TimelineEventData =
       readonly answer: 'approve' | 'deny';
       readonly by: string;
       readonly note: string;
-      /** Missing in histories from before decisions were signed. */
+      /** True if the decision was signed. Missing in histories from before decisions were signed. */
       readonly signed?: boolean;
       /** The approvals given and needed, if more than one is needed. */
       readonly count?: { readonly have: number; readonly need: number };
     }
-  /** A decision was rejected, for the given reason. */
+  /** A user's decision on a proposal was rejected as unauthorised. */
   | {
       readonly type: 'unauthorised';
       readonly proposal: number;
@@ -115,7 +115,7 @@ export type TimelineEventData =
       readonly to: number;
       readonly by: string;
       readonly note: string;
-      /** Absent in histories from before amendments were signed. */
+      /** True if the amendment was signed. Missing in histories from before amendments were signed. */
       readonly signed?: boolean;
     }
   /** A user took over the ticket. Medic only monitors, and neither proposes nor acts. */
@@ -147,12 +147,12 @@ export type TimelineEventData =
   /** A rollback of a completed step was performed or attempted. */
   | {
       readonly type: 'undid';
-      /** Missing in histories from version 0.1. */
+      /** Number of the proposal that the step belongs to. Missing in histories from version 0.1. */
       readonly proposal?: number;
       readonly step: number;
       readonly command: string;
       readonly outcome: string;
-      /** Omitted if no command was run. */
+      /** The journal key of the rollback. Omitted if no command was run. */
       readonly journal?: string;
     }
   | {

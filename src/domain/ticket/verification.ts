@@ -16,11 +16,11 @@ export interface VerificationSample {
   readonly causeGone: Verdict;
   /** The reason for a negative or unknown result, in one line. */
   readonly reason: string;
-  /** A one-line summary of how the service's clients were served. Omitted if there is no such data. */
+  /** A one-line summary of the health of the service's clients. Omitted if there is no such data. */
   readonly clients?: string;
   /**
-   * True if the only problems are delays, and Medic's machine is too busy to attribute them to the service. The sample
-   * counts neither for nor against the repair.
+   * True if the only problems are slow responses, and Medic's own machine is so busy that it may be their cause. The
+   * sample counts neither for nor against the repair.
    */
   readonly late?: true;
 }
@@ -28,7 +28,7 @@ export interface VerificationSample {
 export interface VerificationRule {
   /** Required number of consecutive healthy samples. */
   readonly samples: number;
-  /** Minimum time that they must span, with each sample counting as `sampleMs`. */
+  /** Minimum time that the healthy samples must span. Each sample counts as `sampleMs`. */
   readonly windowMs: number;
   readonly sampleMs: number;
   /** Time after which sampling stops. */
@@ -77,7 +77,10 @@ export function evaluateVerification(
   return { result: getResultAtDeadline(latest), inRow: row.length, reason };
 }
 
-/** Hard limit, as a multiple of the deadline, so that late samples cannot extend a streak forever. */
+/**
+ * Hard limit on a verification's duration, as a multiple of its deadline. Samples marked `late` neither end nor
+ * complete a healthy streak, so they could otherwise extend it forever.
+ */
 const MAX_DEADLINE_FACTOR = 2;
 
 function getHealthyStreak(samples: readonly VerificationSample[]): readonly VerificationSample[] {

@@ -2,9 +2,12 @@ import { type Instant, instant, msBetween } from '../ids.js';
 
 /** One level of the escalation chain: the targets to notify after a given time without a response. */
 export interface EscalationLevel {
-  /** Measured from when the ticket started waiting. */
+  /** Delay before this level is notified, measured from when the ticket started waiting. */
   readonly afterMs: number;
-  /** Names of notification targets in medic.yaml. They are notified regardless of their subscriptions. */
+  /**
+   * Names of notification targets in medic.yaml. They are notified regardless of which kinds of notification they
+   * subscribe to.
+   */
   readonly tell: readonly string[];
 }
 

@@ -135,7 +135,8 @@ function createCloudApi(deps: ConfluenceDeps): Api {
         body: body(value),
         ...(parent ? { parentId: parent } : {}),
       });
-      // The first version cannot have a message, so add a second one whose message marks the page as Medic's.
+      // Confluence Cloud does not accept a message on a page's first version. Add a second version whose message marks
+      // the page as Medic's.
       return update({ ...made, version: made.version ?? { number: 1 } }, page);
     },
     update,

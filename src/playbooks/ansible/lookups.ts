@@ -1,9 +1,12 @@
 import { isPair, isScalar, parseAllDocuments, visit } from 'yaml';
 
-/** Lookups that read files on Medic's machine. They are allowed for files in the folder of the play. */
+/** Ansible lookups that read files on Medic's machine. They are allowed only for files in the play's folder. */
 const FILE_LOOKUPS = ['file', 'template', 'fileglob', 'first_found'];
 
-/** Lookups that only rearrange variables. Any other can run a program on Medic's machine, contact a host or reveal the environment. */
+/**
+ * Ansible lookups that only rearrange variables. Any other lookup can run a program on Medic's machine, contact a host
+ * or reveal the environment.
+ */
 const DATA_LOOKUPS = [
   'dict',
   'indexed_items',
@@ -20,16 +23,27 @@ const DATA_LOOKUPS = [
 /** Keys whose values Ansible evaluates as Jinja expressions without braces. */
 const EXPRESSION_KEYS = ['when', 'changed_when', 'failed_when', 'break_when', 'until', 'that', 'var'];
 
-/** A call, with its plugin name and first argument where they are string literals. */
+/**
+ * Matches a call to `lookup()`, `query()` or `q()`. Captures the plugin name and first argument if they are string
+ * literals.
+ */
 const CALL = /(?<![\w.])(?:lookup|query|q)\s*\(\s*(?:['"]([\w.]+)['"]\s*(?:\)|,\s*(?:['"]([^'"]*))?))?/g;
 
-/** The start of a call whose quotes are escaped for YAML. Such a call is checked in the parsed value instead. */
+/**
+ * Matches the start of a lookup call whose quotes are escaped for YAML. Such a call is checked in the parsed YAML value
+ * instead of the raw text.
+ */
 const YAML_ESCAPED_ARGUMENT = /\(\s*(\\"|'')/g;
 
-/** A Jinja expression or statement. It skips string literals, which may contain closing braces. */
+/**
+ * Matches a Jinja expression or statement. The pattern skips over string literals, which may contain closing braces.
+ */
 const JINJA = /\{[{%](?:'[^'\n]*'|"[^"\n]*"|[^'"])*?[}%]\}|\{[{%].*?[}%]\}/gs;
 
-/** Removes the collection from the name of a built-in module or plugin: `ansible.builtin.copy` and `copy` are the same. */
+/**
+ * Removes the collection prefix from the name of a built-in module or plugin, so that `ansible.builtin.copy` becomes
+ * `copy`.
+ */
 export const getShortName = (name: string): string => name.replace(/^ansible\.(builtin|legacy)\./, '');
 
 export const isAllowedLookup = (plugin: string): boolean =>
@@ -38,10 +52,11 @@ export const isAllowedLookup = (plugin: string): boolean =>
 export const leavesFolder = (path: string): boolean => /^[/~]|^\.\.\/|\/\.\.\//.test(path);
 
 /**
- * Finds the first lookup in a file that must not run before approval. Ansible evaluates lookups on the controller, in check mode too.
- * Any file can be loaded as variables or as a template, so the text is read both ways.
+ * Finds the first Ansible lookup in a file that must not run before approval. Ansible evaluates lookups on Medic's
+ * machine, even in a dry run. Any file can be loaded as variables or as a template, so the text is checked both as YAML
+ * and as a template.
  *
- * @returns The lookup as it should appear in the refusal, or `null` if there is none.
+ * @returns A description of the lookup for the error message, or `null` if there is none.
  */
 export function findForbiddenLookup(text: string): string | null {
   if (!/\b(lookup|query|q)\s*\(/.test(text)) return null;

@@ -69,7 +69,10 @@ class PlayReader {
     }
   }
 
-  /** Checks every file of the folder, because Ansible also loads variables and templates that no task names. */
+  /**
+   * Checks every file in the project for forbidden lookups, because Ansible also loads variables and templates that no
+   * task names.
+   */
   checkLookups(): void {
     for (const [file, content] of this.#project.files) {
       const lookup = content.includes(0) ? null : findForbiddenLookup(content.toString('utf8'));

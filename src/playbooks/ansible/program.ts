@@ -4,7 +4,10 @@ import { basename, delimiter, dirname, join } from 'node:path';
 import { execa } from 'execa';
 import { MedicError } from '../../domain/errors.js';
 
-/** Package used for a private installation. It needs Python 3.11 or later locally, and 3.8 or later on the hosts. */
+/**
+ * The package that Medic installs for its own use if Ansible is missing. It needs Python 3.11 or later locally, and 3.8
+ * or later on the hosts.
+ */
 const ANSIBLE_CORE = 'ansible-core==2.18.19';
 const INSTALL_TIMEOUT_MS = 600_000;
 const VERSION_TIMEOUT_MS = 20_000;
@@ -12,12 +15,12 @@ const VERSION_TIMEOUT_MS = 20_000;
 export interface Ansible {
   /** The folder that contains the Ansible executables. */
   readonly bin: string;
-  /** `ansible-playbook [core 2.18.19]` */
+  /** The first line of the version output, such as `ansible-playbook [core 2.18.19]`. */
   readonly version: string;
 }
 
 export interface AnsibleSearch {
-  /** Folder of the private installation. */
+  /** Folder of Medic's own installation of Ansible. */
   readonly folder: string;
   readonly path: string;
 }
@@ -77,8 +80,9 @@ async function installAnsible(folder: string): Promise<string | null> {
 }
 
 /**
- * Activates an installation through a symlink. Its executables depend on the folder they were created in, and
- * concurrent installations must not break each other.
+ * Activates an Ansible installation by pointing a symlink at it. The installation cannot be moved, because its
+ * executables depend on the folder they were created in. The symlink also keeps concurrent installations from breaking
+ * each other.
  */
 async function activateInstallation(fresh: string, folder: string): Promise<void> {
   const link = `${fresh}.link`;

@@ -8,7 +8,10 @@ export interface Project {
   readonly folder: string;
   /** File contents by relative path, with `/` separators. */
   readonly files: ReadonlyMap<string, Buffer>;
-  /** The files that are executable and start with `#!`. Ansible runs an inventory only if it is one of these. */
+  /**
+   * The files that are executable and start with `#!`. Ansible runs an inventory file as a script only if it is one of
+   * these.
+   */
   readonly scripts: ReadonlySet<string>;
   readonly sha256: string;
 }

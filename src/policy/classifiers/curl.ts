@@ -19,8 +19,9 @@ export interface HttpClientRules extends Inventory {
 }
 
 /**
- * Classifies `curl` and `wget` as the single HTTP call that they send. An unrecognized option makes the command
- * unknown. If it may also modify something, it could modify anything, because URLs can contain their own glob patterns.
+ * Builds classifiers that treat `curl` and `wget` as the single HTTP call that they send. A command with an
+ * unrecognized option is left unclassified. If such a command may also send something other than a GET, it is assumed
+ * to change any target, because URLs can contain glob patterns.
  */
 export const buildHttpClientClassifiers = (senders: HttpClientRules): readonly CommandClassifier[] => [
   { program: 'curl', classify: (argv) => classifyRequest(argv, parseCurl(argv), senders) },
@@ -38,7 +39,8 @@ function classifyRequest({ words }: Argv, sent: ParsedRequest | null, senders: H
   const { httpClassifiers } = senders;
   const api = findApiAtEndpoint(endpoint, senders);
   if (api !== undefined) return classifyHttp({ ...call, api }, httpClassifiers);
-  // A name that is not in the inventory may still resolve to a member.
+  // A host name that is not in the inventory may still resolve to a member, so test the request against the rules of
+  // every API.
   const verdicts = httpClassifiers.map((row) => classifyHttp({ ...call, api: row.api }, [row]));
   const worse = verdicts.find((verdict) => verdict.kind !== 'read' && verdict !== UNKNOWN_MUTATION);
   return worse ?? (call.method === 'GET' ? restrictedQuery(`${endpoint} is not in the inventory`) : null);

@@ -59,7 +59,8 @@ function listCopyTargets(
   const operands = args.filter(({ text }) => !text.startsWith('-'));
   const named = args.find((_, index) => /^(-[a-zA-Z]*t|--target-directory)$/.test(args[index - 1]?.text ?? ''));
   const attached = listOptionValues(args, /^--target-directory=/);
-  // `-t` names the destination for `cp` and `mv`, but preserves times for `rsync`, so both readings count.
+  // `-t` names the destination for `cp` and `mv`, but preserves times for `rsync`. Treat both the word after it and the
+  // last operand as possible destinations.
   const destinations = [...attached, ...(named ? [named] : []), ...(attached.length > 0 ? [] : operands.slice(-1))];
   const sources = operands.filter((word) => !destinations.includes(word));
   const copies = destinations.flatMap((destination) =>

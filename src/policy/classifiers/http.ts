@@ -2,8 +2,8 @@ import type { HttpCall } from '../../domain/diagnosis/query.js';
 import { type CommandClass, type HttpClassifier, UNKNOWN_MUTATION } from '../classifier.js';
 
 /**
- * Classifies an HTTP call by method and path, regardless of the sender. Without a matching classifier, a GET is a read
- * and anything else is a mutation of unknown reach.
+ * Classifies an HTTP call by method and path, regardless of the sender. Without a matching classifier, a GET is
+ * read-only and anything else counts as a change with unknown targets.
  */
 export function classifyHttp(call: HttpCall, rows: readonly HttpClassifier[]): CommandClass {
   const path = call.path.replace(/[?#].*$/s, '');

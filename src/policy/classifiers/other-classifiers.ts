@@ -18,7 +18,10 @@ import { isLiteral, literal } from '../shell/words.js';
 import { XARGS } from '../shell/wrappers.js';
 import { isReadable } from './restricted-paths.js';
 
-/** Builtins that are harmless with any arguments. Dangerous builtins are refused during flattening. */
+/**
+ * Shell builtins that are harmless with any arguments. Dangerous builtins are refused earlier, when the command line is
+ * split into simple commands.
+ */
 const BUILTINS = ['echo', 'true', 'false', ':', 'test', '[', 'read', 'exit', 'return', 'break', 'continue'];
 const QUIET_BUILTINS = ['shift', 'pwd', 'wait', 'unset', 'command', 'type', 'trap', 'times', 'jobs'];
 
@@ -31,8 +34,8 @@ const SHUTDOWN_SUBCOMMANDS =
 const KILL_BY_NAME_PROGRAMS = ['pkill', 'killall', 'skill', 'fuser'];
 
 /**
- * Classifiers for everything that is not a plain reader: builtins, commands such as `sudo` and `kill`, and commands
- * that are always forbidden.
+ * Classifiers for everything other than ordinary read-only programs: shell builtins, commands such as `sudo` and
+ * `kill`, and commands that are always forbidden.
  */
 export const OTHER_CLASSIFIERS: readonly CommandClassifier[] = [
   ...[...BUILTINS, ...QUIET_BUILTINS].map((program) => createClassifier(program, () => READ)),
@@ -71,7 +74,10 @@ function createClassifier(program: string, classify: (argv: Argv) => CommandClas
 
 const forbid = (reason: string): CommandClass => ({ kind: 'forbidden', reason });
 
-/** Checks whether the command has specific arguments. With none, or with `-p`, it prints all variables. */
+/**
+ * Checks whether the command has specific arguments. With none, or with `-p`, commands such as `set` and `export` print
+ * all variables.
+ */
 const hasSpecificArguments = ([, first]: readonly Word[]): boolean => first !== undefined && first.text !== '-p';
 
 /** Allows exporting only variables that affect output formatting. Any other could change what later programs do. */

@@ -26,5 +26,8 @@ export function getStaticPathPrefix(word: Word): string {
   return normalisePath(word.text.slice(0, word.text.lastIndexOf('/', special) + 1));
 }
 
-/** Path segment that means every file under the preceding folder. Bash itself never gives `**` that meaning here. */
+/**
+ * Path segment that the policy uses to mean every file under the preceding folder. Bash does not expand `**` that way
+ * in the commands that Medic runs.
+ */
 export const RECURSIVE_GLOB = '**';

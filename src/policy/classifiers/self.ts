@@ -12,7 +12,7 @@ export interface SelfScope {
   readonly paths: readonly string[];
   /** `host:port` of Temporal, its UI and Medic's own listeners. */
   readonly endpoints: readonly string[];
-  /** Their program names: `medic`, `temporal`, `labd`. */
+  /** Names of Medic's own programs, such as `medic`, `temporal` and `labd`. */
   readonly programs: readonly string[];
   readonly pids: readonly number[];
 }
@@ -70,8 +70,8 @@ function containsPath(text: string, path: string): boolean {
 const isRelative = (text: string): boolean => !text.startsWith('/') && (text.startsWith('.') || text.includes('/'));
 
 /**
- * Checks whether a relative path could lead into `path`. `.medic/journal` may be `/home/m/.medic/journal`, because the
- * working directory is not part of the command.
+ * Checks whether a relative path could lead into `path`. The working directory is unknown, so `.medic/journal` may be
+ * `/home/m/.medic/journal`.
  */
 function canResolveInto(path: string, relative: string): boolean {
   let beginning = '';

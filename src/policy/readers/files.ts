@@ -64,7 +64,10 @@ const JSON_TOOL: ReadOnlySpec = {
 const LOG_PATH =
   /^\/(?!.*\/(?:\.|auth|secure|audit|sudo))(?:var\/log|[\w./-]+\/log)\/(?:[\w-]+\/)*[\w-]+(?:\.log[\w.-]*)?$/;
 
-/** Readers that may run as root. They are limited to logs, because file permissions no longer protect secrets. */
+/**
+ * Read-only programs that may run as root. They are limited to log files, because file permissions do not protect
+ * secrets from root.
+ */
 export const LOG_READERS: Readonly<Record<string, ReadOnlySpec>> = {
   cat: { flags: 'n', operands: [LOG_PATH] },
   head: { ...HEAD_TAIL, operands: [LOG_PATH] },

@@ -3,7 +3,9 @@ import { getPathAccess } from '../classifiers/restricted-paths.js';
 import { literal } from '../shell/words.js';
 import { buildSubcommandClassifiers, type Finding, type ReadOnlySpec } from './reader.js';
 
-/** The host on which git reads a subject's source code, without any configuration supplied by the repository. */
+/**
+ * Name of the host on which git reads a subject's source code, without any configuration supplied by the repository.
+ */
 export const SOURCE_HOST = 'source';
 
 /**
@@ -16,7 +18,7 @@ function checkRepositoryArgument(text: string): Finding {
   return getPathAccess(literal(`/source/${path}`)) === 'open' ? 'reads' : { ask: `${path} may contain secrets` };
 }
 
-/** Excludes `%G`, which runs an external program to verify signatures. */
+/** Matches git format strings without `%G`, which runs an external program to verify signatures. */
 const FORMAT = /^(?!.*%G)/s;
 
 const DIFF: ReadOnlySpec = {

@@ -40,7 +40,7 @@ export type Finding = 'reads' | 'unknown' | { readonly ask: string };
 
 /**
  * Describes the exact arguments with which a program is read-only. An unlisted option could write, run commands or
- * contact any host, so it makes the command a mutation of unknown reach.
+ * contact any host, so a command that uses one is classified as a mutation whose effect is unknown.
  */
 export interface ReadOnlySpec extends Omit<OptionSpec, 'valued' | 'longValued'> {
   /**
@@ -68,7 +68,10 @@ export interface ReadOnlySpec extends Omit<OptionSpec, 'valued' | 'longValued'> 
   /** Returns how long the program waits, in seconds, or `Infinity` if it never terminates. */
   readonly getWaitSeconds?: (options: ParsedArguments) => number;
   readonly checkOptions?: (options: ParsedArguments) => Finding;
-  /** The program never shows file contents, whatever its arguments, so they may be decided at run time. */
+  /**
+   * Set if the program never shows file contents, whatever its arguments. Its arguments may then be decided at run
+   * time.
+   */
   readonly harmless?: true;
 }
 
@@ -78,7 +81,7 @@ const MAX_PROGRAM_LENGTH = 2_000;
 /** Maximum time that a query may wait, in seconds. */
 export const MAX_WAIT_SECONDS = 60;
 
-/** Creates one classifier for each program in a table. */
+/** Creates one classifier for each program in a table of read-only specifications. */
 export const buildProgramClassifiers = (
   readers: Readonly<Record<string, ReadOnlySpec>>,
 ): readonly CommandClassifier[] =>
@@ -88,7 +91,7 @@ export const buildProgramClassifiers = (
   }));
 
 /**
- * Classifies a command against a reader's description.
+ * Classifies a command against the specification of its program's read-only arguments.
  *
  * @returns `null` if the command is not known to be read-only.
  */
@@ -123,7 +126,7 @@ const TOO_LONG_REASON = `the command takes longer than ${MAX_WAIT_SECONDS} s`;
 
 const optionSpecCache = new WeakMap<ReadOnlySpec, OptionSpec>();
 
-/** Converts a reader into an option specification for the parser, and caches it. */
+/** Converts a read-only specification into the form that the option parser needs, and caches the result. */
 function toOptionSpec(reader: ReadOnlySpec): OptionSpec {
   const known = optionSpecCache.get(reader);
   if (known) return known;

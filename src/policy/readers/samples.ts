@@ -9,7 +9,10 @@ export function getSamplingSeconds({ operands }: ParsedArguments): number {
   return numbers.length === 1 ? Number.POSITIVE_INFINITY : (numbers[0] ?? 0) * (numbers[1] ?? 0);
 }
 
-/** Computes a duration from the count option `times` and the interval option `every`, in seconds. */
+/**
+ * Returns a function that computes a command's duration in seconds, by multiplying its count option (named by `times`)
+ * by its interval option (named by `every`).
+ */
 export const durationFromOptions =
   (times: string, every: string, otherwise: number) =>
   ({ given }: ParsedArguments): number =>

@@ -5,7 +5,7 @@ const UNIT = /^[A-Za-z0-9][\w@.:*\\-]*$/;
 const NAME = /^[\w][\w./:@-]*$/;
 const SHOWS_ENV_REASON = 'the command prints environment variables, which may contain secrets';
 
-/** Allows any property except those that reveal the environment. */
+/** Checks the properties that `systemctl` is asked to show. Those that reveal environment variables need approval. */
 const checkProperties = (text: string): Finding => (/environ/i.test(text) ? { ask: SHOWS_ENV_REASON } : 'reads');
 
 const SYSTEMD: readonly CommandClassifier[] = [

@@ -34,7 +34,10 @@ function checkSlice(operation: bash.ParameterOperation | undefined): Refusal | n
 
 const checkIndex = (index: bash.Word): Refusal | null => (/^[@*]$/.test(index.text) ? null : checkWord(index));
 
-/** Checks the raw text rather than the unquoted value, because quoting gives no protection here. */
+/**
+ * Requires a word to be a plain number. It checks the raw text rather than the unquoted value, because quoting does not
+ * stop bash from evaluating it as arithmetic.
+ */
 const checkWord = (word: bash.Word): Refusal | null => (isNumber(word.text) ? null : refuse(word.text));
 
 const isNumber = (text: string): boolean => /^\s*-?\d+\s*$/.test(text);

@@ -42,7 +42,10 @@ const CHECKS: Readonly<Record<string, (words: readonly Word[]) => Refusal | null
   wait: (words) => checkEveryWord(words, (word) => /^(\d+|%\d+)$/.test(word.text) || word.text === '$!'),
 };
 
-/** Refuses a builtin whose arguments could run or redefine something that is not in the flattened list. */
+/**
+ * Refuses a builtin that could run or redefine a command that the policy has not seen, either always or with these
+ * arguments.
+ */
 export function checkBuiltin(program: string, args: readonly Word[]): Refusal | null {
   const why = Object.hasOwn(FORBIDDEN, program) ? FORBIDDEN[program] : undefined;
   if (why) return refuse(`\`${program}\` is not allowed: ${why}`);

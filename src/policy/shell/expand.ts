@@ -49,7 +49,10 @@ function expandVariable(name: string, known: KnownVariables): readonly string[] 
   return value !== undefined && PLAIN.test(value) ? [value] : null;
 }
 
-/** Expands `a,b` and `0..3`. Nested, zero-padded and stepped forms are left to bash. */
+/**
+ * Expands the contents of braces, such as `a,b` or `0..3`. Returns `null` for nested, zero-padded and stepped forms,
+ * which bash expands at run time.
+ */
 function expandBraces(inner: string): readonly string[] | null {
   const [, from, to] = /^(0|[1-9]\d{0,5})\.\.(0|[1-9]\d{0,5})$/.exec(inner) ?? [];
   if (from !== undefined && to !== undefined) return expandRange(Number(from), Number(to));

@@ -28,8 +28,8 @@ export function listLoopIterations(
 }
 
 /**
- * Returns the glob or process search that a loop iterates over, as in `for f in /var/log/*.log` or `for p in $(pgrep
- * tikv-server)`. Each file is a single word wherever the variable is quoted. Returns `null` for any other loop.
+ * Returns the glob or PID lookup that a loop iterates over, as in `for f in /var/log/*.log` or `for p in $(pgrep
+ * tikv-server)`. Each file is a single word wherever the loop variable is quoted. Returns `null` for any other loop.
  */
 export function getLoopPattern(loop: bash.For, script: bash.SyntaxNode): string | null {
   const [only, more] = loop.wordlist ?? [];

@@ -15,7 +15,7 @@ export interface OptionSpec {
   readonly attached?: string;
   /** Long options followed by a name and a value, as in `--arg host kv-1`. */
   readonly pairs?: readonly string[];
-  /** Long options start with a single dash, as in `-noout`, and short options cannot be combined. */
+  /** Set if long options start with a single dash, as in `-noout`. Short options then cannot be combined. */
   readonly dashes?: 'one';
   /** Accepts numeric options such as `-20`, which are reported under the name `#`. */
   readonly digits?: true;
@@ -71,8 +71,8 @@ function isOperand(word: Word): boolean {
 }
 
 /**
- * Checks whether a word always remains one word. This includes the `[t]ikv` idiom that keeps grep from matching itself,
- * which stays unchanged or expands to its only match.
+ * Checks whether a word is still one word after expansion. This includes the `[t]ikv` idiom that keeps grep from
+ * matching itself, because that glob either stays unchanged or expands to its only possible match.
  */
 export const isOneWord = (word: Word): boolean =>
   isLiteral(word) || (!word.dynamic && /^\[\w\][\w.-]*$/.test(word.text));

@@ -27,14 +27,17 @@ export function checkVariableName(name: string): Refusal | null {
   return refuse(`the command sets ${name}, which controls what other commands run or load`);
 }
 
-/** Checks whether a command keeps its class when this variable is set in its environment. */
+/**
+ * Checks whether a variable changes only the output format, so that setting it does not change how a command is
+ * classified.
+ */
 export const isFormattingVariable = (name: string): boolean => FORMATTING_VARIABLES.test(name);
 
 /** Variables that never contain secrets: the shell's own, and those that identify the user and host. */
 const PUBLIC_VARIABLES =
   /^(HOME|USER|LOGNAME|HOSTNAME|HOSTTYPE|OSTYPE|MACHTYPE|PWD|OLDPWD|PATH|SHELL|SHLVL|LANG|LANGUAGE|LC_\w+|TZ|TERM|COLUMNS|LINES|RANDOM|SECONDS|EPOCH\w+|PPID|UID|EUID|GROUPS|BASHPID|BASH_VERSION|LINENO|IFS|REPLY|PIPESTATUS|OPTARG|OPTIND|TMPDIR|[\d?$!#@*_-]+)$/;
 
-/** Checks whether the value of a variable that the command did not set may be shown. */
+/** Checks whether a variable never contains secrets, so that a command may show its value without having set it. */
 export const isPublicVariable = (name: string): boolean => PUBLIC_VARIABLES.test(name);
 
 const refuse = (reason: string): Refusal => ({ code: 'MEDIC_POLICY_DYNAMIC_COMMAND', reason });

@@ -17,15 +17,15 @@ import { getProgramName, unwrapCommand } from './wrappers.js';
 
 /** An argv with the context gathered during flattening. */
 export interface FlatArgv extends Argv {
-  /** Containers and hosts that it runs in, outermost first. Empty if it runs on the call's own host. */
+  /** Containers and hosts that the command runs in, outermost first. Empty if it runs on the call's own host. */
   readonly where: readonly string[];
   /** Names of variables set for this command only. If there are no words, they are set for the shell. */
   readonly env: readonly string[];
-  /** True if it only starts another command, so that its own class is ignored. */
+  /** True if the command only starts another command, in which case only the inner command is classified. */
   readonly transparent: boolean;
-  /** The host that it connects to in order to start that command. */
+  /** The host that a wrapper such as `ssh` connects to in order to start its inner command. */
   readonly host?: string;
-  /** Maximum number of times that it runs, or `Infinity` if that is decided at run time. */
+  /** Maximum number of times that the command runs, or `Infinity` if that is decided at run time. */
   readonly times: number;
 }
 
@@ -56,7 +56,7 @@ export interface ScriptContext {
   readonly depth: number;
   /** True if the script runs in the calling shell and shares its variables (`eval`, `trap`). */
   readonly isShared: boolean;
-  /** See `FlatArgv`. */
+  /** Maximum number of times that the script runs, or `Infinity` if that is decided at run time. */
   readonly times: number;
 }
 
@@ -66,11 +66,14 @@ interface WalkContext extends ScriptContext {
   readonly script: bash.SyntaxNode;
   readonly known: KnownVariables;
   readonly own: ReadonlySet<string>;
-  /** Loop variables that iterate over a glob or process search, with that pattern. */
+  /** Maps each loop variable that iterates over a glob or PID lookup to that glob or lookup. */
   readonly patterns: KnownVariables;
   /** Working directory for relative paths, if known. */
   readonly folder?: string;
-  /** Number of times that this part of the script appears in the list because its loops are unrolled. */
+  /**
+   * Number of times that this part of the script appears in the flattened command list, because the loops around it are
+   * unrolled.
+   */
   readonly rounds: number;
 }
 
@@ -115,7 +118,10 @@ function walk(node: bash.SyntaxNode, walkContext: WalkContext, out: Flattened): 
   for (const known of rounds) walk(node.body, { ...inner, known, rounds: walkContext.rounds * rounds.length }, out);
 }
 
-/** Updates the context inside a loop that cannot be unrolled, and after `cd FOLDER &&`. */
+/**
+ * Returns the context for a node's children. It differs inside a loop that cannot be unrolled, and after `cd FOLDER
+ * &&`.
+ */
 function getChildContext(node: bash.SyntaxNode, walkContext: WalkContext): WalkContext {
   if (node.type === 'While' || node.type === 'ArithmeticFor')
     return { ...walkContext, times: Number.POSITIVE_INFINITY };
@@ -246,7 +252,9 @@ function readArgument(argument: bash.CommandArgument, { known, patterns }: WalkC
   return expandWord(argument, known)?.map(literal) ?? [word];
 }
 
-/** Replaces each variable that iterates over a process search with the search itself. */
+/**
+ * Replaces each loop variable that iterates over a PID lookup, such as `$(pgrep tikv-server)`, with the lookup itself.
+ */
 const inlineProcessSearches = (text: string, patterns: KnownVariables): string =>
   text.replace(/\$(?:\{(\w+)\}|(\w+))/g, (whole, braced: string | undefined, bare: string) => {
     const search = patterns.get(braced ?? bare);

@@ -1,7 +1,7 @@
 import type * as bash from 'unbash';
 import type { Word } from '../classifier.js';
 
-/** Parts that bash replaces at run time. */
+/** Types of word parts that bash expands at run time. */
 const DYNAMIC_PART_TYPES = new Set<bash.WordPart['type']>([
   'SimpleExpansion',
   'ParameterExpansion',
@@ -83,6 +83,6 @@ function canExpandToManyWords(part: bash.WordPart): boolean {
   return DYNAMIC_PART_TYPES.has(part.type) || part.type === 'Glob' || part.type === 'ExtendedGlob';
 }
 
-/** `"$@"` and `"${list[@]}"` are several words even in quotes. */
+/** Checks for `"$@"` and `"${list[@]}"`, which expand to several words even in quotes. */
 const isWholeList = (part: bash.WordPart): boolean =>
   (part.type === 'SimpleExpansion' || part.type === 'ParameterExpansion') && part.text.includes('@');

@@ -5,7 +5,10 @@ import type { Shell } from './dialect.js';
 export type WrappedCommand =
   /** The wrapper starts nothing with these arguments. */
   | { readonly kind: 'nothing' }
-  /** The wrapper starts `runs`. If `transparent`, it does nothing else, so it takes the class of what it runs. */
+  /**
+   * The wrapper starts the commands in `runs`. If `transparent` is true, it does nothing else, so only those commands
+   * are classified.
+   */
   | {
       readonly kind: 'runs';
       readonly runs: readonly Invocation[];
@@ -22,7 +25,7 @@ export type Invocation =
   | {
       readonly kind: 'argv';
       readonly words: readonly Word[];
-      /** Names of variables set in its environment. */
+      /** Names of the variables set in the started command's environment. */
       readonly env: readonly string[];
       readonly where?: string;
     }

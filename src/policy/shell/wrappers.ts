@@ -206,8 +206,8 @@ function unwrapSsh(args: readonly Word[]): WrappedCommand {
 }
 
 /**
- * Handles `eval` and remote `ssh` commands, which join their words and parse them again. The remote shell could be any
- * shell.
+ * Handles `eval` and remote `ssh` commands, which join their arguments and parse the result as a script. With `ssh`,
+ * the remote shell is not known to be bash.
  */
 function unwrapJoinedScript(args: readonly Word[], { shell, where }: { shell: Shell; where?: string }): WrappedCommand {
   if (!args.every(isLiteral)) return unclear('the script is built at run time');

@@ -5,13 +5,16 @@
 export interface Catalogue {
   /** The subject's fixed list of causes. `other` is always allowed in addition. */
   readonly causes: readonly { readonly class: string; readonly title: string }[];
-  /** Cause classes that must be refuted before capacity is changed. */
+  /**
+   * Cause classes whose symptoms resemble a resource shortage. They must be refuted before nodes are scaled, moved or
+   * restarted.
+   */
   readonly upstream: readonly string[];
   /** Actions within the agent's scope. */
   readonly actions: readonly {
     readonly name: string;
     readonly cures: readonly string[];
-    /** True if the action adds, moves or restarts capacity. */
+    /** True if the action scales the service, moves replicas or leaders, or restarts a node. */
     readonly capacity: boolean;
   }[];
   /** Hosts and APIs, by the names used in calls. */

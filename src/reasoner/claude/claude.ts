@@ -25,7 +25,7 @@ import {
 import { sumModelUsage } from './usage.js';
 
 export interface ClaudeDeps extends RequestSettings {
-  /** Created with `maxRetries: 0` and the per-call timeout. */
+  /** The API client, created with `maxRetries: 0` and the per-call timeout. */
   readonly client: Anthropic;
   readonly contextTokens: number;
   readonly callTimeoutMs: number;
@@ -34,13 +34,13 @@ export interface ClaudeDeps extends RequestSettings {
   /** The current prompt. */
   readonly prompt: Prompt;
   /**
-   * With `conversation`, a conversation keeps the prompt that it started with. With `today`, recorded turns are rerun
-   * with the current prompt.
+   * Selects the prompt to use. With `conversation`, a conversation keeps the prompt that it started with. With `today`,
+   * recorded turns are rerun with the current prompt.
    */
   readonly promptFrom: 'conversation' | 'today';
   readonly evidence: EvidenceStore;
   readonly reserve: BudgetPort['reserve'];
-  /** Never throws. See `createSettler`. */
+  /** Reports the final cost of a call to the budget. Never throws. See `createSettler`. */
   readonly settle: (settlement: Settlement) => Promise<void>;
   /**
    * Masks secrets in text that people and reports added to the reasoner input. Evidence is masked when it is collected.

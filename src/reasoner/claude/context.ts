@@ -9,7 +9,7 @@ export interface Context {
   readonly turns: readonly TranscriptTurn[];
   /** The message that opens this turn. */
   readonly opening: MessageParam;
-  /** Description of what was summarised, or `null` if nothing was. */
+  /** Describes the content that was summarised to fit the context limit, or `null` if none was. */
   readonly note: string | null;
 }
 
@@ -34,11 +34,11 @@ const BYTES_PER_TOKEN = 3;
 const FIRST_MESSAGE_SHARE = 0.5;
 
 /**
- * Fits the conversation and this turn's reasoner input into the context limit. The conversation is append-only. Once
- * full, it restarts from the reasoner input, because recent turns could not keep their thinking blocks after a summary
- * of older ones. If the input is still too large, excerpts are dropped first and then uncited evidence. Hypotheses are
- * never dropped.
+ * Fits the conversation and this turn's reasoner input into the context limit. The conversation is append-only. Once it
+ * is full, it restarts from the reasoner input. Summarising only the older turns is not possible, because that would
+ * invalidate the thinking blocks of the recent ones.
  *
+ * If the input is still too large, excerpts are dropped first and then uncited evidence. Hypotheses are never dropped.
  * Throws a final `ModelFailure` if even the shortest form does not fit.
  */
 export function fitConversationContext(

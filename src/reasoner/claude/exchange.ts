@@ -36,8 +36,8 @@ export interface ExchangeResult {
 }
 
 /**
- * Runs one turn with the model. Within limits, it may read evidence and correct its responses until it decides on a
- * step.
+ * Runs one turn with the model. The model may read evidence and correct invalid responses a limited number of times
+ * before it decides on a step.
  */
 export async function runExchange({
   opening,

@@ -54,8 +54,8 @@ const ADVICE: Readonly<Record<number, string>> = {
 };
 
 /**
- * Errors, such as a refused connection or a DNS failure, that mean the request was never sent. A dropped connection may
- * have delivered it.
+ * Error codes, such as those for a refused connection or a DNS failure, that mean the request was never sent. A dropped
+ * connection is not listed, because the request may have been delivered.
  */
 const NOT_SENT_CODES = ['ECONNREFUSED', 'ENOTFOUND', 'EAI_AGAIN', 'EHOSTUNREACH', 'ENETUNREACH'];
 
@@ -81,7 +81,10 @@ const createUnknownCostFailure = (errorText: string, model: string): CallFailure
 
 const formatRequestId = ({ requestID }: APIError): string => (requestID ? ` (request ${requestID})` : '');
 
-/** Caps the retry delay at one minute, because the ticket has fallbacks. */
+/**
+ * Maximum retry delay. A longer wait is not worthwhile, because the ticket can fall back to another model or to the
+ * rules.
+ */
 const MAX_RETRY_AFTER_MS = 60_000;
 
 /** Reads the retry delay from `retry-after-ms`, or from `retry-after` as seconds or a date. */

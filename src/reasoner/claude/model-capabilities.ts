@@ -4,7 +4,10 @@ export type Effort = (typeof EFFORTS)[number];
 
 /** The request parameters that the Messages API accepts for a model. It rejects anything else with HTTP 400. */
 export interface ModelCapabilities {
-  /** `any` forces a tool call. A model that thinks before answering either rejects it or skips its thinking. */
+  /**
+   * The `tool_choice` to send. `any` forces a tool call, but a model that thinks before answering either rejects `any`
+   * or skips its thinking.
+   */
   readonly toolChoice: 'any' | 'auto';
   /** Supported effort levels. Empty if the model has no such setting. */
   readonly efforts: readonly Effort[];

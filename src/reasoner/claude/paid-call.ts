@@ -12,7 +12,7 @@ import { computeCostMicros, estimateWorstCaseMicros, getPriceAt, type PriceTable
 export interface PaidCallDeps {
   readonly client: Anthropic;
   readonly reserve: BudgetPort['reserve'];
-  /** Never throws. See `createSettler`. */
+  /** Reports the final cost of a call to the budget. Never throws. See `createSettler`. */
   readonly settle: (settlement: Settlement) => Promise<void>;
   readonly prices: PriceTable;
   readonly stream: boolean;
@@ -23,7 +23,10 @@ export interface PaidCallDeps {
 
 export interface PaidCall {
   readonly request: MessageCreateParamsNonStreaming;
-  /** Identifies the payer. These are the reservation's fields, except for the amount and the model. */
+  /**
+   * Identifies the call, and the ticket and agent that it is charged to. These are the budget reservation's fields,
+   * except for the amount and the model.
+   */
   readonly payer: Omit<Reservation, 'micros' | 'model'>;
   readonly promptSha: string;
   readonly signal: AbortSignal | undefined;
@@ -51,7 +54,8 @@ export async function makePaidCall(deps: PaidCallDeps, call: PaidCall): Promise<
   const micros = estimateWorstCaseMicros({ requestBytes, maxTokens: request.max_tokens }, price);
   const answer = await deps.reserve({ ...payer, model: request.model, micros }).catch(nullIfBudgetUnreachable);
   if (answer === null) {
-    // The reservation may have been granted anyway. Release it, since nothing was sent.
+    // The budget did not respond, but may still have granted the reservation. Release it, since no request was sent to
+    // the model.
     await deps.settle({ id: payer.id, outcome: { kind: 'released', why: 'the budget workflow did not respond' } });
     throw new BudgetRefusal('spending is blocked: the budget workflow is not responding');
   }
@@ -120,7 +124,7 @@ async function send(deps: PaidCallDeps, { request, signal }: PaidCall): Promise<
   }
 }
 
-/** Makes a single attempt. Only Temporal retries, so the client is created with `maxRetries: 0`. */
+/** Sends the request once. Retries are left to Temporal, so the client is created with `maxRetries: 0`. */
 async function requestMessage(
   { client, stream }: PaidCallDeps,
   request: MessageCreateParamsNonStreaming,

@@ -16,7 +16,7 @@ export interface Prompt {
   readonly toolbox: Toolbox;
   readonly tools: readonly Tool[];
   readonly system: readonly TextBlockParam[];
-  /** Canonical text of the tools and system prompt. Its hash identifies the prompt in histories. */
+  /** Canonical text of the tools and system prompt. Its hash identifies the prompt in workflow histories. */
   readonly text: string;
   readonly sha256: string;
   /** Versions of the prompt's parts, such as `system@1 on-call-triage@2`. */

@@ -3,7 +3,7 @@ import type { ReasonerTools } from '../reasoner.js';
 import type { EvidenceRead } from './tools.js';
 import { markUntrusted } from './untrusted.js';
 
-/** Maximum length of one read. Longer output is truncated with a notice. */
+/** Maximum length of the text returned by one evidence read. Longer output is truncated with a notice. */
 const MAX_READ_CHARS = 8_000;
 const MAX_LINE_CHARS = 1_000;
 

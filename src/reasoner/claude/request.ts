@@ -10,7 +10,9 @@ export interface RequestSettings {
   readonly model: string;
   /** Usual token limit for one response, including thinking. */
   readonly maxTokens: number;
-  /** The model's default is used if this is `null` or the model does not support the level. */
+  /**
+   * The effort level to request. The model's default is used if this is `null` or the model does not support the level.
+   */
   readonly effort: Effort | null;
 }
 

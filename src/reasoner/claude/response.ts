@@ -64,7 +64,10 @@ export function parseModelResponse(message: Message, toolbox: Toolbox): ParsedRe
   return { kind: 'undecided', updates, results: others };
 }
 
-/** Merges several `look` steps into one if they fit, because models often call tools in parallel. */
+/**
+ * Merges several query steps (kind `look`) into one if their calls fit in a single step, because models often call
+ * tools in parallel.
+ */
 function mergeQuerySteps(steps: readonly NextStep[]): readonly NextStep[] {
   const querySteps = steps.filter((step) => step.kind === 'look');
   const calls = querySteps.flatMap((queryStep) => queryStep.calls);
@@ -75,8 +78,8 @@ function mergeQuerySteps(steps: readonly NextStep[]): readonly NextStep[] {
 type ToolUse = Extract<ContentBlock, { type: 'tool_use' }>;
 
 /**
- * Handles a truncated response. The last tool call may be incomplete, so it is requested again. So is any earlier step,
- * which may depend on it.
+ * Handles a truncated response. The last tool call may be incomplete, so it is requested again. Earlier calls may
+ * depend on it and are also requested again, except for hypothesis updates.
  */
 function handleTruncatedResponse({ usage }: Message, uses: readonly ToolUse[], toolbox: Toolbox): ParsedResponse {
   const cutOffMessage = `Your response was cut off at ${usage.output_tokens} tokens.`;

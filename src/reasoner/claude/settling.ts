@@ -1,15 +1,15 @@
 import type { BudgetPort, Settlement } from '../../domain/budget/reservation.js';
 
 /**
- * Maximum number of failed settlements kept for retry. A dropped one is charged at its worst case, so no ceiling is
- * exceeded.
+ * Maximum number of failed settlements (reports of a call's final cost) kept for retry. The call of a dropped
+ * settlement is charged its worst-case cost, so no spending ceiling is exceeded.
  */
 const MAX_PENDING_SETTLEMENTS = 200;
 
 /**
- * Creates a settle function that never throws, because a paid response is worth more than exact accounting. A
- * settlement that the budget did not accept is retried with the next one. Until then, the ledger counts the reservation
- * in full.
+ * Creates a function that reports a call's final cost to the budget. It never throws, because keeping a response that
+ * was paid for matters more than exact accounting. A report that fails is retried with the next one. Until then, the
+ * ledger counts the reservation in full.
  */
 export function createSettler(budget: BudgetPort): (settlement: Settlement) => Promise<void> {
   let lost: Settlement[] = [];

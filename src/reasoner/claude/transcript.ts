@@ -9,7 +9,7 @@ import type { EvidenceStore } from '../../evidence/store.js';
  * history contains its hash.
  */
 export interface Transcript {
-  /** The prompt used for the whole conversation. `null` if it is unknown or the conversation is empty. */
+  /** The prompt used for the whole conversation. `null` if the prompt is unknown or the conversation is empty. */
   readonly prompt: PromptId | null;
   readonly turns: readonly TranscriptTurn[];
   /** Tool calls in the last response that have no result yet. The next message must start with a result for each. */
@@ -49,7 +49,7 @@ const StoredTranscript = z.object({
  */
 export async function loadTranscript(
   store: EvidenceStore,
-  // Missing in histories recorded before transcripts existed.
+  // The hash is missing in workflow histories recorded before transcripts existed.
   sha256: string | null | undefined,
 ): Promise<Transcript | null> {
   if (!sha256) return EMPTY_TRANSCRIPT;

@@ -7,7 +7,7 @@ import { escapeControls } from '../../domain/text/plain-text.js';
 export const markUntrusted = (text: string, label: string): string =>
   `<untrusted of="${label}">\n${escapeUntrusted(text)}\n</untrusted>`;
 
-/** Like `untrusted`, but for a single inline line. */
+/** Like `markUntrusted`, but for a single inline line. */
 export const markUntrustedLine = (text: string): string =>
   `<untrusted>${escapeUntrusted(text).replace(/\s+/g, ' ')}</untrusted>`;
 

@@ -40,7 +40,10 @@ export function decideNextStep<P>({ digest, board, target, playbooks }: Decision
   return requeryOpenHypotheses(digest, board) ?? propose({ digest, board, leading, cure: repairPlan });
 }
 
-/** Kernel and client metrics are 10-second averages, so they lag both onset and recovery. */
+/**
+ * Time by which kernel and client metrics lag the onset of a problem and the recovery from it. They are 10-second
+ * averages.
+ */
 const METRIC_LAG_MS = 12_000;
 
 function decideWithoutCause<P>({ digest, board, target }: Omit<DecisionInput<P>, 'playbooks'>): NextStep {
@@ -54,8 +57,8 @@ function decideWithoutCause<P>({ digest, board, target }: Omit<DecisionInput<P>,
 }
 
 /**
- * If a plan was returned because of an open hypothesis, reruns its queries before proposing again, since the results
- * may have changed.
+ * Reruns the queries of an undecided hypothesis if the last plan was sent back because of it. The results may have
+ * changed, so this is done before proposing again.
  */
 function requeryOpenHypotheses<P>(reasonerInput: ReasonerInput, hypotheses: Hypotheses<P>): NextStep | null {
   const { end, note } = reasonerInput.proposals.at(-1) ?? {};
@@ -94,8 +97,8 @@ interface ProposeInput<P> extends Pick<DecisionInput<P>, 'digest' | 'board'> {
 }
 
 /**
- * Builds a proposal that names a query that could have refuted the cause, and the alternative that was considered.
- * Without both, the diagnosis is a guess and is escalated.
+ * Builds a proposal that names a query that could have refuted the cause, and the alternative cause that was
+ * considered. If either is missing, the diagnosis is only a guess, so the ticket is escalated instead.
  */
 function propose<P>({ digest, board, leading, cure }: ProposeInput<P>): NextStep {
   const test = findRefutationTest(digest, leading);
@@ -112,7 +115,10 @@ function propose<P>({ digest, board, leading, cure }: ProposeInput<P>): NextStep
   return { kind: 'propose', proposal: { ...plan, cause: suspect.cause, ...justification } };
 }
 
-/** Returns the first answered query that the assessment cites. */
+/**
+ * Returns the evidence ID of the first query that the assessment cites and that returned a result, or `null` if there
+ * is none.
+ */
 function findRefutationTest<P>({ evidence }: ReasonerInput, { assessment }: ScoredCause<P>): EvidenceId | null {
   const queryIds = new Set(evidence.filter(({ call, exit }) => call !== null && exit !== null).map(({ id }) => id));
   return [...assessment.for, ...assessment.against].find((id) => queryIds.has(id)) ?? null;
@@ -134,8 +140,8 @@ interface ConcludeInput<P> {
 }
 
 /**
- * Concludes the ticket. An `expected` conclusion is accepted only if the fresh cluster state shows it, so otherwise the
- * queries are run again.
+ * Concludes the ticket. An `expected` conclusion is accepted only if the fresh cluster state shows the expected
+ * condition. If it does not, the cause's queries are run again.
  */
 function conclude<P>({ digest, leading, ending }: ConcludeInput<P>): NextStep {
   const { suspect, assessment } = leading;
@@ -186,7 +192,8 @@ function getReasonNotToRepeat({ number, by, end, note }: PastProposal): string |
       return by === undefined ? `proposal #${number} was refused${noteSuffix}` : null;
     case 'denied':
       return `proposal #${number} was denied${noteSuffix}`;
-    // The information that it lacked may be available now.
+    // A plan that was sent back for lack of information may be proposed again, because that information may be
+    // available now.
     case 'returned':
     case 'expired':
     case 'amended':
@@ -202,8 +209,8 @@ const countReturnedProposals = ({ sentBack, refusals }: ReasonerInput): number =
 const escalate = (why: string): NextStep => ({ kind: 'escalate', why });
 
 /**
- * Describes the causes that the available signals cannot distinguish, and what would distinguish them. Returns `null`
- * if more access would not settle any remaining candidate.
+ * Describes the candidate causes that the available data can neither confirm nor refute, and what to check in order to
+ * decide. Returns `null` if no undecided candidate names such a check.
  */
 function describeUndecidedCauses<P>(hypotheses: Hypotheses<P>): string | null {
   const left = hypotheses.filter(({ assessment }) => assessment.status === 'open' && assessment.decidedBy);

@@ -6,7 +6,10 @@ import type { Hypotheses } from './hypotheses.js';
 import { findMatchingRule } from './matching.js';
 import { listCandidateQueries } from './queries.js';
 
-/** The parts of a subject that show whether a repair moves capacity. */
+/**
+ * The parts of a subject that show whether a repair scales the service or moves replicas or leaders, and which causes
+ * must be refuted before it does.
+ */
 export type RepairCatalogue = Partial<Pick<Subject<never>, 'upstream'>> & {
   readonly actions?: readonly Pick<Subject<never>['actions'][number], 'name' | 'capacity'>[];
 };
@@ -34,8 +37,8 @@ export function prioritizeExpectedCause<P>(
 }
 
 /**
- * Returns the hypotheses to investigate now. It focuses on the expected cause while that remains possible and nothing
- * else is as likely. Otherwise it returns all of them, as if there were no past incidents.
+ * Returns the hypotheses to investigate now. It focuses on the cause that past incidents suggest (`expects`) while that
+ * cause remains possible and no other is about as likely. Otherwise it returns all hypotheses.
  */
 export function selectHypothesesToQuery<P>(
   hypotheses: Hypotheses<P>,

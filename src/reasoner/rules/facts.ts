@@ -32,12 +32,18 @@ export async function gatherFacts<P>({ digest, picture, calls, body }: GatherFac
   };
 }
 
-/** Returns the newest fresh evidence for a call. A missing response also counts as evidence. */
+/**
+ * Returns the newest evidence for a call that is not too old, or `null` if there is none. A query that got no response
+ * also counts as evidence.
+ */
 export function getLatestEvidence(reasonerInput: ReasonerInput, call: Call): Evidence | null {
   return listFreshEvidence(reasonerInput, call).at(-1) ?? null;
 }
 
-/** Returns all fresh evidence for a call, newest last. */
+/**
+ * Returns a call's evidence that is no older than `MAX_RESULT_AGE_MS` and does not predate the reopening of the ticket,
+ * newest last.
+ */
 export function listFreshEvidence({ evidence, at, reopenedAt = '' }: ReasonerInput, call: Call): readonly Evidence[] {
   const bytes = serializeCall(call);
   return evidence.filter(

@@ -34,8 +34,9 @@ export function concludeIfHealthy<P>({ digest, checks, picture }: RecoveryInput<
 }
 
 /**
- * Keeps observing instead of escalating if the symptoms have gone or are receding and no action ran, until they clear
- * or return. Does not apply if a cause explains them or too few turns remain.
+ * Keeps observing instead of escalating if no action ran and the symptoms have gone or are receding. Observation
+ * continues until they clear or return. Returns `null` if a supported cause explains the symptoms or too few turns
+ * remain.
  */
 export function waitForClear<P>({
   digest,

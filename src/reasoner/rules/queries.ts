@@ -19,7 +19,7 @@ const TURNS_IN_RESERVE = 3;
 
 export const hasTurnsToSpare = ({ left }: ReasonerInput): boolean => left.turns > TURNS_IN_RESERVE;
 
-/** Returns the queries to run now or a wait, or `null` if there is nothing more to observe. */
+/** Returns a step that runs queries or waits, or `null` if there is nothing more to observe. */
 export function planNextQueries<P>({
   digest,
   board,

@@ -13,7 +13,7 @@ export interface DefaultSettingsCheck {
   /**
    * Lists the settings that differ from their defaults.
    *
-   * @param answers - Parsed JSON responses, in the order of `asks`.
+   * @param answers - Parsed JSON responses, in the order of `queries`.
    */
   compare(answers: readonly unknown[]): readonly Omit<NonDefaultSetting, 'history'>[];
 }

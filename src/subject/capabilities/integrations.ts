@@ -11,9 +11,9 @@ export interface Integrations {
   readonly tools?: readonly string[];
 }
 
-/** A PromQL query or alert that indicates a cause. Either is sufficient. */
+/** A PromQL query and alert names that indicate a cause. Either the query or an alert is sufficient. */
 export interface MetricSignal {
-  /** The cause class. */
+  /** The cause class that the signal indicates. */
   readonly cause: string;
   /**
    * A PromQL expression. `{{host}}` is replaced with the address of the target's host, escaped for a regular
@@ -26,6 +26,6 @@ export interface MetricSignal {
   readonly label: string;
   /** Set if a value at or below the threshold refutes the cause. */
   readonly refutes?: true;
-  /** Names of alerts that indicate the cause when their `instance` is on that host. */
+  /** Names of alerts that indicate the cause when their `instance` label is on the target's host. */
   readonly alerts?: readonly string[];
 }

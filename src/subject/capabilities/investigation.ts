@@ -19,8 +19,9 @@ export interface Investigation<P> {
   /** Lists conditions in the cluster state that look wrong but are expected. If omitted, there are none. */
   expectations?(state: P): readonly Expectation[];
   /**
-   * Lists the checks that a user may mean when asking about a member that passes all checks. The rules then investigate
-   * as if that check had failed. The first is used if no keyword matches. If omitted, there are none.
+   * Lists the health checks that a user may have in mind when asking about a member that passes all checks. The rules
+   * investigate as if the check whose keywords match had failed, or the first check if none matches. If omitted, there
+   * are none.
    */
   checkAliases?(state: P, target: Target): readonly CheckAlias[];
   /**
@@ -34,6 +35,6 @@ export interface Investigation<P> {
 export interface CheckAlias {
   /** Name of a health check. */
   readonly check: string;
-  /** Lower-case keywords. If omitted, no keyword is needed. */
+  /** Lower-case keywords that select this check. If omitted, no keyword is needed. */
   readonly keywords?: readonly string[];
 }

@@ -8,11 +8,13 @@ export interface NodeListing<P> {
 
 export interface SubjectNode {
   readonly name: Target;
-  /** For example `store`, `pd` or `replica`. A check or a source can be limited to some roles. */
+  /**
+   * The node's role, such as `store`, `pd` or `replica`. A health check or a data source can be limited to some roles.
+   */
   readonly role: string;
   /**
-   * Values for the `{{placeholders}}` in a source, such as `address` (`host:port`), `hostname` and `port`. `host` is the
-   * name of the entry in `hosts` that runs the node. Unknown values are left out.
+   * Values for the `{{placeholders}}` in a data source, such as `address` (`host:port`), `hostname` and `port`. `host`
+   * is the name of the entry in `hosts` that runs the node. Unknown values are left out.
    */
   readonly parameters: Readonly<Record<string, string>>;
 }

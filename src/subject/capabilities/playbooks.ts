@@ -4,7 +4,8 @@ import type { RepairPlan } from '../diagnosis-rule.js';
 /** Optional support for repairs that are defined in playbook files. */
 export interface PlaybookSupport<P> {
   /**
-   * Returns a target's playbook parameters, such as its `host`, `unit` and `address`. Unknown values are left out. Without this method, only the name is known.
+   * Returns a target's playbook parameters, such as its `host`, `unit` and `address`. Unknown values are left out.
+   * Without this method, only the target's name is known.
    */
   getParameters?(state: P, target: Target): Readonly<Record<string, string>>;
   /**

@@ -11,9 +11,9 @@ export interface StatusReporting<P> {
 
 /** A source of data that could not be read. */
 export interface MissingSource {
-  /** For example `the status port of tikv-2`. */
+  /** Display name of the source, such as `the status port of tikv-2`. */
   readonly name: string;
   readonly reason: string;
-  /** Medic has no access to the source, as opposed to a source that failed. */
+  /** True if Medic has no access to the source, and false if reading it failed. */
   readonly unavailable: boolean;
 }

@@ -29,7 +29,7 @@ const ReportSchema = z.object({
 
 export interface NodeRequestOptions {
   readonly name: string;
-  /** `host:port` */
+  /** The node's address, as `host:port`. */
   readonly address: string;
   readonly requestMs: number;
   /** Returns milliseconds since the epoch. */
@@ -49,7 +49,10 @@ export async function observeNode(requestOptions: NodeRequestOptions): Promise<R
   return known({ ...rest, clockAheadMs: clockOffsetMs(clock, sentAt, requestOptions.clock()) }, seen);
 }
 
-/** The node read its clock at some point between the request and the reply, so only a time outside that range shows skew. */
+/**
+ * Returns the offset of a node's clock from Medic's. The node read its clock at some point between the request and the
+ * reply, so only a time outside that range counts as skew.
+ */
 const clockOffsetMs = (nodeTime: number, sentAt: number, receivedAt: number): number =>
   Math.round(nodeTime - Math.min(Math.max(nodeTime, sentAt), receivedAt));
 

@@ -59,8 +59,8 @@ function appliesToAffectedTenant({ clients }: LimiterState, changed: string): bo
 }
 
 /**
- * The candidate cause that caches are full. It looks like a shortage of nodes, but each added node would also query
- * Redis.
+ * Builds the candidate cause that the nodes' caches are full. This looks like a shortage of nodes, but each added node
+ * would also query Redis.
  */
 function buildCacheBrokenCandidate(state: LimiterState): LimiterCandidate {
   const queries = buildNodeQueries(state);
@@ -89,7 +89,7 @@ const buildClearCachesRepair = (nodes: readonly string[]): RepairPlan => ({
   steps: nodes.map((target) => ({ kind: 'action', action: 'clear-cache', target })),
 });
 
-/** Describes the share of calls that reach Redis, for example `Redis is asked about 97 of 100 calls`. */
+/** Describes the share of calls that reach Redis, for example `97% of calls go to Redis`. */
 function describeRedisLoad(state: LimiterState): string {
   const all = listRespondingNodes(state).map(({ said }) => said.lately);
   const calls = all.reduce((sum, { allowed, refused, failed }) => sum + allowed + refused + failed, 0);
@@ -118,7 +118,10 @@ function buildClockSkewCandidate(state: LimiterState): LimiterCandidate {
   };
 }
 
-/** The obvious explanation for a slow service. It is considered only if nothing else is delaying the nodes. */
+/**
+ * Builds the candidate cause that there are too few nodes. This is the obvious explanation for a slow service, but it
+ * is considered only if nothing else is delaying the nodes.
+ */
 function buildTooFewNodesCandidate(state: LimiterState): LimiterCandidate {
   const queries = buildNodeQueries(state);
   return {
@@ -132,8 +135,7 @@ function buildTooFewNodesCandidate(state: LimiterState): LimiterCandidate {
         return refuted(`${describeRedisLoad(facts.state)}: more nodes would only add load on Redis`, {
           against: evidenceIds,
         });
-      if (hasNoFailedCalls(facts.state))
-        return refuted('no client calls are failing', { against: evidenceIds });
+      if (hasNoFailedCalls(facts.state)) return refuted('no client calls are failing', { against: evidenceIds });
       return undecided(describeRedisLoad(facts.state), "CPU usage on the nodes' hosts", { for: evidenceIds });
     },
   };

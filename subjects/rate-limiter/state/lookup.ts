@@ -21,7 +21,7 @@ export const listRespondingNodes = ({
 export const getChangedLimits = (state: LimiterState): readonly LimitChange[] | null =>
   listRespondingNodes(state)[0]?.said.changedLimits ?? null;
 
-/** Describes limit changes, for example `acme: 1/1000ms, was 10/1000ms`. */
+/** Describes limit changes, for example `the limit for acme changed from 10/1000ms to 1/1000ms`. */
 export const describeLimitChanges = (changes: readonly LimitChange[]): string =>
   changes.map(({ key, was, now }) => `the limit for ${key} changed from ${was} to ${now}`).join('; ');
 

@@ -73,7 +73,8 @@ export const acceptsWritesCheck: RedisHealthCheck = {
       if (!server.info.known) return unknownWithout(server.info);
       const refusal = getWriteRefusal(server);
       if (refusal) return broken('critical', `${server.name} is rejecting writes: ${refusal.words}`);
-      // Some refusals show only in the settings. Managed services never allow CONFIG GET, and are checked by their error counters.
+      // Some write rejections can be detected only from the settings, so the result is unknown without them. Managed
+      // services never allow `CONFIG GET`, so their error counters decide instead.
       return server.settings.known || isUnavailable(server.settings) ? PASSED : UNKNOWN;
     }),
 };

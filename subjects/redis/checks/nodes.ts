@@ -83,7 +83,7 @@ export const acceptsClientsCheck: RedisHealthCheck = {
 const isAtClientLimit = ({ reach }: Pick<Server, 'reach'>): boolean =>
   reach.known && reach.value.kind === 'refuses' && /max number of clients/i.test(reach.value.why);
 
-/** Checks each server's latency against its own best, because latency depends on the network path. */
+/** Compares each server's latency with its own fastest response, because normal latency depends on the network path. */
 export const latencyCheck: RedisHealthCheck = {
   name: 'answers-quick',
   title: 'every server responds with its usual latency',

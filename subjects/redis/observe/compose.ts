@@ -24,7 +24,7 @@ export interface DiscoveredNodes {
 
 type DiscoveredNode = Omit<NodeObservation, 'kind'> &
   NodeIdentity & {
-    /** True if the node is known only from other nodes, and none of them reports it as down. */
+    /** True if the node has never responded and is known only from other nodes, none of which reports it as down. */
     readonly isStranger: boolean;
   };
 
@@ -35,7 +35,8 @@ export interface NamingOptions {
 
 /**
  * Merges the observations into distinct nodes. A server may have several addresses, such as a virtual address that
- * follows the primary. It is identified by the address that other nodes report, because that one stays with it.
+ * follows the primary. Each server is identified by the address that other nodes report for it, because that address
+ * does not move to another server.
  */
 export function mergeNodeObservations(
   observations: readonly NodeObservation[],

@@ -96,7 +96,10 @@ const DEFAULT_PORT = 6379;
 
 type Client = ReturnType<typeof buildClient>;
 
-/** The library's `createClient` builds a new class for each address, which blocks the event loop for 50 ms or more. */
+/**
+ * A client factory that is shared by all connections. The library's own `createClient` builds a new class for each
+ * address, which blocks the event loop for 50 ms or more.
+ */
 const createClient = RedisClient.factory({ RESP: 2 });
 
 /**
@@ -140,7 +143,7 @@ async function connectWithAnyLogin(options: ConnectionOptions): Promise<Client> 
 function connectWithLogin({ address, timeoutMs }: ConnectionOptions, access: RedisAccess): Promise<Client> {
   return withTimeout(timeoutMs, async (timeout) => {
     const client = buildClient(address, access, timeout);
-    // Errors reach the caller through its own request.
+    // Ignore error events, because the same errors also reject the caller's request.
     client.on('error', () => {});
     await client.connect().catch((error: unknown) => {
       throw timeout.aborted ? timeout.reason : error;

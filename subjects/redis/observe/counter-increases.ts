@@ -3,7 +3,7 @@ import { REFUSALS } from '../state.js';
 
 /**
  * Time windows over which counter increases are measured. Full syncs need a longer window, because each takes a while
- * and a loop is slow to show.
+ * and repeated syncs are only apparent over time.
  */
 export interface CounterWindows {
   readonly countsMs: number;

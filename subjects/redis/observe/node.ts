@@ -19,12 +19,12 @@ import { watchSettings } from './settings-watch.js';
 /** The current and remembered data for one address. */
 export interface NodeObservation {
   readonly address: string;
-  /** `null` if the node has never reported its kind. */
+  /** The node's kind, or `null` if it has never reported it. */
   readonly kind: 'server' | 'sentinel' | null;
   readonly reach: Reachability;
   readonly info: Reading<ServerInfo>;
   readonly before: ServerInfo | null;
-  /** IDs of the replication streams that its data comes from. */
+  /** IDs of the replication streams that the node's data comes from. */
   readonly streams: readonly string[];
   readonly lately: RecentCounters | null;
   readonly settings: Reading<Settings>;

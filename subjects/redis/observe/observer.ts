@@ -18,7 +18,7 @@ export interface RedisObserverOptions {
   readonly addresses: readonly string[];
   /** Returns the credentials to try. The first that a node accepts is used. If omitted, no password or TLS is used. */
   readonly getCredentials?: () => readonly RedisAccess[];
-  /** If omitted, each node is named after its address. */
+  /** Returns the name of the node at an address. If omitted, each node is named after its address. */
   readonly getNodeName?: (address: string) => Target;
   readonly profile: ProfileName;
   /** Queries the hosts for the status of the nodes' processes. */
@@ -27,7 +27,10 @@ export interface RedisObserverOptions {
     tier: ObservationTier,
     signal?: AbortSignal,
   ) => Promise<ProcessStatusLookup>;
-  /** Returns the services that run the nodes. See `RedisState.units`. If omitted, `labctl` runs them. */
+  /**
+   * Returns the systemd units or containers that run the nodes. See `RedisState.units`. If omitted, `labctl` runs the
+   * nodes.
+   */
   readonly listUnits?: (nodes: readonly NodeIdentity[]) => readonly Service[];
   /** Node data saved by Medic's previous run. */
   readonly kept?: readonly StoredNode[];

@@ -2,7 +2,7 @@ import type { Target } from '../../../src/domain/ids.js';
 
 export interface ReplicationMember {
   readonly name: Target;
-  /** IDs of the replication streams that its data comes from. Empty if the server is not responding. */
+  /** IDs of the replication streams that the server's data comes from. Empty if the server is not responding. */
   readonly streams: readonly string[];
   /** The primary that the server replicates from. */
   readonly primary: Target | null;
@@ -16,7 +16,7 @@ export function createReplicaSetGrouper(): (copies: readonly ReplicationMember[]
   const ofStream = new Map<string, Target>();
   const ofServer = new Map<Target, Target>();
   return (members) => {
-    // A replica that has no data yet is assigned by its primary.
+    // Primaries are handled first, because a replica that has no data yet is assigned to its primary's set.
     for (const { name, streams, primary } of [...members].sort(comparePrimariesFirst)) {
       const known = streams.map((stream) => ofStream.get(stream)).find((set) => set !== undefined);
       const set = (primary && ofServer.get(primary)) ?? known ?? ofServer.get(name) ?? primary ?? name;

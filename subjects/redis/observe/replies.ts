@@ -4,6 +4,6 @@ export function parseReplyPairs(reply: unknown): ReadonlyMap<string, string> {
   return new Map(replyItems.flatMap((word, index) => (index % 2 === 0 ? [[word, replyItems[index + 1] ?? '']] : [])));
 }
 
-/** Parses a list of such replies. */
+/** Parses a list of replies that each consist of alternating names and values. */
 export const parseReplyPairsList = (reply: unknown): readonly ReadonlyMap<string, string>[] =>
   Array.isArray(reply) ? reply.map(parseReplyPairs) : [];

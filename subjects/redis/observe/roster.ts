@@ -3,7 +3,7 @@ import type { ObservationTier } from '../../../src/subject/observer.js';
 import type { NodeObservation, NodePoller, StoredNode } from './node.js';
 
 export interface RosterOptions {
-  /** Addresses from medic.yaml, which are never forgotten. */
+  /** Addresses from medic.yaml, which are never removed from the list of known nodes. */
   readonly given: readonly string[];
   readonly kept: readonly StoredNode[];
   readonly createPoller: (kept: StoredNode) => NodePoller;

@@ -24,7 +24,7 @@ export const parseSentinelMasters = (reply: unknown, from: string): readonly Mon
 /** A node that another node reports. */
 export interface ReportedNode {
   readonly address: string;
-  /** Whether the reporting node considers it down. */
+  /** Whether the reporting node considers this node down. */
   readonly isDown: boolean;
   /** Address of the node's primary. Omitted if it has none or that is not reported. */
   readonly follows?: string;

@@ -5,7 +5,10 @@ import { SETTINGS, type SettingChange, type Settings } from '../state.js';
 import type { Connection, Reply } from './connection.js';
 import { parseReplyPairs } from './replies.js';
 
-/** Interval between reads during routine sampling. Settings change only when a person changes them. */
+/**
+ * Interval between reads of a server's settings during routine sampling. Settings change only when a person changes
+ * them.
+ */
 const READ_INTERVAL_MS = 60_000;
 
 export interface SettingsWatch {

@@ -11,7 +11,10 @@ import type { RedisState, Server } from '../state.js';
 import { describeDeployment, observeRedisOnce } from './observe-once.js';
 import { checkPermissions } from './permissions.js';
 
-/** The default Sentinel port. Sentinels give a server their name but not their listening port. */
+/**
+ * The default Sentinel port. It has to be assumed, because a server's client list shows a Sentinel's name but not its
+ * listening port.
+ */
 const DEFAULT_SENTINEL_PORT = '26379';
 
 /** Versions that Medic was tested with. Others may work too. */

@@ -13,7 +13,7 @@ export const createNodeNamer =
     return formatAddress({ host: found?.name ?? host, port });
   };
 
-/** Returns the stored data about the servers. */
+/** Returns the node data that an earlier run of Medic saved, or an empty list if there is none. */
 export const getStoredNodes = (memory: unknown): readonly StoredNode[] =>
   Array.isArray(memory) ? (memory as StoredNode[]) : [];
 

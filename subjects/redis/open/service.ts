@@ -62,7 +62,7 @@ export async function openRedis(settings: RedisSettings, deps: OpenDeps): Promis
 }
 
 /**
- * Hosts are not queried in routine samples. A login per sample would flood their logs, and no check that opens a ticket
- * needs them.
+ * The reason that routine samples have no process status. A login per sample would flood the hosts' logs, and no check
+ * that opens a ticket needs the hosts.
  */
 const HOSTS_NOT_SAMPLED_REASON = `${NOT_AVAILABLE}Medic queries hosts only while working on a ticket`;

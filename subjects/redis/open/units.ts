@@ -5,8 +5,8 @@ import type { Service } from '../../shared/processes/manager.js';
 import type { NodeIdentity } from '../observe/compose.js';
 
 /**
- * Maps servers and Sentinels to their units on hosts that Medic can access. If a host has several, each is matched by
- * the port in its unit name, as in `redis-server@6380`. A Sentinel's unit has "sentinel" in its name.
+ * Maps servers and Sentinels to their units on hosts that Medic can access. If a host runs several nodes, each is
+ * matched by the port in its unit name, as in `redis-server@6380`. A Sentinel's unit has "sentinel" in its name.
  */
 export const mapNodesToUnits = (nodes: readonly NodeIdentity[], hosts: readonly HostSettings[]): readonly Service[] =>
   hosts

@@ -110,7 +110,7 @@ interface ServerSignal {
 interface ServerCandidateOptions {
   readonly cause: CauseName;
   readonly target: Target;
-  /** The server that reports the data. If omitted, it is the target itself. */
+  /** The server whose `INFO` is used to assess the cause. If omitted, it is the target itself. */
   readonly by?: Target;
   /** The `INFO` section to query. */
   readonly section: string;
@@ -148,7 +148,10 @@ const CLAIMS: Partial<Record<CauseName, string>> = {
   'disk-refuses': 'the server cannot write its data to disk',
 };
 
-/** For each cause, the settings whose change would be a better explanation. */
+/**
+ * For each cause, the settings that produce the same symptoms. If one of them was changed, the change is the better
+ * explanation.
+ */
 const RELATED_SETTINGS: Partial<Record<CauseName, readonly SettingName[]>> = {
   'memory-full': ['maxmemory', 'maxmemory-policy'],
   'clients-full': ['maxclients'],

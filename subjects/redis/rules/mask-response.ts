@@ -1,8 +1,8 @@
 import type { Call } from '../../../src/domain/diagnosis/query.js';
 
 /**
- * Redacts customer keys and values from a response. A slow log entry keeps only the command name and any script hash
- * from its command. Output that cannot be parsed is hidden entirely.
+ * Redacts customer keys and values from a response. The command in a slow log entry is reduced to its name and any
+ * script hash. Slow log output that cannot be parsed is hidden entirely.
  */
 export function maskResponse(call: Call, body: string): string {
   const requestText = call.kind === 'shell' ? call.command : call.path;

@@ -66,7 +66,7 @@ export function listNodeCandidates(node: Target, state: RedisState): readonly Re
 
 /**
  * Defers a diagnosis while a failover is in progress, because acting would interfere with it. Lowers the confidence if
- * a start would destroy data that only replicas hold.
+ * starting the server would destroy data that only its replicas hold.
  */
 function adjustForFailover({ state }: RedisFacts, node: Target, assessed: Assessment): Assessment {
   const server = findServer(state, node);

@@ -9,7 +9,10 @@ import type { RedisState } from '../state.js';
 
 export type RedisFacts = Facts<RedisState>;
 
-/** Collects the host's process status and the result from Medic's client for one server or Sentinel. */
+/**
+ * Collects the facts about one server or Sentinel: its process status from the host, and whether it responds to Medic's
+ * client.
+ */
 export function getNodeFacts(facts: RedisFacts, node: Target): NodeFacts {
   const { state, stateId } = facts;
   const found = findNode(state, node);
@@ -26,8 +29,8 @@ export const getNodeLog = (facts: RedisFacts, node: Target) =>
   getReportedLog(facts, getProcessManager(facts.state), getProcessCommands(facts.state, node).log);
 
 /**
- * Returns the evidence ID of a server's response, to cite alongside the cluster state that shows the same. Returns
- * `null` if the query did not succeed.
+ * Returns the evidence ID of a server's response to a query, so that it can be cited together with the cluster state.
+ * Returns `null` if the query did not succeed.
  */
 export function getEvidenceId(facts: RedisFacts, call: HttpCall): EvidenceId | null {
   const answer = facts.getResponse(call);

@@ -5,8 +5,8 @@ import { findSettingChange, getTargetServer } from './changes.js';
 import { findServer, getLastInfo, getProcessStatus } from './lookup.js';
 
 /**
- * Identifies a server by its role and its process. The process is identified by the host's status, or otherwise by the
- * server's run ID.
+ * Returns the facts that identify a server for an approval: its role and its process. The process is identified by the
+ * status that the host reports, or otherwise by the server's run ID.
  */
 export function getIdentityFacts(state: RedisState, target: Target): readonly ApprovalFact[] {
   const name = getTargetServer(target);

@@ -26,8 +26,8 @@ const RESTART_DESCRIPTIONS: Readonly<Record<DataAfterRestart, string>> = {
 };
 
 /**
- * Returns the reason a server must not be started, or `null` if starting it is safe. Its replicas would discard their
- * own data and copy whatever it comes back with.
+ * Returns the reason that a server must not be started, or `null` if starting it is safe. If a primary comes back empty
+ * or with old data, its replicas discard their own data and copy the primary's.
  */
 export function explainUnsafeStart(state: RedisState, server: Server): string | null {
   if (getLastInfo(server)?.role === 'replica' || getDataAfterRestart(server) === 'all') return null;

@@ -10,7 +10,8 @@ export const probePort = (host: string, port: number, timeoutMs: number): Promis
       socket.destroy();
       resolve(result);
     };
-    // If this process was stalled, the timer fires before a completed connection is delivered. The extra turn lets it through.
+    // If this process was stalled, the timer can fire before the `connect` event of a completed connection is
+    // delivered. Waiting one more event loop iteration lets that event arrive first.
     const timer = setTimeout(
       () => setImmediate(() => finish({ kind: 'failed', reason: `no response within ${timeoutMs} ms` })),
       timeoutMs,

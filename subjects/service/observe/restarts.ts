@@ -6,19 +6,22 @@ export interface RestartHistory {
   /** The service manager's count of starts in the last sample that had one. */
   readonly starts: number | null;
   readonly recent: number;
-  /** When the count last rose, by Medic's clock. */
+  /** Time at which the count of starts last rose, by Medic's clock. */
   readonly lastRestartMs: number;
 }
 
 export const NO_RESTARTS: RestartHistory = { starts: null, recent: 0, lastRestartMs: 0 };
 
-/** Counts the restarts that follow each other within `stableMs`. A manual start resets the service manager's count, and this one. */
+/**
+ * Counts the restarts that follow each other within `stableMs`. A manual start resets the service manager's count of
+ * starts, which also resets this count.
+ */
 export function countRestarts(
   history: RestartHistory,
   process: Reading<ProcessStatus>,
   { nowMs, stableMs }: { readonly nowMs: number; readonly stableMs: number },
 ): RestartHistory {
-  // After a gap in the readings, it is not known when the restarts happened.
+  // Forget the count of starts, because restarts during a gap in the readings could have happened at any time.
   if (!process.known) return { ...history, starts: null };
   const { starts, stoppedByRequest } = process.value;
   const added = starts === null || history.starts === null ? 0 : starts - history.starts;

@@ -12,7 +12,10 @@ import { describeRestarts, isRestarting } from '../state/nodes.js';
 import type { ServiceNode, ServiceState } from '../state.js';
 import { findErrorLine, findLastLine } from './log-errors.js';
 
-/** Describes why another start would not help, or returns `null` if nothing shows that. */
+/**
+ * Describes why starting a node again would not help, or returns `null` if there is no sign that its starts are
+ * failing.
+ */
 export function describeFailingStarts(node: ServiceNode, { host }: NodeFacts): string | null {
   if (!host.value || host.value.stoppedByRequest || host.value.state === 'paused') return null;
   if (host.value.failedToStart) return `${node.name} failed to start`;
@@ -23,7 +26,10 @@ export function describeFailingStarts(node: ServiceNode, { host }: NodeFacts): s
 
 const IMMEDIATE_EXIT_MS = 10_000;
 
-/** Service managers do not count manual starts, so an error exit right after a start is the only sign of such a loop. */
+/**
+ * Describes an error exit right after a start, or returns `null` if there was none. Service managers do not count
+ * manual starts, so this is the only sign of a crash loop in a node that is started by hand.
+ */
 function describeImmediateExit({ name }: ServiceNode, status: ProcessStatus): string | null {
   const { state, signal, exitCode, startedAt, finishedAt, startsAgain } = status;
   if (state !== 'exited' || signal !== null || finishedAt === null || startsAgain) return null;
@@ -41,7 +47,7 @@ export function assessCrashLoop(facts: Facts<ServiceState>, node: ServiceNode, n
   return addClues(supported(0.95, failing, { for: [host.id] }), facts, node);
 }
 
-/** Adds to a supported assessment what the node's logs and disks say about why it exited. */
+/** Extends a supported assessment with evidence from the node's logs and disks about why it exited. */
 export function addClues(assessment: Assessment, facts: Facts<ServiceState>, node: ServiceNode): Assessment {
   const clues = [describeLog(facts, node), ...describeFullDisks(facts, node)];
   return supported(assessment.confidence, [assessment.because, ...clues.map(({ text }) => text)].join('; '), {
@@ -54,7 +60,10 @@ interface Clue {
   readonly id: EvidenceId | null;
 }
 
-/** Quotes the deciding line. The journal or container log comes first, because a log file may end with errors of an earlier run. */
+/**
+ * Quotes the log line that best explains a node's exit. The journal or container log is searched first, because a log
+ * file may end with errors from an earlier run.
+ */
 function describeLog(facts: Facts<ServiceState>, node: ServiceNode): Clue {
   const logs = [getProcessCommands(facts.state, node.name).log, ...listLogQueries(node)]
     .flatMap((query) => facts.getResponse(query) ?? [])

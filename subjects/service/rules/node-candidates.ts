@@ -54,7 +54,7 @@ function assessCause(name: CauseName, facts: Facts<ServiceState>, node: ServiceN
   switch (name) {
     case 'process-dead': {
       const dead = assessDead(nodeFacts);
-      // The log cannot explain a SIGKILL, and would only offer an unrelated error.
+      // Skip the log after a SIGKILL. The log cannot explain one, and would only show an unrelated error.
       return dead.status === 'supported' && nodeFacts.host.value?.signal !== 'SIGKILL'
         ? addClues(dead, facts, node)
         : dead;
@@ -75,12 +75,15 @@ function assessCause(name: CauseName, facts: Facts<ServiceState>, node: ServiceN
 function getNodeFacts(facts: Facts<ServiceState>, { name, connection }: ServiceNode): NodeFacts {
   const { state, stateId } = facts;
   const host = getReportedStatus(facts, createProcessManager(state), getProcessCommands(state, name).status);
-  // A node without a port has only its process status.
+  // For a node without a port, only the process status shows whether it is up.
   const doesAnswer = connection.known ? connection.value.kind === 'open' : host.value?.state === 'running';
   return { node: name, pictureId: stateId, host, doesAnswer };
 }
 
-/** Without the process status, a refused connection rules out a frozen process, whose port would stay open. A person checks the rest. */
+/**
+ * Assesses a cause when the process status is not available. A refused connection rules out a frozen process, whose
+ * port would stay open. A person has to check the other causes.
+ */
 function assessWithoutProcess(name: CauseName, { stateId }: Facts<ServiceState>, node: ServiceNode): Assessment {
   if (name === 'process-frozen' && node.connection.known && node.connection.value.kind === 'refused')
     return refuted(`${node.name} refuses connections`, { against: [stateId] });

@@ -23,7 +23,10 @@ function toMember(state: ServiceState, node: ServiceNode): Member {
   return { id: name, aka: aliases.filter((alias) => !findNode(state, alias)), host, alive: isUp, impaired: problem };
 }
 
-/** Identifies a node by its place and its process, so that an approval does not apply to a process that was started later. */
+/**
+ * Identifies a node by its role, its address and its process, so that an approval does not apply to a process that was
+ * started later.
+ */
 export function getIdentityFacts(state: ServiceState, target: Target): readonly ApprovalFact[] {
   const node = findNode(state, target);
   if (!node) return [buildFact('target', target)];

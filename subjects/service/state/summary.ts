@@ -33,7 +33,10 @@ function describeNode({ name, role, port, process, connection }: ServiceNode, { 
   return `${name} (${role}): ${[processText, ...portText].join(', ')}${problemText}`;
 }
 
-/** Lists the sources that gave no data. If Medic has access to no host at all, the core reports that instead. */
+/**
+ * Lists the data sources that gave no data. If Medic has access to no host at all, the list is empty, because
+ * `listMissingSources` reports that case for every subject type.
+ */
 export const listMissingServiceSources = ({ nodes }: ServiceState): readonly MissingSource[] =>
   nodes.some(({ hasHostAccess }) => hasHostAccess)
     ? listIfMissingOnNodes('the process status', nodes, ({ process }) => process)

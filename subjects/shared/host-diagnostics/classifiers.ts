@@ -35,7 +35,7 @@ const buildQueueClassifiers = (services: () => readonly Service[]): readonly Com
 
 const QDISC_COMMAND = /^(?:sudo -n )?tc qdisc (del|add) dev [\w.-]+ root(?: (?:tbf|netem) [\w.%: -]+)?$/;
 
-/** Classifies moving a non-data file to the holding folder, where it does no harm, or moving it back. */
+/** Classifies moving a non-data file to `HOLDING_DIR` to free space on its volume, or moving it back. */
 const buildMoveClassifiers = (services: () => readonly Service[]): readonly CommandClassifier[] =>
   ['sudo', 'mv'].map((program) => ({
     program,
@@ -87,7 +87,10 @@ const buildIptablesClassifiers = (services: () => readonly Service[]): readonly 
 const IPTABLES_CHANGE = /^(?:sudo -n )?iptables -w -t \w+ (-D|-I) \w[\w.-]* (?:\d+ )?(?=[-!])/;
 const TARGET_OPTIONS = /^(?: --(?:reject-with|queue-num|queue-balance) [\w:-]+| --queue-(?:bypass|cpu-fanout))*$/;
 
-/** `--modprobe` and its abbreviations would run a program, so a rule that has one is not a plain rule. */
+/**
+ * Checks whether iptables arguments form a plain rule that drops, rejects or queues packets. `--modprobe` and its
+ * abbreviations are not allowed, because they would run a program.
+ */
 function isDropOrQueueRule(words: readonly string[]): boolean {
   const name = readIptablesMatches(words).target?.name ?? '';
   const options = words.slice(words.lastIndexOf(name) + 1).map((word) => ` ${word}`);
@@ -96,8 +99,8 @@ function isDropOrQueueRule(words: readonly string[]): boolean {
 }
 
 /**
- * Classifies deleting or restoring one nftables rule. A handle does not show whether its rule drops or accepts packets,
- * so either change may cut a host off.
+ * Classifies deleting or restoring one nftables rule. A rule's handle (its numeric ID) does not show whether it drops
+ * or accepts packets, so either change may cut a host off.
  */
 const buildNftClassifiers = (services: () => readonly Service[]): readonly CommandClassifier[] =>
   ['sudo', 'nft'].map((program) => ({

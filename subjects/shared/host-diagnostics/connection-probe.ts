@@ -14,12 +14,15 @@ export interface ProbeResult {
   readonly timedOut: number;
 }
 
-/** Each attempt is a process, and a query may start 250. */
+/**
+ * Maximum number of connection attempts from one host. Each attempt is a process, and a query may start at most 250
+ * processes.
+ */
 export const MAX_ATTEMPTS_PER_HOST = 128;
 
 /**
- * Wait time, in tenths of a second. Linux retransmits a lost SYN after 1 s, so a shorter wait makes a single lost
- * packet visible.
+ * Time to wait for the connection attempts, in tenths of a second. Linux retransmits a lost SYN after 1 s, so a shorter
+ * wait makes a single lost packet visible.
  */
 const WAIT_TENTHS = 8;
 

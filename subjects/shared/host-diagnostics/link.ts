@@ -15,7 +15,7 @@ export interface UnstableLink {
  */
 export const LINK_STATUS_COMMAND = `date +now=%s; grep -H . /sys/class/net/*/carrier_changes; journalctl -q --since=-5min -o short-unix -t systemd-networkd -t NetworkManager -t kernel | grep -E 'Gained carrier|link connected|[Ll]ink (is Up|becomes ready)'`;
 
-/** Minimum number of losses that counts as flapping. Fewer could be a person replugging the cable. */
+/** Minimum number of link losses that counts as flapping. Fewer could be a person replugging the cable. */
 const MIN_FLAP_COUNT = 3;
 
 const LINK_UP_MESSAGE =
@@ -55,8 +55,8 @@ export const isFlapping = (link: UnstableLink): boolean =>
   link.losses >= MIN_FLAP_COUNT && link.steadyS < getStableAfterSeconds(link);
 
 /**
- * Describes an unstable link, for example `host0 of kv-3 lost its link 4 times in five minutes, at most 14 s apart, and
- * has had it for 3 s`.
+ * Describes an unstable link, for example `host0 on kv-3 lost its link 4 times in 5 minutes, at most 14 s apart, and
+ * has now been up for 3 s`.
  */
 export const describeUnstableLink = (host: string, { device, losses, everyS, steadyS }: UnstableLink): string =>
   `${device} on ${host} lost its link ${losses} times in 5 minutes, at most ${everyS} s apart, and has now been up for ${steadyS} s`;

@@ -8,10 +8,10 @@ import type { Connection, HostTraffic, Member, NetworkReading, QueueFinding } fr
 
 export interface MeasureOptions {
   readonly members: readonly Member[];
-  /** The most relevant first, because only {@link MAX_CONNECTIONS} are evaluated. */
+  /** The connections to evaluate. The most relevant come first, because only {@link MAX_CONNECTIONS} are evaluated. */
   readonly connections: readonly Connection[];
   readonly readings: Readings;
-  /** Runs a command on a host and returns its output; `null` if it did not run. */
+  /** Runs a command on a host and returns its output, or `null` if the command did not run. */
   readonly run: (host: string, command: string) => Promise<string | null>;
   /** Reads a host's counters again, at least half a second after the first reading. */
   readonly readAgain: (host: string) => Promise<NetworkReading | null>;
@@ -19,12 +19,13 @@ export interface MeasureOptions {
 
 /** Maximum number of connections evaluated. Covers a cluster of about 60 stores. */
 const MAX_CONNECTIONS = 4_000;
-/** Enough attempts to detect a rule that drops 25% of packets, with 99% probability. */
+/** Number of connection attempts needed to detect a rule that drops 25% of packets, with 99% probability. */
 const ATTEMPTS_FOR_RANDOM_LOSS = 16;
 
 /**
- * Measures what each host's firewall and traffic shapers do to connections between members. Only connections that a rule may stop
- * are tried, and only hosts with such a rule or with a shaper are read a second time, so ordinary hosts cost no further login.
+ * Measures the effect of each host's firewall and traffic shapers on connections between members. Only connections that
+ * a firewall rule may stop are tested. Only hosts with such a rule or with a shaper are read a second time, so other
+ * hosts need no further login.
  */
 export async function measureTraffic(options: MeasureOptions): Promise<ReadonlyMap<string, HostTraffic>> {
   const { members, connections, readings } = options;
@@ -75,7 +76,10 @@ async function runTrials(trials: readonly Trial[], run: MeasureOptions['run']): 
   return trials.map((trial) => ({ ...trial, result: results.get(trial) ?? null }));
 }
 
-/** Connections that a rule certainly stops go first. Those beyond the host's limit are not tried. */
+/**
+ * Plans the connection tests from one host. Connections that a firewall rule certainly stops go first. Those beyond
+ * `MAX_ATTEMPTS_PER_HOST` are not tested.
+ */
 function planProbes(trials: readonly Trial[]) {
   const isCertain = ({ hits }: Trial) => Number(hits.some((hit) => hit.isCertain));
   let total = 0;

@@ -28,8 +28,8 @@ export interface HostStateQuery {
   /** The connections that the cluster needs. */
   readonly connections: readonly Connection[];
   /**
-   * The commands that `sudo` has refused, by host. The caller keeps this between calls: each refusal is logged on the host, so Medic does
-   * not ask again.
+   * The hosts on which `sudo` has refused a command, with separate entries for `nft`. The caller keeps this set between
+   * calls, so that Medic does not try again. Each refusal is logged on the host.
    */
   readonly refused: Set<string>;
   /** Hosts, keyed by name. */
@@ -39,7 +39,10 @@ export interface HostStateQuery {
   readonly signal?: AbortSignal;
 }
 
-/** A node of a large Kubernetes cluster has tens of thousands of rules. */
+/**
+ * Maximum size of a command's output. It is large because a node of a large Kubernetes cluster has tens of thousands of
+ * firewall rules.
+ */
 const MAX_BYTES = 8 * 1024 * 1024;
 const SUDO_REFUSAL = /^(sudo: (a password|a terminal)|Sorry, user |\S+ is not (in the sudoers|allowed to))/m;
 
@@ -105,7 +108,7 @@ async function readCounters(hostQuery: HostStateQuery, service: Service): Promis
   return answer.ok ? parseNetworkReading(answer.output, await readNft(hostQuery, service, answer.output)) : null;
 }
 
-/** Returns the nftables listing; `null` if the host has no `nft`, or if the listing failed or was cut. */
+/** Returns the nftables listing, or `null` if the host has no `nft` or the listing failed or was truncated. */
 async function readNft(hostQuery: HostStateQuery, service: Service, output: string): Promise<string | null> {
   const key = `${service.host} nft`;
   if (!hasNft(output) || hostQuery.refused.has(key)) return null;

@@ -5,23 +5,26 @@ export const LIST_QUEUES = '/sbin/tc -s qdisc show';
 /** A `tc` queueing discipline that can delay or drop packets on purpose. */
 export interface Shaper {
   readonly device: string;
-  /** For example `eth0 tbf rate 256Kbit burst 1600b lat 262ms`. */
+  /** The device and its queueing settings, such as `eth0 tbf rate 256Kbit burst 1600b lat 262ms`. */
   readonly name: string;
-  /** The delay that `netem` adds to every packet; 0 for other kinds. */
+  /** The delay that `netem` adds to every packet. It is 0 for other queueing disciplines. */
   readonly delayMs: number;
   readonly sent: number;
   readonly dropped: number;
   readonly overlimits: number;
   /** Number of packets waiting in the queue. */
   readonly backlog: number;
-  /** Only a root `tbf` or `netem` without children can be restored by one command; `null` for any other. */
+  /**
+   * The commands that delete and restore the shaper. `null` unless it is a root `tbf` or `netem` without children,
+   * because only those can be restored by one command.
+   */
   readonly removal: Removal | null;
 }
 
 const QDISC =
   /^qdisc (\S+) \S+ dev (\S+) (root|parent \S+) (?:refcnt \d+ )?(.*)\n Sent \d+ bytes (\d+) pkt \(dropped (\d+), overlimits (\d+) .*\n(?: rate .*\n)? backlog \S+ (\d+)p/gm;
 
-/** These kinds only order packets, and drop them only when the link itself is full. */
+/** Matches queueing disciplines that only order packets, and drop them only when the link itself is full. */
 const NOT_SHAPING = /^(noqueue|noop|[pb]fifo\w*|fq|fq_codel|fq_pie|codel|pie|sfq|mq|mqprio|multiq|prio)$/;
 const SAFE_TEXT = /^[\w.%: -]+$/;
 const MS_PER_UNIT: Readonly<Record<string, number>> = { us: 0.001, ms: 1, s: 1_000 };
@@ -53,7 +56,7 @@ export function parseShapers(output: string): readonly Shaper[] | null {
 
 const NOTICEABLE_DELAY_MS = 10;
 
-/** Describes what a shaper did to packets between two readings; `null` if it let them pass. */
+/** Describes what a traffic shaper did to packets between two readings, or returns `null` if it let them pass. */
 export function describeShaping(before: Shaper, after: Shaper): string | null {
   if (after.dropped > before.dropped) return `dropped ${after.dropped - before.dropped} packets`;
   if (after.delayMs >= NOTICEABLE_DELAY_MS && after.sent > before.sent)

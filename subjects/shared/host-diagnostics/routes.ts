@@ -9,7 +9,10 @@ export interface Route {
   readonly isLocal: boolean;
 }
 
-/** Builds a command that resolves each name on the host and asks its kernel for the route there. It sends no packet to the targets. */
+/**
+ * Builds a command that resolves each name on the host and asks the host's kernel for the route to that address. It
+ * sends no packet to the targets.
+ */
 export const buildRoutesCommand = (names: readonly string[]): string =>
   `{ for name in ${[...new Set(names)].map(quote).join(' ')}; do address=$name; ` +
   `case $name in *[!0-9.]*) read -r address _ < <(getent ahostsv4 -- "$name"); echo "resolved $name $address" >&3;; esac; ` +

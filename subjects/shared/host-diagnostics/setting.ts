@@ -1,13 +1,13 @@
 /**
- * A recently changed systemd drop-in file. Without it, the unit runs as it did before. Plain data, because it is stored
- * in the cluster state.
+ * A recently changed systemd drop-in file. Removing the file makes the unit run as it did before. Plain data, because
+ * it is stored in the cluster state.
  */
 export interface ChangedSetting {
-  /** `tikv-20160` */
+  /** The unit's name, such as `tikv-20160`. */
   readonly unit: string;
-  /** `/etc/systemd/system/tikv-20160.service.d/limits.conf` */
+  /** The file's path, such as `/etc/systemd/system/tikv-20160.service.d/limits.conf`. */
   readonly path: string;
-  /** `LimitNOFILE=20` */
+  /** The first few settings in the file, such as `LimitNOFILE=20`. */
   readonly lines: readonly string[];
 }
 
@@ -18,7 +18,10 @@ export const DROP_IN_SETTINGS_COMMAND = `find ${UNIT_FOLDERS.join(' ')} -path '*
   (folder) => `${folder}/*.service.d/*.conf`,
 ).join(' ')}`;
 
-/** Matches only paths without shell metacharacters, because the path is put into a command unquoted. */
+/**
+ * Matches the path of a drop-in file. Shell metacharacters are excluded, because the path is put into a command
+ * unquoted.
+ */
 const DROP_IN_PATH = /^(\/(?:etc|run)\/systemd\/system\/([\w@.-]+)\.service\.d\/[\w@.-]+\.conf)$/gm;
 const MAX_LINES = 5;
 

@@ -7,7 +7,7 @@ import { type ChangedSetting, DROP_IN_SETTINGS_COMMAND, parseChangedSettings } f
 import type { HostTraffic } from './traffic.js';
 import { buildFindStraysCommand, HOLDING_DIR, parseVolumes, type StrayFile, type Volume } from './volume.js';
 
-/** Paths of the pressure files, for hosts with only cgroup v2 and for hybrid hosts that also have v1. */
+/** Paths of the CPU pressure (PSI) files, for hosts with only cgroup v2 and for hybrid hosts that also have v1. */
 const PRESSURE_FILES = ['/sys/fs/cgroup', '/sys/fs/cgroup/unified'].map(
   (tree) => `${tree}/system.slice/*.service/cpu.pressure`,
 );
@@ -45,9 +45,9 @@ export interface HostState {
 }
 
 /**
- * Builds one command that reads the whole host state. Only root can list the firewall, and an empty one prints nothing.
- * The programs' command lines reveal their data directories. `tc` is called by its full path, because it may not be on
- * the login user's PATH.
+ * Builds one command that reads the whole host state. Listing the firewall requires root. The programs' command lines
+ * are listed because they reveal the data directories. `tc` is called by its full path, because it may not be on the
+ * login user's PATH.
  */
 export const buildHostStateQuery = (
   { host, sudo }: Pick<Service, 'host' | 'sudo'>,
@@ -58,7 +58,10 @@ export const buildHostStateQuery = (
   command: `ps -ww -o args= -C ${programs.join()}; ${buildIptablesSaveCommand({ sudo })}; ls ${NFT}; /sbin/tc qdisc show; ${ROUND_TRIPS_COMMAND}; ${CPU_PRESSURE_COMMAND}; ${LINK_STATUS_COMMAND}; ${DROP_IN_SETTINGS_COMMAND}; df -Pk`,
 });
 
-/** `iptables-save` prints nothing for an empty firewall, so the command prints `COMMIT` to show that it ran. */
+/**
+ * Builds the command that lists the iptables rules. `iptables-save` prints nothing for an empty firewall, so the
+ * command also prints `COMMIT` to show that it ran.
+ */
 export const buildIptablesSaveCommand = ({ sudo }: Pick<Service, 'sudo'>): string =>
   `${sudo ? 'sudo -n ' : ''}iptables-save -c && echo COMMIT`;
 
@@ -110,7 +113,10 @@ export function parseHostState(output: string): HostState {
   };
 }
 
-/** Keeps only volumes that hold data or that files could be moved to, because cluster states are stored. */
+/**
+ * Checks whether a volume holds data or could receive files moved off a full volume. Other volumes are left out to keep
+ * stored cluster states small.
+ */
 const isRelevantVolume = ({ data, mount }: Volume): boolean =>
   data.length > 0 || mount === '/' || HOLDING_DIR.startsWith(mount);
 

@@ -6,12 +6,12 @@ import type { Route } from './routes.js';
 /** A node of the cluster, as other nodes connect to it. */
 export interface Member {
   readonly node: Target;
-  /** The name of its host; `null` if Medic has no access to it. */
+  /** The name of the member's host, or `null` if Medic has no access to that host. */
   readonly host: string | null;
   readonly address: string;
   /** The port that other members connect to. */
   readonly port: number;
-  /** Its other ports, which only clients and monitoring use. */
+  /** The member's other ports, which only clients and monitoring use. */
   readonly otherPorts: readonly number[];
 }
 
@@ -26,7 +26,7 @@ export interface NetworkReading {
   readonly ruleset: Ruleset;
   /** The reason the ruleset is missing or incomplete, or `null` if it is complete. */
   readonly rulesetGap: string | null;
-  /** `null` if `tc` produced no output. */
+  /** The host's traffic shapers, or `null` if `tc` produced no output. */
   readonly shapers: readonly Shaper[] | null;
   readonly routes: ReadonlyMap<string, Route>;
 }
@@ -36,6 +36,7 @@ export interface RuleFinding {
   readonly name: string;
   readonly position: number;
   /**
+   * The result of testing the connections that the rule may stop.
    * - `blocks`: a connection attempt failed, and this rule stops it.
    * - `suspected`: an attempt failed, and Medic cannot tell whether this rule stopped it.
    * - `unverified`: the rule may apply, and no attempt could show whether it does.
@@ -55,7 +56,7 @@ export interface RuleFinding {
 /** A traffic shaper, or a rule that hands packets to a program, on the route to other members. */
 export interface QueueFinding {
   readonly name: string;
-  /** Its effect on packets during the measurement, or `null` if it let them pass. */
+  /** The effect of the shaper or rule on packets during the measurement, or `null` if it let them pass. */
   readonly activity: string | null;
   readonly removal: Removal | null;
 }
@@ -67,6 +68,9 @@ export interface HostTraffic {
   readonly rulesGap: string | null;
   /** Whether a rule may drop connections from outside the cluster, such as those of clients or of Medic. */
   readonly mayBlockOutsiders: boolean;
-  /** `null` if the host's queues could not be read. */
+  /**
+   * The traffic shapers and queueing rules on routes to other members, or `null` if the host's queues could not be
+   * read.
+   */
   readonly queues: readonly QueueFinding[] | null;
 }

@@ -17,8 +17,8 @@ const DF_LINE = /^\S+ +(\d+) +\d+ +(\d+) +\d+% +(\/\S*)$/gm;
 const DATA_DIR = / --data-dir[= ]([^\s"']+)/g;
 
 /**
- * Parses every file system in the output of `df -Pk`, with the `--data-dir` directories from the command lines in the
- * same output and those in `dataDirs`.
+ * Parses every file system in the output of `df -Pk`, and assigns each data directory to its file system. The
+ * directories come from `dataDirs` and from `--data-dir` arguments in the same output.
  */
 export function parseVolumes(output: string, dataDirs: readonly string[] = []): readonly Volume[] {
   const mounts = [...output.matchAll(DF_LINE)].map(([, size, free, mount = '']) => ({ mount, size, free }));

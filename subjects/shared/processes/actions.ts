@@ -60,7 +60,10 @@ export function explainRepeatedExit(node: Target, status: Reading<ProcessStatus>
   return exit && `${node} was ${exit}, so another restart needs a person's approval`;
 }
 
-/** Builds the action that resumes a process that its host reports as paused. A process that is starved of resources cannot be resumed. */
+/**
+ * Builds the action that resumes a process that its host reports as paused. It does not apply to a process that hangs
+ * because it is starved of resources.
+ */
 export const buildResumeAction = <P>({ getStatus, getCommands }: ProcessLookup<P>): Action<P> => ({
   name: 'resume-process',
   describe: (target) => `resume the ${target} process`,

@@ -12,7 +12,7 @@ export interface NodeFacts {
   readonly node: Target;
   readonly host: ReportedFact<ProcessStatus>;
   readonly doesAnswer: boolean;
-  /** Evidence ID of the cluster state that shows this. */
+  /** Evidence ID of the cluster state that shows whether the node responds. */
   readonly pictureId: EvidenceId;
 }
 
@@ -52,7 +52,7 @@ const STARTUP_GRACE_MS = 15_000;
  */
 export function assessStarting({ node, host, doesAnswer }: NodeFacts, at: Instant): Assessment | null {
   if (doesAnswer || host.value?.state !== 'running' || host.value.startedAt === null) return null;
-  // The host's clock may be ahead.
+  // Use the absolute difference, because the host's clock may be ahead of Medic's.
   if (Math.abs(msBetween(host.value.startedAt, at)) >= STARTUP_GRACE_MS) return null;
   return tooEarly(
     0.4,

@@ -1,11 +1,14 @@
 import { formatPreciseAge } from '../../../src/domain/text/age.js';
 import type { ProcessStatus } from './status.js';
 
-/** A process that exits within this time never got to serve, and the same problem will end its next start too. */
+/**
+ * Run time up to which an exit counts as a crash during startup. Such a process never began to serve, and the same
+ * problem will end its next start too.
+ */
 const EARLY_EXIT_MS = 60_000;
 /**
- * Shorter limit for a process that was killed externally, such as by the OOM killer, because it may have been killed by
- * chance.
+ * Shorter equivalent of `EARLY_EXIT_MS` for a process that was killed externally, such as by the OOM killer, because
+ * the kill may have been a coincidence.
  */
 const EARLY_KILL_MS = 10_000;
 /** Signals that a process causes itself. SIGKILL and SIGTERM come from outside. */

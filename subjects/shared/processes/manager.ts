@@ -65,7 +65,7 @@ export interface Service {
   readonly systemd?: 'user';
   /** The engine that runs the container. If omitted, the service is a systemd unit. */
   readonly engine?: 'docker' | 'podman';
-  /** See `ProcessStatus.logFile`. */
+  /** Path of the process's own log file. Omitted if none is known. */
   readonly logFile?: string;
 }
 

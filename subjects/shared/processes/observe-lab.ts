@@ -9,7 +9,7 @@ export interface LabHostQuery {
    * sample, so it must not spawn a process. Starting Node.js every second would cost more than all other monitoring.
    */
   readonly nodes: () => Promise<unknown>;
-  /** Name of the responding source. */
+  /** Name of the data source that lists the nodes, which is recorded with each reading. */
   readonly source: string;
   readonly clock: () => number;
 }

@@ -20,7 +20,10 @@ export interface SystemdOptions {
    */
   readonly getPrograms: (units: readonly Service[]) => readonly string[];
   readonly logFileOf: LogFileResolver;
-  /** Also queries when a unit was last asked to start, which reveals a start that failed before the main process ran. */
+  /**
+   * If set, status queries also ask when a unit was last told to start. This reveals a start that failed before the
+   * main process ran.
+   */
   readonly detectsFailedStarts?: true;
 }
 
@@ -79,8 +82,8 @@ export function createSystemdManager(options: SystemdOptions): ProcessManager {
 }
 
 /**
- * Unit properties to query. Versions before 235 omit `NRestarts`, and versions before 240 omit timestamps that were
- * never set.
+ * Unit properties to query. systemd omits `NRestarts` before version 235, and omits timestamps that were never set
+ * before version 240.
  */
 const PROPERTIES = [
   'Id',

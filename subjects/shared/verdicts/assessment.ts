@@ -1,7 +1,10 @@
 import type { EvidenceId } from '../../../src/domain/ids.js';
 import type { Assessment } from '../../../src/subject/diagnosis-rule.js';
 
-/** Evidence for and against a cause. A query that has not run yet has a `null` ID and is dropped. */
+/**
+ * IDs of the evidence for and against a cause. The ID is `null` for a query that has not run yet, and is then left out
+ * of the assessment.
+ */
 export interface CitedEvidence {
   readonly for?: readonly (EvidenceId | null)[];
   readonly against?: readonly (EvidenceId | null)[];
@@ -16,13 +19,16 @@ export const refuted = (because: string, citedEvidence: CitedEvidence): Assessme
 export const open = (confidence: number, because: string, citedEvidence: CitedEvidence = {}): Assessment =>
   buildAssessment('open', confidence, because, citedEvidence);
 
-/** Creates an open assessment that only waiting can resolve. */
+/** Creates an assessment that leaves a cause open because more time must pass before it can be confirmed or refuted. */
 export const tooEarly = (confidence: number, because: string, citedEvidence: CitedEvidence = {}): Assessment => ({
   ...buildAssessment('open', confidence, because, citedEvidence),
   tooEarly: true,
 });
 
-/** Creates an open assessment that no query available to Medic can resolve. `decidedBy` names what would resolve it. */
+/**
+ * Creates an assessment that leaves a cause open because no query available to Medic can confirm or refute it.
+ * `decidedBy` names what could.
+ */
 export const undecided = (because: string, decidedBy: string, citedEvidence: CitedEvidence = {}): Assessment => ({
   ...buildAssessment('open', UNDECIDED_CONFIDENCE, because, citedEvidence),
   decidedBy,

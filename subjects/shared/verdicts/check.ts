@@ -10,9 +10,15 @@ export type Finding =
 
 export const PASSED: Finding = { kind: 'holds' };
 export const UNKNOWN: Finding = { kind: 'unknown' };
-/** The finding for a slow response while this machine is too overloaded to blame the service. */
+/**
+ * The finding for a slow response while Medic's own machine is overloaded. It counts as unknown, because the service
+ * may not be at fault.
+ */
 export const LATE: Finding = { kind: 'unknown', late: true };
-/** Returns the finding for a check that lacks this fact. */
+/**
+ * Returns the unknown finding for a check that lacks the given reading. The finding records whether the reading's
+ * source is unavailable to Medic.
+ */
 export const unknownWithout = (fact: Reading<unknown>): Finding =>
   isUnavailable(fact) ? { kind: 'unknown', unavailable: true } : UNKNOWN;
 export const broken = (severity: Severity, message: string): Finding => ({ kind: 'broken', severity, message });
@@ -24,7 +30,7 @@ export function buildCheck(checkName: string, target: Target | null, finding: Fi
   return { invariant: checkName, known, broken, ...getUnknownReason([finding]) };
 }
 
-/** Dates a check that depends on readings that may be cached. The check is as old as its oldest reading. */
+/** Sets a check result's time to that of the oldest reading it depends on, since readings may be cached. */
 export function withOldestReadingTime(
   check: CheckResult,
   ...facts: readonly (Reading<unknown> | undefined)[]

@@ -17,8 +17,9 @@ export function allOf(...parts: readonly CheckVerdict[]): CheckVerdict {
 }
 
 /**
- * Returns the verdicts for use in `allOf`, or none if Medic has no access to the source that they need. A source that exists but
- * fails still counts, as unknown. Use this only beside a verdict from a source that always exists.
+ * Returns the verdicts for use in `allOf`, or an empty list if Medic has no access to the data source that they need.
+ * If the source is accessible but fails, its verdicts are kept and count as unknown. Always combine the result with a
+ * verdict from a source that is always available.
  */
 export const ifAvailable = (source: Reading<unknown>, ...verdicts: readonly CheckVerdict[]): readonly CheckVerdict[] =>
   isUnavailable(source) ? [] : verdicts;

@@ -37,7 +37,8 @@ function buildRemovalAction(name: string, kind: HostFaultKind, what: string): Ac
     precondition(state, target) {
       if (find(state, target)?.removal === null) return no(`the ${what} cannot be deleted safely`);
       const harmfulness = isHarmful(state, target);
-      // Without a measurement there is no command to run, so there is nothing to approve.
+      // The delete command is built from the measured fault. Without a measurement there is no command to approve, so
+      // refuse.
       return harmfulness.verdict === 'unknown'
         ? no(`there is no evidence that the ${what} disrupts traffic: ${harmfulness.reason}`)
         : harmfulness;

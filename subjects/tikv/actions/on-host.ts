@@ -4,12 +4,12 @@ import type { TikvState } from '../state.js';
 
 /** Returns the node part of a target that names something on a node's host, such as `tikv-1 /data/core.1`. */
 export const getTargetNode = (target: Target): Target => target.split(' ', 1)[0] ?? '';
-/** Returns the part of such a target that follows the node name. */
+/** Returns the part of a target that follows the node name, such as `/data/core.1` in `tikv-1 /data/core.1`. */
 export const getTargetItem = (target: Target): string => target.slice(getTargetNode(target).length + 1);
 
 /**
- * Builds a call that runs the commands in sequence as root on the target's host. If the item no longer exists there is
- * nothing to run, which the precondition reports.
+ * Builds a call that runs the commands in sequence as root on the target's host. A command is `undefined` and is
+ * skipped if the targeted file, rule or setting no longer exists. The action's precondition reports that case.
  */
 export function buildRootCall(
   state: TikvState,

@@ -4,10 +4,11 @@ import type { TikvState } from '../state.js';
 import { storeReachableCheck, storeUpCheck } from './stores.js';
 
 /**
- * TiDB's default alert rules in which `instance` is the PD that counted the stores or peers. That PD is itself healthy.
+ * Matches TiDB's default alerts whose `instance` label names the PD member that counted the stores or peers, not the
+ * faulty node. That PD member is healthy.
  */
 const PD_REPORTED_ALERTS = /^alert:PD_(cluster_\w+|no_store\w*|\w+_peer_region\w*)$/;
-/** The subset of those alerts that indicate lost stores. */
+/** Matches the alerts in `PD_REPORTED_ALERTS` that indicate lost stores. */
 const LOST_STORE_ALERTS = /tikv_nums$|_peer_region/;
 
 /**

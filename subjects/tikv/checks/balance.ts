@@ -6,7 +6,10 @@ import { getFreeRatio } from '../state/free-space.js';
 import { getPdStoreView } from '../state/pd-store-view.js';
 import type { PdStore, TikvState } from '../state.js';
 
-/** Evidence only. After a repair PD can leave leader counts uneven, which is harmless. */
+/**
+ * Checks that leader counts are balanced across the stores. It opens no tickets and serves only as evidence, because PD
+ * can harmlessly leave the counts uneven after a repair.
+ */
 export const leadersBalancedCheck: HealthCheck<TikvState> = {
   name: 'leaders-balanced',
   title: 'leaders are balanced across the stores',

@@ -10,13 +10,18 @@ import type { LabelConstraint, PdStore, TikvState } from '../state.js';
  * third.
  */
 const OWN_REGIONS_LED_RATIO = 0.9;
-/** Minimum share of the total leader score. Below it, the other stores lead at least as much. */
+/**
+ * Minimum share of the total leader score that a store must have for leaders to count as concentrated on it. Below this
+ * share, the other stores together lead at least as much.
+ */
 const LEADER_SCORE_SHARE = 0.5;
-/** Minimum number of leaders per store. With fewer, an imbalance is normal. */
+/**
+ * Minimum average number of leaders per store for the concentration check to apply. With fewer, an imbalance is normal.
+ */
 const MIN_LEADERS_PER_STORE = 2;
 /**
- * Minimum number of other stores that must be Up. With fewer, the remaining stores have simply taken over from the lost
- * ones.
+ * Minimum number of other stores that must be Up for the concentration check to apply. With fewer, the remaining stores
+ * have simply taken over the leaders of the lost ones.
  */
 const MIN_OTHER_STORES_UP = 2;
 
@@ -65,8 +70,8 @@ function checkLeaderSpread(state: TikvState): Finding {
 }
 
 /**
- * Checks whether the configuration explains the concentration. With one replica, each store leads every region it
- * holds. Placement rules may also allow only one store to lead.
+ * Checks whether the configuration explains why one store holds most of the leaders. With one replica, each store leads
+ * every region it holds. Placement rules may also allow only one store to lead.
  */
 function isConcentrationIntended({ vitals }: TikvState, up: readonly PdStore[]): boolean {
   const replicaRules = vitals.scheduling.copies;

@@ -19,8 +19,8 @@ export const pdMembersCheck: HealthCheck<TikvState> = {
 };
 
 /**
- * An unreadable PD is a violation in itself. Meanwhile, everything derived from PD is unknown, so it clears no other
- * violation.
+ * Checks that PD has a quorum and can be read. A PD that cannot be read is a violation in itself. Meanwhile, every
+ * check that depends on PD's data is unknown, so no other violation is cleared.
  */
 export const pdQuorumCheck: HealthCheck<TikvState> = {
   name: 'pd-quorum',
@@ -37,7 +37,10 @@ export const pdLeaderCheck: HealthCheck<TikvState> = {
   check: (state) => buildCheck('pd-leader', 'pd', checkPdLeader(state)),
 };
 
-/** A PD that restarts on empty data directories has a quorum and a leader, but no store can join it. */
+/**
+ * Checks that PD's cluster ID has not changed. A PD that restarts on empty data directories has a quorum and a leader,
+ * but no store can join it.
+ */
 export const pdClusterIdCheck: HealthCheck<TikvState> = {
   name: 'pd-cluster-id',
   title: 'PD keeps its cluster ID',
@@ -74,7 +77,7 @@ function checkPdQuorum(state: TikvState): Finding {
   const { voters, need } = getPdMajority(state);
   const inQuorum = listMembersInQuorum(state).length;
   if (inQuorum >= need && leadership.known) return PASSED;
-  // A member that Medic may have failed to query counts neither for nor against the quorum.
+  // A member that Medic could not check counts neither for nor against the quorum.
   const unasked = pd.filter(isUnchecked);
   const isUnobservable = unasked.every(({ reach }) => isUnavailable(reach)) && !leadership.known;
   if (unasked.length > 0 && inQuorum + unasked.length >= need)

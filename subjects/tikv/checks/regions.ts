@@ -21,7 +21,7 @@ import type { TikvState } from '../state.js';
  * dispatcher attaches them to the ticket from the same minute.
  *
  * PD learns a region's peers from the region leader's last heartbeat, so a newly elected PD leader knows none of them.
- * A count of zero is then treated as unknown, but a nonzero count is reliable.
+ * A count of zero affected regions is then treated as unknown, but a nonzero count is reliable.
  */
 
 /** Fails if there are regions whose leader PD does not know. */
@@ -37,8 +37,8 @@ export const regionsHaveLeaderCheck: HealthCheck<TikvState> = {
 };
 
 /**
- * Counts regions whose new leader cannot reach a lost peer, which is the earliest signal. Learners that PD adds do not
- * count.
+ * Fails if a region has a pending peer, such as a lost peer that the region's new leader cannot reach. This is the
+ * earliest sign of a lost peer. Learners that PD adds do not count.
  */
 export const noPendingPeerCheck: HealthCheck<TikvState> = {
   name: 'regions-no-pending-peer',
@@ -51,7 +51,9 @@ export const noPendingPeerCheck: HealthCheck<TikvState> = {
   },
 };
 
-/** Region leaders report a peer as down only after it has been silent for minutes. */
+/**
+ * Fails if a region has a down peer. Region leaders report a peer as down only after it has been silent for minutes.
+ */
 export const noDownPeerCheck: HealthCheck<TikvState> = {
   name: 'regions-no-down-peer',
   title: 'no region has a down peer',
@@ -85,8 +87,8 @@ function checkPeerCount(state: TikvState, kind: keyof typeof PEER_PROBLEM_LABELS
 }
 
 /**
- * Reports a violation for each lost store that has such peers. Keeps the cluster-wide violation only if other stores
- * have some too.
+ * Reports a violation for each lost store that has pending or down peers, depending on `kind`. Keeps the cluster-wide
+ * violation only if other stores have such peers too.
  */
 function attributeToLostStores(state: TikvState, whole: CheckResult, kind: 'pendingPeer' | 'downPeer'): CheckResult {
   const [found] = whole.broken;

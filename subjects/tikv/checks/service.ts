@@ -5,7 +5,10 @@ import { describeClientProblem, isFailing } from '../state/clients.js';
 import type { TikvState } from '../state.js';
 import { gapToFinding } from './overload.js';
 
-/** Checks what a client experiences, which no status from PD can substitute for. */
+/**
+ * Checks that a key in every region can be written and read. This shows what a client experiences, which PD's status
+ * cannot.
+ */
 export const probeOkCheck: HealthCheck<TikvState> = {
   name: 'probe-ok',
   title: 'a key in every region can be written and read',
@@ -14,7 +17,10 @@ export const probeOkCheck: HealthCheck<TikvState> = {
   check: (state) => buildCheck('probe-ok', null, checkProbe(state)),
 };
 
-/** Evidence only. On a loaded machine, latency says little about the cluster. */
+/**
+ * Checks the latency of Medic's test reads and writes. It opens no tickets and serves only as evidence, because on a
+ * loaded machine latency says little about the cluster.
+ */
 export const probeLatencyCheck: HealthCheck<TikvState> = {
   name: 'probe-fast',
   title: "Medic's test reads and writes have low latency",

@@ -15,8 +15,8 @@ import type { Store, TikvState } from '../state.js';
 import { mergeWidespreadFailures } from './merge-failures.js';
 
 /*
- * Detects degradation of one store before requests start failing. A score counts only while it is rising or steady,
- * because scores stay high for minutes after the cause is gone.
+ * Checks the stores' network slow scores, which show that a store is degrading before requests start failing. A score
+ * counts only while it is rising or steady, because scores stay high for minutes after the fault has ended.
  */
 
 export const peerNetworkCheck: HealthCheck<TikvState> = {
@@ -43,7 +43,8 @@ export const peerNetworkCheck: HealthCheck<TikvState> = {
 };
 
 /**
- * Detects higher response times. A link with latency below one second and no packet loss does not raise TiKV's scores.
+ * Checks that no store responds much more slowly than usual. TiKV's slow scores miss this if a link's latency is below
+ * one second and it loses no packets.
  */
 export const responseLatencyCheck: HealthCheck<TikvState> = {
   name: 'answers-quick',

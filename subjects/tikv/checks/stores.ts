@@ -13,8 +13,8 @@ import { mergeWidespreadFailures } from './merge-failures.js';
 import { gapToFinding } from './overload.js';
 
 /**
- * Checks each store's status port. A dead process refuses Medic's client at once and a frozen one does not respond,
- * long before PD notices.
+ * Checks each store's status port. A dead process refuses the connection at once and a frozen one does not respond, so
+ * this detects both long before PD does.
  */
 export const storeReachableCheck: HealthCheck<TikvState> = {
   name: 'store-reachable',
@@ -100,7 +100,8 @@ function checkStoreUp(clusterState: TikvState, store: Store): Finding {
   const { name } = store;
   const pdView = getPdStoreView(clusterState, store);
   if (pdView.kind === 'unknown') return UNKNOWN;
-  // In an external cluster PD decides membership, and it drops a store only once the store is empty.
+  // Outside the lab, PD decides which stores belong to the cluster. It stops listing a store only once the store is
+  // empty, so that is not a failure.
   if (pdView.kind === 'unlisted') return clusterState.units ? PASSED : broken('high', `PD does not list ${name}`);
   const { state, id, regions } = pdView.store;
   const silence = describeLastHeartbeat(pdView.silentMs);

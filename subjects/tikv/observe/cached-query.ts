@@ -10,12 +10,12 @@ export interface CachedQueryOptions<T> {
   readonly isComplete: (seen: T) => boolean;
 }
 
-/** A query made for a cluster state of the given tier. */
+/** A query whose caching depends on `tier`, the level of detail of the cluster state being collected. */
 export type TieredQuery<T> = (tier: ObservationTier, signal?: AbortSignal) => Promise<T>;
 
 /**
  * Caches a query for data that rarely changes. The monitor reuses the last result, with its original timestamp, until
- * it expires. Tickets always get fresh data, because they decide, act and verify based on it.
+ * it expires. Tickets always get fresh data, because they base decisions, repairs and verification on it.
  */
 export function createCachedQuery<T>({ query, everyMs, clock, isComplete }: CachedQueryOptions<T>): TieredQuery<T> {
   let last: { readonly at: number; readonly seen: T } | null = null;

@@ -15,7 +15,10 @@ export interface FleetObserverOptions {
   readonly first: KnownCluster;
   /** Discovers the current members. `before` is the previous inventory. */
   readonly discover: (before: TikvInventory) => Promise<Reading<DiscoveredCluster>>;
-  /** Opens an observer for an inventory. `ports` is kept for as long as the cluster is monitored. */
+  /**
+   * Opens an observer for an inventory. `ports` records which ports have ever responded, and is reused for as long as
+   * the cluster is monitored.
+   */
   readonly openObserver: (
     inventory: TikvInventory,
     ports: PortMemory,
@@ -23,7 +26,10 @@ export interface FleetObserverOptions {
   ) => SubjectObserver<TikvState>;
   /** Called with each new inventory. */
   readonly onDiscovered: (found: KnownCluster) => Promise<void>;
-  /** Called with an explanation when a different cluster responds at the old address and is not adopted. */
+  /**
+   * Called with an explanation when PD reports a different cluster ID, in which case Medic keeps its previous
+   * inventory.
+   */
   readonly warn: (why: string) => void;
   /** Returns the current time in epoch milliseconds. */
   readonly clock: () => number;
@@ -40,7 +46,7 @@ export interface FleetObserver extends SubjectObserver<TikvState> {
 
 /**
  * Creates an observer that rediscovers the members from PD when the cluster state shows an unknown node or lacks a
- * known one. A membership change resets the history of scores and leaders.
+ * known one. A membership change resets the history of slow scores and leaders.
  */
 export function createFleetObserver(options: FleetObserverOptions): FleetObserver {
   const { first, discover, openObserver, onDiscovered, warn, clock, everyMs } = options;

@@ -92,8 +92,8 @@ interface RawResponse {
 }
 
 /**
- * Uses Node's built-in client, which takes half the time of a fuller-featured one. This matters when hundreds of
- * clusters each get several requests per second.
+ * Sends the request and reads the whole response. Uses Node's built-in HTTP client, which takes half the time of a
+ * fuller-featured one. This matters when hundreds of clusters each get several requests per second.
  */
 function exchange(httpRequest: HttpRequest, wire: ConnectionState): Promise<RawResponse> {
   const { origin, path, method, body, deadlineMs, signal, access } = httpRequest;
@@ -150,8 +150,8 @@ async function readAll(response: IncomingMessage): Promise<RawResponse> {
 const LOOPBACK = ['127.0.0.1', 'localhost', '[::1]'];
 
 /**
- * Checks whether the token can be sent safely to this origin. The address may not come from the operator who supplied
- * the token.
+ * Checks whether the bearer token can be sent safely to this origin, which must use HTTPS or loopback. The origin may
+ * not have come from the operator who supplied the token.
  */
 function isSecureOrigin(origin: string): boolean {
   const { protocol, hostname } = new URL(origin);

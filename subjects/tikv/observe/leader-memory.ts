@@ -6,7 +6,7 @@ import type { PdMembers } from './pd-schemas.js';
 /** The process that last led PD, and when Medic first saw it lead. */
 export interface LeaderMemory {
   readonly leader: string;
-  /** Start time of that process, or `null` if it was never reported. */
+  /** Start time of the PD leader's process, or `null` if it was never reported. */
   readonly startedAt: Instant | null;
   readonly seenSince: Instant;
   readonly seenBy: PdLeadership['seenBy'];
@@ -39,7 +39,10 @@ export function rememberLeader(
   return { ...memory, startedAt: startedAt ?? memory.startedAt };
 }
 
-/** Creates a stateful function that turns PD's member list into leadership with history. Create one per process. */
+/**
+ * Creates a stateful function that derives the current PD leader from PD's member list and remembers since when it has
+ * led. Create one per process.
+ */
 export function createLeaderWatch(): (
   answer: Reading<PdMembers>,
   members: readonly Pick<PdMember, 'name' | 'startedAt' | 'quorum'>[],

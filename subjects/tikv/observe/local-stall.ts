@@ -30,8 +30,8 @@ export function discountLocalStall<T extends ObservedVitals>(vitals: T, { lostMs
       ? gap(reason, { at: reading.observedAt, source: reading.source })
       : reading;
   const isSilent = ({ kind }: { readonly kind: string }) => kind === 'silent';
-  // The leader's response may just have been late. If the members see a quorum, do not conclude that the leader is
-  // unresponsive.
+  // The PD leader's response may just have been late. If the members report a quorum, do not conclude that the leader
+  // is unresponsive.
   const isUnheard = !vitals.leadership.known;
   return {
     ...vitals,
@@ -65,6 +65,9 @@ const hasClientProblems = (clients: ClientStatsByStore): boolean =>
 const isDown = (processStatus: Reading<ProcessStatus>): boolean =>
   processStatus.known && processStatus.value.state !== 'running';
 
-/** Checks whether any node is definitely down, and so may be the cause of all the delays. */
+/**
+ * Checks whether any node is definitely down. Such a node, rather than an overloaded machine, may then explain all the
+ * delays.
+ */
 export const isSomethingDown = ({ pd, stores }: Pick<ObservedVitals, 'pd' | 'stores'>): boolean =>
   [...pd, ...stores].some(({ witness, reach }) => isDown(witness) || (reach.known && reach.value.kind === 'refused'));

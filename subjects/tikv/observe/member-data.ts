@@ -43,12 +43,12 @@ async function hasRaftLog(
   const script = start.split(/[\s'"=]+/).find((word) => word.endsWith('.sh') && SAFE_PATH.test(word));
   const folder = parseDataFolder(script ? `${start}\n${(await run(`cat ${script}`)).output}` : start);
   if (folder === null) return undefined;
-  // Only the user that runs etcd can list its log.
+  // Only the user that runs etcd can list its write-ahead log, so retry with sudo if that is allowed.
   for (const asWhom of service.sudo ? ['', 'sudo -n '] : ['']) {
     const { outcome, output } = await run(`LC_ALL=C ${asWhom}ls -R ${folder}`);
     if (/^\S+\.wal$/m.test(output)) return true;
     if (output.includes(`'${folder}': No such file`)) return false;
-    // `ls` does not follow symlinks, and the log may be behind one.
+    // `ls` does not follow symlinks, and the write-ahead log may be behind one.
     if (outcome.exitCode === 0) return /^(member|wal)$/m.test(output) && !output.includes('/wal:') ? undefined : false;
   }
   return undefined;

@@ -41,7 +41,7 @@ export interface TikvObserverOptions {
   readonly profile: Profile;
   /**
    * Fetches the process status of the nodes in `units` from their hosts, or of all nodes if `units` is omitted. `tier`
-   * is the tier of the cluster state being collected.
+   * is the level of detail of the cluster state being collected.
    */
   readonly fetchProcessStatus: (
     tier: ObservationTier,
@@ -54,7 +54,7 @@ export interface TikvObserverOptions {
   readonly inspectHosts?: (units: readonly Service[], signal?: AbortSignal) => Promise<TikvState['hosts']>;
   /** The services that run the nodes. See `TikvState.units`. */
   readonly units?: readonly Service[];
-  /** Probe that runs in the background. Its owner starts and closes it. */
+  /** Probe that writes and reads test keys in the background. The caller starts and closes it. */
   readonly probe: { reading(): Reading<Probe> };
   /** Source of client metrics, which also runs in the background. Omitted if there is none. */
   readonly clients?: { reading(): Reading<ClientStatsByStore> };
@@ -68,7 +68,7 @@ export interface TikvObserverOptions {
   readonly ports?: PortMemory;
   /** Set if the cluster runs on the same machine as Medic, so load that delays Medic also delays the cluster. */
   readonly isBeside?: true;
-  /** See `OpenDeps`. */
+  /** Set if the observer is opened for an on-demand investigation. See `OpenDeps`. */
   readonly isOnDemand?: true;
   /** Measures how overloaded this machine is. Closed together with the observer. If omitted, a new one is started. */
   readonly slowdown?: SlowdownWatch;
@@ -76,7 +76,7 @@ export interface TikvObserverOptions {
 
 /**
  * Creates the observer for a TiKV cluster. Queries run in parallel, so an observation takes at most one timeout. The
- * observer remembers the PD leader and the history of scores and leader counts, so it should live as long as its
+ * observer remembers the PD leader and the history of slow scores and leader counts, so it should live as long as its
  * process.
  */
 export function createTikvObserver(options: TikvObserverOptions): SubjectObserver<TikvState> {

@@ -21,8 +21,8 @@ export interface PdClientOptions {
 }
 
 /**
- * A change is never sent twice, so it gets a longer timeout than a query. PD waits up to 3 s for a leader before it
- * responds, and a late response is better than an unknown outcome.
+ * Default timeout for a request that changes something. Such a request is never sent twice, so it gets longer than a
+ * query. PD waits up to 3 s for a leader before it responds, and a late response is better than an unknown outcome.
  */
 const MUTATION_TIMEOUT_MS = 10_000;
 
@@ -122,8 +122,8 @@ async function sendHedged({ order, question, requestMs, attempt }: AttemptPlan):
 }
 
 /**
- * Sends a change. Another member is tried only if the connection was refused, so that the request cannot have been
- * received.
+ * Sends a request that changes something to one member at a time. The next member is tried only if the connection was
+ * refused, because only then is it certain that the request was not received.
  */
 async function sendSequentially({ order, question, requestMs, attempt }: AttemptPlan): Promise<PdResponse> {
   const attempts: Attempt[] = [];
@@ -186,8 +186,8 @@ interface Cancellation {
 }
 
 /**
- * Avoids `AbortSignal.any`. Node 20 may garbage-collect a signal that only it references, and the abort then never
- * fires.
+ * Creates a cancellation handle that `outer` also aborts. It avoids `AbortSignal.any`, because Node 20 may
+ * garbage-collect a signal that only the combined signal references, and the abort then never fires.
  */
 function createCancellation(outer?: AbortSignal): Cancellation {
   const own = new AbortController();

@@ -51,13 +51,16 @@ export interface MemberQueryOptions {
   /** Cache lifetime of the member's start time. */
   readonly everyMs: number;
   readonly ports: PortMemory;
-  /** True if an operator configured this address. A lack of response is then a signal from the first poll. */
+  /**
+   * True if an operator configured this address. A lack of response then counts as a failure, even if the address has
+   * never responded before.
+   */
   readonly isGiven: boolean;
 }
 
 /**
- * Creates a member query that needs half the requests. The etcd health response also shows that the process is
- * reachable, and the start time is fetched again only after `everyMs`.
+ * Creates a query for one PD member that needs half the requests of `observePdMember`. The etcd health response also
+ * shows that the process is reachable, and the start time is fetched again only after `everyMs`.
  */
 export function createMemberQuery(
   reader: PdReader,

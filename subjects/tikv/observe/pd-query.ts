@@ -72,7 +72,10 @@ export function createPdQuery({ reader, everyMs, gently, doors }: PdQueryOptions
   return gently ? observeRateLimited : observeConcurrently;
 }
 
-/** PD before v4.0.8 ignores `?status=paused` and returns every scheduler. */
+/**
+ * Marks the list of paused schedulers as unavailable if PD is older than v4.0.8. Those versions ignore `?status=paused`
+ * and return every scheduler.
+ */
 function dropUnsupportedPaused(scheduling: Scheduling, version: string | null): Scheduling {
   if (isVersionAtLeast(version, 4, 0, 8)) return scheduling;
   const { observedAt: at, source } = scheduling.paused;

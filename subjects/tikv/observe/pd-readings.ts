@@ -78,8 +78,8 @@ export function parseLossless(text: string): unknown {
   try {
     return JSON.parse(quoted);
   } catch {
-    // Quotes inserted inside a string end it just before a digit, which is never valid JSON. Fall back to the slower
-    // pattern that skips strings.
+    // The fast pattern may have inserted quotes inside a string. That ends the string just before a digit, which is
+    // never valid JSON. Fall back to the slower pattern that skips strings.
     return JSON.parse(
       text.replace(STRING_OR_LONG_INTEGER, (found) => (found.startsWith('"') ? found : quoteIfUnsafe(found))),
     );

@@ -19,7 +19,7 @@ export const membersSchema = z.object({
 /** `/pd/api/v1/status`, which each member serves itself. */
 export const statusSchema = z.object({ start_timestamp: z.number() });
 
-/** etcd's `/health`: 200 and 503 have the same shape. */
+/** Response of etcd's `/health`, which has the same shape for status 200 and 503. */
 export const etcdHealthSchema = z.object({ health: z.string(), reason: z.string().default('') });
 
 /** `/pd/api/v1/health`, which reports whether PD itself can reach each member. */
@@ -53,7 +53,7 @@ export const storeSchema = z.object({
 
 export const storesSchema = z.object({ stores: z.array(storeSchema) });
 
-/** `/pd/api/v1/stats/region`: stores with 0 leaders are absent from the map. */
+/** Response of `/pd/api/v1/stats/region`. Stores with no leaders are absent from `store_leader_count`. */
 export const regionStatsSchema = z.object({
   count: z.number(),
   store_leader_count: z.record(z.string(), z.number()).nullish(),
@@ -90,7 +90,10 @@ const peerSchema = z.object({
   role_name: z.string().default('Voter'),
 });
 
-/** `/pd/api/v1/regions/check/pending-peer` and `down-peer`, which show the stores that those peers are on. */
+/**
+ * Response of `/pd/api/v1/regions/check/pending-peer` and `down-peer`. It shows which stores the pending and down peers
+ * are on.
+ */
 export const unhealthyPeersSchema = z.object({
   regions: z
     .array(

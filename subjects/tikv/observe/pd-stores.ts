@@ -65,7 +65,9 @@ function parseWeights({
   return leader === undefined || region === undefined ? {} : { weights: { leader, region } };
 }
 
-/** PD reports a missing heartbeat as the Unix epoch. */
+/**
+ * Parses a store's last heartbeat time. Returns `null` if there was no heartbeat, which PD reports as the Unix epoch.
+ */
 function parseHeartbeat(text: string | undefined): Instant | null {
   const at = text === undefined ? Number.NaN : Date.parse(text);
   return at > 0 ? instant(at) : null;

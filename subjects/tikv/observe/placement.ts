@@ -28,7 +28,10 @@ function toPlacedRegion(region: PdRegions['regions'][number], names: StoreNames)
   };
 }
 
-/** PD returns `{}` or store 0 for a leader that has not reported since PD loaded the region. */
+/**
+ * Returns the name of the store that leads a region, or `null` if it is unknown. PD returns `{}` or store 0 for a
+ * leader that has not reported since PD loaded the region.
+ */
 function getLeaderName(id: string | undefined, names: StoreNames): string | null {
   return id === undefined || id === '0' ? null : getStoreName(names, id);
 }

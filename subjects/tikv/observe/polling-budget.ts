@@ -4,7 +4,10 @@ import { PROFILES, type Profile } from '../profiles.js';
 export interface PollingBudget {
   /** Cache lifetime for data that changes slowly: region counts, scheduler configuration and PD member start times. */
   readonly everyMs: number;
-  /** Origins that an operator configured as reachable. A lack of response from them is a signal from the first poll. */
+  /**
+   * Origins that an operator configured as reachable. A lack of response from one counts as a failure, even if it has
+   * never responded before.
+   */
   readonly endpoints: readonly string[];
   /** Time for which samples reuse a successful response from a store's port. */
   readonly portsMs: number;
@@ -20,20 +23,23 @@ export const PD_REQUESTS_PER_SECOND = 2;
 const TOTAL_REQUESTS_PER_SECOND = 200;
 
 /**
- * Leaves headroom for once-a-minute requests, and for repeats when a member does not respond within its share of the
- * timeout.
+ * Fraction of the request limit that samples plan to use. The rest is headroom for once-a-minute requests, and for
+ * retries when a PD member does not respond within its share of the timeout.
  */
 const SAMPLE_BUDGET_RATIO = 0.93;
 const MAX_INTERVAL_MS = 300_000;
 
 /** Requests in every sample: the health of each member, the member list and the store list. */
 const countPerSampleRequests = (members: number): number => members + 2;
-/** Occasional requests: each member's start time, the region count and three for the scheduler configuration. */
+/**
+ * Counts the requests that are sent only periodically: one for each member's start time, one for the region count and
+ * three for the scheduler configuration.
+ */
 const countPeriodicRequests = (members: number): number => members + 4;
 
 /**
- * Number of stores whose ports are checked in one sample. PD reports a dead store as quickly as checking the rest in
- * rotation would.
+ * Number of stores whose ports are checked in one sample. In a larger cluster the stores are checked in rotation, and
+ * PD reports a dead store as quickly as the rotation would find it.
  */
 const STORES_PER_SAMPLE = 60;
 /** Number of stores checked per sample across all clusters that one Medic monitors. */
@@ -62,7 +68,8 @@ export function computePollingBudget(
   { members, stores = 0, clusters = 1, endpoints }: GroupSize,
 ): PollingBudget {
   const perSecond = Math.min(PD_REQUESTS_PER_SECOND, TOTAL_REQUESTS_PER_SECOND / clusters);
-  // A faster profile makes the same requests per sample, because its cluster also runs faster.
+  // Use the `real` profile's sample interval. A faster profile makes the same requests per sample, because its cluster
+  // also runs faster.
   const left =
     (SAMPLE_BUDGET_RATIO * perSecond * PROFILES.real.watch.sampleMs) / 1_000 - countPerSampleRequests(members);
   const samples = left <= 0 ? Number.POSITIVE_INFINITY : Math.ceil(countPeriodicRequests(members) / left);

@@ -18,7 +18,10 @@ export interface PortMemory {
   query<T>(port: PortQuery<T>): Promise<Reading<T>>;
 }
 
-/** After a failure, the cache is bypassed for this long, which gives the problem time to clear. */
+/**
+ * Time after a failed check during which a port's responses are not cached. The port is checked in every sample while
+ * the problem clears.
+ */
 const CACHE_BYPASS_MS = 60_000;
 
 /** Retry interval for a port that has never responded. Each attempt costs a full timeout. */

@@ -10,8 +10,8 @@ export interface ProbeClient {
 }
 
 /**
- * Result of a probe request. An abandoned request includes its failed attempts, and the last one identifies the
- * problem.
+ * Result of a probe request. If the client gave up, the result lists its failed attempts, and the last one identifies
+ * the problem.
  */
 export type ProbeResult<T> =
   /** `address` is the address of the store that served the request. */
@@ -22,7 +22,7 @@ export interface ServiceProbeOptions {
   readonly client: ProbeClient;
   /** One key per region, reserved for the probe. */
   readonly keys: readonly string[];
-  /** Time in which every key is tried once, spread over {@link TURNS} batches. */
+  /** Duration of a round, in which every key is tried once. The keys are spread over {@link BATCH_COUNT} batches. */
   readonly roundMs: number;
   /**
    * Maximum number of keys in flight. A key that finds no free slot skips the round. Normally this equals the number of
@@ -113,7 +113,7 @@ async function probeKey({ client, clock, getStoreName }: ServiceProbeOptions, ke
   return { at: clock(), ms, failure, store: store === null ? null : getStoreName(store) };
 }
 
-/** In this result, `store` is an address rather than a name. */
+/** Writes a value and reads the key back. `store` in the result is an address rather than a name. */
 async function writeAndRead(client: ProbeClient, key: string, value: string): Promise<Outcome> {
   const put = await client.put(key, value);
   if (!put.ok) return buildFailure(getFailureKind(put));

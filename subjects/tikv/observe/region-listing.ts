@@ -7,13 +7,14 @@ import { type PdRegions, type PdStoreEntry, type PdStores, regionsSchema } from 
 import { listRegions } from './region-pages.js';
 
 /**
- * The regions that were listed, and the reason why the rest did not need to be. `others` is omitted if all were listed.
+ * The regions that were listed. `others` gives the reason why the remaining regions did not need to be listed, and is
+ * omitted if all were.
  */
 export interface RegionListing {
   readonly list: PdRegions;
   readonly others?:
     | { readonly kind: 'at-full-strength'; readonly count: number; readonly voters: number }
-    /** `store` is the store ID. */
+    /** Every unlisted region is held entirely by stores other than `store`, which is a store ID. */
     | { readonly kind: 'elsewhere'; readonly store: string };
 }
 
@@ -71,8 +72,8 @@ const isVotingStore = ({ labels }: PdStoreEntry['store']): boolean =>
   !(labels ?? []).some(({ key, value }) => key === 'engine' && value.startsWith('tiflash'));
 
 /**
- * Checks whether all replicas are present and up to date, apart from those on the store that is not Up. PD counts those
- * as unhealthy only after ten minutes, and until then no list is needed.
+ * Checks whether all replicas are present and up to date, apart from those on the store that is not Up. PD counts that
+ * store's replicas as unhealthy only after ten minutes, and until then no regions need to be listed.
  */
 function explainsAllUnhealthyPeers(
   { store: lost }: PdStoreEntry,

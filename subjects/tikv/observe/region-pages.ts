@@ -36,7 +36,10 @@ export async function listRegions({ reader, version, withinMs, signal }: PagesOp
   }
 }
 
-/** PD returns keys in hex. Since v8.5 it also accepts hex, but earlier versions accept only the raw bytes. */
+/**
+ * Builds the path for the page of regions that starts at `key`. PD returns keys in hex. Since v8.5 it also accepts hex,
+ * but earlier versions accept only the raw bytes.
+ */
 const buildPagePath = (key: string, version: string | null): string => {
   const text = isVersionAtLeast(version, 8, 5) ? `${key}&format=hex` : key.replaceAll(/../g, '%$&');
   return `/pd/api/v1/regions/key?key=${text}&limit=${PAGE_SIZE}`;

@@ -24,7 +24,10 @@ const SMALL_CLUSTER_REGIONS = 1_000;
 export interface RegionTotalsQuery {
   /** Name of the PD leader, or `null` if there is none. */
   readonly leader: string | null;
-  /** Fetches the stores. Called after the region count is known, so that the leader counts are not older than it. */
+  /**
+   * Fetches the stores. Called after the region count is known, so that the stores' leader counts are not older than
+   * the region count.
+   */
   readonly fetchStores: () => Promise<Reading<PdStores>>;
 }
 
@@ -73,8 +76,8 @@ export function createRegionTotals({ reader, everyMs, doors }: RegionTotalsOptio
 }
 
 /**
- * The counts do not say which stores the unhealthy peers are on, so attribute them to the stores that PD has no
- * heartbeat from.
+ * Attributes pending and down peers to the stores that are Disconnected, Down or Offline. PD's metrics count those
+ * peers but do not say which stores they are on.
  */
 function attributeToDisconnectedStores(listed: Reading<PdStores>): Pick<Regions, 'pendingOn' | 'downOn'> {
   const silent = (getValueOrNull(listed)?.stores ?? []).filter(
@@ -111,7 +114,10 @@ const MAX_ATTEMPTS = 3;
 /** Status codes that a proxy returns when it does not expose `/metrics`. */
 const BLOCKED_STATUS_CODES = [401, 403, 404];
 
-/** Each member serves its own metrics, and only the leader's include region counts. */
+/**
+ * Creates a query for the region counts in the PD leader's metrics. Each member serves its own metrics, and only the
+ * leader's include these counts.
+ */
 function createLeaderMetrics({ pd, clock }: PdReader, endpoints: readonly string[]) {
   let reportedBy: string | null = null;
   return async (leader: string | null, signal?: AbortSignal): Promise<Reading<RegionCountsByProblem>> => {

@@ -2,8 +2,8 @@ import type { Instant } from '../../../src/domain/ids.js';
 import type { PdStore, ScoreRise } from '../state.js';
 
 /**
- * History of one score. TiKV's scores climb in steps: `slow_score` doubles every 10 s, and the network score jumps to
- * 99, or goes 4, 46, 99 on a lossy link. They decay over 5 to 10 minutes, long after the problem has ended.
+ * History of one TiKV slow score. Scores climb in steps: `slow_score` doubles every 10 s, and the network score jumps
+ * to 99, or goes 4, 46, 99 on a lossy link. They decay over 5 to 10 minutes, long after the problem has ended.
  */
 export interface ScoreMemory {
   /** Lowest score since the last rise began, or since the first observation. */
@@ -19,7 +19,7 @@ export interface ScoreSample {
   readonly isFirstLook: boolean;
 }
 
-/** Changes up to this size are noise. */
+/** Largest increase in a slow score that counts as noise. */
 const SCORE_NOISE = 2;
 /** A score that falls this far from its peak is decaying, which means that the problem has ended. */
 const MIN_DROP_FROM_PEAK = 3;
@@ -37,7 +37,7 @@ export function trackScore(before: ScoreMemory | null, { score, at, isFirstLook 
   return { floor: Math.min(score, floor), now: score, rise };
 }
 
-/** Identifies a score by its kind, its reporter and the store it describes. */
+/** Identifies a slow score by its kind, the store that reports it and the store that it describes. */
 export type ScoreName = Pick<ScoreRise, 'kind' | 'reporter' | 'about'>;
 
 export interface NamedScore {
@@ -45,7 +45,7 @@ export interface NamedScore {
   readonly score: number;
 }
 
-/** Every score that PD shows for one store. */
+/** Lists every slow score that PD shows for one store. */
 export function listStoreScores(store: string, { slowScore, networkSlowScores }: PdStore): readonly NamedScore[] {
   const network = Object.entries(networkSlowScores).map(([about, score]) => ({
     name: { kind: 'network' as const, reporter: store, about },

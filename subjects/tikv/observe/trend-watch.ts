@@ -14,7 +14,7 @@ export interface TrendSample {
 }
 
 export interface TrendWatchOptions {
-  /** See `OpenDeps`. */
+  /** Set if the samples are taken for an on-demand investigation. See `OpenDeps`. */
   readonly isOnDemand?: true;
 }
 
@@ -85,8 +85,8 @@ function createScoreWatch(
 }
 
 /**
- * Returns the current scores. A network score that is no longer reported has decayed to 1. A store without `slow_score`
- * has not reported to this PD leader yet, so its previous scores are kept.
+ * Returns the current slow scores. A network score that is no longer reported has decayed to 1. A store without
+ * `slow_score` has not reported to this PD leader yet, so its previous scores are kept.
  */
 function listCurrentScores(listed: readonly ListedStore[], before: readonly TrackedScore[]): readonly NamedScore[] {
   const reportedScores = listed.flatMap(([store, pd]) => (pd.slowScore === null ? [] : listStoreScores(store, pd)));
@@ -101,7 +101,10 @@ function listCurrentScores(listed: readonly ListedStore[], before: readonly Trac
   ];
 }
 
-/** Returns the rise if the score is still elevated or started to fall within the window. */
+/**
+ * Returns a slow score's latest rise if the score is still elevated, or if it started to fall at or after the time
+ * `from`.
+ */
 function getRecentRise({ name, memory: { floor, now, rise } }: TrackedScore, from: number): ScoreRise[] {
   if (!rise || (rise.fellAt !== null && Date.parse(rise.fellAt) < from)) return [];
   const { since, fellAt } = rise;
@@ -143,7 +146,10 @@ function getMaxCounts(samples: readonly Counts[]): Counts {
   return maxCounts;
 }
 
-/** Number of consecutive responses that cannot all be slow by chance. */
+/**
+ * Number of consecutive responses from which a store's fastest response time is taken. That many are unlikely to all be
+ * slow by chance.
+ */
 const RESPONSE_WINDOW_SIZE = 6;
 
 interface TimedResponse {

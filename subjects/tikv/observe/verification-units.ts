@@ -4,7 +4,7 @@ import type { Service } from '../../shared/processes/manager.js';
 import type { CauseName } from '../causes.js';
 import type { TikvInventory } from '../inventory.js';
 
-/** The units whose hosts are queried. */
+/** The systemd units whose hosts are queried while a repair is verified. */
 export interface UnitsToQuery {
   /** Units whose process status is checked. */
   readonly processes: readonly Service[];
@@ -20,8 +20,8 @@ export interface KnownUnits {
 }
 
 /**
- * Host-level causes, each with the number of other hosts that round-trip times are compared with. A comparison needs
- * two hosts, plus one spare in case a host does not respond.
+ * Maps each host-level cause to the number of other hosts whose round-trip times are needed for comparison. A
+ * comparison needs two hosts, plus one spare in case a host does not respond.
  */
 const COMPARISON_HOSTS_BY_CAUSE: Readonly<Record<string, number>> = {
   'packet-filter': 3,
@@ -33,9 +33,9 @@ const COMPARISON_HOSTS_BY_CAUSE: Readonly<Record<string, number>> = {
 const PD_CAUSES: readonly string[] = ['pd-stale', 'foreign-scheduler', 'scheduling-stopped'] satisfies CauseName[];
 
 /**
- * Selects the units to query during verification, which samples repeatedly in a cluster that may have hundreds of
- * hosts. Includes the repaired node, the PD members if the cause is in PD, and unresponsive nodes, which an operator
- * may have stopped.
+ * Selects the units to query during verification. Verification samples repeatedly, so it cannot query every host of a
+ * cluster that may have hundreds. Selects the repaired node, the PD members if the cause is in PD, and unresponsive
+ * nodes, which an operator may have stopped.
  */
 export function selectVerificationUnits(cause: Cause, { units, inventory, answering }: KnownUnits): UnitsToQuery {
   const own = units.find(({ node }) => node === cause.target);

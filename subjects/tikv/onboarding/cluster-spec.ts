@@ -22,8 +22,8 @@ const configSchema = z.object({
 });
 
 /**
- * Builds the cluster spec from the member and store counts, versions and PD settings. Omits durations (the profile sets
- * those), settings that stop scheduling, and anything that needs labels.
+ * Builds the spec for a lab that resembles this cluster, from its member and store counts, versions and PD settings.
+ * Omits durations (the timing profile sets those), settings that stop scheduling, and anything that needs labels.
  *
  * @throws MedicError `MEDIC_PD_UNREADABLE`.
  */

@@ -29,7 +29,8 @@ export function draftFromPd(
   { clusterId, inventory }: DiscoveredCluster,
   { given, pem }: { readonly given: PdSettings; readonly pem: PemFiles },
 ): SubjectDraft {
-  // Advertised addresses may use a different scheme or network from the given ones, which are known to work.
+  // Add only the advertised addresses with the same scheme as the given endpoints. The given ones are known to work,
+  // but advertised ones may use a different scheme or network.
   const isHttps = given.endpoints.some((url) => url.startsWith('https:'));
   const clientUrls = inventory.pd
     .map(({ clientUrl }) => clientUrl)

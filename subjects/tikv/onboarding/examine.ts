@@ -18,7 +18,7 @@ const { requestMs } = PROFILES.real.watch;
 /** Maximum clock skew. Beyond it, log timestamps, heartbeat ages and Medic's own times no longer line up. */
 const CLOCK_TOLERANCE_MS = 2_000;
 
-/** The version that Medic was tested against. Others may work, but less is known about older ones. */
+/** The PD and TiKV version that Medic was tested against. Others may work, but less is known about older ones. */
 const TESTED_VERSION = { major: 8, minor: 5 };
 const OLDEST_SUPPORTED_VERSION = { major: 6, minor: 5 };
 
@@ -159,7 +159,10 @@ async function observeHealth(
   };
 }
 
-/** The `Date` header is truncated to whole seconds. Adding half a second limits the error to half a second. */
+/**
+ * Estimates a server's clock offset from its `Date` header. The header is truncated to whole seconds, so half a second
+ * is added, which limits the error to half a second.
+ */
 function getClockOffsetMs(date: string | undefined, middle: number): number | null {
   const reportedMs = date === undefined ? Number.NaN : Date.parse(date);
   return Number.isNaN(reportedMs) ? null : Math.round(reportedMs + 500 - middle);

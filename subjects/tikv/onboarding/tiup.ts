@@ -11,7 +11,7 @@ export const TIFLASH_PORT = 9000;
 const Port = z.int().min(1).max(65_535);
 const Server = z.object({
   host: z.string().min(1),
-  /** The address that TiUP uses for the host, if the members know it by a different one. */
+  /** The address at which TiUP reaches the host, if it differs from the address that the cluster's members use. */
   manage_host: z.string().optional(),
   ssh_port: Port.optional(),
 });

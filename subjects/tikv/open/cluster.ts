@@ -166,7 +166,10 @@ interface ObserverDeps {
   readonly clients: ClientsWatch | null;
 }
 
-/** An SSH login in every sample would flood the hosts' logs, and no check that opens a ticket needs host data. */
+/**
+ * The reason given for missing host data in the monitor's samples. An SSH login in every sample would flood the hosts'
+ * logs, and no check that opens a ticket needs host data.
+ */
 const HOSTS_NOT_SAMPLED_REASON = `${NOT_AVAILABLE}Medic only queries hosts while it works on a ticket`;
 
 /** Wraps the observer to refresh credentials and to refuse requests that are too expensive for a production cluster. */

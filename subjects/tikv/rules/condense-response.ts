@@ -1,7 +1,8 @@
 import type { Call } from '../../../src/domain/diagnosis/query.js';
 
 /**
- * Implements `Subject.condenseAnswer`.
+ * Shortens the response to a query. Returns `null` if the response has no shorter form.
+ *
  * - PD's store list becomes one line per store, with stores that are not Up first.
  * - PD's member list becomes a list of names.
  * - A log is cut to its tail.
@@ -36,7 +37,7 @@ function formatMembers(body: string): string | null {
 }
 
 const LOG_COMMAND = /^\s*(labctl logs|(sudo -n )?journalctl|tail)\b/;
-/** Slightly under 1 KiB, to leave room for multi-byte characters. */
+/** Maximum length of a shortened log. It is slightly under 1 KiB, to leave room for multi-byte characters. */
 const MAX_LOG_CHARS = 1_000;
 
 function getLastLines(body: string): string {
@@ -55,7 +56,7 @@ function formatStores(body: string): string | null {
   return [...lines.filter(({ isUp }) => !isUp), ...lines.filter(({ isUp }) => isUp)].map(({ line }) => line).join('\n');
 }
 
-/** PD omits zero values. */
+/** Formats one store as a line. PD omits zero values, so a missing count is shown as 0. */
 function formatStore(store: Json, status: Json): { readonly isUp: boolean; readonly line: string } {
   const count = (name: string) => String(status[name] ?? 0);
   const lastHeartbeat = status.last_heartbeat_ts;

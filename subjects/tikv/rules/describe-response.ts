@@ -9,7 +9,10 @@ import { describeProcessStatus, type ProcessStatus } from '../../shared/processe
 
 type Json = Readonly<Record<string, unknown>>;
 
-/** Implements `Subject.describeAnswer` for the queries that the rules make. Other responses get no summary. */
+/**
+ * Creates a function that summarizes the response to a query in one line. It covers the queries that the diagnosis
+ * rules make, and returns `null` for others.
+ */
 export const createResponseDescriber =
   (manager: ProcessManager) =>
   (call: Call, body: string): string | null => {
@@ -55,11 +58,14 @@ function describeDropRules(firewall: string, ruleset: Ruleset): string {
   return `${firewall} has ${formatCountWithNoun(rules.length, 'drop rule')}: ${shown.join('; ')}${rules.length > shown.length ? '; ...' : ''}`;
 }
 
-/** `tikv-2 exited with code 137, not on request` */
+/** Describes one node's process status, for example `tikv-2 exited with code 137, not on request`. */
 const describeNode = (node: Target, status: ProcessStatus | string): string =>
   typeof status === 'string' ? status : `${node} ${describeProcessStatus(status)}`;
 
-/** `7 nodes, 6 running; tikv-2 exited with code 137, not on request` */
+/**
+ * Summarizes the process status of several nodes, for example `7 nodes, 6 running; tikv-2 exited with code 137, not on
+ * request`.
+ */
 function describeNodes(nodes: readonly (readonly [Target, ProcessStatus | string])[]): string {
   const others = nodes.filter(([, status]) => typeof status === 'string' || status.state !== 'running');
   return [
@@ -68,7 +74,7 @@ function describeNodes(nodes: readonly (readonly [Target, ProcessStatus | string
   ].join('; ');
 }
 
-/** `20 lines, the last at 15:47:05: "became leader at term 1"` */
+/** Summarizes a log, for example `20 lines, last line at 15:47:05: "became leader at term 1"`. */
 function describeLog(lines: readonly string[]): string {
   const last = lines.at(-1);
   if (last === undefined) return 'no log lines';
@@ -77,7 +83,10 @@ function describeLog(lines: readonly string[]): string {
   return `${formatCountWithNoun(lines.length, 'line')}, last line${logSuffix}`;
 }
 
-/** `store 1 Disconnected, last heartbeat 15:47:13, 0 leaders, 18 regions, 6 pending peers` */
+/**
+ * Summarizes PD's response for one store, for example `store 1 Disconnected, last heartbeat 15:47:13, 0 leaders, 18
+ * regions, 6 pending peers`.
+ */
 function describeStore(answer: unknown): string | null {
   const store = isRecord(answer) ? answer.store : null;
   const status = isRecord(answer) ? answer.status : null;
@@ -92,7 +101,7 @@ function describeStore(answer: unknown): string | null {
   return [`store ${String(store.id)} ${getString(store, 'state_name')}`, heartbeatText, ...counts].join(', ');
 }
 
-/** `4 stores: 3 Up, 1 Disconnected` */
+/** Summarizes PD's store list, for example `4 stores: 3 Up, 1 Disconnected`. */
 function describeStores(answer: unknown): string | null {
   const stores = isRecord(answer) ? answer.stores : null;
   if (!Array.isArray(stores)) return null;
@@ -103,7 +112,7 @@ function describeStores(answer: unknown): string | null {
   return `${formatCountWithNoun(stores.length, 'store')}: ${kinds.join(', ')}`;
 }
 
-/** `pd-0 leads pd-0, pd-1, pd-2` */
+/** Summarizes PD's member list, for example `leader pd-0; members pd-0, pd-1, pd-2`. */
 function describeMembers(answer: unknown): string | null {
   if (!isRecord(answer) || !Array.isArray(answer.members)) return null;
   const names = answer.members.map((member) => (isRecord(member) ? getString(member, 'name') : '?')).sort();
@@ -124,5 +133,5 @@ const isRecord = (value: unknown): value is Json =>
 
 const getString = (record: Json, key: string): string => (typeof record[key] === 'string' ? record[key] : '?');
 
-/** PD omits zero values. */
+/** Returns a numeric field, or 0 if it is missing, because PD omits zero values. */
 const getNumber = (record: Json, key: string): number => (typeof record[key] === 'number' ? record[key] : 0);

@@ -52,7 +52,9 @@ export function buildLinkFlappingCandidate({ node, host, sudo }: Service, state:
   };
 }
 
-/** Time to wait for an unreachable host, in multiples of PD's Disconnected threshold. A flapping link comes back. */
+/**
+ * Time to wait for an unreachable host in case its link is only flapping, in multiples of PD's Disconnected threshold.
+ */
 const HOST_WAIT_FACTOR = 2;
 /** Time that a link must stay up after a drop to count as stable, in multiples of PD's Disconnected threshold. */
 const STABLE_LINK_FACTOR = 5;

@@ -21,7 +21,7 @@ import { buildLinkFlappingCandidate, findFlappingLink, isPossiblyFlapping } from
 
 type TikvCandidate = CandidateCause<TikvState>;
 
-/** Causes that a firewall rule or shaper resembles from outside. */
+/** Causes whose symptoms, seen from outside the host, resemble those of a firewall rule or traffic shaper. */
 const HOST_FAULT_LOOKALIKES: readonly CauseName[] = [
   'link-loss',
   'peer-link-loss',
@@ -31,8 +31,8 @@ const HOST_FAULT_LOOKALIKES: readonly CauseName[] = [
 ];
 
 /**
- * Adds host faults as candidate causes if the hosts can be queried. A fault that is found refutes the causes that only
- * resemble it.
+ * Adds firewall rules, traffic shapers and a flapping link as candidate causes if the hosts can be queried. Finding one
+ * of these faults refutes the causes that only resemble it.
  */
 export function withHostFaultCandidates(
   store: Target,
@@ -62,12 +62,12 @@ export function withHostFaultCandidates(
   ];
 }
 
-/** Causes that a flapping link also resembles. */
+/** Causes whose symptoms resemble those of a flapping link. */
 const FLAPPING_LOOKALIKES: readonly CauseName[] = HOST_FAULT_LOOKALIKES.filter((name) => name !== 'cpu-starved');
 
 /**
- * Wraps a candidate cause so that it is refuted while a fault on that host explains the symptoms, and stays open while
- * the link may drop again.
+ * Wraps a candidate cause so that it is refuted while a network fault on the host of `node` explains the symptoms. The
+ * cause stays open while that host's link may drop again.
  */
 const refuteIfHostFault = (
   hostQuery: ShellCall,
@@ -154,7 +154,10 @@ function buildHostFaultCandidate(kind: HostFaultKind, { store, node, picture, lo
   };
 }
 
-/** Lists the faults for one repair plan: all that affect the store, and all on the blamed host. */
+/**
+ * Lists the host faults for one repair plan: all on the host of `node`, and those on other hosts that affect `store`.
+ * The list is empty unless a fault on the host of `node` affects `store`.
+ */
 function listForRepair(
   state: TikvState,
   { store, node, kind }: Pick<HostFaultContext, 'store' | 'node'> & { readonly kind: HostFaultKind },
@@ -164,7 +167,10 @@ function listForRepair(
   return [...checkHostFaults(state, node, kind).obstacles, ...against.filter((one) => one.node !== node)];
 }
 
-/** Only connections between members are measured. A firewall may still be why Medic itself cannot reach a running store. */
+/**
+ * Explains why a firewall may be keeping Medic itself from reaching a running store, or returns `null`. Medic measures
+ * only connections between members, so it cannot rule this out.
+ */
 function explainPossibleExternalBlock(state: TikvState, name: Target, kind: HostFaultKind): string | null {
   const store = findStore(state, name);
   if (kind !== 'packet-filter' || !store || !getHostState(state, name)?.traffic?.mayBlockOutsiders) return null;

@@ -81,7 +81,7 @@ function diagnoseFromHosts(state: TikvState, store: Target): HostDiagnosis | nul
 
 /**
  * CPU wait percentage that counts as starvation if the network is healthy and no other node is waiting. It is twice the
- * level that hosts treat as normal and do not report.
+ * level below which CPU wait is treated as normal and not reported.
  */
 const SOLE_STARVED_PERCENT = 40;
 
@@ -89,8 +89,8 @@ const isOnlyNodeWaitingForCpu = (waiting: CpuPressure | null): waiting is CpuPre
   waiting !== null && waiting.percent > 0 && waiting.othersPercent === 0;
 
 /**
- * Handles CPU wait that may still be rising. The kernel reports a 10-second average, which is still low just after a
- * ticket opens. To its peers, such a store looks like a slow link.
+ * Assesses a store whose CPU wait may still be rising. The kernel reports a 10-second average, which is still low just
+ * after a ticket opens. To its peers, such a store looks as if it had a slow link.
  */
 function assessRisingCpuPressure(
   { facts, store, suspect }: AssessmentInput,
@@ -109,7 +109,10 @@ function assessRisingCpuPressure(
   };
 }
 
-/** Returns the measurement that rules out an open cause, if the metric that would have shown it is available. */
+/**
+ * Describes the host measurement that rules out a cause that is still open. Returns `null` if the metric that would
+ * have shown the cause is unavailable.
+ */
 function explainRuledOut(state: TikvState, store: Target, { status }: Assessment, cause: string): string | null {
   if (status !== 'open') return null;
   const [way, waiting] = [getNetworkQuality(state, store), getCpuPressure(state, store)];

@@ -43,8 +43,8 @@ function assessStale(facts: TikvFacts): Assessment {
 }
 
 /**
- * Candidate cause with no automatic repair. Only an operator can distinguish lost data from a cluster that was replaced
- * on purpose.
+ * Candidate cause for a PD that reports a different cluster ID. It has no automatic repair, because only an operator
+ * can distinguish lost data from a cluster that was replaced on purpose.
  */
 export const buildPdDataLostCandidate = (): TikvCandidate => ({
   cause: { class: 'pd-data-lost', target: 'pd' },

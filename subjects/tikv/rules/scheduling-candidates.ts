@@ -17,8 +17,8 @@ import { buildSchedulerRemovalSteps, buildUnblockSteps } from './scheduling-repa
 type TikvCandidate = CandidateCause<TikvState>;
 
 /**
- * Candidate causes in PD's scheduler configuration. Nothing is broken in these cases, and PD's own API shows the
- * setting.
+ * Lists the candidate causes in PD's scheduler configuration. No node has failed in these cases, and PD's own API shows
+ * the setting responsible.
  */
 export function listSchedulingCandidates(state: TikvState): readonly TikvCandidate[] {
   const [foreign, brakes] = [buildForeignSchedulerRepair(state), buildUnblockRepair(state)];
@@ -104,11 +104,15 @@ function assessSchedulingStopped(facts: TikvFacts): Assessment {
   );
 }
 
-/** Lower confidence for a pause that accompanies an added scheduler, so that the two do not compete. */
+/**
+ * Confidence that scheduling is stopped when a non-default scheduler is also present. It is lower so that the two
+ * causes do not compete.
+ */
 const SECONDARY_CONFIDENCE = 0.6;
 
 /**
- * Defers the assessment while any store is dead or unresponsive. Replicas and leaders move only among healthy stores.
+ * Keeps a scheduling cause open while any store is dead or unresponsive, because replicas and leaders move only among
+ * healthy stores. Returns `null` if all stores are healthy.
  */
 function deferWhileStoresDown({ state }: TikvFacts, message: string): Assessment | null {
   const missing = state.vitals.stores.filter((store) => {
@@ -119,7 +123,10 @@ function deferWhileStoresDown({ state }: TikvFacts, message: string): Assessment
   return tooEarly(0.5, `${message}; ${missing.map(({ name }) => name).join(', ')} must recover first`);
 }
 
-/** Assesses the cause when PD did not return its configuration. It is suspected only if a store lost leaders. */
+/**
+ * Assesses a scheduling cause when PD did not return its scheduler configuration. The cause stays unlikely unless a
+ * store lost leaders.
+ */
 function assessWithoutPdData(facts: TikvFacts, because: string, decidedBy: string): Assessment {
   const moved = facts.state.vitals.stores.filter(({ name }) => {
     const loss = getLeaderLoss(facts.state, name);

@@ -21,8 +21,8 @@ export function buildSchedulerRemovalSteps(state: TikvState): readonly StepDraft
 const MAX_INDIVIDUAL_RESUMES = 2;
 
 /**
- * Returns the steps that let PD schedule again. Returns `null` if the blockers are unknown or one of them may only be
- * lifted by an operator.
+ * Returns the steps that let PD schedule again. Returns `null` if the settings that block scheduling are unknown, or
+ * include `halt-scheduling`, which only an operator may turn off.
  */
 export function buildUnblockSteps(state: TikvState): readonly StepDraft[] | null {
   const blockers = listSchedulingBlockers(state);

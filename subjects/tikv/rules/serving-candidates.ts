@@ -69,8 +69,8 @@ function assessPaused(facts: TikvFacts, store: Target): Assessment {
 }
 
 /**
- * Candidate cause for a store that is being removed. Only an operator knows whether that is a mistake, so policy must
- * allow the cancellation. It is too late once the last region has left.
+ * Candidate cause for a store that is being removed. Only an operator knows whether the removal is a mistake, so Medic
+ * cancels it only if policy allows. It cannot be cancelled once the last region has left.
  */
 export function buildStoreOfflineCandidate(store: Target, clusterState: TikvState): TikvCandidate {
   const storeQuery = buildStoreQuery(getPdStoreId(clusterState, store));

@@ -28,8 +28,8 @@ const HOST_CPU_HINT = 'on the host: nr_throttled in `cpu.stat`, and the machine 
 const HOST_DISK_HINT = 'on the host: disk latency (`iostat -x`)';
 
 /**
- * Candidate causes that slow a store without stopping it. The scores from PD and from peers arrive with heartbeats, so
- * they lag.
+ * Lists the candidate causes that slow a store without stopping it. The slow scores that reveal them reach PD with
+ * heartbeats, so the scores lag behind the fault.
  */
 export function listSlowStoreCandidates(store: Target, state: TikvState): readonly TikvCandidate[] {
   const pd = findStore(state, store)?.pd;
@@ -49,7 +49,7 @@ export function listSlowStoreCandidates(store: Target, state: TikvState): readon
   ];
 }
 
-/** Inputs to the assessments below. */
+/** Inputs for assessing why a store is slow. */
 interface SlownessFacts {
   readonly facts: TikvFacts;
   readonly store: Target;
@@ -61,8 +61,8 @@ interface SlownessFacts {
 }
 
 /**
- * Runs an assessment only if the process is running and the score history is available, which requires continuous
- * monitoring.
+ * Calls `assess` only if the store's process is running and its slow score history is available. That history requires
+ * continuous monitoring.
  */
 function assessRunning(facts: TikvFacts, store: Target, assess: (sight: SlownessFacts) => Assessment): Assessment {
   const host = getHostReport(facts, store);
@@ -79,8 +79,8 @@ function assessRunning(facts: TikvFacts, store: Target, assess: (sight: Slowness
 }
 
 /**
- * TiKV raises `slow_score` only for its own delays. It goes 2, 8, 16, 64, 100 in steps of 10 s, before any peer reports
- * slowness.
+ * Assesses whether a store is starved of CPU. TiKV raises `slow_score` only for the store's own delays. The score goes
+ * 2, 8, 16, 64, 100 in steps of 10 s, before any peer reports slowness.
  */
 function assessCpu(slowness: SlownessFacts): Assessment {
   const { port, slow, network, store, all } = slowness;
@@ -174,8 +174,8 @@ function assessPeerLink(slowness: SlownessFacts): Assessment {
 }
 
 /**
- * Assesses a store that is slow or unresponsive to Medic's clients with no score to explain it. Waits for the scores
- * first.
+ * Assesses a store that is slow or unresponsive to Medic although no slow score has risen. If the store is
+ * unresponsive, first allows time for scores to arrive. Returns `null` if the store is neither slow nor unresponsive.
  */
 function assessUnexplained({ facts, store, port, network, all }: SlownessFacts, decidedBy: string): Assessment | null {
   const { state } = facts;
@@ -207,10 +207,10 @@ function describeSlowness(state: TikvState, store: Target): string | null {
   return answers && `${store} takes at least ${answers.quickestMs} ms to respond, up from ${answers.usualMs} ms`;
 }
 
-/** Number of heartbeats after which every peer has reported its score for a store. */
+/** Number of heartbeat intervals after which every peer has reported its network slow score for a store. */
 const HEARTBEATS_UNTIL_SCORES = 3;
 
-/** Checks whether the latest rise is so recent that other stores may still report one. */
+/** Checks whether the latest rise in a network slow score is so recent that other stores may still report one. */
 function isRiseRecent({ facts, network }: SlownessFacts): boolean {
   const ages = [...network.about, ...network.by].map(({ since }) => getAgeMs(facts.state, since));
   return Math.min(...ages) <= 1.5 * getTimings(facts.state).storeHeartbeatMs;
@@ -227,7 +227,10 @@ function hasHeartbeatSinceRise({ facts, store, network }: SlownessFacts): boolea
   return heartbeat !== null && first !== undefined && heartbeat > first;
 }
 
-/** Far longer than a status port takes to respond, even on a busy machine. */
+/**
+ * Response time at which a status port counts as slow. It is far longer than the port normally takes, even on a busy
+ * machine.
+ */
 const SLOW_RESPONSE_MS = 300;
 
 const isSlowToRespond = (port: Reachability): boolean =>

@@ -253,8 +253,9 @@ function assessWithHeartbeats(facts: TikvFacts, store: Target, port: ReportedFac
 }
 
 /**
- * Defers the assessment if a store that responds but lost its leaders may have just recovered. Clients soon stop
- * sending it requests, so their failures leave the window whatever the cause.
+ * Keeps link loss open for a store that responds but whose client requests recently failed, because it may have just
+ * recovered. Clients soon stop sending requests to a store that lost its leaders, so the failures drop out of the
+ * client metrics whatever the cause.
  */
 function assessRecentlyRecovered({ vitals: { clients } }: TikvState, store: Target): Assessment | null {
   const served = clients?.known ? clients.value[store] : undefined;

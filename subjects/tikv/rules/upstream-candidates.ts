@@ -11,9 +11,9 @@ import type { TikvFacts } from './responses.js';
 import { getEvidenceId, getSingleHostReport } from './responses.js';
 
 /**
- * Cluster-wide causes of uneven or missing leaders and replicas, which are checked before PD's scheduler configuration
- * is changed. This takes one query to PD, plus one to the host if a single host runs all nodes. A store that turns out
- * to be affected gets its own ticket.
+ * Lists the store failures that could be behind uneven or missing leaders and replicas. They are checked before PD's
+ * scheduler configuration is changed. This takes one query to PD, plus one to the host if a single host runs all nodes.
+ * A store that turns out to be affected gets its own ticket.
  */
 export function listUpstreamCandidates(state: TikvState): readonly CandidateCause<TikvState>[] {
   const host = buildSingleHostQuery(state);
@@ -50,7 +50,7 @@ function assessProcesses(facts: TikvFacts, wrong: ProcessStatus['state']): Asses
   });
 }
 
-/** Returns the process statuses from the cluster state, for which each host was already queried. */
+/** Returns the process statuses from the cluster state. Each host was already queried when that state was collected. */
 function getStatusesFromState({ state, stateId: id }: TikvFacts): ReportedFact<ReadonlyMap<string, ProcessStatus>> {
   const nodes = [...state.vitals.pd, ...state.vitals.stores];
   const hidden = nodes.map(({ witness }) => witness).find(({ known }) => !known);
@@ -59,7 +59,10 @@ function getStatusesFromState({ state, stateId: id }: TikvFacts): ReportedFact<R
   return { value: new Map(known), id, why: '' };
 }
 
-/** Fallback for when no host data is available. A process that just sent a heartbeat is running. */
+/**
+ * Rules out dead or frozen stores without host data if every store has a fresh heartbeat, since only a running process
+ * sends one. Returns `null` otherwise.
+ */
 function assessByHeartbeats(facts: TikvFacts): Assessment | null {
   const storesEvidenceId = getEvidenceId(facts, buildStoresQuery());
   const { state, stateId } = facts;

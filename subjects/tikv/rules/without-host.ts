@@ -7,8 +7,8 @@ import type { TikvState } from '../state.js';
 import { getStatusPortReport } from './responses.js';
 
 /**
- * Wraps a rule for inaccessible hosts. If a host query would have been decisive, the assessment uses the port alone
- * where it can, and otherwise says what an operator must check.
+ * Wraps a diagnosis rule to handle hosts that Medic cannot access. If a host query would have been decisive, the
+ * assessment uses the status port alone where it can, and otherwise says what an operator must check.
  */
 export const withNoHostFallback = (rule: DiagnosisRule<TikvState>): DiagnosisRule<TikvState> => ({
   ...rule,

@@ -7,7 +7,8 @@ const buildPdQuery = (path: string): HttpCall => ({ kind: 'http', api: 'pd', met
 const SECTIONS = ['schedule', 'replication', 'pd-server'] as const;
 
 /**
- * Limits and schedulers have their own health checks. The dashboard address only records where PD placed its dashboard.
+ * Settings that are not compared with their defaults. Limits and schedulers have their own health checks. The dashboard
+ * address only records where PD placed its dashboard.
  */
 const NOT_COMPARED = /^(store-limit|schedulers-|max-merge-region-keys$|dashboard-address$)/;
 
@@ -32,7 +33,10 @@ function getSection(config: unknown, section: string): Readonly<Record<string, u
   return typeof found === 'object' && found !== null ? (found as Record<string, unknown>) : {};
 }
 
-/** PD encodes some booleans as strings, and an empty list as `null` or `""`. */
+/**
+ * Formats a setting so that equivalent values compare as equal. PD encodes some booleans as strings, and an empty list
+ * as `null` or `""`.
+ */
 const formatValue = (value: unknown): string => {
   if (value === null || value === undefined || value === '') return 'empty';
   return typeof value === 'object' ? JSON.stringify(value) : String(value);

@@ -41,7 +41,10 @@ function listColdStartExpectations(state: TikvState): Expectation[] {
   return [{ kind: 'cold-start', target: null, reason }];
 }
 
-/** PD balances scores, not counts. With different weights or sizes, equal scores mean uneven counts. */
+/**
+ * Reports uneven leader or region counts as expected if the stores' balance scores are equal. PD balances scores, not
+ * counts, so stores with different weights or sizes have uneven counts.
+ */
 function listEqualScoreExpectations(clusterState: TikvState): Expectation[] {
   const opinions = clusterState.vitals.stores
     .filter((store) => !isTiFlashStore(store))

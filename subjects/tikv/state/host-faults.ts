@@ -13,19 +13,25 @@ export type HostFaultKind = 'packet-filter' | 'slow-queue';
 
 export const HOST_FAULT_KINDS: readonly HostFaultKind[] = ['packet-filter', 'slow-queue'];
 
-/** A firewall rule or a queue that is shown to harm traffic between members. */
+/** A firewall rule or traffic shaper that is shown to disrupt traffic between members. */
 export interface HostFault {
-  /** A node on the host that has the rule or queue. */
+  /** A node on the host that has the firewall rule or traffic shaper. */
   readonly node: Target;
-  /** `INPUT -s 10.0.1.4/32 -j DROP`, `host0 tbf rate 256Kbit burst 1600b lat 262ms` */
+  /**
+   * The firewall rule or traffic shaper as text, such as `INPUT -s 10.0.1.4/32 -j DROP` or `host0 tbf rate 256Kbit
+   * burst 1600b lat 262ms`.
+   */
   readonly name: string;
-  /** The measurement that shows the harm. */
+  /** The measurement that shows that traffic is disrupted. */
   readonly evidence: string;
-  /** The nodes whose connections it harms. */
+  /** The nodes whose connections this fault disrupts. */
   readonly affects: readonly Target[];
-  /** `null` if Medic must not delete it, or could not restore it. */
+  /**
+   * The commands that delete and restore the rule or shaper. `null` if Medic must not delete it, or could not restore
+   * it.
+   */
   readonly removal: Removal | null;
-  /** True if deleting it also lets in addresses outside the cluster. */
+  /** True if deleting the firewall rule also lets in addresses outside the cluster. */
   readonly opensPort: boolean;
 }
 
@@ -34,7 +40,7 @@ export interface HostFault {
  * `doubt` is `null`.
  */
 export interface HostFaultCheck {
-  /** Listed in deletion order. */
+  /** The faults that were found, in the order in which to delete them. */
   readonly obstacles: readonly HostFault[];
   /** The reason why there may be another fault, or `null` if there is no such reason. */
   readonly doubt: string | null;
@@ -46,7 +52,10 @@ export function checkHostFaults(state: TikvState, node: Target, kind: HostFaultK
   return kind === 'packet-filter' ? checkRules(state, node, traffic) : checkQueues(state, node, traffic);
 }
 
-/** Rules are deleted from the last to the first, so that a rollback finds each recorded position valid. */
+/**
+ * Finds the firewall rules that block traffic between members. They are listed for deletion from last to first, so that
+ * each recorded position is still valid during a rollback.
+ */
 function checkRules(state: TikvState, node: Target, { rules, rulesGap }: HostTraffic): HostFaultCheck {
   const blocking = rules.filter(({ status }) => status === 'blocks').sort((a, b) => b.position - a.position);
   const unclear =
@@ -77,7 +86,10 @@ function isAllowlist({ units = [], vitals }: TikvState, { scope, connections }: 
   return scope === 'ports' && targets.size === 1 && vitals.stores.some(({ name }) => getsPast(getHost(name)));
 }
 
-/** Blames a queue only while it is delaying packets and the host's round trips are worse than those of other hosts. */
+/**
+ * Finds the traffic shapers that disrupt traffic. A shaper counts only while it is delaying packets and the host's
+ * round trips are worse than those of other hosts.
+ */
 function checkQueues(state: TikvState, node: Target, { queues, rulesGap }: HostTraffic): HostFaultCheck {
   if (queues === null) return { obstacles: [], doubt: `the traffic shapers on the host of ${node} could not be read` };
   const networkQuality = getNetworkQuality(state, node);
@@ -132,7 +144,10 @@ export function locateHostFault(state: TikvState, node: Target): Target {
 
 const MAX_LISTED = 40;
 
-/** Returns one line about the rules and queues that harm or may harm traffic, or no line if there are none. */
+/**
+ * Returns one line about the firewall rules and traffic shapers that disrupt or may disrupt traffic, or no line if
+ * there are none.
+ */
 export function summarizeHostFaults(state: TikvState): readonly string[] {
   const nodes = [...new Map(state.units?.map(({ host, node }) => [host, node])).values()];
   const parts = nodes.flatMap((node) => {

@@ -12,8 +12,8 @@ const MAX_EVICTION_MS = 15 * 60_000;
  * Returns the store whose leaders are being evicted for a planned restart. TiUP and the Kubernetes operator do this one
  * store at a time during an upgrade or reload. An eviction explains only the symptoms that it causes.
  *
- * @returns `null` if there is no eviction, several stores are evicted, or the eviction is old enough to have been
- *   forgotten.
+ * @returns `null` if there is no eviction, several stores are evicted, or the eviction has lasted so long that it was
+ *   probably left behind by mistake.
  */
 export function findStoreBeingRestarted(state: TikvState): Target | null {
   const { scheduling, trends, stores } = state.vitals;

@@ -18,5 +18,8 @@ export function describePdMember({ name, reach, quorum }: PdMember): string {
   return `${name} ${reach.known && reach.value.kind !== 'answers' ? describeReachability(reach.value) : quorum.reason}`;
 }
 
-/** Checks whether nothing is known about a member. One that refused a connection or timed out was checked. */
+/**
+ * Checks whether Medic could not check a PD member at all. A refused connection or a timeout is a result, so such a
+ * member counts as checked.
+ */
 export const isUnchecked = ({ reach, quorum }: PdMember): boolean => !reach.known && !quorum.known;

@@ -69,15 +69,18 @@ function explainStalePdView(state: TikvState, store: PdStore): string | null {
 }
 
 /**
- * Checks whether the current leader has had a heartbeat from the store. Scores exist only in the leader's memory, so a
- * score proves that it has.
+ * Checks whether the current PD leader has had a heartbeat from the store. Slow scores exist only in the leader's
+ * memory, so having one for the store proves that a heartbeat arrived.
  */
 function hasReceivedHeartbeat({ seenSince, seenBy }: PdLeadership, { lastHeartbeat, slowScore }: PdStore): boolean {
   if (lastHeartbeat !== null && lastHeartbeat >= seenSince) return true;
   return seenBy === 'first-look' && slowScore !== null;
 }
 
-/** A store sends its first heartbeat one interval after it registers. Until then PD reports it as Down. */
+/**
+ * Explains that a store's first heartbeat is not due yet, or returns `null`. A store sends it one interval after it
+ * registers, and until then PD reports the store as Down.
+ */
 function explainFirstHeartbeatWait(state: TikvState, { startedAt }: PdStore): string | null {
   if (startedAt === null) return null;
   const sinceStart = getAgeMs(state, startedAt);

@@ -11,7 +11,9 @@ import { getTimings, isResponding } from './lookup.js';
 import { describePdMember, getPdMajority } from './pd-quorum.js';
 import { explainNewPdLeader, getPdStoreView, type PdStoreView } from './pd-store-view.js';
 
-/** Builds the groups and members for the quorum check. There is one group per region and one for PD itself. */
+/**
+ * Builds the Raft groups and their members for the quorum check. There is one group per region and one for PD itself.
+ */
 export function buildQuorumState(state: TikvState): QuorumState {
   const { placement, vitals } = state;
   const regions = placement.known ? placement.value.regions : [];
@@ -27,7 +29,10 @@ export function buildQuorumState(state: TikvState): QuorumState {
   };
 }
 
-/** Describes the regions that were not listed, which are either verified by counts or unknown. */
+/**
+ * Describes the regions that were not listed individually. Either PD's counts show that they are fully replicated, or
+ * their state is unknown.
+ */
 function buildUnlistedGroups(state: TikvState): Pick<QuorumState, 'alike' | 'unlisted'> {
   const { placement, vitals } = state;
   const stores = vitals.stores.filter((store) => !isTiFlashStore(store)).map(({ name }) => name);
@@ -50,7 +55,10 @@ function buildPdGroup(state: TikvState): Group {
   return { id: 'pd', ...getPdMajority(state), behind: [] };
 }
 
-/** A pending or down peer has no usable replica, even if its process is running. */
+/**
+ * Builds the Raft group for a region. A pending or down peer counts as behind, because it has no usable replica even if
+ * its process is running.
+ */
 function buildRegionGroup({ id, voters, pending, down }: PlacedRegion): Group {
   return {
     id: `region-${id}`,

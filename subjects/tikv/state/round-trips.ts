@@ -5,7 +5,9 @@ import { isMuchSlower } from '../../shared/host-diagnostics/round-trips.js';
 import type { TikvState } from '../state.js';
 import { getHostState } from './volumes.js';
 
-/** Round-trip time from a node's host to the other hosts, compared with theirs. */
+/**
+ * Round-trip time from a node's host to the other hosts, compared with the round-trip times that those hosts measure.
+ */
 export interface NetworkQuality {
   readonly ms: number;
   readonly othersMs: number;
@@ -51,7 +53,7 @@ const formatMs = (ms: number): string => (ms < 10 ? ms.toFixed(1) : ms.toFixed(0
 /** Traffic loss between a node and one other node. */
 export interface BrokenLink {
   readonly other: Target;
-  /** Description of the loss, such as `what tikv-2 sends to tikv-0 is lost`. */
+  /** Description of the loss, such as `packets from tikv-2 to tikv-0 are lost`. */
   readonly words: string;
 }
 

@@ -31,7 +31,7 @@ export type LimitName = keyof typeof DEFAULT_SCHEDULE_LIMITS;
 
 /** Default number of peers that a store may add or remove per minute. */
 export const DEFAULT_STORE_LIMIT = 15;
-/** Below 10% of the default, peers move too slowly to be useful. */
+/** Lowest usable store limit, in peers per minute. Below 10% of the default, peers move too slowly to be useful. */
 const MIN_USABLE_STORE_LIMIT = DEFAULT_STORE_LIMIT / 10;
 
 export const STORE_LIMITS = ['add-peer', 'remove-peer'] as const;
@@ -47,7 +47,7 @@ export type SchedulingBlocker =
   | { readonly kind: 'halt' }
   /** A leader weight of 0, which makes PD move all leaders off the store and assign it none. */
   | { readonly kind: 'leader-weight'; readonly store: string }
-  /** `store` is Medic's name for the store. */
+  /** A store's add-peer or remove-peer limit that is too low. `store` is Medic's name for the store. */
   | {
       readonly kind: 'store-limit';
       readonly store: string;
@@ -55,7 +55,10 @@ export type SchedulingBlocker =
       readonly rate: number;
     };
 
-/** Lists the scheduling blockers. Returns `null` if none were found but part of the configuration could not be read. */
+/**
+ * Lists the settings that block scheduling. Returns `null` if none were found but part of the configuration could not
+ * be read.
+ */
 export function listSchedulingBlockers(state: TikvState): readonly SchedulingBlocker[] | null {
   const { paused, limits } = state.vitals.scheduling;
   const blockers: readonly SchedulingBlocker[] = [

@@ -98,7 +98,7 @@ function formatStoreLine(state: TikvState, store: Store): string {
 
 function describePdStoreView(clusterState: TikvState, store: Store): string {
   const pdView = getPdStoreView(clusterState, store);
-  // The reason why PD is unreadable has its own line.
+  // If PD is unreadable, omit the reason here, because the summary's PD line gives it.
   if (pdView.kind === 'unknown') return `state in PD unknown${store.pd.known ? ` (${pdView.why})` : ''}`;
   if (pdView.kind === 'unlisted') return 'not listed by PD';
   const { state, leaders, pendingPeers } = pdView.store;
@@ -126,7 +126,7 @@ function formatRegionsLine({ vitals: { regions, leadership } }: TikvState): stri
 /** When at least this many stores have the same leader count, they are grouped instead of named. */
 const MIN_STORES_TO_GROUP = 3;
 
-/** Summarizes leader counts, for example `leaders: tikv-2 0, 6 each on 3 others`. */
+/** Summarizes leader counts, for example `leaders: tikv-2 0, 6 each on 3 other stores`. */
 function formatLeadersLine(state: TikvState): string {
   const { stores, leadership } = state.vitals;
   if (!leadership.known && stores.every(({ pd }) => !pd.known)) {
@@ -195,8 +195,8 @@ function formatSignalsLine(state: TikvState): readonly string[] {
 }
 
 /**
- * Maximum number of score rises shown. A slow pair of stores produces two, and one store that is slow to all others a
- * few more.
+ * Maximum number of slow score rises shown. A slow link between two stores produces two rises, and a store that is slow
+ * to all the others produces a few more.
  */
 const MAX_RISES_SHOWN = 6;
 

@@ -5,13 +5,13 @@ import type { ResponseTimes, ScoreRise, TikvState } from '../state.js';
 import { findStore, getAgeMs, getTimings } from './lookup.js';
 import { getPdStoreView, isUpWithFreshHeartbeat } from './pd-store-view.js';
 
-/** A store's network problems with other stores, based on the scores that rose. */
+/** A store's network problems with other stores, based on the network slow scores that rose. */
 export interface NetworkProblems {
   /** Elevated scores that other stores report about this one. */
   readonly about: readonly ScoreRise[];
   /** Elevated scores that this store reports about others. */
   readonly by: readonly ScoreRise[];
-  /** The other stores involved in either list. */
+  /** The other stores that appear in `about` or `by`. */
   readonly with: ReadonlySet<string>;
   /**
    * Stores whose score for this one fell within the last region heartbeat interval. Under packet loss, scores rise and
@@ -22,7 +22,7 @@ export interface NetworkProblems {
   readonly isSlow: boolean;
 }
 
-/** Network scores that rose between this store and others. */
+/** Returns the network slow scores that rose between this store and others. */
 export function getNetworkProblems(state: TikvState, store: Target): Reading<NetworkProblems> {
   const { networkScore } = PROFILES[state.profile].remark;
   return mapReading(state.vitals.trends.rises, (scoreRises) => {
@@ -43,9 +43,9 @@ export function getNetworkProblems(state: TikvState, store: Target): Reading<Net
 }
 
 /**
- * Returns the rise in this store's `slow_score`, which responds to its own disk and CPU but not to the network. The
- * score can double per round, so one brief spike can add 25% to a score that is still high from earlier. A rise of less
- * than double is therefore ignored.
+ * Returns the rise in this store's `slow_score`, which responds to the store's own disk and CPU but not to the network.
+ * A real problem can double the score at each update, whereas one brief spike can add 25% to a score that is still high
+ * from earlier. A rise to less than double is therefore ignored.
  */
 export function getSlowScoreRise(state: TikvState, store: Target): Reading<ScoreRise | null> {
   const { slowScore } = PROFILES[state.profile].remark;
@@ -93,9 +93,10 @@ function getStoreLinks(store: Target, scoreRises: readonly ScoreRise[]) {
   return {
     store,
     to: [...new Set(own.map(({ reporter, about }) => (reporter === store ? about : reporter)))].sort(),
-    // One brief spike can push a score that is still high from an earlier problem to the maximum.
+    // Ignore scores that have not doubled. One brief spike can push a score that is still high from an earlier problem
+    // to the maximum.
     worst: Math.max(0, ...own.flatMap(({ from, to }) => (to >= 2 * from ? [to] : []))),
-    /** Time of the first report about this store, in epoch milliseconds. */
+    /** Time at which another store first reported this store as slow, in epoch milliseconds. */
     blamedAt: Math.min(...own.flatMap(({ about, since }) => (about === store ? [Date.parse(since)] : []))),
   };
 }

@@ -31,6 +31,6 @@ export function listStrayFiles(clusterState: TikvState, node: Target): readonly 
   if (!state || !full) return [];
   const home = state.volumes.filter(({ mount }) => mount === '/' || HOLDING_DIR.startsWith(mount)).at(-1);
   if (!home || home.mount === full.mount) return [];
-  // Leave at least half of the destination's free space.
+  // Move a file only if at least half of the destination's free space would remain.
   return (state.strays ?? []).filter(({ bytes }) => 2 * bytes < home.free);
 }

@@ -5,7 +5,10 @@ import { selectNextLeader } from '../placement.js';
 import type { SchedulingRound } from '../scheduler.js';
 import { isInJointState } from '../step.js';
 
-/** Exits a joint state that no operator is handling (PD: `joint_state_checker.go`). */
+/**
+ * Proposes an operator that takes a region out of a joint consensus state that no operator is handling (PD:
+ * `joint_state_checker.go`).
+ */
 export function checkJointState(round: SchedulingRound, report: RegionReport): OperatorDraft | null {
   if (!isInJointState(report)) return null;
   const newLeader = selectNextLeader(round, report, report.leader?.storeId ?? 0);

@@ -31,7 +31,9 @@ interface RegionFitContext {
   readonly fit: Fit;
 }
 
-/** Removes an extra peer, but only once the others are healthy. Until then, it may be needed. */
+/**
+ * Removes an extra peer, but only once the region's other peers are healthy. Until then, the extra peer may be needed.
+ */
 function removeOrphan(round: SchedulingRound, { report, fit }: RegionFitContext): OperatorDraft | null {
   const [orphan] = fit.orphans;
   if (orphan === undefined || fit.kept.some((peer) => isDownOrPending(report, peer))) return null;

@@ -7,18 +7,18 @@ import { isHealthy, listFollowerStoreIds, listIdleRegions, type SchedulingRound 
 /** The scheduler's name in PD. */
 export const BALANCE_LEADER = 'balance-leader-scheduler';
 /**
- * Leader count imbalance that PD tolerates on each side (PD: `leaderTolerantSizeRatio`), unless `tolerant-size-ratio`
- * is set.
+ * Number of leaders by which PD lets the source and the target of a transfer each be out of balance (PD:
+ * `leaderTolerantSizeRatio`), unless `tolerant-size-ratio` is set.
  */
 const TOLERANCE = 5;
 
 /**
  * Moves up to `batch` leaders from stores with many to stores with few (PD: `balance_leader.go`). Two stores are
- * balanced if they differ by at most twice the tolerance. Transfers in progress count as complete on both the source
- * and the target.
+ * balanced if their leader counts differ by at most twice the tolerance. Transfers in progress count as complete on
+ * both the source and the target.
  *
- * Leader counts come from the previous round, because PD's counts lag behind heartbeats. As a result it moves slightly
- * too many leaders (28, 0, 0 ends as 12, 8, 8).
+ * Leader counts come from the previous round, because PD's counts lag behind heartbeats. As a result, the scheduler
+ * moves slightly too many leaders. For example, counts of 28, 0, 0 end as 12, 8, 8.
  */
 export function balanceLeaders(round: SchedulingRound, { batch }: { readonly batch: number }): OperatorDraft[] {
   const drafts: OperatorDraft[] = [];

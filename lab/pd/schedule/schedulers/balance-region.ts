@@ -10,10 +10,14 @@ import { isInJointState } from '../step.js';
 
 /** The scheduler's name in PD. */
 export const BALANCE_REGION = 'balance-region-scheduler';
-/** Factor by which the influence of running operators is amplified (PD: `influenceAmp`). */
+/**
+ * Factor by which the size of unfinished peer moves is multiplied when deciding whether to move another peer (PD:
+ * `influenceAmp`).
+ */
 const INFLUENCE_AMPLIFICATION = 100;
 /**
- * Tolerance as a fraction of the highest region count on any store, with a minimum of one region (PD: `adjustRatio`).
+ * Tolerated imbalance, as a fraction of the highest region count on any store (PD: `adjustRatio`). At least one region
+ * is always tolerated.
  */
 const TOLERANCE_RATIO = 0.005;
 

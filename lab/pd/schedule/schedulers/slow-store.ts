@@ -15,8 +15,8 @@ export function getEvictedSlowStore({ scene }: ClusterSnapshot): number | null {
 
 /**
  * Decides which slow store should have its leaders evicted (PD: `evict_slow_store.go`). Only one store is evicted at a
- * time, and only if no other store is slow, since that would suggest a shared cause. The eviction ends once the store
- * has recovered and the recovery duration has passed.
+ * time, and only if no other store is slow, since several slow stores suggest a shared cause. The eviction ends once
+ * the store has recovered and the recovery duration has passed.
  */
 export function selectSlowStoreToEvict(
   survey: ClusterSnapshot,

@@ -6,7 +6,7 @@ import { type Hit, tracePacket } from './trace.js';
 /** Network readings, keyed by host name. */
 export type Readings = ReadonlyMap<string, NetworkReading>;
 
-/** A rule that may stop one packet of a connection. */
+/** A firewall rule that may stop one packet of a connection. */
 export interface ConnectionHit extends Hit {
   readonly host: string;
   readonly packet: Packet;

@@ -3,16 +3,19 @@ import type { Connection, RuleFinding } from '../traffic.js';
 import type { ConnectionHit } from './connection.js';
 import { isDropRule } from './ruleset.js';
 
-/** A connection that some rule may stop, and what happened when it was tried. */
+/** A connection that some firewall rule may stop, and the result of testing it. */
 export interface Trial extends Connection {
   readonly hits: readonly ConnectionHit[];
-  /** `null` if it could not be tried. */
+  /** Result of the connection attempts, or `null` if the connection could not be tested. */
   readonly result: ProbeResult | null;
 }
 
 export interface FindingsInput {
   readonly trials: readonly Trial[];
-  /** By how much a rule's counter grew during the trials; `null` if the rule has no counter or it was not read again. */
+  /**
+   * Returns the increase of a rule's packet counter during the connection tests, or `null` if the rule has no counter
+   * or the counter was not read again.
+   */
   readonly growth: (hit: ConnectionHit) => number | null;
   readonly scope: (hit: ConnectionHit) => RuleFinding['scope'];
 }
@@ -23,7 +26,10 @@ interface EvaluatedHit {
   readonly status: RuleFinding['status'];
 }
 
-/** Decides what the trials show about each rule. A rule has one finding for each status that it has on some connection. */
+/**
+ * Determines what the connection tests show about each firewall rule. A rule gets one finding for each status that it
+ * has on some connection.
+ */
 export function evaluateRules(input: FindingsInput): readonly (RuleFinding & { readonly host: string })[] {
   const byRule = new Map<string, EvaluatedHit[]>();
   for (const evaluation of input.trials.flatMap((trial) => evaluateTrial(trial, input))) {

@@ -17,7 +17,7 @@ import {
 export interface IptablesMatches {
   readonly matches: Match;
   readonly isRandom: boolean;
-  /** The target of `-j` or `-g`; `null` for a rule that only counts. */
+  /** The target of `-j` or `-g`, or `null` for a rule that only counts packets. */
   readonly target: { readonly name: string; readonly isGoto: boolean } | null;
 }
 
@@ -77,7 +77,10 @@ const OPTIONS: Readonly<Record<string, (value: string, second: string) => Match>
 
 const MODULES = new Set(Object.keys(OPTIONS).map((key) => key.split(' ')[0]));
 
-/** `localWhen` is the direction in which the tested address belongs to this host. */
+/**
+ * Matches an `addrtype` test such as `LOCAL`. `localWhen` is the packet direction in which the tested address belongs
+ * to this host.
+ */
 function matchAddressType(type: string, localWhen: 'in' | 'out'): Match {
   if (type === 'MULTICAST' || type === 'BROADCAST') return NEVER;
   if (type !== 'LOCAL') return UNKNOWN;

@@ -22,8 +22,8 @@ export interface NftStatement {
 }
 
 /**
- * Reads one nftables rule. A verdict map gives one statement for each of its entries. Expressions are read from the left; from the
- * first one that Medic does not know, the match is unknown.
+ * Parses one nftables rule. A verdict map gives one statement for each of its entries. Expressions are read from left
+ * to right. If Medic does not recognise one, the rest of the match is unknown.
  */
 export function readNftRule(spec: string): readonly NftStatement[] {
   const [, head, entries] = /^(.*) vmap \{ (.*) \}/.exec(spec.replace(COMMENT, '')) ?? [];
@@ -35,7 +35,10 @@ const COMMENT = / ?comment "[^"]*"$/;
 const NO_EFFECT = /^(?:counter(?: name \S+)?|log(?: (?:prefix "[^"]*"|(?:level|group|flags|snaplen) \S+))*)(?: |$)/;
 const RANDOM = /^numgen (?:random|inc) mod \d+ (?:[<>!]=? )?[\d-]+(?: |$)/;
 const EXPRESSION = /^((?:meta |ip |tcp |th |ct )?\w+) (!= )?(\{ [^}]* \}|"[^"]*"|[^\s.&]\S*)(?: (?![.&|/] )|$)/;
-/** An expression about another protocol implies that protocol, so it never matches TCP over IPv4. */
+/**
+ * Matches an expression about a protocol other than TCP over IPv4. Such an expression implies its protocol, so its rule
+ * never applies to the packets that Medic traces.
+ */
 const OTHER_PROTOCOL = /^(?:ip6|udp|udplite|icmp|icmpv6|igmp|sctp|dccp|esp|ah) /;
 
 function readStatement(spec: string): NftStatement {
@@ -89,7 +92,9 @@ const VERDICT = /(?:^| )(?:(accept|drop|return|continue)|(reject)(?: with [\w -]
 const OPAQUE =
   /(?:^| )(?:[sd]nat (?:ip6? )?to|masquerade|redirect|tproxy|notrack|synproxy|fwd|vmap|jump \{|goto \{|xt target|(?:addr|port) set)(?: |$)/;
 
-/** `isWhole` is true if the text is nothing but the verdict. */
+/**
+ * Parses the verdict in the remaining text of a rule. `isWhole` is true if the text contains nothing but the verdict.
+ */
 function readVerdict(text: string): { readonly verdict: Verdict; readonly isWhole: boolean } {
   if (OPAQUE.test(text)) return { verdict: { kind: 'opaque' }, isWhole: false };
   if (/(?:^| )queue(?: |$)/.test(text)) return { verdict: { kind: 'queue' }, isWhole: text.startsWith('queue') };

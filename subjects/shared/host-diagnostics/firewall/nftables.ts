@@ -3,11 +3,14 @@ import { type NftStatement, readNftRule } from './nftables-matches.js';
 import { ALWAYS, allOf, UNKNOWN } from './packet.js';
 import { type Chain, type Hook, numberDuplicates, type Removal, type Rule, type Ruleset } from './ruleset.js';
 
-/** Where distributions install `nft`. */
+/** The path at which Linux distributions install `nft`. */
 export const NFT = '/usr/sbin/nft';
 export const LIST_NFT = 'nft -a list ruleset';
 
-/** The text of a rule that Medic is willing to put into a command. A semicolon would start another nft command. */
+/**
+ * Matches the text of a drop or reject rule that is safe to put into a command. Semicolons are excluded, because one
+ * would start another nft command.
+ */
 export const SAFE_NFT_RULE = /^(?:[\w!][\w./:,!=@{}"*<% -]* )?(?:drop|reject(?: [\w -]+)?)(?: comment "[^";\n]*")?$/;
 
 const TABLE = /^table (\w+) (\S+) \{.*\n([\s\S]*?)^\}/gm;
@@ -65,7 +68,10 @@ function parseChain(text: string, location: Location): Chain {
   return { rules: numberDuplicates(rules), ...(base && { base }) };
 }
 
-/** Bridge and netdev chains apply only to some interfaces, so Medic cannot tell whether they see a packet. */
+/**
+ * Converts an nftables statement into a rule. Bridge and netdev chains apply only to some interfaces, so their rules
+ * are never a certain match.
+ */
 function toRule({ matches, isRandom, verdict }: NftStatement, spec: string, { family, table, chain }: Location) {
   return {
     name: `${table} ${chain} ${spec}`,
@@ -109,7 +115,10 @@ function parseBase(text: string, location: Location): Chain['base'] {
   };
 }
 
-/** A restored rule gets a new handle, so it is placed by index. */
+/**
+ * Builds the commands that delete and restore a rule, or returns `null` if they cannot be written safely. A restored
+ * rule gets a new handle, so its position is given by index.
+ */
 function buildRemoval(
   { table, chain }: Location,
   { spec, handle, index }: { readonly spec: string; readonly handle: string; readonly index: number },

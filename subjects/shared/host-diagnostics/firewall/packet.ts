@@ -1,7 +1,10 @@
 /** The result of a test on a packet. `null` means that Medic cannot tell. */
 export type Truth = boolean | null;
 
-/** An inclusive range of addresses or ports. A value that is not known exactly is the range it must lie in. */
+/**
+ * An inclusive range of addresses or ports. A value that is not known exactly is represented by the range that it must
+ * lie in.
+ */
 export type Range = readonly [first: number, last: number];
 
 /** One TCP packet over IPv4, as one host's firewall sees it. */
@@ -48,11 +51,14 @@ export const allOf =
 
 export const anyOf = (matches: readonly Match[]): Match => not(allOf(matches.map(not)));
 
-/** Matches an address against `10.0.1.4`, `10.0.0.0/8` or `10.0.1.4-10.0.1.9`. Any other form is unknown. */
+/**
+ * Matches an address against `10.0.1.4`, `10.0.0.0/8` or `10.0.1.4-10.0.1.9`. For any other form, the result is
+ * unknown.
+ */
 export const matchAddress = (field: 'source' | 'destination', text: string): Match =>
   matchRange(field, parseAddressRange(text));
 
-/** Matches a port against `20160`, `20160:20180` or `20160-20180`. A service name is unknown. */
+/** Matches a port against `20160`, `20160:20180` or `20160-20180`. For a service name, the result is unknown. */
 export function matchPort(field: 'sourcePort' | 'destinationPort', text: string): Match {
   const [, first, last = first] = /^(\d+)(?:[:-](\d+))?$/.exec(text) ?? [];
   return matchRange(field, first === undefined ? null : [Number(first), Number(last)]);
@@ -91,7 +97,7 @@ export function matchProtocol(protocol: string): Match {
   return /^[\w-]+$/.test(protocol) ? NEVER : UNKNOWN;
 }
 
-/** Matches a packet mark that is compared with `value`. */
+/** Matches the packet mark against `value`. The result is unknown if an earlier rule may have set a mark. */
 export const matchMark =
   (value: string): Match =>
   ({ mayBeMarked }) =>

@@ -9,24 +9,27 @@ export type Verdict =
   | { readonly kind: 'opaque' }
   | { readonly kind: 'jump' | 'goto'; readonly chain: string };
 
-/** Shell commands for root that delete something and restore it. */
+/** Shell commands, run as root, that delete a firewall rule or traffic shaper and restore it. */
 export interface Removal {
   readonly remove: string;
   readonly restore: string;
 }
 
 export interface Rule {
-  /** Unique on its host, for example `INPUT -s 10.0.1.4/32 -j DROP`. */
+  /** The rule's name, which is unique on its host, such as `INPUT -s 10.0.1.4/32 -j DROP`. */
   readonly name: string;
-  /** The position in its chain, counted from 1. */
+  /** The rule's position in its chain, counted from 1. */
   readonly position: number;
   readonly matches: Match;
   /** True if the rule applies only to a random share of the packets that it matches. */
   readonly isRandom: boolean;
   readonly verdict: Verdict;
-  /** The rule's packet counter; `null` if it has none. */
+  /** The rule's packet counter, or `null` if it has none. */
   readonly packets: number | null;
-  /** `null` for a chain's policy, and for a rule that cannot be written as a safe command. */
+  /**
+   * The commands that delete and restore the rule. `null` for a chain's policy, and for a rule that cannot be written
+   * as a safe command.
+   */
   readonly removal: Removal | null;
 }
 
@@ -38,7 +41,7 @@ export interface Chain {
   readonly base?: {
     readonly hook: Hook;
     readonly priority: number;
-    /** NAT chains see only the first packet of a connection. */
+    /** True for a NAT chain, which sees only the first packet of a connection. */
     readonly isNat: boolean;
     /** The default verdict, as a rule that matches every packet. */
     readonly policy: Rule;

@@ -3,8 +3,9 @@ import type { ConnectionHit } from './connection.js';
 import { ANY_ADDRESS, ANY_PORT, parseAddressRange, type Range } from './packet.js';
 
 /**
- * Determines which traffic deleting a rule would allow. Tests the rule against the same packet with every address, or
- * every port, outside the cluster. A rule that drops packets at random is not access control.
+ * Determines which traffic deleting a rule would allow. It tests the rule against the same packet with every address
+ * outside the cluster, and then with every port that the cluster does not use. A rule that drops packets at random is
+ * not access control, so its scope is always `members`.
  */
 export function getScope(
   { rule, packet }: ConnectionHit,

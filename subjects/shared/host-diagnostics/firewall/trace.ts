@@ -35,12 +35,15 @@ interface Trace {
   readonly ruleset: Ruleset;
   readonly hits: Hit[];
   packet: Packet;
-  /** True once a rule may have changed the packet. No later match is known after that. */
+  /** True once a rule may have changed the packet. From then on, it is unknown whether any later rule matches. */
   isRewritten: boolean;
   steps: number;
 }
 
-/** Nested chains can multiply the work without bound. Past this many rules, a jump is reported as a rule that may stop the packet. */
+/**
+ * Maximum number of rules evaluated for one packet, because nested chains can multiply the work without bound. Past
+ * this limit, a jump is not followed and is reported as a rule that may stop the packet.
+ */
 const MAX_STEPS = 100_000;
 
 const and = (a: Truth, b: Truth): Truth => (a === false || b === false ? false : a && b);

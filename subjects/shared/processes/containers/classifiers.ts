@@ -38,7 +38,7 @@ export const buildContainerClassifiers = (services: () => readonly Service[]): r
   ];
 };
 
-/** Resumes the main process when it runs inside a container. */
+/** Command that resumes a container's main process. It must be run inside the container. */
 export const RESUME_COMMAND = 'kill -CONT 1';
 
 const ENGINES: readonly string[] = ['docker', 'podman'];

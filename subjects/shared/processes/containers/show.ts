@@ -79,7 +79,7 @@ const SIGTERM_EXIT_CODE = 128 + 15;
 
 /**
  * Checks whether a container was stopped deliberately. That is the case if its restart policy should have restarted it
- * and did not. Without a restart policy, only the exit code shows it.
+ * and did not. Without a restart policy, the only sign is an exit code of 0 or the one for SIGTERM.
  */
 function wasStopped({ state, restarts, policy }: Container): boolean {
   if (state.StoppedByUser) return true;

@@ -1,7 +1,7 @@
 import { findLineSuffix, type HostAccess, type HostServices } from '../manager.js';
 import { getUserFlag } from '../systemd.js';
 
-/** Returns the `systemctl` arguments that sudo has to allow. */
+/** Returns the `systemctl` arguments that sudo must allow so that Medic can start and resume these units. */
 const getRepairArguments = (services: readonly string[]): readonly string[] =>
   services.flatMap((unit) => [`start ${unit}`, `kill --signal=CONT ${unit}`]);
 

@@ -58,7 +58,10 @@ const READ_ONLY_SUBCOMMANDS = /^(status|show|cat|is-[a-z]+|list-[a-z-]+)$/;
 const canMatchUnit = (text: string, unit: string): boolean =>
   text.replace(/\.service$/, '') === unit || /[*?[]|\.(slice|target)$/.test(text);
 
-/** Classifies a command with several units or an unknown subcommand as affecting at least these nodes. */
+/**
+ * Classifies a `systemctl` command that names several units or has an unknown subcommand. The command affects the given
+ * nodes and possibly others.
+ */
 function classifyBroadChange(nodes: readonly Target[], subcommand: string): CommandClass {
   const influence = { touches: nodes, takesAway: subcommand === 'start' ? [] : nodes, unknown: true } as const;
   return { ...UNKNOWN_MUTATION, influence };

@@ -56,7 +56,7 @@ function buildStatus(properties: Properties, stateCodes: ReadonlyMap<number, str
   };
 }
 
-/** The time at which systemd last began to start a unit. */
+/** The unit property that holds the time at which systemd last began to start the unit. */
 export const START_ATTEMPT_PROPERTY = 'InactiveExitTimestamp';
 
 /**

@@ -16,7 +16,7 @@ export interface MockCluster {
 const PDS = ['pd-0', 'pd-1', 'pd-2'];
 const STORES = ['tikv-0', 'tikv-1', 'tikv-2', 'tikv-3'];
 
-/** Larger than 2^53, like real member IDs. */
+/** ID of the simulated PD member. It is larger than 2^53, like real member IDs. */
 export const MEMBER_ID = '11494573939828987730';
 
 /** Starts HTTP servers on loopback that respond in PD's real formats. */
