@@ -101,7 +101,7 @@ export async function attachPlaybooks(
   if (left.length > 0)
     deps.warn(`Ansible was not found, so these playbooks are disabled: ${left.map(({ name }) => name).join(', ')}`);
   const ready = await Promise.all(usable.map((playbook) => preparePlaybook(playbook, deps)));
-  const hosts = ansible ? new Map([...open.hosts, [OWN_HOST, hereWith(ansible, deps.env)]]) : open.hosts;
+  const hosts = ansible ? new Map([...open.hosts, [OWN_HOST, createAnsibleHost(ansible, deps.env)]]) : open.hosts;
   return {
     ...open,
     subject: withPlaybooks(open.subject, ready),
@@ -137,5 +137,5 @@ async function preparePlaybook(
 }
 
 /** Creates a host that represents this machine, with Ansible on its PATH, for running Ansible plays. */
-export const hereWith = ({ bin }: Ansible, env: Env): Host =>
+export const createAnsibleHost = ({ bin }: Ansible, env: Env): Host =>
   createOwnHost({ env, first: [bin], also: { ANSIBLE_NOCOLOR: '1' } });

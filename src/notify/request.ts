@@ -26,14 +26,14 @@ type TargetSecretSource = Extract<NotifyTarget, { type: 'webhook' }>['secret'];
 /** Builds a notification request in the format that the target expects. Propagates errors from `secret`. */
 export async function buildNotifyRequest({
   target,
-  notification: told,
+  notification: unsanitized,
   secret,
   now,
 }: RequestOptions): Promise<NotifyRequest> {
-  const notification = sanitizeForDisplay(told);
+  const notification = sanitizeForDisplay(unsanitized);
   switch (target.type) {
     case 'webhook': {
-      const body = buildWebhookBody(notification);
+      const body = withCommandName(buildWebhookBody(notification));
       const signature = buildSignatureHeaders({ body, secret: await secret(target.secret), now });
       return { url: target.url, headers: { ...JSON_HEADERS, 'x-medic-event': notification.event, ...signature }, body };
     }

@@ -16,7 +16,7 @@ let subjectCount = 0;
 /** `status` waits for the ticket's workflow, because the dispatcher lists a ticket before starting it. */
 type TestDispatcher = DispatcherRun & { status(number: number): Promise<TicketStatus> };
 
-function withDesk<T>(work: (desk: TestDispatcher) => Promise<T>): Promise<T> {
+function withTestDispatcher<T>(work: (desk: TestDispatcher) => Promise<T>): Promise<T> {
   subjectCount += 1;
   const subject = `subject-${subjectCount}`;
   return runDesk(temporal, { subject, firstNumber: 7 }, (dispatcher) =>
@@ -51,7 +51,7 @@ const pendingPeerViolation = violation('regions-no-pending-peer', null);
 
 describe('the dispatcher', () => {
   it('lists the open tickets, and none when it is not running', async () => {
-    await withDesk(async (dispatcher) => {
+    await withTestDispatcher(async (dispatcher) => {
       await dispatcher.report([unreachableViolation]);
       await dispatcher.waitForState('one ticket', (state) => state.tickets.length === 1);
       const open = [{ ticket: ticketId(dispatcher.subject, 7), target: 'tikv-2' }];
@@ -67,7 +67,7 @@ describe('the dispatcher', () => {
   });
 
   it("opens one ticket per target, continues the archive's numbering, and attaches later violations", async () => {
-    await withDesk(async (dispatcher) => {
+    await withTestDispatcher(async (dispatcher) => {
       await dispatcher.report([unreachableViolation]);
       await dispatcher.report([unreachableViolation]);
       await dispatcher.report([unreachableViolation, storeUpViolation, pendingPeerViolation]);
@@ -94,7 +94,7 @@ describe('the dispatcher', () => {
   });
 
   it('ignores a repeated or late report from the same monitor', async () => {
-    await withDesk(async (dispatcher) => {
+    await withTestDispatcher(async (dispatcher) => {
       await dispatcher.report([unreachableViolation]);
       await dispatcher.waitForState('the ticket', ({ tickets }) => tickets.length === 1);
       await dispatcher.report([storeUpViolation, violation('store-up', 'tikv-3')], { seq: 1 });
@@ -106,7 +106,7 @@ describe('the dispatcher', () => {
   });
 
   it('notifies the ticket of cleared violations, so that it closes automatically', async () => {
-    await withDesk(async (dispatcher) => {
+    await withTestDispatcher(async (dispatcher) => {
       await dispatcher.report([unreachableViolation]);
       await dispatcher.waitForState('the ticket', ({ tickets }) => tickets.length === 1);
       await dispatcher.report([], { judged: ['store-reachable'] });
@@ -116,7 +116,7 @@ describe('the dispatcher', () => {
   });
 
   it('opens no new ticket for a violation that an operator closed until it has cleared once', async () => {
-    await withDesk(async (dispatcher) => {
+    await withTestDispatcher(async (dispatcher) => {
       await dispatcher.report([unreachableViolation]);
       await dispatcher.waitForState('the ticket', ({ tickets }) => tickets.length === 1);
       const ticket = temporal.client.workflow.getHandle(ticketWorkflowId(ticketId(dispatcher.subject, 7)));
@@ -137,7 +137,7 @@ describe('the dispatcher', () => {
   });
 
   it('treats a terminated ticket as handled, and continues', async () => {
-    await withDesk(async (dispatcher) => {
+    await withTestDispatcher(async (dispatcher) => {
       await dispatcher.report([unreachableViolation]);
       await dispatcher.waitForState('the ticket', ({ tickets }) => tickets.length === 1);
       await dispatcher.status(7);
@@ -154,7 +154,7 @@ describe('the dispatcher', () => {
   });
 
   it('grants one lease at a time and none while it is frozen', async () => {
-    await withDesk(async (dispatcher) => {
+    await withTestDispatcher(async (dispatcher) => {
       await dispatcher.report([]);
       const requestLease = (run: string) =>
         dispatcher.handle.executeUpdate<LeaseResponse, [LeaseRequest]>(MESSAGES.lease, {
@@ -189,7 +189,7 @@ describe('a dispatcher that receives alerts as well as monitor reports', () => {
     [active, { watch: 'alertmanager', seq: 0, cleared }] as const;
 
   it("opens, attaches and clears alerts independently of the monitor's reports", async () => {
-    await withDesk(async (dispatcher) => {
+    await withTestDispatcher(async (dispatcher) => {
       await dispatcher.report(...fromOutside([alarm]));
       await dispatcher.report(...fromOutside([alarm]));
       await dispatcher.report([unreachableViolation]);

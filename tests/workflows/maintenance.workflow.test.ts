@@ -14,7 +14,7 @@ let subjectCount = 0;
 type TestDispatcher = DispatcherRun & { maintain(part?: Partial<MaintenanceRequest>): Promise<MaintenanceWindow> };
 
 /** Runs a dispatcher whose subject has the targets tikv-2 and tikv-3. */
-function withDesk<T>(work: (desk: TestDispatcher) => Promise<T>): Promise<T> {
+function withTestDispatcher<T>(work: (desk: TestDispatcher) => Promise<T>): Promise<T> {
   subjectCount += 1;
   return runDesk(temporal, { subject: `kept-${subjectCount}`, firstNumber: 1 }, (dispatcher) =>
     work({
@@ -34,7 +34,7 @@ const listRecordedViolations = (state: DispatcherState) =>
   getMaintenanceState(state).open.flatMap(({ recorded }) => recorded);
 
 it('records violations during a maintenance window, and opens tickets for those still active when it expires', async () => {
-  await withDesk(async (dispatcher) => {
+  await withTestDispatcher(async (dispatcher) => {
     await dispatcher.report([]);
     expect(await dispatcher.maintain({ forMs: 2_000 })).toMatchObject({ id: 'm1', target: 'tikv-2', by: 'ana' });
     await dispatcher.report([DOWN, violation('store-up', 'tikv-3')]);
@@ -51,7 +51,7 @@ it('records violations during a maintenance window, and opens tickets for those 
 });
 
 it('opens no ticket for a violation that cleared before an operator ended the window', async () => {
-  await withDesk(async (dispatcher) => {
+  await withTestDispatcher(async (dispatcher) => {
     await dispatcher.report([]);
     await dispatcher.maintain();
     await dispatcher.report([DOWN]);
@@ -72,7 +72,7 @@ it('opens no ticket for a violation that cleared before an operator ended the wi
 });
 
 it('keeps maintenance windows across continue-as-new', async () => {
-  await withDesk(async (dispatcher) => {
+  await withTestDispatcher(async (dispatcher) => {
     await dispatcher.report([]);
     const { runId } = await dispatcher.handle.describe();
     await dispatcher.maintain();
@@ -92,7 +92,7 @@ it('keeps maintenance windows across continue-as-new', async () => {
 });
 
 it('refuses a window with an unknown target or invalid duration, and refuses to end one that is not open', async () => {
-  await withDesk(async (dispatcher) => {
+  await withTestDispatcher(async (dispatcher) => {
     await dispatcher.report([]);
     await expect(dispatcher.maintain({ target: 'tikv-9' })).rejects.toMatchObject({
       cause: { type: 'MEDIC_MAINTENANCE_TARGET', message: expect.stringContaining('valid targets: tikv-2, tikv-3') },

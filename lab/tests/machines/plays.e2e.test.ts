@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { ansibleSearch, hereWith } from '../../../app/config/playbooks.js';
+import { ansibleSearch, createAnsibleHost } from '../../../app/config/playbooks.js';
 import { runAndCollect } from '../../../src/host/collect.js';
 import type { Host } from '../../../src/host/host.js';
 import { createJournal } from '../../../src/host/journal.js';
@@ -33,9 +33,9 @@ const CONFIGURATION = '[defaults]\ninterpreter_python = /usr/bin/python3\n[ssh_c
 const WORKER = `
 const [journal, playbooks, given] = process.argv.slice(1);
 const { createJournal } = await import(journal);
-const { hereWith } = await import(playbooks);
+const { createAnsibleHost } = await import(playbooks);
 const { ansible, dir, once } = JSON.parse(given);
-await createJournal({ host: hereWith(ansible, process.env), dir }).runOnce(once);
+await createJournal({ host: createAnsibleHost(ansible, process.env), dir }).runOnce(once);
 `;
 
 describeMachines('an Ansible play over SSH', () => {
@@ -68,7 +68,7 @@ describeMachines('an Ansible play over SSH', () => {
 
   beforeAll(async () => {
     ansible = await ensureAnsible(ansibleSearch(process.env), () => {});
-    here = hereWith(ansible, process.env);
+    here = createAnsibleHost(ansible, process.env);
     const machines = [{ name: 'kv', address: `${network.prefix}.10` }];
     end = await startMachines({ dir, network, machines, onProgress: (what) => process.stderr.write(`${what}\n`) });
   }, START_TIMEOUT_MS);

@@ -1,7 +1,7 @@
 import { chmodSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from '@jest/globals';
-import { ansibleSearch, hereWith } from '../../../app/config/playbooks.js';
+import { ansibleSearch, createAnsibleHost } from '../../../app/config/playbooks.js';
 import { runAndCollect } from '../../../src/host/collect.js';
 import type { Host } from '../../../src/host/host.js';
 import { preparePlay, toDryRunCommand } from '../../../src/playbooks/ansible/prepare-play.js';
@@ -21,7 +21,7 @@ const MOTTO = '- {name: write the motto, copy: {dest: "{{ file }}", content: "{{
 describe('a play run by real Ansible', () => {
   let here: Host;
   beforeAll(async () => {
-    here = hereWith(await ensureAnsible(ansibleSearch(process.env), () => {}), process.env);
+    here = createAnsibleHost(await ensureAnsible(ansibleSearch(process.env), () => {}), process.env);
   }, 300_000);
 
   it(
