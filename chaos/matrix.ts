@@ -52,7 +52,7 @@ export async function runMatrix(
 
 const MATRIX_CHECKS = ['confirmed', 'effect', 'gone', 'identical'] as const;
 
-/** Returns the checks that a tested fault failed. Empty for a skipped fault. */
+/** Returns the pass criteria that were not met when this fault was tested. Empty if the fault was skipped. */
 export const listFailedChecks = (row: MatrixRow): readonly string[] =>
   row.skipped === null ? MATRIX_CHECKS.filter((claim) => !row[claim]) : [];
 

@@ -44,8 +44,8 @@ export function getPdTimings({ storeHeartbeatMs }: ClusterTimes): PdTimings {
 }
 
 /**
- * Returns TiKV's probe timings, scaled to the profile. TiKV probes every second, counts a probe as slow after one
- * second, and recovers in ten minutes.
+ * Returns TiKV's probe timings, scaled to the profile. TiKV probes every second and counts a probe as slow after one
+ * second. Its slow score takes ten minutes to return to normal.
  */
 export function getProbeTimings({ raftTickMs }: Pick<ClusterTimes, 'raftTickMs'>): ProbeTimings {
   return {

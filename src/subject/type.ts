@@ -108,7 +108,7 @@ export interface OpenSubject<P = unknown> {
   readonly observer: SubjectObserver<P>;
   /** Hosts by the name that shell calls use. */
   readonly hosts: ReadonlyMap<string, Host>;
-  /** Explains why a host that is not in `hosts` cannot be queried. If omitted, such a host does not exist. */
+  /** Explains why a host that is not in `hosts` cannot be queried. If omitted, Medic says that it does not exist. */
   readonly noHostReason?: string;
   /**
    * Returns the current mapping from `host:port` to API name. It is used to recognize HTTP requests in command lines.

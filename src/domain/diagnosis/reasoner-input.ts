@@ -58,7 +58,7 @@ export interface ReasonerInput {
 /** An open ticket of the same subject. */
 export interface OtherTicket {
   readonly ticket: TicketId;
-  /** Declared target of the ticket's violations, or `null` while it has only untargeted symptoms. */
+  /** The target that the ticket's violations name, or `null` if none of them names one yet. */
   readonly target: Target | null;
 }
 

@@ -6,7 +6,7 @@ import { isMoreSevere, mergeViolations, type Report, takesPriority, type Violati
 export interface OpenTicket {
   readonly id: TicketId;
   readonly openedAt: Instant;
-  /** Declared target of the ticket's violations, or `null` while it has only untargeted symptoms. */
+  /** The target that the ticket's violations name, or `null` if none of them names one yet. */
   readonly target: Target | null;
   /** All violations assigned to the ticket that have not cleared. */
   readonly active: readonly Violation[];

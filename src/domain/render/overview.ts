@@ -173,14 +173,16 @@ function formatRollbacks(steps: readonly Step[]): readonly string[] {
 }
 
 /** Explains why the ticket needs a person and what that person should do. Empty if it does not need one. */
-function buildRequest({ id, phase, pending, brief, report, taken }: Ticket, now?: Instant): readonly Section[] {
+function buildRequest({ id, phase, pending, brief, report, taken, errand }: Ticket, now?: Instant): readonly Section[] {
   if (phase === 'awaiting-approval' && pending) return buildApprovalRequest(pending, now);
   // The first line of the handoff summary is the reason for the escalation.
   const reason = brief?.split('\n')[0]?.replace(`${id} needs a person: `, '');
   if (phase !== 'escalated' || !reason) return [];
   const next = taken
     ? `Medic only monitors until ${taken.by} gives it a hint or closes the ticket.`
-    : 'Fix the problem yourself, or give Medic a hint so that it tries again.';
+    : errand?.unrouted
+      ? 'Handle this yourself, then close the ticket.'
+      : 'Fix the problem yourself, or give Medic a hint so that it tries again.';
   return [
     ['Why you', reason === report?.summary ? [] : [reason]],
     ['Next', [next]],

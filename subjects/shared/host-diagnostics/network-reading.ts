@@ -36,6 +36,6 @@ function describeGap(output: string, isIptablesRead: boolean, isNftRead: boolean
   if (/^# Warning: iptables-legacy tables present/m.test(output))
     return 'the host also has iptables-legacy rules, which Medic did not read';
   return !isNftRead && /^# Table .* (incompatible|unsupported)/m.test(output)
-    ? 'a firewall table can only be read with `nft`'
+    ? 'one of the firewall tables on the host can be read only with `nft`'
     : null;
 }
