@@ -9,6 +9,8 @@ import type { SourceReading } from './sources/reading.js';
 import {
   catchUnknown,
   createTermState,
+  getProjectedValue,
+  getProjectionFactor,
   type SampleTime,
   type TermContext,
   type TermState,
@@ -168,7 +170,8 @@ class CheckRound implements TermContext {
 
   judge(node: SubjectNode | null): Evaluation {
     const history = this.getHistory(node);
-    const value = this.evaluate(this.check.when, node);
+    const observed = this.evaluate(this.check.when, node);
+    const value = (observed === false ? this.findReasonToDoubt(node) : undefined) ?? observed;
     const isKnown = typeof value === 'boolean';
     const verdict = isKnown ? this.advanceCondition(history, value, node) : 'unknown';
     return {
@@ -179,6 +182,25 @@ class CheckRound implements TermContext {
       hasNeverPassed: !history.hasPassed,
       getShownValues: () => this.check.show.map((expression) => this.show(expression, node)),
     };
+  }
+
+  /** Returns why a false condition does not prove that the check passes: data that could make it true was not observed. */
+  private findReasonToDoubt(node: SubjectNode | null): Unknown | undefined {
+    const { when } = this.check;
+    const getState = (term: Term) => this.getState(term, term.isPerNode ? node : null);
+    let isPartial = false;
+    for (const term of when.terms) {
+      // The terms inside `nodes()` belong to each node, and have no state for the cluster.
+      if (term.isPerNode && node === null) continue;
+      const state = getState(term);
+      if (state.unread) return state.unread;
+      isPartial ||= getProjectionFactor(term, state) > 1;
+    }
+    if (!isPartial) return undefined;
+    const scope = { ...this.createScope(node), getTerm: (term: Term) => getProjectedValue(term, getState(term)) };
+    return catchUnknown(() => when.evaluate(scope)) === true
+      ? new Unknown('waiting', 'too little time was observed: the check would fail if the values went on like this')
+      : undefined;
   }
 
   /**

@@ -111,7 +111,7 @@ class CheckMonitor {
     const freshness: FreshnessRule = (source, node) => (sources.has(source) && isAsked(node) ? oldestMs : 0);
     await this.sampler.read({ waitMs: QUERY_WAIT_MS, freshness });
     const reports = this.evaluator
-      .evaluate(check, this.sampler.getRound())
+      .evaluate(check, this.sampler.getRound(freshness))
       .filter(({ node }) => isAsked(node?.name ?? null))
       .map((one) => ({ ...one, details: describeEvaluation(one, this.redactor) }));
     if (reports.length === 0) return { status: 404, body: `the check ${id} does not cover this node`, node: null };

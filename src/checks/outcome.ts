@@ -84,7 +84,10 @@ export const CLUSTER: Target = 'cluster';
 export const getChecksState = (state: unknown): ChecksState | undefined =>
   (state as { readonly checks?: ChecksState } | null | undefined)?.checks;
 
-/** Returns the verdict of each YAML check that applies to a node. The list is empty if the state has no such checks. */
+/**
+ * Returns the verdict of each YAML check that applies to a node. The list is empty if the state has no such checks. A
+ * check whose condition is true, but has not yet lasted for its `for` duration, is unknown.
+ */
 export function getCheckOutcomes(state: unknown, node: Target): readonly CheckOutcome[] {
   const checks = getChecksState(state);
   const role = checks?.nodes[node];
@@ -92,9 +95,9 @@ export function getCheckOutcomes(state: unknown, node: Target): readonly CheckOu
   const isNode = ({ target }: { readonly target: Target }) => target === node;
   return checks.results
     .filter(({ scope, roles }) => scope !== 'cluster' && (roles?.includes(role) ?? true))
-    .map(({ id, severity, failing, unknown }) => ({
+    .map(({ id, severity, failing, pending = [], unknown = [] }) => ({
       id,
       severity,
-      verdict: failing?.some(isNode) ? 'failing' : unknown?.some(isNode) ? 'unknown' : 'passing',
+      verdict: failing?.some(isNode) ? 'failing' : [...pending, ...unknown].some(isNode) ? 'unknown' : 'passing',
     }));
 }

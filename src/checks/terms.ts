@@ -1,7 +1,7 @@
 import type { SubjectNode } from '../subject/capabilities/nodes.js';
 import { median } from '../util/median.js';
 import type { Expression, Term } from './expression/scope.js';
-import { describeType, toNumber, Unknown } from './expression/value.js';
+import { describeType, mapNumbers, toNumber, Unknown } from './expression/value.js';
 import { advanceWindow, type HistoryBudget, type WindowHistory } from './expression/window.js';
 
 /** The state of one term, such as a call to `rate()` or `peers()` in a check, on one node or for the whole cluster. */
@@ -12,6 +12,10 @@ export interface TermState extends WindowHistory {
   computedForMs: number | null;
   /** The time at which the condition passed to `durationOf` became true, or `null` if it is not true. */
   trueSinceMs: number | null;
+  /** The time of the first sample that had a value, or `null` if there was none. */
+  firstAtMs: number | null;
+  /** For `nodes()`, the reason that a node's value could not be read in this sample, if any. */
+  unread?: Unknown;
 }
 
 /** The time and polling interval of the readings that an expression uses. */
@@ -39,6 +43,7 @@ export const createTermState = (): TermState => ({
   getValue: () => null,
   computedForMs: null,
   trueSinceMs: null,
+  firstAtMs: null,
 });
 
 /**
@@ -70,6 +75,7 @@ function updateOverTime(term: Term, node: SubjectNode | null, context: TermConte
   const { atMs, intervalMs, isStable } = context.getSampleTime(term.argument, node);
   if (isStable && state.computedForMs === atMs) return;
   const value = context.evaluate(term.argument, node);
+  if (!(value instanceof Unknown)) state.firstAtMs ??= atMs;
   const calculate = () =>
     term.kind === 'durationOf'
       ? advanceDuration(state, value, atMs)
@@ -89,7 +95,31 @@ function updateNodes(term: Term, context: TermContext): void {
   const all = context.nodes.map((node) => context.evaluate(term.argument, node));
   const values = all.filter((value) => !(value instanceof Unknown));
   const none = all[0] ?? new Unknown('absent', 'there are no such nodes');
-  context.getState(term, null).getValue = toGetter(values.length > 0 ? values : none);
+  const state = context.getState(term, null);
+  state.getValue = toGetter(values.length > 0 ? values : none);
+  state.unread = all.find((value): value is Unknown => value instanceof Unknown && UNREAD_KINDS.includes(value.kind));
+}
+
+const UNREAD_KINDS: readonly Unknown['kind'][] = ['failed', 'waiting'];
+const TOTALS: readonly Term['kind'][] = ['increase', 'delta', 'changes'];
+
+/**
+ * Returns the factor by which a term's value could be higher if Medic had observed its whole time span. It is above 1 for a
+ * while after Medic starts and after a repair restarts the window.
+ */
+export function getProjectionFactor({ kind, windowMs }: Term, state: TermState): number {
+  const { firstAtMs, sampledAtMs, startsAtMs, trueSinceMs } = state;
+  if (firstAtMs === null) return 1;
+  if (kind === 'durationOf') return trueSinceMs === firstAtMs ? Number.POSITIVE_INFINITY : 1;
+  if (!TOTALS.includes(kind) || sampledAtMs === null) return 1;
+  return Math.max(1, windowMs / (sampledAtMs - Math.max(firstAtMs, startsAtMs)));
+}
+
+/** Returns the value that a term would have if what Medic observed had gone on for the term's whole time span. */
+export function getProjectedValue(term: Term, state: TermState): unknown {
+  const factor = getProjectionFactor(term, state);
+  if (factor === 1) return state.getValue();
+  return term.kind === 'durationOf' ? factor : mapNumbers(state.getValue(), (value) => value * factor);
 }
 
 /**

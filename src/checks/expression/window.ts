@@ -64,9 +64,10 @@ export function advanceWindow(
     history.sampledAtMs = sample.atMs;
   }
   const series: Series[] = [];
-  for (const { key, labels } of observed) {
+  for (const { key, labels, value: latest } of observed) {
     const track = history.tracks.get(key);
-    const value = track ? summarize(term, track) : null;
+    // Such a sample is not recorded, so the track has only older values.
+    const value = isNotFinite(latest) ? Number.NaN : track ? summarize(term, track) : null;
     if (value !== null) series.push({ key, labels, value });
   }
   const [first] = series;
@@ -101,6 +102,8 @@ function listObserved({ kind }: Term, value: unknown): readonly Observed[] {
   return [{ key: '', labels: {}, value: createHash('sha256').update(toCanonicalJson(value)).digest('base64') }];
 }
 
+const isNotFinite = (value: number | string): boolean => typeof value === 'number' && !Number.isFinite(value);
+
 const isCounter = ({ kind }: Term): boolean => kind === 'rate' || kind === 'increase' || kind === 'quantile';
 
 function recordPoint(
@@ -109,7 +112,7 @@ function recordPoint(
   { key, value, atMs }: Pick<Observed, 'key' | 'value'> & { readonly atMs: number },
   budget: HistoryBudget,
 ): void {
-  if (typeof value === 'number' && !Number.isFinite(value)) return;
+  if (isNotFinite(value)) return;
   const track = history.tracks.get(key) ?? addTrack(term, history, { key, value }, budget);
   const { timesMs, values } = track;
   const next = getNextValue(term, track, value);

@@ -1,5 +1,5 @@
 import { formatSeriesLabels } from '../../domain/text/series-name.js';
-import { Metric, type Series } from '../expression/value.js';
+import { Metric, type Series, Unknown } from '../expression/value.js';
 
 const MAX_KEPT_SERIES = 50_000;
 
@@ -11,13 +11,15 @@ const LABEL = /[ \t]*([a-zA-Z_]\w*)[ \t]*=[ \t]*"([^"\\]*(?:\\.[^"\\]*)*)"[ \t]*
 type LabelSet = Pick<Series, 'key' | 'labels'>;
 
 /**
- * Parses the Prometheus text format into metrics by name.
+ * Parses the Prometheus text format into metrics by name. If there are too many series, the largest metrics are dropped, and
+ * reading one of those throws `Unknown`.
  *
  * @param wanted - The names to keep, or `null` for all. Other lines are skipped without being parsed.
- * @throws Error if the text is in another format or has too many series.
+ * @throws Error if the text is in another format.
  */
 export function parsePrometheusText(text: string, wanted: ReadonlySet<string> | null): Record<string, Metric> {
   const found = new Map<string, Series[]>();
+  const dropped = new Set<string>();
   let kept = 0;
   let isVerified = false;
   for (let start = 0, end = 0; start < text.length; start = end + 1) {
@@ -30,15 +32,27 @@ export function parsePrometheusText(text: string, wanted: ReadonlySet<string> | 
     const series = name === undefined ? null : parseSeries(text, NAME.lastIndex);
     if (name === undefined || !series) throw new Error('the response is not in the Prometheus text format');
     isVerified = true;
-    if (!isWanted) continue;
-    if (++kept > MAX_KEPT_SERIES) throw new Error(`the metrics in use have more than ${MAX_KEPT_SERIES} series`);
+    if (!isWanted || dropped.has(name)) continue;
     const family = found.get(name);
     if (family) family.push(series);
     else found.set(name, [series]);
+    if (++kept <= MAX_KEPT_SERIES) continue;
+    const [largest, { length }] = [...found].reduce((a, b) => (b[1].length > a[1].length ? b : a));
+    found.delete(largest);
+    dropped.add(largest);
+    kept -= length;
   }
   const metrics = Object.create(null) as Record<string, Metric>;
   for (const [name, series] of found) metrics[name] = new Metric(series);
+  for (const name of dropped) Object.defineProperty(metrics, name, { get: () => throwTooLarge(name) });
   return metrics;
+}
+
+function throwTooLarge(name: string): never {
+  throw new Unknown(
+    'invalid',
+    `${name} was dropped, because the metrics in use have more than ${MAX_KEPT_SERIES} series`,
+  );
 }
 
 /** Parses the rest of a line, after the metric's name. */
