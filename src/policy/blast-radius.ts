@@ -7,8 +7,7 @@ import type { Member, QuorumState } from './quorum-state.js';
  * Returns everything that a step may act on. If no classifier knows this for certain, assumes that the target and every
  * member named in the command stop serving. If the names are decided at run time, assumes that all members do.
  *
- * @param host - The host of a shell command. The members on that host are assumed to stop serving too, unless the
- *   target is one of them.
+ * @param host - The host of a shell command. The members on that host are assumed to stop serving too.
  */
 export function getBlastRadius(
   { worst: verdict, parts }: Classification,
@@ -21,9 +20,8 @@ export function getBlastRadius(
   if (!influence.unknown) return influence;
   const texts = parts.map(({ text }) => text);
   const onHost = quorum.members.filter((member) => host !== undefined && member.host === host);
-  const exposed = onHost.some(({ id }) => id === target) ? [] : onHost;
   const isAffected = (member: Member) =>
-    influence.anything || member.id === target || exposed.includes(member) || isNamedIn(texts, member);
+    influence.anything || member.id === target || onHost.includes(member) || isNamedIn(texts, member);
   const members = quorum.members.filter(isAffected).map(({ id }) => id);
   return {
     ...influence,

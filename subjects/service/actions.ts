@@ -21,12 +21,11 @@ export const ACTIONS: readonly Action<ServiceState>[] = [
 ];
 
 /**
- * Returns a reason to require approval if a node's data directory is missing or empty, and otherwise `null`. A node
+ * Returns a reason to require approval if a node's data directory is missing, empty or unreadable, and otherwise `null`. A node
  * that starts without its data may initialise an empty store, and then serve or replicate it.
  */
 function explainMissingData(state: ServiceState, target: Target): string | null {
-  const [directory] = findNode(state, target)?.emptyDataDirs ?? [];
-  return directory
-    ? `the data directory ${directory} is missing or empty, so ${target} would start without its data`
-    : null;
+  const { emptyDataDirs: [empty] = [], unlistedDataDirs: [unlisted] = [] } = findNode(state, target) ?? {};
+  if (empty) return `the data directory ${empty} is missing or empty, so ${target} would start without its data`;
+  return unlisted ? `Medic could not list ${unlisted}, so it does not know whether ${target} still has its data` : null;
 }

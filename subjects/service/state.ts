@@ -41,6 +41,8 @@ export interface ServiceNode extends NodeLayout {
   readonly recentRestarts: number;
   /** The data directories that are missing or empty. They are only checked for a ticket, while the process is down. */
   readonly emptyDataDirs?: readonly string[];
+  /** The data directories that Medic tried to list, but could not. */
+  readonly unlistedDataDirs?: readonly string[];
 }
 
 /** The result of a TCP connection from Medic to a node's port. */

@@ -1,6 +1,7 @@
 # An etcd cluster of three members, as Debian installs it. Change the addresses, then run `medic doctor`.
 # docs/services.md explains every key. Each host needs these sudoers rules:
 #   medic ALL=(root) NOPASSWD: /usr/bin/systemctl start etcd, /usr/bin/systemctl kill --signal=CONT etcd
+#   medic ALL=(root) NOPASSWD: /usr/bin/ls -A /var/lib/etcd/default
 version: 1
 subjects:
   - name: etcd

@@ -1,6 +1,7 @@
 # PostgreSQL 15 with one streaming replica, as Debian installs it. Change the addresses, then run `medic doctor`.
 # docs/services.md explains every key. On each host, Medic's login user needs the `adm` group and these sudoers rules:
 #   medic ALL=(root) NOPASSWD: /usr/bin/systemctl start postgresql@15-main, /usr/bin/systemctl kill --signal=CONT postgresql@15-main
+#   medic ALL=(root) NOPASSWD: /usr/bin/ls -A /var/lib/postgresql/15/main
 # Medic connects through the local socket as a role with the name of that user. Create the role on the primary:
 #   CREATE ROLE medic LOGIN IN ROLE pg_monitor;
 #   GRANT EXECUTE ON FUNCTION pg_wal_replay_resume, pg_wal_replay_pause TO medic;

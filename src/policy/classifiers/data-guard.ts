@@ -24,7 +24,9 @@ function listDestroyedPaths(words: readonly Word[]): readonly Word[] {
   if (/^(rm|rmdir|unlink|shred|truncate|tee|fallocate|gzip|bzip2|xz)$/.test(program)) return operands;
   if (/^(cp|install|ln|rsync|scp|mv)$/.test(program)) {
     const removesSources = program === 'mv' || hasOption(/^--remove-source-files$/);
-    return listCopyTargets(args, { removesSources, mirrors: hasOption(/^(-T|--no-target-directory|--del\S*)$/) });
+    const paths =
+      program === 'rsync' ? args.filter((_, index) => !RSYNC_VALUE_OPTION.test(args[index - 1]?.text ?? '')) : args;
+    return listCopyTargets(paths, { removesSources, mirrors: hasOption(/^(-T|--no-target-directory|--del\S*)$/) });
   }
   if (program === 'dd') return listOptionValues(args, /^of=/);
   if (program === 'sed') return hasOption(/^(-[a-zA-Z]*i|--in-place)/) ? operands.filter(isNotSedScript) : [];
@@ -32,10 +34,18 @@ function listDestroyedPaths(words: readonly Word[]): readonly Word[] {
     return hasOption(/^(-delete|(\S*\/)?(rm|shred|truncate|mv|unlink))$/) ? listFindRoots(args) : [];
   if (program === 'tar')
     return /^-?[a-zA-Z]*x/.test(args[0]?.text ?? '') || hasOption(/^(-[a-zA-Z]*x[a-zA-Z]*|--extract|--remove-files)$/)
-      ? [...operands, ...listOptionValues(args, /^--directory=/)]
+      ? [
+          ...operands,
+          ...listOptionValues(args, /^--directory=/),
+          ...(hasOption(/^(-[a-zA-Z]*C|--directory)/) ? [] : [literal('.')]),
+        ]
       : [];
   return [];
 }
+
+/** Options of `rsync` whose value is the next word, which is then neither a source nor the destination. */
+const RSYNC_VALUE_OPTION =
+  /^(-[ef]|--((ex|in)clude(-from)?|files-from|filter|rsh|rsync-path|log-file|bwlimit|timeout|chown|chmod|port))$/;
 
 const isNotSedScript = ({ text }: Word): boolean => !/^\/.*\/[dp]$/.test(text);
 

@@ -9,7 +9,7 @@ import { createProcessManager } from '../processes.js';
 import { PROFILES } from '../profiles.js';
 import { describeOutage } from '../state/nodes.js';
 import type { Connection, NodeLayout, ServiceLayout, ServiceNode, ServiceState } from '../state.js';
-import { findEmptyDataDirs } from './data-dirs.js';
+import { inspectDataDirs } from './data-dirs.js';
 import { probePort } from './port.js';
 import { countRestarts, NO_RESTARTS, type RestartHistory } from './restarts.js';
 
@@ -61,7 +61,7 @@ export function createServiceObserver(layout: ServiceLayout, deps: ServiceObserv
     if (!host || node.dataDirs.length === 0 || !node.process.known || !hasDied(node.process.value)) return node;
     return {
       ...node,
-      emptyDataDirs: await findEmptyDataDirs(node, host, { timeoutMs: HOST_QUERY_TIMEOUT_MS, signal }),
+      ...(await inspectDataDirs(node, host, { timeoutMs: HOST_QUERY_TIMEOUT_MS, signal })),
     };
   }
 

@@ -9,7 +9,7 @@ import {
   splitNonEmptyLines,
 } from './manager.js';
 import { buildSystemctlClassifiers } from './systemd/classifiers.js';
-import { type LogFileResolver, parseUnitStatus, START_ATTEMPT_PROPERTY } from './systemd/show.js';
+import { FAILED_START_PROPERTIES, type LogFileResolver, parseUnitStatus } from './systemd/show.js';
 
 export interface SystemdOptions {
   /** Returns the currently known units that run nodes. */
@@ -30,7 +30,7 @@ export interface SystemdOptions {
 /** Creates a process manager for systemd units. Supports systemd 219 and later. */
 export function createSystemdManager(options: SystemdOptions): ProcessManager {
   const { services, getPrograms, logFileOf } = options;
-  const extra = options.detectsFailedStarts ? [START_ATTEMPT_PROPERTY] : [];
+  const extra = options.detectsFailedStarts ? FAILED_START_PROPERTIES : [];
   const show = (units: readonly Service[], properties: readonly string[]) =>
     buildShowUnitsCommand({ units, programs: getPrograms(units), properties: [...properties, ...extra] });
   const commandsFor = (service: Service): ProcessCommands => {

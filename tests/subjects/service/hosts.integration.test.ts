@@ -44,14 +44,18 @@ describe("a service's host", () => {
       expect(calls).toEqual([1, 1, 1, 2, 3]);
     }));
 
-  it("reports a dead node's missing and empty data directories", () =>
+  it("reports a dead node's missing, empty and unreadable data directories", () =>
     withHome(async (folder) => {
       const [full, empty, missing] = [join(folder, 'full'), join(folder, "it's empty"), join(folder, 'missing')];
       mkdirSync(join(full, 'wal'), { recursive: true });
       mkdirSync(empty);
-      const { observer, setStatus } = setUp(folder, `dataDirs: ${JSON.stringify([full, empty, missing])}`);
+      const unlisted = join(folder, 'x'.repeat(300));
+      const { observer, setStatus } = setUp(folder, `dataDirs: ${JSON.stringify([full, empty, missing, unlisted])}`);
       setStatus(KILLED);
-      expect((await observer.observe('placement')).nodes[0]?.emptyDataDirs).toEqual([empty, missing]);
+      expect((await observer.observe('placement')).nodes[0]).toMatchObject({
+        emptyDataDirs: [empty, missing],
+        unlistedDataDirs: [unlisted],
+      });
     }));
 
   it('gets advice from doctor for each declared path that does not exist', () =>

@@ -63,6 +63,12 @@ describe('the quorum check for a service', () => {
     },
   );
 
+  it("assumes that an unknown command also stops the other nodes on the dead node's host", () => {
+    const nodes = 'nodes: [{ host: db-1 }, { host: db-2 }, { host: db-2, name: extra, unit: extra, port: 9 }]';
+    const state = buildState({ extra: DEAD }, [...THREE_NODES, nodes]);
+    expect(decide(state, 'sudo -n systemctl restart docker', 'extra').code).toBe('MEDIC_POLICY_UNPROVEN');
+  });
+
   it('forbids any stop if every node must stay up', () => {
     expect(decide(buildState({}, [...THREE_NODES, 'minUp: 3']), 'systemctl stop db').code).toBe('MEDIC_POLICY_QUORUM');
   });
@@ -105,6 +111,8 @@ describe("a service's data directory", () => {
     "find /var/lib/db -name '*.wal' -delete",
     'tar xf /tmp/backup.tar -C /var/lib/db',
     'ssh db-2 rm -rf /var/lib/db',
+    'cd /var/lib/db && tar -xf /tmp/base.tar',
+    'rsync -a --delete /backup/ /var/lib/db/ --exclude wal',
   ])('is protected from `%s`', (command) => {
     expect(classifyCommand(command)).toBe('forbidden');
   });
@@ -114,6 +122,7 @@ describe("a service's data directory", () => {
     ['cp -a /var/lib/db /backup/', 'mutate'],
     ['cp /tmp/notes /var/lib/', 'mutate'],
     ['tar cf /backup/db.tar /var/lib/db', 'mutate'],
+    ['cd /var/lib/db && tar -xf /tmp/base.tar -C /srv/restore', 'mutate'],
     ['chown -R db /var/lib/db', 'mutate'],
     ['rm -rf /var/lib/db2', 'mutate'],
     ['rm /var/lib/*.old', 'mutate'],

@@ -146,6 +146,12 @@ describe('the rules for a service', () => {
     expect(start?.requiresApproval?.(state, 'db-2', 0)).toBeNull();
   });
 
+  it('ask before starting a node whose data directory could not be listed', () => {
+    const state = buildState({ 'db-1': { ...DEAD, unlistedDataDirs: ['/var/lib/db'] } });
+    const start = createServiceSubject(state).actions.find(({ name }) => name === 'start-node');
+    expect(start?.requiresApproval?.(state, 'db-1', 0)).toContain('could not list /var/lib/db');
+  });
+
   it('first read the status, the journal and the declared files, all of which policy allows', () => {
     const state = buildState({ 'db-2': DEAD }, [
       ...THREE_NODES,
@@ -180,4 +186,13 @@ describe('the count of recent restarts', () => {
   it('adds up restarts in quick succession', () => expect(count(1, 2, 2, 4)).toBe(3));
   it('returns to 0 once the process stays up', () => expect(count(1, 4, 4, 4, 4, 4, 4)).toBe(0));
   it('returns to 0 after a manual start', () => expect(count(2, 6, 1)).toBe(0));
+});
+
+it.each([
+  ['a start', '', 'crash-loop'],
+  ['a stop', UNIT.ExecMainStartTimestamp, 'stopped-by-request'],
+])('recognises %s that timed out', (_, readyAt, cause) => {
+  const unit = { ...KILLED, Result: 'timeout', ActiveEnterTimestamp: readyAt };
+  const supported = assess(buildState({ 'db-1': DEAD }), { unit }).filter(({ status }) => status === 'supported');
+  expect(supported.map((one) => one.cause)).toEqual([cause]);
 });

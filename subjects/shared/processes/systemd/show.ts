@@ -50,14 +50,26 @@ function buildStatus(properties: Properties, stateCodes: ReadonlyMap<number, str
     ...getExitStatus(properties),
     state: 'exited',
     pid: null,
-    stoppedByRequest: wasStopped(properties),
+    ...(hasStartTimedOut(properties, startedAt)
+      ? { stoppedByRequest: false, failedToStart: true }
+      : { stoppedByRequest: wasStopped(properties) }),
     finishedAt: parseTimestamp(properties, 'ExecMainExitTimestamp'),
     ...(properties.get('ActiveState') === 'activating' ? { startsAgain: true } : {}),
   };
 }
 
 /** The unit property that holds the time at which systemd last began to start the unit. */
-export const START_ATTEMPT_PROPERTY = 'InactiveExitTimestamp';
+const START_ATTEMPT_PROPERTY = 'InactiveExitTimestamp';
+/** The unit property that holds the time at which a start last succeeded. */
+const READY_PROPERTY = 'ActiveEnterTimestamp';
+export const FAILED_START_PROPERTIES = [START_ATTEMPT_PROPERTY, READY_PROPERTY];
+
+/** Checks whether the unit timed out before its process was ready. A stop that times out has the same `Result`. */
+function hasStartTimedOut(properties: Properties, startedAt: Instant): boolean {
+  if (properties.get('Result') !== 'timeout' || !properties.has(READY_PROPERTY)) return false;
+  const readyAt = parseTimestamp(properties, READY_PROPERTY);
+  return readyAt === null || readyAt < startedAt;
+}
 
 /**
  * Returns the status of a unit whose start failed before it had a main process. That happens when `ExecStartPre` fails, or when a
