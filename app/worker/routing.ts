@@ -71,13 +71,13 @@ export function createRouting(deps: RoutingDeps): Routing {
   const limited = { ...deps, start, isStorm };
   return {
     deliver: (message) => oneByOne(() => deliver(limited, message)),
-    deliverUnmatched: (alerts) =>
-      Promise.all(
-        groupAlertsByTopic(alerts).map(async (topic) => ({
-          alert: topic.name,
-          ...(await oneByOne(() => deliverTopic(limited, topic))),
-        })),
-      ),
+    async deliverUnmatched(alerts) {
+      const results = groupAlertsByTopic(alerts).map(async (topic) => ({
+        alert: topic.name,
+        ...(await oneByOne(() => deliverTopic(limited, topic))),
+      }));
+      return (await Promise.all(results)).filter(({ ticket }) => ticket !== undefined);
+    },
   };
 }
 

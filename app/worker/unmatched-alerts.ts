@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import { type Alert, getAlertName, getAlertSeverity, listAlertAddresses } from '../../src/domain/dispatch/alert.js';
 import { isMoreSevere, type Severity } from '../../src/domain/monitor/violation.js';
 
@@ -52,11 +53,16 @@ function toTopic(alert: Alert): AlertTopic {
   };
 }
 
-const toStormTopic = (name: string, alerts: readonly Alert[]): AlertTopic => ({
-  about: `unmatched storm ${name}`,
-  name,
-  title: `${alerts.length} alerts are firing, including ${alerts[0]?.text}`,
-  severity: alerts.map(getAlertSeverity).reduce((worst, next) => (isMoreSevere(next, worst) ? next : worst)),
-  isResolved: false,
-  alerts,
-});
+/** A later storm shares the ticket only if it has the same alert names and severity. */
+function toStormTopic(name: string, alerts: readonly Alert[]): AlertTopic {
+  const severity = alerts.map(getAlertSeverity).reduce((worst, next) => (isMoreSevere(next, worst) ? next : worst));
+  const names = [...new Set(alerts.map(getAlertName))].sort().join();
+  return {
+    about: `unmatched storm ${severity} ${createHash('sha256').update(names).digest('base64url')}`,
+    name,
+    title: `${alerts.length} alerts are firing, including ${alerts[0]?.text}`,
+    severity,
+    isResolved: false,
+    alerts,
+  };
+}

@@ -22,7 +22,7 @@ export interface AlertReport {
 
 export interface GroupedAlerts {
   readonly reports: readonly AlertReport[];
-  /** Firing and resolved alerts that belong to no subject. They get their own tickets. */
+  /** Firing alerts that belong to no subject, which get their own tickets, and resolved alerts, which may close such tickets. */
   readonly unmatched: readonly Alert[];
   /** Alerts that open no ticket, with the reasons. */
   readonly ignored: readonly { readonly alert: string; readonly why: string }[];
@@ -70,7 +70,8 @@ export function groupAlertsBySubject(alerts: readonly Alert[], subjects: AlertMa
       continue;
     }
     const matched = findSubject(alert, subjects);
-    if (matched === null) unmatched.push(alert);
+    // A resolved alert may have opened its own ticket before its subject was added.
+    if (matched === null || alert.status === 'resolved') unmatched.push(alert);
     // Version 0.1 assigned every alert to the subject if there was only one. An unmatched alert may still be active on
     // that subject after an upgrade, so its resolution is sent there too.
     const subject = matched ?? (alert.status === 'resolved' ? getOnly([...subjects.keys()]) : null);
@@ -100,13 +101,18 @@ function findSubject(alert: Alert, subjects: AlertMatchers): string | null {
   // A `medic_subject` label that matches none of these subjects refers to another cluster.
   if (labels.medic_subject !== undefined) return null;
   const alertName = getAlertName(alert);
-  const firstWord = /^[A-Z]?[a-z0-9]+|^[A-Z0-9]+(?![a-z])/.exec(alertName)?.[0].toLowerCase();
   const byNode = [...subjects].flatMap(([name, matcher]) => (findNode(alert, matcher) === null ? [] : [name]));
   const byName = [...subjects].flatMap(([name, { alertNames }]) =>
-    name === firstWord || alertNames?.test(alertName) ? [name] : [],
+    startsWithName(alertName, name) || alertNames?.test(alertName) ? [name] : [],
   );
   // If several services share the alert's host, the alert's name decides between them.
   return getOnly(byName.filter((name) => byNode.includes(name))) ?? getOnly(byName.length > 0 ? byName : byNode);
+}
+
+/** Checks whether an alert's name begins with a subject's name as whole words, as `PostgreSQLDown` does with `postgresql`. */
+function startsWithName(alertName: string, subject: string): boolean {
+  const [prefix] = new RegExp(`^${subject.split(/[\W_]+/).join('[-_]?')}`, 'i').exec(alertName) ?? [];
+  return prefix !== undefined && !/[a-z]/.test(alertName.charAt(prefix.length));
 }
 
 const getOnly = (names: readonly string[]): string | null => (names.length === 1 ? (names[0] ?? null) : null);

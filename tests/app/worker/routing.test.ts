@@ -220,6 +220,12 @@ describe('an alert that matches no subject', () => {
     expect(await routing.deliverUnmatched([down('web-1')])).toMatchObject([{ ticket: 'router/3' }]);
   });
 
+  it('opens another ticket for a later storm of other alerts', async () => {
+    for (const name of ['Down', 'Down', 'Slow'])
+      await routing.deliverUnmatched(Array.from({ length: 21 }, (_, index) => down('web-2', `${name}${index}`)));
+    expect(started).toHaveLength(2);
+  });
+
   it.each([
     ['the same name', (index: number) => down(`web-${index}`)],
     ['different names', (index: number) => down(`web-${index}`, `Down${index}`)],

@@ -63,6 +63,8 @@ describe('alerts', () => {
     [{ alertname: 'NginxDown', instance: '10.0.1.4:9113' }, MIXED, 'nginx'],
     [{ alertname: 'NGINX_down' }, MIXED, 'nginx'],
     [{ alertname: 'Down', job: 'nginx' }, MIXED, 'nginx'],
+    [{ alertname: 'PostgreSQLDown' }, new Map([['postgresql', {}]]), 'postgresql'],
+    [{ alertname: 'ShopApiSlow' }, new Map([['shop-api', {}]]), 'shop-api'],
     [{ alertname: 'Nginxish' }, MIXED, null],
     [{ alertname: 'DiskFull', instance: '10.0.1.5:9100' }, MIXED, 'nginx'],
     [{ alertname: 'DiskFull', instance: '10.0.1.4:9100' }, MIXED, null],
@@ -70,6 +72,11 @@ describe('alerts', () => {
     const { reports, unmatched } = groupAlertsBySubject([alert(labels)], subjects);
     expect(reports.map(({ subject }) => subject)).toEqual(expected ? [expected] : []);
     expect(unmatched).toEqual(expected ? [] : [alert(labels)]);
+  });
+
+  it('can close their own ticket after a subject was added for them', () => {
+    const resolved = alert({ alertname: 'NginxDown' }, { status: 'resolved' });
+    expect(groupAlertsBySubject([resolved], MIXED).unmatched).toEqual([resolved]);
   });
 
   it('still clear on the only subject if an earlier version attached them to it', () => {
