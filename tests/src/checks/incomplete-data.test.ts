@@ -17,7 +17,12 @@ describe('a check with incomplete data', () => {
   });
 
   it('is unknown while a timed condition has been true ever since the first sample', async () => {
-    expect(await listVerdicts('durationOf(data > 5) > 600', [9, 9, 0, 9])).toEqual(['unknown', 'unknown', 'passing', 'passing']);
+    expect(await listVerdicts('durationOf(data > 5) > 600', [9, 9, 0, 9])).toEqual([
+      'unknown',
+      'unknown',
+      'passing',
+      'passing',
+    ]);
   });
 
   it('can fail, but not pass, for the cluster while one of the nodes cannot be read', async () => {
