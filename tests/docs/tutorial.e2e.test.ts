@@ -56,8 +56,8 @@ describe("the tutorial's module, outside the checkout", () => {
 
   it('replays the ticket, and says what is missing without the medic.yaml that loads the module', async () => {
     expect(await tutorial.medic(['backtest', '--policy', 'policy.yaml'])).toMatchObject({ exitCode: EXIT.ok });
-    expect(await tutorial.medic(['whatif', 'mail/1'])).toMatchObject({ exitCode: EXIT.ok });
-    const { stderr } = await tutorial.medic(['whatif', 'mail/1'], { MEDIC_CONFIG: 'missing.yaml' });
+    expect(await tutorial.medic(['whatif', 'mail/1', '--at', '1'])).toMatchObject({ exitCode: EXIT.ok });
+    const { stderr } = await tutorial.medic(['whatif', 'mail/1', '--at', '1'], { MEDIC_CONFIG: 'missing.yaml' });
     expect(stderr).toContain('MEDIC_CONFIG_MODULE');
   });
 
