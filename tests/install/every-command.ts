@@ -149,11 +149,16 @@ async function reviewTicket({ run, write }: Session, ticket: string): Promise<vo
 }
 
 /** Treats a lab as a cluster that Medic did not create. */
-async function watchOwnCluster({ run, start, cwd }: Session): Promise<void> {
+async function watchOwnCluster({ run, start, write, cwd }: Session): Promise<void> {
   const [, pd] = /^PD (\S+)/m.exec(await run('lab up --home cluster')) ?? [];
   try {
     await run('lab status --home cluster');
     await run(`init --pd ${pd} --subject prod --out prod.yaml`);
+    write('checks.yaml', 'version: 1\nchecks: [{id: too-many-regions, when: store.regions > 20000}]\n');
+    await run('check list --config checks.yaml');
+    await run('check values regions --config checks.yaml --home cluster');
+    await run('check run too-many-regions --config checks.yaml --home cluster --save regions.test.yaml');
+    await run('check test regions.test.yaml --config checks.yaml');
     await run('init --template etcd --out etcd.yaml');
     await run('playbook run restart-dead-store --target tikv-1 --dry-run --config prod.yaml', OK_OR_FINDINGS);
     const observer = await start(`observe --pd ${pd} --home observer`);
