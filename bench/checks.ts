@@ -198,7 +198,10 @@ async function main(): Promise<void> {
   };
   writeFileSync(values.out, `${JSON.stringify(report, null, 2)}\n`);
   console.log(report);
-  process.exitCode = steady.percent - without.steady.percent < BOUND_PERCENT && report.unknownChecks === 0 ? 0 : 1;
+  // A single node has no peers, so the checks that compare peers are unknown.
+  const expectedUnknown = size.nodes === 1 ? size.checks / KINDS.length : 0;
+  process.exitCode =
+    steady.percent - without.steady.percent < BOUND_PERCENT && report.unknownChecks === expectedUnknown ? 0 : 1;
 }
 
 await main();

@@ -4,7 +4,7 @@ import type { Reading } from '../domain/monitor/reading.js';
 import type { Severity } from '../domain/monitor/violation.js';
 import type { SubjectNode } from '../subject/capabilities/nodes.js';
 import type { HealthCheck } from '../subject/health-check.js';
-import type { Expression } from './expression/scope.js';
+import type { Expression, Term } from './expression/scope.js';
 import type { ParameterValue } from './expression/translation.js';
 import type { SOURCE_KINDS, SourceEntry } from './schema.js';
 
@@ -97,6 +97,8 @@ export interface Check {
   readonly params: Readonly<Record<string, ParameterValue>>;
   readonly when: Expression;
   readonly show: readonly Expression[];
+  /** The calls of functions over time or over nodes in `when` and `show`, each once, with inner calls first. */
+  readonly terms: readonly Term[];
   readonly enabled: boolean;
   /** Location of the check's definition as `file:line`, or `shipped` for a built-in check. */
   readonly origin: string;

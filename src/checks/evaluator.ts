@@ -87,7 +87,7 @@ export function createEvaluator(options: EvaluatorOptions = {}): Evaluator {
       const histories = getOrAdd(historiesByCheck, check, (): Histories => new Map());
       const context = new CheckRound(check, round, histories, budget, options);
       context.forgetOtherNodes();
-      for (const { terms } of [check.when, ...check.show]) for (const term of terms) updateTerm(term, context);
+      for (const term of check.terms) updateTerm(term, context);
       return (check.scope === 'cluster' ? [null] : context.nodes).map((node) => context.judge(node));
     },
     restartWindows(check, target, fromMs) {

@@ -50,9 +50,13 @@ export const recordDefinition = (
   ...(repairable.has(id) && { hasRepair: true }),
 });
 
+/** Most checks pass in most samples, and their results are then just their definitions. */
+const definitions = new WeakMap<Check, RecordedCheck>();
+
 /** Returns a check's results in the form that the cluster state stores. */
 export function recordCheck(check: Check, evaluations: readonly Evaluation[], context: RecordContext): RecordedCheck {
-  const definition = recordDefinition(check, context.repairable);
+  const definition = definitions.get(check) ?? recordDefinition(check, context.repairable);
+  definitions.set(check, definition);
   if (evaluations.every(({ verdict }) => verdict === 'passing')) return definition;
   const select = (verdict: Evaluation['verdict']) => evaluations.filter((one) => one.verdict === verdict);
   const failing = select('failing').map((one) => recordFailure(check, one, context));

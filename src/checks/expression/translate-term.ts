@@ -22,22 +22,28 @@ const MAX_WINDOW_MS = 24 * 3_600_000;
 
 /** Translates a call of a function over time or over nodes. The caller has already checked the number of arguments. */
 export function translateTerm(translation: Translation, kind: TermKind, args: readonly ASTNode[]): string {
+  const text = JSON.stringify([kind, ...args.map(({ input, start, end }) => input.slice(start, end))]);
+  const term = translation.vocabulary.terms?.get(text) ?? buildTerm(translation, kind, args);
+  translation.vocabulary.terms?.set(text, term);
+  translation.uses.push(...term.argument.uses);
+  translation.terms.push(...term.argument.terms, term);
+  translation.isPerNode ||= term.isPerNode;
+  return emit(translation, (_, scope) => scope.getTerm(term));
+}
+
+function buildTerm(translation: Translation, kind: TermKind, args: readonly ASTNode[]): Term {
   const [value, window] = (kind === 'quantile' ? args.slice(1) : args) as [ASTNode, ASTNode?];
   const argument = translation.compileArgument(value);
   const isOverNodes = kind === 'peers' || kind === 'peerMedian' || kind === 'nodes';
   if (isOverNodes && !argument.isPerNode)
     throw new ExpressionError(`\`${kind}\` needs a value that is read from each node.`, value.start);
-  const term: Term = {
+  return {
     kind,
     argument,
     windowMs: window ? parseWindow(translation, window, argument) : 0,
     quantile: kind === 'quantile' ? parseQuantile(translation, args[0] as ASTNode) : 0,
     isPerNode: kind !== 'nodes' && argument.isPerNode,
   };
-  translation.uses.push(...argument.uses);
-  translation.terms.push(...argument.terms, term);
-  translation.isPerNode ||= term.isPerNode;
-  return emit(translation, (_, scope) => scope.getTerm(term));
 }
 
 function parseWindow(translation: Translation, node: ASTNode, { uses }: Expression): number {

@@ -12,6 +12,8 @@ export interface Vocabulary {
   readonly params: Readonly<Record<string, ParameterValue>>;
   /** The fields of `node`. */
   readonly nodeFields: readonly string[];
+  /** The calls that a check's expressions have compiled so far, by their text. A repeated call shares one history. */
+  readonly terms?: Map<string, Term>;
 }
 
 export interface SourceTraits {

@@ -32,7 +32,11 @@ export class Unknown extends Error {
     /** The name of the source that could not be read, if that is why the verdict is unknown. */
     readonly source?: string,
   ) {
+    // A dead node makes every check unknown in every sample, and capturing a stack trace is most of that cost.
+    const { stackTraceLimit } = Error;
+    Error.stackTraceLimit = 0;
     super(message);
+    Error.stackTraceLimit = stackTraceLimit;
   }
 }
 

@@ -24,7 +24,12 @@ export const getSourceTraits = ({ scope, everyMs, variants }: Source): SourceTra
 /** Validates a check and compiles its expressions. Throws `InvalidEntry`. */
 export function compileCheck(entry: Entry, settings: CheckSettings, context: CheckContext): Check {
   const { id, params = {}, severity = 'medium', enabled = true } = settings;
-  const vocabulary = { sources: context.traits, params, nodeFields: ['name', 'role', ...context.placeholders] };
+  const vocabulary = {
+    sources: context.traits,
+    params,
+    nodeFields: ['name', 'role', ...context.placeholders],
+    terms: new Map(),
+  };
   const compileAt = (path: YamlPath, compile: () => Expression) => compileValue(entry, path, compile, context);
   const when = compileAt(['when'], () => compileCondition(settings.when, vocabulary));
   const show =
@@ -58,6 +63,7 @@ export function compileCheck(entry: Entry, settings: CheckSettings, context: Che
     params,
     when,
     show,
+    terms: [...new Set([when, ...show].flatMap(({ terms }) => terms))],
     enabled,
     origin: entry.origin === 'shipped' ? 'shipped' : `${entry.file}:${entry.yaml.getPosition([]).line}`,
   };
