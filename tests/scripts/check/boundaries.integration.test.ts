@@ -223,6 +223,7 @@ describe('the import boundary check', () => {
 
   it('fails if there was nothing to analyse', async () => {
     const root = createFixtureRoot({ 'src/README.md': '' });
+    rmSync(join(root, 'src/index.ts'));
     rmSync(join(root, 'app'), { recursive: true });
     expect(await checkBoundaries({ root })).toEqual({
       ok: false,
