@@ -64,10 +64,9 @@ async function testFault(fault: Fault, on: TypedLab, journal: ChaosJournal): Pro
   try {
     const { kind, lab } = on;
     await requireHealthy(on);
-    await waitUntilSettled(on);
+    const before = await takeBaseline(on);
     const support = await fault.supports(await openOwnLab(lab.dir, kind.connect));
     if (!support.supported) return { ...found, skipped: support.reason, seconds: 0 };
-    const before = await kind.snapshot(lab.dir);
     const { injection } = await injectFault({
       fault: fault.name,
       labDir: lab.dir,
@@ -114,10 +113,22 @@ async function hasExpectedEffect(
 const isGone = (fault: Fault, injection: Injection): Promise<boolean> =>
   waitUntilTrue(async () => (await fault.checkPresence(injection)) === 'gone', HEAL_TIMEOUT_MS);
 
-/** Waits for rebalancing from the previous fault to finish, so that it is not attributed to this one. */
-async function waitUntilSettled({ kind, lab }: TypedLab): Promise<void> {
-  if (await waitUntilTrue(() => kind.isIdle(lab.dir), RESTORE_TIMEOUT_MS)) return;
-  throw new Error(`the lab is still rebalancing after ${RESTORE_TIMEOUT_MS} ms`);
+/**
+ * Returns a snapshot of the lab once rebalancing from the previous fault has finished. A new move can start at any time,
+ * and a snapshot with its temporary learner would never be seen again, so the snapshot must be the same before and after
+ * the lab reports that it is idle.
+ */
+async function takeBaseline({ kind, lab }: TypedLab): Promise<string> {
+  const takeIfSettled = async () => {
+    const snapshot = await kind.snapshot(lab.dir);
+    return (await kind.isIdle(lab.dir)) && (await kind.snapshot(lab.dir)) === snapshot ? snapshot : null;
+  };
+  const baseline = await pollUntil(takeIfSettled, (snapshot) => snapshot !== null, {
+    withinMs: RESTORE_TIMEOUT_MS,
+    everyMs: POLL_INTERVAL_MS,
+  });
+  if (baseline === null) throw new Error(`the lab is still rebalancing after ${RESTORE_TIMEOUT_MS} ms`);
+  return baseline;
 }
 
 /**
