@@ -1,6 +1,4 @@
-import type { ProfileName, WatchTimings } from '../../src/domain/profile.js';
-
-const minutes = (n: number) => n * 60_000;
+import { DEFAULT_WATCH, type ProfileName, type WatchTimings } from '../../src/domain/profile.js';
 
 /** Thresholds above which a health check fails. Values are in milliseconds unless the name says otherwise. */
 export interface RedisLimits {
@@ -25,33 +23,11 @@ export interface Profile {
 /** Timing profiles. `fast` is for a lab whose Sentinels are configured to fail over quickly. */
 export const PROFILES: Readonly<Record<ProfileName, Profile>> = {
   real: {
-    watch: {
-      sampleMs: 5_000,
-      graceSamples: 3,
-      clearSamples: 6,
-      requestMs: 3_000,
-      proofSamples: 6,
-      proofWindowMs: 30_000,
-      proofDeadlineMs: 180_000,
-      stabilityMs: 60_000,
-      holdMs: 120_000,
-      recurrenceMs: minutes(10),
-    },
+    watch: DEFAULT_WATCH.real,
     limits: { lagS: 30, slowerMs: 100, failoverMs: 60_000, fullSyncs: 2 },
   },
   fast: {
-    watch: {
-      sampleMs: 1_000,
-      graceSamples: 3,
-      clearSamples: 6,
-      requestMs: 900,
-      proofSamples: 6,
-      proofWindowMs: 6_000,
-      proofDeadlineMs: 45_000,
-      stabilityMs: 12_000,
-      holdMs: 24_000,
-      recurrenceMs: minutes(10),
-    },
+    watch: DEFAULT_WATCH.fast,
     limits: { lagS: 10, slowerMs: 100, failoverMs: 10_000, fullSyncs: 2 },
   },
 };

@@ -1,4 +1,4 @@
-import type { ProfileName, WatchTimings } from '../../src/domain/profile.js';
+import { DEFAULT_WATCH, type ProfileName, type WatchTimings } from '../../src/domain/profile.js';
 
 /** The cluster's own timing thresholds, in milliseconds unless the name says otherwise. */
 export interface ClusterTimes {
@@ -122,18 +122,7 @@ const REAL: Profile = {
     raftElectionTicks: 10,
     raftHeartbeatTicks: 2,
   },
-  watch: {
-    sampleMs: 5_000,
-    graceSamples: 3,
-    clearSamples: 6,
-    requestMs: 3_000,
-    proofSamples: 6,
-    proofWindowMs: 30_000,
-    proofDeadlineMs: 180_000,
-    stabilityMs: 60_000,
-    holdMs: 120_000,
-    recurrenceMs: minutes(10),
-  },
+  watch: DEFAULT_WATCH.real,
   remark: WARNING_THRESHOLDS,
 };
 
@@ -161,18 +150,7 @@ const FAST: Profile = {
     raftElectionTicks: 10,
     raftHeartbeatTicks: 2,
   },
-  watch: {
-    sampleMs: 1_000,
-    graceSamples: 3,
-    clearSamples: 6,
-    requestMs: 900,
-    proofSamples: 6,
-    proofWindowMs: 6_000,
-    proofDeadlineMs: 45_000,
-    stabilityMs: 12_000,
-    holdMs: 24_000,
-    recurrenceMs: minutes(10),
-  },
+  watch: DEFAULT_WATCH.fast,
   remark: WARNING_THRESHOLDS,
 };
 
