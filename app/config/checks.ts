@@ -30,7 +30,8 @@ export const listCheckOwners = (subjects: readonly FleetSubject[], lab: KnownTyp
     : subjects.map((subject) => ({ type: getSubjectType(subject.type), subject }));
 
 const DEFAULT_PLACEHOLDERS = ['address', 'hostname', 'port', 'host', 'unit'];
-const NO_STATE = { read: async () => null, write: async () => {} };
+/** A state store that is empty and discards writes, for commands that must leave nothing behind. */
+export const NO_STATE = { read: async () => null, write: async () => {} };
 
 /**
  * Describes Medic's own resources, which commands must not touch, for use outside a worker. Only a worker knows Medic's

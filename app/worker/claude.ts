@@ -93,13 +93,14 @@ export async function currentPrompt(deps: Pick<LiveClaudeDeps, 'files' | 'subjec
 }
 
 function buildCatalogue({ subject, hosts }: Pick<LiveClaudeDeps, 'subject' | 'hosts'>, agent: Agent): Catalogue {
+  const actionsInScope = listActionsInScope(agent, subject);
   return {
     causes: subject.causes.map(({ class: name, title }) => ({ class: name, title })),
     upstream: subject.upstream ?? [],
     actions: [
       ...(subject.playbooks ?? []).map(({ name, cures }) => ({ name, cures, capacity: false })),
       ...subject.actions
-        .filter(({ name }) => listActionsInScope(agent, subject).includes(name))
+        .filter(({ name }) => actionsInScope.includes(name))
         .map(({ name, cures, capacity }) => ({ name, cures, capacity: capacity !== undefined })),
     ],
     hosts,

@@ -3,7 +3,7 @@ import { type Finding, fix, ok } from '../../../src/domain/finding.js';
 import { listMissingSources } from '../../../src/subject/coverage.js';
 import type { OpenSubject } from '../../../src/subject/type.js';
 import { getSubjectType } from '../../../subjects/registry.js';
-import { loadSubjectChecks, OFFLINE_SELF } from '../../config/checks.js';
+import { loadSubjectChecks, NO_STATE, OFFLINE_SELF } from '../../config/checks.js';
 import { openHosts } from '../../config/hosts.js';
 import type { FleetSubject } from '../../config/subject.js';
 
@@ -11,8 +11,7 @@ import type { FleetSubject } from '../../config/subject.js';
 export async function coverageFinding(subject: FleetSubject, configFile: string | null): Promise<Finding> {
   const { env } = process;
   const type = getSubjectType(subject.type);
-  const memory = { read: async () => null, write: async () => {} };
-  const deps = { env, memory, warn: () => {}, now: Date.now, isOnDemand: true } as const;
+  const deps = { env, memory: NO_STATE, warn: () => {}, now: Date.now, isOnDemand: true } as const;
   // Drop errors in the check definitions, which `medic doctor` reports separately.
   const checks = { ...(await loadSubjectChecks({ type, subject }, configFile)), mistakes: [] };
   const found = await type.open(subject, { ...deps, profile: 'real', hosts: openHosts(subject.hosts, env) });
