@@ -63,12 +63,13 @@ const Delay = z.preprocess(
   Duration.transform((ms) => (ms === 1 ? 0 : ms)),
 );
 
+const CheckId = z
+  .string()
+  .regex(/^[a-z][a-z0-9-]{0,62}$/, { error: 'must be lower-case words joined by `-`, like `no-leader`' });
+
 export const CheckSchema = z
   .strictObject({
-    id: z
-      .string()
-      .regex(/^[a-z][a-z0-9-]{0,62}$/, { error: 'must be lower-case words joined by `-`, like `no-leader`' })
-      .describe('The name of the check. An entry without `when` tunes the existing check with this ID.'),
+    id: CheckId.describe('The name of the check. An entry without `when` tunes the existing check with this ID.'),
     title: text('What is wrong when the check fails. It may contain {{node}}, {{role}} and parameters.', 200),
     severity: z
       .enum(['critical', 'high', 'medium', 'info'])
@@ -88,6 +89,17 @@ export const CheckSchema = z
       .optional()
       .describe('Expressions whose values the ticket shows. The default is the values that `when` compares.'),
     advice: text('What a person should do next.', 1_000),
+    risk: z
+      .enum(['latent', 'deadline'])
+      .optional()
+      .describe(
+        'Marks a risk rather than a current failure. A `latent` risk opens a ticket only if Medic has seen the check pass before. A `deadline` risk always opens one.',
+      ),
+    explains: z
+      .array(CheckId)
+      .max(50)
+      .optional()
+      .describe('The IDs of checks that fail as a result of this one. Their violations join the ticket of this check.'),
     enabled: z.boolean().optional().describe('Set to false to turn the check off.'),
   })
   .describe('a check');
