@@ -134,6 +134,9 @@ export interface CheckSet {
 export const formatMistake = ({ file, line, column, message }: Mistake): string =>
   `${file}:${line}:${column}  ${message}`;
 
+/** Checks whether a check comes with the subject type, instead of from the team's own files. */
+export const isShipped = ({ origin }: Pick<Check, 'origin'>): boolean => origin === 'shipped';
+
 export const listEnabledChecks = ({ checks }: CheckSet): readonly Check[] => checks.filter(({ enabled }) => enabled);
 
 export const coversNode = ({ roles }: { readonly roles?: readonly string[] }, node: SubjectNode | null): boolean =>

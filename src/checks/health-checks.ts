@@ -2,7 +2,14 @@ import type { Target } from '../domain/ids.js';
 import type { CheckResult } from '../domain/monitor/violation.js';
 import type { MissingSource } from '../subject/capabilities/status-reporting.js';
 import type { CauseClass, CheckVerdict, HealthCheck } from '../subject/health-check.js';
-import { type ChecksState, CLUSTER, getChecksState, type RecordedCheck, type RecordedUnknown } from './outcome.js';
+import {
+  type ChecksState,
+  CLUSTER,
+  getChecksState,
+  isUncovered,
+  type RecordedCheck,
+  type RecordedUnknown,
+} from './outcome.js';
 
 const resultsById = new WeakMap<ChecksState, ReadonlyMap<string, RecordedCheck>>();
 
@@ -72,6 +79,7 @@ export function checkPasses(state: unknown, id: string, target: Target): CheckVe
   if (failure) return { verdict: 'no', reason: failure.message };
   const gap = unknown.find((one) => one.target === target);
   if (gap) return { verdict: 'unknown', reason: `${id} is unknown on ${target}: ${gap.reason}` };
+  if (isUncovered(recorded, target)) return { verdict: 'unknown', reason: `${id} has no data for ${target}` };
   return { verdict: 'yes', reason: `${id} passes on ${target}` };
 }
 
@@ -95,7 +103,18 @@ export function listCheckGaps(state: unknown): readonly MissingSource[] {
     const lost = group.find(({ neverKnown }) => !neverKnown);
     return { name: `${name} on ${where}`, reason: (lost ?? group[0])?.reason ?? '', unavailable: !lost };
   });
+  gaps.push(...summarizeShippedGaps(results));
   const [reason] = mistakes;
   const name = 'checks that were skipped because of mistakes (run `medic check list`)';
   return reason === undefined ? gaps : [{ name, reason, unavailable: true }, ...gaps];
+}
+
+/** Reports all shipped checks that lack data as one gap, because a node of another version may lack many metrics. */
+function summarizeShippedGaps(results: readonly RecordedCheck[]): readonly MissingSource[] {
+  const uncovered = results.filter((check) => check.uncovered?.reason !== undefined);
+  const [first] = uncovered;
+  if (!first) return [];
+  const name = `the values of ${uncovered.length} shipped ${uncovered.length === 1 ? 'check' : 'checks'}`;
+  const reason = `${first.id}: ${first.uncovered?.reason}. \`medic check run --shipped\` lists every check`;
+  return [{ name, reason, unavailable: true }];
 }

@@ -1,12 +1,15 @@
 import { createHash } from 'node:crypto';
 import * as z from 'zod';
 import type { SubjectStateStore } from '../subject/type.js';
-import type { Check } from './definition.js';
+import { type Check, isShipped } from './definition.js';
 import type { Evaluation } from './evaluator.js';
 
 /**
  * Remembers on which targets each check has ever had a result. This distinguishes lost data from a coverage gap. It survives
  * restarts, so that a source that is down after a restart does not clear an open ticket.
+ *
+ * Nobody asked for a shipped check, so its lost data matters only where it could hide a failure. For such a check, only
+ * the targets on which the last result was a failure are remembered.
  */
 export interface KnownTargets {
   has(check: Check, evaluation: Evaluation): boolean;
@@ -33,8 +36,12 @@ export async function loadKnownTargets(checks: readonly Check[], store: SubjectS
   return {
     has,
     add(check, evaluations) {
-      if (evaluations.every((one) => one.verdict === 'unknown' || has(check, one))) return;
-      const known = evaluations.filter((one) => one.verdict !== 'unknown' || has(check, one));
+      const isKept = (one: Evaluation) => {
+        if (one.verdict === 'unknown') return has(check, one);
+        return !isShipped(check) || one.verdict === 'failing' || (one.verdict === 'pending' && has(check, one));
+      };
+      if (evaluations.every((one) => isKept(one) === has(check, one))) return;
+      const known = evaluations.filter(isKept);
       roles.set(check, new Map(known.map(({ target, node }) => [target, node?.role ?? ''])));
       isChanged = true;
     },

@@ -40,7 +40,20 @@ export interface RecordedCheck {
   /** Targets on which the check's condition has been true for less than the `for` duration. */
   readonly pending?: readonly RecordedFailure[];
   readonly unknown?: readonly RecordedUnknown[];
+  /** Set if a shipped check has no data for some targets. Those on which it last failed are in `unknown` instead. */
+  readonly uncovered?: RecordedGap;
 }
+
+/** The targets for which a shipped check has no data. They open no ticket, and keep none open. */
+export interface RecordedGap {
+  /** If omitted, the gap covers all of the check's targets. */
+  readonly targets?: readonly Target[];
+  /** Why the first target has no data. It is omitted if Medic is only waiting for samples, or if the nodes are down. */
+  readonly reason?: string;
+}
+
+export const isUncovered = ({ uncovered }: RecordedCheck, target: Target): boolean =>
+  uncovered !== undefined && (uncovered.targets?.includes(target) ?? true);
 
 export interface RecordedFailure {
   readonly target: Target;
@@ -95,6 +108,7 @@ export function getCheckOutcomes(state: unknown, node: Target): readonly CheckOu
   const isNode = ({ target }: { readonly target: Target }) => target === node;
   return checks.results
     .filter(({ scope, roles }) => scope !== 'cluster' && (roles?.includes(role) ?? true))
+    .filter((check) => !isUncovered(check, node))
     .map(({ id, severity, failing, pending = [], unknown = [] }) => ({
       id,
       severity,

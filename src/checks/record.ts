@@ -1,9 +1,15 @@
 import type { Target } from '../domain/ids.js';
 import { toOneLine } from '../domain/text/plain-text.js';
 import { fillPlaceholders } from '../playbooks/fill.js';
-import { type Check, type CheckSet, getPlaceholderValues } from './definition.js';
+import { type Check, type CheckSet, getPlaceholderValues, isShipped } from './definition.js';
 import type { Evaluation } from './evaluator.js';
-import { CLUSTER, type RecordedCheck, type RecordedFailure, type RecordedUnknown } from './outcome.js';
+import {
+  CLUSTER,
+  type RecordedCheck,
+  type RecordedFailure,
+  type RecordedGap,
+  type RecordedUnknown,
+} from './outcome.js';
 import type { Redactor } from './redactor.js';
 
 export interface RecordContext {
@@ -61,12 +67,25 @@ export function recordCheck(check: Check, evaluations: readonly Evaluation[], co
   const select = (verdict: Evaluation['verdict']) => evaluations.filter((one) => one.verdict === verdict);
   const failing = select('failing').map((one) => recordFailure(check, one, context));
   const pending = select('pending').map((one) => recordFailure(check, one, context));
-  const unknown = select('unknown').map((one) => recordUnknown(check, one, context));
+  const isGap = (one: Evaluation) => isShipped(check) && !context.wasEverKnown(check, one);
+  const gaps = select('unknown').filter(isGap);
+  const unknown = select('unknown')
+    .filter((one) => !isGap(one))
+    .map((one) => recordUnknown(check, one, context));
   return {
     ...definition,
     ...(failing.length > 0 && { failing }),
     ...(pending.length > 0 && { pending }),
     ...(unknown.length > 0 && { unknown }),
+    ...(gaps.length > 0 && { uncovered: recordGap(gaps, evaluations.length, context) }),
+  };
+}
+
+function recordGap(gaps: readonly Evaluation[], targetCount: number, context: RecordContext): RecordedGap {
+  const missing = gaps.find((one) => one.unknown?.kind !== 'waiting' && classifyUnknown(one, context) === 'missing');
+  return {
+    ...(gaps.length < targetCount && { targets: gaps.map(({ target }) => target) }),
+    ...(missing && { reason: describeEvaluation(missing, context.redactor) }),
   };
 }
 
@@ -85,10 +104,12 @@ function recordFailure({ title, advice }: Check, evaluation: Evaluation, { redac
 
 function recordUnknown(check: Check, evaluation: Evaluation, context: RecordContext): RecordedUnknown {
   const { target, unknown } = evaluation;
+  const kind = classifyUnknown(evaluation, context);
   return {
     target,
     reason: describeEvaluation(evaluation, context.redactor),
-    kind: classifyUnknown(evaluation, context),
+    // A shipped check gets here only if it last failed on the target, so its own ticket already covers the target.
+    kind: kind === 'missing' && isShipped(check) && !context.isVerifying ? 'explained' : kind,
     ...(unknown?.source !== undefined && { source: unknown.source }),
     ...(!context.wasEverKnown(check, evaluation) && { neverKnown: true }),
   };

@@ -71,7 +71,8 @@ const MAX_NAMED_CHECKS = 3;
 
 /** Returns a line such as `YAML checks: 4 passing, 1 failing (no-leader)`. */
 function summarizeChecks(state: unknown): string {
-  const results = getChecksState(state)?.results ?? [];
+  const all = getChecksState(state)?.results ?? [];
+  const results = all.filter(({ uncovered }) => uncovered === undefined || uncovered.targets !== undefined);
   const verdicts = ['failing', 'pending', 'unknown'] as const;
   const parts = ['passing', ...verdicts].flatMap((verdict) => {
     const ids = results
@@ -80,5 +81,6 @@ function summarizeChecks(state: unknown): string {
     const names = `${ids.slice(0, MAX_NAMED_CHECKS).join(', ')}${ids.length > MAX_NAMED_CHECKS ? ', …' : ''}`;
     return ids.length === 0 ? [] : [`${ids.length} ${verdict}${verdict === 'passing' ? '' : ` (${names})`}`];
   });
+  if (results.length < all.length) parts.push(`${all.length - results.length} without data`);
   return `YAML checks: ${parts.join(', ')}`;
 }

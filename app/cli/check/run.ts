@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { setTimeout as pause } from 'node:timers/promises';
 import { stringify } from 'yaml';
-import { type Check, listEnabledChecks } from '../../../src/checks/definition.js';
+import { type Check, type CheckSet, isShipped, listEnabledChecks } from '../../../src/checks/definition.js';
 import { createEvaluator, type Evaluation } from '../../../src/checks/evaluator.js';
 import { suggestName } from '../../../src/checks/expression/translation.js';
 import { describeEvaluation, listShownValues } from '../../../src/checks/record.js';
@@ -23,6 +23,8 @@ import {
 
 interface RunOptions extends CheckOptions {
   readonly node?: string;
+  /** Runs the checks that ship with the subject's type, instead of the team's own. */
+  readonly shipped?: boolean;
   readonly samples?: number;
   /** Time between samples, in milliseconds. */
   readonly interval?: number;
@@ -43,7 +45,7 @@ export async function runChecks(id: string | undefined, options: RunOptions, scr
   const chosen = loaded
     .map((one) => ({
       ...one,
-      checks: id === undefined ? listEnabledChecks(one.set) : one.set.checks.filter((check) => check.id === id),
+      checks: selectChecks(one.set, id, options),
     }))
     .filter(({ checks }) => checks.length > 0);
   if (chosen.length === 0 && mistakes.length === 0) throw noChecksError(id, loaded);
@@ -69,9 +71,18 @@ export async function runChecks(id: string | undefined, options: RunOptions, scr
   return mistakes.length > 0 || results.some(({ verdict }) => verdict !== 'passing') ? EXIT.findings : EXIT.ok;
 }
 
+const selectChecks = (set: CheckSet, id: string | undefined, { shipped = false }: RunOptions): readonly Check[] =>
+  id === undefined
+    ? listEnabledChecks(set).filter((check) => isShipped(check) === shipped)
+    : set.checks.filter((check) => check.id === id);
+
 function noChecksError(id: string | undefined, loaded: readonly SubjectChecks[]): MedicError {
   if (id === undefined)
-    return new MedicError('MEDIC_USAGE', 'there are no YAML checks to run', 'docs/checks.md shows how to add one.');
+    return new MedicError(
+      'MEDIC_USAGE',
+      'there are no YAML checks to run',
+      'docs/checks.md shows how to add one. Pass --shipped to run the checks that come with Medic.',
+    );
   const ids = loaded.flatMap(({ set }) => set.checks.map((check) => check.id));
   return new MedicError('MEDIC_USAGE', `there is no YAML check named ${id}`, suggestName(id, ids));
 }

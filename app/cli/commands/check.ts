@@ -31,6 +31,7 @@ export function addCheckCommands(parent: ParentCommand, { screen, done }: Comman
     .description('Evaluate the YAML checks now, and print their values')
     .addOption(subjectOption())
     .addOption(nodeOption())
+    .option('--shipped', "Run the checks that come with the subject's type, instead of your own")
     .option('--samples <n>', 'Number of samples (default: 1, or 2 if a check has a window)', integerParser(1, 1_000))
     .option('--interval <duration>', 'Time between samples (default: 5s)', parseDurationOption)
     .option('--save <file>', 'Write the samples and verdicts to a new file, for `check test`')

@@ -98,7 +98,9 @@ function define(
 ): Definition {
   const { id } = settings;
   const origin = context.codedChecks.some(({ name }) => name === id) ? 'built in' : definitions.get(id)?.check.origin;
-  if (origin !== undefined)
+  // A team's own check replaces a shipped one, so that a release that ships more checks breaks no configuration.
+  const replacesShipped = origin === 'shipped' && entry.origin !== 'shipped';
+  if (origin !== undefined && !replacesShipped)
     rejectEntry(
       entry,
       ['id'],

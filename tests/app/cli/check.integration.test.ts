@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { afterAll, expect, it } from '@jest/globals';
 import { loadSubjectChecks } from '../../../app/config/checks.js';
 import { loadMedicConfig } from '../../../app/config/medic.js';
+import { isShipped } from '../../../src/checks/definition.js';
 import { packageRoot } from '../../../src/util/package-root.js';
 import { getSubjectType } from '../../../subjects/registry.js';
 import { withServers } from '../../subjects/redis/servers.js';
@@ -103,7 +104,8 @@ it('keeps the checks that Medic started with if medic.yaml is broken when a work
   const { file } = createInstallation(redisConfig('127.0.0.1:1'));
   const [subject] = (await loadMedicConfig(file)).subjects;
   writeFileSync(file, 'subjects: [');
-  expect(await loadSubjectChecks({ type: getSubjectType('redis'), subject }, file)).toMatchObject({
+  const { checks, mistakes } = await loadSubjectChecks({ type: getSubjectType('redis'), subject }, file);
+  expect({ checks: checks.filter((check) => !isShipped(check)), mistakes }).toMatchObject({
     checks: [{ id: 'many-keys' }, { id: 'idle' }],
     mistakes: [{ message: expect.stringContaining('cannot be loaded') }],
   });

@@ -168,6 +168,12 @@ checks:
       expect(set.sources.get('metrics')?.everyMs).toBe(30_000);
     });
 
+    it("are replaced by a team's own check with the same ID", async () => {
+      const set = await load('checks: [{ id: busy, when: metrics.y > 2 }]');
+      expect(set.mistakes).toEqual([]);
+      expect(set.checks).toMatchObject([{ id: 'lagging' }, { id: 'busy', origin: 'medic.yaml:1' }]);
+    });
+
     it.each(['{ limt: 1 }', '{ limit: high }', '{ window: long }'])(
       'keep their defaults if tuned with %s',
       async (params) => {

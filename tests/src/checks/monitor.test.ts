@@ -93,8 +93,9 @@ function createWorld(values: Record<string, unknown>) {
 type World = ReturnType<typeof createWorld>;
 
 /** Starts monitoring, as a new worker does. */
-async function startMonitor(world: World, checks: string, source = '') {
-  const set = await loadChecks(`sources: { data: { api: "app {{node}} GET /data"${source} } }\nchecks: [${checks}]`);
+async function startMonitor(world: World, checks: string, source = '', origin?: 'shipped') {
+  const own = await loadChecks(`sources: { data: { api: "app {{node}} GET /data"${source} } }\nchecks: [${checks}]`);
+  const set = { ...own, checks: own.checks.map((check) => ({ ...check, origin: origin ?? check.origin })) };
   const open = await openChecks(world.inner, set, {
     watch: WATCH,
     memory: { read: async () => world.stored, write: async (stored) => void Object.assign(world, { stored }) },
@@ -299,5 +300,35 @@ describe('diagnosis', () => {
       { cause: 'process-dead', status: 'supported' },
       { cause: 'high', status: 'open' },
     ]);
+  });
+});
+
+describe('shipped checks', () => {
+  const CHECKS = '{ id: high, when: data.n > 5 }, { id: second, when: data.m > 5 }, { id: third, when: data.k > 5 }';
+
+  it('report missing values as one coverage gap, and never open a ticket for them', async () => {
+    const world = createWorld({ a: { n: 1 }, b: { n: 1 } });
+    const { open, run } = await startMonitor(world, CHECKS, '', 'shipped');
+    await run(5);
+    world.values = { a: {} };
+    const { state, active, results } = await run(60);
+    expect(active).toEqual([]);
+    expect(results.every(allowsRecovery)).toBe(true);
+    expect(open.subject.missingSources?.(state)).toEqual([
+      { name: 'the values of 3 shipped checks', reason: expect.any(String), unavailable: true },
+    ]);
+    expect(open.subject.causes.find((one) => one.class === 'high')?.isGone(state, 'a').verdict).toBe('unknown');
+  });
+
+  it('keep a failure open while its data is missing, also after a restart, and clear it despite a gap elsewhere', async () => {
+    const world = createWorld({ a: { n: 9 }, b: { n: 1 } });
+    expect((await (await startMonitor(world, CHECKS, '', 'shipped')).run(6)).names).toEqual(['app:high:a']);
+    world.values = {};
+    const { run } = await startMonitor(world, CHECKS, '', 'shipped');
+    const lost = await run(60);
+    expect(lost.judged).not.toContain('high');
+    expect(lost.active).toEqual([]);
+    world.values = { a: { n: 1 } };
+    expect((await run(20)).judged).toContain('high');
   });
 });
