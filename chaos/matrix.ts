@@ -1,3 +1,4 @@
+import { takeBaseline } from './baseline.js';
 import type { ChaosJournal } from './journal.js';
 import type { Lab } from './lab.js';
 import type { LabType } from './lab-type.js';
@@ -64,7 +65,7 @@ async function testFault(fault: Fault, on: TypedLab, journal: ChaosJournal): Pro
   try {
     const { kind, lab } = on;
     await requireHealthy(on);
-    const before = await takeBaseline(on);
+    const before = await takeBaseline(kind, lab.dir);
     const support = await fault.supports(await openOwnLab(lab.dir, kind.connect));
     if (!support.supported) return { ...found, skipped: support.reason, seconds: 0 };
     const { injection } = await injectFault({
@@ -112,24 +113,6 @@ async function hasExpectedEffect(
 /** Waits for the fault to be gone. A restarted node takes a moment to respond. */
 const isGone = (fault: Fault, injection: Injection): Promise<boolean> =>
   waitUntilTrue(async () => (await fault.checkPresence(injection)) === 'gone', HEAL_TIMEOUT_MS);
-
-/**
- * Returns a snapshot of the lab once rebalancing from the previous fault has finished. A new move can start at any time,
- * and a snapshot with its temporary learner would never be seen again, so the snapshot must be the same before and after
- * the lab reports that it is idle.
- */
-async function takeBaseline({ kind, lab }: TypedLab): Promise<string> {
-  const takeIfSettled = async () => {
-    const snapshot = await kind.snapshot(lab.dir);
-    return (await kind.isIdle(lab.dir)) && (await kind.snapshot(lab.dir)) === snapshot ? snapshot : null;
-  };
-  const baseline = await pollUntil(takeIfSettled, (snapshot) => snapshot !== null, {
-    withinMs: RESTORE_TIMEOUT_MS,
-    everyMs: POLL_INTERVAL_MS,
-  });
-  if (baseline === null) throw new Error(`the lab is still rebalancing after ${RESTORE_TIMEOUT_MS} ms`);
-  return baseline;
-}
 
 /**
  * Waits for the lab's snapshot to match the one taken before the fault. This can take time, because PD lists no

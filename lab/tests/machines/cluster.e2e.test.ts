@@ -4,10 +4,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
+import { takeBaseline } from '../../../chaos/baseline.js';
 import { getInjectedFault } from '../../../chaos/faults.js';
 import { openChaosJournal } from '../../../chaos/journal.js';
+import { pollUntil } from '../../../chaos/poll-until.js';
 import { healInjection, injectFault } from '../../../chaos/run.js';
 import { getNodeAddress } from '../../../chaos/tikv/connectivity.js';
+import { TIKV_LAB } from '../../../chaos/tikv/lab/type.js';
 import { takeTikvSnapshot } from '../../../chaos/tikv/snapshot.js';
 import { createLocalHost } from '../../../src/host/local.js';
 import { createSshHost } from '../../../src/host/ssh.js';
@@ -101,7 +104,7 @@ describeMachines('a cluster on machines', () => {
     'injects %s on the right hosts, and leaves no trace after healing',
     async (fault) => {
       expect(await lab.waitHealthy({ deadlineMs: 90_000, leaders: 'anywhere' })).toMatchObject({ healthy: true });
-      const before = await takeTikvSnapshot(lab);
+      const before = await takeBaseline(TIKV_LAB, dir);
       const target = { pick: 'seeded', seed: 7 } as const;
       const { injection } = await injectFault({ fault, labDir: dir, target, journal });
       expect(await (await getInjectedFault(injection)).checkPresence(injection)).toBe('present');
@@ -112,9 +115,7 @@ describeMachines('a cluster on machines', () => {
         deadlineMs: 30_000,
       });
       const now = () => takeTikvSnapshot(lab).catch((error: Error) => error.message);
-      await until('everything to be as before', async () => ((await now()) === before ? true : undefined), {
-        deadlineMs: 60_000,
-      });
+      expect(await pollUntil(now, (after) => after === before, { withinMs: 60_000, everyMs: 250 })).toBe(before);
     },
     120_000,
   );
