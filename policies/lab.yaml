@@ -95,3 +95,4 @@ preApproved:
   - { action: free-disk-space, sha256: e015c16833d8, agent: on-call-triage, max: 2 per target per 1h }
   - { action: restore-schedule-settings, sha256: 0dcc28118b29, agent: on-call-triage, max: 2 per target per 1h }
   - { action: restart-dead-store, sha256: 873a92a1c51f, agent: on-call-triage, max: 2 per target per 1h }
+  - { action: resume-replica-repair, sha256: 90c4f0b66970, agent: on-call-triage, max: 2 per target per 1h }

@@ -56,7 +56,7 @@ export interface ProtocolRequest {
 }
 
 /** The method for reading a data source on nodes with particular roles. */
-export type SourceVariant = RequestVariant | StateVariant;
+export type SourceVariant = RequestVariant | StateVariant | ClusterStateVariant;
 
 export interface RequestVariant
   extends Pick<SourceEntry, 'format' | 'roles' | 'on' | 'readOnly' | 'token' | 'user' | 'password' | 'tlsConfig'> {
@@ -72,7 +72,16 @@ export interface RequestVariant
 /** A data source that is read from the cluster state, and so needs no request of its own. */
 export interface StateVariant extends Pick<SourceEntry, 'roles'> {
   readonly kind: 'state';
+  readonly scope?: 'node';
   read(state: unknown, node: SubjectNode): Reading<unknown>;
+}
+
+/** A data source that is read from the cluster state once, rather than for each node. */
+export interface ClusterStateVariant {
+  readonly kind: 'state';
+  readonly scope: 'cluster';
+  readonly roles?: undefined;
+  read(state: unknown): Reading<unknown>;
 }
 
 export interface Source {

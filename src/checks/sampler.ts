@@ -48,9 +48,9 @@ export function createSampler({ sources }: CheckSet, plan: readonly PlannedSourc
     const variant = source && findVariant(source, owner);
     const stamp = (result: SourceResult) => ({ ...result, atMs: latest?.atMs ?? 0, intervalMs: watch.sampleMs });
     if (!variant) return stamp(unavailable(`a node with the role ${node?.role} has no source ${name}`));
-    if (variant.kind === 'state' && node) {
-      const reading = variant.read(latest?.state, node);
-      return stamp(reading.known ? { kind: 'response', value: reading.value } : failed(reading.reason));
+    if (variant.kind === 'state' && latest) {
+      const found = variant.scope === 'cluster' ? variant.read(latest.state) : node && variant.read(latest.state, node);
+      if (found) return stamp(found.known ? { kind: 'response', value: found.value } : failed(found.reason));
     }
     const reading = poller.getReading(name, owner);
     const isUsable = reading !== null && reading.atMs >= (freshness?.(name, owner?.name ?? null) ?? 0);

@@ -1,12 +1,15 @@
 import type { CheckSupport } from '../../src/checks/definition.js';
 import { gap } from '../../src/domain/monitor/reading.js';
 import { buildHealthChecks } from './checks.js';
+import { CLUSTER_SOURCES } from './cluster-sources.js';
 import type { TikvSettings } from './settings.js';
 import { findStore } from './state/lookup.js';
 import type { TikvState } from './state.js';
 
 /** Number of samples between reads of a node's configuration. It rarely changes, so it is read once a minute. */
 const CONFIG_EVERY_SAMPLES = 12;
+/** Number of samples between reads of a PD member's metrics. These reads count towards the limit on requests to PD. */
+const PD_METRICS_EVERY_SAMPLES = 12;
 
 /**
  * The node roles, placeholders and built-in data sources that user-defined checks can use on a TiKV cluster. Requests
@@ -16,9 +19,16 @@ const TIKV_CHECK_SUPPORT: CheckSupport = {
   roles: ['store', 'pd', 'tiflash'],
   placeholders: ['address', 'hostname', 'port', 'host', 'unit', 'id'],
   sources: {
+    ...CLUSTER_SOURCES,
     metrics: [
       { kind: 'api', template: 'tikv-status {{node}} GET /metrics', format: 'prometheus', roles: ['store'] },
-      { kind: 'api', template: 'pd {{node}} GET /metrics', format: 'prometheus', roles: ['pd'] },
+      {
+        kind: 'api',
+        template: 'pd {{node}} GET /metrics',
+        format: 'prometheus',
+        roles: ['pd'],
+        everySamples: PD_METRICS_EVERY_SAMPLES,
+      },
     ],
     config: [
       {

@@ -73,6 +73,20 @@ export interface ReplicaRules {
   readonly mostVoters: number;
   /** The distinct sets of label constraints that allow a store to be a leader. An empty set allows every store. */
   readonly leadersOn: readonly (readonly LabelConstraint[])[];
+  /** The distinct requirements of the rules. Omitted in evidence from version 0.1. */
+  readonly demands?: readonly PlacementDemand[];
+  /** The labels by which PD separates replicas. Omitted in evidence from version 0.1. */
+  readonly locationLabels?: readonly string[];
+}
+
+/** How many replicas a placement rule asks for, and which stores may hold them. */
+export interface PlacementDemand {
+  /** Names the first rule that has this requirement, such as `rule pd/default` or `max-replicas`. */
+  readonly rule: string;
+  readonly count: number;
+  readonly constraints: readonly LabelConstraint[];
+  /** The location labels down to the rule's isolation level. No two replicas may have the same values for them. */
+  readonly isolation: readonly string[];
 }
 
 export interface LabelConstraint {
@@ -93,6 +107,8 @@ export interface ScheduleLimits {
   /** PD's `region-schedule-limit` and `replica-schedule-limit`. `null` if PD omitted the value. */
   readonly regions: number | null;
   readonly replicas: number | null;
+  /** PD's `low-space-ratio`: the used share of a disk at which PD stops adding replicas to it. Omitted if not reported. */
+  readonly lowSpaceRatio?: number;
   /** Number of peers that a store may add and remove per minute, by store ID. */
   readonly stores: Readonly<Record<string, { readonly 'add-peer': number; readonly 'remove-peer': number }>>;
 }
@@ -117,6 +133,8 @@ export interface Trends {
   readonly shutSince: Readonly<Record<string, Instant>>;
   /** Time since which PD has reported no leader. Omitted while there is a leader, and in evidence from version 0.1. */
   readonly leaderlessSince?: Instant;
+  /** Time since which many regions have had a pending peer. Omitted while few do, and in evidence from version 0.1. */
+  readonly pendingSince?: Instant;
   /**
    * Response times of each store's status port, excluding stores with too few measurements. Omitted in evidence from
    * version 0.1.

@@ -71,7 +71,14 @@ function limitCount<T>(
 
 function compileSources(entries: Entries, context: LoadContext, mistakes: Mistake[]): CheckContext {
   const validSources = new Map<string, Source>(
-    Object.entries(context.sources ?? {}).map(([name, variants]) => [name, { name, scope: 'node', variants }]),
+    Object.entries(context.sources ?? {}).map(([name, variants]) => [
+      name,
+      {
+        name,
+        scope: variants.some((one) => one.kind === 'state' && one.scope === 'cluster') ? 'cluster' : 'node',
+        variants,
+      },
+    ]),
   );
   const traits = new Map<string, SourceTraits>();
   const limit = { max: MAX_SOURCES, what: 'sources', getEntry: ({ entry }: { entry: Entry }) => entry };

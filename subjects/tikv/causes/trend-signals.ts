@@ -2,9 +2,8 @@ import type { Target } from '../../../src/domain/ids.js';
 import type { CheckVerdict } from '../../../src/subject/health-check.js';
 import { describeUnstableLink, isFlapping } from '../../shared/host-diagnostics/link.js';
 import { no, unknown, yes } from '../../shared/verdicts/verdict.js';
-import { PROFILES } from '../profiles.js';
 import { describeClientPort } from '../state/format.js';
-import { getFreeRatio } from '../state/free-space.js';
+import { getFreeRatio, getMinFreeRatio } from '../state/free-space.js';
 import { checkHostFaults, type HostFaultKind } from '../state/host-faults.js';
 import { findStore } from '../state/lookup.js';
 import { describeNetworkQuality, getNetworkQuality } from '../state/round-trips.js';
@@ -93,7 +92,7 @@ export function hasSpace(state: TikvState, name: Target): CheckVerdict {
   const ratio = pd?.known && pd.value ? getFreeRatio(pd.value) : null;
   if (ratio === null) return unknown(`free disk space on ${name} is not known`);
   const message = `${name} has ${Math.round(ratio * 100)}% free disk space`;
-  return ratio >= PROFILES[state.profile].remark.freeRatio ? yes(message) : no(message);
+  return ratio >= getMinFreeRatio(state) ? yes(message) : no(message);
 }
 
 export function checkNoForeignScheduler({ vitals: { scheduling } }: TikvState): CheckVerdict {

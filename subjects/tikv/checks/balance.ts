@@ -2,7 +2,7 @@ import type { HealthCheck } from '../../../src/subject/health-check.js';
 import { broken, buildCheck, checkEach, type Finding, PASSED, UNKNOWN } from '../../shared/verdicts/check.js';
 import { PROFILES } from '../profiles.js';
 import { isTiFlashStore } from '../state/engine.js';
-import { getFreeRatio } from '../state/free-space.js';
+import { getFreeRatio, getMinFreeRatio } from '../state/free-space.js';
 import { getPdStoreView } from '../state/pd-store-view.js';
 import type { PdStore, TikvState } from '../state.js';
 
@@ -45,9 +45,13 @@ function checkLeaderBalance(state: TikvState): Finding {
   return broken('info', `leaders per store range from ${least} to ${most}`);
 }
 
-function checkFreeSpace(name: string, store: PdStore, { profile }: TikvState): Finding {
+/** TiKV reserves 5% of a disk by default, and refuses writes when no more than that is free. */
+const RESERVED_RATIO = 0.05;
+
+function checkFreeSpace(name: string, store: PdStore, state: TikvState): Finding {
   const ratio = getFreeRatio(store);
   if (ratio === null) return UNKNOWN;
-  if (ratio >= PROFILES[profile].remark.freeRatio) return PASSED;
-  return broken('medium', `${name} has ${store.available} of ${store.capacity} disk space free`);
+  if (ratio >= getMinFreeRatio(state)) return PASSED;
+  const severity = ratio < 2 * RESERVED_RATIO ? 'high' : 'medium';
+  return broken(severity, `${name} has ${store.available} of ${store.capacity} disk space free`);
 }

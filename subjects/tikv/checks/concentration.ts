@@ -3,7 +3,8 @@ import { broken, buildCheck, type Finding, PASSED, UNKNOWN } from '../../shared/
 import { isTiFlashStore } from '../state/engine.js';
 import { getTimings } from '../state/lookup.js';
 import { explainNewPdLeader, getPdStoreView, isUpWithFreshHeartbeat } from '../state/pd-store-view.js';
-import type { LabelConstraint, PdStore, TikvState } from '../state.js';
+import { matchesConstraints } from '../state/placement-rules.js';
+import type { PdStore, TikvState } from '../state.js';
 
 /**
  * A store that leads this fraction of its regions has taken nearly all the leaders it can. The usual fraction is a
@@ -81,14 +82,5 @@ function isConcentrationIntended({ vitals }: TikvState, up: readonly PdStore[]):
     mostVoters === 1 || up.filter((store) => leadersOn.some((labels) => matchesConstraints(store, labels))).length === 1
   );
 }
-
-/** Matches a store against the label constraints of a placement rule, as PD does. */
-const matchesConstraints = ({ labels = {} }: PdStore, constraints: readonly LabelConstraint[]): boolean =>
-  constraints.every(({ key, op, values }) => {
-    const value = labels[key];
-    if (op === 'exists' || op === 'notExists') return (value !== undefined) === (op === 'exists');
-    const isAmong = value !== undefined && values.includes(value);
-    return op === 'notIn' ? !isAmong : isAmong;
-  });
 
 const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0);

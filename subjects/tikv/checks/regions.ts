@@ -13,6 +13,7 @@ import {
 import { formatRegionsHave } from '../state/format.js';
 import { findPdMember, getAgeMs, getTimings } from '../state/lookup.js';
 import { explainNewPdLeader, isStoreLost } from '../state/pd-store-view.js';
+import { hasManyPendingPeers } from '../state/pending-peers.js';
 import type { TikvState } from '../state.js';
 
 /*
@@ -38,7 +39,7 @@ export const regionsHaveLeaderCheck: HealthCheck<TikvState> = {
 
 /**
  * Fails if a region has a pending peer, such as a lost peer that the region's new leader cannot reach. This is the
- * earliest sign of a lost peer. Learners that PD adds do not count.
+ * earliest sign of a lost peer. Learners that PD adds do not count, and neither do followers that are briefly behind.
  */
 export const noPendingPeerCheck: HealthCheck<TikvState> = {
   name: 'regions-no-pending-peer',
@@ -47,9 +48,24 @@ export const noPendingPeerCheck: HealthCheck<TikvState> = {
   optional: true,
   check: (state) => {
     const whole = buildCheck('regions-no-pending-peer', null, checkPeerCount(state, 'pendingPeer', 'medium'));
-    return withOldestReadingTime(attributeToLostStores(state, whole, 'pendingPeer'), state.vitals.regions.pendingPeer);
+    const found = ignoreBriefPendingPeers(state, attributeToLostStores(state, whole, 'pendingPeer'));
+    return withOldestReadingTime(found, state.vitals.regions.pendingPeer);
   },
 };
+
+/** Region heartbeats for which many peers must stay pending. PD's count can be a whole heartbeat out of date. */
+const PENDING_HEARTBEATS = 2;
+
+/** Drops the violation for pending peers on stores that are not lost, unless there are many and they stay pending. */
+function ignoreBriefPendingPeers(state: TikvState, result: CheckResult): CheckResult {
+  const onLostStores = result.broken.filter(({ target }) => target !== null);
+  if (onLostStores.length === result.broken.length) return result;
+  if (!hasManyPendingPeers(state.vitals.regions)) return { ...result, broken: onLostStores };
+  const since = state.vitals.trends.pendingSince;
+  if (since === undefined || getAgeMs(state, since) >= PENDING_HEARTBEATS * getTimings(state).regionHeartbeatMs)
+    return result;
+  return { ...result, known: onLostStores.length > 0, broken: onLostStores };
+}
 
 /**
  * Fails if a region has a down peer. Region leaders report a peer as down only after it has been silent for minutes.

@@ -74,6 +74,7 @@ export const scheduleConfigSchema = z.object({
     .transform((value) => value === true || value === 'true'),
   'region-schedule-limit': z.number().optional(),
   'replica-schedule-limit': z.number().optional(),
+  'low-space-ratio': z.number().optional(),
   'store-limit': z.record(z.string(), z.object({ 'add-peer': z.number(), 'remove-peer': z.number() })).default({}),
 });
 
@@ -122,7 +123,11 @@ export const regionsSchema = z.object({
 });
 
 /** `/pd/api/v1/config/replicate` */
-export const replicationSchema = z.object({ 'max-replicas': z.number() });
+export const replicationSchema = z.object({
+  'max-replicas': z.number(),
+  'location-labels': z.string().default(''),
+  'isolation-level': z.string().default(''),
+});
 
 const constraintSchema = z.object({ key: z.string(), op: z.string(), values: z.array(z.string()).nullish() });
 /** `/pd/api/v1/config/rules` */
@@ -130,11 +135,14 @@ export const rulesSchema = z
   .array(
     z.object({
       group_id: z.string(),
+      id: z.string().default(''),
       start_key: z.string().default(''),
       end_key: z.string().default(''),
       role: z.string(),
       count: z.number(),
       label_constraints: z.array(constraintSchema).nullish(),
+      location_labels: z.array(z.string()).nullish(),
+      isolation_level: z.string().default(''),
     }),
   )
   .nullable()

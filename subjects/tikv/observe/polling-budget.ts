@@ -29,6 +29,9 @@ const TOTAL_REQUESTS_PER_SECOND = 200;
 const SAMPLE_BUDGET_RATIO = 0.93;
 const MAX_INTERVAL_MS = 300_000;
 
+/** Requests a minute that the shipped YAML checks send: each member's metrics, and about eight reads from the leader. */
+const countCheckRequestsPerMinute = (members: number): number => members + 8;
+
 /** Requests in every sample: the health of each member, the member list and the store list. */
 const countPerSampleRequests = (members: number): number => members + 2;
 /**
@@ -59,7 +62,7 @@ export interface GroupSize {
 }
 
 /**
- * Computes polling limits that keep samples below {@link PD_REQUESTS_PER_SECOND}, which is possible for up to seven PD
+ * Computes polling limits that keep samples below {@link PD_REQUESTS_PER_SECOND}, which is possible for up to five PD
  * members. With many clusters, slowly changing data is fetched less often and stores are checked in rotation, so that
  * polling does not starve the rest of the process.
  */
@@ -70,8 +73,8 @@ export function computePollingBudget(
   const perSecond = Math.min(PD_REQUESTS_PER_SECOND, TOTAL_REQUESTS_PER_SECOND / clusters);
   // Use the `real` profile's sample interval. A faster profile makes the same requests per sample, because its cluster
   // also runs faster.
-  const left =
-    (SAMPLE_BUDGET_RATIO * perSecond * PROFILES.real.watch.sampleMs) / 1_000 - countPerSampleRequests(members);
+  const available = SAMPLE_BUDGET_RATIO * perSecond - countCheckRequestsPerMinute(members) / 60;
+  const left = (available * PROFILES.real.watch.sampleMs) / 1_000 - countPerSampleRequests(members);
   const samples = left <= 0 ? Number.POSITIVE_INFINITY : Math.ceil(countPeriodicRequests(members) / left);
   // Subtract half a sample so that a sample that arrives slightly early still refreshes the data.
   const everyMs = Math.min(MAX_INTERVAL_MS, (samples - 0.5) * sampleMs);

@@ -1,5 +1,5 @@
-import { gap, mapReading, type Reading } from '../../../src/domain/monitor/reading.js';
-import type { LabelConstraint, ReplicaRules } from '../state.js';
+import { getValueOrNull, mapReading, type Reading } from '../../../src/domain/monitor/reading.js';
+import type { LabelConstraint, PlacementDemand, ReplicaRules } from '../state.js';
 import { createCachedQuery, type TieredQuery } from './cached-query.js';
 import { type PdReader, readPd } from './pd-readings.js';
 import { replicationSchema, rulesSchema } from './pd-schemas.js';
@@ -24,19 +24,50 @@ async function observeReplicaRules(reader: PdReader, signal?: AbortSignal): Prom
     readPd(reader, { path: '/pd/api/v1/config/replicate', schema: replicationSchema, signal }),
     readPd(reader, { path: '/pd/api/v1/config/rules', schema: rulesSchema, signal }),
   ]);
-  const voting = rules.known ? rules.value.filter(({ role }) => role !== 'learner') : [];
+  const all = getValueOrNull(rules) ?? [];
+  const voting = all.filter(({ role }) => role !== 'learner');
   // PD rejects the rules request while placement rules are disabled.
-  if (voting.length === 0)
-    return mapReading(replication, (config) => ({
-      fewestVoters: config['max-replicas'],
-      mostVoters: config['max-replicas'],
-      leadersOn: [[]],
-    }));
-  if (!rules.known) return gap(rules.reason, { at: rules.observedAt, source: rules.source });
-  return { ...rules, value: { ...getVoterRange(voting), leadersOn: listLeaderConstraints(voting) } };
+  if (voting.length === 0) return mapReading(replication, toReplicaRules);
+  return mapReading(rules, () => ({
+    ...getVoterRange(voting),
+    leadersOn: listLeaderConstraints(voting),
+    demands: listDemands(all),
+    locationLabels: [...new Set(voting.flatMap((rule) => rule.location_labels ?? []))],
+  }));
 }
 
 type Rule = ReturnType<typeof rulesSchema.parse>[number];
+
+function toReplicaRules(config: ReturnType<typeof replicationSchema.parse>): ReplicaRules {
+  const count = config['max-replicas'];
+  const locationLabels = config['location-labels'].split(',').filter((label) => label !== '');
+  const isolation = listLabelsUpTo(locationLabels, config['isolation-level']);
+  return {
+    fewestVoters: count,
+    mostVoters: count,
+    leadersOn: [[]],
+    demands: [{ rule: 'max-replicas', count, constraints: [], isolation }],
+    locationLabels,
+  };
+}
+
+const listLabelsUpTo = (labels: readonly string[], level: string): readonly string[] =>
+  labels.slice(0, labels.indexOf(level) + 1);
+
+/** Returns the distinct requirements of the rules. Thousands of tables can share one requirement. */
+function listDemands(rules: readonly Rule[]): readonly PlacementDemand[] {
+  const demands = new Map<string, PlacementDemand>();
+  for (const rule of rules) {
+    const isolation = listLabelsUpTo(rule.location_labels ?? [], rule.isolation_level);
+    const demand = { count: rule.count, constraints: getConstraints(rule), isolation };
+    const key = JSON.stringify(demand);
+    if (!demands.has(key)) demands.set(key, { rule: `rule ${rule.group_id}/${rule.id}`, ...demand });
+  }
+  return [...demands.values()];
+}
+
+const getConstraints = ({ label_constraints }: Rule): readonly LabelConstraint[] =>
+  (label_constraints ?? []).map(({ key, op, values }) => ({ key, op, values: values ?? [] }));
 
 /** Returns the minimum and maximum voter counts. Rules with the same group and key range are summed. */
 function getVoterRange(rules: readonly Rule[]): Pick<ReplicaRules, 'fewestVoters' | 'mostVoters'> {
@@ -50,10 +81,6 @@ function getVoterRange(rules: readonly Rule[]): Pick<ReplicaRules, 'fewestVoters
 
 /** Returns the distinct label constraints of the rules that allow leaders. A follower votes but never leads. */
 function listLeaderConstraints(rules: readonly Rule[]): readonly (readonly LabelConstraint[])[] {
-  const sets = rules
-    .filter(({ role }) => role !== 'follower')
-    .map(({ label_constraints }) =>
-      (label_constraints ?? []).map(({ key, op, values }) => ({ key, op, values: values ?? [] })),
-    );
+  const sets = rules.filter(({ role }) => role !== 'follower').map(getConstraints);
   return [...new Map(sets.map((set) => [JSON.stringify(set), set])).values()];
 }

@@ -46,6 +46,7 @@ async function fetchSchedulerConfig(reader: PdReader, signal?: AbortSignal): Pro
       halted: schedule['halt-scheduling'],
       regions: schedule['region-schedule-limit'] ?? null,
       replicas: schedule['replica-schedule-limit'] ?? null,
+      ...(schedule['low-space-ratio'] !== undefined && { lowSpaceRatio: schedule['low-space-ratio'] }),
       stores: schedule['store-limit'],
     })),
     held: await fetchSchedulerStores(reader, schedulers, signal),

@@ -2,7 +2,8 @@ import { isDeepStrictEqual } from 'node:util';
 import { type Instant, instant } from '../../../src/domain/ids.js';
 import { gap, known, mapReading, type Reading } from '../../../src/domain/monitor/reading.js';
 import { isResponding } from '../state/lookup.js';
-import type { PdLeadership, PdStore, ResponseTimes, Scheduling, ScoreRise, Store, Trends } from '../state.js';
+import { hasManyPendingPeers } from '../state/pending-peers.js';
+import type { PdLeadership, PdStore, Regions, ResponseTimes, Scheduling, ScoreRise, Store, Trends } from '../state.js';
 import { listStoreScores, type NamedScore, type ScoreMemory, type ScoreName, trackScore } from './score-memory.js';
 
 /** The parts of a sample that trends are computed from. */
@@ -11,6 +12,7 @@ export interface TrendSample {
   readonly leadership: Reading<PdLeadership>;
   readonly stores: readonly Store[];
   readonly scheduling?: Pick<Scheduling, 'held'>;
+  readonly regions?: Pick<Regions, 'pendingPeer' | 'total'>;
 }
 
 export interface TrendWatchOptions {
@@ -31,6 +33,7 @@ export function createTrendWatch(windowMs: number, options: TrendWatchOptions = 
   let shutSince: StartTimes = {};
   let heldSince: StartTimes = {};
   let leaderlessSince: Instant | undefined;
+  let pendingSince: Instant | undefined;
   return (observation) => {
     unresponsiveSince = trackUnresponsiveSince(observation, unresponsiveSince, ({ reach }) =>
       mapReading(reach, isResponding),
@@ -41,6 +44,9 @@ export function createTrendWatch(windowMs: number, options: TrendWatchOptions = 
     heldSince = trackEvictedSince(observation, heldSince);
     const isLed = observation.leadership.known && observation.leadership.value.leader !== null;
     leaderlessSince = isLed ? undefined : (leaderlessSince ?? observation.at);
+    const { regions } = observation;
+    if (regions?.pendingPeer.known)
+      pendingSince = hasManyPendingPeers(regions) ? (pendingSince ?? observation.at) : undefined;
     return {
       rises: trackScoreRises(observation),
       mostLeaders: trackMaxLeaders(observation),
@@ -49,6 +55,7 @@ export function createTrendWatch(windowMs: number, options: TrendWatchOptions = 
       shutSince,
       heldSince,
       ...(leaderlessSince && { leaderlessSince }),
+      ...(pendingSince && { pendingSince }),
     };
   };
 }

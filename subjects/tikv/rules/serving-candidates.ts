@@ -4,10 +4,9 @@ import type { Assessment, CandidateCause } from '../../../src/subject/diagnosis-
 import { buildStrayFilesQuery } from '../../shared/host-diagnostics/state.js';
 import { open, refuted, supported, tooEarly, undecided } from '../../shared/verdicts/assessment.js';
 import { getProcessCommands } from '../processes.js';
-import { PROFILES } from '../profiles.js';
 import { buildStatusPortQuery, buildStoreQuery, getPdStoreId } from '../services.js';
 import { describeClientPort, describeReachability } from '../state/format.js';
-import { getFreeRatio } from '../state/free-space.js';
+import { getFreeRatio, getMinFreeRatio } from '../state/free-space.js';
 import { findStore, getTimings, isResponding } from '../state/lookup.js';
 import { getPdStoreView, type PdStoreView } from '../state/pd-store-view.js';
 import { formatStoreDeleteCommand, hasRecentHeartbeat, isAbandonedStore } from '../state/removal.js';
@@ -137,7 +136,7 @@ export function buildDiskFullCandidate(store: Target, state: TikvState): TikvCan
         return undecided('PD does not report how much disk space is free', `\`df\` on the host of ${store}`);
       const message = `${store} has ${pdStore.available} of ${pdStore.capacity} free`;
       const ids = [facts.stateId, getEvidenceId(facts, storeQuery)];
-      if (ratio >= PROFILES[facts.state.profile].remark.freeRatio) return refuted(message, { against: ids });
+      if (ratio >= getMinFreeRatio(facts.state)) return refuted(message, { against: ids });
       const found = listStrayFiles(facts.state, store).map(
         ({ path, bytes }) => `${path} (${Math.round(bytes / 2 ** 20)} MiB)`,
       );

@@ -1,4 +1,6 @@
-import type { PdStore } from '../state.js';
+import { getValueOrNull } from '../../../src/domain/monitor/reading.js';
+import { PROFILES } from '../profiles.js';
+import type { PdStore, TikvState } from '../state.js';
 
 const UNITS = ['B', 'KiB', 'MiB', 'GiB', 'TiB', 'PiB'];
 
@@ -6,6 +8,12 @@ const UNITS = ['B', 'KiB', 'MiB', 'GiB', 'TiB', 'PiB'];
 export function getFreeRatio({ available, capacity }: Pick<PdStore, 'available' | 'capacity'>): number | null {
   const [free, whole] = [parseBytes(available), parseBytes(capacity)];
   return free === null || whole === null || whole === 0 ? null : free / whole;
+}
+
+/** Returns the share of a disk that must stay free. It follows PD's `low-space-ratio`, or its default if that is unknown. */
+export function getMinFreeRatio({ vitals, profile }: TikvState): number {
+  const lowSpaceRatio = getValueOrNull(vitals.scheduling.limits)?.lowSpaceRatio;
+  return lowSpaceRatio === undefined ? PROFILES[profile].remark.freeRatio : 1 - lowSpaceRatio;
 }
 
 /** PD formats sizes with four digits and a binary unit, such as `192.7GiB`. */

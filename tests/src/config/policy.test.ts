@@ -112,9 +112,13 @@ describe('the lab policy', () => {
         ...['restore-setting', 'restore-limits'].map(twiceAnHour),
         ...['start-node', 'resume-node'].map((action) => ({ ...twiceAnHour(action), evenIfUnreadable: true })),
         ...['clear-cache', 'put-back-setting'].map(twiceAnHour),
-        ...['reassert-network-settings', 'free-disk-space', 'restore-schedule-settings', 'restart-dead-store'].map(
-          (playbook) => ({ ...twiceAnHour(playbook), sha256: expect.stringMatching(/^[0-9a-f]{12}$/) }),
-        ),
+        ...[
+          'reassert-network-settings',
+          'free-disk-space',
+          'restore-schedule-settings',
+          'restart-dead-store',
+          'resume-replica-repair',
+        ].map((playbook) => ({ ...twiceAnHour(playbook), sha256: expect.stringMatching(/^[0-9a-f]{12}$/) })),
       ],
     });
   });

@@ -458,3 +458,44 @@ describe('regions without a leader', () => {
     expect(check(seen(20), 'regions-have-leader').known).toBe(true);
   });
 });
+
+describe('free disk space', () => {
+  const checkDisk = (available: string, lowSpaceRatio?: number) => {
+    const state = healthy({ scheduling: { ...healthy().vitals.scheduling, limits: limits({ lowSpaceRatio }) } });
+    const pd = pdStore('3', { available, capacity: '100GiB' });
+    return check(withStore(state, 'tikv-2', { pd }), 'store-has-space').broken.map(({ severity }) => severity);
+  };
+
+  it("follows PD's low-space-ratio", () => {
+    expect([checkDisk('18GiB'), checkDisk('18GiB', 0.9), checkDisk('25GiB', 0.7)]).toEqual([
+      ['medium'],
+      [],
+      ['medium'],
+    ]);
+  });
+
+  it('is more severe close to the space that TiKV reserves', () => {
+    expect(checkDisk('6GiB')).toEqual(['high']);
+  });
+});
+
+describe('pending peers on stores that are not lost', () => {
+  const checkPending = (count: number, seconds: number) => {
+    const { regions, trends } = healthy().vitals;
+    const state = healthy({
+      regions: { ...regions, total: fact(60_000), pendingPeer: fact(count), pendingOn: undefined },
+      trends: { ...trends, pendingSince: secondsAgo(seconds) },
+    });
+    const { known, broken } = check(state, 'regions-no-pending-peer');
+    return { known, failures: broken.length };
+  };
+
+  it('are normal in a few regions of many', () => {
+    expect(checkPending(4, 3_600)).toEqual({ known: true, failures: 0 });
+  });
+
+  it('are a fault in many regions, but only if they last', () => {
+    expect(checkPending(400, 5)).toEqual({ known: false, failures: 0 });
+    expect(checkPending(400, 300)).toEqual({ known: true, failures: 1 });
+  });
+});

@@ -104,10 +104,10 @@ describe('rate-limited polling of a production cluster', () => {
     expect([portsMs(3, 1), portsMs(3, 200), portsMs(3, 500), portsMs(300, 1)]).toEqual([0, 0, 2, 5]);
   });
 
-  it('reads the scheduler configuration on every second poll in both profiles', () => {
+  it('reads the scheduler configuration on every third poll in both profiles', () => {
     const everyMs = (name: 'real' | 'fast') =>
       computePollingBudget(PROFILES[name], { members: 3, endpoints: [] }).everyMs;
-    expect([everyMs('real'), everyMs('fast')]).toEqual([7_500, 1_500]);
+    expect([everyMs('real'), everyMs('fast')]).toEqual([12_500, 2_500]);
   });
 
   it('yields the same information as in a lab, with the time of each response', async () => {

@@ -1,0 +1,71 @@
+import type { ClusterStateVariant } from '../../src/checks/definition.js';
+import { gap, getValueOrNull, known, mapReading, type Reading } from '../../src/domain/monitor/reading.js';
+import { isTiFlash } from './state/engine.js';
+import { getTimings } from './state/lookup.js';
+import { explainNewPdLeader } from './state/pd-store-view.js';
+import { describeUnmetRules } from './state/placement-rules.js';
+import type { PdStore, TikvState } from './state.js';
+
+const toSource = (read: (state: TikvState) => Reading<unknown>): readonly ClusterStateVariant[] => [
+  { kind: 'state', scope: 'cluster', read },
+];
+
+const getOrigin = ({ at }: TikvState) => ({ at, source: 'pd' });
+
+/** Sources for YAML checks that describe the whole cluster. They come from the cluster state, so they cost no request. */
+export const CLUSTER_SOURCES = {
+  pdGroup: toSource(readPdGroup),
+  regions: toSource(readRegions),
+  placement: toSource(readPlacement),
+};
+
+function readPdGroup(state: TikvState): Reading<unknown> {
+  const { pd, leadership } = state.vitals;
+  const led = getValueOrNull(leadership);
+  const alarms = pd.flatMap(({ quorum }) => getValueOrNull(quorum)?.reason.match(/^ALARM (\w+)/)?.[1] ?? []);
+  const hasAnswer = pd.some(({ quorum }) => quorum.known);
+  return known(
+    {
+      members: led?.members,
+      leader: led?.leader ?? undefined,
+      leaderSince: led?.leader ? led.seenSince : undefined,
+      startTimes: pd.map(({ startedAt }) => getValueOrNull(startedAt) ?? 'unknown').join(' '),
+      alarms: hasAnswer ? [...new Set(alarms)] : undefined,
+    },
+    getOrigin(state),
+  );
+}
+
+function readRegions(state: TikvState): Reading<unknown> {
+  // A new PD leader reports no unhealthy region until the regions have sent it a heartbeat.
+  const newLeader = explainNewPdLeader(state, getTimings(state).regionHeartbeatMs);
+  const { total, missingPeer, pendingPeer, downPeer } = state.vitals.regions;
+  if (newLeader !== null && getValueOrNull(missingPeer) === 0) return gap(newLeader, getOrigin(state));
+  return mapReading(missingPeer, (count) => ({
+    total: getValueOrNull(total) ?? undefined,
+    missingPeer: count,
+    pendingPeer: getValueOrNull(pendingPeer) ?? undefined,
+    downPeer: getValueOrNull(downPeer) ?? undefined,
+  }));
+}
+
+function readPlacement(state: TikvState): Reading<unknown> {
+  const { stores, scheduling } = state.vitals;
+  const unread = stores.find(({ pd }) => !pd.known);
+  const listed = stores.flatMap(({ pd }) => getValueOrNull(pd) ?? []);
+  if (!scheduling.copies || unread || listed.length === 0) return gap('PD lists no stores', getOrigin(state));
+  const voters = listed.filter((store) => !isTiFlash(store) && !['Offline', 'Tombstone'].includes(store.state));
+  return mapReading(scheduling.copies, ({ fewestVoters, mostVoters, demands = [], locationLabels = [] }) => ({
+    fewestVoters,
+    mostVoters,
+    locationLabels,
+    stores: voters.length,
+    unmetRules: describeUnmetRules(demands, listed),
+    sharedHosts: listSharedHosts(voters),
+  }));
+}
+
+function listSharedHosts(stores: readonly PdStore[]): readonly string[] {
+  const hosts = stores.flatMap(({ address }) => address?.replace(/:\d+$/, '') ?? []);
+  return [...new Set(hosts.filter((host, index) => hosts.indexOf(host) !== index))];
+}

@@ -1,0 +1,41 @@
+import type { LabelConstraint, PdStore, PlacementDemand } from '../state.js';
+import { isTiFlash } from './engine.js';
+
+/** Matches a store against the label constraints of a placement rule, as PD does. */
+export const matchesConstraints = ({ labels = {} }: PdStore, constraints: readonly LabelConstraint[]): boolean =>
+  constraints.every(({ key, op, values }) => {
+    const value = labels[key];
+    if (op === 'exists' || op === 'notExists') return (value !== undefined) === (op === 'exists');
+    const isAmong = value !== undefined && values.includes(value);
+    return op === 'notIn' ? !isAmong : isAmong;
+  });
+
+/**
+ * Describes each placement rule that asks for more replicas than the stores can hold. A store that is down still counts,
+ * because its loss is a different problem. A store that is being removed does not.
+ */
+export function describeUnmetRules(demands: readonly PlacementDemand[], stores: readonly PdStore[]): readonly string[] {
+  const staying = stores.filter(({ state }) => state !== 'Offline' && state !== 'Tombstone');
+  return demands.flatMap(({ rule, count, constraints, isolation }) => {
+    // PD places a replica on TiFlash only if the rule names the engine.
+    const namesEngine = constraints.some(({ key }) => key === 'engine');
+    const matching = staying.filter((one) => (namesEngine || !isTiFlash(one)) && matchesConstraints(one, constraints));
+    const wants = `${rule} asks for ${count} replicas`;
+    const filter = constraints.map(({ key, op, values }) => `${key} ${op} ${values.join('|')}`.trim()).join(', ');
+    if (matching.length < count)
+      return `${wants}${filter && ` with ${filter}`}, but the number of stores that qualify is ${matching.length}`;
+    const domains = countFailureDomains(matching, isolation);
+    if (domains >= count) return [];
+    const level = isolation.at(-1);
+    return `${wants}, each in another ${level} (isolation_level), but the number of ${level} values that qualify is ${domains}`;
+  });
+}
+
+/**
+ * Counts the locations that stores occupy. A store that lacks one of the labels is counted as its own location, so that
+ * a rule is reported only if it certainly cannot be met.
+ */
+const countFailureDomains = (stores: readonly PdStore[], keys: readonly string[]): number =>
+  keys.length === 0
+    ? stores.length
+    : new Set(stores.map(({ id, labels }) => JSON.stringify(keys.map((key) => labels?.[key] ?? { id })))).size;
