@@ -1,10 +1,11 @@
 import type { Instant } from '../src/domain/ids.js';
+import { linkConsequences } from '../src/domain/monitor/consequences.js';
 import { type CheckResult, fingerprint, isFullyEvaluated, type Violation } from '../src/domain/monitor/violation.js';
 import type { Subject } from '../src/subject/protocol.js';
 
 /** Returns all violations in this cluster state, with no grace period. */
 export function listViolations<P>(subject: Subject<P>, state: P, at: Instant): Violation[] {
-  return listTicketingChecks(subject).flatMap((healthCheck) =>
+  const violations = listTicketingChecks(subject).flatMap((healthCheck) =>
     healthCheck.check(state).broken.map((broken) => ({
       ...broken,
       invariant: healthCheck.name,
@@ -12,6 +13,7 @@ export function listViolations<P>(subject: Subject<P>, state: P, at: Instant): V
       since: at,
     })),
   );
+  return linkConsequences(violations, subject.checks);
 }
 
 /** Returns the health checks that cannot be evaluated for some or all targets in this cluster state. */

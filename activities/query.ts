@@ -58,14 +58,14 @@ export function createQueryActivities(deps: QueryDeps): Pick<QueryActivities, 'l
       });
     },
 
-    async lookAtPicture({ ticket, id, about = [], expects }): Promise<StateObservation> {
+    async lookAtPicture({ ticket, id, about = [], risks, expects }): Promise<StateObservation> {
       const context = getSubjectContext(deps.subjectContexts, getTicketSubject(ticket));
       const began = deps.now();
       const clusterState = await context.observer.observe('placement', getCancellationSignal());
       const lines = context.subject.summary(clusterState);
       const clients = context.subject.clients?.(clusterState);
       const broken = listViolations(context.subject, clusterState, instant(began)).filter((one) =>
-        isInTicketScope({ targets: about }, one),
+        isInTicketScope({ targets: about, risks }, one),
       );
       const evidence = await describe({
         id,

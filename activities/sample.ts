@@ -56,9 +56,10 @@ const ALL_TARGETS: TicketScope = { targets: [], before: [] };
 
 /**
  * Checks whether a violation counts against the repair, because the ticket covers it or the action could have caused
- * it. Unrelated configuration changes do not count.
+ * it. Unrelated configuration changes and risks do not count.
  */
 function isCountedAgainstRepair({ subject }: SubjectContext, concern: TicketScope, violation: Violation): boolean {
+  if (violation.risk) return false;
   if (isInTicketScope(concern, violation)) return true;
   const isOrdered = subject.checks.some(({ name, configOnly }) => configOnly && name === violation.invariant);
   return !isOrdered && isPossibleSideEffect(concern, violation);

@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { Context } from '@temporalio/activity';
 import { type Instant, instant } from '../src/domain/ids.js';
+import { groupByCause } from '../src/domain/monitor/consequences.js';
 import { type CheckHistories, type Coverage, trackUnknownChecks } from '../src/domain/monitor/unknown-checks.js';
 import { type CheckResult, isFullyEvaluated } from '../src/domain/monitor/violation.js';
 import {
@@ -106,7 +107,8 @@ async function watchSubject(
       reason: describeFailure(sources),
     });
     histories.set(subject, unknown.histories);
-    const findings = { ...next.findings, active: [...next.findings.active, ...unknown.violations] };
+    const grouped = groupByCause(next.findings, { subject, at, definitions, checks });
+    const findings = { ...grouped, active: [...grouped.active, ...unknown.violations] };
     deps.onSample(subject, at, await sendReport(findings, at), collectSampleGaps(checks, sources));
     if (hasNoViolations(findings) && deps.share?.isOverloaded()) return;
     await context.sleep(Math.max(0, began + subjectContext.watch.sampleMs - deps.now()));
@@ -160,8 +162,12 @@ function createReporter({ desk, now, warn }: WatchDeps, { name: subject, rules }
 }
 
 /**
- * Summarises findings for change detection. Covers active violations with their severity, and the suspected and
+ * Summarises findings for change detection. Covers active violations with their severity and cause, and the suspected and
  * evaluated checks. Ignores messages, because they contain elapsed times that change with every sample.
  */
 const summariseFindings = ({ active, suspect, judged }: WatchFindings): string =>
-  JSON.stringify([active.map((v) => `${v.fingerprint} ${v.severity}`).sort(), [...suspect].sort(), [...judged].sort()]);
+  JSON.stringify([
+    active.map((v) => `${v.fingerprint} ${v.severity} ${v.causedBy}`).sort(),
+    [...suspect].sort(),
+    [...judged].sort(),
+  ]);

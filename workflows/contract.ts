@@ -192,6 +192,10 @@ export interface ViolationUpdate {
   readonly at: Instant;
   readonly added: readonly Violation[];
   readonly cleared: readonly Violation[];
+  /** Known violations whose measured values or cause have changed. */
+  readonly refreshed?: readonly Violation[];
+  /** The ticket that has the cause of all this ticket's violations. */
+  readonly mergeInto?: TicketId;
 }
 
 /** Payload of the `closed` signal from a ticket to its dispatcher. */

@@ -6,6 +6,7 @@ import {
   defineSignal,
   defineUpdate,
   ParentClosePolicy,
+  patched,
   setCurrentDetails,
   setHandler,
   startChild,
@@ -14,6 +15,7 @@ import {
 import {
   correlate,
   type Dispatch,
+  listMerges,
   type OpenTicket,
   withoutViolations,
   withViolations,
@@ -45,8 +47,9 @@ import type {
   MaintenanceRequest,
   MaintenanceWindow,
 } from '../src/domain/dispatch/maintenance.js';
+import { listRefreshes } from '../src/domain/dispatch/refresh.js';
 import { type Instant, instant, type TicketId, ticketId, ticketWorkflowId } from '../src/domain/ids.js';
-import type { Report, Violation } from '../src/domain/monitor/violation.js';
+import { type Report, refreshViolations, type Violation } from '../src/domain/monitor/violation.js';
 import { escapeMarkdown } from '../src/domain/text/markdown.js';
 import type { NewTicketInput } from '../src/domain/ticket/ticket.js';
 import { bookkeepingActivities } from './activity-options.js';
@@ -154,7 +157,7 @@ export async function desk(input: DispatcherInput): Promise<void> {
     if (left) await applyDispatch({ input, books: dispatcherContext }, { dispatch: left, at: now() });
     for (const message of waiting.splice(0)) {
       if ('watch' in message) await handleReport({ input, books: dispatcherContext }, message);
-      else update((dispatcher) => closeTicket(dispatcher, message));
+      else await handleClosure({ input, books: dispatcherContext }, message);
     }
   }
   await condition(allHandlersFinished);
@@ -170,9 +173,44 @@ interface ReportContext {
 async function handleReport(handling: ReportContext, message: Report): Promise<void> {
   const { books } = handling;
   if (isDuplicateReport(books, message)) return;
-  const dispatch = correlate(books.get().tickets, filterSuppressedViolations(books, message), getCorrelationRules());
+  const report = filterSuppressedViolations(books, message);
+  await refreshTickets(handling, report);
+  const dispatch = correlate(books.get().tickets, report, getCorrelationRules());
   await applyDispatch(handling, { dispatch, at: message.at });
+  // A cause that this report added to a ticket may explain other tickets.
+  const merges = listMerges(books.get().tickets, report);
+  for (const { ticket, into: mergeInto } of merges.length > 0 && patched('consequences-are-merged') ? merges : []) {
+    books.update((dispatcher) => updateTicket(dispatcher, ticket, (open) => ({ ...open, mergeInto })));
+    await reportViolations(handling, ticket, { at: message.at, added: [], cleared: [], mergeInto });
+  }
   books.update((dispatcher) => pruneDispatcherState(dispatcher, now()));
+}
+
+/** Sends each open ticket the current values and causes of its violations. */
+async function refreshTickets(handling: ReportContext, report: Report): Promise<void> {
+  const { get, update } = handling.books;
+  const refreshes = listRefreshes(get().tickets, report);
+  if (refreshes.length === 0 || !patched('symptoms-are-refreshed')) return;
+  for (const { ticket, violations } of refreshes) {
+    update((dispatcher) =>
+      updateTicket(dispatcher, ticket, (open) => ({ ...open, active: refreshViolations(open.active, violations) })),
+    );
+    await reportViolations(handling, ticket, { at: report.at, added: [], cleared: [], refreshed: violations });
+  }
+}
+
+/**
+ * Records that a ticket has closed, and moves the violations of a duplicate to the other ticket. If that ticket has
+ * closed too, the next report assigns the violations again.
+ */
+async function handleClosure(handling: ReportContext, closure: TicketClosed): Promise<void> {
+  const { get, update } = handling.books;
+  const violations = get().tickets.find(({ id }) => id === closure.ticket)?.active ?? [];
+  update((dispatcher) => closeTicket(dispatcher, closure));
+  const other = listOpenTickets(get()).find(({ id }) => id === closure.duplicateOf);
+  if (!other || violations.length === 0) return;
+  const dispatch = { attach: [{ ticket: other.id, violations }], open: [], clear: [] };
+  await applyDispatch(handling, { dispatch, at: closure.at });
 }
 
 async function applyDispatch(

@@ -1,4 +1,5 @@
 import { defineSearchAttributeKey, SearchAttributeType } from '@temporalio/common';
+import { findWorst } from '../src/domain/monitor/violation.js';
 import { sanitizeForDisplay } from '../src/domain/text/clean.js';
 import { escapeMarkdown } from '../src/domain/text/markdown.js';
 import { toOneLine } from '../src/domain/text/plain-text.js';
@@ -29,7 +30,7 @@ export const toSearchKeyword = (text: string): string => toOneLine(sanitizeForDi
 
 /** Returns the start options that describe a ticket in the Temporal UI and in lists before its workflow code runs. */
 export function buildTicketStartOptions({ filing, admission }: Pick<TicketInput, 'filing' | 'admission'>) {
-  const first = filing.violations[0];
+  const first = findWorst(filing.violations);
   const target = filing.violations.find((v) => v.target !== null)?.target;
   return {
     staticSummary: `${filing.id}: ${escapeMarkdown(first?.message ?? 'no violation')}`,

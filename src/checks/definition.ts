@@ -1,7 +1,7 @@
 import type { TlsTexts } from '../config/tls-files.js';
 import type { ErrorCode } from '../domain/errors.js';
 import type { Reading } from '../domain/monitor/reading.js';
-import type { Severity } from '../domain/monitor/violation.js';
+import type { Risk, Severity } from '../domain/monitor/violation.js';
 import type { SubjectNode } from '../subject/capabilities/nodes.js';
 import type { HealthCheck } from '../subject/health-check.js';
 import type { Expression, Term } from './expression/scope.js';
@@ -99,6 +99,9 @@ export interface Check {
   readonly title: string;
   readonly advice?: string;
   readonly severity: Severity;
+  readonly risk?: Risk;
+  /** The IDs of the checks that fail as a result of this one. */
+  readonly explains?: readonly string[];
   readonly forMs: number;
   readonly scope: 'node' | 'cluster';
   /** The node roles that the check applies to. If omitted, the check covers every node. */

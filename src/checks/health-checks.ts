@@ -36,14 +36,21 @@ export const buildHealthCheck = (check: RecordedCheck): HealthCheck<unknown> => 
   title: getGenericTitle(check),
   use: check.severity === 'info' ? 'evidence' : 'files',
   optional: true,
+  ...(check.explains && { explains: check.explains }),
   check: (state) => toCheckResult(state, check.id),
 });
 
 function toCheckResult(state: unknown, invariant: string): CheckResult {
   const recorded = findRecordedCheck(state, invariant);
   if (!recorded) return { invariant, known: false, broken: [], unavailable: true };
-  const { severity, failing = [], pending = [], unknown = [] } = recorded;
-  const broken = failing.map(({ target, message }) => ({ target, severity, message }));
+  const { severity, risk, explains, failing = [], pending = [], unknown = [] } = recorded;
+  const broken = failing.map(({ target, message, advice }) => ({
+    target,
+    severity,
+    message,
+    ...(advice !== undefined && { advice }),
+    ...(risk && { risk }),
+  }));
   if (unknown.length + pending.length === 0) return { invariant, known: true, broken };
   // Leave out targets that never had a result. They have no ticket, and reporting them as unknown would keep the
   // tickets of other targets open forever.
@@ -58,6 +65,10 @@ function toCheckResult(state: unknown, invariant: string): CheckResult {
     known,
     broken,
     unjudged,
+    ...(explains && {
+      pending: pending.map(({ target }) => target),
+      waiting: unknown.filter(({ kind }) => kind === 'waiting').map(({ target }) => target),
+    }),
     ...(isIncomplete && !lost.some(({ kind }) => kind === 'missing') && { unavailable: true, explained: true }),
     ...(!known && lost.length === 0 && { neverKnown: true }),
   };
@@ -74,8 +85,8 @@ export function checkPasses(state: unknown, id: string, target: Target): CheckVe
   const recorded = findRecordedCheck(state, id);
   if (!recorded || !listTargets(state, recorded).includes(target))
     return { verdict: 'unknown', reason: `the check ${id} does not cover ${target}` };
-  const { failing = [], pending = [], unknown = [] } = recorded;
-  const failure = [...failing, ...pending].find((one) => one.target === target);
+  const { failing = [], preexisting = [], pending = [], unknown = [] } = recorded;
+  const failure = [...failing, ...preexisting, ...pending].find((one) => one.target === target);
   if (failure) return { verdict: 'no', reason: failure.message };
   const gap = unknown.find((one) => one.target === target);
   if (gap) return { verdict: 'unknown', reason: `${id} is unknown on ${target}: ${gap.reason}` };

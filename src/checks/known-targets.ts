@@ -3,16 +3,20 @@ import * as z from 'zod';
 import type { SubjectStateStore } from '../subject/type.js';
 import { type Check, isShipped } from './definition.js';
 import type { Evaluation } from './evaluator.js';
+import { type PassedTargets, recordPasses } from './passed-targets.js';
 
 /**
  * Remembers on which targets each check has ever had a result. This distinguishes lost data from a coverage gap. It survives
- * restarts, so that a source that is down after a restart does not clear an open ticket.
+ * restarts, so that a source that is down after a restart does not clear an open ticket. For a latent risk, it also
+ * remembers where the check has passed.
  *
  * Nobody asked for a shipped check, so its lost data matters only where it could hide a failure. For such a check, only
  * the targets on which the last result was a failure are remembered.
  */
 export interface KnownTargets {
   has(check: Check, evaluation: Evaluation): boolean;
+  /** Checks whether the check of a latent risk has ever passed on the target. */
+  hasPassed(check: Check, evaluation: Evaluation): boolean;
   add(check: Check, evaluations: readonly Evaluation[]): void;
   /** Stores the additions, if there are any. */
   save(): Promise<void>;
@@ -27,15 +31,26 @@ const Stored = z.record(z.string(), z.record(z.string(), z.string()));
 const getKey = ({ id, when }: Check): string =>
   `${id} ${createHash('sha256').update(when.text).digest('hex').slice(0, 12)}`;
 
+const getPassesKey = (check: Check): string => `${getKey(check)} passed`;
+
 export async function loadKnownTargets(checks: readonly Check[], store: SubjectStateStore): Promise<KnownTargets> {
   const stored = Stored.safeParse(await store.read()).data ?? {};
   // The role is stored with each target, because a node may rightly lack a value after a failover.
   const roles = new Map(checks.map((check) => [check, new Map(Object.entries(stored[getKey(check)] ?? {}))]));
+  const loadPasses = (check: Check): PassedTargets =>
+    new Map(Object.entries(stored[getPassesKey(check)] ?? {}).map(([target, value]) => [target, value === 'true']));
+  const passes = new Map(checks.filter(({ risk }) => risk === 'latent').map((check) => [check, loadPasses(check)]));
   let isChanged = false;
   const has: KnownTargets['has'] = (check, { target, node }) => roles.get(check)?.get(target) === (node?.role ?? '');
   return {
     has,
+    hasPassed: (check, { target }) => passes.get(check)?.get(target) === true,
     add(check, evaluations) {
+      const passed = passes.get(check);
+      if (passed) {
+        passes.set(check, recordPasses(passed, evaluations));
+        isChanged ||= passes.get(check) !== passed;
+      }
       const isKept = (one: Evaluation) => {
         if (one.verdict === 'unknown') return has(check, one);
         return !isShipped(check) || one.verdict === 'failing' || (one.verdict === 'pending' && has(check, one));
@@ -48,7 +63,14 @@ export async function loadKnownTargets(checks: readonly Check[], store: SubjectS
     async save() {
       if (!isChanged) return;
       isChanged = false;
-      await store.write(Object.fromEntries([...roles].map(([check, map]) => [getKey(check), Object.fromEntries(map)])));
+      const toRecord = (map: ReadonlyMap<string, string | boolean>) =>
+        Object.fromEntries([...map].map(([target, value]) => [target, String(value)]));
+      await store.write(
+        Object.fromEntries([
+          ...[...roles].map(([check, map]) => [getKey(check), toRecord(map)]),
+          ...[...passes].map(([check, map]) => [getPassesKey(check), toRecord(map)]),
+        ]),
+      );
     },
   };
 }

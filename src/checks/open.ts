@@ -178,6 +178,7 @@ class CheckMonitor {
       isVerifying: freshness !== undefined,
       repairable: this.deps.repairable,
       wasEverKnown: this.known.has,
+      hasPassed: this.known.hasPassed,
       getFailingTargets: () => (failingTargets ??= this.findFailingTargets(state)),
     };
     const results = this.checks.map((check) => {

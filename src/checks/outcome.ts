@@ -1,5 +1,7 @@
 import type { Target } from '../domain/ids.js';
-import type { Severity } from '../domain/monitor/violation.js';
+import type { Risk, Severity } from '../domain/monitor/violation.js';
+
+export { CLUSTER } from '../domain/ids.js';
 
 export type OutcomeVerdict = 'failing' | 'passing' | 'unknown';
 
@@ -36,6 +38,11 @@ export interface RecordedCheck {
   readonly title?: string;
   /** Set if a playbook repairs the check. */
   readonly hasRepair?: true;
+  readonly risk?: Risk;
+  /** The IDs of the checks that fail as a result of this one. */
+  readonly explains?: readonly string[];
+  /** Targets that have a latent risk, and on which Medic has never seen the check pass. They open no ticket. */
+  readonly preexisting?: readonly RecordedFailure[];
   readonly failing?: readonly RecordedFailure[];
   /** Targets on which the check's condition has been true for less than the `for` duration. */
   readonly pending?: readonly RecordedFailure[];
@@ -59,6 +66,8 @@ export interface RecordedFailure {
   readonly target: Target;
   /** The check's title, followed by the values of its `show` expressions. */
   readonly message: string;
+  /** The values that decide the check, with its condition if that is short. Omitted if the check shows no values. */
+  readonly reason?: string;
   readonly advice?: string;
   /** Set if the condition has been true ever since Medic started, so it may have been true for much longer. */
   readonly sinceStart?: true;
@@ -90,9 +99,6 @@ export interface RecordedTuning {
   readonly sinceStart?: true;
 }
 
-/** The target of a check that is evaluated once for the whole cluster. */
-export const CLUSTER: Target = 'cluster';
-
 /** Returns the results of the YAML checks in a cluster state, or `undefined` if the subject has no such checks. */
 export const getChecksState = (state: unknown): ChecksState | undefined =>
   (state as { readonly checks?: ChecksState } | null | undefined)?.checks;
@@ -109,9 +115,13 @@ export function getCheckOutcomes(state: unknown, node: Target): readonly CheckOu
   return checks.results
     .filter(({ scope, roles }) => scope !== 'cluster' && (roles?.includes(role) ?? true))
     .filter((check) => !isUncovered(check, node))
-    .map(({ id, severity, failing, pending = [], unknown = [] }) => ({
+    .map(({ id, severity, failing = [], preexisting = [], pending = [], unknown = [] }) => ({
       id,
       severity,
-      verdict: failing?.some(isNode) ? 'failing' : [...pending, ...unknown].some(isNode) ? 'unknown' : 'passing',
+      verdict: [...failing, ...preexisting].some(isNode)
+        ? 'failing'
+        : [...pending, ...unknown].some(isNode)
+          ? 'unknown'
+          : 'passing',
     }));
 }

@@ -19,6 +19,7 @@ export interface RecordContext {
   /** The IDs of the checks that a playbook repairs. */
   readonly repairable: ReadonlySet<string>;
   wasEverKnown(check: Check, evaluation: Evaluation): boolean;
+  hasPassed(check: Check, evaluation: Evaluation): boolean;
   /** Returns the targets on which one of the subject's built-in checks fails. */
   getFailingTargets(): ReadonlySet<Target | null>;
 }
@@ -46,13 +47,15 @@ export function describeEvaluation(evaluation: Evaluation, redactor: Redactor): 
 
 /** Returns a check's definition in the form that the cluster state stores. */
 export const recordDefinition = (
-  { id, title, severity, scope, roles }: Check,
+  { id, title, severity, scope, roles, risk, explains }: Check,
   repairable: ReadonlySet<string>,
 ): RecordedCheck => ({
   id,
   title,
   severity,
   ...(scope === 'cluster' ? { scope } : roles && { roles }),
+  ...(risk && { risk }),
+  ...(explains && { explains }),
   ...(repairable.has(id) && { hasRepair: true }),
 });
 
@@ -65,8 +68,11 @@ export function recordCheck(check: Check, evaluations: readonly Evaluation[], co
   definitions.set(check, definition);
   if (evaluations.every(({ verdict }) => verdict === 'passing')) return definition;
   const select = (verdict: Evaluation['verdict']) => evaluations.filter((one) => one.verdict === verdict);
-  const failing = select('failing').map((one) => recordFailure(check, one, context));
-  const pending = select('pending').map((one) => recordFailure(check, one, context));
+  const isNew = (one: Evaluation) => check.risk !== 'latent' || context.hasPassed(check, one);
+  const record = (failures: readonly Evaluation[]) => failures.map((one) => recordFailure(check, one, context));
+  const failing = record(select('failing').filter(isNew));
+  const pending = record(select('pending').filter(isNew));
+  const preexisting = record([...select('failing'), ...select('pending')].filter((one) => !isNew(one)));
   const isGap = (one: Evaluation) => isShipped(check) && !context.wasEverKnown(check, one);
   const gaps = select('unknown').filter(isGap);
   const unknown = select('unknown')
@@ -75,6 +81,7 @@ export function recordCheck(check: Check, evaluations: readonly Evaluation[], co
   return {
     ...definition,
     ...(failing.length > 0 && { failing }),
+    ...(preexisting.length > 0 && { preexisting }),
     ...(pending.length > 0 && { pending }),
     ...(unknown.length > 0 && { unknown }),
     ...(gaps.length > 0 && { uncovered: recordGap(gaps, evaluations.length, context) }),
@@ -89,7 +96,21 @@ function recordGap(gaps: readonly Evaluation[], targetCount: number, context: Re
   };
 }
 
-function recordFailure({ title, advice }: Check, evaluation: Evaluation, { redactor }: RecordContext): RecordedFailure {
+/** A longer condition is left out of a cause. The query of the check still returns it. */
+const MAX_CONDITION_LENGTH = 120;
+
+/** Describes a check's condition with the values of its parameters. Returns `null` if that is too long to read. */
+function describeCondition({ when, params }: Check): string | null {
+  const text = when.text
+    .replace(/\bparams\.(\w+)/g, (whole, name: string) => JSON.stringify(params[name]) ?? whole)
+    .replace(/\s+/g, ' ')
+    .trim();
+  return text.length <= MAX_CONDITION_LENGTH ? text : null;
+}
+
+function recordFailure(check: Check, evaluation: Evaluation, { redactor }: RecordContext): RecordedFailure {
+  const { title, advice } = check;
+  const condition = describeCondition(check);
   const { target, node, verdict, hasNeverPassed } = evaluation;
   const fill = (text: string) => toOneLine(fillPlaceholders(text, getPlaceholderValues(node)), text.length + 200);
   const values = describeEvaluation(evaluation, redactor);
@@ -97,6 +118,9 @@ function recordFailure({ title, advice }: Check, evaluation: Evaluation, { redac
   return {
     target,
     message: values === '' ? headline : `${headline} (${values})`,
+    ...(values !== '' && {
+      reason: condition === null ? values : `${values}; the check fails when ${redactor.redact(condition)}`,
+    }),
     ...(advice !== undefined && { advice: fill(advice) }),
     ...(verdict === 'pending' && hasNeverPassed && { sinceStart: true }),
   };

@@ -1,3 +1,4 @@
+import { isAboutRisk } from '../domain/dispatch/cause-groups.js';
 import type { Target } from '../domain/ids.js';
 import { fingerprint, isMoreSevere, type Violation } from '../domain/monitor/violation.js';
 import { findMatchingRule } from '../reasoner/rules/matching.js';
@@ -19,19 +20,20 @@ export function withCheckRules(
   return [
     ...subject.rules.map((rule) => ({
       ...rule,
-      candidates: (target: Target, state: unknown) =>
-        addCheckCandidates(rule.candidates(target, state), listFailingChecks(state, target)),
+      candidates: (target: Target, state: unknown, violations?: readonly Violation[]) =>
+        addCheckCandidates(rule.candidates(target, state), listFailingChecks(state, { target, violations })),
     })),
     {
       name: 'failing-check',
       matches: (violations) =>
         violations.find(({ invariant, target }) => ids.has(invariant) && target !== null)?.target ?? null,
-      candidates(target, state) {
-        const failing = listFailingChecks(state, target);
+      candidates(target, state, violations = []) {
+        const failing = listFailingChecks(state, { target, violations });
         // Fall back to pending checks, because a worker that started after the ticket was opened is still waiting out
         // the check's `for` duration.
-        const checks = failing.length > 0 ? failing : listFailingChecks(state, target, 'pending');
-        return addCheckCandidates(listOwnCandidates(subject, target, state), checks);
+        const checks = failing.length > 0 ? failing : listFailingChecks(state, { target, violations }, 'pending');
+        const own = isAboutRisk(violations) ? [] : listOwnCandidates(subject, { target, violations }, state);
+        return addCheckCandidates(own, checks);
       },
     },
   ];
@@ -43,11 +45,11 @@ export function withCheckRules(
  */
 function listOwnCandidates(
   { name, rules, checks }: Pick<Subject<unknown>, 'name' | 'rules' | 'checks'>,
-  target: Target,
+  { target, violations: reported = [] }: Investigation,
   state: unknown,
 ): readonly Candidate[] {
   const violations = checks
-    .filter(({ use }) => use === 'files')
+    .filter((check) => check.use === 'files' && !isConsequence(check.name, { target, violations: reported }))
     .flatMap(({ name: invariant, check }): Violation[] =>
       check(state)
         .broken.filter((failure) => failure.target === target)
@@ -55,6 +57,26 @@ function listOwnCandidates(
     );
   const match = findMatchingRule(rules, violations);
   return match?.rule.candidates(match.target, state) ?? [];
+}
+
+/** The target that a rule investigates, and the violations of the ticket. */
+interface Investigation {
+  readonly target: Target;
+  readonly violations?: readonly Violation[];
+}
+
+/** Checks whether another violation of the ticket explains the failure of a check on the target. */
+const isConsequence = (id: string, { target, violations = [] }: Investigation): boolean =>
+  violations.some(
+    (one) =>
+      one.invariant === id && one.target === target && violations.some((cause) => cause.fingerprint === one.causedBy),
+  );
+
+/** Checks whether a check can be the cause of a ticket. A risk causes only its own ticket, which has no other cause. */
+function canBeCause({ id, severity, risk }: RecordedCheck, investigation: Investigation): boolean {
+  const { violations = [] } = investigation;
+  if (severity === 'info' || isConsequence(id, investigation)) return false;
+  return risk || isAboutRisk(violations) ? violations.some(({ invariant }) => invariant === id) : true;
 }
 
 interface FailingCheck {
@@ -67,12 +89,13 @@ const MAX_CHECK_CANDIDATES = 4;
 /** Lists the checks that fail on a target: those that a playbook repairs first, and then the most severe. */
 export function listFailingChecks(
   state: unknown,
-  target: Target,
+  investigation: Investigation,
   verdict: 'failing' | 'pending' = 'failing',
 ): readonly FailingCheck[] {
+  const { target } = investigation;
   const found = (getChecksState(state)?.results ?? []).flatMap((check) => {
     const failure = check[verdict]?.find((one) => one.target === target && (verdict === 'failing' || one.sinceStart));
-    return failure && check.severity !== 'info' ? [{ check, failure }] : [];
+    return failure && canBeCause(check, investigation) ? [{ check, failure }] : [];
   });
   const compare = ({ check: a }: FailingCheck, { check: b }: FailingCheck) =>
     Number(b.hasRepair ?? false) - Number(a.hasRepair ?? false) ||
@@ -87,10 +110,10 @@ function addCheckCandidates(own: readonly Candidate[], failing: readonly Failing
 }
 
 /**
- * Confidence in the top failing check as the cause. It is below the confidence in a faulty deploy, and far enough above
- * `FURTHER_CONFIDENCE` that one check clearly leads.
+ * Confidence in the top failing check as the cause. The check has failed again on fresh values, and none of the
+ * subject's own causes explains the failure.
  */
-const LEADING_CONFIDENCE = 0.5;
+const LEADING_CONFIDENCE = 0.85;
 const FURTHER_CONFIDENCE = 0.3;
 const OPEN = { status: 'open', confidence: 0.2, for: [], against: [] } as const;
 const REFUTED = { status: 'refuted', confidence: 0.05, for: [] } as const;
@@ -119,6 +142,9 @@ function buildCheckCandidate(
     claim: `the check ${check.id} fails on ${failure.target}`,
     queries: [buildCheckQuery(check.id, failure.target)],
     isSymptom: true,
+    advice:
+      failure.advice ??
+      `Run \`medic check run ${check.id}\` to see the current values, and find out what changed them.`,
     assess(facts) {
       const fresh = getFreshResult(failing, facts);
       if (!fresh) return { ...OPEN, because: `${describeFailure(failure)}; it could not be evaluated again` };
@@ -138,8 +164,7 @@ function buildCheckCandidate(
   };
 }
 
-const describeFailure = ({ message, advice }: RecordedFailure): string =>
-  advice === undefined ? message : `${message}. ${advice.replace(/\.$/, '')}`;
+const describeFailure = ({ message, reason }: RecordedFailure): string => reason ?? message;
 
 const BRIEF_FAILURE = 'brief-failure';
 

@@ -9,7 +9,7 @@ import { listFailingChecks, withCheckRules } from './rules.js';
 import { tuneChecks } from './tuning.js';
 
 /** Version of the diagnosis rules for YAML checks. It is appended to the version of the subject's own rules. */
-const RULES_VERSION = 'checks-1';
+const RULES_VERSION = 'checks-2';
 
 const PROMPT_CONTEXT = `Some checks are defined in YAML. The ID of each is also a cause class, which is gone when the check passes. Name it as the cause only if you
 find no deeper one. \`GET /ID\` on the API \`${CHECKS_API}\`, with the node, evaluates a check on fresh values and returns its condition and its advice.`;
@@ -64,7 +64,7 @@ const ignoreStoppedNodes = (healthCheck: HealthCheck<unknown>, subject: Subject<
 
 const listCheckQueries = (violations: readonly Violation[], state: unknown): readonly Call[] =>
   [...new Set(violations.flatMap(({ target }) => target ?? []))].flatMap((target) =>
-    listFailingChecks(state, target).map(({ check }) => buildCheckQuery(check.id, target)),
+    listFailingChecks(state, { target, violations }).map(({ check }) => buildCheckQuery(check.id, target)),
   );
 
 const MAX_NAMED_CHECKS = 3;
@@ -73,13 +73,14 @@ const MAX_NAMED_CHECKS = 3;
 function summarizeChecks(state: unknown): string {
   const all = getChecksState(state)?.results ?? [];
   const results = all.filter(({ uncovered }) => uncovered === undefined || uncovered.targets !== undefined);
-  const verdicts = ['failing', 'pending', 'unknown'] as const;
+  const verdicts = ['failing', 'pending', 'preexisting', 'unknown'] as const;
   const parts = ['passing', ...verdicts].flatMap((verdict) => {
     const ids = results
       .filter((check) => (verdicts.find((one) => check[one]) ?? 'passing') === verdict)
       .map(({ id }) => id);
     const names = `${ids.slice(0, MAX_NAMED_CHECKS).join(', ')}${ids.length > MAX_NAMED_CHECKS ? ', …' : ''}`;
-    return ids.length === 0 ? [] : [`${ids.length} ${verdict}${verdict === 'passing' ? '' : ` (${names})`}`];
+    const label = verdict === 'preexisting' ? 'with a latent risk that was always there' : verdict;
+    return ids.length === 0 ? [] : [`${ids.length} ${label}${verdict === 'passing' ? '' : ` (${names})`}`];
   });
   if (results.length < all.length) parts.push(`${all.length - results.length} without data`);
   return `YAML checks: ${parts.join(', ')}`;

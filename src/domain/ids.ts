@@ -50,3 +50,6 @@ export function parseTicketId(text: string): { subject: string; number: number }
   const match = /^([a-z][a-z0-9-]*)\/([1-9][0-9]*)$/.exec(text);
   return match?.[1] && match[2] ? { subject: match[1], number: Number(match[2]) } : null;
 }
+
+/** The target of a check that is evaluated once for the whole cluster. */
+export const CLUSTER: Target = 'cluster';

@@ -13,7 +13,9 @@ import { concludeIfHealthy, waitForClear } from './rules/no-violations.js';
 import { listCandidateQueries, planNextQueries } from './rules/queries.js';
 
 /** The parts of a subject that the rule engine needs. */
-export type RuleSet<P> = Pick<Subject<P>, 'rules' | 'checks' | 'rulesVersion' | 'playbooks'> & RepairCatalogue;
+export type RuleSet<P> = Pick<Subject<P>, 'rules' | 'checks' | 'rulesVersion' | 'playbooks'> &
+  Partial<Pick<Subject<P>, 'causes'>> &
+  RepairCatalogue;
 
 /**
  * Creates the offline reasoner, which is deterministic, free, and held to the same standard of evidence as a model. It
@@ -67,7 +69,10 @@ async function runRules<P>({
 
   const followed = findMatchingRule(ruleSet.rules, getSymptoms(digest));
   if (!followed) return { nextStep: { kind: 'escalate', why: describeNoMatchingRule(digest) }, hypotheses: [] };
-  const candidates = followed.rule.candidates(followed.target, clusterState);
+  const candidates = followed.rule.candidates(followed.target, clusterState, getSymptoms(digest)).map((candidate) => ({
+    advice: ruleSet.causes?.find((one) => one.class === candidate.cause.class)?.advice,
+    ...candidate,
+  }));
   const facts = await gatherFacts({
     digest,
     picture: clusterState,

@@ -23,8 +23,7 @@ export const withDeployCandidates = (rules: readonly Rule[]): readonly Rule[] =>
   ...rules.map(
     (rule): Rule => ({
       ...rule,
-      candidates: (target: string, state: WithDeploymentState) =>
-        addDeployCandidates(rule.candidates(target, state), state),
+      candidates: (target, state, violations) => addDeployCandidates(rule.candidates(target, state, violations), state),
     }),
   ),
   {
@@ -39,14 +38,29 @@ function addDeployCandidates(
   { deployed }: WithDeploymentState,
 ): readonly CandidateCause<WithDeploymentState>[] {
   const change = deployed && getRevisionChange(deployed);
-  return change
-    ? [
-        ...others,
-        buildNewRevisionCandidate({ deployed, change }, others),
-        buildOldRevisionCandidate({ deployed, change }),
-      ]
-    : others;
+  if (!change) return others;
+  const deploy = buildNewRevisionCandidate({ deployed, change }, others);
+  return [
+    ...others.map((other) => (other.isSymptom ? rankBelow(other, deploy) : other)),
+    deploy,
+    buildOldRevisionCandidate({ deployed, change }),
+  ];
 }
+
+/** The highest confidence in a failing check as the cause, while a faulty deploy explains the failure. */
+const MAX_SYMPTOM_CONFIDENCE = 0.5;
+
+const rankBelow = (
+  symptom: CandidateCause<WithDeploymentState>,
+  deploy: CandidateCause<WithDeploymentState>,
+): CandidateCause<WithDeploymentState> => ({
+  ...symptom,
+  assess(facts) {
+    const assessment = symptom.assess(facts);
+    if (deploy.assess(facts).status !== 'supported') return assessment;
+    return { ...assessment, confidence: Math.min(assessment.confidence, MAX_SYMPTOM_CONFIDENCE) };
+  },
+});
 
 interface DeployContext {
   readonly deployed: DeploymentState;

@@ -19,8 +19,10 @@ export interface DiagnosisRule<P> {
   /**
    * Lists all candidate causes, most likely first. Each can be refuted by its queries. The cluster state only supplies
    * names and IDs for the queries, and must not be used to assess the causes.
+   *
+   * @param violations - The violations of the ticket, if the caller has them.
    */
-  candidates(target: Target, state: P): readonly CandidateCause<P>[];
+  candidates(target: Target, state: P, violations?: readonly Violation[]): readonly CandidateCause<P>[];
 }
 
 export interface CandidateCause<P> {
@@ -31,6 +33,8 @@ export interface CandidateCause<P> {
   assess(facts: Facts<P>): Assessment;
   /** The repair to apply if this cause is confirmed. If omitted, a person has to decide. */
   readonly repair?: RepairPlan;
+  /** What a person can do about this cause. The default is the advice of the cause class. */
+  readonly advice?: string;
   /** True if the service needs to stay in this state for now, so that not even a playbook is proposed for the cause. */
   readonly isNeeded?: boolean;
   /** Set if the candidate only restates a failing check, so that it does not rule out a deploy as the cause. */

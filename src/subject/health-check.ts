@@ -25,12 +25,19 @@ export interface HealthCheck<P> {
    * ticket. Critical violations are always treated this way.
    */
   readonly explainsUnknown?: true;
+  /**
+   * The names of the checks that fail as a result of this one. While this check fails on a node, their violations on
+   * that node or on the whole cluster join its ticket. While it fails for the whole cluster, all their violations do.
+   */
+  readonly explains?: readonly string[];
   check(state: P): CheckResult;
 }
 
 export interface CauseClass<P> {
   readonly class: string;
   readonly title: string;
+  /** What a person can do about this cause if Medic does not repair it. */
+  readonly advice?: string;
   /**
    * Checks whether the cause is gone after a repair, using every source that Medic has access to: the service's API,
    * its ports and its hosts.

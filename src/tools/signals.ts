@@ -25,8 +25,8 @@ export function withSignals<P>(
   if (usable.length === 0) return rules;
   return rules.map((rule) => ({
     ...rule,
-    candidates: (target, state) =>
-      rule.candidates(target, state).map((candidate) => {
+    candidates: (target, state, violations) =>
+      rule.candidates(target, state, violations).map((candidate) => {
         const own = usable.filter(({ cause }) => cause === candidate.cause.class);
         const known = getParameters?.(state, candidate.cause.target) ?? {};
         const signalQueries = own.flatMap((metricSignal) => buildSignalQueries(metricSignal, known, tools));

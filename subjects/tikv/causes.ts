@@ -2,6 +2,7 @@ import type { Target } from '../../src/domain/ids.js';
 import { isUnavailable } from '../../src/domain/monitor/reading.js';
 import type { CauseClass, CheckVerdict } from '../../src/subject/health-check.js';
 import { allOf, ifAvailable } from '../shared/verdicts/verdict.js';
+import { ADVICE } from './causes/advice.js';
 import {
   checkHeartbeatSinceStart,
   checkHostReportsRunning,
@@ -228,7 +229,7 @@ export const CAUSES: readonly CauseClass<ClusterState>[] = [
   storeOffline,
   foreignScheduler,
   schedulingStopped,
-];
+].map((cause) => ({ ...cause, advice: ADVICE[cause.class] }));
 
 /**
  * Causes that can be behind other symptoms, such as slowness, leader imbalance or missing replicas, because they make

@@ -1,6 +1,7 @@
 import type { HealthCheck } from '../../src/subject/health-check.js';
 import { leadersBalancedCheck, storeHasSpaceCheck } from './checks/balance.js';
 import { leadersSpreadCheck } from './checks/concentration.js';
+import { regionsHaveMajorityCheck } from './checks/majority.js';
 import { ignoreWhenOverloaded } from './checks/overload.js';
 import { pdClusterIdCheck, pdLeaderCheck, pdMembersCheck, pdQuorumCheck } from './checks/pd.js';
 import { noDownPeerCheck, noMissingPeerCheck, noPendingPeerCheck, regionsHaveLeaderCheck } from './checks/regions.js';
@@ -55,7 +56,7 @@ export function buildHealthChecks(clientData: ClientData): readonly TikvCheck[] 
     ...[storeServesCheck, peerNetworkCheck, responseLatencyCheck, storeNotSlowCheck].map(timed),
     leaderLatencyCheck,
     leaderRetentionCheck,
-    ...(hasProbes ? [] : [pdClusterIdCheck]),
+    ...(hasProbes ? [] : [pdClusterIdCheck, ignoreWhenOverloaded(regionsHaveMajorityCheck)]),
     ...(clientData === 'metrics' ? [ignoreWhenOverloaded(clientsServedCheck)] : []),
   ];
 }

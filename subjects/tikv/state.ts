@@ -20,6 +20,8 @@ export interface TikvState {
    * for every sample.
    */
   readonly placement: Reading<Placement>;
+  /** The regions that have lost most of their voters. Omitted unless enough stores are down for that to be possible. */
+  readonly majorityLoss?: Reading<MajorityLoss>;
   /** The services that run an external cluster's nodes on accessible hosts. Omitted for a lab. */
   readonly units?: readonly Service[];
   /**
@@ -32,6 +34,15 @@ export interface TikvState {
    * is overloaded, and no node is down. If omitted, the cluster's readings are trusted.
    */
   readonly late?: string;
+}
+
+export interface MajorityLoss {
+  /** Number of regions that have no majority of voters on the remaining stores. */
+  readonly regions: number;
+  /** Set if only some of the regions were listed, so that `regions` is a lower bound. */
+  readonly isPartial?: true;
+  /** The stores that are down and have voters of those regions. */
+  readonly stores: readonly string[];
 }
 
 /** The data that every sample collects. */

@@ -1,3 +1,4 @@
+import { patched } from '@temporalio/workflow';
 import { validateConclusion } from '../../src/domain/diagnosis/conclusion.js';
 import type { NextStep } from '../../src/domain/diagnosis/next-step.js';
 import { trackRejectedConclusion } from '../../src/domain/diagnosis/progress.js';
@@ -23,6 +24,8 @@ export function conclude(
 ): void {
   const { ticket } = run;
   const { broken, unknown, expected } = picture;
+  const isMerge = step.conclusion === 'duplicate' && patched('duplicates-are-merged');
+  const supported = isMerge ? ticket.board.filter(({ status }) => status === 'supported') : [];
   const validation = validateConclusion(step, {
     ticket: ticket.id,
     target: getTicketTarget(ticket),
@@ -32,6 +35,7 @@ export function conclude(
     unknown,
     expected,
     others,
+    causeTargets: supported.map(({ cause }) => cause.target),
   });
   if (!validation.accepted) {
     run.rejectStep('conclusion', validation.reason);
@@ -39,5 +43,6 @@ export function conclude(
   }
   const why = `${step.why} (checked: ${validation.because})`;
   run.recordEvent({ type: 'concluded', conclusion: step.conclusion, why, evidence: [...new Set(step.evidence)] });
+  if (isMerge) run.updateState({ duplicateOf: step.of });
   run.transition(step.conclusion === 'duplicate' ? 'duplicated' : 'noFault', `${step.conclusion}: ${why}`);
 }

@@ -19,6 +19,7 @@ export async function finish(run: TicketRun): Promise<TicketResult> {
     at: run.now(),
     fingerprints: listAllViolations(ticket).map((v) => v.fingerprint),
     target: getTicketTarget(ticket),
+    ...(ticket.duplicateOf && { duplicateOf: ticket.duplicateOf }),
   };
   // An agent run has no dispatcher and produces no post-mortem.
   if (!ticket.errand) {

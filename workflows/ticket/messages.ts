@@ -3,7 +3,7 @@ import { type Amendment, type AmendmentResult, validateAmendment } from '../../s
 import type { Hypothesis } from '../../src/domain/diagnosis/hypothesis.js';
 import { resetIdleTurns } from '../../src/domain/diagnosis/progress.js';
 import { mergeViolations } from '../../src/domain/monitor/violation.js';
-import { triageSymptoms } from '../../src/domain/ticket/reopening.js';
+import { refreshSymptoms, triageSymptoms } from '../../src/domain/ticket/reopening.js';
 import type { Ticket } from '../../src/domain/ticket/ticket.js';
 import type { TimelineEvent } from '../../src/domain/ticket/timeline.js';
 import {
@@ -24,6 +24,7 @@ import {
   type Refusal,
   toApplicationFailure,
 } from './decisions.js';
+import { requestMerge } from './merge.js';
 import type { StopRequest, TicketRun } from './run.js';
 import { buildTicketStatus } from './status.js';
 
@@ -226,9 +227,16 @@ function setStopRequest(run: TicketRun, stopRequest: StopRequest): void {
 }
 
 const getStopPriority = ({ kind, kill, undo }: StopRequest): number =>
-  kind === 'abort' ? 3 + (kill ? 1 : 0) - (undo ? 1 : 0) : ['take', 'close'].indexOf(kind);
+  kind === 'abort' ? 4 + (kill ? 1 : 0) - (undo ? 1 : 0) : ['merge', 'take', 'close'].indexOf(kind);
 
-function handleViolationUpdate(run: TicketRun, { at, added, cleared }: ViolationUpdate): void {
+function handleViolationUpdate(run: TicketRun, { at, added, cleared, refreshed, mergeInto }: ViolationUpdate): void {
+  if (mergeInto) return requestMerge(run, mergeInto);
+  if (refreshed) {
+    run.updateState(refreshSymptoms(run.ticket, refreshed));
+    if (run.openPhase) run.publishSymptoms();
+    return;
+  }
+  run.symptomChanges += 1;
   const gone = new Set(cleared.map((v) => v.fingerprint));
   const kept = run.ticket.violations.filter((v) => !gone.has(v.fingerprint));
   const isTriaged = run.openPhase !== null && patched('worse-symptoms-reopen');

@@ -4,7 +4,7 @@ import type { Evidence } from '../../src/domain/diagnosis/evidence.js';
 import { getLeadingHypothesis } from '../../src/domain/diagnosis/hypotheses.js';
 import { addObjections, type Objection } from '../../src/domain/diagnosis/objection.js';
 import { getNoProgressWarning, type Progress } from '../../src/domain/diagnosis/progress.js';
-import { type EvidenceId, evidenceId, type Instant, instant } from '../../src/domain/ids.js';
+import { type EvidenceId, evidenceId, type Instant, instant, type TicketId } from '../../src/domain/ids.js';
 import type { Violation } from '../../src/domain/monitor/violation.js';
 import { buildOverview } from '../../src/domain/render/overview.js';
 import { formatSectionsAsMarkdown } from '../../src/domain/render/report.js';
@@ -26,9 +26,11 @@ import { ATTRIBUTES, toSearchKeyword } from '../ticket-start.js';
 
 const { story } = proxySinks<NarrativeSinks>();
 
-/** An operator's request to abort, close or take over the ticket. */
+/** An operator's request to abort, close or take over the ticket, or the dispatcher's request to merge it. */
 export interface StopRequest extends StopSignal {
-  readonly kind: 'abort' | 'close' | 'take';
+  readonly kind: 'abort' | 'close' | 'take' | 'merge';
+  /** For a merge, the ticket that has the cause. */
+  readonly into?: TicketId;
   /** If set, the running step finishes and no further step starts. */
   readonly stopsPlan?: true;
 }
@@ -42,6 +44,8 @@ export class TicketRun {
   wish: StopRequest | null = null;
   /** True if the ticket was escalated before continue-as-new, so the escalation chain has already been notified. */
   waitsOn: boolean;
+  /** Counts the messages that added or cleared violations. */
+  symptomChanges = 0;
   /** True while a command may be running. */
   isActing = false;
   /** Events that will occur if there is no response. Empty unless the ticket is waiting for an operator. */

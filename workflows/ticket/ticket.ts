@@ -21,6 +21,7 @@ import { escalate } from './escalate.js';
 import { evaluateProposal } from './evaluate-policy.js';
 import { finish } from './finish.js';
 import { tryAutoClose, waitWhileEscalated } from './idle.js';
+import { merge } from './merge.js';
 import { type Inbox, registerHandlers } from './messages.js';
 import { mustReopen, reopen } from './new-symptoms.js';
 import { archiveBeforeNextRun, canContinueAsNew } from './next-run.js';
@@ -121,6 +122,7 @@ async function handleStageFailure(run: TicketRun, error: unknown): Promise<void>
 async function handleStopRequest(run: TicketRun): Promise<void> {
   const stopRequest = run.wish;
   if (!stopRequest || !run.openPhase) return;
+  if (stopRequest.kind === 'merge') return merge(run, stopRequest);
   if (stopRequest.kind === 'take') return assignToPerson(run, stopRequest);
   if (run.ticket.firstActAt) await releaseTicketLease(run);
   const stopText = `${stopRequest.kind} by ${stopRequest.by}: ${stopRequest.reason}`;

@@ -10,7 +10,7 @@ import { formatCountWithNoun } from '../../src/domain/render/format-values.js';
 import { describeReachedLimit, getRemainingLimits } from '../../src/domain/ticket/limits.js';
 import { markHandled } from '../../src/domain/ticket/reopening.js';
 import { getExpectedCause } from '../../src/domain/ticket/ticket.js';
-import { listTicketTargets } from '../../src/domain/ticket/ticket-scope.js';
+import { getRiskScope, listTicketTargets } from '../../src/domain/ticket/ticket-scope.js';
 import type { StateObservation } from '../activity-contract.js';
 import {
   bookkeepingActivities,
@@ -79,7 +79,13 @@ async function observeState(
   const expects = getExpectedCause(run.ticket);
   const seen = await catchActivityFailure(
     queryActivities.lookAtPicture.executeWithOptions({ summary: `turn ${number}: read the cluster state (${id})` }, [
-      { ticket: run.ticket.id, id, about: listTicketTargets(run.ticket), ...(expects !== null && { expects }) },
+      {
+        ticket: run.ticket.id,
+        id,
+        about: listTicketTargets(run.ticket),
+        ...getRiskScope(run.ticket),
+        ...(expects !== null && { expects }),
+      },
     ]),
   );
   if (typeof seen === 'string') return seen;

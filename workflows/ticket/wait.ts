@@ -19,11 +19,12 @@ export async function runWaitStep(run: TicketRun, inbox: Inbox, wait: Wait): Pro
  * Waits within the ticket's remaining time. An operator's message or a change in the violations ends the wait early.
  */
 export async function waitWithinLimits(run: TicketRun, inbox: Inbox, { why, forMs }: Wait): Promise<void> {
-  const { violations, limits, spent } = run.ticket;
+  const { limits, spent } = run.ticket;
+  const { symptomChanges } = run;
   const waitMs = Math.max(1, Math.min(forMs, MAX_WAIT_MS, getRemainingLimits(limits, spent).wallMs));
   const until = addMs(run.now(), waitMs);
   run.recordEvent({ type: 'waited', why, until });
   run.publishStatus(`waiting until ${until}: ${why}`);
-  const isDisturbed = () => run.wish !== null || inbox.hinted || run.ticket.violations !== violations;
+  const isDisturbed = () => run.wish !== null || inbox.hinted || run.symptomChanges !== symptomChanges;
   await condition(isDisturbed, waitMs, { summary: `waiting: ${escapeMarkdown(why)}` });
 }

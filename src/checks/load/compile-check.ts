@@ -57,6 +57,8 @@ export function compileCheck(entry: Entry, settings: CheckSettings, context: Che
     ),
     advice: settings.advice === undefined ? undefined : fillParams('advice', settings.advice),
     severity,
+    risk: settings.risk,
+    explains: settings.explains,
     forMs: settings.for ?? 0,
     scope,
     roles: resolveRoles(entry, { roles: settings.roles, when }, context),

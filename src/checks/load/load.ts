@@ -34,16 +34,16 @@ export function compileCheckSet(entries: Entries, loadContext: LoadContext): Che
     const definition = collectMistakes(mistakes, () => define(entry, { ...settings, when }, definitions, context));
     if (definition) definitions.set(settings.id, definition);
   }
+  const known = [...definitions.keys(), ...context.codedChecks.map(({ name }) => name)];
+  const named = new Set([...known, ...parsed.filter((one) => one.settings.when).map((one) => one.settings.id)]);
+  for (const definition of definitions.values()) collectMistakes(mistakes, () => validateExplains(definition, named));
   const tunings = new Map<string, Tuning>();
   const tuned = new Set<string>();
   for (const { entry, settings } of parsed.filter((one) => one.settings.when === undefined))
     collectMistakes(mistakes, () => {
       const { id } = settings;
       const definition = definitions.get(id);
-      validateTuning(entry, settings, {
-        known: [...definitions.keys(), ...context.codedChecks.map(({ name }) => name)],
-        tuned,
-      });
+      validateTuning(entry, settings, { known, tuned });
       if (definition) definitions.set(id, tuneDefinition(entry, settings, definition, context));
       else tunings.set(id, tuneCodedCheck(entry, settings));
       tuned.add(id);
@@ -116,6 +116,13 @@ function define(
   if (['other', ...context.causes].includes(id))
     rejectEntry(entry, ['id'], `\`${id}\` is the name of one of the subject's causes. Choose another ID.`);
   return { entry, settings, check: compileCheck(entry, settings, context) };
+}
+
+/** Reports an ID in `explains` that names no check. The check itself is kept, because it still detects its failure. */
+function validateExplains({ entry, settings: { explains = [] } }: Definition, ids: ReadonlySet<string>): void {
+  for (const [index, id] of explains.entries())
+    if (!ids.has(id))
+      rejectEntry(entry, ['explains', index], `There is no check \`${id}\` to explain. ${suggestName(id, [...ids])}`);
 }
 
 function validateTuning(

@@ -24,6 +24,8 @@ export interface ConclusionContext {
   readonly expected: readonly Expectation[];
   /** The other open tickets of the subject. */
   readonly others: readonly OtherTicket[];
+  /** The targets of the causes that the ticket's evidence supports. */
+  readonly causeTargets?: readonly Target[];
 }
 
 export type ConclusionVerdict =
@@ -104,13 +106,17 @@ function validateExpected(
 }
 
 /**
- * Validates a `duplicate` conclusion. The other ticket must be older, so that two tickets cannot close as duplicates of
- * each other.
+ * Validates a `duplicate` conclusion. Either the evidence supports a cause on the other ticket's target, or both tickets
+ * have the same target. In the second case the other ticket must be older, so that two tickets do not close as
+ * duplicates of each other.
  */
-function validateDuplicate({ of }: ConcludeStep, { ticket, target, others }: ConclusionContext): ConclusionVerdict {
+function validateDuplicate({ of }: ConcludeStep, seen: ConclusionContext): ConclusionVerdict {
+  const { ticket, target, others, causeTargets = [] } = seen;
   if (!of) return refuse(['a `duplicate` conclusion must name the other ticket']);
   const other = others.find((one) => one.ticket === of && one.ticket !== ticket);
   if (!other) return refuse([`not a duplicate: ${of} is not another open ticket for this subject`]);
+  if (other.target !== null && other.target !== target && causeTargets.includes(other.target))
+    return accept(`${of} is open and is about ${other.target}, which is the target of this ticket's supported cause`);
   const reasons = [
     ...(target === null || other.target !== target
       ? [

@@ -73,6 +73,7 @@ function applyUpdate(
     for: distinct(update.for),
     against: distinct(update.against),
     because: update.because,
+    ...(update.advice !== undefined && { advice: update.advice }),
     ...(update.returnsWithinMs !== undefined && { returnsWithinMs: update.returnsWithinMs }),
   };
   return { board: old ? board.map((h) => (h.id === old.id ? next : h)) : [...board, next], refused };

@@ -15,6 +15,8 @@ export interface Hypothesis {
   readonly against: readonly EvidenceId[];
   /** The reason for the current status, in one line. */
   readonly because: string;
+  /** What a person can do about this cause. */
+  readonly advice?: string;
   /** For an intermittent cause, the time for which its symptom may disappear before returning. */
   readonly returnsWithinMs?: number;
 }
@@ -28,5 +30,6 @@ export interface HypothesisUpdate {
   readonly for: readonly EvidenceId[];
   readonly against: readonly EvidenceId[];
   readonly because: string;
+  readonly advice?: string;
   readonly returnsWithinMs?: number;
 }

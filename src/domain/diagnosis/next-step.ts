@@ -27,7 +27,7 @@ export type NextStep =
        * in this turn's cluster state.
        */
       readonly expectation?: ExpectationKind;
-      /** For `duplicate`, the other ticket. It must be open, be older and have the same target. */
+      /** For `duplicate`, the other ticket. It must be open, and be about the same target or about the cause's target. */
       readonly of?: TicketId;
     }
   | { readonly kind: 'escalate'; readonly why: string };

@@ -1,6 +1,7 @@
 import type { Instant, Target, TicketId } from '../ids.js';
 import { msBetween } from '../ids.js';
 import { isMoreSevere, mergeViolations, type Report, takesPriority, type Violation } from '../monitor/violation.js';
+import { type CauseGroup, isAboutRisk, listCauseGroups } from './cause-groups.js';
 
 /** The dispatcher's record of an open ticket. */
 export interface OpenTicket {
@@ -15,6 +16,8 @@ export interface OpenTicket {
    * still added to this record and open no new ticket, until all of them have cleared once.
    */
   readonly quiet?: true;
+  /** The ticket that this one was asked to merge into. A ticket that is being repaired or was taken over declines. */
+  readonly mergeInto?: TicketId;
 }
 
 /** The changes to tickets that one report requires. The dispatcher applies them in field order. */
@@ -54,7 +57,9 @@ export interface CorrelationRules {
 /**
  * Assigns the violations in a report to tickets. A report lists everything that is currently failing, not only the
  * changes.
- * - Violations with the same target share a ticket.
+ * - A cause and its consequences share a ticket, whichever is reported first.
+ * - A risk shares a ticket only with the same risk on other nodes.
+ * - Other violations with the same target share a ticket.
  * - Violations without a target join the oldest ticket from the last minute. Otherwise they get their own ticket, which
  *   the first violation with a target in that minute joins.
  * - A violation clears if its health check has had results for long enough and it is neither active nor in the report's
@@ -65,13 +70,16 @@ export function correlate(tickets: readonly OpenTicket[], report: Report, rules:
   const worsened = routesWorseSymptoms ? findWorsened(tickets, report) : [];
   const moved = worsened.filter(({ isQuiet }) => isQuiet);
   const known = new Set(tickets.flatMap((ticket) => ticket.active.map((v) => v.fingerprint)));
-  const fresh = [
+  const unassigned = [
     ...report.active.filter((violation) => !known.has(violation.fingerprint)),
     ...moved.flatMap(({ violations }) => violations),
   ];
-  const targets = [...new Set(fresh.flatMap((v) => (v.target === null ? [] : [v.target])))];
   const plan = new DispatchBuilder(tickets, report.at, { storms, routesWorseSymptoms });
   for (const { ticket, violations, isQuiet } of worsened) if (!isQuiet) plan.attach(ticket, violations);
+  const ungrouped = plan.assignCauseGroups(listCauseGroups(report.active), unassigned);
+  for (const risk of ungrouped.filter((v) => v.risk)) plan.assignRisk(risk);
+  const fresh = ungrouped.filter((v) => !v.risk);
+  const targets = [...new Set(fresh.flatMap((v) => (v.target === null ? [] : [v.target])))];
   for (const target of targets)
     plan.assign(
       target,
@@ -87,6 +95,26 @@ export function correlate(tickets: readonly OpenTicket[], report: Report, rules:
     ],
   };
 }
+
+const hasViolation = ({ active }: OpenTicket, { fingerprint }: Violation): boolean =>
+  active.some((violation) => violation.fingerprint === fingerprint);
+
+/** Checks whether a ticket is open and has no violations other than those of the group. */
+const isPartOf = ({ quiet, active }: OpenTicket, { members }: CauseGroup): boolean =>
+  !quiet && active.length > 0 && active.every((one) => members.some((v) => v.fingerprint === one.fingerprint));
+
+/** Lists the tickets that have only consequences of a violation on another open ticket. Each is listed only once. */
+export const listMerges = (
+  tickets: readonly OpenTicket[],
+  { active }: Report,
+): readonly { readonly ticket: TicketId; readonly into: TicketId }[] =>
+  listCauseGroups(active).flatMap((group) => {
+    const home = tickets.find((ticket) => !ticket.quiet && group.cause && hasViolation(ticket, group.cause));
+    if (!home) return [];
+    return tickets
+      .filter((ticket) => ticket !== home && ticket.mergeInto !== home.id && isPartOf(ticket, group))
+      .map(({ id }) => ({ ticket: id, into: home.id }));
+  });
 
 /**
  * Finds known violations whose severity rose. Those on a closed (`quiet`) ticket are flagged to be moved, because no
@@ -123,12 +151,42 @@ class DispatchBuilder {
   private readonly attached = new Map<TicketId, Violation[]>();
   private readonly opened: { target: Target | null; violations: Violation[] }[] = [];
   private readonly adopted = new Set<TicketId>();
+  /** The violations that go wherever the violation with this fingerprint is assigned. */
+  private readonly followers = new Map<string, readonly Violation[]>();
 
   constructor(
     private readonly tickets: readonly OpenTicket[],
     private readonly at: Instant,
     private readonly rules: Required<CorrelationRules>,
   ) {}
+
+  /**
+   * Adds the unassigned members of each group to the group's ticket. If a group has no ticket yet, its first unassigned
+   * member decides the ticket for the others.
+   *
+   * @returns The violations that still have to be assigned.
+   */
+  assignCauseGroups(groups: readonly CauseGroup[], unassigned: readonly Violation[]): readonly Violation[] {
+    const left = new Set(unassigned);
+    for (const group of groups) {
+      const [first, ...rest] = group.members.filter((member) => left.has(member));
+      if (!first) continue;
+      const ticket = this.findGroupTicket(group, [first, ...rest]);
+      if (ticket) this.attach(ticket.id, [first, ...rest]);
+      else this.followers.set(first.fingerprint, rest);
+      for (const member of ticket ? [first, ...rest] : rest) left.delete(member);
+    }
+    return [...left];
+  }
+
+  assignRisk(risk: Violation): void {
+    const isSameRisk = ({ invariant, unknown }: Violation) => invariant === risk.invariant && !unknown;
+    const ticket = this.tickets.find(({ quiet, active }) => !quiet && isAboutRisk(active) && active.some(isSameRisk));
+    const opening = this.opened.find(({ violations }) => violations.some(isSameRisk));
+    if (ticket) this.attach(ticket.id, [risk]);
+    else if (opening) opening.violations.push(risk);
+    else this.opened.push({ target: risk.target, violations: [risk] });
+  }
 
   assign(target: Target, violations: readonly Violation[]): void {
     const ticket =
@@ -144,7 +202,7 @@ class DispatchBuilder {
 
   assignSymptoms(violations: readonly Violation[]): void {
     const ticket = this.listRecentTickets(violations).at(0);
-    const [first] = this.opened;
+    const first = this.opened.find((one) => !isAboutRisk(one.violations));
     const old = this.listCandidateTickets(violations).find((t) => t.target === null);
     if (ticket) this.attach(ticket.id, violations);
     else if (first) first.violations.push(...violations);
@@ -153,7 +211,12 @@ class DispatchBuilder {
   }
 
   result(): Pick<Dispatch, 'attach' | 'open'> {
-    return { attach: [...this.attached].map(([ticket, violations]) => ({ ticket, violations })), open: this.opened };
+    const complete = (violations: readonly Violation[]) =>
+      violations.flatMap((violation) => [violation, ...(this.followers.get(violation.fingerprint) ?? [])]);
+    return {
+      attach: [...this.attached].map(([ticket, violations]) => ({ ticket, violations: complete(violations) })),
+      open: this.opened.map(({ target, violations }) => ({ target, violations: complete(violations) })),
+    };
   }
 
   attach(ticket: TicketId, violations: readonly Violation[]): void {
@@ -161,8 +224,23 @@ class DispatchBuilder {
   }
 
   /**
+   * Finds the ticket that has the group's cause. For a new cause, it finds a ticket that has only consequences, unless
+   * the cause's own node has a ticket. A risk that was closed as intended does not hide its consequences.
+   */
+  private findGroupTicket(group: CauseGroup, added: readonly Violation[]): OpenTicket | undefined {
+    const { cause } = group;
+    const candidates = this.listCandidateTickets(added);
+    const open = this.sortOpenFirst().filter(({ quiet }) => !quiet);
+    const home = cause && [...open, ...candidates].find((ticket) => hasViolation(ticket, cause));
+    if (home) return home;
+    const isNewCause = cause !== undefined && added.includes(cause);
+    const own = isNewCause && !cause.risk ? candidates.find((t) => !t.quiet && t.target === cause.target) : undefined;
+    return own ?? open.find((ticket) => isPartOf(ticket, group));
+  }
+
+  /**
    * Lists the tickets that the violations may join. A closed (`quiet`) ticket accepts only violations that are no worse
-   * than the ones it already has.
+   * than the ones it already has. A ticket about a risk accepts none.
    */
   private listCandidateTickets(violations: readonly Violation[]): readonly OpenTicket[] {
     const hides = ({ quiet, active }: OpenTicket) =>
@@ -170,7 +248,9 @@ class DispatchBuilder {
       violations.some(
         (v) => takesPriority(v, active) || active.every(({ severity }) => isMoreSevere(v.severity, severity)),
       );
-    return this.sortOpenFirst().filter((ticket) => !this.rules.routesWorseSymptoms || !hides(ticket));
+    return this.sortOpenFirst().filter(
+      (ticket) => !isAboutRisk(ticket.active) && (!this.rules.routesWorseSymptoms || !hides(ticket)),
+    );
   }
 
   private listRecentTickets(violations: readonly Violation[]): readonly OpenTicket[] {

@@ -167,22 +167,24 @@ export interface TicketClosure {
   readonly at: Instant;
   readonly fingerprints: readonly string[];
   readonly target: Target | null;
+  /** For a duplicate, the ticket that takes over the violations. Older versions omit it. */
+  readonly duplicateOf?: TicketId;
 }
 
 /**
  * Removes a closed ticket from the dispatcher. A violation still active after a verified repair is a new fault, and the
  * next report opens a ticket for it. Any other outcome was a deliberate decision, so the ticket is kept as `quiet` and
- * suppresses new tickets until its violations clear.
+ * suppresses new tickets until its violations clear. The violations of a duplicate are released for its other ticket.
  */
 export function closeTicket(
   dispatcher: DispatcherState,
-  { ticket, phase, at, fingerprints, target }: TicketClosure,
+  { ticket, phase, at, fingerprints, target, duplicateOf }: TicketClosure,
 ): DispatcherState {
   const closing = dispatcher.tickets.find((open) => open.id === ticket);
   const tickets = dispatcher.tickets.filter((open) => open.id !== ticket);
   if (phase === 'resolved')
     return { ...dispatcher, tickets, resolved: [...dispatcher.resolved, { ticket, target, fingerprints, at }] };
-  return closing && closing.active.length > 0
+  return closing && closing.active.length > 0 && duplicateOf === undefined
     ? { ...dispatcher, tickets: [...tickets, { ...closing, quiet: true }] }
     : { ...dispatcher, tickets };
 }

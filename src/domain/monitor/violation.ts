@@ -4,6 +4,12 @@ import type { Instant, Target } from '../ids.js';
 /** Urgency of a violation. `info` never opens a ticket. */
 export type Severity = 'critical' | 'high' | 'medium' | 'info';
 
+/**
+ * A condition that is not a failure yet. With a `latent` risk, the next failure loses data or is not repaired. A
+ * `deadline` risk becomes a failure with time.
+ */
+export type Risk = 'latent' | 'deadline';
+
 const SEVERITIES: readonly Severity[] = ['critical', 'high', 'medium', 'info'];
 
 export const isMoreSevere = (a: Severity, b: Severity): boolean => SEVERITIES.indexOf(a) < SEVERITIES.indexOf(b);
@@ -33,6 +39,10 @@ export interface CheckResult {
    * there are none.
    */
   readonly unjudged?: readonly Target[];
+  /** Targets on which the check's condition is true, but has not yet lasted long enough to count as a failure. */
+  readonly pending?: readonly Target[];
+  /** Targets for which the check is waiting for its first data. */
+  readonly waiting?: readonly Target[];
   /**
    * Set if the only reason the check is unknown is that a response was late while this machine was itself overloaded.
    */
@@ -65,6 +75,12 @@ export interface CheckFailure {
   readonly severity: Severity;
   /** One-line description for the user, including the measured values. */
   readonly message: string;
+  /** What a person should do about the failure. */
+  readonly advice?: string;
+  /** Set if the failure is a risk. A risk gets its own ticket, so that closing it as intended hides nothing else. */
+  readonly risk?: Risk;
+  /** Other nodes that are part of the same event. All their violations join the ticket of this failure. */
+  readonly involves?: readonly Target[];
 }
 
 /** A health check that kept failing throughout its grace period. */
@@ -79,6 +95,10 @@ export interface Violation extends CheckFailure {
    * rule covers it, as for an alert.
    */
   readonly priority?: number;
+  /** Fingerprint of the failure that explains this violation. Both belong on one ticket. */
+  readonly causedBy?: string;
+  /** Time at which the values in `message` were last updated. Omitted if they are the ones first reported. */
+  readonly measuredAt?: Instant;
   /** Set if the violation is for a check that has been unknown for too long, rather than one that failed. */
   readonly unknown?: true;
   /** Details that do not fit in a one-line message. The ticket assigns them an ID and stores them with its evidence. */
@@ -94,6 +114,10 @@ export function mergeViolations(known: readonly Violation[], added: readonly Vio
   }
   return [...merged.values()];
 }
+
+/** Replaces listed violations with their newer versions. A violation that is not listed is not added. */
+export const refreshViolations = (known: readonly Violation[], updated: readonly Violation[]): Violation[] =>
+  known.map((violation) => updated.find((one) => one.fingerprint === violation.fingerprint) ?? violation);
 
 /** Builds the stable key that the dispatcher uses to deduplicate violations. */
 export const fingerprint = (subject: string, checkName: string, target: Target | null): string =>

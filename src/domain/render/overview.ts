@@ -7,10 +7,11 @@ import { getConfidence, getLeadingHypothesis } from '../diagnosis/hypotheses.js'
 import type { Hypothesis } from '../diagnosis/hypothesis.js';
 import { formatRecalledKnowledge } from '../diagnosis/memory.js';
 import { describeCall } from '../diagnosis/query.js';
-import type { Instant } from '../ids.js';
-import { formatViolationName } from '../monitor/violation.js';
+import { isAboutRisk } from '../dispatch/cause-groups.js';
+import { CLUSTER, type Instant } from '../ids.js';
+import { formatViolationName, sortBySeverity } from '../monitor/violation.js';
 import { isClosed } from '../ticket/phases.js';
-import type { PendingProposal, Ticket } from '../ticket/ticket.js';
+import { getTicketTarget, type PendingProposal, type Ticket } from '../ticket/ticket.js';
 import type { Section } from './card.js';
 import { formatUtcTime } from './format-time.js';
 import { dots, formatCountWithNoun, formatTicketUsage } from './format-values.js';
@@ -55,6 +56,7 @@ const dropEmpty = (sections: readonly Section[]): readonly Section[] =>
 const buildDiagnosis = (ticket: Ticket, now?: Instant): readonly Section[] => [
   ['Impact', formatImpact(ticket, now)],
   ['Cause', formatCauseLines(ticket, now)],
+  ['Advice', listAdvice(ticket)],
   ['Evidence', keepLastLines(selectEvidence(ticket).map(formatEvidenceLine))],
   ['Ruled out', formatRefutedCauses(ticket)],
   ['Not checked', formatUncheckedCauses(ticket)],
@@ -100,6 +102,14 @@ function formatCauseLines({ board, trail, phase }: Ticket, now?: Instant): reado
     diagnosedAt ? withAge(line, diagnosedAt, now) : line,
     ...(others.length > 0 ? [`or ${others.map(formatCauseConfidence).join(', ')}`] : []),
   ];
+}
+
+/** Lists what a person can do, for the worst symptoms and for the leading cause. A plan replaces the advice. */
+function listAdvice({ board, violations, phase, pending }: Ticket): readonly string[] {
+  if (isClosed(phase) || pending) return [];
+  const [worst, ...others] = sortBySeverity(violations).map(({ advice }) => advice);
+  const all = [worst, getLeadingHypothesis(board)?.advice, ...others].filter((advice) => advice !== undefined);
+  return [...new Set(all)].slice(0, MAX_SECTION_LINES);
 }
 
 const isUnchecked = (h: Hypothesis): boolean => h.status === 'open' && h.for.length + h.against.length === 0;
@@ -173,20 +183,29 @@ function formatRollbacks(steps: readonly Step[]): readonly string[] {
 }
 
 /** Explains why the ticket needs a person and what that person should do. Empty if it does not need one. */
-function buildRequest({ id, phase, pending, brief, report, taken, errand }: Ticket, now?: Instant): readonly Section[] {
+function buildRequest(ticket: Ticket, now?: Instant): readonly Section[] {
+  const { id, phase, pending, brief, report } = ticket;
   if (phase === 'awaiting-approval' && pending) return buildApprovalRequest(pending, now);
   // The first line of the handoff summary is the reason for the escalation.
   const reason = brief?.split('\n')[0]?.replace(`${id} needs a person: `, '');
   if (phase !== 'escalated' || !reason) return [];
-  const next = taken
-    ? `Medic only monitors until ${taken.by} gives it a hint or closes the ticket.`
-    : errand?.unrouted
-      ? 'Handle this yourself, then close the ticket.'
-      : 'Fix the problem yourself, or give Medic a hint so that it tries again.';
   return [
     ['Why you', reason === report?.summary ? [] : [reason]],
-    ['Next', [next]],
+    ['Next', [describeNextAction(ticket)]],
   ];
+}
+
+function describeNextAction(ticket: Ticket): string {
+  const { taken, errand, violations } = ticket;
+  if (taken) return `Medic only monitors until ${taken.by} gives it a hint or closes the ticket.`;
+  if (errand?.unrouted) return 'Handle this yourself, then close the ticket.';
+  if (errand) return 'Fix the problem yourself, or give Medic a hint so that it tries again.';
+  if (isAboutRisk(violations))
+    return 'Remove the risk. If it is intended, close the ticket: Medic then stays quiet until the check has passed and fails again.';
+  if (listAdvice(ticket).length > 0) return 'Follow the advice, or give Medic a hint so that it tries again.';
+  const target = getTicketTarget(ticket);
+  const place = target === null || target === CLUSTER ? ticket.subject : target;
+  return `Check the logs of ${place}, and any changes to it, from just before the first symptom. Then fix the problem, or give Medic a hint so that it tries again.`;
 }
 
 function buildApprovalRequest({ ruling, need, approvals = [] }: PendingProposal, now?: Instant): readonly Section[] {

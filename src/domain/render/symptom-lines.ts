@@ -62,13 +62,13 @@ function listRecovered({ violations, cleared }: Ticket, now?: Instant): readonly
 }
 
 /** Returns the time at which a symptom was reported, which is when its message and the numbers in it were current. */
-function findReportTime({ trail }: Ticket, { fingerprint, since }: Violation): Instant {
+function findReportTime({ trail }: Ticket, { fingerprint, since, measuredAt }: Violation): Instant {
   const report = trail.events.findLast(
     (event) =>
       (event.type === 'filed' || event.type === 'sighted') &&
       event.violations.some((violation) => violation.fingerprint === fingerprint),
   );
-  return report?.at ?? since;
+  return measuredAt ?? report?.at ?? since;
 }
 
 function truncate(lines: readonly string[]): readonly string[] {

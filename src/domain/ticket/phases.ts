@@ -60,7 +60,7 @@ export const TRANSITIONS = {
   interrupted: { from: OPEN_PHASES.filter((phase) => phase !== 'undoing'), to: 'undoing' },
   undone: { from: ['undoing'], to: 'investigating' },
   noFault: { from: ['investigating'], to: 'no-fault' },
-  duplicated: { from: ['investigating'], to: 'duplicate' },
+  duplicated: { from: ['filed', 'investigating', 'escalated'], to: 'duplicate' },
   selfCleared: { from: PRE_ACTION_PHASES, to: 'self-cleared' },
   escalated: { from: OPEN_PHASES.filter((phase) => phase !== 'escalated'), to: 'escalated' },
   taken: { from: OPEN_PHASES, to: 'escalated' },

@@ -1,7 +1,8 @@
+import { getLeadingHypothesis } from '../diagnosis/hypotheses.js';
 import { INITIAL_PROGRESS } from '../diagnosis/progress.js';
 import { SYMPTOM_WINDOW_MS } from '../dispatch/correlation.js';
-import { type Instant, msBetween } from '../ids.js';
-import { findWorst, isMoreSevere, takesPriority, type Violation } from '../monitor/violation.js';
+import { CLUSTER, type Instant, msBetween } from '../ids.js';
+import { findWorst, isMoreSevere, refreshViolations, takesPriority, type Violation } from '../monitor/violation.js';
 import type { Limits } from './limits.js';
 import type { SymptomLog, Ticket } from './ticket.js';
 
@@ -37,7 +38,10 @@ export function triageSymptoms(
 ): Pick<Ticket, 'severity' | 'symptom' | 'symptomLog'> {
   const log = getLog(ticket);
   const replaced = new Set([...added, ...cleared].map(({ fingerprint }) => fingerprint));
-  const fresh = added.filter((symptom) => needsInvestigation(ticket, symptom, at));
+  const fresh = [
+    ...added.filter((symptom) => needsInvestigation(ticket, symptom, at)),
+    ...listUndiagnosed(ticket, cleared),
+  ];
   const worst = findWorst(added);
   const isWorse = worst !== undefined && isMoreSevere(worst.severity, ticket.severity);
   return {
@@ -48,16 +52,45 @@ export function triageSymptoms(
 }
 
 /**
+ * Lists the severe symptoms that remain on other nodes when the node that the ticket diagnosed has recovered. The
+ * diagnosis says nothing about those nodes.
+ */
+function listUndiagnosed(
+  { board, violations, firstActAt }: Ticket,
+  cleared: readonly Violation[],
+): readonly Violation[] {
+  const diagnosed = getLeadingHypothesis(board)?.cause.target;
+  const left = violations.filter(({ fingerprint }) => !cleared.some((one) => one.fingerprint === fingerprint));
+  const isOnDiagnosed = ({ target }: Violation) => target === diagnosed;
+  if (firstActAt !== null || !cleared.some(isOnDiagnosed) || left.some(isOnDiagnosed)) return [];
+  return left.filter(
+    ({ target, severity }) => target !== null && target !== CLUSTER && isMoreSevere(severity, 'medium'),
+  );
+}
+
+/** Updates the values in a ticket's symptoms, and in its title. */
+export function refreshSymptoms(
+  { violations, symptom }: Ticket,
+  refreshed: readonly Violation[],
+): Pick<Ticket, 'violations' | 'symptom'> {
+  const current = refreshViolations(violations, refreshed);
+  const headline = current[violations.findIndex(({ message }) => message === symptom)];
+  return { violations: current, symptom: headline?.message ?? symptom };
+}
+
+/**
  * Checks whether a symptom needs a new investigation. One fault usually breaks several checks within seconds. A symptom
  * that is no worse than the known ones therefore counts as a separate fault only if it started later and a different
- * diagnosis rule covers it.
+ * diagnosis rule covers it. The cause of a known symptom always needs an investigation, and a consequence never does.
  */
 function needsInvestigation(ticket: Ticket, symptom: Violation, at: Instant): boolean {
   if (isMoreSevere(symptom.severity, ticket.severity)) return true;
   if (isHandled(ticket, symptom, at)) return false;
   const { violations, openedAt } = ticket;
   const isKnown = violations.some(({ fingerprint }) => fingerprint === symptom.fingerprint);
-  if (isKnown || takesPriority(symptom, violations)) return true;
+  if (isKnown || violations.some(({ causedBy }) => causedBy === symptom.fingerprint)) return true;
+  if (violations.some(({ fingerprint }) => fingerprint === symptom.causedBy)) return false;
+  if (takesPriority(symptom, violations)) return true;
   const { reopenCount, reopenedAt = openedAt } = getLog(ticket);
   const hasSameRule = symptom.priority !== undefined && violations.some((v) => v.priority === symptom.priority);
   const isLate = msBetween(reopenedAt, symptom.since) > SYMPTOM_WINDOW_MS;

@@ -34,6 +34,8 @@ export interface Ticket {
   readonly openedAt: Instant;
   readonly phase: Phase;
   readonly recurrenceOf: TicketId | null;
+  /** The ticket that took over this one's violations. Set only for a duplicate. */
+  readonly duplicateOf?: TicketId;
   readonly flapping: boolean;
   /** The message of the worst violation, used as the incident's title. */
   readonly symptom: string;

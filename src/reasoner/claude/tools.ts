@@ -164,7 +164,9 @@ function buildToolSpecs(catalogue: Catalogue) {
       .enum(['planned-stop', 'cold-start', 'even-by-score'])
       .nullable()
       .describe('required for `expected`; otherwise null'),
-    of: TicketIdText.nullable().describe('for `duplicate`, the other ticket, such as `tikv/7`; otherwise null'),
+    of: TicketIdText.nullable().describe(
+      'for `duplicate`, the other ticket, such as `tikv/7`, which takes over these symptoms. It is either an older ticket about the same target, or about the target of a supported hypothesis of this ticket. Otherwise null',
+    ),
   });
 
   return {

@@ -76,6 +76,10 @@ export function listExpectedCauseQueries<P>(
 ): readonly CandidateCause<P>['queries'][number][] | null {
   const followed = findMatchingRule(subject.rules, violations);
   if (!followed) return null;
-  const first = prioritizeExpectedCause(followed.rule.candidates(followed.target, picture), expects, subject);
+  const first = prioritizeExpectedCause(
+    followed.rule.candidates(followed.target, picture, violations),
+    expects,
+    subject,
+  );
   return first && listCandidateQueries(first);
 }

@@ -26,7 +26,7 @@ export function toHypothesisUpdates<P>(
 ): readonly HypothesisUpdate[] {
   const real = new Set<EvidenceId>([picture.evidence, ...evidence.map(({ id }) => id)]);
   const cited = (ids: readonly EvidenceId[]) => ids.filter((id) => real.has(id));
-  return hypotheses.map(({ suspect: { cause, claim }, assessment }) => ({
+  return hypotheses.map(({ suspect: { cause, claim, advice }, assessment }) => ({
     cause,
     claim,
     status: assessment.status,
@@ -34,6 +34,7 @@ export function toHypothesisUpdates<P>(
     because: assessment.because,
     for: cited(assessment.for),
     against: cited(assessment.against),
+    ...(advice !== undefined && assessment.status !== 'refuted' && { advice }),
     ...(assessment.returnsWithinMs !== undefined && { returnsWithinMs: assessment.returnsWithinMs }),
   }));
 }

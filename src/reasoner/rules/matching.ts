@@ -1,4 +1,5 @@
 import type { Target } from '../../domain/ids.js';
+import { listRootViolations } from '../../domain/monitor/consequences.js';
 import type { Violation } from '../../domain/monitor/violation.js';
 import type { DiagnosisRule } from '../../subject/diagnosis-rule.js';
 
@@ -17,14 +18,15 @@ export function withPriority<P>(rules: readonly DiagnosisRule<P>[], violation: V
   return priority < 0 ? violation : { ...violation, priority };
 }
 
-/** Returns the first rule that matches these violations. */
+/** Returns the first rule that matches these violations. Violations that another one explains are considered last. */
 export function findMatchingRule<P>(
   rules: readonly DiagnosisRule<P>[],
   violations: readonly Violation[],
 ): RuleMatch<P> | null {
-  for (const rule of rules) {
-    const target = rule.matches(violations);
-    if (target !== null) return { rule, target };
-  }
+  for (const symptoms of [listRootViolations(violations), violations])
+    for (const rule of rules) {
+      const target = rule.matches(symptoms);
+      if (target !== null) return { rule, target };
+    }
   return null;
 }

@@ -13,6 +13,7 @@ import {
 } from '../state/trends.js';
 import type { Store, TikvState } from '../state.js';
 import { mergeWidespreadFailures } from './merge-failures.js';
+import { LAGGING_STORE_EFFECTS } from './region-effects.js';
 
 /*
  * Checks the stores' network slow scores, which show that a store is degrading before requests start failing. A score
@@ -21,6 +22,7 @@ import { mergeWidespreadFailures } from './merge-failures.js';
 
 export const peerNetworkCheck: HealthCheck<TikvState> = {
   name: 'peers-fast',
+  explains: LAGGING_STORE_EFFECTS,
   title: 'no store reports a slow network link to another store',
   use: 'evidence',
   optional: true,
@@ -48,6 +50,7 @@ export const peerNetworkCheck: HealthCheck<TikvState> = {
  */
 export const responseLatencyCheck: HealthCheck<TikvState> = {
   name: 'answers-quick',
+  explains: LAGGING_STORE_EFFECTS,
   title: 'no store responds much more slowly than usual',
   use: 'evidence',
   check: (state) =>
@@ -64,6 +67,7 @@ export const responseLatencyCheck: HealthCheck<TikvState> = {
 
 export const storeNotSlowCheck: HealthCheck<TikvState> = {
   name: 'store-not-slow',
+  explains: LAGGING_STORE_EFFECTS,
   title: 'no store reports itself as slow',
   use: 'evidence',
   optional: true,

@@ -11,6 +11,7 @@ import { formatStoreDeleteCommand, hasRecentHeartbeat, isAbandonedStore } from '
 import type { Store, TikvState } from '../state.js';
 import { mergeWidespreadFailures } from './merge-failures.js';
 import { gapToFinding } from './overload.js';
+import { LOST_STORE_EFFECTS } from './region-effects.js';
 
 /**
  * Checks each store's status port. A dead process refuses the connection at once and a frozen one does not respond, so
@@ -18,6 +19,7 @@ import { gapToFinding } from './overload.js';
  */
 export const storeReachableCheck: HealthCheck<TikvState> = {
   name: 'store-reachable',
+  explains: LOST_STORE_EFFECTS,
   title: 'every store responds on its status port',
   use: 'files',
   optional: true,
@@ -38,6 +40,7 @@ export const storeReachableCheck: HealthCheck<TikvState> = {
  */
 export const storeServesCheck: HealthCheck<TikvState> = {
   name: 'store-serves',
+  explains: LOST_STORE_EFFECTS,
   title: 'every store accepts client connections',
   use: 'evidence',
   optional: true,
@@ -56,6 +59,7 @@ export const storeServesCheck: HealthCheck<TikvState> = {
 /** Checks that PD has fresh heartbeats from each store and that no store is being removed. */
 export const storeUpCheck: HealthCheck<TikvState> = {
   name: 'store-up',
+  explains: LOST_STORE_EFFECTS,
   title: 'PD reports every store as Up',
   use: 'files',
   check: (state) =>

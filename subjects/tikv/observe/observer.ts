@@ -19,6 +19,7 @@ import { createApiClient } from './api-client.js';
 import type { HttpAccess } from './http.js';
 import { createLeaderWatch } from './leader-memory.js';
 import { discountLocalStall, isSomethingDown } from './local-stall.js';
+import { createMajorityLossQuery } from './majority-loss.js';
 import { createPdClient } from './pd-client.js';
 import { listPdEndpoints } from './pd-endpoints.js';
 import { createMemberQuery, fillMemberHealthFromPd, observePdMember, withProcessStatus } from './pd-members.js';
@@ -118,6 +119,7 @@ export function createTikvObserver(options: TikvObserverOptions): SubjectObserve
       signal,
     );
 
+  const observeMajorityLoss = gently && createMajorityLossQuery(reader);
   let answering: ReadonlySet<string> = new Set();
 
   async function observe(tier: ObservationTier, signal?: AbortSignal, proving?: Cause): Promise<TikvState> {
@@ -153,7 +155,7 @@ export function createTikvObserver(options: TikvObserverOptions): SubjectObserve
     const busy = isTooSlowFor(profile.name, slower) ? describeSlowdown(slower) : undefined;
     const lostMs = Math.round(totalStallMs() - stalledBeforeMs);
     const vitals = discountLocalStall(seen, { lostMs, requestMs, busy });
-    return {
+    const state: TikvState = {
       at,
       profile: profile.name,
       vitals: { ...vitals, trends: trackTrends({ at, ...vitals }) },
@@ -162,6 +164,8 @@ export function createTikvObserver(options: TikvObserverOptions): SubjectObserve
       ...(hosts && { hosts }),
       ...(busy && isBeside && !isSomethingDown(seen) && { late: busy }),
     };
+    const majorityLoss = await observeMajorityLoss?.(state, signal);
+    return majorityLoss ? { ...state, majorityLoss } : state;
   }
 
   const http = createApiClient({ inventory, pd, requestMs, access });

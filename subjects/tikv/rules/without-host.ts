@@ -2,7 +2,7 @@ import { NOT_AVAILABLE } from '../../../src/domain/diagnosis/evidence.js';
 import type { CandidateCause, DiagnosisRule } from '../../../src/subject/diagnosis-rule.js';
 import { refuted } from '../../shared/verdicts/assessment.js';
 import type { CauseName } from '../causes.js';
-import { getReachability } from '../state/lookup.js';
+import { findStore, getAgeMs, getReachability, isResponding } from '../state/lookup.js';
 import type { TikvState } from '../state.js';
 import { getStatusPortReport } from './responses.js';
 
@@ -26,6 +26,19 @@ const CAUSES_WHILE_LISTENING: readonly CauseName[] = [
   'grpc-paused',
 ];
 
+/** Causes that are possible only while the node's process is not running. */
+const CAUSES_WHILE_STOPPED: readonly CauseName[] = ['process-dead', 'stopped-by-request', 'process-frozen'];
+
+/** A store in a crash loop may respond between two crashes, but it does not stay up for this long. */
+const STABLE_UPTIME_MS = 10 * 60_000;
+
+function isRuledOutByResponse(name: string, target: string, state: TikvState): boolean {
+  if (name !== 'crash-loop') return CAUSES_WHILE_STOPPED.some((one) => one === name);
+  const pd = findStore(state, target)?.pd;
+  const startedAt = pd?.known ? pd.value?.startedAt : null;
+  return typeof startedAt === 'string' && getAgeMs(state, startedAt) > STABLE_UPTIME_MS;
+}
+
 const adaptCandidateWithoutHost = (candidate: CandidateCause<TikvState>): CandidateCause<TikvState> => ({
   ...candidate,
   assess: (facts) => {
@@ -33,6 +46,8 @@ const adaptCandidateWithoutHost = (candidate: CandidateCause<TikvState>): Candid
     if (assessed.status !== 'open' || !assessed.because.includes(NOT_AVAILABLE)) return assessed;
     const { class: name, target } = candidate.cause;
     const port = getStatusPortReport(facts, target);
+    if (port.value && isResponding(port.value) && isRuledOutByResponse(name, target, facts.state))
+      return refuted(`${target} responds on its status port, so its process is running`, { against: [port.id] });
     // A port that Medic has never reached may be bound to loopback, so a refused connection proves nothing.
     const isOpenToUs = getReachability(facts.state, target).known;
     if (port.value?.kind === 'refused' && isOpenToUs && CAUSES_WHILE_LISTENING.some((one) => one === name))

@@ -1,0 +1,29 @@
+import type { Target } from '../domain/ids.js';
+import type { Evaluation } from './evaluator.js';
+
+/** Whether a check has ever passed, for each target that it has covered. */
+export type PassedTargets = ReadonlyMap<Target, boolean>;
+
+/** Above this number of entries, the targets that the check no longer covers are forgotten. */
+const MAX_TARGETS = 2_000;
+
+/**
+ * Adds one sample to the record of where a check has passed. A node that joins later counts as having passed if all
+ * earlier nodes have, because a risk on that node is then new to the cluster.
+ *
+ * @returns `before` itself if nothing changed.
+ */
+export function recordPasses(
+  before: PassedTargets,
+  evaluations: readonly Pick<Evaluation, 'target' | 'verdict'>[],
+): PassedTargets {
+  const changed = evaluations.filter(
+    ({ target, verdict }) => !before.has(target) || (verdict === 'passing' && !before.get(target)),
+  );
+  if (changed.length === 0) return before;
+  const hasPassedEverywhere = before.size > 0 && [...before.values()].every(Boolean);
+  const covered = new Set(evaluations.map(({ target }) => target));
+  const after = new Map([...before].filter(([target]) => before.size <= MAX_TARGETS || covered.has(target)));
+  for (const { target, verdict } of changed) after.set(target, verdict === 'passing' || hasPassedEverywhere);
+  return after;
+}

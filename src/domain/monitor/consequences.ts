@@ -1,0 +1,108 @@
+import { CLUSTER, type Instant, msBetween, type Target } from '../ids.js';
+import { type CheckResult, fingerprint, sortBySeverity, type Violation } from './violation.js';
+import type { WatchFindings } from './watch-state.js';
+
+/** A health check, and the names of the checks that fail as a result of it. */
+export interface ExplainingCheck {
+  readonly name: string;
+  readonly explains?: readonly string[];
+}
+
+type Failure = Pick<Violation, 'invariant' | 'target' | 'fingerprint' | 'involves'>;
+type Explanations = ReadonlyMap<string, readonly string[]>;
+
+const indexExplanations = (checks: readonly ExplainingCheck[]): Explanations =>
+  new Map(checks.flatMap(({ name, explains }) => (explains ? [[name, explains]] : [])));
+
+const isClusterWide = (target: Target | null): boolean => target === null || target === CLUSTER;
+
+function isCauseOf(cause: Failure, effect: Failure, explanations: Explanations): boolean {
+  if (cause.fingerprint === effect.fingerprint) return false;
+  if (effect.target !== null && cause.involves?.includes(effect.target)) return true;
+  const isSamePlace = isClusterWide(cause.target) || isClusterWide(effect.target) || cause.target === effect.target;
+  return isSamePlace && (explanations.get(cause.invariant)?.includes(effect.invariant) ?? false);
+}
+
+/**
+ * Sets `causedBy` on each violation that another failure explains. A chain of causes is followed to its start. Of two
+ * failures that explain each other, the more severe one is the cause.
+ *
+ * @param suspected - Failures that are not violations yet. They can be causes, but a violation is preferred.
+ */
+export function linkConsequences(
+  violations: readonly Violation[],
+  checks: readonly ExplainingCheck[],
+  suspected: readonly Failure[] = [],
+): Violation[] {
+  const explanations = indexExplanations(checks);
+  const failures = [...sortBySeverity(violations.filter(({ unknown }) => !unknown)), ...suspected];
+  const causes = failures.filter(({ invariant, involves }) => involves || explanations.has(invariant));
+  const parents = new Map<string, string>();
+  const findRoot = (id: string): string => {
+    const parent = parents.get(id);
+    return parent === undefined ? id : findRoot(parent);
+  };
+  for (const effect of failures.toReversed()) {
+    const cause = causes.find(
+      (one) => isCauseOf(one, effect, explanations) && findRoot(one.fingerprint) !== effect.fingerprint,
+    );
+    if (cause) parents.set(effect.fingerprint, cause.fingerprint);
+  }
+  return violations.map((one) =>
+    parents.has(one.fingerprint) ? { ...one, causedBy: findRoot(one.fingerprint) } : one,
+  );
+}
+
+/** Returns the violations that no other violation in the list explains. */
+export function listRootViolations(violations: readonly Violation[]): readonly Violation[] {
+  const present = new Set(violations.map((one) => one.fingerprint));
+  const roots = violations.filter(({ causedBy }) => causedBy === undefined || !present.has(causedBy));
+  return roots.length > 0 ? roots : violations;
+}
+
+/** The facts of one sample that are needed to relate its violations to each other. */
+export interface SampleContext {
+  readonly subject: string;
+  readonly at: Instant;
+  readonly definitions: readonly ExplainingCheck[];
+  readonly checks: readonly CheckResult[];
+}
+
+/** The longest time, from its first failing sample, that a violation waits for a check that could explain it. */
+const MAX_WAIT_FOR_CAUSE_MS = 60_000;
+
+/**
+ * Links the active violations of a sample to their causes. A violation of medium severity is reported as only suspected
+ * while its cause is in the grace period, or while a check that could explain it waits for its first data. The ticket
+ * then opens once, with the cause.
+ */
+export function groupByCause(findings: WatchFindings, sample: SampleContext): WatchFindings {
+  const { subject, at, definitions, checks } = sample;
+  if (findings.active.length === 0) return findings;
+  const listFailures = (select: (check: CheckResult) => readonly (Target | null)[] | undefined): Failure[] =>
+    checks.flatMap((check) =>
+      (select(check) ?? []).map((target) => ({
+        invariant: check.invariant,
+        target,
+        fingerprint: fingerprint(subject, check.invariant, target),
+      })),
+    );
+  const suspect = new Set(findings.suspect);
+  const inGrace = listFailures(({ broken }) => broken.map(({ target }) => target)).filter((one) =>
+    suspect.has(one.fingerprint),
+  );
+  const linked = linkConsequences(findings.active, definitions, [...inGrace, ...listFailures((one) => one.pending)]);
+  const explanations = indexExplanations(definitions);
+  const undecided = listFailures((one) => one.waiting).filter(({ invariant }) => explanations.has(invariant));
+  const mustWait = (violation: Violation) =>
+    violation.severity === 'medium' &&
+    msBetween(violation.since, at) < MAX_WAIT_FOR_CAUSE_MS &&
+    (violation.causedBy === undefined
+      ? undecided.some((cause) => isCauseOf(cause, violation, explanations))
+      : suspect.has(violation.causedBy));
+  return {
+    ...findings,
+    active: linked.filter((one) => !mustWait(one)),
+    suspect: [...findings.suspect, ...linked.filter(mustWait).map((one) => one.fingerprint)],
+  };
+}

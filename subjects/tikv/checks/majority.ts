@@ -1,0 +1,47 @@
+import { isUnavailable } from '../../../src/domain/monitor/reading.js';
+import type { CheckFailure } from '../../../src/domain/monitor/violation.js';
+import type { HealthCheck } from '../../../src/subject/health-check.js';
+import { findStore } from '../state/lookup.js';
+import type { MajorityLoss, TikvState } from '../state.js';
+
+const NAME = 'regions-have-majority';
+const MAX_NAMED_STORES = 5;
+
+/** Fails if regions have lost most of their voters, and so can serve neither reads nor writes. */
+export const regionsHaveMajorityCheck: HealthCheck<TikvState> = {
+  name: NAME,
+  title: 'every region has a majority of its voters',
+  use: 'files',
+  optional: true,
+  check(state) {
+    const { majorityLoss: loss, vitals } = state;
+    // Other checks already report the unreadable PD or the down stores that leave this check without a result.
+    if (!vitals.leadership.known || loss?.known === false || (loss?.value.isPartial && loss.value.regions === 0))
+      return { invariant: NAME, known: false, broken: [], explained: true, unavailable: true };
+    const isLost = loss !== undefined && loss.value.regions > 0;
+    return { invariant: NAME, known: true, broken: isLost ? [describeLoss(state, loss.value)] : [] };
+  },
+};
+
+/**
+ * Reports the loss on the first of the down stores, so that it leads that store's ticket. The other stores join that
+ * ticket, unless Medic can reach their hosts: each of those keeps its own ticket, so that the repairs do not wait for
+ * each other.
+ */
+function describeLoss(state: TikvState, { regions, isPartial, stores }: MajorityLoss): CheckFailure {
+  const [target = null, ...others] = stores;
+  const count = `${isPartial ? 'at least ' : ''}${regions === 1 ? '1 region has lost its' : `${regions} regions have lost their`}`;
+  const names = stores.length > MAX_NAMED_STORES ? `${stores.length} stores` : stores.join(' and ');
+  const hasNoHostAccess = (name: string) => {
+    const processStatus = findStore(state, name)?.witness;
+    return processStatus === undefined || isUnavailable(processStatus);
+  };
+  return {
+    target,
+    severity: 'critical',
+    message: `${count} majority and cannot serve reads or writes: ${names} ${others.length > 0 ? 'are' : 'is'} down`,
+    advice:
+      'Start the stores that are down, with their data, and do not delete them from PD. Use `pd-ctl unsafe remove-failed-stores` only if their data is gone for good, because it can lose acknowledged writes.',
+    involves: others.filter(hasNoHostAccess),
+  };
+}

@@ -1,0 +1,21 @@
+import type { TicketId } from '../../src/domain/ids.js';
+import type { Ticket } from '../../src/domain/ticket/ticket.js';
+import type { StopRequest, TicketRun } from './run.js';
+
+/** Checks that the ticket has no repair under way and no owner, so that closing it loses nobody's work. */
+const canMerge = ({ phase, firstActAt, taken }: Ticket): boolean =>
+  firstActAt === null && !taken && (phase === 'filed' || phase === 'investigating' || phase === 'escalated');
+
+/** Records the dispatcher's request to merge the ticket. A request from an operator replaces it. */
+export function requestMerge(run: TicketRun, into: TicketId): void {
+  if (canMerge(run.ticket))
+    run.wish ??= { kind: 'merge', into, by: 'medic', reason: `merged into ${into}, which has the cause` };
+}
+
+/** Closes the ticket as a duplicate, unless it has found a repair since the request. */
+export function merge(run: TicketRun, { into, reason }: StopRequest): void {
+  if (canMerge(run.ticket)) {
+    run.updateState({ duplicateOf: into });
+    run.transition('duplicated', reason);
+  } else run.wish = null;
+}
