@@ -21,6 +21,8 @@ export interface Question {
   readonly subject: string;
   readonly text: string;
   readonly by: string;
+  /** Results of Medic's checks that the reasoner should know, one per line. */
+  readonly facts?: readonly string[];
 }
 
 /** The answer to a question, with all its supporting evidence. */
@@ -189,6 +191,7 @@ function buildReasonerInput(
     refusals: [],
     hints: [
       { by: question.by, text: `${question.text} ${QUESTION_ONLY_NOTE}`, at },
+      ...(question.facts ?? []).map((text) => ({ by: "Medic's checks", text, at })),
       ...(quorum ? [{ by: 'the quorum check', text: describeDisruption(quorum), at }] : []),
     ],
     left: { ...QUESTION_BUDGET, turns: MAX_TURNS - turn + RESERVED_TURNS },

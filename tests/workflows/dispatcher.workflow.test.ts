@@ -214,3 +214,45 @@ describe('a dispatcher that receives alerts as well as monitor reports', () => {
     });
   });
 });
+
+describe('tickets with one cause', () => {
+  const disks = ['tikv-2', 'tikv-3'].map((store) => violation('store-has-space', store));
+  const cause = violation('gc-held', 'cluster');
+  const explained = [...disks.map((disk) => ({ ...disk, causedBy: cause.fingerprint })), cause];
+  const waitForStatus = (dispatcher: TestDispatcher, number: number, isDone: (status: TicketStatus) => boolean) =>
+    until(`ticket ${number} to change`, async () => {
+      const status = await dispatcher.status(number);
+      return isDone(status) ? status : undefined;
+    });
+
+  it('are merged when the cause appears, and the remaining ticket follows the values', async () => {
+    await withTestDispatcher(async (dispatcher) => {
+      await dispatcher.report(disks);
+      await waitForStatus(dispatcher, 8, ({ phase }) => phase === 'escalated');
+      await dispatcher.report(explained);
+      await waitForStatus(dispatcher, 8, ({ phase }) => phase === 'duplicate');
+      await waitForStatus(dispatcher, 7, ({ violations }) => violations.length === 3);
+      const later = new Date(Date.now() + 3_600_000).toISOString();
+      await dispatcher.report(
+        explained.map((one) => ({ ...one, message: `${one.message}, worse` })),
+        { at: later },
+      );
+      await waitForStatus(dispatcher, 7, ({ symptom }) => symptom.endsWith(', worse'));
+      expect(await dispatcher.state()).toMatchObject({ nextNumber: 9, tickets: [{ target: 'tikv-2' }] });
+    });
+  });
+
+  it('are not merged if a person has taken one over', async () => {
+    await withTestDispatcher(async (dispatcher) => {
+      await dispatcher.report(disks);
+      await waitForStatus(dispatcher, 8, ({ phase }) => phase === 'escalated');
+      const second = temporal.client.workflow.getHandle(ticketWorkflowId(ticketId(dispatcher.subject, 8)));
+      await second.signal(MESSAGES.take, { by: 'ana', reason: 'mine' });
+      await waitForStatus(dispatcher, 8, ({ taken }) => taken !== undefined);
+      await dispatcher.report(explained);
+      await dispatcher.report([], { judged: ['store-has-space'] });
+      const status = await waitForStatus(dispatcher, 8, ({ violations }) => violations.length === 0);
+      expect(status.phase).toBe('escalated');
+    });
+  });
+});

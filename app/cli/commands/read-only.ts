@@ -11,7 +11,7 @@ import { reasonerOption } from './reasoner-option.js';
 
 /**
  * Registers `tickets`, `show`, `watch`, `timeline`, `replay`, `export` and `import`, which also work on the archive,
- * plus `budget`, `ask` and `mcp`.
+ * plus `budget`, `ask`, `review` and `mcp`.
  */
 export function addReadOnlyCommands(parent: ParentCommand, { screen, done }: CommandDeps): void {
   parent
@@ -102,6 +102,17 @@ export function addReadOnlyCommands(parent: ParentCommand, { screen, done }: Com
     .action(async (question, options) => {
       const { ask } = await import('../ask.js');
       done(await ask(question, options, screen));
+    });
+  parent
+    .command('review [subject]')
+    .description('List failing checks and latent risks, in one read-only run')
+    .addOption(reasonerOption())
+    .addOption(homeOption())
+    .addOption(configOption())
+    .addOption(jsonOption())
+    .action(async (subject, options) => {
+      const { review } = await import('../review.js');
+      done(await review(subject, options, screen));
     });
   parent
     .command('mcp')

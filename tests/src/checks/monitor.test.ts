@@ -2,10 +2,12 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { describe, expect, it } from '@jest/globals';
 import { openChecks } from '../../../src/checks/open.js';
 import { getCheckOutcomes, getChecksState } from '../../../src/checks/outcome.js';
+import { recordPasses } from '../../../src/checks/passed-targets.js';
 import { buildCheckQuery } from '../../../src/checks/query.js';
 import { withChecks } from '../../../src/checks/subject.js';
 import type { Evidence } from '../../../src/domain/diagnosis/evidence.js';
 import { evidenceId, instant } from '../../../src/domain/ids.js';
+import { groupByCause } from '../../../src/domain/monitor/consequences.js';
 import { type CheckHistories, trackUnknownChecks } from '../../../src/domain/monitor/unknown-checks.js';
 import { allowsRecovery, type Violation } from '../../../src/domain/monitor/violation.js';
 import {
@@ -118,7 +120,8 @@ async function startMonitor(world: World, checks: string, source = '', origin?: 
     const broken = listCurrentViolations(next.state);
     const unknown = trackUnknownChecks(histories, { ...common, definitions, checks: results, broken, reason: null });
     [watched, histories] = [next.state, unknown.histories];
-    const active = [...next.findings.active, ...unknown.violations];
+    const grouped = groupByCause(next.findings, { ...common, definitions, checks: results });
+    const active = [...grouped.active, ...unknown.violations];
     return {
       state,
       results,
@@ -269,14 +272,15 @@ describe('diagnosis', () => {
   async function diagnose(world: World, open: OpenSubject, active: readonly Violation[]) {
     const state: unknown = JSON.parse(JSON.stringify(await open.observer.observe('placement')));
     const { rules } = withChecks(world.inner.subject, getChecksState(state) ?? { results: [] });
-    const candidates = findMatchingRule(rules, active)?.rule.candidates('a', state) ?? [];
+    const candidates = findMatchingRule(rules, active)?.rule.candidates('a', state, active) ?? [];
     const bodies = new Map<string, string>();
     for (const call of candidates.flatMap(({ queries }) => queries))
       if (call.kind === 'http') bodies.set(JSON.stringify(call), (await open.observer.http(call)).body);
     const evidence = { id: evidenceId(2), exit: 200 } as Evidence;
     const getResponse = (call: object) => ({ evidence, body: bodies.get(JSON.stringify(call)) ?? '' });
-    return candidates.map(({ cause, assess }) => ({
+    return candidates.map(({ cause, advice, assess }) => ({
       cause: cause.class,
+      advice,
       ...assess({ state, stateId: evidenceId(1), getResponse }),
     }));
   }
@@ -285,10 +289,38 @@ describe('diagnosis', () => {
     const world = createWorld({ a: 9, b: 1 });
     const { run, open } = await startMonitor(world, `${HIGH}, { id: repairable, when: data > 6 }`);
     expect(await diagnose(world, open, (await run(5)).active)).toMatchObject([
-      { cause: 'repairable', status: 'supported', confidence: 0.5 },
-      { cause: 'high', status: 'supported', confidence: 0.3, because: 'a is high (data = 9). Lower it' },
+      { cause: 'repairable', status: 'supported', confidence: 0.85 },
+      {
+        cause: 'high',
+        status: 'supported',
+        confidence: 0.3,
+        because: 'data = 9; the check fails when data > 5',
+        advice: 'Lower it.',
+      },
       { cause: 'brief-failure', status: 'refuted' },
     ]);
+  });
+
+  it('takes a check that explains another as the cause, even of a built-in check', async () => {
+    const world = Object.assign(createWorld({ a: 9, b: 1 }), { dead: ['a'] });
+    const { run, open } = await startMonitor(world, '{ id: high, when: data > 5, explains: [responds] }');
+    expect(await diagnose(world, open, (await run(6)).active)).toMatchObject([
+      { cause: 'high', status: 'supported' },
+      { cause: 'brief-failure' },
+    ]);
+  });
+
+  it('takes a risk as the cause of its own ticket only', async () => {
+    const world = createWorld({ a: 9, b: 1 });
+    const risks = ['one', 'two'].map((id) => `{ id: ${id}, risk: deadline, when: data > 5 }`).join(', ');
+    const { run, open } = await startMonitor(world, `${risks}, ${MEDIUM}`);
+    const { active } = await run(6);
+    for (const violation of active)
+      expect((await diagnose(world, open, [violation])).map(({ cause }) => cause)).toEqual([
+        violation.invariant,
+        'brief-failure',
+      ]);
+    expect(active).toHaveLength(3);
   });
 
   it("prefers the subject's own cause, even before the ticket has that violation", async () => {
@@ -330,5 +362,70 @@ describe('shipped checks', () => {
     expect(lost.active).toEqual([]);
     world.values = { a: { n: 1 } };
     expect((await run(20)).judged).toContain('high');
+  });
+});
+
+describe('a risk', () => {
+  const LATENT = '{ id: unsafe, risk: latent, when: data > 5 }';
+
+  it('that is latent and was always there opens no ticket, also after a restart', async () => {
+    const world = createWorld({ a: 9, b: 1 });
+    expect((await (await startMonitor(world, LATENT)).run(10)).active).toEqual([]);
+    const { active, state, results } = await (await startMonitor(world, LATENT)).run(10);
+    expect(active).toEqual([]);
+    expect(results.every(allowsRecovery)).toBe(true);
+    expect(getChecksState(state)?.results).toMatchObject([{ preexisting: [{ target: 'a' }] }]);
+  });
+
+  it('that is latent opens a ticket if the check passed before Medic restarted', async () => {
+    const world = createWorld({ a: 1, b: 1 });
+    await (await startMonitor(world, LATENT)).run(3);
+    world.values.a = 9;
+    expect((await (await startMonitor(world, LATENT)).run(6)).active).toMatchObject([{ target: 'a', risk: 'latent' }]);
+  });
+
+  it('on a new node counts as new only if all earlier nodes have passed', () => {
+    const joined = [{ target: 'c', verdict: 'failing' }] as const;
+    expect(recordPasses(new Map(Object.entries({ a: true, b: true })), joined).get('c')).toBe(true);
+    expect(recordPasses(new Map(Object.entries({ a: true, b: false })), joined).get('c')).toBe(false);
+    expect(recordPasses(new Map(), joined).get('c')).toBe(false);
+  });
+
+  it('with a deadline always opens a ticket', async () => {
+    const { run } = await startMonitor(createWorld({ a: 9, b: 1 }), '{ id: expires, risk: deadline, when: data > 5 }');
+    expect((await run(6)).active).toMatchObject([{ target: 'a', risk: 'deadline' }]);
+  });
+});
+
+describe('a check that explains another', () => {
+  const withCause = (more = '') => `${MEDIUM}, { id: cause, when: "max(nodes(data)) > 8", explains: [high]${more} }`;
+
+  it('is reported together with consequences that began one sample earlier', async () => {
+    const world = createWorld({ a: 6, b: 6 });
+    const { run } = await startMonitor(world, withCause());
+    await run(2);
+    world.values.a = 9;
+    let sample = await run(1);
+    for (let left = 10; left > 0 && sample.active.length === 0; left--) sample = await run(1);
+    expect(sample.active.map(({ causedBy }) => causedBy)).toEqual([
+      'app:cause:cluster',
+      'app:cause:cluster',
+      undefined,
+    ]);
+  });
+
+  it('already groups its consequences while it waits for its `for` duration', async () => {
+    const { run } = await startMonitor(createWorld({ a: 9, b: 6 }), withCause(', for: 1h'));
+    expect((await run(6)).active.map(({ causedBy }) => causedBy)).toEqual(['app:cause:cluster', 'app:cause:cluster']);
+  });
+
+  it('is kept, with a mistake, if it names a check that does not exist', async () => {
+    const { run } = await startMonitor(
+      createWorld({ a: 9, b: 1 }),
+      '{ id: high, when: data > 5, explains: [respond] }',
+    );
+    const { names, state } = await run(6);
+    expect(names).toEqual(['app:high:a']);
+    expect(getChecksState(state)?.mistakes).toEqual([expect.stringContaining('Did you mean `responds`?')]);
   });
 });

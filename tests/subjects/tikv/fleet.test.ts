@@ -48,6 +48,29 @@ describe('a cluster without host access', () => {
     expect(PROD.promptContext).toContain('Medic cannot query any host of this cluster');
   });
 
+  it('does not suspect that a store is dead while it responds', () => {
+    const state = buildStateWithoutHosts();
+    const getResponse = (call: Call) => ({
+      evidence: {
+        id: 'e2',
+        call,
+        durationMs: 1,
+        ...(call.kind === 'shell' ? { exit: null, failure: `${NOT_AVAILABLE}no access` } : { exit: 200 }),
+      },
+      body: '',
+    });
+    const facts = { state, stateId: 'e1', getResponse } as unknown as Facts<TikvState>;
+    const rule = PROD.rules.find((one) => one.matches(STORE_DOWN_VIOLATIONS) !== null)!;
+    const refuted = rule.candidates('tikv-2', state).filter(({ assess }) => assess(facts).status === 'refuted');
+    expect(refuted.map(({ cause }) => cause.class)).toEqual(
+      expect.arrayContaining(['process-dead', 'stopped-by-request', 'process-frozen']),
+    );
+  });
+
+  it('has advice for every cause', () => {
+    expect(PROD.causes.filter(({ advice }) => !advice)).toEqual([]);
+  });
+
   it('keeps host queries in its hypotheses, without using a lab tool for them', () => {
     const rule = PROD.rules.find((one) => one.matches(STORE_DOWN_VIOLATIONS) !== null)!;
     const candidates = rule.candidates('tikv-2', buildStateWithoutHosts());

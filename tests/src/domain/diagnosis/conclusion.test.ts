@@ -152,6 +152,12 @@ describe('a conclusion that the ticket is a duplicate', () => {
   const older = { ticket: ticketId('tikv', 5), target: 'tikv-2' };
   const duplicate = (originalTicket = older.ticket) => claim('duplicate', { of: originalTicket });
 
+  it('is accepted for a ticket about the target of a supported cause', () => {
+    const seen = { ...HEALTHY_CONTEXT, target: null, others: [older] };
+    expect(validateConclusion(duplicate(), { ...seen, causeTargets: ['tikv-2'] }).accepted).toBe(true);
+    expect(validateConclusion(duplicate(), { ...seen, causeTargets: ['tikv-3'] }).accepted).toBe(false);
+  });
+
   it('is accepted for an older open ticket with the same target', () => {
     expect(getValidationResult(duplicate(), { broken: [DOWN], others: [older] })).toBe(
       'accepted: tikv/5 is open and is also about tikv-2',

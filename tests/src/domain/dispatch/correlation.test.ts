@@ -2,10 +2,12 @@ import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import {
   correlate,
+  listMerges,
   type OpenTicket,
   withoutViolations,
   withViolations,
 } from '../../../../src/domain/dispatch/correlation.js';
+import { listRefreshes } from '../../../../src/domain/dispatch/refresh.js';
 import { instant, ticketId } from '../../../../src/domain/ids.js';
 import { fingerprint, type Report, type Violation } from '../../../../src/domain/monitor/violation.js';
 
@@ -178,5 +180,84 @@ describe('a worse fault on a node that has a ticket', () => {
       open: [{ target: 'tikv-2', violations: [slower] }],
       clear: [{ ticket: closed.id, violations: [slower] }],
     });
+  });
+});
+
+describe('violations with one cause', () => {
+  const cause = violation('gc-held', 'cluster');
+  const full = (store: string): Violation => ({ ...violation('store-has-space', store), causedBy: cause.fingerprint });
+  const [a, b] = [full('tikv-1'), full('tikv-2')];
+
+  it('open one ticket that starts with the cause', () => {
+    expect(correlate([], report(0, [a, b, cause])).open).toEqual([{ target: 'cluster', violations: [cause, a, b] }]);
+  });
+
+  it('share one ticket before the cause is reported, and the cause then joins it', () => {
+    expect(correlate([], report(0, [a, b])).open).toEqual([{ target: 'tikv-1', violations: [a, b] }]);
+    expect(correlate([ticket(1, 'tikv-1', [a, b])], report(300, [a, b, cause]))).toMatchObject({
+      open: [],
+      attach: [{ ticket: 'tikv/1', violations: [cause] }],
+    });
+  });
+
+  it("join the cause's ticket however late they appear", () => {
+    const late = { ...pendingPeerViolation, causedBy: storeUpViolation.fingerprint };
+    expect(correlate([ticket(1, 'tikv-2', [storeUpViolation])], report(900, [storeUpViolation, late]))).toMatchObject({
+      open: [],
+      attach: [{ ticket: 'tikv/1', violations: [late] }],
+    });
+  });
+
+  it('are merged once, except from a ticket that also has another fault', () => {
+    const [c, other] = [full('tikv-3'), violation('store-up', 'tikv-3')];
+    const [home, second] = [ticket(1, 'tikv-1', [a, cause]), ticket(2, 'tikv-2', [b])];
+    const now = report(9, [a, b, c, other, cause]);
+    expect(listMerges([home, second, ticket(3, 'tikv-3', [c, other])], now)).toEqual([
+      { ticket: 'tikv/2', into: 'tikv/1' },
+    ]);
+    expect(listMerges([home, { ...second, mergeInto: home.id }], now)).toEqual([]);
+  });
+});
+
+describe('a risk', () => {
+  const risk = (name: string, target = 'cluster'): Violation => ({ ...violation(name, target), risk: 'latent' });
+  const intended = risk('one-replica');
+  const closed: OpenTicket = { ...ticket(1, 'cluster', [intended]), quiet: true };
+
+  it('shares a ticket only with the same risk on other nodes', () => {
+    const [a, b] = [risk('no-compaction', 'tikv-1'), risk('no-compaction', 'tikv-2')];
+    const { open } = correlate([], report(0, [a, b, intended, storeUpViolation, pendingPeerViolation]));
+    expect(open.map(({ violations }) => violations)).toEqual([
+      [a, b],
+      [intended],
+      [storeUpViolation, pendingPeerViolation],
+    ]);
+  });
+
+  it('stays quiet after it was closed as intended, until it has cleared', () => {
+    expect(correlate([closed], report(900, [intended]))).toEqual({ open: [], attach: [], clear: [] });
+    expect(correlate([closed], report(900, [], { judged: ['one-replica'] })).clear).toHaveLength(1);
+  });
+
+  it.each([
+    ['another risk', risk('repair-paused')],
+    ['a failure on the same target', violation('slow', 'cluster')],
+    ['its own consequence', { ...storeUpViolation, causedBy: intended.fingerprint }],
+  ])('that was closed as intended does not hide %s', (_, added) => {
+    expect(correlate([closed], report(10, [intended, added])).open).toMatchObject([{ violations: [added] }]);
+  });
+});
+
+describe("a ticket's values", () => {
+  const tickets = [ticket(1, 'tikv-2', [storeUpViolation])];
+  const changed = { ...storeUpViolation, message: 'worse' };
+
+  it('are refreshed when they change, but less often on an old ticket', () => {
+    expect(listRefreshes(tickets, report(60, [storeUpViolation]))).toEqual([]);
+    expect(listRefreshes(tickets, report(10, [changed]))).toEqual([]);
+    expect(listRefreshes(tickets, report(60, [changed]))).toMatchObject([{ violations: [{ message: 'worse' }] }]);
+    const old = ticket(1, 'tikv-2', [{ ...storeUpViolation, measuredAt: at(7_200) }]);
+    expect(listRefreshes([old], report(7_260, [changed]))).toEqual([]);
+    expect(listRefreshes([old], report(8_100, [changed]))).toHaveLength(1);
   });
 });

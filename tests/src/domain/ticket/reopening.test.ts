@@ -1,11 +1,12 @@
 import { describe, expect, it } from '@jest/globals';
+import { updateHypotheses } from '../../../../src/domain/diagnosis/hypotheses.js';
 import { instant } from '../../../../src/domain/ids.js';
 import { mergeViolations, type Violation } from '../../../../src/domain/monitor/violation.js';
 import { buildOverview } from '../../../../src/domain/render/overview.js';
 import { discardDiagnosis, hasNewSymptoms, triageSymptoms } from '../../../../src/domain/ticket/reopening.js';
 import { openTicket, type Ticket } from '../../../../src/domain/ticket/ticket.js';
 import { appendTimelineEvent } from '../../../../src/domain/ticket/timeline.js';
-import { ticketInput, violation } from '../../../workflows/ticket-double.js';
+import { buildHypothesisUpdate, ticketInput, violation } from '../../../workflows/ticket-double.js';
 
 const at = (second: number) => instant(Date.parse('2026-01-01T00:00:00Z') + second * 1000);
 const symptom = (name: string, priority: number | undefined, second: number): Violation => ({
@@ -72,5 +73,42 @@ describe('the overview of a ticket that has been waiting', () => {
       ],
       Impact: ['2 of 2 servers answer (as of 6 min ago)'],
     });
+  });
+});
+
+describe('symptoms with one cause', () => {
+  it('reopen the ticket for the cause, but not for a late consequence', () => {
+    const cause = symptom('gc-held', 9, 5);
+    expect(
+      hasNewSymptoms(addViolation({ ...TICKET, violations: [{ ...FIRST, causedBy: cause.fingerprint }] }, cause)),
+    ).toBe(true);
+    expect(hasNewSymptoms(addViolation(TICKET, { ...symptom('answers', 0, 300), causedBy: FIRST.fingerprint }))).toBe(
+      false,
+    );
+  });
+
+  it('reopen the ticket if the diagnosed node recovers and another node stays down', () => {
+    const other = violation('answers', 'tikv-3');
+    const update = buildHypothesisUpdate('process-dead', 'open');
+    const { board } = updateHypotheses([], [update], { turn: 1, known: new Set() });
+    const recover = (left: Violation) =>
+      triageSymptoms({ ...TICKET, board, violations: [FIRST, left] }, { at: at(9), added: [], cleared: [FIRST] })
+        .symptomLog?.unhandled;
+    expect(recover(other)).toEqual([other]);
+    expect(recover(violation('pending-peers', null))).toEqual([]);
+  });
+});
+
+describe('an escalated ticket', () => {
+  const getSections = (one: Violation) =>
+    Object.fromEntries(buildOverview({ ...TICKET, phase: 'escalated', brief: 'no fix', violations: [one] }));
+
+  it('shows the advice under its own label', () => {
+    expect(getSections({ ...FIRST, advice: 'Add a disk.' }).Advice).toEqual(['Add a disk.']);
+  });
+
+  it('says where to look if there is no advice, and that a risk can be closed as intended', () => {
+    expect(getSections(FIRST).Next).toEqual([expect.stringContaining('logs of tikv-2')]);
+    expect(getSections({ ...FIRST, risk: 'latent' }).Next).toEqual([expect.stringContaining('If it is intended')]);
   });
 });

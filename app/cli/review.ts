@@ -1,0 +1,94 @@
+import type { Section } from '../../src/domain/render/card.js';
+import { formatCountWithNoun } from '../../src/domain/render/format-values.js';
+import { type ReasonerSetup, withInquiry } from '../ask/inquiry.js';
+import type { ReviewFinding, UncheckedItem } from '../review/findings.js';
+import { type Review, reviewSubject } from '../review/review.js';
+import type { WorkerSettings } from '../worker/settings.js';
+import { getAuthorName } from './author.js';
+import { resolveConfigFile } from './config-file.js';
+import { EXIT } from './exit-codes.js';
+import { getSessionBudget } from './instance-budget.js';
+import { printSection } from './paragraph.js';
+import { checkReasoner } from './reasoner.js';
+import { resolveSubject } from './resolve-subject.js';
+import { printJson, type Screen } from './screen.js';
+import { withSession } from './session.js';
+
+export interface ReviewOptions {
+  readonly home: string;
+  readonly config?: string;
+  readonly reasoner: WorkerSettings['reasoner'];
+  readonly json?: boolean;
+}
+
+/** Implements `medic review [SUBJECT]`. Lists the failing checks and the risks of one subject, or of all subjects. */
+export async function review(subject: string | undefined, options: ReviewOptions, screen: Screen): Promise<number> {
+  const { home, reasoner, json } = options;
+  await checkReasoner(reasoner, { env: process.env, home });
+  const configFile = resolveConfigFile(options.config);
+  const run = (thinking?: ReasonerSetup) =>
+    withInquiry({ home, configFile, warn: screen.err, thinking }, (inquiry) => {
+      const names =
+        subject === undefined ? [...inquiry.subjectContexts.keys()] : [resolveSubject(inquiry, { subject })];
+      const request = { by: getAuthorName(undefined), asksModel: thinking !== undefined };
+      return Promise.all(names.map((name) => reviewSubject(inquiry, { ...request, subject: name })));
+    });
+  const reviews =
+    reasoner.kind === 'claude'
+      ? await withSession({ home }, (session) => run({ reasoner, budget: getSessionBudget(session, home) }))
+      : await run();
+  if (reasoner.kind === 'claude' && reviews.some(({ assessment }) => assessment === null))
+    screen.err('warning: Claude gave no assessment, so only the checks are listed. `medic doctor` tests the model.');
+  if (json) printJson(screen, 'review', { subjects: reviews });
+  else
+    for (const [index, one] of reviews.entries()) {
+      if (index > 0) screen.out('');
+      for (const [name, lines] of buildSections(one)) printSection(screen, name, lines);
+    }
+  if (reviews.some(({ findings }) => findings.some(({ severity }) => severity !== 'info'))) return EXIT.findings;
+  return reviews.some(({ passed }) => passed === 0) ? EXIT.connection : EXIT.ok;
+}
+
+function buildSections(result: Review): readonly Section[] {
+  const { subject, state, findings, notChecked, missingSources, passed, assessment } = result;
+  const select = (kind: ReviewFinding['kind']) => formatFindings(findings.filter((one) => one.kind === kind));
+  const found = formatCountWithNoun(new Set(findings.map(({ check }) => check)).size, 'check');
+  return [
+    ['subject', [`${subject}: ${state}`]],
+    ['failing', select('failing')],
+    ['deadline', select('deadline')],
+    ['latent', select('latent')],
+    ['unchecked', formatUnchecked(notChecked)],
+    ['no data', missingSources.map(({ name, reason }) => `${name}: ${reason}`)],
+    ['model', assessment?.split('\n') ?? []],
+    ['summary', [`${found} with findings, ${passed} passed, ${notChecked.length} not fully checked`]],
+  ];
+}
+
+function groupBy<T>(items: readonly T[], getKey: (item: T) => string): ReadonlyMap<string, readonly T[]> {
+  const groups = new Map<string, readonly T[]>();
+  for (const item of items) groups.set(getKey(item), [...(groups.get(getKey(item)) ?? []), item]);
+  return groups;
+}
+
+const MAX_TARGETS_PER_CHECK = 5;
+
+/** Lists the findings check by check, each followed by its advice. */
+const formatFindings = (findings: readonly ReviewFinding[]): readonly string[] =>
+  [...groupBy(findings, ({ check }) => check).values()].flatMap((group) => {
+    const more = group.length - MAX_TARGETS_PER_CHECK;
+    const advice = group[0]?.advice;
+    return [
+      ...group
+        .slice(0, MAX_TARGETS_PER_CHECK)
+        .map(({ severity, check, message }) => `[${severity}] ${check}: ${message}`),
+      ...(more > 0 ? [`  and ${more} more; --json lists all of them`] : []),
+      ...(advice ? [`  advice: ${advice}`] : []),
+    ];
+  });
+
+/** Lists the checks without a result, with one line for each reason. */
+const formatUnchecked = (items: readonly UncheckedItem[]): readonly string[] =>
+  [...groupBy(items, ({ reason }) => reason)].map(
+    ([reason, group]) => `${group.map(({ check }) => check).join(', ')}: ${reason}`,
+  );

@@ -1,0 +1,86 @@
+import { findRecordedCheck } from '../../src/checks/health-checks.js';
+import type { RecordedCheck } from '../../src/checks/outcome.js';
+import type { Target } from '../../src/domain/ids.js';
+import { type CheckResult, isMoreSevere, type Risk, type Severity } from '../../src/domain/monitor/violation.js';
+import type { Subject } from '../../src/subject/protocol.js';
+
+/** A check that fails on one target. */
+export interface ReviewFinding {
+  readonly check: string;
+  readonly target: Target | null;
+  readonly kind: 'failing' | Risk;
+  readonly severity: Severity;
+  /** What is wrong, with the measured values. */
+  readonly message: string;
+  readonly advice: string | null;
+}
+
+/** A check that has no result for some or all of its targets. */
+export interface UncheckedItem {
+  readonly check: string;
+  /** Empty if the check has no result at all and names no targets. */
+  readonly targets: readonly Target[];
+  readonly reason: string;
+}
+
+export interface CheckReview {
+  /** The most severe first. */
+  readonly findings: readonly ReviewFinding[];
+  readonly notChecked: readonly UncheckedItem[];
+  /** Number of checks that pass on all their targets. */
+  readonly passed: number;
+}
+
+type CheckOutcome = Omit<CheckReview, 'passed'>;
+
+/**
+ * Evaluates all of a subject's checks on one cluster state. Unlike the monitor, it includes the checks that open no
+ * tickets, and the latent risks that were always there.
+ */
+export function reviewChecks<P>({ checks }: Pick<Subject<P>, 'checks'>, state: P): CheckReview {
+  const outcomes = checks.map(({ name, use, check }) => {
+    const recorded = findRecordedCheck(state, name);
+    return recorded ? reviewYamlCheck(recorded) : reviewCodedCheck(check(state), use === 'files');
+  });
+  const compare = ({ severity: a }: ReviewFinding, { severity: b }: ReviewFinding) =>
+    Number(isMoreSevere(b, a)) - Number(isMoreSevere(a, b));
+  return {
+    findings: outcomes.flatMap(({ findings }) => findings).sort(compare),
+    notChecked: outcomes.flatMap(({ notChecked }) => notChecked),
+    passed: outcomes.filter(({ findings, notChecked }) => findings.length + notChecked.length === 0).length,
+  };
+}
+
+function reviewYamlCheck(recorded: RecordedCheck): CheckOutcome {
+  const { id: check, severity, risk, failing = [], preexisting = [], pending = [], unknown = [] } = recorded;
+  return {
+    findings: [...failing, ...preexisting, ...pending].map(({ target, message, advice = null }) => ({
+      check,
+      target,
+      kind: risk ?? 'failing',
+      severity,
+      message,
+      advice,
+    })),
+    notChecked: unknown
+      .slice(0, 1)
+      .map(({ reason }) => ({ check, targets: unknown.map(({ target }) => target), reason })),
+  };
+}
+
+/** @param opensTickets - If false, the check is only evidence, and its failures are listed with the severity `info`. */
+function reviewCodedCheck(result: CheckResult, opensTickets: boolean): CheckOutcome {
+  const { invariant: check, known, broken, unjudged = [], unavailable } = result;
+  const reason = unavailable ? 'Medic has no access to the data for this check' : 'the data for this check is missing';
+  return {
+    findings: broken.map(({ target, severity, message, risk, advice = null }) => ({
+      check,
+      target,
+      kind: risk ?? 'failing',
+      severity: opensTickets ? severity : 'info',
+      message,
+      advice,
+    })),
+    notChecked: known && unjudged.length === 0 ? [] : [{ check, targets: unjudged, reason }],
+  };
+}

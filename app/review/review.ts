@@ -1,0 +1,78 @@
+import { getSubjectContext } from '../../activities/subject-context.js';
+import { listMissingSources } from '../../src/subject/coverage.js';
+import type { Inquiry } from '../ask/inquiry.js';
+import { answerQuestion } from '../ask/question.js';
+import { type CheckReview, reviewChecks } from './findings.js';
+
+/** The result of `medic review` for one subject. */
+export interface Review extends CheckReview {
+  readonly subject: string;
+  /** A one-line summary of the cluster state. */
+  readonly state: string;
+  /** The data sources that could not be read. */
+  readonly missingSources: readonly { readonly name: string; readonly reason: string }[];
+  /** A model's assessment of the findings, or `null` if no model gave one. */
+  readonly assessment: string | null;
+  /** The reasoner that took part. It is `rules` if no model was asked, or if the model failed. */
+  readonly reasoner: string;
+  readonly usd: number;
+}
+
+export interface ReviewRequest {
+  readonly subject: string;
+  readonly by: string;
+  readonly asksModel: boolean;
+}
+
+/** Reviews one subject with read-only queries. The findings always come from the checks, and a model cannot change them. */
+export async function reviewSubject(inquiry: Inquiry, { subject, by, asksModel }: ReviewRequest): Promise<Review> {
+  const context = getSubjectContext(inquiry.subjectContexts, subject);
+  const { evidence, lines } = await inquiry.observeState(subject);
+  const state: unknown = JSON.parse(await inquiry.evidence.get(evidence.sha256));
+  const checks = reviewChecks(context.subject, state);
+  const review = {
+    subject,
+    state: lines[0] ?? '',
+    ...checks,
+    missingSources: listMissingSources(context, state).map(({ name, reason }) => ({ name, reason })),
+    assessment: null,
+    reasoner: 'rules',
+    usd: 0,
+  };
+  if (!asksModel) return review;
+  const { end, reasoner, usd } = await answerQuestion(inquiry, {
+    subject,
+    by,
+    text: QUESTION,
+    facts: listFacts(checks),
+  });
+  const text = end.kind === 'ask' ? end.question : end.kind === 'propose' ? end.proposal.title : end.why;
+  const isAnswer = reasoner !== 'rules' && end.kind !== 'look' && end.kind !== 'wait';
+  return { ...review, assessment: isAnswer ? text : null, reasoner, usd };
+}
+
+const QUESTION =
+  'Review the health of this service. Say which of the findings matter most, which have one cause, and what to do first. Name any further risk that your queries show.';
+
+const MAX_FACTS = 40;
+
+function listFacts({ findings, notChecked }: CheckReview): readonly string[] {
+  const more = findings.length - MAX_FACTS;
+  return [
+    ...findings
+      .slice(0, MAX_FACTS)
+      .map(
+        ({ kind, severity, check, message }) =>
+          `${kind === 'failing' ? kind : `${kind} risk`}, ${severity}, ${check}: ${message}`,
+      ),
+    ...(more > 0 ? [`${more} less severe findings are omitted`] : []),
+    ...(notChecked.length > 0
+      ? [
+          `not checked: ${notChecked
+            .slice(0, MAX_FACTS)
+            .map(({ check }) => check)
+            .join(', ')}`,
+        ]
+      : []),
+  ];
+}

@@ -1,0 +1,68 @@
+import { describe, expect, it } from '@jest/globals';
+import { instant } from '../../../../src/domain/ids.js';
+import { groupByCause, linkConsequences } from '../../../../src/domain/monitor/consequences.js';
+import type { Violation } from '../../../../src/domain/monitor/violation.js';
+import { violation } from '../../../workflows/ticket-double.js';
+
+const CHECKS = [
+  { name: 'gc', explains: ['disk'] },
+  { name: 'disk', explains: ['peers'] },
+  { name: 'hen', explains: ['egg'] },
+  { name: 'egg', explains: ['hen'] },
+];
+const listCauses = (...violations: Violation[]) => linkConsequences(violations, CHECKS).map(({ causedBy }) => causedBy);
+
+describe('linking consequences', () => {
+  it('lets a node explain violations on itself and on the cluster, but not on another node', () => {
+    const cause = violation('disk', 'a');
+    expect(listCauses(cause, violation('peers', 'a'), violation('peers', null), violation('peers', 'b'))).toEqual([
+      undefined,
+      cause.fingerprint,
+      cause.fingerprint,
+      undefined,
+    ]);
+  });
+
+  it('follows a chain to its first cause', () => {
+    const cause = violation('gc', 'cluster');
+    expect(listCauses(violation('peers', 'a'), violation('disk', 'a'), cause)).toEqual([
+      cause.fingerprint,
+      cause.fingerprint,
+      undefined,
+    ]);
+  });
+
+  it('takes the more severe of two checks that explain each other as the cause', () => {
+    const cause: Violation = { ...violation('egg'), severity: 'critical' };
+    expect(listCauses(violation('hen'), cause)).toEqual([cause.fingerprint, undefined]);
+  });
+
+  it('includes every violation of a node that a failure involves', () => {
+    const cause = { ...violation('majority', 'a'), involves: ['b'] };
+    expect(listCauses(cause, violation('up', 'b'), violation('up', 'c'))).toEqual([
+      undefined,
+      cause.fingerprint,
+      undefined,
+    ]);
+  });
+});
+
+describe('a violation whose possible cause has no data yet', () => {
+  it.each([
+    ['medium', 15, 0],
+    ['medium', 60, 1],
+    ['high', 15, 1],
+  ] as const)('of %s severity, after %d s, is reported %d times', (severity, seconds, count) => {
+    const disk = { ...violation('disk'), severity };
+    const { active, suspect } = groupByCause(
+      { active: [disk], suspect: [], judged: [] },
+      {
+        subject: 'tikv',
+        at: instant(Date.parse(disk.since) + seconds * 1000),
+        definitions: CHECKS,
+        checks: [{ invariant: 'gc', known: false, broken: [], waiting: ['cluster'] }],
+      },
+    );
+    expect([active.length, suspect.length]).toEqual([count, 1 - count]);
+  });
+});
