@@ -194,7 +194,7 @@ function handleHint(run: TicketRun, inbox: Inbox, hint: Hint): void {
     progress: resetIdleTurns(progress),
   });
   run.recordEvent({ type: 'hint', by: hint.by, text: hint.text });
-  // On a ticket that was taken over, a hint from the owner hands the ticket back. Other hints are only notes.
+  // If a person has taken the ticket over, their `medic hint` returns control to Medic. Anyone else's is only recorded.
   const owner = run.wish?.kind === 'take' ? run.wish : run.ticket.taken;
   if (!owner || owner.by === hint.by) inbox.hinted = true;
 }

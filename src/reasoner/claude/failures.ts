@@ -49,7 +49,7 @@ const ADVICE: Readonly<Record<number, string>> = {
   401: 'Check ANTHROPIC_API_KEY.',
   402: "Check the API account's billing.",
   403: 'This API key does not have access to the model.',
-  404: 'Check `use` in agents/models.yaml and ANTHROPIC_BASE_URL.',
+  404: 'Check the `use` setting in agents/models.yaml, and the ANTHROPIC_BASE_URL environment variable.',
   413: 'Lower `contextTokens` in agents/models.yaml.',
 };
 

@@ -51,7 +51,7 @@ function buildForeignSchedulerRepair(state: TikvState): RepairPlan | null {
   if (steps === null || unblockSteps === null || steps.length === 0) return null;
   return {
     title: 'remove the non-default schedulers',
-    wouldHaveRefuted: 'PD listing only its default schedulers',
+    wouldHaveRefuted: 'a scheduler list from PD that has only the default schedulers',
     effect: 'the removed schedulers stop moving leaders and replicas, and PD returns to its default balancing',
     risk: 'the schedulers may have been added intentionally; the plan shows how to add each one again',
     steps: [...steps, ...unblockSteps],
@@ -64,7 +64,7 @@ function buildUnblockRepair(state: TikvState): RepairPlan | null {
   if (steps === null || steps.length === 0 || isLikelyImporting(state)) return null;
   return {
     title: 're-enable PD scheduling',
-    wouldHaveRefuted: 'PD reporting no paused scheduler and no limit that blocks scheduling',
+    wouldHaveRefuted: 'a report from PD that no scheduler is paused and no limit blocks scheduling',
     effect: 'PD resumes moving leaders and replicas according to its rules',
     risk: 'scheduling may have been disabled intentionally; the plan records the previous limits',
     steps,
