@@ -3,6 +3,7 @@ import type { Subject } from '../../src/subject/protocol.js';
 import { listPlannedStop } from '../shared/processes/actions.js';
 import type { ProcessManager, Service } from '../shared/processes/manager.js';
 import { ACTIONS } from './actions.js';
+import { ADVICE } from './advice.js';
 import { CAUSES } from './causes.js';
 import { REDIS_HEALTH_CHECKS } from './checks.js';
 import { TOOL_CLASSIFIERS } from './command-classifiers.js';
@@ -38,7 +39,7 @@ export function createRedisSubject(name: string, manager: ProcessManager): Subje
   return {
     name,
     checks: REDIS_HEALTH_CHECKS,
-    causes: CAUSES,
+    causes: CAUSES.map((cause) => ({ advice: ADVICE[cause.class], ...cause })),
     actions: ACTIONS,
     commandClassifiers: [...manager.rows, ...TOOL_CLASSIFIERS],
     httpClassifiers: REDIS_HTTP_CLASSIFIERS,

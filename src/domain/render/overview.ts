@@ -41,6 +41,7 @@ export function buildOverviewParts(ticket: Ticket, now?: Instant) {
     problem: dropEmpty([errand ? ['Input', [symptom]] : ['Symptom', listSymptoms(ticket, now)]]),
     diagnosis: dropEmpty(errand ? buildAgentFindings(ticket) : buildDiagnosis(ticket, now)),
     response: dropEmpty([
+      ['Merged', ticket.duplicateOf ? [`into ${ticket.duplicateOf}, which now has these symptoms`] : []],
       ['Tried', keepLastLines(formatPastProposals(ticket))],
       ...buildPlan(ticket),
       ['Verify', formatVerification(ticket)],
