@@ -75,9 +75,9 @@ checks:
         age(s.safe_point / 262144000) > params.hours * 3600 &&
         safepoints.service_gc_safe_points.all(w, w.service_id != 'gc_worker' || w.safe_point > s.safe_point))
     show:
-      - >-
-        safepoints.service_gc_safe_points.filter(s, s.service_id != 'gc_worker' && s.safe_point > 0).map(s,
-        s.service_id + ' for ' + string(int(age(s.safe_point / 262144000) / 3600)) + ' h')
+      - held by: >-
+          safepoints.service_gc_safe_points.filter(s, s.service_id != 'gc_worker' && s.safe_point > 0).map(s,
+          s.service_id + ' for ' + string(int(age(s.safe_point / 262144000) / 3600)) + ' h')
     explains: [gc-not-advancing, store-has-space]
     advice: >-
       Old versions pile up on every store until the safepoint moves. Ask the owner of the service, usually a TiCDC
@@ -89,7 +89,7 @@ checks:
     severity: high
     params: { days: 7 }
     when: safepoints.gc_safe_point > 0 && age(safepoints.gc_safe_point / 262144000) > params.days * 86400
-    show: [int(age(safepoints.gc_safe_point / 262144000) / 86400)]
+    show: [age in days: int(age(safepoints.gc_safe_point / 262144000) / 86400)]
     explains: [store-has-space]
     advice: >-
       In TiDB, check tidb_gc_enable and tidb_gc_life_time, and look for an old transaction in

@@ -96,7 +96,7 @@ checks:
     show: [store.regions, placement.unmetRules, schedule.replica_schedule_limit, schedule.low_space_ratio]
     advice: >-
       Another store must be able to take each replica. Check that the placement rules can still be met, that the other
-      stores are below low-space-ratio, and `pd-ctl store limit`. `pd-ctl store cancel-delete` cancels the removal.
+      stores are below low-space-ratio, and `pd-ctl store limit`.
 
   # The built-in check store-not-slow needs to see the score rise. This one covers a store that was already slow.
   - id: store-stays-slow

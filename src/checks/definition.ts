@@ -108,12 +108,17 @@ export interface Check {
   readonly roles?: readonly string[];
   readonly params: Readonly<Record<string, ParameterValue>>;
   readonly when: Expression;
-  readonly show: readonly Expression[];
+  readonly show: readonly ShownExpression[];
   /** The calls of functions over time or over nodes in `when` and `show`, each once, with inner calls first. */
   readonly terms: readonly Term[];
   readonly enabled: boolean;
   /** Location of the check's definition as `file:line`, or `shipped` for a built-in check. */
   readonly origin: string;
+}
+
+export interface ShownExpression extends Expression {
+  /** The name under which the value is shown. The default is the expression's text. */
+  readonly label?: string;
 }
 
 /** An override of the settings of a health check that is implemented in code. */

@@ -1,6 +1,6 @@
 import type { Target } from '../domain/ids.js';
 import type { SubjectNode } from '../subject/capabilities/nodes.js';
-import { type Check, coversNode } from './definition.js';
+import { type Check, coversNode, type ShownExpression } from './definition.js';
 import { type Expression, MAX_STEPS, type Scope, type Term } from './expression/scope.js';
 import { describeType, formatValue, Unknown } from './expression/value.js';
 import { type HistoryBudget, MAX_HISTORY_SERIES, truncateWindow } from './expression/window.js';
@@ -48,6 +48,7 @@ export interface Evaluation {
 
 export interface ShownValue {
   readonly expression: string;
+  readonly label?: string;
   readonly value: string;
 }
 
@@ -219,10 +220,14 @@ class CheckRound implements TermContext {
     return atMs - history.trueSinceMs >= this.check.forMs ? 'failing' : 'pending';
   }
 
-  private show(expression: Expression, node: SubjectNode | null): ShownValue {
+  private show(expression: ShownExpression, node: SubjectNode | null): ShownValue {
     const value = this.evaluate(expression, node);
     const text = value instanceof Unknown ? value : catchUnknown(() => formatValue(value));
-    return { expression: expression.text, value: typeof text === 'string' ? text : 'unknown' };
+    return {
+      expression: expression.text,
+      ...(expression.label !== undefined && { label: expression.label }),
+      value: typeof text === 'string' ? text : 'unknown',
+    };
   }
 
   private getHistory(node: SubjectNode | null): TargetHistory {

@@ -29,8 +29,9 @@ const MAX_REASON_LENGTH = 300;
 
 /** Returns the values of a check's `show` expressions, each redacted and on one line. */
 export const listShownValues = (evaluation: Evaluation, redactor: Redactor) =>
-  evaluation.getShownValues().map(({ expression, value }) => ({
+  evaluation.getShownValues().map(({ expression, label, value }) => ({
     expression,
+    ...(label !== undefined && { label }),
     value: toOneLine(redactor.redactField(expression, value), MAX_VALUE_LENGTH),
   }));
 
@@ -42,7 +43,7 @@ export function describeEvaluation(evaluation: Evaluation, redactor: Redactor): 
   const { unknown } = evaluation;
   if (unknown) return toOneLine(redactor.redact(unknown.message), MAX_REASON_LENGTH);
   const values = listShownValues(evaluation, redactor);
-  return values.map(({ expression, value }) => `${expression} = ${value}`).join(', ');
+  return values.map(({ expression, label = expression, value }) => `${label} = ${value}`).join(', ');
 }
 
 /** Returns a check's definition in the form that the cluster state stores. */

@@ -63,6 +63,20 @@ const Delay = z.preprocess(
   Duration.transform((ms) => (ms === 1 ? 0 : ms)),
 );
 
+const SHOWN_EXPRESSION_ERROR = {
+  error: 'must be an expression, or one `label: expression` whose label has at most 40 letters, digits, spaces or `-`',
+};
+
+const ShownExpression = z.union(
+  [
+    z.string().min(1),
+    z
+      .record(z.string().regex(/^[\w -]{1,40}$/), z.string().min(1))
+      .refine((entry) => Object.keys(entry).length === 1, SHOWN_EXPRESSION_ERROR),
+  ],
+  SHOWN_EXPRESSION_ERROR,
+);
+
 const CheckId = z
   .string()
   .regex(/^[a-z][a-z0-9-]{0,62}$/, { error: 'must be lower-case words joined by `-`, like `no-leader`' });
@@ -84,10 +98,12 @@ export const CheckSchema = z
       .optional()
       .describe('Named thresholds, which expressions use as `params.NAME`.'),
     show: z
-      .array(z.string().min(1))
+      .array(ShownExpression)
       .max(10)
       .optional()
-      .describe('Expressions whose values the ticket shows. The default is the values that `when` compares.'),
+      .describe(
+        'Expressions whose values the ticket shows, each optionally as `label: expression`. The default is the values that `when` compares.',
+      ),
     advice: text('What a person should do next.', 1_000),
     risk: z
       .enum(['latent', 'deadline'])

@@ -1,6 +1,6 @@
 import type { YamlPath } from '../../config/yaml-source.js';
 import { fillPlaceholders } from '../../playbooks/fill.js';
-import { type Check, getFormat, type Source } from '../definition.js';
+import { type Check, getFormat, type ShownExpression, type Source } from '../definition.js';
 import { compileCondition, compileExpression, compileTestedValues } from '../expression/compile.js';
 import type { Expression } from '../expression/scope.js';
 import { ExpressionError, type SourceTraits, type Vocabulary } from '../expression/translation.js';
@@ -33,8 +33,14 @@ export function compileCheck(entry: Entry, settings: CheckSettings, context: Che
   const compileAt = (path: YamlPath, compile: () => Expression) => compileValue(entry, path, compile, context);
   const when = compileAt(['when'], () => compileCondition(settings.when, vocabulary));
   const show =
-    settings.show?.map((text, index) => compileAt(['show', index], () => compileExpression(text, vocabulary))) ??
-    buildDefaultShow(settings.when, vocabulary);
+    settings.show?.flatMap((item, index): ShownExpression[] =>
+      typeof item === 'string'
+        ? [compileAt(['show', index], () => compileExpression(item, vocabulary))]
+        : Object.entries(item).map(([label, text]) => ({
+            ...compileAt(['show', index, label], () => compileExpression(text, vocabulary)),
+            label,
+          })),
+    ) ?? buildDefaultShow(settings.when, vocabulary);
   const scope = settings.scope ?? (when.isPerNode ? 'node' : 'cluster');
   const perNode = [when, ...show].findIndex(({ isPerNode }) => isPerNode);
   if (scope === 'cluster' && perNode >= 0) {

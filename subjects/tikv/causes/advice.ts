@@ -27,7 +27,7 @@ export const ADVICE: Readonly<Record<string, string>> = {
   'grpc-paused':
     "Check the store's log and the firewall for its client port. Restart the store if the port stays closed.",
   'store-offline':
-    'If the removal is intended, follow its progress with `pd-ctl store`. Otherwise cancel it with `pd-ctl store cancel-delete`.',
+    'Check the state and the remaining regions with `pd-ctl store`, and confirm that the store was meant to be removed.',
   'foreign-scheduler':
     'List the schedulers with `pd-ctl scheduler show`. Ask who added the scheduler, and remove it if it is no longer needed.',
   'scheduling-stopped':

@@ -159,6 +159,17 @@ describe('monitoring with YAML checks', () => {
     expect(await run(8)).toMatchObject({ active: [], judged: expect.arrayContaining(['high']) });
   });
 
+  it('shows a value under its label, and rejects an entry with two labels', async () => {
+    const labelled = '{ id: high, title: high, when: data > 5, show: [{ per cent: data * 10 }, data] }';
+    const { run } = await startMonitor(
+      createWorld({ a: 9, b: 1 }),
+      `${labelled}, { id: two, when: data > 5, show: [{ x: data, y: data }] }`,
+    );
+    const { active, state } = await run(5);
+    expect(active).toMatchObject([{ message: 'a: high (per cent = 90, data = 9)' }]);
+    expect(getChecksState(state)?.mistakes).toEqual([expect.stringContaining('`label: expression`')]);
+  });
+
   it('keeps running the coded checks while a source hangs, and does not pile up reads', async () => {
     const world = Object.assign(createWorld({}), { hangs: true, dead: ['b'] });
     const { run, open } = await startMonitor(world, HIGH, ', timeout: 60s');
