@@ -11,7 +11,9 @@ checks:
     when: >-
       changes(pdGroup.leaderSince, '15m') >= params.changes &&
       changes(pdGroup.leaderSince, '15m') > changes(pdGroup.startTimes, '15m')
-    show: ["changes(pdGroup.leaderSince, '15m')", pdGroup.leader]
+    show:
+      - elections in 15 min: changes(pdGroup.leaderSince, '15m')
+      - leader: pdGroup.leader
     advice: >-
       Every election stops timestamps, and with them all transactions, for several seconds. Check the disk latency and
       CPU load of the PD hosts and the network between them. Search pd.log for "leader lease" and "slow fdatasync".
@@ -25,8 +27,9 @@ checks:
     params: { seconds: 1 }
     when: nodes(quantile(0.99, metrics.etcd_disk_wal_fsync_duration_seconds_bucket, '2m') > params.seconds).exists(slow, slow)
     show:
-      - nodes(node.name)
-      - nodes(quantile(0.99, metrics.etcd_disk_wal_fsync_duration_seconds_bucket, '2m'))
+      - slow members: >-
+          nodes(quantile(0.99, metrics.etcd_disk_wal_fsync_duration_seconds_bucket, '2m') > params.seconds ? node.name : '').filter(name, name != '')
+      - worst p99 in seconds: max(nodes(quantile(0.99, metrics.etcd_disk_wal_fsync_duration_seconds_bucket, '2m')))
     explains: [pd-leader-unstable]
     advice: >-
       A PD leader that cannot write its log loses its lease. Run `iostat -x` on the slow members to find what else uses
@@ -36,7 +39,7 @@ checks:
     title: PD's etcd has raised an alarm and refuses writes
     severity: critical
     when: size(pdGroup.alarms) > 0
-    show: [pdGroup.alarms]
+    show: [alarms: pdGroup.alarms]
     explains: [pd-quorum, pd-leader, pd-members, pd-etcd-nearly-full]
     advice: >-
       For NOSPACE, compact and defragment each member with etcdctl or raise quota-backend-bytes, then run
@@ -49,8 +52,8 @@ checks:
     params: { ratio: 0.8 }
     when: max(nodes(metrics.etcd_mvcc_db_total_size_in_bytes / metrics.etcd_server_quota_backend_bytes)) > params.ratio
     show:
-      - max(nodes(metrics.etcd_mvcc_db_total_size_in_bytes))
-      - min(nodes(metrics.etcd_server_quota_backend_bytes))
+      - size in MiB: max(nodes(metrics.etcd_mvcc_db_total_size_in_bytes)) / bytes('1MiB')
+      - quota in MiB: min(nodes(metrics.etcd_server_quota_backend_bytes)) / bytes('1MiB')
     advice: >-
       At the quota, PD stops accepting writes. Defragment one member at a time with `etcdctl defrag`, or raise
       quota-backend-bytes. If the database keeps growing, find the client that writes to it, such as TiCDC.
@@ -60,7 +63,7 @@ checks:
     risk: latent
     for: 10m
     when: size(pdGroup.members) < 3
-    show: [pdGroup.members]
+    show: [members: pdGroup.members]
     advice: Scale PD out to three members on different hosts.
 
   # A timestamp is its time in milliseconds, shifted left by 18 bits. gc_worker's entry follows tidb_gc_life_time, so a

@@ -15,7 +15,7 @@ checks:
       placement.stores > 1 && (regions.missingPeer > params.many || size(placement.unmetRules) > 0
         ? durationOf(regions.missingPeer > 0) >= 120 && delta(regions.missingPeer, '2m') >= 0
         : durationOf(regions.missingPeer > 0) >= 900 && changes(regions.missingPeer, '15m') == 0)
-    show: [regions.missingPeer, placement.unmetRules]
+    show: [regions: regions.missingPeer, unmet rules: placement.unmetRules]
     explains: [placement-rule-unmet]
     advice: >-
       Correct any placement rule that cannot be met, or add stores. Otherwise check that some store is below
@@ -26,7 +26,7 @@ checks:
     risk: latent
     for: 30s
     when: size(placement.unmetRules) > 0
-    show: [placement.unmetRules]
+    show: [unmet rules: placement.unmetRules]
     advice: >-
       Regions under this rule cannot get all their replicas. Correct the rule (`pd-ctl config placement-rules show`),
       or add stores that qualify.
@@ -36,7 +36,7 @@ checks:
     severity: high
     risk: latent
     when: placement.fewestVoters < 3
-    show: [placement.fewestVoters]
+    show: [replicas: placement.fewestVoters]
     advice: >-
       PD removes the replicas that it no longer needs, so this takes effect within minutes. Run
       `pd-ctl config set max-replicas 3`, or raise `count` in the placement rule.
@@ -46,7 +46,7 @@ checks:
     risk: latent
     for: 5m
     when: size(placement.sharedHosts) > 0 && size(placement.locationLabels) == 0
-    show: [placement.sharedHosts]
+    show: [hosts: placement.sharedHosts]
     advice: Give every store a `host` label, and run `pd-ctl config set location-labels host`.
 
   # A pause is never part of a cluster's design, so it counts even if it began before Medic started.
@@ -54,7 +54,7 @@ checks:
     title: PD's replica repair is paused, so lost replicas are not replaced
     risk: deadline
     when: ruleChecker.paused || replicaChecker.paused
-    show: [ruleChecker.paused, replicaChecker.paused]
+    show: [rule checker paused: ruleChecker.paused, replica checker paused: replicaChecker.paused]
     explains: [regions-missing-replicas, scale-in-stuck]
     advice: >-
       Unless maintenance needs the pause, resume the checker: POST {"delay":0} to /pd/api/v1/checker/rule or
@@ -67,10 +67,10 @@ checks:
       schedule.enable_make_up_replica == false || schedule.enable_remove_down_replica == false ||
       schedule.enable_replace_offline_replica == false || seconds(schedule.max_store_down_time) > seconds('24h')
     show:
-      - schedule.enable_make_up_replica
-      - schedule.enable_remove_down_replica
-      - schedule.enable_replace_offline_replica
-      - schedule.max_store_down_time
+      - enable-make-up-replica: schedule.enable_make_up_replica
+      - enable-remove-down-replica: schedule.enable_remove_down_replica
+      - enable-replace-offline-replica: schedule.enable_replace_offline_replica
+      - max-store-down-time: schedule.max_store_down_time
     advice: >-
       Restore the setting with `pd-ctl config set`. The three switches are true by default, and max-store-down-time
       is 30m.
@@ -83,7 +83,7 @@ checks:
       coalesce(regionLabels, []).exists(rule,
         rule.labels.exists(l, l.key == 'schedule' && l.value.lowerAscii() == 'deny' && !has(l.ttl)))
     show:
-      - regionLabels.filter(rule, rule.labels.exists(l, l.key == 'schedule' && !has(l.ttl))).map(rule, rule.id)
+      - rules: regionLabels.filter(rule, rule.labels.exists(l, l.key == 'schedule' && !has(l.ttl))).map(rule, rule.id)
     explains: [regions-missing-replicas, scale-in-stuck]
     advice: >-
       The label has no TTL, so it stays until someone removes it. If it is no longer needed, send DELETE to
@@ -93,7 +93,11 @@ checks:
     title: "{{node}} is being removed, but its regions are not moving"
     for: 2m
     when: store.state == 'Offline' && store.regions > 0 && delta(store.regions, '2m') >= 0
-    show: [store.regions, placement.unmetRules, schedule.replica_schedule_limit, schedule.low_space_ratio]
+    show:
+      - regions left: store.regions
+      - unmet rules: placement.unmetRules
+      - replica-schedule-limit: schedule.replica_schedule_limit
+      - low-space-ratio: schedule.low_space_ratio
     advice: >-
       Another store must be able to take each replica. Check that the placement rules can still be met, that the other
       stores are below low-space-ratio, and `pd-ctl store limit`.
@@ -106,7 +110,7 @@ checks:
     when: >-
       store.state == 'Up' && store.slowScore >= 80 && delta(store.slowScore, '1m') >= 0 &&
       changes(store.slowScore >= 80, '24h') == 0
-    show: [store.slowScore, store.leaders]
+    show: [slow score: store.slowScore, leaders: store.leaders]
     advice: >-
       TiKV raises slow_score when its Raft writes time out, and PD evicts the store's leaders at 100. Check the latency
       of the data disk with `iostat -x`, and the CPU load of the host.
