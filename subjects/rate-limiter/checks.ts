@@ -2,7 +2,7 @@ import type { Reading } from '../../src/domain/monitor/reading.js';
 import type { Severity } from '../../src/domain/monitor/violation.js';
 import type { HealthCheck } from '../../src/subject/health-check.js';
 import { liftHealthCheck } from '../../src/subject/lift.js';
-import { REDIS_HEALTH_CHECKS as OF_REDIS } from '../redis/checks.js';
+import { SERVER_HEALTH_CHECKS as OF_REDIS } from '../redis/checks.js';
 import { listPrimaries, listReplicaSets } from '../redis/state/lookup.js';
 import { broken, buildCheck, checkEach, type Finding, LATE, PASSED, UNKNOWN } from '../shared/verdicts/check.js';
 import { MAX_P95_MS } from './profiles.js';

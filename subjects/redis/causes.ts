@@ -4,39 +4,21 @@ import type { CauseClass, CheckVerdict, HealthCheck } from '../../src/subject/he
 import { allOf, ifAvailable, no, unknown, yes } from '../shared/verdicts/verdict.js';
 import { checkProcessRunning } from './actions/process-status.js';
 import { isChanged } from './actions/restore-setting.js';
-import {
-  acceptsWritesCheck,
-  evictionCheck,
-  fullSyncLoopCheck,
-  persistenceCheck,
-  replicationCheck,
-} from './checks/data.js';
+import { acceptsWritesCheck, evictionCheck, persistenceCheck } from './checks/data.js';
+import { buildModeCheck } from './checks/failure-modes/failure-mode.js';
+import { FAILURE_MODES } from './checks/failure-modes.js';
 import { acceptsClientsCheck, hasPrimaryCheck, latencyCheck, respondsCheck } from './checks/nodes.js';
+import { fullSyncLoopCheck, replicationCheck } from './checks/replication.js';
 import { slotsCoveredCheck } from './checks/slots.js';
+import { ADVICE } from './rules/advice.js';
 import { getTargetServer } from './state/changes.js';
 import { findNode, findServer, getProcessStatus } from './state/lookup.js';
 import type { RedisState } from './state.js';
 
 type RedisCause = CauseClass<RedisState>;
 
-/** The names of all cause classes in {@link CAUSES}. */
-export type CauseName =
-  | 'process-dead'
-  | 'process-frozen'
-  | 'crash-loop'
-  | 'stopped-by-request'
-  | 'cut-off'
-  | 'access-refused'
-  | 'primary-lost'
-  | 'setting-changed'
-  | 'memory-full'
-  | 'clients-full'
-  | 'replicas-missing'
-  | 'replica-cut-off'
-  | 'resync-loop'
-  | 'disk-refuses'
-  | 'slow-commands'
-  | 'slots-lost';
+/** The names of the cause classes in {@link CAUSES}, other than those of failure modes. */
+export type CauseName = keyof typeof ADVICE;
 
 /** Checks that the server responds, and that its host shows the process running if Medic has access to that host. */
 const checkServing: RedisCause['isGone'] = (state, node) =>
@@ -71,9 +53,12 @@ function checkSettingRestored(state: RedisState, target: Target): CheckVerdict {
   return negateVerdict(isChanged(state, target));
 }
 
+const checkSyncedOnce = buildRecoveryCheck(fullSyncLoopCheck, replicationCheck);
+
 const defineCause = (name: CauseName, title: string, isGone: RedisCause['isGone']): RedisCause => ({
   class: name,
   title,
+  advice: ADVICE[name],
   isGone,
 });
 
@@ -99,11 +84,15 @@ export const CAUSES: readonly RedisCause[] = [
     buildRecoveryCheck(acceptsWritesCheck),
   ),
   defineCause('replica-cut-off', 'a replica cannot reach its primary', buildRecoveryCheck(replicationCheck)),
+  defineCause('resync-loop', 'a replica keeps repeating full syncs', checkSyncedOnce),
   defineCause(
-    'resync-loop',
-    'a replica keeps repeating full syncs',
-    buildRecoveryCheck(fullSyncLoopCheck, replicationCheck),
+    'replica-buffer-limit',
+    "writes overflow a replica's output buffer during each full sync",
+    checkSyncedOnce,
   ),
+  defineCause('replica-auth', "the primary rejects a replica's password", buildRecoveryCheck(replicationCheck)),
+  defineCause('sync-stuck', 'a full sync does not finish', buildRecoveryCheck(replicationCheck)),
+  defineCause('still-loading', 'a server is loading its data from disk', buildRecoveryCheck(respondsCheck)),
   defineCause(
     'disk-refuses',
     'snapshots or the AOF cannot be written',
@@ -111,4 +100,9 @@ export const CAUSES: readonly RedisCause[] = [
   ),
   defineCause('slow-commands', 'slow commands are blocking other clients', buildRecoveryCheck(latencyCheck)),
   defineCause('slots-lost', 'some cluster slots have no owner', buildRecoveryCheck(slotsCoveredCheck)),
+  ...FAILURE_MODES.map((mode) => ({
+    class: mode.cause.name,
+    title: mode.cause.title,
+    isGone: buildRecoveryCheck(buildModeCheck(mode)),
+  })),
 ];

@@ -1,4 +1,6 @@
 import type { CheckSupport } from '../../src/checks/definition.js';
+import { readSentinelSource, readServerSource } from './state/check-sources.js';
+import type { RedisState } from './state.js';
 
 /**
  * The node roles and built-in data sources that health checks defined in YAML can use on Redis. Requests use the
@@ -6,5 +8,17 @@ import type { CheckSupport } from '../../src/checks/definition.js';
  */
 export const REDIS_CHECK_SUPPORT: CheckSupport = {
   roles: ['primary', 'replica', 'sentinel'],
-  sources: { info: [{ kind: 'api', template: 'redis {{node}} GET /INFO/all', format: 'info' }] },
+  sources: {
+    info: [{ kind: 'api', template: 'redis {{node}} GET /INFO/all', format: 'info' }],
+    server: [
+      {
+        kind: 'state',
+        roles: ['primary', 'replica'],
+        read: (state: RedisState, { name }) => readServerSource(state, name),
+      },
+    ],
+    sentinel: [
+      { kind: 'state', roles: ['sentinel'], read: (state: RedisState, { name }) => readSentinelSource(state, name) },
+    ],
+  },
 };

@@ -1,17 +1,14 @@
 import type { HealthCheck } from '../../src/subject/health-check.js';
-import {
-  acceptsWritesCheck,
-  evictionCheck,
-  fullSyncLoopCheck,
-  persistenceCheck,
-  replicationCheck,
-} from './checks/data.js';
+import { acceptsWritesCheck, evictionCheck, persistenceCheck } from './checks/data.js';
+import { buildModeCheck } from './checks/failure-modes/failure-mode.js';
+import { FAILURE_MODES } from './checks/failure-modes.js';
 import { acceptsClientsCheck, hasPrimaryCheck, latencyCheck, respondsCheck } from './checks/nodes.js';
+import { fullSyncLoopCheck, replicationCheck } from './checks/replication.js';
 import { slotsCoveredCheck } from './checks/slots.js';
 import type { RedisState } from './state.js';
 
-/** Health checks for any Redis topology. */
-export const REDIS_HEALTH_CHECKS: readonly HealthCheck<RedisState>[] = [
+/** Health checks of the servers themselves. A service that embeds a Redis uses these. */
+export const SERVER_HEALTH_CHECKS: readonly HealthCheck<RedisState>[] = [
   respondsCheck,
   hasPrimaryCheck,
   slotsCoveredCheck,
@@ -23,3 +20,6 @@ export const REDIS_HEALTH_CHECKS: readonly HealthCheck<RedisState>[] = [
   persistenceCheck,
   latencyCheck,
 ];
+
+/** Health checks for any Redis topology. */
+export const REDIS_HEALTH_CHECKS = [...SERVER_HEALTH_CHECKS, ...FAILURE_MODES.map(buildModeCheck)];

@@ -33,6 +33,8 @@ export function classifyRedisCommand(commandArgs: readonly string[], node: Targe
   const both = `${command} ${second}`;
   if (both === 'CONFIG GET') return classifyConfigGet(commandArgs.slice(2));
   if (both === 'CONFIG SET') return classifyConfigSet(commandArgs.slice(2), node);
+  const repair = classifyTargetedRepair(commandArgs, node);
+  if (repair) return repair;
   const never = FORBIDDEN_COMMANDS.find(([pattern]) => pattern.test(both));
   if (never) return { kind: 'forbidden', reason: `${never[1]}, so only a person may run it manually` };
   if (PASSWORD_HASH_COMMANDS.test(both)) return restrictedQuery('the command shows password hashes');
@@ -109,6 +111,19 @@ const KNOWN_MUTATIONS: readonly (readonly [RegExp, Partial<Mutation>])[] = [
     REVERSIBLE,
   ],
 ];
+
+/**
+ * Classifies the narrow forms of two commands that repairs use: disconnecting one client by its ID, and resetting one
+ * named primary on a Sentinel. The reset counts as restoring service, so that it runs only under its action's
+ * precondition.
+ */
+function classifyTargetedRepair(commandArgs: readonly string[], node: Target | null): Mutation | null {
+  if (node === null) return null;
+  const text = commandArgs.join('\n');
+  const mutation = { kind: 'mutate', reversible: true, influence: { touches: [node], takesAway: [] } } as const;
+  if (/^CLIENT\nKILL\nID\n\d+$/i.test(text)) return { ...mutation, restorative: false };
+  return /^SENTINEL\nRESET\n[^*?[\]\\\n]+$/i.test(text) ? { ...mutation, restorative: true } : null;
+}
 
 const SECRET_SETTINGS = ['requirepass', 'masterauth', 'primaryauth', 'tls-key-file-pass', 'tls-client-key-file-pass'];
 

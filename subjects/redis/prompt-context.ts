@@ -7,6 +7,9 @@ restarts with less. Sentinels, or the nodes of a Redis Cluster, promote a replic
 - A failover takes time (down-after-milliseconds plus a few seconds). Acting in the meantime interferes with it, so wait.
 - OOM, MISCONF and NOREPLICAS mean that an otherwise healthy server is rejecting writes. Check maxmemory, its disk, its replicas, and
   any settings changed with CONFIG SET.
+- Memory can go to client buffers instead of data (mem_clients_normal, CLIENT LIST). More memory does not help then.
+- Sentinels never forget a dead Sentinel, and a failover needs a majority of all that they list (SENTINEL CKQUORUM).
+- With several primaries for the same data, only a person can choose whose writes are kept.
 - A cache with an allkeys policy evicts by design.
 - One slow command, usually a script, blocks all clients. SLOWLOG GET shows which one. Client keys and values are masked everywhere.
 - Send commands through the \`redis\` API, with their words as the path: GET /INFO/replication, GET /SLOWLOG/GET/16, GET /CONFIG/GET/maxmemory.

@@ -3,14 +3,16 @@ import type { Target } from '../../src/domain/ids.js';
 import type { Violation } from '../../src/domain/monitor/violation.js';
 import type { DiagnosisRule } from '../../src/subject/diagnosis-rule.js';
 import { listRuleQueries } from '../shared/initial-queries.js';
+import { listModeCandidates } from './checks/failure-modes/failure-mode.js';
+import { FAILURE_MODES } from './checks/failure-modes.js';
 import {
   listClientCandidates,
   listDiskCandidates,
-  listReplicationCandidates,
   listSlowCommandCandidates,
   listWriteCandidates,
 } from './rules/data-candidates.js';
 import { listNodeCandidates } from './rules/node-candidates.js';
+import { listReplicationCandidates } from './rules/replication-candidates.js';
 import { listSlotCandidates } from './rules/slot-candidates.js';
 import type { RedisState } from './state.js';
 
@@ -26,15 +28,18 @@ const defineRule = (name: string, checkNames: readonly string[], candidates: Rul
 export const RULES: readonly Rule[] = [
   defineRule('node-silent', ['answers', 'has-primary'], listNodeCandidates),
   defineRule('slots-uncovered', ['slots-covered'], listSlotCandidates),
+  ...FAILURE_MODES.map((mode) =>
+    defineRule(mode.cause.name, [mode.check.name], (target, state) => listModeCandidates(mode, target, state)),
+  ),
+  defineRule('replication-broken', ['syncs-once', 'replicates'], listReplicationCandidates),
   defineRule('writes-refused', ['takes-writes', 'keeps-keys'], listWriteCandidates),
   defineRule('clients-refused', ['takes-clients'], listClientCandidates),
-  defineRule('replication-broken', ['syncs-once', 'replicates'], listReplicationCandidates),
   defineRule('cannot-save', ['persists'], listDiskCandidates),
   defineRule('slow', ['answers-quick'], listSlowCommandCandidates),
 ];
 
 /** Version of the diagnosis rules. It changes whenever a rule, a query or a confidence value changes. */
-export const RULES_VERSION = 'redis-rules-5';
+export const RULES_VERSION = 'redis-rules-6';
 
 /**
  * Returns the first violation's target, in the order of the listed health checks rather than that of the violations.

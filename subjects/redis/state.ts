@@ -19,6 +19,38 @@ export interface RedisState {
   readonly units?: readonly Service[];
   /** Describes the load on Medic's own machine, if it was too busy to tell whether servers are slow. */
   readonly busy?: string;
+  /** What earlier samples showed. Omitted in states that an older version of Medic recorded. */
+  readonly history?: History;
+}
+
+/** Facts that come from comparing samples. They are kept in memory, so they start again when Medic restarts. */
+export interface History {
+  /** Time of the first sample. */
+  readonly startedAt: Instant;
+  /** Set for a one-off command such as `medic review`, which reports a problem however briefly it was seen. */
+  readonly isOnDemand?: true;
+  /** The time since which each current condition has been true, by a key from `state/durations.ts`. */
+  readonly since: Readonly<Record<string, Instant>>;
+  /** Recent events. Those of one kind are sorted oldest first. */
+  readonly events: readonly HistoryEvent[];
+}
+
+export type HistoryEvent =
+  | { readonly kind: 'restart'; readonly at: Instant; readonly server: Target }
+  | { readonly kind: 'full-sync'; readonly at: Instant; readonly server: Target }
+  | { readonly kind: 'link-down'; readonly at: Instant; readonly server: Target }
+  | { readonly kind: 'failover'; readonly at: Instant; readonly server: Target; readonly set: Target }
+  | DataLoss;
+
+/** A set's primary came back, or was replaced, with far fewer keys than the set had before. */
+export interface DataLoss {
+  readonly kind: 'data-loss';
+  readonly at: Instant;
+  /** The primary after the loss. */
+  readonly server: Target;
+  readonly previousPrimary: Target;
+  readonly keysBefore: number;
+  readonly keysAfter: number;
 }
 
 /** A server that holds data, in any role. */
@@ -45,6 +77,23 @@ export interface Server {
   /** Settings that changed while Medic was monitoring, with the latest change of each. */
   readonly changes: readonly SettingChange[];
   readonly witness: Reading<ProcessStatus>;
+  /** The name of the server that this one replicates from. Omitted if it is not known to be a replica. */
+  readonly upstream?: Target;
+  /** The clients with the largest buffers. They are listed only while client buffers are unusually large. */
+  readonly largestClients?: Reading<readonly ClientBuffer[]>;
+  /** This server's own view of the Redis Cluster. Omitted if it is not a member or did not respond. */
+  readonly clusterView?: ClusterView;
+}
+
+/** A client connection from `CLIENT LIST`. */
+export interface ClientBuffer {
+  readonly id: string;
+  readonly address: string;
+  /** The name that the client gave itself, which may be empty. */
+  readonly name: string;
+  readonly kind: 'MONITOR' | 'Pub/Sub' | 'normal';
+  readonly outputBytes: number;
+  readonly totalBytes: number;
 }
 
 /** The result of contacting a node with Medic's client. */
@@ -67,7 +116,7 @@ export interface ServerInfo {
   readonly expiring: number;
   /** The link to the primary, if this server is a replica. */
   readonly primary: PrimaryLink | null;
-  /** The connected replicas, if this server is a primary. */
+  /** The connected replicas. A replica can have replicas of its own. */
   readonly replicas: readonly ReplicaLink[];
   readonly memory: { readonly usedBytes: number; readonly maxBytes: number; readonly policy: string };
   readonly clients: { readonly connected: number; readonly max: number | null };
@@ -75,6 +124,25 @@ export interface ServerInfo {
   readonly counts: Counts;
   /** Number of replicas that count towards `min-replicas-to-write`, or `null` if that is not set. */
   readonly goodReplicas: number | null;
+  /** Omitted in states that an older version of Medic recorded. */
+  readonly details?: ServerDetails;
+}
+
+export interface ServerDetails {
+  /** Memory that is used by the buffers of clients other than replicas. */
+  readonly clientBytes: number;
+  /** The host's memory, or 0 if the server does not report it. */
+  readonly systemBytes: number;
+  /** The longest average time to live of any database, or 0 if the server has no estimate. */
+  readonly averageTtlMs: number;
+  /** Number of keys written so far to the snapshot that is in progress. */
+  readonly savedKeys: number;
+  /** Bytes received so far in the full sync that is in progress. */
+  readonly receivedBytes: number;
+  readonly loadedPercent: number;
+  /** True if the server sent keys to another server with `MIGRATE` in the last 10 seconds. */
+  readonly isMigrating: boolean;
+  readonly isAofRewriteFailing: boolean;
 }
 
 /** A replica's link to its primary. */
@@ -112,6 +180,12 @@ export interface Counts {
   readonly fullSyncs: number;
   /** Number of rejected commands, by error prefix. */
   readonly refused: Readonly<Record<Refusal, number>>;
+  /** Number of commands that were rejected with `NOAUTH` or `WRONGPASS`. */
+  readonly authFailures?: number;
+  /** Number of changes since the last snapshot, which resets it. */
+  readonly writes?: number;
+  /** Bytes written to the replication stream. */
+  readonly streamBytes?: number;
 }
 
 export const REFUSALS = ['OOM', 'MISCONF', 'NOREPLICAS', 'READONLY'] as const;
@@ -124,13 +198,29 @@ export interface RecentCounters extends Omit<Counts, 'fullSyncs'> {
    * takes a while.
    */
   readonly fullSyncs: number;
+  /** Bytes written to the replication stream in the same window as `fullSyncs`. */
+  readonly streamBytes?: number;
 }
 
 /**
  * Settings that a repair may have to restore or that determine which data survives a restart, as returned by `CONFIG
  * GET`.
  */
-export type Settings = Readonly<Partial<Record<SettingName, string>>>;
+export type Settings = Readonly<Partial<Record<SettingName | ContextSettingName, string>>>;
+
+/**
+ * Settings that health checks read but that Medic never changes. `masterauth` is a password, so only whether it is set
+ * is kept, as `yes` or `no`.
+ */
+export const CONTEXT_SETTINGS = [
+  'repl-timeout',
+  'repl-ping-replica-period',
+  'replica-priority',
+  'cluster-replica-no-failover',
+  'cluster-node-timeout',
+  'masterauth',
+] as const;
+type ContextSettingName = (typeof CONTEXT_SETTINGS)[number];
 
 export const SETTINGS = [
   'maxmemory',
@@ -158,6 +248,8 @@ export interface Sentinel {
   readonly address: string;
   readonly reach: Reading<Reachability>;
   readonly watched: Reading<readonly MonitoredSet[]>;
+  /** True if the Sentinel is in TILT mode, in which it starts no failover. */
+  readonly isTilted?: boolean;
   readonly witness: Reading<ProcessStatus>;
 }
 
@@ -176,6 +268,27 @@ export interface MonitoredSet {
   /** Time without a response after which the Sentinel considers the primary down. */
   readonly downAfterMs: number;
   readonly failoverTimeoutMs: number;
+  /** The other Sentinels that this Sentinel lists but considers down. */
+  readonly downSentinels?: readonly Target[];
+  /** The replicas that this Sentinel lists but considers down. */
+  readonly downReplicas?: readonly Target[];
+}
+
+export interface ClusterView {
+  readonly isOk: boolean;
+  /** A hash of which node owns which slots. Nodes that agree have the same hash. */
+  readonly slotMap: string;
+  /** Number of nodes that this node lists, including itself. */
+  readonly knownNodes: number;
+  /** Up to 10 slots that this node is migrating or importing. */
+  readonly openSlots: readonly OpenSlot[];
+}
+
+export interface OpenSlot {
+  readonly slot: number;
+  readonly direction: 'migrating' | 'importing';
+  /** The address of the other node, or its ID if the address is not known. */
+  readonly peer: string;
 }
 
 export interface ClusterState {

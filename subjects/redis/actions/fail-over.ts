@@ -4,7 +4,7 @@ import type { Action } from '../../../src/subject/action.js';
 import type { CheckVerdict } from '../../../src/subject/health-check.js';
 import { allOf, no, yes } from '../../shared/verdicts/verdict.js';
 import { buildRedisCall } from '../commands.js';
-import { findBestReplica, getFailoverStatus } from '../state/failover.js';
+import { findBestReplica, getFailoverStatus, isPromotable } from '../state/failover.js';
 import { findServer, isResponding, listPrimaries } from '../state/lookup.js';
 import type { RedisState } from '../state.js';
 
@@ -39,6 +39,7 @@ function isOverdue(state: RedisState, target: Target): CheckVerdict {
 
 function hasReplica(state: RedisState, target: Target): CheckVerdict {
   const replica = findBestReplica(state, getReplicaSet(state, target));
+  if (replica && !isPromotable(replica)) return no('Sentinel does not promote a replica with replica-priority 0');
   return replica ? yes(`replica ${replica.name} has the data`) : no('no replica is able to take over as primary');
 }
 

@@ -1,8 +1,17 @@
 import type { Target } from '../../../src/domain/ids.js';
+import { parseAddress } from '../../../src/subject/address.js';
 import type { HealthCheck } from '../../../src/subject/health-check.js';
 import { broken, checkEach, type Finding, LATE, PASSED, UNKNOWN, unknownWithout } from '../../shared/verdicts/check.js';
 import { getFailoverStatus } from '../state/failover.js';
-import { getLastInfo, getLimits, isUnresponsive, listReplicaSets, listServersInSet } from '../state/lookup.js';
+import {
+  getLastInfo,
+  getLimits,
+  isUnresponsive,
+  listReplicaSets,
+  listServersInSet,
+  listWithoutHostAccess,
+} from '../state/lookup.js';
+import { listFollowers } from '../state/replication.js';
 import type { RedisState, Sentinel, Server } from '../state.js';
 
 type RedisHealthCheck = HealthCheck<RedisState>;
@@ -12,8 +21,25 @@ export const respondsCheck: RedisHealthCheck = {
   title: 'every server and Sentinel responds',
   use: 'files',
   explainsUnknown: true,
-  check: ({ servers, sentinels }) => checkEach('answers', [...servers, ...sentinels], checkNodeResponds),
+  check(state) {
+    const nodes = [...state.servers, ...state.sentinels];
+    const result = checkEach('answers', nodes, checkNodeResponds);
+    const failures = result.broken.map((failure) => {
+      const [first, ...others] = listNodesOfLostHost(nodes, failure.target);
+      const involves = first === failure.target ? listWithoutHostAccess(state, others) : [];
+      return involves.length > 0 ? { ...failure, involves } : failure;
+    });
+    return { ...result, broken: failures };
+  },
 };
+
+/** Lists the nodes on the same host as the given node if none of them responds, because that is one event. Primaries come first. */
+function listNodesOfLostHost(nodes: readonly (Server | Sentinel)[], name: Target | null): readonly Target[] {
+  const { host } = parseAddress(nodes.find((node) => node.name === name)?.address ?? '');
+  const here = nodes.filter(({ address }) => parseAddress(address).host === host);
+  const isPrimary = (node: Server | Sentinel) => Number('info' in node && getLastInfo(node)?.role === 'primary');
+  return here.every(isUnresponsive) ? here.sort((a, b) => isPrimary(b) - isPrimary(a)).map((node) => node.name) : [];
+}
 
 function checkNodeResponds(node: Server | Sentinel): Finding {
   const { name, reach } = node;
@@ -21,8 +47,9 @@ function checkNodeResponds(node: Server | Sentinel): Finding {
   if (reach.value.kind === 'silent') return broken('high', `${name} is not responding (${reach.value.why})`);
   if (reach.value.kind === 'refuses' && !isAtClientLimit(node))
     return broken('high', `${name} cannot be queried: ${reach.value.why}`);
-  const isLoading = 'info' in node && node.info.known && node.info.value.isLoading;
-  return isLoading ? broken('medium', `${name} is still loading its data`) : PASSED;
+  const info = 'info' in node && node.info.known ? node.info.value : null;
+  // A replica loads data at the end of every full sync, which `replicates` limits in time.
+  return info?.isLoading && info.role === 'primary' ? broken('medium', `${name} is still loading its data`) : PASSED;
 }
 
 /**
@@ -42,28 +69,43 @@ export const hasPrimaryCheck: RedisHealthCheck = {
 
 /** Returns the former primary that is no longer responding, if any. */
 const findLostPrimary = (state: RedisState, set: Target): Target | null =>
-  listServersInSet(state, set).find((server) => isUnresponsive(server) && getLastInfo(server)?.role === 'primary')
-    ?.name ?? null;
+  listServersInSet(state, set).find(
+    (server) =>
+      isUnresponsive(server) && (getLastInfo(server)?.role ?? (server.upstream ? 'replica' : 'primary')) === 'primary',
+  )?.name ?? null;
+
+const isLinkUp = ({ info }: Server): boolean => info.known && info.value.primary?.isUp === true;
+
+/** Checks whether a set belongs to a cluster but has no slots, as with a dead primary that has been replaced. */
+function isSetWithoutSlots(state: RedisState, set: Target): boolean {
+  if (!state.cluster?.known) return false;
+  const addresses = new Set(listServersInSet(state, set).map(({ address }) => address));
+  const members = state.cluster.value.nodes.filter(({ address }) => addresses.has(address));
+  return members.length === addresses.size && members.every(({ role, slots }) => role === 'primary' && slots === 0);
+}
 
 function checkPrimary(state: RedisState, set: Target): Finding {
   const failover = getFailoverStatus(state, set);
-  if (failover.kind === 'none') return PASSED;
+  if (failover.kind === 'none' || isSetWithoutSlots(state, set)) return PASSED;
   const [first, ...others] = listServersInSet(state, set);
   if (first && [first, ...others].every(({ reach }) => !reach.known)) return unknownWithout(first.reach);
-  // A server that has never responded could have any role.
-  const isUnsure = listServersInSet(state, set).some(
-    (server) => !getLastInfo(server) || !(server.info.known || isUnresponsive(server)),
-  );
+  // A server that has never responded could be a working primary, unless its replicas have lost it too.
+  const isLost = (server: Server) =>
+    isUnresponsive(server) && (getLastInfo(server) !== null || !listFollowers(state, server).some(isLinkUp));
+  const isUnsure =
+    listServersInSet(state, set).some((server) => !server.info.known && !isLost(server)) ||
+    !listServersInSet(state, set).some(getLastInfo);
   if (isUnsure || failover.kind === 'awaited') return UNKNOWN;
   return broken(
     'critical',
-    `none of the ${listServersInSet(state, set).length} servers is accepting writes: ${failover.why}`,
+    `none of the ${listServersInSet(state, set).length} servers of the replica set ${set} is accepting writes: ${failover.why}`,
   );
 }
 
 export const acceptsClientsCheck: RedisHealthCheck = {
   name: 'takes-clients',
   title: 'new clients can connect',
+  explains: ['clients-nearly-full', 'settings-differ'],
   use: 'files',
   explainsUnknown: true,
   check: ({ servers }) =>

@@ -2,7 +2,7 @@ import type { Target } from '../../../src/domain/ids.js';
 import type { HealthCheck } from '../../../src/subject/health-check.js';
 import { broken, buildCheck, type Finding, PASSED, UNKNOWN } from '../../shared/verdicts/check.js';
 import { getFailoverStatus } from '../state/failover.js';
-import { getAgeMs, getLimits, listPrimaries } from '../state/lookup.js';
+import { getAgeMs, getLimits, isUnresponsive, listPrimaries, listWithoutHostAccess } from '../state/lookup.js';
 import type { ClusterState, RedisState, Server } from '../state.js';
 
 /** Checks slot coverage in a Redis Cluster. Keys in a slot without an owner cannot be read or written. */
@@ -11,19 +11,26 @@ export const slotsCoveredCheck: HealthCheck<RedisState> = {
   title: 'every cluster slot has an owner',
   use: 'files',
   optional: true,
+  explains: ['cluster-agrees'],
   check(state) {
     const { cluster } = state;
     if (cluster === null) return buildCheck('slots-covered', null, PASSED);
     if (!cluster.known) return buildCheck('slots-covered', null, UNKNOWN);
     const owner = findFailedSlotOwner(state, cluster.value);
-    return buildCheck('slots-covered', owner ?? 'cluster', checkSlots(state, cluster.value));
+    const result = buildCheck('slots-covered', owner ?? 'cluster', checkSlots(state, cluster.value));
+    const others = state.servers.filter((server) => isUnresponsive(server) && server.name !== owner);
+    const involves = listWithoutHostAccess(
+      state,
+      others.map(({ name }) => name),
+    );
+    return involves.length === 0 ? result : { ...result, broken: result.broken.map((one) => ({ ...one, involves })) };
   },
 };
 
 /** Returns the failed server that owns slots, which becomes the violation's target. */
 function findFailedSlotOwner({ servers }: RedisState, { nodes }: ClusterState): Target | null {
-  const lost = nodes.find(({ isFailing, slots }) => isFailing && slots > 0);
-  return servers.find(({ address }) => address === lost?.address)?.name ?? null;
+  const lost = new Set(nodes.filter(({ isFailing, slots }) => isFailing && slots > 0).map(({ address }) => address));
+  return servers.find(({ address }) => lost.has(address))?.name ?? null;
 }
 
 function checkSlots(state: RedisState, cluster: ClusterState): Finding {
@@ -32,6 +39,13 @@ function checkSlots(state: RedisState, cluster: ClusterState): Finding {
   const lost = state.servers.find(({ name }) => name === findFailedSlotOwner(state, cluster));
   if (lost && (getFailoverStatus(state, lost.set).kind === 'awaited' || wasJustReplaced(state, lost))) return UNKNOWN;
   if (uncoveredSlots > 0) return broken('critical', `${uncoveredSlots} of 16384 slots have no owner`);
+  const owners = cluster.nodes.filter(({ slots }) => slots > 0);
+  const failing = owners.filter(({ isFailing }) => isFailing).length;
+  if (failing > 0)
+    return broken(
+      'critical',
+      `the cluster is down: ${failing} of its ${owners.length} primaries are not responding to the other nodes`,
+    );
   return broken('critical', 'the cluster reports itself as down, although every slot has an owner');
 }
 

@@ -1,6 +1,7 @@
+import { createHash } from 'node:crypto';
 import { parseInfoFields } from '../../../src/domain/text/redis-info.js';
 import { resolveReachableAddress } from '../../../src/subject/address.js';
-import type { ClusterNode, ClusterState } from '../state.js';
+import type { ClusterNode, ClusterState, ClusterView, OpenSlot } from '../state.js';
 
 const SLOT_COUNT = 16_384;
 
@@ -11,7 +12,40 @@ export function parseClusterState(info: string, nodes: string, from: string): Cl
   return {
     isOk: fields.get('cluster_state') === 'ok',
     uncoveredSlots: SLOT_COUNT - count('cluster_slots_assigned') + count('cluster_slots_fail'),
-    nodes: nodes.split('\n').flatMap((line) => (line.trim() === '' ? [] : [parseClusterNode(line, from)])),
+    nodes: listNodeLines(nodes).map((line) => parseClusterNode(line, from)),
+  };
+}
+
+/** Lists the lines of `CLUSTER NODES`, except those of nodes that have not joined yet. */
+const listNodeLines = (nodes: string): readonly string[] =>
+  nodes
+    .split('\n')
+    .map((line) => line.trim())
+    .filter((line) => line !== '' && !/\bhandshake\b/.test(line.split(' ')[2] ?? ''));
+
+const MAX_OPEN_SLOTS = 10;
+/** Index of the first slot range among the words of a `CLUSTER NODES` line. */
+const FIRST_SLOT_WORD = 8;
+
+/** Extracts what is particular to one node's `CLUSTER NODES` reply: its slot map and its own open slots. */
+export function parseClusterView(nodes: string, cluster: ClusterState): ClusterView {
+  const lines = listNodeLines(nodes).map((line) => line.split(' '));
+  const owners = lines.flatMap((words) => {
+    const ranges = words.slice(FIRST_SLOT_WORD).filter((range) => !range.startsWith('['));
+    return ranges.length > 0 ? [`${words[0]} ${ranges.join(' ')}`] : [];
+  });
+  const own = lines.find(([, , flags = '']) => flags.includes('myself') && flags.includes('master')) ?? [];
+  const openSlots = own.slice(FIRST_SLOT_WORD).flatMap((range): OpenSlot[] => {
+    const [, slot, arrow, id = ''] = /^\[(\d+)-([<>])-(\w+)\]$/.exec(range) ?? [];
+    if (slot === undefined) return [];
+    const peer = cluster.nodes.find((node) => node.id === id)?.address ?? id;
+    return [{ slot: Number(slot), direction: arrow === '>' ? 'migrating' : 'importing', peer }];
+  });
+  return {
+    isOk: cluster.isOk,
+    slotMap: createHash('sha256').update(owners.sort().join('\n')).digest('hex').slice(0, 12),
+    knownNodes: lines.length,
+    openSlots: openSlots.slice(0, MAX_OPEN_SLOTS),
   };
 }
 

@@ -2,9 +2,12 @@ import { NOT_AVAILABLE } from '../../../src/domain/diagnosis/evidence.js';
 import type { Instant, Target } from '../../../src/domain/ids.js';
 import { gap, known, mapReading, type Reading } from '../../../src/domain/monitor/reading.js';
 import type { ProcessStatusLookup } from '../../shared/processes/observe.js';
+import { findCommonView } from '../state/cluster-views.js';
 import type { Reachability, RedisState, Sentinel, Server } from '../state.js';
 import type { NodeObservation } from './node.js';
+import { FORGOTTEN_AFTER_MS } from './removals.js';
 import type { ReplicationMember } from './replica-sets.js';
+import type { ReportedNode } from './sentinels.js';
 
 /** The name, address and kind of a server or Sentinel. */
 export interface NodeIdentity {
@@ -31,6 +34,8 @@ type DiscoveredNode = Omit<NodeObservation, 'kind'> &
 export interface NamingOptions {
   readonly given: readonly string[];
   readonly getNodeName: (address: string) => Target;
+  /** Every address that a node has reported so far. */
+  readonly named: ReadonlySet<string>;
 }
 
 /**
@@ -40,18 +45,22 @@ export interface NamingOptions {
  */
 export function mergeNodeObservations(
   observations: readonly NodeObservation[],
-  { given, getNodeName }: NamingOptions,
+  { given, getNodeName, named }: NamingOptions,
 ): DiscoveredNodes {
   const mentions = observations.flatMap(({ names }) => names);
-  const named = new Set(mentions.map(({ address }) => address));
   const followed = new Map(mentions.flatMap(({ address, follows }) => (follows ? [[address, follows]] : [])));
-  const down = new Set(mentions.flatMap(({ address, isDown }) => (isDown ? [address] : [])));
-  const getNodeId = ({ info, before, address }: NodeObservation) =>
-    (info.known ? info.value : before)?.runId || address;
+  const listAddresses = (test: (mention: ReportedNode) => boolean | undefined) =>
+    new Set(mentions.filter(test).map(({ address }) => address));
+  const online = listAddresses(({ isOnline }) => isOnline);
+  const down = listAddresses(({ address, isDown }) => isDown && !online.has(address));
+  const sentinels = listAddresses(({ isSentinel }) => isSentinel);
+  const stale = listAddresses(({ isSentinel, downMs = 0 }) => isSentinel || downMs >= FORGOTTEN_AFTER_MS);
+  const reportedIds = new Map(mentions.flatMap(({ address, runId }) => (runId ? [[address, runId]] : [])));
+  const getNodeId = ({ runId, address }: NodeObservation) => runId || reportedIds.get(address) || address;
+  const rank = ({ address, reach, kind }: NodeObservation) =>
+    4 * Number(reach.kind !== 'silent') + 2 * Number(kind !== null) + Number(named.has(address));
   const first = new Map<string, NodeObservation>();
-  for (const observation of [...observations].sort(
-    (a, b) => Number(named.has(b.address)) - Number(named.has(a.address)),
-  ))
+  for (const observation of [...observations].sort((a, b) => rank(b) - rank(a)))
     if (!first.has(getNodeId(observation))) first.set(getNodeId(observation), observation);
   const names = new Map(
     observations.map((observation) => [
@@ -59,18 +68,32 @@ export function mergeNodeObservations(
       getNodeName((first.get(getNodeId(observation)) ?? observation).address),
     ]),
   );
-  const nodes = [...first.values()].map((observation) => ({
-    ...observation,
-    name: getNodeName(observation.address),
-    kind: observation.kind ?? ('server' as const),
-    isStranger: observation.kind === null && !given.includes(observation.address) && !down.has(observation.address),
-  }));
+  const isHearsay = ({ kind, address }: NodeObservation) => kind === null && !given.includes(address);
+  // A Sentinel never forgets a node by itself. An old entry that Medic has never seen alive is not a member, although
+  // the `sentinel-quorum` check still counts a dead Sentinel's vote.
+  const isLeftover = (one: NodeObservation) =>
+    isHearsay(one) && one.reach.kind === 'silent' && down.has(one.address) && stale.has(one.address);
+  const nodes = [...first.values()]
+    .filter((observation) => !isLeftover(observation))
+    .map((observation) => ({
+      ...observation,
+      name: getNodeName(observation.address),
+      kind: observation.kind ?? (sentinels.has(observation.address) ? ('sentinel' as const) : ('server' as const)),
+      isStranger: isHearsay(observation) && !down.has(observation.address),
+    }));
   return {
     nodes: nodes.sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true })),
     getNameByAddress: (address) => names.get(address) ?? getNodeName(address),
     getReportedPrimary: (address) => followed.get(address) ?? null,
   };
 }
+
+/** Returns the address that a server replicates from. If the server is down, other nodes or its last `INFO` tell. */
+const getUpstreamAddress = (
+  { address, info, before }: DiscoveredNode,
+  getReportedPrimary: DiscoveredNodes['getReportedPrimary'],
+): string | undefined =>
+  info.known ? info.value.primary?.address : (getReportedPrimary(address) ?? before?.primary?.address);
 
 /** Builds the input for {@link createReplicaSetGrouper}. */
 export const listReplicationMembers = ({
@@ -80,8 +103,9 @@ export const listReplicationMembers = ({
 }: DiscoveredNodes): readonly ReplicationMember[] =>
   nodes
     .filter(({ kind }) => kind === 'server')
-    .map(({ name, address, info, streams }) => {
-      const primary = info.known ? info.value.primary?.address : getReportedPrimary(address);
+    .map((node) => {
+      const { name, info, streams } = node;
+      const primary = getUpstreamAddress(node, getReportedPrimary);
       return { name, streams: info.known ? streams : [], primary: primary ? getNameByAddress(primary) : null };
     });
 
@@ -92,16 +116,24 @@ export interface ComposeInput extends DiscoveredNodes {
 }
 
 export function composeTopology(found: ComposeInput): Pick<RedisState, 'servers' | 'sentinels' | 'cluster'> {
-  const clusters = found.nodes.flatMap(({ cluster }) => cluster ?? []);
   return {
     servers: found.nodes.filter(({ kind }) => kind === 'server').map((node) => buildServer(node, found)),
     sentinels: found.nodes.filter(({ kind }) => kind === 'sentinel').map((node) => buildSentinel(node, found)),
-    cluster: clusters.find(({ known }) => known) ?? clusters[0] ?? null,
+    cluster: chooseClusterState(found.nodes),
   };
 }
 
+/** Returns the view that most cluster nodes share, so that one isolated or reset node does not speak for the cluster. */
+function chooseClusterState(nodes: readonly DiscoveredNode[]): RedisState['cluster'] {
+  const common = findCommonView(nodes);
+  const node =
+    nodes.find(({ clusterView }) => common && clusterView === common) ?? nodes.find(({ cluster }) => cluster);
+  return node?.cluster ?? null;
+}
+
 function buildServer(node: DiscoveredNode, found: ComposeInput): Server {
-  const { name, address, info, before, lately, settings, changes } = node;
+  const { name, address, info, before, lately, settings, changes, clusterView, largestClients } = node;
+  const upstream = getUpstreamAddress(node, found.getReportedPrimary);
   const set = found.sets.get(name) ?? name;
   const processStatus = found.statusOf(name);
   const reach = getReachability(node, found);
@@ -116,18 +148,35 @@ function buildServer(node: DiscoveredNode, found: ComposeInput): Server {
     settings,
     changes,
     witness: processStatus,
+    ...(upstream && { upstream: found.getNameByAddress(upstream) }),
+    ...(clusterView && { clusterView }),
+    ...(largestClients && { largestClients }),
   };
 }
 
 function buildSentinel(node: DiscoveredNode, found: ComposeInput): Sentinel {
   const watched = mapReading(node.watched, (list) =>
-    list.map(({ address, ...one }) => {
+    list.map(({ address, members = [], ...one }) => {
       const primary = found.getNameByAddress(address);
-      return { ...one, primary, set: found.sets.get(primary) ?? primary };
+      const sentinels = members.filter(({ isSentinel }) => isSentinel);
+      const replicas = members.filter(({ isSentinel }) => !isSentinel);
+      return {
+        ...one,
+        primary,
+        set: found.sets.get(primary) ?? primary,
+        downSentinels: sentinels.filter(({ isDown }) => isDown).map((peer) => found.getNameByAddress(peer.address)),
+        downReplicas: listDownReplicas(replicas, found).filter((name) => name !== primary),
+      };
     }),
   );
-  const { name, address } = node;
-  return { name, address, reach: getReachability(node, found), watched, witness: found.statusOf(name) };
+  const { name, address, isTilted } = node;
+  return { name, address, reach: getReachability(node, found), watched, isTilted, witness: found.statusOf(name) };
+}
+
+/** Lists the replicas that a Sentinel considers down at every one of their addresses. */
+function listDownReplicas(replicas: readonly ReportedNode[], { getNameByAddress }: ComposeInput): readonly Target[] {
+  const up = new Set(replicas.filter(({ isDown }) => !isDown).map(({ address }) => getNameByAddress(address)));
+  return [...new Set(replicas.map(({ address }) => getNameByAddress(address)))].filter((name) => !up.has(name));
 }
 
 /**

@@ -25,14 +25,24 @@ export function createCounterTracker({ countsMs, syncsMs }: CounterWindows) {
     const before = (ms: number) => (samples.findLast((sample) => sample.atMs <= atMs - ms) ?? samples[0])?.counts;
     const [short, long] = [before(countsMs), before(syncsMs)];
     samples = [...samples.filter((sample) => sample.atMs >= atMs - syncsMs), { atMs, counts }];
-    return short && long ? { ...subtractCounts(short, counts), fullSyncs: counts.fullSyncs - long.fullSyncs } : null;
+    if (!short || !long) return null;
+    return {
+      ...subtractCounts(short, counts),
+      fullSyncs: getIncrease(long.fullSyncs, counts.fullSyncs),
+      streamBytes: getIncrease(long.streamBytes, counts.streamBytes),
+    };
   };
 }
 
+/** Returns a counter's increase. A lower value means that the counter was reset, for example by `CONFIG RESETSTAT`. */
+const getIncrease = (before = 0, now = 0): number => (now < before ? now : now - before);
+
 const subtractCounts = (before: Counts, now: Counts): Omit<RecentCounters, 'fullSyncs'> => ({
-  evictedKeys: now.evictedKeys - before.evictedKeys,
-  rejectedClients: now.rejectedClients - before.rejectedClients,
+  evictedKeys: getIncrease(before.evictedKeys, now.evictedKeys),
+  rejectedClients: getIncrease(before.rejectedClients, now.rejectedClients),
+  authFailures: getIncrease(before.authFailures, now.authFailures),
+  writes: getIncrease(before.writes, now.writes),
   refused: Object.fromEntries(
-    REFUSALS.map((word) => [word, now.refused[word] - before.refused[word]]),
+    REFUSALS.map((word) => [word, getIncrease(before.refused[word], now.refused[word])]),
   ) as RecentCounters['refused'],
 });

@@ -1,6 +1,13 @@
 import type { InfoFields } from '../../../src/domain/text/redis-info.js';
 import { formatAddress, resolveReachableAddress } from '../../../src/subject/address.js';
-import { type Counts, type PrimaryLink, REFUSALS, type ReplicaLink, type ServerInfo } from '../state.js';
+import {
+  type Counts,
+  type PrimaryLink,
+  REFUSALS,
+  type ReplicaLink,
+  type ServerDetails,
+  type ServerInfo,
+} from '../state.js';
 
 /** Returns the server mode. Valkey 9 uses a different field name. */
 export const getServerMode = (info: InfoFields): string =>
@@ -24,7 +31,7 @@ export function parseServerInfo(info: InfoFields, from: string): ServerInfo {
     keys: countKeys(info, 'keys'),
     expiring: countKeys(info, 'expires'),
     primary: role === 'replica' ? parsePrimaryLink(info, from) : null,
-    replicas: role === 'primary' ? parseReplicaLinks(info, from) : [],
+    replicas: parseReplicaLinks(info, from),
     memory: {
       usedBytes: getNumberField(info, 'used_memory'),
       maxBytes: getNumberField(info, 'maxmemory'),
@@ -41,17 +48,29 @@ export function parseServerInfo(info: InfoFields, from: string): ServerInfo {
     },
     counts: parseCounts(info),
     goodReplicas: good === undefined ? null : Number(good),
+    details: parseDetails(info),
   };
 }
 
+const parseDetails = (info: InfoFields): ServerDetails => ({
+  clientBytes: getNumberField(info, 'mem_clients_normal'),
+  systemBytes: getNumberField(info, 'total_system_memory'),
+  averageTtlMs: Math.max(0, ...listDatabaseValues(info, 'avg_ttl')),
+  savedKeys: getNumberField(info, 'current_save_keys_processed'),
+  receivedBytes: getNumberField(info, 'master_sync_read_bytes'),
+  loadedPercent: Number.parseFloat(info.get('loading_loaded_perc') ?? '') || 0,
+  isMigrating: getNumberField(info, 'migrate_cached_sockets') > 0,
+  isAofRewriteFailing: info.get('aof_enabled') === '1' && info.get('aof_last_bgrewrite_status') === 'err',
+});
+
 const getNumberField = (info: InfoFields, name: string): number => Number(info.get(name) ?? 0) || 0;
 
-/** Sums a count over lines such as `db0:keys=12,expires=3,avg_ttl=0`. */
+/** Lists one value from each line such as `db0:keys=12,expires=3,avg_ttl=0`. */
+const listDatabaseValues = (info: InfoFields, which: 'keys' | 'expires' | 'avg_ttl'): readonly number[] =>
+  [...info].flatMap(([name, value]) => (/^db\d+$/.test(name) ? [Number(parseKeyValues(value).get(which)) || 0] : []));
+
 const countKeys = (info: InfoFields, which: 'keys' | 'expires'): number =>
-  [...info].reduce(
-    (sum, [name, value]) => sum + (/^db\d+$/.test(name) ? Number(parseKeyValues(value).get(which)) : 0),
-    0,
-  );
+  listDatabaseValues(info, which).reduce((sum, count) => sum + count, 0);
 
 /** Parses a value such as `a=1,b=2`. */
 const parseKeyValues = (value: string): ReadonlyMap<string, string> =>
@@ -94,14 +113,15 @@ function parseReplicaLinks(info: InfoFields, from: string): ReplicaLink[] {
 
 /** Parses the counters. Error counts such as `errorstat_OOM:count=3` are available from version 6.2. */
 function parseCounts(info: InfoFields): Counts {
-  const refused = REFUSALS.map((word) => [
-    word,
-    Number(parseKeyValues(info.get(`errorstat_${word}`) ?? '').get('count') ?? 0),
-  ]);
+  const countErrors = (word: string) => Number(parseKeyValues(info.get(`errorstat_${word}`) ?? '').get('count') ?? 0);
+  const refused = REFUSALS.map((word) => [word, countErrors(word)]);
   return {
     evictedKeys: getNumberField(info, 'evicted_keys'),
     rejectedClients: getNumberField(info, 'rejected_connections'),
     fullSyncs: getNumberField(info, 'sync_full'),
     refused: Object.fromEntries(refused),
+    authFailures: countErrors('NOAUTH') + countErrors('WRONGPASS'),
+    writes: getNumberField(info, 'rdb_changes_since_last_save'),
+    streamBytes: getNumberField(info, 'master_repl_offset'),
   };
 }

@@ -2,8 +2,19 @@ import { type Instant, instant } from '../../../src/domain/ids.js';
 import { gap, known, type Reading } from '../../../src/domain/monitor/reading.js';
 import { type InfoFields, parseInfoFields } from '../../../src/domain/text/redis-info.js';
 import type { ObservationTier } from '../../../src/subject/observer.js';
-import type { ClusterState, Reachability, RecentCounters, ServerInfo, SettingChange, Settings } from '../state.js';
-import { parseClusterState } from './cluster.js';
+import { hasLargeClientBuffers } from '../state/client-memory.js';
+import { listLargestClients } from '../state/clients.js';
+import type {
+  ClientBuffer,
+  ClusterState,
+  ClusterView,
+  Reachability,
+  RecentCounters,
+  ServerInfo,
+  SettingChange,
+  Settings,
+} from '../state.js';
+import { parseClusterState, parseClusterView } from './cluster.js';
 import type { Connection, Reply } from './connection.js';
 import { type CounterWindows, createCounterTracker } from './counter-increases.js';
 import { getServerMode, parseServerInfo } from './info.js';
@@ -35,6 +46,11 @@ export interface NodeObservation {
   readonly cluster: Reading<ClusterState> | null;
   /** Other nodes that this node reports. */
   readonly names: readonly ReportedNode[];
+  /** The last run ID that the node reported. */
+  readonly runId?: string;
+  readonly isTilted?: boolean;
+  readonly clusterView?: ClusterView;
+  readonly largestClients?: Reading<readonly ClientBuffer[]>;
 }
 
 /** Node data that persists across Medic restarts. */
@@ -64,6 +80,7 @@ export function createNodePoller({ kept, connection, times, clock }: NodePollerO
   const trackCounters = createCounterTracker(times);
   const settings = watchSettings(kept.settings, clock());
   let { kind, before } = kept;
+  let runId = before?.runId;
   let streams: readonly string[] = [];
   let usualMs = Number.POSITIVE_INFINITY;
   let silentSince: Instant | null = null;
@@ -88,46 +105,59 @@ export function createNodePoller({ kept, connection, times, clock }: NodePollerO
     streams = getReplicationIds(fields);
     const atMs = clock();
     await settings.read(connection, { atMs, isDue: tier === 'placement' });
-    const cluster = fields.get('cluster_enabled') === '1' ? await observeCluster(signal) : null;
+    const { cluster = null, clusterView } = fields.get('cluster_enabled') === '1' ? await observeCluster(signal) : {};
     return {
       info: known(info, seen()),
       lately: trackCounters(info.runId, { atMs, counts: info.counts }),
       cluster,
-      names: [
-        ...(info.primary ? [info.primary] : info.replicas).map(({ address: other }) => ({
-          address: other,
-          isDown: false,
-        })),
-        ...(cluster?.known
-          ? cluster.value.nodes.map((node) => ({ address: node.address, isDown: node.isFailing }))
-          : []),
-      ],
+      clusterView,
+      ...(hasLargeClientBuffers(info) && { largestClients: await observeClients(signal) }),
+      names: listReportedNodes(info, cluster),
     };
   }
 
-  async function observeCluster(signal?: AbortSignal): Promise<Reading<ClusterState>> {
+  async function observeClients(signal?: AbortSignal): Promise<Reading<readonly ClientBuffer[]>> {
+    const reply = await sendCommand(signal, 'CLIENT', 'LIST');
+    if (reply.kind !== 'value') return gap(getReplyError(reply) ?? '', seen());
+    return known(listLargestClients(String(reply.value)), seen());
+  }
+
+  async function observeCluster(signal?: AbortSignal): Promise<Pick<NodeObservation, 'cluster' | 'clusterView'>> {
     const [info, nodes] = await Promise.all([
       sendCommand(signal, 'CLUSTER', 'INFO'),
       sendCommand(signal, 'CLUSTER', 'NODES'),
     ]);
     if (info.kind !== 'value' || nodes.kind !== 'value')
-      return gap(getReplyError(info) ?? getReplyError(nodes) ?? '', seen());
-    return known(parseClusterState(String(info.value), String(nodes.value), address), seen());
+      return { cluster: gap(getReplyError(info) ?? getReplyError(nodes) ?? '', seen()) };
+    const cluster = parseClusterState(String(info.value), String(nodes.value), address);
+    return { cluster: known(cluster, seen()), clusterView: parseClusterView(String(nodes.value), cluster) };
   }
 
-  const mentions = (reply: Reply, follows?: string): readonly ReportedNode[] =>
-    reply.kind === 'value' ? parseReportedNodes(reply.value, { from: address, follows }) : [];
-
-  async function observeSentinel(signal?: AbortSignal) {
+  async function observeSentinel(fields: InfoFields, signal?: AbortSignal) {
+    const isTilted = fields.get('sentinel_tilt') === '1';
     const reply = await sendCommand(signal, 'SENTINEL', 'MASTERS');
-    if (reply.kind !== 'value') return { watched: gap(getReplyError(reply) ?? '', seen()) };
-    const watched = parseSentinelMasters(reply.value, address);
-    const named = watched.flatMap(({ name, address: primary, flags }) => [
-      Promise.resolve([{ address: primary, isDown: isDown(flags.join()) }]),
-      sendCommand(signal, 'SENTINEL', 'REPLICAS', name).then((replicas) => mentions(replicas, primary)),
-      sendCommand(signal, 'SENTINEL', 'SENTINELS', name).then((others) => mentions(others)),
+    if (reply.kind !== 'value') return { isTilted, watched: gap(getReplyError(reply) ?? '', seen()) };
+    const sets = await Promise.all(parseSentinelMasters(reply.value, address).map((set) => addMembers(set, signal)));
+    const watched = sets.filter((set) => set !== null);
+    if (watched.length < sets.length)
+      return { isTilted, watched: gap('the Sentinel did not list its replicas and peers', seen()) };
+    const names = watched.flatMap(({ address: primary, flags, members = [] }) => [
+      { address: primary, isDown: isDown(flags.join()), isListed: true },
+      ...members,
     ]);
-    return { watched: known(watched, seen()), names: (await Promise.all(named)).flat() };
+    return { isTilted, watched: known(watched, seen()), names };
+  }
+
+  /** Adds a set's replicas and Sentinels. Returns `null` without a reply, because a partial list would look like a removal. */
+  async function addMembers(set: MonitoredSetByAddress, signal?: AbortSignal): Promise<MonitoredSetByAddress | null> {
+    const [replicas, sentinels] = await Promise.all([
+      sendCommand(signal, 'SENTINEL', 'REPLICAS', set.name),
+      sendCommand(signal, 'SENTINEL', 'SENTINELS', set.name),
+    ]);
+    if (replicas.kind === 'silence' || sentinels.kind === 'silence') return null;
+    const parse = (reply: Reply, follows?: string) =>
+      reply.kind === 'value' ? parseReportedNodes(reply.value, { from: address, follows }) : [];
+    return { ...set, members: [...parse(replicas, set.address), ...parse(sentinels)] };
   }
 
   return {
@@ -137,14 +167,17 @@ export function createNodePoller({ kept, connection, times, clock }: NodePollerO
       const reach = getReachability(reply);
       const fields = reply.kind === 'value' ? parseInfoFields(String(reply.value)) : null;
       if (fields) kind = getServerMode(fields) === 'sentinel' ? 'sentinel' : 'server';
+      runId = fields?.get('run_id') ?? runId;
       const silent = gap(getReplyError(reply) ?? 'the node is not a Redis data server', seen());
       const details =
-        fields && (kind === 'sentinel' ? await observeSentinel(signal) : await observeServer(fields, tier, signal));
+        fields &&
+        (kind === 'sentinel' ? await observeSentinel(fields, signal) : await observeServer(fields, tier, signal));
       return {
         address,
         kind,
         reach,
         before,
+        runId,
         streams,
         info: silent,
         lately: null,
@@ -157,6 +190,33 @@ export function createNodePoller({ kept, connection, times, clock }: NodePollerO
       };
     },
   };
+}
+
+/** A replica acknowledges the replication stream every second, so a longer silence means that it may be frozen. */
+const MAX_ONLINE_LAG_S = 3;
+
+/** Lists the nodes that a server reports: its primary, its replicas and the members of its cluster. */
+const listReportedNodes = (
+  { primary, replicas }: ServerInfo,
+  cluster: Reading<ClusterState> | null,
+): ReportedNode[] => [
+  ...(primary ? [{ address: primary.address, isDown: false }] : []),
+  ...replicas.map(({ address, state, lagS }) => ({
+    address,
+    isDown: false,
+    isOnline: state === 'online' && lagS <= MAX_ONLINE_LAG_S,
+  })),
+  ...listClusterMembers(cluster?.known ? cluster.value.nodes : []),
+];
+
+function listClusterMembers(nodes: ClusterState['nodes']): readonly ReportedNode[] {
+  const addresses = new Map(nodes.map(({ id, address }) => [id, address]));
+  return nodes.map(({ address, isFailing, primaryId }) => ({
+    address,
+    isDown: isFailing,
+    isListed: true,
+    follows: addresses.get(primaryId ?? ''),
+  }));
 }
 
 const getReplyError = (reply: Reply): string | null =>

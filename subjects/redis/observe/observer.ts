@@ -5,10 +5,12 @@ import type { ObservationTier, SubjectObserver } from '../../../src/subject/obse
 import type { Service } from '../../shared/processes/manager.js';
 import type { ProcessStatusLookup } from '../../shared/processes/observe.js';
 import { PROFILES } from '../profiles.js';
+import { SYNC_WINDOW_SAMPLES } from '../state/replication.js';
 import type { RedisState } from '../state.js';
 import { createCommandClient } from './command-client.js';
 import { composeTopology, listReplicationMembers, mergeNodeObservations, type NodeIdentity } from './compose.js';
 import { createRedisConnection, type RedisAccess } from './connection.js';
+import { createHistoryRecorder } from './history.js';
 import { createNodePoller, type NodeObservation, type StoredNode } from './node.js';
 import { createReplicaSetGrouper } from './replica-sets.js';
 import { createRoster } from './roster.js';
@@ -40,6 +42,8 @@ export interface RedisObserverOptions {
   readonly clock: () => number;
   /** Tracks how busy this machine is, and is closed with the observer. If omitted, a new measurement is started. */
   readonly slowdown?: SlowdownWatch;
+  /** Set for a one-off command. See `History.isOnDemand`. */
+  readonly isOnDemand?: true;
 }
 
 /**
@@ -58,21 +62,24 @@ export function createRedisObserver(options: RedisObserverOptions): SubjectObser
         kept: one,
         clock,
         connection: createRedisConnection({ address: one.address, getCredentials, timeoutMs: requestMs }),
-        times: { countsMs: 2 * sampleMs, syncsMs: 60 * sampleMs },
+        times: { countsMs: 2 * sampleMs, syncsMs: SYNC_WINDOW_SAMPLES * sampleMs },
       }),
   });
   const groupReplicaSets = createReplicaSetGrouper();
   const remember = createNodeSaver(options.saveNodes);
+  const addHistory = createHistoryRecorder(options.isOnDemand);
+  const named = new Set<string>();
   let last: RedisState | null = null;
 
   return {
     async observe(tier, signal) {
       const at = instant(clock());
       const observations = await roster.poll(tier, signal);
-      const found = mergeNodeObservations(observations, { given, getNodeName });
+      updateNamedAddresses(named, observations);
+      const found = mergeNodeObservations(observations, { given, getNodeName, named });
       const lookupStatus = await queryHosts(found.nodes, tier, signal);
       const slower = slowdown.worst();
-      last = {
+      last = addHistory({
         at,
         profile,
         ...composeTopology({
@@ -83,7 +90,7 @@ export function createRedisObserver(options: RedisObserverOptions): SubjectObser
         }),
         ...(listUnits && { units: listUnits(found.nodes) }),
         ...(isTooSlowFor(profile, slower) && { busy: describeSlowdown(slower) }),
-      };
+      });
       await remember(observations);
       return last;
     },
@@ -93,6 +100,16 @@ export function createRedisObserver(options: RedisObserverOptions): SubjectObser
       slowdown.close();
     },
   };
+}
+
+/**
+ * Remembers which of the known addresses other nodes have reported, so that a server with two addresses keeps its name
+ * when the node that reported it dies.
+ */
+function updateNamedAddresses(named: Set<string>, observations: readonly NodeObservation[]): void {
+  const known = new Set(observations.map(({ address }) => address));
+  for (const { address } of observations.flatMap(({ names }) => names)) named.add(address);
+  for (const address of named) if (!known.has(address)) named.delete(address);
 }
 
 /** Saves node data when it changes. Counters change on every observation, so they do not trigger a write. */

@@ -16,8 +16,10 @@ export function createReplicaSetGrouper(): (copies: readonly ReplicationMember[]
   const ofStream = new Map<string, Target>();
   const ofServer = new Map<Target, Target>();
   return (members) => {
-    // Primaries are handled first, because a replica that has no data yet is assigned to its primary's set.
-    for (const { name, streams, primary } of [...members].sort(comparePrimariesFirst)) {
+    // A server is handled after the one it follows, because a replica without data is assigned to that server's set.
+    const upstreams = new Map(members.map(({ name, primary }) => [name, primary]));
+    const sorted = [...members].sort((a, b) => getDepth(a.name, upstreams) - getDepth(b.name, upstreams));
+    for (const { name, streams, primary } of sorted) {
       const known = streams.map((stream) => ofStream.get(stream)).find((set) => set !== undefined);
       const set = (primary && ofServer.get(primary)) ?? known ?? ofServer.get(name) ?? primary ?? name;
       ofServer.set(name, set);
@@ -27,5 +29,9 @@ export function createReplicaSetGrouper(): (copies: readonly ReplicationMember[]
   };
 }
 
-const comparePrimariesFirst = (a: ReplicationMember, b: ReplicationMember): number =>
-  Number(a.primary !== null) - Number(b.primary !== null);
+/** Counts the servers above one in its replication chain. The limit ends the walk if the servers follow each other. */
+function getDepth(name: Target, upstreams: ReadonlyMap<Target, Target | null>): number {
+  let depth = 0;
+  for (let above = upstreams.get(name); above && depth < upstreams.size; above = upstreams.get(above)) depth += 1;
+  return depth;
+}

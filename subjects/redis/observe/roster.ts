@@ -1,6 +1,7 @@
 import type { Target } from '../../../src/domain/ids.js';
 import type { ObservationTier } from '../../../src/subject/observer.js';
 import type { NodeObservation, NodePoller, StoredNode } from './node.js';
+import { createRemovalTracker } from './removals.js';
 
 export interface RosterOptions {
   /** Addresses from medic.yaml, which are never removed from the list of known nodes. */
@@ -19,30 +20,20 @@ export interface Roster {
   close(): void;
 }
 
-/** Maximum number of discovery rounds. Sentinels report servers, which report further servers. */
-const MAX_DISCOVERY_ROUNDS = 4;
+/** Maximum number of discovery rounds. Sentinels report servers, which report chains of replicas. */
+const MAX_DISCOVERY_ROUNDS = 6;
 /** Maximum number of nodes. A larger deployment cannot be polled every few seconds. */
 const MAX_NODES = 1_000;
-/** A server is considered decommissioned once it has been unresponsive for this long and no node reports it. */
-const FORGOTTEN_AFTER_MS = 24 * 3_600_000;
 
 export function createRoster({ given, kept, createPoller, clock }: RosterOptions): Roster {
   const nodes = new Map<string, NodePoller>();
   const meet = (address: string) => {
-    if (nodes.has(address) || nodes.size >= MAX_NODES || !/^\S+:\d+$/.test(address)) return;
+    if (nodes.has(address) || nodes.size >= MAX_NODES || !/^\S+:[1-9]\d*$/.test(address)) return;
     nodes.set(address, createPoller(kept.find((one) => one.address === address) ?? buildUnknownNode(address)));
   };
   for (const address of [...given, ...kept.map((one) => one.address)]) meet(address);
 
-  function forget(observations: readonly NodeObservation[]): void {
-    const named = new Set([...given, ...observations.flatMap(({ names }) => names.map((one) => one.address))]);
-    for (const { address, reach } of observations) {
-      if (named.has(address) || reach.kind !== 'silent') continue;
-      if (clock() - Date.parse(reach.since) < FORGOTTEN_AFTER_MS) continue;
-      nodes.get(address)?.connection.close();
-      nodes.delete(address);
-    }
-  }
+  const findRemoved = createRemovalTracker({ given, clock });
 
   return {
     node: (address) => nodes.get(address),
@@ -55,7 +46,11 @@ export function createRoster({ given, kept, createPoller, clock }: RosterOptions
         for (const observation of fresh) observations.set(observation.address, observation);
         for (const { address } of fresh.flatMap(({ names }) => names)) meet(address);
       }
-      forget([...observations.values()]);
+      for (const address of findRemoved([...observations.values()])) {
+        nodes.get(address)?.connection.close();
+        nodes.delete(address);
+        observations.delete(address);
+      }
       return [...observations.values()];
     },
     close() {

@@ -3,7 +3,11 @@ import type { MonitoredSet } from '../state.js';
 import { parseReplyPairsList } from './replies.js';
 
 /** A Sentinel's view of one primary, identified by address instead of name. */
-export type MonitoredSetByAddress = Omit<MonitoredSet, 'set' | 'primary'> & { readonly address: string };
+export type MonitoredSetByAddress = Omit<MonitoredSet, 'set' | 'primary' | 'downSentinels' | 'downReplicas'> & {
+  readonly address: string;
+  /** The replicas and the other Sentinels that the Sentinel lists for this primary. */
+  readonly members?: readonly ReportedNode[];
+};
 
 /** Parses the `SENTINEL MASTERS` reply from the Sentinel at `from`. */
 export const parseSentinelMasters = (reply: unknown, from: string): readonly MonitoredSetByAddress[] =>
@@ -28,6 +32,18 @@ export interface ReportedNode {
   readonly isDown: boolean;
   /** Address of the node's primary. Omitted if it has none or that is not reported. */
   readonly follows?: string;
+  /** Set if the node is known to be a Sentinel. */
+  readonly isSentinel?: boolean;
+  /**
+   * True if the report comes from a Sentinel's or a cluster's list of members. Such a list keeps dead nodes until a
+   * person removes them.
+   */
+  readonly isListed?: boolean;
+  /** True if the node is a replica that is acknowledging its primary's replication stream. */
+  readonly isOnline?: boolean;
+  readonly runId?: string;
+  /** For how long a Sentinel has considered the node down. */
+  readonly downMs?: number;
 }
 
 /**
@@ -41,6 +57,10 @@ export const parseReportedNodes = (
   parseReplyPairsList(reply).map((fields) => ({
     address: getReportedAddress(fields, from),
     isDown: isDown(fields.get('flags') ?? ''),
+    isSentinel: /\bsentinel\b/.test(fields.get('flags') ?? ''),
+    isListed: true,
+    runId: fields.get('runid'),
+    downMs: Number(fields.get('s-down-time') ?? 0),
     ...(follows === undefined ? {} : { follows }),
   }));
 

@@ -1,7 +1,7 @@
 import { NOT_AVAILABLE } from '../../../src/domain/diagnosis/evidence.js';
 import { type Instant, instant } from '../../../src/domain/ids.js';
 import { gap, known, type Reading } from '../../../src/domain/monitor/reading.js';
-import { SETTINGS, type SettingChange, type Settings } from '../state.js';
+import { CONTEXT_SETTINGS, SETTINGS, type SettingChange, type Settings } from '../state.js';
 import type { Connection, Reply } from './connection.js';
 import { parseReplyPairs } from './replies.js';
 
@@ -19,7 +19,8 @@ export interface SettingsWatch {
 }
 
 /**
- * Tracks one server's settings. They are read by name, because a pattern would reveal passwords.
+ * Tracks one server's settings. They are read by name, because a pattern would reveal passwords. Of
+ * `masterauth`, only whether it is set is kept.
  *
  * @param first - The previously known settings.
  */
@@ -36,7 +37,8 @@ export function watchSettings(first: Settings | null, startMs: number): Settings
     changes: () => changes,
     async read(connection, { atMs, isDue }) {
       if (!isDue && atMs - readAt < READ_INTERVAL_MS) return;
-      const replies = await Promise.all(SETTINGS.map((name) => connection.send(['CONFIG', 'GET', name])));
+      const names = [...SETTINGS, ...CONTEXT_SETTINGS];
+      const replies = await Promise.all(names.map((name) => connection.send(['CONFIG', 'GET', name])));
       if (replies.some(({ kind }) => kind === 'silence')) return;
       readAt = atMs;
       const at = instant(atMs);
@@ -46,11 +48,17 @@ export function watchSettings(first: Settings | null, startMs: number): Settings
         return;
       }
       hasWorked = true;
-      const now: Settings = Object.fromEntries(values);
+      const now: Settings = Object.fromEntries(values.flatMap(keepSetting));
       changes = listSettingChanges(changes, { was: current.known ? current.value : now, now, at });
       current = known(now, { at, source });
     },
   };
+}
+
+/** Drops settings that were not requested, such as aliases, and reduces the password to whether it is set. */
+function keepSetting([name, value]: readonly [string, string]): readonly (readonly [string, string])[] {
+  if (name === 'masterauth') return [[name, value === '' ? 'no' : 'yes']];
+  return [...SETTINGS, ...CONTEXT_SETTINGS].some((one) => one === name) ? [[name, value]] : [];
 }
 
 const describeReadFailure = (replies: readonly Reply[]): string =>

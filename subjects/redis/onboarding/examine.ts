@@ -1,6 +1,8 @@
 import { type Finding, fix, formatFindingError, ok, unreachable } from '../../../src/domain/finding.js';
 import { formatAddress, parseAddress } from '../../../src/subject/address.js';
 import type { DiscoveryDeps } from '../../../src/subject/onboarding.js';
+import { openSlots } from '../checks/failure-modes/open-slots.js';
+import { FAILURE_MODES } from '../checks/failure-modes.js';
 import { type Connection, createRedisConnection, type RedisAccess } from '../observe/connection.js';
 import { readAccess } from '../open/access.js';
 import { PROFILES } from '../profiles.js';
@@ -36,8 +38,18 @@ export async function examineRedis(settings: RedisSettings, deps: DiscoveryDeps)
     checkVersions(name, state),
     ...(await runConnectionChecks(name, state, access)),
     ...checkPersistence(name, state),
+    ...listCurrentProblems(name, state),
   ];
 }
+
+/** Lists the problems that one sample shows. A slot migration is left out, because one sample cannot tell that it is stuck. */
+const listCurrentProblems = (name: string, state: RedisState): readonly Finding[] =>
+  FAILURE_MODES.filter((mode) => mode !== openSlots).flatMap((mode) =>
+    mode
+      .find(state)
+      .slice(0, 1)
+      .map(({ message, advice }) => fix(`${name} ${mode.check.name}`, `${message}. ${advice}`)),
+  );
 
 function checkServers(name: string, state: RedisState): Finding {
   const silent = [...state.servers, ...state.sentinels].flatMap(({ name: node, reach }) => {

@@ -23,8 +23,8 @@ const REQUIRED_COMMANDS: readonly {
   { right: 'cluster|nodes', words: ['CLUSTER', 'NODES'], for: 'cluster nodes' },
 ];
 
-/** The permission needed for approved or pre-approved repairs. */
-const REPAIR_PERMISSION = '+config|set';
+/** The permissions needed for approved or pre-approved repairs. */
+const REPAIR_PERMISSION = '+config|set +client|kill';
 
 const REQUIRED_PERMISSIONS = REQUIRED_COMMANDS.map(({ right }) => `+${right}`).join(' ');
 

@@ -31,6 +31,7 @@ export async function openRedis(settings: RedisSettings, deps: OpenDeps): Promis
     getNodeName: createNodeNamer(known),
     profile,
     clock: now,
+    isOnDemand: deps.isOnDemand,
     kept: getStoredNodes(await memory.read()),
     saveNodes: memory.write,
     listUnits: (nodes) => mapNodesToUnits(nodes, known),

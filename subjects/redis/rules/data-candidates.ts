@@ -1,17 +1,17 @@
 import type { HttpCall } from '../../../src/domain/diagnosis/query.js';
 import type { Target } from '../../../src/domain/ids.js';
-import type { Assessment, CandidateCause } from '../../../src/subject/diagnosis-rule.js';
-import { open, refuted, supported, undecided } from '../../shared/verdicts/assessment.js';
-import type { CauseName } from '../causes.js';
+import { parseAddress } from '../../../src/subject/address.js';
+import type { CandidateCause } from '../../../src/subject/diagnosis-rule.js';
+import { open, supported, undecided } from '../../shared/verdicts/assessment.js';
+import { clientBuffers } from '../checks/failure-modes/client-buffers.js';
+import { listModeCandidates } from '../checks/failure-modes/failure-mode.js';
 import { buildRedisCall } from '../commands.js';
-import { getProcessCommands } from '../processes.js';
-import { buildSettingTarget, findSettingChange } from '../state/changes.js';
+import { parseClientList } from '../state/clients.js';
 import { formatBytes } from '../state/format.js';
-import { findServer, getLastInfo, listPrimaries } from '../state/lookup.js';
+import { getLastInfo } from '../state/lookup.js';
 import { getWriteRefusal } from '../state/refusals.js';
-import type { RedisState, Server, SettingName } from '../state.js';
-import { buildRestoreSettingRepair } from './repairs.js';
-import { getEvidenceId, getNodeLog, type RedisFacts } from './responses.js';
+import type { RedisState, Server } from '../state.js';
+import { buildServerCandidate, listChangedSettingCandidates, type ServerSignal } from './server-candidate.js';
 
 type RedisCandidate = CandidateCause<RedisState>;
 
@@ -24,176 +24,87 @@ export const listWriteCandidates = (name: Target, state: RedisState): readonly R
     'min-replicas-max-lag',
     'stop-writes-on-bgsave-error',
   ]),
-  buildServerCandidate({ cause: 'memory-full', target: name, section: 'memory' }, (server) => {
-    const { usedBytes, maxBytes } = getLastInfo(server)?.memory ?? { usedBytes: 0, maxBytes: 0 };
-    const isFull = getWriteRefusal(server)?.kind === 'memory' || (server.lately?.evictedKeys ?? 0) > 0;
-    return { isSo: isFull, words: `${formatBytes(usedBytes)} of ${formatBytes(maxBytes)} of memory is in use` };
-  }),
-  buildServerCandidate({ cause: 'replicas-missing', target: name, section: 'replication' }, (server) => ({
-    isSo: getWriteRefusal(server)?.kind === 'replicas',
-    words: `${getLastInfo(server)?.replicas.length ?? 0} replicas connected`,
-  })),
+  // Client buffers can fill the memory before their own check has opened a ticket.
+  ...(hasClientBufferProblem(state, name) ? listModeCandidates(clientBuffers, name, state).slice(0, 1) : []),
+  buildServerCandidate({ cause: 'memory-full', target: name, section: 'memory' }, assessMemory),
+  buildServerCandidate({ cause: 'replicas-missing', target: name, section: 'replication' }, assessReplicaCount),
   buildDiskFailureCandidate(name),
 ];
+
+const hasClientBufferProblem = (state: RedisState, name: Target): boolean =>
+  clientBuffers.find(state).some(({ target }) => target === name);
+
+function assessMemory(server: Server, state: RedisState): ServerSignal {
+  const { usedBytes = 0, maxBytes = 0, policy = 'unknown' } = getLastInfo(server)?.memory ?? {};
+  if (hasClientBufferProblem(state, server.name)) return { isSo: false, words: 'the memory goes to client buffers' };
+  const { keys = 0, expiring = 0 } = getLastInfo(server) ?? {};
+  const evictable = policy.startsWith('volatile')
+    ? `, which can evict only the ${expiring} of ${keys} keys with an expiry`
+    : '';
+  return {
+    isSo: getWriteRefusal(server)?.kind === 'memory' || (server.lately?.evictedKeys ?? 0) > 0,
+    words: `${formatBytes(usedBytes)} of ${formatBytes(maxBytes)} of memory is in use, and maxmemory-policy is ${policy}${evictable}`,
+  };
+}
+
+function assessReplicaCount(server: Server): ServerSignal {
+  const settings = server.settings.known ? server.settings.value : {};
+  const { 'min-replicas-to-write': needed = 'unknown', 'min-replicas-max-lag': lagS = 'unknown' } = settings;
+  return {
+    isSo: getWriteRefusal(server)?.kind === 'replicas',
+    words: `${getLastInfo(server)?.replicas.length ?? 0} replicas connected; min-replicas-to-write is ${needed} and min-replicas-max-lag is ${lagS}`,
+  };
+}
 
 export const listDiskCandidates = (name: Target): readonly RedisCandidate[] => [buildDiskFailureCandidate(name)];
 
 const buildDiskFailureCandidate = (name: Target): RedisCandidate =>
   buildServerCandidate({ cause: 'disk-refuses', target: name, section: 'persistence' }, (server) => {
-    const { isRdbFailing = false, isAofFailing = false } = getLastInfo(server)?.persistence ?? {};
-    const what = isRdbFailing ? "the server's last snapshot failed" : 'the server cannot write its AOF';
+    const { persistence, details } = getLastInfo(server) ?? {};
+    const errors = [
+      ...(persistence?.isRdbFailing ? ["the server's last snapshot failed (rdb_last_bgsave_status:err)"] : []),
+      ...(persistence?.isAofFailing ? ['the server cannot write its AOF (aof_last_write_status:err)'] : []),
+      ...(details?.isAofRewriteFailing ? ['the last AOF rewrite failed (aof_last_bgrewrite_status:err)'] : []),
+    ];
     return {
-      isSo: isRdbFailing || isAofFailing,
-      words: isRdbFailing || isAofFailing ? what : 'the server reports no snapshot or AOF errors',
+      isSo: errors.length > 0,
+      words: errors.join('; ') || 'the server reports no snapshot or AOF errors',
     };
   });
 
 /** Lists the candidate causes for a server that rejects new clients. */
-export const listClientCandidates = (name: Target, state: RedisState): readonly RedisCandidate[] => [
-  ...listChangedSettingCandidates(name, state, ['maxclients']),
-  buildServerCandidate({ cause: 'clients-full', target: name, section: 'clients' }, (server) => {
+export function listClientCandidates(name: Target, state: RedisState): readonly RedisCandidate[] {
+  const listQuery = buildRedisCall(name, 'CLIENT', 'LIST');
+  const full = buildServerCandidate({ cause: 'clients-full', target: name, section: 'clients' }, (server) => {
     const { connected = 0, max = null } = getLastInfo(server)?.clients ?? {};
-    return { isSo: true, words: `${connected} clients connected, limit ${max ?? 'unknown'}` };
-  }),
-];
-
-/**
- * Lists the candidate causes for a replica that is not replicating or keeps repeating full syncs. The sync counts and
- * the relevant settings come from its primary.
- */
-export function listReplicationCandidates(name: Target, state: RedisState): readonly RedisCandidate[] {
-  const primary = listPrimaries(state, findServer(state, name)?.set ?? name)[0]?.name ?? name;
-  const { log } = getProcessCommands(state, name);
-  const resyncs = buildServerCandidate(
-    { cause: 'resync-loop', target: name, by: primary, section: 'stats' },
-    (server) => {
-      const times = server.lately?.fullSyncs ?? 0;
-      return { isSo: times > 1, words: `${primary} recently served ${times} full syncs` };
-    },
-  );
+    return { isSo: true, words: `${connected} clients connected, and maxclients is ${max ?? 'unknown'}` };
+  });
+  const assess: RedisCandidate['assess'] = (facts) => {
+    const response = facts.getResponse(listQuery);
+    const busiest = response?.evidence.exit === 200 ? describeBusiestHost(response.body) : '';
+    const reach = facts.state.servers.find((server) => server.name === name)?.reach;
+    const assessed =
+      reach?.known && reach.value.kind === 'refuses'
+        ? supported(0.85, `the server rejects Medic too: ${reach.value.why} (maxclients)`, { for: [facts.stateId] })
+        : full.assess(facts);
+    if (assessed.status !== 'supported') return assessed;
+    return { ...assessed, because: `${assessed.because}${busiest}` };
+  };
   return [
-    ...listChangedSettingCandidates(primary, state, ['client-output-buffer-limit', 'repl-backlog-size']),
-    {
-      ...resyncs,
-      queries: [...resyncs.queries, log],
-      assess(facts) {
-        const assessed = resyncs.assess(facts);
-        const errorLine = getNodeLog(facts, name).value?.lines.findLast((line) =>
-          /can't|error|fail|closed/i.test(line),
-        );
-        return errorLine
-          ? {
-              ...assessed,
-              because: `${assessed.because}; the replica's log says: ${errorLine.slice(0, MAX_MESSAGE_CHARS)}`,
-            }
-          : assessed;
-      },
-    },
-    buildServerCandidate({ cause: 'replica-cut-off', target: name, section: 'replication' }, ({ info, lately }) => {
-      const link = info.known ? info.value.primary : null;
-      const isCopying = (findServer(state, primary)?.lately ?? lately)?.fullSyncs ?? 0;
-      const linkText = link
-        ? `the replication link to ${link.address} is ${link.isUp ? 'up' : 'down'}`
-        : 'the server is not a replica';
-      return { isSo: link !== null && !link.isUp && isCopying <= 1, words: linkText };
-    }),
+    ...listChangedSettingCandidates(name, state, ['maxclients']),
+    { ...full, queries: [...full.queries, listQuery], assess },
   ];
 }
 
-const MAX_MESSAGE_CHARS = 200;
-
-interface ServerSignal {
-  readonly isSo: boolean;
-  readonly words: string;
+/** Names the host with the most connections in a `CLIENT LIST` reply. */
+function describeBusiestHost(reply: string): string {
+  const counts = new Map<string, number>();
+  const clients = parseClientList(reply);
+  for (const host of clients.map(({ address }) => parseAddress(address).host))
+    counts.set(host, (counts.get(host) ?? 0) + 1);
+  const [busiest] = [...counts].sort((a, b) => b[1] - a[1]);
+  return busiest ? `; ${busiest[1]} of the ${clients.length} listed connections come from ${busiest[0]}` : '';
 }
-
-interface ServerCandidateOptions {
-  readonly cause: CauseName;
-  readonly target: Target;
-  /** The server whose `INFO` is used to assess the cause. If omitted, it is the target itself. */
-  readonly by?: Target;
-  /** The `INFO` section to query. */
-  readonly section: string;
-}
-
-/** Builds a candidate cause that is assessed from a server's own metrics. */
-function buildServerCandidate(
-  { cause: name, target, by = target, section }: ServerCandidateOptions,
-  getSignal: (server: Server) => ServerSignal,
-): RedisCandidate {
-  const infoQuery = buildRedisCall(by, 'INFO', section);
-  return {
-    cause: { class: name, target },
-    claim: `${target}: ${CLAIMS[name] ?? name}`,
-    queries: [infoQuery],
-    assess(facts): Assessment {
-      const server = findServer(facts.state, by);
-      if (!server?.info.known) return open(0.2, `no INFO data from ${by}`);
-      const { isSo, words } = getSignal(server);
-      const evidenceIds = [getEvidenceId(facts, infoQuery), facts.stateId];
-      if (!isSo) return refuted(words, { against: evidenceIds });
-      return hasRelatedSettingChange(facts, name, by)
-        ? open(0.5, `${words}, after a setting was changed`, { for: evidenceIds })
-        : supported(0.85, words, { for: evidenceIds });
-    },
-  };
-}
-
-const CLAIMS: Partial<Record<CauseName, string>> = {
-  'memory-full': 'the data has outgrown the memory limit',
-  'clients-full': 'all client connections are in use',
-  'replicas-missing': 'too few replicas are connected',
-  'replica-cut-off': 'the replica cannot reach its primary',
-  'resync-loop': 'full syncs keep repeating',
-  'disk-refuses': 'the server cannot write its data to disk',
-};
-
-/**
- * For each cause, the settings that produce the same symptoms. If one of them was changed, the change is the better
- * explanation.
- */
-const RELATED_SETTINGS: Partial<Record<CauseName, readonly SettingName[]>> = {
-  'memory-full': ['maxmemory', 'maxmemory-policy'],
-  'clients-full': ['maxclients'],
-  'replicas-missing': ['min-replicas-to-write', 'min-replicas-max-lag'],
-  'resync-loop': ['client-output-buffer-limit', 'repl-backlog-size'],
-};
-
-const hasRelatedSettingChange = ({ state }: RedisFacts, name: CauseName, target: Target): boolean =>
-  (RELATED_SETTINGS[name] ?? []).some(
-    (setting) => findSettingChange(state, buildSettingTarget({ name: target }, setting)) !== null,
-  );
-
-/** Returns a candidate cause for each of the given settings that was changed. */
-const listChangedSettingCandidates = (
-  name: Target,
-  state: RedisState,
-  settings: readonly SettingName[],
-): readonly RedisCandidate[] =>
-  (findServer(state, name)?.changes ?? [])
-    .filter((change) => settings.includes(change.name))
-    .map((change): RedisCandidate => {
-      const target = buildSettingTarget({ name }, change.name);
-      const configQuery = buildRedisCall(name, 'CONFIG', 'GET', change.name);
-      return {
-        cause: { class: 'setting-changed', target },
-        claim: `${change.name} was changed on ${name}`,
-        queries: [configQuery],
-        assess(facts) {
-          const evidenceIds = [getEvidenceId(facts, configQuery), facts.stateId];
-          const now = findSettingChange(facts.state, target);
-          if (!now) return refuted(`${change.name} has its original value`, { against: evidenceIds });
-          return supported(
-            0.9,
-            `${change.name} changed from \`${now.was}\` to \`${now.now}\`, first seen at ${now.at}`,
-            {
-              for: evidenceIds,
-            },
-          );
-        },
-        repair: buildRestoreSettingRepair(target, change),
-      };
-    });
 
 /** Duration from which a command counts as slow. One slow command blocks all others. */
 const SLOW_COMMAND_MICROS = 50_000;

@@ -14,10 +14,10 @@ import { open, refuted, supported, tooEarly, undecided } from '../../shared/verd
 import type { CauseName } from '../causes.js';
 import { buildRedisCall } from '../commands.js';
 import { getProcessCommands } from '../processes.js';
-import { findBestReplica, getFailoverStatus } from '../state/failover.js';
+import { findBestReplica, getFailoverStatus, isPromotable } from '../state/failover.js';
 import { findNode, findServer, listSentinelViews } from '../state/lookup.js';
 import { explainUnsafeStart } from '../state/persistence.js';
-import type { Reachability, RedisState } from '../state.js';
+import type { Reachability, RedisState, Server } from '../state.js';
 import { buildFailoverRepair, buildResumeRepair, buildStartRepair } from './repairs.js';
 import { getEvidenceId, getNodeFacts, getNodeLog, type RedisFacts } from './responses.js';
 
@@ -61,6 +61,9 @@ export function listNodeCandidates(node: Target, state: RedisState): readonly Re
     ),
     candidate('access-refused', `${node} denies Medic access`, (facts) => assessAccess(facts, node)),
     candidate('slow-commands', `a script is blocking clients of ${node}`, (facts) => assessBusy(facts, node)),
+    ...(getLoadedPercent(state, node) === null
+      ? []
+      : [candidate('still-loading', `${node} is loading its data`, (facts) => assessLoading(facts, node))]),
   ];
 }
 
@@ -89,6 +92,7 @@ function buildPrimaryLostCandidate(node: Target, state: RedisState): RedisCandid
     cause: { class: 'primary-lost', target: node },
     claim: `${node} was the primary, and no replica took over`,
     queries: [query],
+    ...(replica && { advice: describeManualFailover(state, replica) }),
     assess: (facts) => {
       const evidenceIds = [facts.stateId, getEvidenceId(facts, query)];
       const failover = getFailoverStatus(facts.state, set);
@@ -104,8 +108,34 @@ function buildPrimaryLostCandidate(node: Target, state: RedisState): RedisCandid
         for: evidenceIds,
       });
     },
-    ...(replica && listSentinelViews(state, set).length > 0 ? { repair: buildFailoverRepair(node, replica.name) } : {}),
+    ...(replica && isPromotable(replica) && listSentinelViews(state, set).length > 0
+      ? { repair: buildFailoverRepair(node, replica.name) }
+      : {}),
   };
+}
+
+/** Says how a person can promote a replica. */
+function describeManualFailover(state: RedisState, replica: Server): string {
+  if (state.cluster !== null)
+    return `Restore the primary, or run CLUSTER FAILOVER FORCE on ${replica.name} (TAKEOVER if most primaries are down).`;
+  const [view] = listSentinelViews(state, replica.set);
+  if (!view)
+    return `Run REPLICAOF NO ONE on ${replica.name}, and point the clients and the other replicas at that server.`;
+  const first = isPromotable(replica) ? '' : `Run CONFIG SET replica-priority 100 on ${replica.name}. `;
+  return `${first}Force a failover with SENTINEL FAILOVER ${view.name} on a Sentinel.`;
+}
+
+function getLoadedPercent(state: RedisState, node: Target): number | null {
+  const info = findServer(state, node)?.info;
+  return info?.known && info.value.isLoading ? (info.value.details?.loadedPercent ?? 0) : null;
+}
+
+function assessLoading({ state, stateId }: RedisFacts, node: Target): Assessment {
+  const percent = getLoadedPercent(state, node);
+  if (percent === null) return refuted('the server is not loading data', { against: [stateId] });
+  return supported(0.97, `${node} has loaded ${percent}% of its data and rejects commands with LOADING`, {
+    for: [stateId],
+  });
 }
 
 function assessCrashLoop(facts: RedisFacts, node: Target): Assessment {
@@ -157,8 +187,20 @@ function assessWithoutHost(
 ): Assessment {
   if (assessed.status !== 'open' || !assessed.because.includes(NOT_AVAILABLE)) return assessed;
   const reach = findNode(state, node)?.reach;
+  const isListening = reach?.known && reach.value.kind !== 'silent';
+  if (isListening) return refuted(`${node} responds to Medic`, { against: [stateId] });
   const isRefused = reach?.known && reach.value.kind === 'silent' && reach.value.why === 'connection refused';
   if (isRefused && CAUSES_WHILE_LISTENING.includes(name))
     return refuted(`${node} refuses connections, so no process is listening on its port`, { against: [stateId] });
-  return undecided("this cause can only be checked on the node's host", `the process and log of ${node} on its host`);
+  const removal = describeRemoval(state);
+  return undecided(
+    "this cause can only be checked on the node's host",
+    `the process and log of ${node} on its host${removal}`,
+  );
+}
+
+/** Says how a node that is gone for good is removed from the lists that Medic discovers nodes from. */
+function describeRemoval({ cluster, sentinels }: RedisState): string {
+  if (cluster !== null) return ' (if the node is gone for good, run CLUSTER FORGET on every other node)';
+  return sentinels.length > 0 ? ' (if the node is gone for good, run SENTINEL RESET on each Sentinel)' : '';
 }

@@ -1,6 +1,8 @@
 import type { Target } from '../../../src/domain/ids.js';
 import type { RepairPlan } from '../../../src/subject/diagnosis-rule.js';
-import { getTargetServer, getTargetSetting } from '../state/changes.js';
+import { describeBufferLimit, type ReplicaBufferLimit } from '../state/buffer-limit.js';
+import { buildSettingTarget, getTargetServer, getTargetSetting } from '../state/changes.js';
+import { formatBytes } from '../state/format.js';
 import type { SettingChange } from '../state.js';
 
 export const buildStartRepair = (node: Target): RepairPlan => ({
@@ -25,6 +27,20 @@ export const buildFailoverRepair = (primary: Target, replica: Target): RepairPla
   effect: 'a replica becomes the primary, and clients that use Sentinel discover the new primary',
   risk: `recent writes that ${primary} had not yet replicated are lost`,
   steps: [{ kind: 'action', action: 'fail-over', target: primary }],
+});
+
+export const buildRaiseBufferRepair = (name: Target, limit: ReplicaBufferLimit): RepairPlan => ({
+  title: `raise the output buffer limit for replicas on ${name} to ${describeBufferLimit(limit)}`,
+  wouldHaveRefuted: 'no repeated full syncs, or too few writes to fill the buffer',
+  effect: 'the writes during a full sync fit in the buffer, so the sync can finish',
+  risk: `${name} can use up to ${formatBytes(limit.hardBytes)} more memory for a slow replica; the configuration file is not modified`,
+  steps: [
+    {
+      kind: 'action',
+      action: 'raise-replica-buffer',
+      target: buildSettingTarget({ name }, 'client-output-buffer-limit'),
+    },
+  ],
 });
 
 export const buildRestoreSettingRepair = (target: Target, { was, now }: SettingChange): RepairPlan => ({

@@ -1,6 +1,17 @@
 import type { Target } from '../../../src/domain/ids.js';
 import type { RedisState, Server } from '../state.js';
-import { getAgeMs, getLastInfo, getLimits, listPrimaries, listSentinelViews, listServersInSet } from './lookup.js';
+import { getLinkDownMs } from './durations.js';
+import {
+  getAgeMs,
+  getLastInfo,
+  getLimits,
+  isResponding,
+  isUnresponsive,
+  listPrimaries,
+  listSentinelViews,
+  listServersInSet,
+} from './lookup.js';
+import { canElectLeader, describeVotes, listAllSentinelViews } from './sentinel-votes.js';
 
 /** The failover status of a replica set. */
 export type FailoverStatus =
@@ -21,18 +32,58 @@ export function getFailoverStatus(state: RedisState, set: Target): FailoverStatu
   if (listPrimaries(state, set).length > 0) return { kind: 'none' };
   const servers = listServersInSet(state, set);
   if (servers.length === 1) return { kind: 'by-hand', why: 'the primary has no replica that could take over' };
-  const silentMs = Math.max(0, ...servers.map((server) => getUnresponsiveMs(state, server)));
+  const silentMs = getOutageMs(state, servers);
   const [watched] = listSentinelViews(state, set);
   const { failoverMs } = getLimits(state);
   if (watched) {
     const isInProgress = watched.flags.includes('failover_in_progress');
     const dueMs = watched.downAfterMs + (isInProgress ? watched.failoverTimeoutMs : failoverMs);
-    const why = `Sentinel monitors the primary as ${watched.name} and fails over after ${watched.downAfterMs / 1_000} s without a response`;
+    const usual = `Sentinel monitors the primary as ${watched.name} and fails over after ${watched.downAfterMs / 1_000} s without a response`;
+    const obstacle = findFailoverObstacle(state, set);
+    const why = obstacle ? `${usual}, but ${obstacle}` : usual;
     return { kind: silentMs < dueMs ? 'awaited' : 'overdue', why };
   }
-  if (state.cluster !== null)
-    return { kind: silentMs < failoverMs ? 'awaited' : 'overdue', why: 'Redis Cluster fails over automatically' };
+  if (state.cluster !== null) {
+    const timeoutsMs = servers.map(({ settings }) =>
+      Number((settings.known && settings.value['cluster-node-timeout']) || 0),
+    );
+    const dueMs = Math.max(failoverMs, 2 * Math.max(...timeoutsMs));
+    const obstacle = findFailoverObstacle(state, set);
+    const why = `Redis Cluster fails over automatically${obstacle ? `, but ${obstacle}` : ''}`;
+    return { kind: silentMs < dueMs ? 'awaited' : 'overdue', why };
+  }
   return { kind: 'by-hand', why: 'no known Sentinel monitors the primary' };
+}
+
+/** Returns for how long a set has had no primary. If every server responds as a replica, their links tell. */
+function getOutageMs(state: RedisState, servers: readonly Server[]): number {
+  const silent = servers.filter(isUnresponsive);
+  if (silent.length === 0) return Math.max(0, ...servers.map((server) => getLinkDownMs(state, server)));
+  const primaries = silent.filter((server) => getLastInfo(server)?.role !== 'replica' && server.upstream === undefined);
+  // A node that died earlier says nothing about this outage, so the primary that died last counts.
+  return Math.min(...(primaries.length > 0 ? primaries : silent).map((server) => getUnresponsiveMs(state, server)));
+}
+
+/** Checks whether a server's settings allow an automatic promotion. Settings that cannot be read count as defaults. */
+export function isPromotable({ settings }: Server): boolean {
+  const values = settings.known ? settings.value : {};
+  return values['replica-priority'] !== '0' && values['cluster-replica-no-failover'] !== 'yes';
+}
+
+/** Returns what prevents an automatic failover, or `null` if Medic sees no obstacle. */
+function findFailoverObstacle(state: RedisState, set: Target): string | null {
+  const replicas = listServersInSet(state, set).filter(isResponding);
+  if (replicas.length > 0 && !replicas.some(isPromotable))
+    return `every replica has ${state.cluster ? 'cluster-replica-no-failover yes' : 'replica-priority 0'}`;
+  const views = listAllSentinelViews(state).filter((view) => view.set === set);
+  const [first] = views;
+  if (first && !views.some(canElectLeader)) return `only ${describeVotes(first)}`;
+  if (first && views.every(({ sentinel }) => sentinel.isTilted)) return 'every Sentinel is in TILT mode';
+  const owners = state.cluster?.known ? state.cluster.value.nodes.filter(({ slots }) => slots > 0) : [];
+  const voters = owners.filter(({ isFailing }) => !isFailing).length;
+  return owners.length > 0 && voters <= owners.length / 2
+    ? `only ${voters} of ${owners.length} primaries can vote, which is not a majority`
+    : null;
 }
 
 const getUnresponsiveMs = (state: RedisState, { reach }: Server): number =>
@@ -40,13 +91,16 @@ const getUnresponsiveMs = (state: RedisState, { reach }: Server): number =>
 
 /**
  * Returns the usable replica with the highest replication offset, which is the most likely to have all of its primary's
- * data.
+ * data. Replicas that may be promoted automatically come first.
  */
 export function findBestReplica(state: RedisState, set: Target): Server | null {
   const able = listServersInSet(state, set).filter(
     ({ info }) =>
       info.known && info.value.role === 'replica' && !info.value.isLoading && !info.value.primary?.isSyncing,
   );
+  const getRank = (server: Server) => Number(isPromotable(server));
   const getReplicationOffset = (server: Server) => getLastInfo(server)?.primary?.offset ?? 0;
-  return [...able].sort((a, b) => getReplicationOffset(b) - getReplicationOffset(a))[0] ?? null;
+  return (
+    [...able].sort((a, b) => getRank(b) - getRank(a) || getReplicationOffset(b) - getReplicationOffset(a))[0] ?? null
+  );
 }

@@ -6,6 +6,8 @@ import type { MonitoredSet, Reachability, RedisState, Sentinel, Server, ServerIn
 
 export const getLimits = ({ profile }: RedisState): RedisLimits => PROFILES[profile].limits;
 
+export const getSampleMs = ({ profile }: RedisState): number => PROFILES[profile].watch.sampleMs;
+
 export const findServer = ({ servers }: RedisState, name: Target): Server | null =>
   servers.find((server) => server.name === name) ?? null;
 
@@ -45,6 +47,13 @@ export const listPrimaries = (state: RedisState, set: Target): readonly Server[]
 /** Returns the Sentinels' views of a set. The list is empty if no Sentinel monitors it. */
 export const listSentinelViews = ({ sentinels }: RedisState, set: Target): readonly MonitoredSet[] =>
   sentinels.flatMap(({ watched }) => (watched.known ? watched.value.filter((one) => one.set === set) : []));
+
+/**
+ * Keeps the nodes whose hosts Medic cannot access. Such nodes can share a ticket, whereas the others need their own so
+ * that their repairs do not wait for each other.
+ */
+export const listWithoutHostAccess = ({ units }: RedisState, names: readonly Target[]): readonly Target[] =>
+  units ? names.filter((name) => !units.some(({ node }) => node === name)) : [];
 
 /** Returns the milliseconds from `then` to the time of the cluster state. */
 export const getAgeMs = ({ at }: RedisState, then: Instant): number => Date.parse(at) - Date.parse(then);

@@ -25,6 +25,8 @@ export function getWriteRefusal(server: Server): RefusedWrites | null {
       words: `${formatBytes(memory.usedBytes)} of ${formatBytes(memory.maxBytes)} of memory is in use (OOM)`,
     };
   const isStopped = persistence.isRdbFailing && set['stop-writes-on-bgsave-error'] === 'yes' && set.save !== '';
+  if (persistence.isAofOn && persistence.isAofFailing)
+    return { kind: 'snapshot', words: 'the server cannot write its AOF (MISCONF)' };
   if (isStopped || (got && got.MISCONF > 0))
     return { kind: 'snapshot', words: 'the server cannot write snapshots (MISCONF)' };
   const needed = Number(set['min-replicas-to-write'] ?? 0);

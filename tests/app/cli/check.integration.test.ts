@@ -57,7 +57,10 @@ it('lists the values of a real Redis, runs checks on it, and tests them on what 
     await redis.send('MSET', 'a', '1', 'b', '2');
     expect(await check('values', 'db0.KEYS')).toMatchObject({
       code: 0,
-      value: [{ role: 'primary', source: 'info', values: [{ expression: 'info.db0.keys', value: '2' }] }],
+      value: [
+        { role: 'primary', source: 'info', values: [{ expression: 'info.db0.keys', value: '2' }] },
+        { source: 'server', values: [] },
+      ],
     });
     const saved = join(folder, 'recorded.test.yaml');
     expect(await check('run', '--interval', '50ms', '--save', saved)).toMatchObject({

@@ -64,6 +64,18 @@ describe('the Redis command classifier', () => {
     });
   });
 
+  it.each([
+    ['CLIENT KILL ID 7', { kind: 'mutate', influence: { touches: ['cache-1'], takesAway: [] }, reversible: true }],
+    ['CLIENT KILL TYPE normal', { kind: 'mutate', reversible: false }],
+    ['SENTINEL RESET cache', { kind: 'mutate', restorative: true }],
+    ['SENTINEL RESET *', { kind: 'forbidden' }],
+    ['SENTINEL RESET cach[e]', { kind: 'forbidden' }],
+    ['SENTINEL RESET cache other', { kind: 'forbidden' }],
+  ])('allows only the narrow form of a repair: %s', (command, expected) => {
+    expect(classifyRedisCommand(command.split(' '), 'cache-1')).toMatchObject(expected);
+    expect(getCallKind(shellCall('redis-cli SENTINEL RESET cache'))).toBe('forbidden');
+  });
+
   it('treats a pattern that could match a password setting as a password query', () => {
     for (const pattern of ['r*', '*', 'master*', 'tls-*'])
       expect(getCallKind(buildRedisCall('cache-1', 'CONFIG', 'GET', pattern))).toBe(

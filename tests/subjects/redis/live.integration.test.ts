@@ -27,6 +27,9 @@ const listFailures = (state: RedisState): readonly string[] =>
 const isKnown = (state: RedisState, name: string): boolean =>
   REDIS.checks.find((healthCheck) => healthCheck.name === name)?.check(state).known ?? false;
 
+const countLinks = ({ servers }: RedisState): number =>
+  servers.filter(({ info }) => info.known && info.value.primary?.isUp).length;
+
 const unresponsiveViolation = ({ address }: TestServer): string => `answers ${address}`;
 
 /** Simulates the process status that the host would report. A killed server is reported as crashed. */
@@ -64,7 +67,9 @@ describe('the observer of a real Redis', () => {
           async () => {
             const state = await observe('placement');
             const isRead = state.servers.every(({ settings }) => settings.known);
-            return state.servers.length === 2 && isRead && listFailures(state).length === 0 ? state : undefined;
+            return state.servers.length === 2 && isRead && countLinks(state) === 1 && listFailures(state).length === 0
+              ? state
+              : undefined;
           },
           WAIT_OPTIONS,
         );
@@ -258,7 +263,9 @@ describe('the observer of a real Redis', () => {
           listFailures(await observe('vitals')).includes(`slots-covered ${owner.address}`) ? true : undefined;
         const whole = async () => {
           const state = await observe('vitals');
-          return state.servers.length === 4 && listFailures(state).length === 0 ? true : undefined;
+          return state.servers.length === 4 && countLinks(state) === 1 && listFailures(state).length === 0
+            ? true
+            : undefined;
         };
         await until('all is well', whole, WAIT_OPTIONS);
         first.process.kill('SIGKILL');

@@ -1,0 +1,66 @@
+import type { RepairPlan } from '../../../../src/subject/diagnosis-rule.js';
+import { buildClientTarget } from '../../actions/disconnect-client.js';
+import { buildRedisCall } from '../../commands.js';
+import { hasLargeClientBuffers } from '../../state/client-memory.js';
+import { formatBytes } from '../../state/format.js';
+import type { ClientBuffer, Server, ServerInfo } from '../../state.js';
+import { type FailureMode, formatList, type Problem } from './failure-mode.js';
+
+/** A client is named if it has this share of all client memory. */
+const MIN_CLIENT_SHARE = 0.2;
+
+/** Detects memory that goes to client buffers instead of data, usually because a client has stopped reading. */
+export const clientBuffers: FailureMode = {
+  check: { name: 'client-memory', title: 'client buffers leave room for the data', explains: ['memory-nearly-full'] },
+  cause: { name: 'client-buffers', title: 'client buffers are using up the memory' },
+  reads: 'servers',
+  find: ({ servers }) =>
+    servers.flatMap((server) =>
+      server.info.known && hasLargeClientBuffers(server.info.value) ? findProblem(server, server.info.value) : [],
+    ),
+};
+
+function findProblem(server: Server, { memory, details, clients }: ServerInfo): readonly Problem[] {
+  const { name, largestClients, lately } = server;
+  const clientBytes = details?.clientBytes ?? 0;
+  const listed = largestClients?.known ? largestClients.value : [];
+  const culprits = listed.filter(({ totalBytes }) => totalBytes >= MIN_CLIENT_SHARE * clientBytes);
+  const isHarmful = (lately?.evictedKeys ?? 0) + (lately?.refused.OOM ?? 0) > 0;
+  // Thousands of ordinary connections also add up, which is a fault only once keys are evicted or writes fail.
+  if (culprits.length === 0 && !isHarmful) return [];
+  const total =
+    memory.maxBytes > 0 ? `maxmemory of ${formatBytes(memory.maxBytes)}` : `${formatBytes(memory.usedBytes)} in use`;
+  const holders =
+    culprits.length > 0 ? formatList(culprits.map(describeClient), '; ') : `${clients.connected} clients are connected`;
+  const first =
+    culprits.length > 0
+      ? `Disconnect the client with CLIENT KILL ID ${culprits[0]?.id}`
+      : 'Find the largest clients with CLIENT LIST';
+  return [
+    {
+      target: name,
+      severity: 'high',
+      message: `client buffers use ${formatBytes(clientBytes)} of the ${total} on ${name}: ${holders}`,
+      advice: `${first}. More memory would not help. To prevent this, set client-output-buffer-limit for that class of clients, or maxmemory-clients`,
+      query: buildRedisCall(name, 'INFO', 'clients'),
+      ...(culprits.length > 0 && { repair: buildDisconnectRepair(server, culprits) }),
+    },
+  ];
+}
+
+function describeClient({ id, address, name, kind, outputBytes, totalBytes }: ClientBuffer): string {
+  const buffer = outputBytes >= totalBytes / 2 ? 'an output buffer' : 'buffered commands';
+  return `the ${kind} client ${id} at ${address}${name && ` (${name})`} has ${buffer} of ${formatBytes(totalBytes)}`;
+}
+
+const buildDisconnectRepair = (server: Server, clients: readonly ClientBuffer[]): RepairPlan => ({
+  title: `disconnect ${clients.map(({ kind, address }) => `the ${kind} client at ${address}`).join(' and ')} from ${server.name}`,
+  wouldHaveRefuted: 'small client buffers',
+  effect: 'the buffer is freed at once; evicted keys do not come back',
+  risk: 'the client loses the replies that it has not read, and may reconnect and do the same again',
+  steps: clients.map(({ id }) => ({
+    kind: 'action',
+    action: 'disconnect-client',
+    target: buildClientTarget(server, id),
+  })),
+});

@@ -1,0 +1,127 @@
+import type { HttpCall } from '../../../../src/domain/diagnosis/query.js';
+import type { Target } from '../../../../src/domain/ids.js';
+import type { Severity } from '../../../../src/domain/monitor/violation.js';
+import type { CandidateCause, RepairPlan } from '../../../../src/subject/diagnosis-rule.js';
+import type { HealthCheck } from '../../../../src/subject/health-check.js';
+import { open, refuted, supported } from '../../../shared/verdicts/assessment.js';
+import { broken, checkEach, type Finding, PASSED, unknownWithout } from '../../../shared/verdicts/check.js';
+import { getDurationMs, predatesMedic } from '../../state/durations.js';
+import { getSampleMs } from '../../state/lookup.js';
+import type { RedisState } from '../../state.js';
+
+/** The target of a problem that belongs to no single node. */
+export const CLUSTER: Target = 'cluster';
+
+/** A failure whose detection also identifies its cause. Its health check and its diagnosis rule are built from `find`. */
+export interface FailureMode {
+  /** The name of the health check, and what is true while the check passes. */
+  readonly check: Pick<HealthCheck<RedisState>, 'name' | 'title' | 'explains'>;
+  /** The name of the cause class, and what is true while the cause exists. */
+  readonly cause: { readonly name: string; readonly title: string };
+  /** The nodes whose responses `find` needs. */
+  readonly reads: 'servers' | 'sentinels';
+  /** Lists the problems in one cluster state, however briefly they have existed. The most important comes first. */
+  find(state: RedisState): readonly Problem[];
+}
+
+export interface Problem {
+  readonly target: Target;
+  readonly severity: Severity;
+  /** What is wrong, with the deciding values. */
+  readonly message: string;
+  /** What a person could do next. */
+  readonly advice: string;
+  /** A read-only command whose reply shows the problem. */
+  readonly query: HttpCall;
+  /** Set if the state is normal while it is brief. It must then last this many samples under the same `id`. */
+  readonly lasts?: { readonly samples: number; readonly id: string };
+  readonly repair?: RepairPlan;
+  /** Other nodes whose violations belong on the same ticket. */
+  readonly involves?: readonly Target[];
+}
+
+export const getProblemKey = ({ check }: FailureMode, { lasts }: Problem): string => `${check.name} ${lasts?.id ?? ''}`;
+
+const hasLasted = (mode: FailureMode, problem: Problem, state: RedisState): boolean =>
+  state.history?.isOnDemand === true ||
+  getDurationMs(state, getProblemKey(mode, problem)) >= (problem.lasts?.samples ?? 0) * getSampleMs(state);
+
+/** Returns a target's first problem that has lasted long enough, or else its first problem. */
+function findLeadingProblem(mode: FailureMode, state: RedisState, problems: readonly Problem[], target: Target | null) {
+  const own = problems.filter((problem) => problem.target === target);
+  return own.find((problem) => hasLasted(mode, problem, state)) ?? own[0];
+}
+
+export const buildModeCheck = (mode: FailureMode): HealthCheck<RedisState> => ({
+  ...mode.check,
+  use: 'files',
+  optional: true,
+  check(state) {
+    const problems = mode.find(state);
+    const readings = new Map(
+      state[mode.reads].map((node) => [node.name, 'info' in node ? node.info : node.watched] as const),
+    );
+    const hasData = readings.size === 0 || [...readings.values()].some(({ known }) => known);
+    const names = new Set([...(hasData ? [CLUSTER] : []), ...readings.keys(), ...problems.map(({ target }) => target)]);
+    const result = checkEach(
+      mode.check.name,
+      [...names].map((name) => ({ name })),
+      ({ name }): Finding => {
+        const own = problems.filter(({ target }) => target === name);
+        const lasting = own.find((problem) => hasLasted(mode, problem, state));
+        if (lasting) return broken(lasting.severity, lasting.message);
+        // A restart of Medic resets the timers, which must not clear the ticket of a problem that is still there.
+        if (own.some((problem) => predatesMedic(state, getProblemKey(mode, problem))))
+          return { kind: 'unknown', unavailable: true };
+        const reading = readings.get(name);
+        return reading && !reading.known ? unknownWithout(reading) : PASSED;
+      },
+    );
+    const failures = result.broken.map((failure) => {
+      const { advice, involves } = findLeadingProblem(mode, state, problems, failure.target) ?? {};
+      return { ...failure, advice: `${advice}.`, involves };
+    });
+    return { ...result, broken: failures };
+  },
+});
+
+/** Lists the failure mode's cause, and the alternative that the problem was brief and has gone. */
+export function listModeCandidates(
+  mode: FailureMode,
+  target: Target,
+  state: RedisState,
+): readonly CandidateCause<RedisState>[] {
+  const findProblem = (seen: RedisState) => findLeadingProblem(mode, seen, mode.find(seen), target);
+  const first = findProblem(state);
+  const queries = first ? [first.query] : [];
+  return [
+    {
+      cause: { class: mode.cause.name, target },
+      claim: mode.cause.title,
+      ...(first && { advice: `${first.advice}.` }),
+      queries,
+      assess({ state: seen, stateId, getResponse }) {
+        const problem = findProblem(seen);
+        if (!problem) return refuted('the latest sample does not show this problem', { against: [stateId] });
+        const evidenceIds = [getResponse(problem.query)?.evidence.id ?? null, stateId];
+        return supported(0.95, problem.message, { for: evidenceIds });
+      },
+      ...(first?.repair && { repair: first.repair }),
+    },
+    {
+      cause: { class: 'brief-state', target },
+      claim: 'the state was brief and has ended by itself',
+      queries,
+      assess: ({ state: seen, stateId }) =>
+        findProblem(seen)
+          ? refuted('the latest sample still shows the problem', { against: [stateId] })
+          : open(0.3, 'the latest sample does not show the problem', { for: [stateId] }),
+    },
+  ];
+}
+
+const MAX_NAMES = 4;
+
+/** Joins the first few items, and says how many are left out. */
+export const formatList = (items: readonly string[], separator = ', '): string =>
+  items.slice(0, MAX_NAMES).join(separator) + (items.length > MAX_NAMES ? ` and ${items.length - MAX_NAMES} more` : '');

@@ -1,0 +1,42 @@
+import { buildRedisCall } from '../../commands.js';
+import { getLastInfo } from '../../state/lookup.js';
+import type { OpenSlot, RedisState, Server } from '../../state.js';
+import { CLUSTER, type FailureMode, formatList, type Problem } from './failure-mode.js';
+
+/** A slot that stays open for 30 s while no keys move has been abandoned. */
+const IDLE_SAMPLES = 6;
+/** Even a very large slot moves within 30 minutes. */
+const BUSY_SAMPLES = 360;
+
+/** Detects a slot migration that was started and never finished. */
+export const openSlots: FailureMode = {
+  check: { name: 'slots-settled', title: 'every slot migration finishes' },
+  cause: { name: 'migration-stuck', title: 'a slot migration was started and not finished' },
+  reads: 'servers',
+  find(state) {
+    const all = state.servers.flatMap((server) =>
+      (server.clusterView?.openSlots ?? []).map((open) => ({ server, open })),
+    );
+    return all.map(({ server, open }): Problem => {
+      const isMoving = isSourceSendingKeys(state, server, open);
+      const sides = all.filter((one) => one.open.slot === open.slot).map((one) => describeSide(one.server, one.open));
+      const others = new Set(all.map((one) => one.open.slot)).size - 1;
+      return {
+        target: CLUSTER,
+        severity: 'medium',
+        message: `the migration of slot ${open.slot} ${isMoving ? 'has not finished' : 'is stuck, and no keys are moving'}: the slot is open and ${formatList(sides, ' and ')}${others > 0 ? `; other open slots: ${others}` : ''}`,
+        advice: `Commands with several keys in that slot can fail with TRYAGAIN, and no other resharding can start. If no resharding is running, finish the migration with \`redis-cli --cluster fix ${server.address}\``,
+        query: buildRedisCall(server.name, 'CLUSTER', 'NODES'),
+        lasts: { samples: isMoving ? BUSY_SAMPLES : IDLE_SAMPLES, id: `${open.slot} ${isMoving}` },
+      };
+    });
+  },
+};
+
+const describeSide = ({ name }: Server, { direction, peer }: OpenSlot): string =>
+  `${direction} on ${name} (${direction === 'migrating' ? 'to' : 'from'} ${peer})`;
+
+function isSourceSendingKeys({ servers }: RedisState, server: Server, { direction, peer }: OpenSlot): boolean {
+  const source = direction === 'migrating' ? server : servers.find(({ address }) => address === peer);
+  return source !== undefined && getLastInfo(source)?.details?.isMigrating === true;
+}

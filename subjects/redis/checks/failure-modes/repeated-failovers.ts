@@ -1,0 +1,43 @@
+import { buildRedisCall } from '../../commands.js';
+import { listEvents } from '../../state/durations.js';
+import { findServer, listReplicaSets, listSentinelViews } from '../../state/lookup.js';
+import { CLUSTER, type FailureMode, formatList, type Problem } from './failure-mode.js';
+
+const WINDOW_MINUTES = 15;
+/** Maintenance takes two failovers: one away from the primary and one back. */
+const MAX_FAILOVERS = 2;
+
+/** Detects a primary role that keeps moving. Each failover drops connections and can lose writes. */
+export const repeatedFailovers: FailureMode = {
+  check: {
+    name: 'stable-primary',
+    title: 'the primary does not keep changing',
+    explains: ['writes-to-replica', 'syncs-once'],
+  },
+  cause: { name: 'failover-loop', title: 'failovers keep repeating' },
+  reads: 'servers',
+  find(state) {
+    const all = listEvents(state, 'failover', WINDOW_MINUTES * 60_000);
+    return listReplicaSets(state).flatMap((set): Problem[] => {
+      const failovers = all.filter((event) => event.set === set);
+      const last = failovers.at(-1);
+      if (!last || failovers.length <= MAX_FAILOVERS) return [];
+      const [view] = listSentinelViews(state, set);
+      const settings = findServer(state, last.server)?.settings;
+      const nodeTimeout = state.cluster && settings?.known ? settings.value['cluster-node-timeout'] : undefined;
+      const [setting, valueMs] = view
+        ? ['down-after-milliseconds', view.downAfterMs]
+        : ['cluster-node-timeout', nodeTimeout];
+      const threshold = valueMs === undefined ? '' : `; ${setting} is ${valueMs}`;
+      return [
+        {
+          target: CLUSTER,
+          severity: 'high',
+          message: `repeated failovers: the primary of ${view?.name ?? set} changed ${failovers.length} times in ${WINDOW_MINUTES} minutes (to ${formatList(failovers.map(({ server }) => server))})${threshold}`,
+          advice: `Look for what makes each primary stop responding, such as slow commands (SLOWLOG GET), forks or restarts${threshold && `. If those pauses are expected, raise ${setting} above them`}`,
+          query: buildRedisCall(last.server, 'SLOWLOG', 'GET', '32'),
+        },
+      ];
+    });
+  },
+};

@@ -1,0 +1,66 @@
+import type { Target } from '../../../../src/domain/ids.js';
+import { buildRedisCall } from '../../commands.js';
+import { findServer, isResponding } from '../../state/lookup.js';
+import { listAllSentinelViews, type SentinelView } from '../../state/sentinel-votes.js';
+import type { RedisState } from '../../state.js';
+import { CLUSTER, type FailureMode, formatList, type Problem } from './failure-mode.js';
+
+/** A Sentinel notices within seconds that a server is back. */
+const RECONNECT_SAMPLES = 6;
+
+/** Detects Sentinels that consider a working server down, because of a wrong password or address. */
+export const sentinelCutOff: FailureMode = {
+  check: { name: 'sentinels-connected', title: 'the Sentinels can reach every working server' },
+  cause: { name: 'sentinel-cut-off', title: 'a Sentinel cannot reach or log in to a working server' },
+  reads: 'sentinels',
+  find(state) {
+    const views = listAllSentinelViews(state);
+    const servers = new Set(views.flatMap(listDownServers));
+    return [...servers]
+      .filter((server) => isWorking(state, server))
+      .flatMap((server) =>
+        buildProblem(
+          state,
+          server,
+          views.filter((view) => listDownServers(view).includes(server)),
+        ),
+      );
+  },
+};
+
+const listDownServers = ({ flags, primary, downReplicas = [] }: SentinelView): readonly Target[] => [
+  ...(flags.includes('s_down') ? [primary] : []),
+  ...downReplicas,
+];
+
+/** Checks whether a server responds to Medic, or else is a replica that its primary reports as online. */
+function isWorking(state: RedisState, name: Target): boolean {
+  const server = findServer(state, name);
+  if (!server) return false;
+  if (server.reach.known) return isResponding(server);
+  return state.servers.some(
+    ({ info }) =>
+      info.known && info.value.replicas.some((one) => one.address === server.address && one.state === 'online'),
+  );
+}
+
+function buildProblem(state: RedisState, server: Target, views: readonly SentinelView[]): readonly Problem[] {
+  const [view] = views;
+  if (!view) return [];
+  const isPrimary = view.primary === server;
+  const rejected = findServer(state, server)?.lately?.authFailures ?? 0;
+  const consequence = isPrimary ? `the primary ${server} down` : `the replica ${server} down and would not promote it`;
+  return [
+    {
+      target: CLUSTER,
+      severity: isPrimary ? 'high' : 'medium',
+      message: `the Sentinels at ${formatList(views.map(({ sentinel }) => sentinel.name))} consider ${consequence}, although that server is working`,
+      advice:
+        rejected > 0
+          ? `${server} recently rejected ${rejected} commands for a missing or wrong password. Correct it with SENTINEL SET ${view.name} auth-pass`
+          : `Check that the Sentinels can connect to that address (behind NAT, set replica-announce-ip and replica-announce-port), and check auth-pass for ${view.name}`,
+      query: buildRedisCall(view.sentinel.name, 'SENTINEL', isPrimary ? 'MASTER' : 'REPLICAS', view.name),
+      lasts: { samples: RECONNECT_SAMPLES, id: server },
+    },
+  ];
+}

@@ -1,0 +1,74 @@
+import type { Target } from '../../../../src/domain/ids.js';
+import { formatCountWithNoun } from '../../../../src/domain/render/format-values.js';
+import { buildRedisCall } from '../../commands.js';
+import { findServer, getLastInfo, listPrimaries, listReplicaSets, listSentinelViews } from '../../state/lookup.js';
+import { groupViewsByName } from '../../state/sentinel-votes.js';
+import type { RedisState } from '../../state.js';
+import { CLUSTER, type FailureMode, formatList, type Problem } from './failure-mode.js';
+
+/** After a failover, Sentinel takes up to 20 s to spread the news and to turn the old primary into a replica. */
+const SETTLE_SAMPLES = 6;
+
+const ADVICE =
+  'Choose the primary whose data stays, and save the data of the others with BGSAVE, because they lose their own writes. Then run REPLICAOF on the others';
+
+/** Detects several primaries for the same data. Only a person can choose whose writes are kept. */
+export const splitBrain: FailureMode = {
+  check: { name: 'one-primary', title: 'each replica set has only one primary' },
+  cause: { name: 'split-brain', title: 'several servers act as the primary for the same data' },
+  reads: 'servers',
+  find: (state) => [...findDisagreeingSentinels(state), ...findRivalPrimaries(state)],
+};
+
+function describePrimary(state: RedisState, name: Target): string {
+  const server = findServer(state, name);
+  const info = server && getLastInfo(server);
+  if (!server?.info.known || !info) return `${name} (not responding)`;
+  if (info.role === 'replica') return `${name} (a replica)`;
+  return `${name} (${formatCountWithNoun(info.keys, 'key')}${server.lately?.writes ? ', taking writes' : ''})`;
+}
+
+const findDisagreeingSentinels = (state: RedisState): readonly Problem[] =>
+  groupViewsByName(state).flatMap((views): Problem[] => {
+    const [{ name, sentinel }] = views;
+    const primaries = [...new Set(views.map(({ primary }) => primary))];
+    if (primaries.length < 2) return [];
+    const claims = primaries.map((primary) => {
+      const sentinels = views.filter((view) => view.primary === primary).map((view) => view.sentinel.name);
+      return `${describePrimary(state, primary)} according to ${formatList(sentinels)}`;
+    });
+    return [
+      {
+        target: CLUSTER,
+        severity: 'critical',
+        message: `split brain: the Sentinels name ${primaries.length} different primaries for ${name}: ${formatList(claims, '; ')}`,
+        advice: `${ADVICE}, and correct their Sentinels with SENTINEL REMOVE and SENTINEL MONITOR. If these are separate deployments, make each a separate subject in medic.yaml`,
+        query: buildRedisCall(sentinel.name, 'SENTINEL', 'MASTERS'),
+        lasts: { samples: SETTLE_SAMPLES, id: `sentinels ${name}` },
+      },
+    ];
+  });
+
+/**
+ * Finds sets with several primaries. Without Sentinel, a replica may have been detached on purpose, so only primaries
+ * that take writes count. In a Redis Cluster, slots decide who is the primary.
+ */
+const findRivalPrimaries = (state: RedisState): readonly Problem[] =>
+  listReplicaSets(state).flatMap((set): Problem[] => {
+    const isMonitored = listSentinelViews(state, set).length > 0;
+    const rivals = listPrimaries(state, set).filter(
+      ({ lately, clusterView }) => !clusterView && (isMonitored || (lately?.writes ?? 0) > 0),
+    );
+    const [first, second] = rivals;
+    if (!first || !second) return [];
+    return [
+      {
+        target: CLUSTER,
+        severity: 'critical',
+        message: `split brain: one replica set has ${rivals.length} primaries: ${formatList(rivals.map(({ name }) => describePrimary(state, name)))}`,
+        advice: ADVICE,
+        query: buildRedisCall(second.name, 'INFO', 'replication'),
+        lasts: { samples: SETTLE_SAMPLES, id: `set ${set}` },
+      },
+    ];
+  });

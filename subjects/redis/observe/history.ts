@@ -1,0 +1,104 @@
+import { type Instant, msBetween, type Target } from '../../../src/domain/ids.js';
+import { getProblemKey } from '../checks/failure-modes/failure-mode.js';
+import { FAILURE_MODES } from '../checks/failure-modes.js';
+import { listLinkConditions } from '../state/durations.js';
+import { listPrimaries, listReplicaSets, listSentinelViews } from '../state/lookup.js';
+import type { DataLoss, History, HistoryEvent, RedisState, Server, ServerInfo } from '../state.js';
+
+/** How long events are kept. A loss of data is reported for this long. */
+const EVENT_RETENTION_MS = 3_600_000;
+const MAX_EVENTS_PER_KIND = 200;
+
+/** The last sample in which a replica set had one primary that had finished loading. */
+interface LastPrimary {
+  readonly name: Target;
+  readonly info: ServerInfo;
+  readonly at: Instant;
+}
+
+/** Creates a function that adds to each cluster state what the earlier ones showed. */
+export function createHistoryRecorder(isOnDemand?: true): (state: RedisState) => RedisState {
+  const primaries = new Map<Target, LastPrimary>();
+  let previous: RedisState | null = null;
+  return (state) => {
+    // A ticket's sample can overlap a routine one. The older of the two must not look like a change back.
+    if (previous && state.at < previous.at) return { ...state, history: previous.history };
+    const { startedAt = state.at, since = {}, events = [] } = previous?.history ?? {};
+    const before = new Map(previous?.servers.map((server) => [server.name, server]));
+    const added = [
+      ...state.servers.flatMap((server) => listServerEvents(server, before.get(server.name), state.at)),
+      ...listReplicaSets(state).flatMap((set) => trackPrimary(state, set, primaries)),
+    ];
+    const history: History = { startedAt, isOnDemand, since, events: pruneEvents([...events, ...added], state.at) };
+    const keys = listConditions({ ...state, history });
+    previous = {
+      ...state,
+      history: { ...history, since: Object.fromEntries(keys.map((key) => [key, since[key] ?? state.at])) },
+    };
+    return previous;
+  };
+}
+
+const listConditions = (state: RedisState): readonly string[] => [
+  ...listLinkConditions(state),
+  ...FAILURE_MODES.flatMap((mode) => mode.find(state).map((problem) => getProblemKey(mode, problem))),
+];
+
+/** Drops old events. The limit applies to each kind, so that a flapping link cannot displace a loss of data. */
+function pruneEvents(events: readonly HistoryEvent[], now: Instant): readonly HistoryEvent[] {
+  const recent = events.filter(({ at }) => msBetween(at, now) < EVENT_RETENTION_MS);
+  const kinds = new Set(recent.map(({ kind }) => kind));
+  return [...kinds].flatMap((kind) => recent.filter((event) => event.kind === kind).slice(-MAX_EVENTS_PER_KIND));
+}
+
+function listServerEvents({ name, info }: Server, previous: Server | undefined, at: Instant): readonly HistoryEvent[] {
+  if (!info.known) return [];
+  const before = previous?.before;
+  const hasRestarted = before && before.runId !== info.value.runId;
+  const hasLostLink = info.value.primary?.isUp === false && before?.primary?.isUp !== false;
+  const hasServedSync = before && info.value.counts.fullSyncs > before.counts.fullSyncs;
+  return [
+    ...(hasServedSync ? [{ kind: 'full-sync', at, server: name } as const] : []),
+    ...(hasRestarted ? [{ kind: 'restart', at, server: name } as const] : []),
+    ...(hasLostLink ? [{ kind: 'link-down', at, server: name } as const] : []),
+  ];
+}
+
+/** Compares a set's primary with the last one, and records the current one in `primaries`. */
+function trackPrimary(state: RedisState, set: Target, primaries: Map<Target, LastPrimary>): readonly HistoryEvent[] {
+  const primary = findActingPrimary(state, set);
+  if (!primary?.info.known || primary.info.value.isLoading) return [];
+  const now = { name: primary.name, info: primary.info.value, at: state.at };
+  const last = primaries.get(set);
+  primaries.set(set, now);
+  if (!last || last.info.runId === now.info.runId) return [];
+  return [
+    ...(last.name === now.name ? [] : [{ kind: 'failover', at: now.at, server: now.name, set } as const]),
+    ...findDataLoss(last, now),
+  ];
+}
+
+/** Returns a set's only primary. An old primary keeps its role for a while after a failover, so the Sentinels break a tie. */
+function findActingPrimary(state: RedisState, set: Target): Server | undefined {
+  const all = listPrimaries(state, set);
+  const views = listSentinelViews(state, set);
+  const acting = all.filter(({ name }) => views.every(({ primary }) => primary === name));
+  return acting.length === 1 ? acting[0] : undefined;
+}
+
+/** Below this number of keys, ordinary deletions could look like a loss. */
+const MIN_KEYS = 10;
+/** Keys with an expiry count only if they live this many times longer than the gap between the two samples. */
+const MIN_TTL_PER_GAP = 10;
+
+/** Reports a loss if fewer than half of the keys that should have survived are left. */
+function findDataLoss(last: LastPrimary, now: LastPrimary): readonly DataLoss[] {
+  const { keys, expiring, details, memory, replicas } = last.info;
+  // A cache without replicas is expected to start empty.
+  if (memory.policy.startsWith('allkeys') && replicas.length === 0 && !last.info.persistence.isAofOn) return [];
+  const mayHaveExpired = (details?.averageTtlMs ?? 0) < MIN_TTL_PER_GAP * msBetween(last.at, now.at);
+  const expected = mayHaveExpired ? keys - expiring : keys;
+  if (expected < MIN_KEYS || now.info.keys >= expected / 2) return [];
+  const { at, name: server } = now;
+  return [{ kind: 'data-loss', at, server, previousPrimary: last.name, keysBefore: keys, keysAfter: now.info.keys }];
+}

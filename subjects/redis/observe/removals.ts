@@ -1,0 +1,77 @@
+import type { NodeObservation } from './node.js';
+
+/** A node is considered decommissioned once it has been unresponsive for this long and no node reports it. */
+export const FORGOTTEN_AFTER_MS = 24 * 3_600_000;
+
+export interface RemovalOptions {
+  /** Addresses from medic.yaml, which are never removed. */
+  readonly given: readonly string[];
+  /** Returns milliseconds since the epoch. */
+  readonly clock: () => number;
+}
+
+/**
+ * Creates a function that returns the addresses of the nodes that were removed on purpose. A node that no other node
+ * reports counts as removed in three cases:
+ * - The Sentinels or cluster nodes that listed it no longer do, as after `SENTINEL RESET` or `CLUSTER FORGET`.
+ * - It was detached from its replica set, as by `REPLICAOF NO ONE`, and then stopped.
+ * - It has been unresponsive for a day.
+ */
+export function createRemovalTracker({ given, clock }: RemovalOptions) {
+  /** The nodes that last listed each address as a member. */
+  const listers = new Map<string, readonly string[]>();
+  const detached = new Set<string>();
+
+  function isRemoved({ address, kind, reach, cluster }: NodeObservation, listing: ReadonlySet<string>): boolean {
+    const isUnlisted =
+      listers.get(address)?.some((lister) => listing.has(lister)) ?? (kind === 'sentinel' && listing.size > 0);
+    // A Sentinel that was just reset lists no live node either, for a few seconds.
+    if (reach.kind !== 'silent') return isUnlisted && cluster !== null;
+    return isUnlisted || detached.has(address) || clock() - Date.parse(reach.since) >= FORGOTTEN_AFTER_MS;
+  }
+
+  return (observations: readonly NodeObservation[]): readonly string[] => {
+    const { named, listed } = indexReports(observations);
+    const listing = new Set(observations.filter(hasMemberList).map(({ address }) => address));
+    const unnamed = observations.filter(({ address }) => !named.has(address) && !given.includes(address));
+    for (const [address, from] of listed) listers.set(address, from);
+    for (const { address, info } of observations) if (info.known) detached.delete(address);
+    for (const node of unnamed) if (isDetached(node, observations)) detached.add(node.address);
+    const removed = unnamed.filter((node) => isRemoved(node, listing)).map(({ address }) => address);
+    for (const address of removed) {
+      listers.delete(address);
+      detached.delete(address);
+    }
+    return removed;
+  };
+}
+
+/** Collects the addresses that other nodes report, and for each member of a list the nodes that list it. */
+function indexReports(observations: readonly NodeObservation[]) {
+  const named = new Set<string>();
+  const listed = new Map<string, string[]>();
+  for (const { address: from, names } of observations)
+    for (const { address, isListed } of names) {
+      if (address === from) continue;
+      named.add(address);
+      if (!isListed) continue;
+      const others = listed.get(address) ?? [];
+      others.push(from);
+      listed.set(address, others);
+    }
+  return { named, listed };
+}
+
+/** Checks whether a node gave a list of members. A cluster node that was reset lists only itself, which does not count. */
+const hasMemberList = ({ watched, clusterView }: NodeObservation): boolean =>
+  (watched.known && watched.value.length > 0) || (clusterView?.knownNodes ?? 0) > 1;
+
+const isPrimary = ({ info }: NodeObservation): boolean => info.known && info.value.role === 'primary';
+
+/** Checks whether a server is a primary beside another primary whose data has the same origin. */
+const isDetached = (node: NodeObservation, observations: readonly NodeObservation[]): boolean =>
+  isPrimary(node) &&
+  observations.some(
+    (other) =>
+      other.runId !== node.runId && isPrimary(other) && other.streams.some((stream) => node.streams.includes(stream)),
+  );

@@ -1,0 +1,73 @@
+import type { Target } from '../../../src/domain/ids.js';
+import { gap, mapReading, type Reading } from '../../../src/domain/monitor/reading.js';
+import type { RedisState, Server, Settings } from '../state.js';
+import { listEvents } from './durations.js';
+import { isPromotable } from './failover.js';
+import { findNode, listSentinelViews, listServersInSet } from './lookup.js';
+import { getDataAfterRestart } from './persistence.js';
+import { countVotes } from './sentinel-votes.js';
+
+const RESTART_WINDOW_MS = 15 * 60_000;
+
+/** Settings that change how a server behaves for clients, so that a difference takes effect at the next failover. */
+const SHARED_SETTINGS = ['maxmemory', 'maxmemory-policy', 'maxclients', 'min-replicas-to-write', 'appendonly'] as const;
+
+/** Returns the value of the `server` source of YAML checks. `docs/redis.md` lists its fields. */
+export function readServerSource(state: RedisState, name: Target): Reading<unknown> {
+  const server = state.servers.find((one) => one.name === name);
+  if (!server) return gap(`${name} is not a server`, { at: state.at, source: name });
+  return mapReading(server.info, (info) => ({
+    usedMemory: info.memory.usedBytes,
+    maxmemory: info.memory.maxBytes,
+    maxmemoryPolicy: info.memory.policy,
+    clients: info.clients.connected,
+    maxclients: info.clients.max ?? undefined,
+    restarts: listEvents(state, 'restart', RESTART_WINDOW_MS).filter((event) => event.server === name).length,
+    readonlyErrors: server.lately?.refused.READONLY ?? 0,
+    ...describeFailover(state, server),
+    ...(server.settings.known && compareSettings(state, server, server.settings.value)),
+  }));
+}
+
+const listPeers = (state: RedisState, { name, set }: Server): readonly Server[] =>
+  listServersInSet(state, set).filter((peer) => peer.name !== name);
+
+/** Describes how the server's set fails over. Returns nothing while no Sentinel or cluster node can tell. */
+function describeFailover(state: RedisState, server: Server) {
+  const { cluster, sentinels } = state;
+  if (cluster?.known === false || (sentinels.length > 0 && !sentinels.some(({ watched }) => watched.known))) return {};
+  const views = listSentinelViews(state, server.set);
+  const ownsSlots = cluster?.value.nodes.some(({ address, slots }) => address === server.address && slots > 0) ?? false;
+  const votes = views.map(countVotes);
+  return {
+    hasAutomaticFailover: ownsSlots || views.length > 0,
+    promotableReplicas: listPeers(state, server).filter(isPromotable).length,
+    sentinels: Math.max(0, ...votes.map(({ listed }) => listed)),
+    votesNeeded: Math.max(0, ...votes.map(({ needed }) => needed)),
+  };
+}
+
+/** Compares a server with the other servers of its set. A peer that is down is compared by its last known settings. */
+function compareSettings(state: RedisState, server: Server, own: Settings) {
+  const peers = listPeers(state, server).flatMap(({ name, settings }) =>
+    settings.known ? [{ name, settings: settings.value }] : [],
+  );
+  const differences = peers.flatMap(({ name, settings }) =>
+    SHARED_SETTINGS.filter((setting) => settings[setting] !== own[setting]).map(
+      (setting) => `${setting} is ${own[setting]}, but ${settings[setting]} on ${name}`,
+    ),
+  );
+  return {
+    dataAfterRestart: getDataAfterRestart(server),
+    differences: differences.join('; '),
+    hasMasterauth: own.masterauth === 'yes',
+    peersWithMasterauth: peers.filter(({ settings }) => settings.masterauth === 'yes').length,
+  };
+}
+
+/** Returns the value of the `sentinel` source of YAML checks. */
+export function readSentinelSource(state: RedisState, name: Target): Reading<unknown> {
+  const node = findNode(state, name);
+  if (!node || !('watched' in node)) return gap(`${name} is not a Sentinel`, { at: state.at, source: name });
+  return mapReading(node.watched, (views) => ({ tilt: node.isTilted ?? false, primaries: views.length }));
+}

@@ -1,0 +1,14 @@
+import type { ServerInfo } from '../state.js';
+
+/** Client buffers of this size matter even if the server is not near its memory limit. */
+const LARGE_BYTES = 64 * 1024 ** 2;
+
+/**
+ * Checks whether client buffers are displacing data: they use 25% of `maxmemory` on a server that is 90% full, or they
+ * are large and use more memory than everything else.
+ */
+export function hasLargeClientBuffers({ memory: { usedBytes, maxBytes }, details }: ServerInfo): boolean {
+  const clientBytes = details?.clientBytes ?? 0;
+  const isDisplacing = maxBytes > 0 && usedBytes >= 0.9 * maxBytes && clientBytes >= 0.25 * maxBytes;
+  return isDisplacing || (clientBytes >= LARGE_BYTES && clientBytes > usedBytes / 2);
+}

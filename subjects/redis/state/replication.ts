@@ -1,0 +1,66 @@
+import type { RedisState, Server, Settings } from '../state.js';
+import { getLinkDownMs, getSyncStallMs, listEvents } from './durations.js';
+import { findServer, getLastInfo, getLimits, getSampleMs } from './lookup.js';
+
+/** Lists the servers that replicate directly from a server, whether or not their links are up. */
+export const listFollowers = ({ servers }: RedisState, { name }: Server): readonly Server[] =>
+  servers.filter(({ upstream }) => upstream === name);
+
+/** Returns the server that a replica replicates from, if Medic knows that server. */
+export const findUpstream = (state: RedisState, { upstream }: Server): Server | null =>
+  upstream === undefined ? null : findServer(state, upstream);
+
+export const isLinkDown = ({ info }: Server): boolean => info.known && info.value.primary?.isUp === false;
+
+/** Returns a numeric setting, or Redis's default if the setting cannot be read. */
+export const getNumericSetting = ({ settings }: Server, name: keyof Settings, fallback: number): number =>
+  Number((settings.known ? settings.value[name] : undefined) ?? fallback);
+
+/**
+ * Checks whether a replica is really in a full sync. Valkey also reports a sync in progress while the handshake keeps
+ * failing, so the primary has to confirm it.
+ */
+export function isInFullSync(state: RedisState, replica: Server): boolean {
+  const info = getLastInfo(replica);
+  if (!info?.primary || info.primary.isUp) return false;
+  if (info.isLoading) return true;
+  const upstream = findUpstream(state, replica);
+  if (!upstream?.info.known || (info.details?.receivedBytes ?? 0) > 0) return info.primary.isSyncing;
+  return upstream.info.value.replicas.some(({ state: phase }) => phase !== 'online');
+}
+
+const DEFAULT_REPL_TIMEOUT_S = 60;
+/** A full sync may take this many times `repl-timeout` while it makes progress, which is 30 minutes by default. */
+const MAX_SYNC_TIMEOUTS = 30;
+
+/** Returns why a full sync is not expected to finish, or `null` if it is on course. */
+export function explainStuckSync(state: RedisState, replica: Server): string | null {
+  if (!isInFullSync(state, replica)) return null;
+  const timeoutS = Math.max(DEFAULT_REPL_TIMEOUT_S, getNumericSetting(replica, 'repl-timeout', DEFAULT_REPL_TIMEOUT_S));
+  const [stalledS, runningS] = [getSyncStallMs(state, replica) / 1_000, getLinkDownMs(state, replica) / 1_000];
+  if (stalledS > timeoutS) return `has made no progress for ${Math.round(stalledS)} s`;
+  return runningS > MAX_SYNC_TIMEOUTS * timeoutS ? `has not finished in ${Math.round(runningS / 60)} minutes` : null;
+}
+
+/** A loop is over once every replica is connected and no full sync has started for this many samples. */
+const STABLE_SAMPLES = 12;
+/** The number of samples over which full syncs are counted. */
+export const SYNC_WINDOW_SAMPLES = 60;
+
+/** Checks whether a server keeps serving full syncs, more than its replicas would need to start once. */
+export function isInResyncLoop(state: RedisState, server: Server): boolean {
+  const followers = listFollowers(state, server);
+  const replicas = Math.max(1, followers.length, getLastInfo(server)?.replicas.length ?? 0);
+  if ((server.lately?.fullSyncs ?? 0) <= getLimits(state).fullSyncs * replicas) return false;
+  const stableMs = STABLE_SAMPLES * getSampleMs(state);
+  const hasNewSync = listEvents(state, 'full-sync', stableMs).some((event) => event.server === server.name);
+  return hasNewSync || followers.some(isLinkDown);
+}
+
+/** Lists the replicas of a server whose links are down or were down while full syncs were counted. */
+export function listUnstableFollowers(state: RedisState, server: Server): readonly Server[] {
+  const drops = listEvents(state, 'link-down', SYNC_WINDOW_SAMPLES * getSampleMs(state));
+  const followers = listFollowers(state, server);
+  if (followers.length === 1) return followers;
+  return followers.filter((one) => isLinkDown(one) || drops.some(({ server: name }) => name === one.name));
+}
