@@ -13,6 +13,8 @@ tests:
                 clients: 10,
                 maxclients: 100,
                 restarts: 2,
+                replicaLagBytes: 10,
+                replicaBufferLimit: 100,
                 dataAfterRestart: nothing,
                 differences: "",
                 hasMasterauth: false,
@@ -26,6 +28,7 @@ tests:
           server-restarts: passing
           memory-nearly-full: passing
           clients-nearly-full: passing
+          replica-behind: passing
           no-persistence: passing
           no-masterauth: passing
           no-failover-candidate: passing
@@ -42,6 +45,8 @@ tests:
                 clients: 95,
                 maxclients: 100,
                 restarts: 3,
+                replicaLagBytes: 60,
+                replicaBufferLimit: 100,
                 dataAfterRestart: nothing,
                 differences: "maxmemory is 100, but 50 on redis-1",
                 hasMasterauth: false,
@@ -56,6 +61,7 @@ tests:
         expect:
           memory-nearly-full: failing
           clients-nearly-full: failing
+          replica-behind: failing
           no-persistence: failing
           no-masterauth: failing
           no-failover-candidate: failing

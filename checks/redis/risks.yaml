@@ -19,6 +19,17 @@ checks:
     show: [server.clients, server.maxclients]
     advice: Look for a client that leaks connections with CLIENT LIST, set `timeout` to close idle ones, or raise maxclients.
 
+  - id: replica-behind
+    title: A replica of {{node}} is far behind, and will need a full sync if it reaches the output buffer limit
+    risk: deadline
+    for: 2m
+    params: { share: 0.5 }
+    when: server.replicaLagBytes > params.share * server.replicaBufferLimit
+    show: [server.replicaLagBytes, server.replicaBufferLimit]
+    advice: >-
+      INFO replication shows each replica's offset. Check the bandwidth to the slow replica, and its CPU and slow log. A
+      failover to that replica would lose the writes that it has not received.
+
   - id: no-persistence
     title: The primary {{node}} has no persistence, so a restart empties it and any replicas
     risk: latent

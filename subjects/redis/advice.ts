@@ -20,5 +20,6 @@ export const ADVICE: Readonly<Record<string, string>> = {
     'Find out in both logs why each sync ends. Then raise the replica class of `client-output-buffer-limit`, `repl-backlog-size` or `repl-timeout`.',
   'disk-refuses': "Check the free space and the permissions of the server's `dir`, and read the error in its log.",
   'slow-commands': 'Find the commands and their clients with `SLOWLOG GET`, and stop or rewrite those commands.',
-  'slots-lost': 'Run `redis-cli --cluster check`. Start the primary that owned the slots, or promote one of its replicas.',
+  'slots-lost':
+    'Run `redis-cli --cluster check`. Start the primary that owned the slots, or promote one of its replicas.',
 };

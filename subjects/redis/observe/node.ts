@@ -4,6 +4,7 @@ import { type InfoFields, parseInfoFields } from '../../../src/domain/text/redis
 import type { ObservationTier } from '../../../src/subject/observer.js';
 import { hasLargeClientBuffers } from '../state/client-memory.js';
 import { listLargestClients } from '../state/clients.js';
+import { isOnline } from '../state/replication.js';
 import type {
   ClientBuffer,
   ClusterState,
@@ -192,20 +193,13 @@ export function createNodePoller({ kept, connection, times, clock }: NodePollerO
   };
 }
 
-/** A replica acknowledges the replication stream every second, so a longer silence means that it may be frozen. */
-const MAX_ONLINE_LAG_S = 3;
-
 /** Lists the nodes that a server reports: its primary, its replicas and the members of its cluster. */
 const listReportedNodes = (
   { primary, replicas }: ServerInfo,
   cluster: Reading<ClusterState> | null,
 ): ReportedNode[] => [
   ...(primary ? [{ address: primary.address, isDown: false }] : []),
-  ...replicas.map(({ address, state, lagS }) => ({
-    address,
-    isDown: false,
-    isOnline: state === 'online' && lagS <= MAX_ONLINE_LAG_S,
-  })),
+  ...replicas.map((link) => ({ address: link.address, isDown: false, isOnline: isOnline(link) })),
   ...listClusterMembers(cluster?.known ? cluster.value.nodes : []),
 ];
 

@@ -1,10 +1,12 @@
 import type { Target } from '../../../src/domain/ids.js';
 import { gap, mapReading, type Reading } from '../../../src/domain/monitor/reading.js';
 import type { RedisState, Server, Settings } from '../state.js';
+import { getLowestLimitBytes, getReplicaBufferLimit } from './buffer-limit.js';
 import { listEvents } from './durations.js';
 import { isPromotable } from './failover.js';
 import { findNode, listSentinelViews, listServersInSet } from './lookup.js';
 import { getDataAfterRestart } from './persistence.js';
+import { isOnline } from './replication.js';
 import { countVotes } from './sentinel-votes.js';
 
 const RESTART_WINDOW_MS = 15 * 60_000;
@@ -24,8 +26,9 @@ export function readServerSource(state: RedisState, name: Target): Reading<unkno
     maxclients: info.clients.max ?? undefined,
     restarts: listEvents(state, 'restart', RESTART_WINDOW_MS).filter((event) => event.server === name).length,
     readonlyErrors: server.lately?.refused.READONLY ?? 0,
+    replicaLagBytes: Math.max(0, ...info.replicas.filter(isOnline).map(({ behindBytes }) => behindBytes)),
     ...describeFailover(state, server),
-    ...(server.settings.known && compareSettings(state, server, server.settings.value)),
+    ...(server.settings.known && describeSettings(state, server, server.settings.value)),
   }));
 }
 
@@ -47,17 +50,19 @@ function describeFailover(state: RedisState, server: Server) {
   };
 }
 
-/** Compares a server with the other servers of its set. A peer that is down is compared by its last known settings. */
-function compareSettings(state: RedisState, server: Server, own: Settings) {
+/** Returns the fields that need settings. A peer that is down is compared by its last known settings. */
+function describeSettings(state: RedisState, server: Server, own: Settings) {
   const peers = listPeers(state, server).flatMap(({ name, settings }) =>
     settings.known ? [{ name, settings: settings.value }] : [],
   );
+  const limit = getReplicaBufferLimit(server);
   const differences = peers.flatMap(({ name, settings }) =>
     SHARED_SETTINGS.filter((setting) => settings[setting] !== own[setting]).map(
       (setting) => `${setting} is ${own[setting]}, but ${settings[setting]} on ${name}`,
     ),
   );
   return {
+    replicaBufferLimit: limit ? Math.min(getLowestLimitBytes(limit), Number.MAX_SAFE_INTEGER) : undefined,
     dataAfterRestart: getDataAfterRestart(server),
     differences: differences.join('; '),
     hasMasterauth: own.masterauth === 'yes',

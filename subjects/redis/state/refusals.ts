@@ -1,6 +1,9 @@
 import type { Server } from '../state.js';
 import { formatBytes } from './format.js';
 
+/** Below this share of `maxmemory`, the current usage does not explain recent OOM errors, so it is not shown. */
+const NEARLY_FULL_SHARE = 0.9;
+
 export type WriteRefusalReason = 'memory' | 'snapshot' | 'replicas';
 
 export interface RefusedWrites {
@@ -19,6 +22,8 @@ export function getWriteRefusal(server: Server): RefusedWrites | null {
   const got = lately?.refused;
   const set = settings.known ? settings.value : {};
   const isFull = memory.maxBytes > 0 && memory.usedBytes >= memory.maxBytes && memory.policy === 'noeviction';
+  if (got && got.OOM > 0 && memory.usedBytes < NEARLY_FULL_SHARE * memory.maxBytes)
+    return { kind: 'memory', words: `${got.OOM} commands recently exceeded the memory limit (OOM)` };
   if (isFull || (got && got.OOM > 0))
     return {
       kind: 'memory',

@@ -1,4 +1,4 @@
-import type { RedisState, Server, Settings } from '../state.js';
+import type { RedisState, ReplicaLink, Server, Settings } from '../state.js';
 import { getLinkDownMs, getSyncStallMs, listEvents } from './durations.js';
 import { findServer, getLastInfo, getLimits, getSampleMs } from './lookup.js';
 
@@ -11,6 +11,12 @@ export const findUpstream = (state: RedisState, { upstream }: Server): Server | 
   upstream === undefined ? null : findServer(state, upstream);
 
 export const isLinkDown = ({ info }: Server): boolean => info.known && info.value.primary?.isUp === false;
+
+/** A replica acknowledges the replication stream every second, so a longer silence means that it may be frozen. */
+const MAX_ONLINE_LAG_S = 3;
+
+/** Checks whether a replica has finished its full sync and keeps acknowledging the replication stream. */
+export const isOnline = ({ state, lagS }: ReplicaLink): boolean => state === 'online' && lagS <= MAX_ONLINE_LAG_S;
 
 /** Returns a numeric setting, or Redis's default if the setting cannot be read. */
 export const getNumericSetting = ({ settings }: Server, name: keyof Settings, fallback: number): number =>

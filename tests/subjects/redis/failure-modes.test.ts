@@ -149,6 +149,12 @@ describe('Sentinels', () => {
     expect(precondition(buildRedisState(servers, sentinels), 's-0 cache').verdict).toBe('no');
   });
 
+  it('get time to find each other after a reset', () => {
+    const before = buildRedisState([primary(), replica()], sentinels);
+    const after = buildRedisState([primary(), replica()], [watcher('s-0', { others: 0, quorum: 2 })]);
+    expect(listFailures(observe([0, before], [60, before], [65, after]))).toEqual([]);
+  });
+
   it('may list a dead peer if a vote is still spare', () => {
     const state = buildRedisState([primary(), replica()], [watcher('s-0', { others: 4, downSentinels: ['a'] })]);
     expect(listFailures(lasting(60, state))).toEqual([]);
@@ -326,6 +332,15 @@ it('does not miss a primary for a dead cluster node without slots', () => {
     cluster: fact({ isOk: true, uncoveredSlots: 0, nodes }),
   };
   expect(listFailures(state)).toEqual(['answers redis-0']);
+});
+
+it('measures the lag only of replicas that are online', () => {
+  const link = { address: 'redis-1', state: 'online', lagS: 0, behindBytes: 70 };
+  const replicas = [link, { ...link, state: 'wait_bgsave', behindBytes: 900 }, { ...link, lagS: 40, behindBytes: 900 }];
+  const state = buildRedisState([
+    primary({ info: { replicas }, settings: { 'client-output-buffer-limit': 'slave 400 100 60' } }),
+  ]);
+  expect(readServerSource(state, 'redis-0')).toMatchObject({ value: { replicaLagBytes: 70, replicaBufferLimit: 100 } });
 });
 
 it('compares the settings of a primary with those of its replicas', () => {

@@ -53,7 +53,7 @@ function findProblem(state: RedisState, views: readonly SentinelView[]): readonl
           ? `Start or reconnect the missing Sentinels. If they are gone for good, run SENTINEL RESET ${name} on each remaining Sentinel while the primary is up`
           : `Add Sentinels, check that they can reach the primary and each other, or lower the quorum with SENTINEL SET ${name} quorum`,
       query: buildRedisCall(sentinel.name, 'SENTINEL', 'CKQUORUM', name),
-      lasts: { samples: DISCOVERY_SAMPLES, id: name },
+      lasts: { samples: DISCOVERY_SAMPLES, id: `${name} ${sentinel.name} ${view.others}` },
       ...(repair && { repair }),
     },
   ];
