@@ -1,5 +1,7 @@
 import type { ServerInfo } from '../state.js';
 
+/** Ordinary connections use up to this much, so they are not to blame if `maxmemory` is set very low. */
+const MIN_BYTES = 4 * 1024 ** 2;
 /** Client buffers of this size matter even if the server is not near its memory limit. */
 const LARGE_BYTES = 64 * 1024 ** 2;
 
@@ -9,6 +11,9 @@ const LARGE_BYTES = 64 * 1024 ** 2;
  */
 export function hasLargeClientBuffers({ memory: { usedBytes, maxBytes }, details }: ServerInfo): boolean {
   const clientBytes = details?.clientBytes ?? 0;
-  const isDisplacing = maxBytes > 0 && usedBytes >= 0.9 * maxBytes && clientBytes >= 0.25 * maxBytes;
+  const isDisplacing =
+    maxBytes > 0 &&
+    usedBytes >= 0.9 * maxBytes &&
+    clientBytes >= Math.max(MIN_BYTES, 0.25 * maxBytes, 0.25 * usedBytes);
   return isDisplacing || (clientBytes >= LARGE_BYTES && clientBytes > usedBytes / 2);
 }

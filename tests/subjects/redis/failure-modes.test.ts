@@ -334,6 +334,19 @@ it('does not miss a primary for a dead cluster node without slots', () => {
   expect(listFailures(state)).toEqual(['answers redis-0']);
 });
 
+it.each([
+  [40 * MB, 48 * MB, 48 * MB, 'client-buffers'],
+  [MB / 10, MB, MB / 10, 'memory-full'],
+  [5 * MB, 500 * MB, 10 * MB, 'memory-full'],
+])(
+  'with %d bytes of client buffers, %d in use and maxmemory %d, blames %s',
+  (clientBytes, usedBytes, maxBytes, cause) => {
+    const info = { memory: { usedBytes, maxBytes, policy: 'noeviction' } };
+    const state = buildRedisState([primary({ info, details: { clientBytes }, lately: { evictedKeys: 1 } })]);
+    expect(diagnose(state)).toEqual([[cause]]);
+  },
+);
+
 it('measures the lag only of replicas that are online', () => {
   const link = { address: 'redis-1', state: 'online', lagS: 0, behindBytes: 70 };
   const replicas = [link, { ...link, state: 'wait_bgsave', behindBytes: 900 }, { ...link, lagS: 40, behindBytes: 900 }];
