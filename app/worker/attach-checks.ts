@@ -25,6 +25,7 @@ export async function attachChecks(
     ...deps,
     memory: openJsonStore(settings.stateDir, `subjects/${open.subject.name}.checks.json`),
     repairable: new Set(playbooks.flatMap(({ cures }) => cures)),
+    watched: settings.subjects.length,
     prometheus: owner.subject?.tools?.prometheus,
     self: buildSelfScope(settings),
   });

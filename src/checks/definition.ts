@@ -32,6 +32,8 @@ export interface CheckSupport {
    * in Medic's package.
    */
   readonly files?: readonly string[];
+  /** The names of shipped files whose checks are off unless a team enables them. */
+  readonly disabledFiles?: readonly string[];
 }
 
 /** A kind of source that a subject type adds. Its value in a file is a host and a port. */
@@ -67,6 +69,10 @@ export interface RequestVariant
   readonly template: string;
   /** The default time between reads, in samples. If omitted, it depends on the kind. */
   readonly everySamples?: number;
+  /** The default limit on reads a second, over all nodes. In a large cluster, each node is then read less often. */
+  readonly readsPerSecond?: number;
+  /** Set if a team's Prometheus usually scrapes these metrics, so that Medic can read them from there. */
+  readonly isScraped?: true;
 }
 
 /** A data source that is read from the cluster state, and so needs no request of its own. */

@@ -1,6 +1,6 @@
 import type { Target } from '../domain/ids.js';
 import type { SubjectNode } from '../subject/capabilities/nodes.js';
-import { type Check, coversNode, type ShownExpression } from './definition.js';
+import { type Check, coversNode, isShipped, type ShownExpression } from './definition.js';
 import { type Expression, MAX_STEPS, type Scope, type Term } from './expression/scope.js';
 import { describeType, formatValue, Unknown } from './expression/value.js';
 import { type HistoryBudget, MAX_HISTORY_SERIES, truncateWindow } from './expression/window.js';
@@ -78,6 +78,7 @@ interface TargetHistory {
   readonly terms: Map<Term, TermState>;
   trueSinceMs: number | null;
   hasPassed: boolean;
+  isPending?: boolean;
 }
 
 export function createEvaluator(options: EvaluatorOptions = {}): Evaluator {
@@ -114,7 +115,7 @@ function getOrAdd<K, V>(map: Map<K, V>, key: K, create: () => V): V {
 
 const createTargetHistory = (): TargetHistory => ({ terms: new Map(), trueSinceMs: null, hasPassed: false });
 
-const OVER_NODES: readonly Term['kind'][] = ['nodes', 'peers', 'peerMedian'];
+const OVER_NODES: readonly Term['kind'][] = ['nodes', 'peers', 'peerMedian', 'peerDifferences'];
 
 /** The evaluation of one check on one sample. */
 class CheckRound implements TermContext {
@@ -161,7 +162,7 @@ class CheckRound implements TermContext {
     let isStable = terms.length === 0 && uses.length === 1;
     for (const { source } of uses) {
       const reading = this.round.getReading(source, node ?? this.nodes[0] ?? null);
-      atMs = Math.max(atMs, reading.atMs);
+      atMs = Math.max(atMs, (reading.kind === 'response' ? reading.measuredAtMs : undefined) ?? reading.atMs);
       intervalMs = Math.max(intervalMs, reading.intervalMs);
       isStable &&= reading.kind === 'response';
     }
@@ -175,6 +176,11 @@ class CheckRound implements TermContext {
     const value = (observed === false ? this.findReasonToDoubt(node) : undefined) ?? observed;
     const isKnown = typeof value === 'boolean';
     const verdict = isKnown ? this.advanceCondition(history, value, node) : 'unknown';
+    // A shipped check must see its condition for the whole of `for`. The condition is often true just before and just
+    // after an outage that has a ticket of its own.
+    const isInterrupted = value instanceof Unknown && value.kind === 'failed' && isShipped(this.check);
+    if (isInterrupted && history.isPending) history.trueSinceMs = null;
+    if (isKnown) history.isPending = verdict === 'pending';
     return {
       target: node?.name ?? CLUSTER,
       node,

@@ -2,13 +2,14 @@ import type { Target } from '../domain/ids.js';
 import type { WatchTimings } from '../domain/profile.js';
 import type { CauseUnderVerification, HttpResult, SubjectObserver } from '../subject/observer.js';
 import type { OpenSubject, SubjectStateStore } from '../subject/type.js';
-import { type Check, type CheckSet, formatMistake, listEnabledChecks } from './definition.js';
+import { type Check, type CheckSet, formatMistake, isShipped, listEnabledChecks } from './definition.js';
 import { createEvaluator, type Evaluator } from './evaluator.js';
 import { type KnownTargets, loadKnownTargets } from './known-targets.js';
 import { type ChecksState, CLUSTER, type RecordedTuning } from './outcome.js';
 import { formatCheckResponse, isCheckQuery } from './query.js';
 import { describeEvaluation, recordCheck, recordDefinition } from './record.js';
 import { createRedactor, type Redactor } from './redactor.js';
+import { createRotation, type Rotation } from './rotation.js';
 import { createSampler, type FreshnessRule, type Sampler, type SamplerDeps } from './sampler.js';
 import { listSourceUses, planSources } from './sources/plan.js';
 import { withChecks } from './subject.js';
@@ -48,6 +49,8 @@ export async function openChecks(open: OpenSubject, set: CheckSet, deps: ChecksD
 /** The longest time that a check query waits for its sources. A query on a host has the same timeout. */
 const QUERY_WAIT_MS = 10_000;
 const MAX_REMEMBERED_VERIFICATIONS = 100;
+/** In a larger cluster, a ticket about a check of the whole cluster does not read every node ahead of its turn. */
+const MAX_NODES_READ_AT_ONCE = 50;
 
 /** Reads the sources and evaluates the checks alongside the subject's own observer. */
 class CheckMonitor {
@@ -55,9 +58,13 @@ class CheckMonitor {
   private readonly sampler: Sampler;
   private readonly evaluator: Evaluator;
   private readonly redactor: Redactor;
+  private readonly rotation: Rotation;
   private readonly recordTunings: (state: unknown, nowMs: number) => readonly RecordedTuning[];
-  /** The time at which each verification began on this worker. */
-  private readonly verifications = new Map<string, number>();
+  /** The time at which each verification began on this worker, and the sources that it needs fresh readings of. */
+  private readonly verifications = new Map<
+    string,
+    { readonly fromMs: number; readonly sources: ReadonlySet<string> }
+  >();
   private last: ChecksState | null = null;
 
   constructor(
@@ -70,6 +77,7 @@ class CheckMonitor {
     this.sampler = createSampler(set, planSources(set, this.checks), { ...deps, open });
     this.evaluator = createEvaluator({ ignoresFor: deps.isOnDemand, suggestsNames: deps.isOnDemand });
     this.redactor = createRedactor(set.sources.values(), deps.env, deps.now);
+    this.rotation = createRotation({ sampleMs: deps.watch.sampleMs, watched: deps.watched });
     const tunings = deps.isOnDemand ? set.tunings.map((one) => ({ ...one, forMs: 0 })) : set.tunings;
     this.recordTunings = createTuningRecorder(open.subject.checks, tunings);
   }
@@ -92,7 +100,7 @@ class CheckMonitor {
     this.sampler.setState(state);
     // Read again to include any nodes that first appeared in the new cluster state.
     await this.sampler.read({ waitMs: isOnDemand ? waitMs : waitMs - (now() - startedAtMs) });
-    this.last = this.evaluateAll(state, verified);
+    this.last = this.evaluateAll(state, verified, cause);
     await this.known
       .save()
       .catch((error: Error) => this.deps.warn(`cannot store the state of the checks: ${error.message}`));
@@ -108,7 +116,8 @@ class CheckMonitor {
     const sources = new Set(listSourceUses(check).map(({ source }) => source));
     // Reuse recent readings, so that repeated queries read a source at most once per sample interval.
     const oldestMs = this.deps.now() - this.deps.watch.sampleMs;
-    const freshness: FreshnessRule = (source, node) => (sources.has(source) && isAsked(node) ? oldestMs : 0);
+    const freshness: FreshnessRule = (source, node) =>
+      sources.has(source) && isAsked(node) && (check.scope === 'node' || this.canReadAll(node)) ? oldestMs : 0;
     await this.sampler.read({ waitMs: QUERY_WAIT_MS, freshness });
     const reports = this.evaluator
       .evaluate(check, this.sampler.getRound(freshness))
@@ -135,14 +144,31 @@ class CheckMonitor {
   private startVerification(cause: CauseUnderVerification): FreshnessRule {
     const targets = [cause.target, ...(cause.targets ?? []), CLUSTER];
     const key = `${cause.class} ${cause.target} ${cause.since}`;
-    const fromMs = this.verifications.get(key) ?? this.deps.now();
+    const { fromMs, sources } = this.verifications.get(key) ?? {
+      fromMs: this.deps.now(),
+      sources: this.listVerifiedSources(cause),
+    };
     if (!this.verifications.has(key)) {
       if (this.verifications.size >= MAX_REMEMBERED_VERIFICATIONS) this.verifications.clear();
-      this.verifications.set(key, fromMs);
+      this.verifications.set(key, { fromMs, sources });
       for (const { check, target } of this.listTrueConditions())
         if (targets.includes(target)) this.evaluator.restartWindows(check, target, fromMs);
     }
-    return (_, node) => (cause.target === CLUSTER || targets.includes(node ?? CLUSTER) ? fromMs : 0);
+    const isVerified = (node: Target | null) =>
+      targets.includes(node ?? CLUSTER) || (cause.target === CLUSTER && this.canReadAll(node));
+    return (source, node) => (sources.has(source) && isVerified(node) ? fromMs : 0);
+  }
+
+  /** Lists the sources of the team's own checks, and of the shipped checks that have a part in the incident. */
+  private listVerifiedSources(cause: CauseUnderVerification): ReadonlySet<string> {
+    const failing = new Set(this.listTrueConditions().map(({ check }) => check));
+    const checks = this.checks.filter((check) => !isShipped(check) || check.id === cause.class || failing.has(check));
+    return new Set(checks.flatMap(listSourceUses).map(({ source }) => source));
+  }
+
+  /** Checks whether a source of this node may be read ahead of its turn for the sake of a check of the whole cluster. */
+  private canReadAll(node: Target | null): boolean {
+    return node === null || this.sampler.getRound().nodes.length <= MAX_NODES_READ_AT_ONCE;
   }
 
   /** Requires new readings for the checks that are failing, and for everything that is being verified. */
@@ -154,7 +180,7 @@ class CheckMonitor {
     );
     return (source, node) => {
       const verifiedFromMs = verified?.(source, node) ?? 0;
-      const isNeeded = needed.has(`${source} ${node}`) || needed.has(`${source} ${CLUSTER}`);
+      const isNeeded = needed.has(`${source} ${node}`) || (needed.has(`${source} ${CLUSTER}`) && this.canReadAll(node));
       if (!isNeeded && verifiedFromMs === 0 && !this.deps.isOnDemand) return 0;
       return Math.max(verifiedFromMs, nowMs - this.deps.watch.sampleMs / 2);
     };
@@ -167,7 +193,7 @@ class CheckMonitor {
     });
   }
 
-  private evaluateAll(state: unknown, freshness: FreshnessRule | undefined): ChecksState {
+  private evaluateAll(state: unknown, freshness?: FreshnessRule, cause?: CauseUnderVerification): ChecksState {
     const round = this.sampler.getRound(freshness);
     const tuned = this.recordTunings(state, round.nowMs);
     const nodes = Object.fromEntries(round.nodes.map(({ name, role }) => [name, role]));
@@ -181,7 +207,11 @@ class CheckMonitor {
       hasPassed: this.known.hasPassed,
       getFailingTargets: () => (failingTargets ??= this.findFailingTargets(state)),
     };
-    const results = this.checks.map((check) => {
+    this.rotation.advance(round);
+    const results = this.checks.map((check, index) => {
+      const mustBeFresh = this.deps.isOnDemand || check.id === cause?.class;
+      const reused = mustBeFresh ? null : this.rotation.reuse(check, index, this.last?.results[index]);
+      if (reused) return reused;
       const evaluations = this.evaluator.evaluate(check, round);
       this.known.add(check, evaluations);
       return recordCheck(check, evaluations, context);

@@ -90,7 +90,9 @@ export function recordCheck(check: Check, evaluations: readonly Evaluation[], co
 }
 
 function recordGap(gaps: readonly Evaluation[], targetCount: number, context: RecordContext): RecordedGap {
-  const missing = gaps.find((one) => one.unknown?.kind !== 'waiting' && classifyUnknown(one, context) === 'missing');
+  const missing = gaps.find((one) =>
+    one.unknown?.kind === 'failed' ? classifyUnknown(one, context) === 'missing' : one.unknown?.kind !== 'waiting',
+  );
   return {
     ...(gaps.length < targetCount && { targets: gaps.map(({ target }) => target) }),
     ...(missing && { reason: describeEvaluation(missing, context.redactor) }),
@@ -109,8 +111,10 @@ function describeCondition({ when, params }: Check): string | null {
   return text.length <= MAX_CONDITION_LENGTH ? text : null;
 }
 
-function recordFailure(check: Check, evaluation: Evaluation, { redactor }: RecordContext): RecordedFailure {
+function recordFailure(check: Check, evaluation: Evaluation, context: RecordContext): RecordedFailure {
   const { title, advice } = check;
+  const { redactor } = context;
+  const mayHaveTicket = !isShipped(check) || context.wasEverKnown(check, evaluation);
   const condition = describeCondition(check);
   const { target, node, verdict, hasNeverPassed } = evaluation;
   const fill = (text: string) => toOneLine(fillPlaceholders(text, getPlaceholderValues(node)), text.length + 200);
@@ -123,7 +127,7 @@ function recordFailure(check: Check, evaluation: Evaluation, { redactor }: Recor
       reason: condition === null ? values : `${values}; the check fails when ${redactor.redact(condition)}`,
     }),
     ...(advice !== undefined && { advice: fill(advice) }),
-    ...(verdict === 'pending' && hasNeverPassed && { sinceStart: true }),
+    ...(verdict === 'pending' && hasNeverPassed && mayHaveTicket && { sinceStart: true }),
   };
 }
 

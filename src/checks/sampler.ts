@@ -6,11 +6,13 @@ import { type CheckSet, findVariant } from './definition.js';
 import type { Round } from './evaluator.js';
 import type { PlannedSource } from './sources/plan.js';
 import { createPoller, type Poller } from './sources/poller.js';
-import { type ReadDeps, readSource } from './sources/read.js';
+import { type ReadDeps, type ReadRequest, readSource } from './sources/read.js';
 import { failed, type SourceReading, type SourceResult, unavailable } from './sources/reading.js';
 
 export interface SamplerDeps extends ReadDeps {
   readonly watch: Pick<WatchTimings, 'sampleMs'>;
+  /** The number of subjects that this process monitors. @default 1 */
+  readonly watched?: number;
 }
 
 /**
@@ -39,7 +41,8 @@ export interface Sampler {
 
 export function createSampler({ sources }: CheckSet, plan: readonly PlannedSource[], deps: SamplerDeps): Sampler {
   const { open, now, watch } = deps;
-  const poller = createPoller({ plan, read: (request) => readSource(request, deps), sampleMs: watch.sampleMs, now });
+  const read = (request: ReadRequest) => readSource(request, deps);
+  const poller = createPoller({ plan, read, sampleMs: watch.sampleMs, watched: deps.watched, now });
   let latest: { state: unknown; nodes: readonly SubjectNode[]; atMs: number } | null = null;
 
   function getReading(name: string, node: SubjectNode | null, freshness?: FreshnessRule): SourceReading {
@@ -67,7 +70,8 @@ export function createSampler({ sources }: CheckSet, plan: readonly PlannedSourc
     getRound(freshness) {
       // Thousands of expressions ask for the same few readings.
       const readings = new Map<SubjectNode | null, Map<string, SourceReading>>();
-      const getCachedReading: Round['getReading'] = (name, node) => {
+      const getCachedReading: Round['getReading'] = (name, reader) => {
+        const node = sources.get(name)?.scope === 'cluster' ? null : reader;
         const cached = readings.get(node)?.get(name);
         if (cached) return cached;
         const reading = getReading(name, node, freshness);

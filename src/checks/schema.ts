@@ -64,14 +64,15 @@ const Delay = z.preprocess(
 );
 
 const SHOWN_EXPRESSION_ERROR = {
-  error: 'must be an expression, or one `label: expression` whose label has at most 40 letters, digits, spaces or `-`',
+  error:
+    'must be an expression, or one `label: expression` whose label has at most 40 letters, digits, spaces, `.` or `-`',
 };
 
 const ShownExpression = z.union(
   [
     z.string().min(1),
     z
-      .record(z.string().regex(/^[\w -]{1,40}$/), z.string().min(1))
+      .record(z.string().regex(/^[\w .-]{1,40}$/), z.string().min(1))
       .refine((entry) => Object.keys(entry).length === 1, SHOWN_EXPRESSION_ERROR),
   ],
   SHOWN_EXPRESSION_ERROR,

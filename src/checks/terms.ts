@@ -1,5 +1,6 @@
 import type { SubjectNode } from '../subject/capabilities/nodes.js';
 import { median } from '../util/median.js';
+import { findDifferences } from './expression/differences.js';
 import type { Expression, Term } from './expression/scope.js';
 import { describeType, mapNumbers, toNumber, Unknown } from './expression/value.js';
 import { advanceWindow, type HistoryBudget, type WindowHistory } from './expression/window.js';
@@ -66,6 +67,7 @@ const toGetter = (value: unknown) => (): unknown => {
 /** Computes a term's value on every node that it is needed for. */
 export function updateTerm(term: Term, context: TermContext): void {
   if (term.kind === 'nodes') updateNodes(term, context);
+  else if (term.comparison) updateDifferences(term, term.comparison, context);
   else if (term.kind === 'peers' || term.kind === 'peerMedian') updatePeers(term, context);
   else for (const node of term.isPerNode ? context.nodes : [null]) updateOverTime(term, node, context);
 }
@@ -146,3 +148,26 @@ function updatePeers(term: Term, context: TermContext): void {
     };
   }
 }
+
+/** Computes `peerDifferences()` for each node, among the nodes that have the same role and the same group. */
+function updateDifferences(term: Term, comparison: NonNullable<Term['comparison']>, context: TermContext): void {
+  const groups = new Map<string, Map<TermState, unknown>>();
+  for (const node of context.nodes) {
+    const state = context.getState(term, node);
+    const [value, group] = [term.argument, comparison.group].map((one) => context.evaluate(one, node));
+    const unknown = [value, group].find((one) => one instanceof Unknown);
+    const key = `${node.role} ${JSON.stringify(group)}`;
+    if (unknown) state.getValue = toGetter(unknown);
+    else groups.set(key, (groups.get(key) ?? new Map<TermState, unknown>()).set(state, value));
+  }
+  // Passing with too few peers would only mean that the others have not been read yet.
+  const isIncomplete = [...groups.values()].reduce((count, { size }) => count + size, 0) < context.nodes.length;
+  const tooFew = new Unknown('waiting', 'too few peers have a value');
+  for (const group of groups.values()) {
+    const differences = findDifferences([...group.values()], comparison.isIgnored);
+    for (const [index, state] of [...group.keys()].entries())
+      state.getValue = toGetter(isIncomplete && group.size < MIN_COMPARED_NODES ? tooFew : differences[index]);
+  }
+}
+
+const MIN_COMPARED_NODES = 3;

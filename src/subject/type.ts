@@ -122,6 +122,8 @@ export interface OpenSubject<P = unknown> {
   readonly patches?: PatchVerifier;
   /** Finds the node that an external address refers to. Returns `null` if no node or several nodes match. */
   findNodeAt?(address: string): Target | null;
+  /** Returns the `host:port` of a node's status port, which is also its `instance` label in Prometheus. */
+  getStatusAddress?(node: Target): string | undefined;
   /**
    * Returns the node that an external alert is really about, when the node that the alert names only reported the
    * problem. If omitted, the named node is always the target.

@@ -81,7 +81,7 @@ const listDistinct = (list: unknown): unknown[] => [
 ];
 
 /** Parses a size such as `192GiB` or `64mb`. Every unit is a power of 1024, as in TiKV. */
-function parseBytes(value: unknown): number {
+export function parseBytes(value: unknown): number {
   if (typeof value !== 'string') return toNumber(value);
   const [, number, unit = ''] = /^(\d{1,20}(?:\.\d{1,20})?) ?([KMGTPE]?)i?B?$/i.exec(value.trim()) ?? [];
   if (number === undefined) throw new Unknown('invalid', 'bytes() expected a size like 10GiB');

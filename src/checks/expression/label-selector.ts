@@ -31,5 +31,20 @@ function buildTest(operator: string, expected: string): (value: string) => boole
   const isNegated = operator.startsWith('!');
   if (!operator.endsWith('~')) return (value) => (value === expected) !== isNegated;
   const pattern = RE2JS.compile(expected);
-  return (value) => pattern.matches(value) !== isNegated;
+  return cacheMatches((value) => pattern.matches(value) !== isNegated);
+}
+
+const MAX_CACHED_MATCHES = 2_000;
+
+/** Remembers the results of a pattern. RE2 is slow, and the same labels recur on every node and in every scrape. */
+export function cacheMatches(test: (value: string) => boolean): (value: string) => boolean {
+  const results = new Map<string, boolean>();
+  return (value) => {
+    const cached = results.get(value);
+    if (cached !== undefined) return cached;
+    if (results.size >= MAX_CACHED_MATCHES) results.clear();
+    const result = test(value);
+    results.set(value, result);
+    return result;
+  };
 }

@@ -41,6 +41,8 @@ export interface Term {
   readonly windowMs: number;
   /** The first argument of `quantile`. */
   readonly quantile: number;
+  /** The second and third arguments of `peerDifferences`. */
+  readonly comparison?: { readonly group: Expression; isIgnored(path: string): boolean };
   readonly isPerNode: boolean;
 }
 
@@ -49,11 +51,13 @@ export type TermKind =
   | 'increase'
   | 'delta'
   | 'changes'
+  | 'peak'
   | 'quantile'
   | 'baseline'
   | 'durationOf'
   | 'peers'
   | 'peerMedian'
+  | 'peerDifferences'
   | 'nodes';
 
 /** The inputs of one evaluation. */

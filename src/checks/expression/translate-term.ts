@@ -1,5 +1,7 @@
 import type { ASTNode } from '@marcbachmann/cel-js';
+import { RE2JS } from 're2js';
 import { parseDuration } from '../../config/parse-duration.js';
+import { cacheMatches } from './label-selector.js';
 import type { Expression, Term, TermKind } from './scope.js';
 import { ExpressionError, emit, getConstant, type Translation } from './translation.js';
 
@@ -9,11 +11,13 @@ export const TERM_USAGES: Readonly<Record<TermKind, string>> = {
   increase: "increase(counter, '5m')",
   delta: "delta(gauge, '5m')",
   changes: "changes(value, '5m')",
+  peak: "peak(gauge, '1h')",
   quantile: "quantile(0.99, buckets, '5m')",
   baseline: "baseline(value, '1h')",
   durationOf: 'durationOf(condition)',
   peers: 'peers(value)',
   peerMedian: 'peerMedian(value)',
+  peerDifferences: "peerDifferences(settings, group, 'ignored paths')",
   nodes: 'nodes(value)',
 };
 
@@ -25,8 +29,11 @@ export function translateTerm(translation: Translation, kind: TermKind, args: re
   const text = JSON.stringify([kind, ...args.map(({ input, start, end }) => input.slice(start, end))]);
   const term = translation.vocabulary.terms?.get(text) ?? buildTerm(translation, kind, args);
   translation.vocabulary.terms?.set(text, term);
-  translation.uses.push(...term.argument.uses);
-  translation.terms.push(...term.argument.terms, term);
+  for (const { uses, terms } of [term.argument, ...(term.comparison ? [term.comparison.group] : [])]) {
+    translation.uses.push(...uses);
+    translation.terms.push(...terms);
+  }
+  translation.terms.push(term);
   translation.isPerNode ||= term.isPerNode;
   return emit(translation, (_, scope) => scope.getTerm(term));
 }
@@ -34,16 +41,31 @@ export function translateTerm(translation: Translation, kind: TermKind, args: re
 function buildTerm(translation: Translation, kind: TermKind, args: readonly ASTNode[]): Term {
   const [value, window] = (kind === 'quantile' ? args.slice(1) : args) as [ASTNode, ASTNode?];
   const argument = translation.compileArgument(value);
-  const isOverNodes = kind === 'peers' || kind === 'peerMedian' || kind === 'nodes';
+  const isOverNodes = kind.startsWith('peer') || kind === 'nodes';
   if (isOverNodes && !argument.isPerNode)
     throw new ExpressionError(`\`${kind}\` needs a value that is read from each node.`, value.start);
   return {
     kind,
     argument,
-    windowMs: window ? parseWindow(translation, window, argument) : 0,
+    windowMs: window && !isOverNodes ? parseWindow(translation, window, argument) : 0,
     quantile: kind === 'quantile' ? parseQuantile(translation, args[0] as ASTNode) : 0,
     isPerNode: kind !== 'nodes' && argument.isPerNode,
+    ...(kind === 'peerDifferences' && { comparison: parseComparison(translation, args) }),
   };
+}
+
+function parseComparison(translation: Translation, args: readonly ASTNode[]): Term['comparison'] {
+  const [, groupNode, patternNode] = args as [ASTNode, ASTNode, ASTNode];
+  const group = translation.compileArgument(groupNode);
+  const text = getConstant(translation, patternNode);
+  if (typeof text !== 'string')
+    throw new ExpressionError('The ignored paths must be a quoted pattern or a parameter.', patternNode.start);
+  try {
+    const pattern = RE2JS.compile(text);
+    return { group, isIgnored: cacheMatches((path) => pattern.matches(path)) };
+  } catch (error) {
+    throw new ExpressionError(`The pattern is not valid: ${(error as Error).message}.`, patternNode.start);
+  }
 }
 
 function parseWindow(translation: Translation, node: ASTNode, { uses }: Expression): number {

@@ -115,13 +115,14 @@ function recordPoint(
   if (isNotFinite(value)) return;
   const track = history.tracks.get(key) ?? addTrack(term, history, { key, value }, budget);
   const { timesMs, values } = track;
-  const next = getNextValue(term, track, value);
+  let next = getNextValue(term, track, value);
   track.last = value;
   // To limit the number of points, the latest point is overwritten until it is far enough in time from the previous
   // one.
   if ((timesMs.at(-1) ?? 0) - (timesMs.at(-2) ?? Number.NEGATIVE_INFINITY) < term.windowMs / POINTS_PER_WINDOW) {
     timesMs.pop();
-    values.pop();
+    const overwritten = values.pop() ?? next;
+    if (term.kind === 'peak') next = Math.max(next, overwritten);
   }
   timesMs.push(atMs);
   values.push(next);
@@ -158,6 +159,7 @@ function getNextValue(term: Term, { values, last }: Track, value: number | strin
 }
 
 function summarize({ kind, windowMs }: Term, { timesMs, values }: Track): number | null {
+  if (kind === 'peak') return Math.max(...values);
   if (values.length < 2) return null;
   const spanMs = (timesMs.at(-1) ?? 0) - (timesMs[0] ?? 0);
   if (kind === 'baseline') return spanMs < windowMs * MIN_BASELINE_COVERAGE ? null : median(values.slice(0, -1));

@@ -1,3 +1,4 @@
+import { basename } from 'node:path';
 import type { YamlPath } from '../../config/yaml-source.js';
 import { fillPlaceholders } from '../../playbooks/fill.js';
 import { type Check, getFormat, type ShownExpression, type Source } from '../definition.js';
@@ -21,11 +22,29 @@ export const getSourceTraits = ({ scope, everyMs, variants }: Source): SourceTra
   hasMetrics: variants.some((variant) => getFormat(variant) === 'prometheus'),
 });
 
+/** Subjects share the compiled expressions of shipped checks, which take 3 ms and 30 KiB for each check. */
+const shippedChecks = new Map<string, Check>();
+
 /** Validates a check and compiles its expressions. Throws `InvalidEntry`. */
 export function compileCheck(entry: Entry, settings: CheckSettings, context: CheckContext): Check {
-  const { id, params = {}, severity = 'medium', enabled = true } = settings;
+  if (entry.origin !== 'shipped') return buildCheck(entry, settings, context);
+  const sourceRoles = [...context.validSources].map(([name, { variants }]) => [
+    name,
+    variants.map(({ roles }) => roles),
+  ]);
+  const key = JSON.stringify([entry.file, settings, context.disabledFiles, sourceRoles]);
+  const check = shippedChecks.get(key) ?? buildCheck(entry, settings, context);
+  shippedChecks.set(key, check);
+  // Each subject gets its own object, because other modules use it as the key of their state.
+  return { ...check };
+}
+
+function buildCheck(entry: Entry, settings: CheckSettings, context: CheckContext): Check {
+  const isOffByDefault = entry.origin === 'shipped' && context.disabledFiles?.includes(basename(entry.file));
+  const { id, params = {}, severity = 'medium', enabled = !isOffByDefault } = settings;
   const vocabulary = {
-    sources: context.traits,
+    // A team may read a source less often than the window of a shipped check. The window then uses the last two readings.
+    sources: entry.origin === 'shipped' ? withoutIntervals(context.traits) : context.traits,
     params,
     nodeFields: ['name', 'role', ...context.placeholders],
     terms: new Map(),
@@ -76,6 +95,9 @@ export function compileCheck(entry: Entry, settings: CheckSettings, context: Che
     origin: entry.origin === 'shipped' ? 'shipped' : `${entry.file}:${entry.yaml.getPosition([]).line}`,
   };
 }
+
+const withoutIntervals = (traits: CheckContext['traits']): CheckContext['traits'] =>
+  new Map([...traits].map(([name, { scope, hasMetrics }]) => [name, { scope, hasMetrics }]));
 
 function compileValue(entry: Entry, path: YamlPath, compile: () => Expression, context: CheckContext): Expression {
   try {

@@ -3,7 +3,7 @@ import { homedir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { ConfigError } from '../../config/config-issue.js';
 import { readConfigText } from '../../config/yaml-file.js';
-import { parseYamlSource } from '../../config/yaml-source.js';
+import { parseYamlSource, type YamlSource } from '../../config/yaml-source.js';
 import { MedicError } from '../../domain/errors.js';
 import type { Mistake } from '../definition.js';
 import { suggestName } from '../expression/translation.js';
@@ -75,11 +75,18 @@ export async function listFiles(path: string, isWanted = (name: string) => !isTe
   return names.sort().map((name) => join(path, name));
 }
 
+/** Shipped files do not change while Medic runs, and a worker may load them for hundreds of subjects. */
+const shippedFiles = new Map<string, Promise<YamlSource>>();
+
+const readYaml = async (file: string) => parseYamlSource({ path: file, text: (await readConfigText(file)).text });
+
 async function addFile(entries: Entries, file: string, origin: Entry['origin']): Promise<void> {
   if (entries.files.has(file)) return;
   entries.files.add(file);
   try {
-    const mapping = { file, origin, yaml: parseYamlSource({ path: file, text: (await readConfigText(file)).text }) };
+    const yaml = shippedFiles.get(file) ?? readYaml(file);
+    if (origin === 'shipped') shippedFiles.set(file, yaml);
+    const mapping = { file, origin, yaml: await yaml };
     entries.mistakes.push(...listLayoutMistakes(mapping));
     if (isMapping(mapping.yaml.value)) await addMapping(entries, mapping);
   } catch (error) {

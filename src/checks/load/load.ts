@@ -13,13 +13,15 @@ import {
   rejectEntry,
 } from './entry.js';
 import type { Entries } from './files.js';
+import { dropReplacedSources } from './replace-sources.js';
 
 const MAX_SOURCES = 200;
 const MAX_CHECKS = 10_000;
 const TUNABLE_KEYS = ['id', 'enabled', 'severity', 'for', 'params'];
 
 /** Validates and compiles a subject's entries. An entry with a mistake is skipped, and the others are kept. */
-export function compileCheckSet(entries: Entries, loadContext: LoadContext): CheckSet {
+export function compileCheckSet(allEntries: Entries, fullContext: LoadContext): CheckSet {
+  const [entries, loadContext] = dropReplacedSources(allEntries, fullContext);
   const mistakes = [...entries.mistakes];
   const context = compileSources(entries, loadContext, mistakes);
   const parsed = limitCount(
@@ -36,7 +38,10 @@ export function compileCheckSet(entries: Entries, loadContext: LoadContext): Che
   }
   const known = [...definitions.keys(), ...context.codedChecks.map(({ name }) => name)];
   const named = new Set([...known, ...parsed.filter((one) => one.settings.when).map((one) => one.settings.id)]);
-  for (const definition of definitions.values()) collectMistakes(mistakes, () => validateExplains(definition, named));
+  // A shipped check may explain one that was left out because a team replaced its source.
+  for (const definition of definitions.values())
+    if (entries === allEntries || definition.entry.origin !== 'shipped')
+      collectMistakes(mistakes, () => validateExplains(definition, named));
   const tunings = new Map<string, Tuning>();
   const tuned = new Set<string>();
   for (const { entry, settings } of parsed.filter((one) => one.settings.when === undefined))

@@ -4,12 +4,14 @@ import type { SubjectNode } from '../../subject/capabilities/nodes.js';
 import { findVariant, type RequestVariant } from '../definition.js';
 import { listReadTargets, type PlannedSource } from './plan.js';
 import type { ReadRequest } from './read.js';
-import type { SourceReading, SourceResult } from './reading.js';
+import type { SourceFailure, SourceReading, SourceResult } from './reading.js';
 
 export interface PollerOptions {
   readonly plan: readonly PlannedSource[];
   readonly read: (request: ReadRequest) => Promise<SourceResult>;
   readonly sampleMs: number;
+  /** The number of subjects that this process monitors. They share the limits on reads. @default 1 */
+  readonly watched?: number;
   readonly now: () => number;
 }
 
@@ -63,7 +65,11 @@ const DEFAULT_SAMPLES: Partial<Record<RequestVariant['kind'], number>> = { comma
  */
 const BYTES_PER_SECOND = 256 * 1024;
 const MAX_DEFAULT_INTERVAL_MS = 300_000;
-/** Maximum number of samples before a failed source is retried. */
+/** Up to this many subjects each get the whole of the limits. More subjects share this multiple of them. */
+const FULL_SHARES = 4;
+/** Limits the retries of one source, for a large cluster in which no node can be read. */
+const RETRIES_PER_SECOND = 2;
+/** Maximum number of samples before a failed source is retried, unless it has many nodes. */
 const RETRY_SAMPLES = 6;
 
 export function createPoller(options: PollerOptions): Poller {
@@ -135,11 +141,14 @@ async function readIntoSlot(polled: PolledSource, slot: Slot, read: SlotRead, op
     timeoutMs: planned.source.timeoutMs ?? DEFAULT_TIMEOUT_MS,
   });
   if (result.kind === 'response') slot.bytes = result.bytes ?? 0;
-  const intervalMs = getIntervalMs(polled, { variant: read.variant, bytes: slot.bytes }, options.sampleMs);
+  const intervalMs = getIntervalMs(polled, { variant: read.variant, bytes: slot.bytes }, options);
   // All nodes are first read at the same time. Stagger their second reads over the polling interval, which keeps later
   // reads staggered too.
   const waitMs = slot.reading === null ? intervalMs * read.phase : intervalMs;
-  slot.dueAtMs = atMs + (result.kind === 'response' ? waitMs : Math.min(waitMs, RETRY_SAMPLES * options.sampleMs));
+  const retryMs = Math.max(RETRY_SAMPLES * options.sampleMs, (1000 * polled.slots.size) / RETRIES_PER_SECOND);
+  const getRetryMs = ({ isTooLarge }: SourceFailure) =>
+    isTooLarge ? MAX_DEFAULT_INTERVAL_MS : Math.min(waitMs, retryMs);
+  slot.dueAtMs = atMs + (result.kind === 'response' ? waitMs : getRetryMs(result));
   slot.reading = { ...result, atMs, intervalMs };
   slot.tookMs = options.now() - atMs;
   slot.inProgress = null;
@@ -148,9 +157,12 @@ async function readIntoSlot(polled: PolledSource, slot: Slot, read: SlotRead, op
 function getIntervalMs(
   { planned, slots }: PolledSource,
   { variant, bytes }: { readonly variant: RequestVariant; readonly bytes: number },
-  sampleMs: number,
+  { sampleMs, watched = 1 }: PollerOptions,
 ): number {
   if (planned.source.everyMs !== undefined) return Math.max(sampleMs, planned.source.everyMs);
   const usualMs = sampleMs * (variant.everySamples ?? DEFAULT_SAMPLES[variant.kind] ?? 1);
-  return Math.max(usualMs, Math.min(MAX_DEFAULT_INTERVAL_MS, (1000 * bytes * slots.size) / BYTES_PER_SECOND));
+  const nodes = slots.size * Math.max(1, watched / FULL_SHARES);
+  const { readsPerSecond = Number.POSITIVE_INFINITY } = variant;
+  const bandwidthMs = Math.min(MAX_DEFAULT_INTERVAL_MS, (1000 * bytes * nodes) / BYTES_PER_SECOND);
+  return Math.max(usualMs, bandwidthMs, (1000 * nodes) / readsPerSecond);
 }

@@ -22,7 +22,12 @@ export function parsePrometheusText(text: string, wanted: ReadonlySet<string> | 
   const dropped = new Set<string>();
   let kept = 0;
   let isVerified = false;
+  const wantedLine = wanted && getWantedLinePattern(wanted);
   for (let start = 0, end = 0; start < text.length; start = end + 1) {
+    if (isVerified && wantedLine) {
+      wantedLine.lastIndex = start - 1;
+      start = (wantedLine.exec(text)?.index ?? text.length) + 1;
+    }
     end = text.indexOf('\n', start);
     if (end < 0) end = text.length;
     NAME.lastIndex = start;
@@ -46,6 +51,18 @@ export function parsePrometheusText(text: string, wanted: ReadonlySet<string> | 
   for (const [name, series] of found) metrics[name] = new Metric(series);
   for (const name of dropped) Object.defineProperty(metrics, name, { get: () => throwTooLarge(name) });
   return metrics;
+}
+
+const wantedLinePatterns = new WeakMap<ReadonlySet<string>, RegExp>();
+
+/** Returns a pattern that finds the next line of a wanted metric. Most lines are not wanted, and this skips them fastest. */
+function getWantedLinePattern(wanted: ReadonlySet<string>): RegExp {
+  const cached = wantedLinePatterns.get(wanted);
+  if (cached) return cached;
+  const names = [...wanted].filter((name) => /^[\w:]+$/.test(name));
+  const pattern = new RegExp(`\\n[ \\t]*(?:${names.join('|')})[ \\t{]`, 'g');
+  wantedLinePatterns.set(wanted, pattern);
+  return pattern;
 }
 
 function throwTooLarge(name: string): never {

@@ -24,6 +24,7 @@ import { probeTcp, probeTls } from './probes.js';
 import { buildSeries } from './prometheus-text.js';
 import { findObjection } from './read-only.js';
 import { failed, type SourceResult, unavailable } from './reading.js';
+import { readScrapedMetrics } from './scraped-metrics.js';
 
 export interface ReadDeps {
   readonly open: OpenSubject;
@@ -50,15 +51,21 @@ const MIB = 1024 ** 2;
 
 const getMaxBytes = (variant: RequestVariant): number => (getFormat(variant) === 'prometheus' ? 16 : 1) * MIB;
 
-const tooLarge = (variant: RequestVariant) => failed(`the response is larger than ${getMaxBytes(variant) / MIB} MiB`);
+const tooLarge = (variant: RequestVariant): SourceResult => ({
+  ...failed(`the response is larger than ${getMaxBytes(variant) / MIB} MiB`),
+  isTooLarge: true,
+});
 
 /** Reads a source once. Never throws. */
 export async function readSource(request: ReadRequest, deps: ReadDeps): Promise<SourceResult> {
-  const filled = fillTemplate(request.variant, getPlaceholderValues(request.node));
+  const { variant, node } = request;
+  const statusAddress = node ? deps.open.getStatusAddress?.(node.name) : undefined;
+  const filled = fillTemplate(variant, { ...getPlaceholderValues(node), ...(statusAddress && { statusAddress }) });
   if (filled.kind !== 'filled') return filled;
   const startedAt = responsiveNow();
   try {
-    const result = await READERS[request.variant.kind](filled.text, request, deps);
+    const scraped = variant.isScraped && statusAddress ? await readScrapedMetrics(statusAddress, request, deps) : null;
+    const result = scraped ?? (await READERS[variant.kind](filled.text, request, deps));
     return result.kind === 'response' ? { ...result, latencyMs: responsiveNow() - startedAt } : result;
   } catch (error) {
     return failed((error as Error).message);
@@ -88,10 +95,11 @@ function toResult(
 
 const quoteStart = (body: string): string => (body.trim() === '' ? '' : `: ${toOneLine(body, 300)}`);
 
-const getRules = ({ open, self }: ReadDeps): ClassificationRules => ({
+/** Returns the classification rules. A request names its API, so it does not need the endpoints of every node. */
+const getRules = ({ open, self }: ReadDeps, kind: 'shell' | 'http'): ClassificationRules => ({
   commandClassifiers: open.subject.commandClassifiers,
   httpClassifiers: open.subject.httpClassifiers,
-  endpoints: open.endpoints(),
+  endpoints: kind === 'shell' ? open.endpoints() : {},
   hosts: [...open.hosts.keys()],
   self,
 });
@@ -99,7 +107,7 @@ const getRules = ({ open, self }: ReadDeps): ClassificationRules => ({
 const readApi: Reader = async (text, request, deps) => {
   const call = parseQuery(text);
   if (call?.kind !== 'http') return unavailable(`\`${text}\` is not a valid request`);
-  const objection = findObjection(call, getRules(deps), false);
+  const objection = findObjection(call, getRules(deps, 'http'), false);
   if (objection) return unavailable(objection.reason);
   const { subject, observer } = deps.open;
   const result = await withTimeout(request.timeoutMs, (timeout) =>
@@ -114,7 +122,11 @@ const readCommand: Reader = async (command, { variant, node, needs, timeoutMs, s
   const host = name === OWN_HOST ? createOwnHost(deps) : deps.open.hosts.get(name);
   if (!host) return unavailable(`Medic has no access to the host ${name}`);
   // Classify the command again with the real placeholder values. At load time, only example values were available.
-  const objection = findObjection({ kind: 'shell', host: name, command }, getRules(deps), variant.readOnly === true);
+  const objection = findObjection(
+    { kind: 'shell', host: name, command },
+    getRules(deps, 'shell'),
+    variant.readOnly === true,
+  );
   if (objection) return unavailable(objection.reason);
   const maxBytes = getMaxBytes(variant);
   const { outcome, output: body } = await runAndCollect(host, { command, timeoutMs, maxBytes }, signal);

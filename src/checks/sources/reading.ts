@@ -20,12 +20,16 @@ export interface SourceResponse {
   readonly text?: string;
   readonly latencyMs?: number;
   readonly bytes?: number;
+  /** When the values were measured, if that was before the read. It is set for metrics that come from Prometheus. */
+  readonly measuredAtMs?: number;
 }
 
 export interface SourceFailure {
   /** With `unavailable`, Medic has no access to the source. With `waiting`, a read is in progress. */
   readonly kind: 'failed' | 'unavailable' | 'waiting';
   readonly reason: string;
+  /** Set if the response exceeded its size limit. Reading it again soon would be expensive, and would fail again. */
+  readonly isTooLarge?: true;
 }
 
 export const failed = (reason: string): SourceFailure => ({ kind: 'failed', reason });

@@ -174,6 +174,16 @@ checks:
       expect(set.checks).toMatchObject([{ id: 'lagging' }, { id: 'busy', origin: 'medic.yaml:1' }]);
     });
 
+    it("are left out if a team's own source has the name of theirs", async () => {
+      const set = await load('sources: { lag: { tcp: "db:1" } }');
+      expect(set).toMatchObject({ mistakes: [], checks: [{ id: 'busy' }] });
+      expect(set.sources.get('lag')?.variants).toMatchObject([{ kind: 'tcp' }]);
+    });
+
+    it('still load if a team reads their source less often than their window', async () => {
+      expect(await load('sources: { lag: { every: 1h } }')).toMatchObject({ mistakes: [], checks: { length: 2 } });
+    });
+
     it.each(['{ limt: 1 }', '{ limit: high }', '{ window: long }'])(
       'keep their defaults if tuned with %s',
       async (params) => {

@@ -440,3 +440,16 @@ describe('a check that explains another', () => {
     expect(getChecksState(state)?.mistakes).toEqual([expect.stringContaining('Did you mean `responds`?')]);
   });
 });
+
+it('verifies a repair without reading the sources of shipped checks that had no part in the incident', async () => {
+  const world = createWorld({ a: { n: 1 }, b: { n: 1 } });
+  const { open, run } = await startMonitor(world, '{ id: high, when: data.n > 5 }', ', every: 1h', 'shipped');
+  await run(3);
+  const { reads } = world;
+  await open.observer.observe('placement', undefined, {
+    class: 'process-dead',
+    target: 'a',
+    since: instant(world.nowMs),
+  });
+  expect(world.reads).toBe(reads);
+});

@@ -41,6 +41,11 @@ describe('functions over time', () => {
     expect((await track("changes(data, '24h')", leaders)).at(-1)).toBe('200');
   });
 
+  it('keep the highest value of a window, although few points are stored', async () => {
+    expect(await track("peak(data, '20s')", [1, 9, 2, 3, 1])).toEqual(['1', '9', '9', '9', '3']);
+    expect((await track("peak(data, '24h')", [1, 2, 9, 2, 3])).at(-1)).toBe('9');
+  });
+
   it('measure how long a condition has been true', async () => {
     expect(await track('durationOf(data > 1)', [0, 2, 2, 2, 0, 2])).toEqual(['0', '0', '10', '20', '0', '0']);
   });
@@ -123,5 +128,28 @@ describe('for', () => {
       'pending',
       'failing',
     ]);
+  });
+});
+
+describe('peerDifferences', () => {
+  async function compare(...settings: readonly object[]) {
+    const differences = "peerDifferences(data, '', 'addr')";
+    const responses = Object.fromEntries(settings.map((data, index) => [`n${index}`, { data }]));
+    const [results = {}] = await evaluateOverTime({ when: `size(${differences}) > 0`, show: [{ differences }] }, [
+      [0, responses],
+    ]);
+    return Object.values(results).flatMap(({ verdict, details }) => (verdict === 'passing' ? [] : details));
+  }
+
+  it('names the setting, its value and the usual value', async () => {
+    const node = (addr: string, size: string) => ({ addr, cache: { size } });
+    expect(await compare(node('a', '1000MiB'), node('b', '1GiB'), node('c', '128MiB'))).toEqual([
+      'differences = ["cache.size is 128MiB, not 1000MiB"]',
+    ]);
+  });
+
+  it('reports nothing without a clear majority, or for a setting that a node lacks', async () => {
+    expect(await compare({ n: 1 }, { n: 1 }, { n: 2 }, { n: 2 })).toEqual([]);
+    expect(await compare({ n: 1 }, { n: 1 }, {})).toEqual([]);
   });
 });

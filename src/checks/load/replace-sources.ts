@@ -1,0 +1,30 @@
+import { isMapping } from '../expression/value.js';
+import type { Entry, LoadContext } from './entry.js';
+import type { Entries } from './files.js';
+
+/**
+ * Lets a team's own source replace a ready-made or shipped source with the same name, so that a release that ships more
+ * sources breaks no configuration. The shipped checks that use the replaced source are left out.
+ */
+export function dropReplacedSources(entries: Entries, context: LoadContext): readonly [Entries, LoadContext] {
+  const isDefinition = ({ origin, yaml: { value } }: Entry) =>
+    origin !== 'shipped' && isMapping(value) && Object.keys(value).some((key) => key !== 'every' && key !== 'timeout');
+  const own = new Set(entries.sources.filter(({ entry }) => isDefinition(entry)).map(({ name }) => name));
+  if (own.size === 0) return [entries, context];
+  const usesOwnSource = ({ yaml: { value } }: Entry) => {
+    const { when, show = [] } = value as { readonly when?: string; readonly show?: object };
+    const names = [when, ...Object.values(show)].join(' ').match(/(?<![\w.'"])[a-zA-Z]\w*(?![\w(])/g) ?? [];
+    return names.some((name) => own.has(name));
+  };
+  return [
+    {
+      ...entries,
+      sources: entries.sources.filter(({ name, entry }) => entry.origin !== 'shipped' || !own.has(name)),
+      checks: entries.checks.filter((entry) => entry.origin !== 'shipped' || !usesOwnSource(entry)),
+    },
+    {
+      ...context,
+      sources: Object.fromEntries(Object.entries(context.sources ?? {}).filter(([name]) => !own.has(name))),
+    },
+  ];
+}

@@ -1,0 +1,60 @@
+import { type Check, coversNode, isShipped } from './definition.js';
+import type { Round } from './evaluator.js';
+import type { RecordedCheck } from './outcome.js';
+
+/** The number of nodes, over all subjects of a process, on which a shipped check is evaluated in every sample. */
+const NODES_PER_SAMPLE = 30;
+/** With 5 s samples, this keeps two evaluations within a window of one minute. */
+const MAX_TURNS = 10;
+/** A check whose sources are all read more rarely may wait longer, up to this many samples. */
+const MAX_SLOW_TURNS = 20;
+const RECOUNT_SAMPLES = 5;
+
+/**
+ * Evaluates the shipped checks of large clusters in rotation. The metrics of a node in such a cluster are read only every
+ * few minutes, so most evaluations would repeat the previous result.
+ */
+export interface Rotation {
+  /** Starts a sample. A change in the number of nodes makes every check due. */
+  advance(round: Round): void;
+  /** Returns the check's previous result if this sample may reuse it, and otherwise `null`. */
+  reuse(check: Check, index: number, previous: RecordedCheck | undefined): RecordedCheck | null;
+}
+
+export interface RotationOptions {
+  readonly sampleMs: number;
+  /** The number of subjects that the process monitors. @default 1 */
+  readonly watched?: number;
+}
+
+export function createRotation({ sampleMs, watched = 1 }: RotationOptions): Rotation {
+  let sample = 0;
+  let round: Round | null = null;
+  let isResized = true;
+  const turnsByCheck = new Map<Check, number>();
+
+  function countTurns(check: Check, { nodes, getReading }: Round): number {
+    const isPerNode = check.scope === 'node' || check.terms.some(({ argument }) => argument.isPerNode);
+    const covered = isPerNode ? nodes.filter((node) => coversNode(check, node)) : [null];
+    const turns = Math.max(1, Math.ceil((covered.length * watched) / NODES_PER_SAMPLE));
+    if (turns < MAX_TURNS) return turns;
+    const intervals = check.when.uses.map(({ source }) => getReading(source, covered[0] ?? null).intervalMs);
+    return Math.max(MAX_TURNS, Math.min(MAX_SLOW_TURNS, Math.floor(Math.min(...intervals) / sampleMs / 2)));
+  }
+
+  return {
+    advance(current) {
+      sample += 1;
+      isResized = current.nodes.length !== round?.nodes.length;
+      round = current;
+      // The polling intervals are known only after the first reads, and change with the size of the responses.
+      if (isResized || sample % RECOUNT_SAMPLES === 0) turnsByCheck.clear();
+    },
+    reuse(check, index, previous) {
+      if (!round || !previous || isResized || !isShipped(check) || previous.failing || previous.pending) return null;
+      const turns = turnsByCheck.get(check) ?? countTurns(check, round);
+      turnsByCheck.set(check, turns);
+      return (sample + index) % turns === 0 ? null : previous;
+    },
+  };
+}
