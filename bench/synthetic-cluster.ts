@@ -1,6 +1,7 @@
 import { createServer as createHttpServer } from 'node:http';
 import { type AddressInfo, createServer, type Server } from 'node:net';
 import { gzipSync } from 'node:zlib';
+import { getStoreResponse } from './synthetic-store.js';
 
 /**
  * Simulates a PD and its stores on loopback. It generates PD v8.5 responses from counts alone, so hundreds of clusters
@@ -107,7 +108,10 @@ const getEvenShare = (all: number, which: number, among: number): number =>
   Math.floor(all / among) + (which <= all % among ? 1 : 0);
 
 async function startStore(id: number): Promise<Store> {
-  const status = createHttpServer((_, response) => void response.end());
+  const status = createHttpServer(({ url = '' }, response) => {
+    const { headers, body } = getStoreResponse(url, id);
+    response.writeHead(200, headers).end(body);
+  });
   const client = createServer((socket) => void socket.on('error', () => {}).end());
   const [statusPort, clientPort] = await Promise.all([listenOnFreePort(status), listenOnFreePort(client)]);
   return {

@@ -59,6 +59,7 @@ export type HttpOutcome =
 
 /** Maximum response size. The largest response that Medic requests is the metrics of a large PD. */
 const MAX_BODY_BYTES = 64 * 1024 * 1024;
+const MAX_CHUNK_BYTES = 4 * 1024 * 1024;
 const gunzipAsync = promisify(gunzip);
 
 /**
@@ -78,7 +79,12 @@ export async function sendHttpRequest(httpRequest: HttpRequest): Promise<HttpOut
   }
 }
 
-const decompress = (packed: Uint8Array): Promise<Buffer> => gunzipAsync(packed, { maxOutputLength: MAX_BODY_BYTES });
+/** A gzip stream ends with the size of its content. One chunk of that size saves dozens of trips to the thread pool. */
+function decompress(packed: Buffer): Promise<Buffer> {
+  const size = packed.length >= 4 ? packed.readUInt32LE(packed.length - 4) : 0;
+  const chunkSize = Math.min(size, MAX_CHUNK_BYTES) + 1024;
+  return gunzipAsync(packed, { chunkSize, maxOutputLength: MAX_BODY_BYTES });
+}
 
 interface ConnectionState {
   connected: boolean;

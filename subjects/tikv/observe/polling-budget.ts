@@ -29,8 +29,11 @@ const TOTAL_REQUESTS_PER_SECOND = 200;
 const SAMPLE_BUDGET_RATIO = 0.93;
 const MAX_INTERVAL_MS = 300_000;
 
-/** Requests a minute that the shipped YAML checks send: each member's metrics, and about eight reads from the leader. */
-const countCheckRequestsPerMinute = (members: number): number => members + 8;
+/**
+ * Requests a minute that the shipped YAML checks send: each member's metrics, about twelve reads from the leader, and the
+ * repeated reads for an open ticket.
+ */
+const countCheckRequestsPerMinute = (members: number): number => members + 16;
 
 /** Requests in every sample: the health of each member, the member list and the store list. */
 const countPerSampleRequests = (members: number): number => members + 2;
@@ -45,6 +48,8 @@ const countPeriodicRequests = (members: number): number => members + 4;
  * PD reports a dead store as quickly as the rotation would find it.
  */
 const STORES_PER_SAMPLE = 60;
+/** A cluster of more than this many stores has half as many checked in a sample, which leaves time to read their metrics. */
+const MANY_STORES = 120;
 /** Number of stores checked per sample across all clusters that one Medic monitors. */
 const TOTAL_STORES_PER_SAMPLE = 750;
 
@@ -78,6 +83,7 @@ export function computePollingBudget(
   const samples = left <= 0 ? Number.POSITIVE_INFINITY : Math.ceil(countPeriodicRequests(members) / left);
   // Subtract half a sample so that a sample that arrives slightly early still refreshes the data.
   const everyMs = Math.min(MAX_INTERVAL_MS, (samples - 0.5) * sampleMs);
-  const turns = Math.max(stores / STORES_PER_SAMPLE, (clusters * stores) / TOTAL_STORES_PER_SAMPLE);
+  const storesPerSample = stores > MANY_STORES ? STORES_PER_SAMPLE / 2 : STORES_PER_SAMPLE;
+  const turns = Math.max(stores / storesPerSample, (clusters * stores) / TOTAL_STORES_PER_SAMPLE);
   return { everyMs, endpoints, portsMs: Math.floor(turns) * sampleMs };
 }

@@ -171,13 +171,16 @@ export function getClientPortClosedMs(state: TikvState, name: Target): number {
  */
 export function getSlowResponseTimes({ profile, vitals: { trends } }: TikvState, name: Target): ResponseTimes | null {
   const { storeP50Ms, slowerThanOthers } = PROFILES[profile].remark;
-  const { [name]: own, ...others } = trends.answers ?? {};
+  const { answers = {} } = trends;
+  const own = answers[name];
   if (!own) return null;
-  const otherIncreasesMs = Object.values(others).map(({ quickestMs, usualMs }) => quickestMs - usualMs);
-  const [middle = 0] = otherIncreasesMs.sort((a, b) => a - b).slice(Math.floor(otherIncreasesMs.length / 2));
   const ownIncreaseMs = own.quickestMs - own.usualMs;
-  const isSlow = ownIncreaseMs >= storeP50Ms && own.quickestMs >= slowerThanOthers * own.usualMs;
-  return isSlow && ownIncreaseMs >= slowerThanOthers * middle ? own : null;
+  if (ownIncreaseMs < storeP50Ms || own.quickestMs < slowerThanOthers * own.usualMs) return null;
+  const otherIncreasesMs = Object.entries(answers).flatMap(([other, { quickestMs, usualMs }]) =>
+    other === name ? [] : quickestMs - usualMs,
+  );
+  const [middle = 0] = otherIncreasesMs.sort((a, b) => a - b).slice(Math.floor(otherIncreasesMs.length / 2));
+  return ownIncreaseMs >= slowerThanOthers * middle ? own : null;
 }
 
 /** A store's median latency compared with that of the other stores. */

@@ -101,7 +101,9 @@ describe('rate-limited polling of a production cluster', () => {
   it('polls stores in rotation when there are hundreds of clusters or hundreds of stores', () => {
     const portsMs = (stores: number, clusters: number) =>
       computePollingBudget(PROFILES.real, { members: 3, stores, clusters, endpoints: [] }).portsMs / sampleMs;
-    expect([portsMs(3, 1), portsMs(3, 200), portsMs(3, 500), portsMs(300, 1)]).toEqual([0, 0, 2, 5]);
+    expect([portsMs(3, 1), portsMs(3, 200), portsMs(3, 500), portsMs(120, 1), portsMs(300, 1)]).toEqual([
+      0, 0, 2, 2, 10,
+    ]);
   });
 
   it('reads the scheduler configuration on every third poll in both profiles', () => {
