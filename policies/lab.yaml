@@ -90,9 +90,12 @@ preApproved:
   - action: put-back-setting
     agent: on-call-triage
     max: 2 per target per 1h
+  # Restores a default of TiKV.
+  - { action: enable-compaction, agent: on-call-triage, max: 2 per target per 1h }
   # Bundled playbooks, pinned by hash. A modified playbook needs approval.
   - { action: reassert-network-settings, sha256: 268e04b8862d, agent: on-call-triage, max: 2 per target per 1h }
   - { action: free-disk-space, sha256: e015c16833d8, agent: on-call-triage, max: 2 per target per 1h }
   - { action: restore-schedule-settings, sha256: 0dcc28118b29, agent: on-call-triage, max: 2 per target per 1h }
   - { action: restart-dead-store, sha256: 873a92a1c51f, agent: on-call-triage, max: 2 per target per 1h }
   - { action: resume-replica-repair, sha256: 90c4f0b66970, agent: on-call-triage, max: 2 per target per 1h }
+  - { action: restore-compaction, sha256: d866166eb44c, agent: on-call-triage, max: 2 per target per 1h }

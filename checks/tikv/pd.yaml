@@ -81,7 +81,7 @@ checks:
       - held by: >-
           safepoints.service_gc_safe_points.filter(s, s.service_id != 'gc_worker' && s.safe_point > 0).map(s,
           s.service_id + ' for ' + string(int(age(s.safe_point / 262144000) / 3600)) + ' h')
-    explains: [gc-not-advancing, store-has-space]
+    explains: [gc-not-advancing, gc-not-running, store-has-space]
     advice: >-
       Old versions pile up on every store until the safepoint moves. Ask the owner of the service, usually a TiCDC
       changefeed or a backup, to resume or remove it. If the service is gone for good, run
@@ -93,7 +93,7 @@ checks:
     params: { days: 7 }
     when: safepoints.gc_safe_point > 0 && age(safepoints.gc_safe_point / 262144000) > params.days * 86400
     show: [age in days: int(age(safepoints.gc_safe_point / 262144000) / 86400)]
-    explains: [store-has-space]
+    explains: [gc-not-running, store-has-space]
     advice: >-
       In TiDB, check tidb_gc_enable and tidb_gc_life_time, and look for an old transaction in
       information_schema.cluster_tidb_trx. Search the GC leader's log for "gc worker".

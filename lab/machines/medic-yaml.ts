@@ -21,6 +21,8 @@ export function writeMedicYaml(dir: string, nodes: readonly NodePlan[], prefix: 
     pd: { endpoints: nodes.flatMap(({ clientUrl }) => clientUrl ?? []) },
     clients: getClientsUrl(prefix),
     sharesMachine: true,
+    // Lab faults kill the same store again and again, and each of them must end with a healthy cluster.
+    checks: [{ id: 'store-restarts', enabled: false }],
     hosts: nodes.map((node) => ({
       name: node.name,
       address: node.address.slice(0, node.address.lastIndexOf(':')),

@@ -1,5 +1,6 @@
 import type { Action } from '../../src/subject/action.js';
 import { cancelRemoval } from './actions/cancel-removal.js';
+import { enableCompaction } from './actions/enable-compaction.js';
 import { deleteFilterRule, deleteQueue } from './actions/host-faults.js';
 import { restoreAddPeerLimit, restoreLimit, restoreRemovePeerLimit } from './actions/limits.js';
 import { moveFileAside } from './actions/move-file-aside.js';
@@ -26,4 +27,5 @@ export const ACTIONS: readonly Action<TikvState>[] = [
   deleteQueue,
   moveFileAside,
   putBackSetting,
+  enableCompaction,
 ];

@@ -5,9 +5,14 @@ import { CLUSTER_SOURCES } from './cluster-sources.js';
 import type { TikvSettings } from './settings.js';
 import { findStore } from './state/lookup.js';
 import type { TikvState } from './state.js';
+import { getStoreSources } from './store-sources.js';
 
 /** Number of samples between reads of a node's configuration. It rarely changes, so it is read once a minute. */
 const CONFIG_EVERY_SAMPLES = 12;
+/** Above 18 stores, their configurations are read less often than once a minute. */
+const CONFIG_READS_PER_SECOND = 0.3;
+/** Number of samples between reads of a store's metrics, which gives Prometheus's usual interval of 15 s. */
+const STORE_METRICS_EVERY_SAMPLES = 3;
 /** Number of samples between reads of a PD member's metrics. These reads count towards the limit on requests to PD. */
 const PD_METRICS_EVERY_SAMPLES = 12;
 
@@ -21,13 +26,21 @@ const TIKV_CHECK_SUPPORT: CheckSupport = {
   sources: {
     ...CLUSTER_SOURCES,
     metrics: [
-      { kind: 'api', template: 'tikv-status {{node}} GET /metrics', format: 'prometheus', roles: ['store'] },
+      {
+        kind: 'api',
+        template: 'tikv-status {{node}} GET /metrics',
+        format: 'prometheus',
+        roles: ['store'],
+        everySamples: STORE_METRICS_EVERY_SAMPLES,
+        isScraped: true,
+      },
       {
         kind: 'api',
         template: 'pd {{node}} GET /metrics',
         format: 'prometheus',
         roles: ['pd'],
         everySamples: PD_METRICS_EVERY_SAMPLES,
+        isScraped: true,
       },
     ],
     config: [
@@ -36,6 +49,7 @@ const TIKV_CHECK_SUPPORT: CheckSupport = {
         template: 'tikv-status {{node}} GET /config',
         roles: ['store'],
         everySamples: CONFIG_EVERY_SAMPLES,
+        readsPerSecond: CONFIG_READS_PER_SECOND,
       },
       { kind: 'api', template: 'pd {{node}} GET /pd/api/v1/config', roles: ['pd'], everySamples: CONFIG_EVERY_SAMPLES },
     ],
@@ -56,5 +70,8 @@ const TIKV_CHECK_SUPPORT: CheckSupport = {
  */
 export const getCheckSupport = (settings: TikvSettings | undefined): CheckSupport => ({
   ...TIKV_CHECK_SUPPORT,
+  sources: { ...TIKV_CHECK_SUPPORT.sources, ...getStoreSources(settings) },
+  // Lab stores have no RocksDB, thread pools or hosts, and lab faults restart them again and again on purpose.
+  ...(settings === undefined && { disabledFiles: ['stores.yaml', 'cluster.yaml', 'hosts.yaml'] }),
   codedChecks: buildHealthChecks(settings === undefined ? 'probes' : settings.clients ? 'metrics' : 'none'),
 });

@@ -43,6 +43,7 @@ export const HTTP_CLASSIFIERS: readonly HttpClassifier[] = [
     classify: () => READ,
   },
   { api: 'tikv-status', method: 'GET', path: /^\//, classify: () => READ },
+  { api: 'tidb', method: 'GET', path: /^\/servers$/, classify: () => READ },
 
   // Last-resort operations. A wrong call loses data or the PD group's identity.
   forbidRequest(

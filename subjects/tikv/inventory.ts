@@ -45,6 +45,12 @@ export function findNodeByAddress({ pd, stores }: TikvInventory, address: string
   return there.length === 1 ? (there[0]?.name ?? null) : null;
 }
 
+/** Returns the `host:port` on which a store or a PD member serves its metrics. */
+export function findStatusAddress({ pd, stores }: TikvInventory, node: Target): string | undefined {
+  const member = pd.find(({ name }) => name === node);
+  return member ? new URL(member.clientUrl).host : stores.find(({ name }) => name === node)?.statusAddress;
+}
+
 /** Maps each `host:port` to the name of the API that it serves. */
 export const buildEndpointMap = ({ pd, stores }: TikvInventory): Record<string, string> =>
   Object.fromEntries([

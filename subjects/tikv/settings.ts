@@ -25,12 +25,19 @@ const PdSchema = z
   .superRefine(validateSchemes);
 
 const CLIENTS_ERROR = 'must be an address like `http://10.0.1.9:9180`';
+const TIDB_ERROR = 'must be a status address like `10.0.1.7:10080`';
+const ADDRESS = /^(?:[\w.-]+|\[[\da-f:.]+\]):\d+$/i;
 
 /** The medic.yaml settings specific to a subject of type `tikv`. */
 export const TIKV_SETTINGS = {
   pd: PdSchema,
   /** Origin of the client metrics endpoint. See `watchClients`. */
   clients: z.string().refine(isOrigin, { error: CLIENTS_ERROR }).optional(),
+  /** The status addresses of the TiDB servers. If omitted, they are discovered through PD. */
+  tidb: z
+    .array(z.string().regex(ADDRESS, { error: TIDB_ERROR }))
+    .max(500)
+    .optional(),
   /** True if the cluster runs on the same machine as Medic, so load that delays Medic also delays the cluster. */
   sharesMachine: z.boolean().optional(),
 };
@@ -39,6 +46,7 @@ export type PdSettings = z.infer<typeof PdSchema>;
 export interface TikvSettings extends SubjectSettings {
   readonly pd: PdSettings;
   readonly clients?: string;
+  readonly tidb?: readonly string[];
   readonly sharesMachine?: boolean;
 }
 

@@ -11,7 +11,7 @@ import type { Connection, Member } from '../../shared/host-diagnostics/traffic.j
 import type { Service } from '../../shared/processes/manager.js';
 import { observeProcesses } from '../../shared/processes/observe.js';
 import { resolveAlertTarget } from '../checks/alerts.js';
-import { buildEndpointMap, findNodeByAddress, type TikvInventory } from '../inventory.js';
+import { buildEndpointMap, findNodeByAddress, findStatusAddress, type TikvInventory } from '../inventory.js';
 import { type ClientsWatch, watchClients } from '../observe/clients.js';
 import { buildInitialInventory, discover } from '../observe/discover.js';
 import {
@@ -24,6 +24,7 @@ import type { HttpAccess } from '../observe/http.js';
 import { withMemberData } from '../observe/member-data.js';
 import { createTikvObserver } from '../observe/observer.js';
 import { computePollingBudget } from '../observe/polling-budget.js';
+import { createTidbServers } from '../observe/tidb-servers.js';
 import { createServicesManager, PROGRAMS } from '../processes.js';
 import { PROFILES } from '../profiles.js';
 import type { TikvSettings } from '../settings.js';
@@ -56,6 +57,14 @@ export async function openCluster(settings: TikvSettings, deps: OpenDeps): Promi
   const { requestMs, sampleMs: everyMs } = PROFILES[deps.profile].watch;
   const clients = settings.clients && watchClients({ url: settings.clients, everyMs, requestMs, clock: deps.now });
   const observer = await openObserver(settings, { ...deps, access, noHostReason, clients: clients || null });
+  const guarded = withSafeguards(observer, access);
+  const listTidbServers = createTidbServers({
+    configured: settings.tidb,
+    http: guarded.http,
+    access: access.current,
+    requestMs,
+    clock: deps.now,
+  });
   return {
     subject: createFleetTikv({
       name: settings.name,
@@ -64,7 +73,8 @@ export async function openCluster(settings: TikvSettings, deps: OpenDeps): Promi
       hasClients: settings.clients !== undefined,
     }),
     observer: {
-      ...withSafeguards(observer, access),
+      ...guarded,
+      http: (call, signal) => (call.api === 'tidb' ? listTidbServers(signal) : guarded.http(call, signal)),
       async close() {
         if (clients) clients.close();
         await observer.close();
@@ -74,6 +84,7 @@ export async function openCluster(settings: TikvSettings, deps: OpenDeps): Promi
     noHostReason,
     endpoints: () => buildEndpointMap(observer.inventory()),
     findNodeAt: (address) => findNodeByAddress(observer.inventory(), address),
+    getStatusAddress: (node) => findStatusAddress(observer.inventory(), node),
     getAlertTarget: (alert) => resolveAlertTarget(alert, observer.lastState()),
   };
 }

@@ -111,13 +111,14 @@ describe('the lab policy', () => {
         ...['start-server', 'fail-over'].map((action) => ({ ...twiceAnHour(action), evenIfUnreadable: true })),
         ...['restore-setting', 'restore-limits'].map(twiceAnHour),
         ...['start-node', 'resume-node'].map((action) => ({ ...twiceAnHour(action), evenIfUnreadable: true })),
-        ...['clear-cache', 'put-back-setting'].map(twiceAnHour),
+        ...['clear-cache', 'put-back-setting', 'enable-compaction'].map(twiceAnHour),
         ...[
           'reassert-network-settings',
           'free-disk-space',
           'restore-schedule-settings',
           'restart-dead-store',
           'resume-replica-repair',
+          'restore-compaction',
         ].map((playbook) => ({ ...twiceAnHour(playbook), sha256: expect.stringMatching(/^[0-9a-f]{12}$/) })),
       ],
     });

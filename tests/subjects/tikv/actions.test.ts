@@ -1,9 +1,11 @@
 import { describe, expect, it } from '@jest/globals';
+import { loadSubjectChecks } from '../../../app/config/checks.js';
 import { loadAgent } from '../../../src/config/agent.js';
 import { loadPolicy } from '../../../src/config/policy.js';
 import { ACTIONS } from '../../../subjects/tikv/actions.js';
 import { CAUSES } from '../../../subjects/tikv/causes.js';
 import type { PdStore, Store, TikvState, Vitals } from '../../../subjects/tikv/state.js';
+import { TIKV_TYPE } from '../../../subjects/tikv/type.js';
 import {
   buildKilledStatus,
   buildProcessStatus,
@@ -338,6 +340,37 @@ describe('restore-leader-weight', () => {
   });
 });
 
+describe('enable-compaction', () => {
+  const action = ACTIONS.find(({ name }) => name === 'enable-compaction')!;
+  const result = {
+    id: 'compaction-disabled',
+    severity: 'medium',
+    failing: [{ target: 'tikv-2', message: 'it is disabled' }],
+    uncovered: { targets: ['tikv-3'] },
+  };
+  const nodes = { 'tikv-1': 'store', 'tikv-2': 'store', 'tikv-3': 'store' };
+  const state = { ...healthy(), checks: { nodes, results: [result] } };
+
+  it('is allowed only on a store whose compaction is known to be off', () => {
+    expect(Object.keys(nodes).map((node) => action.precondition(state, node).verdict)).toEqual([
+      'no',
+      'yes',
+      'unknown',
+    ]);
+    expect(Object.keys(nodes).map((node) => action.isDone(state, node).verdict)).toEqual(['yes', 'no', 'unknown']);
+  });
+
+  it("changes the setting through that store's status port", () => {
+    expect(action.call('tikv-2', state)).toMatchObject({
+      api: 'tikv-status',
+      node: 'tikv-2',
+      method: 'POST',
+      path: '/config',
+      body: expect.stringContaining('"rocksdb.writecf.disable-auto-compactions":false'),
+    });
+  });
+});
+
 describe('every action', () => {
   it('is pre-approved in the lab and within the scope of the on-call agent', async () => {
     const { policy } = await loadPolicy('policies/lab.yaml');
@@ -347,8 +380,9 @@ describe('every action', () => {
     expect(agent.actions).toEqual(expect.arrayContaining(names));
   });
 
-  it('repairs only causes from the fixed list', () => {
-    const classes = CAUSES.map((cause) => cause.class);
+  it('repairs only causes from the fixed list, or shipped checks', async () => {
+    const { checks } = await loadSubjectChecks({ type: TIKV_TYPE }, null);
+    const classes = [...CAUSES.map((cause) => cause.class), ...checks.map(({ id }) => id)];
     for (const action of ACTIONS) expect(classes).toEqual(expect.arrayContaining([...action.cures]));
   });
 });

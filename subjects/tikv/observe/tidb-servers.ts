@@ -1,0 +1,114 @@
+import pLimit from 'p-limit';
+import * as z from 'zod';
+import { parseAddress } from '../../../src/subject/address.js';
+import type { HttpResult, SubjectObserver } from '../../../src/subject/observer.js';
+import { getStatusEndpoint, type HttpAccess, sendHttpRequest } from './http.js';
+
+export interface TidbServersOptions {
+  /** The status addresses from medic.yaml. If there are any, PD is not asked. */
+  readonly configured: readonly string[] | undefined;
+  readonly http: SubjectObserver<unknown>['http'];
+  readonly access: () => HttpAccess;
+  readonly requestMs: number;
+  readonly clock: () => number;
+}
+
+const DISCOVERY_INTERVAL_MS = 300_000;
+/** The time between discoveries while a server is down, because it may have been removed on purpose. */
+const REDISCOVERY_INTERVAL_MS = 45_000;
+const MAX_SERVERS = 500;
+const CONCURRENT_PROBES = 32;
+const TOPOLOGY_PREFIX = '/topology/tidb/';
+/** The first key after all keys that have the prefix. */
+const TOPOLOGY_END = '/topology/tidb0';
+
+const ConfigSchema = z.object({ 'enable-grpc-gateway': z.boolean().optional() });
+const RangeSchema = z.object({
+  kvs: z.array(z.object({ key: z.string(), value: z.string().default('') })).default([]),
+});
+const InfoSchema = z.object({ status_port: z.number().int().min(1).max(65_535) });
+
+/**
+ * Creates the handler of `GET /servers` on the API `tidb`. It probes the status port of each TiDB server, and lists the
+ * servers as `up`, `down` or `neverReached`.
+ *
+ * PD keeps the entry of a server that was removed without TiUP, and a firewall may hide a port from Medic. A discovered
+ * server therefore counts as down only if it has responded before.
+ */
+export function createTidbServers(options: TidbServersOptions): (signal?: AbortSignal) => Promise<HttpResult> {
+  const { configured, clock } = options;
+  let addresses = configured ?? null;
+  let discoveredAtMs = Number.NEGATIVE_INFINITY;
+  let isAnyDown = false;
+  let reached = new Set(configured);
+  return async (signal) => {
+    if (!configured && clock() - discoveredAtMs >= (isAnyDown ? REDISCOVERY_INTERVAL_MS : DISCOVERY_INTERVAL_MS)) {
+      addresses = (await discoverServers(options.http, signal)) ?? addresses;
+      discoveredAtMs = clock();
+    }
+    if (addresses === null)
+      return {
+        status: null,
+        body: '',
+        node: null,
+        failure: 'PD did not list the TiDB servers; set `tidb` in medic.yaml',
+      };
+    const probes = await pLimit(CONCURRENT_PROBES).map(addresses, (address) => probe(address, options, signal));
+    if (signal?.aborted)
+      return { status: null, body: '', node: null, failure: 'the TiDB servers took too long to probe' };
+    reached = new Set(probes.flatMap(({ address, why }) => (why === null || reached.has(address) ? address : [])));
+    const listFailed = (wasReached: boolean) =>
+      probes.flatMap(({ address, why }) =>
+        why !== null && reached.has(address) === wasReached ? `${address}: ${why}` : [],
+      );
+    const up = probes.flatMap(({ address, why }) => (why === null ? address : []));
+    isAnyDown = up.length < reached.size;
+    return {
+      status: 200,
+      node: null,
+      body: JSON.stringify({ up, down: listFailed(true), neverReached: listFailed(false) }),
+    };
+  };
+}
+
+/** Returns the reason why a server is not healthy as `why`, or `null` if it is healthy. */
+async function probe(address: string, { access, requestMs }: TidbServersOptions, signal?: AbortSignal) {
+  const endpoint = getStatusEndpoint(address, access());
+  const outcome = await sendHttpRequest({ ...endpoint, method: 'GET', path: '/status', deadlineMs: requestMs, signal });
+  if (outcome.kind !== 'answered') return { address, why: outcome.why };
+  return { address, why: outcome.status === 200 ? null : `status ${outcome.status}` };
+}
+
+/**
+ * Lists the status addresses that TiDB servers have registered in PD's etcd, or returns `null` if they cannot be read.
+ * etcd's HTTP gateway accepts a read only as a POST.
+ */
+async function discoverServers(
+  http: TidbServersOptions['http'],
+  signal?: AbortSignal,
+): Promise<readonly string[] | null> {
+  const config = await http({ kind: 'http', api: 'pd', method: 'GET', path: '/pd/api/v1/config' }, signal);
+  if (parseJson(config.body, ConfigSchema)?.['enable-grpc-gateway'] !== true) return null;
+  const body = JSON.stringify({ key: btoa(TOPOLOGY_PREFIX), range_end: btoa(TOPOLOGY_END), limit: 2 * MAX_SERVERS });
+  const range = await http({ kind: 'http', api: 'pd', method: 'POST', path: '/v3/kv/range', body }, signal);
+  const entries = range.status === 200 ? parseJson(range.body, RangeSchema)?.kvs : undefined;
+  return entries?.flatMap(({ key, value }) => toStatusAddress(decode(key), decode(value)) ?? []) ?? null;
+}
+
+const decode = (base64: string): string => Buffer.from(base64, 'base64').toString();
+
+function toStatusAddress(key: string, value: string): string | null {
+  const address = /^\/topology\/tidb\/([\w.:[\]-]+:\d+)\/info$/.exec(key)?.[1];
+  const port = parseJson(value, InfoSchema)?.status_port;
+  if (address === undefined || port === undefined) return null;
+  const { host } = parseAddress(address);
+  return `${host.includes(':') ? `[${host}]` : host}:${port}`;
+}
+
+function parseJson<T>(text: string, schema: z.ZodType<T>): T | null {
+  try {
+    return schema.parse(JSON.parse(text));
+  } catch {
+    return null;
+  }
+}
