@@ -44,6 +44,8 @@ export interface Evaluation {
    * evaluated.
    */
   getShownValues(): readonly ShownValue[];
+  /** Returns the time of the newest reading behind the verdict, in epoch milliseconds. */
+  getReadAtMs(): number;
 }
 
 export interface ShownValue {
@@ -187,6 +189,7 @@ class CheckRound implements TermContext {
       verdict,
       unknown: isKnown ? undefined : toUnknown(value),
       hasNeverPassed: !history.hasPassed,
+      getReadAtMs: () => this.getSampleTime(this.check.when, node).atMs,
       getShownValues: () => this.check.show.map((expression) => this.show(expression, node)),
     };
   }

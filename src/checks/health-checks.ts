@@ -43,7 +43,7 @@ export const buildHealthCheck = (check: RecordedCheck): HealthCheck<unknown> => 
 function toCheckResult(state: unknown, invariant: string): CheckResult {
   const recorded = findRecordedCheck(state, invariant);
   if (!recorded) return { invariant, known: false, broken: [], unavailable: true };
-  const { severity, risk, explains, failing = [], pending = [], unknown = [] } = recorded;
+  const { severity, risk, explains, passedAt, failing = [], pending = [], unknown = [] } = recorded;
   const broken = failing.map(({ target, message, advice }) => ({
     target,
     severity,
@@ -51,7 +51,7 @@ function toCheckResult(state: unknown, invariant: string): CheckResult {
     ...(advice !== undefined && { advice }),
     ...(risk && { risk }),
   }));
-  if (unknown.length + pending.length === 0) return { invariant, known: true, broken };
+  if (unknown.length + pending.length === 0) return { invariant, known: true, broken, ...(passedAt && { passedAt }) };
   // Leave out targets that never had a result. They have no ticket, and reporting them as unknown would keep the
   // tickets of other targets open forever.
   const lost = unknown.filter(({ neverKnown }) => !neverKnown);

@@ -1,4 +1,4 @@
-import type { Target } from '../domain/ids.js';
+import type { Instant, Target } from '../domain/ids.js';
 import type { Risk, Severity } from '../domain/monitor/violation.js';
 
 export { CLUSTER } from '../domain/ids.js';
@@ -41,6 +41,8 @@ export interface RecordedCheck {
   readonly risk?: Risk;
   /** The IDs of the checks that fail as a result of this one. */
   readonly explains?: readonly string[];
+  /** The time of the data on which a cluster check passed. Set only if the check explains others. */
+  readonly passedAt?: Instant;
   /** Targets that have a latent risk, and on which Medic has never seen the check pass. They open no ticket. */
   readonly preexisting?: readonly RecordedFailure[];
   readonly failing?: readonly RecordedFailure[];

@@ -1,4 +1,4 @@
-import type { Target } from '../domain/ids.js';
+import { instant, type Target } from '../domain/ids.js';
 import { toOneLine } from '../domain/text/plain-text.js';
 import { fillPlaceholders } from '../playbooks/fill.js';
 import { type Check, type CheckSet, getPlaceholderValues, isShipped } from './definition.js';
@@ -67,7 +67,12 @@ const definitions = new WeakMap<Check, RecordedCheck>();
 export function recordCheck(check: Check, evaluations: readonly Evaluation[], context: RecordContext): RecordedCheck {
   const definition = definitions.get(check) ?? recordDefinition(check, context.repairable);
   definitions.set(check, definition);
-  if (evaluations.every(({ verdict }) => verdict === 'passing')) return definition;
+  if (evaluations.every(({ verdict }) => verdict === 'passing')) {
+    const readAtMs = check.explains && check.scope === 'cluster' ? evaluations[0]?.getReadAtMs() : undefined;
+    return readAtMs !== undefined && Number.isFinite(readAtMs)
+      ? { ...definition, passedAt: instant(readAtMs) }
+      : definition;
+  }
   const select = (verdict: Evaluation['verdict']) => evaluations.filter((one) => one.verdict === verdict);
   const isNew = (one: Evaluation) => check.risk !== 'latent' || context.hasPassed(check, one);
   const record = (failures: readonly Evaluation[]) => failures.map((one) => recordFailure(check, one, context));

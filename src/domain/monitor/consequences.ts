@@ -68,12 +68,17 @@ export interface SampleContext {
   readonly checks: readonly CheckResult[];
 }
 
-/** The longest time, from its first failing sample, that a violation waits for a check that could explain it. */
-const MAX_WAIT_FOR_CAUSE_MS = 60_000;
+/**
+ * The longest time, from its first failing sample, that a violation waits for a check that could explain it. It covers a
+ * source that is read once a minute.
+ */
+const MAX_WAIT_FOR_CAUSE_MS = 90_000;
+/** A cause may become visible this long after its consequence. */
+const CAUSE_LAG_MS = 10_000;
 
 /**
  * Links the active violations of a sample to their causes. A violation of medium severity is reported as only suspected
- * while its cause is in the grace period, or while a check that could explain it waits for its first data. The ticket
+ * while its cause is in the grace period, or while a check that could explain it has no data from after it began. The ticket
  * then opens once, with the cause.
  */
 export function groupByCause(findings: WatchFindings, sample: SampleContext): WatchFindings {
@@ -94,11 +99,17 @@ export function groupByCause(findings: WatchFindings, sample: SampleContext): Wa
   const linked = linkConsequences(findings.active, definitions, [...inGrace, ...listFailures((one) => one.pending)]);
   const explanations = indexExplanations(definitions);
   const undecided = listFailures((one) => one.waiting).filter(({ invariant }) => explanations.has(invariant));
+  const passed = checks.filter(({ passedAt }) => passedAt !== undefined);
+  const hasOutdatedCause = ({ invariant, since }: Violation) =>
+    passed.some(
+      ({ invariant: cause, passedAt = at }) =>
+        msBetween(since, passedAt) < CAUSE_LAG_MS && explanations.get(cause)?.includes(invariant),
+    );
   const mustWait = (violation: Violation) =>
     violation.severity === 'medium' &&
     msBetween(violation.since, at) < MAX_WAIT_FOR_CAUSE_MS &&
     (violation.causedBy === undefined
-      ? undecided.some((cause) => isCauseOf(cause, violation, explanations))
+      ? hasOutdatedCause(violation) || undecided.some((cause) => isCauseOf(cause, violation, explanations))
       : suspect.has(violation.causedBy));
   return {
     ...findings,

@@ -43,6 +43,8 @@ export interface CheckResult {
   readonly pending?: readonly Target[];
   /** Targets for which the check is waiting for its first data. */
   readonly waiting?: readonly Target[];
+  /** The time of the data on which a check of the whole cluster passed, if that data may be older than the sample. */
+  readonly passedAt?: Instant;
   /**
    * Set if the only reason the check is unknown is that a response was late while this machine was itself overloaded.
    */

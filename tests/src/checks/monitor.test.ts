@@ -425,6 +425,17 @@ describe('a check that explains another', () => {
     ]);
   });
 
+  it('delays a possible consequence until its own data has been read again', async () => {
+    const world = createWorld({ a: 1, b: 1 });
+    const sources = ' }, whole: { api: "app a GET /data", scope: cluster, every: 1m';
+    const { run } = await startMonitor(world, `${MEDIUM}, { id: cause, when: whole > 8, explains: [high] }`, sources);
+    await run(3);
+    world.values = { a: 9, b: 9 };
+    let sample = await run(1);
+    for (let left = 20; left > 0 && sample.active.length === 0; left--) sample = await run(1);
+    expect(sample.names).toEqual(['app:high:a', 'app:high:b', 'app:cause:cluster']);
+  });
+
   it('already groups its consequences while it waits for its `for` duration', async () => {
     const { run } = await startMonitor(createWorld({ a: 9, b: 6 }), withCause(', for: 1h'));
     expect((await run(6)).active.map(({ causedBy }) => causedBy)).toEqual(['app:cause:cluster', 'app:cause:cluster']);

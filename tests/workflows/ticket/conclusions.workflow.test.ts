@@ -2,10 +2,11 @@ import { describe, expect, it } from '@jest/globals';
 import type { Expectation } from '../../../src/domain/diagnosis/expectation.js';
 import type { NextStep } from '../../../src/domain/diagnosis/next-step.js';
 import { evidenceId, ticketId } from '../../../src/domain/ids.js';
-import { MESSAGES } from '../../../workflows/contract.js';
+import { MESSAGES, QUERIES } from '../../../workflows/contract.js';
 import { withTemporal } from '../../support/temporal.js';
 import {
   type AllActivities,
+  buildHypothesisUpdate,
   buildReasonerResult,
   createActivityCalls,
   createMockActivities,
@@ -143,6 +144,22 @@ describe('the conclusion that a ticket is a duplicate', () => {
       'not a duplicate: tikv/899 is not another open ticket for this subject',
       'not a duplicate: tikv/900 is about tikv-0, and this ticket is about tikv-2',
     ]);
+  });
+
+  it("is accepted for the ticket of a supported cause's target, which is recorded", async () => {
+    const activities = createMockActivities(createActivityCalls());
+    const { openTurn } = activities;
+    activities.openTurn = async (turn) => ({ ...(await openTurn(turn)), others: [older] });
+    activities.think = async () => ({
+      ...buildReasonerResult(claim('duplicate', { of: older.ticket }), false),
+      hypotheses: [buildHypothesisUpdate('process-dead', 'supported', { ids: [1] })],
+    });
+    const { filing, ...rest } = input();
+    const symptom = { ...rest, filing: { ...filing, violations: [violation('regions-no-pending-peer', null)] } };
+    await withTicket(temporal, { activities, input: symptom }, async (ticket) => {
+      expect(await ticket.result()).toMatchObject({ phase: 'duplicate' });
+      expect(await ticket.query(QUERIES.ticket)).toMatchObject({ duplicateOf: older.ticket });
+    });
   });
 
   it('is accepted for an older open ticket with the same target', async () => {

@@ -50,7 +50,7 @@ describe('linking consequences', () => {
 describe('a violation whose possible cause has no data yet', () => {
   it.each([
     ['medium', 15, 0],
-    ['medium', 60, 1],
+    ['medium', 90, 1],
     ['high', 15, 1],
   ] as const)('of %s severity, after %d s, is reported %d times', (severity, seconds, count) => {
     const disk = { ...violation('disk'), severity };
