@@ -10,7 +10,8 @@ tests:
               raftstore: { store-pool-size: 2, apply-pool-size: 2 }
               readpool: { unified: { max-thread-count: 4 } }
               storage:
-                flow-control: { soft-pending-compaction-bytes-limit: 192GiB, l0-files-threshold: 20, memtables-threshold: 5 }
+                flow-control:
+                  { soft-pending-compaction-bytes-limit: 192GiB, l0-files-threshold: 20, memtables-threshold: 5 }
             metrics:
               tikv_scheduler_discard_ratio: 0
               tikv_engine_pending_compaction_bytes{cf="write",db="kv"}: 5e10
@@ -27,7 +28,8 @@ tests:
           raised:
             config:
               storage:
-                flow-control: { soft-pending-compaction-bytes-limit: 1TiB, l0-files-threshold: 60, memtables-threshold: 10 }
+                flow-control:
+                  { soft-pending-compaction-bytes-limit: 1TiB, l0-files-threshold: 60, memtables-threshold: 10 }
             metrics: *behind
       - at: 5m
         expect:
@@ -279,8 +281,13 @@ tests:
     samples:
       - at: 0s
         nodes:
-          leaking: { config: *config, metrics: { process_resident_memory_bytes: 4e10, tikv_server_memory_quota_bytes: 6.9e10 } }
-          warming: { config: *config, metrics: { process_resident_memory_bytes: 1e9, tikv_server_memory_quota_bytes: 6.9e10 } }
+          leaking:
+            {
+              config: *config,
+              metrics: { process_resident_memory_bytes: 4e10, tikv_server_memory_quota_bytes: 6.9e10 },
+            }
+          warming:
+            { config: *config, metrics: { process_resident_memory_bytes: 1e9, tikv_server_memory_quota_bytes: 6.9e10 } }
           smallCache:
             config: { memory-usage-limit: 213MiB, memory-usage-high-water: 0.9 }
             metrics: { process_resident_memory_bytes: 9e8, tikv_server_memory_quota_bytes: 6.9e10 }
