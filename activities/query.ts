@@ -58,14 +58,14 @@ export function createQueryActivities(deps: QueryDeps): Pick<QueryActivities, 'l
       });
     },
 
-    async lookAtPicture({ ticket, id, about = [], risks, expects }): Promise<StateObservation> {
+    async lookAtPicture({ ticket, id, about = [], checks, onlyChecks, expects }): Promise<StateObservation> {
       const context = getSubjectContext(deps.subjectContexts, getTicketSubject(ticket));
       const began = deps.now();
       const clusterState = await context.observer.observe('placement', getCancellationSignal());
       const lines = context.subject.summary(clusterState);
       const clients = context.subject.clients?.(clusterState);
       const broken = listViolations(context.subject, clusterState, instant(began)).filter((one) =>
-        isInTicketScope({ targets: about, risks }, one),
+        isInTicketScope({ targets: about, checks, onlyChecks }, one),
       );
       const evidence = await describe({
         id,

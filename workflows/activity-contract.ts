@@ -105,8 +105,8 @@ export interface QueryActivities {
     readonly ticket: TicketId;
     readonly id: EvidenceId;
     readonly about?: readonly Target[];
-    /** For a ticket about a risk, the names of its checks. */
-    readonly risks?: readonly string[];
+    readonly checks?: TicketScope['checks'];
+    readonly onlyChecks?: TicketScope['onlyChecks'];
     readonly expects?: string;
   }): Promise<StateObservation>;
   look(input: { readonly ticket: TicketId; readonly id: EvidenceId; readonly call: Call }): Promise<Evidence>;

@@ -52,7 +52,10 @@ export function reviewChecks<P>({ checks }: Pick<Subject<P>, 'checks'>, state: P
 }
 
 function reviewYamlCheck(recorded: RecordedCheck): CheckOutcome {
-  const { id: check, severity, risk, failing = [], preexisting = [], pending = [], unknown = [] } = recorded;
+  const { id: check, severity, risk, failing = [], preexisting = [], pending = [], unknown = [], uncovered } = recorded;
+  const [first] = unknown;
+  const reason = first?.reason ?? uncovered?.reason ?? 'the check needs more samples, or its nodes are not responding';
+  const targets = [...unknown.map(({ target }) => target), ...(uncovered?.targets ?? [])];
   return {
     findings: [...failing, ...preexisting, ...pending].map(({ target, message, advice = null }) => ({
       check,
@@ -62,9 +65,7 @@ function reviewYamlCheck(recorded: RecordedCheck): CheckOutcome {
       message,
       advice,
     })),
-    notChecked: unknown
-      .slice(0, 1)
-      .map(({ reason }) => ({ check, targets: unknown.map(({ target }) => target), reason })),
+    notChecked: first || uncovered ? [{ check, targets, reason }] : [],
   };
 }
 

@@ -1,27 +1,27 @@
 tests:
   - name: four elections without a restart are a fault
     samples:
-      - { at: 0s, cluster: { pdGroup: { leader: pd-0, leaderSince: a, startTimes: old } } }
+      - { at: 0s, cluster: { pdGroup: { leader: pd-0, leaderSince: a, startTimes: [1e9] } } }
       - { at: 15m, expect: { pd-leader-unstable: passing } }
-      - { at: 16m, cluster: { pdGroup: { leader: pd-1, leaderSince: b, startTimes: old } } }
-      - { at: 17m, cluster: { pdGroup: { leader: pd-2, leaderSince: c, startTimes: old } } }
+      - { at: 16m, cluster: { pdGroup: { leader: pd-1, leaderSince: b, startTimes: [1e9] } } }
+      - { at: 17m, cluster: { pdGroup: { leader: pd-2, leaderSince: c, startTimes: [1e9] } } }
       - at: 18m
-        cluster: { pdGroup: { leader: pd-0, leaderSince: d, startTimes: old } }
+        cluster: { pdGroup: { leader: pd-0, leaderSince: d, startTimes: [1e9] } }
         expect: { pd-leader-unstable: passing }
       - at: 19m
-        cluster: { pdGroup: { leader: pd-1, leaderSince: e, startTimes: old } }
+        cluster: { pdGroup: { leader: pd-1, leaderSince: e, startTimes: [1e9] } }
         expect: { pd-leader-unstable: failing }
       - { at: 40m, expect: { pd-leader-unstable: passing } }
 
   - name: four elections in a rolling restart are not
     samples:
-      - { at: 0s, cluster: { pdGroup: { leader: pd-0, leaderSince: a, startTimes: a } } }
+      - { at: 0s, cluster: { pdGroup: { leader: pd-0, leaderSince: a, startTimes: [] } } }
       - { at: 15m }
-      - { at: 16m, cluster: { pdGroup: { leader: pd-1, leaderSince: b, startTimes: b } } }
-      - { at: 17m, cluster: { pdGroup: { leader: pd-2, leaderSince: c, startTimes: c } } }
-      - { at: 18m, cluster: { pdGroup: { leader: pd-3, leaderSince: d, startTimes: d } } }
+      - { at: 16m, cluster: { pdGroup: { leader: pd-1, leaderSince: b, startTimes: ["2030-01-01T00:16:00Z"] } } }
+      - { at: 17m, cluster: { pdGroup: { leader: pd-2, leaderSince: c, startTimes: ["2030-01-01T00:16:00Z", "2030-01-01T00:17:00Z"] } } }
+      - { at: 18m, cluster: { pdGroup: { leader: pd-3, leaderSince: d, startTimes: ["2030-01-01T00:16:00Z", "2030-01-01T00:17:00Z", "2030-01-01T00:18:00Z"] } } }
       - at: 19m
-        cluster: { pdGroup: { leader: pd-4, leaderSince: e, startTimes: e } }
+        cluster: { pdGroup: { leader: pd-4, leaderSince: e, startTimes: ["2030-01-01T00:16:00Z", "2030-01-01T00:17:00Z", "2030-01-01T00:18:00Z", "2030-01-01T00:19:00Z"] } }
         expect: { pd-leader-unstable: passing }
 
   - name: one member whose fsync takes seconds

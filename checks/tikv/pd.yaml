@@ -7,10 +7,10 @@ checks:
     title: The PD leader keeps changing
     severity: high
     params: { changes: 4 }
-    # A rolling restart also moves the leader, but never more often than members start.
+    # A rolling restart also moves the leader, but never more often than members restart.
     when: >-
       changes(pdGroup.leaderSince, '15m') >= params.changes &&
-      changes(pdGroup.leaderSince, '15m') > changes(pdGroup.startTimes, '15m')
+      changes(pdGroup.leaderSince, '15m') > size(pdGroup.startTimes.filter(start, age(start) < seconds('16m')))
     show:
       - elections in 15 min: changes(pdGroup.leaderSince, '15m')
       - leader: pdGroup.leader
@@ -40,7 +40,7 @@ checks:
     severity: critical
     when: size(pdGroup.alarms) > 0
     show: [alarms: pdGroup.alarms]
-    explains: [pd-quorum, pd-leader, pd-members, pd-etcd-nearly-full]
+    explains: [pd-quorum, pd-leader, pd-etcd-nearly-full]
     advice: >-
       For NOSPACE, compact and defragment each member with etcdctl or raise quota-backend-bytes, then run
       `etcdctl alarm disarm`. For CORRUPT, replace the member that the alarm names.

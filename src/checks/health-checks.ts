@@ -50,6 +50,7 @@ function toCheckResult(state: unknown, invariant: string): CheckResult {
     message,
     ...(advice !== undefined && { advice }),
     ...(risk && { risk }),
+    ...(recorded.scope === 'cluster' && { separate: true as const }),
   }));
   if (unknown.length + pending.length === 0) return { invariant, known: true, broken, ...(passedAt && { passedAt }) };
   // Leave out targets that never had a result. They have no ticket, and reporting them as unknown would keep the

@@ -1,4 +1,4 @@
-import { isAboutRisk } from '../domain/dispatch/cause-groups.js';
+import { isExclusive } from '../domain/dispatch/cause-groups.js';
 import type { Target } from '../domain/ids.js';
 import { fingerprint, isMoreSevere, type Violation } from '../domain/monitor/violation.js';
 import { findMatchingRule } from '../reasoner/rules/matching.js';
@@ -32,7 +32,7 @@ export function withCheckRules(
         // Fall back to pending checks, because a worker that started after the ticket was opened is still waiting out
         // the check's `for` duration.
         const checks = failing.length > 0 ? failing : listFailingChecks(state, { target, violations }, 'pending');
-        const own = isAboutRisk(violations) ? [] : listOwnCandidates(subject, { target, violations }, state);
+        const own = isExclusive(violations) ? [] : listOwnCandidates(subject, { target, violations }, state);
         return addCheckCandidates(own, checks);
       },
     },
@@ -72,11 +72,13 @@ const isConsequence = (id: string, { target, violations = [] }: Investigation): 
       one.invariant === id && one.target === target && violations.some((cause) => cause.fingerprint === one.causedBy),
   );
 
-/** Checks whether a check can be the cause of a ticket. A risk causes only its own ticket, which has no other cause. */
-function canBeCause({ id, severity, risk }: RecordedCheck, investigation: Investigation): boolean {
+/** Checks whether a check can be the cause of a ticket. A risk or a cluster check causes only its own ticket. */
+function canBeCause({ id, severity, risk, scope }: RecordedCheck, investigation: Investigation): boolean {
   const { violations = [] } = investigation;
   if (severity === 'info' || isConsequence(id, investigation)) return false;
-  return risk || isAboutRisk(violations) ? violations.some(({ invariant }) => invariant === id) : true;
+  const mustBeOnTicket =
+    risk !== undefined || isExclusive(violations) || (scope === 'cluster' && violations.length > 0);
+  return !mustBeOnTicket || violations.some(({ invariant }) => invariant === id);
 }
 
 interface FailingCheck {

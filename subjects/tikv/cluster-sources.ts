@@ -29,7 +29,7 @@ function readPdGroup(state: TikvState): Reading<unknown> {
       members: led?.members,
       leader: led?.leader ?? undefined,
       leaderSince: led?.leader ? led.seenSince : undefined,
-      startTimes: pd.map(({ startedAt }) => getValueOrNull(startedAt) ?? 'unknown').join(' '),
+      startTimes: pd.flatMap(({ startedAt }) => getValueOrNull(startedAt) ?? []),
       alarms: hasAnswer ? [...new Set(alarms)] : undefined,
     },
     getOrigin(state),

@@ -10,7 +10,7 @@ import { formatCountWithNoun } from '../../src/domain/render/format-values.js';
 import { describeReachedLimit, getRemainingLimits } from '../../src/domain/ticket/limits.js';
 import { markHandled } from '../../src/domain/ticket/reopening.js';
 import { getExpectedCause } from '../../src/domain/ticket/ticket.js';
-import { getRiskScope, listTicketTargets } from '../../src/domain/ticket/ticket-scope.js';
+import { getCheckScope, listTicketTargets } from '../../src/domain/ticket/ticket-scope.js';
 import type { StateObservation } from '../activity-contract.js';
 import {
   bookkeepingActivities,
@@ -83,7 +83,7 @@ async function observeState(
         ticket: run.ticket.id,
         id,
         about: listTicketTargets(run.ticket),
-        ...getRiskScope(run.ticket),
+        ...getCheckScope(run.ticket),
         ...(expects !== null && { expects }),
       },
     ]),

@@ -2,7 +2,7 @@ import { condition, patched } from '@temporalio/workflow';
 import { formatCause } from '../../src/domain/diagnosis/cause.js';
 import { confirmCause } from '../../src/domain/diagnosis/hypotheses.js';
 import { msBetween } from '../../src/domain/ids.js';
-import { listTicketTargets } from '../../src/domain/ticket/ticket-scope.js';
+import { getCheckScope, listTicketTargets } from '../../src/domain/ticket/ticket-scope.js';
 import {
   evaluateVerification,
   listNewViolations,
@@ -49,7 +49,11 @@ const waitForNextSample = (run: TicketRun): Promise<boolean> =>
 function takeSample(run: TicketRun, number: number): Promise<VerificationSample> {
   const cause = getCauseBeingVerified(run);
   const { id, lastActAt, openedAt, brokenBefore } = run.ticket;
-  const concern = { targets: [...new Set([...listTicketTargets(run.ticket), cause.target])], before: brokenBefore };
+  const concern = {
+    targets: [...new Set([...listTicketTargets(run.ticket), cause.target])],
+    before: brokenBefore,
+    ...getCheckScope(run.ticket),
+  };
   return queryActivities.sample.executeWithOptions({ summary: `verification sample ${number}` }, [
     { ticket: id, ...run.place, cause, since: lastActAt ?? openedAt, concern },
   ]);

@@ -18,9 +18,17 @@ export function listCauseGroups(active: readonly Violation[]): readonly CauseGro
   });
 }
 
+/** Checks whether a violation shares a ticket only with its cause, its consequences and the same check on other nodes. */
+export const needsOwnTicket = ({ risk, separate }: Pick<Violation, 'risk' | 'separate'>): boolean =>
+  risk !== undefined || separate === true;
+
+const isOnlyAbout = (violations: readonly Violation[], isTopic: (violation: Violation) => boolean): boolean =>
+  violations.length > 0 &&
+  violations.every((v) => isTopic(v) || violations.some((one) => isTopic(one) && one.fingerprint === v.causedBy));
+
 /** Checks whether a ticket's violations are about a risk, which means that they are all risks or their consequences. */
 export const isAboutRisk = (violations: readonly Violation[]): boolean =>
-  violations.length > 0 &&
-  violations.every(
-    ({ risk, causedBy }) => risk !== undefined || violations.some((one) => one.risk && one.fingerprint === causedBy),
-  );
+  isOnlyAbout(violations, ({ risk }) => risk !== undefined);
+
+/** Checks whether a ticket has only violations that need their own ticket, and their consequences. */
+export const isExclusive = (violations: readonly Violation[]): boolean => isOnlyAbout(violations, needsOwnTicket);

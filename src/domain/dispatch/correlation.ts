@@ -1,7 +1,7 @@
 import type { Instant, Target, TicketId } from '../ids.js';
 import { msBetween } from '../ids.js';
 import { isMoreSevere, mergeViolations, type Report, takesPriority, type Violation } from '../monitor/violation.js';
-import { type CauseGroup, isAboutRisk, listCauseGroups } from './cause-groups.js';
+import { type CauseGroup, isExclusive, listCauseGroups, needsOwnTicket } from './cause-groups.js';
 
 /** The dispatcher's record of an open ticket. */
 export interface OpenTicket {
@@ -58,7 +58,7 @@ export interface CorrelationRules {
  * Assigns the violations in a report to tickets. A report lists everything that is currently failing, not only the
  * changes.
  * - A cause and its consequences share a ticket, whichever is reported first.
- * - A risk shares a ticket only with the same risk on other nodes.
+ * - A risk, or a YAML check of the whole cluster, shares a ticket only with the same check on other nodes.
  * - Other violations with the same target share a ticket.
  * - Violations without a target join the oldest ticket from the last minute. Otherwise they get their own ticket, which
  *   the first violation with a target in that minute joins.
@@ -77,8 +77,8 @@ export function correlate(tickets: readonly OpenTicket[], report: Report, rules:
   const plan = new DispatchBuilder(tickets, report.at, { storms, routesWorseSymptoms });
   for (const { ticket, violations, isQuiet } of worsened) if (!isQuiet) plan.attach(ticket, violations);
   const ungrouped = plan.assignCauseGroups(listCauseGroups(report.active), unassigned);
-  for (const risk of ungrouped.filter((v) => v.risk)) plan.assignRisk(risk);
-  const fresh = ungrouped.filter((v) => !v.risk);
+  for (const violation of ungrouped.filter(needsOwnTicket)) plan.assignOwnTicket(violation);
+  const fresh = ungrouped.filter((v) => !needsOwnTicket(v));
   const targets = [...new Set(fresh.flatMap((v) => (v.target === null ? [] : [v.target])))];
   for (const target of targets)
     plan.assign(
@@ -179,13 +179,13 @@ class DispatchBuilder {
     return [...left];
   }
 
-  assignRisk(risk: Violation): void {
-    const isSameRisk = ({ invariant, unknown }: Violation) => invariant === risk.invariant && !unknown;
-    const ticket = this.tickets.find(({ quiet, active }) => !quiet && isAboutRisk(active) && active.some(isSameRisk));
-    const opening = this.opened.find(({ violations }) => violations.some(isSameRisk));
-    if (ticket) this.attach(ticket.id, [risk]);
-    else if (opening) opening.violations.push(risk);
-    else this.opened.push({ target: risk.target, violations: [risk] });
+  assignOwnTicket(violation: Violation): void {
+    const isSameCheck = ({ invariant, unknown }: Violation) => invariant === violation.invariant && !unknown;
+    const ticket = this.tickets.find(({ quiet, active }) => !quiet && isExclusive(active) && active.some(isSameCheck));
+    const opening = this.opened.find(({ violations }) => violations.some(isSameCheck));
+    if (ticket) this.attach(ticket.id, [violation]);
+    else if (opening) opening.violations.push(violation);
+    else this.opened.push({ target: violation.target, violations: [violation] });
   }
 
   assign(target: Target, violations: readonly Violation[]): void {
@@ -202,7 +202,7 @@ class DispatchBuilder {
 
   assignSymptoms(violations: readonly Violation[]): void {
     const ticket = this.listRecentTickets(violations).at(0);
-    const first = this.opened.find((one) => !isAboutRisk(one.violations));
+    const first = this.opened.find((one) => !isExclusive(one.violations));
     const old = this.listCandidateTickets(violations).find((t) => t.target === null);
     if (ticket) this.attach(ticket.id, violations);
     else if (first) first.violations.push(...violations);
@@ -211,16 +211,18 @@ class DispatchBuilder {
   }
 
   result(): Pick<Dispatch, 'attach' | 'open'> {
-    const complete = (violations: readonly Violation[]) =>
-      violations.flatMap((violation) => [violation, ...(this.followers.get(violation.fingerprint) ?? [])]);
     return {
-      attach: [...this.attached].map(([ticket, violations]) => ({ ticket, violations: complete(violations) })),
-      open: this.opened.map(({ target, violations }) => ({ target, violations: complete(violations) })),
+      attach: [...this.attached].map(([ticket, violations]) => ({ ticket, violations: this.addFollowers(violations) })),
+      open: this.opened.map(({ target, violations }) => ({ target, violations: this.addFollowers(violations) })),
     };
   }
 
   attach(ticket: TicketId, violations: readonly Violation[]): void {
     this.attached.set(ticket, [...(this.attached.get(ticket) ?? []), ...violations]);
+  }
+
+  private addFollowers(violations: readonly Violation[]): readonly Violation[] {
+    return violations.flatMap((violation) => [violation, ...(this.followers.get(violation.fingerprint) ?? [])]);
   }
 
   /**
@@ -234,22 +236,23 @@ class DispatchBuilder {
     const home = cause && [...open, ...candidates].find((ticket) => hasViolation(ticket, cause));
     if (home) return home;
     const isNewCause = cause !== undefined && added.includes(cause);
-    const own = isNewCause && !cause.risk ? candidates.find((t) => !t.quiet && t.target === cause.target) : undefined;
+    const own =
+      isNewCause && !needsOwnTicket(cause) ? candidates.find((t) => !t.quiet && t.target === cause.target) : undefined;
     return own ?? open.find((ticket) => isPartOf(ticket, group));
   }
 
   /**
    * Lists the tickets that the violations may join. A closed (`quiet`) ticket accepts only violations that are no worse
-   * than the ones it already has. A ticket about a risk accepts none.
+   * than the ones it already has. An exclusive ticket, such as one about a risk, accepts none.
    */
   private listCandidateTickets(violations: readonly Violation[]): readonly OpenTicket[] {
     const hides = ({ quiet, active }: OpenTicket) =>
       quiet === true &&
-      violations.some(
+      this.addFollowers(violations).some(
         (v) => takesPriority(v, active) || active.every(({ severity }) => isMoreSevere(v.severity, severity)),
       );
     return this.sortOpenFirst().filter(
-      (ticket) => !isAboutRisk(ticket.active) && (!this.rules.routesWorseSymptoms || !hides(ticket)),
+      (ticket) => !isExclusive(ticket.active) && (!this.rules.routesWorseSymptoms || !hides(ticket)),
     );
   }
 

@@ -2,6 +2,7 @@ import type { UserMessage } from '../approval/approval.js';
 import type { Instant, Target, TicketId } from '../ids.js';
 import { msBetween } from '../ids.js';
 import type { Report } from '../monitor/violation.js';
+import { isAboutRisk } from './cause-groups.js';
 import type { OpenTicket } from './correlation.js';
 import { type MaintenanceState, NO_MAINTENANCE } from './maintenance.js';
 
@@ -184,9 +185,10 @@ export function closeTicket(
   const tickets = dispatcher.tickets.filter((open) => open.id !== ticket);
   if (phase === 'resolved')
     return { ...dispatcher, tickets, resolved: [...dispatcher.resolved, { ticket, target, fingerprints, at }] };
-  return closing && closing.active.length > 0 && duplicateOf === undefined
-    ? { ...dispatcher, tickets: [...tickets, { ...closing, quiet: true }] }
-    : { ...dispatcher, tickets };
+  if (!closing || closing.active.length === 0 || duplicateOf !== undefined) return { ...dispatcher, tickets };
+  // Accepting a risk does not accept the failures that it has caused, so those get a ticket of their own.
+  const active = isAboutRisk(closing.active) ? closing.active.filter(({ risk }) => risk) : closing.active;
+  return { ...dispatcher, tickets: [...tickets, { ...closing, active, quiet: true }] };
 }
 
 /** A closed ticket that is running again. */

@@ -8,7 +8,8 @@ export interface ExplainingCheck {
   readonly explains?: readonly string[];
 }
 
-type Failure = Pick<Violation, 'invariant' | 'target' | 'fingerprint' | 'involves'>;
+type Failure = Pick<Violation, 'invariant' | 'target' | 'fingerprint' | 'involves'> &
+  Partial<Pick<Violation, 'severity'>>;
 type Explanations = ReadonlyMap<string, readonly string[]>;
 
 const indexExplanations = (checks: readonly ExplainingCheck[]): Explanations =>
@@ -19,6 +20,14 @@ const isClusterWide = (target: Target | null): boolean => target === null || tar
 function isCauseOf(cause: Failure, effect: Failure, explanations: Explanations): boolean {
   if (cause.fingerprint === effect.fingerprint) return false;
   if (effect.target !== null && cause.involves?.includes(effect.target)) return true;
+  // A minor problem of one node, such as a store that is being removed, does not account for an outage of the cluster.
+  if (
+    cause.severity === 'medium' &&
+    !isClusterWide(cause.target) &&
+    isClusterWide(effect.target) &&
+    effect.severity === 'critical'
+  )
+    return false;
   const isSamePlace = isClusterWide(cause.target) || isClusterWide(effect.target) || cause.target === effect.target;
   return isSamePlace && (explanations.get(cause.invariant)?.includes(effect.invariant) ?? false);
 }

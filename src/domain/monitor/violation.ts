@@ -81,6 +81,8 @@ export interface CheckFailure {
   readonly advice?: string;
   /** Set if the failure is a risk. A risk gets its own ticket, so that closing it as intended hides nothing else. */
   readonly risk?: Risk;
+  /** Set if a YAML check fails for the whole cluster. Such failures have a target in common, but need not be related. */
+  readonly separate?: true;
   /** Other nodes that are part of the same event. All their violations join the ticket of this failure. */
   readonly involves?: readonly Target[];
 }

@@ -81,7 +81,8 @@ export function refreshSymptoms(
 /**
  * Checks whether a symptom needs a new investigation. One fault usually breaks several checks within seconds. A symptom
  * that is no worse than the known ones therefore counts as a separate fault only if it started later and a different
- * diagnosis rule covers it. The cause of a known symptom always needs an investigation, and a consequence never does.
+ * diagnosis rule covers it. The cause of a known symptom always needs an investigation. A consequence needs one only
+ * if it is severe and reaches another node later.
  */
 function needsInvestigation(ticket: Ticket, symptom: Violation, at: Instant): boolean {
   if (isMoreSevere(symptom.severity, ticket.severity)) return true;
@@ -89,13 +90,17 @@ function needsInvestigation(ticket: Ticket, symptom: Violation, at: Instant): bo
   const { violations, openedAt } = ticket;
   const isKnown = violations.some(({ fingerprint }) => fingerprint === symptom.fingerprint);
   if (isKnown || violations.some(({ causedBy }) => causedBy === symptom.fingerprint)) return true;
-  if (violations.some(({ fingerprint }) => fingerprint === symptom.causedBy)) return false;
-  if (takesPriority(symptom, violations)) return true;
   const { reopenCount, reopenedAt = openedAt } = getLog(ticket);
-  const hasSameRule = symptom.priority !== undefined && violations.some((v) => v.priority === symptom.priority);
   const isLate = msBetween(reopenedAt, symptom.since) > SYMPTOM_WINDOW_MS;
+  if (violations.some(({ fingerprint }) => fingerprint === symptom.causedBy))
+    return isLate && isSevereOnAnotherNode(symptom, violations);
+  if (takesPriority(symptom, violations)) return true;
+  const hasSameRule = symptom.priority !== undefined && violations.some((v) => v.priority === symptom.priority);
   return isLate && !hasSameRule && reopenCount < MAX_MINOR_REOPENINGS;
 }
+
+const isSevereOnAnotherNode = ({ target, severity }: Violation, known: readonly Violation[]): boolean =>
+  target !== null && target !== CLUSTER && isMoreSevere(severity, 'medium') && known.every((v) => v.target !== target);
 
 function isHandled(ticket: Ticket, { fingerprint, severity }: Violation, at: Instant): boolean {
   const handledAs = getLog(ticket).handled[fingerprint];

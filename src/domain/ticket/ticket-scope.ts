@@ -1,4 +1,4 @@
-import { isAboutRisk } from '../dispatch/cause-groups.js';
+import { isExclusive } from '../dispatch/cause-groups.js';
 import type { Target } from '../ids.js';
 import type { Violation } from '../monitor/violation.js';
 import { listAllViolations, type Ticket } from './ticket.js';
@@ -10,28 +10,37 @@ export interface TicketScope {
    * scope.
    */
   readonly targets: readonly Target[];
-  /** For a ticket about a risk, the names of its checks. No other check is in its scope. */
-  readonly risks?: readonly string[];
+  /** The names of the checks that the ticket has violations of. Omitted by workflows of version 0.1. */
+  readonly checks?: readonly string[];
+  /** Set if no other check is in the ticket's scope, as for a ticket about a risk. */
+  readonly onlyChecks?: true;
   /** Fingerprints of the violations that existed before the ticket's first action. */
   readonly before: readonly string[];
 }
 
 /**
  * Checks whether a violation is in scope: it is on one of the ticket's targets, has no target, or is critical and so
- * may explain everything. A risk is only in the scope of its own ticket.
+ * may explain everything. A risk, or a YAML check of the whole cluster, is only in the scope of its own ticket.
  */
 export function isInTicketScope(
-  { targets, risks }: Pick<TicketScope, 'targets' | 'risks'>,
-  { invariant, target, severity, risk }: Violation,
+  { targets, checks = [], onlyChecks }: Omit<TicketScope, 'before'>,
+  { invariant, target, severity, risk, separate }: Violation,
 ): boolean {
   if (targets.length === 0 && !risk) return true;
-  if (risks || risk) return risks?.includes(invariant) ?? false;
+  if (onlyChecks || risk || separate) return checks.includes(invariant);
   return target === null || severity === 'critical' || targets.includes(target);
 }
 
-/** Returns the part of the scope that limits a ticket about a risk to its own checks. It is empty for other tickets. */
-export const getRiskScope = ({ violations }: Pick<Ticket, 'violations'>): Pick<TicketScope, 'risks'> =>
-  isAboutRisk(violations) ? { risks: [...new Set(violations.map(({ invariant }) => invariant))] } : {};
+/** Returns the part of a ticket's scope that names its checks, including those that have cleared. */
+export function getCheckScope(
+  ticket: Pick<Ticket, 'violations' | 'cleared'>,
+): Pick<TicketScope, 'checks' | 'onlyChecks'> {
+  const violations = listAllViolations(ticket);
+  return {
+    checks: [...new Set(violations.map(({ invariant }) => invariant))],
+    ...(isExclusive(violations) && { onlyChecks: true }),
+  };
+}
 
 /** Checks whether an action could have caused a violation, which is not the case if the violation existed before. */
 export const isPossibleSideEffect = ({ before }: TicketScope, { fingerprint }: Violation): boolean =>

@@ -7,6 +7,7 @@ import {
   withoutViolations,
   withViolations,
 } from '../../../../src/domain/dispatch/correlation.js';
+import { closeTicket } from '../../../../src/domain/dispatch/dispatcher.js';
 import { listRefreshes } from '../../../../src/domain/dispatch/refresh.js';
 import { instant, ticketId } from '../../../../src/domain/ids.js';
 import { fingerprint, type Report, type Violation } from '../../../../src/domain/monitor/violation.js';
@@ -259,5 +260,37 @@ describe("a ticket's values", () => {
     const old = ticket(1, 'tikv-2', [{ ...storeUpViolation, measuredAt: at(7_200) }]);
     expect(listRefreshes([old], report(7_260, [changed]))).toEqual([]);
     expect(listRefreshes([old], report(8_100, [changed]))).toHaveLength(1);
+  });
+});
+
+describe('a YAML check of the whole cluster', () => {
+  const separate = (name: string): Violation => ({ ...violation(name, 'cluster'), separate: true });
+  const [gc, disk] = [separate('gc-held'), separate('pd-disk-slow')];
+
+  it('does not share a ticket with an unrelated one', () => {
+    expect(correlate([], report(0, [gc, disk])).open.map(({ violations }) => violations)).toEqual([[gc], [disk]]);
+  });
+
+  it.each([disk, violation('orders-as-shipped', 'cluster')])('does not hide $invariant once it is closed', (added) => {
+    const closed: OpenTicket = { ...ticket(1, 'cluster', [gc]), quiet: true };
+    expect(correlate([closed], report(900, [gc, added])).open).toMatchObject([{ violations: [added] }]);
+  });
+});
+
+describe('a closed ticket', () => {
+  it('does not swallow the critical consequence of a symptom that it would accept', () => {
+    const closed: OpenTicket = { ...ticket(1, 'tikv-2', [storeUpViolation]), quiet: true };
+    const outage = { ...violation('majority', null), severity: 'critical', causedBy: unreachableViolation.fingerprint };
+    const { open } = correlate([closed], report(900, [storeUpViolation, unreachableViolation, outage]));
+    expect(open).toMatchObject([{ violations: [unreachableViolation, outage] }]);
+  });
+
+  it('releases the consequences of a risk', () => {
+    const paused = { ...violation('repair-paused', 'cluster'), risk: 'deadline' };
+    const missing = { ...violation('missing-replicas', 'cluster'), causedBy: paused.fingerprint };
+    const open = ticket(1, 'cluster', [paused, missing]);
+    const closure = { ticket: open.id, phase: 'closed', at: at(9), fingerprints: [], target: 'cluster' };
+    const { tickets } = closeTicket({ tickets: [open], resolved: [] }, closure);
+    expect(correlate(tickets, report(10, [paused, missing])).open).toMatchObject([{ violations: [missing] }]);
   });
 });

@@ -23,6 +23,11 @@ describe('linking consequences', () => {
     ]);
   });
 
+  it('does not blame an outage of the cluster on a minor problem of one node', () => {
+    const outage: Violation = { ...violation('peers', null), severity: 'critical' };
+    expect(listCauses({ ...violation('disk', 'a'), severity: 'medium' }, outage)).toEqual([undefined, undefined]);
+  });
+
   it('follows a chain to its first cause', () => {
     const cause = violation('gc', 'cluster');
     expect(listCauses(violation('peers', 'a'), violation('disk', 'a'), cause)).toEqual([

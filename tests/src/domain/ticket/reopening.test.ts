@@ -39,6 +39,15 @@ describe('a symptom that is no more severe than its ticket', () => {
     expect(hasNewSymptoms(addViolation(TICKET, added))).toBe(reopens);
   });
 
+  it.each([
+    ['high', 300, true],
+    ['high', 5, false],
+    ['medium', 300, false],
+  ])('reopens for a %s consequence on another node after %d s: %s', (severity, second, reopens) => {
+    const added = { ...symptom('disk', 3, second), target: 'another', severity, causedBy: FIRST.fingerprint };
+    expect(hasNewSymptoms(addViolation(TICKET, added))).toBe(reopens);
+  });
+
   it('stops reopening for a stream of alerts, but still reopens for a higher priority', () => {
     let ticket = TICKET;
     for (let second = 100; second < 2_000; second += 100) {
