@@ -3,7 +3,6 @@ import type { Subject } from '../../src/subject/protocol.js';
 import { listPlannedStop } from '../shared/processes/actions.js';
 import type { ProcessManager, Service } from '../shared/processes/manager.js';
 import { ACTIONS } from './actions.js';
-import { ADVICE } from './advice.js';
 import { CAUSES } from './causes.js';
 import { REDIS_HEALTH_CHECKS } from './checks.js';
 import { TOOL_CLASSIFIERS } from './command-classifiers.js';
@@ -39,7 +38,7 @@ export function createRedisSubject(name: string, manager: ProcessManager): Subje
   return {
     name,
     checks: REDIS_HEALTH_CHECKS,
-    causes: CAUSES.map((cause) => ({ advice: ADVICE[cause.class], ...cause })),
+    causes: CAUSES,
     actions: ACTIONS,
     commandClassifiers: [...manager.rows, ...TOOL_CLASSIFIERS],
     httpClassifiers: REDIS_HTTP_CLASSIFIERS,
