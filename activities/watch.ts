@@ -107,7 +107,7 @@ async function watchSubject(
       reason: describeFailure(sources),
     });
     histories.set(subject, unknown.histories);
-    const grouped = groupByCause(next.findings, { subject, at, definitions, checks });
+    const grouped = groupByCause(next.findings, { ...subjectContext.watch, subject, at, definitions, checks });
     const findings = { ...grouped, active: [...grouped.active, ...unknown.violations] };
     deps.onSample(subject, at, await sendReport(findings, at), collectSampleGaps(checks, sources));
     if (hasNoViolations(findings) && deps.share?.isOverloaded()) return;

@@ -73,17 +73,18 @@ export function listRootViolations(violations: readonly Violation[]): readonly V
 export interface SampleContext {
   readonly subject: string;
   readonly at: Instant;
+  readonly sampleMs: number;
   readonly definitions: readonly ExplainingCheck[];
   readonly checks: readonly CheckResult[];
 }
 
 /**
- * The longest time, from its first failing sample, that a violation waits for a check that could explain it. It covers a
- * source that is read once a minute.
+ * The most samples, from its first failing one, that a violation waits for a check that could explain it. With 5 s
+ * samples, this covers a source that is read once a minute.
  */
-const MAX_WAIT_FOR_CAUSE_MS = 90_000;
-/** A cause may become visible this long after its consequence. */
-const CAUSE_LAG_MS = 10_000;
+const MAX_SAMPLES_FOR_CAUSE = 18;
+/** A cause may become visible this many samples after its consequence. */
+const CAUSE_LAG_SAMPLES = 2;
 
 /**
  * Links the active violations of a sample to their causes. A violation of medium severity is reported as only suspected
@@ -91,7 +92,7 @@ const CAUSE_LAG_MS = 10_000;
  * then opens once, with the cause.
  */
 export function groupByCause(findings: WatchFindings, sample: SampleContext): WatchFindings {
-  const { subject, at, definitions, checks } = sample;
+  const { subject, at, sampleMs, definitions, checks } = sample;
   if (findings.active.length === 0) return findings;
   const listFailures = (select: (check: CheckResult) => readonly (Target | null)[] | undefined): Failure[] =>
     checks.flatMap((check) =>
@@ -112,11 +113,11 @@ export function groupByCause(findings: WatchFindings, sample: SampleContext): Wa
   const hasOutdatedCause = ({ invariant, since }: Violation) =>
     passed.some(
       ({ invariant: cause, passedAt = at }) =>
-        msBetween(since, passedAt) < CAUSE_LAG_MS && explanations.get(cause)?.includes(invariant),
+        msBetween(since, passedAt) < CAUSE_LAG_SAMPLES * sampleMs && explanations.get(cause)?.includes(invariant),
     );
   const mustWait = (violation: Violation) =>
     violation.severity === 'medium' &&
-    msBetween(violation.since, at) < MAX_WAIT_FOR_CAUSE_MS &&
+    msBetween(violation.since, at) < MAX_SAMPLES_FOR_CAUSE * sampleMs &&
     (violation.causedBy === undefined
       ? hasOutdatedCause(violation) || undecided.some((cause) => isCauseOf(cause, violation, explanations))
       : suspect.has(violation.causedBy));

@@ -120,7 +120,7 @@ async function startMonitor(world: World, checks: string, source = '', origin?: 
     const broken = listCurrentViolations(next.state);
     const unknown = trackUnknownChecks(histories, { ...common, definitions, checks: results, broken, reason: null });
     [watched, histories] = [next.state, unknown.histories];
-    const grouped = groupByCause(next.findings, { ...common, definitions, checks: results });
+    const grouped = groupByCause(next.findings, { ...common, ...WATCH, definitions, checks: results });
     const active = [...grouped.active, ...unknown.violations];
     return {
       state,

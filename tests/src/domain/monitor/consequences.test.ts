@@ -64,6 +64,7 @@ describe('a violation whose possible cause has no data yet', () => {
       {
         subject: 'tikv',
         at: instant(Date.parse(disk.since) + seconds * 1000),
+        sampleMs: 5_000,
         definitions: CHECKS,
         checks: [{ invariant: 'gc', known: false, broken: [], waiting: ['cluster'] }],
       },
