@@ -114,15 +114,15 @@ const KNOWN_MUTATIONS: readonly (readonly [RegExp, Partial<Mutation>])[] = [
 
 /**
  * Classifies the narrow forms of two commands that repairs use: disconnecting one client by its ID, and resetting one
- * named primary on a Sentinel. The reset counts as restoring service, so that it runs only under its action's
- * precondition.
+ * named primary on a Sentinel. Both count as restoring service, so that they run only under their actions'
+ * preconditions.
  */
 function classifyTargetedRepair(commandArgs: readonly string[], node: Target | null): Mutation | null {
   if (node === null) return null;
   const text = commandArgs.join('\n');
-  const mutation = { kind: 'mutate', reversible: true, influence: { touches: [node], takesAway: [] } } as const;
-  if (/^CLIENT\nKILL\nID\n\d+$/i.test(text)) return { ...mutation, restorative: false };
-  return /^SENTINEL\nRESET\n[^*?[\]\\\n]+$/i.test(text) ? { ...mutation, restorative: true } : null;
+  return /^(CLIENT\nKILL\nID\n\d+|SENTINEL\nRESET\n[^*?[\]\\\n]+)$/i.test(text)
+    ? { kind: 'mutate', reversible: true, restorative: true, influence: { touches: [node], takesAway: [] } }
+    : null;
 }
 
 const SECRET_SETTINGS = ['requirepass', 'masterauth', 'primaryauth', 'tls-key-file-pass', 'tls-client-key-file-pass'];

@@ -131,6 +131,8 @@ export interface ServerInfo {
 export interface ServerDetails {
   /** Memory that is used by the buffers of clients other than replicas. */
   readonly clientBytes: number;
+  /** The largest recent buffer of any one client. */
+  readonly largestBufferBytes: number;
   /** The host's memory, or 0 if the server does not report it. */
   readonly systemBytes: number;
   /** The longest average time to live of any database, or 0 if the server has no estimate. */

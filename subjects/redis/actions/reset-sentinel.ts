@@ -19,14 +19,20 @@ export const resetSentinel: Action<RedisState> = {
   precondition: (state, target) => checkView(state, target, (view) => checkResetIsSafe(state, view)),
   call: (target) => buildRedisCall(getTargetServer(target), 'SENTINEL', 'RESET', getTargetSetting(target)),
   inverse: () => ({ kind: 'none', why: 'a Sentinel that comes back is listed again automatically' }),
-  isDone: (state, target) =>
-    checkView(state, target, (view) =>
-      listLeftoverSentinels(state, view).length === 0
-        ? yes('no dead Sentinel is listed')
-        : no('dead Sentinels are listed'),
-    ),
-  timeoutMs: 15_000,
+  isDone: (state, target) => checkView(state, target, (view) => checkResetIsComplete(state, view)),
+  // A Sentinel asks the primary for its replicas every 10 s.
+  timeoutMs: 40_000,
 };
+
+/** Checks that a Sentinel has found the live nodes again. Until then it cannot fail over, so the next reset must wait. */
+function checkResetIsComplete(state: RedisState, view: SentinelView): CheckVerdict {
+  if (listLeftoverSentinels(state, view).length > 0) return no('dead Sentinels are listed');
+  const peers = listAllSentinelViews(state).filter(({ name }) => name === view.name).length - 1;
+  const replicas = listServersInSet(state, view.set).filter(({ upstream }) => upstream === view.primary).length;
+  return view.others >= peers && view.replicas >= replicas
+    ? yes('no dead Sentinel is listed')
+    : no(`${view.sentinel.name} has not found all live Sentinels and replicas yet`);
+}
 
 function checkView(state: RedisState, target: Target, check: (view: SentinelView) => CheckVerdict): CheckVerdict {
   const view = listAllSentinelViews(state).find(({ sentinel, name }) => `${sentinel.name} ${name}` === target);
@@ -50,7 +56,11 @@ export function checkResetIsSafe(state: RedisState, view: SentinelView): CheckVe
   const isPrimaryUp = flags.join() === 'master' && listPrimaries(state, set).some((one) => one.name === primary);
   if (!isPrimaryUp)
     return no(`the primary of ${name} is down or being replaced, so ${sentinel.name} would lose its replicas`);
-  const dead = [...listServersInSet(state, set), ...state.sentinels].find(isUnresponsive);
+  const unlinked = listServersInSet(state, set).find(
+    (server) => server.name !== primary && !(server.info.known && server.info.value.primary?.isUp),
+  );
+  if (unlinked) return no(`${unlinked.name} is not replicating, and ${sentinel.name} would forget that server`);
+  const dead = state.sentinels.find(isUnresponsive);
   return dead
     ? no(`${dead.name} is not responding, and ${sentinel.name} would forget that node too`)
     : yes(`${sentinel.name} lists dead Sentinels, and the primary of ${name} is up`);

@@ -54,6 +54,10 @@ export function parseServerInfo(info: InfoFields, from: string): ServerInfo {
 
 const parseDetails = (info: InfoFields): ServerDetails => ({
   clientBytes: getNumberField(info, 'mem_clients_normal'),
+  largestBufferBytes: Math.max(
+    getNumberField(info, 'client_recent_max_output_buffer'),
+    getNumberField(info, 'client_recent_max_input_buffer'),
+  ),
   systemBytes: getNumberField(info, 'total_system_memory'),
   averageTtlMs: Math.max(0, ...listDatabaseValues(info, 'avg_ttl')),
   savedKeys: getNumberField(info, 'current_save_keys_processed'),

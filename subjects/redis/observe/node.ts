@@ -2,7 +2,7 @@ import { type Instant, instant } from '../../../src/domain/ids.js';
 import { gap, known, type Reading } from '../../../src/domain/monitor/reading.js';
 import { type InfoFields, parseInfoFields } from '../../../src/domain/text/redis-info.js';
 import type { ObservationTier } from '../../../src/subject/observer.js';
-import { hasLargeClientBuffers } from '../state/client-memory.js';
+import { shouldListClients } from '../state/client-memory.js';
 import { listLargestClients } from '../state/clients.js';
 import { isOnline } from '../state/replication.js';
 import type {
@@ -112,7 +112,7 @@ export function createNodePoller({ kept, connection, times, clock }: NodePollerO
       lately: trackCounters(info.runId, { atMs, counts: info.counts }),
       cluster,
       clusterView,
-      ...(hasLargeClientBuffers(info) && { largestClients: await observeClients(signal) }),
+      ...(shouldListClients(info) && { largestClients: await observeClients(signal) }),
       names: listReportedNodes(info, cluster),
     };
   }

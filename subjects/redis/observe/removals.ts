@@ -14,20 +14,25 @@ export interface RemovalOptions {
  * Creates a function that returns the addresses of the nodes that were removed on purpose. A node that no other node
  * reports counts as removed in three cases:
  * - The Sentinels or cluster nodes that listed it no longer do, as after `SENTINEL RESET` or `CLUSTER FORGET`.
- * - It was detached from its replica set, as by `REPLICAOF NO ONE`, and then stopped.
+ * - It was detached from its replica set, as by `REPLICAOF NO ONE`, and then stopped without having taken writes.
  * - It has been unresponsive for a day.
  */
 export function createRemovalTracker({ given, clock }: RemovalOptions) {
   /** The nodes that last listed each address as a member. */
   const listers = new Map<string, readonly string[]>();
-  const detached = new Set<string>();
+  /** The replication offset of each detached server at the time when it was first seen to be detached. */
+  const detached = new Map<string, number | undefined>();
 
-  function isRemoved({ address, kind, reach, cluster }: NodeObservation, listing: ReadonlySet<string>): boolean {
+  function isRemoved(
+    { address, kind, reach, cluster, before }: NodeObservation,
+    listing: ReadonlySet<string>,
+  ): boolean {
     const isUnlisted =
       listers.get(address)?.some((lister) => listing.has(lister)) ?? (kind === 'sentinel' && listing.size > 0);
     // A Sentinel that was just reset lists no live node either, for a few seconds.
     if (reach.kind !== 'silent') return isUnlisted && cluster !== null;
-    return isUnlisted || detached.has(address) || clock() - Date.parse(reach.since) >= FORGOTTEN_AFTER_MS;
+    const isRetired = detached.has(address) && detached.get(address) === before?.counts.streamBytes;
+    return isUnlisted || isRetired || clock() - Date.parse(reach.since) >= FORGOTTEN_AFTER_MS;
   }
 
   return (observations: readonly NodeObservation[]): readonly string[] => {
@@ -35,8 +40,11 @@ export function createRemovalTracker({ given, clock }: RemovalOptions) {
     const listing = new Set(observations.filter(hasMemberList).map(({ address }) => address));
     const unnamed = observations.filter(({ address }) => !named.has(address) && !given.includes(address));
     for (const [address, from] of listed) listers.set(address, from);
-    for (const { address, info } of observations) if (info.known) detached.delete(address);
-    for (const node of unnamed) if (isDetached(node, observations)) detached.add(node.address);
+    for (const node of observations) {
+      if (!node.info.known) continue;
+      if (!unnamed.includes(node) || !isDetached(node, observations)) detached.delete(node.address);
+      else if (!detached.has(node.address)) detached.set(node.address, node.info.value.counts.streamBytes);
+    }
     const removed = unnamed.filter((node) => isRemoved(node, listing)).map(({ address }) => address);
     for (const address of removed) {
       listers.delete(address);
@@ -62,9 +70,14 @@ function indexReports(observations: readonly NodeObservation[]) {
   return { named, listed };
 }
 
-/** Checks whether a node gave a list of members. A cluster node that was reset lists only itself, which does not count. */
-const hasMemberList = ({ watched, clusterView }: NodeObservation): boolean =>
-  (watched.known && watched.value.length > 0) || (clusterView?.knownNodes ?? 0) > 1;
+/**
+ * Checks whether a node gave a complete list of members. A cluster node that was reset lists only itself. A member that
+ * came back with a new ID is still listed, but without its address, so its absence from such a list means nothing.
+ */
+function hasMemberList({ watched, cluster, clusterView }: NodeObservation): boolean {
+  if (cluster?.known && cluster.value.nodes.some(({ address }) => address.endsWith(':0'))) return false;
+  return (watched.known && watched.value.length > 0) || (clusterView?.knownNodes ?? 0) > 1;
+}
 
 const isPrimary = ({ info }: NodeObservation): boolean => info.known && info.value.role === 'primary';
 

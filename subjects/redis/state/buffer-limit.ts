@@ -51,7 +51,12 @@ export function getRaisedBufferLimit(server: Server): ReplicaBufferLimit | null 
   if (!limit || !info || getLowestLimitBytes(limit) === Infinity) return null;
   const hardBytes = Math.max(DEFAULT_HARD_BYTES, 4 * Math.max(limit.hardBytes, limit.softBytes));
   if (info.memory.usedBytes + hardBytes > MAX_HOST_SHARE * (info.details?.systemBytes ?? 0)) return null;
-  return { hardBytes, softBytes: limit.softBytes > 0 ? hardBytes / 2 : 0, softSeconds: limit.softSeconds };
+  // A disabled limit stays disabled, because any value would be lower.
+  return {
+    hardBytes: limit.hardBytes > 0 ? hardBytes : 0,
+    softBytes: limit.softBytes > 0 ? hardBytes / 2 : 0,
+    softSeconds: limit.softSeconds,
+  };
 }
 
 /** Checks whether the limit for replicas is now higher than the one that Medic first saw. */

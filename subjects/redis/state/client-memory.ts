@@ -17,3 +17,16 @@ export function hasLargeClientBuffers({ memory: { usedBytes, maxBytes }, details
     clientBytes >= Math.max(MIN_BYTES, 0.25 * maxBytes, 0.25 * usedBytes);
   return isDisplacing || (clientBytes >= LARGE_BYTES && clientBytes > usedBytes / 2);
 }
+
+/** A client is named if it has this share of all client memory. */
+export const MIN_CLIENT_SHARE = 0.2;
+/** `CLIENT LIST` blocks the server while it builds its reply, which is about 400 bytes for each client. */
+const MAX_CLIENTS_LISTED_ROUTINELY = 1_000;
+
+/** Checks whether `INFO` shows that one client's buffer is a large part of all client memory. */
+export const hasDominantClient = ({ details }: ServerInfo): boolean =>
+  details !== undefined && details.largestBufferBytes >= MIN_CLIENT_SHARE * details.clientBytes;
+
+/** Checks whether listing the clients could name a culprit, and is worth its cost. */
+export const shouldListClients = (info: ServerInfo): boolean =>
+  hasLargeClientBuffers(info) && (info.clients.connected <= MAX_CLIENTS_LISTED_ROUTINELY || hasDominantClient(info));

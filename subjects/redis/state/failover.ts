@@ -58,6 +58,8 @@ export function getFailoverStatus(state: RedisState, set: Target): FailoverStatu
 /** Returns for how long a set has had no primary. If every server responds as a replica, their links tell. */
 function getOutageMs(state: RedisState, servers: readonly Server[]): number {
   const silent = servers.filter(isUnresponsive);
+  // A server that rejects Medic's commands may be a working primary.
+  if (silent.length === 0 && servers.some(({ info }) => !info.known)) return 0;
   if (silent.length === 0) return Math.max(0, ...servers.map((server) => getLinkDownMs(state, server)));
   const primaries = silent.filter((server) => getLastInfo(server)?.role !== 'replica' && server.upstream === undefined);
   // A node that died earlier says nothing about this outage, so the primary that died last counts.
@@ -91,14 +93,16 @@ const getUnresponsiveMs = (state: RedisState, { reach }: Server): number =>
 
 /**
  * Returns the usable replica with the highest replication offset, which is the most likely to have all of its primary's
- * data. Replicas that may be promoted automatically come first.
+ * data. Empty replicas come last. Where failover is automatic, replicas that may be promoted come first.
  */
 export function findBestReplica(state: RedisState, set: Target): Server | null {
   const able = listServersInSet(state, set).filter(
     ({ info }) =>
       info.known && info.value.role === 'replica' && !info.value.isLoading && !info.value.primary?.isSyncing,
   );
-  const getRank = (server: Server) => Number(isPromotable(server));
+  const isAutomatic = state.cluster !== null || listSentinelViews(state, set).length > 0;
+  const getRank = (server: Server) =>
+    (getLastInfo(server)?.keys === 0 ? 0 : 2) + Number(isAutomatic && isPromotable(server));
   const getReplicationOffset = (server: Server) => getLastInfo(server)?.primary?.offset ?? 0;
   return (
     [...able].sort((a, b) => getRank(b) - getRank(a) || getReplicationOffset(b) - getReplicationOffset(a))[0] ?? null

@@ -1,11 +1,14 @@
 import { describe, expect, it } from '@jest/globals';
 import type { Evidence } from '../../../src/domain/diagnosis/evidence.js';
 import { evidenceId, instant } from '../../../src/domain/ids.js';
-import { known } from '../../../src/domain/monitor/reading.js';
+import { gap, known } from '../../../src/domain/monitor/reading.js';
 import { findMatchingRule } from '../../../src/reasoner/rules/matching.js';
 import { REDIS } from '../../../subjects/redis/lab.js';
 import { createHistoryRecorder } from '../../../subjects/redis/observe/history.js';
+import { getRaisedBufferLimit } from '../../../subjects/redis/state/buffer-limit.js';
 import { readServerSource } from '../../../subjects/redis/state/check-sources.js';
+import { shouldListClients } from '../../../subjects/redis/state/client-memory.js';
+import { findBestReplica, getFailoverStatus } from '../../../subjects/redis/state/failover.js';
 import type {
   ClusterView,
   MonitoredSet,
@@ -32,6 +35,7 @@ interface Changes extends Partial<Omit<Server, 'info' | 'lately' | 'settings'>> 
 
 const DETAILS: ServerDetails = {
   clientBytes: 0,
+  largestBufferBytes: 0,
   systemBytes: 8_192 * MB,
   averageTtlMs: 0,
   savedKeys: 0,
@@ -144,9 +148,23 @@ describe('Sentinels', () => {
   it.each([
     ['the primary', [deadServer('redis-0', 9), replica()]],
     ['a replica', [primary(), deadServer('redis-1', 9)]],
+    ["a replica's link", [primary(), unlinked()]],
   ])('are not reset while %s is down', (_, servers) => {
     const { precondition } = getAction('reset-sentinel');
     expect(precondition(buildRedisState(servers, sentinels), 's-0 cache').verdict).toBe('no');
+  });
+
+  it('are reset only after the previous one has found the live nodes again', () => {
+    const isDone = (view: Partial<MonitoredSet>) =>
+      getAction('reset-sentinel').isDone(
+        buildRedisState([primary(), replica()], [watcher('s-0', view), watcher('s-1')]),
+        's-0 cache',
+      ).verdict;
+    expect([isDone({ others: 0 }), isDone({ replicas: 0 }), isDone({ others: 1, replicas: 1 })]).toEqual([
+      'no',
+      'no',
+      'yes',
+    ]);
   });
 
   it('get time to find each other after a reset', () => {
@@ -375,4 +393,36 @@ it('compares the settings of a primary with those of its replicas', () => {
       votesNeeded: 2,
     },
   });
+});
+
+describe('a repair', () => {
+  it('is not a failover while the primary only rejects Medic', () => {
+    const rejecting = { ...primary(), info: gap('WRONGPASS', { at: START, source: 'test' }), before: null };
+    const state = lasting(600, buildRedisState([rejecting, unlinked()], [sentinel]));
+    expect(getFailoverStatus(state, rejecting.set).kind).not.toBe('overdue');
+  });
+
+  it('does not promote an empty replica because of its priority', () => {
+    const full = replica({ settings: { 'replica-priority': '0' }, info: { keys: 9 } });
+    const state = buildRedisState(
+      [deadServer('redis-0', 90), replica({ name: 'redis-2', info: { keys: 0 } }), full],
+      [sentinel],
+    );
+    expect(findBestReplica(state, full.set)?.name).toBe('redis-1');
+  });
+
+  it('does not add a hard buffer limit where there was none', () => {
+    const server = primary({ settings: { 'client-output-buffer-limit': `slave 0 ${64 * MB} 60` } });
+    expect(getRaisedBufferLimit(server)).toEqual({ hardBytes: 0, softBytes: 128 * MB, softSeconds: 60 });
+  });
+});
+
+it('lists thousands of clients only if one of them has a large buffer', () => {
+  const isListed = (largestBufferBytes: number) =>
+    shouldListClients({
+      memory: { usedBytes: 300 * MB, maxBytes: 0 },
+      clients: { connected: 10_000 },
+      details: { clientBytes: 200 * MB, largestBufferBytes },
+    });
+  expect([isListed(20_000), isListed(100 * MB)]).toEqual([false, true]);
 });

@@ -1,13 +1,10 @@
 import type { RepairPlan } from '../../../../src/subject/diagnosis-rule.js';
 import { buildClientTarget } from '../../actions/disconnect-client.js';
 import { buildRedisCall } from '../../commands.js';
-import { hasLargeClientBuffers } from '../../state/client-memory.js';
+import { hasDominantClient, hasLargeClientBuffers, MIN_CLIENT_SHARE } from '../../state/client-memory.js';
 import { formatBytes } from '../../state/format.js';
 import type { ClientBuffer, Server, ServerInfo } from '../../state.js';
 import { type FailureMode, formatList, type Problem } from './failure-mode.js';
-
-/** A client is named if it has this share of all client memory. */
-const MIN_CLIENT_SHARE = 0.2;
 
 /** Detects memory that goes to client buffers instead of data, usually because a client has stopped reading. */
 export const clientBuffers: FailureMode = {
@@ -20,14 +17,16 @@ export const clientBuffers: FailureMode = {
     ),
 };
 
-function findProblem(server: Server, { memory, details, clients }: ServerInfo): readonly Problem[] {
+function findProblem(server: Server, info: ServerInfo): readonly Problem[] {
+  const { memory, details, clients } = info;
   const { name, largestClients, lately } = server;
   const clientBytes = details?.clientBytes ?? 0;
   const listed = largestClients?.known ? largestClients.value : [];
   const culprits = listed.filter(({ totalBytes }) => totalBytes >= MIN_CLIENT_SHARE * clientBytes);
   const isHarmful = (lately?.evictedKeys ?? 0) + (lately?.refused.OOM ?? 0) > 0;
   // Thousands of ordinary connections also add up, which is a fault only once keys are evicted or writes fail.
-  if (culprits.length === 0 && !isHarmful) return [];
+  const hasUnnamedCulprit = largestClients?.known === false && hasDominantClient(info);
+  if (culprits.length === 0 && !isHarmful && !hasUnnamedCulprit) return [];
   const total =
     memory.maxBytes > 0 ? `maxmemory of ${formatBytes(memory.maxBytes)}` : `${formatBytes(memory.usedBytes)} in use`;
   const holders =
