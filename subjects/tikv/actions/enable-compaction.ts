@@ -1,6 +1,8 @@
-import { checkPasses } from '../../../src/checks/health-checks.js';
+import { getCheckOutcomes } from '../../../src/checks/outcome.js';
+import type { Target } from '../../../src/domain/ids.js';
 import type { Action } from '../../../src/subject/action.js';
-import { no, yes } from '../../shared/verdicts/verdict.js';
+import type { CheckVerdict } from '../../../src/subject/health-check.js';
+import { no, unknown, yes } from '../../shared/verdicts/verdict.js';
 import type { TikvState } from '../state.js';
 
 /** The YAML check that reads the setting. The cluster state does not include a store's configuration. */
@@ -12,11 +14,7 @@ export const enableCompaction: Action<TikvState> = {
   name: 'enable-compaction',
   describe: (target) => `turn on automatic compaction on ${target}`,
   cures: [CHECK],
-  precondition(state, target) {
-    const { verdict, reason } = checkPasses(state, CHECK, target);
-    if (verdict === 'unknown') return { verdict, reason };
-    return verdict === 'no' ? yes(reason) : no(`automatic compaction is already on for ${target}`);
-  },
+  precondition: (state, target) => checkCompaction(state, target, 'off'),
   call: (node) => ({
     kind: 'http',
     api: 'tikv-status',
@@ -29,6 +27,13 @@ export const enableCompaction: Action<TikvState> = {
     kind: 'none',
     why: "automatic compaction is TiKV's default, and turning it off again would repair nothing",
   }),
-  isDone: (state, target) => checkPasses(state, CHECK, target),
+  isDone: (state, target) => checkCompaction(state, target, 'on'),
   timeoutMs: 30_000,
 };
+
+function checkCompaction(state: TikvState, target: Target, wanted: 'on' | 'off'): CheckVerdict {
+  const { verdict = 'unknown' } = getCheckOutcomes(state, target).find(({ id }) => id === CHECK) ?? {};
+  if (verdict === 'unknown') return unknown(`the check ${CHECK} has no result for ${target}`);
+  const actual = verdict === 'passing' ? 'on' : 'off';
+  return (actual === wanted ? yes : no)(`automatic compaction of ${target} is ${actual}`);
+}
