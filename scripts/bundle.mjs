@@ -13,7 +13,9 @@ const { code } = await bundleWorkflowCode({
   logger: new DefaultLogger('WARN'),
   webpackConfigHook: shrink,
 });
-writeFileSync(join(root, 'dist', 'workflow-bundle.js'), code);
+/** The comments that webpack adds to every import and export. Removing them moves no line, so the source map still fits. */
+const WEBPACK_COMMENTS = /\/\* (?:harmony (?:export|import|reexport)|binding|reexport safe) \*\/ ?/g;
+writeFileSync(join(root, 'dist', 'workflow-bundle.js'), code.replace(WEBPACK_COMMENTS, ''));
 
 /**
  * Adjusts the webpack configuration to keep the bundle small and identical on every machine. Stack traces need only

@@ -41,7 +41,7 @@ checks:
       rocksdb.max-background-jobs and rocksdb.rate-bytes-per-sec if the disk has spare bandwidth.
 
   - id: store-level0-files
-    title: "{{node}} throttles writes because it has too many level-0 files"
+    title: "{{node}} has more level-0 files than its flow control allows before it throttles writes"
     severity: high
     roles: [store]
     for: 90s
@@ -49,7 +49,7 @@ checks:
       max(metrics.tikv_engine_num_files_at_level.where('level="0", db!="raft"')) >
       config.storage.flow_control.l0_files_threshold
     show:
-      - level-0 files: metrics.tikv_engine_num_files_at_level.where('level="0", db!="raft"')
+      - level-0 files: max(metrics.tikv_engine_num_files_at_level.where('level="0", db!="raft"'))
       - l0-files-threshold: config.storage.flow_control.l0_files_threshold
     explains: &stalled [store-write-stall, store-too-busy, store-writes-slow, store-latch-wait, store-apply-slow]
     advice: >-

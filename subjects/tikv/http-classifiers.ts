@@ -109,7 +109,8 @@ export const HTTP_CLASSIFIERS: readonly HttpClassifier[] = [
   ),
   markAsMovingData(defineMutation('POST', '/scheduler-config/[^/]+/config$', 'reversible', CLUSTER_INFLUENCE)),
   markAsMovingData(defineMutation('DELETE', '/scheduler-config/[^/]+/delete/\\d+$', 'reversible', CLUSTER_INFLUENCE)),
-  markAsMovingData(defineMutation('POST', '/(checker/[^/]+|stores/limit|operators)$', 'reversible', CLUSTER_INFLUENCE)),
+  { api: 'pd', method: 'POST', path: buildPdPathPattern('/checker/[^/]+$'), classify: classifyPauseChecker },
+  markAsMovingData(defineMutation('POST', '/(stores/limit|operators)$', 'reversible', CLUSTER_INFLUENCE)),
   markAsMovingData(defineMutation('DELETE', '/schedulers/[^/]+$', 'reversible', CLUSTER_INFLUENCE)),
 
   { api: 'tikv-status', method: 'PUT', path: /^\/pause_grpc$/, classify: classifyPauseStore },
@@ -223,6 +224,21 @@ function parseSettingNames(body: string | undefined): readonly string[] | null {
   } catch {
     return null;
   }
+}
+
+/**
+ * Classifies a request that pauses a checker, or resumes it with a delay of 0. Resuming only lets PD repair replicas
+ * again, which is right even while a store is down, so no other cause has to be ruled out first.
+ */
+function classifyPauseChecker({ body = '' }: HttpCall): CommandClass {
+  const isResume = /^\s*\{\s*"delay"\s*:\s*0\s*\}\s*$/.test(body);
+  return {
+    kind: 'mutate',
+    influence: CLUSTER_INFLUENCE,
+    reversible: true,
+    restorative: false,
+    ...(isResume ? {} : { capacity: 'always' }),
+  };
 }
 
 function classifyChangeStore(call: HttpCall): CommandClass {

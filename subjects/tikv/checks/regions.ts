@@ -111,8 +111,10 @@ function attributeToLostStores(state: TikvState, whole: CheckResult, kind: 'pend
   const on = state.vitals.regions[kind === 'downPeer' ? 'downOn' : 'pendingOn'];
   if (!found || !on?.known) return whole;
   const lost = state.vitals.stores.flatMap((store) => {
-    const count = on.value[getValueOrNull(store.pd)?.id ?? ''];
-    if (count === undefined || !isStoreLost(state, store)) return [];
+    const onStore = on.value[getValueOrNull(store.pd)?.id ?? ''];
+    if (onStore === undefined || !isStoreLost(state, store)) return [];
+    // In a large cluster `onStore` is the store's region count, and PD may not have noticed all of those peers yet.
+    const count = Math.min(onStore, getValueOrNull(state.vitals.regions[kind]) ?? onStore);
     return [
       {
         ...found,
