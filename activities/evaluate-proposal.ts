@@ -17,7 +17,7 @@ import { hashApprovalFacts, withCardHash } from './approval-facts-hash.js';
 import { getCancellationSignal } from './cancellation.js';
 import { listUpstreamCauses } from './capacity.js';
 import { withDryRun } from './dry-run.js';
-import { listViolations } from './health.js';
+import { listFailingFingerprints } from './health.js';
 import {
   buildPolicyInput,
   decideOnFreshState,
@@ -98,7 +98,7 @@ async function evaluateProposal(
     ruling: policyDecision,
     basis: approvalFacts,
     basisHash: hashApprovalFacts(approvalFacts),
-    broken: listViolations(subjectContext.subject, facts.picture, facts.at).map((v) => v.fingerprint),
+    broken: listFailingFingerprints(subjectContext.subject, facts.picture),
     rate: planEvaluation.steps.find((step) => step.rate)?.rate ?? null,
     upstream: listUpstreamCauses({ room: subjectContext, rules, facts, steps }),
     run: getCurrentRunId(),

@@ -16,6 +16,16 @@ export function listViolations<P>(subject: Subject<P>, state: P, at: Instant): V
   return linkConsequences(violations, subject.checks);
 }
 
+/**
+ * Returns the fingerprints of everything that is wrong in this cluster state. They include conditions that have not lasted
+ * long enough to be violations yet, so that a repair is not blamed when they do.
+ */
+export const listFailingFingerprints = <P>(subject: Subject<P>, state: P): string[] =>
+  listTicketingChecks(subject).flatMap(({ name, check }) => {
+    const { broken, pending = [] } = check(state);
+    return [...broken.map(({ target }) => target), ...pending].map((target) => fingerprint(subject.name, name, target));
+  });
+
 /** Returns the health checks that cannot be evaluated for some or all targets in this cluster state. */
 export const listUnknownChecks = <P>(subject: Subject<P>, state: P): string[] =>
   listIncompleteChecks(subject, state).map(({ invariant }) => invariant);

@@ -14,14 +14,15 @@ tests:
       - { at: 40m, expect: { pd-leader-unstable: passing } }
 
   - name: four elections in a rolling restart are not
+    start: "1970-01-01T00:00:00Z"
     samples:
       - { at: 0s, cluster: { pdGroup: { leader: pd-0, leaderSince: a, startTimes: [] } } }
       - { at: 15m }
-      - { at: 16m, cluster: { pdGroup: { leader: pd-1, leaderSince: b, startTimes: ["2030-01-01T00:16:00Z"] } } }
-      - { at: 17m, cluster: { pdGroup: { leader: pd-2, leaderSince: c, startTimes: ["2030-01-01T00:16:00Z", "2030-01-01T00:17:00Z"] } } }
-      - { at: 18m, cluster: { pdGroup: { leader: pd-3, leaderSince: d, startTimes: ["2030-01-01T00:16:00Z", "2030-01-01T00:17:00Z", "2030-01-01T00:18:00Z"] } } }
+      - { at: 16m, cluster: { pdGroup: { leader: pd-1, leaderSince: b, startTimes: [960] } } }
+      - { at: 17m, cluster: { pdGroup: { leader: pd-2, leaderSince: c, startTimes: [960, 1020] } } }
+      - { at: 18m, cluster: { pdGroup: { leader: pd-3, leaderSince: d, startTimes: [960, 1020, 1080] } } }
       - at: 19m
-        cluster: { pdGroup: { leader: pd-4, leaderSince: e, startTimes: ["2030-01-01T00:16:00Z", "2030-01-01T00:17:00Z", "2030-01-01T00:18:00Z", "2030-01-01T00:19:00Z"] } }
+        cluster: { pdGroup: { leader: pd-4, leaderSince: e, startTimes: [960, 1020, 1080, 1140] } }
         expect: { pd-leader-unstable: passing }
 
   - name: one member whose fsync takes seconds

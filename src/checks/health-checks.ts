@@ -66,10 +66,8 @@ function toCheckResult(state: unknown, invariant: string): CheckResult {
     known,
     broken,
     unjudged,
-    ...(explains && {
-      pending: pending.map(({ target }) => target),
-      waiting: unknown.filter(({ kind }) => kind === 'waiting').map(({ target }) => target),
-    }),
+    ...(pending.length > 0 && { pending: pending.map(({ target }) => target) }),
+    ...(explains && { waiting: unknown.filter(({ kind }) => kind === 'waiting').map(({ target }) => target) }),
     ...(isIncomplete && !lost.some(({ kind }) => kind === 'missing') && { unavailable: true, explained: true }),
     ...(!known && lost.length === 0 && { neverKnown: true }),
   };
