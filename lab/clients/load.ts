@@ -6,7 +6,7 @@ export interface LoadOptions {
   readonly client: RawClient;
   /** Returns the region routes, or `null` if PD does not provide them. */
   readonly readRoutes: () => Promise<readonly Route[] | null>;
-  readonly tally: Tally;
+  readonly tally: Pick<Tally, 'add'>;
   /** Number of requests started per second, whether or not earlier ones have completed. One in four is a write. */
   readonly perSecond: number;
 }

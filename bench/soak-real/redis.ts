@@ -1,12 +1,12 @@
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, writeFileSync } from 'node:fs';
-import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import type { RedisProgram } from '../../lab/redis/program.js';
 import { type Connection, createRedisConnection, type Reply } from '../../subjects/redis/observe/connection.js';
+import { assertPortIsFree } from './run.js';
 
 const PRIMARY_NAME = 'main';
 const KEY_COUNT = 5_000;
@@ -14,13 +14,6 @@ const RESHARDED_SLOTS = 2_000;
 const WAIT_SECONDS = 90;
 
 const toAddress = (port: number): string => `127.0.0.1:${port}`;
-
-/** Throws `EADDRINUSE` if another program listens on the port, so that no command is ever sent to that program. */
-async function assertPortIsFree(port: number): Promise<void> {
-  const server = createServer().listen(port, '127.0.0.1');
-  await once(server, 'listening');
-  await once(server.close(), 'close');
-}
 
 /** A primary with two replicas and three Sentinels, and a Redis Cluster of three shards with one replica each. */
 export class Deployments {
