@@ -26,6 +26,7 @@ import {
   type DispatcherState,
   type Freeze,
   findRecurredTicket,
+  getFlappingKey,
   getMaintenanceState,
   isFlapping,
   isOutdated,
@@ -258,20 +259,21 @@ async function openNewTicket({ input, books }: ReportContext, target: string | n
   const at = now();
   const id = ticketId(input.subject, dispatcher.nextNumber);
   const fingerprints = violations.map((v) => v.fingerprint);
+  const counted = getFlappingKey(target, violations);
   const newTicket: NewTicketInput = {
     id,
     subject: input.subject,
     at,
     violations,
     recurrenceOf: findRecurredTicket(dispatcher, fingerprints, { now: at, withinMs: input.recurrenceMs }),
-    flapping: isFlapping(dispatcher, target, at),
+    flapping: isFlapping(dispatcher, counted, at),
   };
   const open: OpenTicket = { id, openedAt: at, target, active: violations };
   update((now_) => ({
     ...now_,
     nextNumber: now_.nextNumber + 1,
     tickets: [...now_.tickets, open],
-    filed: [...now_.filed, { target, at }],
+    filed: [...now_.filed, { target: counted, at }],
   }));
   const { times, ...admission } = await bookkeepingActivities.admit.executeWithOptions(
     { summary: `load the limits and timings for ${id}` },

@@ -1,8 +1,8 @@
 import type { UserMessage } from '../approval/approval.js';
 import type { Instant, Target, TicketId } from '../ids.js';
 import { msBetween } from '../ids.js';
-import type { Report } from '../monitor/violation.js';
-import { isAboutRisk } from './cause-groups.js';
+import type { Report, Violation } from '../monitor/violation.js';
+import { isAboutRisk, needsOwnTicket } from './cause-groups.js';
 import type { OpenTicket } from './correlation.js';
 import { type MaintenanceState, NO_MAINTENANCE } from './maintenance.js';
 
@@ -152,6 +152,14 @@ export const findRecurredTicket = (
   dispatcher.resolved.findLast(
     (r) => msBetween(r.at, now) < withinMs && r.fingerprints.some((f) => fingerprints.includes(f)),
   )?.ticket ?? null;
+
+/**
+ * Returns the key under which a new ticket counts towards flapping. It is the target, except for a check that needs its own
+ * ticket: several such checks on one target are unrelated, so each is counted by itself.
+ */
+export function getFlappingKey(target: Target | null, [first]: readonly Violation[]): Target | null {
+  return first && needsOwnTicket(first) ? first.fingerprint : target;
+}
 
 /** Removes finished and outdated entries. */
 export const pruneDispatcherState = (dispatcher: DispatcherState, now: Instant): DispatcherState => ({
