@@ -77,7 +77,7 @@ checks:
     show:
       - age of the safepoint in hours: int(max(nodes(age(metrics.tikv_gcworker_autogc_safe_point / 262144000 + 0))) / 3600)
     advice: >-
-      Old versions pile up and slow down queries. In TiDB, check tidb_gc_enable, and look for an old transaction in
+      Old versions pile up and slow down queries. In TiDB, check tidb_gc_enable and tidb_gc_life_time, and look for an old transaction in
       information_schema.cluster_tidb_trx. Search the GC leader's log for "gc worker".
 
   - id: store-region-count
@@ -119,4 +119,4 @@ checks:
       - responding: size(tidb.up)
     advice: >-
       Check the process on that host, and search tidb.log, tidb_stderr.log and the kernel log for a panic or an OOM kill.
-      Make sure that the load balancer sends no clients there.
+      Make sure that the load balancer sends no clients there. If the server was removed on purpose, close the ticket.

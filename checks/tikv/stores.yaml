@@ -423,6 +423,8 @@ checks:
     params: { restarts: 2, ratio: 0.7 }
     when: >-
       changes(store.startedAt, '1h') >= params.restarts &&
+      (changes(store.startedAt, '1h') >= coalesce(peerMedian(changes(store.startedAt, '1h')), 0) + 2 ||
+      peak(metrics.process_resident_memory_bytes, '1h') > 0.9 * metrics.tikv_server_memory_quota_bytes) &&
       peak(metrics.process_resident_memory_bytes, '1h') >
       max([params.ratio * metrics.tikv_server_memory_quota_bytes, min([bytes(config.memory_usage_limit), 0.9 * metrics.tikv_server_memory_quota_bytes])])
     show:

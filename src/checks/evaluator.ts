@@ -117,6 +117,9 @@ function getOrAdd<K, V>(map: Map<K, V>, key: K, create: () => V): V {
 
 const createTargetHistory = (): TargetHistory => ({ terms: new Map(), trueSinceMs: null, hasPassed: false });
 
+/** Prometheus may scrape less often than Medic asks it, and a window must still keep the previous scrape. */
+const MAX_SCRAPE_INTERVAL_MS = 120_000;
+
 const OVER_NODES: readonly Term['kind'][] = ['nodes', 'peers', 'peerMedian', 'peerDifferences'];
 
 /** The evaluation of one check on one sample. */
@@ -165,7 +168,8 @@ class CheckRound implements TermContext {
     for (const { source } of uses) {
       const reading = this.round.getReading(source, node ?? this.nodes[0] ?? null);
       atMs = Math.max(atMs, (reading.kind === 'response' ? reading.measuredAtMs : undefined) ?? reading.atMs);
-      intervalMs = Math.max(intervalMs, reading.intervalMs);
+      const isScraped = reading.kind === 'response' && reading.measuredAtMs !== undefined;
+      intervalMs = Math.max(intervalMs, reading.intervalMs, isScraped ? MAX_SCRAPE_INTERVAL_MS : 0);
       isStable &&= reading.kind === 'response';
     }
     const hasOwnTime = uses.length > 0 && !terms.some(({ kind }) => OVER_NODES.includes(kind));
@@ -226,7 +230,22 @@ class CheckRound implements TermContext {
     if (this.check.forMs === 0 || this.options.ignoresFor) return 'failing';
     const { atMs } = this.getSampleTime(this.check.when, node);
     history.trueSinceMs ??= atMs;
-    return atMs - history.trueSinceMs >= this.check.forMs ? 'failing' : 'pending';
+    const hasLasted = atMs - history.trueSinceMs >= this.check.forMs;
+    return hasLasted && this.isConfirmed(node, history.trueSinceMs) ? 'failing' : 'pending';
+  }
+
+  /**
+   * Checks that every source of a shipped check was read again after the condition became true. These checks combine the
+   * cluster state, which is always fresh, with metrics that a large cluster reads only every few minutes.
+   */
+  private isConfirmed(node: SubjectNode | null, sinceMs: number): boolean {
+    if (!isShipped(this.check)) return true;
+    const nodes = node === null && this.nodes.length > 0 ? this.nodes : [node];
+    return this.check.when.uses.every(({ source }) =>
+      nodes
+        .map((one) => this.round.getReading(source, one))
+        .every(({ kind, atMs }) => kind !== 'response' || atMs > sinceMs),
+    );
   }
 
   private show(expression: ShownExpression, node: SubjectNode | null): ShownValue {

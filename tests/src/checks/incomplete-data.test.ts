@@ -1,7 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
+import { createEvaluator } from '../../../src/checks/evaluator.js';
 import { getCheckOutcomes } from '../../../src/checks/outcome.js';
 import { parsePrometheusText } from '../../../src/checks/sources/prometheus-text.js';
-import { evaluateOverTime } from './fixtures.js';
+import { evaluateOverTime, loadChecks } from './fixtures.js';
 
 /** Returns a check's verdict on one node after each value of its source, at intervals of 10 s. */
 async function listVerdicts(when: string, values: readonly unknown[], source = 'data') {
@@ -51,5 +52,38 @@ describe('a check with incomplete data', () => {
     const metrics = parsePrometheusText(`before 1\n${large}after 2\n`, null);
     expect(Object.keys(metrics)).toEqual(['before', 'after']);
     expect(() => metrics.large).toThrow(expect.objectContaining({ kind: 'invalid' }));
+  });
+});
+
+describe('readings that are minutes apart', () => {
+  const nodes = [{ name: 'a', role: 'primary', parameters: {} }];
+
+  /** Returns the verdicts of a shipped check, given the time and the reading of each sample. */
+  async function judge(check: object, samples: readonly (readonly [number, object])[]) {
+    const sources = { data: { http: 'http://{{address}}/' } };
+    const { checks } = await loadChecks(JSON.stringify({ sources, checks: [{ id: 'it', ...check }] }));
+    const [evaluator, shipped] = [createEvaluator({}), { ...checks[0], origin: 'shipped' }];
+    return samples.map(([nowMs, reading]) => {
+      const getReading = () => ({ kind: 'response', intervalMs: 15_000, atMs: nowMs, ...reading });
+      return evaluator.evaluate(shipped, { nodes, nowMs, getReading })[0].verdict;
+    });
+  }
+
+  it('do not satisfy `for` until the source has been read again', async () => {
+    const samples = [
+      [0, { value: 9 }],
+      [200_000, { value: 9, atMs: 0 }],
+      [300_000, { value: 9 }],
+    ] as const;
+    expect(await judge({ when: 'max(nodes(data)) > 5', for: '90s' }, samples)).toEqual([
+      'pending',
+      'pending',
+      'failing',
+    ]);
+  });
+
+  it('give a rate even if Prometheus scrapes less often than the window is long', async () => {
+    const samples = [0, 120_000].map((atMs) => [atMs, { value: atMs, measuredAtMs: atMs }] as const);
+    expect(await judge({ when: "rate(data, '1m') > 5" }, samples)).toEqual(['unknown', 'failing']);
   });
 });

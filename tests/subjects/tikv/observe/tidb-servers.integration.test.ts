@@ -64,3 +64,9 @@ it("has no result, and sends no POST, if PD's gateway to etcd is off", async () 
   expect(await read()).toBeNull();
   expect(world.calls.map(({ method }) => method)).toEqual(['GET']);
 });
+
+it('has no result if none of the discovered servers has ever responded', async () => {
+  const { world, read } = start();
+  world.registered = [(await refusingServer()).address];
+  expect(await read()).toBeNull();
+});
