@@ -54,7 +54,7 @@ async function loadAllConfig(path: string | null): Promise<{ readonly warnings: 
   ]);
   const approvals = approvalFindings(medic).flatMap(({ state, seen }) => (state === 'fix' ? [seen] : []));
   const skipped = (await checkFindings(medic.subjects, path)).flatMap(({ state, seen }) =>
-    state === 'fix' ? [`skipped because of a mistake: ${seen}`] : [],
+    state === 'fix' ? [`skipped because of a configuration error: ${seen}`] : [],
   );
   const unusable = (await checkPlaybookReferences(medic.subjects, path)).map(({ seen }) => seen);
   return {

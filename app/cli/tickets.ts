@@ -118,7 +118,7 @@ export function listDispatcherNotices(dispatchers: readonly NamedDispatcher[], h
     ...(desk.frozen ? [`${subject} is frozen by ${desk.frozen.by}: ${desk.frozen.reason}`] : []),
     ...getMaintenanceState(desk).open.map(
       (window) =>
-        `${subject} maintenance ${window.id} on ${window.target ?? 'all'} until ${window.until}: ${window.recorded.length} recorded without a ticket (${formatCliCommand('maintenance list', home)})`,
+        `${subject} maintenance ${window.id} on ${window.target ?? 'all nodes'} until ${window.until}; failures recorded without a ticket: ${window.recorded.length} (${formatCliCommand('maintenance list', home)})`,
     ),
   ]);
 }

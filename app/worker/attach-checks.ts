@@ -18,7 +18,7 @@ export async function attachChecks(
   { settings, ...deps }: AttachChecksDeps,
 ): Promise<OpenSubject> {
   const set = await loadSubjectChecks(owner, settings.configFile);
-  for (const mistake of set.mistakes) deps.warn(`skipped because of a mistake: ${formatMistake(mistake)}`);
+  for (const mistake of set.mistakes) deps.warn(`skipped because of a configuration error: ${formatMistake(mistake)}`);
   const folder = owner.subject?.playbooks;
   const playbooks = set.checks.length === 0 ? [] : await installedPlaybooks({ type: owner.type.name, folder });
   return openChecks(open, set, {

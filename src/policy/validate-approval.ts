@@ -51,7 +51,7 @@ export interface SignedRequestContext extends Pick<ApprovalContext, 'authority' 
 }
 
 /**
- * Validates a request. If medic.yaml lists people, the request must be signed by one who has a role for the subject.
+ * Validates a request. If medic.yaml lists people, the signer must be one of them and have a role for this service.
  */
 export function validateSignedRequest(requestContext: SignedRequestContext, request: UserMessage): ApprovalValidation {
   const { authority, purpose, subject } = requestContext;

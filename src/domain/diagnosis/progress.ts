@@ -78,7 +78,11 @@ export function trackQueryResults(
 
 /** Records a wait. Waiting again when nothing has changed is not progress, so a ticket cannot wait forever. */
 export const trackWait = (progress: Progress): Progress =>
-  recordEntries(progress, [{ key: 'wait', outcome: progress.world }], 'waiting again, although nothing had changed');
+  recordEntries(
+    progress,
+    [{ key: 'wait', outcome: progress.world }],
+    'a second wait, after the first showed no change',
+  );
 
 /**
  * Records a failed proposal. `why` must be identical for the same reason, so use the list of missing items or a code,

@@ -25,7 +25,7 @@ export function summarizeServiceState(state: ServiceState): readonly string[] {
 function describeNode({ name, role, port, process, connection }: ServiceNode, { problem }: NodeHealth): string {
   const processText = process.known
     ? describeProcessStatus(process.value)
-    : `process ${isUnavailable(process) ? 'not observed' : `unknown (${process.reason})`}`;
+    : `process status ${isUnavailable(process) ? 'not checked' : `unknown (${process.reason})`}`;
   const portText = connection.known
     ? [`port ${port} ${connection.value.kind === 'open' ? 'open' : 'not reachable'}`]
     : [];

@@ -5,8 +5,8 @@ import { listLeftoverSchedulers, listSchedulingBlockers, type SchedulingBlocker 
 import type { TikvState } from '../state.js';
 
 /**
- * Returns one step per manually added scheduler, or per store of such a scheduler, so that each can be rolled back
- * separately. Returns `null` if a scheduler could not be restored or its stores are unknown.
+ * Returns one removal step for each manually added scheduler, and for each store if it applies to stores, so that each
+ * step can be rolled back separately. Returns `null` if a removal would be irreversible or the stores are unknown.
  */
 export function buildSchedulerRemovalSteps(state: TikvState): readonly StepDraft[] | null {
   const { scheduling } = state.vitals;

@@ -66,7 +66,7 @@ describe('medic maintenance', () => {
     const frozen = { by: 'bob', reason: 'audit', at: NOW };
     expect(listDispatcherNotices([{ ...DISPATCHER, desk: { ...DISPATCHER.desk, frozen } }], '.medic')).toEqual([
       'tikv is frozen by bob: audit',
-      'tikv maintenance m2 on tikv-2 until 2026-01-02T06:00:00.000Z: 1 recorded without a ticket (./medic maintenance list)',
+      'tikv maintenance m2 on tikv-2 until 2026-01-02T06:00:00.000Z; failures recorded without a ticket: 1 (./medic maintenance list)',
     ]);
   });
 

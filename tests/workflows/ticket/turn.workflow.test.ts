@@ -101,7 +101,7 @@ describe('a reasoner that waits', () => {
       await ticket.advance(30_000);
       const { phase, brief, spent } = await ticket.status();
       expect(phase).toBe('escalated');
-      expect(brief).toContain('waiting again, although nothing had changed');
+      expect(brief).toContain('a second wait, after the first showed no change');
       expect(spent.turns).toBeLessThanOrEqual(8);
     });
   });
