@@ -65,7 +65,7 @@ async function testFault(fault: Fault, on: TypedLab, journal: ChaosJournal): Pro
   try {
     const { kind, lab } = on;
     await requireHealthy(on);
-    const before = await takeBaseline(kind, lab.dir);
+    const before = await takeBaseline(kind, lab);
     const support = await fault.supports(await openOwnLab(lab.dir, kind.connect));
     if (!support.supported) return { ...found, skipped: support.reason, seconds: 0 };
     const { injection } = await injectFault({

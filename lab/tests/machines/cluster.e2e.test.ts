@@ -104,7 +104,7 @@ describeMachines('a cluster on machines', () => {
     'injects %s on the right hosts, and leaves no trace after healing',
     async (fault) => {
       expect(await lab.waitHealthy({ deadlineMs: 90_000, leaders: 'anywhere' })).toMatchObject({ healthy: true });
-      const before = await takeBaseline(TIKV_LAB, dir);
+      const before = await takeBaseline(TIKV_LAB, lab);
       const target = { pick: 'seeded', seed: 7 } as const;
       const { injection } = await injectFault({ fault, labDir: dir, target, journal });
       expect(await (await getInjectedFault(injection)).checkPresence(injection)).toBe('present');
