@@ -96,6 +96,8 @@ export interface Source {
   readonly variants: readonly SourceVariant[];
   readonly everyMs?: number;
   readonly timeoutMs?: number;
+  /** Set if the source comes with Medic, rather than from the team's configuration. */
+  readonly isShipped?: true;
 }
 
 /** A check whose expressions are compiled. */

@@ -1,7 +1,8 @@
-import { findVariant } from '../../../src/checks/definition.js';
+import { type CheckSet, findVariant, isShipped } from '../../../src/checks/definition.js';
 import { suggestName } from '../../../src/checks/expression/translation.js';
 import { listValues } from '../../../src/checks/list-values.js';
 import { EVERYTHING } from '../../../src/checks/sources/parse-body.js';
+import { listSourceUses } from '../../../src/checks/sources/plan.js';
 import { MedicError } from '../../../src/domain/errors.js';
 import type { SubjectNode } from '../../../src/subject/capabilities/nodes.js';
 import { EXIT } from '../exit-codes.js';
@@ -19,7 +20,7 @@ interface ValuesOptions extends CheckOptions {
   readonly node?: string;
 }
 
-/** Implements `medic check values`. Exits with 4 if a data source cannot be read. */
+/** Implements `medic check values`. Exits with 4 if no source can be read, or one that the team defines or uses cannot. */
 export async function showValues(text: string | undefined, options: ValuesOptions, screen: Screen): Promise<number> {
   const loaded = await loadChosenChecks(options, screen);
   const found = await Promise.all(loaded.map((subject) => readValues(subject, options, screen)));
@@ -43,8 +44,18 @@ export async function showValues(text: string | undefined, options: ValuesOption
   }
   if (sources.every(({ values }) => values.length === 0))
     screen.err(text === undefined ? 'There are no values.' : `No value's name contains ${text}.`);
-  if (sources.some(({ problem }) => problem !== null)) return EXIT.connection;
+  const unread = sources.filter(({ problem }) => problem !== null);
+  const needed = new Map(loaded.map(({ name, set }) => [name, listTeamSources(set)]));
+  const isNothingRead = unread.length > 0 && unread.length === sources.length;
+  if (isNothingRead || unread.some(({ subject, source }) => needed.get(subject)?.has(source))) return EXIT.connection;
   return listMistakes(loaded).length > 0 ? EXIT.findings : EXIT.ok;
+}
+
+/** Lists the sources that the team defines or uses. Many of the others are optional, such as those that need Prometheus. */
+function listTeamSources({ sources, checks }: CheckSet): ReadonlySet<string> {
+  const used = checks.filter((check) => !isShipped(check)).flatMap(listSourceUses);
+  const defined = [...sources.values()].filter((source) => !source.isShipped);
+  return new Set([...used.map(({ source }) => source), ...defined.map(({ name }) => name)]);
 }
 
 function readValues(subject: SubjectChecks, { home, node: chosen }: ValuesOptions, screen: Screen) {

@@ -82,6 +82,7 @@ function compileSources(entries: Entries, context: LoadContext, mistakes: Mistak
         name,
         scope: variants.some((one) => one.kind === 'state' && one.scope === 'cluster') ? 'cluster' : 'node',
         variants,
+        isShipped: true,
       },
     ]),
   );
@@ -89,7 +90,7 @@ function compileSources(entries: Entries, context: LoadContext, mistakes: Mistak
   const limit = { max: MAX_SOURCES, what: 'sources', getEntry: ({ entry }: { entry: Entry }) => entry };
   for (const { name, entry } of limitCount(entries.sources, limit, mistakes)) {
     const source = collectMistakes(mistakes, () => compileSource(name, entry, validSources.get(name), context));
-    if (source) validSources.set(name, source);
+    if (source) validSources.set(name, entry.origin === 'shipped' ? { ...source, isShipped: true } : source);
     else traits.set(name, { scope: 'node', hasMetrics: false });
   }
   for (const [name, source] of validSources) traits.set(name, getSourceTraits(source));

@@ -12,8 +12,9 @@ export function dropReplacedSources(entries: Entries, context: LoadContext): rea
   const own = new Set(entries.sources.filter(({ entry }) => isDefinition(entry)).map(({ name }) => name));
   if (own.size === 0) return [entries, context];
   const usesOwnSource = ({ yaml: { value } }: Entry) => {
-    const { when, show = [] } = value as { readonly when?: string; readonly show?: object };
-    const names = [when, ...Object.values(show)].join(' ').match(/(?<![\w.'"])[a-zA-Z]\w*(?![\w(])/g) ?? [];
+    const { when, show = [] } = value as { readonly when?: string; readonly show?: readonly (string | object)[] };
+    const shown = show.flatMap((one) => (typeof one === 'string' ? one : Object.values(one)));
+    const names = [when, ...shown].join(' ').match(/(?<![\w.'"])[a-zA-Z]\w*(?![\w(])/g) ?? [];
     return names.some((name) => own.has(name));
   };
   return [
