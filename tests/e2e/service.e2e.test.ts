@@ -79,7 +79,7 @@ subjects:
   afterAll(async () => {
     await medic?.stop();
     await api?.close();
-    engine?.close();
+    await engine?.close();
     rmSync(folder, { recursive: true, force: true });
   }, 120_000);
 

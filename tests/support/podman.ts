@@ -1,7 +1,8 @@
 import { execFileSync } from 'node:child_process';
-import { chmodSync, mkdirSync, writeFileSync } from 'node:fs';
+import { chmodSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe } from '@jest/globals';
+import { until } from './until.js';
 
 /**
  * A `describe` for tests that need containers. If containers are unavailable, it skips the tests and prints the reason.
@@ -34,7 +35,7 @@ export interface IsolatedPodman {
    */
   run(name: string, places: readonly string[], command: readonly string[], options?: readonly string[]): void;
   /** Stops and removes all containers of this instance. */
-  close(): void;
+  close(): Promise<void>;
 }
 
 /** Sets up a Podman instance with its own storage under `folder`, leaving the machine's storage untouched. */
@@ -66,8 +67,22 @@ export function createIsolatedPodman(folder: string): IsolatedPodman {
       const volumes = sees.flatMap((volumeSpec) => ['--volume', volumeSpec]);
       podman('run', '--detach', '--interactive', '--name', name, ...options, ...volumes, 'empty', ...command);
     },
-    close: () => void podman('rm', '--all', '--force', '--time', '0'),
+    async close() {
+      podman('rm', '--all', '--force', '--time', '0');
+      // Each container's monitor runs `podman container cleanup` afterwards, which writes to the storage again.
+      await until("Podman's cleanup to end", () => !isUsedByProcess(`${folder}/graph`) || undefined);
+    },
   };
+}
+
+function isUsedByProcess(path: string): boolean {
+  return readdirSync('/proc').some((pid) => {
+    try {
+      return /^\d+$/.test(pid) && readFileSync(`/proc/${pid}/cmdline`, 'utf8').includes(path);
+    } catch {
+      return false;
+    }
+  });
 }
 
 /** Podman configuration for a machine without systemd and with a low limit on open files. */

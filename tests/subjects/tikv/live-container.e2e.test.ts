@@ -13,8 +13,8 @@ describeContainers('a store in a container', () => {
   const home = mkdtempSync(join(tmpdir(), 'medic-container-'));
   let own: IsolatedPodman | undefined;
   // Runs before the lab's cleanup, because the container has the lab's files mounted.
-  afterAll(() => {
-    own?.close();
+  afterAll(async () => {
+    await own?.close();
     rmSync(home, { recursive: true, force: true });
   }, 60_000);
   const test = withLab({ healthyWithinMs: 90_000 });

@@ -38,8 +38,8 @@ describeContainers('containers', () => {
     for (const name of Object.values(names))
       own.run(name, ['/bin/bash:/tikv-server:ro'], ['/tikv-server', '-c', serve]);
   }, 120_000);
-  afterAll(() => {
-    own?.close();
+  afterAll(async () => {
+    await own?.close();
     rmSync(folder, { recursive: true, force: true });
   }, 60_000);
 
