@@ -5,7 +5,7 @@ sources:
 checks:
   - id: pd-leader-unstable
     title: The PD leader keeps changing
-    severity: high
+    severity: critical
     params: { changes: 4 }
     # A rolling restart also moves the leader, but never more often than members restart.
     when: >-

@@ -26,11 +26,11 @@ function readPdGroup(state: TikvState): Reading<unknown> {
   const hasAnswer = pd.some(({ quorum }) => quorum.known);
   return known(
     {
-      members: led?.members,
-      leader: led?.leader ?? undefined,
-      leaderSince: led?.leader ? led.seenSince : undefined,
+      // What is unknown is left out, because `changes()` would count an undefined value as a change.
+      ...(led && { members: led.members }),
+      ...(led?.leader && { leader: led.leader, leaderSince: led.seenSince }),
       startTimes: pd.flatMap(({ startedAt }) => getValueOrNull(startedAt) ?? []),
-      alarms: hasAnswer ? [...new Set(alarms)] : undefined,
+      ...(hasAnswer && { alarms: [...new Set(alarms)] }),
     },
     getOrigin(state),
   );
@@ -42,10 +42,10 @@ function readRegions(state: TikvState): Reading<unknown> {
   const { total, missingPeer, pendingPeer, downPeer } = state.vitals.regions;
   if (newLeader !== null && getValueOrNull(missingPeer) === 0) return gap(newLeader, getOrigin(state));
   return mapReading(missingPeer, (count) => ({
-    total: getValueOrNull(total) ?? undefined,
     missingPeer: count,
-    pendingPeer: getValueOrNull(pendingPeer) ?? undefined,
-    downPeer: getValueOrNull(downPeer) ?? undefined,
+    ...(total.known && { total: total.value }),
+    ...(pendingPeer.known && { pendingPeer: pendingPeer.value }),
+    ...(downPeer.known && { downPeer: downPeer.value }),
   }));
 }
 

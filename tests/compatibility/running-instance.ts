@@ -22,8 +22,19 @@ interface PendingProposal {
 const ENV = { HOOK_SECRET: 'not-a-real-secret-0123456789' };
 const WAIT = { deadlineMs: 90_000, everyMs: 200 };
 
-/** Starts `medic up`, kills a simulated store, and runs the commands that need a live instance or a pending approval. */
+/**
+ * Starts `medic up`, kills a simulated store, and runs the commands that need a live instance or a pending approval.
+ *
+ * On a busy machine, PD may not respond in time. The proposal then says that the cluster state is unreliable, and has no
+ * facts about the regions. That is not the scenario that the released version was recorded in, so it is run once more.
+ */
 export async function observeRunningInstance(): Promise<InstanceObservation> {
+  const first = await observeOnce();
+  const wasStateUnreliable = JSON.stringify(first.outputs.show).includes('it cannot be relied on');
+  return wasStateUnreliable ? observeOnce() : first;
+}
+
+async function observeOnce(): Promise<InstanceObservation> {
   const workDir = createWorkDir();
   const webhook = await startReceiver();
   const notify = [{ name: 'hook', type: 'webhook', url: webhook.url, secret: { env: 'HOOK_SECRET' } }];

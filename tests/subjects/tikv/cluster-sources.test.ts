@@ -50,6 +50,10 @@ describe('the sources that describe the whole cluster', () => {
     expect([read('regions', pdUnreadable()).known, read('placement', pdUnreadable()).known]).toEqual([false, false]);
   });
 
+  it('leave the leader out during an election, so that the election counts as one change', () => {
+    expect(Object.keys(read('pdGroup', pdUnreadable()).value)).toEqual(['startTimes', 'alarms']);
+  });
+
   it('do not trust a new PD leader that reports no missing replica', () => {
     const elected = healthy({ leadership: leadership({ seenBy: 'change', seenSince: secondsAgo(1) }) });
     expect([read('regions', healthy()).known, read('regions', elected).known]).toEqual([true, false]);
