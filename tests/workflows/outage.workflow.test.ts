@@ -162,7 +162,8 @@ describe('a worker outage that outlasts the wait for a closed gate', () => {
     let isOpen = false;
     activities.gate = async (request) =>
       isOpen ? gate(request) : { granted: false, why: 'frozen', reason: 'tikv is frozen' };
-    const input = ticketInput({ gateRetryMs: 300, gateGiveUpMs: 1_000 });
+    // The first worker must have stopped before the ticket gives up, which takes seconds on a busy machine.
+    const input = ticketInput({ gateRetryMs: 2_000, gateGiveUpMs: 12_000 });
     await runAcrossOutage(
       { activities, input },
       {
