@@ -45,6 +45,7 @@ const waitUntilTime = (what: string, at: number) => eventually(what, () => Date.
 
 /**
  * Runs a ticket through `before`, stops its worker, waits for `down` with no worker, and continues with a new worker.
+ * The worker must have stopped before the ticket's timers fire. That takes seconds on a busy machine, so they are long.
  */
 async function runAcrossOutage(
   { activities, input }: { activities: AllActivities; input: TicketInput },
@@ -98,7 +99,7 @@ describe('a worker outage during an approval request', () => {
   it('expires the request once, without a late reminder, and escalates if it outlasts every timer', async () => {
     const counts = createActivityCalls();
     const { activities, told } = createRecordingActivities(counts, 'needs-approval');
-    const input = ticketInput({ remindMs: 600, expireMs: 1_500, escalation: [{ afterMs: 900, tell: ['pager'] }] });
+    const input = ticketInput({ remindMs: 5_000, expireMs: 7_000, escalation: [{ afterMs: 6_000, tell: ['pager'] }] });
     await runAcrossOutage(
       { activities, input },
       {
@@ -125,8 +126,8 @@ describe('a worker outage during an approval request', () => {
     const counts = createActivityCalls();
     const { activities, told } = createRecordingActivities(counts, 'needs-approval');
     const since = Date.now();
-    const input = ticketInput({ remindMs: 20_000, escalation: [{ afterMs: 500, tell: ['pager'] }] });
-    const times = { ...input.times, remindMs: 700 };
+    const input = ticketInput({ remindMs: 20_000, escalation: [{ afterMs: 4_000, tell: ['pager'] }] });
+    const times = { ...input.times, remindMs: 4_000 };
     await runAcrossOutage(
       { activities, input: { ...input, times } },
       {
@@ -162,7 +163,6 @@ describe('a worker outage that outlasts the wait for a closed gate', () => {
     let isOpen = false;
     activities.gate = async (request) =>
       isOpen ? gate(request) : { granted: false, why: 'frozen', reason: 'tikv is frozen' };
-    // The first worker must have stopped before the ticket gives up, which takes seconds on a busy machine.
     const input = ticketInput({ gateRetryMs: 2_000, gateGiveUpMs: 12_000 });
     await runAcrossOutage(
       { activities, input },
@@ -202,7 +202,7 @@ describe('a worker outage that outlasts the wait for a closed gate', () => {
 });
 
 describe('a worker outage that outlasts the verification deadline', () => {
-  const verificationRule = { samples: 3, windowMs: 600, sampleMs: 300, deadlineMs: 2_500 };
+  const verificationRule = { samples: 3, windowMs: 4_000, sampleMs: 2_000, deadlineMs: 12_000 };
 
   it('is followed by more samples that verify the repair, which ran once', async () => {
     const counts = createActivityCalls();
@@ -239,10 +239,10 @@ describe('a worker outage that outlasts the verification deadline', () => {
     const { activities } = createRecordingActivities(counts, 'pre-approved');
     activities.sample = async () => ({ ...goodSample(), causeGone: 'unknown', reason: 'no witness' });
     await runAcrossOutage(
-      { activities, input: ticketInput({ proof: { ...verificationRule, deadlineMs: 3_000 } }) },
+      { activities, input: ticketInput({ proof: verificationRule }) },
       {
         before: (ticket) => waitForEvent(ticket, 'sampled'),
-        down: () => waitUntilTime('the deadline', Date.now() + 3_000),
+        down: () => waitUntilTime('the deadline', Date.now() + verificationRule.deadlineMs),
         after: async (ticket) => {
           await waitForPhase(ticket, 'escalated');
           expect((await queryStatus(ticket)).proof).toMatchObject({ result: 'unknown' });
