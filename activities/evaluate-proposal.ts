@@ -164,6 +164,7 @@ function toStep(
     const checkFlag = inverse.kind === 'none' ? { isCheck: true as const } : {};
     return { describe, action: null, target, call, inverse, timeoutMs: CALL_TIMEOUT_MS, ...checkFlag };
   }
+  if (draft.kind === 'change') return null;
   const action = subject.actions.find((a) => a.name === draft.action);
   return (
     (action && {

@@ -4,6 +4,7 @@ import type { Evidence } from '../domain/diagnosis/evidence.js';
 import type { ExpectationKind } from '../domain/diagnosis/expectation.js';
 import type { HypothesisStatus } from '../domain/diagnosis/hypothesis.js';
 import type { Conclusion } from '../domain/diagnosis/next-step.js';
+import type { Probe } from '../domain/diagnosis/probe.js';
 import type { Call } from '../domain/diagnosis/query.js';
 import type { EvidenceId, Target } from '../domain/ids.js';
 import type { Violation } from '../domain/monitor/violation.js';
@@ -56,6 +57,8 @@ export interface RepairPlan {
   readonly wouldHaveRefuted: string;
   readonly effect: string;
   readonly risk: string;
+  /** Shows whether the cause exists. It is required if the subject has no check of its own for the cause. */
+  readonly probe?: Probe;
   readonly steps: readonly StepDraft[];
 }
 

@@ -1,4 +1,6 @@
 import { toCanonicalJson } from '../canonical.js';
+import type { Change } from '../changes/change.js';
+import type { Probe } from '../diagnosis/probe.js';
 import type { Call } from '../diagnosis/query.js';
 import type { EvidenceId, HypothesisId, Instant, ProposalId, Target } from '../ids.js';
 import type { Patch } from './patch.js';
@@ -13,6 +15,8 @@ export interface ProposalDraft {
   readonly alternative: AlternativeCause;
   readonly effect: string;
   readonly risk: string;
+  /** Shows whether the cause exists. It is required if the subject has no check of its own for the cause. */
+  readonly probe?: Probe;
   readonly steps: readonly StepDraft[];
 }
 
@@ -41,6 +45,8 @@ export type StepDraft =
       /** Instructions for a manual rollback. They are untested, so the step counts as irreversible. */
       readonly undo?: string;
     }
+  /** A typed change. The target is the node whose host or service it applies to. */
+  | { readonly kind: 'change'; readonly describe: string; readonly change: Change; readonly target: Target }
   /** A patch must be the only step in its plan. */
   | { readonly kind: 'patch'; readonly describe: string; readonly patch: Patch; readonly target: Target };
 

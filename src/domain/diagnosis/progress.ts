@@ -1,4 +1,5 @@
 import type { ProposalDraft, StepDraft } from '../approval/proposal.js';
+import { toCanonicalJson } from '../canonical.js';
 import { formatCause } from './cause.js';
 import type { Evidence } from './evidence.js';
 import type { NextStep } from './next-step.js';
@@ -169,6 +170,8 @@ function normalizeStep(step: StepDraft): string {
       return `${step.action} ${step.target}`;
     case 'call':
       return `${normalizeCall(step.call)} ${step.target}`;
+    case 'change':
+      return `${toCanonicalJson(step.change)} ${step.target}`;
     case 'patch':
       return `${collapseWhitespace(step.patch.diff)} ${step.target}`;
   }

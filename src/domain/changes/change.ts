@@ -1,0 +1,76 @@
+/**
+ * A typed change to a node's host or service. Medic reads the prior state before it builds the command, so every change
+ * has a real rollback. Paths are absolute, owners are `user:group`, and modes are octal, such as `0644`.
+ */
+export type Change =
+  /** Replaces text in an existing file. The edits must not overlap. */
+  | { readonly kind: 'edit-file'; readonly path: string; readonly edits: readonly TextEdit[] }
+  | ({ readonly kind: 'create-file'; readonly path: string; readonly content: string } & Permissions)
+  | ({ readonly kind: 'create-directory'; readonly path: string } & Permissions)
+  /** Renames a file or directory, and never replaces one. If `to` is omitted, Medic sets it aside and keeps it. */
+  | { readonly kind: 'move'; readonly path: string; readonly to?: string }
+  /** Creates a symbolic link, or changes where one points. */
+  | { readonly kind: 'set-symlink'; readonly path: string; readonly to: string }
+  | { readonly kind: 'set-owner'; readonly path: string; readonly owner: string; readonly recursive: boolean }
+  | { readonly kind: 'set-mode'; readonly path: string; readonly mode: string }
+  /** Sets or clears the immutable (`i`) or append-only (`a`) attribute. */
+  | { readonly kind: 'set-attribute'; readonly path: string; readonly attribute: 'i' | 'a'; readonly on: boolean }
+  /** Controls a unit. If `unit` is omitted, it is the target's own unit, container or lab process. */
+  | { readonly kind: 'control-unit'; readonly unit?: string; readonly operation: UnitOperation }
+  /** Changes a limit of the target's running process. `resource` is a `prlimit` name, and `value` is `SOFT:HARD`. */
+  | { readonly kind: 'set-process-limit'; readonly resource: string; readonly value: string }
+  /** Adds or deletes one network entry. `entry` has the format that {@link NetworkTable} describes. */
+  | {
+      readonly kind: 'network';
+      readonly table: NetworkTable;
+      readonly operation: 'add' | 'delete';
+      readonly entry: string;
+    }
+  /** Sets an interface's MTU, or its state to `up` or `down`. */
+  | {
+      readonly kind: 'set-interface';
+      readonly device: string;
+      readonly setting: 'mtu' | 'state';
+      readonly value: string;
+    }
+  | { readonly kind: 'set-sysctl'; readonly name: string; readonly value: string }
+  /** Mounts or unmounts a file system, or remounts it with `options`, such as `rw`. `mount` uses /etc/fstab. */
+  | {
+      readonly kind: 'mount';
+      readonly path: string;
+      readonly operation: 'mount' | 'unmount' | 'remount';
+      readonly options?: string;
+    }
+  /** Changes a runtime setting through the service's API. `name` is the service's own dotted name for it. */
+  | { readonly kind: 'set-service-setting'; readonly name: string; readonly value: string }
+  /** Makes one of the routine administrative calls that the subject lists. */
+  | { readonly kind: 'admin-call'; readonly name: string };
+
+/**
+ * `old` is one or more whole lines that occur exactly once in the file, or is empty to append to the file. `new`
+ * replaces them, and is empty to delete them. Neither has a final line break.
+ */
+export interface TextEdit {
+  readonly old: string;
+  readonly new: string;
+}
+
+export interface Permissions {
+  readonly owner: string;
+  readonly mode: string;
+}
+
+/** Before `start` and `restart`, systemd reloads changed unit files and forgets earlier failures. */
+export type UnitOperation = 'start' | 'stop' | 'restart' | 'enable' | 'disable' | 'mask' | 'unmask';
+
+/**
+ * A list of network entries on a host, and the format of one entry:
+ * - `route`: a line of `ip route show table all`, such as `10.0.2.0/24 via 10.0.1.1 dev eth0`.
+ * - `routing-rule`: a line of `ip rule`, such as `100: from all to 10.0.2.4 lookup 7`.
+ * - `address`: such as `10.0.1.4/24 dev eth0`.
+ * - `neighbour`: a permanent entry, such as `10.0.1.5 dev eth0 lladdr 02:00:00:00:00:01`.
+ * - `qdisc`: such as `dev eth0 root tbf rate 1Mbit burst 32Kb lat 50ms`.
+ * - `iptables`: a line of `iptables-save` after its table, such as `-t filter -A INPUT -p tcp --dport 22 -j ACCEPT`.
+ * - `nftables`: family, table, chain and rule, such as `inet filter input tcp dport 22 accept`.
+ */
+export type NetworkTable = 'route' | 'routing-rule' | 'address' | 'neighbour' | 'qdisc' | 'iptables' | 'nftables';

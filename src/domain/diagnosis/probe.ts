@@ -1,0 +1,16 @@
+import type { Call } from './query.js';
+
+/** A read-only query, and a condition on its result that is true while a cause exists. Medic runs the probe itself. */
+export interface Probe {
+  readonly call: Call;
+  readonly faultWhen: ProbeCondition;
+  /**
+   * The same query for a healthy node, where the condition must be false. If omitted, Medic derives one where it can.
+   */
+  readonly peerCall?: Call;
+}
+
+/** `succeeds` means exit code 0 or an HTTP 2xx status. Text is matched literally. */
+export type ProbeCondition =
+  | { readonly result: 'contains' | 'lacks'; readonly text: string }
+  | { readonly result: 'succeeds' | 'fails' };

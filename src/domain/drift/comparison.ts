@@ -1,0 +1,144 @@
+import type { NetworkTable, TextEdit } from '../changes/change.js';
+import type { HttpCall } from '../diagnosis/query.js';
+import type { Instant, Target } from '../ids.js';
+
+/**
+ * A kind of fact in a node's snapshot. Each line gives the fact's name, then its value:
+ * - `file`: path; redacted text of a configuration file, unit file, drop-in, script or name resolution file.
+ * - `program`: path; size and checksum of an executable or other binary file that the node needs.
+ * - `entry`: path; `file`, `directory` or `symlink to TARGET`.
+ * - `owner`: path; `user:group`. `mode`: path; octal mode. `attribute`: path; `i`, `a`, `ia` or `none`.
+ * - `mount`: mount point; `SOURCE TYPE OPTIONS`. `space`: mount point; `ok`, `full` or `no free inodes`.
+ * - `unit`: systemd or container property, such as `MemoryMax`; its value.
+ * - `limit`: `prlimit` resource name, such as `nofile`; `SOFT:HARD` of the running process.
+ * - `listener`: such as `tcp/443`, and `lock`: path; the holder, as `unit NAME` or `program NAME`, or `unknown`.
+ * - a network table: the entry, in the format of {@link NetworkTable}; `present`.
+ * - `interface`: `DEVICE mtu` or `DEVICE state`; its value. `sysctl`: name; value.
+ * - `account`: the user that runs the node; `UID:GID` and its groups.
+ * - `certificate`: path; `valid`, `expired` or `not yet valid`. `clock`: `offset`; `ok` or the offset from Medic's.
+ * - `setting`: dotted name of a runtime setting of the service; its value.
+ */
+export type FactKind =
+  | 'file'
+  | 'program'
+  | 'entry'
+  | 'owner'
+  | 'mode'
+  | 'attribute'
+  | 'mount'
+  | 'space'
+  | 'unit'
+  | 'limit'
+  | 'listener'
+  | 'lock'
+  | NetworkTable
+  | 'interface'
+  | 'sysctl'
+  | 'account'
+  | 'certificate'
+  | 'clock'
+  | 'setting';
+
+/** A fact whose value is not the healthy one. `null` means that the thing does not exist, never that it is unknown. */
+export interface Difference {
+  readonly kind: FactKind;
+  readonly name: string;
+  /** For `file`, both values are a short description, and `hunks` has the text. */
+  readonly healthy: string | null;
+  readonly current: string | null;
+  /** Where the healthy value comes from. */
+  readonly basis: 'snapshot' | 'peers';
+  /** When the fact changed, if the host records that. */
+  readonly changedAt?: Instant;
+  /** True if the node was seen healthy with the current value, and has no need to restart for the value to apply. */
+  readonly wasHealthyWith?: true;
+  /** For `owner`, the number of entries below the path that differ in the same way. They are not listed separately. */
+  readonly descendants?: number;
+  /** For `file`, the changed lines. A missing file has one hunk with all of its healthy lines. */
+  readonly hunks?: readonly Hunk[];
+  /** For a missing `entry` or `file`, its healthy owner and mode. */
+  readonly permissions?: { readonly owner: string; readonly mode: string };
+  /** For a missing `entry` or `file`, the path that has its inode now. */
+  readonly movedTo?: string;
+}
+
+/** One run of changed lines in a file. */
+export interface Hunk {
+  /** The 1-based line in the current file at which the change starts. */
+  readonly line: number;
+  readonly healthy: readonly string[];
+  readonly current: readonly string[];
+  /** The edit that restores the healthy lines. Omitted if redaction hides text that the edit needs. */
+  readonly revert?: TextEdit;
+}
+
+/** A message in which the process or its manager reported an error since the node was last healthy. */
+export interface ReportedError {
+  /** A path, `journal`, `container log` or `exit status`. */
+  readonly source: string;
+  readonly text: string;
+  /** True for a fatal or panic line, a failed exit status, and the last output before the process exited. */
+  readonly isFatal: boolean;
+}
+
+/** What a node needs in order to work, from its healthy snapshot or its peers. */
+export interface Dependencies {
+  readonly unit: string | null;
+  /** The `user:group` that runs the process. */
+  readonly user: string | null;
+  /** The directory against which the process resolves relative paths. */
+  readonly workingDirectory: string | null;
+  /** Files that apply at the next start: unit files, drop-ins, scripts, the program and its configuration. */
+  readonly startFiles: readonly string[];
+  readonly dataDirs: readonly string[];
+  /** Other files and directories that the process names or keeps open, such as logs. */
+  readonly paths: readonly string[];
+  /** Ports that the process listens on. */
+  readonly ports: readonly number[];
+  /** The node's own `host:port` addresses, and those of the other members. */
+  readonly addresses: readonly string[];
+  readonly peerAddresses: readonly string[];
+}
+
+/** A node compared with its healthy snapshot and its healthy peers. All text is redacted. */
+export interface Comparison {
+  readonly node: Target;
+  readonly host: string | null;
+  readonly at: Instant;
+  /** When the healthy snapshot was taken, or `null` if there is none. */
+  readonly snapshotAt: Instant | null;
+  readonly peers: readonly Target[];
+  /** `failing` means that the process is not running, or has restarted repeatedly since it was last healthy. */
+  readonly process: 'running' | 'failing' | 'unknown';
+  /** Start time of the running process. */
+  readonly startedAt: Instant | null;
+  readonly dependencies: Dependencies;
+  /** Distinct messages, newest last for each source. */
+  readonly errors: readonly ReportedError[];
+  readonly differences: readonly Difference[];
+  /** What could not be read, and why. */
+  readonly notChecked: readonly { readonly what: string; readonly why: string }[];
+}
+
+/** The API under which a comparison is queried, so that it is recorded and replayed like any other evidence. */
+export const DIFF_API = 'diff';
+
+/** Builds the query whose response is a node's {@link Comparison} as JSON. */
+export const buildDiffCall = (node: Target): HttpCall => ({
+  kind: 'http',
+  api: DIFF_API,
+  method: 'GET',
+  path: `/nodes/${encodeURIComponent(node)}`,
+});
+
+/** Identifies a difference, such as `mode /etc/app.conf`. */
+export const getDifferenceKey = ({ kind, name }: Pick<Difference, 'kind' | 'name'>): string => `${kind} ${name}`;
+
+/**
+ * Builds the query that reads one node again and responds with `differs` while this fact does not have its healthy
+ * value, and with `same` once it does. If the fact cannot be read, there is no response.
+ */
+export const buildFactCall = (node: Target, difference: Pick<Difference, 'kind' | 'name'>): HttpCall => ({
+  ...buildDiffCall(node),
+  path: `${buildDiffCall(node).path}?fact=${encodeURIComponent(getDifferenceKey(difference))}`,
+});
