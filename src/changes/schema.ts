@@ -1,0 +1,83 @@
+import { z } from 'zod';
+import type { Change } from '../domain/changes/change.js';
+
+const MAX_PATH_LENGTH = 512;
+const MAX_LINE_LENGTH = 512;
+const MAX_EDIT_LENGTH = 4_096;
+const MAX_CONTENT_LENGTH = 8_192;
+const MAX_EDITS = 10;
+
+const line = z
+  .string()
+  .max(MAX_LINE_LENGTH)
+  .refine((value) => !/\p{Cc}/u.test(value), 'must be one line without control characters');
+
+const text = (maxLength: number) =>
+  z
+    .string()
+    .max(maxLength)
+    .refine((value) => !/[^\P{Cc}\t\r\n]/u.test(value), 'must have no control characters except tabs and line breaks');
+
+const isNormalPath = (value: string): boolean =>
+  value === '/' || (/^(\/[^/]+)+$/.test(value) && !/\/\.\.?(\/|$)/.test(value));
+
+const path = line
+  .max(MAX_PATH_LENGTH)
+  .refine(isNormalPath, 'must be an absolute path without `.`, `..`, `//` or a final `/`');
+
+const owner = z.string().regex(/^\w[\w.-]{0,31}:\w[\w.-]{0,31}$/, 'must be `user:group`');
+const mode = z.string().regex(/^[0-7]{3,4}$/, 'must be octal, such as `0644`');
+const name = z.string().regex(/^\w[\w.-]{0,127}$/, 'must have only letters, digits, `_`, `.` and `-`');
+
+const edit = z
+  .strictObject({ old: text(MAX_EDIT_LENGTH), new: text(MAX_EDIT_LENGTH) })
+  .refine((value) => value.old !== value.new, '`old` and `new` must differ');
+
+/** Validates a {@link Change} from a model, a playbook or an amended plan. */
+export const ChangeSchema = z.discriminatedUnion('kind', [
+  z.strictObject({ kind: z.literal('edit-file'), path, edits: z.array(edit).min(1).max(MAX_EDITS) }),
+  z.strictObject({ kind: z.literal('create-file'), path, content: text(MAX_CONTENT_LENGTH), owner, mode }),
+  z.strictObject({ kind: z.literal('create-directory'), path, owner, mode }),
+  z.strictObject({ kind: z.literal('move'), path, to: path.optional() }),
+  z.strictObject({ kind: z.literal('set-symlink'), path, to: line.min(1) }),
+  z.strictObject({ kind: z.literal('set-owner'), path, owner, recursive: z.boolean() }),
+  z.strictObject({ kind: z.literal('set-mode'), path, mode }),
+  z.strictObject({ kind: z.literal('set-attribute'), path, attribute: z.enum(['i', 'a']), on: z.boolean() }),
+  z.strictObject({
+    kind: z.literal('control-unit'),
+    unit: z
+      .string()
+      .regex(/^\w[\w:.@\\-]{0,254}$/, 'must be the name of one unit')
+      .optional(),
+    operation: z.enum(['start', 'stop', 'restart', 'enable', 'disable', 'mask', 'unmask']),
+  }),
+  z.strictObject({
+    kind: z.literal('set-process-limit'),
+    resource: z.string().regex(/^[a-z]{2,10}$/, 'must be a `prlimit` resource, such as `nofile`'),
+    value: z.string().regex(/^(\d{1,20}|unlimited):(\d{1,20}|unlimited)$/, 'must be `SOFT:HARD`'),
+  }),
+  z.strictObject({
+    kind: z.literal('network'),
+    table: z.enum(['route', 'routing-rule', 'address', 'neighbour', 'qdisc', 'iptables', 'nftables']),
+    operation: z.enum(['add', 'delete']),
+    entry: line.min(1),
+  }),
+  z.strictObject({
+    kind: z.literal('set-interface'),
+    device: z.string().regex(/^\w[\w.-]{0,14}$/, 'must be the name of an interface'),
+    setting: z.enum(['mtu', 'state']),
+    value: z.string().regex(/^(\d{2,5}|up|down)$/, 'must be an MTU, `up` or `down`'),
+  }),
+  z.strictObject({ kind: z.literal('set-sysctl'), name, value: line }),
+  z.strictObject({
+    kind: z.literal('mount'),
+    path,
+    operation: z.enum(['mount', 'unmount', 'remount']),
+    options: z
+      .string()
+      .regex(/^\w[\w=,.%-]{0,127}$/, 'must be mount options, such as `rw`')
+      .optional(),
+  }),
+  z.strictObject({ kind: z.literal('set-service-setting'), name, value: line }),
+  z.strictObject({ kind: z.literal('admin-call'), name }),
+]) satisfies z.ZodType<Change>;

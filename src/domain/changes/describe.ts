@@ -1,0 +1,53 @@
+import type { Change, NetworkTable } from './change.js';
+
+const ENTRY_NAMES: Readonly<Record<NetworkTable, string>> = {
+  route: 'route',
+  'routing-rule': 'routing rule',
+  address: 'address',
+  neighbour: 'neighbour entry',
+  qdisc: 'queueing discipline',
+  iptables: 'iptables rule',
+  nftables: 'nftables rule',
+};
+
+/**
+ * Describes a change in one line that starts with a lower-case verb. The line comes only from the change's own fields.
+ *
+ * @param target - The name to use for the node. It appears where the change has no path or unit of its own.
+ */
+export function describeChange(change: Change, target = 'the node'): string {
+  switch (change.kind) {
+    case 'edit-file':
+      return `edit ${change.path}`;
+    case 'create-file':
+      return `create the file ${change.path} (${change.owner}, ${change.mode})`;
+    case 'create-directory':
+      return `create the directory ${change.path} (${change.owner}, ${change.mode})`;
+    case 'move':
+      return change.to === undefined ? `set ${change.path} aside` : `move ${change.path} to ${change.to}`;
+    case 'set-symlink':
+      return `point the link ${change.path} at ${change.to}`;
+    case 'set-owner':
+      return `set the owner of ${change.path}${change.recursive ? ' and everything in it' : ''} to ${change.owner}`;
+    case 'set-mode':
+      return `set the mode of ${change.path} to ${change.mode}`;
+    case 'set-attribute':
+      return `${change.on ? 'set' : 'clear'} the ${change.attribute === 'i' ? 'immutable' : 'append-only'} attribute of ${change.path}`;
+    case 'control-unit':
+      return `${change.operation} ${change.unit ?? target}`;
+    case 'set-process-limit':
+      return `set the ${change.resource} limit of ${target} to ${change.value}`;
+    case 'network':
+      return `${change.operation} the ${ENTRY_NAMES[change.table]} ${change.entry}`;
+    case 'set-interface':
+      return `set the ${change.setting === 'mtu' ? 'MTU' : 'state'} of ${change.device} to ${change.value}`;
+    case 'set-sysctl':
+      return `set the kernel parameter ${change.name} to ${change.value}`;
+    case 'mount':
+      return `${change.operation} ${change.path}${change.options === undefined ? '' : ` with ${change.options}`}`;
+    case 'set-service-setting':
+      return `set ${change.name} to ${change.value} on ${target}`;
+    case 'admin-call':
+      return `make the call ${change.name} to ${target}`;
+  }
+}
