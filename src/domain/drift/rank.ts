@@ -1,0 +1,1 @@
+export { type RankedDifference, rankDifferences } from '../../drift/rank/rank.js';

@@ -1,0 +1,113 @@
+import type { TextEdit } from '../../domain/changes/change.js';
+import type { Comparison, Difference, Hunk } from '../../domain/drift/comparison.js';
+import { type Clue, findStrongest, POINTS, type Signal, sumPoints } from './clues.js';
+import { containsTerm, listDistinctiveTerms, listNamedLines, listWords, measureMention } from './mentions.js';
+
+/** One independent edit within a hunk: a changed line, an added setting, or the whole hunk if it cannot be split. */
+export interface LineChange {
+  readonly hunk: Hunk;
+  /** Index of the first line in `hunk.current`. */
+  readonly offset: number;
+  readonly healthy: readonly string[];
+  readonly current: readonly string[];
+  readonly signals: readonly Signal[];
+}
+
+const isInert = (line: string): boolean => /^\s*(#(?!!)|;|\/\/|$)/.test(line);
+const isSectionHeader = (line: string): boolean => /^\s*\[.*\]\s*$/.test(line);
+/** Returns the name that a configuration line sets, as in `name = value`, `name: value` or `name value`. */
+const getKey = (line: string): string => /^\s*([\w.-]+)/.exec(line)?.[1] ?? '';
+const listEffective = (lines: readonly string[]): readonly string[] => lines.filter((line) => !isInert(line));
+
+/** Lists the edits of a file that could have an effect, most suspicious first. Comments and blank lines have none. */
+export function rankLineChanges(
+  file: Difference,
+  comparison: Comparison,
+  clues: readonly Clue[],
+): readonly LineChange[] {
+  return (file.hunks ?? [])
+    .flatMap(splitHunk)
+    .filter(({ healthy, current }) => listEffective(healthy).join('\n') !== listEffective(current).join('\n'))
+    .map((change) => ({ ...change, signals: listLineSignals(change, { file, comparison, clues }) }))
+    .toSorted((a, b) => sumPoints(b.signals) - sumPoints(a.signals));
+}
+
+type Part = Omit<LineChange, 'signals'>;
+
+/**
+ * Splits a hunk, so that a harmless edit next to a harmful one is left alone. Lines that set the same name are paired.
+ * The added lines of a new section stay together, because they would change meaning without their header.
+ */
+function splitHunk(hunk: Hunk): readonly Part[] {
+  const unpaired = [...hunk.healthy];
+  const parts: Part[] = [];
+  let isInNewSection = false;
+  for (const [offset, line] of hunk.current.entries()) {
+    const paired =
+      isInert(line) || getKey(line) === '' ? -1 : unpaired.findIndex((old) => getKey(old) === getKey(line));
+    const last = parts.at(-1);
+    if (last && isInNewSection && !isSectionHeader(line) && paired < 0)
+      parts[parts.length - 1] = { ...last, current: [...last.current, line] };
+    else parts.push({ hunk, offset, healthy: paired < 0 ? [] : unpaired.splice(paired, 1), current: [line] });
+    isInNewSection = isSectionHeader(line) || (isInNewSection && paired < 0);
+  }
+  const isSplittable = listEffective(unpaired).length === 0 && !hunk.current.some((line) => /[{}\\]\s*$/.test(line));
+  return isSplittable ? parts : [{ hunk, offset: 0, healthy: hunk.healthy, current: hunk.current }];
+}
+
+interface LineContext {
+  readonly file: Difference;
+  readonly comparison: Comparison;
+  readonly clues: readonly Clue[];
+}
+
+function listLineSignals(part: Part, { file, comparison, clues }: LineContext): readonly Signal[] {
+  const [before, after] = [listEffective(part.healthy).join('\n'), listEffective(part.current).join('\n')];
+  const terms = [
+    ...listDistinctiveTerms(after).filter((term) => !containsTerm(before, term)),
+    ...listDistinctiveTerms(before).filter((term) => !containsTerm(after, term)),
+  ];
+  const keys = [...part.healthy, ...part.current]
+    .filter((line) => !isInert(line) && line.length < MAX_SETTING_LINE)
+    .map(getKey);
+  const first = part.hunk.line + part.offset;
+  const isCited = (line: number) => line >= first && line < first + Math.max(1, part.current.length);
+  const { addresses, peerAddresses } = comparison.dependencies;
+  const lost = [...addresses, ...peerAddresses].find((one) => containsTerm(before, one) && !containsTerm(after, one));
+  const quoted = [...terms, ...keys.flatMap(listDistinctiveTerms)];
+  return [
+    ...findStrongest(clues, ({ text, label, paths }) => {
+      if (paths.includes(file.name) && listNamedLines(text).some(isCited))
+        return { points: POINTS.named, reason: `${label} cites the changed line` };
+      const mention = measureMention(text, quoted, listWords(keys.join(' ')));
+      if (mention === 2) return { points: POINTS.named, reason: `${label} quotes the changed text` };
+      return mention === 1 ? { points: POINTS.related, reason: `${label} is about the changed setting` } : null;
+    }),
+    ...findStrongest(clues, ({ classes }) => {
+      const caused = classes.find(({ settings }) => keys.some((key) => settings?.test(key)));
+      return caused ? { points: POINTS.related, reason: `the changed setting can cause ${caused.name}` } : null;
+    }),
+    ...(lost ? [{ points: POINTS.related, reason: `it no longer has the member address ${lost}` }] : []),
+  ];
+}
+
+/** A longer line is a command, and its first word says nothing about what changed in it. */
+const MAX_SETTING_LINE = 120;
+
+/** Returns the edits that revert these changes and no others, or `null` if redaction hides text that they need. */
+export function buildRevertEdits(changes: readonly LineChange[]): readonly TextEdit[] | null {
+  const hunks = [...new Set(changes.map(({ hunk }) => hunk))].toSorted((a, b) => a.line - b.line);
+  const edits = hunks.map((hunk) => narrowRevert(hunk, changes));
+  return edits.every((edit) => edit !== null) ? edits : null;
+}
+
+function narrowRevert(hunk: Hunk, changes: readonly LineChange[]): TextEdit | null {
+  const { revert } = hunk;
+  const own = changes.filter((change) => change.hunk === hunk).toSorted((a, b) => b.offset - a.offset);
+  if (!revert || own.some(({ current }) => current.length === hunk.current.length)) return revert ?? null;
+  const lines = revert.old.split('\n');
+  const start = lines.findIndex((_, at) => hunk.current.every((line, offset) => lines[at + offset] === line));
+  if (start < 0) return null;
+  for (const { offset, healthy, current } of own) lines.splice(start + offset, current.length, ...healthy);
+  return { old: revert.old, new: lines.join('\n') };
+}

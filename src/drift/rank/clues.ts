@@ -1,0 +1,55 @@
+import type { Comparison } from '../../domain/drift/comparison.js';
+import { classifyError, type ErrorClass } from './error-classes.js';
+import { listNamedPaths } from './mentions.js';
+
+/** An error message or symptom, prepared for matching with differences. */
+export interface Clue {
+  readonly text: string;
+  /** How to refer to the clue, such as `the fatal error`. */
+  readonly label: string;
+  /** False for an error that the process survived, if it has also reported one that it did not. */
+  readonly isDecisive: boolean;
+  readonly classes: readonly ErrorClass[];
+  readonly paths: readonly string[];
+}
+
+/** One reason why a difference matters. */
+export interface Signal {
+  readonly points: number;
+  readonly reason: string;
+  /** The message that the signal comes from, if any. */
+  readonly clue?: Clue;
+}
+
+/** Lists a node's errors and symptoms, with the decisive ones first. */
+export function listClues({ errors, dependencies }: Comparison, symptoms: readonly string[]): readonly Clue[] {
+  const hasFatal = errors.some(({ isFatal }) => isFatal);
+  const build = (text: string, label: string, isDecisive: boolean): Clue => ({
+    text,
+    label,
+    isDecisive,
+    classes: classifyError(text),
+    paths: listNamedPaths(text, dependencies.workingDirectory),
+  });
+  const clues = [
+    ...errors.map(({ text, isFatal }) => build(text, isFatal ? 'the fatal error' : 'an error', isFatal || !hasFatal)),
+    ...symptoms.map((text) => build(text, 'the symptom', !hasFatal)),
+  ];
+  return clues.toSorted((a, b) => Number(b.isDecisive) - Number(a.isDecisive));
+}
+
+/** Returns the strongest signal that any clue gives, as a list of at most one. A clue that is not decisive counts half. */
+export function findStrongest(clues: readonly Clue[], read: (clue: Clue) => Signal | null): readonly Signal[] {
+  return clues
+    .flatMap((clue) => {
+      const signal = read(clue);
+      return signal ? [{ ...signal, clue, points: clue.isDecisive ? signal.points : signal.points / 2 }] : [];
+    })
+    .toSorted((a, b) => b.points - a.points)
+    .slice(0, 1);
+}
+
+export const sumPoints = (signals: readonly Signal[]): number => signals.reduce((sum, { points }) => sum + points, 0);
+
+/** Points for each strength of link between a difference and the failure. */
+export const POINTS = { named: 4, related: 2, weak: 1, recent: 0.5 } as const;

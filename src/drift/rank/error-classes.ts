@@ -1,0 +1,110 @@
+import type { FactKind } from '../../domain/drift/comparison.js';
+
+/** A class of errors that the kernel, systemd or a common library reports, and the facts that can cause it. */
+export interface ErrorClass {
+  readonly name: string;
+  readonly pattern: RegExp;
+  readonly kinds: readonly FactKind[];
+  /** Matches the names of unit properties, limits, kernel parameters and settings that can cause it. */
+  readonly settings?: RegExp;
+}
+
+const NETWORK: readonly FactKind[] = [
+  'route',
+  'routing-rule',
+  'address',
+  'neighbour',
+  'qdisc',
+  'iptables',
+  'nftables',
+  'interface',
+];
+
+const ERROR_CLASSES: readonly ErrorClass[] = [
+  {
+    name: 'a permission error',
+    pattern: /permission|not permitted|access.{0,8}denied|\bEACCES|\bEPERM|\/(EXEC|CHDIR)\b|\b126\b/i,
+    kinds: ['owner', 'mode', 'attribute', 'account', 'mount'],
+    settings: /^(User|Group|UMask|Protect|Inaccessible|NoExec|Capability|Restrict|SystemCall)|unprivileged_port/,
+  },
+  {
+    name: 'a missing or wrong file',
+    pattern:
+      /no such file|not (a directory|exist|found)|is a directory|file exists|symbolic links|\bE(NOENT|NOTDIR|ISDIR|EXIST|LOOP)\b|\/(EXEC|CHDIR)\b|\b127\b/i,
+    kinds: ['entry', 'program', 'mount'],
+    settings: /^(WorkingDirectory|RootDirectory|EnvironmentFile|ExecStart|Inaccessible|PrivateTmp)/,
+  },
+  {
+    name: 'a broken executable',
+    pattern: /exec format|cannot execute|shared librar|\bSIG(ILL|SEGV|BUS)\b|\/(EXEC|ILL|SEGV|BUS)\b/i,
+    kinds: ['program'],
+    settings: /^(Environment|ExecStart)/,
+  },
+  {
+    name: 'a read-only file system',
+    pattern: /read-?only ?file ?system|\bEROFS/i,
+    kinds: ['mount'],
+    settings: /^(ReadOnly|ReadWrite|Protect)/,
+  },
+  {
+    name: 'a lack of disk space',
+    pattern: /no space|disk.{0,12}full|quota exceeded|file too large|file size limit|\bE(NOSPC|DQUOT|FBIG)|XFSZ/i,
+    kinds: ['space'],
+    settings: /fsize/i,
+  },
+  {
+    name: 'a failure to listen',
+    pattern: /address.{0,9} in use|\bEADDR|assign requested address|\bbind|\blisten/i,
+    kinds: ['listener', 'address'],
+    settings: /SocketBind|nonlocal_bind|unprivileged_port|PrivateNetwork/,
+  },
+  { name: 'a lock conflict', pattern: /\b(f?lock(ed|ing)?|another instance|already running)\b/i, kinds: ['lock'] },
+  {
+    name: 'a lack of file descriptors',
+    pattern: /too many open files|file descriptors|\bE[MN]FILE/i,
+    kinds: [],
+    settings: /nofile|file-max|nr_open|open.files/i,
+  },
+  {
+    name: 'a lack of memory',
+    pattern: /\boom|out of memory|cannot allocate|allocation.{0,30}fail|bad_alloc|\bENOMEM|SIGKILL|\/KILL\b/i,
+    kinds: [],
+    settings: /memory|^(limit)?(as|data)$|overcommit|max_map_count/i,
+  },
+  {
+    name: 'a lack of threads',
+    pattern: /temporarily unavailable|\bEAGAIN|(spawn|create|start).{0,16}thread|thread.?(create|spawn)|\bfork\b/i,
+    kinds: [],
+    settings: /TasksMax|nproc|threads-max|pid_max|pids/i,
+  },
+  {
+    name: 'a failure to switch user',
+    pattern: /\/(USER|GROUP)\b|(user|group) credentials/i,
+    kinds: ['account'],
+    settings: /^(User|Group|SupplementaryGroups)$/,
+  },
+  {
+    name: 'a time limit',
+    pattern: /watchdog|result.{1,3}timeout|time limit|XCPU/i,
+    kinds: [],
+    settings: /^(Watchdog|Runtime(Max)?|TimeoutStart|Type$|(Limit)?CPU$)/i,
+  },
+  { name: 'a TLS error', pattern: /x509|certificate|\btls\b|\bssl\b/i, kinds: ['certificate', 'clock'] },
+  { name: 'a clock error', pattern: /\bclock\b|system time/i, kinds: ['clock'] },
+  {
+    name: 'slowness',
+    pattern: /\bslow|throttl|latency|starved/i,
+    kinds: ['qdisc'],
+    settings: /^(CPUQuota|AllowedCPUs|MemoryHigh|IO\w+Max)/,
+  },
+  {
+    name: 'a connection failure',
+    pattern:
+      /unreachable|no route|\bconnect|timed? ?out|deadline|heartbeat|not respond|unavailable|\bE(NET|HOST|CONN|TIMEDOUT)/i,
+    kinds: NETWORK,
+    settings: /^(IPAddress|PrivateNetwork|RestrictAddress)|^net\./,
+  },
+];
+
+export const classifyError = (message: string): readonly ErrorClass[] =>
+  ERROR_CLASSES.filter(({ pattern }) => pattern.test(message));

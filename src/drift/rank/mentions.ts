@@ -1,0 +1,55 @@
+import { posix } from 'node:path';
+
+/** Matches a word that could be a path, with at least one slash or a file extension. */
+const PATH_WORD = /[\w.@+-]*(?:\/[\w.@+-]+)+|[\w@+-]+\.[a-z]\w*/g;
+/** Matches the position in a program's own source that many loggers print, such as `[server.rs:41]`. */
+const SOURCE_POSITION = /[\w./-]+\.(?:rs|go|cc?|cpp|h|java|py|[mc]?js):\d+(?::\d+)?/g;
+
+/** Lists the absolute paths that a message names. Relative paths are resolved against the working directory. */
+export function listNamedPaths(message: string, workingDirectory: string | null): readonly string[] {
+  const words = message.replace(SOURCE_POSITION, '').match(PATH_WORD) ?? [];
+  return words.map((word) => posix.resolve(workingDirectory ?? '/', word.replace(/\.+$/, '')));
+}
+
+/** Lists the line numbers that a message cites, as in `line 12` or `app.conf:12`. */
+export const listNamedLines = (message: string): readonly number[] =>
+  [...message.replace(SOURCE_POSITION, '').matchAll(/(?:\bline:? |\.[a-z]+:)(\d{1,6})\b/gi)].map(([, line]) =>
+    Number(line),
+  );
+
+/** Checks whether a message contains a term that is not just part of a longer name or number. Case is ignored. */
+export function containsTerm(message: string, term: string): boolean {
+  const escaped = term.replace(/[.*+?^${}()|[\]\\]/g, '\\$&').replace(/[-_]/g, '[-_]');
+  return new RegExp(`(?<![a-z0-9])${escaped}(?![a-z0-9])`, 'i').test(message);
+}
+
+/** Words that are too common in settings and messages to link one to the other. */
+const COMMON_WORDS = new Set(
+  'the and for not true false max min file log level info warn warning error fatal debug config server service exec bin'.split(
+    ' ',
+  ),
+);
+
+/** Splits names such as `max-open-files` or `LimitNOFILE` into distinct words, without plural endings. */
+export function listWords(text: string): readonly string[] {
+  const words =
+    text
+      .replace(/([a-z])([A-Z])/g, '$1 $2')
+      .toLowerCase()
+      .match(/[a-z]{3,}/g) ?? [];
+  return [...new Set(words.map((word) => word.replace(/(?<=\w{3})s$/, '')))].filter((word) => !COMMON_WORDS.has(word));
+}
+
+/** Lists the terms that would identify a line if a message quoted them: compound names, addresses and long numbers. */
+export const listDistinctiveTerms = (text: string): readonly string[] =>
+  (text.match(/[\w./:@-]+/g) ?? [])
+    .map((term) => term.replace(/^[-.:]+|[-.:/]+$/g, ''))
+    .filter((term) => term.length >= 4 && /[\d./:_-]|[a-z][A-Z]/.test(term));
+
+/** How specifically a message refers to a setting or a line: 2 if it quotes a term, 1 if it shares words, else 0. */
+export function measureMention(message: string, terms: readonly string[], words: readonly string[]): 0 | 1 | 2 {
+  if (terms.some((term) => containsTerm(message, term))) return 2;
+  const used = new Set(listWords(message.replace(SOURCE_POSITION, '').replace(/\S*\/\S*/g, '')));
+  const shared = words.filter((word) => used.has(word)).length;
+  return shared >= 2 || (shared === 1 && words.length === 1) ? 1 : 0;
+}

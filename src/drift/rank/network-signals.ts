@@ -1,0 +1,70 @@
+import { BlockList, isIP } from 'node:net';
+import type { Comparison, Difference } from '../../domain/drift/comparison.js';
+import { parseAddress } from '../../subject/address.js';
+import { POINTS, type Signal } from './clues.js';
+
+/** Lists the ways in which a difference in routes, firewall or interfaces lies between the node and other members. */
+export function listNetworkSignals(difference: Difference, comparison: Comparison): readonly Signal[] {
+  const reach = measureReach(difference, comparison);
+  // A process that has exited sends no traffic, so only an error message can link its exit to the network.
+  const points = comparison.process === 'failing' ? reach / 2 : reach;
+  return points > 0 ? [{ points, reason: 'it affects traffic between the node and other members' }] : [];
+}
+
+/** Packets of this size pass any link that carries IPv6, so a smaller MTU is almost never deliberate. */
+const MIN_USUAL_MTU = 1280;
+
+function measureReach(difference: Difference, comparison: Comparison): number {
+  const { kind, name, current } = difference;
+  if (kind === 'interface') return current === 'down' || Number(current) < MIN_USUAL_MTU ? POINTS.related : 0;
+  if (kind === 'qdisc') return current !== null && /\b(netem|tbf|rate|limit [01]p)\b/.test(name) ? POINTS.related : 0;
+  if (!canBlock(difference)) return 0;
+  const { ports, addresses, peerAddresses } = comparison.dependencies;
+  const members = [...addresses, ...peerAddresses].map(parseAddress);
+  const matches = [
+    matchesAddresses(
+      kind === 'route' ? getDestination(name) : name,
+      members.map(({ host }) => host),
+    ),
+    matchesPorts(name, [...ports, ...members.map(({ port }) => Number(port))]),
+  ];
+  if (matches.includes(false)) return 0;
+  return matches.includes(true) ? POINTS.named : POINTS.related;
+}
+
+/** Checks whether adding or removing the entry can stop traffic. A firewall can block only by a new denial or a lost permit. */
+function canBlock({ kind, name, current }: Difference): boolean {
+  if (kind === 'address') return current === null;
+  if (kind !== 'iptables' && kind !== 'nftables') return true;
+  if (/(?:-p|protocol|l4proto) (udp|icmp)|\b(udp|icmp) (d|s|type)/.test(name)) return false;
+  return current === null ? /\b(accept|return)\b/i.test(name) : /\b(drop|reject|[sd]nat|redirect|tcpmss)\b/i.test(name);
+}
+
+const getDestination = (route: string): string => route.replace(/\b(via|src) \S+/g, '');
+
+/** Returns whether the addresses and networks in an entry include a member's, or `null` if the entry names none. */
+function matchesAddresses(entry: string, hosts: readonly string[]): boolean | null {
+  if (/(^|\s)!/.test(entry)) return null;
+  const networks = new BlockList();
+  for (const word of entry.split(/[\s,{}]+/)) {
+    const [address = '', prefix] = word.split('/');
+    const version = isIP(address);
+    const bits = version === 4 ? 32 : 128;
+    const length = Number(prefix ?? bits);
+    if (version !== 0 && Number.isInteger(length) && length >= 0 && length <= bits)
+      networks.addSubnet(address, length, getFamily(address));
+  }
+  const known = hosts.filter((host) => isIP(host) !== 0);
+  if (networks.rules.length === 0 || known.length === 0) return null;
+  return known.some((host) => networks.check(host, getFamily(host)));
+}
+
+const getFamily = (address: string): 'ipv4' | 'ipv6' => (isIP(address) === 4 ? 'ipv4' : 'ipv6');
+
+/** Returns whether the ports and port ranges in an entry include a member's, or `null` if the entry names none. */
+function matchesPorts(entry: string, ports: readonly number[]): boolean | null {
+  const lists = [...entry.matchAll(/\b[sd]ports? (\{[^}]*\}|[\d,:-]+)/g)].map(([, list = '']) => list);
+  const ranges = lists.flatMap((list) => [...list.matchAll(/(\d+)(?:[:-](\d+))?/g)]);
+  if (ranges.length === 0) return null;
+  return ranges.some(([, from, to = from]) => ports.some((port) => port >= Number(from) && port <= Number(to)));
+}

@@ -1,0 +1,59 @@
+import type { Comparison, Dependencies, Difference } from '../../domain/drift/comparison.js';
+import { isWithin } from '../../policy/classifiers/paths.js';
+import { type Clue, findStrongest, POINTS, type Signal } from './clues.js';
+
+/** Checks whether the node uses a path, something below it, or the data directory that contains it. */
+export function isNeededPath(path: string, { startFiles, dataDirs, paths, workingDirectory }: Dependencies): boolean {
+  const needed = [...startFiles, ...dataDirs, ...paths, ...(workingDirectory ? [workingDirectory] : [])];
+  return needed.some((one) => isWithin(one, path)) || dataDirs.some((directory) => isWithin(path, directory));
+}
+
+/** Lists the links between the failure and a difference in a path's existence, permissions, mount or content. */
+export function listPathSignals(
+  difference: Difference,
+  comparison: Comparison,
+  clues: readonly Clue[],
+): readonly Signal[] {
+  const { kind, name, healthy } = difference;
+  const harm = measureHarm(difference, comparison.dependencies);
+  // A new file is harmless unless the process complains about exactly that file.
+  const isNew = kind === 'entry' && healthy === null;
+  const fromError = findStrongest(clues, ({ label, paths, classes }) => {
+    const caused = classes.find(({ kinds }) => kinds.includes(kind));
+    const isNamed = paths.includes(name);
+    if (isNew) return isNamed ? { points: POINTS.named + POINTS.weak, reason: `${label} names it` } : null;
+    if (!caused) return isNamed && kind === 'entry' ? { points: POINTS.related, reason: `${label} names it` } : null;
+    if (isNamed || (name !== '/' && paths.some((path) => isWithin(path, name))))
+      return { points: harm === 0 ? POINTS.related : POINTS.named, reason: `${label} is ${caused.name} at this path` };
+    // An error that names only other paths of the node is about one of those.
+    const isElsewhere = paths.some((path) => isNeededPath(path, comparison.dependencies) && !isWithin(name, path));
+    return { points: isElsewhere ? POINTS.weak : POINTS.related, reason: `it can cause ${caused.name}` };
+  });
+  const isOnPath = !isNew && harm > 0 && isNeededPath(name, comparison.dependencies);
+  return [...fromError, ...(isOnPath ? [{ points: harm, reason: 'the node needs this path' }] : [])];
+}
+
+const OWNER_BITS = 0o700;
+
+/** Returns the points for how likely the change is to stop the node from using the path. */
+function measureHarm({ kind, name, healthy, current }: Difference, { user, dataDirs }: Dependencies): number {
+  if (current === null && dataDirs.some((directory) => isWithin(name, directory))) return POINTS.named;
+  if (healthy === null || current === null) return POINTS.related;
+  if (kind === 'mode') {
+    const lost = Number.parseInt(healthy, 8) & ~Number.parseInt(current, 8);
+    return lost & OWNER_BITS ? POINTS.related : lost === 0 ? 0 : POINTS.weak;
+  }
+  if (kind === 'owner') {
+    const [service, before, after] = [user, healthy, current].map((owner) => owner?.split(':')[0]);
+    if (after === service) return 0;
+    return before === service && service !== undefined ? POINTS.related : POINTS.weak;
+  }
+  if (kind === 'mount') return listRestrictions(healthy) === listRestrictions(current) ? 0 : POINTS.related;
+  return current === 'none' || current === 'ok' || current === 'valid' ? 0 : POINTS.related;
+}
+
+/** Reduces a mount to what can make it unusable: its source, its type and the options that forbid something. */
+function listRestrictions(mount: string): string {
+  const [source, type, options = ''] = mount.split(' ');
+  return [source, type, ...options.split(',').filter((option) => option === 'ro' || option === 'noexec')].join();
+}

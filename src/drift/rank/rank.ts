@@ -1,0 +1,142 @@
+import type { Comparison, Difference } from '../../domain/drift/comparison.js';
+import { msBetween } from '../../domain/ids.js';
+import { type LineChange, rankLineChanges } from './changed-lines.js';
+import { type Clue, findStrongest, listClues, POINTS, type Signal, sumPoints } from './clues.js';
+import { containsTerm, listDistinctiveTerms, listWords, measureMention } from './mentions.js';
+import { listNetworkSignals } from './network-signals.js';
+import { listPathSignals } from './path-signals.js';
+
+export interface RankedDifference {
+  readonly difference: Difference;
+  /** At {@link EXPLAINS_FAILURE} or above, the difference could explain the failure by itself. */
+  readonly score: number;
+  readonly reasons: readonly string[];
+  /** The error or symptom that points at the difference most directly. */
+  readonly message: string | null;
+  /** For a file, its edits, most suspicious first. */
+  readonly lines: readonly LineChange[];
+}
+
+/** Reached by an error that names the difference, or by two independent links. Being recent is never enough. */
+export const EXPLAINS_FAILURE = 4;
+
+/** Orders a node's differences by how well each explains its errors and symptoms, best first. */
+export function rankDifferences(comparison: Comparison, symptoms: readonly string[] = []): readonly RankedDifference[] {
+  const clues = listClues(comparison, symptoms);
+  return comparison.differences
+    .map((difference) => {
+      const lines = rankLineChanges(difference, comparison, clues);
+      const links =
+        difference.kind === 'file'
+          ? listFileSignals(difference, lines, { comparison, clues })
+          : listSignals(difference, comparison, clues);
+      const signals = [...links, ...(sumPoints(links) > 0 ? listTimeSignals(difference, comparison) : [])];
+      return {
+        difference,
+        score: Math.max(0, sumPoints(signals)),
+        reasons: signals.map(({ reason }) => reason),
+        message: links.find(({ clue }) => clue)?.clue?.text ?? null,
+        lines,
+      };
+    })
+    .toSorted((a, b) => b.score - a.score);
+}
+
+function listSignals(difference: Difference, comparison: Comparison, clues: readonly Clue[]): readonly Signal[] {
+  switch (difference.kind) {
+    case 'file':
+    case 'program':
+    case 'entry':
+    case 'owner':
+    case 'mode':
+    case 'attribute':
+    case 'mount':
+    case 'space':
+    case 'certificate':
+      return listPathSignals(difference, comparison, clues);
+    case 'listener':
+    case 'lock':
+      return listHolderSignals(difference, comparison, clues);
+    case 'unit':
+    case 'limit':
+    case 'sysctl':
+    case 'setting':
+      return listSettingSignals(difference, clues);
+    case 'account':
+    case 'clock':
+      return [...listClassSignals(difference, clues), { points: POINTS.related, reason: 'the node depends on it' }];
+    default:
+      return [...listClassSignals(difference, clues), ...listNetworkSignals(difference, comparison)];
+  }
+}
+
+const listClassSignals = ({ kind }: Difference, clues: readonly Clue[]): readonly Signal[] =>
+  findStrongest(clues, ({ classes }) => {
+    const caused = classes.find(({ kinds }) => kinds.includes(kind));
+    return caused ? { points: POINTS.related, reason: `it can cause ${caused.name}` } : null;
+  });
+
+/** A port or lock matters if something else holds it. That the node no longer does is only a symptom. */
+function listHolderSignals(
+  difference: Difference,
+  { dependencies }: Comparison,
+  clues: readonly Clue[],
+): readonly Signal[] {
+  const { kind, name, current } = difference;
+  const isNeeded = kind === 'lock' || dependencies.ports.some((port) => name === `tcp/${port}`);
+  const isOwn = current?.replace(/\.service$/, '') === `unit ${dependencies.unit?.replace(/\.service$/, '')}`;
+  if (current === null || isOwn || !isNeeded) return [];
+  const points = current === 'unknown' ? POINTS.related : POINTS.named;
+  return [...listClassSignals(difference, clues), { points, reason: 'the node needs it, and something else holds it' }];
+}
+
+function listSettingSignals({ kind, name }: Difference, clues: readonly Clue[]): readonly Signal[] {
+  const shortName = name.split('.').at(-1) ?? name;
+  const terms = listDistinctiveTerms(`${name} ${shortName}`);
+  // Limits apply to the process whatever it does. Most kernel parameters and service settings do not concern it.
+  const isLimit = kind === 'unit' || kind === 'limit';
+  return [
+    ...findStrongest(clues, ({ text, label }) => {
+      const mention = measureMention(text, terms, isLimit ? [] : listWords(shortName));
+      return mention === 0 ? null : { points: mention * POINTS.related, reason: `${label} is about this setting` };
+    }),
+    ...findStrongest(clues, ({ classes }) => {
+      const caused = classes.find(({ settings }) => settings?.test(name));
+      return caused ? { points: POINTS.related, reason: `it can cause ${caused.name}` } : null;
+    }),
+    { points: isLimit ? POINTS.related : POINTS.weak, reason: 'it applies to the process' },
+  ];
+}
+
+function listFileSignals(
+  file: Difference,
+  lines: readonly LineChange[],
+  { comparison, clues }: { readonly comparison: Comparison; readonly clues: readonly Clue[] },
+): readonly Signal[] {
+  if (file.current === null) return listPathSignals({ ...file, kind: 'entry' }, comparison, clues);
+  const [top] = lines;
+  if (!top) return [{ points: 0, reason: 'only comments or blank lines changed' }];
+  const { process, startedAt, dependencies } = comparison;
+  const isStartFile = dependencies.startFiles.includes(file.name);
+  const isPending = process === 'running' && startedAt && file.changedAt && msBetween(startedAt, file.changedAt) > 0;
+  if (isStartFile && isPending) return [{ points: 0, reason: 'it changed after the process started' }];
+  const named = findStrongest(clues, ({ text, label, paths, classes }) => {
+    // If the file cannot be opened, its content is not the problem.
+    const isAboutAccess = classes.some(({ kinds }) => kinds.includes('owner') || kinds.includes('entry'));
+    const isNamed = paths.includes(file.name) || containsTerm(text, file.name);
+    if (isAboutAccess) return null;
+    if (isNamed) return { points: POINTS.related, reason: `${label} names the file` };
+    return isStartFile && /\b(config|configuration|option|argument|flag|usage|syntax|parse)\b/i.test(text)
+      ? { points: POINTS.weak, reason: `${label} is about configuration` }
+      : null;
+  });
+  return [...top.signals, ...named, { points: POINTS.related, reason: 'the node reads this file' }];
+}
+
+const RECENT_MS = 30 * 60_000;
+
+function listTimeSignals({ changedAt, wasHealthyWith }: Difference, { at }: Comparison): readonly Signal[] {
+  if (wasHealthyWith) return [{ points: -POINTS.related, reason: 'the node was healthy with this value' }];
+  const isRecent = changedAt !== undefined && msBetween(changedAt, at) <= RECENT_MS;
+  return isRecent ? [{ points: POINTS.recent, reason: 'it changed in the last 30 minutes' }] : [];
+}
