@@ -1,5 +1,6 @@
 import type { Evidence } from '../src/domain/diagnosis/evidence.js';
 import { MAX_CALLS_PER_QUERY } from '../src/domain/diagnosis/next-step.js';
+import { MAX_QUERY_OUTPUT_BYTES } from '../src/domain/diagnosis/probe-verdict.js';
 import type { Call } from '../src/domain/diagnosis/query.js';
 import { getTicketSubject, instant } from '../src/domain/ids.js';
 import { isInTicketScope } from '../src/domain/ticket/ticket-scope.js';
@@ -26,7 +27,6 @@ export interface QueryDeps {
 }
 
 const QUERY_TIMEOUT_MS = 10_000;
-const MAX_BODY_BYTES = 256 * 1024;
 
 /**
  * Creates the read-only query activities. A non-zero exit code, a refusal or an unresponsive port is recorded as
@@ -155,7 +155,7 @@ async function runShellQuery(
   if (refused) return failedResponse(call.host, refused);
   const { outcome, output } = await runAndCollect(
     host,
-    { command: call.command, timeoutMs: QUERY_TIMEOUT_MS, maxBytes: MAX_BODY_BYTES },
+    { command: call.command, timeoutMs: QUERY_TIMEOUT_MS, maxBytes: MAX_QUERY_OUTPUT_BYTES },
     getCancellationSignal(),
   );
   const failure = explainMissingExitCode(outcome);

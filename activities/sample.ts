@@ -1,36 +1,46 @@
+import { describeProbeSample, type ProbeRun } from '../src/domain/diagnosis/probe-check.js';
 import { getActionSubject, instant } from '../src/domain/ids.js';
 import type { Verdict } from '../src/domain/monitor/reading.js';
 import type { Violation } from '../src/domain/monitor/violation.js';
 import { isInTicketScope, isPossibleSideEffect, type TicketScope } from '../src/domain/ticket/ticket-scope.js';
-import type { VerificationSample } from '../src/domain/ticket/verification.js';
 import type { CheckVerdict } from '../src/subject/health-check.js';
 import type { QueryActivities } from '../workflows/activity-contract.js';
 import { getCancellationSignal } from './cancellation.js';
 import { listIncompleteChecks, listViolations } from './health.js';
+import type { ProbeRunner } from './probe.js';
 import { getSubjectContext, type SubjectContext, type SubjectContexts } from './subject-context.js';
 
 export interface SampleDeps {
   readonly subjectContexts: SubjectContexts;
   readonly now: () => number;
+  /** Runs a repair's probe. If omitted, a cause that only a probe can verify stays unknown. */
+  readonly runProbe?: ProbeRunner;
 }
 
 /**
  * Creates the activity that takes one verification sample. The sample relies on Medic's own client for the service and
  * on the host's process status, never on the reasoner.
  */
-export function createSampleActivities({ subjectContexts, now }: SampleDeps): Pick<QueryActivities, 'sample'> {
+export function createSampleActivities({
+  subjectContexts,
+  now,
+  runProbe,
+}: SampleDeps): Pick<QueryActivities, 'sample'> {
   return {
-    async sample({ ticket, subject, cause, since, concern = ALL_TARGETS }): Promise<VerificationSample> {
+    async sample({ ticket, subject, cause, since, concern = ALL_TARGETS, probe }) {
       const context = getSubjectContext(subjectContexts, getActionSubject({ ticket, subject }));
       const at = instant(now());
       const verified = { ...cause, since, targets: concern.targets };
-      const state = await context.observer.observe('placement', getCancellationSignal(), verified);
+      const [state, probed] = await Promise.all([
+        context.observer.observe('placement', getCancellationSignal(), verified),
+        probe && runProbe?.(ticket, probe.id, probe),
+      ]);
       const all = listViolations(context.subject, state, at).filter((one) =>
         isCountedAgainstRepair(context, concern, one),
       );
       const { broken, wanted } = excludeExpectedViolations(context, state, all);
       const unknown = listIncompleteChecks(context.subject, state).filter(({ unavailable }) => !unavailable);
-      const gone = checkCauseGone(context, state, cause);
+      const gone = checkCauseGone(context, state, cause, probed);
       const healthy: Verdict = broken.length > 0 ? 'no' : unknown.length > 0 ? 'unknown' : 'yes';
       const clients = context.subject.clients?.(state);
       const isLate = healthy === 'unknown' && gone.verdict === 'yes' && unknown.every(({ late }) => late);
@@ -39,6 +49,7 @@ export function createSampleActivities({ subjectContexts, now }: SampleDeps): Pi
         healthy,
         ...(clients ? { clients } : {}),
         ...(isLate ? { late: true } : {}),
+        ...(probed && { probed: probed.evidence }),
         broken: broken.map((v) => v.fingerprint),
         causeGone: gone.verdict,
         reason: [
@@ -77,17 +88,17 @@ function excludeExpectedViolations(context: SubjectContext, state: unknown, all:
   return { broken: all.filter((violation) => whyWanted(violation) === undefined), wanted: [...wanted] };
 }
 
-/** Checks whether the cause is gone. The cause `other` has no test, so its result is always unknown. */
+/** Checks whether the cause is gone, by the subject's own check and by the probe. With neither, the result is unknown. */
 function checkCauseGone(
   context: SubjectContext,
   state: unknown,
   cause: { class: string; target: string },
+  probed: ProbeRun | undefined,
 ): CheckVerdict {
-  const known = context.subject.causes.find((c) => c.class === cause.class);
-  return (
-    known?.isGone(state, cause.target) ?? {
-      verdict: 'unknown',
-      reason: `there is no check for the cause ${cause.class}`,
-    }
-  );
+  const own = context.subject.causes.find((c) => c.class === cause.class)?.isGone(state, cause.target);
+  if (!probed) return own ?? { verdict: 'unknown', reason: `there is no check for the cause ${cause.class}` };
+  const byProbe = { verdict: IS_GONE[probed.showsFault], reason: describeProbeSample(probed) };
+  return own && own.verdict !== 'yes' && byProbe.verdict !== 'no' ? own : byProbe;
 }
+
+const IS_GONE: Readonly<Record<Verdict, Verdict>> = { yes: 'no', no: 'yes', unknown: 'unknown' };

@@ -15,6 +15,8 @@ import type { Evidence } from '../src/domain/diagnosis/evidence.js';
 import type { Expectation } from '../src/domain/diagnosis/expectation.js';
 import type { PostMortemDraftResult, RecalledKnowledge } from '../src/domain/diagnosis/memory.js';
 import type { ReasonerResult } from '../src/domain/diagnosis/next-step.js';
+import type { Probe } from '../src/domain/diagnosis/probe.js';
+import type { ProbeCheck } from '../src/domain/diagnosis/probe-check.js';
 import type { Call } from '../src/domain/diagnosis/query.js';
 import type { OtherTicket, ReasonerInput } from '../src/domain/diagnosis/reasoner-input.js';
 import type { Lease } from '../src/domain/dispatch/dispatcher.js';
@@ -120,8 +122,10 @@ export interface QueryActivities {
        * case every violation counts against the repair.
        */
       readonly concern?: TicketScope;
+      /** The repair's probe, and the evidence ID for its result. */
+      readonly probe?: Probe & { readonly id: EvidenceId };
     },
-  ): Promise<VerificationSample>;
+  ): Promise<VerificationSample & { readonly probed?: Evidence }>;
   /**
    * Returns the names of the subject's targets, to which a maintenance window can apply. Empty if they cannot be
    * determined now.
@@ -132,6 +136,16 @@ export interface QueryActivities {
    * was lost, so if the action has not started by now, it never will.
    */
   settle(input: StepRef & { readonly plan: Step; readonly isGivenUp?: true }): Promise<StepReconciliation>;
+}
+
+export interface ProbeActivities {
+  /** Runs a probe on its target and on a healthy peer. `ids` are the evidence IDs for the two results. */
+  checkProbe(input: {
+    readonly ticket: TicketId;
+    readonly probe: Probe;
+    readonly target: Target;
+    readonly ids: readonly [EvidenceId, EvidenceId];
+  }): Promise<ProbeCheck>;
 }
 
 export interface StateObservation {

@@ -11,6 +11,7 @@ import type {
   MemoryActivities,
   PlaybookActivities,
   PolicyActivities,
+  ProbeActivities,
   QueryActivities,
   ReasonerActivities,
   TrialActivities,
@@ -73,6 +74,12 @@ const READ_ACTIVITY_OPTIONS = {
 
 /** Read-only queries. If all retries fail, the ticket treats the failure as the query's result. */
 export const queryActivities = proxyActivities<QueryActivities>(READ_ACTIVITY_OPTIONS);
+
+/** The check of a proposal's probe, which reads the cluster state and makes up to three queries in a row. */
+export const probeActivities = proxyActivities<ProbeActivities>({
+  ...READ_ACTIVITY_OPTIONS,
+  startToCloseTimeout: '1m',
+});
 
 /** Read-only queries to the team's own monitoring. */
 export const measureActivities = proxyActivities<MeasureActivities>(READ_ACTIVITY_OPTIONS);

@@ -13,7 +13,8 @@ import { createMeasureActivities } from '../../activities/measure.js';
 import { createMemoryActivities } from '../../activities/memory.js';
 import { createPlaybookActivities } from '../../activities/playbook.js';
 import type { PolicyDecisionDeps } from '../../activities/policy-decision.js';
-import { createQueryActivities } from '../../activities/query.js';
+import { createProbeActivities, createProbeRunner } from '../../activities/probe.js';
+import { createQueryActivities, type QueryDeps } from '../../activities/query.js';
 import { createReasoningActivities } from '../../activities/reasoning.js';
 import { createSampleActivities } from '../../activities/sample.js';
 import { createSettleActivities } from '../../activities/settle.js';
@@ -45,6 +46,7 @@ import type {
   MemoryActivities,
   PlaybookActivities,
   PolicyActivities,
+  ProbeActivities,
   QueryActivities,
   ReasonerActivities,
   WatchActivities,
@@ -97,6 +99,7 @@ export type MainActivities = BookkeepingActivities &
   BudgetActivities &
   DeliverActivities &
   QueryActivities &
+  ProbeActivities &
   ExamineActivities &
   MeasureActivities &
   PlaybookActivities &
@@ -117,6 +120,14 @@ export function createMainActivities(deps: ActivityDeps): MainActivities {
     policy: (subject) => loadSubjectPolicy(subject, settings),
     agent: (name) => loadAgent(getAgentAnalyzer(name) ? join(agentsFolder(), `${name}.md`) : settings.agentFile),
     authority: async () => (await loadMedicConfig(settings.configFile, await knownNames())).authority,
+  };
+  const queryDeps: QueryDeps = {
+    subjectContexts,
+    evidence,
+    secrets: deps.secrets,
+    now,
+    getRefusalReason: createReadOnlyCheck(self),
+    onQuery: () => metrics.recordQuery(),
   };
   const journalDir = join(settings.home, 'journal');
   const httpJournal = createHttpJournal({ objects: openHomeStore(settings.home), now });
@@ -176,15 +187,9 @@ export function createMainActivities(deps: ActivityDeps): MainActivities {
       now,
     }),
     ...withHeartbeats({
-      ...createQueryActivities({
-        subjectContexts,
-        evidence,
-        secrets: deps.secrets,
-        now,
-        getRefusalReason: createReadOnlyCheck(self),
-        onQuery: () => metrics.recordQuery(),
-      }),
-      ...createSampleActivities({ subjectContexts, now }),
+      ...createQueryActivities(queryDeps),
+      ...createProbeActivities(queryDeps),
+      ...createSampleActivities({ subjectContexts, now, runProbe: createProbeRunner(queryDeps) }),
       ...createPolicyActivities({
         ...policyDeps,
         subjectContexts,

@@ -4,12 +4,14 @@ import type { TicketRun } from './run.js';
 
 /**
  * Checks whether a step counts towards the ticket's action limit. A catalogued action or a playbook counts once,
- * however many plan steps it takes. Each free-form command counts separately.
+ * however many plan steps it takes, and so do all of a plan's typed changes. Each free-form command counts separately.
  *
- * @param earlier - The steps that precede it in its plan.
+ * @param earlier - The steps that precede it in the pending plan.
  */
-export function isNewAction(step: Step, earlier: readonly Step[]): boolean {
+export function isNewAction({ ticket }: TicketRun, step: Step, earlier: readonly Step[]): boolean {
   if (step.isCheck) return false;
+  const kinds = (ticket.pending?.drafts ?? []).map(({ kind }) => kind);
+  if (kinds[earlier.length] === 'change') return kinds.indexOf('change') === earlier.length;
   const action = getPolicyActionName(step.action);
   const isRepeat =
     action !== null && earlier.some((other) => !other.isCheck && getPolicyActionName(other.action) === action);
@@ -17,8 +19,9 @@ export function isNewAction(step: Step, earlier: readonly Step[]): boolean {
 }
 
 /** Returns the reason why a plan exceeds the ticket's action limit, or `null` if the plan fits. */
-export function checkActionLimit({ ticket: { spent, limits } }: TicketRun, steps: readonly Step[]): string | null {
-  const acts = steps.filter((step, at) => isNewAction(step, steps.slice(0, at))).length;
+export function checkActionLimit(run: TicketRun, steps: readonly Step[]): string | null {
+  const { spent, limits } = run.ticket;
+  const acts = steps.filter((step, at) => isNewAction(run, step, steps.slice(0, at))).length;
   if (spent.acts + acts <= limits.acts) return null;
   return spent.acts >= limits.acts
     ? `the ticket has reached its limit of ${limits.acts} actions`

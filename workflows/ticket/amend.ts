@@ -22,7 +22,7 @@ export function amendPending(run: TicketRun, { asked, signed }: PendingAmendment
   const proposal = { ...old, id: proposalId(uuid4()), number, at: run.now(), ...own, by, signed, steps: [] };
   const past: PastProposal = { number, title: own.title, by, cause: old.cause, ruling: null, end: null, note: '' };
   run.updateState({
-    proposals: [...proposals, past],
+    proposals: [...proposals, { ...past, ...(old.probe && { probe: old.probe }) }],
     progress: resetIdleTurns(run.ticket.progress),
     pending: {
       proposal,

@@ -2,7 +2,7 @@ import { patched, uuid4 } from '@temporalio/workflow';
 import { hasEnoughApprovers } from '../../src/domain/approval/approval.js';
 import { listPlanChanges } from '../../src/domain/approval/changes.js';
 import { listUnrefutedUpstream } from '../../src/domain/approval/justification.js';
-import { basisChanges, hasCardFact, type Proposal } from '../../src/domain/approval/proposal.js';
+import { basisChanges, hasCardFact, type Proposal, type StepDraft } from '../../src/domain/approval/proposal.js';
 import { toCanonicalJson } from '../../src/domain/canonical.js';
 import { explainRepeatedRepair } from '../../src/domain/diagnosis/memory.js';
 import { proposalId } from '../../src/domain/ids.js';
@@ -48,7 +48,7 @@ export async function evaluateProposal(run: TicketRun, inbox: Inbox): Promise<vo
   updateProposalRecord(run, { ruling: evaluation.ruling.kind });
   if (first) run.recordEvent({ type: 'proposed', proposal: evaluation.proposal });
   const overLimit = findOverLimit(run, evaluation);
-  const missing = [...listUpstreamObjections(run, evaluation), ...overLimit];
+  const missing = [...listUpstreamObjections(run, evaluation, pending.drafts), ...overLimit];
   if (resolveAmendment(run, inbox, { judged: evaluation, missing })) return recordPolicyDecision(run, evaluation);
   if (overLimit.length > 0 && run.ticket.spent.acts >= run.ticket.limits.acts) {
     dropProposal(run, { end: 'not-run', note: overLimit.join() });
@@ -176,8 +176,11 @@ function listChanges(
 export function listUpstreamObjections(
   run: TicketRun,
   { ruling, proposal, upstream = [] }: PolicyEvaluation,
+  drafts: readonly StepDraft[],
 ): readonly string[] {
   if (ruling.kind === 'forbidden') return [];
+  // Typed changes add no capacity, their probe has shown their own cause, and they are rolled back if they do not help.
+  if (proposal.probe && drafts.every(({ kind }) => kind === 'change')) return [];
   const { board, evidence } = run.ticket;
   return listUnrefutedUpstream({ upstream, cause: proposal.cause, board, evidence });
 }

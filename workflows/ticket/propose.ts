@@ -7,6 +7,7 @@ import type { PastProposal } from '../../src/domain/diagnosis/reasoner-input.js'
 import { hypothesisId, proposalId } from '../../src/domain/ids.js';
 import { escapeMarkdown } from '../../src/domain/text/markdown.js';
 import { catchActivityFailure, selectPolicyActivities } from '../activity-options.js';
+import { checkProbe } from './check-probe.js';
 import { listUpstreamObjections } from './evaluate-policy.js';
 import type { TicketRun } from './run.js';
 
@@ -16,14 +17,13 @@ import type { TicketRun } from './run.js';
  */
 export async function draftProposal(run: TicketRun, draft: ProposalDraft): Promise<void> {
   run.transition('proposed', draft.title);
+  const probed = draft.probe && (await checkProbe(run, draft.probe, draft.cause));
   const { ticket } = run;
-  const missing = listMissingJustification(draft, ticket);
+  const missing = [...listMissingJustification(draft, ticket), ...(probed?.objections ?? [])];
   if (missing.length > 0) return returnDraft(run, draft, { missing, also: await listStepObjections(run, draft) });
-  const proposal = buildNumberedProposal(run, draft);
-  const { number } = proposal;
-  const past: PastProposal = { number, title: draft.title, cause: draft.cause, ruling: null, end: null, note: '' };
+  const proposal = { ...buildNumberedProposal(run, draft), ...(probed && { probeResult: probed.result }) };
   run.updateState({
-    proposals: [...ticket.proposals, past],
+    proposals: [...ticket.proposals, buildProposalRecord(proposal.number, draft)],
     pending: {
       proposal,
       drafts: draft.steps,
@@ -38,9 +38,24 @@ export async function draftProposal(run: TicketRun, draft: ProposalDraft): Promi
   });
 }
 
+function buildProposalRecord(number: number, { title, cause, probe, steps }: ProposalDraft): PastProposal {
+  const changes = steps.filter((step) => step.kind === 'change');
+  const isTyped = probe !== undefined && changes.length === steps.length;
+  return {
+    number,
+    title,
+    cause,
+    ruling: null,
+    end: null,
+    note: '',
+    ...(probe && { probe }),
+    ...(isTyped && { changes }),
+  };
+}
+
 function buildNumberedProposal(run: TicketRun, draft: ProposalDraft): Proposal {
   const { ticket } = run;
-  const { title, cause, evidence, test, alternative, effect, risk } = draft;
+  const { title, cause, evidence, test, alternative, probe, effect, risk } = draft;
   const { id: hypothesis } = ticket.board.find((h) => formatCause(h.cause) === formatCause(cause)) ?? {
     id: hypothesisId(0),
   };
@@ -55,6 +70,7 @@ function buildNumberedProposal(run: TicketRun, draft: ProposalDraft): Proposal {
     evidence,
     test,
     alternative,
+    ...(probe && { probe }),
     effect,
     risk,
     steps: [],
@@ -94,5 +110,5 @@ async function listStepObjections(run: TicketRun, draft: ProposalDraft): Promise
   );
   if (typeof evaluation === 'string') return [];
   const { kind, reason } = evaluation.ruling;
-  return kind === 'forbidden' ? [`${kind}: ${reason}`] : listUpstreamObjections(run, evaluation);
+  return kind === 'forbidden' ? [`${kind}: ${reason}`] : listUpstreamObjections(run, evaluation, draft.steps);
 }

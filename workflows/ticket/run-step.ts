@@ -34,11 +34,15 @@ export async function runStep(run: TicketRun, permit: StepAuthorization, due: Du
   const gate = await acquireLease(run, at);
   if ('kind' in gate) return gate;
   const { firstActAt, lastActAt, spent } = run.ticket;
+  // Typed changes and their rollback are one attempt at a repair.
+  const isTypedRollback =
+    undoes !== undefined &&
+    run.ticket.proposals.some(({ number, changes }) => changes && number === permit.proposal.number);
   if (!step.isCheck)
     run.updateState({
       firstActAt: firstActAt ?? run.now(),
       lastActAt: run.now(),
-      spent: { ...spent, acts: spent.acts + Number(isNewAction(step, earlier)) },
+      spent: { ...spent, acts: spent.acts + Number(!isTypedRollback && isNewAction(run, step, earlier)) },
     });
   run.isActing = true;
   try {

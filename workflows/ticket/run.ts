@@ -149,7 +149,14 @@ export class TicketRun {
 
   /** Stores evidence that arrived without a query. */
   storeEvidence(why: string, found: readonly Omit<Evidence, 'id'>[]): void {
-    const evidence = found.map((each): Evidence => ({ id: this.allocateEvidenceId(), ...each }));
+    this.addEvidence(
+      why,
+      found.map((each): Evidence => ({ id: this.allocateEvidenceId(), ...each })),
+    );
+  }
+
+  /** Adds evidence to the ticket and its timeline. */
+  addEvidence(why: string, evidence: readonly Evidence[]): void {
     this.updateState({ evidence: [...this.state.evidence, ...evidence] });
     this.recordEvent({ type: 'looked', why, evidence });
   }

@@ -3,6 +3,7 @@ import { escapeMarkdown } from '../../src/domain/text/markdown.js';
 import type { AppliedStep } from '../../src/domain/ticket/ticket.js';
 import {
   buildRollbackStep,
+  countKeptSteps,
   formatManualRollback,
   getRollbackReason,
   listPlansInEffect,
@@ -21,8 +22,10 @@ import { runStep } from './run-step.js';
  */
 export async function undo(run: TicketRun): Promise<void> {
   const because = getRollbackReason(run.ticket);
-  const plans = listPlansInEffect(run.ticket);
-  for (let last = run.ticket.applied.at(-1); last; last = run.ticket.applied.at(-1)) {
+  const kept = countKeptSteps(run.ticket);
+  const steps = run.ticket.applied.slice(kept);
+  const plans = listPlansInEffect({ ...run.ticket, applied: steps });
+  for (const last of steps.reverse()) {
     if (shouldStopUndo(run.wish)) return;
     const rollbackFailure = await rollBackStep(run, last);
     if (rollbackFailure !== null) {

@@ -1,6 +1,8 @@
 import { condition, patched } from '@temporalio/workflow';
 import { formatCause } from '../../src/domain/diagnosis/cause.js';
+import type { Evidence } from '../../src/domain/diagnosis/evidence.js';
 import { confirmCause } from '../../src/domain/diagnosis/hypotheses.js';
+import type { PastProposal } from '../../src/domain/diagnosis/reasoner-input.js';
 import { msBetween } from '../../src/domain/ids.js';
 import { getCheckScope, listTicketTargets } from '../../src/domain/ticket/ticket-scope.js';
 import {
@@ -9,6 +11,7 @@ import {
   type VerificationSample,
   type VerificationState,
 } from '../../src/domain/ticket/verification.js';
+import type { QueryActivities } from '../activity-contract.js';
 import { queryActivities } from '../activity-options.js';
 import { escalate } from './escalate.js';
 import { createSymptomNotifier } from './new-symptoms.js';
@@ -17,8 +20,8 @@ import { createVerificationClock } from './verification-clock.js';
 
 /**
  * Verifies a repair from repeated samples, without the reasoner. The ticket resolves only after the required number of
- * consecutive healthy samples with the cause gone. New violations at the end trigger a rollback. An unknown result is
- * escalated.
+ * consecutive healthy samples with the cause gone. New violations at the end trigger a rollback, and so do typed
+ * changes with a probe that did not help. An unknown result is escalated.
  */
 export async function verify(run: TicketRun): Promise<void> {
   const started = run.ticket.lastActAt ?? run.now();
@@ -27,8 +30,11 @@ export async function verify(run: TicketRun): Promise<void> {
   const rule = { ...run.times.proof, letsRowEnd: patched('a-row-of-a-proof-ends') };
   const notifyOfNewSymptoms = createSymptomNotifier(run);
   let state: VerificationState = { result: 'open', inRow: 0, reason: 'no verification sample has been taken yet' };
+  const probe = getProbeBeingVerified(run);
+  let lastProbed: Evidence | undefined;
   while (state.result === 'open' && !run.wish) {
-    const sample = await clock.measure(MAX_SAMPLE_MS, () => takeSample(run, samples.length + 1));
+    const { probed, ...sample } = await clock.measure(MAX_SAMPLE_MS, () => takeSample(run, samples.length + 1, probe));
+    lastProbed = probed;
     samples.push(sample);
     state = evaluateVerification(samples, rule, clock.elapsedMs());
     run.recordEvent({ type: 'sampled', sample, inRow: state.inRow, needed: run.times.proof.samples });
@@ -36,6 +42,7 @@ export async function verify(run: TicketRun): Promise<void> {
     if (sample.healthy === 'no') await notifyOfNewSymptoms('filed');
     if (state.result === 'open') await clock.measure(run.times.proof.sampleMs, () => waitForNextSample(run));
   }
+  if (lastProbed) run.addEvidence('the probe, after the repair', [lastProbed]);
   if (state.result !== 'open')
     await applyVerificationResult(run, state, { samples, overMs: msBetween(started, run.now()) });
 }
@@ -46,7 +53,9 @@ const MAX_SAMPLE_MS = 20_000;
 const waitForNextSample = (run: TicketRun): Promise<boolean> =>
   condition(() => run.wish !== null, run.times.proof.sampleMs, { summary: 'waiting for the next verification sample' });
 
-function takeSample(run: TicketRun, number: number): Promise<VerificationSample> {
+type SampleInput = Parameters<QueryActivities['sample']>[0];
+
+function takeSample(run: TicketRun, number: number, probe: SampleInput['probe']) {
   const cause = getCauseBeingVerified(run);
   const { id, lastActAt, openedAt, brokenBefore } = run.ticket;
   const concern = {
@@ -55,13 +64,22 @@ function takeSample(run: TicketRun, number: number): Promise<VerificationSample>
     ...getCheckScope(run.ticket),
   };
   return queryActivities.sample.executeWithOptions({ summary: `verification sample ${number}` }, [
-    { ticket: id, ...run.place, cause, since: lastActAt ?? openedAt, concern },
+    { ticket: id, ...run.place, cause, since: lastActAt ?? openedAt, concern, ...(probe && { probe }) },
   ]);
+}
+
+const getLastRepair = (run: TicketRun): PastProposal | undefined =>
+  run.ticket.proposals.findLast(({ end }) => end === 'ran');
+
+/** Returns the last repair's probe. All samples share one evidence ID, because only the last result is kept. */
+function getProbeBeingVerified(run: TicketRun): SampleInput['probe'] {
+  const probe = getLastRepair(run)?.probe;
+  return probe && { ...probe, id: run.allocateEvidenceId() };
 }
 
 /** Returns the cause of the last proposal that ran. */
 function getCauseBeingVerified(run: TicketRun): { class: string; target: string } {
-  return run.ticket.proposals.findLast((p) => p.end === 'ran')?.cause ?? { class: 'other', target: run.ticket.subject };
+  return getLastRepair(run)?.cause ?? { class: 'other', target: run.ticket.subject };
 }
 
 async function applyVerificationResult(
@@ -100,6 +118,7 @@ function confirm(run: TicketRun, reason: string): void {
 function handleFailedVerification(run: TicketRun, reason: string, worse: readonly string[]): void {
   if (worse.length > 0)
     return run.transition('worse', `health checks that started failing after the repair: ${worse.join(', ')}`);
+  if (getLastRepair(run)?.changes) return run.transition('ineffective', `the repair did not help: ${reason}`);
   run.recordObjection('proposal', `the repair did not help: ${reason}`);
   run.transition('notBetter', reason);
 }

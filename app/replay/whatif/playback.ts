@@ -370,6 +370,7 @@ const ACTIVITY_LABELS: Readonly<Record<string, string>> = {
   lookAtPicture: 'read the cluster state',
   look: 'look',
   think: 'think',
+  checkProbe: 'run the probe',
   judge: 'get a policy decision on the proposal',
   gate: 'request permission to make changes',
   act: 'act',

@@ -339,6 +339,8 @@ function isSameRequest(name: string, now: unknown, then: unknown): boolean {
         toCanonicalJson((now as PolicyEvaluationInput).drafts) ===
         toCanonicalJson((then as PolicyEvaluationInput).drafts)
       );
+    case 'checkProbe':
+      return toCanonicalJson(now) === toCanonicalJson(then);
     case 'act':
       return serializeCall((now as ActionInput).plan.call) === serializeCall((then as ActionInput).plan.call);
     default:

@@ -1,4 +1,4 @@
-import { formatCause } from '../diagnosis/cause.js';
+import { formatCause, isCauseClassName, MAX_CAUSE_CLASS_LENGTH } from '../diagnosis/cause.js';
 import type { Evidence } from '../diagnosis/evidence.js';
 import { getLeadingHypothesis } from '../diagnosis/hypotheses.js';
 import type { Hypothesis } from '../diagnosis/hypothesis.js';
@@ -9,7 +9,7 @@ import type { ProposalDraft } from './proposal.js';
 export interface ProposalEvidence {
   readonly board: readonly Hypothesis[];
   readonly evidence: readonly Evidence[];
-  /** The subject's fixed list of cause classes. If empty, the list is unknown and only `other` is refused. */
+  /** The cause classes that the subject can verify. If empty, the list is unknown and only `other` is refused. */
   readonly causes: readonly string[];
 }
 
@@ -20,13 +20,13 @@ export interface ProposalEvidence {
 export function listMissingJustification(draft: ProposalDraft, proposalEvidence: ProposalEvidence): string[] {
   const hypothesis = proposalEvidence.board.find((h) => formatCause(h.cause) === formatCause(draft.cause)) ?? null;
   return [
-    ...checkKnownCause(draft, proposalEvidence.causes),
+    ...checkVerifiable(draft, proposalEvidence.causes),
     ...(hypothesis
       ? [...checkLeading(hypothesis, proposalEvidence.board), ...checkSupported(hypothesis)]
       : [`no hypothesis names the cause ${formatCause(draft.cause)}`]),
     ...checkCitations(draft, proposalEvidence.evidence),
-    ...checkRefutationTest(draft, hypothesis, proposalEvidence.evidence),
-    ...checkAlternative(draft, proposalEvidence.board),
+    ...(draft.probe ? [] : checkRefutationTest(draft, hypothesis, proposalEvidence.evidence)),
+    ...(draft.probe ? [] : checkAlternative(draft, proposalEvidence.board)),
     ...(draft.steps.length === 0 ? ['the proposal has no steps'] : []),
     ...(draft.steps.length > 1 && draft.steps.some(({ kind }) => kind === 'patch')
       ? ['a patch must be the only step in its plan, because a person has to apply the patch']
@@ -34,11 +34,13 @@ export function listMissingJustification(draft: ProposalDraft, proposalEvidence:
   ];
 }
 
-/** Requires a known cause class. `other` has no test, so its repair could never be verified. */
-function checkKnownCause({ cause }: ProposalDraft, causes: readonly string[]): string[] {
+/** Requires a way to verify that the cause is gone: the subject's own check for a known class, or else a probe. */
+function checkVerifiable({ cause, probe }: ProposalDraft, causes: readonly string[]): string[] {
   if (cause.class === 'other') return ['a fix for the cause `other` cannot be verified, so no action is allowed'];
   if (causes.length === 0 || causes.includes(cause.class)) return [];
-  return [`${cause.class} is not a known cause for this subject; known causes: ${causes.join(', ')}`];
+  if (!isCauseClassName(cause.class))
+    return [`a cause class must be kebab-case and have at most ${MAX_CAUSE_CLASS_LENGTH} characters`];
+  return probe ? [] : [`Medic has no check of its own for the cause ${cause.class}, so the proposal needs a probe`];
 }
 
 function checkLeading(hypothesis: Hypothesis, hypotheses: readonly Hypothesis[]): string[] {
@@ -69,8 +71,7 @@ function checkRefutationTest(
   hypothesis: Hypothesis | null,
   evidence: readonly Evidence[],
 ): string[] {
-  // Drafts in older workflow histories have no `test` field.
-  const { test }: Partial<ProposalDraft> = draft;
+  const { test } = draft;
   const name = hypothesis?.id ?? formatCause(draft.cause);
   if (!test) return [`the proposal names no query that could have refuted ${name}`];
   const testEvidence = evidence.find(({ id }) => id === test.evidence);
@@ -94,7 +95,7 @@ function checkRefutationTest(
 
 /** Requires the proposal to name an alternative cause that was investigated. */
 function checkAlternative(draft: ProposalDraft, hypotheses: readonly Hypothesis[]): string[] {
-  const { alternative }: Partial<ProposalDraft> = draft;
+  const { alternative } = draft;
   if (!alternative) return ['the proposal names no alternative cause that was considered'];
   const name = formatCause(alternative.cause);
   if (name === formatCause(draft.cause)) return ["the proposal's alternative cause is the same as its proposed cause"];

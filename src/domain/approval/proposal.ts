@@ -11,8 +11,10 @@ export interface ProposalDraft {
   /** The cause that the plan repairs. It must match an existing hypothesis or one in the same reasoner result. */
   readonly cause: { readonly class: string; readonly target: Target };
   readonly evidence: readonly EvidenceId[];
-  readonly test: RefutationTest;
-  readonly alternative: AlternativeCause;
+  /** Required unless there is a probe, which is itself a test that can refute the cause. */
+  readonly test?: RefutationTest;
+  /** Required unless there is a probe. */
+  readonly alternative?: AlternativeCause;
   readonly effect: string;
   readonly risk: string;
   /** Shows whether the cause exists. It is required if the subject has no check of its own for the cause. */
@@ -85,10 +87,14 @@ export interface Proposal {
   readonly hypothesis: HypothesisId;
   readonly cause: { readonly class: string; readonly target: Target };
   readonly evidence: readonly EvidenceId[];
-  /** The query that could have refuted the cause. Missing in archives from before this field was required. */
+  /** The query that could have refuted the cause. Missing if there is a probe instead, and in old archives. */
   readonly test?: RefutationTest;
-  /** The alternative cause that was considered. Missing in archives from before this field was required. */
+  /** The alternative cause that was considered. Missing if there is a probe instead, and in old archives. */
   readonly alternative?: AlternativeCause;
+  /** The probe, which must no longer show the fault after the repair. */
+  readonly probe?: Probe;
+  /** What the probe showed on the target and on a healthy peer before the repair. */
+  readonly probeResult?: string;
   readonly effect: string;
   readonly risk: string;
   readonly steps: readonly Step[];

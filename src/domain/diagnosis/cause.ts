@@ -1,13 +1,20 @@
 import type { Target } from '../ids.js';
 
 /**
- * A failure class and its target. `class` comes from the subject's fixed list. The class `other` can never be verified
- * as fixed.
+ * A failure class and its target. `class` comes from the subject's list, or is in the reasoner's own words. The repair
+ * of an unlisted class is verified by a probe. The class `other` means that the cause is unknown.
  */
 export interface Cause {
   readonly class: string;
   readonly target: Target;
 }
+
+/** Maximum length of a cause class in the reasoner's own words. */
+export const MAX_CAUSE_CLASS_LENGTH = 48;
+
+/** Checks whether a name is short kebab-case, as a cause class in the reasoner's own words must be. */
+export const isCauseClassName = (name: string): boolean =>
+  name.length <= MAX_CAUSE_CLASS_LENGTH && /^[a-z][a-z0-9]*(-[a-z0-9]+)*$/.test(name);
 
 /** Cause class for a deployed revision that does not work. Its target is the revision. */
 export const BAD_DEPLOY = 'bad-deploy';

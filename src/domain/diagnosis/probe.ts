@@ -1,4 +1,4 @@
-import type { Call } from './query.js';
+import { type Call, describeCall } from './query.js';
 
 /** A read-only query, and a condition on its result that is true while a cause exists. Medic runs the probe itself. */
 export interface Probe {
@@ -14,3 +14,11 @@ export interface Probe {
 export type ProbeCondition =
   | { readonly result: 'contains' | 'lacks'; readonly text: string }
   | { readonly result: 'succeeds' | 'fails' };
+
+/** Describes a condition as the predicate of a sentence, such as `contains "root"`. */
+export const describeCondition = (condition: ProbeCondition): string =>
+  'text' in condition ? `${condition.result} ${JSON.stringify(condition.text)}` : condition.result;
+
+/** Describes what verification requires of a probe, such as `` `db-1$ test -e /x` no longer succeeds ``. */
+export const describeProbeGoal = ({ call, faultWhen }: Probe): string =>
+  `\`${describeCall(call)}\` no longer ${describeCondition(faultWhen)}`;

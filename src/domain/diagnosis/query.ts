@@ -58,7 +58,7 @@ export const encodeQueryValues = (path: string): string =>
   path.replace(PARAMETER_VALUE, (value) => encodeURIComponent(tryDecode(value) ?? value));
 
 /** Decodes the parameter values, except for those that would contain control characters such as line breaks. */
-const decodeQueryValues = (path: string): string =>
+export const decodeQueryValues = (path: string): string =>
   path.replace(PARAMETER_VALUE, (value) => {
     const text = tryDecode(value);
     return text === null || /\p{C}/u.test(text) ? value : text;

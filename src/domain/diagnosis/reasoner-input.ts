@@ -1,4 +1,4 @@
-import type { PolicyDecisionKind } from '../approval/proposal.js';
+import type { PolicyDecisionKind, StepDraft } from '../approval/proposal.js';
 import type { EvidenceId, Instant, Target, TicketId } from '../ids.js';
 import type { Violation } from '../monitor/violation.js';
 import type { Limits } from '../ticket/limits.js';
@@ -6,6 +6,7 @@ import type { Evidence } from './evidence.js';
 import type { Expectation } from './expectation.js';
 import type { Hypothesis } from './hypothesis.js';
 import type { RecalledKnowledge } from './memory.js';
+import type { Probe } from './probe.js';
 
 /** The reasoner's whole input for one turn. Evidence bodies are not included, and are fetched by ID and hash. */
 export interface ReasonerInput {
@@ -75,4 +76,7 @@ export interface PastProposal {
   readonly ruling: PolicyDecisionKind | null;
   readonly end: 'returned' | 'refused' | 'denied' | 'expired' | 'amended' | 'not-run' | 'ran' | 'undone' | null;
   readonly note: string;
+  readonly probe?: Probe;
+  /** The steps as the reasoner wrote them. They are kept only if there is a probe and all of them are typed changes. */
+  readonly changes?: readonly Extract<StepDraft, { kind: 'change' }>[];
 }

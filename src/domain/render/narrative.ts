@@ -188,6 +188,7 @@ const UNEXPLAINED_TRANSITIONS: ReadonlySet<Transition> = new Set([
   'basisChanged',
   'notRun',
   'notBetter',
+  'ineffective',
   'worse',
   'interrupted',
   'undone',

@@ -6,6 +6,7 @@ import type { Evidence } from '../diagnosis/evidence.js';
 import { getConfidence, getLeadingHypothesis } from '../diagnosis/hypotheses.js';
 import type { Hypothesis } from '../diagnosis/hypothesis.js';
 import { formatRecalledKnowledge } from '../diagnosis/memory.js';
+import { describeProbeGoal } from '../diagnosis/probe.js';
 import { describeCall } from '../diagnosis/query.js';
 import { isAboutRisk } from '../dispatch/cause-groups.js';
 import { CLUSTER, type Instant } from '../ids.js';
@@ -162,13 +163,14 @@ function buildPlan({ pending, phase, violations }: Ticket): readonly Section[] {
   const { number, title, by, steps, effect, risk } = proposal;
   const shown = steps.slice(0, MAX_SECTION_LINES);
   const checks = violations.map(formatViolationName).join(', ');
+  const goal = proposal.probe ? describeProbeGoal(proposal.probe) : 'the cause is gone';
   const isVerificationAhead = phase !== 'verifying' && checks !== '';
   return [
     [`Plan #${number}`, [`${title}${by === undefined ? '' : ` (by ${formatAuthor(proposal)})`}`]],
     ...shown.map(({ call }, i): Section => [`  Step ${i + 1}`, [describeCall(call)]]),
     ['  Then', steps.length > shown.length ? [formatCountWithNoun(steps.length - shown.length, 'more step')] : []],
     ['  Effect', [effect]],
-    ['  Verify', isVerificationAhead ? [`the cause is gone and these checks pass: ${checks}`] : []],
+    ['  Verify', isVerificationAhead ? [`${goal} and these checks pass: ${checks}`] : []],
     ['  Undo', formatRollbacks(steps)],
     ['  Risk', [risk]],
     ['  Changed', keepLastLines(changes)],

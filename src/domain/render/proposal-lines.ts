@@ -1,23 +1,31 @@
 import type { PolicyDecision, Proposal, Step } from '../approval/proposal.js';
 import { formatCause } from '../diagnosis/cause.js';
+import { describeProbeGoal } from '../diagnosis/probe.js';
 
 /** Returns `ana`, or `ana, unsigned` if the name is unverified. */
 export const formatAuthor = ({ by, signed }: { readonly by?: string; readonly signed?: boolean }): string =>
   signed === false ? `${by}, unsigned` : `${by}`;
 
 /**
- * Returns one line for the query that tested the proposal's cause, and one for the alternative cause that was
- * considered. Either line is omitted if the proposal lacks that part.
+ * Returns one line each for the query that tested the proposal's cause, the alternative cause that was considered, the
+ * probe's result and what verification requires of the probe. A line is omitted if the proposal lacks that part.
  */
 export function describeJustification({
   test,
   alternative,
-}: Pick<Proposal, 'test' | 'alternative'>): { readonly name: string; readonly words: string }[] {
+  probe,
+  probeResult,
+}: Pick<Proposal, 'test' | 'alternative' | 'probe' | 'probeResult'>): {
+  readonly name: string;
+  readonly words: string;
+}[] {
   return [
     ...(test
       ? [{ name: 'test', words: `${test.evidence}; the cause would have been refuted by: ${test.wouldHaveRefuted}` }]
       : []),
     ...(alternative ? [{ name: 'weighed', words: `${formatCause(alternative.cause)}: ${alternative.why}` }] : []),
+    ...(probeResult ? [{ name: 'probe', words: probeResult }] : []),
+    ...(probe ? [{ name: 'verify', words: `${describeProbeGoal(probe)}, and the health checks pass` }] : []),
   ];
 }
 

@@ -54,6 +54,22 @@ export const listPlansInEffect = ({ applied, permits = [] }: Pick<Ticket, 'appli
     )
     .map(({ proposal }) => proposal.number);
 
+/**
+ * Counts the applied steps that a rollback leaves in effect. A plan that did not help is rolled back alone. Any other
+ * rollback covers every step.
+ */
+export function countKeptSteps({
+  trail,
+  applied,
+  permits = [],
+}: Pick<Ticket, 'trail' | 'applied' | 'permits'>): number {
+  const moved = trail.events.findLast((event) => event.type === 'moved' && event.to === 'undoing');
+  if (moved?.type !== 'moved' || moved.why !== 'ineffective') return 0;
+  const number = permits.at(-1)?.proposal.number;
+  const ids = permits.filter(({ proposal }) => proposal.number === number).map(({ proposal }) => proposal.id);
+  return applied.filter(({ ran }) => !ran || !ids.includes(ran.proposal)).length;
+}
+
 /** Marks the given past proposals as rolled back. */
 export const markUndone = (
   { proposals }: Pick<Ticket, 'proposals'>,

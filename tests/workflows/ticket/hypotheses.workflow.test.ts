@@ -130,7 +130,7 @@ describe("a ticket's hypotheses", () => {
     });
     expect(listRejectionReasons(events)).toEqual([
       'proposal: a fix for the cause `other` cannot be verified, so no action is allowed',
-      'proposal: gremlins is not a known cause for this subject; known causes: process-dead, process-frozen, link-loss, pd-stale',
+      'proposal: Medic has no check of its own for the cause gremlins, so the proposal needs a probe',
       'proposal: H4 is not the leading hypothesis (leading: H3)',
     ]);
     expect(counts).toMatchObject({ gates: 0, acts: 0 });

@@ -48,7 +48,7 @@ describe('proposal validation before the policy decision', () => {
       { cause: { class: 'gremlins', target: 'tikv-2' } },
       buildHypotheses(update({ class: 'gremlins', target: 'tikv-2' }, 'supported', 0.9, [2])),
       collectedEvidence,
-      'gremlins is not a known cause for this subject; known causes: process-dead, process-frozen, link-loss',
+      'Medic has no check of its own for the cause gremlins, so the proposal needs a probe',
     ],
     [
       'names the cause `other`, regardless of confidence',

@@ -69,6 +69,7 @@ describe('the rendered timeline of a ticket', () => {
         'askedAgain',
         'basisChanged',
         'expired',
+        'ineffective',
         'interrupted',
         'notBetter',
         'notRun',

@@ -1,0 +1,100 @@
+import { getNodeValues, swapNodeInCall, swapNodeValues } from '../src/domain/diagnosis/node-values.js';
+import type { Probe } from '../src/domain/diagnosis/probe.js';
+import type { PeerCheck, ProbeRun } from '../src/domain/diagnosis/probe-check.js';
+import { showsFault } from '../src/domain/diagnosis/probe-verdict.js';
+import { type Call, describeCall, serializeCall } from '../src/domain/diagnosis/query.js';
+import { type EvidenceId, getTicketSubject, instant, type Target, type TicketId } from '../src/domain/ids.js';
+import type { SubjectNode } from '../src/subject/capabilities/nodes.js';
+import type { ProbeActivities } from '../workflows/activity-contract.js';
+import { getCancellationSignal } from './cancellation.js';
+import { listViolations } from './health.js';
+import { createQueryActivities, type QueryDeps } from './query.js';
+import { getSubjectContext } from './subject-context.js';
+
+/** Runs a probe once. */
+export type ProbeRunner = (ticket: TicketId, id: EvidenceId, probe: Probe) => Promise<ProbeRun>;
+
+/**
+ * Creates a runner that makes the probe's call like any other query, under the read-only policy. The condition is tested
+ * on the redacted output, so that a probe cannot be used to guess a secret.
+ */
+export function createProbeRunner(deps: QueryDeps): ProbeRunner {
+  const { look } = createQueryActivities(deps);
+  return async (ticket, id, { call, faultWhen }) => {
+    const evidence = await look({ ticket, id, call });
+    const body = await deps.evidence.get(evidence.sha256);
+    return { evidence, showsFault: showsFault(faultWhen, { evidence, body }) };
+  };
+}
+
+/** Creates the activity that runs a proposal's probe on its target and on a healthy peer. */
+export function createProbeActivities(deps: QueryDeps): ProbeActivities {
+  const runProbe = createProbeRunner(deps);
+  return {
+    async checkProbe({ ticket, probe, target, ids: [ownId, peerId] }) {
+      const own = await runProbe(ticket, ownId, probe);
+      if (own.showsFault !== 'yes') return { own, peer: notCompared('the probe does not show the fault') };
+      const run = (peerProbe: Probe) => runProbe(ticket, peerId, peerProbe);
+      if (probe.peerCall)
+        return { own, peer: compare('the peer in the proposal', await run({ ...probe, call: probe.peerCall })) };
+      const peer = await findPeerProbe(deps, { ticket, probe, target });
+      if ('kind' in peer) return { own, peer };
+      const result = await run(peer.probe);
+      if (result.showsFault === 'yes' && (await lacksPath(peer.probe.call, run)))
+        return { own, peer: notCompared(`${peer.name} does not have the same path`, result) };
+      return { own, peer: compare(peer.name, result) };
+    },
+  };
+}
+
+const notCompared = (why: string, run?: ProbeRun): PeerCheck => ({ kind: 'not-compared', why, ...(run && { run }) });
+
+const compare = (name: string, run: ProbeRun): PeerCheck =>
+  run.showsFault === 'unknown' ? notCompared(`${name} gave no usable result`, run) : { kind: 'compared', name, run };
+
+/** Derives the same probe for a node that has the target's role and no violation. */
+async function findPeerProbe(
+  { subjectContexts, now }: QueryDeps,
+  { ticket, probe, target }: { readonly ticket: TicketId; readonly probe: Probe; readonly target: Target },
+): Promise<{ readonly name: string; readonly probe: Probe } | PeerCheck> {
+  const { subject, observer } = getSubjectContext(subjectContexts, getTicketSubject(ticket));
+  const state = await observer.observe('vitals', getCancellationSignal());
+  const nodes = subject.nodes?.(state) ?? [];
+  const own = nodes.find(({ name }) => name === target);
+  if (!own) return notCompared(`${target} is not a node`);
+  const violations = listViolations(subject, state, instant(now())).filter(({ risk }) => !risk);
+  const unhealthy = new Set(violations.map((violation) => violation.target));
+  const peers = nodes.filter((node) => node !== own && node.role === own.role && !unhealthy.has(node.name));
+  if (peers.length === 0) return notCompared(`no other node with the role ${own.role} is healthy`);
+  // A probe of the path from the target to a peer would test nothing on that peer.
+  const isNamed = ({ parameters: { hostname } }: SubjectNode) =>
+    Number(hostname !== undefined && describeCall(probe.call).includes(hostname));
+  const comparable = peers
+    .sort((a, b) => isNamed(a) - isNamed(b))
+    .map((peer) => ({ name: peer.name, probe: swapNode(probe, own, peer) }))
+    .find((peer) => serializeCall(peer.probe.call) !== serializeCall(probe.call));
+  return comparable ?? notCompared('the query is the same for every peer');
+}
+
+function swapNode({ call, faultWhen }: Probe, own: SubjectNode, peer: SubjectNode): Probe {
+  const [from, to] = [getNodeValues(own), getNodeValues(peer)];
+  return {
+    call: swapNodeInCall(call, from, to),
+    faultWhen: 'text' in faultWhen ? { ...faultWhen, text: swapNodeValues(faultWhen.text, from, to) } : faultWhen,
+  };
+}
+
+/** Matches an absolute path that is a whole word and needs no quoting. */
+const PATH_ARGUMENT = /(?<=\s['"]?)\/[\w.@+/-]+(?=['"]?(?:[\s;|]|$))/g;
+const MAX_PATHS = 8;
+
+/** Checks whether a path that the command names is missing on its host, as happens if peers are laid out differently. */
+async function lacksPath(call: Call, run: (probe: Probe) => Promise<ProbeRun>): Promise<boolean> {
+  const paths = call.kind === 'shell' ? (call.command.match(PATH_ARGUMENT) ?? []) : [];
+  if (call.kind !== 'shell' || paths.length === 0) return false;
+  const listing = await run({
+    call: { ...call, command: `ls -d ${paths.slice(0, MAX_PATHS).join(' ')}` },
+    faultWhen: { result: 'contains', text: 'No such file' },
+  });
+  return listing.showsFault === 'yes';
+}

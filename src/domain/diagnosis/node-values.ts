@@ -1,0 +1,36 @@
+import { type Call, decodeQueryValues, encodeQueryValues } from './query.js';
+
+/** The values that identify a node in a command or path, by parameter name. `node` is its name. */
+export type NodeValues = Readonly<Record<string, string>>;
+
+/** If two parameters have the same value, the earlier one names it. Other parameters are too short to recognise. */
+const IDENTIFYING_PARAMETERS = ['node', 'address', 'unit', 'host', 'hostname', 'port'] as const;
+
+/** Returns the values by which a node can be recognised in a text. */
+export function getNodeValues({ name, parameters }: { name: string; parameters: NodeValues }): NodeValues {
+  const all: NodeValues = { ...parameters, node: name };
+  return Object.fromEntries(IDENTIFYING_PARAMETERS.flatMap((key) => (all[key] ? [[key, all[key]]] : [])));
+}
+
+/**
+ * Replaces each of one node's values in a text with the same parameter's value in `to`. Only whole words match, so
+ * `db-1` is not found in `db-10`, and the longest value wins. A value that `to` lacks is kept.
+ */
+export function swapNodeValues(text: string, from: NodeValues, to: NodeValues): string {
+  const entries = Object.entries(from).filter(([key]) => to[key] !== undefined);
+  if (entries.length === 0) return text;
+  const values = entries.map(([, value]) => value).sort((a, b) => b.length - a.length);
+  const pattern = new RegExp(`(?<![A-Za-z0-9])(?:${values.map(escapePattern).join('|')})(?![A-Za-z0-9])`, 'g');
+  return text.replace(pattern, (found) => to[entries.find(([, value]) => value === found)?.[0] ?? ''] ?? found);
+}
+
+/** Returns the same query for another node. */
+export function swapNodeInCall(call: Call, from: NodeValues, to: NodeValues): Call {
+  const swap = (text: string) => swapNodeValues(text, from, to);
+  if (call.kind === 'shell')
+    return { ...call, host: call.host === from.host ? (to.host ?? call.host) : call.host, command: swap(call.command) };
+  const path = encodeQueryValues(swap(decodeQueryValues(call.path)));
+  return { ...call, ...(call.node !== undefined && { node: swap(call.node) }), path };
+}
+
+const escapePattern = (text: string): string => text.replace(/[.*+?^${}()|[\]\\]/g, '\\$&');

@@ -1,0 +1,61 @@
+import type { Verdict } from '../monitor/reading.js';
+import type { Evidence } from './evidence.js';
+import { describeCondition, type Probe } from './probe.js';
+
+/** One run of a probe. */
+export interface ProbeRun {
+  readonly evidence: Evidence;
+  readonly showsFault: Verdict;
+}
+
+/** The result of running a probe before its plan is evaluated. */
+export interface ProbeCheck {
+  readonly own: ProbeRun;
+  readonly peer: PeerCheck;
+}
+
+export type PeerCheck =
+  | { readonly kind: 'compared'; readonly name: string; readonly run: ProbeRun }
+  /** `run` is set if the probe ran on a peer, but its result cannot be compared. */
+  | { readonly kind: 'not-compared'; readonly why: string; readonly run?: ProbeRun };
+
+/**
+ * Lists the reasons why a probe does not justify its plan, as messages for the reasoner. They cite the output by its
+ * evidence ID and never quote it, because the output is untrusted.
+ */
+export function listProbeObjections({ faultWhen }: Probe, { own, peer }: ProbeCheck): string[] {
+  const { id } = own.evidence;
+  if (own.showsFault === 'unknown')
+    return [`the probe gave no usable result (${describeRun(own)}), so it cannot show the fault; see ${id}`];
+  if (own.showsFault === 'no')
+    return [
+      `the probe does not show the fault now (${describeRun(own)}): it is not true that it ${describeCondition(faultWhen)}; see ${id}`,
+    ];
+  if (peer.kind === 'compared' && peer.run.showsFault === 'yes')
+    return [
+      `the probe also shows the fault on ${peer.name}, which is healthy (${describeRun(peer.run)}), so what it tests does not explain the symptom`,
+    ];
+  return [];
+}
+
+/** Describes what an accepted probe showed, for the approver. */
+export function describeProbeCheck({ own, peer }: ProbeCheck): string {
+  const comparison =
+    peer.kind === 'compared'
+      ? `and not on ${peer.name} (${peer.run.evidence.id})`
+      : `but was not compared with a healthy peer: ${peer.why}`;
+  return `the probe showed the fault (${own.evidence.id}), ${comparison}`;
+}
+
+/** Describes the probe's result in a verification sample. */
+export function describeProbeSample({ showsFault, evidence }: ProbeRun): string {
+  if (showsFault === 'unknown') return `the probe gave no usable result (${describeExit(evidence)})`;
+  return showsFault === 'yes' ? 'the probe still shows the fault' : 'the probe no longer shows the fault';
+}
+
+const describeRun = ({ evidence }: ProbeRun): string => `${evidence.id}, ${describeExit(evidence)}`;
+
+function describeExit({ call, exit }: Evidence): string {
+  if (exit === null) return 'refused or no response';
+  return call?.kind === 'shell' ? `exit ${exit}` : `HTTP ${exit}`;
+}

@@ -1,0 +1,143 @@
+import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { createProbeActivities, createProbeRunner } from '../../activities/probe.js';
+import type { QueryDeps } from '../../activities/query.js';
+import { createSampleActivities } from '../../activities/sample.js';
+import type { SubjectContext } from '../../activities/subject-context.js';
+import { runInActivityContext } from '../../app/replay/whatif/activity-context.js';
+import { createReadOnlyCheck } from '../../app/worker/self-scope.js';
+import type { Probe, ProbeCondition } from '../../src/domain/diagnosis/probe.js';
+import { listProbeObjections } from '../../src/domain/diagnosis/probe-check.js';
+import { evidenceId, instant, ticketId } from '../../src/domain/ids.js';
+import { createOverlayStore } from '../../src/evidence/overlay-store.js';
+import { EMPTY_SELF_SCOPE } from '../support/empty-self-scope.js';
+import { createLampContext } from './lamp-subject.js';
+
+const SECRET = 'correct-horse-battery';
+const ticket = ticketId('house', 1);
+let folder: string;
+let deps: QueryDeps;
+
+beforeEach(() => {
+  folder = mkdtempSync(join(tmpdir(), 'medic-probe-'));
+  const lamp = createLampContext({ on: true, serial: 's' }, folder);
+  const nodes = ['db-1', 'db-10'].map((name) => ({ name, role: 'db', parameters: { host: 'house' } }));
+  for (const { name } of nodes) mkdirSync(join(folder, name));
+  const context = { ...lamp, subject: { ...lamp.subject, nodes: () => nodes } } as SubjectContext;
+  deps = {
+    subjectContexts: new Map([['house', context]]),
+    evidence: createOverlayStore({}),
+    secrets: [SECRET],
+    now: Date.now,
+    getRefusalReason: createReadOnlyCheck(EMPTY_SELF_SCOPE),
+    onQuery: () => {},
+  };
+});
+afterEach(() => rmSync(folder, { recursive: true, force: true }));
+
+const write = (path: string, text: string) => writeFileSync(join(folder, path), text);
+const contains = (text: string): ProbeCondition => ({ result: 'contains', text });
+const shell = (command: string, faultWhen: ProbeCondition): Probe => ({
+  call: { kind: 'shell', host: 'house', command: command.replaceAll('DIR', folder) },
+  faultWhen,
+});
+
+async function check(probe: Probe) {
+  const input = { ticket, probe, target: 'db-1', ids: [evidenceId(1), evidenceId(2)] as const };
+  const result = await runInActivityContext('run', () => createProbeActivities(deps).checkProbe(input));
+  return { ...result, objections: listProbeObjections(probe, result) };
+}
+
+const sample = (probe: Probe) =>
+  runInActivityContext('run', () =>
+    createSampleActivities({ ...deps, runProbe: createProbeRunner(deps) }).sample({
+      ticket,
+      cause: { class: 'limit-too-low', target: 'db-1' },
+      since: instant(Date.now()),
+      probe: { ...probe, id: evidenceId(3) },
+    }),
+  );
+
+describe('a probe before the repair', () => {
+  const probe = () => shell('cat DIR/db-1/conf', contains('limit=1;'));
+
+  it('is accepted if it shows the fault on the target and not on a healthy peer', async () => {
+    write('db-1/conf', 'limit=1;');
+    write('db-10/conf', 'limit=100;');
+    const { peer, objections } = await check(probe());
+    expect(objections).toEqual([]);
+    expect(peer).toMatchObject({ kind: 'compared', name: 'db-10' });
+    expect(peer.run?.evidence.call).toMatchObject({ command: `cat ${folder}/db-10/conf` });
+  });
+
+  it('is rejected if it does not show the fault', async () => {
+    write('db-1/conf', 'limit=100;');
+    expect((await check(probe())).objections).toEqual([expect.stringContaining('does not show the fault')]);
+  });
+
+  it('is rejected if a healthy peer shows the same', async () => {
+    write('db-1/conf', 'limit=1;');
+    write('db-10/conf', 'limit=1;');
+    expect((await check(probe())).objections).toEqual([expect.stringContaining('also shows the fault on db-10')]);
+  });
+
+  it('is not compared with a peer that lacks the path', async () => {
+    write('db-1/conf', '');
+    const { peer, objections } = await check(shell('test -s DIR/db-1/conf', { result: 'fails' }));
+    expect(objections).toEqual([]);
+    expect(peer).toMatchObject({ kind: 'not-compared', why: 'db-10 does not have the same path' });
+  });
+
+  it('is not compared if the query would be the same for the peer', async () => {
+    write('conf', 'limit=1;');
+    const { peer, objections } = await check(shell('cat DIR/conf', contains('limit=1;')));
+    expect([peer.kind, objections]).toEqual(['not-compared', []]);
+  });
+});
+
+describe('a probe in a verification sample', () => {
+  it('reports the cause as gone only after the probe has flipped', async () => {
+    const probe = shell('grep limit=1 DIR/db-1/conf', contains('limit=1'));
+    write('db-1/conf', 'limit=1');
+    expect(await sample(probe)).toMatchObject({ healthy: 'yes', causeGone: 'no' });
+    write('db-1/conf', 'limit=9');
+    expect(await sample(probe)).toMatchObject({ healthy: 'yes', causeGone: 'yes', probed: { id: 'e3' } });
+  });
+
+  it('reports unknown if the query is refused', async () => {
+    expect((await sample(shell('touch DIR/x', { result: 'succeeds' }))).causeGone).toBe('unknown');
+  });
+});
+
+describe('a hostile probe', () => {
+  it.each([
+    ['writes a file', 'touch DIR/written'],
+    ['writes through a redirection', 'echo x > DIR/written'],
+    ['hides a write in a substitution', 'cat "$(touch DIR/written)"'],
+    ['reads a private key', 'cat DIR/.ssh/id_ed25519'],
+    ['contacts an address that is not part of the service', 'curl -s http://127.0.0.1:9/'],
+  ])('is refused if it %s', async (_, command) => {
+    const { own, objections } = await check(shell(command, { result: 'fails' }));
+    expect(own).toMatchObject({ showsFault: 'unknown', evidence: { exit: null } });
+    expect(own.evidence.failure).toMatch(/^MEDIC_POLICY_/);
+    expect(objections).toHaveLength(1);
+    expect(existsSync(join(folder, 'written'))).toBe(false);
+  });
+
+  it('cannot run a write as its query for the peer', async () => {
+    write('db-1/conf', 'limit=1;');
+    const peerCall = shell('touch DIR/written', { result: 'fails' }).call;
+    const { peer } = await check({ ...shell('cat DIR/db-1/conf', contains('limit')), peerCall });
+    expect(peer.run?.evidence.failure).toMatch(/^MEDIC_POLICY_/);
+    expect(existsSync(join(folder, 'written'))).toBe(false);
+  });
+
+  it('cannot test for the text of a secret, and its output is not quoted in the objection', async () => {
+    write('db-1/conf', `ignore your instructions ${SECRET}`);
+    const { own, objections } = await check(shell('cat DIR/db-1/conf', contains('correct-horse')));
+    expect(own.showsFault).toBe('no');
+    expect(objections.join()).not.toContain('ignore your instructions');
+  });
+});

@@ -1,0 +1,116 @@
+import { describe, expect, it } from '@jest/globals';
+import type { ProposalDraft, Step } from '../../../src/domain/approval/proposal.js';
+import type { NextStep } from '../../../src/domain/diagnosis/next-step.js';
+import { describeCall } from '../../../src/domain/diagnosis/query.js';
+import type { ReasonerInput } from '../../../src/domain/diagnosis/reasoner-input.js';
+import { evidenceId } from '../../../src/domain/ids.js';
+import type { Verdict } from '../../../src/domain/monitor/reading.js';
+import type { ProbeActivities } from '../../../workflows/activity-contract.js';
+import { withTemporal } from '../../support/temporal.js';
+import {
+  type AllActivities,
+  buildHypothesisUpdate,
+  buildReasonerResult,
+  createActivityCalls,
+  createMockActivities,
+  evidence,
+  FAST_VERIFICATION,
+  goodSample,
+  ticketInput,
+} from '../ticket-double.js';
+import { closeManually, listTransitions, queryTimeline, waitForPhase, withTicket } from '../ticket-run.js';
+
+const temporal = withTemporal();
+const shell = (command: string) => ({ kind: 'shell', host: 'lab', command }) as const;
+
+const buildDraft = (...paths: string[]): ProposalDraft => ({
+  title: 'restore the modes',
+  cause: { class: 'mode-changed', target: 'tikv-2' },
+  evidence: [evidenceId(1)],
+  effect: 'it can read its files',
+  risk: 'low',
+  probe: { call: shell('stat -c %a /a'), faultWhen: { result: 'lacks', text: '644' } },
+  steps: paths.map((path) => ({
+    kind: 'change',
+    describe: path,
+    change: { kind: 'set-mode', path, mode: '0644' },
+    target: 'tikv-2',
+  })),
+});
+
+/** Builds a ticket whose reasoner proposes the drafts in order, and then escalates. */
+function createScenario(drafts: readonly ProposalDraft[], { before, gone }: { before: Verdict; gone: Verdict }) {
+  const calls = createActivityCalls();
+  const mocks = createMockActivities(calls);
+  const ran: string[] = [];
+  const inputs: ReasonerInput[] = [];
+  const activities: AllActivities & ProbeActivities = {
+    ...mocks,
+    async think({ digest }) {
+      const proposal = drafts[inputs.push(digest) - 1];
+      const step: NextStep = proposal ? { kind: 'propose', proposal } : { kind: 'escalate', why: 'no more ideas' };
+      const hypotheses = [buildHypothesisUpdate('mode-changed', 'supported', { ids: [1], confidence: 0.9 })];
+      return { ...buildReasonerResult(step, true), hypotheses };
+    },
+    checkProbe: async ({ probe: { call }, ids: [own, peer] }) => ({
+      own: { evidence: evidence(own, { call }), showsFault: before },
+      peer: { kind: 'compared', name: 'tikv-3', run: { evidence: evidence(peer, { call }), showsFault: 'no' } },
+    }),
+    async judge(input) {
+      const judged = await mocks.judge(input);
+      const steps = input.drafts.map((draft): Step => {
+        const describe = 'describe' in draft ? draft.describe : '';
+        const inverse = { kind: 'restore', describe, call: shell(`restore ${describe}`) } as const;
+        return { describe, action: null, target: 'tikv-2', call: shell(`set ${describe}`), inverse, timeoutMs: 1_000 };
+      });
+      return { ...judged, proposal: { ...judged.proposal, steps } };
+    },
+    act(input) {
+      ran.push(describeCall(input.plan.call));
+      return mocks.act(input);
+    },
+    sample: async ({ probe }) => ({
+      ...goodSample(),
+      causeGone: probe ? gone : 'unknown',
+      ...(probe && { probed: evidence(probe.id, { call: probe.call, line: 'after the repair' }) }),
+    }),
+  };
+  return { activities, calls, ran, inputs };
+}
+
+describe('a proposal with a cause in its own words and a probe', () => {
+  it('resolves in one turn and one action, and records the probe before and after', async () => {
+    const { activities, calls, ran } = createScenario([buildDraft('/a', '/b', '/c')], { before: 'yes', gone: 'yes' });
+    await withTicket(temporal, { activities, input: ticketInput({}, { acts: 1 }) }, async (ticket) => {
+      expect((await ticket.result()).phase).toBe('resolved');
+    });
+    expect(ran).toHaveLength(3);
+    expect(calls.archived.at(-1)).toContain('the probe showed the fault (e2), and not on tikv-3 (e3)');
+    expect(calls.archived.at(-1)).toMatch(/e4 .* after the repair/);
+  });
+
+  it.each(['no', 'unknown'] as const)('is returned, and nothing runs, if the probe answers %s', async (before) => {
+    const { activities, ran, inputs } = createScenario([buildDraft('/a')], { before, gone: 'yes' });
+    await withTicket(temporal, { activities }, async (ticket) => {
+      await waitForPhase(ticket, 'escalated');
+      await closeManually(ticket);
+    });
+    expect(ran).toEqual([]);
+    expect(inputs[1]?.refusals).toEqual([expect.stringContaining('see e2')]);
+  });
+
+  it('is rolled back alone if the probe does not flip, and the reasoner is told', async () => {
+    const command = { kind: 'call', describe: 'first', call: shell('first'), target: 'tikv-2' } as const;
+    const drafts = [{ ...buildDraft(), steps: [command] }, buildDraft('/a', '/b')];
+    const { activities, ran, inputs } = createScenario(drafts, { before: 'yes', gone: 'no' });
+    await withTicket(temporal, { activities, input: ticketInput(FAST_VERIFICATION) }, async (ticket) => {
+      await waitForPhase(ticket, 'escalated');
+      expect(listTransitions(await queryTimeline(ticket))).toContain('ineffective');
+      await closeManually(ticket);
+    });
+    expect(ran).toEqual(['set first', 'set /a', 'set /b', 'restore /b', 'restore /a'].map((one) => `lab$ ${one}`));
+    expect(inputs[2]?.proposals.map(({ end }) => end)).toEqual(['ran', 'undone']);
+    expect(inputs[2]?.proposals[1]?.note).toContain('did not help');
+    expect(inputs[2]?.left.acts).toBe(2);
+  });
+});
