@@ -1,19 +1,28 @@
 import { createHash } from 'node:crypto';
-import type { ReasonerResult } from '../domain/diagnosis/next-step.js';
+import type { NextStep, ReasonerResult } from '../domain/diagnosis/next-step.js';
 import type { ReasonerInput } from '../domain/diagnosis/reasoner-input.js';
+import { buildDiffCall } from '../domain/drift/comparison.js';
+import type { Target } from '../domain/ids.js';
 import type { Violation } from '../domain/monitor/violation.js';
 import type { Subject } from '../subject/protocol.js';
 import type { Reasoner, ReasonerTools } from './reasoner.js';
 import { decideNextStep } from './rules/decide.js';
+import {
+  addDifference,
+  chooseNodeToCompare,
+  listUnexplained,
+  planComparison,
+  withdrawDifferences,
+} from './rules/differences.js';
 import { type RepairCatalogue, selectHypothesesToQuery } from './rules/expected.js';
 import { gatherFacts } from './rules/facts.js';
-import { assessCandidates, toHypothesisUpdates } from './rules/hypotheses.js';
+import { assessCandidates, type Hypotheses, toHypothesisUpdates } from './rules/hypotheses.js';
 import { findMatchingRule } from './rules/matching.js';
 import { concludeIfHealthy, waitForClear } from './rules/no-violations.js';
 import { listCandidateQueries, planNextQueries } from './rules/queries.js';
 
 /** The parts of a subject that the rule engine needs. */
-export type RuleSet<P> = Pick<Subject<P>, 'rules' | 'checks' | 'rulesVersion' | 'playbooks'> &
+export type RuleSet<P> = Pick<Subject<P>, 'rules' | 'checks' | 'rulesVersion' | 'playbooks' | 'tools' | 'nodes'> &
   Partial<Pick<Subject<P>, 'causes'>> &
   RepairCatalogue;
 
@@ -67,26 +76,48 @@ async function runRules<P>({
   if (digest.violations.length > 0 && digest.violations.every(({ unknown }) => unknown))
     return { nextStep: { kind: 'escalate', why: describeUnknownChecks(digest) }, hypotheses: [] };
 
-  const followed = findMatchingRule(ruleSet.rules, getSymptoms(digest));
-  if (!followed) return { nextStep: { kind: 'escalate', why: describeNoMatchingRule(digest) }, hypotheses: [] };
-  const candidates = followed.rule.candidates(followed.target, clusterState, getSymptoms(digest)).map((candidate) => ({
+  const symptoms = getSymptoms(digest);
+  const followed = findMatchingRule(ruleSet.rules, symptoms);
+  const target = followed?.target ?? null;
+  const node = chooseNodeToCompare(ruleSet, clusterState, { target, symptoms });
+  const candidates = (followed?.rule.candidates(followed.target, clusterState, symptoms) ?? []).map((candidate) => ({
     advice: ruleSet.causes?.find((one) => one.class === candidate.cause.class)?.advice,
     ...candidate,
   }));
   const facts = await gatherFacts({
     digest,
     picture: clusterState,
-    calls: listCandidateQueries(candidates),
+    calls: [...listCandidateQueries(candidates), ...(node === null ? [] : [buildDiffCall(node)])],
     body: tools.body,
   });
-  const hypotheses = assessCandidates(candidates, facts);
+  const known = assessCandidates(candidates, facts);
+  const turn = { ruleSet, digest, clusterState, target };
+  if (node === null) return { nextStep: chooseNextStep(turn, known), hypotheses: toHypothesisUpdates(known, digest) };
+
+  const compared = { digest, facts, node, playbooks: ruleSet.playbooks ?? [] };
+  const hypotheses = addDifference(known, compared);
+  const step = chooseNextStep(turn, hypotheses);
+  return {
+    nextStep: planComparison(digest, node, step) ?? listUnexplained(step, hypotheses, compared),
+    hypotheses: [...toHypothesisUpdates(hypotheses, digest), ...withdrawDifferences(hypotheses, digest)],
+  };
+}
+
+interface AssessedTurn<P> extends Omit<Turn<P>, 'tools'> {
+  readonly clusterState: P;
+  /** The target that a rule matched, or `null` if none did. */
+  readonly target: Target | null;
+}
+
+function chooseNextStep<P>({ ruleSet, digest, clusterState, target }: AssessedTurn<P>, board: Hypotheses<P>): NextStep {
+  const about = target ?? board[0]?.suspect.cause.target;
+  if (about === undefined) return { kind: 'escalate', why: describeNoMatchingRule(digest) };
   const step =
-    planNextQueries({ digest, board: selectHypothesesToQuery(hypotheses, digest.expects, ruleSet) }) ??
-    waitForClear({ digest, checks: ruleSet.checks, picture: clusterState, board: hypotheses }) ??
-    decideNextStep({ digest, board: hypotheses, target: followed.target, playbooks: ruleSet.playbooks ?? [] });
+    planNextQueries({ digest, board: selectHypothesesToQuery(board, digest.expects, ruleSet) }) ??
+    waitForClear({ digest, checks: ruleSet.checks, picture: clusterState, board }) ??
+    decideNextStep({ digest, board, target: about, playbooks: ruleSet.playbooks ?? [] });
   // Do not escalate until every available query has been run.
-  const nextStep = step.kind === 'escalate' ? (planNextQueries({ digest, board: hypotheses }) ?? step) : step;
-  return { nextStep, hypotheses: toHypothesisUpdates(hypotheses, digest) };
+  return step.kind === 'escalate' ? (planNextQueries({ digest, board }) ?? step) : step;
 }
 
 /**

@@ -40,6 +40,8 @@ export interface CandidateCause<P> {
   readonly isNeeded?: boolean;
   /** Set if the candidate only restates a failing check, so that it does not rule out a deploy as the cause. */
   readonly isSymptom?: true;
+  /** Set if this cause also explains the other supported ones, so that it does not compete with them. */
+  readonly explainsOthers?: true;
   /** The way the ticket ends if this cause is confirmed and needs no repair. */
   readonly outcome?: CandidateOutcome;
 }

@@ -28,7 +28,8 @@ export function decideNextStep<P>({ digest, board, target, playbooks }: Decision
   const supportedHypotheses = sortByConfidence(board.filter(({ assessment }) => assessment.status === 'supported'));
   const [leading, rival] = supportedHypotheses;
   if (!leading) return decideWithoutCause({ digest, board, target });
-  if (rival && leading.assessment.confidence - rival.assessment.confidence < MIN_CONFIDENCE_GAP)
+  const isClose = rival && leading.assessment.confidence - rival.assessment.confidence < MIN_CONFIDENCE_GAP;
+  if (isClose && !leading.suspect.explainsOthers)
     return escalate(`the evidence does not distinguish ${getCauseName(leading)} from ${getCauseName(rival)}`);
   const { outcome } = leading.suspect;
   const repairPlan = chooseRepairPlan(leading, playbooks);
@@ -80,7 +81,10 @@ function isFresh<P>({ evidence, picture }: ReasonerInput, { suspect }: ScoredCau
 }
 
 /** Chooses the repair. A team's own playbook comes first, then the catalogue's repair, then a built-in playbook. */
-function chooseRepairPlan<P>({ suspect }: ScoredCause<P>, playbooks: readonly Playbook[]): RepairPlan | undefined {
+export function chooseRepairPlan<P>(
+  { suspect }: ScoredCause<P>,
+  playbooks: readonly Playbook[],
+): RepairPlan | undefined {
   const { cause, repair, isNeeded } = suspect;
   if (isNeeded) return undefined;
   const made = playbooks.filter(({ cures }) => cures.includes(cause.class));
@@ -101,6 +105,10 @@ interface ProposeInput<P> extends Pick<DecisionInput<P>, 'digest' | 'board'> {
  * considered. If either is missing, the diagnosis is only a guess, so the ticket is escalated instead.
  */
 function propose<P>({ digest, board, leading, cure }: ProposeInput<P>): NextStep {
+  const { wouldHaveRefuted, ...plan } = cure;
+  const { suspect, assessment } = leading;
+  // Medic runs a probe itself, so the probe is the test.
+  if (plan.probe) return { kind: 'propose', proposal: { ...plan, cause: suspect.cause, evidence: assessment.for } };
   const test = findRefutationTest(digest, leading);
   const alternative = findAlternative(board, leading);
   if (!test || !alternative) {
@@ -109,8 +117,6 @@ function propose<P>({ digest, board, leading, cure }: ProposeInput<P>): NextStep
       : 'no query that could have refuted this cause returned a result';
     return escalate(`${getCauseName(leading)}: ${leading.assessment.because}, but ${lack}`);
   }
-  const { wouldHaveRefuted, ...plan } = cure;
-  const { suspect, assessment } = leading;
   const justification = { evidence: assessment.for, test: { evidence: test, wouldHaveRefuted }, alternative };
   return { kind: 'propose', proposal: { ...plan, cause: suspect.cause, ...justification } };
 }

@@ -1,0 +1,62 @@
+import type { Comparison, Difference } from '../../domain/drift/comparison.js';
+import type { RankedDifference } from '../rank/rank.js';
+import type { Suspect } from './explain.js';
+
+const MAX_QUOTE_CHARS = 240;
+const MAX_VALUE_CHARS = 80;
+
+const shorten = (text: string, max: number): string => {
+  const line = text.replace(/\s+/g, ' ').trim();
+  return line.length > max ? `${line.slice(0, max - 1)}…` : line;
+};
+
+/** Returns the cause class for a difference, such as `owner-changed` or `route-added`. */
+export function getCauseClass({ kind, healthy, current }: Difference): string {
+  if (kind === 'listener' || kind === 'lock') return `${kind === 'lock' ? 'lock' : 'port'}-taken`;
+  const noun = kind === 'entry' ? 'file' : kind;
+  return `${noun}-${healthy === null ? 'added' : current === null ? 'missing' : 'changed'}`;
+}
+
+/** Describes what changed in one sentence, with the deciding values. */
+export function describeSuspect([first, ...others]: Suspect): string {
+  return describeDifference(first) + (others.length > 0 ? ` (and ${others.length} related)` : '');
+}
+
+function describeDifference({ difference, lines }: RankedDifference): string {
+  const { kind, name, healthy, current, movedTo, basis } = difference;
+  if (kind === 'listener' || kind === 'lock') return `${name} is held by ${current}`;
+  const subject =
+    kind === 'file' || kind === 'entry'
+      ? name
+      : name.startsWith('/')
+        ? `the ${kind} of ${name}`
+        : `${kind} \`${name}\``;
+  if (current === null) return movedTo ? `${subject} was moved to ${movedTo}` : `${subject} is missing`;
+  const quote = (side: 'healthy' | 'current') =>
+    `\`${shorten(kind === 'file' ? lines.flatMap((line) => line[side]).join(' ') : (difference[side] ?? ''), MAX_VALUE_CHARS)}\``;
+  if (healthy === null)
+    return kind === 'file' && lines.length > 0
+      ? `${subject} was added, with ${quote('current')}`
+      : `${subject} was added`;
+  const [before, after] = [quote('healthy'), quote('current')];
+  if (before === '``') return `${after} was added to ${subject}`;
+  if (after === '``') return `${before} was removed from ${subject}`;
+  if (before === after) return `line ${(lines[0]?.hunk.line ?? 1) + (lines[0]?.offset ?? 0)} of ${subject} changed`;
+  return basis === 'peers'
+    ? `${subject} has ${after}, but ${before} on healthy peers`
+    : `${subject} changed from ${before} to ${after}`;
+}
+
+/** Says why a suspect explains the failure, quoting the message that points at it. */
+export const describeLink = ([{ reasons, message }]: Suspect): string =>
+  reasons.join(', ') + (message === null ? '' : `: ${shorten(stripLogPrefix(message), MAX_QUOTE_CHARS)}`);
+
+/** Drops the time, level and source position with which many log lines begin. */
+const stripLogPrefix = (message: string): string => message.replace(/^(\[[^\]"]*\] )+(?=\S)/, '');
+
+/** Quotes the error that best explains why a process ended, or returns `null` if it reported none. */
+export function describeFatalError({ errors }: Comparison): string | null {
+  const fatal = errors.filter(({ isFatal }) => isFatal);
+  const error = fatal.findLast(({ source }) => source !== 'exit status' && source !== 'journal') ?? fatal.at(-1);
+  return error ? `${error.source}: ${shorten(stripLogPrefix(error.text), MAX_QUOTE_CHARS)}` : null;
+}

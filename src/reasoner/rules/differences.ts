@@ -1,0 +1,131 @@
+import { formatCause } from '../../domain/diagnosis/cause.js';
+import type { HypothesisUpdate } from '../../domain/diagnosis/hypothesis.js';
+import { MAX_CALLS_PER_QUERY, type NextStep } from '../../domain/diagnosis/next-step.js';
+import { serializeCall } from '../../domain/diagnosis/query.js';
+import type { ReasonerInput } from '../../domain/diagnosis/reasoner-input.js';
+import { buildDiffCall, DIFF_API, getDifferenceKey } from '../../domain/drift/comparison.js';
+import type { Target } from '../../domain/ids.js';
+import type { Violation } from '../../domain/monitor/violation.js';
+import { buildDifferenceCandidate, DIFFERENCE_CONFIDENCE, getComparison } from '../../drift/rules/candidates.js';
+import type { Playbook } from '../../subject/capabilities/playbooks.js';
+import type { Facts } from '../../subject/diagnosis-rule.js';
+import type { Subject } from '../../subject/protocol.js';
+import { chooseRepairPlan } from './decide.js';
+import { getLatestEvidence } from './facts.js';
+import { assessCandidates, type Hypotheses } from './hypotheses.js';
+import { hasTurnsToSpare } from './queries.js';
+
+/**
+ * Returns the node to compare with its healthy state: the target of the matching rule, or else the only node that has
+ * symptoms. Returns `null` if there is none, or if the subject cannot compare nodes.
+ */
+export function chooseNodeToCompare<P>(
+  { tools, nodes }: Pick<Subject<P>, 'tools' | 'nodes'>,
+  state: P,
+  { target, symptoms }: { readonly target: Target | null; readonly symptoms: readonly Violation[] },
+): Target | null {
+  if (!tools?.includes(DIFF_API)) return null;
+  const names = nodes?.(state).map(({ name }) => name) ?? [];
+  if (target !== null && names.includes(target)) return target;
+  const [only = null, second] = names.filter((name) => symptoms.some((symptom) => symptom.target === name));
+  return second === undefined ? only : null;
+}
+
+export interface DifferenceInput<P> {
+  readonly digest: ReasonerInput;
+  readonly facts: Facts<P>;
+  readonly node: Target;
+  readonly playbooks: readonly Playbook[];
+}
+
+/** Causes that only say that a process ended. Starting it again does not help if a change made it end. */
+const PROCESS_EXITS: readonly string[] = ['process-dead', 'crash-loop'];
+
+/**
+ * Adds the change that explains the failure, if there is one. A supported cause that the subject itself can repair or
+ * expects takes precedence, until its repair has been tried.
+ */
+export function addDifference<P>(
+  known: Hypotheses<P>,
+  { digest, facts, node, playbooks }: DifferenceInput<P>,
+): Hypotheses<P> {
+  const recorded = getComparison(facts, node);
+  const candidate =
+    recorded &&
+    buildDifferenceCandidate<P>(
+      recorded,
+      digest.violations.map(({ message }) => message),
+    );
+  const tried = new Set(
+    digest.proposals.flatMap(({ cause, end }) => (end === 'ran' || end === 'undone' ? [formatCause(cause)] : [])),
+  );
+  const isHandled = known.some((one) => {
+    const { cause, outcome, isNeeded } = one.suspect;
+    const canRepair =
+      !PROCESS_EXITS.includes(cause.class) && !tried.has(formatCause(cause)) && chooseRepairPlan(one, playbooks);
+    return one.assessment.status === 'supported' && (outcome || isNeeded || canRepair);
+  });
+  if (!candidate || isHandled) return known;
+  const others = known.filter(({ suspect }) => formatCause(suspect.cause) !== formatCause(candidate.cause));
+  return [...assessCandidates([candidate], facts), ...others];
+}
+
+/** Reopens a change that an earlier comparison blamed and this one does not, so that it no longer leads. */
+export function withdrawDifferences<P>(
+  hypotheses: Hypotheses<P>,
+  { board }: ReasonerInput,
+): readonly HypothesisUpdate[] {
+  const current = new Set(hypotheses.map(({ suspect }) => formatCause(suspect.cause)));
+  return board
+    .filter(({ status, confidence }) => status === 'supported' && confidence.at(-1)?.value === DIFFERENCE_CONFIDENCE)
+    .filter(({ cause }) => !current.has(formatCause(cause)))
+    .map(({ cause, claim }) => ({
+      cause,
+      claim,
+      status: 'open',
+      confidence: 0.1,
+      for: [],
+      against: [],
+      because: 'the latest comparison does not blame this change',
+    }));
+}
+
+/**
+ * Compares the node if there is no comparison yet. Before an escalation it also replaces one from an earlier turn,
+ * because the process may have reported its error since.
+ */
+export function planComparison(digest: ReasonerInput, node: Target, step: NextStep): NextStep | null {
+  const call = buildDiffCall(node);
+  const latest = getLatestEvidence(digest, call);
+  const previousTurn = digest.evidence.findLastIndex((one) => one.call === null && one.id !== digest.picture.evidence);
+  const isStale = !latest || (step.kind === 'escalate' && digest.evidence.indexOf(latest) < previousTurn);
+  if (!isStale || step.kind === 'wait' || step.kind === 'conclude' || !hasTurnsToSpare(digest)) return null;
+  if (step.kind === 'look')
+    return {
+      ...step,
+      calls: [call, ...step.calls.filter((one) => serializeCall(one) !== serializeCall(call))].slice(
+        0,
+        MAX_CALLS_PER_QUERY,
+      ),
+    };
+  return { kind: 'look', why: `comparing ${node} with its healthy state`, calls: [call] };
+}
+
+const MAX_LISTED = 3;
+
+/** Adds to an escalation the differences that nothing links to the failure, for a person to consider. */
+export function listUnexplained<P>(
+  step: NextStep,
+  hypotheses: Hypotheses<P>,
+  { facts, node }: DifferenceInput<P>,
+): NextStep {
+  const { differences = [] } = getComparison(facts, node)?.comparison ?? {};
+  if (step.kind !== 'escalate' || differences.length === 0 || hypotheses.some(({ suspect }) => suspect.explainsOthers))
+    return step;
+  const more = differences.length > MAX_LISTED ? ` and ${differences.length - MAX_LISTED} more` : '';
+  const listed = differences.slice(0, MAX_LISTED).map(getDifferenceKey).join(', ');
+  return {
+    ...step,
+    why: `${step.why}. Changed but not linked to the failure, see \`medic diff ${node}\`: ${listed}${more}`,
+  };
+}

@@ -1,0 +1,129 @@
+import { describe, expect, it } from '@jest/globals';
+import type { Comparison } from '../../../src/domain/drift/comparison.js';
+import { evidenceId } from '../../../src/domain/ids.js';
+import { buildDifferenceCandidate } from '../../../src/drift/rules/candidates.js';
+import { added, CONFIG, comparisonWith, DROP_IN, differs, edited, fatal, minutesAgo } from './comparisons.js';
+
+const RESTART = { kind: 'control-unit', operation: 'restart' };
+const RUNNING = { process: 'running', startedAt: minutesAgo(60) } as const;
+
+function diagnose(comparison: Partial<Comparison>) {
+  const recorded = { comparison: comparisonWith(comparison), id: evidenceId(2) };
+  const candidate = buildDifferenceCandidate(recorded, ['app-1 is not responding']);
+  const changes = candidate?.repair?.steps.map((step) => (step.kind === 'change' ? step.change : step));
+  return candidate && { cause: candidate.cause.class, changes, claim: candidate.claim, advice: candidate.advice };
+}
+
+describe('reverting the difference that explains a failure', () => {
+  it('restores the owner of the directory above the path in a permission error', () => {
+    expect(
+      diagnose({
+        errors: [fatal('cannot open /data/app/db/LOCK: Permission denied')],
+        differences: [differs('owner', '/data/app', ['app:app', 'root:root'], { descendants: 41 })],
+      }),
+    ).toMatchObject({
+      cause: 'owner-changed',
+      claim: 'the owner of /data/app changed from `app:app` to `root:root`',
+      changes: [{ kind: 'set-owner', path: '/data/app', owner: 'app:app', recursive: true }, RESTART],
+    });
+  });
+
+  it.each([
+    ['cites its line', 'conf/app.toml: expected a newline at line 13 column 9'],
+    ['quotes its name', 'invalid value for cache_capacity'],
+    ['describes it', 'the capacity of the cache must be a size'],
+  ])('reverts only the edit that the error points at when it %s', (_, message) => {
+    const current = ['[log]', 'keep-days = 14', '[memory]', 'cache-capacity = 4 GB'];
+    expect(diagnose({ errors: [fatal(message)], differences: [edited(CONFIG, [], current)] })?.changes).toEqual([
+      {
+        kind: 'edit-file',
+        path: CONFIG,
+        edits: [{ old: `anchor\n${current.join('\n')}`, new: 'anchor\n[log]\nkeep-days = 14' }],
+      },
+      RESTART,
+    ]);
+  });
+
+  it('traces a unit property to the file that set it, even if the file is newer than the process', () => {
+    const dropIn = edited(DROP_IN, [], ['[Service]', 'MemoryMax=1000'], { healthy: null });
+    expect(
+      diagnose({
+        ...RUNNING,
+        errors: [fatal("Failed with result 'oom-kill'")],
+        differences: [differs('unit', 'MemoryMax', ['infinity', '1000']), dropIn],
+      })?.changes,
+    ).toEqual([{ kind: 'move', path: DROP_IN }, RESTART]);
+  });
+
+  it.each([
+    ['route', 'unreachable 10.0.1.4/30'],
+    ['iptables', '-t raw -A PREROUTING -p tcp -m multiport --dports 6990:7010 -j DROP'],
+    ['nftables', 'inet filter input ip saddr { 10.0.1.5, 10.0.1.6 } reject'],
+  ] as const)('deletes a %s entry that covers other members, without a restart', (table, entry) => {
+    expect(diagnose({ ...RUNNING, differences: [added(table, entry)] })?.changes).toEqual([
+      { kind: 'network', table, operation: 'delete', entry },
+    ]);
+  });
+
+  it('stops the unit that holds its port', () => {
+    expect(diagnose({ differences: [differs('listener', 'tcp/7000', ['unit app', 'unit other'])] })).toMatchObject({
+      cause: 'port-taken',
+      changes: [{ kind: 'control-unit', unit: 'other', operation: 'stop' }, RESTART],
+    });
+  });
+
+  it('moves a renamed directory back in one step', () => {
+    expect(
+      diagnose({
+        errors: [fatal('log/app.log: No such file or directory')],
+        differences: [
+          differs('entry', '/srv/app/log', ['directory', null], { movedTo: '/srv/app/log.old' }),
+          differs('entry', '/srv/app/log/app.log', ['file', null]),
+        ],
+      })?.changes,
+    ).toEqual([{ kind: 'move', path: '/srv/app/log.old', to: '/srv/app/log' }, RESTART]);
+  });
+});
+
+describe('changing nothing', () => {
+  it.each([
+    ['a kill', { errors: [fatal('killed by SIGKILL')] }],
+    ['corrupt data', { errors: [fatal('Corruption: bad block in /data/app/db/000012.sst')] }],
+    ['a lost connection', { ...RUNNING, errors: [{ ...fatal('connect to 10.0.1.5:7000 timed out'), isFatal: false }] }],
+  ])('blames no harmless change for %s', (_, comparison) => {
+    const differences = [edited(CONFIG, [], ['keep-days = 14']), differs('mode', '/data/app', ['0755', '0750'])];
+    expect(diagnose({ ...comparison, differences })).toBeNull();
+  });
+
+  it('does not blame a file that the running process has not read yet', () => {
+    const errors = [{ ...fatal('cache-capacity exceeded'), isFatal: false }];
+    expect(diagnose({ ...RUNNING, errors, differences: [edited(CONFIG, [], ['cache-capacity = 1'])] })).toBeNull();
+  });
+
+  it.each([
+    ['file-added', differs('entry', '/data/app/unsafe', [null, 'file'])],
+    ['file-missing', differs('entry', '/data/app/db', ['directory', null])],
+  ])('names %s in the data directory, and leaves it to a person', (cause, difference) => {
+    expect(
+      diagnose({ errors: [fatal('refusing to start: /data/app/unsafe exists')], differences: [difference] }),
+    ).toMatchObject({
+      cause,
+      changes: undefined,
+      advice: expect.stringContaining("the node's data"),
+    });
+  });
+
+  it('lists the edits when the error points at none of several', () => {
+    const differences = [edited(CONFIG, ['a = 1', 'b = 1'], ['a = 2', 'b = 2'])];
+    expect(diagnose({ errors: [fatal(`cannot load ${CONFIG}`)], differences })).toMatchObject({
+      cause: 'several-changes',
+      changes: undefined,
+    });
+  });
+
+  it('does not edit lines that redaction hides', () => {
+    const hunks = [{ line: 3, healthy: ['auth-token = [redacted]'], current: ['auth-token [redacted]'] }];
+    const differences = [edited(CONFIG, [], [], { hunks })];
+    expect(diagnose({ errors: [fatal('bad auth-token')], differences })).toMatchObject({ changes: undefined });
+  });
+});
