@@ -18,3 +18,8 @@ if (existsSync(join(root, 'node_modules', 'typescript-7'))) {
     process.exitCode = 1;
   });
 } else console.error('build skipped: the development dependencies are not installed');
+
+if (process.env.npm_command === 'pack' && !process.exitCode) {
+  const { indentWithTabs } = await import('./setup/indent-with-tabs.mjs');
+  indentWithTabs(join(root, 'dist'));
+}

@@ -1,0 +1,34 @@
+import { readFileSync, renameSync, writeFileSync } from 'node:fs';
+import ts from 'typescript';
+import { listFilesRecursively } from './stamp.mjs';
+
+const INDENT = /^(?: {4})+/gm;
+
+/**
+ * Replaces the compiler's four-space indentation with tabs, which makes the package about 6% smaller. No line moves, so
+ * stack traces keep their line numbers. Text inside template literals is left as it is.
+ */
+export function indentWithTabs(dist) {
+  for (const file of listFilesRecursively(dist, (name) => /\.(js|d\.ts)$/.test(name) && !name.endsWith('-bundle.js'))) {
+    const code = readFileSync(file, 'utf8');
+    if (code.search(INDENT) < 0) continue;
+    const literals = code.includes('`') ? listTemplateRanges(file, code) : [];
+    const isText = (at) => literals.some(({ start, end }) => at > start && at < end);
+    const indented = code.replace(INDENT, (spaces, at) => (isText(at) ? spaces : '\t'.repeat(spaces.length / 4)));
+    if (indented === code) continue;
+    // A running Medic may load the file at any moment.
+    writeFileSync(`${file}.${process.pid}`, indented);
+    renameSync(`${file}.${process.pid}`, file);
+  }
+}
+
+function listTemplateRanges(file, code) {
+  const source = ts.createSourceFile(file, code, ts.ScriptTarget.Latest);
+  const ranges = [];
+  const visit = (node) => {
+    if (ts.isTemplateLiteralToken(node)) ranges.push({ start: node.getStart(source), end: node.end });
+    ts.forEachChild(node, visit);
+  };
+  visit(source);
+  return ranges;
+}
