@@ -1,9 +1,10 @@
 import { type Client, WorkflowNotFoundError } from '@temporalio/client';
 import pLimit from 'p-limit';
+import type { OtherTicket } from '../../src/domain/diagnosis/reasoner-input.js';
 import { type DispatcherState, listOpenTickets } from '../../src/domain/dispatch/dispatcher.js';
 import type { LeaseRequest, LeaseResponse } from '../../src/domain/dispatch/lease.js';
 import { countActionRuns } from '../../src/domain/dispatch/lease.js';
-import { getActionSubject, instant } from '../../src/domain/ids.js';
+import { getActionSubject, instant, type TicketId, ticketWorkflowId } from '../../src/domain/ids.js';
 import type { Report } from '../../src/domain/monitor/violation.js';
 import {
   type DispatcherHolds,
@@ -13,8 +14,20 @@ import {
   MEMO_KEYS,
   MESSAGES,
   QUERIES,
+  type TicketRow,
   WORKFLOWS,
 } from '../../workflows/contract.js';
+
+/** With more open tickets than this, reading each one's summary in every turn would overload the server. */
+const MAX_SUMMARISED_TICKETS = 10;
+
+/** Reads what a ticket is about from its memo, which needs no worker. */
+async function readSummary(client: Client, ticket: TicketId): Promise<Pick<OtherTicket, 'summary'>> {
+  const describe = () => client.workflow.getHandle(ticketWorkflowId(ticket)).describe();
+  const found = await client.withDeadline(Date.now() + QUERY_TIMEOUT_MS, describe).catch(() => null);
+  const row = found?.memo?.[MEMO_KEYS.ticket] as TicketRow | undefined;
+  return row ? { summary: { symptom: row.symptom, phase: row.phase, cause: row.belief?.cause ?? null } } : {};
+}
 
 export interface DispatcherClientOptions {
   readonly client: Client;
@@ -94,7 +107,14 @@ export function createDispatcherClient({
       try {
         const queryState = () => handle(subject).query<DispatcherState>(QUERIES.desk);
         const dispatcherState = await client.withDeadline(Date.now() + QUERY_TIMEOUT_MS, queryState);
-        return listOpenTickets(dispatcherState).map(({ id, target }) => ({ ticket: id, target }));
+        const open = listOpenTickets(dispatcherState);
+        return await Promise.all(
+          open.map(async ({ id, target }) => ({
+            ticket: id,
+            target,
+            ...(open.length > 1 && open.length <= MAX_SUMMARISED_TICKETS && (await readSummary(client, id))),
+          })),
+        );
       } catch {
         return [];
       }

@@ -5,7 +5,7 @@ const BACKGROUND = `This service is described in medic.yaml. Medic has no built-
 - Medic observes each node's process through its service manager, connects to its port, and evaluates the team's own checks.
 - An open port does not show that a node works. The kernel accepts connections for a frozen process too.
 - Start a node that died, and resume one that is frozen. Leave a node that was stopped by request alone.
-- If a node fails to start or keeps crashing, another start will not help. Find the deciding line in its log and escalate with it.
+- If a node fails to start or keeps crashing, another start will not help. Find the error that it reports, and repair what causes it.
 - Query a node with shell commands on its host. \`curl\` may read /health, /metrics and /status on a node's port.
 - A step that could stop a node is refused while another node is down, or if too few nodes would remain.
 - Commands that delete or overwrite anything in a data directory are refused.`;

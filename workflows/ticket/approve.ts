@@ -11,7 +11,7 @@ import { authoriseAmendment } from './authorise-amendment.js';
 import { authoriseDecision, formatApprovers, getDecisionDetails } from './authorise-decision.js';
 import { canAutoClose } from './idle.js';
 import type { Inbox } from './messages.js';
-import { dropProposal } from './pending.js';
+import { dropProposal, updateProposalRecord } from './pending.js';
 import type { TicketRun } from './run.js';
 import { waitForPerson } from './wait-for-person.js';
 
@@ -115,6 +115,7 @@ function handleResponse(run: TicketRun, inbox: Inbox): void {
     const { answer, by, note } = decision;
     run.recordEvent({ type: 'decided', proposal: number, answer, by, note, ...getDecisionDetails(run, decision) });
     if (decision.answer === 'approve') return markApproved(run, formatApprovers(run) || by);
+    updateProposalRecord(run, { deniedBy: decision.by });
     dropProposal(run, { end: 'denied', note: decision.note });
     run.recordObjection('proposal', `#${number} was denied by ${decision.by}: ${decision.note}`);
     return run.transition('denied', `denied by ${decision.by}: ${decision.note}`);

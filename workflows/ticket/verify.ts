@@ -92,6 +92,11 @@ async function applyVerificationResult(
   const causeGone = gone === 'unknown' ? gone : gone === 'yes';
   run.updateState({ proof: { result, causeGone, at: run.now() } });
   run.recordEvent({ type: 'proof', result, reason, overMs });
+  if (result !== 'healthy') {
+    const repair = getLastRepair(run);
+    const proposals = run.ticket.proposals.map((past) => (past === repair ? { ...past, verification: reason } : past));
+    run.updateState({ proposals });
+  }
   switch (result) {
     case 'healthy':
       confirm(run, reason);

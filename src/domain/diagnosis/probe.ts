@@ -10,6 +10,9 @@ export interface Probe {
   readonly peerCall?: Call;
 }
 
+/** Maximum length of the text in a probe's condition. */
+export const MAX_PROBE_TEXT_LENGTH = 400;
+
 /** `succeeds` means exit code 0 or an HTTP 2xx status. Text is matched literally. */
 export type ProbeCondition =
   | { readonly result: 'contains' | 'lacks'; readonly text: string }

@@ -61,6 +61,8 @@ export interface OtherTicket {
   readonly ticket: TicketId;
   /** The target that the ticket's violations name, or `null` if none of them names one yet. */
   readonly target: Target | null;
+  /** What the ticket is about and how far it has come. Omitted if that could not be read. */
+  readonly summary?: { readonly symptom: string; readonly phase: string; readonly cause: string | null };
 }
 
 /**
@@ -76,6 +78,9 @@ export interface PastProposal {
   readonly ruling: PolicyDecisionKind | null;
   readonly end: 'returned' | 'refused' | 'denied' | 'expired' | 'amended' | 'not-run' | 'ran' | 'undone' | null;
   readonly note: string;
+  readonly deniedBy?: string;
+  /** The reason why verification did not find the service healthy after the proposal ran. */
+  readonly verification?: string;
   readonly probe?: Probe;
   /** The steps as the reasoner wrote them. They are kept only if there is a probe and all of them are typed changes. */
   readonly changes?: readonly Extract<StepDraft, { kind: 'change' }>[];

@@ -3,7 +3,7 @@
  * it.
  */
 export interface Catalogue {
-  /** The subject's fixed list of causes. `other` is always allowed in addition. */
+  /** The causes that the subject can verify. Any other needs a probe. */
   readonly causes: readonly { readonly class: string; readonly title: string }[];
   /**
    * Cause classes whose symptoms resemble a resource shortage. They must be refuted before nodes are scaled, moved or

@@ -23,6 +23,7 @@ import {
   withoutThinking,
 } from './transcript.js';
 import { sumModelUsage } from './usage.js';
+import { widenExcerpts } from './widen-excerpts.js';
 
 export interface ClaudeDeps extends RequestSettings {
   /** The API client, created with `maxRetries: 0` and the per-call timeout. */
@@ -64,7 +65,8 @@ export function createClaudeReasoner(deps: ClaudeDeps): Reasoner {
 async function reason(deps: ClaudeDeps, reasonerInput: ReasonerInput, tools: ReasonerTools): Promise<ReasonerResult> {
   const loaded = await loadTranscript(deps.evidence, reasonerInput.transcript);
   const { prompt, transcript } = await resumeTranscript(deps, loaded ?? EMPTY_TRANSCRIPT);
-  const context = fitConversationContext(reasonerInput, transcript, {
+  const widened = await widenExcerpts(reasonerInput, { seenUpTo: transcript.seenUpTo, body: tools.body });
+  const context = fitConversationContext(widened, transcript, {
     contextTokens: deps.contextTokens,
     prefixBytes: Buffer.byteLength(prompt.text),
     reserveTokens: EVIDENCE_READ_TOKENS + Math.min(deps.maxTokens, deps.contextTokens / 4),
@@ -166,6 +168,10 @@ function redactReasonerInput(reasonerInput: ReasonerInput, mask: (text: string) 
     ...reasonerInput,
     hints: reasonerInput.hints.map((hint) => ({ ...hint, text: mask(hint.text) })),
     refusals: reasonerInput.refusals.map(mask),
-    proposals: reasonerInput.proposals.map((past) => ({ ...past, note: mask(past.note) })),
+    proposals: reasonerInput.proposals.map((past) => ({
+      ...past,
+      note: mask(past.note),
+      ...(past.verification && { verification: mask(past.verification) }),
+    })),
   };
 }

@@ -3,7 +3,7 @@ import type { Evidence } from '../../domain/diagnosis/evidence.js';
 import type { Hypothesis } from '../../domain/diagnosis/hypothesis.js';
 import { describeRecurrence, formatHit, formatSetting } from '../../domain/diagnosis/memory.js';
 import { describeCall, serializeCall } from '../../domain/diagnosis/query.js';
-import type { ReasonerInput } from '../../domain/diagnosis/reasoner-input.js';
+import type { OtherTicket, PastProposal, ReasonerInput } from '../../domain/diagnosis/reasoner-input.js';
 import { markUntrusted, markUntrustedLine } from './untrusted.js';
 
 /**
@@ -46,10 +46,7 @@ export function renderReasonerInput(reasonerInput: ReasonerInput, { detail, seen
         ({ kind, target, reason }) => `${kind}${target === null ? '' : ` ${target}`}: ${reason}`,
       ),
     ),
-    formatSection(
-      'OTHER OPEN TICKETS',
-      reasonerInput.others.map(({ ticket, target }) => `${ticket} about ${target ?? 'no target'}`),
-    ),
+    formatSection('OTHER OPEN TICKETS', reasonerInput.others.map(formatOtherTicket)),
     formatSection(KNOWLEDGE_HEADING, formatKnowledge(reasonerInput)),
     formatSection('HYPOTHESES', reasonerInput.board.map(formatHypothesis)),
     formatSection('EVIDENCE', formatEvidenceLines(reasonerInput, detail)),
@@ -57,7 +54,7 @@ export function renderReasonerInput(reasonerInput: ReasonerInput, { detail, seen
       ? formatExcerpts(reasonerInput.evidence.filter((one) => getEvidenceNumber(one) > seenUpTo))
       : '',
     formatSection('PROPOSALS SO FAR', reasonerInput.proposals.map(formatProposal)),
-    formatSection('NOT CARRIED OUT', reasonerInput.refusals),
+    formatSection('NOT CARRIED OUT', formatRefusals(reasonerInput)),
     formatSection(
       'HINTS',
       reasonerInput.hints.map(({ by, text, at }) => `${at} ${by}: ${text}`),
@@ -100,8 +97,49 @@ function formatHypothesis(hypothesis: Hypothesis): string {
 
 const formatIds = (ids: readonly string[]): string => (ids.length === 0 ? '-' : ids.join(' '));
 
-const formatProposal = ({ number, title, cause, ruling, end, note }: ReasonerInput['proposals'][number]): string =>
-  `#${number} ${title} (${formatCause(cause)}): policy decision ${ruling ?? 'none yet'}, ${end ?? 'open'}${note ? `, ${note}` : ''}${end === 'expired' ? '; it may be proposed again' : ''}`;
+function formatOtherTicket({ ticket, target, summary }: OtherTicket): string {
+  const about = `${ticket} about ${target ?? 'no target'}`;
+  if (!summary) return about;
+  const { phase, symptom, cause } = summary;
+  return `${about}, ${phase}, leading cause ${cause ?? 'none yet'}: ${markUntrustedLine(symptom)}`;
+}
+
+const OUTCOMES: Readonly<Record<NonNullable<PastProposal['end']>, string>> = {
+  returned: 'returned',
+  refused: 'refused',
+  denied: 'denied',
+  expired: 'expired',
+  amended: 'amended',
+  'not-run': 'did not run to its end',
+  ran: 'ran and is still in effect',
+  undone: 'ran and was rolled back',
+};
+
+function formatProposal(past: PastProposal): string {
+  const { number, title, cause, ruling, end, note, deniedBy, verification } = past;
+  const facts = [
+    `policy decision ${ruling ?? 'none yet'}`,
+    `${end ? OUTCOMES[end] : 'open'}${deniedBy ? ` by ${deniedBy}` : ''}`,
+    ...(note ? [mayQuoteOutput(past) ? markUntrustedLine(note) : note] : []),
+    ...(verification && !note.includes(verification) ? [`verification: ${markUntrustedLine(verification)}`] : []),
+  ];
+  return `#${number} ${title} (${formatCause(cause)}): ${facts.join(', ')}${end === 'expired' ? '; it may be proposed again' : ''}`;
+}
+
+/** Checks whether a proposal's note can contain the output of a step or of a health check. */
+const mayQuoteOutput = ({ end }: PastProposal): boolean => end === 'not-run' || end === 'undone';
+
+/** Marks the part of each refusal that repeats such a note or a verification result. */
+function formatRefusals({ refusals, proposals }: ReasonerInput): string[] {
+  const outputs = proposals.flatMap((past) => [mayQuoteOutput(past) ? past.note : '', past.verification ?? '']);
+  return refusals.map((refusal) => {
+    const output = outputs.find((text) => text !== '' && (refusal.includes(text) || text.endsWith(refusal)));
+    if (output === undefined) return refusal;
+    return refusal.includes(output)
+      ? refusal.replace(output, () => markUntrustedLine(output))
+      : markUntrustedLine(refusal);
+  });
+}
 
 function formatEvidenceLines(reasonerInput: ReasonerInput, detail: DetailLevel): string[] {
   const queryEvidence = reasonerInput.evidence.filter(({ call }) => call !== null);

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { TextBlockParam, Tool } from '@anthropic-ai/sdk/resources/messages';
 import type { Agent } from '../../domain/agents/agent.js';
+import { DIFF_API } from '../../domain/drift/comparison.js';
 import type { Catalogue } from './catalogue.js';
 import { createToolbox, type Toolbox } from './tools.js';
 
@@ -62,24 +63,27 @@ export const toSystemBlocks = (parts: readonly string[]): TextBlockParam[] =>
   }));
 
 /** A selection of the programs that the policy treats as read-only. A host may lack some of them. */
-const READ_ONLY_PROGRAMS = 'cat, head, tail, grep, cut, sort, wc, ls, stat, df, du, ps, free, uptime, ss, jq';
+const READ_ONLY_PROGRAMS =
+  'cat, head, tail, grep, cut, sort, wc, diff, test, ls, stat, find, namei, readlink, lsattr, df, du, findmnt, lslocks, ps, id, free, uptime, dmesg, sysctl, ss, ip, tc, jq';
+
+const DIFF_QUERIES = `The API \`${DIFF_API}\` compares any node with its last healthy snapshot and its healthy peers. \`/nodes/NODE\` returns the errors that its process reported and what differs. \`/nodes/NODE?fact=KIND NAME\`, with the kind and name of one difference, reads that fact again and responds with \`differs\` or \`same\`. It is the best probe for a plan that restores the healthy value exactly: use \`faultWhen\` contains \`differs\`. A file is \`same\` only when all of it is, so if you leave other edits in it alone, probe the line with \`grep\` instead.`;
 
 function describeHostQueries(programs: readonly string[]): string {
   const allowedCommands = [
     ...programs.map((program) => `\`${program}\``),
     `read-only commands (${READ_ONLY_PROGRAMS})`,
   ].join(', ');
-  return `To query a host, use: ${allowedCommands}. Pipes are allowed. Commands must not write, wait or need a password.`;
+  return `To query a host, use: ${allowedCommands}. Pipes and semicolons are allowed. Commands must not write, wait or need a password.`;
 }
 
 function formatCatalogue({ causes, upstream, actions, hosts, apis, programs }: Catalogue): string {
   return [
-    'Causes (`class`), each with a `target`:',
+    'Listed causes (`class`), each with a `target`. Name any other cause in your own words, and give it a probe:',
     ...causes.map((cause) => `- ${cause.class}: ${cause.title}`),
-    '- other: none of the above; you can report it to a person, but cannot propose a repair for it',
+    '- other: the cause is unknown; nothing can be proposed for it',
     ...(upstream.length > 0 ? [`Upstream causes that can look like a lack of capacity: ${upstream.join(', ')}.`] : []),
     '',
-    'Catalogue actions that you may propose:',
+    'Catalogue actions and playbooks that you may propose:',
     ...actions.map(
       ({ name, cures, capacity }) =>
         `- ${name}: fixes ${cures.join(', ')}${capacity ? '; changes capacity, so rule out upstream causes first' : ''}`,
@@ -87,5 +91,6 @@ function formatCatalogue({ causes, upstream, actions, hosts, apis, programs }: C
     '',
     `Hosts: ${hosts.join(', ') || 'none can be queried'}. APIs: ${apis.join(', ')} (GET only).`,
     ...(hosts.length > 0 ? [describeHostQueries(programs)] : []),
+    ...(apis.includes(DIFF_API) ? [DIFF_QUERIES] : []),
   ].join('\n');
 }

@@ -1,4 +1,5 @@
 import type { ContentBlock, ContentBlockParam, Message } from '@anthropic-ai/sdk/resources/messages';
+import { formatCause } from '../../domain/diagnosis/cause.js';
 import type { HypothesisUpdate } from '../../domain/diagnosis/hypothesis.js';
 import { MAX_CALLS_PER_QUERY, type NextStep } from '../../domain/diagnosis/next-step.js';
 import type { EvidenceRead, Toolbox } from './tools.js';
@@ -60,7 +61,10 @@ export function parseModelResponse(message: Message, toolbox: Toolbox): ParsedRe
   if (reads.length > 0) return { kind: 'reads', reads, updates, results: others };
   if (tooMany) return rejectResponse(uses, { wrong: [], also: tooMany });
   const [step] = steps;
-  if (step) return { kind: 'decided', step, updates };
+  const implied = toolRequests
+    .flatMap(({ asked }) => (asked.kind === 'next' ? (asked.update ?? []) : []))
+    .filter(({ cause }) => !updates.some((update) => formatCause(update.cause) === formatCause(cause)));
+  if (step) return { kind: 'decided', step, updates: [...updates, ...implied] };
   return { kind: 'undecided', updates, results: others };
 }
 

@@ -1,19 +1,19 @@
 import { transformJSONSchema } from '@anthropic-ai/sdk/lib/transform-json-schema';
 import type { Tool } from '@anthropic-ai/sdk/resources/messages';
 import * as z from 'zod';
-import { MAX_PATCH_CHARACTERS } from '../../domain/approval/patch.js';
-import type { StepDraft } from '../../domain/approval/proposal.js';
+import { formatCause } from '../../domain/diagnosis/cause.js';
 import type { HypothesisUpdate } from '../../domain/diagnosis/hypothesis.js';
 import { MAX_CALLS_PER_QUERY, MAX_WAIT_MS, type NextStep } from '../../domain/diagnosis/next-step.js';
-import { type Call, encodeQueryValues } from '../../domain/diagnosis/query.js';
 import { type EvidenceId, parseTicketId, type TicketId } from '../../domain/ids.js';
-import { SOURCE_HOST } from '../../policy/readers/git.js';
 import type { Catalogue } from './catalogue.js';
 import { parseIgnoringCase } from './parse-ignoring-case.js';
+import { buildProposalSchema } from './proposal-schema.js';
+import { buildCauseSchema, buildQuerySchema, Confidence, EvidenceIdText, Line, Text } from './tool-fields.js';
 
 /** The request in a model's tool call, after schema validation. */
 export type ToolRequest =
-  | { readonly kind: 'next'; readonly step: NextStep }
+  /** `update` is the hypothesis that came with the step, if any. */
+  | { readonly kind: 'next'; readonly step: NextStep; readonly update?: HypothesisUpdate }
   | { readonly kind: 'update'; readonly updates: readonly HypothesisUpdate[] }
   | { readonly kind: 'read'; readonly read: EvidenceRead };
 
@@ -27,7 +27,7 @@ export interface EvidenceRead {
 
 /** The tools available to one agent for one subject. */
 export interface Toolbox {
-  /** Tool definitions in the API format. They are strict and in a stable order. */
+  /** Tool definitions in the API format. They are in a stable order. */
   readonly definitions: readonly Tool[];
   /**
    * Validates input against the schema from which its tool was defined. A `wrong` result contains an error message for
@@ -39,14 +39,20 @@ export interface Toolbox {
 interface ToolSpec {
   readonly description: string;
   readonly schema: z.ZodType;
+  /**
+   * Set for a schema that is too large for strict mode. The API compiles all strict tools into one grammar, and rejects
+   * the request if the grammar exceeds an undocumented size. Medic validates the input either way.
+   */
+  readonly isLarge?: true;
   readonly toRequest: (input: never) => ToolRequest;
 }
 
 export function createToolbox(catalogue: Catalogue): Toolbox {
   const specs = new Map<string, ToolSpec>(Object.entries(buildToolSpecs(catalogue)));
-  const definitions = [...specs].map(([name, { description, schema }]): Tool => {
-    const { type: _, ...json } = transformJSONSchema(z.toJSONSchema(schema, { io: 'input' }) as never);
-    return { name, description, strict: true, input_schema: { ...json, type: 'object' } };
+  const definitions = [...specs].map(([name, { description, schema, isLarge }]): Tool => {
+    const full = z.toJSONSchema(schema, { io: 'input' });
+    const { type: _, ...json } = isLarge ? (full as Record<string, unknown>) : transformJSONSchema(full as never);
+    return { name, description, strict: !isLarge, input_schema: { ...json, type: 'object' } };
   });
   return {
     definitions,
@@ -54,7 +60,7 @@ export function createToolbox(catalogue: Catalogue): Toolbox {
       const spec = specs.get(name);
       if (!spec)
         return { kind: 'wrong', words: `unknown tool ${name}; available tools: ${[...specs.keys()].join(', ')}` };
-      const parsed = parseIgnoringCase(spec.schema, input);
+      const parsed = parseIgnoringCase(spec.schema, spec.isLarge ? dropNulls(input) : input);
       return parsed.success
         ? spec.toRequest(parsed.data as never)
         : { kind: 'wrong', words: `${name}: ${formatValidationErrors(parsed.error)}` };
@@ -78,83 +84,25 @@ function formatValidationErrors({ issues }: z.ZodError): string {
     .join('; ');
 }
 
-const Text = z.string().trim().min(1).max(2_000);
-const Line = z.string().trim().min(1).max(400);
-const Target = z.string().trim().min(1).max(100);
-const EvidenceIdText = z
-  .string()
-  .regex(/^e[1-9][0-9]*$/)
-  .transform((id) => id as EvidenceId);
-
 const TicketIdText = z
   .string()
   .refine((text) => parseTicketId(text) !== null, { error: 'must be a ticket ID such as `tikv/7`' })
   .transform((id) => id as TicketId);
 
 function buildToolSpecs(catalogue: Catalogue) {
-  const Cause = z.strictObject({
-    class: oneOf([...catalogue.causes.map((cause) => cause.class), 'other']),
-    target: Target,
-  });
-  const Shell = z.strictObject({
-    kind: z.literal('shell'),
-    host: oneOf(catalogue.hosts),
-    command: Text.describe('a single line, as typed in a shell'),
-  });
-  const Http = z.strictObject({
-    kind: z.literal('http'),
-    api: oneOf(catalogue.apis),
-    node: z.string().nullable().describe('the member to query; null for any member that responds'),
-    path: z.string().regex(/^\//).max(1_000),
-  });
+  const Cause = buildCauseSchema(catalogue);
+  const Query = buildQuerySchema(
+    catalogue,
+    z.string().nullable().describe('the member to query; null for any member that responds'),
+  );
   const Update = z.strictObject({
     cause: Cause,
     claim: Line,
     status: z.enum(['open', 'supported', 'refuted']),
-    confidence: z.number().min(0).max(1),
+    confidence: Confidence,
     for: z.array(EvidenceIdText),
     against: z.array(EvidenceIdText),
     because: Line,
-  });
-  const actions = catalogue.actions.map((action) => action.name);
-  const Command = z.strictObject({
-    kind: z.literal('call'),
-    describe: Line,
-    host: oneOf(catalogue.hosts),
-    command: Text,
-    target: Target,
-  });
-  const Patch = z
-    .strictObject({
-      kind: z.literal('patch'),
-      describe: Line,
-      revision: z.string().regex(/^[0-9a-f]{7,64}$/),
-      diff: z.string().min(1).max(MAX_PATCH_CHARACTERS),
-      target: Target,
-    })
-    .describe('a source change in `git diff` format, against the running revision; must be the only step in its plan');
-  const Step = z.discriminatedUnion('kind', [
-    Command,
-    ...(actions.length > 0
-      ? [z.strictObject({ kind: z.literal('action'), action: oneOf(actions), target: Target })]
-      : []),
-    ...(catalogue.hosts.includes(SOURCE_HOST) ? [Patch] : []),
-  ]);
-  const Proposal = z.strictObject({
-    title: Line,
-    cause: Cause,
-    evidence: z.array(EvidenceIdText).min(1),
-    test: z
-      .strictObject({ evidence: EvidenceIdText, wouldHaveRefuted: Line })
-      .describe(
-        'a completed query (not the cluster state) that the hypothesis cites and that could have shown a different cause',
-      ),
-    alternative: z
-      .strictObject({ cause: Cause, why: Line })
-      .describe('another hypothesis on this ticket, with evidence cited for or against it'),
-    effect: Line,
-    risk: Line,
-    steps: z.array(Step).min(1).max(8),
   });
   const Conclude = z.strictObject({
     conclusion: z.enum(['transient', 'expected', 'duplicate', 'monitoring-fault']),
@@ -188,12 +136,9 @@ function buildToolSpecs(catalogue: Catalogue) {
       description: `Runs up to ${MAX_CALLS_PER_QUERY} read-only queries in parallel.`,
       schema: z.strictObject({
         why: Line,
-        calls: z
-          .array(z.discriminatedUnion('kind', [Shell, Http]))
-          .min(1)
-          .max(MAX_CALLS_PER_QUERY),
+        calls: z.array(Query).min(1).max(MAX_CALLS_PER_QUERY),
       }),
-      toRequest: ({ why, calls }) => toStepRequest({ kind: 'look', why, calls: calls.map(toCall) }),
+      toRequest: ({ why, calls }) => toStepRequest({ kind: 'look', why, calls }),
     }),
     wait: defineTool({
       description:
@@ -210,9 +155,13 @@ function buildToolSpecs(catalogue: Catalogue) {
     propose: defineTool({
       description:
         'Proposes a repair for the leading hypothesis. Policy decides whether it runs, and may require approval from a person.',
-      schema: Proposal,
-      toRequest: ({ steps, ...proposal }) =>
-        toStepRequest({ kind: 'propose', proposal: { ...proposal, steps: steps.map(toStepDraft) } }),
+      schema: buildProposalSchema(catalogue),
+      isLarge: true,
+      toRequest: ({ hypothesis, ...proposal }) => {
+        const step = { kind: 'propose', proposal } as const;
+        const { cause, evidence } = proposal;
+        return hypothesis ? toDiagnosedRequest(step, { ...hypothesis, cause, evidence }) : toStepRequest(step);
+      },
     }),
     ask: defineTool({
       description: 'Asks a person a question that no query can answer. The ticket waits for the reply.',
@@ -232,9 +181,18 @@ function buildToolSpecs(catalogue: Catalogue) {
     }),
     escalate: defineTool({
       description:
-        'Hands the ticket off to a person. State what is wrong, what is ruled out, and what would determine the cause.',
-      schema: z.strictObject({ why: Text }),
-      toRequest: ({ why }) => toStepRequest({ kind: 'escalate', why }),
+        'Hands the ticket off to a person. State what is wrong, why Medic should not repair it, and what the person should do or check.',
+      schema: z.strictObject({
+        why: Text,
+        diagnosis: z
+          .strictObject({ cause: Cause, claim: Line, confidence: Confidence, evidence: z.array(EvidenceIdText).min(1) })
+          .nullish()
+          .describe('the cause, if the evidence supports one; it is recorded as a hypothesis'),
+      }),
+      toRequest: ({ why, diagnosis }) =>
+        diagnosis
+          ? toDiagnosedRequest({ kind: 'escalate', why: `${formatCause(diagnosis.cause)}: ${why}` }, diagnosis)
+          : toStepRequest({ kind: 'escalate', why }),
     }),
   };
 }
@@ -243,6 +201,7 @@ function buildToolSpecs(catalogue: Catalogue) {
 function defineTool<S extends z.ZodType>(tool: {
   readonly description: string;
   readonly schema: S;
+  readonly isLarge?: true;
   readonly toRequest: (input: z.output<S>) => ToolRequest;
 }): ToolSpec {
   return tool as ToolSpec;
@@ -250,33 +209,19 @@ function defineTool<S extends z.ZodType>(tool: {
 
 const toStepRequest = (step: NextStep): ToolRequest => ({ kind: 'next', step });
 
-/**
- * Builds an enum of names. An enum cannot be empty, so an empty list, such as a subject without hosts, gets a
- * placeholder that matches nothing.
- */
-const oneOf = (names: readonly string[]) => z.enum([...(names.length > 0 ? names : ['none'])] as [string, ...string[]]);
+/** Builds the request for a step that comes with its own hypothesis. */
+const toDiagnosedRequest = (
+  step: NextStep,
+  {
+    evidence,
+    ...diagnosis
+  }: Pick<HypothesisUpdate, 'cause' | 'claim' | 'confidence'> & { evidence: readonly EvidenceId[] },
+): ToolRequest => ({
+  kind: 'next',
+  step,
+  update: { ...diagnosis, status: 'supported', for: evidence, against: [], because: diagnosis.claim },
+});
 
-function toCall(
-  call:
-    | { kind: 'shell'; host: string; command: string }
-    | { kind: 'http'; api: string; node: string | null; path: string },
-): Call {
-  if (call.kind === 'shell') return call;
-  const { node, path, ...rest } = call;
-  return { ...rest, path: encodeQueryValues(path), method: 'GET', ...(node === null ? {} : { node }) };
-}
-
-function toStepDraft(
-  step:
-    | { kind: 'action'; action: string; target: string }
-    | { kind: 'call'; describe: string; host: string; command: string; target: string }
-    | { kind: 'patch'; describe: string; revision: string; diff: string; target: string },
-): StepDraft {
-  if (step.kind === 'action') return step;
-  if (step.kind === 'patch') {
-    const { revision, diff, ...rest } = step;
-    return { ...rest, patch: { revision, diff: diff.endsWith('\n') ? diff : `${diff}\n` } };
-  }
-  const { describe, host, command, target } = step;
-  return { kind: 'call', describe, call: { kind: 'shell', host, command }, target };
-}
+/** Removes null fields, which a model may send in place of leaving an optional field out. */
+const dropNulls = (input: unknown): unknown =>
+  JSON.parse(JSON.stringify(input ?? {}), (_, value: unknown) => value ?? undefined);

@@ -96,6 +96,6 @@ describe('the default agent', () => {
       },
       limits: { turns: 30, looks: 60, acts: 4, wallMs: 3_600_000 },
     });
-    expect(agent.runbook).toMatch(/^# On-call triage for TiKV\n/);
+    expect(agent.runbook).toMatch(/^# On-call triage\n/);
   });
 });

@@ -100,14 +100,14 @@ describe.each([
     expect(budget.reservations[0]?.micros).toBeGreaterThan(820);
   });
 
-  it('is sent strict tools and a cacheable prefix', async () => {
+  it('is sent strict tools, except for the large `propose`, and a cacheable prefix', async () => {
     const claude = createTestReasoner({ api: await serve(respondWith(buildQueryCall())), changes: { stream } });
     await runTurn(claude);
     const [asked] = api?.requests ?? [];
     expect(asked?.tools.map(({ name, strict }) => [name, strict])).toEqual(
       ['update_hypotheses', 'read_evidence', 'look', 'wait', 'propose', 'ask', 'conclude', 'escalate'].map((n) => [
         n,
-        true,
+        n !== 'propose',
       ]),
     );
     expect(asked?.system.map(({ cache_control }) => cache_control !== undefined)).toEqual([false, false, true]);
@@ -183,9 +183,9 @@ describe('an invalid model response', () => {
       'look',
     ],
     [
-      'a cause outside the list',
-      respondWith(buildHypothesisCall({ cause: { class: 'gremlins', target: 'lamp-1' } })),
-      'burnt-out',
+      'a cause class that is not kebab-case',
+      respondWith(buildHypothesisCall({ cause: { class: 'gremlins did it', target: 'lamp-1' } })),
+      'kebab-case',
     ],
     [
       'two next steps',
@@ -348,6 +348,9 @@ describe('reading evidence', () => {
   });
 });
 
+/** The estimated size of the tools and the system prompt, which are in every request. */
+const PREFIX_TOKENS = Math.ceil(Buffer.byteLength(prompt().text) / 3);
+
 describe('the conversation of a ticket', () => {
   it('grows each turn with an unchanged prefix, and has a result for every tool call', async () => {
     const evidence = createMemoryStore();
@@ -411,7 +414,7 @@ describe('the conversation of a ticket', () => {
     const evidence = createMemoryStore();
     const claude = createTestReasoner({
       api: await serve(respondWith({ type: 'text', text: 'thinking '.repeat(200) }, buildQueryCall())),
-      changes: { evidence, contextTokens: 24_600 },
+      changes: { evidence, contextTokens: PREFIX_TOKENS + 20_450 },
     });
     const hypotheses = [
       hypothesis(1),
@@ -425,7 +428,7 @@ describe('the conversation of a ticket', () => {
       notes.push(...(turnResult.notes ?? []));
     }
     const request = api?.requests.at(-1) as ReceivedModelRequest;
-    expect(Buffer.byteLength(JSON.stringify(request)) / 3).toBeLessThan(24_600);
+    expect(Buffer.byteLength(JSON.stringify(request)) / 3).toBeLessThan(PREFIX_TOKENS + 20_450);
     expect(notes).toEqual([
       "the model's context window is full: summarised turns 1 to 4 of the conversation",
       "the model's context window is full: summarised turns 5 to 8 of the conversation",
@@ -446,7 +449,7 @@ describe('the conversation of a ticket', () => {
     );
     const claude = createTestReasoner({
       api: await serve(respondWith(buildQueryCall())),
-      changes: { contextTokens: 21_500 },
+      changes: { contextTokens: PREFIX_TOKENS + 17_400 },
     });
     const hypotheses = [hypothesis(1, { for: [evidenceId(5)] })];
     const turnResult = await runTurn(claude, buildReasonerInput({ turn: 3, evidence: many, board: hypotheses }));
