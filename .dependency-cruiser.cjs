@@ -27,7 +27,7 @@ const PURE_SUBJECT = [
   '^src/util/median\\.ts$',
   '^src/checks/outcome\\.ts$',
   '^subjects/shared/(verdicts/|initial-queries|(processes|host-diagnostics)/(?!observe))',
-  '^subjects/[^/]+/(state|checks|causes|actions|rules|profiles|services|processes|prompt-context)\\.ts$',
+  '^subjects/[^/]+/(state|checks|causes|changes|actions|rules|profiles|services|processes|prompt-context)\\.ts$',
   '^subjects/[^/]+/(commands|command-classifiers|http-classifiers|subject|lab|tools|signals)\\.ts$',
   '^subjects/[^/]+/(state|checks|causes|actions|rules)/',
 ];

@@ -13,6 +13,7 @@ import { evaluateStepPolicy, type StepEvaluation } from '../src/policy/evaluate.
 import type { ActionActivities, ActionInput, ActionOutcome } from '../workflows/activity-contract.js';
 import { MAX_OUTPUT_CHARS, toHttpOutcome, toShellOutcome } from './act-outcome.js';
 import { getCancellationSignal, stopIfCancelled } from './cancellation.js';
+import { findSettingConflict, withConfirmation } from './change-step.js';
 import { startHeartbeat } from './heartbeats.js';
 import { getRefusalReason } from './permission.js';
 import { buildPolicyInput, decideOnFreshState, type PolicyDecisionDeps } from './policy-decision.js';
@@ -81,9 +82,12 @@ async function executeStep(deps: ActDeps, input: ActionInput): Promise<ActionOut
     if (changes.length > 0) return refused('the facts have changed since the policy decision', changes);
   }
 
+  const conflict = await findSettingConflict(subjectContext, input.plan);
+  if (conflict) return refused(conflict);
+
   const outcome = await carryOut();
   await stopIfCancelled();
-  return outcome();
+  return withConfirmation(subjectContext, { step: input.plan, journal }, outcome);
 }
 
 /**

@@ -1,5 +1,6 @@
 import type { Step } from '../src/domain/approval/proposal.js';
 import type { Target } from '../src/domain/ids.js';
+import { getEffectiveOperation } from '../src/policy/changes/disruption.js';
 import type { Capacity, CommandClass } from '../src/policy/classifier.js';
 import { type ClassificationRules, classify } from '../src/policy/classify.js';
 import { listViolations } from './health.js';
@@ -32,8 +33,15 @@ interface StepCapacityInput extends Pick<CapacityCheckInput, 'room' | 'rules'> {
 }
 
 function isCapacityStep({ room, rules, step, sick }: StepCapacityInput): boolean {
-  const kind = classify(step.call, rules).worst;
   const isHealthy = (target: Target) => !sick.has(target);
+  if (step.change?.site) {
+    const { change, site } = step.change;
+    const stops = change.kind === 'control-unit' && ['stop', 'restart'].includes(getEffectiveOperation(change, site));
+    return stops && site.unit?.status === 'running' && site.unit.member !== null && isHealthy(site.unit.member);
+  }
+  const kind = classify(step.call, rules).worst;
+  // A setting of one node moves no data. Only the subject knows which settings do.
+  if (step.change) return kind.kind === 'mutate' && kind.capacity === 'always';
   switch (classifyCapacity(room, step, kind)) {
     case 'always':
       return true;

@@ -1,3 +1,4 @@
+import { prepareChanges } from '../src/changes/prepare.js';
 import {
   getStrictestDecision,
   type Inverse,
@@ -10,6 +11,7 @@ import type { Call } from '../src/domain/diagnosis/query.js';
 import { getActionSubject, type TicketId } from '../src/domain/ids.js';
 import type { Phase } from '../src/domain/ticket/phases.js';
 import { getApprovalRequirement } from '../src/policy/authority.js';
+import type { Refusal } from '../src/policy/changes/refusal.js';
 import { type ClassificationRules, classify } from '../src/policy/classify.js';
 import { evaluatePlanPolicy } from '../src/policy/evaluate.js';
 import type { PolicyActivities, PolicyEvaluation, PolicyEvaluationInput } from '../workflows/activity-contract.js';
@@ -33,6 +35,10 @@ export interface PolicyActivityDeps extends PolicyDecisionDeps {
   readonly onPolicyDecision: (kind: PolicyDecisionKind) => void;
   /** Values to redact wherever they appear. */
   readonly secrets: readonly string[];
+  /** The journal directory for hosts that have none of their own. */
+  readonly journalDir: string;
+  /** Builds the steps of typed changes. A what-if run supplies the recorded ones, because it has no hosts. */
+  readonly prepareChanges?: typeof prepareChanges;
 }
 
 /**
@@ -49,7 +55,7 @@ export function createPolicyActivities(deps: PolicyActivityDeps): PolicyActiviti
       };
       const unknown = input.drafts.find((draft) => isUnknownAction(context, draft));
       const judgement = unknown
-        ? refuseProposal(input, `unknown action: ${getDraftName(unknown)}`)
+        ? refuseProposal(input, { code: 'MEDIC_POLICY_SCOPE', reason: `unknown action: ${getDraftName(unknown)}` })
         : await decideOnFreshState(context, { now: deps.now, signal: getCancellationSignal() }, (facts) =>
             evaluateProposal(deps, context, input, facts),
           );
@@ -66,10 +72,19 @@ async function evaluateProposal(
   facts: ObservedState,
 ): Promise<PolicyEvaluation> {
   const rules = getClassifierRules(subjectContext, deps.self);
+  const changes = await (deps.prepareChanges ?? prepareChanges)(drafts, {
+    ...deps,
+    open: subjectContext,
+    state: facts.picture,
+    planId: `${getCurrentRunId()} ${proposal.id}`,
+    signal: getCancellationSignal(),
+  });
+  if ('code' in changes) return refuseProposal({ proposal }, changes);
   const steps = drafts
-    .map((draft) =>
-      draft.kind === 'patch' ? buildManualStep(ticket, draft) : toStep(subjectContext, facts, draft, rules),
-    )
+    .map((draft, index) => {
+      if (draft.kind === 'change') return changes.get(index) ?? null;
+      return draft.kind === 'patch' ? buildManualStep(ticket, draft) : toStep(subjectContext, facts, draft, rules);
+    })
     .filter((step): step is Step => step !== null);
   const planEvaluation = evaluatePlanPolicy(
     await buildPolicyInputs(deps, subjectContext, { steps, phase: phase as Phase, proposal, agent, facts, askFirst }),
@@ -90,7 +105,7 @@ async function evaluateProposal(
   const plan = {
     proposal: { ...proposal, steps },
     steps: stepDecisions,
-    margin: planEvaluation.steps[0]?.margin ?? '',
+    margin: planEvaluation.steps.find((step) => step.margin)?.margin ?? '',
   };
   const approvalFacts = withCardHash({ ...plan, basis: planEvaluation.basis }, why);
   return {
@@ -106,9 +121,9 @@ async function evaluateProposal(
   };
 }
 
-const refuseProposal = ({ proposal }: PolicyEvaluationInput, reason: string): PolicyEvaluation => ({
+const refuseProposal = ({ proposal }: Pick<PolicyEvaluationInput, 'proposal'>, refusal: Refusal): PolicyEvaluation => ({
   proposal: { ...proposal, steps: [] },
-  ruling: { kind: 'forbidden', reason, code: 'MEDIC_POLICY_SCOPE' },
+  ruling: { kind: 'forbidden', ...refusal },
   steps: [],
   basis: [],
   basisHash: '',
@@ -155,7 +170,7 @@ const CALL_TIMEOUT_MS = 30_000;
 function toStep(
   { subject }: SubjectContext,
   { picture }: ObservedState,
-  draft: Exclude<StepDraft, { kind: 'patch' }>,
+  draft: Exclude<StepDraft, { kind: 'patch' | 'change' }>,
   rules: ClassificationRules,
 ): Step | null {
   if (draft.kind === 'call') {
@@ -164,7 +179,6 @@ function toStep(
     const checkFlag = inverse.kind === 'none' ? { isCheck: true as const } : {};
     return { describe, action: null, target, call, inverse, timeoutMs: CALL_TIMEOUT_MS, ...checkFlag };
   }
-  if (draft.kind === 'change') return null;
   const action = subject.actions.find((a) => a.name === draft.action);
   return (
     (action && {

@@ -1,4 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
+import { getChangeFacts } from '../src/changes/verify-step.js';
 import type { Agent } from '../src/domain/agents/agent.js';
 import type { PolicyDecision, PolicyDecisionKind, Step } from '../src/domain/approval/proposal.js';
 import { getPolicyActionName } from '../src/domain/approval/proposal.js';
@@ -104,7 +105,7 @@ export async function buildPolicyInput(
   const action = context.subject.actions.find((a) => a.name === request.step.action);
   const isUndo = request.phase === 'undoing';
   const { picture } = request.facts;
-  const { target } = request.step;
+  const { target, change } = request.step;
   // A rollback does not count as another run of the action.
   const runs = isUndo
     ? 0
@@ -126,6 +127,7 @@ export async function buildPolicyInput(
     // The precondition of a rollback is that the step's effect is present.
     precondition:
       checkPatchPrecondition(context, request) ?? action?.[isUndo ? 'isDone' : 'precondition'](picture, target) ?? null,
+    changeFacts: change && getChangeFacts(context, picture, request.step, change),
     recentActs: runs,
     askFirst: isUndo ? null : (action?.requiresApproval?.(picture, target, runs) ?? request.askFirst ?? null),
     now: instant(now()),

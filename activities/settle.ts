@@ -6,6 +6,7 @@ import { createJournal, formatJournalKey, type JournalEntry, type JournalKey } f
 import type { CheckVerdict } from '../src/subject/health-check.js';
 import type { QueryActivities, StepReconciliation } from '../workflows/activity-contract.js';
 import { getCancellationSignal } from './cancellation.js';
+import { checkChangeEffect } from './change-step.js';
 import { getCurrentRunId } from './run-id.js';
 import { getSubjectContext, type SubjectContext, type SubjectContexts } from './subject-context.js';
 
@@ -30,7 +31,7 @@ export function createSettleActivities(deps: SettleDeps): Pick<QueryActivities, 
         ? readHostJournal({ deps, room: subjectContext, key, look: journalMethod, host: plan.call.host })
         : interpretHttpEntry(await deps.httpJournal[journalMethod](key)));
       const done = await checkStepEffect(subjectContext, plan, { found, isUndo: attempt === 'undo' });
-      const { says, ...entry } = found;
+      const { says, isAccepted: _, ...entry } = found;
       return {
         journal: formatJournalKey(key),
         ...entry,
@@ -43,6 +44,8 @@ export function createSettleActivities(deps: SettleDeps): Pick<QueryActivities, 
 
 interface JournalResult extends Pick<StepReconciliation, 'entry' | 'exit'> {
   readonly says: string;
+  /** True if an HTTP request got a successful response. */
+  readonly isAccepted?: boolean;
 }
 
 interface HostJournalOptions {
@@ -77,6 +80,7 @@ function interpretHttpEntry(entry: HttpEntry): JournalResult {
   return {
     entry: 'finished',
     exit: null,
+    isAccepted: status !== null && status >= 200 && status < 300,
     says: `the request ended with ${status === null ? failure : `HTTP ${status}`}`,
   };
 }
@@ -87,12 +91,20 @@ interface EffectCheckOptions {
   readonly isUndo: boolean;
 }
 
-/** Checks whether a step took effect. The result is unknown for a call that is not a catalogue action. */
+/** Checks whether a step took effect. The result is unknown for a free-form call. */
 async function checkStepEffect(
   context: SubjectContext,
-  plan: Pick<Step, 'action' | 'target'>,
+  plan: Step,
   { found, isUndo }: EffectCheckOptions,
 ): Promise<CheckVerdict> {
+  if (plan.change) {
+    if (found.entry === 'running') return verdictFromExit(found);
+    const effect = await checkChangeEffect(context, plan, plan.change);
+    if (effect) return effect;
+    return found.isAccepted
+      ? { verdict: 'yes', reason: 'the service accepted the call' }
+      : { verdict: 'unknown', reason: 'only a response shows whether the call took effect' };
+  }
   const action = context.subject.actions.find((a) => a.name === plan.action);
   if (!action)
     return { verdict: 'unknown', reason: 'Medic cannot check the effect of a call that is not a predefined action' };

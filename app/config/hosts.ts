@@ -1,4 +1,4 @@
-import type { Host } from '../../src/host/host.js';
+import type { Host, HostControl } from '../../src/host/host.js';
 import { createLocalHost, type LocalHost } from '../../src/host/local.js';
 import { createSshHost } from '../../src/host/ssh.js';
 import { createSupervisedHost } from '../../src/host/supervised.js';
@@ -41,6 +41,13 @@ const superviseLocalHost = (from: LocalHost): Host =>
 /** Returns the hosts that have a transport, by name. */
 export function openHosts(hosts: readonly HostSettings[], env: TransportDeps['env']): ReadonlyMap<string, Host> {
   const path = env.PATH || '/usr/bin:/bin';
-  const transports = hosts.map((host) => [host.name, createHostTransport(host, { path, env })] as const);
-  return new Map(transports.flatMap(([name, way]) => (way ? [[name, way]] : [])));
+  const transports = hosts.map((host) => [host, createHostTransport(host, { path, env })] as const);
+  return new Map(
+    transports.flatMap(([host, way]) => (way ? [[host.name, { ...way, control: getControl(host) }]] : [])),
+  );
 }
+
+const getControl = ({ sudo, systemd, containers }: HostSettings): HostControl => ({
+  sudo,
+  manager: containers ?? (systemd === 'user' ? 'systemd-user' : 'systemd'),
+});

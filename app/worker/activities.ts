@@ -193,6 +193,7 @@ export function createMainActivities(deps: ActivityDeps): MainActivities {
       ...createPolicyActivities({
         ...policyDeps,
         subjectContexts,
+        journalDir,
         onPolicyDecision: metrics.recordPolicyDecision,
         secrets: deps.secrets,
       }),

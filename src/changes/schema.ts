@@ -10,13 +10,16 @@ const MAX_EDITS = 10;
 const line = z
   .string()
   .max(MAX_LINE_LENGTH)
-  .refine((value) => !/\p{Cc}/u.test(value), 'must be one line without control characters');
+  .refine((value) => !/[\p{Cc}\p{Cf}]/u.test(value), 'must be one line without control characters');
 
 const text = (maxLength: number) =>
   z
     .string()
     .max(maxLength)
-    .refine((value) => !/[^\P{Cc}\t\r\n]/u.test(value), 'must have no control characters except tabs and line breaks');
+    .refine(
+      (value) => !/[^\P{Cc}\t\r\n]|\p{Cf}/u.test(value),
+      'must have no control characters except tabs and line breaks',
+    );
 
 const isNormalPath = (value: string): boolean =>
   value === '/' || (/^(\/[^/]+)+$/.test(value) && !/\/\.\.?(\/|$)/.test(value));

@@ -1,19 +1,24 @@
 import { stringify } from 'yaml';
 import * as z from 'zod';
+import { ChangeSchema } from '../changes/schema.js';
 import type { Amendment } from '../domain/approval/amendment.js';
 import type { StepDraft } from '../domain/approval/proposal.js';
+import { describeChange } from '../domain/changes/describe.js';
+import type { PreparedChange } from '../domain/changes/prepared.js';
 import type { Call } from '../domain/diagnosis/query.js';
 import { parseYaml } from './yaml-file.js';
 import type { YamlText } from './yaml-source.js';
 
 const Text = z.string().min(1);
-const STEP_KIND_ERROR = 'must have either `action`, or `host` and `command`, or `api`, `method` and `path`';
+const STEP_KIND_ERROR =
+  'must have either `action`, or `host` and `command`, or `api`, `method` and `path`, or `change`';
 const MISSING_DESCRIBE_ERROR = 'needs a `describe` field, because the step is not a built-in action';
 
 const Step = z
   .strictObject({
     target: Text,
     action: Text.optional(),
+    change: ChangeSchema.optional(),
     describe: Text.optional(),
     host: Text.optional(),
     command: Text.optional(),
@@ -30,7 +35,7 @@ const Step = z
       context.addIssue({ code: 'custom', message, input: undefined, path: ['action'] });
     if (listExecutionMethods(step).length !== 1)
       context.addIssue({ code: 'custom', message: STEP_KIND_ERROR, input: step });
-    else if (step.action === undefined && step.describe === undefined)
+    else if ((step.action ?? step.change ?? step.describe) === undefined)
       context.addIssue({ code: 'custom', message: MISSING_DESCRIBE_ERROR, input: step });
     else if (step.action !== undefined && (step.describe ?? step.undo) !== undefined)
       reportIssue('names a built-in action, which has its own description and rollback: remove `describe` and `undo`');
@@ -56,14 +61,23 @@ export function parsePlan(text: YamlText): PlanInput {
   return { ...words, steps: steps.map(toDraft) };
 }
 
-/** Returns the execution methods (action, command or API call) that a step fully specifies. */
-function listExecutionMethods({ action, host, command, api, method, path }: Omit<StepInput, 'target'>): string[] {
-  const parts = [[action], [host, command], [api, method, path]];
+/** Returns the execution methods (action, change, command or API call) that a step fully specifies. */
+function listExecutionMethods({
+  action,
+  change,
+  host,
+  command,
+  api,
+  method,
+  path,
+}: Omit<StepInput, 'target'>): string[] {
+  const parts = [[action], [change?.kind], [host, command], [api, method, path]];
   return parts.flatMap((segments) => (segments.every((part) => part !== undefined) ? [String(segments[0])] : []));
 }
 
-function toDraft({ target, action, describe = '', undo, ...call }: StepInput): StepDraft {
+function toDraft({ target, action, change, describe = '', undo, ...call }: StepInput): StepDraft {
   if (action !== undefined) return { kind: 'action', action, target };
+  if (change !== undefined) return { kind: 'change', describe: describeChange(change, target), change, target };
   return { kind: 'call', describe, target, call: toCall(call), ...(undo ? { undo } : {}) };
 }
 
@@ -76,6 +90,7 @@ function toCall({ host, command, api = '', node, method = 'GET', path = '', body
 const HELP = `# Edit the steps and save. Policy evaluates the edited plan from scratch. If you change nothing, nothing is submitted.
 # Each step is one of:
 #   {action: NAME, target: NAME}                                      a built-in action
+#   {change: {kind: KIND, ...}, target: NAME}                         a typed change; see docs/changes.md
 #   {describe: TEXT, target: NAME, host: NAME, command: TEXT}         a command on a host
 #   {describe: TEXT, target: NAME, api: NAME, method: POST, path: /}  an HTTP request; body and node are optional
 # A command or an HTTP request can specify how to roll back: undo: TEXT
@@ -100,8 +115,16 @@ interface PlanStep {
   readonly action: string | null;
   readonly target: string;
   readonly call: Call;
+  readonly change?: PreparedChange;
 }
 
-function toEditableStep({ describe, action, target, call: { kind: _, ...call } }: PlanStep): Record<string, unknown> {
+function toEditableStep({
+  describe,
+  action,
+  target,
+  change,
+  call: { kind: _, ...call },
+}: PlanStep): Record<string, unknown> {
+  if (change) return { change: change.change, target };
   return action === null ? { describe, target, ...call } : { action, target };
 }

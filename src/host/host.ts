@@ -1,3 +1,5 @@
+import type { ServiceManager } from '../domain/changes/prepared.js';
+
 /** A place where commands run. Every transport implements this interface: local, dry-run, recorded, Docker and SSH. */
 export interface Host {
   readonly name: string;
@@ -8,6 +10,10 @@ export interface Host {
   readonly journalDir?: string;
   /** Set for another machine, where a started command keeps running if the connection is lost. */
   readonly isRemote?: true;
+  /** The same host, reached by a new login for each command. Omitted if the transport never shares a connection. */
+  readonly unshared?: Host;
+  /** How typed changes are made on the host. If omitted, they use systemd and no `sudo`. */
+  readonly control?: HostControl;
   /**
    * Runs one command line with `bash --noprofile --norc -c`, exactly as the policy parsed it. Never throws because of
    * the command: exit codes, signals, timeouts and a missing bash are all reported in the outcome.
@@ -15,6 +21,15 @@ export interface Host {
    * @param signal - Terminates the command's whole process group. The outcome is then `canceled`.
    */
   run(request: ShellRequest, signal?: AbortSignal): Promise<CommandOutcome>;
+}
+
+export interface HostControl {
+  readonly sudo: boolean;
+  readonly manager: ServiceManager;
+  /** For a lab, the only directories in which files may be changed. Symbolic links must be resolved. */
+  readonly confinedTo?: readonly string[];
+  /** For a lab, the directories that hold its nodes' data. */
+  readonly dataDirs?: readonly string[];
 }
 
 export interface ShellRequest {

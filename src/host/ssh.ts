@@ -29,15 +29,18 @@ const OPTIONS =
 export const JOURNAL_DIR = '.local/state/medic/journal';
 
 /** Runs commands on another machine through the local `ssh`, using the user's keys, jump hosts and known hosts. */
-export const createSshHost = ({ name, address, from, ...login }: SshHostOptions): Host =>
-  createSupervisedHost({
-    name,
-    journalDir: JOURNAL_DIR,
-    isRemote: true,
-    enter: `ssh ${OPTIONS}${formatLoginOptions(login)} -- ${quote(address)} bash --noprofile --norc`,
-    from,
-    explain: (output) => explainSshFailure(name, output),
-  });
+export function createSshHost({ name, address, from, ...login }: SshHostOptions): Host {
+  const create = (options: string) =>
+    createSupervisedHost({
+      name,
+      journalDir: JOURNAL_DIR,
+      isRemote: true,
+      enter: `ssh ${options}${formatLoginOptions(login)} -- ${quote(address)} bash --noprofile --norc`,
+      from,
+      explain: (output) => explainSshFailure(name, output),
+    });
+  return { ...create(OPTIONS), unshared: create(`${OPTIONS} -o ControlPath=none`) };
+}
 
 const formatLoginOptions = ({
   port,

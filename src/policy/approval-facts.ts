@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import type { ApprovalFact, ApprovalFacts, Inverse, Step } from '../domain/approval/proposal.js';
 import { toCanonicalJson } from '../domain/canonical.js';
 import { serializeCall } from '../domain/diagnosis/query.js';
@@ -42,6 +43,27 @@ export function buildApprovalFacts({
     ...(margin && !unreadable ? [createMarginFact(margin)] : []),
     createEqualityFact('precondition', precondition?.verdict ?? 'none'),
     createEqualityFact('command', serializeCall(step.call)),
+    createEqualityFact('undo', serializeRollback(step.inverse)),
+  ];
+}
+
+/**
+ * Returns the facts behind the decision on a typed change. Its long command is hashed, together with the prior state. A
+ * change that takes nothing out of service does not depend on the state of any process, so its approval stays valid while
+ * its target is in a crash loop.
+ */
+export function buildChangeFacts(input: ApprovalFactsInput): ApprovalFacts {
+  const { step, influence } = input;
+  const digest = createHash('sha256')
+    .update(toCanonicalJson([step.call, step.change]))
+    .digest('hex');
+  const context =
+    influence.takesAway.length > 0
+      ? buildApprovalFacts(input).filter(({ fact }) => !['precondition', 'command', 'undo'].includes(fact))
+      : [createEqualityFact('target', step.target)];
+  return [
+    ...context,
+    createEqualityFact('command', digest),
     createEqualityFact('undo', serializeRollback(step.inverse)),
   ];
 }

@@ -7,6 +7,7 @@ import {
   type PolicyDecisionKind,
   type Step,
 } from '../domain/approval/proposal.js';
+import type { PreparedChange } from '../domain/changes/prepared.js';
 import type { Cause } from '../domain/diagnosis/cause.js';
 import type { Call } from '../domain/diagnosis/query.js';
 import type { ErrorCode } from '../domain/errors.js';
@@ -14,9 +15,10 @@ import type { Instant, Target } from '../domain/ids.js';
 import type { Verdict } from '../domain/monitor/reading.js';
 import type { Phase } from '../domain/ticket/phases.js';
 import { prefixStepFacts } from '../domain/ticket/rest-of-plan.js';
-import { buildApprovalFacts, describeQuorumMargin } from './approval-facts.js';
+import { buildApprovalFacts, buildChangeFacts, describeQuorumMargin } from './approval-facts.js';
 import { decideApproval } from './approve.js';
 import { getBlastRadius } from './blast-radius.js';
+import { type ChangeFacts, classifyChange } from './changes/classify-change.js';
 import { type CommandClass, type Influence, UNKNOWN_MUTATION } from './classifier.js';
 import { type Classification, type ClassificationRules, classify } from './classify.js';
 import { describePart } from './display.js';
@@ -47,6 +49,8 @@ export interface StepPolicyInput {
    * catalogue action.
    */
   readonly precondition: { readonly verdict: Verdict; readonly reason: string } | null;
+  /** Required if the step is a typed change. */
+  readonly changeFacts?: ChangeFacts;
   /** Number of runs of this action on this target within its pre-approval window, across all tickets. */
   readonly recentActs: number;
   /** Reason that the action needs approval this time, even if the policy pre-approves it. */
@@ -77,6 +81,7 @@ export interface StepEvaluation {
  */
 export function evaluateStepPolicy(input: StepPolicyInput): StepEvaluation {
   if (input.step.patch) return evaluatePatchPolicy(input);
+  if (input.step.change) return evaluateChangePolicy(input, input.step.change);
   const found = resolveMemberAliases(classify(input.step.call, input.rules), input.quorum);
   const { call, target } = input.step;
   const influence = getBlastRadius(found, target, input.quorum, call.kind === 'shell' ? call.host : undefined);
@@ -104,6 +109,26 @@ function evaluatePatchPolicy(input: StepPolicyInput): StepEvaluation {
     basis: buildApprovalFacts({ ...input, influence: nothing }),
     commands: [],
     margin: '',
+    rate: null,
+  };
+}
+
+/**
+ * Makes the policy decision for a typed change. It always needs approval. The cluster state matters only if the change
+ * takes a member out of service.
+ */
+function evaluateChangePolicy(input: StepPolicyInput, change: PreparedChange): StepEvaluation {
+  const { refusal, influence } = classifyChange(input.step, change, { ...input, facts: input.changeFacts });
+  const isDisruptive = influence.takesAway.length > 0;
+  const ruling: PolicyDecision = (refusal && createDecision('forbidden', refusal.code, refusal.reason)) ??
+    checkPhase(input) ??
+    (isDisruptive ? checkStepQuorum({ ...UNKNOWN_MUTATION, influence }, influence, input) : null) ??
+    checkBlastRadius(influence, input) ?? { kind: 'needs-approval', reason: 'a typed change always needs approval' };
+  return {
+    ruling: applyObserveOnly(ruling, input),
+    basis: buildChangeFacts({ ...input, influence }),
+    commands: [],
+    margin: isDisruptive ? describeQuorumMargin(input.quorum, influence.takesAway) : '',
     rate: null,
   };
 }
@@ -145,7 +170,9 @@ function runChecks(found: Classification, influence: Influence, input: StepPolic
     checkPhase(input) ??
     checkRestrictedQuery(found.worst) ??
     checkPrecondition(found.worst, input) ??
-    (isRestorative(found.worst) ? null : checkStepQuorum(found.worst, influence, input)) ??
+    (isRestorative(found.worst) || affectsOnlyDownMembers(found.worst, input.quorum)
+      ? null
+      : checkStepQuorum(found.worst, influence, input)) ??
     checkBlastRadius(influence, input) ??
     decideApproval({ ...input, preApproval: findPreApproval(input), unreadable: getStateProblem(input) })
   );
@@ -198,15 +225,25 @@ const checkRestrictedQuery = (verdict: CommandClass): PolicyDecision | null =>
     : null;
 
 /**
- * Checks the action's precondition. A step that restores a dead or frozen process must have one, because only the
- * process status that the host reports shows that the step is safe.
+ * Checks the action's precondition. Without one, a step that restores a process is safe only if the host reports that
+ * the process is dead or frozen.
  */
-function checkPrecondition(verdict: CommandClass, { precondition: judged }: StepPolicyInput): PolicyDecision | null {
+function checkPrecondition(
+  verdict: CommandClass,
+  { precondition: judged, quorum }: StepPolicyInput,
+): PolicyDecision | null {
   const code = 'MEDIC_POLICY_PRECONDITION';
   if (judged?.verdict === 'no') return createDecision('forbidden', code, judged.reason);
   if (judged?.verdict === 'unknown') return createDecision('unproven', code, judged.reason);
-  if (judged || !isRestorative(verdict)) return null;
+  if (judged || !isRestorative(verdict) || affectsOnlyDownMembers(verdict, quorum)) return null;
   return createDecision('unproven', code, 'the host does not report the target as dead or frozen');
+}
+
+/** Checks whether a reversible command acts only on members that are already down, so that it takes nothing away. */
+function affectsOnlyDownMembers(verdict: CommandClass, { members }: QuorumState): boolean {
+  if (verdict.kind !== 'mutate' || !verdict.reversible || verdict.influence.unknown) return false;
+  const affected = [...verdict.influence.touches, ...verdict.influence.takesAway];
+  return affected.length > 0 && affected.every((target) => members.some(({ id, isDown }) => id === target && isDown));
 }
 
 const isRestorative = (verdict: CommandClass): boolean =>

@@ -34,6 +34,8 @@ export interface Member {
    * if it is healthy.
    */
   readonly impaired: string | null;
+  /** Set if the member's host reports that its process has exited or is frozen, whatever else is unknown. */
+  readonly isDown?: true;
   /** `false` if the member votes in no group, so that losing it cannot break a quorum. If omitted, it may vote. */
   readonly votes?: false;
 }

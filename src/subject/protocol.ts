@@ -3,6 +3,7 @@ import type { Target } from '../domain/ids.js';
 import type { CommandClassifier, HttpClassifier } from '../policy/classifier.js';
 import type { QuorumState } from '../policy/quorum-state.js';
 import type { Action } from './action.js';
+import type { ChangeSupport } from './capabilities/changes.js';
 import type { DefaultSettings } from './capabilities/default-settings.js';
 import type { Integrations } from './capabilities/integrations.js';
 import type { Investigation } from './capabilities/investigation.js';
@@ -24,6 +25,7 @@ export interface Subject<P>
     Investigation<P>,
     NodeListing<P>,
     PlaybookSupport<P>,
+    ChangeSupport<P>,
     Integrations,
     DefaultSettings,
     StatusReporting<P>,

@@ -4,6 +4,7 @@ import { listPlannedStop } from '../shared/processes/actions.js';
 import type { ProcessManager, Service } from '../shared/processes/manager.js';
 import { ACTIONS } from './actions.js';
 import { CAUSES } from './causes.js';
+import { REDIS_CHANGES } from './changes.js';
 import { REDIS_HEALTH_CHECKS } from './checks.js';
 import { TOOL_CLASSIFIERS } from './command-classifiers.js';
 import { REDIS_HTTP_CLASSIFIERS } from './http-classifiers.js';
@@ -40,6 +41,7 @@ export function createRedisSubject(name: string, manager: ProcessManager): Subje
     checks: REDIS_HEALTH_CHECKS,
     causes: CAUSES,
     actions: ACTIONS,
+    ...REDIS_CHANGES,
     commandClassifiers: [...manager.rows, ...TOOL_CLASSIFIERS],
     httpClassifiers: REDIS_HTTP_CLASSIFIERS,
     rules: RULES,

@@ -4,6 +4,7 @@ import { buildHostFaultClassifiers } from '../shared/host-diagnostics/classifier
 import type { ProcessManager, Service } from '../shared/processes/manager.js';
 import { ACTIONS } from './actions.js';
 import { CAUSES, UPSTREAM_CAUSES } from './causes.js';
+import { TIKV_CHANGES } from './changes.js';
 import { buildHealthChecks, type ClientData } from './checks.js';
 import { TOOL_CLASSIFIERS } from './command-classifiers.js';
 import { HTTP_CLASSIFIERS } from './http-classifiers.js';
@@ -68,6 +69,7 @@ export function createTikvSubject(deployment: TikvDeployment): Subject<TikvState
     causes: CAUSES,
     upstream: UPSTREAM_CAUSES,
     actions: ACTIONS,
+    ...TIKV_CHANGES,
     commandClassifiers: [...hostClassifiers, ...manager.rows, ...TOOL_CLASSIFIERS],
     httpClassifiers: HTTP_CLASSIFIERS,
     rules: RULES,

@@ -1,6 +1,6 @@
 import { ActivityFailure, CancellationScope, isCancellation, patched, sleep } from '@temporalio/workflow';
 import type { Step } from '../../src/domain/approval/proposal.js';
-import { describeCall } from '../../src/domain/diagnosis/query.js';
+import { describeStep } from '../../src/domain/changes/describe-step.js';
 import type { Lease } from '../../src/domain/dispatch/dispatcher.js';
 import type { Instant } from '../../src/domain/ids.js';
 import { escapeMarkdown, formatInlineCode } from '../../src/domain/text/markdown.js';
@@ -44,7 +44,7 @@ async function executeStep(
   lease: Lease,
 ): Promise<ActionOutcome | null> {
   const { proposal, basis, approvedBy, approvals } = permit;
-  const command = describeCall(step.call);
+  const command = describeStep(step);
   run.publishStatus(`${undoes ? 'rolling back' : 'running'}: ${command}`);
   try {
     return await createActionActivities(step.timeoutMs).act.executeWithOptions(
@@ -73,7 +73,7 @@ async function executeStep(
 type Outcome = Pick<Extract<TimelineEventData, { type: 'acted' }>, 'outcome' | 'exit' | 'journal' | 'reason'>;
 
 function recordOutcome(run: TicketRun, { permit, ref, step, undoes }: StepContext, outcome: Outcome): void {
-  const stepInfo = { proposal: permit.proposal.number, step: ref.step, command: describeCall(step.call) };
+  const stepInfo = { proposal: permit.proposal.number, step: ref.step, command: describeStep(step) };
   if (!undoes) return run.recordEvent({ type: 'acted', ...stepInfo, ...outcome });
   const outcomeText = `${outcome.outcome} (${outcome.reason})`;
   run.recordEvent({ type: 'undid', ...stepInfo, outcome: outcomeText, journal: outcome.journal });

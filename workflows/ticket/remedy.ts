@@ -1,7 +1,7 @@
 import type { AgentReport, Remedy } from '../../src/domain/agents/agent-report.js';
+import { describeStep } from '../../src/domain/changes/describe-step.js';
 import type { Cause } from '../../src/domain/diagnosis/cause.js';
 import { updateHypotheses } from '../../src/domain/diagnosis/hypotheses.js';
-import { describeCall } from '../../src/domain/diagnosis/query.js';
 import type { EvidenceId } from '../../src/domain/ids.js';
 import type { ExaminationResult, PlaybookMatch } from '../activity-contract.js';
 import { playbookActivities } from '../activity-options.js';
@@ -92,7 +92,7 @@ export function recordManualRemedy(run: TicketRun): void {
   const { pending } = run.ticket;
   if (!pending) return;
   const { steps, title } = pending.proposal;
-  const commandsText = steps.map(({ call }) => `\`${describeCall(call)}\``).join(', then ');
+  const commandsText = steps.map((step) => `\`${describeStep(step)}\``).join(', then ');
   const reason = pending.ruling?.reason ?? 'policy did not decide';
   dropProposal(run, { end: 'not-run', note: reason });
   recordRemedyOutcome(run, `Medic would run ${commandsText} to ${title}, but ${reason}`);

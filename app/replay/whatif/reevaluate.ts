@@ -55,6 +55,11 @@ export type ReevaluateResult =
 export async function reevaluateProposal(request: ReevaluateRequest, deps: ReevaluateDeps): Promise<ReevaluateResult> {
   const { recorded } = request;
   if (recorded?.ruling.code === SELF_POLICY_CODE) return { kind: 'judged', judgement: recorded, caveat: null };
+  if (request.input.drafts.some(({ kind }) => kind === 'change') && !recorded?.proposal.steps.length)
+    // A change that could not be built is refused under every policy.
+    return recorded
+      ? { kind: 'judged', judgement: recorded, caveat: null }
+      : { kind: 'cannot-tell', why: 'the archive does not record the state that the change would replace' };
   try {
     return await evaluateOnRecordedState(request, deps);
   } catch (error) {
@@ -94,7 +99,7 @@ const diffApprovalFacts = (a: ApprovalFacts, b: ApprovalFacts): string[] => [
  */
 const SELF_POLICY_CODE = 'MEDIC_POLICY_SELF';
 
-function runPolicyActivity({ input, at }: ReevaluateRequest, deps: ReevaluateDeps, context: SubjectContext) {
+function runPolicyActivity({ input, at, recorded }: ReevaluateRequest, deps: ReevaluateDeps, context: SubjectContext) {
   const now = () => at;
   const { judge } = createPolicyActivities({
     subjectContexts: new Map([[getTicketSubject(input.ticket), context]]),
@@ -109,6 +114,8 @@ function runPolicyActivity({ input, at }: ReevaluateRequest, deps: ReevaluateDep
     self: SELF_SCOPE,
     now,
     secrets: [],
+    journalDir: '',
+    prepareChanges: async () => new Map(recorded?.proposal.steps.entries()),
     onPolicyDecision: () => {},
   });
   return runInActivityContext('rejudge', () => judge(input));

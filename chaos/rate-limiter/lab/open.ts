@@ -9,6 +9,7 @@ import type { LimiterState } from '../../../subjects/rate-limiter/state.js';
 import { RATE_LIMITER } from '../../../subjects/rate-limiter/subject.js';
 import { createRedisObserver } from '../../../subjects/redis/observe/observer.js';
 import { observeLabHost } from '../../../subjects/shared/processes/observe-lab.js';
+import { getLabControl } from '../../lab-control.js';
 
 /**
  * Opens the rate limiter lab in a folder as a subject. The lab's clients act as the probe, because they know the rate
@@ -40,7 +41,7 @@ export function openLab(dir: string, { profile, now }: Pick<OpenDeps, 'profile' 
       clock: now,
       redis: createRedisObserver({ addresses, getNodeName, profile, clock: now, queryHosts }),
     }),
-    hosts: new Map([[host, createLocalHost({ name: host, path })]]),
+    hosts: new Map([[host, { ...createLocalHost({ name: host, path }), control: getLabControl(dir) }]]),
     source: {
       repository: join(dir, 'source'),
       on: host,

@@ -11,6 +11,7 @@ import { createTikvObserver } from '../../../subjects/tikv/observe/observer.js';
 import { startServiceProbe } from '../../../subjects/tikv/observe/probe.js';
 import { PROFILES } from '../../../subjects/tikv/profiles.js';
 import type { TikvState } from '../../../subjects/tikv/state.js';
+import { getLabControl } from '../../lab-control.js';
 
 /** Number of regions in the lab's initial layout. The probe has one key in each. */
 const REGION_COUNT = 24;
@@ -60,7 +61,7 @@ export function openLab(
         await observer.close();
       },
     },
-    hosts: new Map([[host, local]]),
+    hosts: new Map([[host, { ...local, control: getLabControl(dir) }]]),
     endpoints: () => buildEndpointMap(inventory),
     findNodeAt: (address) => findNodeByAddress(inventory, address),
   };

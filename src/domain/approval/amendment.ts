@@ -85,12 +85,16 @@ function findShapeError(amendment: unknown): string | null {
   if (steps.length > MAX_STEPS) return `a plan can have at most ${MAX_STEPS} steps, but this one has ${steps.length}`;
   if (JSON.stringify(steps).length > MAX_BYTES) return `the steps exceed ${MAX_BYTES} bytes`;
   const wrong = steps.findIndex((step) => !isStep(step));
-  return wrong < 0 ? null : `step ${wrong + 1} is neither {action, target} nor {describe, target, call}`;
+  return wrong < 0
+    ? null
+    : `step ${wrong + 1} is neither {action, target}, {describe, target, change} nor {describe, target, call}`;
 }
 
 function isStep(step: unknown): boolean {
   if (!isRecord(step) || !isText(step.target)) return false;
   if (step.kind === 'action') return isText(step.action);
+  // The policy decision validates the change itself.
+  if (step.kind === 'change') return isText(step.describe) && isRecord(step.change);
   return step.kind === 'call' && isText(step.describe) && isOptionalText(step.undo) && isCall(step.call);
 }
 

@@ -1,5 +1,6 @@
 import { toCanonicalJson } from '../canonical.js';
 import type { Change } from '../changes/change.js';
+import type { PreparedChange } from '../changes/prepared.js';
 import type { Probe } from '../diagnosis/probe.js';
 import type { Call } from '../diagnosis/query.js';
 import type { EvidenceId, HypothesisId, Instant, ProposalId, Target } from '../ids.js';
@@ -71,6 +72,8 @@ export interface Step {
   readonly isCheck?: true;
   /** Set if a person has to change code. `call` is the command for them to type, and Medic runs nothing. */
   readonly patch?: Patch;
+  /** Set for a typed change. `call` and `inverse` are derived from it. */
+  readonly change?: PreparedChange;
 }
 
 /** A numbered plan. The number is for display, and decisions must refer to the ID. */

@@ -1,4 +1,5 @@
 import type { ApprovalFact, ApprovalFacts, Proposal, Step, StepPolicyDecision } from '../approval/proposal.js';
+import { describeStep } from '../changes/describe-step.js';
 import { formatCause } from '../diagnosis/cause.js';
 import type { Evidence } from '../diagnosis/evidence.js';
 import { getConfidence } from '../diagnosis/hypotheses.js';
@@ -82,16 +83,17 @@ const formatRefutedHypothesis = ({ id, cause, against }: Hypothesis): string =>
   `${id} ${formatCause(cause)} (${against.join(' ')})`;
 
 function formatStepLines(step: Step, stepDecision: StepPolicyDecision | undefined): string[] {
-  const call = describeCall(step.call);
+  const call = describeStep(step);
   const commands = stepDecision?.commands ?? [];
   const isFlat = commands.length <= 1 && commands.every((command) => call.endsWith(command));
   return [
     call,
+    ...(step.change?.diff ?? []).map((line) => `    ${line}`),
     ...(isFlat ? [] : commands.map((command, i) => `  runs ${i + 1}. ${command}`)),
     ...(stepDecision ? [`  ${formatPolicyDecision(stepDecision.ruling)}`] : []),
     ...(stepDecision?.trial ? ['  dry-run output:', ...stepDecision.trial.map((line) => `    ${line}`)] : []),
     `  undo: ${describeRollback(step)}`,
-    ...(step.inverse.kind === 'restore' ? [`    ${describeCall(step.inverse.call)}`] : []),
+    ...(step.inverse.kind === 'restore' && !step.change?.site ? [`    ${describeCall(step.inverse.call)}`] : []),
   ];
 }
 

@@ -1,5 +1,6 @@
 import { formatReportLines } from '../agents/agent-report.js';
 import type { Proposal } from '../approval/proposal.js';
+import { describeStep } from '../changes/describe-step.js';
 import { formatCause } from '../diagnosis/cause.js';
 import type { Evidence } from '../diagnosis/evidence.js';
 import { formatRecalledKnowledge } from '../diagnosis/memory.js';
@@ -295,7 +296,10 @@ function describeProposal({
     lines: [
       by === undefined ? title : `${title} (by ${formatAuthor({ by, signed })})`,
       ...describeJustification(grounds).map(({ name, words }) => `${name}: ${words}`),
-      ...steps.map((step, i) => `step ${i + 1}: ${describeCall(step.call)} (undo: ${describeRollback(step)})`),
+      ...steps.flatMap((step, i) => [
+        `step ${i + 1}: ${describeStep(step)} (undo: ${describeRollback(step)})`,
+        ...(step.change?.diff ?? []).map((line) => `  ${line}`),
+      ]),
       `effect: ${effect}`,
       `risk: ${risk}`,
     ],

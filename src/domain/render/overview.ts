@@ -1,13 +1,13 @@
 import { formatReportSections } from '../agents/agent-report.js';
 import { describeRequiredApprovers } from '../approval/approval.js';
 import type { Step } from '../approval/proposal.js';
+import { describeStep } from '../changes/describe-step.js';
 import { formatCause } from '../diagnosis/cause.js';
 import type { Evidence } from '../diagnosis/evidence.js';
 import { getConfidence, getLeadingHypothesis } from '../diagnosis/hypotheses.js';
 import type { Hypothesis } from '../diagnosis/hypothesis.js';
 import { formatRecalledKnowledge } from '../diagnosis/memory.js';
 import { describeProbeGoal } from '../diagnosis/probe.js';
-import { describeCall } from '../diagnosis/query.js';
 import { isAboutRisk } from '../dispatch/cause-groups.js';
 import { CLUSTER, type Instant } from '../ids.js';
 import { formatViolationName, sortBySeverity } from '../monitor/violation.js';
@@ -167,7 +167,7 @@ function buildPlan({ pending, phase, violations }: Ticket): readonly Section[] {
   const isVerificationAhead = phase !== 'verifying' && checks !== '';
   return [
     [`Plan #${number}`, [`${title}${by === undefined ? '' : ` (by ${formatAuthor(proposal)})`}`]],
-    ...shown.map(({ call }, i): Section => [`  Step ${i + 1}`, [describeCall(call)]]),
+    ...shown.map((step, i): Section => [`  Step ${i + 1}`, [describeStep(step), ...(step.change?.diff ?? [])]]),
     ['  Then', steps.length > shown.length ? [formatCountWithNoun(steps.length - shown.length, 'more step')] : []],
     ['  Effect', [effect]],
     ['  Verify', isVerificationAhead ? [`${goal} and these checks pass: ${checks}`] : []],

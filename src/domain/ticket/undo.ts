@@ -35,7 +35,7 @@ const pickAuthorization = ({
 
 /** Builds the step that rolls back an applied step. */
 export const buildRollbackStep = (
-  { action, target, timeoutMs }: Step,
+  { action, target, timeoutMs, change }: Step,
   { describe, call }: Extract<Inverse, { kind: 'restore' }>,
 ): Step => ({
   describe,
@@ -44,6 +44,7 @@ export const buildRollbackStep = (
   call,
   timeoutMs,
   inverse: { kind: 'none', why: 'this step is itself a rollback to the previous state' },
+  ...(change && { change: { ...change, isRollback: true } }),
 });
 
 /** Returns the numbers of the plans that still have steps in effect to roll back. */

@@ -1,7 +1,7 @@
 import type { Target } from '../../../src/domain/ids.js';
 import type { Verdict } from '../../../src/domain/monitor/reading.js';
 import type { Group, Member, QuorumState } from '../../../src/policy/quorum-state.js';
-import { describeProcessStatus } from '../../shared/processes/status.js';
+import { describeProcessStatus, getDownFlag } from '../../shared/processes/status.js';
 import type { RedisState, Sentinel, Server } from '../state.js';
 import { getLastInfo, isResponding, isUnresponsive, listReplicaSets, listServersInSet } from './lookup.js';
 
@@ -56,6 +56,7 @@ const toQuorumMember = (node: Server | Sentinel): Member => ({
   aka: [node.address].filter((address) => address !== node.name),
   alive: isAlive(node),
   impaired: describeImpairment(node),
+  ...(!isResponding(node) && getDownFlag(node.witness)),
 });
 
 /**

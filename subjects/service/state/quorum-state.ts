@@ -1,6 +1,7 @@
 import type { ApprovalFact } from '../../../src/domain/approval/proposal.js';
 import type { Target } from '../../../src/domain/ids.js';
 import type { Member, QuorumState } from '../../../src/policy/quorum-state.js';
+import { getDownFlag } from '../../shared/processes/status.js';
 import type { ServiceNode, ServiceState } from '../state.js';
 import { findNode, getNodeHealth } from './nodes.js';
 
@@ -20,7 +21,14 @@ function toMember(state: ServiceState, node: ServiceNode): Member {
   const { isUp, problem } = getNodeHealth(state, node);
   const isAlone = state.nodes.every((other) => other === node || other.hostname !== hostname);
   const aliases = [...(address ? [address] : []), ...(isAlone ? [host, hostname] : [])];
-  return { id: name, aka: aliases.filter((alias) => !findNode(state, alias)), host, alive: isUp, impaired: problem };
+  return {
+    id: name,
+    aka: aliases.filter((alias) => !findNode(state, alias)),
+    host,
+    alive: isUp,
+    impaired: problem,
+    ...getDownFlag(node.process),
+  };
 }
 
 /**

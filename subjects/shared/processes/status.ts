@@ -1,4 +1,5 @@
 import type { Instant } from '../../../src/domain/ids.js';
+import type { Reading } from '../../../src/domain/monitor/reading.js';
 
 /**
  * A process's status as reported by its host's process manager. Plain data, because it is stored in the cluster state.
@@ -32,3 +33,7 @@ export function describeProcessStatus(status: ProcessStatus): string {
   if (state !== 'exited') return `${state} (pid ${pid ?? '-'})`;
   return `exited with code ${exitCode ?? '-'}, ${stoppedByRequest ? 'stopped by request' : 'not on request'}`;
 }
+
+/** Returns the quorum member's `isDown` flag for a process status. */
+export const getDownFlag = (status: Reading<ProcessStatus>): { readonly isDown?: true } =>
+  status.known && status.value.state !== 'running' ? { isDown: true } : {};

@@ -3,7 +3,7 @@ import type { Instant } from '../../../src/domain/ids.js';
 import type { Verdict } from '../../../src/domain/monitor/reading.js';
 import { formatPreciseAge } from '../../../src/domain/text/age.js';
 import type { Group, Member, QuorumState } from '../../../src/policy/quorum-state.js';
-import { describeProcessStatus } from '../../shared/processes/status.js';
+import { describeProcessStatus, getDownFlag } from '../../shared/processes/status.js';
 import type { PdMember, PlacedRegion, Store, TikvState } from '../state.js';
 import { isTiFlashStore } from './engine.js';
 import { describeReachability } from './format.js';
@@ -75,6 +75,7 @@ function storeToQuorumMember(state: TikvState, store: Store): Member {
     ...(store.pd.known && store.pd.value ? { aka: [`store-${store.pd.value.id}`] } : {}),
     alive: isStoreAlive(state, store, pdView),
     impaired: describeStoreImpairment(state, store, pdView),
+    ...getDownFlag(store.witness),
     ...(isTiFlashStore(store) ? { votes: false as const } : {}),
   };
 }
@@ -115,7 +116,12 @@ function isHeartbeatOverdue(state: TikvState, { silentMs }: Extract<PdStoreView,
 }
 
 function pdToQuorumMember(member: PdMember): Member {
-  return { id: member.name, alive: isPdAlive(member), impaired: describePdImpairment(member) };
+  return {
+    id: member.name,
+    alive: isPdAlive(member),
+    impaired: describePdImpairment(member),
+    ...getDownFlag(member.witness),
+  };
 }
 
 function isPdAlive({ reach, quorum, witness }: PdMember): Verdict {

@@ -38,9 +38,12 @@ describe('an amendment', () => {
     [amendment({ title: 'x'.repeat(201) }), 'the title must be text of at most 200 characters'],
     [
       amendment({ steps: [START, { kind: 'call', describe: 'd', target: 't', call: { kind: 'http', path: 'x' } }] }),
-      'step 2 is neither {action, target} nor {describe, target, call}',
+      'step 2 is neither {action, target}, {describe, target, change} nor {describe, target, call}',
     ],
-    [amendment({ steps: ['labctl ps'] }), 'step 1 is neither {action, target} nor {describe, target, call}'],
+    [
+      amendment({ steps: ['labctl ps'] }),
+      'step 1 is neither {action, target}, {describe, target, change} nor {describe, target, call}',
+    ],
   ])('is rejected with the reason: %#', (wrong, message) => {
     expect(validateAmendment(wrong)).toEqual({ code: 'MEDIC_AMEND_SHAPE', message });
   });

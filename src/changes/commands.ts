@@ -1,0 +1,113 @@
+import { dirname } from 'node:path/posix';
+import type { ChangedUnit, ChangeSite, HostChange } from '../domain/changes/prepared.js';
+import { isPathChange } from '../domain/changes/prepared.js';
+import type { ShellCall } from '../domain/diagnosis/query.js';
+import { quote, quoteIfNeeded } from '../host/quote.js';
+import { getEffectiveOperation } from '../policy/changes/disruption.js';
+import {
+  buildCreateDirectoryPart,
+  buildCreateFilePart,
+  buildEditPart,
+  MOVE_PART,
+  SYMLINK_PART,
+} from './scripts/files.js';
+import { buildScript, type ScriptPart } from './scripts/frame.js';
+import { buildMountPart } from './scripts/mounts.js';
+import { buildEntryPart, buildInterfacePart, buildSysctlPart } from './scripts/network.js';
+import { buildPathPart } from './scripts/paths.js';
+import { buildAttributePart, buildModePart, buildOwnerPart } from './scripts/permissions.js';
+import { buildLimitPart, buildManagerPart, buildUnitPart } from './scripts/units.js';
+
+/** Everything that a change's commands are derived from. */
+export interface HostChangeInput {
+  readonly change: HostChange;
+  readonly site: ChangeSite;
+  readonly before: string | null;
+}
+
+/**
+ * Builds the read-only command that reports the prior state.
+ *
+ * @param isDeferred - True if an earlier step produces that state, so that only paths and names can be resolved now.
+ */
+export const buildInspectCall = (input: HostChangeInput, isDeferred: boolean): ShellCall =>
+  buildCall(input, 'inspect', { deferred: isDeferred ? 'yes' : '' });
+
+/** Builds the command that saves the prior state and makes the change. */
+export function buildApplyCall(input: HostChangeInput): ShellCall {
+  const call = buildCall(input, 'apply');
+  // The login user creates the parent, so that it can hold the folders of changes with and without sudo.
+  return { ...call, command: `mkdir -p -m 700 ${quote(dirname(input.site.folder))} && ${call.command}` };
+}
+
+/** Builds the command that reports whether the change is in effect. If a rollback timer is running, it cancels it. */
+export const buildStatusCall = (input: HostChangeInput): ShellCall => buildCall(input, 'status');
+
+/** Builds the rollback, which runs the copy of the script that the change left on the host. */
+export const buildUndoCall = (input: HostChangeInput): ShellCall => ({
+  kind: 'shell',
+  host: input.site.host,
+  command: `${runsAsRoot(input) ? 'sudo -n ' : ''}bash ${quoteIfNeeded(`${input.site.folder}/run`)} undo`,
+});
+
+function buildCall(input: HostChangeInput, action: string, extra: ScriptPart['variables'] = {}): ShellCall {
+  const { change, site, before } = input;
+  const isStart = change.kind === 'control-unit' && getEffectiveOperation(change, site) === 'start';
+  const variables = {
+    folder: site.folder,
+    before: isStart ? '' : (before ?? ''),
+    follows: before === null && action === 'apply' ? 'yes' : '',
+    seconds: String(site.confirmSeconds ?? ''),
+    deferred: '',
+    ...extra,
+  };
+  const script = buildScript(
+    { variables, functions: '' },
+    ...(isPathChange(change) ? [buildPathPart(change, site)] : []),
+    ...(site.unit ? [buildManagerPart(site.unit, needsSudo(site, site.unit) && !runsAsRoot(input))] : []),
+    buildKindPart(change, site),
+  );
+  const command = `${runsAsRoot(input) ? 'sudo -n ' : ''}bash -c ${quote(script)} medic-change ${action}`;
+  return { kind: 'shell', host: site.host, command };
+}
+
+const needsSudo = ({ sudo }: ChangeSite, { manager }: ChangedUnit): boolean => sudo && manager !== 'systemd-user';
+
+/** A node's own unit is controlled with one `sudo` for each command, so that a narrow sudoers rule is enough. */
+function runsAsRoot({ change, site }: HostChangeInput): boolean {
+  if (change.kind !== 'control-unit' || !site.unit) return site.sudo && site.unit?.manager !== 'systemd-user';
+  return needsSudo(site, site.unit) && site.unit.member === null;
+}
+
+function buildKindPart(change: HostChange, site: ChangeSite): ScriptPart {
+  switch (change.kind) {
+    case 'edit-file':
+      return buildEditPart(change);
+    case 'create-file':
+      return buildCreateFilePart(change);
+    case 'create-directory':
+      return buildCreateDirectoryPart(change);
+    case 'move':
+      return MOVE_PART;
+    case 'set-symlink':
+      return SYMLINK_PART;
+    case 'set-owner':
+      return buildOwnerPart(change);
+    case 'set-mode':
+      return buildModePart(change);
+    case 'set-attribute':
+      return buildAttributePart(change);
+    case 'mount':
+      return buildMountPart(change);
+    case 'control-unit':
+      return buildUnitPart(getEffectiveOperation(change, site), site);
+    case 'set-process-limit':
+      return buildLimitPart(change);
+    case 'network':
+      return buildEntryPart(change);
+    case 'set-interface':
+      return buildInterfacePart(change);
+    case 'set-sysctl':
+      return buildSysctlPart(change);
+  }
+}

@@ -1,0 +1,82 @@
+import type { TextEdit } from '../domain/changes/change.js';
+import { getEffectiveOperation, isAcceptRule } from '../policy/changes/disruption.js';
+import type { HostChangeInput } from './commands.js';
+import type { Inspection } from './inspect.js';
+import { padMode } from './scripts/files.js';
+
+/**
+ * Builds the lines that show the approver what a change on a host does. The text of a file comes only from the change
+ * itself, never from the host.
+ */
+export function buildDiff(input: HostChangeInput, inspection: Inspection): readonly string[] {
+  const { change, site } = input;
+  const isRedirected = 'path' in change && site.realPath !== change.path;
+  return [
+    ...(isRedirected ? [`the path leads to ${site.realPath}`] : []),
+    ...listChangedLines(input, inspection),
+    ...(site.confirmSeconds
+      ? [`the host rolls this back after ${site.confirmSeconds} s unless Medic can log in again`]
+      : []),
+  ];
+}
+
+/** Returns the state that a change produces, as the host would report it. Returns `null` if that is not one value. */
+export function getWantedState({ change }: Pick<HostChangeInput, 'change'>): string | null {
+  switch (change.kind) {
+    case 'set-symlink':
+      return change.to;
+    case 'set-owner':
+      return change.owner;
+    case 'set-mode':
+      return padMode(change.mode);
+    case 'set-attribute':
+      return change.on ? 'set' : 'clear';
+    case 'set-process-limit':
+    case 'set-interface':
+      return change.value;
+    case 'set-sysctl':
+      return `= ${change.value}`;
+    default:
+      return null;
+  }
+}
+
+function listChangedLines(input: HostChangeInput, { lines, entry }: Inspection): readonly string[] {
+  const { change, site, before } = input;
+  const prior = before ?? 'as the earlier steps leave it';
+  switch (change.kind) {
+    case 'edit-file':
+      return change.edits.flatMap((edit, index) => formatEdit(edit, lines.get(index)));
+    case 'create-file':
+      return prefixLines('+', change.content.replace(/\n$/, ''));
+    case 'create-directory':
+      return [];
+    case 'move':
+      return change.to === undefined ? [`it is kept as ${site.folder}/kept`] : [];
+    case 'control-unit': {
+      const isOnlyStarted = change.operation !== getEffectiveOperation(change, site);
+      const state = /start|stop/.test(change.operation) ? site.unit?.status : prior;
+      return [`${site.unit?.name} is ${state}${isOnlyStarted ? ', so it is only started' : ''}`];
+    }
+    case 'network': {
+      if (change.operation === 'delete') return [`- ${entry ?? change.entry}`];
+      const isFirewall = change.table === 'iptables' || change.table === 'nftables';
+      return [
+        `+ ${change.entry}${isFirewall ? ` (${isAcceptRule(change.entry) ? 'first' : 'last'} in its chain)` : ''}`,
+      ];
+    }
+    case 'mount':
+      return [`now: ${prior}`];
+    default:
+      return [[prior, getWantedState(input)].map((value) => value?.replace(/^= /, '')).join(' → ')];
+  }
+}
+
+const formatEdit = (edit: TextEdit, line: string | undefined): readonly string[] => [
+  ...(edit.old === '' ? ['at the end:'] : line === undefined ? [] : [`line ${line}:`]),
+  ...prefixLines('-', edit.old),
+  ...prefixLines('+', edit.new),
+];
+
+const prefixLines = (sign: string, text: string): readonly string[] =>
+  text === '' ? [] : text.split('\n').map((line) => `${sign} ${line}`);

@@ -1,0 +1,81 @@
+import type { ChangedUnit } from '../domain/changes/prepared.js';
+import { explainMissingExitCode, runAndCollect } from '../host/collect.js';
+import type { Host } from '../host/host.js';
+import { buildInspectCall, buildStatusCall, type HostChangeInput } from './commands.js';
+
+/** What a host reports about a change before it is made. A field is missing if the report ended before it. */
+export interface Inspection {
+  readonly journal?: string;
+  readonly realPath?: string;
+  readonly realTo?: string;
+  /** The data directories and the targets of links in them, with symbolic links resolved. */
+  readonly dataDirs: readonly string[];
+  /** The unit's primary name, if the change used an alias. */
+  readonly unit?: string;
+  readonly status?: ChangedUnit['status'];
+  readonly state?: string;
+  /** The network entry to delete, as the host lists it. */
+  readonly entry?: string;
+  /** The line at which each edit starts, by the edit's index. */
+  readonly lines: ReadonlyMap<number, string>;
+  /** The reason why the change cannot be made, or `null` if it can. */
+  readonly problem: string | null;
+}
+
+const INSPECT_TIMEOUT_MS = 20_000;
+const STATUS_TIMEOUT_MS = 8_000;
+const MAX_OUTPUT_BYTES = 64 * 1024;
+const MAX_PROBLEM_LENGTH = 600;
+const STATUSES = ['running', 'failing', 'stopped'] as const;
+
+/** Reads the state that a change would replace. It changes nothing on the host. */
+export async function inspectChange(
+  host: Host,
+  { input, isDeferred }: { readonly input: HostChangeInput; readonly isDeferred: boolean },
+  signal?: AbortSignal,
+): Promise<Inspection> {
+  const { command } = buildInspectCall(input, isDeferred);
+  const { all, first, problem } = await runReport(host, { command, timeoutMs: INSPECT_TIMEOUT_MS }, signal);
+  return {
+    journal: first('journal'),
+    realPath: first('path'),
+    realTo: first('to'),
+    dataDirs: all('data'),
+    unit: first('unit'),
+    status: STATUSES.find((status) => status === first('status')),
+    state: first('state'),
+    entry: first('entry'),
+    lines: new Map(all('line').map((pair) => [Number.parseInt(pair, 10), pair.slice(pair.indexOf(' ') + 1)])),
+    problem,
+  };
+}
+
+/**
+ * How much of a change is in effect. `partial` means that its command was interrupted, `pending` that its rollback timer
+ * is still running, and `stuck` that the timer failed to roll it back.
+ */
+export type Effect = (typeof EFFECTS)[number] | 'unknown';
+const EFFECTS = ['applied', 'absent', 'partial', 'pending', 'stuck'] as const;
+
+/** Asks the host whether a change is in effect. A change with a rollback timer is confirmed, over a new connection. */
+export async function readEffect(
+  host: Host,
+  input: HostChangeInput,
+  signal?: AbortSignal,
+): Promise<{ readonly effect: Effect; readonly problem: string | null }> {
+  const route = input.site.confirmSeconds ? (host.unshared ?? host) : host;
+  const { command } = buildStatusCall(input);
+  const { first, problem } = await runReport(route, { command, timeoutMs: STATUS_TIMEOUT_MS }, signal);
+  return { effect: EFFECTS.find((effect) => effect === first('effect')) ?? 'unknown', problem };
+}
+
+async function runReport(host: Host, request: { command: string; timeoutMs: number }, signal?: AbortSignal) {
+  const { outcome, output } = await runAndCollect(host, { ...request, maxBytes: MAX_OUTPUT_BYTES }, signal);
+  const lines = output.trimEnd().split('\n');
+  const all = (name: string, separator = '=') =>
+    lines.filter((line) => line.startsWith(name + separator)).map((line) => line.slice((name + separator).length));
+  const messages = [...all('error', ': '), ...lines.filter((line) => !/^(\w+=|error: )/.test(line)).slice(-1)];
+  const failure = outcome.exitCode === 0 ? null : messages.join('; ') || `exit ${outcome.exitCode}`;
+  const problem = explainMissingExitCode(outcome) ?? (outcome.bytes > MAX_OUTPUT_BYTES ? 'too much output' : failure);
+  return { all, first: (name: string) => all(name)[0], problem: problem?.slice(0, MAX_PROBLEM_LENGTH) ?? null };
+}

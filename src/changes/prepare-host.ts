@@ -1,0 +1,107 @@
+import { basename } from 'node:path/posix';
+import type { Step } from '../domain/approval/proposal.js';
+import { type ChangedUnit, type ChangeSite, type HostChange, isPathChange } from '../domain/changes/prepared.js';
+import type { Target } from '../domain/ids.js';
+import type { Host } from '../host/host.js';
+import { canCutOffHost } from '../policy/changes/disruption.js';
+import { checkHostChange } from '../policy/changes/guard.js';
+import { type Refusal, reject } from '../policy/changes/refusal.js';
+import type { SelfScope } from '../policy/classifiers/self.js';
+import type { HostChangeInput } from './commands.js';
+import { dependsOn, predictStatus } from './dependencies.js';
+import { buildDiff, getWantedState } from './diff.js';
+import { type Inspection, inspectChange } from './inspect.js';
+import { buildHostStep } from './step.js';
+
+/** Time that Medic has to log in again after a change that could cut off the host. */
+const CONFIRM_SECONDS = 30;
+
+export interface HostChangeRequest {
+  readonly change: HostChange;
+  readonly target: Target;
+  readonly host: Host;
+  /** The nodes on the host, with the names of their units, containers or lab processes. */
+  readonly units: ReadonlyMap<Target, string>;
+  readonly data: Pick<ChangeSite, 'dataDirs' | 'hasUnknownData'>;
+  /** The folder on the host for this step's prior state. */
+  readonly folder: string;
+  /** The plan's earlier changes on the same host. */
+  readonly earlier: readonly HostChangeInput[];
+  readonly self: SelfScope;
+  /** @default 30 */
+  readonly confirmSeconds?: number;
+}
+
+/** Reads the prior state from the host and builds the step. A forbidden path is refused before the host reads it. */
+export async function prepareHostChange(request: HostChangeRequest, signal?: AbortSignal): Promise<Step | Refusal> {
+  const { change, target, host, data, folder, earlier, self } = request;
+  const limits = { self, confinedTo: host.control?.confinedTo };
+  const unit = findUnit(request, change.kind === 'control-unit' ? change.unit : undefined);
+  if (change.kind === 'set-process-limit' && !unit) return reject(`the unit of ${target} is not known`);
+  const draft: ChangeSite = {
+    host: host.name,
+    sudo: host.control?.sudo ?? false,
+    folder,
+    ...data,
+    ...(unit && { unit }),
+  };
+  const early = checkHostChange(change, draft, limits);
+  if (early) return early;
+
+  const follows = (site: ChangeSite) => earlier.some((other) => dependsOn({ change, site }, other));
+  const inspect = (isDeferred: boolean) =>
+    inspectChange(host, { input: { change, site: draft, before: null }, isDeferred }, signal);
+  let inspection = await inspect(follows(draft));
+  const site = completeSite(draft, inspection, request);
+  const refusal = checkHostChange(change, site, limits);
+  if (refusal) return refusal;
+  // A link or an alias may reveal that the step depends on an earlier one after all.
+  if (follows(site) && !follows(draft)) inspection = await inspect(true);
+
+  const input = { change, site, before: follows(site) || follows(draft) ? null : (inspection.state ?? '') };
+  const problem = inspection.problem ?? findProblem(input);
+  return problem === null ? buildHostStep(input, target, buildDiff(input, inspection)) : reject(problem);
+}
+
+function findProblem(input: HostChangeInput): string | null {
+  const { change, site, before } = input;
+  if (before === '' || (change.kind === 'control-unit' && !site.unit?.status))
+    return 'the current state cannot be read';
+  return before !== null && before === getWantedState(input) ? 'it already has that value: leave this step out' : null;
+}
+
+const withSuffix = (name: string): string =>
+  /\.(service|socket|timer|path|target|mount|automount|swap|slice|scope|device)$/.test(name) ? name : `${name}.service`;
+
+/** Finds the unit that a change acts on, and the node that it runs. Without a name, it is the target's own unit. */
+function findUnit({ change, target, host, units }: HostChangeRequest, named?: string): ChangedUnit | undefined {
+  if (change.kind !== 'control-unit' && change.kind !== 'set-process-limit') return undefined;
+  const manager = host.control?.manager ?? 'systemd';
+  const isSystemd = manager.startsWith('systemd');
+  const [member, name] =
+    [...units].find(([node, unit]) =>
+      named === undefined ? node === target : withSuffix(unit) === withSuffix(named),
+    ) ?? [];
+  if (member !== undefined && name !== undefined) return { name: isSystemd ? withSuffix(name) : name, manager, member };
+  if (named === undefined) return undefined;
+  return { name: withSuffix(named), manager: isSystemd ? manager : 'systemd', member: null };
+}
+
+function completeSite(draft: ChangeSite, inspection: Inspection, request: HostChangeRequest): ChangeSite {
+  const { change, earlier, confirmSeconds = CONFIRM_SECONDS } = request;
+  const { journal, realPath, realTo } = inspection;
+  const named = draft.unit?.member === null && inspection.unit ? findUnit(request, inspection.unit) : draft.unit;
+  const status = predictStatus({ ...draft, unit: named }, earlier) ?? inspection.status;
+  const isRestart = change.kind === 'control-unit' && change.operation === 'restart' && status === 'running';
+  const activates = earlier.filter((other) => isPathChange(other.change)).map(({ site }) => basename(site.folder));
+  const site: ChangeSite = {
+    ...draft,
+    dataDirs: [...new Set([...draft.dataDirs, ...inspection.dataDirs])].sort(),
+    ...(journal && { journal }),
+    ...(realPath && { realPath }),
+    ...(realTo && { realTo }),
+    ...(named && { unit: { ...named, ...(status && { status }) } }),
+    ...(isRestart && activates.length > 0 && { activates }),
+  };
+  return canCutOffHost(change, site) ? { ...site, confirmSeconds } : site;
+}

@@ -1,0 +1,103 @@
+import { createHash } from 'node:crypto';
+import type { Step, StepDraft } from '../domain/approval/proposal.js';
+import { toCanonicalJson } from '../domain/canonical.js';
+import { describeChange } from '../domain/changes/describe.js';
+import { type ChangeSite, isPathChange, isServiceChange } from '../domain/changes/prepared.js';
+import { maskSecrets } from '../domain/text/clean.js';
+import { MASK } from '../domain/text/redact.js';
+import { type Refusal, reject } from '../policy/changes/refusal.js';
+import type { SelfScope } from '../policy/classifiers/self.js';
+import type { OpenSubject } from '../subject/type.js';
+import { findDataDirs } from './data-dirs.js';
+import { listPlacements } from './placement.js';
+import { prepareHostChange } from './prepare-host.js';
+import { ChangeSchema } from './schema.js';
+import { prepareServiceChange } from './service-changes.js';
+import { getHostInput } from './step.js';
+
+/** Maximum size of a step's command. It is quoted once more for the journal, and Linux limits an argument to 128 KiB. */
+const MAX_COMMAND_BYTES = 32 * 1024;
+
+export interface PrepareOptions {
+  readonly open: Pick<OpenSubject, 'subject' | 'observer' | 'hosts'>;
+  readonly state: unknown;
+  /** Identifies the plan. Its steps' folders on the hosts are named after it. */
+  readonly planId: string;
+  /** The journal directory for hosts that have none of their own. */
+  readonly journalDir: string;
+  readonly self: SelfScope;
+  readonly secrets: readonly string[];
+  readonly signal?: AbortSignal;
+}
+
+type ChangeDraft = Extract<StepDraft, { kind: 'change' }>;
+type DataDirs = Pick<ChangeSite, 'dataDirs' | 'hasUnknownData'>;
+
+/** Builds the steps for a plan's typed changes, by their index in the plan. Returns the first refusal if there is one. */
+export async function prepareChanges(
+  drafts: readonly StepDraft[],
+  options: PrepareOptions,
+): Promise<ReadonlyMap<number, Step> | Refusal> {
+  const steps = new Map<number, Step>();
+  const dataByHost = new Map<string, DataDirs>();
+  for (const [index, draft] of drafts.entries()) {
+    if (draft.kind !== 'change') continue;
+    const parsed = ChangeSchema.safeParse(draft.change);
+    if (!parsed.success) {
+      const issues = parsed.error.issues.map(({ path, message }) => `${path.join('.')}: ${message}`);
+      return reject(`step ${index + 1} is not a valid change: ${issues.join('; ')}`);
+    }
+    const built = await prepareChange(draft, { index, earlier: [...steps.values()], dataByHost }, options);
+    const result = 'code' in built ? built : (checkStep(built, options.secrets) ?? built);
+    if ('code' in result)
+      return {
+        ...result,
+        reason: `step ${index + 1} (${describeChange(draft.change, draft.target)}): ${result.reason}`,
+      };
+    steps.set(index, result);
+  }
+  return steps;
+}
+
+async function prepareChange(
+  { change, target }: ChangeDraft,
+  { index, earlier, dataByHost }: { index: number; earlier: readonly Step[]; dataByHost: Map<string, DataDirs> },
+  { open, state, planId, journalDir, self, signal }: PrepareOptions,
+): Promise<Step | Refusal> {
+  if (isServiceChange(change)) return prepareServiceChange(change, { ...open, state, target }, signal);
+  const placements = listPlacements(open, state);
+  const host = placements.find(({ node }) => node === target)?.host;
+  if (!host) {
+    const nodes = placements.map(({ node }) => node).slice(0, 20);
+    return reject(`the target must be a node whose host Medic can access: ${nodes.join(', ') || 'there is none'}`);
+  }
+  const here = placements.filter((placement) => placement.host === host);
+  if (isPathChange(change) && !dataByHost.has(host.name))
+    dataByHost.set(host.name, await findDataDirs(open, here, signal));
+  const id = createHash('sha256').update(`${planId} ${index}`).digest('hex').slice(0, 12);
+  return prepareHostChange(
+    {
+      change,
+      target,
+      host,
+      self,
+      units: new Map(here.flatMap(({ node, unit }) => (unit === undefined ? [] : [[node, unit]]))),
+      data: (isPathChange(change) && dataByHost.get(host.name)) || { dataDirs: [], hasUnknownData: false },
+      folder: `${host.journalDir ?? journalDir}/changes/${id}`,
+      earlier: earlier
+        .flatMap((step) => (step.change && getHostInput(step.change)) ?? [])
+        .filter(({ site }) => site.host === host.name),
+    },
+    signal,
+  );
+}
+
+/** Refuses a step that could not pass through the workflow's history or reach the host unaltered. */
+function checkStep(step: Step, secrets: readonly string[]): Refusal | null {
+  const text = toCanonicalJson(step);
+  if (text.includes(MASK) || toCanonicalJson(maskSecrets(step, { known: secrets })) !== text)
+    return reject('the change contains a secret or redacted text, which Medic does not store: leave those lines out');
+  return step.call.kind === 'shell' && Buffer.byteLength(step.call.command) > MAX_COMMAND_BYTES
+    ? reject('the change is too large: split it into several steps')
+    : null;
+}

@@ -1,0 +1,129 @@
+import type { Change } from '../../domain/changes/change.js';
+import { bash, type ScriptPart } from './frame.js';
+
+type Of<Kind extends Change['kind']> = Extract<Change, { readonly kind: Kind }>;
+
+/** Formats a mode with four digits, as `stat` reports it here. */
+export const padMode = (mode: string): string => mode.padStart(4, '0');
+
+/* A new file is completed in Medic's private folder, moved next to its destination, and then renamed into place. */
+const CONTENT_FUNCTIONS = bash`
+state() {
+  if [ -f "$name" ] && [ ! -L "$name" ]; then sum=$(sha256sum < "$name") && echo "checksum #{sum:0:16}"
+  elif exists "$name"; then echo other; else echo absent; fi
+}
+install_new() {
+  staged=./.medic-#{dir##*/}
+  mv -T "$dir/new" "$staged" && { sync "$staged" 2> /dev/null; mv -T "$1" "$staged" "$name"; } && [ ! -e "$staged" ] ||
+    { rm -f "$staged"; false; }
+}
+`;
+
+export const buildEditPart = ({ edits }: Of<'edit-file'>): ScriptPart => ({
+  variables: { olds: edits.map((edit) => edit.old), news: edits.map((edit) => edit.new) },
+  functions: `${CONTENT_FUNCTIONS}\n${bash`
+check() {
+  must_exist; [ -f "$name" ] && [ -r "$name" ] || fail "$real is not a file that Medic can read"
+  [ "$(stat -c %s "$name")" -le 1048576 ] || fail "$real is larger than 1 MiB"
+  [ "$(stat -c %h "$name")" = 1 ] || fail "$real has several hard links, which an edit would separate"
+  [ "$(tr -dc '\000' < "$name" | wc -c)" = 0 ] || fail "$real is not a text file"
+  mapfile -t lines < "$name"; replaced=(); added=
+  for i in "#{!olds[@]}"; do
+    if [ -z "#{olds[i]}" ]; then added+=#{news[i]}$'\n'; continue; fi
+    mapfile -t old < <(printf '%s\n' "#{olds[i]}"); count=0
+    for ((n = 0; n + #{#old[@]} <= #{#lines[@]}; n++)); do
+      for k in "#{!old[@]}"; do [ "#{lines[n + k]}" = "#{old[k]}" ] || continue 2; done
+      count=$((count + 1)); at=$n
+    done
+    [ $count != 0 ] || fail "the old text of edit $((i + 1)) is not in $real: copy whole lines exactly, with their indentation"
+    [ $count = 1 ] || fail "the old text of edit $((i + 1)) occurs $count times in $real: add a neighbouring line to both texts"
+    for k in "#{!old[@]}"; do
+      [ -z "#{replaced[at + k]+set}" ] || fail "edit $((i + 1)) overlaps another edit: merge them"
+      replaced[at + k]=
+    done
+    replaced[at]=#{news[i]:+#{news[i]}$'\n'}; report line "$i $((at + 1))"
+  done
+}
+render() {
+  text=
+  for n in "#{!lines[@]}"; do text+=#{replaced[n]-#{lines[n]}$'\n'}; done
+  [ -n "$added" ] || [ -z "$(tail -c 1 "$name")" ] || text=#{text%$'\n'}
+  printf %s "$text$added"
+}
+write() {
+  rm -f "$dir/new"; cp -a "$name" "$dir/new" && [ ! -L "$dir/new" ] && chmod u+w "$dir/new" && cat > "$dir/new" &&
+    chmod --reference="$name" "$dir/new" || return
+  [ "$(stat -c %u:%g "$name")" = "$(stat -c %u:%g "$dir/new")" ] || fail "the owner of $real cannot be kept without sudo"
+}
+save() { cp -a "$name" "$dir/prior"; }
+apply() { render | write && install_new -f; }
+undo() { write < "$dir/prior" && touch -r "$dir/prior" "$dir/new" && install_new -f && reload_units; }
+`}`,
+});
+
+export const buildCreateFilePart = ({ content, owner, mode }: Of<'create-file'>): ScriptPart => ({
+  variables: { content, owner, mode: padMode(mode) },
+  functions: `${CONTENT_FUNCTIONS}\n${bash`
+check() { must_be_absent; must_know_owner; }
+apply() { printf %s "$content" > "$dir/new" && chown "$owner" "$dir/new" && chmod "$mode" "$dir/new" && install_new -n; }
+undo() { { [ -s "$dir/after" ] || cmp -s "$name" <(printf %s "$content"); } && rm -f "$name" && reload_units; }
+`}`,
+});
+
+export const buildCreateDirectoryPart = ({ owner, mode }: Of<'create-directory'>): ScriptPart => ({
+  variables: { owner, mode: padMode(mode) },
+  functions: bash`
+state() { if exists "$name"; then stat -c %F "$name"; else echo absent; fi; }
+check() { must_be_absent; must_know_owner; }
+apply() { mkdir "$name" && cd -P "$name" && [ "$PWD" = "$real" ] && chown "$owner" . && chmod "0$mode" .; }
+undo() { rmdir "$name"; }
+`,
+});
+
+/*
+ * A move with a destination must be a rename, which is atomic. Setting something aside may copy it to the file system of
+ * Medic's folder, because that is how a full volume gains space.
+ */
+export const MOVE_PART: ScriptPart = {
+  variables: {},
+  functions: bash`
+kind() { if [ -L "$1" ]; then echo link; elif [ -d "$1" ]; then echo directory; elif [ -e "$1" ]; then echo file; else echo absent; fi; }
+state() { echo "$(kind "$name"), destination $(kind "#{judged_to:-#{real_to:-$dir/kept}}")"; }
+check() {
+  must_exist; must_have_no_logins; ! mountpoint -q "$name" 2> /dev/null || [ -L "$name" ] || fail "$real is a mount point"
+  if [ -n "$to" ]; then
+    ! exists "$real_to" || fail "$real_to already exists, and a move never replaces anything: set it aside in an earlier step"
+    [ -d "#{real_to%/*}/" ] || fail "the directory #{real_to%/*}/ does not exist: create it in an earlier step"
+    [ "$(stat -c %d .)" = "$(stat -c %d "#{real_to%/*}/")" ] || fail "$real_to is on another file system: omit the destination to set it aside"
+    for one in "#{data[@]}"; do
+      [[ $one/ != "$real_to"/* ]] || [ "$(kind "$name")" = directory ] || fail "only a directory may take the place of $one"
+    done
+  else
+    home=$dir; until [ -d "$home/" ]; do home=#{home%/*}; done
+    [ "$(stat -c %d .)" = "$(stat -c %d "$home/")" ] ||
+      (( $(du -sk "$name" | cut -f 1) * 2 < $(stat -f -c '%a * %S / 1024' "$home/") )) ||
+      fail "$real would take more than half of the free space in $home, where Medic keeps it"
+  fi
+}
+rename() { mv -nT -- "$1" "$2" && ! exists "$1"; }
+apply() { rename "$name" "#{judged_to:-$dir/kept}"; }
+undo() {
+  if [ -z "$to" ] && exists "$name"; then cp -anT "$dir/kept" "$name"; return; fi
+  [ -z "$to" ] || [ "$real_to" = "$judged_to" ] || fail "$to now leads elsewhere"
+  rename "#{judged_to:-$dir/kept}" "$name" && reload_units
+}
+`,
+};
+
+export const SYMLINK_PART: ScriptPart = {
+  variables: {},
+  functions: bash`
+resolve_to() { case $to in /*) resolve "$to" yes ;; *) resolve "#{real%/*}/$to" yes ;; esac; }
+state() { if [ -L "$name" ]; then readlink "$name" | tr -d '\000-\037'; echo; elif exists "$name"; then echo other; else echo absent; fi; }
+check() { [ -L "$name" ] || ! exists "$name" || fail "$real is not a symbolic link: set it aside in an earlier step"; }
+save() { [ ! -L "$name" ] || cp -a "$name" "$dir/prior"; }
+swap() { mv -fT "./.medic-#{dir##*/}" "$name" || { rm -f "./.medic-#{dir##*/}"; false; }; }
+apply() { ln -sT -- "$to" "./.medic-#{dir##*/}" && swap; }
+undo() { if [ -L "$dir/prior" ]; then cp -aT "$dir/prior" "./.medic-#{dir##*/}" && swap; else rm -f "$name"; fi && reload_units; }
+`,
+};

@@ -1,0 +1,150 @@
+import type { Change, NetworkTable } from '../../domain/changes/change.js';
+import { isAcceptRule } from '../../policy/changes/disruption.js';
+import { bash, type ScriptPart } from './frame.js';
+
+type Of<Kind extends Change['kind']> = Extract<Change, { readonly kind: Kind }>;
+
+/* The kernel drops a device's routes along with its address or link, so they are saved too. */
+const DEVICE_FUNCTIONS = bash`
+save_device() { ip address save dev "$1" > "$dir/addresses" && ip route save table all dev "$1" > "$dir/routes"; }
+restore_device() { ip address restore < "$dir/addresses"; for _ in 1 2; do ip route restore < "$dir/routes"; done; :; } 2> /dev/null
+`;
+
+/*
+ * Each table defines `list`, which prints its entries, and `add` and `delete`, which take an entry. `add` also takes the
+ * position, where the order matters. Pathname expansion is off, so an unquoted entry is only split into words.
+ */
+const TABLES: Readonly<Record<NetworkTable, string>> = {
+  route: bash`
+list() { ip $family -o route show table all | sed -E 's/ (linkdown|dead|offload|trap|expires [0-9]+sec|error -[0-9]+)//g; s/\\//g'; }
+add() { if [ "$operation" = add ]; then ip $family route add $1; else ip $family route append $1; fi; }
+delete() { ip $family route del $1; }
+`,
+  'routing-rule': bash`
+list() { ip $family rule show | sed 's/ \[detached\]//'; }
+add() { ip $family rule add priority #{1/:/}; }
+delete() { ip $family rule del priority #{1/:/}; }
+`,
+  address: `${DEVICE_FUNCTIONS}\n${bash`
+list() { ip -o address show | while read -r _ device _ address _; do echo "$address dev $device"; done; }
+add() { if [ "$operation" = add ]; then ip address add $1; else restore_device; [ "$(state)" = present ]; fi; }
+delete() { set -- $1; save_device "$3" && ip address del "$@"; }
+`}`,
+  neighbour: bash`
+list() { ip neigh show nud permanent | sed 's/ PERMANENT.*//'; }
+add() {
+  set -- $1; [ -z "$(ip neigh show to "$1" dev "$3" nud permanent)" ] || fail "$1 already has a permanent entry: delete it first"
+  ip neigh replace "$@" nud permanent
+}
+delete() { set -- $1; ip neigh del "$1" dev "$3"; }
+`,
+  qdisc: bash`
+list() { tc qdisc show | sed -nE 's/ refcnt [0-9]+//; s/( limit [0-9]+)p/\1/; s/^qdisc (\S+) \S+ (dev \S+ root)/\2 \1/p'; }
+add() { tc qdisc add $1; }
+delete() {
+  set -- $1; [ "$(tc qdisc show dev "$2" | grep -cvE '^qdisc (ingress|clsact)')" = 1 ] ||
+    fail "the queueing discipline of $2 has children, which could not be restored"
+  tc qdisc del dev "$2" root
+}
+`,
+  iptables: bash`
+list() { iptables -w -t "#{words[1]}" -S "#{words[3]}" | sed -n "s/^-A /-t #{words[1]} -A /p"; }
+commit() { printf '*%s\n%s\nCOMMIT\n' "#{words[1]}" "$1" | iptables-restore --noflush; }
+add() { commit "-I #{words[3]} $2 #{1#-t * -A * }"; }
+delete() { commit "-D #{1#-t * -A }"; }
+`,
+  nftables: bash`
+rules() { nft -a -s list chain "#{words[@]:0:3}" | sed -nE '/^\s*(table|chain) /d; s/^\s*(.* # handle [0-9]+)$/\1/p'; }
+list() { rules | sed "s/ # handle [0-9]*$//; s/^/#{words[*]:0:3} /"; }
+handle() { rules | sed -n "$1s/.* # handle //p"; }
+add() {
+  next=$(handle "$2")
+  if [ -n "$next" ]; then nft "insert rule #{words[*]:0:3} position $next #{1#* * * }"; else nft "add rule $1"; fi
+}
+delete() { nft delete rule "#{words[@]:0:3}" handle "$(handle "$(position "$1")")"; }
+`,
+};
+
+/*
+ * A tool may print an entry differently from how it was written. An entry therefore also matches a line that has all of
+ * its words in order, and an added entry is recorded as the tool prints it. That tolerance does not apply to firewall
+ * rules, where further words change the meaning.
+ */
+const ENTRY_FUNCTIONS = bash`
+words=($entry)
+entries() { list | sed -E 's/\s+$//; /"/!s/\s+/ /g'; }
+position() { entries | grep -nFx -- "$1" | sed -n '1s/:.*//p'; }
+matches() {
+  all=$(entries) || return
+  if [ -s "$dir/entry" ]; then grep -Fx -f "$dir/entry" <<< "$all"; return 0; fi
+  grep -Fx -- "$entry" <<< "$all" || [ -n "$exact" ] || while read -r line; do
+    n=0; for word in $line; do [ "$word" != "#{words[n]}" ] || n=$((n + 1)); done
+    [ $n != #{#words[@]} ] || [ "#{line%% *}" != "#{words[0]}" ] || printf '%s\n' "$line"
+  done <<< "$all"; :
+}
+state() {
+  found=$(matches) || return; count=$(grep -c . <<< "$found")
+  case $count in 0) echo absent ;; 1) echo present ;; *) echo "present $count times" ;; esac
+}
+check() {
+  found=$(matches) || fail "the entries cannot be listed: check the names in the entry, and that the host has sudo"
+  found=$(sort -u <<< "$found")
+  if [ "$operation" = add ]; then [ -z "$found" ] || fail "the entry already exists"; return; fi
+  [ -n "$found" ] || fail "the host has no such entry: list the entries, and copy one exactly"
+  [[ $found != *$'\n'* ]] || fail "several entries match: copy a whole line"
+  report entry "$found"
+}
+save() {
+  entries > "$dir/list" || return
+  [ "$operation" = add ] || { printf '%s\n' "$found" > "$dir/entry" && position "$found" > "$dir/position"; }
+}
+apply() {
+  [ "$operation" = add ] || { delete "$found"; return; }
+  add "$entry" "#{first:-$(($(wc -l < "$dir/list") + 1))}" || return
+  added=$(comm -13 <(sort "$dir/list") <(entries | sort) | grep -v '^\(local\|broadcast\) ')
+  [ -z "$added" ] || [[ $added = *$'\n'* ]] || printf '%s\n' "$added" > "$dir/entry"
+}
+undo() {
+  if [ "$operation" = add ]; then delete "$(matches | sed -n 1p)"; return; fi
+  at=$(< "$dir/position"); last=$(($(entries | wc -l) + 1)); add "$(< "$dir/entry")" $((at < last ? at : last))
+}
+`;
+
+export function buildEntryPart({ table, operation, entry }: Of<'network'>): ScriptPart {
+  const isFirewall = table === 'iptables' || table === 'nftables';
+  return {
+    variables: {
+      operation,
+      entry: entry.trim().replace(/\bcounter packets \d+ bytes \d+/, 'counter'),
+      family: /[\da-f]*:[\da-f]*:| pref (low|medium|high)/.test(entry) ? '-6' : '-4',
+      exact: isFirewall ? 'yes' : '',
+      // A rule that accepts traffic has no effect behind one that drops it.
+      first: isFirewall && isAcceptRule(entry) ? '1' : '',
+    },
+    functions: `${TABLES[table]}\n${ENTRY_FUNCTIONS}`,
+  };
+}
+
+export const buildInterfacePart = ({ device, setting, value }: Of<'set-interface'>): ScriptPart => ({
+  variables: { device, setting: setting === 'mtu' ? 'mtu' : '', value },
+  functions: `${DEVICE_FUNCTIONS}\n${bash`
+state() {
+  link=$(ip -o link show dev "$device") || return
+  if [ -n "$setting" ]; then link=#{link#* mtu }; echo "#{link%% *}"; elif [[ $link = *[\<,]UP[,\>]* ]]; then echo up; else echo down; fi
+}
+check() { ip link show dev "$device" > /dev/null 2>&1 || fail "the host has no interface $device"; }
+save() { save_device "$device"; }
+apply() { ip link set dev "$device" $setting "$value"; }
+undo() { ip link set dev "$device" $setting "$(< "$dir/before")" && restore_device; }
+`}`,
+});
+
+export const buildSysctlPart = ({ name, value }: Of<'set-sysctl'>): ScriptPart => ({
+  variables: { file: `/proc/sys/${name.replaceAll('.', '/')}`, value },
+  functions: bash`
+state() { current=$(< "$file") && echo "=" $current; }
+check() { [ -f "$file" ] && cat "$file" > /dev/null 2>&1 || fail "the host has no readable $file"; }
+apply() { printf '%s\n' "$value" > "$file"; }
+undo() { prior=$(< "$dir/before"); printf '%s\n' "#{prior:2}" > "$file"; }
+`,
+});

@@ -1,0 +1,57 @@
+import type { ChangeSite, PathChange } from '../../domain/changes/prepared.js';
+import { bash, type ScriptPart } from './frame.js';
+
+/** Kinds that act on a directory entry itself. The others act on what a symbolic link points at. */
+const ENTRY_KINDS: readonly PathChange['kind'][] = ['create-file', 'create-directory', 'move', 'set-symlink'];
+
+/**
+ * Builds the part that every change to a path shares. It refuses to go on unless the path still leads where it did when
+ * policy judged it. It then enters the parent directory, so that replacing a directory on the way has no effect.
+ */
+export const buildPathPart = (change: PathChange, site: ChangeSite): ScriptPart => ({
+  variables: {
+    path: change.path,
+    to: ('to' in change && change.to) || '',
+    follow: ENTRY_KINDS.includes(change.kind) ? '' : 'yes',
+    judged_path: site.realPath ?? '',
+    judged_to: site.realTo ?? '',
+    data: site.dataDirs,
+  },
+  functions: bash`
+resolve() {
+  if [ -n "$2" ]; then found=$(readlink -m -- "$1" && echo .); found=#{found%??}
+  else found=$(readlink -m -- "#{1%/*}/" && echo .); found=#{found%??}; found=#{found%/}/#{1##*/}; fi
+  case $found in *[[:cntrl:]]*) fail "$1 leads to a name with control characters" ;; /*) ;; *) fail "$1 cannot be resolved" ;; esac
+}
+resolve_to() { resolve "$to"; }
+locate() {
+  resolve "$path" "$follow"; real=$found; name=./#{real##*/}; report path "$real"
+  real_to=; [ -z "$to" ] || { resolve_to; real_to=$found; report to "$real_to"; }
+  if [ "$action" = inspect ]; then
+    for one in "#{data[@]}"; do
+      resolve "$one" yes; report data "$found"; data+=("$found")
+      while IFS= read -r -d '' link; do resolve "$link" yes; report data "$found"; done < <(
+        find "$found" -maxdepth 2 -type l -print0 2> /dev/null)
+    done
+    [ -z "$deferred" ] || return 0
+  elif [ "$real" != "$judged_path" ] || { [ "$action" = apply ] && [ "$real_to" != "$judged_to" ]; }; then
+    fail "nothing was changed, because a symbolic link now leads elsewhere: $real $real_to"
+  fi
+  cd -P -- "#{real%/*}/" 2> /dev/null && [ "#{PWD%/}" = "#{real%/*}" ] ||
+    fail "the directory #{real%/*}/ does not exist or cannot be entered: correct the path, or create the directory first"
+}
+exists() { [ -e "$1" ] || [ -L "$1" ]; }
+must_exist() { exists "$name" || fail "$real does not exist: check the path"; }
+must_be_absent() { ! exists "$name" || fail "$real already exists: edit it, or set it aside in an earlier step"; }
+must_be_plain() {
+  must_exist; [ ! -L "$name" ] && { [ -f "$name" ] || [ -d "$name" ]; } || fail "$real is not a file or a directory"
+}
+must_have_no_logins() {
+  [ -z "$(find "$name" -xdev -name .ssh -print -quit 2> /dev/null)" ] || fail "$real contains SSH keys: name a path below it"
+}
+must_know_owner() {
+  find / -maxdepth 0 -user "#{owner%:*}" -group "#{owner#*:}" > /dev/null 2>&1 || fail "the host has no user and group $owner"
+}
+reload_units() { case $real in */systemd/*) systemctl daemon-reload 2> /dev/null ;; esac; :; }
+`,
+});

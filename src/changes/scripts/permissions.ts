@@ -1,0 +1,55 @@
+import type { Change } from '../../domain/changes/change.js';
+import { padMode } from './files.js';
+import { bash, type ScriptPart } from './frame.js';
+
+type Of<Kind extends Change['kind']> = Extract<Change, { readonly kind: Kind }>;
+
+/* Only entries with another owner are changed and recorded. Links are not followed, and other file systems are skipped. */
+export const buildOwnerPart = ({ owner, recursive }: Of<'set-owner'>): ScriptPart => ({
+  variables: { owner, depth: recursive ? [] : ['-maxdepth', '0'] },
+  functions: bash`
+others() { find "$name" "#{depth[@]}" -xdev ! \( -user "#{owner%:*}" -group "#{owner#*:}" \) "$@"; }
+state() {
+  counts=$(others -printf '%u:%g\n' | sort | uniq -c | while read -r count who; do printf '%s (%s), ' "$who" "$count"; done) || return
+  counts=#{counts%, }; echo "#{counts:-$owner}"
+}
+check() {
+  must_be_plain; must_know_owner; [ #{#depth[@]} != 0 ] || must_have_no_logins
+  [ "$(others -printf . | wc -c)" -le 200000 ] || fail "more than 200000 entries would change: name a path below $real"
+  [ -z "$(others -type f -perm /6000 -print -quit)" ] || fail "$real has a setuid or setgid file, which a new owner would alter"
+}
+save() { others -printf '%U:%G %p\0' > "$dir/owners"; }
+apply() { PATH=/usr/bin:/bin others -execdir chown -h "$owner" {} +; }
+undo() {
+  declare -A prior lists; mkdir -p "$dir/lists"
+  while IFS= read -r -d '' line; do prior[#{line#* }]=#{line%% *}; done < "$dir/owners"
+  while IFS= read -r -d '' entry; do
+    who=#{prior[$entry]}; [ -n "$who" ] || continue
+    [ -n "#{lists[$who]}" ] || { lists[$who]=1; : > "$dir/lists/$who"; }
+    printf '%s\0' "$entry" >> "$dir/lists/$who"
+  done < <(find "$name" "#{depth[@]}" -xdev -user "#{owner%:*}" -group "#{owner#*:}" -print0)
+  for who in "#{!lists[@]}"; do xargs -0 chown -h "$who" < "$dir/lists/$who" || return; done
+}
+`,
+});
+
+/* `chmod` keeps a directory's setgid bit unless the mode has five digits. */
+export const buildModePart = ({ mode }: Of<'set-mode'>): ScriptPart => ({
+  variables: { mode: padMode(mode) },
+  functions: bash`
+state() { bits=$(stat -c %a "$name") && printf '%04d\n' "$bits"; }
+check() { must_be_plain; [ -d "$name" ] || (( (8#$mode & 8#2000) == 0 )) || fail "only a directory may be made setgid"; }
+apply() { chmod "0$mode" "$name"; }
+undo() { chmod "0$(< "$dir/before")" "$name"; }
+`,
+});
+
+export const buildAttributePart = ({ attribute, on }: Of<'set-attribute'>): ScriptPart => ({
+  variables: { attribute, sign: on ? '+' : '-', opposite: on ? '-' : '+' },
+  functions: bash`
+state() { flags=$(lsattr -d "$name") || return; case #{flags%% *} in *$attribute*) echo set ;; *) echo clear ;; esac; }
+check() { must_be_plain; }
+apply() { chattr "$sign$attribute" "$name"; }
+undo() { chattr "$opposite$attribute" "$name"; }
+`,
+});

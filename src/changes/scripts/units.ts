@@ -1,0 +1,180 @@
+import type { Change, UnitOperation } from '../../domain/changes/change.js';
+import type { ChangedUnit, ChangeSite, ServiceManager } from '../../domain/changes/prepared.js';
+import { bash, type ScriptPart } from './frame.js';
+
+/*
+ * Each manager defines `status`, `main_pid`, `start_unit`, `stop_unit` and `restart_unit`. A unit that systemd restarted
+ * within the last 5 s counts as failing, because a crash loop is `active` for a moment in each round. `systemctl start`
+ * would wait for a pending automatic restart, so such a unit is restarted instead.
+ */
+const SYSTEMD = bash`
+control() { "#{as_root[@]}" systemctl "#{scope[@]}" "$@"; }
+property() { value=$(systemctl "#{scope[@]}" show -p "$1" -- "#{2:-$unit}") && echo "#{value#*=}"; }
+main_pid() { property MainPID; }
+status() {
+  case $(property ActiveState) in
+    active | reloading | deactivating) ;;
+    activating) [ "$(property SubState)" != auto-restart ] && [ "$(main_pid)" != 0 ] || { echo failing; return; } ;;
+    inactive) echo stopped; return ;; failed) echo failing; return ;; *) return 1 ;;
+  esac
+  age=$(ps -o etimes= -p "$(main_pid)" 2> /dev/null); restarts=$(property NRestarts)
+  if [ -n "$member" ] && (( #{restarts:-0} > 1 && #{age:-0} < 5 )); then echo failing; else echo running; fi
+}
+prepare_unit() {
+  control daemon-reload || [ "$(property NeedDaemonReload)" = no ] || return
+  control reset-failed "$unit" 2> /dev/null; :
+}
+restart_unit() { prepare_unit && control restart "$unit"; }
+start_unit() {
+  if [ -e "$dir/transient" ] && [ "$(property LoadState)" = not-found ]; then cp -a "$dir/transient" "$(< "$dir/fragment")"; fi
+  prepare_unit && if [ "$(property SubState)" = auto-restart ]; then control restart "$unit"; else control start "$unit"; fi
+}
+stop_unit() { control stop "$unit"; }
+locate() { id=$(property Id) && [ -n "$id" ] || fail "systemd cannot be asked about $unit"; report unit "$id"; }
+check_unit() {
+  case $(property LoadState) in
+    not-found) [ -n "$member" ] || fail "the host has no unit $unit: check its name" ;;
+    masked) [[ $operation != *start ]] || [ -n "$follows" ] || fail "$unit is masked: unmask it in an earlier step" ;;
+  esac
+  [ -z "$member" ] || return 0
+  [[ $operation != *start ]] || [ "$(property Type)" != oneshot ] || fail "$unit runs a one-time job, which cannot be rolled back"
+  case $operation in stop | restart)
+    group=$(property ControlGroup)
+    [ -z "$group" ] || [[ $(< /proc/self/cgroup)$'\n' != *:"$group"[/$'\n']* ]] || fail "Medic's own commands run in $unit"
+    for other in $(property RequiredBy) $(property BoundBy) $(property ConsistsOf); do
+      [ "$(property ActiveState "$other")" != active ] || fail "$other depends on $unit and would stop too"
+    done
+    [ "$(property Transient)" != yes ] || [[ $(property FragmentPath) = */transient/* ]] ||
+      fail "$unit is a transient unit that could not be started again"
+  esac
+}
+save() {
+  [ "$operation" != stop ] || [ "$(property Transient)" != yes ] ||
+    { property FragmentPath > "$dir/fragment" && cp -a "$(< "$dir/fragment")" "$dir/transient"; }
+}
+`;
+
+const CONTAINER = bash`
+control() { "#{as_root[@]}" "$manager" "$@"; }
+main_pid() { control inspect --type container --format '{{.State.Pid}}' "$unit"; }
+status() {
+  case $(control inspect --type container --format '{{.State.Status}} {{.State.ExitCode}}' "$unit") in
+    running* | paused*) echo running ;; restarting*) echo failing ;; *' 0' | *' 143') echo stopped ;; ?*) echo failing ;; *) return 1 ;;
+  esac
+}
+start_unit() { control start "$unit"; }; stop_unit() { control stop "$unit"; }; restart_unit() { control restart "$unit"; }
+check_unit() { :; }
+`;
+
+const LABCTL = bash`
+main_pid() { [[ $(labctl inspect "$unit") =~ \"pid\":\ ([0-9]+) ]] && echo "#{BASH_REMATCH[1]}"; }
+status() {
+  node=$(labctl inspect "$unit") || return
+  if [[ $node != *'"state": "exited"'* ]]; then echo running
+  elif [[ $node = *'"stoppedByRequest": true'* ]]; then echo stopped; else echo failing; fi
+}
+start_unit() { labctl start "$unit"; }; stop_unit() { labctl stop "$unit"; }; restart_unit() { stop_unit && start_unit; }
+check_unit() { :; }
+`;
+
+const MANAGERS: Readonly<Record<ServiceManager, string>> = {
+  systemd: SYSTEMD,
+  'systemd-user': SYSTEMD,
+  docker: CONTAINER,
+  podman: CONTAINER,
+  labctl: LABCTL,
+};
+
+/**
+ * Builds the functions that query and control a unit.
+ *
+ * @param sudo - Whether each command that changes the unit needs its own `sudo`.
+ */
+export const buildManagerPart = ({ name, manager, member }: ChangedUnit, sudo: boolean): ScriptPart => ({
+  variables: {
+    unit: name,
+    manager,
+    member: member ?? '',
+    scope: manager === 'systemd-user' ? ['--user'] : [],
+    as_root: sudo ? ['sudo', '-n'] : [],
+  },
+  functions: MANAGERS[manager],
+});
+
+/* A start has no effect on a running unit, so it may run in any state except after a stop that the approver did not see. */
+const START = bash`
+state() { now=$(status) && if [ "$judged" = stopped ] && [ "$now" = failing ]; then echo running; else echo "$now"; fi; }
+check() {
+  check_unit
+  [ -z "$judged" ] || [ "$judged" = stopped ] || [ -n "$follows" ] || [ "$(status)" != stopped ] ||
+    fail "$unit was stopped on purpose after the approval"
+}
+apply() { start_unit; }
+undo() { [ "$judged" != stopped ] && [ -n "$member" ] || stop_unit; }
+`;
+
+const STOP = bash`
+state() { now=$(status) && if [ -e "$dir/ran" ] && [ "$now" != running ]; then echo "stopped by Medic"; else echo "$now"; fi; }
+check() { check_unit; [ "$(status)" != stopped ] || fail "$unit is already stopped"; }
+apply() { : > "$dir/ran"; stop_unit; }
+undo() { start_unit; }
+`;
+
+const RESTART = bash`
+state() { if [ -e "$dir/ran" ]; then echo restarted; else status; fi; }
+check() { check_unit; }
+apply() { : > "$dir/ran"; restart_unit; }
+undo() {
+  [ #{#activates[@]} != 0 ] || return 0
+  for one in "#{activates[@]}"; do "#{files_as_root[@]}" bash "#{dir%/*}/$one/run" undo || return; done
+  restart_unit
+}
+`;
+
+const INSTALL = bash`
+state() { now=$(systemctl "#{scope[@]}" is-enabled "$unit" 2> /dev/null); echo "#{now:-unknown}"; }
+check() {
+  check_unit; now=$(state); runtime=; [[ $now != *-runtime ]] || runtime=--runtime
+  case $operation:$now in
+    enable:disabled | disable:enabled* | unmask:masked*) ;;
+    mask:masked* | enable:* | disable:* | unmask:*) fail "$unit is $now, so there is nothing to $operation" ;;
+    *) runtime= ;;
+  esac
+}
+save() { echo "$runtime" > "$dir/runtime"; }
+apply() { control "$operation" $runtime "$unit"; }
+undo() {
+  case $operation in enable) back=disable ;; disable) back=enable ;; mask) back=unmask ;; unmask) back=mask ;; esac
+  control $back $(< "$dir/runtime") "$unit"
+}
+`;
+
+const OPERATIONS: Readonly<Record<UnitOperation, string>> = {
+  start: START,
+  stop: STOP,
+  restart: RESTART,
+  enable: INSTALL,
+  disable: INSTALL,
+  mask: INSTALL,
+  unmask: INSTALL,
+};
+
+export const buildUnitPart = (operation: UnitOperation, { unit, activates = [], sudo }: ChangeSite): ScriptPart => ({
+  variables: {
+    operation,
+    judged: unit?.status ?? '',
+    activates: activates.toReversed(),
+    files_as_root: sudo ? ['sudo', '-n'] : [],
+  },
+  functions: OPERATIONS[operation],
+});
+
+export const buildLimitPart = ({ resource, value }: Extract<Change, { kind: 'set-process-limit' }>): ScriptPart => ({
+  variables: { resource, limit: value },
+  functions: bash`
+state() { prlimit --pid "$pid" "--$resource" --raw --noheadings -o SOFT,HARD | tr ' ' :; }
+locate() { pid=$(main_pid); [ "#{pid:-0}" != 0 ] || [ -n "$deferred" ] || fail "$unit is not running: change the limit in its unit file instead"; }
+apply() { prlimit --pid "$pid" "--$resource=$limit"; }
+undo() { prlimit --pid "$pid" "--$resource=$(< "$dir/before")"; }
+`,
+});

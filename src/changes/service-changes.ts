@@ -1,0 +1,107 @@
+import type { Step } from '../domain/approval/proposal.js';
+import { describeChange } from '../domain/changes/describe.js';
+import type { ServiceChange } from '../domain/changes/prepared.js';
+import type { Target } from '../domain/ids.js';
+import { forbid, type Refusal, reject } from '../policy/changes/refusal.js';
+import type { OpenSubject } from '../subject/type.js';
+
+const TIMEOUT_MS = 15_000;
+
+/** A node of a subject, in one cluster state. */
+export interface ServiceTarget extends Pick<OpenSubject, 'subject' | 'observer'> {
+  readonly state: unknown;
+  readonly target: Target;
+}
+
+type SettingChange = Extract<ServiceChange, { kind: 'set-service-setting' }>;
+
+/** Reads the prior value from the service and builds the step. */
+export async function prepareServiceChange(
+  change: ServiceChange,
+  at: ServiceTarget,
+  signal?: AbortSignal,
+): Promise<Step | Refusal> {
+  if (change.kind === 'admin-call') return buildServiceStep(change, null, at);
+  const prior = await readSetting(change, at, signal);
+  if ('code' in prior) return prior;
+  return isSameValue(prior.value, change.value)
+    ? reject(`${change.name} is already ${prior.value}: leave this step out`)
+    : buildServiceStep(change, prior.value, at);
+}
+
+function getAccess({ name }: SettingChange, { subject, state, target }: ServiceTarget) {
+  const access = subject.getSettingAccess?.(state, target, name);
+  if (!access)
+    return reject(`Medic cannot change the runtime settings of ${subject.name}: edit its configuration file`);
+  return 'refusal' in access ? forbid(access.refusal) : access;
+}
+
+export async function readSetting(
+  change: SettingChange,
+  at: ServiceTarget,
+  signal?: AbortSignal,
+): Promise<{ readonly value: string } | Refusal> {
+  const access = getAccess(change, at);
+  if ('code' in access) return access;
+  const { status, body, failure } = await at.observer.http(access.read, signal);
+  if (status !== 200)
+    return reject(`the current value cannot be read from ${at.target}: ${failure ?? `HTTP ${status}`}`);
+  const value = access.parse(body);
+  return value === null
+    ? reject(`${at.target} has no setting ${change.name} with a single value: use the full name that the service lists`)
+    : { value };
+}
+
+/** Derives the step for a change through the service's API. The same input always gives the same calls. */
+export function buildServiceStep(change: ServiceChange, before: string | null, at: ServiceTarget): Step | Refusal {
+  const { subject, state, target } = at;
+  const common = { describe: describeChange(change, target), action: null, target, timeoutMs: TIMEOUT_MS };
+  if (change.kind === 'set-service-setting') {
+    const access = getAccess(change, at);
+    if ('code' in access) return access;
+    const prior = before ?? '';
+    return {
+      ...common,
+      call: access.write(change.value, prior),
+      inverse: {
+        kind: 'restore',
+        describe: `set ${change.name} back to \`${prior}\``,
+        call: access.write(prior, prior),
+      },
+      change: { change, before, diff: [`${change.name}: ${prior} → ${change.value}`] },
+    };
+  }
+  const role = subject.nodes?.(state).find(({ name }) => name === target)?.role ?? '';
+  const offered = (subject.adminCalls ?? []).filter(({ roles }) => roles.includes(role));
+  const found = offered.find(({ name }) => name === change.name);
+  if (!found)
+    return reject(`the calls that ${target} accepts are: ${offered.map(({ name }) => name).join(', ') || 'none'}`);
+  return {
+    ...common,
+    call: found.call(target),
+    inverse: found.inverse
+      ? { kind: 'restore', describe: found.inverse.description, call: found.inverse.call(target) }
+      : { kind: 'none', why: 'the call leaves nothing to roll back' },
+    change: { change, before, diff: [found.description] },
+  };
+}
+
+const SIZE_PREFIXES = 'kmgtp';
+const DURATIONS_MS: Readonly<Record<string, number>> = { ms: 1, s: 1e3, m: 6e4, h: 36e5, d: 864e5 };
+
+/** Checks whether two texts can mean the same value. A service may report `1gb` as `1073741824`, or `1h` as `1h0m0s`. */
+export const isSameValue = (a: string, b: string): boolean =>
+  listMeanings(a).some((meaning) => listMeanings(b).includes(meaning));
+
+function listMeanings(value: string): readonly (string | number)[] {
+  const text = value.trim().toLowerCase();
+  const [, amount, prefix, suffix] = /^(\d+(?:\.\d+)?)([kmgtp]?)(i?b)?$/.exec(text) ?? [];
+  const power = prefix ? SIZE_PREFIXES.indexOf(prefix) + 1 : 0;
+  const parts = /^(\d+(ms|[smhd]))+$/.test(text) ? [...text.matchAll(/(\d+)(ms|[smhd])/g)] : [];
+  const durationMs = parts.reduce((sum, [, count, unit = '']) => sum + Number(count) * (DURATIONS_MS[unit] ?? 0), 0);
+  return [
+    text,
+    ...(amount ? [Number(amount) * (suffix ? 1024 : 1000) ** power] : []),
+    ...(parts.length > 0 ? [`${durationMs} ms`] : []),
+  ];
+}

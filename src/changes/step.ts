@@ -1,0 +1,73 @@
+import type { Inverse, Step } from '../domain/approval/proposal.js';
+import { describeChange } from '../domain/changes/describe.js';
+import { type ChangeSite, type HostChange, isServiceChange, type PreparedChange } from '../domain/changes/prepared.js';
+import type { Target } from '../domain/ids.js';
+import { getEffectiveOperation } from '../policy/changes/disruption.js';
+import { buildApplyCall, buildUndoCall, type HostChangeInput } from './commands.js';
+
+const TIMEOUT_MS = 30_000;
+/** Timeout for a change that waits for a process to stop or visits many files. systemd allows a stop 90 s. */
+const SLOW_TIMEOUT_MS = 120_000;
+const SLOW_KINDS: readonly HostChange['kind'][] = ['control-unit', 'move', 'set-owner', 'mount'];
+
+/** Returns the inputs of a change's commands, or `null` if the change goes through the service's API. */
+export const getHostInput = ({ change, site, before }: PreparedChange): HostChangeInput | null =>
+  site && !isServiceChange(change) ? { change, site, before } : null;
+
+/** Derives the step for a change on a host. The same input always gives the same commands. */
+export function buildHostStep(input: HostChangeInput, target: Target, diff: readonly string[]): Step {
+  const { change, site } = input;
+  const undo = describeUndo(input);
+  const inverse: Inverse =
+    undo === null
+      ? { kind: 'none', why: 'the step only returns the unit to service, and it keeps running after a rollback' }
+      : { kind: 'restore', describe: undo, call: buildUndoCall(input) };
+  return {
+    describe: describeChange(change, target),
+    action: null,
+    target,
+    call: buildApplyCall(input),
+    inverse,
+    timeoutMs: (SLOW_KINDS.includes(change.kind) ? SLOW_TIMEOUT_MS : TIMEOUT_MS) + (site.confirmSeconds ?? 0) * 1_000,
+    change: { ...input, diff },
+  };
+}
+
+/** Describes the rollback, or returns `null` if the change leaves nothing to roll back. */
+function describeUndo({ change, site, before }: HostChangeInput): string | null {
+  const prior = before === null ? '' : ` (${before.replace(/^= /, '')})`;
+  switch (change.kind) {
+    case 'edit-file':
+      return `restore the saved copy of ${change.path}`;
+    case 'create-file':
+    case 'create-directory':
+      return `remove ${change.path}`;
+    case 'move':
+      return `move it back to ${change.path}`;
+    case 'set-symlink':
+      return before === 'absent' ? `remove the link ${change.path}` : `restore the link${prior}`;
+    case 'set-owner':
+      return 'restore the recorded owner of each entry';
+    case 'control-unit':
+      return describeUnitUndo(change, site);
+    case 'network':
+      return change.operation === 'add' ? 'delete the entry' : 'add the entry again, in the same place';
+    case 'mount':
+      return { mount: 'unmount it', unmount: 'mount it again', remount: 'restore the mount options' }[change.operation];
+    default:
+      return `restore the recorded value${prior}`;
+  }
+}
+
+const OPPOSITES = { stop: 'start', enable: 'disable', disable: 'enable', mask: 'unmask', unmask: 'mask' } as const;
+
+function describeUnitUndo(change: Extract<HostChange, { kind: 'control-unit' }>, site: ChangeSite): string | null {
+  const { unit, activates = [] } = site;
+  const operation = getEffectiveOperation(change, site);
+  if (operation === 'restart')
+    return activates.length > 0 ? `roll back the earlier file changes, then restart ${unit?.name} again` : null;
+  if (operation !== 'start') return `${OPPOSITES[operation]} ${unit?.name}`;
+  // Stopping a node that had crashed would mark it as stopped on purpose, and Medic would no longer report it.
+  const wasOff = unit?.status === 'stopped' || (unit?.status === 'failing' && unit.member === null);
+  return wasOff ? `stop ${unit.name}` : null;
+}

@@ -1,0 +1,44 @@
+import type { Step } from '../domain/approval/proposal.js';
+import { toCanonicalJson } from '../domain/canonical.js';
+import { isServiceChange, type PreparedChange } from '../domain/changes/prepared.js';
+import type { ChangeFacts } from '../policy/changes/classify-change.js';
+import type { OpenSubject } from '../subject/type.js';
+import { listPlacements } from './placement.js';
+import { ChangeSchema } from './schema.js';
+import { buildServiceStep } from './service-changes.js';
+import { buildHostStep, getHostInput } from './step.js';
+
+type Open = Pick<OpenSubject, 'subject' | 'observer' | 'hosts'>;
+
+/**
+ * Gathers what policy needs to judge a typed change. It derives the step again from the change, so that no other command
+ * can run under the change's name.
+ */
+export function getChangeFacts(open: Open, state: unknown, step: Step, prepared: PreparedChange): ChangeFacts {
+  const { change, site, isRollback } = prepared;
+  const member = site?.unit?.member;
+  const isStart = change.kind === 'control-unit' && change.operation.endsWith('start') && !isRollback;
+  const host = site && open.hosts.get(site.host);
+  return {
+    isDerived: ChangeSchema.safeParse(change).success && isDerived(open, state, step, prepared),
+    neighbours: listPlacements(open, state).flatMap((placement) => (placement.host === host ? [placement.node] : [])),
+    confinedTo: host?.control?.confinedTo,
+    startObjection: (isStart && member && open.subject.findStartObjection?.(state, member)) || null,
+  };
+}
+
+function isDerived(open: Open, state: unknown, step: Step, prepared: PreparedChange): boolean {
+  const { change, before, diff, isRollback } = prepared;
+  const input = getHostInput(prepared);
+  // A what-if run has no hosts.
+  const host = input && open.hosts.get(input.site.host);
+  if (host && input.site.sudo !== (host.control?.sudo ?? false)) return false;
+  const expected = isServiceChange(change)
+    ? buildServiceStep(change, before, { ...open, state, target: step.target })
+    : input && buildHostStep(input, step.target, diff);
+  if (!expected || 'code' in expected) return false;
+  const { call, inverse } = expected;
+  return isRollback
+    ? inverse.kind === 'restore' && toCanonicalJson(inverse.call) === toCanonicalJson(step.call)
+    : toCanonicalJson([call, inverse]) === toCanonicalJson([step.call, step.inverse]);
+}

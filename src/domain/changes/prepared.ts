@@ -1,0 +1,63 @@
+import type { Target } from '../ids.js';
+import type { Change } from './change.js';
+
+/** A change together with what Medic read before it asked for approval. The step's command is derived from this alone. */
+export interface PreparedChange {
+  readonly change: Change;
+  /**
+   * A summary of the prior state, such as a mode or a checksum. The step refuses to run in any other state. It is `null`
+   * if an earlier step of the plan produces that state.
+   */
+  readonly before: string | null;
+  /** What the step changes, as lines for the approver. */
+  readonly diff: readonly string[];
+  /** Omitted for a change that goes through the service's API. */
+  readonly site?: ChangeSite;
+  /** Set on the step that rolls the change back. */
+  readonly isRollback?: true;
+}
+
+/** The program that starts and stops the nodes on a host. */
+export type ServiceManager = 'systemd' | 'systemd-user' | 'docker' | 'podman' | 'labctl';
+
+/** Where and how a change is applied on a host. */
+export interface ChangeSite {
+  readonly host: string;
+  readonly sudo: boolean;
+  /** The folder on the host that keeps the prior state. A relative path starts at the login directory. */
+  readonly folder: string;
+  /** The change's `path` and `to`, with symbolic links resolved. */
+  readonly realPath?: string;
+  readonly realTo?: string;
+  /** The data directories of the host's nodes, as configured and with symbolic links resolved. */
+  readonly dataDirs: readonly string[];
+  /** True if the data directory of some node on the host is not known. */
+  readonly hasUnknownData: boolean;
+  /** The absolute path of Medic's journal on the host. */
+  readonly journal?: string;
+  readonly unit?: ChangedUnit;
+  /** If set, the host rolls the change back after this time unless Medic confirms it over a new connection. */
+  readonly confirmSeconds?: number;
+  /** For a restart, the earlier file changes that it puts into effect. Its rollback reverts them and restarts again. */
+  readonly activates?: readonly string[];
+}
+
+/** The unit, container or lab process that a change acts on. */
+export interface ChangedUnit {
+  readonly name: string;
+  readonly manager: ServiceManager;
+  /** The node that the unit runs, or `null` if it is another program. */
+  readonly member: Target | null;
+  /** The unit's state when the step begins. `failing` means that it has crashed or keeps restarting. */
+  readonly status?: 'running' | 'failing' | 'stopped';
+}
+
+export type PathChange = Extract<Change, { readonly path: string }>;
+
+export const isPathChange = (change: Change): change is PathChange => 'path' in change;
+
+export type ServiceChange = Extract<Change, { readonly kind: 'set-service-setting' | 'admin-call' }>;
+export type HostChange = Exclude<Change, ServiceChange>;
+
+export const isServiceChange = (change: Change): change is ServiceChange =>
+  change.kind === 'set-service-setting' || change.kind === 'admin-call';

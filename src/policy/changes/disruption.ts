@@ -1,0 +1,89 @@
+import type { Change, UnitOperation } from '../../domain/changes/change.js';
+import type { ChangeSite, PreparedChange } from '../../domain/changes/prepared.js';
+import type { Target } from '../../domain/ids.js';
+import { isWithin } from '../classifiers/paths.js';
+
+type UnitChange = Extract<Change, { kind: 'control-unit' }>;
+type NetworkChange = Extract<Change, { kind: 'network' }>;
+
+/**
+ * Returns what a step does to its unit. Restarting a unit that is down only starts it, so that the step takes nothing
+ * out of service even if the unit has recovered by the time it runs.
+ */
+export const getEffectiveOperation = ({ operation }: UnitChange, { unit }: ChangeSite): UnitOperation =>
+  operation === 'restart' && (unit?.status === 'failing' || unit?.status === 'stopped') ? 'start' : operation;
+
+export const isAcceptRule = (entry: string): boolean =>
+  /(?:-j ACCEPT|\baccept)(?: comment "[^"]*")?$/.test(entry.trim());
+
+/**
+ * Lists the members that a change on a host, or its rollback, may take out of service.
+ *
+ * @param neighbours - The members on the host that are not known to be down.
+ */
+export function listDisruptedMembers(
+  { change, site, isRollback }: PreparedChange,
+  { target, neighbours }: { readonly target: Target; readonly neighbours: readonly Target[] },
+): readonly Target[] {
+  if (change.kind === 'control-unit') {
+    const member = site?.unit?.member;
+    if (!site || !member) return [];
+    const operation = getEffectiveOperation(change, site);
+    const stops = operation === 'restart' || operation === (isRollback ? 'start' : 'stop');
+    const isUp = isRollback ? neighbours.includes(member) : site.unit?.status === 'running';
+    return stops && isUp ? [member] : [];
+  }
+  if (!blocksTraffic(change, isRollback === true)) return [];
+  // A rollback returns to the state in which the ticket found the host, where only the target was affected.
+  return isRollback ? neighbours.filter((member) => member === target) : neighbours;
+}
+
+function blocksTraffic(change: Change, isRollback: boolean): boolean {
+  if (change.kind === 'set-interface') return change.value === (isRollback ? 'up' : 'down');
+  if (change.kind !== 'network') return false;
+  const isAdded = (change.operation === 'add') !== isRollback;
+  return getEntryRole(change) === (isAdded ? 'blocks' : 'carries');
+}
+
+/** Returns whether an entry blocks traffic or carries it. A route to one network or a routing rule may do either. */
+function getEntryRole({ table, entry }: NetworkChange): 'blocks' | 'carries' | 'either' {
+  switch (table) {
+    case 'iptables':
+    case 'nftables':
+      return isAcceptRule(entry) ? 'carries' : 'blocks';
+    case 'route':
+    case 'routing-rule':
+      if (/\b(blackhole|unreachable|prohibit)\b/.test(entry)) return 'blocks';
+      return /^default\b|\bproto kernel\b|\bfrom all lookup (main|local)\b/.test(entry) ? 'carries' : 'either';
+    case 'address':
+      return 'carries';
+    case 'neighbour':
+    case 'qdisc':
+      return 'blocks';
+  }
+}
+
+/** Files and directories on which logging in to a host depends. */
+const LOGIN_PATHS = [
+  ...['ssh', 'hosts', 'hosts.allow', 'hosts.deny', 'resolv.conf', 'nsswitch.conf', 'nologin', 'profile', 'profile.d'],
+  ...['network', 'netplan', 'NetworkManager', 'sysconfig', 'systemd/network', 'iproute2', 'security'],
+  ...['iptables', 'nftables.conf', 'nftables', 'firewalld', 'ufw', 'sysctl.conf', 'sysctl.d', 'default/ssh'],
+].map((name) => `/etc/${name}`);
+
+const NETWORK_UNIT =
+  /^(sshd?|dropbear|network(ing)?|NetworkManager|systemd-(networkd|resolved)|firewalld|ufw|nftables|ip6?tables|netfilter-persistent|fail2ban|wg-quick|openvpn|tailscaled|dhcpcd|sssd|nscd)\b/;
+
+/** Checks whether a change could cut Medic off from the host, so that the host must be able to roll it back alone. */
+export function canCutOffHost(change: Change, { realPath, realTo, unit, journal }: ChangeSite): boolean {
+  if (change.kind === 'network' || change.kind === 'set-interface') return true;
+  if (change.kind === 'set-sysctl') return change.name.startsWith('net.');
+  if (change.kind === 'control-unit') return unit?.member === null && NETWORK_UNIT.test(unit.name);
+  const paths = ['path' in change ? change.path : undefined, realPath, realTo].filter((path) => path !== undefined);
+  return paths.some(
+    (path) =>
+      LOGIN_PATHS.some((login) => isWithin(path, login) || isWithin(login, path)) ||
+      (journal !== undefined && isWithin(journal, path)) ||
+      /^(\/usr)?\/(s?bin|lib\w*)\//.test(path) ||
+      (path.includes('/systemd/') && path.split('/').some((name) => NETWORK_UNIT.test(name))),
+  );
+}

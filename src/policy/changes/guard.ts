@@ -1,0 +1,101 @@
+import type { Change, NetworkTable } from '../../domain/changes/change.js';
+import { type ChangeSite, isPathChange } from '../../domain/changes/prepared.js';
+import type { SelfScope } from '../classifiers/self.js';
+import { checkPathChange, type PathLimits } from './path-guard.js';
+import { forbid, forbidSelf, isOwnUnit, type Refusal, reject } from './refusal.js';
+
+/** Returns the reason why a change on a host is never allowed, or `null`. It judges the change by its type and fields. */
+export function checkHostChange(change: Change, site: ChangeSite, limits: PathLimits): Refusal | null {
+  if (limits.confinedTo && (change.kind === 'mount' || !(isPathChange(change) || site.unit?.member)))
+    return forbidSelf("the lab runs on Medic's own machine, so only its nodes and their files may be changed");
+  if (isPathChange(change)) return checkMountOptions(change) ?? checkPathChange(change, site, limits);
+  switch (change.kind) {
+    case 'control-unit':
+      return checkUnit(change, site, limits.self);
+    case 'network':
+      return ENTRY_FORMATS[change.table].pattern.test(change.entry.trim())
+        ? null
+        : reject(`the entry must look like \`${ENTRY_FORMATS[change.table].example}\``);
+    case 'set-interface':
+      return /^\d+$/.test(change.value) === (change.setting === 'mtu')
+        ? null
+        : reject('the value must be a number for `mtu`, and `up` or `down` for `state`');
+    case 'set-sysctl':
+      return TUNABLE.test(change.name) && !NOT_TUNABLE.test(change.name)
+        ? null
+        : forbid(`${change.name} is not a tuning parameter that can be restored`);
+    case 'set-process-limit':
+      return RESOURCES.includes(change.resource) ? null : reject(`the resource must be one of ${RESOURCES.join(', ')}`);
+    default:
+      return null;
+  }
+}
+
+const RESOURCES = ['as', 'core', 'cpu', 'data', 'fsize', 'locks', 'memlock', 'nofile', 'nproc', 'sigpending', 'stack'];
+
+const TUNABLE = /^((net|vm|fs)\.|kernel\.(pid_max|threads-max|numa_balancing|sched_|shm|sem$|msg))/;
+/** Parameters that trigger an action, run a program or protect the host. */
+const NOT_TUNABLE =
+  /\.\.|drop_caches|compact_memory|stat_refresh|flush$|binfmt_misc|protected_|suid_dumpable|mmap_min_addr|_key$|secret/;
+
+function checkMountOptions(change: Change): Refusal | null {
+  if (change.kind !== 'mount') return null;
+  if (change.operation !== 'remount') return change.options ? reject('only `remount` takes options') : null;
+  return change.options?.split(',').every((option) => /^(rw|ro|(no)?exec|(size|nr_inodes)=\d+[kmg%]?)$/i.test(option))
+    ? null
+    : reject('`remount` needs options from this list: rw, ro, exec, noexec, size=N, nr_inodes=N');
+}
+
+const WORDS = String.raw`(?: +\w[\w./:%@-]*)`;
+const NAME = String.raw`\w[\w.-]*`;
+/** `--modprobe`, its abbreviations and `-M` are left out, because they would run a program. */
+const IPTABLES_WORD = String.raw`!|-[sdpiomjgf]|--(?!mod?\b|modp|ta)[a-z][\w-]*|\w[\w./:,+-]*|--(?:comment|log-prefix) "[^"\\]*"`;
+
+/** The accepted form of each table's entries. None can hold an option of the tool itself, or a second command. */
+const ENTRY_FORMATS: Readonly<Record<NetworkTable, { readonly pattern: RegExp; readonly example: string }>> = {
+  route: { pattern: /^[\w:][\w./:]*(?: +[\w:][\w./:@-]*)*$/, example: '10.0.2.0/24 via 10.0.1.1 dev eth0' },
+  'routing-rule': { pattern: /^\d+:(?: +[\w:][\w./:-]*)+$/, example: '100: from all to 10.0.2.4 lookup 7' },
+  address: { pattern: new RegExp(String.raw`^[\da-f.:]+/\d+ dev ${NAME}$`), example: '10.0.1.4/24 dev eth0' },
+  neighbour: {
+    pattern: new RegExp(String.raw`^[\da-f.:]+ dev ${NAME} lladdr [\da-f:]+$`),
+    example: '10.0.1.5 dev eth0 lladdr 02:00:00:00:00:01',
+  },
+  qdisc: {
+    pattern: new RegExp(`^dev ${NAME} root (?:tbf|netem|[pb]fifo)${WORDS}*$`),
+    example: 'dev eth0 root tbf|netem|pfifo|bfifo OPTIONS',
+  },
+  iptables: {
+    pattern: new RegExp(`^-t [a-z]+ -A ${NAME}(?: (?:${IPTABLES_WORD}))+$`),
+    example: '-t filter -A INPUT -p tcp -m tcp --dport 22 -j ACCEPT',
+  },
+  nftables: {
+    pattern: new RegExp(String.raw`^[a-z6]+ ${NAME} ${NAME} (?:[\w .,:/@{}!=<>&|*()-]|"[^"\\]*")+$`),
+    example: 'inet filter input tcp dport 22 accept',
+  },
+};
+
+/** Units without which the host, its logins or its containers do not work. */
+const ESSENTIAL_UNIT = /^(sshd?|dropbear|systemd|dbus|polkit|user|getty|init|rescue|emergency)([-@.]|$)/;
+const CONTAINER_ENGINE = /^(docker|containerd|podman|crio|kubelet)\./;
+/** Essential units that may be started, because they only provide a service. */
+const STARTABLE_UNIT = /^(sshd?|systemd-(networkd|resolved|timesyncd|journald))\./;
+
+function checkUnit(
+  { operation }: Extract<Change, { kind: 'control-unit' }>,
+  { unit }: ChangeSite,
+  self: SelfScope,
+): Refusal | null {
+  if (!unit) return reject('the node has no unit: name one in `unit`');
+  const { name, member, manager } = unit;
+  if (!manager.startsWith('systemd') && !/start|stop/.test(operation))
+    return reject(`${name} is not a systemd unit, so it can only be started, stopped or restarted`);
+  if (member !== null) return null;
+  if (isOwnUnit(name, self)) return forbidSelf(`${name} is one of Medic's own units`);
+  if (!/\.(service|socket|timer|path)$/.test(name))
+    return forbid(`${name} is not a service, socket, timer or path unit, so Medic could not restore it`);
+  const takesAway = operation === 'stop' || operation === 'disable' || operation === 'mask';
+  const isRefused = CONTAINER_ENGINE.test(name)
+    ? takesAway || operation === 'restart'
+    : ESSENTIAL_UNIT.test(name) && (takesAway || !STARTABLE_UNIT.test(name));
+  return isRefused ? forbid(`the host depends on ${name}`) : null;
+}

@@ -1,0 +1,121 @@
+import type { ChangeSite, PathChange } from '../../domain/changes/prepared.js';
+import { isWithin, normalisePath } from '../classifiers/paths.js';
+import { getPathAccess } from '../classifiers/restricted-paths.js';
+import type { SelfScope } from '../classifiers/self.js';
+import { literal } from '../shell/words.js';
+import { forbid, forbidSelf, isOwnUnit, type Refusal } from './refusal.js';
+
+/** What limits the changes on a host. */
+export interface PathLimits {
+  readonly self: SelfScope;
+  /** For a lab, the only directories that may be changed. They may be inside Medic's home. */
+  readonly confinedTo?: readonly string[];
+}
+
+/** Returns the reason why a change to a path is forbidden, or `null`. It checks paths both as written and as resolved. */
+export function checkPathChange(change: PathChange, site: ChangeSite, limits: PathLimits): Refusal | null {
+  const paths = distinct(change.path, site.realPath);
+  const destinations = distinct('to' in change && change.to?.startsWith('/') ? change.to : undefined, site.realTo);
+  const isDeep = change.kind === 'set-owner' ? change.recursive : REPLACING_KINDS.includes(change.kind);
+  const isRemount = change.kind === 'mount' && change.operation === 'remount';
+  const protectedPath = [...paths, ...destinations]
+    .map((path) => checkProtectedPath(path, { isDeep: isDeep && !isRemount, site, limits }))
+    .find((refusal) => refusal !== null);
+  return protectedPath ?? checkMode(change, paths, site) ?? checkData(change, { paths, destinations }, site);
+}
+
+const distinct = (...paths: readonly (string | undefined)[]): readonly string[] => [
+  ...new Set(paths.flatMap((path) => (path === undefined ? [] : [normalisePath(path)]))),
+];
+
+/** Kinds that affect everything below their path. */
+const REPLACING_KINDS: readonly PathChange['kind'][] = ['move', 'set-symlink', 'mount'];
+
+/** Kernel interfaces and the files that decide who may log in, in addition to the paths that no query may read. */
+const SYSTEM_PATHS = [
+  ...['/proc', '/sys', '/dev', '/boot', '/etc/passwd', '/etc/group', '/etc/pam.d', '/etc/sudo.conf', '/etc/polkit-1'],
+  ...[
+    '/etc/ssl/private',
+    '/etc/security/opasswd',
+    '/etc/kubernetes/admin.conf',
+    '/var/lib/kubelet',
+    '/etc/ld.so.preload',
+  ],
+];
+const SYSTEM_DIRECTORY = /^\/(usr|(usr\/)?(s?bin|lib\w*)|etc|var|run|home|root)?$/;
+const MEDIC_PATH = /\/\.local\/state\/medic(\/|$)|^\/run\/medic-mounts(\/|$)/;
+
+function checkProtectedPath(
+  path: string,
+  { isDeep, site, limits }: { readonly isDeep: boolean; readonly site: ChangeSite; readonly limits: PathLimits },
+): Refusal | null {
+  const { self, confinedTo } = limits;
+  const reaches = (other: string) => isWithin(path, other) || (isDeep && isWithin(other, path));
+  if (confinedTo)
+    return confinedTo.some((directory) => isWithin(path, directory) && path !== directory)
+      ? null
+      : forbidSelf(`${path} is outside the lab's node directories (${confinedTo.join(', ') || 'none'})`);
+  const isUnitFile = path.includes('/systemd/') && path.split('/').some((name) => isOwnUnit(name, self));
+  const ownPaths = [...self.paths.map(normalisePath), ...(site.journal ? [site.journal] : [])];
+  if (isUnitFile || MEDIC_PATH.test(path) || ownPaths.some(reaches))
+    return forbidSelf(`the change affects Medic's own files through ${path}`);
+  if (
+    getPathAccess(literal(path)) === 'secret' ||
+    SYSTEM_PATHS.some(reaches) ||
+    (isDeep && SYSTEM_DIRECTORY.test(path))
+  )
+    return forbid(`${path} is or contains a secret, an account file or a part of the system`);
+  return null;
+}
+
+const SETUID = 0o4000;
+const SETGID = 0o2000;
+const WORLD_WRITABLE = 0o002;
+
+function checkMode(change: PathChange, paths: readonly string[], site: ChangeSite): Refusal | null {
+  if (!('mode' in change)) return null;
+  const mode = Number.parseInt(change.mode, 8);
+  if (mode & SETUID || (mode & SETGID && change.kind === 'create-file'))
+    return forbid(`the mode ${change.mode} would let a program run as another user`);
+  const mayBeData = findOverlap(paths, site) !== undefined || (site.hasUnknownData && !paths.includes('/tmp'));
+  return mode & WORLD_WRITABLE && mayBeData
+    ? forbid(`the mode ${change.mode} could let every user write to data`)
+    : null;
+}
+
+const findOverlap = (paths: readonly string[], { dataDirs }: ChangeSite): string | undefined =>
+  dataDirs.find((directory) => paths.some((path) => isWithin(path, directory) || isWithin(directory, path)));
+
+const findContaining = (paths: readonly string[], { dataDirs }: ChangeSite): string | undefined =>
+  dataDirs.find((directory) => paths.some((path) => isWithin(path, directory) && !dataDirs.includes(path)));
+
+/** Paths that by convention hold configuration, programs or logs. */
+const NOT_DATA =
+  /^\/(etc|usr|lib|run\/systemd|var\/log)\/|\/(conf|config|scripts|bin)\/[^/]+$|\.(toml|ya?ml|cnf|ini|service|sh)$/;
+
+/**
+ * Applies the data guard. Two changes may fill the place of a data directory, because they cannot replace anything: a move
+ * never overwrites, and the command for a mount refuses to hide a data directory that has content.
+ */
+function checkData(
+  change: PathChange,
+  { paths, destinations }: { readonly paths: readonly string[]; readonly destinations: readonly string[] },
+  site: ChangeSite,
+): Refusal | null {
+  if (change.kind === 'set-owner' || change.kind === 'set-mode' || change.kind === 'set-attribute') return null;
+  const operation = change.kind === 'mount' ? change.operation : null;
+  if (change.kind === 'mount' && operation === 'remount' && !change.options?.split(',').includes('ro')) return null;
+  const directory =
+    (operation === 'mount' ? findContaining(paths, site) : findOverlap(paths, site)) ??
+    (change.kind === 'move' ? findContaining(destinations, site) : findOverlap(destinations, site));
+  if (directory !== undefined)
+    return forbid(`it would alter the data directory ${directory}, where only owners, modes and attributes may change`);
+  // Until the host has resolved the path, it is not known what the path is.
+  if (!site.hasUnknownData || site.realPath === undefined || change.kind === 'create-directory') return null;
+  const unknown = [site.realPath, change.kind === 'move' ? site.realTo : undefined].find(
+    (path) => path !== undefined && !NOT_DATA.test(path),
+  );
+  return unknown === undefined
+    ? null
+    : forbid(`${unknown} could be data, because the data directories on ${site.host} are not all known`);
+}

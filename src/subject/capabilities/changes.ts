@@ -1,0 +1,31 @@
+import type { HttpCall } from '../../domain/diagnosis/query.js';
+import type { Target } from '../../domain/ids.js';
+
+/** Optional support for the typed changes that need knowledge of the service. See docs/changes.md. */
+export interface ChangeSupport<P> {
+  /** Returns the calls for one runtime setting of a node, or the reason why Medic may not change it. */
+  getSettingAccess?(state: P, target: Target, name: string): SettingAccess | { readonly refusal: string };
+  /** The routine administrative calls that a plan may make. */
+  readonly adminCalls?: readonly AdminCall[];
+  /** Returns the reason why a node that is down must not be started, or `null` if it may be. */
+  findStartObjection?(state: P, node: Target): string | null;
+}
+
+export interface SettingAccess {
+  readonly read: HttpCall;
+  /** Extracts the value from the response to `read`. Returns `null` if the service has no such setting. */
+  parse(body: string): string | null;
+  /** Builds the call that sets a value. `prior` shows the type of the setting. */
+  write(value: string, prior: string): HttpCall;
+}
+
+export interface AdminCall {
+  readonly name: string;
+  /** What the call does, in one line for the model and the approver. */
+  readonly description: string;
+  /** The roles of the nodes that accept the call. */
+  readonly roles: readonly string[];
+  call(node: Target): HttpCall;
+  /** The call that reverses it. Omitted if the call leaves nothing to roll back. */
+  readonly inverse?: { readonly description: string; call(node: Target): HttpCall };
+}

@@ -1,0 +1,45 @@
+import type { ChangeSupport } from '../../src/subject/capabilities/changes.js';
+import { buildRedisCall, classifyRedisCommand } from './commands.js';
+import type { RedisState } from './state.js';
+
+/** Settings that decide which files the server overwrites, or whether Medic could still connect to roll back. */
+const UNSAFE_SETTING =
+  /^(dir|dbfilename|append(file|dir)name|logfile|aclfile|port|bind.*|protected-mode|tls-.*|replicaof|slaveof)$/i;
+
+const SERVER_ROLES = ['primary', 'replica', 'unknown'];
+
+/** The typed changes that go through Redis commands. */
+export const REDIS_CHANGES: ChangeSupport<RedisState> = {
+  getSettingAccess(_, node, name) {
+    if (UNSAFE_SETTING.test(name)) return { refusal: `a change of ${name} could overwrite files or lock Medic out` };
+    // Setting names may contain digits, which a query for a pattern may not.
+    if (classifyRedisCommand(['CONFIG', 'GET', name.replaceAll(/\d/g, 'x')], node).kind !== 'read')
+      return { refusal: `${name} may be a password` };
+    return {
+      read: buildRedisCall(node, 'CONFIG', 'GET', name),
+      parse: (body) => parseSetting(body, name.toLowerCase()),
+      write: (value) => buildRedisCall(node, 'CONFIG', 'SET', name, value),
+    };
+  },
+  adminCalls: [
+    {
+      name: 'unpause-clients',
+      description: 'Ends a CLIENT PAUSE early, so that the server processes commands again.',
+      roles: SERVER_ROLES,
+      call: (node) => buildRedisCall(node, 'CLIENT', 'UNPAUSE'),
+    },
+    {
+      name: 'purge-memory',
+      description: 'Asks the allocator to return unused pages to the operating system. No key is changed.',
+      roles: SERVER_ROLES,
+      call: (node) => buildRedisCall(node, 'MEMORY', 'PURGE'),
+    },
+  ],
+};
+
+/** Parses the reply to `CONFIG GET`, which is a list of names and values or, in RESP3, a map. */
+function parseSetting(body: string, name: string): string | null {
+  const reply: unknown = JSON.parse(body);
+  const [found, value] = Array.isArray(reply) ? reply : (Object.entries(reply ?? {})[0] ?? []);
+  return found === name && typeof value === 'string' ? value : null;
+}

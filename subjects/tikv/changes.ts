@@ -1,0 +1,68 @@
+import type { HttpCall } from '../../src/domain/diagnosis/query.js';
+import type { Target } from '../../src/domain/ids.js';
+import { getValueOrNull } from '../../src/domain/monitor/reading.js';
+import type { ChangeSupport, SettingAccess } from '../../src/subject/capabilities/changes.js';
+import { buildPdMutation } from './services.js';
+import { findPdMember, findStore } from './state/lookup.js';
+import type { TikvState } from './state.js';
+
+const buildStoreCall = (node: Target, method: HttpCall['method'], path: string): HttpCall => ({
+  kind: 'http',
+  api: 'tikv-status',
+  node,
+  method,
+  path,
+});
+
+/** The typed changes that go through the APIs of TiKV and PD. */
+export const TIKV_CHANGES: ChangeSupport<TikvState> = {
+  getSettingAccess(state, target, name) {
+    if (/^(security|cluster-version|pd-server\.key-type)/.test(name))
+      return { refusal: `a change of ${name} cannot be rolled back safely` };
+    return findStore(state, target) ? buildStoreAccess(target, name) : buildPdAccess(name);
+  },
+  adminCalls: [
+    {
+      name: 'resume-grpc',
+      description: "Resumes a store's gRPC server after it was paused through the status port.",
+      roles: ['store'],
+      call: (node) => buildStoreCall(node, 'PUT', '/resume_grpc'),
+      inverse: { description: 'pause the gRPC server', call: (node) => buildStoreCall(node, 'PUT', '/pause_grpc') },
+    },
+  ],
+  findStartObjection(state, node) {
+    const witness = findPdMember(state, node)?.witness;
+    return witness && getValueOrNull(witness)?.hasData === false
+      ? `${node} has lost its data, and a PD member that starts without it could vote twice: restore its data directory first`
+      : null;
+  },
+};
+
+const buildStoreAccess = (node: Target, name: string): SettingAccess => ({
+  read: buildStoreCall(node, 'GET', '/config'),
+  parse: (body) => findSetting(body, name),
+  write: (value) => ({ ...buildStoreCall(node, 'POST', '/config'), body: JSON.stringify({ [name]: value }) }),
+});
+
+/** PD's settings apply to the whole cluster. It takes numbers as JSON numbers, and everything else as strings. */
+const buildPdAccess = (name: string): SettingAccess => ({
+  read: { kind: 'http', api: 'pd', method: 'GET', path: '/pd/api/v1/config' },
+  parse: (body) => findSetting(body, name),
+  write(value, prior) {
+    const isNumber = [value, prior].every((text) => /^-?\d+(\.\d+)?$/.test(text));
+    return buildPdMutation('POST', '/config', JSON.stringify({ [name]: isNumber ? Number(value) : value }));
+  },
+});
+
+/** Finds a setting with a single value by its dotted name. */
+function findSetting(body: string, name: string): string | null {
+  let value: unknown;
+  try {
+    value = JSON.parse(body);
+  } catch {
+    return null;
+  }
+  for (const part of name.split('.'))
+    value = typeof value === 'object' && value !== null ? (value as Record<string, unknown>)[part] : undefined;
+  return typeof value === 'string' || typeof value === 'number' || typeof value === 'boolean' ? String(value) : null;
+}
