@@ -1,4 +1,4 @@
-import type { Cause } from '../domain/diagnosis/cause.js';
+import { type Cause, isCauseClassName } from '../domain/diagnosis/cause.js';
 import { getMetadataText, type KnowledgeDocument } from './document.js';
 
 /** The cause of an incident, according to a document. */
@@ -10,7 +10,7 @@ export interface KnownCause extends Cause {
 }
 
 /**
- * Returns the cause that a document names, if the subject knows its class. The cause is written as
+ * Returns the cause that a document names, if the subject knows its class or Medic itself recorded it. The cause is written as
  * `process-dead/tikv-2`, or as `process-dead` with a separate node field. A cause that a person wrote over Medic's
  * draft counts as confirmed.
  *
@@ -19,9 +19,10 @@ export interface KnownCause extends Cause {
 export function getDocumentCause(document: KnowledgeDocument, classes: readonly string[]): KnownCause | null {
   const written = getMetadataText(document, 'cause').trim();
   const [name = '', ...rest] = written.split('/');
-  if (!classes.includes(name)) return null;
-  const target = rest.join('/') || (document.facts.node?.[0] ?? '');
   const [drafted] = parseDraftMarker(document) ?? [];
+  const isOwn = drafted === written && name !== 'other' && isCauseClassName(name);
+  if (!classes.includes(name) && !isOwn) return null;
+  const target = rest.join('/') || (document.facts.node?.[0] ?? '');
   const isOther = drafted !== undefined && drafted !== written;
   const isSure = drafted === undefined || isOther || isYes(getMetadataText(document, 'confirmed'));
   return { class: name, target, isSure, corrected: isOther ? drafted : null };

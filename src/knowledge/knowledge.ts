@@ -18,8 +18,8 @@ export interface KnowledgeBase {
   recall(question: RecallQuery): Promise<Omit<RecalledKnowledge, 'settings'>>;
   /** Returns the name of the newest document that mentions a setting, or `null` if none does. */
   findDocumentMentioning(setting: string): Promise<string | null>;
-  /** Writes a draft post-mortem, unless the existing one has been edited. */
-  draftPostMortem(ticket: Ticket): Promise<PostMortemDraftResult>;
+  /** Writes a draft post-mortem, unless the existing one has been edited. `error` is what the failed process reported. */
+  draftPostMortem(ticket: Ticket, error?: string): Promise<PostMortemDraftResult>;
 }
 
 /**
@@ -51,8 +51,8 @@ export function createKnowledgeBase(folder: () => Promise<string>): KnowledgeBas
       const found = documents.filter(({ body, facts }) => body.includes(key) && !facts.drafted);
       return found.sort((a, b) => (b.at ?? '').localeCompare(a.at ?? ''))[0]?.name ?? null;
     },
-    async draftPostMortem(ticket) {
-      const { name, text } = draftPostMortem(ticket);
+    async draftPostMortem(ticket, error) {
+      const { name, text } = draftPostMortem(ticket, error);
       const file = join(await folder(), `${name}.md`);
       const before = await readFile(file, 'utf8').catch(() => null);
       if (before !== null && isEdited(name, before))

@@ -64,6 +64,8 @@ export const METADATA_FIELDS = {
     ...['veraltet', 'obsoleto', 'perime'],
   ],
   ticket: ['ticket', 'incident', 'incident id'],
+  claim: ['claim'],
+  error: ['error', 'fatal error'],
   confirmed: ['confirmed', 'confirmed by'],
   contradicts: ['contradicts'],
   drafted: ['drafted'],

@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import { stringify } from 'yaml';
+import { getPolicyActionName } from '../domain/approval/proposal.js';
 import { formatCause } from '../domain/diagnosis/cause.js';
 import { getLeadingHypothesis } from '../domain/diagnosis/hypotheses.js';
 import type { Hypothesis } from '../domain/diagnosis/hypothesis.js';
@@ -23,8 +24,10 @@ export interface PostMortemDraft {
 /**
  * Drafts a post-mortem covering what happened, the cause as far as the evidence shows it, and open questions. The
  * ticket is the only source.
+ *
+ * @param error - The fatal error in the ticket's evidence, if there is one.
  */
-export function draftPostMortem(ticket: Ticket): PostMortemDraft {
+export function draftPostMortem(ticket: Ticket, error?: string): PostMortemDraft {
   const belief = getLeadingHypothesis(ticket.board);
   const cause = belief && isBackedByEvidence(belief) ? belief : null;
   const body = [
@@ -53,7 +56,7 @@ export function draftPostMortem(ticket: Ticket): PostMortemDraft {
     ),
   ].join('\n');
   assertClaimsSupported(ticket, body);
-  const head = stringify(buildFrontMatter(ticket, { cause, body }), { lineWidth: 0 });
+  const head = stringify(buildFrontMatter(ticket, { cause, body, error }), { lineWidth: 0 });
   return { name: getDraftName(ticket), text: `---\n${head}---\n\n${body}` };
 }
 
@@ -77,11 +80,11 @@ function assertClaimsSupported(ticket: Ticket, body: string): void {
 
 function buildFrontMatter(
   ticket: Ticket,
-  { cause, body }: { readonly cause: Hypothesis | null; readonly body: string },
+  { cause, body, error }: { readonly cause: Hypothesis | null; readonly body: string; readonly error?: string },
 ) {
   const named = cause && formatCause(cause.cause);
   const repairs = new Set(
-    ticket.applied.flatMap(({ action }) => (action === null ? [] : [action.replace(/\/\d+$/, '')])),
+    ticket.applied.flatMap(({ action, describe, isCheck }) => getPolicyActionName(action) ?? (isCheck ? [] : describe)),
   );
   const contradicts = listContradictedIncidents(ticket, cause);
   return {
@@ -92,7 +95,9 @@ function buildFrontMatter(
     severity: ticket.severity,
     symptoms: [...new Set(listAllViolations(ticket).map(({ invariant }) => invariant))],
     node: getTicketTarget(ticket),
+    ...(error !== undefined && { error }),
     cause: named,
+    ...(cause && { claim: cause.claim }),
     confirmed: cause?.status === 'confirmed' ? 'by the proof' : 'no',
     cure: repairs.size > 0 ? [...repairs] : null,
     outcome: ticket.phase,
@@ -106,7 +111,9 @@ function buildFrontMatter(
  * Returns the name of a past incident that had the same symptom but suggested a cause that turned out to be wrong for
  * this ticket.
  */
-function listContradictedIncidents({ memory }: Ticket, cause: Hypothesis | null): string[] {
+function listContradictedIncidents({ memory, proposals }: Ticket, cause: Hypothesis | null): string[] {
+  // A cause that only a probe could show is a different fault with the same symptom, and contradicts nothing.
+  if (proposals.findLast(({ end }) => end === 'ran')?.probe) return [];
   if (!memory?.likely || cause?.status !== 'confirmed' || cause.cause.class === memory.likely) return [];
   const misled = memory.hits.find((hit) => hit.cause.startsWith(`${memory.likely}/`) && !hit.contradicted);
   return misled ? [misled.name] : [];

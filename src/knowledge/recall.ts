@@ -30,6 +30,8 @@ export interface KnowledgeIndex {
 
 const MAX_HITS = 5;
 const MAX_EXCERPT_LENGTH = 300;
+const MAX_DETAIL_LENGTH = 160;
+const MAX_SHARED_WORDS = 4;
 const DAY_MS = 86_400_000;
 /** Minimum similarity, relative to the best match. Documents below it are considered unrelated. */
 const MIN_SIMILARITY = 0.25;
@@ -40,8 +42,10 @@ interface Match {
   readonly cause: KnownCause | null;
   readonly isSameSymptom: boolean;
   readonly isSameNode: boolean;
-  /** Text similarity, from 0 to 1. */
+  /** Text similarity relative to the best match, from 0 to 1. It only orders matches, and is never shown. */
   readonly likeness: number;
+  /** The words of the symptoms that the document also has. */
+  readonly words: readonly string[];
 }
 
 /**
@@ -55,7 +59,9 @@ export function recallKnowledge(
   const contradictions = indexContradictions(documents);
   const against = ({ document }: Match) =>
     getMetadataText(document, 'contradicted') || contradictions.get(document.name);
-  const likely = findLikelyCause(similarDocuments.filter((match) => !against(match)));
+  const commonest = findLikelyCause(similarDocuments.filter((match) => !against(match)));
+  // Only a listed cause has queries of its own that can be run first.
+  const likely = question.causes.some((cause) => cause.class === commonest) ? commonest : null;
   const matches = [
     ...similarDocuments,
     ...findMatchesByCause(likely, { documents, alike: similarDocuments, question }),
@@ -77,6 +83,7 @@ function findMatches({ documents, search }: KnowledgeIndex, question: RecallQuer
   const found = search.find(violations.map(({ message, target }) => `${message} ${target ?? ''}`).join(' '));
   const best = Math.max(...found.map(({ score }) => score), Number.MIN_VALUE);
   const similarity = new Map(found.map(({ document, score }) => [document, score / best]));
+  const sharedWords = new Map(found.map(({ document, words }) => [document, words]));
   const symptoms = new Set(violations.map(({ invariant }) => invariant));
   const nodes = new Set(violations.flatMap(({ target }) => target ?? []));
   const classes = causes.map((cause) => cause.class);
@@ -88,6 +95,7 @@ function findMatches({ documents, search }: KnowledgeIndex, question: RecallQuer
       isSameSymptom: (document.facts.symptoms ?? []).some((one) => symptoms.has(one)),
       isSameNode: isAboutNodes(getDocumentNodes(document), nodes),
       likeness: similarity.get(document) ?? 0,
+      words: sharedWords.get(document) ?? [],
     };
     return match.isSameSymptom || match.likeness >= MIN_SIMILARITY ? [match] : [];
   });
@@ -108,7 +116,7 @@ function findMatchesByCause(likely: string | null, { documents, alike, question 
     const cause =
       found.has(document) || isAboutOtherSubject(document, question) ? null : getDocumentCause(document, classes);
     const isSame = cause?.class === likely;
-    return isSame ? [{ document, cause, isSameSymptom: false, isSameNode: false, likeness: 0 }] : [];
+    return isSame ? [{ document, cause, isSameSymptom: false, isSameNode: false, likeness: 0, words: [] }] : [];
   });
 }
 
@@ -187,6 +195,7 @@ function toHit(
     age: formatDaysAgo(document.at, now),
     outcome: toOneLine(getMetadataText(document, 'outcome'), 80),
     cause: toOneLine(cause ? formatCause(cause) : written, 160),
+    ...getDetails(document),
     because: describeMatch(match),
     ...(against ? { contradicted: toOneLine(against, 120) } : {}),
     ...(cause?.corrected ? { corrected: `corrected by a person; Medic had diagnosed ${cause.corrected}` } : {}),
@@ -194,10 +203,20 @@ function toHit(
   };
 }
 
-function describeMatch({ isSameSymptom, isSameNode, likeness }: Match): string {
-  if (isSameSymptom) return isSameNode ? 'the same symptom on the same node' : 'the same symptom';
+/** Returns what tells this incident apart from others in which the same check failed. */
+function getDetails(document: KnowledgeDocument): Pick<KnowledgeHit, 'claim' | 'error' | 'repair'> {
+  const [claim, error, repair] = (['claim', 'error', 'cure'] as const).map((field) =>
+    toOneLine(getMetadataText(document, field), MAX_DETAIL_LENGTH),
+  );
+  return { ...(claim && { claim }), ...(error && { error }), ...(repair && { repair }) };
+}
+
+/** States what the document has in common with the ticket. A failing check alone says nothing about the cause. */
+function describeMatch({ isSameSymptom, isSameNode, likeness, words }: Match): string {
+  if (isSameSymptom) return `the same check failed${isSameNode ? ' on the same node' : ''}, and the cause may differ`;
   if (likeness === 0) return 'the same cause';
-  return isSameNode ? 'a similar incident on the same node' : `${Math.round(likeness * 100)}% similar`;
+  const shared = words.toSorted((a, b) => b.length - a.length).slice(0, MAX_SHARED_WORDS);
+  return `${isSameNode ? 'the same node, and ' : 'only '}words in common: ${shared.join(', ')}`;
 }
 
 /** Formats an age, such as `4 days ago`. */

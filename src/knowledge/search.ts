@@ -4,7 +4,14 @@ import { getMetadataText, type KnowledgeDocument } from './document.js';
 /** Full-text search over documents, best match first. */
 export interface KnowledgeSearch {
   /** Scores are comparable only within one result list. */
-  find(words: string): readonly { readonly document: KnowledgeDocument; readonly score: number }[];
+  find(words: string): readonly SearchResult[];
+}
+
+export interface SearchResult {
+  readonly document: KnowledgeDocument;
+  readonly score: number;
+  /** The words of the query that the document matched. */
+  readonly words: readonly string[];
 }
 
 const FIELDS = ['title', 'symptoms', 'cause', 'node', 'cure', 'text'] as const;
@@ -31,9 +38,9 @@ export function buildSearchIndex(documents: readonly KnowledgeDocument[]): Knowl
   index.addAll(documents.map(toIndexEntry));
   return {
     find: (searchText) =>
-      index.search(searchText).flatMap(({ id, score }) => {
+      index.search(searchText).flatMap(({ id, score, queryTerms }) => {
         const document = documents[id as number];
-        return document ? [{ document, score }] : [];
+        return document ? [{ document, score, words: queryTerms }] : [];
       }),
   };
 }

@@ -14,7 +14,11 @@ export interface KnowledgeHit {
   readonly outcome: string;
   /** The cause, such as `process-dead/tikv-2` or free text. Empty if none is named. */
   readonly cause: string;
-  /** The reason that the document matched the ticket, such as `the same symptom on the same node`. */
+  /** The cause in a sentence, the error that the process reported, and the repair. Each is omitted if not recorded. */
+  readonly claim?: string;
+  readonly error?: string;
+  readonly repair?: string;
+  /** What the document and the ticket have in common, such as `the same check failed on the same node`. */
   readonly because: string;
   /** The person or source that contradicts the document, if any. */
   readonly contradicted?: string;
@@ -109,7 +113,7 @@ export function formatRecalledKnowledge({ hits, recurring, settings }: RecalledK
 
 /**
  * Formats a matching document as one line, such as `4 days ago process-dead/tikv-2, resolved: tikv-2 is not responding
- * (the same symptom; post-mortems/2026-12-20-tikv-1)`.
+ * (the same check failed; post-mortems/2026-12-20-tikv-1)`.
  */
 export function formatHit({
   title,
@@ -120,10 +124,14 @@ export function formatHit({
   contradicted,
   corrected,
   name,
+  claim,
+  error,
+  repair,
 }: KnowledgeHit): string {
   const facts = [cause || 'no cause recorded', outcome, corrected ?? ''].filter((part) => part !== '').join(', ');
   const mark = contradicted === undefined ? '' : `CONTRADICTED by ${contradicted}: `;
-  return `${mark}${age} ${facts}: ${title} (${because}; ${name})`;
+  const details = [claim, error && `error: ${error}`, repair && `repair: ${repair}`].filter(Boolean);
+  return `${mark}${age} ${facts}: ${[title, ...details].join('; ')} (${because}; ${name})`;
 }
 
 export const formatSetting = ({ name, value, shipped, history }: NonDefaultSetting): string =>

@@ -90,6 +90,24 @@ describe('a post-mortem draft', () => {
     expect(reviewDocument(document)).toEqual([{ check: name, state: 'ok', seen: 'unchanged draft' }]);
   });
 
+  it('records a cause that Medic does not list, with its claim, the fatal error and the repair', () => {
+    const [first] = buildResolvedTicket().board;
+    const cause = { class: 'mode-changed', target: 'tikv-2' };
+    const call = { kind: 'shell', host: 'lab', command: 'chmod' } as const;
+    const inverse = { kind: 'none', why: '' } as const;
+    const ticket = buildResolvedTicket({
+      board: [{ ...first!, cause, claim: 'its program was not executable' }],
+      applied: [{ describe: 'set the mode of /bin/db', action: null, target: 'tikv-2', call, inverse, timeoutMs: 1 }],
+    });
+    const document = parseKnowledgeDocument('a.md', draftPostMortem(ticket, 'exit status 203').text);
+    expect(getDocumentCause(document, ['process-dead'])).toMatchObject({ ...cause, isSure: true });
+    expect(document.facts).toMatchObject({
+      claim: ['its program was not executable'],
+      error: ['exit status 203'],
+      cure: ['set the mode of /bin/db'],
+    });
+  });
+
   it('names no cause without supporting evidence', () => {
     const [first, ...others] = buildResolvedTicket().board;
     const unfounded = draftPostMortem(

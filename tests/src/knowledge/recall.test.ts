@@ -59,16 +59,29 @@ describe('knowledge recall for a ticket', () => {
         age: '4 days ago',
         outcome: 'resolved',
         cause: 'process-dead/tikv-2',
-        because: 'the same symptom on the same node',
+        repair: 'start-store',
+        because: 'the same check failed on the same node, and the cause may differ',
         excerpt: 'It was started again.',
       },
     ]);
   });
 
+  it('shows the error, claim and repair of an unlisted cause, and does not expect that cause again', async () => {
+    const cause = 'mode-changed/tikv-2';
+    const details = { claim: 'its program was not executable', error: 'exit status 203', cure: 'set the mode' };
+    const text = buildPostMortemText(1, { cause, drafted: `${cause} 0123456789ab`, ...details });
+    const { hits, likely, recurring } = await recall({ 'a.md': text, 'b.md': text, 'c.md': text });
+    expect(hits[0]).toMatchObject({ cause, claim: details.claim, error: details.error, repair: details.cure });
+    expect(likely).toBeUndefined();
+    expect(recurring).toMatchObject([{ cause: { class: 'mode-changed' } }]);
+  });
+
   it('finds a runbook with similar text, but infers no likely cause from it', async () => {
     const text = '# When a store does not answer on its status port\n\nLook at the host first.\n';
     const { hits, likely } = await recall({ 'runbooks/store.md': text, 'backup.md': '# Nightly backup\n\ncron\n' });
-    expect(hits.map(({ name, because }) => [name, because])).toEqual([['runbooks/store', '100% similar']]);
+    expect(hits.map(({ name, because }) => [name, because])).toEqual([
+      ['runbooks/store', expect.stringMatching(/^only words in common: \w/)],
+    ]);
     expect(likely).toBeUndefined();
   });
 
