@@ -1,7 +1,12 @@
 import { ApplicationFailure } from '@temporalio/activity';
+import type { Evidence } from '../src/domain/diagnosis/evidence.js';
 import type { NonDefaultSetting } from '../src/domain/diagnosis/memory.js';
 import { getTicketSubject, instant } from '../src/domain/ids.js';
+import type { EvidenceStore } from '../src/evidence/store.js';
+import { findFatalError } from '../src/knowledge/fatal-error.js';
 import type { KnowledgeBase } from '../src/knowledge/knowledge.js';
+import { draftPlaybook } from '../src/playbooks/draft.js';
+import { saveDraft } from '../src/playbooks/folder.js';
 import type { MemoryActivities } from '../workflows/activity-contract.js';
 import { withStorageErrors } from './storage-errors.js';
 import { getSubjectContext, type SubjectContexts } from './subject-context.js';
@@ -9,6 +14,7 @@ import { getSubjectContext, type SubjectContexts } from './subject-context.js';
 export interface MemoryDeps {
   readonly subjectContexts: SubjectContexts;
   readonly knowledge: KnowledgeBase;
+  readonly evidence: EvidenceStore;
   /**
    * Returns a subject's non-default settings and what is known about them. Does not throw if the subject is not
    * responding.
@@ -21,7 +27,8 @@ export interface MemoryDeps {
  * Creates the activities that recall earlier incidents before a ticket investigates, and record its findings for later
  * tickets.
  */
-export function createMemoryActivities({ subjectContexts, knowledge, settings, now }: MemoryDeps): MemoryActivities {
+export function createMemoryActivities(deps: MemoryDeps): MemoryActivities {
+  const { subjectContexts, knowledge, evidence, settings, now } = deps;
   return {
     async recall({ ticket, violations }) {
       const subject = getTicketSubject(ticket);
@@ -37,7 +44,17 @@ export function createMemoryActivities({ subjectContexts, knowledge, settings, n
     },
     async learn({ ticket }) {
       if (ticket.phase === 'duplicate') return { file: null, note: '' };
-      return withStorageErrors(knowledge.draftPostMortem(ticket)).catch(rethrowMemoryError);
+      const readBody = ({ sha256 }: Evidence) => evidence.get(sha256);
+      const { subject, learning } = getSubjectContext(subjectContexts, ticket.subject);
+      const draft =
+        learning &&
+        (await draftPlaybook(ticket, { subject, type: learning.type, readBody }).catch(
+          ({ message }: Error) => ({ kind: 'unsuitable', why: message }) as const,
+        ));
+      const playbook = draft && (await saveDraft(learning.folder, draft));
+      const error = await findFatalError(ticket, readBody);
+      const postMortem = await withStorageErrors(knowledge.draftPostMortem(ticket, error)).catch(rethrowMemoryError);
+      return { ...postMortem, ...(playbook && { playbook }) };
     },
   };
 }

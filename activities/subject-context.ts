@@ -13,6 +13,8 @@ export interface SubjectContext<P = unknown> extends OpenSubject<P> {
   readonly reasoner: Reasoner;
   readonly watch: WatchTimings;
   readonly times: TicketTimes;
+  /** The subject's type, and the folder for its learned playbooks. If omitted, no playbook is drafted. */
+  readonly learning?: { readonly type: string; readonly folder: string };
 }
 
 /** This worker's subject contexts, keyed by subject name. */

@@ -68,8 +68,13 @@ export interface BookkeepingActivities {
  */
 export interface MemoryActivities {
   recall(input: { readonly ticket: TicketId; readonly violations: readonly Violation[] }): Promise<RecalledKnowledge>;
-  /** Drafts the post-mortem for a finished ticket. Manual edits to an earlier draft are preserved. */
-  learn(input: { readonly ticket: Ticket }): Promise<PostMortemDraftResult>;
+  /**
+   * Drafts the post-mortem for a finished ticket, and a playbook if its repair can be repeated. Manual edits to an earlier
+   * draft are preserved.
+   */
+  learn(input: {
+    readonly ticket: Ticket;
+  }): Promise<PostMortemDraftResult & { readonly playbook?: PostMortemDraftResult }>;
 }
 
 /** Long-running activities that create a service, inject a fault and have it repaired. */

@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { execa } from 'execa';
 import { withDryRun } from '../../activities/dry-run.js';
@@ -8,7 +9,9 @@ import { describeRollback } from '../../src/domain/render/proposal-lines.js';
 import { listEnvSecrets } from '../../src/evidence/own-secrets.js';
 import { readPlay } from '../../src/playbooks/ansible/play.js';
 import { ensureAnsible } from '../../src/playbooks/ansible/program.js';
-import type { LoadedPlaybook } from '../../src/playbooks/load.js';
+import { getPlaybookFolder } from '../../src/playbooks/folder.js';
+import { type LoadedPlaybook, loadPlaybooks } from '../../src/playbooks/load.js';
+import { isProbed } from '../../src/playbooks/probed.js';
 import type { Action } from '../../src/subject/action.js';
 import type { OpenSubject } from '../../src/subject/type.js';
 import { getSubjectType, SUBJECT_TYPES } from '../../subjects/registry.js';
@@ -21,17 +24,19 @@ import type { FleetSubject } from '../config/subject.js';
 import { openJsonStore } from '../worker/json-store.js';
 import { resolveConfigFile } from './config-file.js';
 import { EXIT } from './exit-codes.js';
+import { describeProbedPlaybook } from './playbook-lines.js';
 import { printJson, type Screen } from './screen.js';
 import { printTable } from './table.js';
 
 interface PlaybookOptions {
   readonly config?: string;
+  readonly home?: string;
   readonly json?: boolean;
 }
 
 /** Implements `medic playbook list`. */
-export async function listPlaybooks({ config, json }: PlaybookOptions, screen: Screen): Promise<number> {
-  const all = await loadAllPlaybooks(config);
+export async function listPlaybooks({ json, ...places }: PlaybookOptions, screen: Screen): Promise<number> {
+  const all = await loadAllPlaybooks(places);
   const entries = all.map(({ name, title, subjects, cures, steps, sha256, file, isShipped }) => ({
     name,
     title,
@@ -59,8 +64,12 @@ export async function listPlaybooks({ config, json }: PlaybookOptions, screen: S
 }
 
 /** Implements `medic playbook show NAME`. */
-export async function showPlaybook(name: string, { config, json }: PlaybookOptions, screen: Screen): Promise<number> {
-  const playbook = await findPlaybook(name, config);
+export async function showPlaybook(
+  name: string,
+  { json, ...places }: PlaybookOptions,
+  screen: Screen,
+): Promise<number> {
+  const playbook = await findPlaybook(name, places);
   const { file, sha256, steps, projects, isShipped: _, ...rest } = playbook;
   const plays = [...projects].map(([play, project]) => ({
     play,
@@ -74,6 +83,10 @@ export async function showPlaybook(name: string, { config, json }: PlaybookOptio
   screen.out(screen.paint.bold(`${name}  ${playbook.title}`));
   screen.out(`${file}`);
   screen.out(`fixes ${playbook.cures.join(', ')}; effect: ${playbook.effect}; risk: ${playbook.risk}`);
+  if (isProbed(playbook)) {
+    for (const line of describeProbedPlaybook(playbook)) screen.out(line);
+    return EXIT.ok;
+  }
   for (const [at, step] of steps.entries()) screen.out(`${at + 1}. ${describePlaybookStep(step)}`);
   for (const { play, files, tasks } of plays) {
     screen.out(`${play} loads ${files.length} files and has ${tasks.length} tasks:`);
@@ -92,13 +105,13 @@ const describePlaybookStep = ({ check, run, play, action, describe }: LoadedPlay
 /** Implements `medic playbook check [NAME]`. Exits with 3 if a playbook has an error. */
 export async function checkPlaybooks(
   name: string | undefined,
-  { config, json }: PlaybookOptions,
+  { json, ...places }: PlaybookOptions,
   screen: Screen,
 ): Promise<number> {
-  const chosen = name === undefined ? await loadAllPlaybooks(config) : [await findPlaybook(name, config)];
+  const chosen = name === undefined ? await loadAllPlaybooks(places) : [await findPlaybook(name, places)];
   const plays = chosen.flatMap((playbook) => [...playbook.projects.keys()].map((play) => ({ playbook, play })));
   const ansible = plays.length > 0 ? await ensureAnsible(ansibleSearch(process.env), screen.err) : null;
-  const configFile = resolveConfigFile(config);
+  const configFile = resolveConfigFile(places.config);
   const unusable = await checkPlaybookReferences((await loadMedicConfig(configFile)).subjects, configFile);
   const findings: Finding[] = [
     ...chosen.flatMap(({ name: called, sha256 }) =>
@@ -155,7 +168,11 @@ async function dryRunSteps(
   const open = await openSubjectForDryRun(fleetSubject, home, screen);
   try {
     const actions = open.subject.actions.filter((action) => action.name.startsWith(`${name}/`));
-    if (actions.length === 0) throw new MedicError('MEDIC_USAGE', `${fleetSubject.name} has no playbook ${name}`);
+    if (actions.length === 0)
+      throw new MedicError(
+        'MEDIC_USAGE',
+        `${fleetSubject.name} has no playbook ${name} that can be dry-run; one with a probe cannot`,
+      );
     const clusterState = await open.observer.observe('placement');
     const steps: DryRunStepResult[] = [];
     for (const action of actions) steps.push(await dryRunStep(open, action, { target, picture: clusterState }));
@@ -217,19 +234,23 @@ async function openSubjectForDryRun(fleetSubject: FleetSubject, home: string, { 
 
 const shortHash = (sha256: string): string => sha256.slice(0, 12);
 
-/** Returns the playbooks of all subjects in medic.yaml, or the bundled playbooks if there are no subjects. */
-async function loadAllPlaybooks(config: string | undefined): Promise<readonly LoadedPlaybook[]> {
+/** Returns the playbooks in the home, and those of all subjects in medic.yaml or else the bundled ones. */
+async function loadAllPlaybooks({ config, home }: PlaybookOptions): Promise<readonly LoadedPlaybook[]> {
   const { subjects } = await loadMedicConfig(resolveConfigFile(config), await knownNames());
   const playbookSources =
     subjects.length > 0 ? subjects : SUBJECT_TYPES.map(({ name }) => ({ type: name, playbooks: undefined }));
   const found = await Promise.all(
     playbookSources.map(({ type, playbooks }) => installedPlaybooks({ type, folder: playbooks })),
   );
-  return [...new Map(found.flat().map((playbook) => [playbook.file, playbook])).values()];
+  const learned =
+    home !== undefined && existsSync(getPlaybookFolder(home)) ? await loadPlaybooks(getPlaybookFolder(home)) : [];
+  return [
+    ...new Map([...learned.filter(isProbed), ...found.flat()].map((playbook) => [playbook.file, playbook])).values(),
+  ];
 }
 
-async function findPlaybook(name: string, config: string | undefined): Promise<LoadedPlaybook> {
-  const all = await loadAllPlaybooks(config);
+async function findPlaybook(name: string, places: PlaybookOptions): Promise<LoadedPlaybook> {
+  const all = await loadAllPlaybooks(places);
   const found = all.find((playbook) => playbook.name === name);
   if (found) return found;
   throw new MedicError(

@@ -35,7 +35,7 @@ async function listCauses(subject: FleetSubject, configFile: string | null): Pro
 }
 
 function listProblems(
-  { subjects, cures }: LoadedPlaybook,
+  { subjects, cures, probe }: LoadedPlaybook,
   types: readonly string[],
   causes: readonly string[],
 ): string[] {
@@ -43,6 +43,8 @@ function listProblems(
     return subjects
       .filter((type) => !findKnownType(type))
       .map((type) => `\`subjects\` lists subject types, such as \`${types[0]}\`, and \`${type}\` is not one.`);
+  // A playbook with a probe names its own cause.
+  if (probe) return [];
   // The causes of a type that this medic.yaml does not use are not known here.
   if (!subjects.every((type) => types.includes(type))) return [];
   return cures

@@ -93,7 +93,8 @@ export async function attachPlaybooks(
   playbookSource: PlaybookSource,
   deps: AttachPlaybooksDeps,
 ): Promise<OpenSubject> {
-  const all = await installedPlaybooks(playbookSource);
+  // A playbook with a probe has no actions. It is read in every turn instead, by `tryPlaybooksFirst`.
+  const all = (await installedPlaybooks(playbookSource)).filter(({ probe }) => !probe);
   const needAnsible = all.filter(({ projects }) => projects.size > 0);
   const ansible = needAnsible.length > 0 && deps.hosts.length > 0 ? await findAnsible(ansibleSearch(deps.env)) : null;
   const usable = ansible ? all : all.filter((one) => !needAnsible.includes(one));

@@ -167,6 +167,7 @@ export function createMainActivities(deps: ActivityDeps): MainActivities {
     ...createMemoryActivities({
       subjectContexts,
       now,
+      evidence,
       settings: deps.diary.listNonDefault,
       knowledge: createKnowledgeBase(deps.knowledgeFolder),
     }),

@@ -24,7 +24,7 @@ export async function attachChecks(
   return openChecks(open, set, {
     ...deps,
     memory: openJsonStore(settings.stateDir, `subjects/${open.subject.name}.checks.json`),
-    repairable: new Set(playbooks.flatMap(({ cures }) => cures)),
+    repairable: new Set(playbooks.flatMap(({ cures, probe }) => (probe ? [] : cures))),
     watched: settings.subjects.length,
     prometheus: owner.subject?.tools?.prometheus,
     self: buildSelfScope(settings),

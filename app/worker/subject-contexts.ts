@@ -2,6 +2,8 @@ import { join } from 'node:path';
 import type { SubjectContext } from '../../activities/subject-context.js';
 import { detectLabType } from '../../chaos/labs.js';
 import type { WatchTimings } from '../../src/domain/profile.js';
+import { getPlaybookFolder, readProbedPlaybooks } from '../../src/playbooks/folder.js';
+import { tryPlaybooksFirst } from '../../src/playbooks/try-first.js';
 import { openSource } from '../../src/source/open.js';
 import type { SourceSettings } from '../../src/subject/settings.js';
 import type { OpenSubject } from '../../src/subject/type.js';
@@ -40,10 +42,16 @@ export async function openSubjectContexts(settings: WorkerSettings, deps: Deps):
     ...(settings.labDir === null ? [] : [openLab(settings.labDir, settings, deps)]),
     ...settings.subjects.map((fleetSubject) => openSubject(fleetSubject, settings, deps)),
   ]);
-  const subjectContexts = opened.map(async ({ open, watch }): Promise<SubjectContext> => {
+  const subjectContexts = opened.map(async ({ open, watch, learning }): Promise<SubjectContext> => {
     const { subject, hosts } = open;
-    const reasoner = await chooseReasoner(settings.reasoner, { ...deps, subject, hosts: [...hosts.keys()] });
-    return { ...open, reasoner, watch, times: getTimings(watch, settings.waits) };
+    const chosen = await chooseReasoner(settings.reasoner, { ...deps, subject, hosts: [...hosts.keys()] });
+    const load = async () =>
+      (await readProbedPlaybooks(learning.folder, deps.warn)).filter(({ subjects }) =>
+        subjects.includes(learning.type),
+      );
+    const isLive = settings.reasoner.kind === 'rules' || settings.reasoner.kind === 'claude';
+    const reasoner = isLive ? tryPlaybooksFirst(chosen, { subject, load }) : chosen;
+    return { ...open, reasoner, watch, learning, times: getTimings(watch, settings.waits) };
   });
   return {
     subjectContexts: new Map((await Promise.all(subjectContexts)).map((context) => [context.subject.name, context])),
@@ -54,6 +62,7 @@ export async function openSubjectContexts(settings: WorkerSettings, deps: Deps):
 interface OpenedSubject {
   readonly open: OpenSubject;
   readonly watch: WatchTimings;
+  readonly learning: NonNullable<SubjectContext['learning']>;
 }
 
 async function openLab(dir: string, settings: WorkerSettings, deps: Deps): Promise<OpenedSubject> {
@@ -63,7 +72,11 @@ async function openLab(dir: string, settings: WorkerSettings, deps: Deps): Promi
   const found = await type.openLab(dir, { ...deps, profile });
   const checked = await attachChecks(found, { type }, { ...deps, settings, watch });
   const open = await attachSource(checked, found.source, { ...deps, stateDir, watch });
-  return { open: await attachPlaybooks(open, { type: type.name, folder: undefined }, { ...deps, hosts: [] }), watch };
+  return {
+    open: await attachPlaybooks(open, { type: type.name, folder: undefined }, { ...deps, hosts: [] }),
+    watch,
+    learning: { type: type.name, folder: getPlaybookFolder(settings.home) },
+  };
 }
 
 async function openSubject(fleetSubject: FleetSubject, settings: WorkerSettings, deps: Deps): Promise<OpenedSubject> {
@@ -80,7 +93,11 @@ async function openSubject(fleetSubject: FleetSubject, settings: WorkerSettings,
     { type: fleetSubject.type, folder: fleetSubject.playbooks },
     { ...deps, hosts: fleetSubject.hosts },
   );
-  return { open: withTools(equipped, openTools(fleetSubject.tools ?? {}, deps.env)), watch };
+  return {
+    open: withTools(equipped, openTools(fleetSubject.tools ?? {}, deps.env)),
+    watch,
+    learning: { type: fleetSubject.type, folder: getPlaybookFolder(settings.home, fleetSubject.playbooks) },
+  };
 }
 
 /** Attaches the subject's source repository, if one is configured. */

@@ -1,5 +1,8 @@
 import { basename } from 'node:path';
 import * as z from 'zod';
+import { ChangeSchema } from '../changes/schema.js';
+import { isCauseClassName } from '../domain/diagnosis/cause.js';
+import { MAX_PROBE_TEXT_LENGTH } from '../domain/diagnosis/probe.js';
 import { Duration } from './duration.js';
 import { NAME } from './name.js';
 import { parseYaml } from './yaml-file.js';
@@ -38,7 +41,7 @@ const Undo = z
       'must have exactly one of `run`, `play`, `needless` (nothing to roll back) or `impossible`; the last two take the reason',
   });
 
-const STEP_KIND_ERROR = 'must have exactly one of `check`, `run`, `play` or `action`';
+const STEP_KIND_ERROR = 'must have exactly one of `check`, `run`, `play`, `action` or `change`';
 
 const Step = z
   .strictObject({
@@ -50,6 +53,8 @@ const Step = z
     play: Text.optional(),
     /** The name of a built-in action. */
     action: ShortName.optional(),
+    /** A typed change to the target, which records its own rollback. */
+    change: ChangeSchema.optional(),
     /** The host to run on. Defaults to the target's host. */
     on: Text.optional(),
     describe: Text.optional(),
@@ -62,8 +67,12 @@ const Step = z
   .describe('a step')
   .superRefine((step, context) => {
     const reportIssue = (message: string) => context.addIssue({ code: 'custom', message, path: [], input: {} });
-    const stepKinds = [step.check, step.run, step.play, step.action].filter((stepKind) => stepKind !== undefined);
+    const stepKinds = [step.check, step.run, step.play, step.action, step.change].filter(
+      (stepKind) => stepKind !== undefined,
+    );
     if (stepKinds.length !== 1) return reportIssue(STEP_KIND_ERROR);
+    if (step.change && Object.keys(step).length > 1)
+      return reportIssue('is a typed change: remove every field except `change`');
     const changes = step.run !== undefined || step.play !== undefined;
     if (changes && !step.describe) reportIssue('needs a `describe` field that says what the step does');
     if (changes && !step.undo) reportIssue('needs an `undo` field that says how to roll the step back');
@@ -74,23 +83,65 @@ const Step = z
     if (step.variables && step.play === undefined) reportIssue('has `variables`, which are only allowed with `play`');
   });
 
+const MAX_QUERY_LENGTH = 2_200;
+const MAX_VALUE_LENGTH = 8_192;
+const FactValue = z.string().max(MAX_VALUE_LENGTH).nullable();
+
+/** A read-only query, and a condition on its result that is true while the playbook's cause exists. */
+const Probe = z
+  .strictObject({
+    /** `HOST$ COMMAND` or `API [NODE] GET /PATH`. */
+    query: Text.max(MAX_QUERY_LENGTH).regex(/^(\S+\$ |\S+ (\S+ )?GET \/)/, {
+      error: 'must be `HOST$ COMMAND` or `API GET /PATH`',
+    }),
+    faultWhen: z.discriminatedUnion('result', [
+      z.strictObject({ result: z.enum(['contains', 'lacks']), text: z.string().min(1).max(MAX_PROBE_TEXT_LENGTH) }),
+      z.strictObject({ result: z.enum(['succeeds', 'fails']) }),
+    ]),
+    /** The values that the probed fact must have in the node's comparison. `null` means that it does not exist. */
+    difference: z.strictObject({ healthy: FactValue, current: FactValue }).optional(),
+  })
+  .describe('a probe')
+  .refine(({ query, difference }) => /^diff GET \/.*\?fact=/.test(query) === (difference !== undefined), {
+    error: 'must have `difference` if, and only if, its query asks the `diff` API about a fact',
+  });
+
 export const PlaybookSchema = z
   .strictObject({
     version: z.literal(1),
     name: ShortName,
     title: Text,
     subjects: z.array(ShortName).min(1),
-    cures: z.array(ShortName).min(1),
+    /** With a probe, the roles of the nodes that the playbook is for. If omitted, it is for every node. */
+    roles: z.array(Text).min(1).optional(),
+    cures: z
+      .array(
+        z.string().refine((name) => NAME.test(name) || isCauseClassName(name), {
+          error: 'must be a short name like `disk-full`',
+        }),
+      )
+      .min(1),
+    /** With a probe, a sentence that states the cause. */
+    claim: Text.optional(),
     refutedBy: Text,
     effect: Text,
     risk: Text,
     parameters: z.record(z.string().regex(/^[a-z][a-zA-Z0-9]*$/), Parameter).default({}),
+    probe: Probe.optional(),
     steps: z.array(Step).min(1).max(MAX_STEPS),
   })
-  .describe('a playbook');
+  .describe('a playbook')
+  .refine(({ probe, steps }) => steps.every(({ change }) => (change === undefined) === (probe === undefined)), {
+    path: ['steps'],
+    error: 'must all be `change` steps if the playbook has a `probe`, and must have no `change` step otherwise',
+  })
+  .refine(({ probe, roles, claim }) => probe !== undefined || (roles ?? claim) === undefined, {
+    error: 'needs a `probe`, because it has `roles` or `claim`',
+  });
 
 export type PlaybookDefinition = z.output<typeof PlaybookSchema>;
 export type PlaybookStep = PlaybookDefinition['steps'][number];
+export type PlaybookProbe = z.output<typeof Probe>;
 export type PlaybookParameter = z.output<typeof Parameter>;
 
 /** Reads `playbooks/<name>.yaml`. Throws `MEDIC_CONFIG_*` with line and column. */

@@ -47,4 +47,7 @@ export const listPlaceholders = (text: string): readonly string[] =>
   [...text.matchAll(PLACEHOLDER)].map(([, name]) => name ?? '');
 
 export const fillPlaceholders = (text: string, values: Readonly<Record<string, string>>): string =>
-  text.replace(PLACEHOLDER, (placeholder, name: string) => values[name] ?? placeholder);
+  text.replace(
+    PLACEHOLDER,
+    (placeholder, name: string) => (Object.hasOwn(values, name) ? values[name] : undefined) ?? placeholder,
+  );

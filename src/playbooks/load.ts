@@ -3,6 +3,7 @@ import { readdir } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import { type PlaybookDefinition, type PlaybookStep, parsePlaybook } from '../config/playbook.js';
 import { readConfigText } from '../config/yaml-file.js';
+import type { YamlText } from '../config/yaml-source.js';
 import { MedicError } from '../domain/errors.js';
 import { readPlay } from './ansible/play.js';
 import { type Project, readProject } from './ansible/project.js';
@@ -26,16 +27,14 @@ export async function loadPlaybooks(folder: string, isShipped = false): Promise<
   const names = await readdir(folder).catch((failure: Error) => {
     throw new MedicError('MEDIC_CONFIG_UNREADABLE', `${folder}  ${failure.message}`);
   });
-  const files = names.filter((name) => /\.ya?ml$/.test(name)).sort();
+  const files = names.filter(isPlaybookFile).sort();
   return Promise.all(files.map((name) => loadPlaybook(join(folder, name), isShipped)));
 }
 
 /** Loads one playbook. Throws `MEDIC_CONFIG_*` with file, line and column. */
 export async function loadPlaybook(file: string, isShipped = false): Promise<LoadedPlaybook> {
   const { text, sha256 } = await readConfigText(file);
-  const playbook = parsePlaybook({ path: file, text });
-  const wrong = validatePlaceholders(playbook);
-  if (wrong) throw new MedicError('MEDIC_CONFIG_INVALID', `${file}  ${wrong}`);
+  const playbook = parseCheckedPlaybook({ path: file, text });
   const projects = new Map<string, Project>();
   for (const play of new Set(playbook.steps.flatMap(listPlays))) {
     const path = resolve(dirname(file), play);
@@ -44,6 +43,16 @@ export async function loadPlaybook(file: string, isShipped = false): Promise<Loa
     projects.set(play, project);
   }
   return { ...playbook, file, isShipped, projects, sha256: hashPlaybook(sha256, projects) };
+}
+
+export const isPlaybookFile = (name: string): boolean => /\.ya?ml$/.test(name);
+
+/** Parses a playbook and validates its placeholders, without reading its plays. Throws `MEDIC_CONFIG_*`. */
+export function parseCheckedPlaybook(file: YamlText): PlaybookDefinition {
+  const playbook = parsePlaybook(file);
+  const wrong = validatePlaceholders(playbook) ?? validateProbedPlaceholders(playbook);
+  if (wrong) throw new MedicError('MEDIC_CONFIG_INVALID', `${file.path}  ${wrong}`);
+  return playbook;
 }
 
 const listPlays = ({ play, undo }: PlaybookStep): string[] => [play, undo?.play].filter((file) => file !== undefined);
@@ -74,4 +83,13 @@ function validatePlaceholders({ steps, parameters }: PlaybookDefinition): string
     if (later) return `step ${at + 1}: \`describe\` is shown before \`{{${later}}}\` is known: remove that placeholder`;
   }
   return null;
+}
+
+function validateProbedPlaceholders({ probe, claim, steps, parameters }: PlaybookDefinition): string | null {
+  const unknown = listPlaceholders(JSON.stringify([probe, claim, steps.map(({ change }) => change)])).find(
+    (name) => !TARGET_FACTS.includes(name) && !Object.hasOwn(parameters, name),
+  );
+  if (unknown) return `\`{{${unknown}}}\` is neither a parameter nor one of ${TARGET_FACTS.join(', ')}`;
+  const text = listPlaceholders(probe?.query ?? '').find((name) => parameters[name]?.type === 'text');
+  return text ? `probe: \`{{${text}}}\` has type text, which is not allowed in a query` : null;
 }

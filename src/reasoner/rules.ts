@@ -51,7 +51,7 @@ export function createRulesReasoner<P>(ruleSet: RuleSet<P>): Reasoner {
 export const hashRulesVersion = (version: string): string =>
   createHash('sha256').update(`rules:${version}`).digest('hex');
 
-const NO_MODEL = {
+export const NO_MODEL = {
   reasoner: 'rules',
   model: null,
   requestId: null,

@@ -89,6 +89,8 @@ async function runOffline({ run, write }: Session): Promise<void> {
   await run('playbook list');
   await run('playbook show restart-dead-store');
   await run('playbook check restart-dead-store');
+  await run('playbook drafts');
+  await run('playbook accept no-such-draft', [EXIT.usage]);
   await run('chaos list');
   await run('mcp');
 }

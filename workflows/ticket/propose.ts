@@ -38,7 +38,7 @@ export async function draftProposal(run: TicketRun, draft: ProposalDraft): Promi
   });
 }
 
-function buildProposalRecord(number: number, { title, cause, probe, steps }: ProposalDraft): PastProposal {
+function buildProposalRecord(number: number, { title, cause, probe, playbook, steps }: ProposalDraft): PastProposal {
   const changes = steps.filter((step) => step.kind === 'change');
   const isTyped = probe !== undefined && changes.length === steps.length;
   return {
@@ -49,6 +49,7 @@ function buildProposalRecord(number: number, { title, cause, probe, steps }: Pro
     end: null,
     note: '',
     ...(probe && { probe }),
+    ...(playbook && { playbook }),
     ...(isTyped && { changes }),
   };
 }

@@ -1,5 +1,5 @@
 import { patched } from '@temporalio/workflow';
-import { EMPTY_KNOWLEDGE, isKnowledgeEmpty, type PostMortemDraftResult } from '../../src/domain/diagnosis/memory.js';
+import { EMPTY_KNOWLEDGE, isKnowledgeEmpty } from '../../src/domain/diagnosis/memory.js';
 import { catchActivityFailure, memoryActivities } from '../activity-options.js';
 import type { TicketRun } from './run.js';
 
@@ -19,13 +19,15 @@ export async function recallPastIncidents(run: TicketRun): Promise<void> {
   run.recordEvent({ type: 'recalled', memory });
 }
 
-/** Drafts the post-mortem for a finished ticket. An operator edits it, and later tickets read it. */
+/** Drafts the post-mortem and a playbook for a finished ticket. An operator edits them, and later tickets use them. */
 export async function draftTicketPostMortem(run: TicketRun): Promise<void> {
   if (!patched('learns')) return;
-  const drafted = await catchActivityFailure<PostMortemDraftResult>(
+  const drafted = await catchActivityFailure(
     memoryActivities.learn.executeWithOptions({ summary: 'draft the post-mortem' }, [{ ticket: run.ticket }]),
   );
   if (typeof drafted === 'string')
-    run.recordEvent({ type: 'drafted', file: null, note: `no post-mortem was drafted: ${drafted}` });
-  else if (drafted.file !== null || drafted.note !== '') run.recordEvent({ type: 'drafted', ...drafted });
+    return run.recordEvent({ type: 'drafted', file: null, note: `no post-mortem was drafted: ${drafted}` });
+  const { playbook, ...postMortem } = drafted;
+  if (postMortem.file !== null || postMortem.note !== '') run.recordEvent({ type: 'drafted', ...postMortem });
+  if (playbook) run.recordEvent({ type: 'drafted', ...playbook });
 }

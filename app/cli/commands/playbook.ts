@@ -1,12 +1,13 @@
 import { type CommandDeps, configOption, homeOption, jsonOption, type ParentCommand } from './options.js';
 
-/** Registers `playbook list`, `show`, `check` and `run`. */
+/** Registers `playbook list`, `show`, `check`, `run`, `drafts` and `accept`. */
 export function addPlaybookCommands(parent: ParentCommand, { screen, done }: CommandDeps): void {
-  const playbook = parent.command('playbook').description("List, show, check and dry-run your team's repair playbooks");
+  const playbook = parent.command('playbook').description('List, show, check and dry-run playbooks, and accept drafts');
   playbook
     .command('list')
     .description('List playbooks, the causes they fix, and the hashes used to pre-approve them')
     .addOption(configOption())
+    .addOption(homeOption())
     .addOption(jsonOption())
     .action(async (options) => {
       const { listPlaybooks } = await import('../playbook.js');
@@ -16,6 +17,7 @@ export function addPlaybookCommands(parent: ParentCommand, { screen, done }: Com
     .command('show <name>')
     .description("Show a playbook's steps, its Ansible tasks and the policy lines that pre-approve the playbook")
     .addOption(configOption())
+    .addOption(homeOption())
     .addOption(jsonOption())
     .action(async (name, options) => {
       const { showPlaybook } = await import('../playbook.js');
@@ -25,6 +27,7 @@ export function addPlaybookCommands(parent: ParentCommand, { screen, done }: Com
     .command('check [name]')
     .description('Validate playbooks and their Ansible plays; install a copy of Ansible for Medic if none is found')
     .addOption(configOption())
+    .addOption(homeOption())
     .addOption(jsonOption())
     .action(async (name, options) => {
       const { checkPlaybooks } = await import('../playbook.js');
@@ -42,5 +45,29 @@ export function addPlaybookCommands(parent: ParentCommand, { screen, done }: Com
     .action(async (name, options) => {
       const { dryRunPlaybook } = await import('../playbook.js');
       done(await dryRunPlaybook(name, options, screen));
+    });
+  addDraftCommands(playbook, { screen, done });
+}
+
+function addDraftCommands(playbook: ParentCommand, { screen, done }: CommandDeps): void {
+  playbook
+    .command('drafts')
+    .description('Show the playbooks that Medic drafted from verified repairs')
+    .addOption(configOption())
+    .addOption(homeOption())
+    .addOption(jsonOption())
+    .action(async (options) => {
+      const { listDrafts } = await import('../playbook-drafts.js');
+      done(await listDrafts(options, screen));
+    });
+  playbook
+    .command('accept <name>')
+    .description('Accept a draft, so that Medic proposes it whenever its probe shows the fault')
+    .addOption(configOption())
+    .addOption(homeOption())
+    .addOption(jsonOption())
+    .action(async (name, options) => {
+      const { acceptPlaybook } = await import('../playbook-drafts.js');
+      done(await acceptPlaybook(name, options, screen));
     });
 }

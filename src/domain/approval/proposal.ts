@@ -20,6 +20,8 @@ export interface ProposalDraft {
   readonly risk: string;
   /** Shows whether the cause exists. It is required if the subject has no check of its own for the cause. */
   readonly probe?: Probe;
+  /** The name of the playbook that the probe and the steps come from, if any. */
+  readonly playbook?: string;
   readonly steps: readonly StepDraft[];
 }
 

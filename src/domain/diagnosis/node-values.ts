@@ -29,7 +29,9 @@ export function swapNodeInCall(call: Call, from: NodeValues, to: NodeValues): Ca
   const swap = (text: string) => swapNodeValues(text, from, to);
   if (call.kind === 'shell')
     return { ...call, host: call.host === from.host ? (to.host ?? call.host) : call.host, command: swap(call.command) };
-  const path = encodeQueryValues(swap(decodeQueryValues(call.path)));
+  const { node = '' } = from;
+  const readable = decodeQueryValues(call.path).replace(`/${encodeURIComponent(node)}`, () => `/${node}`);
+  const path = encodeQueryValues(swap(readable));
   return { ...call, ...(call.node !== undefined && { node: swap(call.node) }), path };
 }
 

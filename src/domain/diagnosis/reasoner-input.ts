@@ -82,6 +82,8 @@ export interface PastProposal {
   /** The reason why verification did not find the service healthy after the proposal ran. */
   readonly verification?: string;
   readonly probe?: Probe;
+  /** The name of the playbook that the probe and the steps come from, if any. */
+  readonly playbook?: string;
   /** The steps as the reasoner wrote them. They are kept only if there is a probe and all of them are typed changes. */
   readonly changes?: readonly Extract<StepDraft, { kind: 'change' }>[];
 }

@@ -165,7 +165,7 @@ export type TimelineEventData =
   | { readonly type: 'escalated'; readonly reason: string; readonly brief: string }
   | { readonly type: 'closed'; readonly phase: Phase; readonly by: string; readonly note: string }
   | { readonly type: 'archived'; readonly report: string }
-  /** A post-mortem was drafted, or `note` explains why not. */
+  /** A post-mortem or a playbook was drafted, or `note` explains why not. */
   | { readonly type: 'drafted'; readonly file: string | null; readonly note: string };
 
 /**

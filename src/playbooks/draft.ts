@@ -1,0 +1,147 @@
+import { createHash } from 'node:crypto';
+import { stringify } from 'yaml';
+import { toCanonicalJson } from '../domain/canonical.js';
+import type { Change } from '../domain/changes/change.js';
+import { describeChange } from '../domain/changes/describe.js';
+import { formatCause } from '../domain/diagnosis/cause.js';
+import type { Evidence } from '../domain/diagnosis/evidence.js';
+import { getNodeValues, swapNodeInCall, swapNodeValues } from '../domain/diagnosis/node-values.js';
+import type { Probe } from '../domain/diagnosis/probe.js';
+import { describeCall, serializeCall } from '../domain/diagnosis/query.js';
+import { buildDiffCall } from '../domain/drift/comparison.js';
+import { toOneLine } from '../domain/text/plain-text.js';
+import { MASK } from '../domain/text/redact.js';
+import type { Ticket } from '../domain/ticket/ticket.js';
+import type { SubjectNode } from '../subject/capabilities/nodes.js';
+import type { Subject } from '../subject/protocol.js';
+import { listPlaceholders } from './fill.js';
+import { type DifferenceValues, getDifferenceValues, mapStrings } from './probed.js';
+import { findProbedDifference, getProbedFact } from './probed-difference.js';
+
+export type PlaybookDraft =
+  | { readonly kind: 'draft'; readonly name: string; readonly text: string }
+  | { readonly kind: 'unsuitable'; readonly why: string };
+
+export interface DraftDeps {
+  readonly subject: Pick<Subject<unknown>, 'nodes'>;
+  /** The subject's type, such as `redis`. */
+  readonly type: string;
+  readonly readBody: (evidence: Evidence) => Promise<string>;
+}
+
+/** Everything about a repair that a playbook repeats. */
+interface Repair {
+  readonly probe: Probe;
+  readonly difference: DifferenceValues | undefined;
+  readonly changes: readonly Change[];
+}
+
+/**
+ * Turns a ticket's verified repair into a playbook for any node of the same role. Returns `null` unless the repair had a
+ * probe, consisted of typed changes and did not come from a playbook.
+ */
+export async function draftPlaybook(ticket: Ticket, deps: DraftDeps): Promise<PlaybookDraft | null> {
+  const past = ticket.proposals.findLast(({ end }) => end === 'ran');
+  if (ticket.phase !== 'resolved' || !past?.probe || !past.changes || past.playbook !== undefined) return null;
+  const { cause, probe, changes } = past;
+  const state = ticket.evidence.findLast(({ call, host }) => call === null && host === 'picture');
+  const nodes = state ? deps.subject.nodes?.(JSON.parse(await deps.readBody(state))) : [];
+  const node = nodes?.find(({ name }) => name === cause.target);
+  if (!node || changes.some(({ target }) => target !== node.name)) return unsuitable('it is not about a single node');
+  const difference = await findDifference(ticket, { probe, node: node.name }, deps);
+  if (getProbedFact(probe.call) !== null && !difference)
+    return unsuitable('no comparison shows the fact that it probes');
+  const repair = { probe, difference, changes: changes.map(({ change }) => change) };
+  const json = JSON.stringify([describeCall(probe.call), repair]);
+  if (json.includes('{{')) return unsuitable('it contains `{{`, which a playbook would read as a placeholder');
+  if (json.includes(MASK)) return unsuitable('it contains a redacted value');
+  const claim = ticket.board.find((one) => formatCause(one.cause) === formatCause(cause))?.claim ?? cause.class;
+  return formatDraft(repair, { ticket, node, type: deps.type, causeClass: cause.class, claim });
+}
+
+const unsuitable = (why: string): PlaybookDraft => ({ kind: 'unsuitable', why });
+
+/** Finds the values of the probed fact in the newest comparison that has it. */
+async function findDifference(
+  { evidence }: Ticket,
+  { probe, node }: { readonly probe: Probe; readonly node: string },
+  { readBody }: DraftDeps,
+): Promise<DifferenceValues | undefined> {
+  const wanted = serializeCall(buildDiffCall(node));
+  for (const comparison of evidence.filter(({ call }) => call && serializeCall(call) === wanted).reverse()) {
+    const found = findProbedDifference(probe, await readBody(comparison));
+    if (found) return getDifferenceValues(found);
+  }
+  return undefined;
+}
+
+/** The fields that may contain a node's name or address. The others have a format that allows no placeholder. */
+const FIELDS_WITH_PLACEHOLDERS = ['path', 'to', 'entry', 'content', 'old', 'new', 'text', 'healthy', 'current'];
+const PLACEHOLDERS = {
+  node: '{{target}}',
+  host: '{{host}}',
+  unit: '{{unit}}',
+  address: '{{address}}',
+  hostname: '{{hostname}}',
+  port: '{{port}}',
+};
+const DECLARED_FACTS = ['address', 'hostname', 'port'];
+const MAX_LINE_LENGTH = 300;
+/** Leaves room for the hash in a playbook's name. */
+const MAX_CLASS_LENGTH_IN_NAME = 32;
+
+interface Origin {
+  readonly ticket: Ticket;
+  readonly node: SubjectNode;
+  readonly type: string;
+  readonly causeClass: string;
+  readonly claim: string;
+}
+
+function formatDraft({ probe, difference, changes }: Repair, origin: Origin): PlaybookDraft {
+  const { ticket, node, type, causeClass } = origin;
+  const values = getNodeValues(node);
+  const generalise = <T>(data: T): T =>
+    mapStrings(data, (text, key) =>
+      FIELDS_WITH_PLACEHOLDERS.includes(key) ? swapNodeValues(text, values, PLACEHOLDERS) : text,
+    );
+  const repair = {
+    probe: {
+      query: describeCall(swapNodeInCall(probe.call, values, PLACEHOLDERS)),
+      ...generalise({ faultWhen: probe.faultWhen, difference }),
+    },
+    steps: changes.map((change) => ({ change: generalise(withoutOwnUnit(change, node)) })),
+  };
+  const claim = swapNodeValues(toOneLine(origin.claim.replace(/[{}]/g, ''), MAX_LINE_LENGTH), values, PLACEHOLDERS);
+  const used = listPlaceholders(JSON.stringify([repair, claim]));
+  const parameters = DECLARED_FACTS.filter((fact) => used.includes(fact)).map((fact) => [fact, { from: fact }]);
+  // The same repair gets the same name on every node, so that it is drafted only once.
+  const hash = createHash('sha256')
+    .update(toCanonicalJson([type, node.role, repair]))
+    .digest('hex');
+  const name = `${causeClass.slice(0, MAX_CLASS_LENGTH_IN_NAME).replace(/-$/, '')}-${hash.slice(0, 6)}`;
+  const playbook = {
+    version: 1,
+    name,
+    title: toOneLine(repair.steps.map(({ change }) => describeChange(change)).join(', then '), MAX_LINE_LENGTH),
+    subjects: [type],
+    ...(node.role !== 'unknown' && { roles: [node.role] }),
+    cures: [causeClass],
+    claim,
+    refutedBy: 'a probe that does not show the fault',
+    effect: `the node recovers, as it did in ${ticket.id}`,
+    risk: 'the change that this reverts may have been deliberate',
+    ...(parameters.length > 0 && { parameters: Object.fromEntries(parameters) }),
+    ...repair,
+  };
+  const header = [
+    `# Drafted from the verified repair of ${ticket.id}. Read the probe and the steps before you accept it.`,
+    '# Rollback: each step records the prior state when it runs. Medic restores that state if the repair does not help.',
+  ];
+  return { kind: 'draft', name, text: `${header.join('\n')}\n${stringify(playbook, { lineWidth: 0 })}` };
+}
+
+function withoutOwnUnit(change: Change, { parameters: { unit } }: SubjectNode): Change {
+  const isOwn = change.kind === 'control-unit' && unit && [unit, `${unit}.service`].includes(change.unit ?? '');
+  return isOwn ? { kind: change.kind, operation: change.operation } : change;
+}

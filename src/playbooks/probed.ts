@@ -1,0 +1,64 @@
+import { ChangeSchema } from '../changes/schema.js';
+import type { PlaybookDefinition, PlaybookProbe } from '../config/playbook.js';
+import type { Change } from '../domain/changes/change.js';
+import type { Probe } from '../domain/diagnosis/probe.js';
+import { parseQuery } from '../domain/diagnosis/query.js';
+import type { Difference } from '../domain/drift/comparison.js';
+import type { SubjectNode } from '../subject/capabilities/nodes.js';
+import { fillPlaceholders, isName, listPlaceholders, resolveParameters } from './fill.js';
+
+/** A playbook that recognises its own cause. All of its steps are typed changes. */
+export type ProbedPlaybook = PlaybookDefinition & { readonly probe: PlaybookProbe };
+
+export const isProbed = <T extends PlaybookDefinition>(playbook: T): playbook is T & ProbedPlaybook =>
+  playbook.probe !== undefined;
+
+/** The healthy and the faulty value of a fact. */
+export type DifferenceValues = NonNullable<PlaybookProbe['difference']>;
+
+/** Returns a difference's values. For a file, they are the changed lines. */
+export function getDifferenceValues({ healthy, current, hunks }: Difference): DifferenceValues {
+  const getLines = (side: 'healthy' | 'current') => hunks?.flatMap((hunk) => hunk[side]).join('\n');
+  return {
+    healthy: healthy === null ? null : (getLines('healthy') ?? healthy),
+    current: current === null ? null : (getLines('current') ?? current),
+  };
+}
+
+/** A playbook with one node's values in place of its placeholders. */
+export interface FilledPlaybook {
+  readonly playbook: ProbedPlaybook;
+  readonly node: string;
+  readonly claim: string;
+  readonly probe: Probe;
+  readonly difference: DifferenceValues | undefined;
+  readonly changes: readonly Change[];
+}
+
+/** Fills in a playbook for a node. Returns `null` if it is for another role, or if a value is unknown or not valid. */
+export function fillPlaybook(playbook: ProbedPlaybook, node: SubjectNode): FilledPlaybook | null {
+  // The role of a node that is down may be unknown.
+  if (playbook.roles && node.role !== 'unknown' && !playbook.roles.includes(node.role)) return null;
+  // A node's name and address come from the service, and must not be able to end a shell word.
+  const facts = Object.entries({ ...node.parameters, target: node.name }).filter(([, value]) => isName(value));
+  const resolved = resolveParameters(playbook.parameters, Object.fromEntries(facts));
+  if ('missing' in resolved) return null;
+  const { probe, steps, claim = playbook.title } = playbook;
+  const filled = mapStrings({ probe, steps, claim }, (text) => fillPlaceholders(text, resolved.values));
+  const call = parseQuery(filled.probe.query);
+  const changes = ChangeSchema.array().safeParse(filled.steps.map(({ change }) => change));
+  if (!call || !changes.success || listPlaceholders(JSON.stringify(filled)).length > 0) return null;
+  const { faultWhen, difference } = filled.probe;
+  return {
+    playbook,
+    node: node.name,
+    claim: filled.claim,
+    probe: { call, faultWhen },
+    difference,
+    changes: changes.data,
+  };
+}
+
+/** Returns a copy of JSON data with each string replaced. `key` is the name of the string's field. */
+export const mapStrings = <T>(data: T, replace: (text: string, key: string) => string): T =>
+  JSON.parse(JSON.stringify(data), (key, value: unknown) => (typeof value === 'string' ? replace(value, key) : value));

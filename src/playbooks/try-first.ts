@@ -1,0 +1,134 @@
+import { toCanonicalJson } from '../domain/canonical.js';
+import { describeChange } from '../domain/changes/describe.js';
+import { formatCause } from '../domain/diagnosis/cause.js';
+import type { HypothesisUpdate } from '../domain/diagnosis/hypothesis.js';
+import { MAX_CALLS_PER_QUERY, type NextStep, type ReasonerResult } from '../domain/diagnosis/next-step.js';
+import { showsFault } from '../domain/diagnosis/probe-verdict.js';
+import { type Call, serializeCall } from '../domain/diagnosis/query.js';
+import type { ReasonerInput } from '../domain/diagnosis/reasoner-input.js';
+import { buildDiffCall } from '../domain/drift/comparison.js';
+import type { EvidenceId } from '../domain/ids.js';
+import type { Reasoner, ReasonerTools } from '../reasoner/reasoner.js';
+import { hashRulesVersion, NO_MODEL } from '../reasoner/rules.js';
+import type { Subject } from '../subject/protocol.js';
+import { type FilledPlaybook, fillPlaybook, getDifferenceValues, type ProbedPlaybook } from './probed.js';
+import { findProbedDifference } from './probed-difference.js';
+
+/** Above every cause that the rules find by themselves, because a person has accepted the playbook. */
+const CONFIDENCE = 0.97;
+/** The confidence after the playbook was tried, which lets any other supported cause lead. */
+const CONFIDENCE_AFTER_TRYING = 0.3;
+/** Maximum number of different queries that playbooks may spend in one ticket. Later playbooks are not tried. */
+const MAX_QUERIES = 2 * MAX_CALLS_PER_QUERY;
+/** Number of times that a playbook is proposed if its proposal expires. */
+const MAX_PROPOSALS = 3;
+
+export interface PlaybookDeps {
+  readonly subject: Pick<Subject<unknown>, 'nodes'>;
+  /** Returns the subject's playbooks as they are now. It is called in every turn. */
+  readonly load: () => Promise<readonly ProbedPlaybook[]>;
+}
+
+/**
+ * Wraps a reasoner so that playbooks with a probe are tried first. If a probe shows its fault on one of the ticket's
+ * nodes, its playbook is proposed and the reasoner is not called. A playbook that does not match leaves no hypothesis.
+ */
+export function tryPlaybooksFirst(reasoner: Reasoner, deps: PlaybookDeps): Reasoner {
+  return {
+    name: reasoner.name,
+    async reason(input, tools) {
+      const candidates = await listCandidates(deps, input, tools);
+      const untried = candidates.filter((one) => !wasTried(one, input));
+      const decided = await decide(untried, input, tools);
+      if (decided) return { ...decided, ...NO_MODEL, promptSha: hashRulesVersion('playbooks') };
+      const result = await reasoner.reason(input, tools);
+      return { ...result, hypotheses: [...demote(candidates, input), ...result.hypotheses] };
+    },
+  };
+}
+
+async function listCandidates(
+  { subject, load }: PlaybookDeps,
+  { violations, expected, picture }: ReasonerInput,
+  { body }: ReasonerTools,
+): Promise<readonly FilledPlaybook[]> {
+  const playbooks = await load();
+  if (playbooks.length === 0) return [];
+  const nodes = (subject.nodes?.(JSON.parse(await body(picture.evidence))) ?? []).filter(
+    ({ name }) =>
+      violations.some(({ target, unknown }) => target === name && !unknown) &&
+      !expected.some(({ target }) => target === name),
+  );
+  return nodes.flatMap((node) => playbooks.flatMap((playbook) => fillPlaybook(playbook, node) ?? []));
+}
+
+async function decide(
+  candidates: readonly FilledPlaybook[],
+  input: ReasonerInput,
+  { body }: ReasonerTools,
+): Promise<Pick<ReasonerResult, 'nextStep' | 'hypotheses'> | null> {
+  const findResult = (call: Call) =>
+    input.evidence.findLast(
+      (one) => one.call && serializeCall(one.call) === serializeCall(call) && one.at >= (input.reopenedAt ?? ''),
+    );
+  for (const candidate of candidates) {
+    const evidence = findResult(getQuery(candidate));
+    if (!evidence) continue;
+    const response = { evidence, body: await body(evidence.id) };
+    const found = candidate.difference && findProbedDifference(candidate.probe, response.body);
+    const isMatch = candidate.difference
+      ? found && toCanonicalJson(getDifferenceValues(found)) === toCanonicalJson(candidate.difference)
+      : showsFault(candidate.probe.faultWhen, response) === 'yes';
+    if (isMatch) return propose(candidate, evidence.id);
+  }
+  const queries = new Map(candidates.map(getQuery).map((call) => [serializeCall(call), call]));
+  const calls = [...queries.values()].slice(0, MAX_QUERIES).filter((call) => !findResult(call));
+  // A query that failed leaves an objection and no evidence, and is not asked for again.
+  if (calls.length === 0 || input.refusals.length > 0 || input.left.looks < 2 * MAX_QUERIES) return null;
+  const nextStep: NextStep = { kind: 'look', why: "the playbooks' probes", calls: calls.slice(0, MAX_CALLS_PER_QUERY) };
+  return { nextStep, hypotheses: [] };
+}
+
+/** A fact query only says that a fact differs. The whole comparison also says how. */
+const getQuery = ({ difference, node, probe }: FilledPlaybook): Call => (difference ? buildDiffCall(node) : probe.call);
+
+const getCause = ({ playbook, node }: FilledPlaybook) => ({ class: playbook.cures[0] ?? playbook.name, target: node });
+
+const describeMatch = ({ playbook, claim }: FilledPlaybook): string => `${claim} (playbook ${playbook.name})`;
+
+function propose(candidate: FilledPlaybook, id: EvidenceId): Pick<ReasonerResult, 'nextStep' | 'hypotheses'> {
+  const { playbook, node, claim, probe, changes } = candidate;
+  const cause = getCause(candidate);
+  const because = describeMatch(candidate);
+  const proposal = {
+    title: `playbook ${playbook.name} on ${node}: ${claim}`,
+    playbook: playbook.name,
+    cause,
+    evidence: [id],
+    effect: playbook.effect,
+    risk: playbook.risk,
+    probe,
+    steps: changes.map(
+      (change) => ({ kind: 'change', describe: describeChange(change, node), change, target: node }) as const,
+    ),
+  };
+  return {
+    nextStep: { kind: 'propose', proposal },
+    hypotheses: [{ cause, claim, status: 'supported', confidence: CONFIDENCE, for: [id], against: [], because }],
+  };
+}
+
+/** Checks whether the playbook's cause already had a plan, or its draft was returned. Only expiry allows another try. */
+function wasTried(candidate: FilledPlaybook, { proposals, board }: ReasonerInput): boolean {
+  const past = proposals.filter(({ cause }) => formatCause(cause) === formatCause(getCause(candidate)));
+  if (past.length === 0) return board.some(({ because }) => because === describeMatch(candidate));
+  return past.length >= MAX_PROPOSALS || past.some(({ end }) => end !== 'expired');
+}
+
+/** Lowers the confidence in the causes of playbooks that were tried, so that they do not block another diagnosis. */
+const demote = (candidates: readonly FilledPlaybook[], { board }: ReasonerInput): readonly HypothesisUpdate[] =>
+  board
+    .filter(({ because, confidence }) =>
+      candidates.some((one) => because === describeMatch(one) && confidence.at(-1)?.value === CONFIDENCE),
+    )
+    .map(({ id: _, ...hypothesis }) => ({ ...hypothesis, confidence: CONFIDENCE_AFTER_TRYING }));

@@ -1,0 +1,235 @@
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { acceptPlaybook, listDrafts } from '../../../app/cli/playbook-drafts.js';
+import type { Change } from '../../../src/domain/changes/change.js';
+import type { Evidence } from '../../../src/domain/diagnosis/evidence.js';
+import { updateHypotheses } from '../../../src/domain/diagnosis/hypotheses.js';
+import type { Probe } from '../../../src/domain/diagnosis/probe.js';
+import type { Call } from '../../../src/domain/diagnosis/query.js';
+import type { PastProposal, ReasonerInput } from '../../../src/domain/diagnosis/reasoner-input.js';
+import { buildDiffCall, buildFactCall, type Difference } from '../../../src/domain/drift/comparison.js';
+import { evidenceId } from '../../../src/domain/ids.js';
+import { openTicket, type Ticket } from '../../../src/domain/ticket/ticket.js';
+import { draftPlaybook } from '../../../src/playbooks/draft.js';
+import { getPlaybookFolder, readProbedPlaybooks, saveDraft } from '../../../src/playbooks/folder.js';
+import { tryPlaybooksFirst } from '../../../src/playbooks/try-first.js';
+import type { SubjectNode } from '../../../src/subject/capabilities/nodes.js';
+import { createMockScreen } from '../../app/cli/mock-screen.js';
+import { firstAttempt } from '../../support/first-attempt.js';
+import { buildReasonerResult, evidence, ticketInput, violation } from '../../workflows/ticket-double.js';
+import { buildReasonerInput, hypothesis } from '../reasoner/claude/fixtures.js';
+
+const node = (n: number, part: Partial<SubjectNode> = {}): SubjectNode => ({
+  name: `db-${n}`,
+  role: 'db',
+  parameters: { host: `kv${n}`, unit: `db-700${n}.service`, address: `10.0.0.${n}:700${n}`, port: `700${n}` },
+  ...part,
+});
+const subject = { nodes: (state: unknown) => state as SubjectNode[] };
+const NODES = [node(1), node(2), node(3, { role: 'arbiter' })];
+
+const grep = (n: number): Call => ({ kind: 'shell', host: `kv${n}`, command: `grep limit /srv/db-700${n}/db.conf` });
+const SHELL_PROBE: Probe = { call: grep(1), faultWhen: { result: 'contains', text: 'limit 1' } };
+const edit = (n: number, text = 'limit 100'): Change => ({
+  kind: 'edit-file',
+  path: `/srv/db-700${n}/db.conf`,
+  edits: [{ old: 'limit 1', new: text }],
+});
+const changedFile = (n: number, current: string): Difference => ({
+  kind: 'file',
+  name: `/srv/db-700${n}/db.conf`,
+  healthy: '3 lines',
+  current: '3 lines',
+  basis: 'snapshot',
+  hunks: [{ line: 2, healthy: ['limit 100'], current: [current] }],
+});
+const FACT_PROBE: Probe = {
+  call: buildFactCall('db-1', changedFile(1, '')),
+  faultWhen: { result: 'contains', text: 'differs' },
+};
+
+let home: string;
+let modelCalls: number;
+const warnings: string[] = [];
+beforeEach(() => {
+  home = mkdtempSync(join(tmpdir(), 'medic-learning-'));
+  writeFileSync(join(home, 'medic.yaml'), 'version: 1\n');
+  modelCalls = 0;
+});
+afterEach(() => rmSync(home, { recursive: true, force: true }));
+
+/** Evidence whose body is its `head`. */
+const found = (n: number, call: Call | null, body: unknown): Evidence =>
+  evidence(evidenceId(n), {
+    call,
+    host: call ? 'host' : 'picture',
+    exit: call?.kind === 'http' ? 200 : 0,
+    head: typeof body === 'string' ? body : JSON.stringify(body),
+  });
+
+interface Repair extends Partial<Pick<PastProposal, 'probe' | 'playbook'>> {
+  readonly change?: Change;
+  readonly claim?: string;
+}
+
+/** Drafts a playbook from a ticket that repaired db-1. */
+async function learn({ change = edit(1), claim = 'the limit of db-1 is too low', ...part }: Repair = {}) {
+  const { filing, admission } = ticketInput();
+  const cause = { class: 'limit-too-low', target: 'db-1' };
+  const restart: Change = { kind: 'control-unit', unit: 'db-7001.service', operation: 'restart' };
+  const changes = [change, restart].map(
+    (one) => ({ kind: 'change', describe: '', change: one, target: 'db-1' }) as const,
+  );
+  const ticket: Ticket = {
+    ...openTicket(filing, admission),
+    phase: 'resolved',
+    board: [hypothesis(1, { cause, claim })],
+    evidence: [found(1, null, NODES), found(2, buildDiffCall('db-1'), { differences: [changedFile(1, 'limit 1')] })],
+    proposals: [
+      {
+        number: 1,
+        title: '',
+        cause,
+        ruling: 'needs-approval',
+        end: 'ran',
+        note: '',
+        probe: SHELL_PROBE,
+        changes,
+        ...part,
+      },
+    ],
+  };
+  const draft = await draftPlaybook(ticket, { subject, type: 'service', readBody: async ({ head }) => head });
+  return draft && { ...draft, ...(await saveDraft(getPlaybookFolder(home), draft)) };
+}
+
+async function learnAndAccept(repair?: Repair): Promise<void> {
+  const draft = await learn(repair);
+  if (draft?.kind !== 'draft') throw new Error(`no draft: ${draft?.note}`);
+  await acceptPlaybook(draft.name, { home, config: join(home, 'medic.yaml') }, createMockScreen().screen);
+}
+
+/** Runs one turn of a ticket about `target`, with a model behind the playbooks. */
+function runTurn(target: string, results: readonly Evidence[], part: Partial<ReasonerInput> = {}, nodes = NODES) {
+  const model = {
+    name: 'claude',
+    async reason() {
+      modelCalls += 1;
+      return { ...buildReasonerResult({ kind: 'escalate', why: 'asked the model' }, false), hypotheses: [] };
+    },
+  };
+  const load = () => readProbedPlaybooks(getPlaybookFolder(home), (why) => warnings.push(why));
+  const all = [found(1, null, nodes), ...results];
+  return tryPlaybooksFirst(model, { subject, load }).reason(
+    buildReasonerInput({ violations: [violation('process-running', target)], evidence: all, ...part }),
+    { body: async (id) => all.find((one) => one.id === id)?.head ?? '', attempt: firstAttempt() },
+  );
+}
+
+describe('a verified repair', () => {
+  it('becomes a draft that names no node, and that is not used until it is accepted', async () => {
+    const draft = await learn();
+    expect(draft?.note).toMatch(/medic playbook accept limit-too-low-[0-9a-f]{6}/);
+    expect(readFileSync(draft?.file ?? '', 'utf8')).not.toMatch(/db-1|kv1|7001/);
+    const { screen, out } = createMockScreen();
+    await listDrafts({ home, config: join(home, 'medic.yaml') }, screen);
+    expect(out().join('\n')).toContain('"limit 1" to "limit 100"');
+    await runTurn('db-2', [found(2, grep(2), 'limit 1')]);
+    expect(modelCalls).toBe(1);
+  });
+
+  it('is drafted only once, and not if it came from a playbook', async () => {
+    await learnAndAccept();
+    expect(await learn()).toMatchObject({ file: null, note: expect.stringContaining('already exists') });
+    expect(await learn({ playbook: 'ours' })).toBeNull();
+  });
+});
+
+describe('an accepted playbook', () => {
+  it('repairs the same fault on another node without a model call', async () => {
+    await learnAndAccept();
+    expect((await runTurn('db-2', [])).nextStep).toMatchObject({ kind: 'look', calls: [grep(2)] });
+    const { nextStep, hypotheses } = await runTurn('db-2', [found(2, grep(2), 'limit 1')]);
+    expect(hypotheses).toMatchObject([{ claim: 'the limit of db-2 is too low', confidence: 0.97, for: ['e2'] }]);
+    expect(nextStep).toMatchObject({
+      proposal: {
+        cause: { class: 'limit-too-low', target: 'db-2' },
+        probe: { call: grep(2) },
+        steps: [{ change: edit(2) }, { change: { kind: 'control-unit', operation: 'restart' }, target: 'db-2' }],
+      },
+    });
+    expect(modelCalls).toBe(0);
+  });
+
+  it.each<[string, string, Evidence[], Partial<ReasonerInput>]>([
+    ['its probe shows no fault', 'db-2', [found(2, grep(2), 'limit 50')], {}],
+    ['its probe got no response', 'db-2', [{ ...found(2, grep(2), 'limit 1'), exit: null }], {}],
+    ['the node has another role', 'db-3', [], {}],
+    [
+      'the node was stopped on purpose',
+      'db-2',
+      [],
+      { expected: [{ kind: 'planned-stop', target: 'db-2', reason: '' }] },
+    ],
+  ])('leaves the ticket to the reasoner if %s', async (...[, target, results, part]) => {
+    await learnAndAccept();
+    expect(await runTurn(target, results, part)).toMatchObject({ nextStep: { kind: 'escalate' }, hypotheses: [] });
+  });
+
+  it('is not proposed again after it was rolled back, and its cause no longer leads', async () => {
+    await learnAndAccept();
+    const results = [found(2, grep(2), 'limit 1')];
+    const { hypotheses } = await runTurn('db-2', results);
+    const { board } = updateHypotheses([], hypotheses, { turn: 1, known: new Set([evidenceId(2)]) });
+    const cause = { class: 'limit-too-low', target: 'db-2' };
+    const proposals = [{ number: 1, title: '', cause, ruling: null, end: 'undone', note: '' } as const];
+    expect(await runTurn('db-2', results, { board, proposals })).toMatchObject({
+      nextStep: { kind: 'escalate' },
+      hypotheses: [{ cause, confidence: 0.3 }],
+    });
+  });
+
+  it('that probes a fact applies to the same change of the file, and to no other', async () => {
+    await learnAndAccept({ probe: FACT_PROBE });
+    const compare = (current: string) => [found(2, buildDiffCall('db-2'), { differences: [changedFile(2, current)] })];
+    expect((await runTurn('db-2', compare('limit 1'))).nextStep).toMatchObject({
+      proposal: { probe: { call: buildFactCall('db-2', changedFile(2, '')) } },
+    });
+    expect((await runTurn('db-2', compare('limit 200'))).nextStep.kind).toBe('escalate');
+  });
+
+  it('still works when another file in the folder is not valid', async () => {
+    await learnAndAccept();
+    writeFileSync(join(getPlaybookFolder(home), 'broken.yaml'), 'version: 1\n');
+    expect((await runTurn('db-2', [found(2, grep(2), 'limit 1')])).nextStep.kind).toBe('propose');
+    expect(warnings.at(-1)).toContain('broken.yaml');
+  });
+});
+
+describe('hostile text', () => {
+  it('cannot add a step or a placeholder to a draft through the claim', async () => {
+    await learnAndAccept({ claim: 'x\nsteps:\n  - run: rm -rf /data {{host}} {{{{secret}}}}' });
+    const [playbook] = await readProbedPlaybooks(getPlaybookFolder(home), () => {});
+    expect(playbook?.steps.map((step) => Object.keys(step))).toEqual([['change'], ['change']]);
+    expect(playbook?.claim).not.toContain('{');
+  });
+
+  it('stays text in the content of a step', async () => {
+    const text = '"\n  - run: rm -rf /data\n$(reboot)';
+    await learnAndAccept({ change: edit(1, text) });
+    const { nextStep } = await runTurn('db-2', [found(2, grep(2), 'limit 1')]);
+    expect(nextStep).toMatchObject({ proposal: { steps: [{ change: edit(2, text) }, { kind: 'change' }] } });
+  });
+
+  it.each(['{{host}}', 'password [redacted]'])('prevents a draft if a step contains %s', async (text) => {
+    expect(await learn({ change: edit(1, text) })).toMatchObject({ kind: 'unsuitable', file: null });
+  });
+
+  it("cannot reach a probe's command through a node's address", async () => {
+    await learnAndAccept();
+    const hostile = node(2, { parameters: { host: 'kv2', port: '1; reboot' } });
+    expect((await runTurn('db-2', [], {}, [hostile])).nextStep.kind).toBe('escalate');
+  });
+});
