@@ -24,7 +24,7 @@ export interface LiveClaudeDeps {
   readonly files: Pick<ContentFiles, 'modelsFile' | 'systemPromptFile' | 'agentFile'>;
   readonly subject: Pick<
     Subject<never>,
-    'name' | 'causes' | 'upstream' | 'actions' | 'exampleHostCommands' | 'tools' | 'promptContext'
+    'name' | 'causes' | 'upstream' | 'actions' | 'adminCalls' | 'exampleHostCommands' | 'tools' | 'promptContext'
   > &
     Partial<Pick<PromptInputs, 'playbooks'>>;
   readonly hosts: readonly string[];
@@ -103,6 +103,7 @@ function buildCatalogue({ subject, hosts }: Pick<LiveClaudeDeps, 'subject' | 'ho
         .filter(({ name }) => actionsInScope.includes(name))
         .map(({ name, cures, capacity }) => ({ name, cures, capacity: capacity !== undefined })),
     ],
+    adminCalls: subject.adminCalls ?? [],
     hosts,
     apis: [...agent.looks.apis, ...(subject.tools ?? [])],
     programs: [...new Set([...(subject.exampleHostCommands?.() ?? []), ...agent.looks.programs])],

@@ -17,6 +17,8 @@ export interface Catalogue {
     /** True if the action scales the service, moves replicas or leaders, or restarts a node. */
     readonly capacity: boolean;
   }[];
+  /** The routine calls that an `admin-call` change may make. If omitted, there are none. */
+  readonly adminCalls?: readonly { readonly name: string; readonly description: string }[];
   /** Hosts and APIs, by the names used in calls. */
   readonly hosts: readonly string[];
   readonly apis: readonly string[];

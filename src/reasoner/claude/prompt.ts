@@ -76,7 +76,7 @@ function describeHostQueries(programs: readonly string[]): string {
   return `To query a host, use: ${allowedCommands}. Pipes and semicolons are allowed. Commands must not write, wait or need a password.`;
 }
 
-function formatCatalogue({ causes, upstream, actions, hosts, apis, programs }: Catalogue): string {
+function formatCatalogue({ causes, upstream, actions, adminCalls = [], hosts, apis, programs }: Catalogue): string {
   return [
     'Listed causes (`class`), each with a `target`. Name any other cause in your own words, and give it a probe:',
     ...causes.map((cause) => `- ${cause.class}: ${cause.title}`),
@@ -88,6 +88,8 @@ function formatCatalogue({ causes, upstream, actions, hosts, apis, programs }: C
       ({ name, cures, capacity }) =>
         `- ${name}: fixes ${cures.join(', ')}${capacity ? '; changes capacity, so rule out upstream causes first' : ''}`,
     ),
+    ...(adminCalls.length > 0 ? ['', 'Calls for an `admin-call` change:'] : []),
+    ...adminCalls.map(({ name, description }) => `- ${name}: ${description}`),
     '',
     `Hosts: ${hosts.join(', ') || 'none can be queried'}. APIs: ${apis.join(', ')} (GET only).`,
     ...(hosts.length > 0 ? [describeHostQueries(programs)] : []),
