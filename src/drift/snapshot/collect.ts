@@ -1,0 +1,174 @@
+import { type Comparison, getDifferenceKey } from '../../domain/drift/comparison.js';
+import { instant } from '../../domain/ids.js';
+import { redact } from '../../domain/text/redact.js';
+import { explainMissingExitCode, runAndCollect } from '../../host/collect.js';
+import type { Host } from '../../host/host.js';
+import { parseAddress } from '../../subject/address.js';
+import type { NodeDescription } from '../../subject/capabilities/node-descriptions.js';
+import type { HttpResult, SubjectObserver } from '../../subject/observer.js';
+import {
+  describeClock,
+  type Fact,
+  type HostClock,
+  parseClock,
+  parseListeners,
+  parseLocks,
+  parseMounts,
+  parseSysctls,
+} from './host-facts.js';
+import { parseInterfaces, parseNetworkTables } from './network-facts.js';
+import { parseContents, parseMetadata } from './path-facts.js';
+import { type ManagerReport, parseAccounts, parseLimits, parseManagerReport, parseProcessState } from './process-facts.js';
+import { Records } from './records.js';
+import { buildCollectCommand, SCRIPT_TIMEOUT_SECONDS, type ScriptOptions } from './script/build-script.js';
+import { redactValue } from './secrets.js';
+import { parseSettings } from './settings.js';
+import type { Snapshot } from './snapshot.js';
+
+export interface CollectDeps {
+  readonly hosts: ReadonlyMap<string, Host>;
+  readonly http: SubjectObserver<unknown>['http'];
+  /** Values to redact wherever they appear. */
+  readonly secrets: readonly string[];
+  readonly now: () => number;
+}
+
+export interface CollectOptions extends ScriptOptions {
+  /** @default true */
+  readonly readsSettings?: boolean;
+  readonly signal?: AbortSignal;
+}
+
+/** A snapshot, and what else was seen while it was taken. `records` is not redacted and must not be stored. */
+export interface Collection {
+  readonly snapshot: Snapshot;
+  readonly records: Records;
+  readonly report: ManagerReport;
+  readonly clock: HostClock;
+  readonly notChecked: Comparison['notChecked'];
+  /** Why the script did not run to its end, or `null` if it did. */
+  readonly failure: string | null;
+}
+
+const MAX_OUTPUT_BYTES = 4 * 1024 * 1024;
+
+/** Reads a node's facts with one command on its host and one query to the service. Never throws. */
+export async function collect(node: NodeDescription, options: CollectOptions, deps: CollectDeps): Promise<Collection> {
+  const { readsSettings = true, signal } = options;
+  const [{ records, clock, failure }, response] = await Promise.all([
+    runScript(node, options, deps),
+    node.settings && readsSettings ? deps.http(node.settings.call, signal) : null,
+  ]);
+  const settings = response && node.settings ? parseSettings(response, node.settings, deps.secrets) : [];
+  const report = parseManagerReport(records);
+  const notChecked = [
+    ...(failure === null ? [] : [{ what: `the host ${node.host}`, why: failure }]),
+    ...listUnread(records, node),
+    ...(settings === null ? [{ what: 'runtime settings', why: explainResponse(response) }] : []),
+  ];
+  const snapshot = buildSnapshot(node, { records, report, clock, settings: settings ?? [], options }, deps);
+  return { snapshot, records, report, clock, notChecked, failure };
+}
+
+async function runScript(node: NodeDescription, options: CollectOptions, { hosts, now }: CollectDeps) {
+  const host = hosts.get(node.host);
+  const fromMs = now();
+  const request = {
+    command: buildCollectCommand(node, options),
+    timeoutMs: (SCRIPT_TIMEOUT_SECONDS + 1) * 1000,
+    maxBytes: MAX_OUTPUT_BYTES,
+  };
+  const result = host && (await runAndCollect(host, request, options.signal));
+  const records = new Records(result?.output ?? '');
+  const reason = result ? explainMissingExitCode(result.outcome) : 'Medic has no access to it';
+  const failure = records.output('end') === undefined ? (reason ?? 'the collector did not finish') : null;
+  return { records, failure, clock: parseClock(records, fromMs, now()) };
+}
+
+const explainResponse = (response: HttpResult | null): string =>
+  response?.failure ?? `the service responded with status ${response?.status} and no settings`;
+
+function listUnread(records: Records, { sudo, runner }: NodeDescription): Comparison['notChecked'] {
+  const remedy = sudo ? 'sudo does not allow `bash` without a password' : 'the host does not have `sudo: true`';
+  const isFinal = records.output('uid') === '0' || runner.kind === 'lab';
+  const denied = isFinal ? 'permission denied' : `permission denied, and ${remedy}`;
+  return [
+    ...[...records.all('skip')].map(([what, why]) => ({ what, why: why === 'denied' ? denied : why })),
+    ...records.names('denied').map((path) => ({ what: `contents of ${path}`, why: denied })),
+  ];
+}
+
+/** Returns the names by which a node differs from its peers, as far as the subject knows them. */
+export function describeIdentity({ name, host, runner, addresses }: NodeDescription): Record<string, string> {
+  const parts = addresses.flatMap((address, at) => [
+    [`address ${at}`, address],
+    [`host ${at}`, parseAddress(address).host],
+    [`port ${at}`, parseAddress(address).port],
+  ]);
+  return { name, host, ...(runner.kind === 'unknown' ? {} : { runner: runner.name }), ...Object.fromEntries(parts) };
+}
+
+interface Readings extends Pick<Collection, 'records' | 'report' | 'clock'> {
+  readonly settings: readonly Fact[];
+  readonly options: ScriptOptions;
+}
+
+function buildSnapshot(node: NodeDescription, readings: Readings, { secrets, now }: CollectDeps): Snapshot {
+  const { records, report, clock, settings, options } = readings;
+  const { runner, addresses } = node;
+  const { inodes, ...metadata } = parseMetadata(records);
+  const contents = parseContents(records, { inodes, secrets, nowMs: clock.nowMs });
+  const declaredPorts = addresses.map((address) => Number(parseAddress(address).port)).filter(Boolean);
+  const listeners = parseListeners(records, runner, [...declaredPorts, ...(options.known?.ports ?? [])]);
+  const accounts = parseAccounts(records);
+  const tables = parseNetworkTables(records);
+  const hasClock = records.output('clock') !== undefined && runner.kind !== 'lab';
+  const facts: readonly Fact[] = [
+    ...metadata.facts,
+    ...contents.facts,
+    ...report.properties.map(([name, value]): Fact => ['unit', name, redactValue(name, value, secrets)]),
+    ...parseLimits(records),
+    ...accounts.facts,
+    ...listeners.facts,
+    ...parseLocks(records, runner),
+    ...parseMounts(records, [...Object.keys(inodes), ...records.names('missing')]),
+    ...tables.flatMap(([table, entries]) =>
+      entries.map((entry): Fact => [table, redact(entry, { known: secrets }).text, 'present']),
+    ),
+    ...parseInterfaces(records).map(([name, value]): Fact => ['interface', name, value]),
+    ...parseSysctls(records),
+    ...(hasClock ? [['clock', 'offset', describeClock(clock)] as const] : []),
+    ...settings,
+  ];
+  const dataDirs = records.names('data');
+  const startFiles = records.names('start');
+  const listed = new Set([...dataDirs, ...startFiles]);
+  const hostname = records.output('hostname');
+  return {
+    at: instant(now()),
+    role: node.role,
+    identity: {
+      ...describeIdentity(node),
+      ...(hostname ? { hostname } : {}),
+      ...(dataDirs[0] ? { data: dataDirs[0] } : {}),
+    },
+    process: parseProcessState(records, report, clock),
+    dependencies: {
+      unit: runner.kind === 'systemd' ? runner.name : null,
+      user: accounts.user,
+      workingDirectory: records.output('cwd') ?? null,
+      startFiles,
+      dataDirs,
+      paths: [...new Set([...records.names('log'), ...records.names('named')])].filter((path) => !listed.has(path)),
+      ports: listeners.ports,
+      addresses,
+    },
+    logFiles: records.names('log'),
+    facts: Object.fromEntries(facts.map(([kind, name, value]) => [getDifferenceKey({ kind, name }), value])),
+    lines: contents.lines,
+    inodes,
+    completeKinds: tables.map(([table]) => table),
+    listings: Object.fromEntries([...records.all('listing')].map(([path, how]) => [path, how === 'all' ? how : 'stable'])),
+    outliers: records.names('outlier'),
+  };
+}

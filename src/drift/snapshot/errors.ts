@@ -1,0 +1,89 @@
+import type { ReportedError } from '../../domain/drift/comparison.js';
+import type { Collection } from './collect.js';
+import { type LogLine, parseLogTime, selectErrors } from './log-messages.js';
+import { mayRead } from './path-facts.js';
+import { LOG_TAIL_BYTES } from './script/files.js';
+import { redactMessage } from './secrets.js';
+import type { Snapshot } from './snapshot.js';
+
+export interface ErrorOptions {
+  /** Messages before this time, by the host's clock, are left out. */
+  readonly sinceMs: number;
+  /** The latest healthy snapshot. What a log held at that time is left out, even if it has no timestamps. */
+  readonly healthy: Snapshot | null;
+  readonly isFailing: boolean;
+  readonly secrets: readonly string[];
+}
+
+const MAX_MESSAGE_LENGTH = 600;
+const MESSAGE_END_LENGTH = 180;
+
+/** Lists the errors in every place where the process or its manager can report one. */
+export function listErrors(collection: Collection, options: ErrorOptions): readonly ReportedError[] {
+  const { records, report } = collection;
+  const journal = parseJournal(records.output('journal') ?? '');
+  const sources = [
+    ...records.names('tail').map((path) => ({ source: path, lines: readLogFile(collection, path, options) })),
+    { source: 'container log', lines: parseContainerLog(records.output('container log') ?? '') },
+    { source: 'journal', lines: journal.filter(({ isManager }) => !isManager) },
+  ];
+  const isRecent = ({ atMs }: LogLine) => atMs === null || atMs >= options.sinceMs;
+  const managerLines = journal.filter((line) => line.isManager && isRecent(line));
+  const errors = [
+    ...sources.flatMap(({ source, lines }) =>
+      selectErrors(lines.filter(isRecent), { hasExited: options.isFailing }).map((error) => ({ source, ...error })),
+    ),
+    ...selectErrors(managerLines, { hasExited: false }).map(({ text }) => ({
+      source: 'journal',
+      text,
+      isFatal: options.isFailing && MANAGER_FATAL.test(text),
+    })),
+    ...(report.failure === null ? [] : [{ source: 'exit status', text: report.failure, isFatal: true }]),
+  ];
+  return errors.map((error) => ({ ...error, text: shorten(redactMessage(error.text, options.secrets)) }));
+}
+
+/** systemd's messages that say why a process ended or could not start, unlike those that only report the consequence. */
+const MANAGER_FATAL = /Failed (at step|to (?!start))|process exited|OOM killer|timed out|bad unit file/i;
+
+const shorten = (text: string): string =>
+  text.length <= MAX_MESSAGE_LENGTH
+    ? text
+    : `${text.slice(0, MAX_MESSAGE_LENGTH - MESSAGE_END_LENGTH - 3)} … ${text.slice(-MESSAGE_END_LENGTH)}`;
+
+function readLogFile({ records, snapshot, clock }: Collection, path: string, options: ErrorOptions): readonly LogLine[] {
+  const [inode, before] = [snapshot.inodes[path], options.healthy?.inodes[path]];
+  // The modification time is rounded down to a second.
+  if (!mayRead(records, path) || (inode?.type === 'file' && inode.modifiedAtMs + 1000 < options.sinceMs)) return [];
+  const tail = Buffer.from((records.all('tail').get(path) ?? '').slice(0, -1));
+  const hasGrown = inode?.type === 'file' && before?.number === inode.number && before.sizeBytes <= inode.sizeBytes;
+  const newBytes = hasGrown ? inode.sizeBytes - before.sizeBytes : tail.length;
+  const lines = String(tail.subarray(Math.max(0, tail.length - newBytes))).split('\n');
+  let atMs: number | null = null;
+  return lines.slice(newBytes >= LOG_TAIL_BYTES ? 1 : 0).map((text) => {
+    const ownMs = parseLogTime(text, clock.zone);
+    // A line without a timestamp may have been written long after the line before it, unless it is indented.
+    atMs = ownMs ?? (/^\s/.test(text) ? atMs : null);
+    return { text, atMs, startsMessage: ownMs !== null };
+  });
+}
+
+function parseContainerLog(output: string): readonly LogLine[] {
+  return output.split('\n').map((line) => {
+    const [, time = '', text = line] = /^(\d{4}-\S+) (.*)$/.exec(line) ?? [];
+    return { text, atMs: Date.parse(time) || null, startsMessage: parseLogTime(text, 'Z') !== null };
+  });
+}
+
+function parseJournal(output: string): readonly (LogLine & { readonly isManager: boolean })[] {
+  let previous = { atMs: null as number | null, writer: '', isManager: false };
+  return output.split('\n').map((line) => {
+    const [, time, writer = '', text = ''] = /^(\d{4}-\S+) \S+ (\S+?): (.*)$/.exec(line) ?? [];
+    if (time === undefined) return { ...previous, text: line.trim(), startsMessage: false };
+    // systemd's child has its name in parentheses until it executes the program.
+    const isManager = /^(systemd\[|\()/.test(writer);
+    const startsMessage = isManager || writer !== previous.writer || parseLogTime(text, 'Z') !== null;
+    previous = { atMs: (parseLogTime(time, 'Z') ?? 0) + 999, writer, isManager };
+    return { ...previous, text, startsMessage };
+  });
+}

@@ -1,0 +1,112 @@
+import type { FactKind } from '../../domain/drift/comparison.js';
+import type { NodeRunner } from '../../subject/capabilities/node-descriptions.js';
+import type { Records } from './records.js';
+import { isBelow } from './snapshot.js';
+
+export type Fact = readonly [kind: FactKind, name: string, value: string | null];
+
+const CHURNING_SYSCTL =
+  /^fs\.(dentry-state|(file|inode|aio)-(nr|state))|^kernel\.(ns_last_pid|hostname|tainted|version|perf_event_max_sample_rate|\w+_next_id|hung_task_detect_count)|_count$(?<!max_map_count)/;
+
+export function parseSysctls(records: Records): readonly Fact[] {
+  return records.outputLines('sysctl').flatMap((line): Fact[] => {
+    const [, path, value = ''] = /^([\w/.-]+):(.*)$/.exec(line) ?? [];
+    const name = path?.replace(/[/.]/g, (separator) => (separator === '/' ? '.' : '/'));
+    return name && !CHURNING_SYSCTL.test(name) ? [['sysctl', name, value.slice(0, 200)]] : [];
+  });
+}
+
+/** Returns what is mounted on each of the paths, and whether the file systems of data and logs have space. */
+export function parseMounts(records: Records, paths: readonly string[]): readonly Fact[] {
+  if (records.output('mount') === undefined) return [];
+  const mounts = new Map(
+    records.outputLines('mount').map((line) => {
+      const [source, point = '', type, options = ''] = line.split(' ');
+      const stable = options.split(',').filter((option) => !/^(lowerdir|upperdir|workdir|fd|pgrp|pipe_ino)=/.test(option));
+      const path = point.replace(/\\([0-7]{3})/g, (_, octal: string) => String.fromCharCode(Number.parseInt(octal, 8)));
+      return [path, `${source} ${type} ${stable.join(',')}`];
+    }),
+  );
+  const longestFirst = [...mounts.keys()].sort((a, b) => b.length - a.length);
+  const space = [...records.all('space')].flatMap(([directory, counts]): Fact[] => {
+    const point = longestFirst.find((one) => one === directory || isBelow(directory, one));
+    return point && counts !== '' ? [['space', point, describeSpace(counts)]] : [];
+  });
+  return [...['/', ...paths].map((path): Fact => ['mount', path, mounts.get(path) ?? null]), ...space];
+}
+
+const GIB = 2 ** 30;
+
+function describeSpace(counts: string): string {
+  const [freeBlocks = 0, blocks = 0, blockBytes = 0, freeInodes = 0, inodes = 0] = counts.split(' ').map(Number);
+  if (inodes > 0 && freeInodes < Math.min(16, inodes / 50)) return 'no free inodes';
+  return freeBlocks < blocks / 50 && freeBlocks * blockBytes < GIB ? 'full' : 'ok';
+}
+
+/** Units that host other people's programs. Such a unit does not describe a process that it contains. */
+const SESSION_UNIT = /^(sshd?|crond?|atd|rc-local|(ssh|sshd|user|getty|serial-getty)@.*)$/;
+
+export const describeOwnHolder = (runner: NodeRunner): string | null =>
+  runner.kind === 'systemd' ? `unit ${runner.name}` : null;
+
+function describeHolder(records: Records, runner: NodeRunner, pid: string | undefined, socket = ''): string {
+  const own = describeOwnHolder(runner);
+  if (own && pid !== undefined && pid === records.output('pid')) return own;
+  const lines = records.all('holder').get(pid ?? '')?.split('\n') ?? [];
+  const program = lines.pop()?.trim();
+  const groups = [...lines, / cgroup:(\S+)/.exec(socket)?.[1] ?? ''];
+  const unit = groups.map((group) => /\/([^/]+)\.service$/.exec(group)?.[1]).find(Boolean);
+  if (unit && !SESSION_UNIT.test(unit)) return `unit ${unit}`;
+  return program ? `program ${program}` : 'unknown';
+}
+
+export const parseLocks = (records: Records, runner: NodeRunner): readonly Fact[] =>
+  [...records.all('lock')].map(([path, pid]) => ['lock', path, describeHolder(records, runner, pid)]);
+
+/** Returns the holders of the expected ports and of any others that the process listens on. */
+export function parseListeners(
+  records: Records,
+  runner: NodeRunner,
+  expected: readonly number[],
+): { readonly facts: readonly Fact[]; readonly ports: readonly number[] } {
+  if (records.output('listeners') === undefined) return { facts: [], ports: expected };
+  const own = describeOwnHolder(runner);
+  const ownPid = records.output('pid');
+  const sockets = records.outputLines('listeners').flatMap((line) => {
+    const port = Number(/^LISTEN \d+ \d+ \S*:(\d+) /.exec(line)?.[1]);
+    const pids = [...line.matchAll(/,pid=(\d+),/g)].map(([, pid]) => pid);
+    const isMain = ownPid !== undefined && pids.includes(ownPid);
+    const holder = describeHolder(records, runner, isMain ? ownPid : pids[0], line);
+    return port > 0 ? [{ port, holder, isOwn: isMain || holder === own }] : [];
+  });
+  const ports = [...new Set([...expected, ...sockets.filter(({ isOwn }) => isOwn).map(({ port }) => port)])].slice(0, 32);
+  const facts = ports.flatMap((port): Fact[] => {
+    const here = sockets.filter((socket) => socket.port === port);
+    const holder = (here.find(({ isOwn }) => isOwn) ?? here[0])?.holder ?? null;
+    // While the process runs, a holder that Medic may not see could be the process itself.
+    return holder === 'unknown' && ownPid !== undefined ? [] : [['listener', `tcp/${port}`, holder]];
+  });
+  return { facts, ports };
+}
+
+export interface HostClock {
+  readonly nowMs: number;
+  readonly bootedAtMs: number;
+  /** The host's time zone, such as `+0100`. */
+  readonly zone: string;
+  /** How far the host's clock is certainly ahead of Medic's. */
+  readonly offsetMs: number;
+}
+
+/** Reads the host's clock, which the script printed at some time between `fromMs` and `toMs` by Medic's clock. */
+export function parseClock(records: Records, fromMs: number, toMs: number): HostClock {
+  const [seconds = '', zone = '+0000', uptime = ''] = (records.output('clock') ?? '').split(' ');
+  const nowMs = Math.round(Number.parseFloat(seconds) * 1000) || fromMs;
+  const offsetMs = nowMs - Math.min(Math.max(nowMs, fromMs), toMs);
+  return { nowMs, zone, offsetMs, bootedAtMs: nowMs - Number(uptime) * 1000 };
+}
+
+const MAX_CLOCK_OFFSET_MS = 2_000;
+
+export const describeClock = ({ offsetMs }: HostClock): string =>
+  Math.abs(offsetMs) < MAX_CLOCK_OFFSET_MS ? 'ok' : `${offsetMs > 0 ? '+' : ''}${Math.round(offsetMs / 1000)} s`;

@@ -1,0 +1,153 @@
+import type { Target } from '../../domain/ids.js';
+import type { CheckResult } from '../../domain/monitor/violation.js';
+import type { NodeDescription } from '../../subject/capabilities/node-descriptions.js';
+import type { Snapshot } from './snapshot.js';
+import { advanceBaseline, type BaselineStore } from './store.js';
+
+export interface KeeperDeps {
+  readonly store: BaselineStore;
+  /** Returns `null` if the host could not be read or the process is not running. */
+  readonly takeSnapshot: (node: NodeDescription) => Promise<Snapshot | null>;
+  /** Limits how many snapshots all subjects take at once. */
+  readonly limit: (task: () => Promise<void>) => Promise<void>;
+  /** Returns the time between two snapshots of a node, for a subject with this many nodes. */
+  readonly getIntervalMs: (nodes: number) => number;
+  /** How long a node must stay healthy after a snapshot before that snapshot replaces the previous one. */
+  readonly settleMs: number;
+  readonly now: () => number;
+  readonly warn: (why: string) => void;
+}
+
+interface NodeProgress {
+  node: NodeDescription;
+  isHealthy: boolean;
+  /** Increases whenever the node fails or restarts, which invalidates a snapshot in progress. */
+  generation: number;
+  lastHealthyAtMs: number | null;
+  dueAtMs: number;
+  failedAttempts: number;
+  isBusy: boolean;
+  /** A snapshot that becomes the baseline at `settlesAtMs`, if the node stays healthy until then. */
+  candidate: Snapshot | null;
+  settlesAtMs: number;
+}
+
+const FIRST_RETRY_MS = 5_000;
+
+/** Lists the targets that fail a check or are about to. A risk does not count, because the node still works. */
+export const listFailingTargets = (results: readonly CheckResult[]): ReadonlySet<Target | null> =>
+  new Set(
+    results.flatMap(({ broken, pending = [] }) => [
+      ...pending,
+      ...broken
+        .filter(({ risk, severity }) => !risk && severity !== 'info')
+        .flatMap(({ target, involves = [] }) => [target, ...involves]),
+    ]),
+  );
+
+/** Takes snapshots of healthy nodes in the background, and decides when one becomes a node's baseline. */
+export class SnapshotKeeper {
+  readonly #deps: KeeperDeps;
+  readonly #tasks = new Set<Promise<void>>();
+  #nodes = new Map<Target, NodeProgress>();
+  #failing: ReadonlySet<Target | null> = new Set();
+  #isClosed = false;
+
+  constructor(deps: KeeperDeps) {
+    this.#deps = deps;
+  }
+
+  /** Records one sample of the monitor, and starts any work that is due. */
+  onSample(nodes: readonly NodeDescription[], failing: ReadonlySet<Target | null>): void {
+    const nowMs = this.#deps.now();
+    this.#nodes = new Map(nodes.map((node) => [node.name, this.#nodes.get(node.name) ?? createProgress(node)]));
+    // A new failure of the whole cluster could come from a change on any node.
+    const hasNewSharedFailure = [...failing].some((one) => !this.#failing.has(one) && !this.#nodes.has(one ?? ''));
+    this.#failing = failing;
+    for (const node of nodes) {
+      const progress = this.#nodes.get(node.name) as NodeProgress;
+      const hasRestarted = node.runId !== progress.node.runId;
+      progress.node = node;
+      progress.isHealthy = node.isUp && !failing.has(node.name);
+      if (hasNewSharedFailure) progress.candidate = null;
+      if (!progress.isHealthy || hasRestarted) {
+        progress.generation += 1;
+        progress.candidate = null;
+        progress.dueAtMs = 0;
+      }
+      if (!progress.isHealthy) continue;
+      progress.lastHealthyAtMs = nowMs;
+      if (!progress.isBusy && nowMs >= (progress.candidate ? progress.settlesAtMs : progress.dueAtMs)) this.#start(progress);
+    }
+  }
+
+  /** Returns when this process last saw a node pass its checks, or `null` if it never has. */
+  getLastHealthyAtMs(node: Target): number | null {
+    return this.#nodes.get(node)?.lastHealthyAtMs ?? null;
+  }
+
+  /** Delays the next change of a node's baseline, because a repair is being verified against it. */
+  holdBaseline(node: Target): void {
+    const progress = this.#nodes.get(node);
+    if (progress) progress.settlesAtMs = this.#deps.now() + this.#deps.settleMs;
+  }
+
+  /** Waits for the work that has been started. */
+  async waitUntilIdle(): Promise<void> {
+    await Promise.all(this.#tasks);
+  }
+
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    await this.waitUntilIdle();
+  }
+
+  #start(progress: NodeProgress): void {
+    progress.isBusy = true;
+    const task = this.#deps
+      .limit(() => this.#advance(progress))
+      .catch((error: unknown) => {
+        progress.dueAtMs = this.#deps.now() + this.#deps.getIntervalMs(this.#nodes.size);
+        this.#deps.warn(`could not store the snapshot of ${progress.node.name}: ${String(error)}`);
+      })
+      .finally(() => {
+        progress.isBusy = false;
+        this.#tasks.delete(task);
+      });
+    this.#tasks.add(task);
+  }
+
+  async #advance(progress: NodeProgress): Promise<void> {
+    const { store, takeSnapshot, getIntervalMs, settleMs, now } = this.#deps;
+    const { node, candidate, generation } = progress;
+    if (this.#isClosed || !progress.isHealthy) return;
+    if (candidate) {
+      progress.candidate = null;
+      return store.write(node, advanceBaseline(await store.read(node), candidate));
+    }
+    const snapshot = await takeSnapshot(node);
+    const intervalMs = getIntervalMs(this.#nodes.size);
+    progress.failedAttempts = snapshot ? 0 : progress.failedAttempts + 1;
+    const retryMs = Math.min(intervalMs, FIRST_RETRY_MS * 2 ** (progress.failedAttempts - 1));
+    if (generation !== progress.generation) return;
+    progress.dueAtMs = now() + (snapshot ? intervalMs : retryMs);
+    if (!snapshot) return;
+    // The first snapshot displaces nothing, so it is used at once.
+    if (!(await store.read(node))) return store.write(node, advanceBaseline(null, snapshot));
+    if (generation !== progress.generation) return;
+    progress.candidate = snapshot;
+    progress.settlesAtMs = now() + settleMs;
+  }
+}
+
+const createProgress = (node: NodeDescription): NodeProgress => ({
+  node,
+  isHealthy: false,
+  generation: 0,
+  lastHealthyAtMs: null,
+  dueAtMs: 0,
+  failedAttempts: 0,
+  isBusy: false,
+  candidate: null,
+  settlesAtMs: 0,
+});

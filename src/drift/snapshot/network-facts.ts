@@ -1,0 +1,82 @@
+import type { NetworkTable } from '../../domain/changes/change.js';
+import type { Records } from './records.js';
+
+/** Devices that come and go with containers. */
+const TRANSIENT_DEVICE = /(^|dev )(veth|cali|lxc|tap|vnet)\S*/;
+
+type TableParser = (lines: readonly string[], records: Records) => readonly string[];
+
+const PARSERS: Readonly<Record<NetworkTable, TableParser>> = {
+  route: (lines) =>
+    lines
+      .filter((line) => !/ table local proto kernel |^(fe80|multicast ff00|ff00)::| cache\b/.test(line))
+      .map((line) => line.replace(/ (linkdown|expires \S+|\\)/g, '')),
+  'routing-rule': (lines) => lines,
+  address: (lines) =>
+    lines.flatMap((line) => {
+      const [, device, address] = /^\d+: (\S+) inet6? (\S+)/.exec(line) ?? [];
+      return address && !/^fe80:/.test(address) && !/ temporary /.test(line) ? [`${address} dev ${device}`] : [];
+    }),
+  neighbour: (lines) => lines.map((line) => line.replace(/ PERMANENT.*/, '')),
+  // The kernel's default queues have the handle `0:`.
+  qdisc: (lines) =>
+    lines.flatMap((line) => {
+      const [, type, handle, place, options = ''] =
+        /^qdisc (\S+) (\S+) (dev \S+ (?:root|parent \S+))(?: refcnt \d+)?(.*)$/.exec(line) ?? [];
+      return place && handle !== '0:'
+        ? [`${place} ${type}${options.replace(/ (seed|direct_packets_stat) \d+/g, '')}`]
+        : [];
+    }),
+  iptables: parseIptables,
+  nftables: parseNftables,
+};
+
+/** Returns the entries of each network table that could be read. */
+export const parseNetworkTables = (records: Records): readonly (readonly [NetworkTable, readonly string[]])[] =>
+  (Object.keys(PARSERS) as NetworkTable[])
+    .filter((table) => records.output(table) !== undefined)
+    .map((table) => [
+      table,
+      PARSERS[table](records.outputLines(table), records).filter((entry) => !TRANSIENT_DEVICE.test(entry)),
+    ]);
+
+/** Returns the MTU and the administrative state of each interface. */
+export const parseInterfaces = (records: Records): readonly (readonly [string, string])[] =>
+  records.outputLines('interface').flatMap((line) => {
+    const [, device, flags = '', mtu = ''] = /^\d+: ([^\s@]+?)(?:@\S+)?: <(\S*)> mtu (\d+)/.exec(line) ?? [];
+    if (!device || TRANSIENT_DEVICE.test(device)) return [];
+    return [
+      [`${device} mtu`, mtu],
+      [`${device} state`, flags.split(',').includes('UP') ? 'up' : 'down'],
+    ] as const;
+  });
+
+function parseIptables(lines: readonly string[]): readonly string[] {
+  let table = '';
+  return lines.flatMap((line) => {
+    if (line.startsWith('*')) table = line.slice(1);
+    const [, chain, policy] = /^:(\S+) (DROP|REJECT)/.exec(line) ?? [];
+    if (chain) return [`-t ${table} -P ${chain} ${policy}`];
+    return line.startsWith('-A ') ? [`-t ${table} ${line}`] : [];
+  });
+}
+
+/** Leaves out the chains that iptables manages, because they are already listed in its own format. */
+function parseNftables(lines: readonly string[], records: Records): readonly string[] {
+  const iptables = records.outputLines('iptables');
+  const isListed = (table: string, chain: string) =>
+    table.startsWith('ip ') &&
+    iptables.includes(`*${table.slice(3)}`) &&
+    iptables.some((line) => line.startsWith(`:${chain} `));
+  let table = '';
+  let chain: string | undefined;
+  return lines.flatMap((line) => {
+    const [, block, name = ''] = /^(table|chain) (.+?) \{( #.*)?$/.exec(line) ?? [];
+    if (block === 'table') table = name;
+    if (block === 'chain') chain = isListed(table, name) ? undefined : name;
+    if (line === '}') chain = undefined;
+    if (block || chain === undefined || line.startsWith('#')) return [];
+    if (line.startsWith('type ')) return line.includes('policy drop') ? [`${table} ${chain} policy drop`] : [];
+    return [`${table} ${chain} ${line.replace(/\bcounter packets \d+ bytes \d+/, 'counter')}`];
+  });
+}

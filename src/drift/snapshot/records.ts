@@ -1,0 +1,35 @@
+/** The output of the collector script: values by record type and name. */
+export class Records {
+  readonly #byType = new Map<string, Map<string, string>>();
+
+  constructor(output: string) {
+    const fields = output.split('\0');
+    for (let at = 0; at + 3 < fields.length; at += 3) {
+      const [type = '', name = '', value = ''] = fields.slice(at, at + 3);
+      // A name that is not valid UTF-8 could not be passed back to the host.
+      if (name.includes('\uFFFD')) continue;
+      this.#byType.set(type, (this.#byType.get(type) ?? new Map<string, string>()).set(name, value));
+    }
+  }
+
+  all(type: string): ReadonlyMap<string, string> {
+    return this.#byType.get(type) ?? new Map();
+  }
+
+  names(type: string): readonly string[] {
+    return [...this.all(type).keys()];
+  }
+
+  /** Returns the output of a command, or `undefined` if it could not be read. */
+  output(name: string): string | undefined {
+    return this.all('out').get(name);
+  }
+
+  /** Returns the non-empty lines of a command's output, with white space collapsed. */
+  outputLines(name: string): readonly string[] {
+    return (this.output(name) ?? '')
+      .split('\n')
+      .map((line) => line.replace(/\s+/g, ' ').trim())
+      .filter((line) => line !== '');
+  }
+}

@@ -1,0 +1,135 @@
+import { quote } from '../../../host/quote.js';
+import { parseAddress } from '../../../subject/address.js';
+import type { NodeDescription } from '../../../subject/capabilities/node-descriptions.js';
+import { HOST_FILES } from '../snapshot.js';
+import { bash } from './bash.js';
+import { DISCOVERY_FUNCTIONS } from './discovery.js';
+import { FILE_FUNCTIONS } from './files.js';
+import { HOST_FUNCTIONS } from './host.js';
+import { PROCESS_FUNCTIONS } from './process.js';
+
+/** Dependencies from an earlier snapshot. They are read even if the process is down or no longer names them. */
+export interface KnownDependencies {
+  readonly user: string | null;
+  readonly workingDirectory: string | null;
+  readonly startFiles: readonly string[];
+  readonly dataDirs: readonly string[];
+  readonly logFiles: readonly string[];
+  readonly ports: readonly number[];
+  /** Every path to inspect, with the inode number that it had, or an empty string. */
+  readonly paths: ReadonlyMap<string, string>;
+}
+
+export interface ScriptOptions {
+  readonly known?: KnownDependencies;
+  readonly readsErrors: boolean;
+}
+
+export const SCRIPT_TIMEOUT_SECONDS = 8;
+
+/** Linux limits one argument to 128 KiB, and the whole script is passed as one. */
+const MAX_LIST_BYTES = { paths: 32_000, other: 6_000 };
+
+/**
+ * Builds the read-only command that collects a node's facts. It prints records of three fields, each ended by a NUL
+ * byte. No file name or bash variable can contain that byte, so nothing on the host can forge a record.
+ */
+export function buildCollectCommand(node: NodeDescription, options: ScriptOptions): string {
+  const script = `${buildVariables(node, options)}\n${FUNCTIONS}\nmain < /dev/null 2> /dev/null\nexit 0`;
+  if (!node.sudo) return script;
+  // The script goes to standard input, which keeps it out of sudo's log. Root enforces its own time limit, because the
+  // login user cannot signal it.
+  return bash`script=${quote(script)}
+if [ $EUID != 0 ] && sudo -n -l bash > /dev/null 2>&1; then
+  printf 'exec timeout -k 1 ${SCRIPT_TIMEOUT_SECONDS} bash --noprofile --norc -c %q' "$script" | sudo -n bash 2> /dev/null
+  [ $? = 1 ] || exit 0
+fi
+eval "$script"`;
+}
+
+function buildVariables(node: NodeDescription, { known, readsErrors }: ScriptOptions): string {
+  const { runner } = node;
+  const paths = takeWithin([...(known?.paths.keys() ?? [])], MAX_LIST_BYTES.paths);
+  const join = (...lists: readonly (readonly string[] | undefined)[]) =>
+    takeWithin([...new Set(lists.flatMap((list) => list ?? []))], MAX_LIST_BYTES.other);
+  const variables = {
+    runner: runner.kind,
+    name: runner.kind === 'unknown' ? '' : runner.name,
+    user_flag: runner.kind === 'systemd' && runner.isUserUnit ? '--user' : '',
+    engine: runner.kind === 'container' ? [runner.engine] : [],
+    scope: runner.kind === 'lab' ? runner.directory : '',
+    use_sudo: node.sudo ? '1' : '',
+    reads_errors: readsErrors ? '1' : '',
+    port: parseAddress(node.addresses[0] ?? '').port,
+    known_user: known?.user?.split(':')[0] ?? '',
+    known_cwd: known?.workingDirectory ?? '',
+    known_start_files: join(node.configFiles, known?.startFiles),
+    known_data_dirs: join(node.dataDirs, known?.dataDirs),
+    known_logs: join(node.logFiles, known?.logFiles),
+    known_paths: paths,
+    known_inodes: paths.map((path) => known?.paths.get(path) ?? ''),
+  };
+  return Object.entries(variables)
+    .map(([name, value]) => `${name}=${typeof value === 'string' ? quote(value) : `(${value.map(quote).join(' ')})`}`)
+    .join('\n');
+}
+
+function takeWithin(words: readonly string[], maxBytes: number): readonly string[] {
+  let bytes = 0;
+  return words.filter((word) => {
+    bytes += Buffer.byteLength(quote(quote(word)));
+    return bytes <= maxBytes;
+  });
+}
+
+const FUNCTIONS = bash`
+export LC_ALL=C PATH=$PATH:/usr/sbin:/sbin
+set -f
+declare -A is_added has_role
+paths=() start_files=() data_dirs=() logs=() open_files=() outliers=() text_bytes=0
+
+emit() { printf '%s\0%s\0%s\0' "$1" "$2" "$3"; }
+
+# Prints a command's whole output, or the reason why there is none. Leaves the output in $text.
+capture() {
+  local what=$1
+  shift
+  type -P "$1" > /dev/null || { emit skip "$what" "$1 is not installed"; return 1; }
+  text=$(timeout 3 "$@" | head -c 200000; exit "\${PIPESTATUS[0]}") && [ \${#text} -lt 199000 ] ||
+    { emit skip "$what" "$1 failed, took too long or printed too much"; return 1; }
+  emit out "$what" "$text"
+}
+${DISCOVERY_FUNCTIONS}${PROCESS_FUNCTIONS}${FILE_FUNCTIONS}${HOST_FUNCTIONS}
+main() {
+  local file at
+  emit out clock "$(date '+%s.%N %z') $(< /proc/uptime)"
+  export TZ=UTC
+  emit out uid $EUID
+  if [ -z "$scope" ]; then
+    emit out hostname "$HOSTNAME"
+    read_listeners; read_network; read_sysctls
+    capture mount cat /proc/mounts
+  fi
+  for file in "\${known_data_dirs[@]}"; do add_data_dir "$file"; done
+  for file in "\${known_logs[@]}"; do add_log "$file"; done
+  for file in "\${known_start_files[@]}"; do add_start_file "$file"; done
+  inspect_$runner
+  inspect_process
+  [ -z "$reads_errors" ] || read_manager_log
+  scan "$commands" ''
+  for ((at = 0; at < \${#start_files[@]}; at++)); do read_file "\${start_files[at]}"; done
+  for file in "\${open_files[@]}"; do
+    [[ \${file##*/} =~ $churning ]] || if [[ $file == *.log ]]; then consider "$file"; else add_role named "$file"; fi
+  done
+  cwd=\${cwd:-$script_cwd}
+  add_role named "$cwd" && emit out cwd "$cwd"
+  [ -z "$reads_errors" ] || read_logs
+  if [ -z "$scope" ]; then
+    for file in ${HOST_FILES.join(' ')}; do add_path $file; read_file $file unscanned; done
+    read_accounts; read_space; find_locks
+  fi
+  for file in "\${known_paths[@]}"; do add_path "$file"; done
+  list_directories; find_outliers; read_metadata; find_moved
+  [ -z "$too_many" ] || emit skip 'some paths' 'the node has too many dependencies'
+  emit out end ''
+}`;

@@ -1,0 +1,134 @@
+import { bash } from './bash.js';
+
+const MAX_TEXT_BYTES = 131_072;
+const MAX_TOTAL_TEXT_BYTES = 524_288;
+/** A larger program is identified by its size and its first and last MiB. */
+const MAX_CHECKSUM_BYTES = 8 * 1_048_576;
+export const LOG_TAIL_BYTES = 49_152;
+const MAX_OUTLIERS = 200;
+
+/** Bash functions that read files and their metadata. Only regular files are opened. */
+export const FILE_FUNCTIONS = bash`
+stat_format='%f %U:%G %i %s %W %Y %Z'
+
+# Sets $real, and succeeds for a regular file that may leave the host. Medic applies its full list of secret paths later.
+may_read() {
+  [ -f "$1" ] && real=$(readlink -f -- "$1") || return
+  emit real "$1" "$real"
+  case $real in
+    /proc/* | /sys/* | /dev/*) return 1 ;;
+    /etc/*shadow* | /etc/sudoers* | /etc/ssl/private/* | /run/secrets/* | /run/credentials/* | */.ssh/* | */.env | *.key | *_key | *key.pem)
+      emit secret "$1" ''; return 1 ;;
+  esac
+  [ -r "$1" ] || { emit denied "$1" ''; return 1; }
+}
+
+read_file() {
+  local size text
+  may_read "$1" && size=$(stat -Lc %s -- "$1") || return
+  if [ $size -gt ${MAX_TEXT_BYTES} ] || { [ $size -gt 0 ] && timeout 1 grep -qaP '\x00' -- "$1"; }; then
+    if [ $size -le ${MAX_CHECKSUM_BYTES} ]; then text=$(timeout 2 cksum -- "$1")
+    else text=$(set -o pipefail; { timeout 2 head -c 1M -- "$1" && timeout 2 tail -c 1M -- "$1"; } | cksum); fi &&
+      emit program "$1" "$size bytes, checksum \${text%% *}"
+    return
+  fi
+  [ $((text_bytes += size)) -le ${MAX_TOTAL_TEXT_BYTES} ] || { emit skip "$1" 'the limit for text was reached'; return; }
+  text=$(timeout 2 head -c ${MAX_TEXT_BYTES} -- "$1" && echo .) || { emit skip "$1" 'the file could not be read'; return; }
+  if [[ $text == *'PRIVATE KEY-----'* ]]; then
+    emit secret "$1" ''
+    emit certificate "$1" "$(printf %s "$text" | sed -n '/-BEGIN CERTIFICATE-/,/-END CERTIFICATE-/p')"
+  elif [[ $text == *'-----BEGIN CERTIFICATE-----'* ]]; then emit certificate "$1" "$text"
+  else
+    emit text "$1" "\${text%.}"
+    [ -n "$2" ] || scan "$text" "\${1%/*}"
+  fi
+}
+
+read_logs() {
+  local file
+  for file in "\${logs[@]}"; do
+    may_read "$file" && emit tail "$file" "$(timeout 2 tail -c ${LOG_TAIL_BYTES} -- "$file" | tr '\0' ' '; echo .)"
+  done
+}
+
+find_outliers() {
+  local directory file count owner=() account=\${known_user:-\${process_user:-$unit_user}}
+  [ -z "$account" ] || [ "$account" = root ] || ! id -- "$account" > /dev/null || owner=(! -user "$account" -o)
+  for directory in "\${data_dirs[@]}"; do
+    [ -d "$directory" ] && [ -r "$directory" ] || continue
+    count=0
+    while IFS= read -r -d '' file; do
+      [ "$file" != late ] || { emit skip "owners and modes in $directory" 'the directory is too large'; break; }
+      [ $((count += 1)) -le ${MAX_OUTLIERS} ] || break
+      emit outlier "$file" ''; outliers+=("$file")
+    done < <(timeout 1 find -H "$directory" -mindepth 1 -maxdepth 4 -xdev ! -type l \
+      \( "\${owner[@]}" -type f ! -perm -600 -o -type d ! -perm -700 \) -print0; [ $? != 124 ] || printf '\0late\0')
+    while IFS= read -r file; do emit outlier "\${file#* }" ''; outliers+=("\${file#* }")
+    done < <(timeout 1 find -H "$directory" -mindepth 1 -maxdepth 4 -xdev \( -type f -o -type d \) ! -path $'*\n*' |
+      head -n 2000 | timeout 1 xargs -r -d '\n' lsattr -d | grep -aE '^[^ ]*[ia][^ ]* /' | head -n 20)
+  done
+}
+
+read_metadata() {
+  local file parent present=() plain=()
+  while IFS= read -r -d '' file; do add_path "$file"; done < <(timeout 2 realpath -ezq -- "\${paths[@]}")
+  for file in "\${paths[@]}" "\${outliers[@]}"; do
+    if [ -L "$file" ]; then present+=("$file"); emit link "$file" "$(readlink -- "$file")"
+    elif [ -e "$file" ]; then
+      present+=("$file")
+      [[ $file != *$'\n'* ]] && { [ -f "$file" ] || [ -d "$file" ]; } && plain+=("$file")
+    else
+      parent=\${file%/*}
+      while [ -n "$parent" ] && [ ! -e "$parent" ] && [ ! -L "$parent" ]; do parent=\${parent%/*}; done
+      if [ -d "$parent/" ] && [ ! -x "$parent/" ]; then emit denied "$parent" ''
+      elif [ -L "$parent" ] && [ ! -e "$parent" ] && [ $EUID != 0 ]; then emit denied "$parent" ''
+      else emit missing "$file" ''; fi
+    fi
+  done
+  stat --printf "stat\\0%n\\0$stat_format\\0" -- "\${present[@]}"
+  if type -P lsattr > /dev/null; then emit out attributes "$(timeout 2 lsattr -d -- "\${plain[@]}")"
+  else emit skip attributes 'lsattr is not installed'; fi
+}
+
+# Searches near each missing path for the inode that it had.
+find_moved() {
+  local at file near found count=0
+  for at in "\${!known_paths[@]}"; do
+    file=\${known_paths[at]}; near=\${file%/*}
+    [ -n "\${known_inodes[at]}" ] && [ ! -e "$file" ] && [ -d "$near/" ] && [ $((count += 1)) -le 4 ] || continue
+    for near in "$near" "\${near%/*}" /tmp /var/tmp; do
+      [[ $near/ == "$scope"/* ]] || continue
+      IFS= read -r -d '' found < <(timeout 0.3 find -H "$near/" -maxdepth 2 -xdev -inum "\${known_inodes[at]}" -print0 -quit) || continue
+      emit moved "$file" "$found"
+      stat --printf "moved-stat\\0%n\\0$stat_format\\0" -- "$found"
+      break
+    done
+  done
+}
+
+read_space() {
+  local directory
+  for directory in "\${data_dirs[@]}" "\${logs[@]%/*}"; do
+    [ -d "$directory" ] && emit space "$(readlink -f -- "$directory")" "$(timeout 2 stat -fc '%a %b %S %d %c' -- "$directory")"
+  done
+}
+
+find_locks() {
+  local holder device inode file tests=() locks=() lock
+  [ \${#data_dirs[@]} -gt 0 ] && [ -r /proc/locks ] || return
+  while read -r _ lock _ _ holder inode _; do
+    [[ $lock != '->' && $inode =~ ^[0-9a-f]+:[0-9a-f]+:[0-9]+$ ]] || continue
+    locks+=("$holder $inode"); tests+=(-o -inum "\${inode##*:}")
+  done < <(head -n 200 /proc/locks)
+  while IFS=' ' read -r -d '' device inode file; do
+    printf -v device '%02x:%02x' $((device >> 8 & 4095)) $((device & 255 | device >> 12 & 1048320))
+    for lock in "\${locks[@]}"; do
+      holder=\${lock% *}
+      [ "\${lock##*:}" = $inode ] || continue
+      # An overlay file system reports a different device to stat and in /proc/locks.
+      [ "\${lock#* }" = $device:$inode ] || [ -n "$(timeout 1 find -L /proc/$holder/fd -maxdepth 1 -samefile "$file" -print -quit)" ] || continue
+      emit lock "$file" "$holder"; describe_holder "$holder"
+    done
+  done < <(timeout 1 find -H "\${data_dirs[@]}" -maxdepth 3 -xdev \( -false "\${tests[@]}" \) -printf '%D %i %p\0')
+}
+`;

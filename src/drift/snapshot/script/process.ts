@@ -1,0 +1,114 @@
+import { bash } from './bash.js';
+
+/** Unit properties that stay the same from one run to the next. */
+export const STABLE_UNIT_PROPERTIES = `LoadState UnitFileState Type User Group SupplementaryGroups DynamicUser UMask
+  WorkingDirectory RootDirectory ExecStart ExecStartPre Environment Restart RestartUSec TimeoutStartUSec RuntimeMaxUSec
+  WatchdogUSec LimitNOFILE LimitNOFILESoft LimitNPROC LimitFSIZE LimitAS LimitDATA LimitSTACK LimitMEMLOCK LimitCPU
+  MemoryMax MemoryHigh MemoryLimit MemorySwapMax CPUQuotaPerSecUSec CPUAffinity AllowedCPUs TasksMax Nice Slice
+  IOReadBandwidthMax IOWriteBandwidthMax IOReadIOPSMax IOWriteIOPSMax OOMScoreAdjust ProtectSystem ProtectHome
+  ReadOnlyPaths ReadWritePaths InaccessiblePaths PrivateTmp PrivateNetwork PrivateDevices NoNewPrivileges
+  IPAddressDeny IPAddressAllow RestrictAddressFamilies AmbientCapabilities Requires FreezerState`.split(/\s+/);
+
+const STATUS_PROPERTIES = `ActiveState SubState Result MainPID NRestarts ExecMainCode ExecMainStatus
+  ExecMainStartTimestamp FragmentPath DropInPaths EnvironmentFiles StateDirectory RuntimeDirectory`.split(/\s+/);
+
+/** Selects fields, because the full output includes the environment, which may contain secrets. */
+const CONTAINER_FORMAT = `{"state":{{json .State}},"restarts":{{json .RestartCount}},"mounts":{{json .Mounts}},"image":{{json .Image}},"command":{{json .Config.Cmd}},"entrypoint":{{json .Config.Entrypoint}},"user":{{json .Config.User}},"host":{{json .HostConfig}}}`;
+
+/** Bash functions that find a node's process, and the files that start it. */
+export const PROCESS_FUNCTIONS = bash`
+inspect_systemd() {
+  local line value base directory file unit=$name.service
+  local bases=(/etc/systemd/system /run/systemd/system /etc/systemd/system.control /run/systemd/system.control)
+  [ -z "$user_flag" ] || bases=("$HOME/.config/systemd/user" "$XDG_RUNTIME_DIR/systemd/user")
+  capture unit systemctl $user_flag show -p ${[...STABLE_UNIT_PROPERTIES, ...STATUS_PROPERTIES].join(',')} -- "$unit" || return
+  while IFS= read -r line; do
+    value=\${line#*=}
+    case $line in
+      MainPID=*) pid=$value ;;
+      User=?*) unit_user=$value ;;
+      WorkingDirectory=*/*) cwd=/\${value#*/} ;;
+      FragmentPath=?*) add_start_file "$value" ;;
+      DropInPaths=*) for file in $value; do add_start_file "$file"; done ;;
+      EnvironmentFiles=?*) add_start_file "\${value% (*}" ;;
+      StateDirectory=?*) [ -n "$user_flag" ] || for file in $value; do add_data_dir "/var/lib/$file"; done ;;
+      ExecStart*) commands+=$value$'\n' ;;
+    esac
+  done < <(printf '%s\n' "$text")
+  # systemd reports only the drop-ins that it has loaded, but the next reload applies all of them.
+  for base in "\${bases[@]}"; do
+    for directory in "$base/$unit.d" "$base/\${name%%@*}@.service.d" "$base/service.d"; do
+      if [ -d "$directory" ]; then add_matches "$directory" '*.conf'
+      elif [ -x "$base" ] || [ ! -e "$base" ]; then emit listing "$directory" all; fi
+    done
+  done
+  add_start_file "\${bases[0]}/$unit"
+}
+
+inspect_container() {
+  local source
+  [ $EUID = 0 ] || [ -z "$use_sudo" ] || engine=(sudo -n "\${engine[@]}")
+  capture container "\${engine[@]}" inspect --type container --format '${CONTAINER_FORMAT}' "$name" || return
+  [[ $text =~ \"Pid\":([0-9]+) ]] && pid=\${BASH_REMATCH[1]}
+  while IFS= read -r source; do
+    if [ -f "\${source#* }" ]; then consider "\${source#* }"
+    elif [ "\${source%% *}" = true ]; then add_data_dir "\${source#* }"
+    else add_matches "\${source#* }" '*'; fi
+  done < <(timeout 3 "\${engine[@]}" inspect --type container --format '{{range .Mounts}}{{.RW}} {{println .Source}}{{end}}' "$name" | head -n 16)
+}
+
+inspect_lab() {
+  capture lab labctl inspect "$name" && [[ $text =~ \"pid\":\ ([0-9]+) ]] && pid=\${BASH_REMATCH[1]}
+}
+
+inspect_unknown() {
+  local pattern=":$port [^"$'\n'"]*pid=([0-9]+)"
+  [ -n "$port" ] && [[ $sockets =~ $pattern ]] && pid=\${BASH_REMATCH[1]}
+}
+
+inspect_process() {
+  local word previous= file
+  [ "\${pid:-0}" != 0 ] && [ -d /proc/$pid ] || return
+  emit out pid "$pid"
+  emit out process-stat "$(< /proc/$pid/stat)"
+  emit out limits "$(< /proc/$pid/limits)"
+  # The paths of a container's process are not paths on the host.
+  [ $runner != container ] || return
+  word=$(ps -o user:64= -p $pid || stat -c %U /proc/$pid) && process_user=\${word// /}
+  if word=$(readlink /proc/$pid/cwd); then
+    cwd=\${word% (deleted)}
+    word=$(readlink /proc/$pid/exe) && add_start_file "\${word% (deleted)}"
+    for file in 1 2; do word=$(readlink /proc/$pid/fd/$file) && [ -f "$word" ] && add_log "$word"; done
+    while IFS= read -r -d '' file; do open_files+=("$file"); [ \${#open_files[@]} -lt 40 ] || break
+    done < <(timeout 1 find /proc/$pid/fd -lname '/*' ! -lname '* (deleted)' ! -lname '/dev/*' ! -lname '/proc/*' \
+      -printf '%l\0' | grep -zvE '[0-9]{3}[^/]*$')
+  else
+    emit skip 'open files' denied
+  fi
+  while IFS= read -r -d '' word; do
+    [[ $word == -*=* ]] && previous=\${word%%=*} word=\${word#*=}
+    [[ $word == -* ]] || add_named "$previous " "$word" "$cwd"
+    previous=$word
+  done < <(timeout 1 head -c 8192 /proc/$pid/cmdline)
+}
+
+read_accounts() {
+  local account
+  emit out user "\${process_user:-$unit_user}"
+  for account in "$known_user" "\${process_user:-$unit_user}"; do
+    [ -n "$account" ] || continue
+    text=$(timeout 2 id -- "$account")
+    [ $? -gt 1 ] || emit account "$account" "$text"
+  done
+}
+
+read_manager_log() {
+  case $runner in
+    systemd)
+      if [ $EUID = 0 ] || [ -n "$user_flag" ] || [[ " $(id -Gn) " =~ \ (systemd-journal|adm|wheel)\  ]]; then
+        capture journal journalctl $user_flag -q --no-pager -a -o short-iso -n 150 -u "$name.service"
+      else emit skip journal denied; fi ;;
+    container) emit out 'container log' "$(timeout 3 "\${engine[@]}" logs --timestamps --tail 150 "$name" 2>&1 | tail -c 65536)" ;;
+  esac
+}
+`;

@@ -1,0 +1,88 @@
+import { posix } from 'node:path';
+import { type Dependencies, type FactKind, getDifferenceKey } from '../../domain/drift/comparison.js';
+import type { Instant } from '../../domain/ids.js';
+
+/** The redacted facts on which one node's health depends, at one time. */
+export interface Snapshot {
+  readonly at: Instant;
+  readonly role: string | null;
+  /** Names, addresses and ports that are specific to this node, by a label that is the same for its peers. */
+  readonly identity: Readonly<Record<string, string>>;
+  readonly process: ProcessState;
+  readonly dependencies: Omit<Dependencies, 'peerAddresses'>;
+  readonly logFiles: readonly string[];
+  /** Values by `getDifferenceKey`. `null` means that the thing does not exist. */
+  readonly facts: Readonly<Record<string, string | null>>;
+  /** The redacted lines of text files, by path. */
+  readonly lines: Readonly<Record<string, readonly string[]>>;
+  readonly inodes: Readonly<Record<string, Inode>>;
+  /** Kinds that were read in full, so that a fact which is not listed does not exist. */
+  readonly completeKinds: readonly FactKind[];
+  /** Directories that were listed, either in full or without the names that churn. */
+  readonly listings: Readonly<Record<string, 'all' | 'stable'>>;
+  /** Entries in data directories whose owner, mode or attribute is unusual. */
+  readonly outliers: readonly string[];
+}
+
+export interface ProcessState {
+  readonly state: 'running' | 'stopped' | 'unknown';
+  /** Identifies one run of the process. */
+  readonly runId: string | null;
+  /** The time of the latest start by the host's clock, even if the process has exited since. */
+  readonly startedAtMs: number | null;
+  readonly restarts: number | null;
+}
+
+/** A file's identity and times. The times are by the host's clock. */
+export interface Inode {
+  readonly type: string;
+  readonly number: string;
+  readonly sizeBytes: number;
+  /** Zero if the file system does not record it. */
+  readonly bornAtMs: number;
+  readonly modifiedAtMs: number;
+  readonly changedAtMs: number;
+}
+
+export interface FactId {
+  readonly kind: FactKind;
+  readonly name: string;
+}
+
+/** A fact's value. `null` means that the thing does not exist, and `undefined` that the value is unknown. */
+export type FactValue = string | null | undefined;
+
+/** Matches numbered, rotated and temporary file names. The pattern is also a POSIX extended regular expression. */
+export const CHURNING_NAME = /[0-9]{3}|[.][0-9]+([.]|$)|(^|[._-])te?mp([._-]|$)|[.](swp|old|gz|pid|sock)$|~$/;
+
+export const PATH_KINDS: readonly FactKind[] = ['file', 'program', 'entry', 'owner', 'mode', 'attribute'];
+
+/** Files that every process on a host uses. A change to them applies without a restart. */
+export const HOST_FILES = ['/etc/hosts', '/etc/resolv.conf', '/etc/nsswitch.conf'];
+
+export function parseFactKey(key: string): FactId {
+  const space = key.indexOf(' ');
+  return { kind: key.slice(0, space) as FactKind, name: key.slice(space + 1) };
+}
+
+export function getFact(snapshot: Snapshot, { kind, name }: FactId): FactValue {
+  const value = snapshot.facts[getDifferenceKey({ kind, name })];
+  if (value !== undefined) return value;
+  if (snapshot.completeKinds.includes(kind)) return null;
+  if (kind === 'file') return getFact(snapshot, { kind: 'entry', name }) === null ? null : undefined;
+  if (kind !== 'entry' || snapshot.inodes[name]) return undefined;
+  const listing = snapshot.listings[posix.dirname(name)];
+  return listing === 'all' || (listing === 'stable' && !CHURNING_NAME.test(posix.basename(name))) ? null : undefined;
+}
+
+export const isBelow = (path: string, directory: string): boolean =>
+  path !== directory && path.startsWith(directory === '/' ? '/' : `${directory}/`);
+
+export const isInDataDir = ({ dependencies }: Snapshot, path: string): boolean =>
+  dependencies.dataDirs.some((directory) => isBelow(path, directory));
+
+/** Checks whether a start file changed after the process started, so that the process may never have read it. */
+export function isChangedSinceStart({ dependencies, inodes, process }: Snapshot, path: string): boolean {
+  const changedAtMs = inodes[path]?.changedAtMs ?? 0;
+  return dependencies.startFiles.includes(path) && changedAtMs > (process.startedAtMs ?? Number.POSITIVE_INFINITY);
+}

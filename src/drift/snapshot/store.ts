@@ -1,0 +1,75 @@
+import { gunzipSync, gzipSync } from 'node:zlib';
+import { getDifferenceKey } from '../../domain/drift/comparison.js';
+import type { Target } from '../../domain/ids.js';
+import type { ObjectStore } from '../../evidence/object-store.js';
+import type { NodeDescription } from '../../subject/capabilities/node-descriptions.js';
+import { isChangedSinceStart, PATH_KINDS, type Snapshot } from './snapshot.js';
+
+/** The healthy snapshots of one node. */
+export interface Baseline {
+  /** The first snapshot of the latest healthy run. It has the files and permissions with which the process started. */
+  readonly atStart: Snapshot;
+  /** The latest snapshot after which the node stayed healthy. */
+  readonly latest: Snapshot;
+}
+
+export interface BaselineStore {
+  /** Returns `null` if there is no baseline, if it is damaged, or if it is for another host or unit. */
+  read(node: NodeDescription): Promise<Baseline | null>;
+  write(node: NodeDescription, baseline: Baseline): Promise<void>;
+}
+
+const FORMAT = 1;
+const SUFFIX = '.json.gz';
+const MAX_STORED_BYTES = 16 * 1024 * 1024;
+
+const getFolder = (subject: string): string => `snapshots/${subject}`;
+
+/** Lists the nodes of a subject that have a healthy snapshot. `objects` is the store of the state directory. */
+export const listNodesWithSnapshots = async (objects: ObjectStore, subject: string): Promise<readonly Target[]> =>
+  (await objects.list(getFolder(subject)))
+    .filter((name) => name.endsWith(SUFFIX))
+    .map((name) => decodeURIComponent(name.slice(0, -SUFFIX.length)));
+
+/** Stores one compressed object for each node. The checksum of the compression detects damage. */
+export function openBaselineStore(objects: ObjectStore, subject: string): BaselineStore {
+  const getName = ({ name }: NodeDescription) => `${getFolder(subject)}/${encodeURIComponent(name)}${SUFFIX}`;
+  const getKey = ({ host, runner }: NodeDescription) => JSON.stringify([FORMAT, host, runner]);
+  return {
+    async read(node) {
+      const content = await objects.read(getName(node));
+      try {
+        const stored = content && JSON.parse(String(gunzipSync(content, { maxOutputLength: MAX_STORED_BYTES })));
+        return stored?.key === getKey(node) ? stored.baseline : null;
+      } catch {
+        return null;
+      }
+    },
+    write: (node, baseline) =>
+      objects.write(getName(node), gzipSync(JSON.stringify({ key: getKey(node), baseline }), { level: 1 })),
+  };
+}
+
+/** Adds a snapshot after which the node stayed healthy. */
+export function advanceBaseline(baseline: Baseline | null, snapshot: Snapshot): Baseline {
+  if (!baseline) return { atStart: snapshot, latest: snapshot };
+  const { atStart } = baseline;
+  const isSameRun = snapshot.process.runId !== null && snapshot.process.runId === atStart.process.runId;
+  return { atStart: isSameRun ? atStart : keepProvenFiles(snapshot, atStart), latest: snapshot };
+}
+
+/** Keeps the earlier version of each start file that was changed between the start of the process and the snapshot. */
+function keepProvenFiles(snapshot: Snapshot, earlier: Snapshot): Snapshot {
+  const [facts, lines, inodes] = [{ ...snapshot.facts }, { ...snapshot.lines }, { ...snapshot.inodes }];
+  for (const name of snapshot.dependencies.startFiles.filter((path) => isChangedSinceStart(snapshot, path))) {
+    const [inode, text] = [earlier.inodes[name], earlier.lines[name]];
+    if (!inode) continue;
+    inodes[name] = inode;
+    if (text) lines[name] = text;
+    for (const key of PATH_KINDS.map((kind) => getDifferenceKey({ kind, name }))) {
+      const value = earlier.facts[key];
+      if (value !== undefined) facts[key] = value;
+    }
+  }
+  return { ...snapshot, facts, lines, inodes };
+}

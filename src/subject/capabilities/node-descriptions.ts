@@ -1,0 +1,47 @@
+import type { HttpCall } from '../../domain/diagnosis/query.js';
+import type { Target } from '../../domain/ids.js';
+
+/** Optional description of how nodes run, so that Medic can compare a node with its healthy state and its peers. */
+export interface NodeDescriptions<P> {
+  /** Describes the nodes whose hosts Medic can access. Called for every sample. If omitted, there is no `diff` API. */
+  describeNodes?(state: P): readonly NodeDescription[];
+}
+
+/** What a subject knows about a node. Medic discovers the node's other dependencies on its host. */
+export interface NodeDescription {
+  readonly name: Target;
+  /** Nodes with the same role are compared with each other. `null` if the role is not known. */
+  readonly role: string | null;
+  /** The name of the host that runs the node. */
+  readonly host: string;
+  readonly sudo: boolean;
+  readonly runner: NodeRunner;
+  /** True if this cluster state shows that the node is running. False if it is not, or if that is unknown. */
+  readonly isUp: boolean;
+  /** A value that changes when the process restarts, if the service reports one. */
+  readonly runId?: string;
+  /** The `host:port` addresses that the node serves, in the same order for all nodes of a role. */
+  readonly addresses: readonly string[];
+  readonly dataDirs?: readonly string[];
+  readonly configFiles?: readonly string[];
+  readonly logFiles?: readonly string[];
+  readonly settings?: RuntimeSettings;
+}
+
+/** What starts a node's process. */
+export type NodeRunner =
+  /** `name` has no `.service` suffix. */
+  | { readonly kind: 'systemd'; readonly name: string; readonly isUserUnit: boolean }
+  | { readonly kind: 'container'; readonly name: string; readonly engine: 'docker' | 'podman' }
+  /** A process of a local lab. Nothing outside `directory` is read. */
+  | { readonly kind: 'lab'; readonly name: string; readonly directory: string }
+  /** The process is found by its port. */
+  | { readonly kind: 'unknown' };
+
+/** How to read a node's runtime settings. */
+export interface RuntimeSettings {
+  /** A query whose response is a JSON object, or a JSON list of alternating names and values. */
+  readonly call: HttpCall;
+  /** Matches the dotted names of settings that change by themselves or that describe another node. */
+  readonly ignored?: RegExp;
+}
