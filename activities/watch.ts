@@ -94,6 +94,7 @@ async function watchSubject(
     const clusterState = await subjectContext.observer.observe('vitals', getCancellationSignal());
     await stopIfCancelled();
     const checks = definitions.map((healthCheck) => healthCheck.check(clusterState));
+    subjectContext.onSample?.(clusterState, checks);
     const sources = listMissingSources(subjectContext, clusterState);
     const at = instant(began);
     const next = advanceWatchState(state, checks, { subject, at, ...subjectContext.watch });

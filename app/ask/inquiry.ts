@@ -98,6 +98,7 @@ export async function withInquiry<T>(
         archive: createArchive({ home: settings.home }),
         budget,
         isOnDemand: true,
+        snapshotDir: settings.stateDir,
       },
     );
     try {

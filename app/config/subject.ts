@@ -3,6 +3,7 @@ import * as z from 'zod';
 import { CHECK_FIELDS } from '../../src/checks/schema.js';
 import { formatZodIssue } from '../../src/config/issue-message.js';
 import { checkUniqueNames, shortNameSchema } from '../../src/config/name.js';
+import { parseDuration } from '../../src/config/parse-duration.js';
 import { Source } from '../../src/config/source.js';
 import { Tools, type ToolsConfig } from '../../src/config/tools.js';
 import { formatYamlPath } from '../../src/config/yaml-source.js';
@@ -67,6 +68,9 @@ const Host = z
   })
   .describe('a host');
 
+const MIN_SNAPSHOT_INTERVAL_MS = 5_000;
+const INTERVAL_ERROR = 'must be `off` or a duration of at least `5s`';
+
 const COMMON_FIELDS = {
   name: shortNameSchema('prod-east'),
   environment: shortNameSchema('production').refine((text) => text !== 'lab', {
@@ -82,6 +86,13 @@ const COMMON_FIELDS = {
   /** Folder with the team's playbooks. */
   playbooks: z.string().min(1).optional(),
   hosts: z.array(Host).default([]).superRefine(checkUniqueNames),
+  snapshotInterval: z
+    .string({ error: INTERVAL_ERROR })
+    .refine((text) => text === 'off' || (parseDuration(text) ?? 0) >= MIN_SNAPSHOT_INTERVAL_MS, {
+      error: INTERVAL_ERROR,
+    })
+    .optional()
+    .describe('The time between two snapshots of a healthy node, such as `10m`, or `off`.'),
   source: Source.optional(),
   tools: Tools.optional(),
   ...CHECK_FIELDS,
@@ -94,6 +105,7 @@ export interface FleetSubject extends SubjectSettings {
   readonly module?: string;
   readonly policy?: string;
   readonly playbooks?: string;
+  readonly snapshotInterval?: string;
   /** Additional data sources for this subject. */
   readonly tools?: ToolsConfig;
   /** The unvalidated `sources` and `checks`. `loadSubjectChecks` validates them. */

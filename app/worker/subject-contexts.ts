@@ -1,7 +1,11 @@
 import { join } from 'node:path';
+import pLimit from 'p-limit';
 import type { SubjectContext } from '../../activities/subject-context.js';
 import { detectLabType } from '../../chaos/labs.js';
+import { parseDuration } from '../../src/config/parse-duration.js';
 import type { WatchTimings } from '../../src/domain/profile.js';
+import { withDrift } from '../../src/drift/with-drift.js';
+import { openHomeStore } from '../../src/evidence/home.js';
 import { getPlaybookFolder, readProbedPlaybooks } from '../../src/playbooks/folder.js';
 import { tryPlaybooksFirst } from '../../src/playbooks/try-first.js';
 import { openSource } from '../../src/source/open.js';
@@ -31,6 +35,8 @@ type Deps = Omit<ReasonerDeps, 'subject' | 'hosts'> & {
   readonly warn: (why: string) => void;
   /** Passed on when each subject is opened. See `OpenDeps`. */
   readonly isOnDemand?: true;
+  /** The state directory that has the healthy snapshots, if it is not the one in the settings. */
+  readonly snapshotDir?: string;
 };
 
 /**
@@ -72,8 +78,9 @@ async function openLab(dir: string, settings: WorkerSettings, deps: Deps): Promi
   const found = await type.openLab(dir, { ...deps, profile });
   const checked = await attachChecks(found, { type }, { ...deps, settings, watch });
   const open = await attachSource(checked, found.source, { ...deps, stateDir, watch });
+  const equipped = await attachPlaybooks(open, { type: type.name, folder: undefined }, { ...deps, hosts: [] });
   return {
-    open: await attachPlaybooks(open, { type: type.name, folder: undefined }, { ...deps, hosts: [] }),
+    open: attachDrift(equipped, undefined, { ...deps, stateDir, watch }),
     watch,
     learning: { type: type.name, folder: getPlaybookFolder(settings.home) },
   };
@@ -93,11 +100,25 @@ async function openSubject(fleetSubject: FleetSubject, settings: WorkerSettings,
     { type: fleetSubject.type, folder: fleetSubject.playbooks },
     { ...deps, hosts: fleetSubject.hosts },
   );
+  const compared = attachDrift(equipped, fleetSubject.snapshotInterval, { ...deps, stateDir, watch });
   return {
-    open: withTools(equipped, openTools(fleetSubject.tools ?? {}, deps.env)),
+    open: withTools(compared, openTools(fleetSubject.tools ?? {}, deps.env)),
     watch,
     learning: { type: fleetSubject.type, folder: getPlaybookFolder(settings.home, fleetSubject.playbooks) },
   };
+}
+
+/** Limits the background snapshots of all subjects in this process. */
+const limitSnapshots = pLimit(2);
+
+/** Attaches the `diff` API and the healthy snapshots behind it. */
+function attachDrift(
+  open: OpenSubject,
+  setting: string | undefined,
+  { stateDir, snapshotDir = stateDir, ...deps }: Deps & Pick<WorkerSettings, 'stateDir'> & Pick<OpenedSubject, 'watch'>,
+): OpenSubject {
+  const interval = setting === 'off' ? setting : (parseDuration(setting ?? '') ?? undefined);
+  return withDrift(open, { ...deps, interval, objects: openHomeStore(snapshotDir), limit: limitSnapshots });
 }
 
 /** Attaches the subject's source repository, if one is configured. */

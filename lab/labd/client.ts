@@ -4,6 +4,8 @@ import { connectNodes, type LabNodes, requireLab } from './nodes-client.js';
 import type { ProcessIdentity } from './process-status.js';
 import { buildTopology, type LabShape, type LabTopology, planNodes } from './topology.js';
 
+export { getLabPaths } from './files.js';
+
 /** Client for a TiKV lab. */
 export interface Lab extends LabNodes {
   /** True if a service manager restarts nodes that die. */

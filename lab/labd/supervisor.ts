@@ -1,6 +1,7 @@
+import { existsSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { MedicError } from '../../src/domain/errors.js';
-import { getLabPaths, readNodeOptions, type StateFile, writeStateFile } from './files.js';
+import { getLabPaths, readNodeOptions, type StateFile, writeNodeOptions, writeStateFile } from './files.js';
 import { createLabNode, type LabNode } from './node.js';
 import { openNodeLog } from './node-log.js';
 import { getProcessIdentity, type NodeRecord, shouldStartWithLabd } from './node-record.js';
@@ -41,6 +42,8 @@ export interface SupervisorDeps<Role extends string> {
 export function createSupervisor<Role extends string>(deps: SupervisorDeps<Role>): Supervisor {
   const { dir, saved, now, onStarted, command, nodes: plans } = deps;
   const persist = () => writeStateFile(dir, Object.fromEntries(nodes.map((node) => [node.name, node.record()])));
+  // Like a real node's configuration file, the options file exists from the first start.
+  for (const { name } of plans) if (!existsSync(getLabPaths(dir).options(name))) writeNodeOptions(dir, name, []);
   const nodes: LabNode[] = plans.map((plan) =>
     createLabNode({
       plan,

@@ -355,6 +355,10 @@ export const ERRORS = {
     what: 'A notification receiver is currently unreachable.',
     next: 'No action needed: delivery is retried for a day. Run `./medic notify test` to see what is wrong.',
   },
+  MEDIC_DIFF_UNAVAILABLE: {
+    what: 'A node cannot be compared.',
+    next: "Check the node's name with `./medic status`, and the access to its host with `./medic doctor`.",
+  },
   MEDIC_HOST_UNKNOWN: { what: 'No host of that name is configured.', next: 'Use a host from the inventory.' },
   MEDIC_HISTORY_UNREADABLE: {
     what: 'The file is not a workflow history.',

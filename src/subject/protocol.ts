@@ -7,6 +7,7 @@ import type { ChangeSupport } from './capabilities/changes.js';
 import type { DefaultSettings } from './capabilities/default-settings.js';
 import type { Integrations } from './capabilities/integrations.js';
 import type { Investigation } from './capabilities/investigation.js';
+import type { NodeDescriptions } from './capabilities/node-descriptions.js';
 import type { NodeListing } from './capabilities/nodes.js';
 import type { PlaybookSupport } from './capabilities/playbooks.js';
 import type { ResponseFormatting } from './capabilities/response-formatting.js';
@@ -24,6 +25,7 @@ export interface Subject<P>
   extends SubjectCore<P>,
     Investigation<P>,
     NodeListing<P>,
+    NodeDescriptions<P>,
     PlaybookSupport<P>,
     ChangeSupport<P>,
     Integrations,

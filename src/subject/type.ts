@@ -3,7 +3,7 @@ import type { CheckSupport, SourceProtocol } from '../checks/definition.js';
 import type { Patch } from '../domain/approval/patch.js';
 import type { Call } from '../domain/diagnosis/query.js';
 import type { Target } from '../domain/ids.js';
-import type { Violation } from '../domain/monitor/violation.js';
+import type { CheckResult, Violation } from '../domain/monitor/violation.js';
 import type { ProfileName, WatchTimings } from '../domain/profile.js';
 import type { Host } from '../host/host.js';
 import type { Env } from '../util/env.js';
@@ -114,6 +114,8 @@ export interface OpenSubject<P = unknown> {
    * Returns the current mapping from `host:port` to API name. It is used to recognize HTTP requests in command lines.
    */
   endpoints(): Readonly<Record<string, string>>;
+  /** Receives each of the monitor's samples with its check results. It must return at once. */
+  onSample?(state: P, results: readonly CheckResult[]): void;
   /** Returns where an operator can view the result of a query, or `null` if there is no such place. */
   getViewLink?(call: Call): string | null;
   /** Location of a lab's source code. For other subjects, the location is in medic.yaml. */

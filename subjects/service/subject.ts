@@ -9,6 +9,7 @@ import { listConfigQueries, listDiskQueries, listLogQueries } from './commands.j
 import { createProcessManager, getPlaybookParameters, listNodes } from './processes.js';
 import { buildPromptContext } from './prompt-context.js';
 import { getInitialQueries, RULES, RULES_VERSION } from './rules.js';
+import { describeServiceNodes } from './state/node-descriptions.js';
 import { buildQuorumState, getIdentityFacts } from './state/quorum-state.js';
 import { listMissingServiceSources, summarizeServiceState } from './state/summary.js';
 import type { ServiceLayout, ServiceState } from './state.js';
@@ -33,6 +34,7 @@ export function createServiceSubject(
     summary: summarizeServiceState,
     promptContext: buildPromptContext(layout),
     nodes: listNodes,
+    describeNodes: describeServiceNodes,
     getParameters: getPlaybookParameters,
     checkAliases: () => [{ check: 'process-running' }],
     initialQueries: getInitialQueries,

@@ -18,6 +18,7 @@ import { summarizeClients } from './state/clients.js';
 import { DEFAULT_SETTINGS_CHECK } from './state/default-settings.js';
 import { listExpectations } from './state/expectations.js';
 import { getIdentityFacts } from './state/identity.js';
+import { describeTikvNodes } from './state/node-descriptions.js';
 import { listTikvNodes } from './state/nodes.js';
 import { buildQuorumState } from './state/quorum-state.js';
 import { listMissingTikvSources } from './state/sources.js';
@@ -77,6 +78,7 @@ export function createTikvSubject(deployment: TikvDeployment): Subject<TikvState
     quorum: buildQuorumState,
     identity: getIdentityFacts,
     nodes: listTikvNodes,
+    describeNodes: describeTikvNodes,
     getParameters: getPlaybookParameters,
     checkAliases: ({ vitals }, target) =>
       vitals.pd.some((member) => member.name === target)

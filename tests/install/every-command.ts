@@ -117,6 +117,7 @@ async function handleTicket({ run, read, start, waitForPhase, write }: Session):
   await run(`decide ${ticket}`, [EXIT.pending]);
   await run('ask tikv-1', OK_OR_FINDINGS);
   await run('review', OK_OR_FINDINGS);
+  await run('diff tikv-1', OK_OR_FINDINGS);
   await run(`patch ${ticket}`, 'MEDIC_DECIDE_NOTHING_PENDING');
   await run(`deny ${ticket} --reason test`);
   await run(`hint ${ticket} killed`);

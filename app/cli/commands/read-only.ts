@@ -11,7 +11,7 @@ import { reasonerOption } from './reasoner-option.js';
 
 /**
  * Registers `tickets`, `show`, `watch`, `timeline`, `replay`, `export` and `import`, which also work on the archive,
- * plus `budget`, `ask`, `review` and `mcp`.
+ * plus `budget`, `ask`, `review`, `diff` and `mcp`.
  */
 export function addReadOnlyCommands(parent: ParentCommand, { screen, done }: CommandDeps): void {
   parent
@@ -113,6 +113,17 @@ export function addReadOnlyCommands(parent: ParentCommand, { screen, done }: Com
     .action(async (subject, options) => {
       const { review } = await import('../review.js');
       done(await review(subject, options, screen));
+    });
+  parent
+    .command('diff <node>')
+    .description("Show a node's recent errors, and how it differs from its healthy snapshot and its peers")
+    .option('--subject <name>', 'Service that the node belongs to (default: the only one)')
+    .addOption(homeOption())
+    .addOption(configOption())
+    .addOption(jsonOption())
+    .action(async (node, options) => {
+      const { diff } = await import('../diff.js');
+      done(await diff(node, options, screen));
     });
   parent
     .command('mcp')

@@ -1,6 +1,7 @@
 import type { SubjectContext } from '../../../activities/subject-context.js';
 import { getChecksState } from '../../../src/checks/outcome.js';
 import { withChecks } from '../../../src/checks/subject.js';
+import { type WithDiffApi, withDiffApi } from '../../../src/drift/diff-api.js';
 import type { Reasoner } from '../../../src/reasoner/reasoner.js';
 import type { WithDeploymentState } from '../../../src/source/deployed.js';
 import { withSource } from '../../../src/source/subject.js';
@@ -22,15 +23,16 @@ export async function openRecordedContext({
   times,
   service,
 }: RecordedContextOptions): Promise<SubjectContext> {
-  const seen: WithDeploymentState & WithRecordedPlaybooks = JSON.parse(picture);
+  const seen: WithDeploymentState & WithRecordedPlaybooks & WithDiffApi = JSON.parse(picture);
   const type = await loadRecordedType(service);
   const open = await type.openRecorded(seen);
   const checks = getChecksState(seen);
   const checked = checks ? withChecks(open.subject, checks) : open.subject;
   const subject = seen.deployed ? withSource(checked, seen.deployed.source.deploy) : checked;
+  const equipped = await withBuiltInPlaybooks(subject, type.name, seen);
   return {
     ...open,
-    subject: await withBuiltInPlaybooks(subject, type.name, seen),
+    subject: seen.hasDiffApi ? withDiffApi(equipped) : equipped,
     reasoner: FAILING_REASONER,
     watch: { ...type.watch.real, sampleMs: times.proof.sampleMs },
     times,

@@ -1,15 +1,22 @@
-import { delimiter, join } from 'node:path';
-import { connectLab } from '../../../lab/labd/client.js';
+import { delimiter, join, resolve } from 'node:path';
+import { connectLab, getLabPaths } from '../../../lab/labd/client.js';
 import { createStoreClient } from '../../../lab/store/client.js';
 import { regionKey } from '../../../lab/store/layout.js';
 import { createLocalHost } from '../../../src/host/local.js';
+import type { NodeDescription } from '../../../src/subject/capabilities/node-descriptions.js';
 import type { OpenDeps, OpenSubject } from '../../../src/subject/type.js';
 import { observeLabHost } from '../../../subjects/shared/processes/observe-lab.js';
-import { buildEndpointMap, findNodeByAddress, type TikvInventory } from '../../../subjects/tikv/inventory.js';
+import {
+  buildEndpointMap,
+  findNodeByAddress,
+  findStatusAddress,
+  type TikvInventory,
+} from '../../../subjects/tikv/inventory.js';
 import { TIKV } from '../../../subjects/tikv/lab.js';
 import { createTikvObserver } from '../../../subjects/tikv/observe/observer.js';
 import { startServiceProbe } from '../../../subjects/tikv/observe/probe.js';
 import { PROFILES } from '../../../subjects/tikv/profiles.js';
+import { listClusterNodes } from '../../../subjects/tikv/state/node-descriptions.js';
 import type { TikvState } from '../../../subjects/tikv/state.js';
 import { getLabControl } from '../../lab-control.js';
 
@@ -52,7 +59,7 @@ export function openLab(
     isOnDemand,
   });
   return {
-    subject: TIKV,
+    subject: { ...TIKV, describeNodes: (state) => describeLabNodes(state, { dir: resolve(dir), host, inventory }) },
     observer: {
       ...observer,
       close: async () => {
@@ -66,3 +73,17 @@ export function openLab(
     findNodeAt: (address) => findNodeByAddress(inventory, address),
   };
 }
+
+const describeLabNodes = (
+  state: TikvState,
+  { dir, host, inventory }: { readonly dir: string; readonly host: string; readonly inventory: TikvInventory },
+): readonly NodeDescription[] =>
+  listClusterNodes(state).map((node) => ({
+    ...node,
+    addresses: [...new Set([...node.addresses, findStatusAddress(inventory, node.name) ?? []].flat())],
+    host,
+    sudo: false,
+    runner: { kind: 'lab', name: node.name, directory: dir },
+    configFiles: [getLabPaths(dir).options(node.name)],
+    logFiles: [getLabPaths(dir).log(node.name)],
+  }));

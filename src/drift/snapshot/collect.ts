@@ -18,7 +18,13 @@ import {
 } from './host-facts.js';
 import { parseInterfaces, parseNetworkTables } from './network-facts.js';
 import { parseContents, parseMetadata } from './path-facts.js';
-import { type ManagerReport, parseAccounts, parseLimits, parseManagerReport, parseProcessState } from './process-facts.js';
+import {
+  type ManagerReport,
+  parseAccounts,
+  parseLimits,
+  parseManagerReport,
+  parseProcessState,
+} from './process-facts.js';
 import { Records } from './records.js';
 import { buildCollectCommand, SCRIPT_TIMEOUT_SECONDS, type ScriptOptions } from './script/build-script.js';
 import { redactValue } from './secrets.js';
@@ -68,6 +74,17 @@ export async function collect(node: NodeDescription, options: CollectOptions, de
   ];
   const snapshot = buildSnapshot(node, { records, report, clock, settings: settings ?? [], options }, deps);
   return { snapshot, records, report, clock, notChecked, failure };
+}
+
+/** Takes a snapshot of a node that passes its checks. Returns `null` if it is incomplete or the process has stopped. */
+export async function takeSnapshot(
+  node: NodeDescription,
+  deps: CollectDeps,
+  signal?: AbortSignal,
+): Promise<Snapshot | null> {
+  const { snapshot, failure } = await collect(node, { readsErrors: false, signal }, deps);
+  const isUnidentified = snapshot.process.state === 'unknown' && node.runner.kind !== 'unknown';
+  return failure !== null || isUnidentified || snapshot.process.state === 'stopped' ? null : snapshot;
 }
 
 async function runScript(node: NodeDescription, options: CollectOptions, { hosts, now }: CollectDeps) {
@@ -167,8 +184,13 @@ function buildSnapshot(node: NodeDescription, readings: Readings, { secrets, now
     facts: Object.fromEntries(facts.map(([kind, name, value]) => [getDifferenceKey({ kind, name }), value])),
     lines: contents.lines,
     inodes,
-    completeKinds: tables.map(([table]) => table),
-    listings: Object.fromEntries([...records.all('listing')].map(([path, how]) => [path, how === 'all' ? how : 'stable'])),
+    completeKinds: [
+      ...tables.map(([table]) => table),
+      ...(records.output('locks') === undefined ? [] : ['lock' as const]),
+    ],
+    listings: Object.fromEntries(
+      [...records.all('listing')].map(([path, how]) => [path, how === 'all' ? how : 'stable']),
+    ),
     outliers: records.names('outlier'),
   };
 }

@@ -51,7 +51,11 @@ const shorten = (text: string): string =>
     ? text
     : `${text.slice(0, MAX_MESSAGE_LENGTH - MESSAGE_END_LENGTH - 3)} … ${text.slice(-MESSAGE_END_LENGTH)}`;
 
-function readLogFile({ records, snapshot, clock }: Collection, path: string, options: ErrorOptions): readonly LogLine[] {
+function readLogFile(
+  { records, snapshot, clock }: Collection,
+  path: string,
+  options: ErrorOptions,
+): readonly LogLine[] {
   const [inode, before] = [snapshot.inodes[path], options.healthy?.inodes[path]];
   // The modification time is rounded down to a second.
   if (!mayRead(records, path) || (inode?.type === 'file' && inode.modifiedAtMs + 1000 < options.sinceMs)) return [];

@@ -22,7 +22,9 @@ export function parseMounts(records: Records, paths: readonly string[]): readonl
   const mounts = new Map(
     records.outputLines('mount').map((line) => {
       const [source, point = '', type, options = ''] = line.split(' ');
-      const stable = options.split(',').filter((option) => !/^(lowerdir|upperdir|workdir|fd|pgrp|pipe_ino)=/.test(option));
+      const stable = options
+        .split(',')
+        .filter((option) => !/^(lowerdir|upperdir|workdir|fd|pgrp|pipe_ino)=/.test(option));
       const path = point.replace(/\\([0-7]{3})/g, (_, octal: string) => String.fromCharCode(Number.parseInt(octal, 8)));
       return [path, `${source} ${type} ${stable.join(',')}`];
     }),
@@ -52,7 +54,11 @@ export const describeOwnHolder = (runner: NodeRunner): string | null =>
 function describeHolder(records: Records, runner: NodeRunner, pid: string | undefined, socket = ''): string {
   const own = describeOwnHolder(runner);
   if (own && pid !== undefined && pid === records.output('pid')) return own;
-  const lines = records.all('holder').get(pid ?? '')?.split('\n') ?? [];
+  const lines =
+    records
+      .all('holder')
+      .get(pid ?? '')
+      ?.split('\n') ?? [];
   const program = lines.pop()?.trim();
   const groups = [...lines, / cgroup:(\S+)/.exec(socket)?.[1] ?? ''];
   const unit = groups.map((group) => /\/([^/]+)\.service$/.exec(group)?.[1]).find(Boolean);
@@ -79,7 +85,10 @@ export function parseListeners(
     const holder = describeHolder(records, runner, isMain ? ownPid : pids[0], line);
     return port > 0 ? [{ port, holder, isOwn: isMain || holder === own }] : [];
   });
-  const ports = [...new Set([...expected, ...sockets.filter(({ isOwn }) => isOwn).map(({ port }) => port)])].slice(0, 32);
+  const ports = [...new Set([...expected, ...sockets.filter(({ isOwn }) => isOwn).map(({ port }) => port)])].slice(
+    0,
+    32,
+  );
   const facts = ports.flatMap((port): Fact[] => {
     const here = sockets.filter((socket) => socket.port === port);
     const holder = (here.find(({ isOwn }) => isOwn) ?? here[0])?.holder ?? null;

@@ -66,8 +66,8 @@ export class SnapshotKeeper {
     this.#failing = failing;
     for (const node of nodes) {
       const progress = this.#nodes.get(node.name) as NodeProgress;
-      const hasRestarted = node.runId !== progress.node.runId;
-      progress.node = node;
+      const hasRestarted = node.runId !== undefined && node.runId !== progress.node.runId;
+      progress.node = { ...node, runId: node.runId ?? progress.node.runId };
       progress.isHealthy = node.isUp && !failing.has(node.name);
       if (hasNewSharedFailure) progress.candidate = null;
       if (!progress.isHealthy || hasRestarted) {
@@ -77,7 +77,8 @@ export class SnapshotKeeper {
       }
       if (!progress.isHealthy) continue;
       progress.lastHealthyAtMs = nowMs;
-      if (!progress.isBusy && nowMs >= (progress.candidate ? progress.settlesAtMs : progress.dueAtMs)) this.#start(progress);
+      if (!progress.isBusy && nowMs >= (progress.candidate ? progress.settlesAtMs : progress.dueAtMs))
+        this.#start(progress);
     }
   }
 

@@ -21,8 +21,10 @@ export function parseLogTime(line: string, zone: string): number | null {
   return Date.parse(`${year}-${month}-${day}T${time}.${fraction}${offset}`) || null;
 }
 
-const ROUTINE_LEVEL = /\b(INFO|DEBUG|TRACE|NOTICE|LOG:)|\[(info|debug|notice)\]|level"?[=:]"?(info|debug)|\.\d{3} [*.-] /;
-const FATAL_LEVEL = /\b(FATAL|PANIC|CRITICAL)\b|\[(emerg|crit|alert)\]|\b(fatal( error)?|panic):|\bpanicked\b|level"?[=:]"?fatal/;
+const ROUTINE_LEVEL =
+  /\b(INFO|DEBUG|TRACE|NOTICE|LOG:)|\[(info|debug|notice)\]|level"?[=:]"?(info|debug)|\.\d{3} [*.-] /;
+const FATAL_LEVEL =
+  /\b(FATAL|PANIC|CRITICAL)\b|\[(emerg|crit|alert)\]|\b(fatal( error)?|panic):|\bpanicked\b|level"?[=:]"?fatal/;
 const ERROR_WORDS =
   /error|exception|traceback|\b(fatal|fail(ed|ure|s)?|denied|refused|cannot|can't|could not|couldn't|unable|invalid|unknown|unrecognized|no such|not (found|permitted)|no space|too many|out of memory|aborting|killed|timed out|bad)\b/i;
 

@@ -44,7 +44,8 @@ export function parseMetadata(records: Records): { readonly facts: Fact[]; reado
   }
   for (const line of (records.output('attributes') ?? '').split('\n')) {
     const [, flags = '', path = ''] = /^(\S+) (\/.*)$/.exec(line) ?? [];
-    if (inodes[path]) facts.push(['attribute', path, ['i', 'a'].filter((one) => flags.includes(one)).join('') || 'none']);
+    if (inodes[path])
+      facts.push(['attribute', path, ['i', 'a'].filter((one) => flags.includes(one)).join('') || 'none']);
   }
   return { facts, inodes };
 }
@@ -93,7 +94,8 @@ export function parseContents(
 function describeCertificate(path: string, text: string, nowMs: number): readonly Fact[] {
   try {
     const { validFrom, validTo, subject, issuer, fingerprint256 } = new X509Certificate(text);
-    const validity = nowMs < Date.parse(validFrom) ? 'not yet valid' : nowMs > Date.parse(validTo) ? 'expired' : 'valid';
+    const validity =
+      nowMs < Date.parse(validFrom) ? 'not yet valid' : nowMs > Date.parse(validTo) ? 'expired' : 'valid';
     const names = `${subject} from ${issuer}`.replaceAll('\n', ',').slice(0, 200);
     return [
       ['certificate', path, validity],

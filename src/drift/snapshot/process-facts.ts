@@ -90,7 +90,8 @@ function describeUnitFailure(get: (name: string) => string): string | null {
   if (result === 'success' || result === '') return null;
   const outcome = `result ${result}${result === 'oom-kill' ? ' (out of memory)' : ''}`;
   if (status === '0') return outcome;
-  if (get('ExecMainCode') === CLD_EXITED) return `exited with status ${status}${EXIT_MEANINGS[status] ?? ''}, ${outcome}`;
+  if (get('ExecMainCode') === CLD_EXITED)
+    return `exited with status ${status}${EXIT_MEANINGS[status] ?? ''}, ${outcome}`;
   const [signal = status] = Object.entries(constants.signals).find(([, number]) => String(number) === status) ?? [];
   return `killed by signal ${signal}, ${outcome}`;
 }

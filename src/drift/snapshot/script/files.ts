@@ -130,5 +130,7 @@ find_locks() {
       emit lock "$file" "$holder"; describe_holder "$holder"
     done
   done < <(timeout 1 find -H "\${data_dirs[@]}" -maxdepth 3 -xdev \( -false "\${tests[@]}" \) -printf '%D %i %p\0')
+  for file in "\${data_dirs[@]}"; do [ -r "$file" ] || [ $EUID = 0 ] || return; done
+  emit out locks ''
 }
 `;

@@ -1,0 +1,54 @@
+import { buildDiffCall, type Comparison, DIFF_API } from '../../src/domain/drift/comparison.js';
+import { MedicError } from '../../src/domain/errors.js';
+import type { Section } from '../../src/domain/render/card.js';
+import { describeBasis, type RenderLimits, renderComparison } from '../../src/drift/compare/render.js';
+import { parseComparisonBody } from '../../src/drift/compare/serialize.js';
+import { type Inquiry, withInquiry } from '../ask/inquiry.js';
+import { resolveConfigFile } from './config-file.js';
+import { EXIT } from './exit-codes.js';
+import { printSection } from './paragraph.js';
+import { resolveSubject } from './resolve-subject.js';
+import { printJson, type Screen } from './screen.js';
+
+export interface DiffOptions {
+  readonly home: string;
+  readonly config?: string;
+  readonly subject?: string;
+  readonly json?: boolean;
+}
+
+const LIMITS: RenderLimits = { errors: 12, differences: 60, linesPerFile: 20, lineLength: 700 };
+
+/** Implements `medic diff NODE`. Compares a node with its healthy snapshot and its healthy peers. */
+export async function diff(node: string, options: DiffOptions, screen: Screen): Promise<number> {
+  const inquiryOptions = { home: options.home, configFile: resolveConfigFile(options.config), warn: screen.err };
+  const comparison = await withInquiry(inquiryOptions, (inquiry) =>
+    compareNode(inquiry, resolveSubject(inquiry, { subject: options.subject }), node),
+  );
+  if (options.json) printJson(screen, 'comparison', comparison);
+  else for (const [name, lines] of buildSections(comparison)) printSection(screen, name, lines);
+  return comparison.differences.length > 0 ? EXIT.findings : EXIT.ok;
+}
+
+async function compareNode(inquiry: Inquiry, subject: string, node: string): Promise<Comparison> {
+  const fail = (why: string) => new MedicError('MEDIC_DIFF_UNAVAILABLE', `cannot compare ${node}: ${why}`);
+  const context = inquiry.subjectContexts.get(subject);
+  if (!context?.subject.tools?.includes(DIFF_API)) throw fail(`Medic cannot inspect the hosts of ${subject}`);
+  await inquiry.observeState(subject);
+  const { body, failure } = await context.observer.http(buildDiffCall(node));
+  const comparison = parseComparisonBody(body);
+  if (!comparison) throw fail(failure ?? 'there was no response');
+  return comparison;
+}
+
+function buildSections(comparison: Comparison): readonly Section[] {
+  const { node, host, process, snapshotAt, peers } = comparison;
+  const { errors, differences, notChecked } = renderComparison(comparison, LIMITS);
+  const hasBasis = snapshotAt !== null || peers.length > 0;
+  return [
+    ['node', [`${node} on ${host}, process ${process}`, describeBasis(comparison)]],
+    ['errors', errors],
+    ['differs', differences.length === 0 && hasBasis ? ['nothing that was checked'] : differences],
+    ['unchecked', notChecked],
+  ];
+}

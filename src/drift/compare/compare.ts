@@ -1,0 +1,166 @@
+import type { Difference, Hunk } from '../../domain/drift/comparison.js';
+import { instant } from '../../domain/ids.js';
+import { parseAddress } from '../../subject/address.js';
+import { withoutDigest } from '../snapshot/secrets.js';
+import {
+  type FactId,
+  getFact,
+  type Inode,
+  isBelow,
+  PATH_KINDS,
+  parseFactKey,
+  type Snapshot,
+} from '../snapshot/snapshot.js';
+import { type CompareInput, findHealthyValue, type HealthyValue, isSameValue } from './healthy-value.js';
+import { buildHunks } from './hunks.js';
+
+/** What was seen on the host besides its facts. */
+export interface CompareContext extends CompareInput {
+  readonly isFailing: boolean;
+  /** Directories that exist only while the process runs. */
+  readonly runtimeDirs: readonly string[];
+  /** For a missing path, an entry nearby that has its inode number. */
+  readonly moves: ReadonlyMap<string, { readonly path: string; readonly inode: Inode }>;
+  readonly clockOffsetMs: number;
+}
+
+/** `unread` means that the current value is unknown, and `no-reference` that the healthy value is. */
+export type FactVerdict = Difference | 'same' | 'unread' | 'no-reference';
+
+/** Lists the facts that do not have their healthy value, without those that merely follow from another one. */
+export function listDifferences(context: CompareContext): readonly Difference[] {
+  const { current, baseline, peers } = context;
+  const snapshots = [
+    current,
+    ...[...(baseline ? [baseline] : []), ...peers].flatMap((one) => [one.atStart, one.latest]),
+  ];
+  const keys = new Set(snapshots.flatMap(({ facts }) => Object.keys(facts)));
+  const verdicts = [...keys].map((key) => compareFact(parseFactKey(key), context));
+  return foldConsequences(verdicts.filter((verdict) => typeof verdict !== 'string'));
+}
+
+export function compareFact(fact: FactId, context: CompareContext): FactVerdict {
+  const value = getFact(context.current, fact);
+  if (value === undefined) return 'unread';
+  const healthy = findHealthyValue(fact, value, context);
+  if (!healthy) return 'no-reference';
+  const hunks = fact.kind === 'file' ? listHunks(fact.name, value, healthy, context.current) : undefined;
+  const isSame =
+    hunks && value !== null && healthy.value !== null ? hunks.length === 0 : isSameValue(fact, healthy.value, value);
+  if (isSame || isExpected(fact, { value, healthy: healthy.value }, context)) return 'same';
+  const movedTo = value === null && healthy.basis === 'snapshot' ? findMove(fact, healthy, context) : undefined;
+  const changedAtMs = getChangeTime(fact, movedTo?.inode ?? context.current.inodes[fact.name]);
+  const permissions = value === null ? findPermissions(fact, healthy) : undefined;
+  return {
+    ...fact,
+    healthy: healthy.value && withoutDigest(healthy.value),
+    current: value && withoutDigest(value),
+    basis: healthy.basis,
+    ...(changedAtMs ? { changedAt: instant(changedAtMs - context.clockOffsetMs) } : {}),
+    ...(healthy.wasHealthyWith && { wasHealthyWith: true }),
+    ...(hunks && { hunks }),
+    ...(permissions && { permissions }),
+    ...(movedTo && { movedTo: movedTo.path }),
+  };
+}
+
+/** Recognises what changes whenever a process starts or stops. */
+function isExpected(
+  { kind, name }: FactId,
+  { value, healthy }: { readonly value: string | null; readonly healthy: string | null },
+  { current, baseline, peers, isFailing, runtimeDirs }: CompareContext,
+): boolean {
+  if (kind === 'listener' || kind === 'lock') {
+    const isDeclared = current.dependencies.addresses.some((address) => name === `tcp/${parseAddress(address).port}`);
+    if (value === null) return isFailing || !isDeclared;
+    const facts = Object.entries((baseline ?? peers[0])?.latest.facts ?? {});
+    const isUsualHolder = facts.some(([key, holder]) => holder === value && /^(lock|listener) /.test(key));
+    return value === `unit ${current.dependencies.unit}` || (!isFailing && isUsualHolder);
+  }
+  if (kind !== 'entry' || (value !== null && healthy !== null)) return false;
+  return (
+    (value ?? healthy) === 'socket' ||
+    /\.(pid|sock)$/.test(name) ||
+    current.logFiles.includes(name) ||
+    runtimeDirs.some((directory) => name === directory || isBelow(name, directory))
+  );
+}
+
+const isComment = (line: string): boolean => /^\s*(#(?!!)|;|$)/.test(line);
+const getHunkKey = ({ healthy, current }: Hunk): string => JSON.stringify([healthy, current]);
+
+/** Returns `undefined` if the text of either version is not known. */
+function listHunks(
+  path: string,
+  value: string | null,
+  healthy: HealthyValue,
+  current: Snapshot,
+): readonly Hunk[] | undefined {
+  const lines = value === null ? null : current.lines[path];
+  if (lines === undefined) return undefined;
+  if (healthy.value === value) return [];
+  if (healthy.value === null) return buildHunks(null, lines);
+  const versions = healthy.sources.flatMap((source) => (source.lines[path] ? [source.lines[path]] : []));
+  const [first, ...others] = versions.map((version) => buildHunks(version, lines));
+  if (healthy.basis === 'snapshot') return first;
+  // Lines in which the peers also differ from each other are specific to each node.
+  return first?.filter(
+    (hunk) =>
+      others.every((hunks) => hunks.some((other) => getHunkKey(other) === getHunkKey(hunk))) &&
+      (lines === null || ![...hunk.healthy, ...hunk.current].every(isComment)),
+  );
+}
+
+/** A file system reuses the inode numbers of deleted files, so the number alone does not identify one. */
+function findMove({ kind, name }: FactId, { sources }: HealthyValue, { moves }: CompareContext) {
+  const [move, before] = [moves.get(name), sources[0]?.inodes[name]];
+  if (!move || !before || move.inode.type !== before.type || (kind !== 'entry' && kind !== 'file')) return undefined;
+  const { bornAtMs, modifiedAtMs, type } = move.inode;
+  const isSame =
+    bornAtMs > 0 && before.bornAtMs > 0
+      ? bornAtMs === before.bornAtMs
+      : type === 'directory' || modifiedAtMs === before.modifiedAtMs;
+  return isSame ? move : undefined;
+}
+
+function getChangeTime({ kind }: FactId, inode: Inode | undefined): number | null {
+  if (!inode || !PATH_KINDS.includes(kind)) return null;
+  // A write also updates the change time, which then says nothing about the owner, mode or attributes.
+  const isMetadata = kind === 'owner' || kind === 'mode' || kind === 'attribute';
+  return isMetadata && inode.changedAtMs <= inode.modifiedAtMs ? null : inode.changedAtMs;
+}
+
+function findPermissions({ kind, name }: FactId, { sources: [source] }: HealthyValue): Difference['permissions'] {
+  if (!source || (kind !== 'entry' && kind !== 'file')) return undefined;
+  const [owner, mode] = [getFact(source, { kind: 'owner', name }), getFact(source, { kind: 'mode', name })];
+  return owner && mode ? { owner, mode } : undefined;
+}
+
+function foldConsequences(differences: readonly Difference[]): readonly Difference[] {
+  const ofKind = (wanted: Difference['kind']) => differences.filter(({ kind }) => kind === wanted);
+  const [entries, files, owners] = [ofKind('entry'), ofKind('file'), ofKind('owner')];
+  const covers = (upper: Difference, lower: Difference) =>
+    isBelow(lower.name, upper.name) && upper.current === lower.current && upper.healthy === lower.healthy;
+  const isConsequence = (difference: Difference): boolean => {
+    const { kind, name, current, healthy } = difference;
+    const above = entries.filter((entry) => isBelow(name, entry.name));
+    if (kind === 'file') return current === null && above.some(({ movedTo, current: now }) => movedTo || now !== null);
+    if (kind === 'entry')
+      return (
+        (current === null && above.length > 0) ||
+        (healthy === null && above.some((entry) => entry.healthy === null)) ||
+        ((current ?? healthy) === 'file' &&
+          (current === null || healthy === null) &&
+          files.some((file) => file.name === name))
+      );
+    if (kind !== 'owner' && kind !== 'mode') return false;
+    const isReplaced = entries.some((entry) => entry.name === name && !entry.wasHealthyWith);
+    return isReplaced || (kind === 'owner' && owners.some((upper) => covers(upper, difference)));
+  };
+  return differences
+    .filter((difference) => !isConsequence(difference))
+    .map((difference) => {
+      const descendants = difference.kind === 'owner' ? owners.filter((lower) => covers(difference, lower)).length : 0;
+      return descendants > 0 ? { ...difference, descendants } : difference;
+    });
+}

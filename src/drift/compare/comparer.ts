@@ -1,0 +1,183 @@
+import { type Comparison, getDifferenceKey } from '../../domain/drift/comparison.js';
+import type { Target } from '../../domain/ids.js';
+import type { NodeDescription } from '../../subject/capabilities/node-descriptions.js';
+import { type CollectDeps, type Collection, collect, describeIdentity, takeSnapshot } from '../snapshot/collect.js';
+import { listErrors } from '../snapshot/errors.js';
+import { parseStat } from '../snapshot/path-facts.js';
+import { type FactId, getFact, PATH_KINDS } from '../snapshot/snapshot.js';
+import type { Baseline, BaselineStore } from '../snapshot/store.js';
+import { type CompareContext, compareFact, listDifferences } from './compare.js';
+import { appliesAtStart } from './healthy-value.js';
+import { listKnownDependencies, mergeDependencies } from './known-dependencies.js';
+import { translatePeers } from './peers.js';
+import { limitComparison } from './serialize.js';
+
+export interface ComparerDeps extends CollectDeps {
+  readonly store: BaselineStore;
+  /** The longest time for which a fault can go unnoticed by the checks. */
+  readonly settleMs: number;
+  readonly getLastHealthyAtMs: (node: Target) => number | null;
+}
+
+/** A node, and the cluster that it is part of. */
+export interface NodeInCluster {
+  readonly node: NodeDescription;
+  readonly nodes: readonly NodeDescription[];
+  readonly isHealthy: (node: NodeDescription) => boolean;
+}
+
+export type FactResult = { readonly answer: 'same' | 'differs' } | { readonly failure: string };
+
+const MAX_PEERS = 3;
+const MAX_PEER_ADDRESSES = 200;
+/** How long a peer's snapshot that was taken for a comparison is reused. */
+const PEER_CACHE_MS = 10 * 60_000;
+const MAX_CACHED_PEERS = 12;
+const MAX_REPORTED_FACTS = 2_000;
+/** A process that has restarted this often, and has run for less than `STABLE_RUN_MS`, is in a crash loop. */
+const REPEATED_RESTARTS = 2;
+const STABLE_RUN_MS = 60_000;
+/** How far back the errors of a running process are listed, at most. */
+const RUNNING_ERRORS_MS = 15 * 60_000;
+
+/** Compares nodes with their baselines and their healthy peers. */
+export class NodeComparer {
+  readonly #deps: ComparerDeps;
+  readonly #freshPeers = new Map<Target, { readonly atMs: number; readonly baseline: Baseline }>();
+  /** The differences that comparisons have reported, as node and key. */
+  #reported: readonly string[] = [];
+
+  constructor(deps: ComparerDeps) {
+    this.#deps = deps;
+  }
+
+  async compare(target: NodeInCluster, signal?: AbortSignal): Promise<Comparison | { readonly failure: string }> {
+    const { node, nodes } = target;
+    const { collection, context, peerNames } = await this.#read(target, { signal });
+    const { snapshot, failure, notChecked, clock } = collection;
+    if (failure !== null && collection.records.output('clock') === undefined) return { failure };
+    const { baseline, peers, isFailing } = context;
+    const { state, startedAtMs } = snapshot.process;
+    const others = nodes.filter(({ name }) => name !== node.name).flatMap(({ addresses }) => addresses);
+    const comparison = limitComparison({
+      node: node.name,
+      host: node.host,
+      at: snapshot.at,
+      snapshotAt: baseline?.latest.at ?? null,
+      peers: peerNames,
+      process: isFailing ? 'failing' : state === 'running' ? 'running' : 'unknown',
+      startedAt: state === 'running' && startedAtMs ? new Date(startedAtMs - clock.offsetMs).toISOString() : null,
+      dependencies: {
+        ...mergeDependencies(snapshot, (baseline ?? peers[0])?.latest),
+        peerAddresses: others.slice(0, MAX_PEER_ADDRESSES),
+      },
+      errors: listErrors(collection, {
+        sinceMs: this.#getErrorStart(node, collection, context),
+        healthy: baseline?.latest ?? null,
+        isFailing,
+        secrets: this.#deps.secrets,
+      }),
+      differences: listDifferences(context),
+      notChecked,
+    });
+    const keys = comparison.differences.map((difference) => `${node.name} ${getDifferenceKey(difference)}`);
+    this.#reported = [...this.#reported, ...keys].slice(-MAX_REPORTED_FACTS);
+    return comparison;
+  }
+
+  /** Reads a node again, and checks whether one fact has its healthy value. */
+  async checkFact(target: NodeInCluster, fact: FactId, signal?: AbortSignal): Promise<FactResult> {
+    const { collection, context } = await this.#read(target, { fact, signal });
+    const { current, baseline, isHealthy } = context;
+    const verdict = compareFact(fact, context);
+    const key = getDifferenceKey(fact);
+    // A healthy node that was never found to differ defines what is healthy, even for a path that it does not use.
+    const isReference = isHealthy && !this.#reported.includes(`${target.node.name} ${key}`);
+    const entry = PATH_KINDS.includes(fact.kind) ? getFact(current, { kind: 'entry', name: fact.name }) : undefined;
+    if (verdict === 'same') return { answer: 'same' };
+    if (typeof verdict !== 'string') {
+      const isUnapplied = appliesAtStart(fact) && baseline?.atStart.process.runId === current.process.runId;
+      return { answer: isReference && (isUnapplied || verdict.wasHealthyWith) ? 'same' : 'differs' };
+    }
+    const isUnused = entry !== undefined && !(baseline && getFact(baseline.latest, fact));
+    if (isReference && (verdict === 'no-reference' || isUnused)) return { answer: 'same' };
+    const reason = verdict === 'unread' ? `${key} could not be read` : `no healthy value is known for ${key}`;
+    return { failure: collection.failure ?? reason };
+  }
+
+  async #read(target: NodeInCluster, { fact, signal }: { readonly fact?: FactId; readonly signal?: AbortSignal }) {
+    const { node } = target;
+    const baseline = await this.#deps.store.read(node);
+    const finding = this.#findPeers(target, { role: node.role ?? baseline?.latest.role ?? null, signal });
+    // Without a baseline, the peers show what a process that is down depends on.
+    const [model] = baseline ? [baseline] : translatePeers([...(await finding).values()], describeIdentity(node));
+    const known = listKnownDependencies(model, { isOwn: baseline !== null, fact });
+    const options = { known, readsErrors: !fact, readsSettings: !fact || fact.kind === 'setting', signal };
+    const [collection, peers] = await Promise.all([collect(node, options, this.#deps), finding]);
+    const { snapshot: current, records, report, clock } = collection;
+    const isHealthy = target.isHealthy(node);
+    const moves = [...records.all('moved')].map(
+      ([from, path]) => [from, { path, inode: parseStat(records.all('moved-stat').get(path) ?? '').inode }] as const,
+    );
+    const context: CompareContext = {
+      current,
+      baseline,
+      peers: translatePeers([...peers.values()], current.identity, current),
+      isHealthy,
+      isFailing: current.process.state === 'stopped' || (!isHealthy && isCrashLooping(collection, baseline)),
+      runtimeDirs: report.runtimeDirs ?? [],
+      moves: new Map(moves),
+      clockOffsetMs: clock.offsetMs,
+    };
+    return { collection, context, peerNames: [...peers.keys()] };
+  }
+
+  async #findPeers(
+    { node, nodes, isHealthy }: NodeInCluster,
+    { role, signal }: { readonly role: string | null; readonly signal?: AbortSignal },
+  ): Promise<ReadonlyMap<Target, Baseline>> {
+    const isPeer = (other: NodeDescription) =>
+      other.name !== node.name && role !== null && other.role === role && other.runner.kind === node.runner.kind;
+    const peers = nodes.filter((other) => isPeer(other) && isHealthy(other)).slice(0, MAX_PEERS);
+    const baselines = await Promise.all(peers.map((peer) => this.#readPeer(peer, signal)));
+    return new Map(peers.flatMap(({ name }, at) => (baselines[at] ? [[name, baselines[at]]] : [])));
+  }
+
+  async #readPeer(peer: NodeDescription, signal: AbortSignal | undefined): Promise<Baseline | null> {
+    const { store, now } = this.#deps;
+    const stored = await store.read(peer);
+    if (stored) return stored;
+    const cached = this.#freshPeers.get(peer.name);
+    if (cached && now() - cached.atMs < PEER_CACHE_MS) return cached.baseline;
+    const snapshot = await takeSnapshot(peer, this.#deps, signal);
+    if (!snapshot) return null;
+    if (this.#freshPeers.size >= MAX_CACHED_PEERS) this.#freshPeers.clear();
+    const baseline = { atStart: snapshot, latest: snapshot };
+    this.#freshPeers.set(peer.name, { atMs: now(), baseline });
+    return baseline;
+  }
+
+  /** Returns the time, by the host's clock, until which the node is known to have been healthy. */
+  #getErrorStart(
+    node: NodeDescription,
+    { snapshot, clock }: Collection,
+    { baseline, isFailing }: CompareContext,
+  ): number {
+    const { getLastHealthyAtMs, settleMs } = this.#deps;
+    const healthyAtMs = getLastHealthyAtMs(node.name);
+    const startedAtMs = snapshot.process.startedAtMs ?? 0;
+    return Math.max(
+      baseline ? Date.parse(baseline.latest.at) + clock.offsetMs - 1000 : 0,
+      healthyAtMs === null ? 0 : healthyAtMs + clock.offsetMs - settleMs,
+      healthyAtMs === null && !baseline ? startedAtMs - settleMs : 0,
+      isFailing ? 0 : clock.nowMs - RUNNING_ERRORS_MS,
+    );
+  }
+}
+
+function isCrashLooping({ snapshot: { process }, clock }: Collection, baseline: Baseline | null): boolean {
+  const [now, before] = [process.restarts ?? 0, baseline?.latest.process.restarts ?? 0];
+  // A manual start resets the count.
+  const restarts = now >= before ? now - before : now;
+  return restarts >= REPEATED_RESTARTS && clock.nowMs - (process.startedAtMs ?? 0) < STABLE_RUN_MS;
+}

@@ -1,0 +1,149 @@
+import { posix } from 'node:path';
+import type { Difference } from '../../domain/drift/comparison.js';
+import {
+  type FactId,
+  type FactValue,
+  getFact,
+  HOST_FILES,
+  isChangedSinceStart,
+  isInDataDir,
+  PATH_KINDS,
+  type Snapshot,
+} from '../snapshot/snapshot.js';
+import type { Baseline } from '../snapshot/store.js';
+
+/** Everything that one node is compared with. */
+export interface CompareInput {
+  readonly current: Snapshot;
+  readonly baseline: Baseline | null;
+  /** The baselines of healthy peers, translated to this node's names. */
+  readonly peers: readonly Baseline[];
+  /** True if the node passes its checks now. */
+  readonly isHealthy: boolean;
+}
+
+/** The value that a fact should have, and the snapshots that show it. */
+export interface HealthyValue extends Pick<Difference, 'basis' | 'wasHealthyWith'> {
+  readonly value: string | null;
+  readonly sources: readonly Snapshot[];
+}
+
+/** systemd applies these properties to a running unit. */
+const LIVE_PROPERTY = /^(Memory|CPUQuota|AllowedCPUs|TasksMax|IO|IPAddress|FreezerState)/;
+
+/** Checks whether a running process can be unaffected by a change to this fact until it starts again. */
+export const appliesAtStart = ({ kind, name }: FactId): boolean =>
+  PATH_KINDS.includes(kind)
+    ? !HOST_FILES.includes(name)
+    : kind === 'account' || (kind === 'unit' && !LIVE_PROPERTY.test(name));
+
+/** Finds the healthy value of a fact. Returns `null` if none is known. */
+export function findHealthyValue(fact: FactId, value: string | null, input: CompareInput): HealthyValue | null {
+  const own = input.baseline && findOwnValue(fact, value, input.baseline, input);
+  if (own && !isSameValue(fact, own.value, value)) return isSharedByPeers(fact, value, input) ? { ...own, value } : own;
+  const shared = findPeerValue(fact, value, input);
+  if (!own || !input.baseline) return shared ?? inferUsualValue(fact, input);
+  if (!shared) return own;
+  if (appliesAtStart(fact) && isChangedSinceStart(input.baseline.atStart, fact.name)) return shared;
+  // A long-standing difference from the peers is only of interest once the node fails.
+  return input.isHealthy ? own : { ...shared, wasHealthyWith: true };
+}
+
+function findOwnValue(
+  fact: FactId,
+  value: string | null,
+  baseline: Baseline,
+  input: CompareInput,
+): HealthyValue | null {
+  const [atStart, latest] = [baseline.atStart, baseline.latest].map((snapshot): HealthyValue | null => {
+    const healthy = getFact(snapshot, fact);
+    return healthy === undefined ? null : { value: healthy, sources: [snapshot], basis: 'snapshot' };
+  });
+  if (!atStart || !latest) return atStart ?? latest ?? null;
+  const isLatest = isSameValue(fact, latest.value, value);
+  if (!appliesAtStart(fact)) return isLatest ? { ...atStart, wasHealthyWith: true } : latest;
+  // A running service adds its own entries to its data directory. Without peers, only their owner shows that.
+  if (atStart.value !== null || latest.value === null || !isInDataDir(baseline.latest, fact.name)) return atStart;
+  const isOwn = getFact(baseline.latest, { kind: 'owner', name: fact.name }) === baseline.latest.dependencies.user;
+  if (!isLatest || (isOwn && input.isHealthy)) return latest;
+  return isOwn && input.peers.length === 0 ? { ...atStart, wasHealthyWith: true } : atStart;
+}
+
+/** Returns the snapshot that shows what a peer is known to work with. */
+const selectProof = (fact: FactId, peer: Baseline): Snapshot =>
+  appliesAtStart(fact) && !isInDataDir(peer.latest, fact.name) ? peer.atStart : peer.latest;
+
+/** Checks whether the healthy peers are known to work with a value. They may have a file that they never started with. */
+function isSharedByPeers(fact: FactId, value: string | null, { peers }: CompareInput): boolean {
+  const informed = peers.filter((peer) => getFact(selectProof(fact, peer), fact) !== undefined);
+  return (
+    informed.length > 0 &&
+    informed.every((peer) => {
+      const proof = selectProof(fact, peer);
+      // Something that only this node ever had may be something that only this node needs.
+      const isRelevant = value !== null || typeof getFact(peer.atStart, fact) === 'string';
+      return isRelevant && isSameValue(fact, getFact(proof, fact), value) && !isChangedSinceStart(proof, fact.name);
+    })
+  );
+}
+
+/** Returns the value on which the peers agree. A fact on which they disagree is specific to each node. */
+function findPeerValue(fact: FactId, value: string | null, { peers, current }: CompareInput): HealthyValue | null {
+  const sources = peers.map((peer) => selectProof(fact, peer)).filter((one) => getFact(one, fact) !== undefined);
+  const [first, ...others] = sources.map((source) => getFact(source, fact));
+  if (first === undefined) return null;
+  const isText = fact.kind === 'file' && sources.every(({ lines }) => lines[fact.name]);
+  // Each node has its own keys and certificates.
+  if (fact.kind === 'file' && first !== null && value !== null && !(isText && current.lines[fact.name])) return null;
+  return isText || others.every((other) => isSameValue(fact, other, first))
+    ? { value: first, sources, basis: 'peers' }
+    : null;
+}
+
+/** Infers the owner, mode or attribute of an entry in a data directory that no healthy snapshot lists. */
+function inferUsualValue(fact: FactId, { current, baseline, peers }: CompareInput): HealthyValue | null {
+  const { kind, name } = fact;
+  const source = (baseline ?? peers[0])?.latest;
+  const value = getFact(current, fact);
+  if (!source || !value || !isInDataDir(source, name)) return null;
+  const type = current.inodes[name]?.type;
+  const isLikeThis = (path: string) =>
+    posix.dirname(path) === posix.dirname(name) &&
+    source.inodes[path]?.type === type &&
+    getFact(source, { kind, name: path }) === value;
+  const usual = source.outliers.some(isLikeThis) ? value : getUsualValue(kind, { value, type, source });
+  return usual === null ? null : { value: usual, sources: [], basis: baseline ? 'snapshot' : 'peers' };
+}
+
+function getUsualValue(
+  kind: FactId['kind'],
+  { value, type, source }: { readonly value: string; readonly type: string | undefined; readonly source: Snapshot },
+): string | null {
+  if (kind === 'attribute') return 'none';
+  if (kind === 'mode')
+    return (Number.parseInt(value, 8) | (type === 'directory' ? 0o700 : 0o600)).toString(8).padStart(4, '0');
+  const { user } = source.dependencies;
+  if (kind !== 'owner' || user === null) return null;
+  return user.startsWith('root:') || user.split(':')[0] === value.split(':')[0] ? value : user;
+}
+
+/** The kernel derives many limits from the amount of memory, which varies slightly from one boot to the next. */
+const TOLERANCE = 0.02;
+const MIN_DERIVED_VALUE = 2_000;
+
+export function isSameValue({ kind, name }: FactId, a: FactValue, b: FactValue): boolean {
+  if (a === b) return true;
+  if (!a || !b) return false;
+  if (kind === 'clock') return Math.abs(Number.parseInt(a, 10) - Number.parseInt(b, 10)) <= 2;
+  const isDerived =
+    kind === 'sysctl' ? !name.includes('port') : /^(nproc|memlock|TasksMax|LimitNPROC|LimitMEMLOCK)$/.test(name);
+  if (!isDerived) return false;
+  const [left = [], right = []] = [a, b].map((text) => text.split(/[ :]/).map(Number));
+  return (
+    left.length === right.length &&
+    left.every((number, at) => {
+      const gap = Math.abs(number - (right[at] ?? Number.NaN));
+      return gap === 0 || (number >= MIN_DERIVED_VALUE && gap <= number * TOLERANCE);
+    })
+  );
+}

@@ -1,0 +1,80 @@
+import { diffArrays } from 'diff';
+import type { TextEdit } from '../../domain/changes/change.js';
+import type { Hunk } from '../../domain/drift/comparison.js';
+import { isVerbatim, withoutDigest } from '../snapshot/secrets.js';
+
+/** Files that need more line edits than this are treated as replaced entirely. */
+const MAX_EDIT_LENGTH = 1_000;
+const MAX_CONTEXT_LINES = 30;
+
+/** A range of the current lines, and the healthy lines that belong there. */
+interface Run {
+  readonly start: number;
+  readonly end: number;
+  readonly healthy: readonly string[];
+}
+
+/** Lists the changed lines of a file. `null` stands for a file that does not exist. */
+export function buildHunks(healthy: readonly string[] | null, current: readonly string[] | null): readonly Hunk[] {
+  const lines = current ?? [];
+  const runs = findRuns(healthy ?? [], lines);
+  let usedUntil = 0;
+  return runs.map((run, at) => {
+    const bounds = { from: usedUntil, to: runs[at + 1]?.start ?? lines.length };
+    const revert = healthy && buildRevert(run, lines, bounds);
+    usedUntil = revert?.end ?? run.end;
+    return {
+      line: run.start + 1,
+      healthy: run.healthy.map(withoutDigest),
+      current: lines.slice(run.start, run.end).map(withoutDigest),
+      ...(revert && { revert: revert.edit }),
+    };
+  });
+}
+
+function findRuns(healthy: readonly string[], current: readonly string[]): readonly Run[] {
+  const parts = diffArrays([...healthy], [...current], { maxEditLength: MAX_EDIT_LENGTH });
+  if (!parts) return [{ start: 0, end: current.length, healthy }];
+  const runs: Run[] = [];
+  let line = 0;
+  for (const { added, removed, value } of parts) {
+    const end = removed ? line : line + value.length;
+    if (added || removed) {
+      const before = runs.at(-1)?.end === line ? runs.pop() : undefined;
+      runs.push({
+        start: before?.start ?? line,
+        end,
+        healthy: [...(before?.healthy ?? []), ...(removed ? value : [])],
+      });
+    }
+    line = end;
+  }
+  return runs;
+}
+
+/** Widens a run with unchanged lines until it occurs once in the file. It stays within `from` and `to`. */
+function buildRevert(
+  run: Run,
+  lines: readonly string[],
+  { from, to }: { readonly from: number; readonly to: number },
+): { readonly edit: TextEdit; readonly end: number } | null {
+  if (![...run.healthy, ...lines.slice(run.start, run.end)].every(isVerbatim)) return null;
+  let { start, end } = run;
+  for (let added = 0; added <= MAX_CONTEXT_LINES; added++) {
+    const restored = [...lines.slice(start, run.start), ...run.healthy, ...lines.slice(run.end, end)];
+    const edit = { old: lines.slice(start, end).join('\n'), new: restored.join('\n') };
+    // An empty text means "no lines", so it cannot stand for one blank line.
+    const isExpressible = edit.new !== '' || restored.length === 0;
+    const isLocated = edit.old === '' ? start === lines.length : occursOnce(lines, edit.old);
+    if (isExpressible && isLocated) return { edit, end };
+    if (start > from && isVerbatim(lines[start - 1] ?? '')) start -= 1;
+    else if (end < to && isVerbatim(lines[end] ?? '')) end += 1;
+    else break;
+  }
+  return null;
+}
+
+function occursOnce(lines: readonly string[], part: string): boolean {
+  const [text, wanted] = [`\n${lines.join('\n')}\n`, `\n${part}\n`];
+  return text.indexOf(wanted) === text.lastIndexOf(wanted);
+}

@@ -1,0 +1,48 @@
+import { posix } from 'node:path';
+import type { KnownDependencies } from '../snapshot/script/build-script.js';
+import { CHURNING_NAME, type FactId, PATH_KINDS, parseFactKey, type Snapshot } from '../snapshot/snapshot.js';
+import type { Baseline } from '../snapshot/store.js';
+
+const union = <T>(...lists: readonly (readonly T[] | undefined)[]): T[] => [
+  ...new Set(lists.flatMap((list) => list ?? [])),
+];
+
+/**
+ * Lists what the collector must read in order to compare a node with a baseline.
+ *
+ * @param options.isOwn - False for a peer's baseline, whose inode numbers mean nothing on this host.
+ * @param options.fact - A fact to read even if the baseline does not have it.
+ */
+export function listKnownDependencies(
+  baseline: Baseline | undefined,
+  { isOwn, fact }: { readonly isOwn: boolean; readonly fact?: FactId },
+): KnownDependencies {
+  const snapshots = baseline ? [baseline.atStart, baseline.latest] : [];
+  const paths = new Map(fact && [...PATH_KINDS, 'mount'].includes(fact.kind) ? [[fact.name, '']] : []);
+  for (const { facts, inodes, outliers } of snapshots)
+    for (const { kind, name } of Object.keys(facts).map(parseFactKey)) {
+      if (kind !== 'entry' || (outliers.includes(name) && CHURNING_NAME.test(posix.basename(name)))) continue;
+      paths.set(name, paths.get(name) || (isOwn && inodes[name]?.number) || '');
+    }
+  const all = snapshots.map(({ dependencies }) => dependencies);
+  return {
+    user: baseline?.latest.dependencies.user ?? null,
+    workingDirectory: baseline?.latest.dependencies.workingDirectory ?? null,
+    startFiles: union(...all.map(({ startFiles }) => startFiles)),
+    dataDirs: union(...all.map(({ dataDirs }) => dataDirs)),
+    logFiles: union(...snapshots.map(({ logFiles }) => logFiles)),
+    ports: union(...all.map(({ ports }) => ports)),
+    paths,
+  };
+}
+
+/** Combines what a node needed while it was healthy with what it names now. */
+export function mergeDependencies(current: Snapshot, healthy: Snapshot | undefined): Snapshot['dependencies'] {
+  const [now, before] = [current.dependencies, healthy?.dependencies];
+  return {
+    ...now,
+    user: before?.user ?? now.user,
+    workingDirectory: before?.workingDirectory ?? now.workingDirectory,
+    paths: union(before?.paths, now.paths),
+  };
+}

@@ -1,0 +1,78 @@
+import { getDifferenceKey } from '../../domain/drift/comparison.js';
+import { describeLines } from '../snapshot/path-facts.js';
+import { parseFactKey, type Snapshot } from '../snapshot/snapshot.js';
+import type { Baseline } from '../snapshot/store.js';
+
+type Identity = Snapshot['identity'];
+
+/**
+ * Rewrites the peers' snapshots as they would be on another node, by replacing each peer's own names, addresses and
+ * ports with that node's. `current` is the node's own snapshot, if it has been taken.
+ */
+export function translatePeers(
+  peers: readonly Baseline[],
+  identity: Identity,
+  current?: Snapshot,
+): readonly Baseline[] {
+  const texts = peers.map(({ atStart, latest }) => new Set([...listTexts(atStart), ...listTexts(latest)]));
+  const ownTexts = new Set(current ? listTexts(current) : []);
+  return peers.map(({ atStart, latest }) => {
+    const labels = Object.keys(latest.identity);
+    const isCommon = (label: string) => peers.every((peer) => peer.latest.identity[label] === latest.identity[label]);
+    const replaceAll = createReplacer(latest.identity, identity, labels);
+    const replaceCommon = createReplacer(latest.identity, identity, labels.filter(isCommon));
+    // A text that all peers share, such as a list of members, does not refer to the peer as "this node".
+    const translate = (text: string) => {
+      if (!texts.every((set) => set.has(text))) return replaceAll(text);
+      return ownTexts.has(text) ? text : replaceCommon(text);
+    };
+    return { atStart: translateSnapshot(atStart, translate), latest: translateSnapshot(latest, translate) };
+  });
+}
+
+const listTexts = ({ facts, lines }: Snapshot): readonly string[] => [
+  ...Object.entries(facts).flatMap(([key, value]) => [parseFactKey(key).name, value ?? '']),
+  ...Object.values(lines).flat(),
+];
+
+function createReplacer(from: Identity, to: Identity, labels: readonly string[]): (text: string) => string {
+  const pairs = new Map<string, string>();
+  for (const label of labels) {
+    const [old, replacement] = [from[label], to[label]];
+    if (old && replacement && !pairs.has(old)) pairs.set(old, replacement);
+  }
+  if (pairs.size === 0) return (text) => text;
+  const words = [...pairs.keys()].sort((a, b) => b.length - a.length).map((word) => word.replace(/[^\w]/g, '\\$&'));
+  const pattern = new RegExp(`(?<![A-Za-z0-9])(?:${words.join('|')})(?![A-Za-z0-9])`, 'g');
+  return (text) => text.replace(pattern, (word) => pairs.get(word) ?? word);
+}
+
+function translateSnapshot(snapshot: Snapshot, translate: (text: string) => string): Snapshot {
+  const mapKeys = <T>(record: Readonly<Record<string, T>>, map: (value: T) => T = (value) => value) =>
+    Object.fromEntries(Object.entries(record).map(([path, value]) => [translate(path), map(value)]));
+  const lines = mapKeys(snapshot.lines, (text) => text.map(translate));
+  const facts = Object.entries(snapshot.facts).map(([key, value]) => {
+    const { kind, name: original } = parseFactKey(key);
+    const name = translate(original);
+    const text = kind === 'file' ? lines[name] : undefined;
+    return [getDifferenceKey({ kind, name }), text ? describeLines(text) : value && translate(value)] as const;
+  });
+  const { dependencies } = snapshot;
+  return {
+    ...snapshot,
+    facts: Object.fromEntries(facts),
+    lines,
+    inodes: mapKeys(snapshot.inodes),
+    listings: mapKeys(snapshot.listings),
+    logFiles: snapshot.logFiles.map(translate),
+    outliers: snapshot.outliers.map(translate),
+    dependencies: {
+      ...dependencies,
+      workingDirectory: dependencies.workingDirectory && translate(dependencies.workingDirectory),
+      startFiles: dependencies.startFiles.map(translate),
+      dataDirs: dependencies.dataDirs.map(translate),
+      paths: dependencies.paths.map(translate),
+      ports: dependencies.ports.map((port) => Number(translate(`tcp/${port}`).slice('tcp/'.length)) || port),
+    },
+  };
+}

@@ -1,0 +1,61 @@
+import type { Comparison, Difference } from '../../domain/drift/comparison.js';
+import { redact } from '../../domain/text/redact.js';
+import { rankDifferences } from '../rank/rank.js';
+
+const MAX_DIFFERENCES = 60;
+const MAX_HUNK_BYTES = 160 * 1024;
+
+/** Limits the differences. Each kind keeps its highest-ranked ones, so that a flood of one kind hides no other. */
+export function limitComparison(comparison: Comparison): Comparison {
+  const counts = new Map<string, number>();
+  const kept = rankDifferences(comparison)
+    .map(({ difference }, rank) => {
+      const place = counts.get(difference.kind) ?? 0;
+      counts.set(difference.kind, place + 1);
+      return { difference, rank, place };
+    })
+    .sort((a, b) => a.place - b.place)
+    .slice(0, MAX_DIFFERENCES)
+    .sort((a, b) => a.rank - b.rank);
+  const notChecked = [...comparison.notChecked];
+  let hunkBytes = 0;
+  const differences = kept.map(({ difference }): Difference => {
+    const { hunks = [], ...withoutHunks } = difference;
+    const bytes = JSON.stringify(hunks).length;
+    if (hunkBytes + bytes <= MAX_HUNK_BYTES) {
+      hunkBytes += bytes;
+      return difference;
+    }
+    notChecked.push({ what: `changed lines of ${difference.name}`, why: 'there are too many to list' });
+    return withoutHunks;
+  });
+  const omitted = comparison.differences.length - kept.length;
+  if (omitted > 0) notChecked.push({ what: `${omitted} more differences`, why: `the limit is ${MAX_DIFFERENCES}` });
+  return { ...comparison, differences, notChecked };
+}
+
+/**
+ * Serialises a comparison so that redacting the JSON text changes nothing. Each string is redacted by itself. If a
+ * pattern would still match across the quotes and escapes of JSON, the punctuation inside the strings is escaped.
+ */
+export function serializeComparison(comparison: Comparison, known: readonly string[]): string {
+  const text = JSON.stringify(comparison, (_, value: unknown) =>
+    typeof value === 'string' ? redact(value, { known }).text : value,
+  );
+  if (redact(text, { known }).redactions === 0) return text;
+  const escapeCharacter = (character: string) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`;
+  return text.replace(
+    /"(?:[^"\\]|\\.)*"/g,
+    (string) => `"${(JSON.parse(string) as string).replace(/[^A-Za-z0-9/]/g, escapeCharacter)}"`,
+  );
+}
+
+/** Parses the body of a response from the `diff` API. Returns `null` if it is not a comparison. */
+export function parseComparisonBody(body: string): Comparison | null {
+  try {
+    const parsed: Partial<Comparison> | null = JSON.parse(body);
+    return Array.isArray(parsed?.differences) ? (parsed as Comparison) : null;
+  } catch {
+    return null;
+  }
+}

@@ -1,0 +1,88 @@
+import type { Call } from '../domain/diagnosis/query.js';
+import { buildDiffCall, type Comparison, DIFF_API } from '../domain/drift/comparison.js';
+import type { Target } from '../domain/ids.js';
+import { sortBySeverity } from '../domain/monitor/violation.js';
+import { type HttpClassifier, READ } from '../policy/classifier.js';
+import type { Subject } from '../subject/protocol.js';
+import { describeBasis, type RenderLimits, renderComparison, summarizeComparison } from './compare/render.js';
+import { parseComparisonBody } from './compare/serialize.js';
+import { type FactId, parseFactKey } from './snapshot/snapshot.js';
+
+/** Marks a recorded cluster state whose subject had the `diff` API. */
+export interface WithDiffApi {
+  readonly hasDiffApi?: true;
+}
+
+const NODE_PATH = /^\/nodes\/[^/?]+$/;
+
+/** Parses the path of a call to the `diff` API. Returns `null` if it is malformed. */
+export function parseDiffPath(path: string): { readonly node: Target; readonly fact?: FactId } | null {
+  const [, node, key] = /^\/nodes\/([^/?]+)(?:\?fact=(.+))?$/s.exec(path) ?? [];
+  try {
+    const fact = key === undefined ? undefined : parseFactKey(decodeURIComponent(key));
+    return node === undefined ? null : { node: decodeURIComponent(node), ...(fact && { fact }) };
+  } catch {
+    return null;
+  }
+}
+
+export const isDiffCall = (call: Call): boolean => call.kind === 'http' && call.api === DIFF_API;
+
+/** Extends a subject with the pure parts of the `diff` API: its policy, its first query and its rendering. */
+export function withDiffApi(subject: Subject<unknown>): Subject<unknown> {
+  const render = (body: string, format: (comparison: Comparison) => string) => {
+    const comparison = parseComparisonBody(body);
+    return comparison ? format(comparison) : body;
+  };
+  return {
+    ...subject,
+    httpClassifiers: [...CLASSIFIERS, ...subject.httpClassifiers],
+    initialQueries(violations, state) {
+      const nodes = new Set(subject.describeNodes?.(state).map(({ name }) => name));
+      const causes = sortBySeverity(violations).sort((a, b) => Number(!!a.causedBy) - Number(!!b.causedBy));
+      const node = causes.map(({ target }) => target).find((target) => target !== null && nodes.has(target));
+      return [...(node ? [buildDiffCall(node)] : []), ...(subject.initialQueries?.(violations, state) ?? [])];
+    },
+    maskResponse: (call, body) => (isDiffCall(call) ? body : (subject.maskResponse?.(call, body) ?? body)),
+    describeResponse: (call, body) =>
+      isDiffCall(call) ? render(body, summarizeComparison) : (subject.describeResponse?.(call, body) ?? null),
+    condenseResponse: (call, body) =>
+      isDiffCall(call) ? render(body, condense) : (subject.condenseResponse?.(call, body) ?? null),
+    tools: [...(subject.tools ?? []), DIFF_API],
+  };
+}
+
+const CLASSIFIERS: readonly HttpClassifier[] = [
+  { api: DIFF_API, method: 'GET', path: NODE_PATH, classify: () => READ },
+  ...(['GET', 'POST', 'PUT', 'DELETE'] as const).map((method) => ({
+    api: DIFF_API,
+    method,
+    path: /^\//,
+    classify: () => ({ kind: 'forbidden', reason: `the ${DIFF_API} API only has GET /nodes/NODE` }) as const,
+  })),
+];
+
+/** The size of an evidence excerpt. */
+const EXCERPT_BYTES = 1024;
+
+const EXCERPT_LIMITS: readonly RenderLimits[] = [
+  { errors: 6, differences: 12, linesPerFile: 12, lineLength: 600 },
+  { errors: 3, differences: 6, linesPerFile: 6, lineLength: 400 },
+  { errors: 2, differences: 4, linesPerFile: 4, lineLength: 260 },
+  { errors: 1, differences: 3, linesPerFile: 4, lineLength: 220 },
+  { errors: 1, differences: 2, linesPerFile: 2, lineLength: 140 },
+];
+
+/** Returns the most detailed rendering that fits in an excerpt. */
+function condense(comparison: Comparison): string {
+  let text = '';
+  for (const limits of EXCERPT_LIMITS) {
+    const { errors, differences, notChecked } = renderComparison(comparison, limits);
+    const heading = `process ${comparison.process}; ${describeBasis(comparison)}`;
+    text = [heading, ...errors, ...differences, ...(notChecked.length > 0 ? ['not checked:', ...notChecked] : [])].join(
+      '\n',
+    );
+    if (Buffer.byteLength(text) <= EXCERPT_BYTES) break;
+  }
+  return text;
+}

@@ -1,0 +1,116 @@
+import { NOT_AVAILABLE } from '../domain/diagnosis/evidence.js';
+import type { HttpCall } from '../domain/diagnosis/query.js';
+import { DIFF_API } from '../domain/drift/comparison.js';
+import type { WatchTimings } from '../domain/profile.js';
+import type { ObjectStore } from '../evidence/object-store.js';
+import type { NodeDescription } from '../subject/capabilities/node-descriptions.js';
+import type { HttpResult } from '../subject/observer.js';
+import type { OpenSubject } from '../subject/type.js';
+import { NodeComparer, type NodeInCluster } from './compare/comparer.js';
+import { serializeComparison } from './compare/serialize.js';
+import { isDiffCall, parseDiffPath, withDiffApi } from './diff-api.js';
+import { takeSnapshot } from './snapshot/collect.js';
+import { type KeeperDeps, listFailingTargets, SnapshotKeeper } from './snapshot/keeper.js';
+import { type BaselineStore, openBaselineStore } from './snapshot/store.js';
+
+export interface DriftDeps extends Pick<KeeperDeps, 'limit' | 'now' | 'warn'> {
+  /** The store of the state directory. */
+  readonly objects: ObjectStore;
+  readonly secrets: readonly string[];
+  readonly watch: Pick<WatchTimings, 'sampleMs'>;
+  /** The time between two snapshots of a node, or `off` for none. If omitted, it depends on the number of nodes. */
+  readonly interval?: number | 'off';
+}
+
+const DEFAULT_INTERVAL_MS = 5 * 60_000;
+/** By default, a large subject takes no more than one routine snapshot in this time. */
+const MIN_SPACING_MS = 6_000;
+/** The number of samples in which a fault is expected to fail a check. That is two minutes at the usual rate. */
+const SETTLE_SAMPLES = 24;
+/** A cluster state that is older than this many samples is read again. */
+const MAX_STATE_AGE_SAMPLES = 3;
+
+/** Snapshots that were stored before they were turned off would grow ever more out of date. */
+const NO_BASELINES: BaselineStore = { read: async () => null, write: async () => {} };
+
+/** Adds the `diff` API to a subject with host access, and keeps snapshots while the monitor samples the subject. */
+export function withDrift(open: OpenSubject, deps: DriftDeps): OpenSubject {
+  const { subject, observer, hosts } = open;
+  if (!subject.describeNodes || hosts.size === 0) return open;
+  const { now, secrets, watch, interval } = deps;
+  const describeNodes = (state: unknown) => listNodes(open, state);
+  const store = interval === 'off' ? NO_BASELINES : openBaselineStore(deps.objects, subject.name);
+  const closing = new AbortController();
+  const shared = { hosts, http: observer.http, secrets, now, store, settleMs: SETTLE_SAMPLES * watch.sampleMs };
+  const keeper = new SnapshotKeeper({
+    ...deps,
+    ...shared,
+    takeSnapshot: (node) => takeSnapshot(node, shared, closing.signal),
+    getIntervalMs: (nodes) =>
+      typeof interval === 'number' ? interval : Math.max(DEFAULT_INTERVAL_MS, nodes * MIN_SPACING_MS),
+  });
+  const comparer = new NodeComparer({ ...shared, getLastHealthyAtMs: (node) => keeper.getLastHealthyAtMs(node) });
+  let last: { readonly state: unknown; readonly atMs: number } | null = null;
+
+  const findNode = async (name: string, signal?: AbortSignal): Promise<NodeInCluster | null> => {
+    const recent = last && now() - last.atMs <= MAX_STATE_AGE_SAMPLES * watch.sampleMs ? last : null;
+    const state = recent ? recent.state : await observer.observe('vitals', signal);
+    const nodes = describeNodes(state);
+    const node = nodes.find((one) => one.name === name);
+    const failing = listFailingTargets(
+      subject.checks.filter(({ use }) => use === 'files').map(({ check }) => check(state)),
+    );
+    return node ? { node, nodes, isHealthy: (one) => one.isUp && !failing.has(one.name) } : null;
+  };
+
+  const answer = async ({ path }: HttpCall, signal?: AbortSignal): Promise<HttpResult> => {
+    const request = parseDiffPath(path);
+    if (!request) return toFailure(`the ${DIFF_API} API only has /nodes/NODE and /nodes/NODE?fact=KIND NAME`);
+    const target = await findNode(request.node, signal);
+    if (!target) return toFailure(`${NOT_AVAILABLE}${request.node} is not a node on a host that Medic can access`);
+    if (request.fact) keeper.holdBaseline(request.node);
+    const result = await (request.fact
+      ? comparer.checkFact(target, request.fact, signal)
+      : comparer.compare(target, signal));
+    if ('failure' in result) return toFailure(result.failure);
+    return {
+      status: 200,
+      node: request.node,
+      body: 'answer' in result ? result.answer : serializeComparison(result, secrets),
+    };
+  };
+
+  return {
+    ...open,
+    subject: withDiffApi(subject),
+    onSample(state, results) {
+      if (interval !== 'off') keeper.onSample(describeNodes(state), listFailingTargets(results));
+    },
+    observer: {
+      ...observer,
+      async observe(tier, signal, cause) {
+        const state = await observer.observe(tier, signal, cause);
+        last = { state, atMs: now() };
+        return tier === 'placement' ? { ...(state as object), hasDiffApi: true } : state;
+      },
+      http: (call, signal) =>
+        isDiffCall(call)
+          ? answer(call, signal).catch((error) => toFailure(String(error)))
+          : observer.http(call, signal),
+      async close() {
+        closing.abort();
+        await keeper.close();
+        await observer.close();
+      },
+    },
+  };
+}
+
+/** Lists the nodes, each with its status address as well as those in the cluster state. */
+const listNodes = ({ subject, getStatusAddress }: OpenSubject, state: unknown): readonly NodeDescription[] =>
+  (subject.describeNodes?.(state) ?? []).map((node) => {
+    const status = getStatusAddress?.(node.name);
+    return status && !node.addresses.includes(status) ? { ...node, addresses: [...node.addresses, status] } : node;
+  });
+
+const toFailure = (failure: string): HttpResult => ({ status: null, body: '', failure, node: null });

@@ -1,0 +1,31 @@
+import { getValueOrNull } from '../../../src/domain/monitor/reading.js';
+import type { NodeDescription } from '../../../src/subject/capabilities/node-descriptions.js';
+import { describeRunner } from '../../shared/processes/describe-runner.js';
+import { buildRedisCall } from '../commands.js';
+import type { RedisState, Sentinel, Server } from '../state.js';
+import { getLastInfo } from './lookup.js';
+
+/** Settings that every failover changes. */
+const REPLICATION_TARGET = /^(replicaof|slaveof)$/;
+
+/** Describes the servers and Sentinels that run as known services on accessible hosts. */
+export function describeRedisNodes({ servers, sentinels, units = [] }: RedisState): readonly NodeDescription[] {
+  const describe = (
+    { name, address, reach }: Server | Sentinel,
+    details: Pick<NodeDescription, 'role' | 'runId' | 'settings'>,
+  ): NodeDescription[] => {
+    const unit = units.find(({ node }) => node === name);
+    const isUp = getValueOrNull(reach)?.kind === 'answers';
+    return unit ? [{ name, isUp, addresses: [address], ...describeRunner(unit), ...details }] : [];
+  };
+  return [
+    ...servers.flatMap((server) =>
+      describe(server, {
+        role: getLastInfo(server)?.role ?? null,
+        runId: getLastInfo(server)?.runId,
+        settings: { call: buildRedisCall(server.name, 'CONFIG', 'GET', '*'), ignored: REPLICATION_TARGET },
+      }),
+    ),
+    ...sentinels.flatMap((sentinel) => describe(sentinel, { role: 'sentinel' })),
+  ];
+}

@@ -1,0 +1,24 @@
+import { getValueOrNull } from '../../../src/domain/monitor/reading.js';
+import type { NodeDescription } from '../../../src/subject/capabilities/node-descriptions.js';
+import { describeRunner } from '../../shared/processes/describe-runner.js';
+import type { ServiceState } from '../state.js';
+import { describeOutage } from './nodes.js';
+
+/** Describes the nodes on accessible hosts. */
+export const describeServiceNodes = ({ nodes }: ServiceState): readonly NodeDescription[] =>
+  nodes
+    .filter(({ hasHostAccess }) => hasHostAccess)
+    .map((node) => {
+      const { name, role, host, service, address, dataDirs, configFiles, logFiles } = node;
+      return {
+        name,
+        role,
+        ...(service ? describeRunner(service) : { host, sudo: false, runner: { kind: 'unknown' } }),
+        isUp: (node.process.known || node.connection.known) && describeOutage(node) === null,
+        runId: getValueOrNull(node.process)?.pid?.toString(),
+        addresses: address ? [address] : [],
+        dataDirs,
+        configFiles,
+        logFiles,
+      };
+    });

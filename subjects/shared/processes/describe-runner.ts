@@ -1,0 +1,15 @@
+import type { NodeDescription } from '../../../src/subject/capabilities/node-descriptions.js';
+import type { Service } from './manager.js';
+
+/** Describes where and how a service runs, for the comparison of nodes. */
+export const describeRunner = ({
+  host,
+  sudo,
+  name,
+  engine,
+  systemd,
+}: Service): Pick<NodeDescription, 'host' | 'sudo' | 'runner'> => ({
+  host,
+  sudo,
+  runner: engine ? { kind: 'container', name, engine } : { kind: 'systemd', name, isUserUnit: systemd === 'user' },
+});

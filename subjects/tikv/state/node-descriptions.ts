@@ -1,0 +1,58 @@
+import type { HttpCall } from '../../../src/domain/diagnosis/query.js';
+import { getValueOrNull, type Reading } from '../../../src/domain/monitor/reading.js';
+import type { NodeDescription } from '../../../src/subject/capabilities/node-descriptions.js';
+import { describeRunner } from '../../shared/processes/describe-runner.js';
+import type { PdMember, Reachability, Store, TikvState } from '../state.js';
+import { isTiFlashStore } from './engine.js';
+
+/** What PD and the node's own ports show of a node. */
+export type ClusterNode = Omit<NodeDescription, 'host' | 'sudo' | 'runner'>;
+
+/** Describes the stores and PD members that run as known services on accessible hosts. */
+export function describeTikvNodes(state: TikvState): readonly NodeDescription[] {
+  const units = new Map(state.units?.map((unit) => [unit.node, unit]));
+  return listClusterNodes(state).flatMap((node) => {
+    const unit = units.get(node.name);
+    return unit ? [{ ...node, ...describeRunner(unit) }] : [];
+  });
+}
+
+export const listClusterNodes = ({ vitals }: TikvState): readonly ClusterNode[] => [
+  ...vitals.stores.map(describeStore),
+  ...vitals.pd.map(describeMember),
+];
+
+const buildGet = (api: string, node: string, path: string): HttpCall => ({
+  kind: 'http',
+  api,
+  node,
+  method: 'GET',
+  path,
+});
+const isResponding = (reach: Reading<Reachability>): boolean => reach.known && reach.value.kind === 'answers';
+
+function describeStore(store: Store): ClusterNode {
+  const { name, reach } = store;
+  const record = getValueOrNull(store.pd);
+  return {
+    name,
+    role: isTiFlashStore(store) ? 'tiflash' : 'store',
+    // In a large cluster, a sample does not contact every store.
+    isUp: record?.state === 'Up' && (!reach.known || isResponding(reach)),
+    runId: record?.startedAt ?? undefined,
+    addresses: record?.address ? [record.address] : [],
+    settings: { call: buildGet('tikv-status', name, '/config') },
+  };
+}
+
+/** A member forwards the request to the leader, so only the settings of the whole cluster describe this member. */
+const LEADER_SETTINGS = /^(?!(schedule|replication|replication-mode|pd-server|label-property)\.)|\.schedulers-payload/;
+
+const describeMember = ({ name, clientUrl, reach, startedAt }: PdMember): ClusterNode => ({
+  name,
+  role: 'pd',
+  isUp: isResponding(reach),
+  runId: getValueOrNull(startedAt) ?? undefined,
+  addresses: [new URL(clientUrl).host],
+  settings: { call: buildGet('pd', name, '/pd/api/v1/config'), ignored: LEADER_SETTINGS },
+});
