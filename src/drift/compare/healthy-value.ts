@@ -104,6 +104,8 @@ function findPeerValue(fact: FactId, value: string | null, { peers, current }: C
 function inferUsualValue(fact: FactId, { current, baseline, peers }: CompareInput): HealthyValue | null {
   const { kind, name } = fact;
   const source = (baseline ?? peers[0])?.latest;
+  // A file system that was mounted later has no healthy value of its own.
+  if (source && kind === 'space') return { value: 'ok', sources: [], basis: baseline ? 'snapshot' : 'peers' };
   const value = getFact(current, fact);
   if (!source || !value || !isInDataDir(source, name)) return null;
   const type = current.inodes[name]?.type;

@@ -57,7 +57,8 @@ function parseIptables(lines: readonly string[]): readonly string[] {
     if (line.startsWith('*')) table = line.slice(1);
     const [, chain, policy] = /^:(\S+) (DROP|REJECT)/.exec(line) ?? [];
     if (chain) return [`-t ${table} -P ${chain} ${policy}`];
-    return line.startsWith('-A ') ? [`-t ${table} ${line}`] : [];
+    const [, rule] = /^\[\d+:\d+\] (-A .*)$/.exec(line) ?? [];
+    return rule ? [`-t ${table} ${rule}`] : [];
   });
 }
 
@@ -77,6 +78,6 @@ function parseNftables(lines: readonly string[], records: Records): readonly str
     if (line === '}') chain = undefined;
     if (block || chain === undefined || line.startsWith('#')) return [];
     if (line.startsWith('type ')) return line.includes('policy drop') ? [`${table} ${chain} policy drop`] : [];
-    return [`${table} ${chain} ${line.replace(/\bcounter packets \d+ bytes \d+/, 'counter')}`];
+    return [`${table} ${chain} ${line.replace(/ (packets \d+ bytes \d+|used \d+ \w*bytes|# handle \d+$)/g, '')}`];
   });
 }

@@ -71,7 +71,7 @@ consider() {
 
 # Adds a word that may be a path. $1 is the text before it, and the other arguments are directories to resolve it in.
 add_named() {
-  local before=\${1: -40} word=$2 base
+  local before=$1 word=$2 base
   shift 2
   [[ -n $word && $word != //* && $word != / ]] || return
   if [[ $word != /* ]]; then

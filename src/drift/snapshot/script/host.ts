@@ -20,8 +20,15 @@ read_network() {
   capture neighbour ip neigh show nud permanent
   capture interface ip -o link
   capture qdisc tc qdisc show
-  if [ $EUID = 0 ]; then capture iptables iptables-save; capture nftables nft -s list ruleset
-  else emit skip iptables denied; emit skip nftables denied; fi
+  capture_as_root iptables iptables-save -c
+  capture_as_root nftables nft -a list ruleset
+}
+
+# Sudo rules that do not allow bash may still allow these exact commands.
+capture_as_root() {
+  if [ $EUID = 0 ]; then capture "$@"
+  elif [ -n "$use_sudo" ] && sudo -n -l "\${@:2}" > /dev/null; then capture "$1" sudo -n "\${@:2}"
+  else emit skip "$1" denied; fi
 }
 
 # Reading stat_refresh makes the kernel do work, and the other excluded files hold keys or counters.
