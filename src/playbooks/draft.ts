@@ -8,7 +8,7 @@ import type { Evidence } from '../domain/diagnosis/evidence.js';
 import { getNodeValues, swapNodeInCall, swapNodeValues } from '../domain/diagnosis/node-values.js';
 import type { Probe } from '../domain/diagnosis/probe.js';
 import { describeCall, serializeCall } from '../domain/diagnosis/query.js';
-import { buildDiffCall } from '../domain/drift/comparison.js';
+import { buildDiffCall, type Difference } from '../domain/drift/comparison.js';
 import { toOneLine } from '../domain/text/plain-text.js';
 import { MASK } from '../domain/text/redact.js';
 import type { Ticket } from '../domain/ticket/ticket.js';
@@ -48,10 +48,12 @@ export async function draftPlaybook(ticket: Ticket, deps: DraftDeps): Promise<Pl
   const nodes = state ? deps.subject.nodes?.(JSON.parse(await deps.readBody(state))) : [];
   const node = nodes?.find(({ name }) => name === cause.target);
   if (!node || changes.some(({ target }) => target !== node.name)) return unsuitable('it is not about a single node');
-  const difference = await findDifference(ticket, { probe, node: node.name }, deps);
+  const found = await findDifference(ticket, { probe, node: node.name }, deps);
+  const typed = changes.map(({ change }) => change);
+  const difference = found && getDifferenceValues(found, typed);
   if (getProbedFact(probe.call) !== null && !difference)
     return unsuitable('no comparison shows the fact that it probes');
-  const repair = { probe, difference, changes: changes.map(({ change }) => change) };
+  const repair = { probe, difference, changes: typed };
   const json = JSON.stringify([describeCall(probe.call), repair]);
   if (json.includes('{{')) return unsuitable('it contains `{{`, which a playbook would read as a placeholder');
   if (json.includes(MASK)) return unsuitable('it contains a redacted value');
@@ -61,16 +63,16 @@ export async function draftPlaybook(ticket: Ticket, deps: DraftDeps): Promise<Pl
 
 const unsuitable = (why: string): PlaybookDraft => ({ kind: 'unsuitable', why });
 
-/** Finds the values of the probed fact in the newest comparison that has it. */
+/** Finds the probed fact in the newest comparison that has it. */
 async function findDifference(
   { evidence }: Ticket,
   { probe, node }: { readonly probe: Probe; readonly node: string },
   { readBody }: DraftDeps,
-): Promise<DifferenceValues | undefined> {
+): Promise<Difference | undefined> {
   const wanted = serializeCall(buildDiffCall(node));
   for (const comparison of evidence.filter(({ call }) => call && serializeCall(call) === wanted).reverse()) {
     const found = findProbedDifference(probe, await readBody(comparison));
-    if (found) return getDifferenceValues(found);
+    if (found) return found;
   }
   return undefined;
 }

@@ -16,8 +16,18 @@ export const isProbed = <T extends PlaybookDefinition>(playbook: T): playbook is
 /** The healthy and the faulty value of a fact. */
 export type DifferenceValues = NonNullable<PlaybookProbe['difference']>;
 
-/** Returns a difference's values. For a file, they are the changed lines. */
-export function getDifferenceValues({ healthy, current, hunks }: Difference): DifferenceValues {
+/**
+ * Returns a difference's values. For a file, they are the changed lines. If the changes edit only some of those, the
+ * others are unrelated and are left out.
+ */
+export function getDifferenceValues(difference: Difference, changes: readonly Change[]): DifferenceValues {
+  const { name, healthy, current } = difference;
+  const edits = changes.flatMap((change) => (change.kind === 'edit-file' && change.path === name ? change.edits : []));
+  const editedLines = new Set(edits.flatMap((edit) => `${edit.old}\n${edit.new}`.split('\n')).filter(Boolean));
+  const edited = difference.hunks?.filter((hunk) =>
+    [...hunk.healthy, ...hunk.current].some((line) => editedLines.has(line)),
+  );
+  const hunks = edited?.length ? edited : difference.hunks;
   const getLines = (side: 'healthy' | 'current') => hunks?.flatMap((hunk) => hunk[side]).join('\n');
   return {
     healthy: healthy === null ? null : (getLines('healthy') ?? healthy),

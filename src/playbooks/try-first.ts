@@ -77,7 +77,8 @@ async function decide(
     const response = { evidence, body: await body(evidence.id) };
     const found = candidate.difference && findProbedDifference(candidate.probe, response.body);
     const isMatch = candidate.difference
-      ? found && toCanonicalJson(getDifferenceValues(found)) === toCanonicalJson(candidate.difference)
+      ? found &&
+        toCanonicalJson(getDifferenceValues(found, candidate.changes)) === toCanonicalJson(candidate.difference)
       : showsFault(candidate.probe.faultWhen, response) === 'yes';
     if (isMatch) return propose(candidate, evidence.id);
   }

@@ -200,6 +200,14 @@ describe('an accepted playbook', () => {
     expect((await runTurn('db-2', compare('limit 200'))).nextStep.kind).toBe('escalate');
   });
 
+  it('that probes a fact ignores an unrelated edit elsewhere in the file', async () => {
+    await learnAndAccept({ probe: FACT_PROBE });
+    const fault = changedFile(2, 'limit 1');
+    const hunks = [...(fault.hunks ?? []), { line: 9, healthy: [], current: ['# reviewed'] }];
+    const comparison = found(2, buildDiffCall('db-2'), { differences: [{ ...fault, hunks }] });
+    expect((await runTurn('db-2', [comparison])).nextStep.kind).toBe('propose');
+  });
+
   it('still works when another file in the folder is not valid', async () => {
     await learnAndAccept();
     writeFileSync(join(getPlaybookFolder(home), 'broken.yaml'), 'version: 1\n');
