@@ -1,5 +1,5 @@
 import type { Call } from '../domain/diagnosis/query.js';
-import { buildDiffCall, type Comparison, DIFF_API } from '../domain/drift/comparison.js';
+import { buildDiffCall, type Comparison, DIFF_API, MAX_COMPARISON_EXCERPT_BYTES } from '../domain/drift/comparison.js';
 import type { Target } from '../domain/ids.js';
 import { sortBySeverity } from '../domain/monitor/violation.js';
 import { type HttpClassifier, READ } from '../policy/classifier.js';
@@ -62,9 +62,6 @@ const CLASSIFIERS: readonly HttpClassifier[] = [
   })),
 ];
 
-/** The size of an evidence excerpt. */
-const EXCERPT_BYTES = 1024;
-
 const EXCERPT_LIMITS: readonly RenderLimits[] = [
   { errors: 6, differences: 12, linesPerFile: 12, lineLength: 600 },
   { errors: 3, differences: 6, linesPerFile: 6, lineLength: 400 },
@@ -82,7 +79,7 @@ function condense(comparison: Comparison): string {
     text = [heading, ...errors, ...differences, ...(notChecked.length > 0 ? ['not checked:', ...notChecked] : [])].join(
       '\n',
     );
-    if (Buffer.byteLength(text) <= EXCERPT_BYTES) break;
+    if (Buffer.byteLength(text) <= MAX_COMPARISON_EXCERPT_BYTES) break;
   }
   return text;
 }

@@ -1,5 +1,6 @@
 import type { Evidence } from '../domain/diagnosis/evidence.js';
 import type { Call } from '../domain/diagnosis/query.js';
+import { DIFF_API, MAX_COMPARISON_EXCERPT_BYTES } from '../domain/drift/comparison.js';
 import type { EvidenceId, Instant } from '../domain/ids.js';
 import { getHeadAndTail, toOneLine } from '../domain/text/plain-text.js';
 import type { Redacted } from '../domain/text/redact.js';
@@ -65,7 +66,7 @@ export async function describeEvidence(seen: Observation, { store, known }: Desc
     ),
     ...getHeadAndTail(
       seen.excerpt === undefined ? compactJson(body.text) : clean(seen.excerpt).text,
-      MAX_EXCERPT_BYTES,
+      seen.call?.kind === 'http' && seen.call.api === DIFF_API ? MAX_COMPARISON_EXCERPT_BYTES : MAX_EXCERPT_BYTES,
     ),
     ...(await store.put(body.text)),
     redactions: body.redactions + (failure?.redactions ?? 0) + (call?.redactions ?? 0),

@@ -17,7 +17,7 @@ export interface Evidence {
   readonly durationMs: number;
   /** A redacted one-line summary for the reasoner and for display, at most 200 characters. */
   readonly line: string;
-  /** The start and end of the redacted output, at most 1 KiB in total. */
+  /** The start and end of the redacted output, at most 1 KiB in total, or 6 KiB for a node's comparison. */
   readonly head: string;
   readonly tail: string;
   /** Size and hash of the whole redacted body in the evidence store. */

@@ -123,6 +123,9 @@ export interface Comparison {
 /** The API under which a comparison is queried, so that it is recorded and replayed like any other evidence. */
 export const DIFF_API = 'diff';
 
+/** A comparison gets a longer excerpt than other evidence, so that a model can decide without reading more. */
+export const MAX_COMPARISON_EXCERPT_BYTES = 6 * 1024;
+
 /** Builds the query whose response is a node's {@link Comparison} as JSON. */
 export const buildDiffCall = (node: Target): HttpCall => ({
   kind: 'http',

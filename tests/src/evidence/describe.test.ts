@@ -1,5 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
+import { buildDiffCall } from '../../../src/domain/drift/comparison.js';
 import { evidenceId } from '../../../src/domain/ids.js';
 import { describeEvidence, type Observation } from '../../../src/evidence/describe.js';
 import { createFileStore } from '../../../src/evidence/file-store.js';
@@ -141,6 +142,12 @@ describe('evidence from an observation', () => {
     expect(evidence.tail).toMatch(/^ü+ last$/);
     expect(Buffer.byteLength(evidence.head + evidence.tail)).toBeGreaterThan(1000);
     expect(Buffer.byteLength(evidence.head + evidence.tail)).toBeLessThanOrEqual(1024);
+  });
+
+  it("keeps a longer excerpt of a node's comparison", async () => {
+    const excerpt = 'mode /etc/app.conf: 0000, was 0644\n'.repeat(100);
+    const { evidence } = await describeObservation({ ...HTTP, call: buildDiffCall('db-1'), exit: 200, excerpt });
+    expect(evidence).toMatchObject({ head: excerpt, tail: '' });
   });
 
   it('stays within its bounds for any body', () =>
