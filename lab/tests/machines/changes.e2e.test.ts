@@ -1,0 +1,216 @@
+import { spawn } from 'node:child_process';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, it } from '@jest/globals';
+import { openHosts } from '../../../app/config/hosts.js';
+import { confirmChange } from '../../../src/changes/effect.js';
+import { prepareHostChange } from '../../../src/changes/prepare-host.js';
+import type { Change, NetworkTable, UnitOperation } from '../../../src/domain/changes/change.js';
+import { compiledFile } from '../../../src/util/package-root.js';
+import { createChangeRunner, createHostContext } from '../../../tests/support/change-runner.js';
+import { EMPTY_SELF_SCOPE } from '../../../tests/support/empty-self-scope.js';
+import { until } from '../../../tests/support/until.js';
+import { getSharingSshConfigPath } from '../../machines/access.js';
+import { runInMachine } from '../../machines/machine-exec.js';
+import { startMachines } from '../../machines/machines.js';
+import { planNetwork } from '../../machines/network.js';
+import { describeMachines, START_TIMEOUT_MS } from './describe-machines.js';
+
+const TEST_TIMEOUT_MS = 120_000;
+
+const UNIT = `[Service]
+ExecStart=/bin/bash -c '. /etc/db.conf && cp /etc/db.conf /run/db.loaded && exec sleep infinity'
+Restart=always
+RestartSec=60
+LimitNOFILE=2048
+[Install]
+WantedBy=multi-user.target
+`;
+
+const SETUP = `echo size=1 > /etc/db.conf; systemctl enable --now db
+mkdir -p /data/db/sub /mnt/cover /mnt/disk /mnt/spare; touch /data/db/{a,b,sub/c}; chown -R tidb: /data/db; chown 0:0 /data/db/b
+chown 7:8 /data/db/sub; ln -s /etc/hostname /data/db/sub/link
+mount -t tmpfs -o size=1m none /mnt/cover; echo kept > /mnt/cover/note
+mount -t tmpfs -o size=1m,nosuid none /mnt/disk; mount -o remount,ro /mnt/disk; echo 'none /mnt/spare tmpfs noauto' >> /etc/fstab
+ip link add v0 type veth peer name v1; sysctl -qw net.ipv6.conf.v{0,1}.disable_ipv6=1; ip link set v0 up; ip link set v1 up
+ip address add 10.77.0.1/24 dev v0; ip route add 10.78.0.0/24 via 10.77.0.2; ip route add blackhole 10.79.0.1
+ip rule add priority 100 to 10.79.0.2 prohibit; ip neigh add 10.77.0.5 dev v0 lladdr 02:00:00:00:00:01
+tc qdisc add dev v1 root tbf rate 1mbit burst 32kb latency 50ms
+for port in 1 2 3; do iptables -A INPUT -p tcp --dport $port -m comment --comment '$(touch /INJECTED); x' -j DROP; done
+nft add table inet t; nft add chain inet t c; for port in 1 2 3; do nft add rule inet t c tcp dport $port counter drop; done
+systemd-run --quiet --unit squatter sleep 1000`;
+
+/** Prints everything that the changes below affect. */
+const STATE = `cat /etc/db.conf /run/db.loaded /mnt/cover/note; find /data -printf '%p %U:%G\\n' | sort; ls / /mnt/spare
+findmnt -rn -o TARGET,OPTIONS | grep /mnt/ | sort; ip -4 -o address; ip -4 route show table all; ip rule; ip neigh show nud permanent
+ip -o link show v0; tc qdisc show dev v1 | cut -d ' ' -f 2,4-; iptables -S; nft -s list table inet t; sysctl net.core.somaxconn
+systemctl is-active db squatter || :; systemctl is-enabled db fstrim.timer || :; systemctl show squatter -p Description
+prlimit --pid "$(systemctl show db -p MainPID --value)" --nofile`;
+
+const network = (table: NetworkTable, operation: 'add' | 'delete', entry: string): Change => ({ kind: 'network', table, operation, entry });
+const control = (operation: UnitOperation, unit?: string): Change => ({ kind: 'control-unit', operation, ...(unit && { unit }) });
+const editConfig = (old: string, text: string): Change => ({ kind: 'edit-file', path: '/etc/db.conf', edits: [{ old, new: text }] });
+
+describeMachines('typed changes on a real host', () => {
+  const dir = mkdtempSync(join(tmpdir(), 'medic-changes-'));
+  const plan = planNetwork(dir);
+  const settings = { name: 'kv-1', address: 'kv-1', transport: 'ssh', ssh: { config: getSharingSshConfigPath(dir) }, services: ['db'], sudo: true };
+  const opened = openHosts([settings], process.env).get('kv-1');
+  const host = { ...opened, control: { ...opened.control, dataDirs: ['/data/db'] } };
+  const runner = createChangeRunner(createHostContext(host), { home: dir, self: { programs: ['medic'] } });
+  const sh = (script: string) => runInMachine(dir, 'kv-1', ['bash', '-ec', `cd /; ${script}`]);
+  let stop: () => Promise<void>;
+
+  beforeAll(async () => {
+    const machines = [{ name: 'kv-1', address: `${plan.prefix}.11`, files: [{ path: '/etc/systemd/system/db.service', text: UNIT }] }];
+    stop = await startMachines({ dir, network: plan, machines, onProgress: () => {} });
+    await sh(SETUP);
+  }, START_TIMEOUT_MS);
+  afterAll(async () => {
+    await stop?.();
+    rmSync(dir, { recursive: true, force: true });
+  }, START_TIMEOUT_MS);
+
+  it.each<[string, Change[], string, string]>([
+    [
+      'owners',
+      [{ kind: 'set-owner', path: '/data/db', owner: 'tidb:tidb', recursive: true }],
+      'find /data/db ! -user tidb | wc -l; stat -c %U /etc/hostname',
+      '0\nroot',
+    ],
+    ['an edit and a restart', [editConfig('size=1', 'size=2'), control('restart')], 'sleep 0.2; cat /run/db.loaded', 'size=2'],
+    [
+      'units',
+      [control('stop', 'squatter'), control('disable'), control('mask', 'fstrim.timer')],
+      'systemctl is-active squatter || :; systemctl is-enabled db fstrim.timer || :',
+      'inactive\ndisabled\nmasked',
+    ],
+    [
+      'a limit, a kernel parameter and an interface',
+      [
+        { kind: 'set-process-limit', resource: 'nofile', value: '99:2048' },
+        { kind: 'set-sysctl', name: 'net.core.somaxconn', value: '77' },
+        { kind: 'set-interface', device: 'v0', setting: 'mtu', value: '1300' },
+      ],
+      'grep -c "open files  *99 " /proc/$(systemctl show db -p MainPID --value)/limits; cat /proc/sys/net/core/somaxconn /sys/class/net/v0/mtu',
+      '1\n77\n1300',
+    ],
+    ['a link that carries routes', [{ kind: 'set-interface', device: 'v0', setting: 'state', value: 'down' }], 'ip route | grep -c v0 || :', '0'],
+    [
+      'mounts',
+      [
+        { kind: 'mount', path: '/mnt/cover', operation: 'unmount' },
+        { kind: 'mount', path: '/mnt/disk', operation: 'remount', options: 'rw' },
+        { kind: 'mount', path: '/mnt/spare', operation: 'mount' },
+      ],
+      'ls /mnt/cover; touch /mnt/{disk,spare}/x; mountpoint /mnt/spare',
+      '/mnt/spare is a mountpoint',
+    ],
+    [
+      'deleted network entries',
+      [
+        network('route', 'delete', 'blackhole 10.79.0.1'),
+        network('routing-rule', 'delete', '100: from all to 10.79.0.2 prohibit'),
+        network('neighbour', 'delete', '10.77.0.5 dev v0 lladdr 02:00:00:00:00:01'),
+        network('qdisc', 'delete', 'dev v1 root tbf rate 1Mbit burst 32Kb lat 50ms'),
+        network('iptables', 'delete', '-t filter -A INPUT -p tcp -m tcp --dport 2 -m comment --comment "$(touch /INJECTED); x" -j DROP'),
+        network('nftables', 'delete', 'inet t c tcp dport 2 counter drop'),
+        network('address', 'delete', '10.77.0.1/24 dev v0'),
+      ],
+      '{ ip route; ip rule; ip neigh; tc qdisc; iptables -S; nft list table inet t; } | grep -cE "10\\.7[789]\\.0|tbf|dport 2" || :',
+      '0',
+    ],
+    [
+      'added network entries',
+      [
+        network('route', 'add', '10.80.0.1/32 via 10.77.0.2'),
+        network('iptables', 'add', '-t filter -A INPUT -p tcp --dport 2 -j ACCEPT'),
+        network('nftables', 'add', 'inet t c tcp dport { 2, 4 } accept'),
+      ],
+      'ip route | grep -c 10.80.0.1; iptables -S INPUT 1; nft list chain inet t c | sed -n 3p | xargs',
+      '1\n-A INPUT -p tcp -m tcp --dport 2 -j ACCEPT\ntcp dport { 2, 4 } accept',
+    ],
+  ])(
+    'applies %s, and the rollback leaves the host as it was',
+    async (_, changes, query, expected) => {
+      const before = await sh(STATE);
+      const applied = await runner.apply(...changes);
+      expect((await sh(query)).trim()).toBe(expected);
+      await runner.undo(applied);
+      expect(await sh(STATE)).toBe(before);
+    },
+    TEST_TIMEOUT_MS,
+  );
+
+  it(
+    'repairs a crash loop at once, without a quorum check',
+    async () => {
+      await sh('echo false > /etc/db.conf; systemctl restart db');
+      await until('the crash', async () => (await sh('systemctl show db -p SubState')).includes('auto-restart') || undefined);
+      const blind = createChangeRunner(createHostContext(host, () => ({ gap: 'PD is unreadable' })), { home: dir });
+      const repair = await blind.apply(editConfig('false', 'size=1'), control('restart'));
+      expect(repair.upstream).toEqual([]);
+      expect((await sh('systemctl is-active db')).trim()).toBe('active');
+    },
+    TEST_TIMEOUT_MS,
+  );
+
+  it(
+    'refuses to stop ssh under any name, or a unit that a node depends on',
+    async () => {
+      await sh('systemd-run --quiet --unit needy -p Requires=squatter.service sleep 1000');
+      for (const unit of ['ssh', 'sshd', 'systemd-journald', 'medic', 'multi-user.target', 'squatter'])
+        expect((await runner.judge(control('stop', unit))).ruling.kind).toBe('forbidden');
+    },
+    TEST_TIMEOUT_MS,
+  );
+
+  const BLOCK_LOGINS = '-t filter -A INPUT -p tcp -m tcp --dport 22 -m conntrack --ctstate NEW -j REJECT --reject-with tcp-reset';
+  const prepare = (change: Change, id: string) =>
+    prepareHostChange({
+      change,
+      target: 'db-1',
+      host,
+      units: new Map(),
+      data: { dataDirs: [], hasUnknownData: false },
+      folder: `${host.journalDir}/changes/${id}`,
+      earlier: [],
+      self: EMPTY_SELF_SCOPE,
+      confirmSeconds: 4,
+    });
+
+  it(
+    'does not confirm a change over a connection that was already open',
+    async () => {
+      const before = await sh(STATE);
+      const step = await prepare(network('iptables', 'add', BLOCK_LOGINS), 'shared');
+      expect(await host.run({ command: step.call.command, timeoutMs: 20_000 })).toMatchObject({ exitCode: 0 });
+      expect((await confirmChange(host, step.change)).verdict).toBe('no');
+      expect(await sh(STATE)).toBe(before);
+    },
+    TEST_TIMEOUT_MS,
+  );
+
+  it(
+    'rolls back a change that cuts off ssh, although Medic is killed',
+    async () => {
+      const before = await sh(STATE);
+      const step = await prepare(network('iptables', 'add', '-t filter -A INPUT -p tcp -m tcp --dport 22 -j DROP'), 'killed');
+      const script = `
+        const { openHosts } = await import(${JSON.stringify(compiledFile('app/config/hosts.js'))});
+        const { createJournal } = await import(${JSON.stringify(compiledFile('src/host/journal.js'))});
+        const host = openHosts([${JSON.stringify(settings)}], process.env).get('kv-1');
+        const key = { run: 'r', proposal: 'p', step: 1, try: 1 };
+        await createJournal({ host, dir: '' }).runOnce({ key, command: ${JSON.stringify(step.call.command)}, limits: { timeoutMs: 30000 } });`;
+      const medic = spawn(process.execPath, ['--input-type=module', '-e', script], { stdio: 'ignore' });
+      const isCutOff = async () => (await sh('iptables -S')).includes('--dport 22');
+      await until('ssh to be cut off', async () => (await isCutOff()) || undefined, { deadlineMs: 30_000 });
+      medic.kill('SIGKILL');
+      await until('the rollback', async () => !(await isCutOff()) || undefined, { deadlineMs: 30_000 });
+      expect(await sh(STATE)).toBe(before);
+      expect(await host.unshared.run({ command: 'true', timeoutMs: 20_000 })).toMatchObject({ exitCode: 0 });
+    },
+    TEST_TIMEOUT_MS,
+  );
+});
