@@ -1,3 +1,4 @@
+import { discoverDataGuard } from '../src/changes/data-dirs.js';
 import { prepareChanges } from '../src/changes/prepare.js';
 import {
   getStrictestDecision,
@@ -56,30 +57,38 @@ export function createPolicyActivities(deps: PolicyActivityDeps): PolicyActiviti
       const unknown = input.drafts.find((draft) => isUnknownAction(context, draft));
       const judgement = unknown
         ? refuseProposal(input, { code: 'MEDIC_POLICY_SCOPE', reason: `unknown action: ${getDraftName(unknown)}` })
-        : await decideOnFreshState(context, { now: deps.now, signal: getCancellationSignal() }, (facts) =>
-            evaluateProposal(deps, context, input, facts),
-          );
+        : await prepareAndEvaluate(deps, context, input);
       deps.onPolicyDecision(judgement.ruling.kind);
       return input.drafts.length === evaluationInput.drafts.length ? judgement : { ...judgement, drafts: input.drafts };
     },
   };
 }
 
+/** Reads what the plan needs from the hosts first, so that the cluster state is still fresh when policy decides. */
+async function prepareAndEvaluate(
+  deps: PolicyActivityDeps,
+  open: SubjectContext,
+  input: PolicyEvaluationInput,
+): Promise<PolicyEvaluation> {
+  const signal = getCancellationSignal();
+  const planId = `${getCurrentRunId()} ${input.proposal.id}`;
+  const changes = await (deps.prepareChanges ?? prepareChanges)(input.drafts, { ...deps, open, planId, signal });
+  if ('code' in changes) return refuseProposal(input, changes);
+  const guard = await discoverDataGuard(open, input.drafts, signal);
+  const commandClassifiers = [...open.subject.commandClassifiers, ...(guard ? [guard] : [])];
+  const context = { ...open, subject: { ...open.subject, commandClassifiers } };
+  return decideOnFreshState(context, { now: deps.now, signal }, (facts) =>
+    evaluateProposal(deps, context, input, { facts, changes }),
+  );
+}
+
 async function evaluateProposal(
   deps: PolicyActivityDeps,
   subjectContext: SubjectContext,
   { ticket, agent, phase, proposal, drafts, why = [], askFirst }: PolicyEvaluationInput,
-  facts: ObservedState,
+  { facts, changes }: { readonly facts: ObservedState; readonly changes: ReadonlyMap<number, Step> },
 ): Promise<PolicyEvaluation> {
   const rules = getClassifierRules(subjectContext, deps.self);
-  const changes = await (deps.prepareChanges ?? prepareChanges)(drafts, {
-    ...deps,
-    open: subjectContext,
-    state: facts.picture,
-    planId: `${getCurrentRunId()} ${proposal.id}`,
-    signal: getCancellationSignal(),
-  });
-  if ('code' in changes) return refuseProposal({ proposal }, changes);
   const steps = drafts
     .map((draft, index) => {
       if (draft.kind === 'change') return changes.get(index) ?? null;
@@ -121,7 +130,7 @@ async function evaluateProposal(
   };
 }
 
-const refuseProposal = ({ proposal }: Pick<PolicyEvaluationInput, 'proposal'>, refusal: Refusal): PolicyEvaluation => ({
+const refuseProposal = ({ proposal }: PolicyEvaluationInput, refusal: Refusal): PolicyEvaluation => ({
   proposal: { ...proposal, steps: [] },
   ruling: { kind: 'forbidden', ...refusal },
   steps: [],

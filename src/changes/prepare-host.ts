@@ -101,6 +101,7 @@ function completeSite(draft: ChangeSite, inspection: Inspection, request: HostCh
     ...(realPath && { realPath }),
     ...(realTo && { realTo }),
     ...(named && { unit: { ...named, ...(status && { status }) } }),
+    ...(named && earlier.some((other) => ['move', 'mount'].includes(other.change.kind)) && { followsMove: true }),
     ...(isRestart && activates.length > 0 && { activates }),
   };
   return canCutOffHost(change, site) ? { ...site, confirmSeconds } : site;

@@ -1,8 +1,9 @@
+import { isSubjectToDataGuard } from '../policy/changes/path-guard.js';
 import { createHash } from 'node:crypto';
 import type { Step, StepDraft } from '../domain/approval/proposal.js';
 import { toCanonicalJson } from '../domain/canonical.js';
 import { describeChange } from '../domain/changes/describe.js';
-import { type ChangeSite, isPathChange, isServiceChange } from '../domain/changes/prepared.js';
+import { type ChangeSite, isServiceChange } from '../domain/changes/prepared.js';
 import { maskSecrets } from '../domain/text/clean.js';
 import { MASK } from '../domain/text/redact.js';
 import { type Refusal, reject } from '../policy/changes/refusal.js';
@@ -20,7 +21,6 @@ const MAX_COMMAND_BYTES = 32 * 1024;
 
 export interface PrepareOptions {
   readonly open: Pick<OpenSubject, 'subject' | 'observer' | 'hosts'>;
-  readonly state: unknown;
   /** Identifies the plan. Its steps' folders on the hosts are named after it. */
   readonly planId: string;
   /** The journal directory for hosts that have none of their own. */
@@ -39,6 +39,8 @@ export async function prepareChanges(
   options: PrepareOptions,
 ): Promise<ReadonlyMap<number, Step> | Refusal> {
   const steps = new Map<number, Step>();
+  if (!drafts.some(({ kind }) => kind === 'change')) return steps;
+  const state = await options.open.observer.observe('vitals', options.signal);
   const dataByHost = new Map<string, DataDirs>();
   for (const [index, draft] of drafts.entries()) {
     if (draft.kind !== 'change') continue;
@@ -47,7 +49,7 @@ export async function prepareChanges(
       const issues = parsed.error.issues.map(({ path, message }) => `${path.join('.')}: ${message}`);
       return reject(`step ${index + 1} is not a valid change: ${issues.join('; ')}`);
     }
-    const built = await prepareChange(draft, { index, earlier: [...steps.values()], dataByHost }, options);
+    const built = await prepareChange(draft, { index, earlier: [...steps.values()], state, dataByHost }, options);
     const result = 'code' in built ? built : (checkStep(built, options.secrets) ?? built);
     if ('code' in result)
       return {
@@ -59,10 +61,18 @@ export async function prepareChanges(
   return steps;
 }
 
+interface PlanProgress {
+  readonly index: number;
+  readonly earlier: readonly Step[];
+  readonly state: unknown;
+  /** The data directories that were found for earlier steps. */
+  readonly dataByHost: Map<string, DataDirs>;
+}
+
 async function prepareChange(
   { change, target }: ChangeDraft,
-  { index, earlier, dataByHost }: { index: number; earlier: readonly Step[]; dataByHost: Map<string, DataDirs> },
-  { open, state, planId, journalDir, self, signal }: PrepareOptions,
+  { index, earlier, state, dataByHost }: PlanProgress,
+  { open, planId, journalDir, self, signal }: PrepareOptions,
 ): Promise<Step | Refusal> {
   if (isServiceChange(change)) return prepareServiceChange(change, { ...open, state, target }, signal);
   const placements = listPlacements(open, state);
@@ -72,7 +82,7 @@ async function prepareChange(
     return reject(`the target must be a node whose host Medic can access: ${nodes.join(', ') || 'there is none'}`);
   }
   const here = placements.filter((placement) => placement.host === host);
-  if (isPathChange(change) && !dataByHost.has(host.name))
+  if (isSubjectToDataGuard(change) && !dataByHost.has(host.name))
     dataByHost.set(host.name, await findDataDirs(open, here, signal));
   const id = createHash('sha256').update(`${planId} ${index}`).digest('hex').slice(0, 12);
   return prepareHostChange(
@@ -82,7 +92,7 @@ async function prepareChange(
       host,
       self,
       units: new Map(here.flatMap(({ node, unit }) => (unit === undefined ? [] : [[node, unit]]))),
-      data: (isPathChange(change) && dataByHost.get(host.name)) || { dataDirs: [], hasUnknownData: false },
+      data: (isSubjectToDataGuard(change) && dataByHost.get(host.name)) || { dataDirs: [], hasUnknownData: false },
       folder: `${host.journalDir ?? journalDir}/changes/${id}`,
       earlier: earlier
         .flatMap((step) => (step.change && getHostInput(step.change)) ?? [])

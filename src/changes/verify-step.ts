@@ -15,15 +15,12 @@ type Open = Pick<OpenSubject, 'subject' | 'observer' | 'hosts'>;
  * can run under the change's name.
  */
 export function getChangeFacts(open: Open, state: unknown, step: Step, prepared: PreparedChange): ChangeFacts {
-  const { change, site, isRollback } = prepared;
-  const member = site?.unit?.member;
-  const isStart = change.kind === 'control-unit' && change.operation.endsWith('start') && !isRollback;
+  const { change, site } = prepared;
   const host = site && open.hosts.get(site.host);
   return {
     isDerived: ChangeSchema.safeParse(change).success && isDerived(open, state, step, prepared),
     neighbours: listPlacements(open, state).flatMap((placement) => (placement.host === host ? [placement.node] : [])),
     confinedTo: host?.control?.confinedTo,
-    startObjection: (isStart && member && open.subject.findStartObjection?.(state, member)) || null,
   };
 }
 

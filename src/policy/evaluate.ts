@@ -243,7 +243,8 @@ function checkPrecondition(
 function affectsOnlyDownMembers(verdict: CommandClass, { members }: QuorumState): boolean {
   if (verdict.kind !== 'mutate' || !verdict.reversible || verdict.influence.unknown) return false;
   const affected = [...verdict.influence.touches, ...verdict.influence.takesAway];
-  return affected.length > 0 && affected.every((target) => members.some(({ id, isDown }) => id === target && isDown));
+  const down = members.filter(({ isDown, unsafeStart }) => isDown && unsafeStart === undefined).map(({ id }) => id);
+  return affected.length > 0 && affected.every((target) => down.includes(target));
 }
 
 const isRestorative = (verdict: CommandClass): boolean =>

@@ -36,6 +36,8 @@ export interface Member {
   readonly impaired: string | null;
   /** Set if the member's host reports that its process has exited or is frozen, whatever else is unknown. */
   readonly isDown?: true;
+  /** The reason why starting or restarting the member could lose data. Omitted if none is known. */
+  readonly unsafeStart?: string;
   /** `false` if the member votes in no group, so that losing it cannot break a quorum. If omitted, it may vote. */
   readonly votes?: false;
 }

@@ -1,11 +1,10 @@
 import {
   type CommandClassifier,
-  EVERY_PROGRAM,
   type HttpClassifier,
   READ,
   UNKNOWN_MUTATION,
 } from '../../src/policy/classifier.js';
-import { findDataDestruction } from '../../src/policy/classifiers/data-guard.js';
+import { buildDataGuard } from '../../src/policy/classifiers/data-guard.js';
 import { createProcessManager } from './processes.js';
 import { findNode } from './state/nodes.js';
 import type { NodeLayout, ServiceLayout, ServiceState } from './state.js';
@@ -15,7 +14,7 @@ export const buildCommandClassifiers = (
   layout: ServiceLayout,
   getState: () => ServiceState | null,
 ): readonly CommandClassifier[] => [
-  buildDataGuard(layout),
+  buildDataGuard(layout.name, (host) => listNodesOnHost(layout, host).flatMap(({ dataDirs }) => dataDirs)),
   buildKillClassifier(layout, getState),
   ...createProcessManager(layout).rows,
 ];
@@ -26,17 +25,6 @@ export const buildCommandClassifiers = (
  */
 const listNodesOnHost = ({ nodes }: ServiceLayout, host: string | null): readonly NodeLayout[] =>
   nodes.filter((node) => host === null || node.host === host);
-
-const buildDataGuard = (layout: ServiceLayout): CommandClassifier => ({
-  program: EVERY_PROGRAM,
-  classify(argv, host) {
-    const directories = new Set(listNodesOnHost(layout, host).flatMap(({ dataDirs }) => dataDirs));
-    const directory = findDataDestruction(argv, [...directories]);
-    if (directory === null) return null;
-    const reason = `it could delete or overwrite data in ${directory}, a data directory of ${layout.name}: an operator must do this manually`;
-    return { kind: 'forbidden', reason };
-  },
-});
 
 /** Classifies a signal to a node's main process or its process group as taking the node out of service. */
 const buildKillClassifier = (layout: ServiceLayout, getState: () => ServiceState | null): CommandClassifier => ({

@@ -1,9 +1,8 @@
 import type { HttpCall } from '../../src/domain/diagnosis/query.js';
 import type { Target } from '../../src/domain/ids.js';
-import { getValueOrNull } from '../../src/domain/monitor/reading.js';
 import type { ChangeSupport, SettingAccess } from '../../src/subject/capabilities/changes.js';
 import { buildPdMutation } from './services.js';
-import { findPdMember, findStore } from './state/lookup.js';
+import { findStore } from './state/lookup.js';
 import type { TikvState } from './state.js';
 
 const buildStoreCall = (node: Target, method: HttpCall['method'], path: string): HttpCall => ({
@@ -30,12 +29,6 @@ export const TIKV_CHANGES: ChangeSupport<TikvState> = {
       inverse: { description: 'pause the gRPC server', call: (node) => buildStoreCall(node, 'PUT', '/pause_grpc') },
     },
   ],
-  findStartObjection(state, node) {
-    const witness = findPdMember(state, node)?.witness;
-    return witness && getValueOrNull(witness)?.hasData === false
-      ? `${node} has lost its data, and a PD member that starts without it could vote twice: restore its data directory first`
-      : null;
-  },
 };
 
 const buildStoreAccess = (node: Target, name: string): SettingAccess => ({

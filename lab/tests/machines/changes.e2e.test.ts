@@ -32,6 +32,7 @@ const SETUP = `echo size=1 > /etc/db.conf; systemctl enable --now db
 mkdir -p /data/db/sub /mnt/cover /mnt/disk /mnt/spare; touch /data/db/{a,b,sub/c}; chown -R tidb: /data/db; chown 0:0 /data/db/b
 chown 7:8 /data/db/sub; ln -s /etc/hostname /data/db/sub/link
 mount -t tmpfs -o size=1m none /mnt/cover; echo kept > /mnt/cover/note
+echo a > /run/systemd/locked.conf; chattr +i /run/systemd/locked.conf
 mount -t tmpfs -o size=1m,nosuid none /mnt/disk; mount -o remount,ro /mnt/disk; echo 'none /mnt/spare tmpfs noauto' >> /etc/fstab
 ip link add v0 type veth peer name v1; sysctl -qw net.ipv6.conf.v{0,1}.disable_ipv6=1; ip link set v0 up; ip link set v1 up
 ip address add 10.77.0.1/24 dev v0; ip route add 10.78.0.0/24 via 10.77.0.2; ip route add blackhole 10.79.0.1
@@ -42,7 +43,7 @@ nft add table inet t; nft add chain inet t c; for port in 1 2 3; do nft add rule
 systemd-run --quiet --unit squatter sleep 1000`;
 
 /** Prints everything that the changes below affect. */
-const STATE = `cat /etc/db.conf /run/db.loaded /mnt/cover/note; find /data -printf '%p %U:%G\\n' | sort; ls / /mnt/spare
+const STATE = `cat /etc/db.conf /run/systemd/locked.conf /run/db.loaded /mnt/cover/note; lsattr /run/systemd/locked.conf; find /data -printf '%p %U:%G\\n' | sort; ls / /mnt/spare
 findmnt -rn -o TARGET,OPTIONS | grep /mnt/ | sort; ip -4 -o address; ip -4 route show table all; ip rule; ip neigh show nud permanent
 ip -o link show v0; tc qdisc show dev v1 | cut -d ' ' -f 2,4-; iptables -S; nft -s list table inet t; sysctl net.core.somaxconn
 systemctl is-active db squatter || :; systemctl is-enabled db fstrim.timer || :; systemctl show squatter -p Description
@@ -80,6 +81,15 @@ describeMachines('typed changes on a real host', () => {
       '0\nroot',
     ],
     ['an edit and a restart', [editConfig('size=1', 'size=2'), control('restart')], 'sleep 0.2; cat /run/db.loaded', 'size=2'],
+    [
+      'an edit of an immutable file',
+      [
+        { kind: 'set-attribute', path: '/run/systemd/locked.conf', attribute: 'i', on: false },
+        { kind: 'edit-file', path: '/run/systemd/locked.conf', edits: [{ old: 'a', new: 'b' }] },
+      ],
+      'cat /run/systemd/locked.conf',
+      'b',
+    ],
     [
       'units',
       [control('stop', 'squatter'), control('disable'), control('mask', 'fstrim.timer')],

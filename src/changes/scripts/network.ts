@@ -4,10 +4,16 @@ import { bash, type ScriptPart } from './frame.js';
 
 type Of<Kind extends Change['kind']> = Extract<Change, { readonly kind: Kind }>;
 
-/* The kernel drops a device's routes along with its address or link, so they are saved too. */
+/* The kernel drops a device's routes and neighbour entries along with its address or link, so they are saved too. */
 const DEVICE_FUNCTIONS = bash`
-save_device() { ip address save dev "$1" > "$dir/addresses" && ip route save table all dev "$1" > "$dir/routes"; }
-restore_device() { ip address restore < "$dir/addresses"; for _ in 1 2; do ip route restore < "$dir/routes"; done; :; } 2> /dev/null
+save_device() {
+  ip address save dev "$1" > "$dir/addresses" && ip route save table all dev "$1" > "$dir/routes" &&
+    ip neigh show dev "$1" nud permanent | sed "s/ PERMANENT.*/ dev $1/" > "$dir/neighbours"
+}
+restore_device() {
+  ip address restore < "$dir/addresses"; for _ in 1 2; do ip route restore < "$dir/routes"; done
+  while read -r line; do ip neigh replace $line nud permanent; done < "$dir/neighbours"; :
+} 2> /dev/null
 `;
 
 /*

@@ -38,6 +38,8 @@ export interface ChangeSite {
   readonly unit?: ChangedUnit;
   /** If set, the host rolls the change back after this time unless Medic confirms it over a new connection. */
   readonly confirmSeconds?: number;
+  /** Set for a unit if an earlier step moves or mounts something, which may restore the node's data. */
+  readonly followsMove?: true;
   /** For a restart, the earlier file changes that it puts into effect. Its rollback reverts them and restarts again. */
   readonly activates?: readonly string[];
 }

@@ -1,3 +1,4 @@
+import type { Phase } from '../../domain/ticket/phases.js';
 import type { Step } from '../../domain/approval/proposal.js';
 import type { PreparedChange } from '../../domain/changes/prepared.js';
 import type { Target } from '../../domain/ids.js';
@@ -16,8 +17,6 @@ export interface ChangeFacts {
   readonly neighbours: readonly Target[];
   /** For a lab, the only directories that may be changed. */
   readonly confinedTo?: readonly string[];
-  /** The subject's reason why the node must not be started, or `null`. */
-  readonly startObjection: string | null;
 }
 
 export interface ChangeClass {
@@ -29,13 +28,14 @@ interface ChangeContext {
   readonly facts: ChangeFacts | undefined;
   readonly rules: ClassificationRules;
   readonly quorum: QuorumState;
+  readonly phase: Phase;
 }
 
 /** Judges a typed change by its kind and fields. Its script is never parsed. */
 export function classifyChange(
   step: Step,
   prepared: PreparedChange,
-  { facts, rules, quorum }: ChangeContext,
+  { facts, rules, quorum, phase }: ChangeContext,
 ): ChangeClass {
   const { change, site } = prepared;
   const { target } = step;
@@ -56,7 +56,17 @@ export function classifyChange(
   return {
     refusal:
       checkHostChange(change, site, { self: rules.self, confinedTo: facts.confinedTo }) ??
-      (facts.startObjection === null ? null : reject(facts.startObjection)),
+      checkStart(prepared, { quorum, phase }),
     influence: { touches: [...new Set([site.unit?.member ?? target, ...takesAway])], takesAway },
   };
+}
+
+/** Refuses a start that could lose data. If an earlier step may bring the data back, the check waits until it has run. */
+function checkStart(
+  { change, site, isRollback }: PreparedChange,
+  { quorum, phase }: Pick<ChangeContext, 'quorum' | 'phase'>,
+): Refusal | null {
+  if (change.kind !== 'control-unit' || !change.operation.endsWith('start') || isRollback) return null;
+  const reason = quorum.members.find(({ id }) => id === site?.unit?.member)?.unsafeStart;
+  return reason === undefined || (site?.followsMove && phase !== 'remediating') ? null : reject(reason);
 }

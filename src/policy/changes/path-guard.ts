@@ -1,3 +1,4 @@
+import type { Change } from '../../domain/changes/change.js';
 import type { ChangeSite, PathChange } from '../../domain/changes/prepared.js';
 import { isWithin, normalisePath } from '../classifiers/paths.js';
 import { getPathAccess } from '../classifiers/restricted-paths.js';
@@ -72,6 +73,12 @@ const SETUID = 0o4000;
 const SETGID = 0o2000;
 const WORLD_WRITABLE = 0o002;
 
+/** Checks whether the decision on a change depends on where the data directories are. */
+export const isSubjectToDataGuard = (change: Change): boolean =>
+  change.kind === 'set-mode'
+    ? (Number.parseInt(change.mode, 8) & WORLD_WRITABLE) !== 0
+    : 'path' in change && change.kind !== 'set-owner' && change.kind !== 'set-attribute';
+
 function checkMode(change: PathChange, paths: readonly string[], site: ChangeSite): Refusal | null {
   if (!('mode' in change)) return null;
   const mode = Number.parseInt(change.mode, 8);
@@ -102,7 +109,7 @@ function checkData(
   { paths, destinations }: { readonly paths: readonly string[]; readonly destinations: readonly string[] },
   site: ChangeSite,
 ): Refusal | null {
-  if (change.kind === 'set-owner' || change.kind === 'set-mode' || change.kind === 'set-attribute') return null;
+  if (change.kind === 'set-mode' || !isSubjectToDataGuard(change)) return null;
   const operation = change.kind === 'mount' ? change.operation : null;
   if (change.kind === 'mount' && operation === 'remount' && !change.options?.split(',').includes('ro')) return null;
   const directory =

@@ -1,8 +1,27 @@
-import type { Argv, Word } from '../classifier.js';
+import { type Argv, type CommandClassifier, EVERY_PROGRAM, type Word } from '../classifier.js';
 import { resolveRelativePath } from '../readers/reader.js';
 import { literal } from '../shell/words.js';
 import { getProgramName } from '../shell/wrappers.js';
 import { getStaticPathPrefix, isWithin, normalisePath } from './paths.js';
+
+/**
+ * Builds the classifier that forbids deleting or overwriting a subject's data.
+ *
+ * @param listDirectories - Lists the data directories on a host. The host is `null` if a wrapper such as `ssh` runs the
+ *   command elsewhere.
+ */
+export const buildDataGuard = (
+  subject: string,
+  listDirectories: (host: string | null) => readonly string[],
+): CommandClassifier => ({
+  program: EVERY_PROGRAM,
+  classify(argv, host) {
+    const directory = findDataDestruction(argv, listDirectories(host));
+    if (directory === null) return null;
+    const reason = `it could delete or overwrite data in ${directory}, a data directory of ${subject}: an operator must do this manually`;
+    return { kind: 'forbidden', reason };
+  },
+});
 
 /**
  * Returns the data directory that a command could delete or overwrite, or `null` if none is detected. It recognises redirections and

@@ -7,8 +7,6 @@ export interface ChangeSupport<P> {
   getSettingAccess?(state: P, target: Target, name: string): SettingAccess | { readonly refusal: string };
   /** The routine administrative calls that a plan may make. */
   readonly adminCalls?: readonly AdminCall[];
-  /** Returns the reason why a node that is down must not be started, or `null` if it may be. */
-  findStartObjection?(state: P, node: Target): string | null;
 }
 
 export interface SettingAccess {

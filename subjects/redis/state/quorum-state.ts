@@ -1,3 +1,4 @@
+import { explainUnsafeStart } from './persistence.js';
 import type { Target } from '../../../src/domain/ids.js';
 import type { Verdict } from '../../../src/domain/monitor/reading.js';
 import type { Group, Member, QuorumState } from '../../../src/policy/quorum-state.js';
@@ -21,7 +22,7 @@ export function buildQuorumState(state: RedisState): QuorumState {
       ),
       ...buildMajorityGroup('primaries', listClusterPrimaries(state)),
     ],
-    members: [...servers, ...sentinels].map(toQuorumMember),
+    members: [...servers.map((server) => toServerMember(state, server)), ...sentinels.map(toQuorumMember)],
     gap: servers.length === 0 ? 'Medic has not discovered any Redis server' : null,
   };
 }
@@ -49,6 +50,11 @@ function listClusterPrimaries({ cluster, servers }: RedisState): readonly Target
   if (!cluster?.known) return [];
   const owners = cluster.value.nodes.filter(({ role, slots }) => role === 'primary' && slots > 0);
   return owners.map(({ address }) => servers.find((server) => server.address === address)?.name ?? address);
+}
+
+function toServerMember(state: RedisState, server: Server): Member {
+  const unsafeStart = explainUnsafeStart(state, server);
+  return { ...toQuorumMember(server), ...(unsafeStart && { unsafeStart }) };
 }
 
 const toQuorumMember = (node: Server | Sentinel): Member => ({

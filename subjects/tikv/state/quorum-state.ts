@@ -116,11 +116,12 @@ function isHeartbeatOverdue(state: TikvState, { silentMs }: Extract<PdStoreView,
 }
 
 function pdToQuorumMember(member: PdMember): Member {
+  const hasLostData = member.witness.known && member.witness.value.hasData === false;
   return {
     id: member.name,
     alive: isPdAlive(member),
     impaired: describePdImpairment(member),
-    ...getDownFlag(member.witness),
+    ...getDownFlag(member.witness), ...(hasLostData && { unsafeStart: `${member.name} has lost its data, so it could vote twice: restore its data directory first` }),
   };
 }
 
