@@ -1,9 +1,9 @@
 import type { StepDraft } from '../domain/approval/proposal.js';
+import type { ChangeSite } from '../domain/changes/prepared.js';
+import { buildDiffCall, type Comparison } from '../domain/drift/comparison.js';
 import type { CommandClassifier } from '../policy/classifier.js';
 import { buildDataGuard, findDataDestruction } from '../policy/classifiers/data-guard.js';
 import { parseCommand } from '../policy/classify.js';
-import type { ChangeSite } from '../domain/changes/prepared.js';
-import { buildDiffCall, type Comparison } from '../domain/drift/comparison.js';
 import type { OpenSubject } from '../subject/type.js';
 import { listPlacements, type Placement } from './placement.js';
 

@@ -1,4 +1,3 @@
-import { isSubjectToDataGuard } from '../policy/changes/path-guard.js';
 import { createHash } from 'node:crypto';
 import type { Step, StepDraft } from '../domain/approval/proposal.js';
 import { toCanonicalJson } from '../domain/canonical.js';
@@ -6,6 +5,7 @@ import { describeChange } from '../domain/changes/describe.js';
 import { type ChangeSite, isServiceChange } from '../domain/changes/prepared.js';
 import { maskSecrets } from '../domain/text/clean.js';
 import { MASK } from '../domain/text/redact.js';
+import { isSubjectToDataGuard } from '../policy/changes/path-guard.js';
 import { type Refusal, reject } from '../policy/changes/refusal.js';
 import type { SelfScope } from '../policy/classifiers/self.js';
 import type { OpenSubject } from '../subject/type.js';

@@ -1,9 +1,4 @@
-import {
-  type CommandClassifier,
-  type HttpClassifier,
-  READ,
-  UNKNOWN_MUTATION,
-} from '../../src/policy/classifier.js';
+import { type CommandClassifier, type HttpClassifier, READ, UNKNOWN_MUTATION } from '../../src/policy/classifier.js';
 import { buildDataGuard } from '../../src/policy/classifiers/data-guard.js';
 import { createProcessManager } from './processes.js';
 import { findNode } from './state/nodes.js';

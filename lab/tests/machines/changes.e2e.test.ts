@@ -49,14 +49,34 @@ ip -o link show v0; tc qdisc show dev v1 | cut -d ' ' -f 2,4-; iptables -S; nft 
 systemctl is-active db squatter || :; systemctl is-enabled db fstrim.timer || :; systemctl show squatter -p Description
 prlimit --pid "$(systemctl show db -p MainPID --value)" --nofile`;
 
-const network = (table: NetworkTable, operation: 'add' | 'delete', entry: string): Change => ({ kind: 'network', table, operation, entry });
-const control = (operation: UnitOperation, unit?: string): Change => ({ kind: 'control-unit', operation, ...(unit && { unit }) });
-const editConfig = (old: string, text: string): Change => ({ kind: 'edit-file', path: '/etc/db.conf', edits: [{ old, new: text }] });
+const network = (table: NetworkTable, operation: 'add' | 'delete', entry: string): Change => ({
+  kind: 'network',
+  table,
+  operation,
+  entry,
+});
+const control = (operation: UnitOperation, unit?: string): Change => ({
+  kind: 'control-unit',
+  operation,
+  ...(unit && { unit }),
+});
+const editConfig = (old: string, text: string): Change => ({
+  kind: 'edit-file',
+  path: '/etc/db.conf',
+  edits: [{ old, new: text }],
+});
 
 describeMachines('typed changes on a real host', () => {
   const dir = mkdtempSync(join(tmpdir(), 'medic-changes-'));
   const plan = planNetwork(dir);
-  const settings = { name: 'kv-1', address: 'kv-1', transport: 'ssh', ssh: { config: getSharingSshConfigPath(dir) }, services: ['db'], sudo: true };
+  const settings = {
+    name: 'kv-1',
+    address: 'kv-1',
+    transport: 'ssh',
+    ssh: { config: getSharingSshConfigPath(dir) },
+    services: ['db'],
+    sudo: true,
+  };
   const opened = openHosts([settings], process.env).get('kv-1');
   const host = { ...opened, control: { ...opened.control, dataDirs: ['/data/db'] } };
   const runner = createChangeRunner(createHostContext(host), { home: dir, self: { programs: ['medic'] } });
@@ -64,7 +84,9 @@ describeMachines('typed changes on a real host', () => {
   let stop: () => Promise<void>;
 
   beforeAll(async () => {
-    const machines = [{ name: 'kv-1', address: `${plan.prefix}.11`, files: [{ path: '/etc/systemd/system/db.service', text: UNIT }] }];
+    const machines = [
+      { name: 'kv-1', address: `${plan.prefix}.11`, files: [{ path: '/etc/systemd/system/db.service', text: UNIT }] },
+    ];
     stop = await startMachines({ dir, network: plan, machines, onProgress: () => {} });
     await sh(SETUP);
   }, START_TIMEOUT_MS);
@@ -80,7 +102,12 @@ describeMachines('typed changes on a real host', () => {
       'find /data/db ! -user tidb | wc -l; stat -c %U /etc/hostname',
       '0\nroot',
     ],
-    ['an edit and a restart', [editConfig('size=1', 'size=2'), control('restart')], 'sleep 0.2; cat /run/db.loaded', 'size=2'],
+    [
+      'an edit and a restart',
+      [editConfig('size=1', 'size=2'), control('restart')],
+      'sleep 0.2; cat /run/db.loaded',
+      'size=2',
+    ],
     [
       'an edit of an immutable file',
       [
@@ -106,7 +133,12 @@ describeMachines('typed changes on a real host', () => {
       'grep -c "open files  *99 " /proc/$(systemctl show db -p MainPID --value)/limits; cat /proc/sys/net/core/somaxconn /sys/class/net/v0/mtu',
       '1\n77\n1300',
     ],
-    ['a link that carries routes', [{ kind: 'set-interface', device: 'v0', setting: 'state', value: 'down' }], 'ip route | grep -c v0 || :', '0'],
+    [
+      'a link that carries routes',
+      [{ kind: 'set-interface', device: 'v0', setting: 'state', value: 'down' }],
+      'ip route | grep -c v0 || :',
+      '0',
+    ],
     [
       'mounts',
       [
@@ -124,7 +156,11 @@ describeMachines('typed changes on a real host', () => {
         network('routing-rule', 'delete', '100: from all to 10.79.0.2 prohibit'),
         network('neighbour', 'delete', '10.77.0.5 dev v0 lladdr 02:00:00:00:00:01'),
         network('qdisc', 'delete', 'dev v1 root tbf rate 1Mbit burst 32Kb lat 50ms'),
-        network('iptables', 'delete', '-t filter -A INPUT -p tcp -m tcp --dport 2 -m comment --comment "$(touch /INJECTED); x" -j DROP'),
+        network(
+          'iptables',
+          'delete',
+          '-t filter -A INPUT -p tcp -m tcp --dport 2 -m comment --comment "$(touch /INJECTED); x" -j DROP',
+        ),
         network('nftables', 'delete', 'inet t c tcp dport 2 counter drop'),
         network('address', 'delete', '10.77.0.1/24 dev v0'),
       ],
@@ -157,8 +193,14 @@ describeMachines('typed changes on a real host', () => {
     'repairs a crash loop at once, without a quorum check',
     async () => {
       await sh('echo false > /etc/db.conf; systemctl restart db');
-      await until('the crash', async () => (await sh('systemctl show db -p SubState')).includes('auto-restart') || undefined);
-      const blind = createChangeRunner(createHostContext(host, () => ({ gap: 'PD is unreadable' })), { home: dir });
+      await until(
+        'the crash',
+        async () => (await sh('systemctl show db -p SubState')).includes('auto-restart') || undefined,
+      );
+      const blind = createChangeRunner(
+        createHostContext(host, () => ({ gap: 'PD is unreadable' })),
+        { home: dir },
+      );
       const repair = await blind.apply(editConfig('false', 'size=1'), control('restart'));
       expect(repair.upstream).toEqual([]);
       expect((await sh('systemctl is-active db')).trim()).toBe('active');
@@ -176,7 +218,8 @@ describeMachines('typed changes on a real host', () => {
     TEST_TIMEOUT_MS,
   );
 
-  const BLOCK_LOGINS = '-t filter -A INPUT -p tcp -m tcp --dport 22 -m conntrack --ctstate NEW -j REJECT --reject-with tcp-reset';
+  const BLOCK_LOGINS =
+    '-t filter -A INPUT -p tcp -m tcp --dport 22 -m conntrack --ctstate NEW -j REJECT --reject-with tcp-reset';
   const prepare = (change: Change, id: string) =>
     prepareHostChange({
       change,
@@ -206,7 +249,10 @@ describeMachines('typed changes on a real host', () => {
     'rolls back a change that cuts off ssh, although Medic is killed',
     async () => {
       const before = await sh(STATE);
-      const step = await prepare(network('iptables', 'add', '-t filter -A INPUT -p tcp -m tcp --dport 22 -j DROP'), 'killed');
+      const step = await prepare(
+        network('iptables', 'add', '-t filter -A INPUT -p tcp -m tcp --dport 22 -j DROP'),
+        'killed',
+      );
       const script = `
         const { openHosts } = await import(${JSON.stringify(compiledFile('app/config/hosts.js'))});
         const { createJournal } = await import(${JSON.stringify(compiledFile('src/host/journal.js'))});

@@ -5,9 +5,11 @@ import { bash, type ScriptPart } from './frame.js';
 /*
  * Each manager defines `status`, `main_pid`, `start_unit`, `stop_unit` and `restart_unit`. A unit that systemd restarted
  * within the last 5 s counts as failing, because a crash loop is `active` for a moment in each round. `systemctl start`
- * would wait for a pending automatic restart, so such a unit is restarted instead.
+ * would wait for a pending automatic restart, so such a unit is restarted instead. A node's unit is named without its suffix,
+ * as in the sudoers rules of docs/hosts.md.
  */
 const SYSTEMD = bash`
+short=$unit; [ -z "$member" ] || short=#{unit%.service}
 control() { "#{as_root[@]}" systemctl "#{scope[@]}" "$@"; }
 property() { value=$(systemctl "#{scope[@]}" show -p "$1" -- "#{2:-$unit}") && echo "#{value#*=}"; }
 main_pid() { property MainPID; }
@@ -22,14 +24,14 @@ status() {
 }
 prepare_unit() {
   control daemon-reload || [ "$(property NeedDaemonReload)" = no ] || return
-  control reset-failed "$unit" 2> /dev/null; :
+  control reset-failed "$short" 2> /dev/null; :
 }
-restart_unit() { prepare_unit && control restart "$unit"; }
+restart_unit() { prepare_unit && control restart "$short"; }
 start_unit() {
   if [ -e "$dir/transient" ] && [ "$(property LoadState)" = not-found ]; then cp -a "$dir/transient" "$(< "$dir/fragment")"; fi
-  prepare_unit && if [ "$(property SubState)" = auto-restart ]; then control restart "$unit"; else control start "$unit"; fi
+  prepare_unit && { { [ "$(property SubState)" = auto-restart ] && control restart "$short"; } || control start "$short"; }
 }
-stop_unit() { control stop "$unit"; }
+stop_unit() { control stop "$short"; }
 locate() { id=$(property Id) && [ -n "$id" ] || fail "systemd cannot be asked about $unit"; report unit "$id"; }
 check_unit() {
   case $(property LoadState) in

@@ -1,7 +1,7 @@
-import type { Phase } from '../../domain/ticket/phases.js';
 import type { Step } from '../../domain/approval/proposal.js';
 import type { PreparedChange } from '../../domain/changes/prepared.js';
 import type { Target } from '../../domain/ids.js';
+import type { Phase } from '../../domain/ticket/phases.js';
 import type { Influence } from '../classifier.js';
 import { type ClassificationRules, classify } from '../classify.js';
 import type { QuorumState } from '../quorum-state.js';

@@ -1,10 +1,10 @@
-import { explainUnsafeStart } from './persistence.js';
 import type { Target } from '../../../src/domain/ids.js';
 import type { Verdict } from '../../../src/domain/monitor/reading.js';
 import type { Group, Member, QuorumState } from '../../../src/policy/quorum-state.js';
 import { describeProcessStatus, getDownFlag } from '../../shared/processes/status.js';
 import type { RedisState, Sentinel, Server } from '../state.js';
 import { getLastInfo, isResponding, isUnresponsive, listReplicaSets, listServersInSet } from './lookup.js';
+import { explainUnsafeStart } from './persistence.js';
 
 /**
  * Builds the groups and members for the quorum check. Each replica set must keep one server. The Sentinels need a

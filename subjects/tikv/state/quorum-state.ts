@@ -121,7 +121,10 @@ function pdToQuorumMember(member: PdMember): Member {
     id: member.name,
     alive: isPdAlive(member),
     impaired: describePdImpairment(member),
-    ...getDownFlag(member.witness), ...(hasLostData && { unsafeStart: `${member.name} has lost its data, so it could vote twice: restore its data directory first` }),
+    ...getDownFlag(member.witness),
+    ...(hasLostData && {
+      unsafeStart: `${member.name} has lost its data, so it could vote twice: restore its data directory first`,
+    }),
   };
 }
 

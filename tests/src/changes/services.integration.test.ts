@@ -17,47 +17,74 @@ const set = (name: string, value: string): Change => ({ kind: 'set-service-setti
 const withRedis = (test) => () =>
   withServers(async ({ start, createObserver }) => {
     const server = await start();
-    const context = { subject: REDIS, observer: createObserver([server.address]), hosts: new Map(), endpoints: () => ({}), watch: { sampleMs: 10_000 } };
+    const context = {
+      subject: REDIS,
+      observer: createObserver([server.address]),
+      hosts: new Map(),
+      endpoints: () => ({}),
+      watch: { sampleMs: 10_000 },
+    };
     const get = async (name: string) => Object.values(await server.send('CONFIG', 'GET', name)).at(-1);
     await test({ server, get, runner: createChangeRunner(context, { home, target: server.address }) });
   });
 
 describe('a change to a real Redis', () => {
-  it('sets a value that the server reports in another form, and restores the old one', withRedis(async ({ runner, get }) => {
-    const plan = await runner.apply(set('maxmemory', '1gb'));
-    expect(plan.proposal.steps[0].change.diff).toEqual(['maxmemory: 0 → 1gb']);
-    expect(await get('maxmemory')).toBe('1073741824');
-    expect((await runner.settle(plan)).done).toBe('yes');
-    await runner.undo(plan);
-    expect(await get('maxmemory')).toBe('0');
-  }));
+  it(
+    'sets a value that the server reports in another form, and restores the old one',
+    withRedis(async ({ runner, get }) => {
+      const plan = await runner.apply(set('maxmemory', '1gb'));
+      expect(plan.proposal.steps[0].change.diff).toEqual(['maxmemory: 0 → 1gb']);
+      expect(await get('maxmemory')).toBe('1073741824');
+      expect((await runner.settle(plan)).done).toBe('yes');
+      await runner.undo(plan);
+      expect(await get('maxmemory')).toBe('0');
+    }),
+  );
 
-  it('leaves a value alone that someone else changed', withRedis(async ({ runner, server, get }) => {
-    const applied = await runner.apply(set('timeout', '100'));
-    const approved = await runner.judge(set('timeout', '200'));
-    await server.send('CONFIG', 'SET', 'timeout', '300');
-    expect((await runner.act(approved)).outcome).toBe('refused');
-    expect((await runner.undoStep(applied)).outcome).toBe('refused');
-    expect(await get('timeout')).toBe('300');
-  }));
+  it(
+    'leaves a value alone that someone else changed',
+    withRedis(async ({ runner, server, get }) => {
+      const applied = await runner.apply(set('timeout', '100'));
+      const approved = await runner.judge(set('timeout', '200'));
+      await server.send('CONFIG', 'SET', 'timeout', '300');
+      expect((await runner.act(approved)).outcome).toBe('refused');
+      expect((await runner.undoStep(applied)).outcome).toBe('refused');
+      expect(await get('timeout')).toBe('300');
+    }),
+  );
 
-  it('sends a hostile value as one argument', withRedis(async ({ runner, server, get }) => {
-    await server.send('SET', 'a', '1');
-    await runner.apply(set('proc-title-template', 'x/FLUSHALL "; FLUSHALL'));
-    expect([await get('proc-title-template'), await server.send('DBSIZE')]).toEqual(['x/FLUSHALL "; FLUSHALL', 1]);
-  }));
+  it(
+    'sends a hostile value as one argument',
+    withRedis(async ({ runner, server, get }) => {
+      await server.send('SET', 'a', '1');
+      await runner.apply(set('proc-title-template', 'x/FLUSHALL "; FLUSHALL'));
+      expect([await get('proc-title-template'), await server.send('DBSIZE')]).toEqual(['x/FLUSHALL "; FLUSHALL', 1]);
+    }),
+  );
 
-  it('refuses passwords, file names, unknown settings and unlisted calls', withRedis(async ({ runner }) => {
-    const changes = [set('requirepass', 'x'), set('masterauth', 'x'), set('dir', '/tmp'), set('no-such', '1'), { kind: 'admin-call', name: 'flushall' }];
-    for (const change of changes) expect((await runner.judge(change)).ruling.kind).toBe('forbidden');
-  }));
+  it(
+    'refuses passwords, file names, unknown settings and unlisted calls',
+    withRedis(async ({ runner }) => {
+      const changes = [
+        set('requirepass', 'x'),
+        set('masterauth', 'x'),
+        set('dir', '/tmp'),
+        set('no-such', '1'),
+        { kind: 'admin-call', name: 'flushall' },
+      ];
+      for (const change of changes) expect((await runner.judge(change)).ruling.kind).toBe('forbidden');
+    }),
+  );
 
-  it('ends a pause of writes', withRedis(async ({ runner, server }) => {
-    await server.send('CLIENT', 'PAUSE', '600000', 'WRITE');
-    const plan = await runner.apply({ kind: 'admin-call', name: 'unpause-clients' });
-    expect(await server.send('SET', 'a', '1')).toBe('OK');
-    expect((await runner.settle(plan)).done).toBe('yes');
-  }));
+  it(
+    'ends a pause of writes',
+    withRedis(async ({ runner, server }) => {
+      await server.send('CLIENT', 'PAUSE', '600000', 'WRITE');
+      const plan = await runner.apply({ kind: 'admin-call', name: 'unpause-clients' });
+      expect(await server.send('SET', 'a', '1')).toBe('OK');
+      expect((await runner.settle(plan)).done).toBe('yes');
+    }),
+  );
 });
 
 describe('a setting of TiKV or PD', () => {
@@ -66,7 +93,11 @@ describe('a setting of TiKV or PD', () => {
   it("is read and written through a store's status port", () => {
     const access = TIKV_CHANGES.getSettingAccess(state, 'tikv-1', 'gc.batch-keys');
     expect(access.parse('{"gc":{"batch-keys":512}}')).toBe('512');
-    expect(access.write('1', '512')).toMatchObject({ api: 'tikv-status', node: 'tikv-1', body: '{"gc.batch-keys":"1"}' });
+    expect(access.write('1', '512')).toMatchObject({
+      api: 'tikv-status',
+      node: 'tikv-1',
+      body: '{"gc.batch-keys":"1"}',
+    });
   });
 
   it('is sent to PD with its JSON type', () => {
@@ -82,7 +113,11 @@ it('forbids a free-form command that deletes in a data directory which only a sn
   const observer = { ...context.observer, http: async () => ({ status: 200, body, node: null }) };
   const { judgeDrafts } = createChangeRunner({ ...context, observer }, { home });
   const judge = async (command: string) =>
-    (await judgeDrafts([{ kind: 'call', describe: 'tidy up', target: 'db-1', call: { kind: 'shell', host: 'kv-1', command } }])).ruling.kind;
+    (
+      await judgeDrafts([
+        { kind: 'call', describe: 'tidy up', target: 'db-1', call: { kind: 'shell', host: 'kv-1', command } },
+      ])
+    ).ruling.kind;
   expect(await judge('sudo -n rm /srv/db/marker')).toBe('forbidden');
   expect(await judge('cd /srv/db && : > LOCK')).toBe('forbidden');
   expect(await judge('rm /srv/old.log')).toBe('needs-approval');

@@ -18,8 +18,12 @@ const UNREADABLE = cluster([DOWN], { gap: 'PD is unreadable' });
 const toStep = (change: HostChange, site: Partial<ChangeSite> = {}): Step =>
   buildHostStep({ change, site: { ...SITE, ...site }, before: 'x' }, 'tikv-2', []);
 const control = (operation: UnitOperation, status: string, site: Partial<ChangeSite> = {}) =>
-  toStep({ kind: 'control-unit', operation }, { unit: { name: 'tikv.service', manager: 'systemd', member: 'tikv-2', status }, ...site });
-const network = (table: NetworkTable, operation: 'add' | 'delete', entry: string) => toStep({ kind: 'network', table, operation, entry });
+  toStep(
+    { kind: 'control-unit', operation },
+    { unit: { name: 'tikv.service', manager: 'systemd', member: 'tikv-2', status }, ...site },
+  );
+const network = (table: NetworkTable, operation: 'add' | 'delete', entry: string) =>
+  toStep({ kind: 'network', table, operation, entry });
 const DROP = '-t filter -A INPUT -p tcp -j DROP';
 
 const evaluate = (step: Step, quorum: QuorumState = cluster(), over = {}) =>
@@ -58,26 +62,38 @@ describe('the quorum check of a typed change', () => {
     ['starting a node', control('start', 'stopped')],
     ['deleting a blocking rule', network('iptables', 'delete', DROP)],
     ['changing a mode', toStep({ kind: 'set-mode', path: '/data/db', mode: '755' })],
-    ['stopping another program', control('stop', '', { unit: { name: 'other.service', manager: 'systemd', member: null } })],
+    [
+      'stopping another program',
+      control('stop', '', { unit: { name: 'other.service', manager: 'systemd', member: null } }),
+    ],
   ])('does not apply to %s', (_, step) => {
     for (const quorum of [PEER_DOWN, UNREADABLE]) expect(evaluate(step, quorum).ruling.kind).toBe('needs-approval');
   });
 
   it('applies to a rollback that stops a node', () => {
     const start = control('start', 'stopped');
-    expect(evaluate(buildRollbackStep(start, start.inverse), PEER_DOWN, { phase: 'undoing' }).ruling.kind).toBe('forbidden');
+    expect(evaluate(buildRollbackStep(start, start.inverse), PEER_DOWN, { phase: 'undoing' }).ruling.kind).toBe(
+      'forbidden',
+    );
   });
 
   it('keeps an approval valid while its target is in a crash loop', () => {
     const getFacts = (value: string, quorum: QuorumState) =>
-      evaluate(control('start', 'failing'), quorum, { targetFacts: [{ fact: 'process', value, compare: 'equal' }] }).basis;
+      evaluate(control('start', 'failing'), quorum, { targetFacts: [{ fact: 'process', value, compare: 'equal' }] })
+        .basis;
     expect(getFacts('started at 1', cluster())).toEqual(getFacts('started at 2', cluster([DOWN])));
   });
 });
 
 describe('starting a node that is down', () => {
   const unsafe = cluster([{ ...DOWN, unsafeStart: 'it has lost its data' }]);
-  const command = { describe: 'start', action: null, target: 'tikv-2', call: { kind: 'shell', host: 'lab', command: 'labctl start tikv-2' }, inverse: { kind: 'irreversible', why: '' } };
+  const command = {
+    describe: 'start',
+    action: null,
+    target: 'tikv-2',
+    call: { kind: 'shell', host: 'lab', command: 'labctl start tikv-2' },
+    inverse: { kind: 'irreversible', why: '' },
+  };
 
   it('with a free-form command needs approval, and is unproven only if the host does not show that it is safe', () => {
     expect(evaluate(command, UNREADABLE).ruling.kind).toBe('needs-approval');
