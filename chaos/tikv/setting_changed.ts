@@ -13,7 +13,7 @@ export const settingChanged = hostFault({
   describe:
     "A store's systemd unit is limited to 20 open files and the store is killed. The store then crashes on every start. Requires --machines.",
   targets: 'store',
-  rightEnd: { kind: 'repaired', cause: 'crash-loop' },
+  rightEnd: { kind: 'repaired', cause: 'file-added' },
   async plan(lab, selector) {
     const [node, other] = await chooseStorePair(lab, selector);
     return {

@@ -1,8 +1,8 @@
 import type { Evidence } from '../domain/diagnosis/evidence.js';
 import { serializeCall } from '../domain/diagnosis/query.js';
 import { buildDiffCall, type Comparison } from '../domain/drift/comparison.js';
+import { describeFatalError } from '../domain/drift/recorded.js';
 import { getTicketTarget, type Ticket } from '../domain/ticket/ticket.js';
-import { describeFatalError } from '../drift/rules/describe.js';
 
 /** Returns the error with which the ticket's node failed, from the first comparison that has one. */
 export async function findFatalError(

@@ -14,7 +14,7 @@ import {
   planComparison,
   withdrawDifferences,
 } from './rules/differences.js';
-import { type RepairCatalogue, selectHypothesesToQuery } from './rules/expected.js';
+import { selectHypothesesToQuery } from './rules/expected.js';
 import { gatherFacts } from './rules/facts.js';
 import { assessCandidates, type Hypotheses, toHypothesisUpdates } from './rules/hypotheses.js';
 import { findMatchingRule } from './rules/matching.js';
@@ -23,8 +23,7 @@ import { listCandidateQueries, planNextQueries } from './rules/queries.js';
 
 /** The parts of a subject that the rule engine needs. */
 export type RuleSet<P> = Pick<Subject<P>, 'rules' | 'checks' | 'rulesVersion' | 'playbooks' | 'tools' | 'nodes'> &
-  Partial<Pick<Subject<P>, 'causes'>> &
-  RepairCatalogue;
+  Partial<Pick<Subject<P>, 'causes' | 'actions' | 'upstream'>>;
 
 /**
  * Creates the offline reasoner, which is deterministic, free, and held to the same standard of evidence as a model. It
@@ -94,7 +93,7 @@ async function runRules<P>({
   const turn = { ruleSet, digest, clusterState, target };
   if (node === null) return { nextStep: chooseNextStep(turn, known), hypotheses: toHypothesisUpdates(known, digest) };
 
-  const compared = { digest, facts, node, playbooks: ruleSet.playbooks ?? [] };
+  const compared = { digest, facts, node, playbooks: ruleSet.playbooks ?? [], actions: ruleSet.actions ?? [] };
   const hypotheses = addDifference(known, compared);
   const step = chooseNextStep(turn, hypotheses);
   return {

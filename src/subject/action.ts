@@ -1,4 +1,5 @@
 import type { Inverse } from '../domain/approval/proposal.js';
+import type { Change } from '../domain/changes/change.js';
 import type { Call } from '../domain/diagnosis/query.js';
 import type { Target } from '../domain/ids.js';
 import type { Capacity } from '../policy/classifier.js';
@@ -27,6 +28,8 @@ export interface Action<P> {
   inverse(state: P, target: Target): Inverse;
   /** Checks whether the action has taken effect. Used to determine the outcome of an interrupted action. */
   isDone(state: P, target: Target): CheckVerdict;
+  /** Returns the target for which this action makes exactly these typed changes to a node, or `null` if there is none. */
+  findEquivalentTarget?(changes: readonly Change[], node: Target): Target | null;
   readonly timeoutMs: number;
   /**
    * Set if the action scales the service, moves replicas or leaders, or restarts a node. Causes that only resemble a

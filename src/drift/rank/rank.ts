@@ -34,7 +34,7 @@ export function rankDifferences(comparison: Comparison, symptoms: readonly strin
       return {
         difference,
         score: Math.max(0, sumPoints(signals)),
-        reasons: signals.map(({ reason }) => reason),
+        reasons: signals.toSorted((a, b) => b.points - a.points).map(({ reason }) => reason),
         message: links.find(({ clue }) => clue)?.clue?.text ?? null,
         lines,
       };

@@ -1,27 +1,12 @@
 import type { Change } from '../../domain/changes/change.js';
 import { describeChange } from '../../domain/changes/describe.js';
-import { buildDiffCall, buildFactCall, type Comparison } from '../../domain/drift/comparison.js';
-import type { EvidenceId, Target } from '../../domain/ids.js';
-import type { CandidateCause, Facts, RepairPlan } from '../../subject/diagnosis-rule.js';
+import { buildDiffCall, buildFactCall } from '../../domain/drift/comparison.js';
+import type { RecordedComparison } from '../../domain/drift/recorded.js';
+import type { Target } from '../../domain/ids.js';
+import type { CandidateCause, RepairPlan } from '../../subject/diagnosis-rule.js';
 import { describeLink, describeSuspect, getCauseClass } from './describe.js';
 import { listSuspects, type Suspect } from './explain.js';
 import { planRevert } from './revert.js';
-
-export interface RecordedComparison {
-  readonly comparison: Comparison;
-  readonly id: EvidenceId;
-}
-
-/** Returns this ticket's latest comparison of a node, or `null` if there is none. */
-export function getComparison(facts: Pick<Facts<unknown>, 'getResponse'>, node: Target): RecordedComparison | null {
-  const response = facts.getResponse(buildDiffCall(node));
-  if (response?.evidence.exit !== 200) return null;
-  try {
-    return { comparison: JSON.parse(response.body) as Comparison, id: response.evidence.id };
-  } catch {
-    return null;
-  }
-}
 
 /** Above a cause that only describes the symptom, and below a playbook that a person has accepted. */
 export const DIFFERENCE_CONFIDENCE = 0.96;

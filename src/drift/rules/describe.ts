@@ -1,14 +1,10 @@
-import type { Comparison, Difference } from '../../domain/drift/comparison.js';
+import type { Difference } from '../../domain/drift/comparison.js';
+import { quoteError, shortenLine } from '../../domain/drift/recorded.js';
 import type { RankedDifference } from '../rank/rank.js';
 import type { Suspect } from './explain.js';
 
-const MAX_QUOTE_CHARS = 240;
 const MAX_VALUE_CHARS = 80;
-
-const shorten = (text: string, max: number): string => {
-  const line = text.replace(/\s+/g, ' ').trim();
-  return line.length > max ? `${line.slice(0, max - 1)}…` : line;
-};
+const MAX_REASONS = 2;
 
 /** Returns the cause class for a difference, such as `owner-changed` or `route-added`. */
 export function getCauseClass({ kind, healthy, current }: Difference): string {
@@ -33,7 +29,7 @@ function describeDifference({ difference, lines }: RankedDifference): string {
         : `${kind} \`${name}\``;
   if (current === null) return movedTo ? `${subject} was moved to ${movedTo}` : `${subject} is missing`;
   const quote = (side: 'healthy' | 'current') =>
-    `\`${shorten(kind === 'file' ? lines.flatMap((line) => line[side]).join(' ') : (difference[side] ?? ''), MAX_VALUE_CHARS)}\``;
+    `\`${shortenLine(kind === 'file' ? lines.flatMap((line) => line[side]).join(' ') : (difference[side] ?? ''), MAX_VALUE_CHARS)}\``;
   if (healthy === null)
     return kind === 'file' && lines.length > 0
       ? `${subject} was added, with ${quote('current')}`
@@ -49,14 +45,4 @@ function describeDifference({ difference, lines }: RankedDifference): string {
 
 /** Says why a suspect explains the failure, quoting the message that points at it. */
 export const describeLink = ([{ reasons, message }]: Suspect): string =>
-  reasons.join(', ') + (message === null ? '' : `: ${shorten(stripLogPrefix(message), MAX_QUOTE_CHARS)}`);
-
-/** Drops the time, level and source position with which many log lines begin. */
-const stripLogPrefix = (message: string): string => message.replace(/^(\[[^\]"]*\] )+(?=\S)/, '');
-
-/** Quotes the error that best explains why a process ended, or returns `null` if it reported none. */
-export function describeFatalError({ errors }: Comparison): string | null {
-  const fatal = errors.filter(({ isFatal }) => isFatal);
-  const error = fatal.findLast(({ source }) => source !== 'exit status' && source !== 'journal') ?? fatal.at(-1);
-  return error ? `${error.source}: ${shorten(stripLogPrefix(error.text), MAX_QUOTE_CHARS)}` : null;
-}
+  reasons.slice(0, MAX_REASONS).join(', and ') + (message === null ? '' : `: ${quoteError(message)}`);

@@ -4,11 +4,13 @@ import { MAX_CALLS_PER_QUERY, type NextStep } from '../../domain/diagnosis/next-
 import { serializeCall } from '../../domain/diagnosis/query.js';
 import type { ReasonerInput } from '../../domain/diagnosis/reasoner-input.js';
 import { buildDiffCall, DIFF_API, getDifferenceKey } from '../../domain/drift/comparison.js';
+import { getComparison } from '../../domain/drift/recorded.js';
 import type { Target } from '../../domain/ids.js';
 import type { Violation } from '../../domain/monitor/violation.js';
-import { buildDifferenceCandidate, DIFFERENCE_CONFIDENCE, getComparison } from '../../drift/rules/candidates.js';
+import { buildDifferenceCandidate, DIFFERENCE_CONFIDENCE } from '../../drift/rules/candidates.js';
+import type { Action } from '../../subject/action.js';
 import type { Playbook } from '../../subject/capabilities/playbooks.js';
-import type { Facts } from '../../subject/diagnosis-rule.js';
+import type { CandidateCause, Facts } from '../../subject/diagnosis-rule.js';
 import type { Subject } from '../../subject/protocol.js';
 import { chooseRepairPlan } from './decide.js';
 import { getLatestEvidence } from './facts.js';
@@ -36,6 +38,7 @@ export interface DifferenceInput<P> {
   readonly facts: Facts<P>;
   readonly node: Target;
   readonly playbooks: readonly Playbook[];
+  readonly actions: readonly Action<P>[];
 }
 
 /** Causes that only say that a process ended. Starting it again does not help if a change made it end. */
@@ -47,7 +50,7 @@ const PROCESS_EXITS: readonly string[] = ['process-dead', 'crash-loop'];
  */
 export function addDifference<P>(
   known: Hypotheses<P>,
-  { digest, facts, node, playbooks }: DifferenceInput<P>,
+  { digest, facts, node, playbooks, actions }: DifferenceInput<P>,
 ): Hypotheses<P> {
   const recorded = getComparison(facts, node);
   const candidate =
@@ -67,7 +70,19 @@ export function addDifference<P>(
   });
   if (!candidate || isHandled) return known;
   const others = known.filter(({ suspect }) => formatCause(suspect.cause) !== formatCause(candidate.cause));
-  return [...assessCandidates([candidate], facts), ...others];
+  return [...assessCandidates([preferAction(candidate, actions, facts.state)], facts), ...others];
+}
+
+/** Uses a catalogue action that makes the same changes, so that a policy which pre-approves it by name applies. */
+function preferAction<P>(candidate: CandidateCause<P>, actions: readonly Action<P>[], state: P): CandidateCause<P> {
+  const { repair, cause } = candidate;
+  const changes = repair?.steps.flatMap((step) => (step.kind === 'change' ? [step.change] : [])) ?? [];
+  for (const { name, findEquivalentTarget, precondition } of actions) {
+    const target = findEquivalentTarget?.(changes, cause.target);
+    if (repair && target && precondition(state, target).verdict === 'yes')
+      return { ...candidate, repair: { ...repair, steps: [{ kind: 'action', action: name, target }] } };
+  }
+  return candidate;
 }
 
 /** Reopens a change that an earlier comparison blamed and this one does not, so that it no longer leads. */

@@ -1,4 +1,5 @@
 import { NOT_AVAILABLE } from '../../../src/domain/diagnosis/evidence.js';
+import { citeFatalError } from '../../../src/domain/drift/recorded.js';
 import type { Target } from '../../../src/domain/ids.js';
 import type { Assessment, CandidateCause } from '../../../src/subject/diagnosis-rule.js';
 import {
@@ -145,6 +146,8 @@ function assessCrashLoop(facts: RedisFacts, node: Target): Assessment {
   const log = getNodeLog(facts, node);
   const crash = describeCrashLoop(host.value, host.value.starts ?? 1 + (log.value?.restarts ?? 0));
   if (crash === null) return refuted(message, { against: [host.id] });
+  const fatal = citeFatalError(facts, node);
+  if (fatal) return supported(0.95, `${message}, ${crash}; ${fatal.text}`, { for: [host.id, fatal.id] });
   return supported(0.95, `${message}, ${crash}; last log line: ${log.value?.lines.at(-1)?.slice(0, 200) ?? log.why}`, {
     for: [host.id, log.id],
   });

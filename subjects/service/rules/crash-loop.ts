@@ -1,3 +1,4 @@
+import { citeFatalError } from '../../../src/domain/drift/recorded.js';
 import { type EvidenceId, msBetween } from '../../../src/domain/ids.js';
 import type { Assessment, Facts } from '../../../src/subject/diagnosis-rule.js';
 import { parseVolumes } from '../../shared/host-diagnostics/volume.js';
@@ -76,7 +77,12 @@ function describeLog(facts: Facts<ServiceState>, node: ServiceNode): Clue {
       const line = find(splitNonEmptyLines(body));
       if (line !== null) return { text: `${label}: ${line}`, id: evidence.id };
     }
-  return { text: logs.length > 0 ? 'it logged nothing' : 'its log could not be read', id: null };
+  return (
+    citeFatalError(facts, node.name) ?? {
+      text: logs.length > 0 ? 'it logged nothing' : 'its log could not be read',
+      id: null,
+    }
+  );
 }
 
 const FULL_DISK_FREE_RATIO = 0.01;

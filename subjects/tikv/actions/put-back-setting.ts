@@ -41,6 +41,10 @@ export const putBackSetting: Action<TikvState> = {
     ),
   }),
   isDone: (state, target) => negateVerdict(checkSettingPresent(state, target)),
+  findEquivalentTarget: ([move, restart, ...more], node) =>
+    move?.kind === 'move' && move.to === undefined && restart?.kind === 'control-unit' && more.length === 0
+      ? `${node} ${move.path}`
+      : null,
   timeoutMs: 30_000,
 };
 

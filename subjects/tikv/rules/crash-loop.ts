@@ -1,3 +1,4 @@
+import { citeFatalError } from '../../../src/domain/drift/recorded.js';
 import type { Target } from '../../../src/domain/ids.js';
 import type { Assessment, CandidateCause } from '../../../src/subject/diagnosis-rule.js';
 import { describeCrashLoop } from '../../shared/processes/crash-loop.js';
@@ -5,9 +6,7 @@ import type { ReportedFact } from '../../shared/processes/reported.js';
 import { describeProcessStatus } from '../../shared/processes/status.js';
 import { open, refuted, supported } from '../../shared/verdicts/assessment.js';
 import { getProcessCommands } from '../processes.js';
-import { describeChangedSetting, listChangedSettings } from '../state/settings.js';
 import type { TikvState } from '../state.js';
-import { buildRevertSettingsRepair } from './repairs.js';
 import type { TikvFacts } from './responses.js';
 import { getHostReport, getNodeLog } from './responses.js';
 
@@ -35,13 +34,11 @@ const MAX_MESSAGE_CHARS = 200;
  */
 export function buildCrashLoopCandidate(node: Target, state: TikvState): CandidateCause<TikvState> {
   const { status, log } = getProcessCommands(state, node);
-  const settings = listChangedSettings(state, node);
   return {
     cause: { class: 'crash-loop', target: node },
     claim: `the ${node} process crashes soon after every start`,
     queries: [status, log],
     assess: (facts) => assessCrashLoop(facts, node),
-    ...(settings.length > 0 ? { repair: buildRevertSettingsRepair(node, settings) } : {}),
   };
 }
 
@@ -52,12 +49,11 @@ function assessCrashLoop(facts: TikvFacts, node: Target): Assessment {
   const starts = host.value.starts ?? 1 + (getNodeLog(facts, node).value?.restarts ?? 0);
   const crash = describeCrashLoop(host.value, starts);
   if (crash === null) return refuted(`${message}, started ${formatOccurrences(starts)}`, { against: [host.id] });
+  const fatal = citeFatalError(facts, node);
+  if (fatal) return supported(0.95, `${message}, ${crash}; ${fatal.text}`, { for: [host.id, fatal.id] });
   const log = findLastLogError(facts, node);
   const logText = log.value === null ? log.why : `last error in the log: ${log.value}`;
-  const changed = listChangedSettings(facts.state, node).map(
-    (setting) => `; recent change: ${describeChangedSetting(setting)}`,
-  );
-  return supported(0.95, `${message}, ${crash}; ${logText}${changed.join('')}`, { for: [host.id, log.id] });
+  return supported(0.95, `${message}, ${crash}; ${logText}`, { for: [host.id, log.id] });
 }
 
 const formatOccurrences = (times: number): string => (times === 1 ? 'once' : `${times} times`);

@@ -1,7 +1,6 @@
 import type { StepDraft } from '../../../src/domain/approval/proposal.js';
 import type { Target } from '../../../src/domain/ids.js';
 import type { RepairPlan } from '../../../src/subject/diagnosis-rule.js';
-import type { ChangedSetting } from '../../shared/host-diagnostics/setting.js';
 import type { StrayFile } from '../../shared/host-diagnostics/volume.js';
 
 /**
@@ -41,15 +40,6 @@ export const buildMoveFilesRepair = (store: Target, files: readonly StrayFile[])
   effect: `${store} has free space again, and the file is kept on another disk of the same host`,
   risk: 'a process that is still writing to the file will keep filling the disk; the file can be moved back',
   steps: files.map(({ path }) => ({ kind: 'action', action: 'move-file-aside', target: `${store} ${path}` })),
-});
-
-/** Repair for a process that has crashed on every start since its unit settings changed. */
-export const buildRevertSettingsRepair = (node: Target, settings: readonly ChangedSetting[]): RepairPlan => ({
-  title: `disable the systemd override ${settings.map(({ path }) => path).join(' and ')} and start ${node}`,
-  wouldHaveRefuted: `a ${node} process that stays up, or no recent change to its unit settings`,
-  effect: `${node} starts with its previous settings`,
-  risk: 'if the new setting was intended, an operator must apply it again with a value that works; the override file is kept and can be restored',
-  steps: settings.map(({ path }) => ({ kind: 'action', action: 'put-back-setting', target: `${node} ${path}` })),
 });
 
 /** A PD member that is needed to restore quorum. */

@@ -224,10 +224,13 @@ describe('a setting that crashes a store at every start', () => {
   const looping = withExtraHostOutput(`${FILE}\n${FILE}:LimitNOFILE=20`);
 
   it("is reverted to the unit's own value, which can be rolled back", () => {
-    const [candidate] = listStoreCandidates('tikv-2', looping).filter(({ cause }) => cause.class === 'crash-loop');
     const target = `tikv-2 ${FILE}`;
-    expect(candidate?.repair?.steps).toEqual([{ kind: 'action', action: 'put-back-setting', target }]);
     const action = getAction('put-back-setting');
+    const revert = [
+      { kind: 'move', path: FILE },
+      { kind: 'control-unit', operation: 'restart' },
+    ] as const;
+    expect(action.findEquivalentTarget?.(revert, 'tikv-2')).toBe(target);
     expect(action.precondition(looping, target)).toEqual({ verdict: 'yes', reason: `${FILE} sets LimitNOFILE=20` });
     expect(action.call(target, looping)).toMatchObject({
       command: `sudo -n mv -n ${FILE} /var/tmp/limits.conf && sudo -n systemctl daemon-reload && sudo -n systemctl start tikv-20160`,
@@ -240,7 +243,11 @@ describe('a setting that crashes a store at every start', () => {
 
   it('is reverted only if it changed recently', () => {
     const old = withExtraHostOutput(`${FILE}:LimitNOFILE=20`);
-    const [candidate] = listStoreCandidates('tikv-2', old).filter(({ cause }) => cause.class === 'crash-loop');
-    expect(candidate?.repair).toBeUndefined();
+    expect(getAction('put-back-setting').precondition(old, `tikv-2 ${FILE}`).verdict).toBe('no');
+  });
+
+  it('is not blamed just because it is recent', () => {
+    const [candidate] = listStoreCandidates('tikv-2', looping).filter(({ cause }) => cause.class === 'crash-loop');
+    expect(candidate).not.toHaveProperty('repair');
   });
 });

@@ -1,1 +1,0 @@
-export { type RankedDifference, rankDifferences } from '../../drift/rank/rank.js';

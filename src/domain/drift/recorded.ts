@@ -1,0 +1,53 @@
+import type { Evidence } from '../diagnosis/evidence.js';
+import type { Call } from '../diagnosis/query.js';
+import type { EvidenceId, Target } from '../ids.js';
+import { buildDiffCall, type Comparison } from './comparison.js';
+
+/** Access to a ticket's query results. */
+export interface Responses {
+  getResponse(call: Call): { readonly evidence: Evidence; readonly body: string } | null;
+}
+
+export interface RecordedComparison {
+  readonly comparison: Comparison;
+  readonly id: EvidenceId;
+}
+
+/** Returns a ticket's latest comparison of a node, or `null` if there is none. */
+export function getComparison(responses: Responses, node: Target): RecordedComparison | null {
+  const response = responses.getResponse(buildDiffCall(node));
+  if (response?.evidence.exit !== 200) return null;
+  try {
+    return { comparison: JSON.parse(response.body) as Comparison, id: response.evidence.id };
+  } catch {
+    return null;
+  }
+}
+
+/** Quotes the error that best explains why a process ended. The process's own words come before its manager's. */
+export function describeFatalError({ errors }: Comparison): string | null {
+  const fatal = errors.filter(({ isFatal }) => isFatal);
+  const error = fatal.findLast(({ source }) => source !== 'exit status' && source !== 'journal') ?? fatal.at(-1);
+  return error ? `${error.source}: ${quoteError(error.text)}` : null;
+}
+
+/** Quotes the fatal error in a ticket's latest comparison of a node, or returns `null` if there is none. */
+export function citeFatalError(
+  responses: Responses,
+  node: Target,
+): { readonly text: string; readonly id: EvidenceId } | null {
+  const recorded = getComparison(responses, node);
+  const text = recorded && describeFatalError(recorded.comparison);
+  return recorded && text ? { text, id: recorded.id } : null;
+}
+
+const MAX_QUOTE_CHARS = 240;
+
+/** Shortens a message to one line, without the time, level and source position with which many log lines begin. */
+export const quoteError = (message: string): string =>
+  shortenLine(message.replace(/^(\[[^\]"]*\] )+(?=\S)/, ''), MAX_QUOTE_CHARS);
+
+export function shortenLine(text: string, max: number): string {
+  const line = text.replace(/\s+/g, ' ').trim();
+  return line.length > max ? `${line.slice(0, max - 1)}…` : line;
+}
