@@ -44,6 +44,9 @@ export interface HealResult {
   readonly seen: string;
 }
 
+/** The value of `afterApprovalOf` for a plan that consists of typed changes. */
+export const TYPED_CHANGES = 'typed-changes';
+
 /**
  * Expected outcome of a fault's ticket when Medic operates the lab. `cause` is the cause that the ticket must name. A
  * bare class such as `process-dead` refers to the fault's target, and `pd-quorum-lost/pd` names a different target.

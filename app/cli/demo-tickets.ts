@@ -2,7 +2,8 @@ import type { Client } from '@temporalio/client';
 import type { DispatcherState } from '../../src/domain/dispatch/dispatcher.js';
 import { getTicketSubject, parseTicketId, type TicketId, ticketId } from '../../src/domain/ids.js';
 import { isClosed, type Phase } from '../../src/domain/ticket/phases.js';
-import { getDispatcherId, QUERIES } from '../../workflows/contract.js';
+import { getDispatcherId, QUERIES, type TicketStatus } from '../../workflows/contract.js';
+import { approveAsOperator } from '../client/lab-tickets.js';
 import type { TicketRepository } from '../client/ticket-repository.js';
 import { createNarrativePrinter } from './narrative-printer.js';
 import type { Screen } from './screen.js';
@@ -21,6 +22,8 @@ export interface FollowTicketsOptions {
   readonly start: string;
   /** Checks whether the fault is completely gone. */
   readonly isFaultGone: () => Promise<boolean>;
+  /** Checks whether the demo approves a ticket's pending plan itself, in place of a person. */
+  readonly approves: (status: TicketStatus) => boolean;
   readonly home: string;
 }
 
@@ -31,12 +34,18 @@ export interface FollowTicketsOptions {
  */
 export async function followTickets(
   first: TicketId,
-  { client, book, screen, start, home, isFaultGone }: FollowTicketsOptions,
+  { client, book, screen, start, home, isFaultGone, approves }: FollowTicketsOptions,
 ): Promise<FollowResult> {
+  const needsOperator = async (ticket: TicketId, phase: Phase): Promise<boolean> => {
+    const status = phase === 'awaiting-approval' ? await book.status(ticket) : null;
+    if (!status || !approves(status)) return isWaitingForOperator(phase, screen);
+    await approveAsOperator(client, status, { by: 'demo', note: 'in production, a person approves this plan' });
+    return false;
+  };
   let followed: FollowResult = { ticket: first, phase: 'filed' };
   for (let ticket: TicketId | null = first; ticket; ticket = await nextTicket(client, ticket)) {
     const printer = createNarrativePrinter(screen, { depth: 'brief', start, answerable: { id: ticket, home } });
-    const phase = await followTimeline(book, ticket, printer, { until: (at) => isWaitingForOperator(at, screen) });
+    const phase = await followTimeline(book, ticket, printer, { until: needsOperator.bind(null, ticket) });
     const hasActed = (await book.status(ticket)).spent.acts > 0;
     if (ticket === first || hasActed || !isClosed(phase)) followed = { ticket, phase };
     if (!isClosed(phase) || (hasActed && (await isFaultGone()))) break;

@@ -3,6 +3,7 @@ import { join, resolve } from 'node:path';
 import { findFault } from '../../chaos/faults.js';
 import { openChaosJournal } from '../../chaos/journal.js';
 import { getLabType, LAB_TYPES } from '../../chaos/labs.js';
+import { type ExpectedOutcome, TYPED_CHANGES } from '../../chaos/protocol.js';
 import { injectFault } from '../../chaos/run.js';
 import { ticketWorkflowId } from '../../src/domain/ids.js';
 import type { ProfileName } from '../../src/domain/profile.js';
@@ -10,8 +11,9 @@ import { formatMsAsSeconds } from '../../src/domain/render/format-values.js';
 import { isClosed } from '../../src/domain/ticket/phases.js';
 import { createArchive } from '../../src/evidence/archive.js';
 import { createTicketRepository } from '../client/ticket-repository.js';
-import { adaptTypeForMachines, waitForFirstTicket, waitForHealthyBaseline } from '../eval/gates.js';
+import { adaptTypeForMachines, waitForFirstTicket, waitForHealthyBaseline, waitForSnapshots } from '../eval/gates.js';
 import { getTicketWaitMs } from '../eval/operator.js';
+import { isExpectedPlan } from '../eval/outcome.js';
 import { bringUp } from '../instance/bring-up.js';
 import type { WorkerSettings } from '../worker/settings.js';
 import { chooseTimingProfile, warnWhenBusy, withOverloadHint } from './busy.js';
@@ -61,10 +63,10 @@ export interface DemoOptions {
  * injector confirms it.
  */
 export async function demo(
-  wished: Omit<DemoOptions, 'fault'> & { readonly fault?: string },
+  wished: Omit<DemoOptions, 'fault'> & { readonly fault?: string; readonly unlisted?: boolean },
   screen: Screen,
 ): Promise<number> {
-  const demoOptions = { ...wished, fault: wished.fault ?? (await getDefaultFault(wished.subject)) };
+  const demoOptions = { ...wished, fault: wished.fault ?? (await getDefaultFault(wished.subject, wished.unlisted)) };
   await checkDemo(demoOptions);
   await checkReasoner(demoOptions.reasoner, { env: process.env, home: demoOptions.home });
   const { profile, why } = chooseTimingProfile(demoOptions);
@@ -87,10 +89,14 @@ export async function demo(
   }
 }
 
-async function getDefaultFault(subject: string = LAB_TYPES[0].name): Promise<string> {
-  const [first] = (await getLabType(subject).lab()).faults;
-  return first?.name ?? 'none';
+async function getDefaultFault(subject: string = LAB_TYPES[0].name, unlisted = false): Promise<string> {
+  const { faults } = await getLabType(subject).lab();
+  const preferred = unlisted ? faults.find(({ rightEnd }) => needsTypedChanges(rightEnd)) : undefined;
+  return (preferred ?? faults[0])?.name ?? 'none';
 }
+
+const needsTypedChanges = (rightEnd: ExpectedOutcome): boolean =>
+  rightEnd.kind === 'repaired' && rightEnd.afterApprovalOf === TYPED_CHANGES;
 
 /**
  * Archives the open tickets and stops the demo. On a terminal, users may have kept working on tickets, so the latest
@@ -154,6 +160,7 @@ async function runFault(
     type: options.machines ? adaptTypeForMachines(type) : type,
     withinMs: MAX_WAIT_SAMPLES * sampleMs,
   });
+  if (needsTypedChanges(fault.rightEnd)) await waitForSnapshots(type, running);
   printLine('quiet', `${quiet.judged} health checks evaluated, none failing`, formatMsAsSeconds(quiet.tookMs));
   const { injection, confirmation } = await injectFault({
     fault: options.fault,
@@ -180,6 +187,7 @@ async function runFault(
     book: repository,
     screen,
     isFaultGone,
+    approves: (status) => needsTypedChanges(rightEnd) && isExpectedPlan(status, rightEnd),
     start: confirmedAt,
     home: options.home,
   });

@@ -76,7 +76,7 @@ export interface FollowOptions {
    * Also stops following when the ticket enters an open phase for which this returns true. Following always stops when
    * the ticket closes.
    */
-  readonly until?: (phase: Phase) => boolean;
+  readonly until?: (phase: Phase) => boolean | Promise<boolean>;
   /** Called once for each outage of the server or of the worker. */
   readonly onOutage?: () => void;
 }
@@ -100,16 +100,11 @@ export async function followTimeline(
     for (const event of events ?? []) {
       seen = event.seq;
       printer.print(event);
-      const phase = getFinalPhase(event, until);
-      if (phase) return phase;
+      if (event.type === 'closed') return event.phase;
+      if (event.type === 'moved' && !isClosed(event.to) && (await until(event.to))) return event.to;
     }
     await sleep(POLL_MS);
   }
-}
-
-function getFinalPhase(event: TimelineEvent, until: (phase: Phase) => boolean): Phase | null {
-  if (event.type === 'closed') return event.phase;
-  return event.type === 'moved' && !isClosed(event.to) && until(event.to) ? event.to : null;
 }
 
 /** Returns the new events, or `null` if the query failed. */

@@ -1,9 +1,13 @@
+import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Client } from '@temporalio/client';
 import type { LabSubjectType } from '../../chaos/lab-type.js';
+import { pollUntil } from '../../chaos/poll-until.js';
 import { type DispatcherState, listOpenTickets } from '../../src/domain/dispatch/dispatcher.js';
 import { MedicError } from '../../src/domain/errors.js';
 import type { Instant, TicketId } from '../../src/domain/ids.js';
+import { listNodesWithSnapshots } from '../../src/drift/snapshot/store.js';
+import { openHomeStore } from '../../src/evidence/home.js';
 import type { KnownType } from '../../src/subject/type.js';
 import { getDispatcherId, QUERIES, type TicketStatus } from '../../workflows/contract.js';
 
@@ -40,6 +44,25 @@ export async function waitForHealthyBaseline(watched: GateOptions): Promise<{ ju
     ({ lastReport }) => lastReport?.quiet === true && lastReport.judged >= ticketingCheckCount,
   );
   return { judged: last.lastReport?.judged ?? 0, tookMs: performance.now() - began };
+}
+
+const SNAPSHOT_POLL_OPTIONS = { withinMs: 60_000, everyMs: POLL_MS } as const;
+
+/**
+ * Waits until the demo instance in `home` has a healthy snapshot of every node of its lab, as a Medic that has run for a
+ * minute would. Gives up quietly after that time, because Medic can also compare a node with its peers.
+ */
+export async function waitForSnapshots(
+  type: LabSubjectType,
+  { home, labDir }: { readonly home: string; readonly labDir: string },
+): Promise<void> {
+  const nodes = await (await type.lab()).connect(labDir).ps();
+  const objects = openHomeStore(join(home, 'demo'));
+  await pollUntil(
+    () => listNodesWithSnapshots(objects, type.name),
+    ({ length }) => length >= nodes.length,
+    SNAPSHOT_POLL_OPTIONS,
+  );
 }
 
 /**

@@ -4,11 +4,11 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Client } from '@temporalio/client';
 import type { LabSubjectType } from '../../chaos/lab-type.js';
 import { pollUntil } from '../../chaos/poll-until.js';
-import type { DispatcherState } from '../../src/domain/dispatch/dispatcher.js';
-import { instant, ticketId, ticketWorkflowId } from '../../src/domain/ids.js';
+import { instant } from '../../src/domain/ids.js';
 import { renderTicketReport } from '../../src/domain/render/report.js';
 import { type Archive, createArchive } from '../../src/evidence/archive.js';
-import { type Decision, getDispatcherId, MESSAGES, QUERIES, type TicketStatus } from '../../workflows/contract.js';
+import type { TicketStatus } from '../../workflows/contract.js';
+import { approveAsOperator, listAllTickets } from '../client/lab-tickets.js';
 import { createTicketRepository, type TicketRepository } from '../client/ticket-repository.js';
 import { loadMedicConfig } from '../config/medic.js';
 import { bringUp } from '../instance/bring-up.js';
@@ -23,7 +23,7 @@ import {
   type Operator,
   type RunningOperator,
 } from './operator.js';
-import { deriveOutcome, isClosedOrWaiting } from './outcome.js';
+import { deriveOutcome, isClosedOrWaiting, isExpectedPlan } from './outcome.js';
 import type { TrialSite } from './site.js';
 
 /** Maximum duration of a ticket from opening to end, as a number of sample intervals. */
@@ -98,7 +98,7 @@ interface OperatorContext {
 function createRunningOperator({ client, type, site, book, archive, stop }: OperatorContext): RunningOperator {
   const times = type.watch[site.profile];
   // The dispatcher assigns a ticket's number shortly before the ticket can be queried, so a poll may fail briefly.
-  const pollTickets = () => listAllTickets(client, type, book).catch(() => null);
+  const pollTickets = () => listAllTickets(client, type.name, book).catch(() => null);
   return {
     async waitForOutcome(about) {
       const first = await waitForFirstTicket({
@@ -130,20 +130,6 @@ function createRunningOperator({ client, type, site, book, archive, stop }: Oper
 }
 
 /**
- * Returns every ticket ever opened. This Medic instance was started for the trial, so all its tickets belong to the
- * trial.
- */
-async function listAllTickets(
-  client: Client,
-  { name }: LabSubjectType,
-  repository: TicketRepository,
-): Promise<readonly TicketStatus[]> {
-  const { nextNumber } = await client.workflow.getHandle(getDispatcherId(name)).query<DispatcherState>(QUERIES.desk);
-  const numbers = Array.from({ length: nextNumber - 1 }, (_, at) => at + 1);
-  return Promise.all(numbers.map((number) => repository.status(ticketId(name, number))));
-}
-
-/**
  * Simulates the approver that the fault's expected outcome requires. Approves the expected action and ignores all other
  * requests.
  */
@@ -152,17 +138,12 @@ async function approveExpected(
   tickets: readonly TicketStatus[],
   { rightEnd }: InjectedFault,
 ): Promise<boolean> {
-  const expected = rightEnd.kind === 'repaired' ? rightEnd.afterApprovalOf : undefined;
-  const { ticket, pending } = tickets.find(({ phase }) => phase === 'awaiting-approval') ?? {};
-  if (!ticket || !pending?.proposal.steps.every(({ action }) => action === expected)) return false;
-  const decision: Decision = {
-    proposal: pending.proposal.id,
-    basisHash: pending.basisHash,
-    answer: 'approve',
+  const status = tickets.find(({ phase }) => phase === 'awaiting-approval');
+  if (!status || !isExpectedPlan(status, rightEnd)) return false;
+  await approveAsOperator(client, status, {
     by: 'trial',
     note: 'the expected outcome of this fault requires an approval',
-  };
-  await client.workflow.getHandle(ticketWorkflowId(ticket)).signal(MESSAGES.decide, decision);
+  });
   return true;
 }
 

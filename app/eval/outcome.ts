@@ -1,3 +1,4 @@
+import { type ExpectedOutcome, TYPED_CHANGES } from '../../chaos/protocol.js';
 import { formatCause } from '../../src/domain/diagnosis/cause.js';
 import { msBetween } from '../../src/domain/ids.js';
 import { isClosed, type Phase } from '../../src/domain/ticket/phases.js';
@@ -10,6 +11,12 @@ import type { OperatorClaim } from './scoring/verdict.js';
 const WAITING_PHASES: readonly string[] = ['escalated', 'awaiting-approval'];
 export const isClosedOrWaiting = ({ phase }: TicketStatus): boolean =>
   isClosed(phase as Phase) || WAITING_PHASES.includes(phase);
+
+/** Checks whether a ticket's pending plan is the one that the fault's expected outcome has a person approve. */
+export function isExpectedPlan({ pending }: TicketStatus, rightEnd: ExpectedOutcome): boolean {
+  const expected = rightEnd.kind === 'repaired' ? rightEnd.afterApprovalOf : undefined;
+  return pending?.proposal.steps.every(({ action, change }) => (change ? TYPED_CHANGES : action) === expected) ?? false;
+}
 
 /**
  * Derives a trial's outcome from its tickets, since one fault may open several. The main ticket is the one that acted,

@@ -1,5 +1,6 @@
 import { none } from '../none.js';
 import type { Fault } from '../protocol.js';
+import { badOption } from './bad_option.js';
 import { bandwidthCap } from './bandwidth_cap.js';
 import { cpuThrottle } from './cpu_throttle.js';
 import { crashLoop } from './crash_loop.js';
@@ -32,6 +33,7 @@ export const FAULTS: readonly Fault[] = [
   pdLeaderKill as Fault,
   twoPdsDown as Fault,
   crashLoop as Fault,
+  badOption as Fault,
   pdQuorumBeyondRestart as Fault,
   schedulerPaused as Fault,
   schedulingHalted as Fault,

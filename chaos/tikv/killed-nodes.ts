@@ -2,7 +2,9 @@ import type { Lab } from '../../lab/labd/client.js';
 import { signalProcess } from '../../lab/labd/process-status.js';
 import type { NodeReport } from '../../lab/labd/report.js';
 import { MedicError } from '../../src/domain/errors.js';
+import { pollUntil } from '../poll-until.js';
 import type { Fault, HealResult, Injection, TargetSelector } from '../protocol.js';
+import { corruptFiles, hasCorruptFiles, restoreFiles } from './corrupt-files.js';
 import {
   buildNodeInjection,
   describeNodeObservation,
@@ -19,6 +21,8 @@ import { openTikvLab, type TikvFault, type TikvLab } from './own-lab.js';
 export interface KilledDetail {
   readonly nodes: readonly { readonly name: string; readonly detail: NodeProcessDetail }[];
   readonly badOption: string | null;
+  /** Corrupted files, relative to each node's data directory. */
+  readonly corrupts?: readonly string[];
 }
 
 /** A fault that kills several nodes' processes at once. */
@@ -32,6 +36,10 @@ export interface KilledNodesSpec extends Pick<Fault, 'name' | 'describe' | 'targ
   choose(lab: TikvLab, wish: TargetSelector): Promise<readonly NodeReport[]>;
   /** Option added to each node's configuration that makes its process exit at start-up. */
   readonly badOption?: string;
+  /** Files to corrupt in each node's data directory, so that its process exits at start-up. */
+  readonly corrupts?: readonly string[];
+  /** Starts each node once after the kill, in a lab that does not restart nodes by itself. */
+  readonly restarts?: true;
 }
 
 type KillInjection = Injection<KilledDetail>;
@@ -41,6 +49,8 @@ export function killedNodesFault({
   role,
   choose,
   badOption: option,
+  corrupts = [],
+  restarts,
   ...fault
 }: KilledNodesSpec): TikvFault<KilledDetail> {
   const badOption = option ?? null;
@@ -56,15 +66,18 @@ export function killedNodesFault({
       const injection: KillInjection = {
         ...first,
         target: nodes.map(({ name }) => name).join(','),
-        detail: { nodes: each.map(({ target: name, detail }) => ({ name, detail })), badOption },
+        detail: { nodes: each.map(({ target: name, detail }) => ({ name, detail })), badOption, corrupts },
       };
       record(injection);
-      // With a bad option, let the service manager keep restarting the node to produce a crash loop.
-      if (badOption === null) await Promise.all(nodes.map(({ name }) => lab.lab.disableRestarts(name)));
+      // If starts will fail, let the service manager keep restarting the node to produce a crash loop.
+      if (badOption === null && corrupts.length === 0)
+        await Promise.all(nodes.map(({ name }) => lab.lab.disableRestarts(name)));
       for (const { name } of nodes) addOption(lab.lab, name, badOption);
+      for (const { name } of nodes) await corruptFiles(lab.lab, name, corrupts);
       for (const { name, detail } of injection.detail.nodes)
         if (signalProcess(detail.process, 'SIGKILL') === 'gone')
           throw new MedicError('MEDIC_CHAOS_TARGET', `${name} exited before it could be killed`);
+      if (restarts && !lab.lab.restartsNodes) for (const { name } of nodes) await startUntilExit(lab.lab, name);
       return injection;
     },
 
@@ -80,7 +93,7 @@ export function killedNodesFault({
       if (seen.some(({ process }) => process === 'unknown')) return 'unknown';
       const isOver = seen.every(({ process, port }) => process === 'replaced' && port === 'answers');
       const { lab } = await openTikvLab(injection.labDir);
-      return isOver && !hasBadOption(lab, injection) ? 'gone' : 'present';
+      return isOver && !(await preventsStart(lab, injection)) ? 'gone' : 'present';
     },
 
     heal,
@@ -99,16 +112,36 @@ const describeNodes = (injection: KillInjection, seen: readonly NodeObservation[
 
 async function heal(injection: KillInjection): Promise<HealResult> {
   const { lab } = await openTikvLab(injection.labDir);
-  const stood = hasBadOption(lab, injection);
+  const wasPrevented = await preventsStart(lab, injection);
   for (const { name } of injection.detail.nodes) dropOption(lab, name, injection.detail.badOption);
+  for (const { name } of injection.detail.nodes) await restoreFiles(lab, name, injection.detail.corrupts ?? []);
   const parts: HealResult[] = [];
   for (const part of splitByNode(injection)) parts.push(await restartKilledNode(part));
-  const isHealed = stood || parts.some(({ outcome }) => outcome === 'healed');
+  const isHealed = wasPrevented || parts.some(({ outcome }) => outcome === 'healed');
   return { outcome: isHealed ? 'healed' : 'nothing-to-do', seen: parts.map(({ seen }) => seen).join('; ') };
 }
 
-const hasBadOption = (lab: Lab, { detail: { nodes, badOption } }: KillInjection): boolean =>
-  badOption !== null && nodes.some(({ name }) => lab.options(name).includes(badOption));
+async function preventsStart(
+  lab: Lab,
+  { detail: { nodes, badOption, corrupts = [] } }: KillInjection,
+): Promise<boolean> {
+  if (badOption !== null) return nodes.some(({ name }) => lab.options(name).includes(badOption));
+  return (await Promise.all(nodes.map(({ name }) => hasCorruptFiles(lab, name, corrupts)))).includes(true);
+}
+
+const EXIT_POLL_OPTIONS = { withinMs: 10_000, everyMs: 50 } as const;
+
+async function startUntilExit(lab: Lab, node: string): Promise<void> {
+  const waitForExit = () =>
+    pollUntil(
+      () => lab.inspect(node),
+      ({ state }) => state === 'exited',
+      EXIT_POLL_OPTIONS,
+    );
+  await waitForExit();
+  await lab.start(node);
+  await waitForExit();
+}
 
 function addOption(lab: Lab, node: string, option: string | null): void {
   if (option !== null) lab.configure(node, [...lab.options(node), option]);

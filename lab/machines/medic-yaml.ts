@@ -34,7 +34,7 @@ export function writeMedicYaml(dir: string, nodes: readonly NodePlan[], prefix: 
   };
   writeFileAtomically({
     file: getMedicYamlPath(dir),
-    text: stringify({ version: 1, subjects: [subject] }),
+    text: stringify({ version: 1, anonymous: { approve: ['reversible'], subjects: ['all'] }, subjects: [subject] }),
     mode: 0o600,
   });
 }

@@ -27,6 +27,8 @@ export const SYMPTOMS: Symptoms = {
   'process-dead': { there: STORE_DOWN_CHECKS },
   'process-frozen': { there: STORE_DOWN_CHECKS },
   'crash-loop': { there: STORE_DOWN_CHECKS },
+  'file-added': { there: STORE_DOWN_CHECKS },
+  'file-changed': { there: STORE_DOWN_CHECKS },
   'disk-full': { there: ['store-has-space'] },
   'pd-member-dead': { there: ['pd-members'] },
   'pd-quorum-lost': { anywhere: ['pd-quorum', 'pd-leader'] },

@@ -4,12 +4,12 @@ import { afterEach, describe, expect, it } from '@jest/globals';
 import { openChaosJournal } from '../../../chaos/journal.js';
 import type { Injection } from '../../../chaos/protocol.js';
 import { healInjection, injectFault } from '../../../chaos/run.js';
-import { crashLoop } from '../../../chaos/tikv/crash_loop.js';
+import { badOption } from '../../../chaos/tikv/bad_option.js';
 import type { KilledDetail } from '../../../chaos/tikv/killed-nodes.js';
 import { createListenerLabs } from '../../support/listener-nodes.js';
 import { until } from '../../support/until.js';
 
-describe('crash_loop', () => {
+describe('bad_option', () => {
   const labs = createListenerLabs();
   afterEach(() => labs.close());
 
@@ -23,28 +23,28 @@ describe('crash_loop', () => {
     );
     const journal = openChaosJournal(labs.createFolder());
     const target = { pick: 'named', name: 'tikv-1' } as const;
-    const { injection } = await injectFault({ fault: 'crash_loop', labDir: lab.dir, target, journal });
+    const { injection } = await injectFault({ fault: 'bad_option', labDir: lab.dir, target, journal });
     return { lab, journal, injection: injection as Injection<KilledDetail> };
   };
 
   it('makes the process exit at every start, with the reason in its log', async () => {
     const { lab, injection } = await loop();
-    expect(await lab.inspect('tikv-1')).toMatchObject({ state: 'exited', signal: 'SIGKILL', starts: 1 });
-    await lab.start('tikv-1');
-    const again = await until('tikv-1 ended again', async () => {
-      const node = await lab.inspect('tikv-1');
-      return node.state === 'exited' ? node : undefined;
+    expect(await lab.inspect('tikv-1')).toMatchObject({
+      state: 'exited',
+      exitCode: 1,
+      signal: null,
+      starts: 2,
+      stoppedByRequest: false,
     });
-    expect(again).toMatchObject({ exitCode: 1, signal: null, starts: 2, stoppedByRequest: false });
     expect((await lab.logs('tikv-1')).join()).toContain("Unknown option '--block-cache-sise=1GiB'");
-    expect(await crashLoop.checkPresence(injection)).toBe('present');
+    expect(await badOption.checkPresence(injection)).toBe('present');
   });
 
   it('is healed by removing the option and starting the node, leaving other options alone', async () => {
     const { lab, journal, injection } = await loop();
     expect((await healInjection({ injection, journal })).outcome).toBe('healed');
     await until('the fault is gone', async () =>
-      (await crashLoop.checkPresence(injection)) === 'gone' ? true : undefined,
+      (await badOption.checkPresence(injection)) === 'gone' ? true : undefined,
     );
     expect(lab.options('tikv-1')).toEqual(['--kept=1']);
     expect((await lab.inspect('tikv-1')).argv.at(-1)).toBe('--kept=1');
