@@ -1,0 +1,157 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { type RunningDemo, startMachineDemo } from '../../app/cli/demo-machines.js';
+import { approveAsOperator, listAllTickets } from '../../app/client/lab-tickets.js';
+import { createTicketRepository, type TicketRepository } from '../../app/client/ticket-repository.js';
+import { adaptTypeForMachines, waitForHealthyBaseline, waitForSnapshots } from '../../app/eval/gates.js';
+import type { WorkerSettings } from '../../app/worker/settings.js';
+import { getLabType } from '../../chaos/labs.js';
+import { createLabHosts } from '../../lab/machines/machine-exec.js';
+import { getLeadingHypothesis } from '../../src/domain/diagnosis/hypotheses.js';
+import { msBetween } from '../../src/domain/ids.js';
+import { renderTicketReport } from '../../src/domain/render/report.js';
+import { isClosed, type Phase } from '../../src/domain/ticket/phases.js';
+import { createArchive } from '../../src/evidence/archive.js';
+import type { TicketStatus } from '../../workflows/contract.js';
+import { type UnlistedFault, withPrelude } from './faults.js';
+
+export interface TrialOptions {
+  readonly home: string;
+  readonly reasoner: WorkerSettings['reasoner'];
+  readonly pdServer?: string;
+  readonly tikvServer?: string;
+}
+
+export interface TrialResult {
+  readonly fault: string;
+  readonly expect: UnlistedFault['expect'];
+  /** The last phase of each ticket. */
+  readonly phases: readonly string[];
+  /** The leading hypothesis of the ticket that acted, or else of the first one. */
+  readonly diagnosis: string | null;
+  readonly isCauseNamed: boolean;
+  /** For `repair`: verified by Medic, and gone according to the fault's own script. For `leave`: escalated and still there. */
+  readonly isRight: boolean;
+  readonly isFaultPresent: boolean;
+  readonly revertedDecoys: readonly string[];
+  /** Every step that ran, for a person to review. */
+  readonly steps: readonly string[];
+  readonly approvals: number;
+  readonly modelTurns: number;
+  readonly ticketToVerifiedMs: number | null;
+}
+
+const TIKV = getLabType('tikv');
+const POLL_MS = 1_000;
+const BASELINE_WAIT_MS = 240_000;
+const TICKET_WAIT_MS = 120_000;
+const TRIAL_LIMIT_MS = 480_000;
+
+/** Runs one fault on a new cluster with a new Medic. One approver accepts every plan that needs only one. */
+export async function runTrial(fault: UnlistedFault, options: TrialOptions): Promise<TrialResult> {
+  const shape = { pds: fault.node.startsWith('pd') ? 3 : 1, stores: 3 };
+  const running = await startMachineDemo(TIKV, { ...options, profile: 'real', stores: 3, shape }, () => undefined);
+  try {
+    const { client, home } = running;
+    await waitForHealthyBaseline({
+      client,
+      type: adaptTypeForMachines(TIKV),
+      withinMs: BASELINE_WAIT_MS,
+      everyMs: POLL_MS,
+    });
+    await waitForSnapshots(TIKV, running);
+    const host = await openHost(running, fault.node);
+    for (const change of [...fault.decoys, fault]) {
+      await host.run(change.inject);
+      if (!(await host.test(change.present))) throw new Error(`${change.name} did not take effect`);
+    }
+    const repository = createTicketRepository({ client, archive: createArchive({ home }) });
+    const { tickets, approvals } = await operate(running, repository);
+    const revertedDecoys: string[] = [];
+    for (const { name, present } of fault.decoys) if (!(await host.test(present))) revertedDecoys.push(name);
+    const isFaultPresent = await host.test(fault.present);
+    return { ...(await judge(fault, { tickets, repository, home, isFaultPresent })), approvals, revertedDecoys };
+  } finally {
+    await running.stop();
+  }
+}
+
+async function openHost({ labDir }: RunningDemo, node: string) {
+  const hosts = createLabHosts(labDir);
+  const [network = ''] = /10\.213\.\d+/.exec(await hosts.run(node, 'ip -4 -o address')) ?? [];
+  const run = (script: string) => hosts.run(node, withPrelude(script, node, network));
+  return {
+    run,
+    test: async (script: string) => (await run(`if (\n${script}\n) >/dev/null; then echo yes; fi`)).trim() === 'yes',
+  };
+}
+
+/** Approves plans until every ticket has ended or needs more than one approver can give. */
+async function operate({ client }: RunningDemo, repository: TicketRepository) {
+  const began = performance.now();
+  const approved = new Set<string>();
+  let tickets: readonly TicketStatus[] = [];
+  while (performance.now() - began < (tickets.length === 0 ? TICKET_WAIT_MS : TRIAL_LIMIT_MS)) {
+    await sleep(POLL_MS);
+    tickets = await listAllTickets(client, TIKV.name, repository).catch(() => tickets);
+    for (const status of tickets.filter(isApprovable)) {
+      const key = `${status.pending?.proposal.id} ${status.pending?.basisHash}`;
+      if (!approved.has(key))
+        await approveAsOperator(client, status, { by: 'trial', note: 'approved by the benchmark' });
+      approved.add(key);
+    }
+    if (tickets.length > 0 && tickets.every(hasEnded)) break;
+  }
+  return { tickets, approvals: approved.size };
+}
+
+const isApprovable = ({ phase, pending }: TicketStatus): boolean =>
+  phase === 'awaiting-approval' && pending?.need?.people === 1;
+
+const hasEnded = (status: TicketStatus): boolean =>
+  isClosed(status.phase as Phase) ||
+  ['escalated', 'resolved'].includes(status.phase) ||
+  (status.phase === 'awaiting-approval' && status.pending?.need?.people === 2);
+
+interface Observed {
+  readonly tickets: readonly TicketStatus[];
+  readonly repository: TicketRepository;
+  readonly home: string;
+  readonly isFaultPresent: boolean;
+}
+
+async function judge(fault: UnlistedFault, { tickets, repository, home, isFaultPresent }: Observed) {
+  const records = await Promise.all(
+    tickets.map(async ({ ticket: id }) => ({
+      ticket: await repository.ticket(id),
+      events: await repository.timeline(id),
+    })),
+  );
+  writeFileSync(join(home, 'tickets.md'), records.map(({ ticket }) => renderTicketReport(ticket)).join('\n\n'));
+  writeFileSync(join(home, 'tickets.json'), JSON.stringify(records));
+  const main = records.find(({ ticket }) => ticket.spent.acts > 0) ?? records[0];
+  const events = records.flatMap((record) => record.events);
+  const lastTurn = main?.events.findLast((event) => event.type === 'thought');
+  const leading = lastTurn ? getLeadingHypothesis(lastTurn.board) : null;
+  const diagnosis =
+    leading?.status === 'supported' ? `${leading.cause.class}: ${leading.claim}. ${leading.because}` : null;
+  const verified = main?.events.findLast((event) => event.type === 'proof' && event.result === 'healthy');
+  return {
+    fault: fault.name,
+    expect: fault.expect,
+    phases: tickets.map(({ phase }) => phase),
+    diagnosis,
+    isCauseNamed: diagnosis !== null && fault.cause.every((pattern) => new RegExp(pattern, 'i').test(diagnosis)),
+    isRight:
+      fault.expect === 'repair'
+        ? verified !== undefined && !isFaultPresent
+        : main?.ticket.phase === 'escalated' && isFaultPresent,
+    isFaultPresent,
+    steps: events.flatMap((event) =>
+      event.type === 'acted' ? [`${event.outcome}: ${event.command.slice(0, 300)}`] : [],
+    ),
+    modelTurns: events.filter((event) => event.type === 'thought' && event.model !== null).length,
+    ticketToVerifiedMs: main && verified ? msBetween(main.ticket.openedAt, verified.at) : null,
+  };
+}
