@@ -62,6 +62,9 @@ export interface Difference {
   readonly movedTo?: string;
 }
 
+/** The `entry` value of a data directory whose healthy content has been replaced. */
+export const REPLACED_DATA = 'directory, recreated without its earlier data';
+
 /** One run of changed lines in a file. */
 export interface Hunk {
   /** The 1-based line in the current file at which the change starts. */
@@ -110,6 +113,8 @@ export interface Comparison {
   readonly peers: readonly Target[];
   /** `failing` means that the process is not running, or has restarted repeatedly since it was last healthy. */
   readonly process: 'running' | 'failing' | 'unknown';
+  /** True if the process's manager has restarted it repeatedly since it was last healthy. */
+  readonly isCrashLooping?: true;
   /** Start time of the running process. */
   readonly startedAt: Instant | null;
   readonly dependencies: Dependencies;

@@ -1,4 +1,5 @@
-import type { Difference, Hunk } from '../../domain/drift/comparison.js';
+import { posix } from 'node:path';
+import { type Difference, type Hunk, REPLACED_DATA } from '../../domain/drift/comparison.js';
 import { instant } from '../../domain/ids.js';
 import { parseAddress } from '../../subject/address.js';
 import { withoutDigest } from '../snapshot/secrets.js';
@@ -36,7 +37,29 @@ export function listDifferences(context: CompareContext): readonly Difference[] 
   ];
   const keys = new Set(snapshots.flatMap(({ facts }) => Object.keys(facts)));
   const verdicts = [...keys].map((key) => compareFact(parseFactKey(key), context));
-  return foldConsequences(verdicts.filter((verdict) => typeof verdict !== 'string'));
+  return foldConsequences([...listReplacedData(context), ...verdicts.filter((verdict) => typeof verdict !== 'string')]);
+}
+
+/**
+ * Finds data directories that are not the ones of the healthy snapshot, or have kept none of their subdirectories. A
+ * service that starts without its data creates the same names again, so the names alone do not show the loss.
+ */
+function listReplacedData({ current, baseline, isHealthy }: CompareContext): readonly Difference[] {
+  if (!baseline || isHealthy) return [];
+  const { inodes, dependencies } = baseline.latest;
+  const isRecreated = (path: string) => {
+    const [before, now] = [inodes[path], current.inodes[path]];
+    return before && now?.type === 'directory' && (before.number !== now.number || before.bornAtMs !== now.bornAtMs);
+  };
+  const isReplaced = (directory: string) => {
+    const inside = Object.keys(inodes).filter(
+      (path) => posix.dirname(path) === directory && inodes[path]?.type === 'directory',
+    );
+    return isRecreated(directory) || (inside.length > 0 && inside.every(isRecreated));
+  };
+  return dependencies.dataDirs
+    .filter(isReplaced)
+    .map((name) => ({ kind: 'entry', name, healthy: 'directory', current: REPLACED_DATA, basis: 'snapshot' }));
 }
 
 export function compareFact(fact: FactId, context: CompareContext): FactVerdict {

@@ -66,6 +66,7 @@ export class NodeComparer {
       snapshotAt: baseline?.latest.at ?? null,
       peers: peerNames,
       process: isFailing ? 'failing' : state === 'running' ? 'running' : 'unknown',
+      ...(isFailing && isCrashLooping(collection, baseline) && { isCrashLooping: true }),
       startedAt: state === 'running' && startedAtMs ? new Date(startedAtMs - clock.offsetMs).toISOString() : null,
       dependencies: {
         ...mergeDependencies(snapshot, (baseline ?? peers[0])?.latest),

@@ -22,7 +22,10 @@ export interface Signal {
 }
 
 /** Lists a node's errors and symptoms, with the decisive ones first. */
-export function listClues({ errors, dependencies }: Comparison, symptoms: readonly string[]): readonly Clue[] {
+export function listClues(
+  { errors, dependencies, isCrashLooping }: Comparison,
+  symptoms: readonly string[],
+): readonly Clue[] {
   const hasFatal = errors.some(({ isFatal }) => isFatal);
   const build = (text: string, label: string, isDecisive: boolean): Clue => ({
     text,
@@ -32,7 +35,13 @@ export function listClues({ errors, dependencies }: Comparison, symptoms: readon
     paths: listNamedPaths(text, dependencies.workingDirectory),
   });
   const clues = [
-    ...errors.map(({ text, isFatal }) => build(text, isFatal ? 'the fatal error' : 'an error', isFatal || !hasFatal)),
+    ...errors.map(({ source, text, isFatal }) =>
+      build(
+        source === 'exit status' && isCrashLooping ? `${text}, repeatedly` : text,
+        isFatal ? 'the fatal error' : 'an error',
+        isFatal || !hasFatal,
+      ),
+    ),
     ...symptoms.map((text) => build(text, 'the symptom', !hasFatal)),
   ];
   return clues.toSorted((a, b) => Number(b.isDecisive) - Number(a.isDecisive));

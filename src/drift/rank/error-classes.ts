@@ -66,8 +66,9 @@ const ERROR_CLASSES: readonly ErrorClass[] = [
     settings: /nofile|file-max|nr_open|open.files/i,
   },
   {
+    // With cgroup v1, systemd reports an out-of-memory kill like any other.
     name: 'a lack of memory',
-    pattern: /\boom|out of memory|cannot allocate|allocation.{0,30}fail|bad_alloc|\bENOMEM|SIGKILL|\/KILL\b/i,
+    pattern: /\boom|out of memory|cannot allocate|allocation.{0,30}fail|bad_alloc|\bENOMEM|SIGKILL.*repeatedly/i,
     kinds: [],
     settings: /memory|^(limit)?(as|data)$|overcommit|max_map_count/i,
   },

@@ -1,4 +1,4 @@
-import type { Comparison, Dependencies, Difference } from '../../domain/drift/comparison.js';
+import { type Comparison, type Dependencies, type Difference, REPLACED_DATA } from '../../domain/drift/comparison.js';
 import { isWithin } from '../../policy/classifiers/paths.js';
 import { type Clue, findStrongest, POINTS, type Signal } from './clues.js';
 
@@ -37,7 +37,8 @@ const OWNER_BITS = 0o700;
 
 /** Returns the points for how likely the change is to stop the node from using the path. */
 function measureHarm({ kind, name, healthy, current }: Difference, { user, dataDirs }: Dependencies): number {
-  if (current === null && dataDirs.some((directory) => isWithin(name, directory))) return POINTS.named;
+  const isLost = current === null || current === REPLACED_DATA;
+  if (isLost && dataDirs.some((directory) => isWithin(name, directory))) return POINTS.named;
   if (healthy === null || current === null) return POINTS.related;
   if (kind === 'mode') {
     const lost = Number.parseInt(healthy, 8) & ~Number.parseInt(current, 8);

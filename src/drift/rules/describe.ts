@@ -1,4 +1,4 @@
-import type { Difference } from '../../domain/drift/comparison.js';
+import { type Difference, REPLACED_DATA } from '../../domain/drift/comparison.js';
 import { quoteError, shortenLine } from '../../domain/drift/recorded.js';
 import type { RankedDifference } from '../rank/rank.js';
 import type { Suspect } from './explain.js';
@@ -9,6 +9,7 @@ const MAX_REASONS = 2;
 /** Returns the cause class for a difference, such as `owner-changed` or `route-added`. */
 export function getCauseClass({ kind, healthy, current }: Difference): string {
   if (kind === 'listener' || kind === 'lock') return `${kind === 'lock' ? 'lock' : 'port'}-taken`;
+  if (current === REPLACED_DATA) return 'data-missing';
   const noun = kind === 'entry' ? 'file' : kind;
   return `${noun}-${healthy === null ? 'added' : current === null ? 'missing' : 'changed'}`;
 }
@@ -21,6 +22,7 @@ export function describeSuspect([first, ...others]: Suspect): string {
 function describeDifference({ difference, lines }: RankedDifference): string {
   const { kind, name, healthy, current, movedTo, basis } = difference;
   if (kind === 'listener' || kind === 'lock') return `${name} is held by ${current}`;
+  if (current === REPLACED_DATA) return `the data of the last healthy run is missing: ${name} was emptied or replaced`;
   const subject =
     kind === 'file' || kind === 'entry'
       ? name

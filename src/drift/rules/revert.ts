@@ -25,7 +25,7 @@ export function planRevert(suspect: Suspect, comparison: Comparison): Revert {
 
 /**
  * Drops what restoring an enclosing path or a file's entry also restores. Additions are removed first, because they may
- * be in the way.
+ * be in the way, and a directory is restored before its content.
  */
 function orderMembers(suspect: Suspect): readonly RankedDifference[] {
   const covers = (outer: Difference, inner: Difference) =>
@@ -35,7 +35,11 @@ function orderMembers(suspect: Suspect): readonly RankedDifference[] {
       : inner.name.startsWith('/') && isWithin(inner.name, outer.name) && restoresDescendants(outer, inner);
   return suspect
     .filter(({ difference }) => !suspect.some((other) => covers(other.difference, difference)))
-    .toSorted((a, b) => Number(b.difference.healthy === null) - Number(a.difference.healthy === null));
+    .toSorted(
+      (a, b) =>
+        Number(b.difference.healthy === null) - Number(a.difference.healthy === null) ||
+        a.difference.name.length - b.difference.name.length,
+    );
 }
 
 /** Of the facts about one missing path, the file's has its content and is the most useful. */

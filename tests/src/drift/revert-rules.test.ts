@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import type { Comparison } from '../../../src/domain/drift/comparison.js';
+import { type Comparison, REPLACED_DATA } from '../../../src/domain/drift/comparison.js';
 import { evidenceId } from '../../../src/domain/ids.js';
 import { buildDifferenceCandidate } from '../../../src/drift/rules/candidates.js';
 import { added, CONFIG, comparisonWith, DROP_IN, differs, edited, fatal, minutesAgo } from './comparisons.js';
@@ -95,6 +95,15 @@ describe('changing nothing', () => {
     expect(diagnose({ ...comparison, differences })).toBeNull();
   });
 
+  it('blames a new memory limit for repeated kills, but not for one', () => {
+    const killed = {
+      errors: [{ ...fatal('killed by signal SIGKILL, result signal'), source: 'exit status' }],
+      differences: [differs('unit', 'MemoryMax', ['infinity', '1000'])],
+    };
+    expect(diagnose(killed)).toBeNull();
+    expect(diagnose({ ...killed, isCrashLooping: true })).toMatchObject({ cause: 'unit-changed' });
+  });
+
   it('does not blame a file that the running process has not read yet', () => {
     const errors = [{ ...fatal('cache-capacity exceeded'), isFatal: false }];
     expect(diagnose({ ...RUNNING, errors, differences: [edited(CONFIG, [], ['cache-capacity = 1'])] })).toBeNull();
@@ -102,10 +111,14 @@ describe('changing nothing', () => {
 
   it.each([
     ['file-added', differs('entry', '/data/app/unsafe', [null, 'file'])],
+    ['data-missing', differs('entry', '/data/app', ['directory', REPLACED_DATA])],
     ['file-missing', differs('entry', '/data/app/db', ['directory', null])],
   ])('names %s in the data directory, and leaves it to a person', (cause, difference) => {
     expect(
-      diagnose({ errors: [fatal('refusing to start: /data/app/unsafe exists')], differences: [difference] }),
+      diagnose({
+        errors: [fatal(cause === 'file-added' ? 'refusing to start: /data/app/unsafe exists' : 'unknown member')],
+        differences: [difference],
+      }),
     ).toMatchObject({
       cause,
       changes: undefined,
