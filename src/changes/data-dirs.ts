@@ -14,10 +14,10 @@ export async function findDataDirs(
   signal?: AbortSignal,
 ): Promise<Pick<ChangeSite, 'dataDirs' | 'hasUnknownData'>> {
   const lists = await Promise.all(
-    placements.map(async ({ node, host }) => {
+    placements.map(async ({ node, host, dataDirs }) => {
       if (host.control?.dataDirs) return host.control.dataDirs;
       const { status, body } = await observer.http(buildDiffCall(node), signal);
-      return status === 200 ? (JSON.parse(body) as Comparison).dependencies.dataDirs : [];
+      return [...dataDirs, ...(status === 200 ? (JSON.parse(body) as Comparison).dependencies.dataDirs : [])];
     }),
   );
   return { dataDirs: [...new Set(lists.flat())].sort(), hasUnknownData: lists.some((list) => list.length === 0) };

@@ -8,6 +8,8 @@ export interface Placement {
   readonly host: Host;
   /** The node's unit, container or lab process. Omitted if it is not known. */
   readonly unit?: string;
+  /** The data directories that the subject declares for the node. */
+  readonly dataDirs: readonly string[];
 }
 
 /** Lists the nodes whose hosts Medic can access. A lab runs every node on its one host, under the node's name. */
@@ -19,9 +21,11 @@ export function listPlacements(
   const nodes =
     subject.nodes?.(state) ??
     subject.quorum(state).members.map(({ id }) => ({ name: id, parameters: subject.getParameters?.(state, id) ?? {} }));
+  const declared = new Map(subject.describeNodes?.(state).map(({ name, dataDirs }) => [name, dataDirs]));
   return nodes.flatMap(({ name: node, parameters }) => {
-    if (lab) return [{ node, host: lab, unit: node }];
+    const dataDirs = declared.get(node) ?? [];
+    if (lab) return [{ node, host: lab, unit: node, dataDirs }];
     const host = hosts.get(parameters.host ?? '');
-    return host ? [{ node, host, unit: parameters.unit }] : [];
+    return host ? [{ node, host, unit: parameters.unit, dataDirs }] : [];
   });
 }

@@ -1,4 +1,5 @@
 import type { StepDraft } from '../approval/proposal.js';
+import { describeChange } from '../changes/describe.js';
 import { formatCause } from '../diagnosis/cause.js';
 import type { NextStep } from '../diagnosis/next-step.js';
 import { describeCall } from '../diagnosis/query.js';
@@ -33,6 +34,7 @@ export function getStepKey(step: NextStep): StepKey {
 
 function describeDraftStep(step: StepDraft): string {
   if (step.kind === 'call') return describeCall(step.call);
+  if (step.kind === 'change') return `${step.target}: ${describeChange(step.change, step.target)}`;
   return `${step.kind === 'action' ? step.action : step.kind} ${step.target}`;
 }
 
