@@ -28,6 +28,9 @@ export interface NodeInCluster {
 
 export type FactResult = { readonly answer: 'same' | 'differs' } | { readonly failure: string };
 
+/** The kinds of fact that can be read without inspecting the node's process and files. */
+const NETWORK_PART = /^(route|routing-rule|address|neighbour|qdisc|iptables|nftables|interface|sysctl|clock|setting)$/;
+
 const MAX_PEERS = 3;
 const MAX_PEER_ADDRESSES = 200;
 /** How long a peer's snapshot that was taken for a comparison is reused. */
@@ -113,7 +116,8 @@ export class NodeComparer {
     // Without a baseline, the peers show what a process that is down depends on.
     const [model] = baseline ? [baseline] : translatePeers([...(await finding).values()], describeIdentity(node));
     const known = listKnownDependencies(model, { isOwn: baseline !== null, fact });
-    const options = { known, readsErrors: !fact, readsSettings: !fact || fact.kind === 'setting', signal };
+    const part = fact && (NETWORK_PART.test(fact.kind) ? ('network' as const) : ('node' as const));
+    const options = { known, part, readsErrors: !fact, readsSettings: !fact || fact.kind === 'setting', signal };
     const [collection, peers] = await Promise.all([collect(node, options, this.#deps), finding]);
     const { snapshot: current, records, report, clock } = collection;
     const isHealthy = target.isHealthy(node);

@@ -23,6 +23,8 @@ export interface KnownDependencies {
 export interface ScriptOptions {
   readonly known?: KnownDependencies;
   readonly readsErrors: boolean;
+  /** Reads only the host's network and sysctls, or only the rest. If omitted, both are read. */
+  readonly part?: 'network' | 'node';
 }
 
 export const SCRIPT_TIMEOUT_SECONDS = 8;
@@ -47,7 +49,7 @@ fi
 eval "$script"`;
 }
 
-function buildVariables(node: NodeDescription, { known, readsErrors }: ScriptOptions): string {
+function buildVariables(node: NodeDescription, { known, readsErrors, part }: ScriptOptions): string {
   const { runner } = node;
   const paths = takeWithin([...(known?.paths.keys() ?? [])], MAX_LIST_BYTES.paths);
   const join = (...lists: readonly (readonly string[] | undefined)[]) =>
@@ -59,6 +61,7 @@ function buildVariables(node: NodeDescription, { known, readsErrors }: ScriptOpt
     engine: runner.kind === 'container' ? [runner.engine] : [],
     scope: runner.kind === 'lab' ? runner.directory : '',
     use_sudo: node.sudo ? '1' : '',
+    part: part ?? '',
     reads_errors: readsErrors ? '1' : '',
     port: parseAddress(node.addresses[0] ?? '').port,
     known_user: known?.user?.split(':')[0] ?? '',
@@ -101,15 +104,20 @@ capture() {
 }
 ${DISCOVERY_FUNCTIONS}${PROCESS_FUNCTIONS}${FILE_FUNCTIONS}${HOST_FUNCTIONS}
 main() {
-  local file at
   emit out clock "$(date '+%s.%N %z') $(< /proc/uptime)"
   export TZ=UTC
   emit out uid $EUID
   if [ -z "$scope" ]; then
     emit out hostname "$HOSTNAME"
-    read_listeners; read_network; read_sysctls
-    capture mount cat /proc/mounts
+    [ "$part" = node ] || { read_network; read_sysctls; }
+    [ "$part" = network ] || { read_listeners; capture mount cat /proc/mounts; }
   fi
+  [ "$part" = network ] || read_node
+  emit out end ''
+}
+
+read_node() {
+  local file at
   for file in "\${known_data_dirs[@]}"; do add_data_dir "$file"; done
   for file in "\${known_logs[@]}"; do add_log "$file"; done
   for file in "\${known_start_files[@]}"; do add_start_file "$file"; done
@@ -122,7 +130,7 @@ main() {
     [[ \${file##*/} =~ $churning ]] || if [[ $file == *.log ]]; then consider "$file"; else add_role named "$file"; fi
   done
   cwd=\${cwd:-$script_cwd}
-  add_role named "$cwd" && emit out cwd "$cwd"
+  add_path "$cwd" && emit out cwd "$path"
   [ -z "$reads_errors" ] || read_logs
   if [ -z "$scope" ]; then
     for file in ${HOST_FILES.join(' ')}; do add_path $file; read_file $file unscanned; done
@@ -131,5 +139,4 @@ main() {
   for file in "\${known_paths[@]}"; do add_path "$file"; done
   list_directories; find_outliers; read_metadata; find_moved
   [ -z "$too_many" ] || emit skip 'some paths' 'the node has too many dependencies'
-  emit out end ''
 }`;

@@ -58,11 +58,11 @@ find_outliers() {
     [ -d "$directory" ] && [ -r "$directory" ] || continue
     count=0
     while IFS= read -r -d '' file; do
-      [ "$file" != late ] || { emit skip "owners and modes in $directory" 'the directory is too large'; break; }
+      [[ $file != *late ]] || [ -e "$file" ] || { emit skip "owners and modes in $directory" 'the directory is too large'; break; }
       [ $((count += 1)) -le ${MAX_OUTLIERS} ] || break
       emit outlier "$file" ''; outliers+=("$file")
     done < <(timeout 1 find -H "$directory" -mindepth 1 -maxdepth 4 -xdev ! -type l \
-      \( "\${owner[@]}" -type f ! -perm -600 -o -type d ! -perm -700 \) -print0; [ $? != 124 ] || printf '\0late\0')
+      \( "\${owner[@]}" -type f ! -perm -600 -o -type d ! -perm -700 \) -print0; [ $? != 124 ] || printf 'late\0')
     while IFS= read -r file; do emit outlier "\${file#* }" ''; outliers+=("\${file#* }")
     done < <(timeout 1 find -H "$directory" -mindepth 1 -maxdepth 4 -xdev \( -type f -o -type d \) ! -path $'*\n*' |
       head -n 2000 | timeout 1 xargs -r -d '\n' lsattr -d | grep -aE '^[^ ]*[ia][^ ]* /' | head -n 20)
@@ -98,7 +98,9 @@ find_moved() {
     [ -n "\${known_inodes[at]}" ] && [ ! -e "$file" ] && [ -d "$near/" ] && [ $((count += 1)) -le 4 ] || continue
     for near in "$near" "\${near%/*}" /tmp /var/tmp; do
       [[ $near/ == "$scope"/* ]] || continue
-      IFS= read -r -d '' found < <(timeout 0.3 find -H "$near/" -maxdepth 2 -xdev -inum "\${known_inodes[at]}" -print0 -quit) || continue
+      IFS= read -r -d '' found < <(timeout 1 find -H "$near/" -maxdepth 2 -xdev -inum "\${known_inodes[at]}" -print0 -quit
+        [ $? != 124 ] || printf 'late\0') || continue
+      [ "$found" != late ] || { emit skip "whether $file was moved" 'the search took too long'; break; }
       emit moved "$file" "$found"
       stat --printf "moved-stat\\0%n\\0$stat_format\\0" -- "$found"
       break
@@ -121,6 +123,7 @@ find_locks() {
     locks+=("$holder $inode"); tests+=(-o -inum "\${inode##*:}")
   done < <(head -n 200 /proc/locks)
   while IFS=' ' read -r -d '' device inode file; do
+    [ "$device" != late ] || { emit skip 'file locks' 'the search took too long'; return; }
     printf -v device '%02x:%02x' $((device >> 8 & 4095)) $((device & 255 | device >> 12 & 1048320))
     for lock in "\${locks[@]}"; do
       holder=\${lock% *}
@@ -129,7 +132,8 @@ find_locks() {
       [ "\${lock#* }" = $device:$inode ] || [ -n "$(timeout 1 find -L /proc/$holder/fd -maxdepth 1 -samefile "$file" -print -quit)" ] || continue
       emit lock "$file" "$holder"; describe_holder "$holder"
     done
-  done < <(timeout 1 find -H "\${data_dirs[@]}" -maxdepth 3 -xdev \( -false "\${tests[@]}" \) -printf '%D %i %p\0')
+  done < <(timeout 1 find -H "\${data_dirs[@]}" -maxdepth 3 -xdev \( -false "\${tests[@]}" \) -printf '%D %i %p\0'
+    [ $? != 124 ] || printf 'late\0')
   for file in "\${data_dirs[@]}"; do [ -r "$file" ] || [ $EUID = 0 ] || return; done
   emit out locks ''
 }

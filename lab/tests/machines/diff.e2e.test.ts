@@ -1,0 +1,204 @@
+import { mkdtempSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, it } from '@jest/globals';
+import { openHosts } from '../../../app/config/hosts.js';
+import { getDifferenceKey } from '../../../src/domain/drift/comparison.js';
+import type { NodeDescription } from '../../../src/subject/capabilities/node-descriptions.js';
+import { type ComparedNodes, openComparedNodes } from '../../../tests/support/compared-nodes.js';
+import { getSharingSshConfigPath } from '../../machines/access.js';
+import { runInMachine } from '../../machines/machine-exec.js';
+import { startMachines } from '../../machines/machines.js';
+import { removeTree } from '../../machines/mounts.js';
+import { planNetwork } from '../../machines/network.js';
+import { describeMachines, START_TIMEOUT_MS } from './describe-machines.js';
+
+const SERVER = `#!/usr/bin/python3
+import fcntl, socket, sys, time, tomllib
+config = tomllib.load(open(sys.argv[2], 'rb'))
+lock = open(config['data-dir'] + '/db/LOCK', 'w')
+fcntl.lockf(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
+server = socket.create_server(('0.0.0.0', config['port']))
+time.sleep(3600)
+`;
+
+const listFiles = (port: number) => [
+  { path: `/deploy/app-${port}/bin/server`, text: SERVER, mode: 0o755 },
+  { path: `/deploy/app-${port}/conf/app.toml`, text: `port = ${port}\ndata-dir = "/data/app-${port}"\nworkers = 4\n` },
+  {
+    path: `/deploy/app-${port}/scripts/run.sh`,
+    text: `#!/bin/bash\ncd "/deploy/app-${port}" || exit 1\nexec bin/server --config conf/app.toml 2>> "/deploy/app-${port}/log/stderr.log"\n`,
+    mode: 0o755,
+  },
+  {
+    path: `/etc/systemd/system/app-${port}.service`,
+    text: `[Service]\nUser=tidb\nLimitNOFILE=4096\nExecStart=/deploy/app-${port}/scripts/run.sh\n`,
+  },
+];
+
+const PORTS = [7001, 7002, 7003];
+const WAIT_UNTIL_UP = 'until ss -ltn | grep -q :7001; do sleep 0.1; done';
+const RESTART = `systemctl daemon-reload; systemctl reset-failed; systemctl restart app-7001; ${WAIT_UNTIL_UP}`;
+const RESTART_AND_FAIL = 'systemctl restart app-7001 || :; until systemctl -q is-failed app-7001; do sleep 0.1; done';
+
+describeMachines('comparing a node on a real machine', () => {
+  let dir: string;
+  let stop: (() => Promise<void>) | undefined;
+  let withSudo: ComparedNodes;
+  let withoutSudo: ComparedNodes;
+  let withoutSnapshots: ComparedNodes;
+  const run = (script: string) => runInMachine(dir, 'm1', ['bash', '-ec', `cd /; ${script}`]);
+
+  beforeAll(async () => {
+    dir = mkdtempSync(join(tmpdir(), 'medic-diff-'));
+    const network = planNetwork(dir);
+    const address = `${network.prefix}.11`;
+    const machine = { name: 'm1', address, files: PORTS.flatMap(listFiles) };
+    stop = await startMachines({ dir, network, machines: [machine], onProgress: () => {} });
+    await run(`for port in ${PORTS.join(' ')}; do
+      mkdir -p /data/app-$port/db /deploy/app-$port/log; touch /data/app-$port/db/0000{1,2}.sst
+      chown -R tidb: /data/app-$port /deploy/app-$port; chmod 700 /data/app-$port
+      systemctl start app-$port; until ss -ltn | grep -q :$port; do sleep 0.1; done
+    done`);
+    const ssh = { config: getSharingSshConfigPath(dir) };
+    const hosts = openHosts([{ name: 'm1', address, transport: 'ssh', ssh, services: [], sudo: true }], process.env);
+    const describe = (sudo: boolean) =>
+      PORTS.map(
+        (port): NodeDescription => ({
+          name: `n${port}`,
+          role: 'app',
+          host: 'm1',
+          sudo,
+          isUp: true,
+          runner: { kind: 'systemd', name: `app-${port}`, isUserUnit: false },
+          addresses: [`${address}:${port}`],
+        }),
+      );
+    withSudo = openComparedNodes({ dir: join(dir, 'root'), hosts, nodes: describe(true) });
+    withoutSudo = openComparedNodes({ dir: join(dir, 'user'), hosts, nodes: describe(false).slice(0, 1) });
+    withoutSnapshots = openComparedNodes({ dir: join(dir, 'first-day'), hosts, nodes: describe(true) });
+    await Promise.all([withSudo.takeSnapshots(), withoutSudo.takeSnapshots()]);
+  }, START_TIMEOUT_MS);
+
+  afterAll(async () => {
+    await Promise.all([withSudo, withoutSudo, withoutSnapshots].map((nodes) => nodes?.close()));
+    await stop?.();
+    await removeTree(dir);
+  }, 120_000);
+
+  const compareAll = (options: { readonly isUp: boolean }) =>
+    Promise.all([
+      withSudo.compare('n7001', options),
+      withoutSudo.compare('n7001', options),
+      withoutSnapshots.compare('n7001', options),
+    ]);
+
+  it('finds nothing after a restart, and says what it cannot read without sudo', async () => {
+    await run(RESTART);
+
+    const [root, user, firstDay] = await compareAll({ isUp: true });
+
+    for (const comparison of [root, user, firstDay])
+      expect(comparison).toMatchObject({ process: 'running', differences: [], errors: [] });
+    expect(root.notChecked).toEqual([]);
+    expect(firstDay).toMatchObject({ snapshotAt: null, peers: ['n7002', 'n7003'] });
+    expect(user.notChecked.map(({ what }) => what)).toEqual(
+      expect.arrayContaining(['iptables', 'open files', 'contents of /data/app-7001']),
+    );
+    for (const { dependencies } of [root, user])
+      expect(dependencies).toMatchObject({
+        user: 'tidb:tidb',
+        workingDirectory: '/deploy/app-7001',
+        dataDirs: ['/data/app-7001'],
+        startFiles: expect.arrayContaining(['/deploy/app-7001/bin/server', '/deploy/app-7001/conf/app.toml']),
+      });
+  }, 60_000);
+
+  it('reports changes to the host in the format of a typed change', async () => {
+    await run(`ip route add blackhole 192.0.2.7 table 7; ip rule add pref 100 to 192.0.2.7 lookup 7
+      ip address add 192.0.2.1/32 dev host0; ip neigh add 192.0.2.9 lladdr 02:00:00:00:00:01 dev host0 nud permanent
+      ip link set lo mtu 1400; tc qdisc add dev lo root tbf rate 1Mbit burst 32Kb latency 50ms
+      iptables -A INPUT -p tcp --dport 7001 -j DROP
+      nft 'add table inet guard; add chain inet guard in { type filter hook input priority 0; }; add rule inet guard in tcp dport 7001 counter drop'
+      sysctl -qw net.core.somaxconn=5; setpriv --reuid=tidb --regid=tidb --clear-groups prlimit --pid $(systemctl show --value -p MainPID app-7001) --nofile=64:64
+      mount -t tmpfs -o size=64k,uid=tidb,gid=tidb,mode=755 none /deploy/app-7001/log; cat /dev/zero > /deploy/app-7001/log/1000 || :`);
+
+    const [root, user] = await Promise.all(
+      [withSudo, withoutSudo].map((nodes) => nodes.compare('n7001', { isUp: false })),
+    );
+    const answer = await withSudo.checkFact('n7001', { kind: 'sysctl', name: 'net.core.somaxconn' });
+    await run(`ip route flush table 7; ip rule del pref 100; ip address del 192.0.2.1/32 dev host0; ip neigh del 192.0.2.9 dev host0
+      ip link set lo mtu 65536; tc qdisc del dev lo root; iptables -F; nft delete table inet guard
+      sysctl -qw net.core.somaxconn=4096; umount /deploy/app-7001/log; ${RESTART}`);
+
+    const readableByAll = [
+      'address 192.0.2.1/32 dev host0',
+      'interface lo mtu',
+      'limit nofile',
+      'mount /deploy/app-7001/log',
+      'neighbour 192.0.2.9 dev host0 lladdr 02:00:00:00:00:01',
+      'qdisc dev lo root tbf rate 1Mbit burst 32Kb lat 50ms',
+      'route blackhole 192.0.2.7 table 7',
+      'routing-rule 100: from all to 192.0.2.7 lookup 7',
+      'space /deploy/app-7001/log',
+      'sysctl net.core.somaxconn',
+    ];
+    const firewall = [
+      'iptables -t filter -A INPUT -p tcp -m tcp --dport 7001 -j DROP',
+      'nftables inet guard in tcp dport 7001 counter drop',
+    ];
+    expect(root?.differences.map(getDifferenceKey).sort()).toEqual([...readableByAll, ...firewall].sort());
+    expect(user?.differences.map(getDifferenceKey).sort()).toEqual(readableByAll);
+    expect(answer).toBe('differs');
+    expect(await withSudo.checkFact('n7001', { kind: 'sysctl', name: 'net.core.somaxconn' })).toBe('same');
+  }, 60_000);
+
+  it('finds the owner of a data directory and the error on stderr, also from peers alone', async () => {
+    await run(`chown -R root: /data/app-7001; ${RESTART_AND_FAIL}`);
+
+    const [root, user, firstDay] = await compareAll({ isUp: false });
+    await run(`chown -R tidb: /data/app-7001; ${RESTART}`);
+
+    const owner = { kind: 'owner', name: '/data/app-7001', healthy: 'tidb:tidb', current: 'root:root' };
+    expect(root.differences).toMatchObject([{ ...owner, basis: 'snapshot', descendants: 4 }]);
+    expect(user.differences).toMatchObject([{ ...owner, basis: 'snapshot' }]);
+    expect(firstDay.differences).toMatchObject([{ ...owner, basis: 'peers', descendants: 4 }]);
+    for (const { process, errors } of [root, user, firstDay]) {
+      expect(process).toBe('failing');
+      expect(errors).toContainEqual({
+        source: '/deploy/app-7001/log/stderr.log',
+        text: expect.stringContaining("Permission denied: '/data/app-7001/db/LOCK'"),
+        isFatal: true,
+      });
+    }
+  }, 60_000);
+
+  it('names the unit that holds the port and the lock', async () => {
+    await run(`systemctl stop app-7001
+      systemd-run -q -u other /deploy/app-7001/bin/server --config /deploy/app-7001/conf/app.toml; ${WAIT_UNTIL_UP}; ${RESTART_AND_FAIL}`);
+
+    const { differences } = await withSudo.compare('n7001', { isUp: false });
+    await run(`systemctl stop other; ${RESTART}`);
+
+    const holders = { healthy: 'unit app-7001', current: 'unit other' };
+    expect([...differences].sort((a, b) => a.kind.localeCompare(b.kind))).toMatchObject([
+      { kind: 'listener', name: 'tcp/7001', ...holders },
+      { kind: 'lock', name: '/data/app-7001/db/LOCK', ...holders },
+    ]);
+  }, 60_000);
+
+  it("explains systemd's exit status, and finds a new drop-in and a moved file", async () => {
+    const dropIn = '/etc/systemd/system/app-7001.service.d/100-user.conf';
+    await run(`mkdir /etc/systemd/system/app-7001.service.d; printf '[Service]\\nUser=gone\\n' > ${dropIn}
+      mv /deploy/app-7001/conf/app.toml /deploy/app-7001/app.20261; systemctl daemon-reload; ${RESTART_AND_FAIL}`);
+
+    const { differences, errors } = await withoutSudo.compare('n7001', { isUp: false });
+
+    expect([...differences].sort((a, b) => a.name.localeCompare(b.name))).toMatchObject([
+      { kind: 'file', name: '/deploy/app-7001/conf/app.toml', current: null, movedTo: '/deploy/app-7001/app.20261' },
+      { kind: 'file', name: dropIn, healthy: null, hunks: [{ current: ['[Service]', 'User=gone'] }] },
+      { kind: 'unit', name: 'User', healthy: 'tidb', current: 'gone' },
+    ]);
+    expect(errors).toContainEqual({ source: 'exit status', text: expect.stringContaining('217/USER'), isFatal: true });
+  }, 60_000);
+});

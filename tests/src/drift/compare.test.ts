@@ -1,0 +1,242 @@
+import { describe, expect, it } from '@jest/globals';
+import fc from 'fast-check';
+import { type Comparison, type Difference, getDifferenceKey } from '../../../src/domain/drift/comparison.js';
+import { redact } from '../../../src/domain/text/redact.js';
+import { compareFact, listDifferences } from '../../../src/drift/compare/compare.js';
+import { buildHunks } from '../../../src/drift/compare/hunks.js';
+import { translatePeers } from '../../../src/drift/compare/peers.js';
+import { limitComparison, serializeComparison } from '../../../src/drift/compare/serialize.js';
+import type { Snapshot } from '../../../src/drift/snapshot/snapshot.js';
+import { buildBaseline, buildContext, buildSnapshot } from './snapshots.js';
+
+const withConfig = (text: string) => buildSnapshot({ files: { '/etc/app.conf': text } });
+const withFacts = (facts: Snapshot['facts'], parts: Partial<Snapshot> = {}) => buildSnapshot({ facts, ...parts });
+const compare = (...args: Parameters<typeof buildContext>) => listDifferences(buildContext(...args));
+const buildInode = (bornAtMs: number, changedAtMs = bornAtMs) =>
+  ({ type: 'directory', number: '7', sizeBytes: 0, bornAtMs, modifiedAtMs: bornAtMs, changedAtMs }) as const;
+
+describe('a node and its own snapshots', () => {
+  it('never turns an unknown fact into a difference', () => {
+    const healthy = withFacts({ 'iptables -t filter -A INPUT -j ACCEPT': 'present', 'mode /a': '0644' });
+    const context = buildContext({ current: withFacts({ 'mode /b': '0600' }), baseline: buildBaseline(healthy) });
+
+    expect(listDifferences(context)).toEqual([]);
+    expect(compareFact({ kind: 'mode', name: '/a' }, context)).toBe('unread');
+    expect(compareFact({ kind: 'mode', name: '/b' }, context)).toBe('no-reference');
+  });
+
+  it('compares a start file with the version that the process started with', () => {
+    const edited = withConfig('workers 0');
+
+    const [difference] = compare({ current: edited, baseline: buildBaseline(withConfig('workers 4'), edited) });
+
+    expect(difference?.hunks).toEqual([
+      { line: 1, healthy: ['workers 4'], current: ['workers 0'], revert: { old: 'workers 0', new: 'workers 4' } },
+    ]);
+    expect(difference?.wasHealthyWith).toBeUndefined();
+  });
+
+  it('marks a live change that the node was healthy with, and reverts others to the latest value', () => {
+    const baseline = buildBaseline(
+      withFacts({ 'sysctl a': '1', 'sysctl b': '1' }),
+      withFacts({ 'sysctl a': '2', 'sysctl b': '2' }),
+    );
+
+    expect(compare({ current: withFacts({ 'sysctl a': '2', 'sysctl b': '3' }), baseline })).toEqual([
+      { kind: 'sysctl', name: 'a', healthy: '1', current: '2', basis: 'snapshot', wasHealthyWith: true },
+      { kind: 'sysctl', name: 'b', healthy: '2', current: '3', basis: 'snapshot' },
+    ]);
+  });
+
+  it('ignores what disappears with the process, and limits that the kernel derives from memory', () => {
+    const healthy = withFacts({
+      'listener tcp/80': 'unit app',
+      'entry /run/app': 'directory',
+      'entry /data/app.pid': 'file',
+      'sysctl kernel.threads-max': '63012',
+    });
+    const current = withFacts({
+      'listener tcp/80': null,
+      'entry /run/app': null,
+      'entry /data/app.pid': null,
+      'sysctl kernel.threads-max': '63020',
+    });
+
+    expect(compare({ current, baseline: buildBaseline(healthy), isFailing: true, runtimeDirs: ['/run/app'] })).toEqual(
+      [],
+    );
+  });
+
+  it('does not take a reused inode number for a move', () => {
+    const baseline = buildBaseline(
+      withFacts({ 'entry /data': 'directory' }, { inodes: { '/data': buildInode(1_000) } }),
+    );
+    const findMove = (bornAtMs: number) =>
+      compare({
+        current: withFacts({ 'entry /data': null }),
+        baseline,
+        moves: new Map([['/data', { path: '/old', inode: buildInode(bornAtMs) }]]),
+      })[0]?.movedTo;
+
+    expect([findMove(1_000), findMove(9_000)]).toEqual(['/old', undefined]);
+  });
+
+  it.each([
+    'requirepass SECRET',
+    'sentinel auth-pass main SECRET',
+    'user app on >SECRET ~* +@all',
+    'DB_PASS=SECRET',
+    'Environment="API_TOKEN=SECRET"',
+    '  password: "SECRET"',
+    'url = "postgres://app:SECRET@db/app"',
+  ])('notices a change to `%s` without keeping or reverting it', (line) => {
+    const [before, after] = ['correct-horse', 'battery-staple'].map((secret) =>
+      withConfig(line.replace('SECRET', secret)),
+    );
+
+    const differences = compare({ current: after as Snapshot, baseline: buildBaseline(before as Snapshot) });
+
+    expect(differences[0]?.hunks).toEqual([{ line: 1, healthy: [expect.any(String)], current: [expect.any(String)] }]);
+    expect(JSON.stringify([before, after, differences])).not.toMatch(/horse|staple/);
+  });
+
+  it.each([
+    'key-path = "/tls/a.pem"',
+    'proxy_pass backend;',
+    'ssl_certificate_key /tls/a.key;',
+    'password_encryption = md5',
+  ])('keeps `%s`, which is not a secret', (line) => expect(withConfig(line).lines['/etc/app.conf']).toEqual([line]));
+});
+
+describe('a node and its peers', () => {
+  const buildNode = (number: number, extra = '', parts: Partial<Snapshot> = {}) =>
+    buildSnapshot({
+      identity: { name: `kv-${number}`, address: `10.0.0.${number}` },
+      files: {
+        [`/deploy/kv-${number}/run.sh`]: `--addr 10.0.0.${number}\n--members 10.0.0.1,10.0.0.2,10.0.0.3\n--id ${number * 7919}\n--log on\n${extra}`,
+      },
+      facts: { [`address 10.0.0.${number}/24 dev eth0`]: 'present' },
+      completeKinds: ['address'],
+      ...parts,
+    });
+  const compareWithPeers = (current: Snapshot, peers = [buildNode(2), buildNode(3)].map((one) => buildBaseline(one))) =>
+    compare({ current, peers: translatePeers(peers, current.identity, current) });
+
+  it("ignores each node's own name, address and ID", () => {
+    expect(compareWithPeers(buildNode(1))).toEqual([]);
+  });
+
+  it('reports a line that no peer has', () => {
+    expect(compareWithPeers(buildNode(1, '--bad\n'))).toMatchObject([
+      { name: '/deploy/kv-1/run.sh', basis: 'peers', hunks: [{ line: 5, revert: { old: '--bad', new: '' } }] },
+    ]);
+  });
+
+  it("restores the node's own address when it has a peer's", () => {
+    const text = '--addr 10.0.0.2\n--members 10.0.0.1,10.0.0.2,10.0.0.3\n--id 1\n--log on\n';
+    const copied = buildSnapshot({ identity: buildNode(1).identity, files: { '/deploy/kv-1/run.sh': text } });
+
+    expect(compareWithPeers(copied)[0]?.hunks).toMatchObject([{ revert: { new: '--addr 10.0.0.1' } }]);
+  });
+
+  it('drops a change that the peers restarted with, but not one that they only received', () => {
+    const [before, after] = [withConfig('workers 4'), withConfig('workers 0')];
+    const count = (peer: ReturnType<typeof buildBaseline>) =>
+      compare({ current: after, baseline: buildBaseline(before), peers: [peer] }).length;
+
+    expect([count(buildBaseline(after)), count(buildBaseline(before, after))]).toEqual([0, 1]);
+  });
+
+  it('does not trust a first snapshot of a file that was edited after the process started', () => {
+    const edited = { ...withConfig('workers 0'), inodes: { '/etc/app.conf': buildInode(0, 2_000_000) } };
+
+    const [difference] = compare({
+      current: edited,
+      baseline: buildBaseline(edited),
+      peers: [buildBaseline(withConfig('workers 4'))],
+    });
+
+    expect(difference).toMatchObject({ basis: 'peers', hunks: [{ healthy: ['workers 4'] }] });
+    expect(difference?.wasHealthyWith).toBeUndefined();
+  });
+
+  it('shows a long-standing difference from the peers only once the node fails', () => {
+    const current = withFacts({ 'sysctl a': '1' });
+    const parts = { current, baseline: buildBaseline(current), peers: [buildBaseline(withFacts({ 'sysctl a': '2' }))] };
+
+    expect(compare({ ...parts, isHealthy: true })).toEqual([]);
+    expect(compare(parts)).toMatchObject([{ basis: 'peers', wasHealthyWith: true }]);
+  });
+});
+
+describe('revert edits', () => {
+  const lines = fc.array(fc.constantFrom('a', 'b', 'c', 'ab', '', '}'), { maxLength: 12 });
+
+  it('each match once, do not overlap, and together restore the healthy lines', () => {
+    fc.assert(
+      fc.property(lines, lines, (healthy, current) => {
+        const edits = buildHunks(healthy, current).map(({ revert }) => revert);
+        fc.pre(edits.every((edit) => edit !== undefined));
+        const located = edits.map((edit) => {
+          const [old = [], added = []] = [edit?.old, edit?.new].map((text) => (text ? text.split('\n') : []));
+          const starts = [...current.keys()].filter((at) => old.every((line, offset) => current[at + offset] === line));
+          if (old.length > 0) expect(starts).toHaveLength(1);
+          return { start: old.length > 0 ? (starts[0] ?? 0) : current.length, count: old.length, added };
+        });
+        const result = [...current];
+        for (const { start, count, added } of located.reverse()) result.splice(start, count, ...added);
+        expect(result).toEqual(healthy);
+      }),
+      { numRuns: 500 },
+    );
+  });
+
+  it('locate a deleted line by the line before it', () => {
+    expect(buildHunks(['[a]', 'x', '[b]', 'x'], ['[a]', '[b]', 'x'])[0]?.revert).toEqual({ old: '[a]', new: '[a]\nx' });
+  });
+});
+
+describe('the body of a comparison', () => {
+  const buildComparison = (differences: readonly Difference[]): Comparison => ({
+    node: 'a',
+    host: 'a',
+    at: '2026-01-01T00:00:00.000Z',
+    snapshotAt: null,
+    peers: [],
+    process: 'running',
+    startedAt: null,
+    dependencies: { ...buildSnapshot().dependencies, peerAddresses: [] },
+    errors: [],
+    differences,
+    notChecked: [],
+  });
+
+  it('keeps a rare kind when another kind floods it, and says how many it left out', () => {
+    const build = (kind: Difference['kind'], name: string): Difference => ({
+      kind,
+      name,
+      healthy: '1',
+      current: '2',
+      basis: 'snapshot',
+    });
+    const flood = Array.from({ length: 500 }, (_, at) => build('mode', `/data/${at}`));
+
+    const { differences, notChecked } = limitComparison(buildComparison([...flood, build('sysctl', 'vm.x')]));
+
+    expect(differences).toHaveLength(60);
+    expect(differences.map(getDifferenceKey)).toContain('sysctl vm.x');
+    expect(notChecked).toMatchObject([{ what: '441 more differences' }]);
+  });
+
+  it.each([[['password=', 'next']], [['run --token ', '"x"']], [['secret: "', 'a\\']], [['curl -u a:', 'b']]])(
+    'survives redaction with the lines %j',
+    (current) => {
+      const hunks = [{ line: 1, healthy: [], current }];
+      const comparison = buildComparison([
+        { kind: 'file', name: '/a', healthy: 'a', current: 'b', basis: 'peers', hunks },
+      ]);
+
+      expect(JSON.parse(redact(serializeComparison(comparison, []), { known: [] }).text)).toEqual(comparison);
+    },
+  );
+});

@@ -1,0 +1,134 @@
+import { expect, it } from '@jest/globals';
+import { listFailingTargets, SnapshotKeeper } from '../../../src/drift/snapshot/keeper.js';
+import type { Snapshot } from '../../../src/drift/snapshot/snapshot.js';
+import type { Baseline } from '../../../src/drift/snapshot/store.js';
+import type { NodeDescription } from '../../../src/subject/capabilities/node-descriptions.js';
+import { buildSnapshot } from './snapshots.js';
+
+const NODE: NodeDescription = {
+  name: 'a',
+  role: 'app',
+  host: 'a',
+  sudo: false,
+  runner: { kind: 'unknown' },
+  isUp: true,
+  addresses: [],
+};
+
+/** Runs a keeper on a virtual clock, with a sample every 5 s, a snapshot every 300 s and 120 s to settle. */
+function createRig() {
+  const rig = {
+    nowMs: 0,
+    taken: 0,
+    onHost: buildSnapshot({ files: { '/app.conf': 'first' } }) as Snapshot | null,
+    stored: null as Baseline | null,
+    edit(text: string, parts: Parameters<typeof buildSnapshot>[0] = {}) {
+      rig.onHost = buildSnapshot({ files: { '/app.conf': text }, ...parts });
+    },
+    read: () => [rig.stored?.atStart, rig.stored?.latest].map((snapshot) => snapshot?.lines['/app.conf']?.[0]),
+    async pass(seconds: number, { failing = [] as string[], node = NODE } = {}) {
+      for (let passed = 0; passed < seconds; passed += 5) {
+        keeper.onSample([node], new Set(failing));
+        await keeper.waitUntilIdle();
+        rig.nowMs += 5_000;
+      }
+    },
+  };
+  const keeper = new SnapshotKeeper({
+    store: {
+      read: async () => rig.stored,
+      write: async (_, baseline) => {
+        rig.stored = baseline;
+      },
+    },
+    takeSnapshot: async () => {
+      rig.taken += 1;
+      return rig.onHost;
+    },
+    limit: (task) => task(),
+    getIntervalMs: () => 300_000,
+    settleMs: 120_000,
+    now: () => rig.nowMs,
+    warn: () => {},
+  });
+  return { rig, keeper };
+}
+
+it('takes the first snapshot at the first healthy sample, and then one in each interval', async () => {
+  const { rig } = createRig();
+  await rig.pass(60, { failing: ['a'] });
+  await rig.pass(60, { node: { ...NODE, isUp: false } });
+  expect(rig.taken).toBe(0);
+
+  await rig.pass(5);
+  expect(rig.read()).toEqual(['first', 'first']);
+  await rig.pass(600);
+  expect(rig.taken).toBe(3);
+});
+
+it.each(['a', 'cluster'])('discards a snapshot if %s fails soon after it', async (target) => {
+  const { rig } = createRig();
+  await rig.pass(295);
+  rig.edit('faulty');
+  await rig.pass(90);
+  await rig.pass(120, { failing: [target] });
+
+  expect(rig.taken).toBe(2);
+  expect(rig.read()).toEqual(['first', 'first']);
+});
+
+it('keeps the files that the process started with until it has restarted and stayed healthy', async () => {
+  const { rig } = createRig();
+  await rig.pass(5);
+  rig.edit('edited');
+  await rig.pass(1_030);
+  expect(rig.read()).toEqual(['first', 'edited']);
+
+  rig.edit('edited', { runId: 'run-2' });
+  const node = { ...NODE, runId: 'new' };
+  await rig.pass(60, { node });
+  expect(rig.read()).toEqual(['first', 'edited']);
+  await rig.pass(70, { node });
+  expect(rig.read()).toEqual(['edited', 'edited']);
+});
+
+it('does not credit a run with a file that was edited after it started', async () => {
+  const { rig } = createRig();
+  const inode = { type: 'file', number: '1', sizeBytes: 1, bornAtMs: 0, modifiedAtMs: 0, changedAtMs: 0 };
+  rig.edit('first', { inodes: { '/app.conf': inode } });
+  await rig.pass(5);
+  rig.edit('edited', { runId: 'run-2', inodes: { '/app.conf': { ...inode, changedAtMs: 2_000_000 } } });
+  await rig.pass(600);
+
+  expect(rig.read()).toEqual(['first', 'edited']);
+});
+
+it('keeps the baseline while a repair is verified against it', async () => {
+  const { rig, keeper } = createRig();
+  await rig.pass(5);
+  await rig.pass(5, { failing: ['a'] });
+  rig.edit('other', { runId: 'run-2' });
+  for (let sample = 0; sample < 10; sample++) {
+    await rig.pass(60);
+    keeper.holdBaseline('a');
+  }
+  expect(rig.read()).toEqual(['first', 'first']);
+
+  await rig.pass(130);
+  expect(rig.read()).toEqual(['other', 'other']);
+});
+
+it('retries an unreadable host less and less often', async () => {
+  const { rig } = createRig();
+  rig.onHost = null;
+  await rig.pass(600);
+
+  expect(rig.taken).toBe(7);
+  expect(rig.stored).toBeNull();
+});
+
+it('counts a node as failing before its grace period ends, but not for a risk', () => {
+  const broken = [{ target: 'a', severity: 'high', message: '', risk: 'latent' }] as const;
+
+  expect([...listFailingTargets([{ invariant: 'x', known: true, broken, pending: ['b'] }])]).toEqual(['b']);
+});

@@ -1,0 +1,43 @@
+import { expect, it } from '@jest/globals';
+import { parseLogTime, selectErrors } from '../../../src/drift/snapshot/log-messages.js';
+
+const select = (log: string, hasExited = true) =>
+  selectErrors(
+    log.split('\n').map((text) => ({ text, atMs: null, startsMessage: parseLogTime(text, 'Z') !== null })),
+    { hasExited },
+  );
+
+it.each([
+  '[2026/01/02 04:04:05.678 +01:00] [INFO] [server.rs:1] ["ready"]',
+  '41:M 02 Jan 2026 05:04:05.678 * Ready',
+  '{"level":"info","ts":"2026-01-02T03:04:05.678Z"}',
+  '2026-01-02 03:04:05.678 UTC [7] LOG:  ready',
+])('reads the time of %s', (line) => {
+  expect(parseLogTime(line, '+0200')).toBe(Date.parse('2026-01-02T03:04:05.678Z'));
+});
+
+it('keeps the fields of a fatal line once, however often the process restarted', () => {
+  const run = (second: number) => `[2026/01/02 03:04:0${second}.000 +00:00] [INFO] [a.rs:1] ["no error so far"]
+[2026/01/02 03:04:0${second}.100 +00:00] [FATAL] [a.rs:2] ["cannot open"] [path=/data/db]`;
+
+  expect(select(`${run(1)}\n${run(2)}`)).toEqual([
+    { text: '[2026/01/02 03:04:02.100 +00:00] [FATAL] [a.rs:2] ["cannot open"] [path=/data/db]', isFatal: true },
+  ]);
+});
+
+it('keeps a panic of several lines together', () => {
+  const panic = "thread 'main' panicked at src/main.rs:4:\nno such directory /data\nnote: run with a backtrace";
+
+  expect(select(`${panic}\n${panic}`)).toEqual([{ text: panic, isFatal: true }]);
+});
+
+it('counts the last output as fatal only if the process exited', () => {
+  expect(select('starting\nusage: app [--port N]')).toEqual([{ text: 'usage: app [--port N]', isFatal: true }]);
+  expect(select('starting\nusage: app [--port N]', false)).toEqual([]);
+});
+
+it('keeps a fatal line when many other errors follow it', () => {
+  const errors = [...'abcdefghij'].map((letter) => `2026-01-02T03:04:05Z ERROR ${letter}`);
+
+  expect(select(['2026-01-02T03:04:05Z FATAL x', ...errors].join('\n'), false)[0]?.isFatal).toBe(true);
+});

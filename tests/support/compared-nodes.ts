@@ -1,0 +1,79 @@
+import pLimit from 'p-limit';
+import { buildDiffCall, buildFactCall, type Comparison } from '../../src/domain/drift/comparison.js';
+import { redact } from '../../src/domain/text/redact.js';
+import type { FactId } from '../../src/drift/snapshot/snapshot.js';
+import { listNodesWithSnapshots } from '../../src/drift/snapshot/store.js';
+import { withDrift } from '../../src/drift/with-drift.js';
+import { openFolder } from '../../src/evidence/folder.js';
+import type { Host } from '../../src/host/host.js';
+import type { NodeDescription } from '../../src/subject/capabilities/node-descriptions.js';
+import type { SubjectObserver } from '../../src/subject/observer.js';
+import type { Subject } from '../../src/subject/protocol.js';
+import { until } from './until.js';
+
+export interface ComparedNodesOptions {
+  /** The state directory. */
+  readonly dir: string;
+  readonly hosts: ReadonlyMap<string, Host>;
+  readonly nodes: readonly NodeDescription[];
+  readonly http?: SubjectObserver<unknown>['http'];
+}
+
+/** A minimal subject with the `diff` API. The test says which nodes are up. */
+export interface ComparedNodes {
+  readonly subject: Subject<unknown>;
+  /** Reports every node as healthy, and waits for their first snapshots. */
+  takeSnapshots(): Promise<void>;
+  /** Returns the comparison as it is after the redaction of evidence. */
+  compare(node: string, options: { readonly isUp: boolean }): Promise<Comparison>;
+  /** Returns `same` or `differs`, or `null` if there is no response. */
+  checkFact(node: string, fact: FactId): Promise<string | null>;
+  close(): Promise<void>;
+}
+
+export function openComparedNodes({ dir, hosts, nodes, http }: ComparedNodesOptions): ComparedNodes {
+  let down: string | null = null;
+  const subject: Subject<unknown> = {
+    name: 'app',
+    ...{ checks: [], causes: [], actions: [], commandClassifiers: [], httpClassifiers: [], rules: [] },
+    rulesVersion: '1',
+    promptContext: '',
+    quorum: () => {
+      throw new Error('a comparison needs no quorum');
+    },
+    identity: () => [],
+    summary: () => [],
+    describeNodes: () => nodes.map((node) => ({ ...node, isUp: node.name !== down })),
+  };
+  const observer = {
+    observe: async () => ({}),
+    http: http ?? (async () => ({ status: null, body: '', node: null })),
+    close: async () => {},
+  };
+  const objects = openFolder(dir);
+  const open = withDrift(
+    { subject, observer, hosts, endpoints: () => ({}) },
+    { objects, secrets: [], watch: { sampleMs: 5_000 }, limit: pLimit(2), now: Date.now, warn: () => {} },
+  );
+  return {
+    subject: open.subject,
+    async takeSnapshots() {
+      const hasAll = async () => {
+        open.onSample?.({}, []);
+        return (await listNodesWithSnapshots(objects, subject.name)).length === nodes.length;
+      };
+      await until('every node has a snapshot', hasAll, { deadlineMs: 60_000 });
+    },
+    async compare(node, { isUp }) {
+      down = isUp ? null : node;
+      const { body, failure } = await open.observer.http(buildDiffCall(node));
+      if (failure) throw new Error(failure);
+      return JSON.parse(redact(body, { known: [] }).text);
+    },
+    async checkFact(node, fact) {
+      const { status, body } = await open.observer.http(buildFactCall(node, fact));
+      return status === null ? null : body;
+    },
+    close: () => open.observer.close(),
+  };
+}
