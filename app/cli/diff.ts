@@ -34,7 +34,6 @@ async function compareNode(inquiry: Inquiry, subject: string, node: string): Pro
   const fail = (why: string) => new MedicError('MEDIC_DIFF_UNAVAILABLE', `cannot compare ${node}: ${why}`);
   const context = inquiry.subjectContexts.get(subject);
   if (!context?.subject.tools?.includes(DIFF_API)) throw fail(`Medic cannot inspect the hosts of ${subject}`);
-  await inquiry.observeState(subject);
   const { body, failure } = await context.observer.http(buildDiffCall(node));
   const comparison = parseComparisonBody(body);
   if (!comparison) throw fail(failure ?? 'there was no response');

@@ -60,7 +60,7 @@ export function openComparedNodes({ dir, hosts, nodes, http }: ComparedNodesOpti
     async takeSnapshots() {
       const hasAll = async () => {
         open.onSample?.({}, []);
-        return (await listNodesWithSnapshots(objects, subject.name)).length === nodes.length;
+        return (await listNodesWithSnapshots(objects, subject.name)).length === nodes.length || undefined;
       };
       await until('every node has a snapshot', hasAll, { deadlineMs: 60_000 });
     },

@@ -33,7 +33,8 @@ async function startRedis(): Promise<void> {
     stdio: ['ignore', 'ignore', stderr],
   });
   fs.closeSync(stderr);
-  const isDecided = async () => server.exitCode !== null || (await connection.send(['PING'])).kind === 'value';
+  const isDecided = async () =>
+    server.exitCode !== null || (await connection.send(['PING'])).kind === 'value' || undefined;
   await until('Redis responds or exits', isDecided, { deadlineMs: 20_000 });
 }
 
@@ -186,5 +187,5 @@ it('runs as `medic diff`, which stores no snapshot and rejects an unknown node',
   expect(code).toBe(0);
   expect(JSON.parse(out.join('\n')).value).toMatchObject({ node: 'here', process: 'running', snapshotAt: null });
   expect(fs.existsSync(join(home, 'snapshots'))).toBe(false);
-  await expect(diff('other')).rejects.toMatchObject({ code: 'MEDIC_DIFF_UNAVAILABLE' });
+  expect(await diff('other')).toMatchObject({ code: 1, err: [expect.stringContaining('MEDIC_DIFF_UNAVAILABLE')] });
 });

@@ -22,7 +22,7 @@ describe('a node of the local lab', () => {
       test.lab.configure('tikv-1', ['--no-such-option']);
       await test.lab.stop('tikv-1');
       await test.lab.start('tikv-1');
-      const hasExited = async () => (await test.lab.ps()).some(({ state }) => state === 'exited');
+      const hasExited = async () => (await test.lab.ps()).some(({ state }) => state === 'exited') || undefined;
       await until('tikv-1 exits', hasExited, { deadlineMs: 30_000 });
 
       const { differences, errors, process, dependencies } = await nodes.compare('tikv-1', { isUp: false });

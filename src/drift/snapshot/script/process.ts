@@ -52,6 +52,7 @@ inspect_container() {
   [[ $text =~ \"Pid\":([0-9]+) ]] && pid=\${BASH_REMATCH[1]}
   while IFS= read -r source; do
     if [ -f "\${source#* }" ]; then consider "\${source#* }"
+    elif [[ \${source#* }/ =~ ^(/|/usr|/s?bin|/lib(64)?|/run|/tmp)/ && \${source#* } != /tmp/?* ]]; then add_role named "\${source#* }"
     elif [ "\${source%% *}" = true ]; then add_data_dir "\${source#* }"
     else add_matches "\${source#* }" '*'; fi
   done < <(timeout 3 "\${engine[@]}" inspect --type container --format '{{range .Mounts}}{{.RW}} {{println .Source}}{{end}}' "$name" | head -n 16)
