@@ -49,7 +49,7 @@ export function withDrift(open: OpenSubject, deps: DriftDeps): OpenSubject {
     getIntervalMs: (nodes) =>
       typeof interval === 'number' ? interval : Math.max(DEFAULT_INTERVAL_MS, nodes * MIN_SPACING_MS),
   });
-  const comparer = new NodeComparer({ ...shared, getLastHealthyAtMs: (node) => keeper.getLastHealthyAtMs(node) });
+  const comparer = new NodeComparer({ ...shared, getHealthHistory: (node) => keeper.getHealthHistory(node) });
   let last: { readonly state: unknown; readonly atMs: number } | null = null;
 
   const findNode = async (name: string, signal?: AbortSignal): Promise<NodeInCluster | null> => {
@@ -110,7 +110,9 @@ export function withDrift(open: OpenSubject, deps: DriftDeps): OpenSubject {
 const listNodes = ({ subject, getStatusAddress }: OpenSubject, state: unknown): readonly NodeDescription[] =>
   (subject.describeNodes?.(state) ?? []).map((node) => {
     const status = getStatusAddress?.(node.name);
-    return status && !node.addresses.includes(status) ? { ...node, addresses: [...node.addresses, status] } : node;
+    return status && node.addresses.length > 0 && !node.addresses.includes(status)
+      ? { ...node, addresses: [...node.addresses, status] }
+      : node;
   });
 
 const toFailure = (failure: string): HttpResult => ({ status: null, body: '', failure, node: null });

@@ -2,7 +2,8 @@ import { type Comparison, getDifferenceKey } from '../../domain/drift/comparison
 import type { Target } from '../../domain/ids.js';
 import type { NodeDescription } from '../../subject/capabilities/node-descriptions.js';
 import { type CollectDeps, type Collection, collect, describeIdentity, takeSnapshot } from '../snapshot/collect.js';
-import { listErrors } from '../snapshot/errors.js';
+import { type ErrorOptions, listErrors } from '../snapshot/errors.js';
+import type { HealthHistory } from '../snapshot/keeper.js';
 import { parseStat } from '../snapshot/path-facts.js';
 import { type FactId, getFact, PATH_KINDS } from '../snapshot/snapshot.js';
 import type { Baseline, BaselineStore } from '../snapshot/store.js';
@@ -16,7 +17,7 @@ export interface ComparerDeps extends CollectDeps {
   readonly store: BaselineStore;
   /** The longest time for which a fault can go unnoticed by the checks. */
   readonly settleMs: number;
-  readonly getLastHealthyAtMs: (node: Target) => number | null;
+  readonly getHealthHistory: (node: Target) => HealthHistory;
 }
 
 /** A node, and the cluster that it is part of. */
@@ -76,8 +77,7 @@ export class NodeComparer {
         peerAddresses: others.slice(0, MAX_PEER_ADDRESSES),
       },
       errors: listErrors(collection, {
-        sinceMs: this.#getErrorStart(node, collection, context),
-        healthy: baseline?.latest ?? null,
+        ...this.#findErrorStart(node, collection, context),
         isFailing,
         secrets: this.#deps.secrets,
       }),
@@ -162,21 +162,24 @@ export class NodeComparer {
     return baseline;
   }
 
-  /** Returns the time, by the host's clock, until which the node is known to have been healthy. */
-  #getErrorStart(
+  /** Finds the point in the logs until which the node is known to have been healthy. */
+  #findErrorStart(
     node: NodeDescription,
     { snapshot, clock }: Collection,
-    { baseline, isFailing }: CompareContext,
-  ): number {
-    const { getLastHealthyAtMs, settleMs } = this.#deps;
-    const healthyAtMs = getLastHealthyAtMs(node.name);
-    const startedAtMs = snapshot.process.startedAtMs ?? 0;
-    return Math.max(
-      baseline ? Date.parse(baseline.latest.at) + clock.offsetMs - 1000 : 0,
-      healthyAtMs === null ? 0 : healthyAtMs + clock.offsetMs - settleMs,
-      healthyAtMs === null && !baseline ? startedAtMs - settleMs : 0,
+    { baseline, isFailing, isHealthy }: CompareContext,
+  ): Pick<ErrorOptions, 'sinceMs' | 'healthy'> {
+    const { getHealthHistory, settleMs } = this.#deps;
+    const { lastHealthyAtMs, recovery } = getHealthHistory(node.name);
+    // A node that looks healthy may be between two crashes, so the errors before its latest recovery still count.
+    const hasRecovered = recovery && !isHealthy && recovery.at > (baseline?.latest.at ?? '');
+    const healthy = hasRecovered ? recovery : (baseline?.latest ?? null);
+    const sinceMs = Math.max(
+      healthy ? Date.parse(healthy.at) + clock.offsetMs - 1000 : 0,
+      lastHealthyAtMs === null ? 0 : lastHealthyAtMs + clock.offsetMs - settleMs,
+      lastHealthyAtMs === null && !healthy ? (snapshot.process.startedAtMs ?? 0) - settleMs : 0,
       isFailing ? 0 : clock.nowMs - RUNNING_ERRORS_MS,
     );
+    return { sinceMs, healthy };
   }
 }
 

@@ -6,11 +6,14 @@ import { LOG_TAIL_BYTES } from './script/files.js';
 import { redactMessage } from './secrets.js';
 import type { Snapshot } from './snapshot.js';
 
+/** A time at which a node was healthy, and the sizes of its logs then. */
+export type LogMark = Pick<Snapshot, 'at' | 'inodes'>;
+
 export interface ErrorOptions {
   /** Messages before this time, by the host's clock, are left out. */
   readonly sinceMs: number;
-  /** The latest healthy snapshot. What a log held at that time is left out, even if it has no timestamps. */
-  readonly healthy: Snapshot | null;
+  /** What a log held at this mark is left out, even if it has no timestamps. */
+  readonly healthy: LogMark | null;
   readonly isFailing: boolean;
   readonly secrets: readonly string[];
 }

@@ -1,7 +1,8 @@
+import { posix } from 'node:path';
 import type { FactKind } from '../../domain/drift/comparison.js';
 import type { NodeRunner } from '../../subject/capabilities/node-descriptions.js';
 import type { Records } from './records.js';
-import { isBelow } from './snapshot.js';
+import { CHURNING_NAME, isBelow } from './snapshot.js';
 
 export type Fact = readonly [kind: FactKind, name: string, value: string | null];
 
@@ -67,7 +68,9 @@ function describeHolder(records: Records, runner: NodeRunner, pid: string | unde
 }
 
 export const parseLocks = (records: Records, runner: NodeRunner): readonly Fact[] =>
-  [...records.all('lock')].map(([path, pid]) => ['lock', path, describeHolder(records, runner, pid)]);
+  [...records.all('lock')]
+    .map(([path, pid]): Fact => ['lock', path, describeHolder(records, runner, pid)])
+    .filter(([, path, holder]) => holder !== 'unknown' || !CHURNING_NAME.test(posix.basename(path)));
 
 /** Returns the holders of the expected ports and of any others that the process listens on. */
 export function parseListeners(

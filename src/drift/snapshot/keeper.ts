@@ -1,6 +1,7 @@
 import type { Target } from '../../domain/ids.js';
 import type { CheckResult } from '../../domain/monitor/violation.js';
 import type { NodeDescription } from '../../subject/capabilities/node-descriptions.js';
+import type { LogMark } from './errors.js';
 import type { Snapshot } from './snapshot.js';
 import { advanceBaseline, type BaselineStore } from './store.js';
 
@@ -18,12 +19,18 @@ export interface KeeperDeps {
   readonly warn: (why: string) => void;
 }
 
+/** What this process has seen of a node's health. */
+export type HealthHistory = Pick<NodeProgress, 'lastHealthyAtMs' | 'recovery'>;
+
 interface NodeProgress {
   node: NodeDescription;
   isHealthy: boolean;
   /** Increases whenever the node fails or restarts, which invalidates a snapshot in progress. */
   generation: number;
   lastHealthyAtMs: number | null;
+  /** Marks the first snapshot after the node's latest failure or restart. */
+  recovery: LogMark | null;
+  recoveredGeneration: number;
   dueAtMs: number;
   failedAttempts: number;
   isBusy: boolean;
@@ -82,9 +89,9 @@ export class SnapshotKeeper {
     }
   }
 
-  /** Returns when this process last saw a node pass its checks, or `null` if it never has. */
-  getLastHealthyAtMs(node: Target): number | null {
-    return this.#nodes.get(node)?.lastHealthyAtMs ?? null;
+  getHealthHistory(node: Target): HealthHistory {
+    const { lastHealthyAtMs = null, recovery = null } = this.#nodes.get(node) ?? {};
+    return { lastHealthyAtMs, recovery };
   }
 
   /** Delays the next change of a node's baseline, because a repair is being verified against it. */
@@ -126,16 +133,26 @@ export class SnapshotKeeper {
       progress.candidate = null;
       return store.write(node, advanceBaseline(await store.read(node), candidate));
     }
-    const snapshot = await takeSnapshot(node);
     const intervalMs = getIntervalMs(this.#nodes.size);
+    const stored = await store.read(node);
+    // When Medic itself restarts, the rotation continues where it was.
+    if (stored && generation === 0 && progress.dueAtMs === 0) {
+      progress.dueAtMs = Math.min(Date.parse(stored.latest.at), now()) + intervalMs;
+      if (progress.dueAtMs > now()) return;
+    }
+    const snapshot = await takeSnapshot(node);
     progress.failedAttempts = snapshot ? 0 : progress.failedAttempts + 1;
     const retryMs = Math.min(intervalMs, FIRST_RETRY_MS * 2 ** (progress.failedAttempts - 1));
     if (generation !== progress.generation) return;
     progress.dueAtMs = now() + (snapshot ? intervalMs : retryMs);
     if (!snapshot) return;
     // The first snapshot displaces nothing, so it is used at once.
-    if (!(await store.read(node))) return store.write(node, advanceBaseline(null, snapshot));
-    if (generation !== progress.generation) return;
+    if (!stored) return store.write(node, advanceBaseline(null, snapshot));
+    if (progress.recoveredGeneration !== generation) {
+      const logs = Object.entries(snapshot.inodes).filter(([path]) => snapshot.logFiles.includes(path));
+      progress.recovery = { at: snapshot.at, inodes: Object.fromEntries(logs) };
+      progress.recoveredGeneration = generation;
+    }
     progress.candidate = snapshot;
     progress.settlesAtMs = now() + settleMs;
   }
@@ -146,6 +163,8 @@ const createProgress = (node: NodeDescription): NodeProgress => ({
   isHealthy: false,
   generation: 0,
   lastHealthyAtMs: null,
+  recovery: null,
+  recoveredGeneration: 0,
   dueAtMs: 0,
   failedAttempts: 0,
   isBusy: false,

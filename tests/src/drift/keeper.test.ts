@@ -3,7 +3,7 @@ import { listFailingTargets, SnapshotKeeper } from '../../../src/drift/snapshot/
 import type { Snapshot } from '../../../src/drift/snapshot/snapshot.js';
 import type { Baseline } from '../../../src/drift/snapshot/store.js';
 import type { NodeDescription } from '../../../src/subject/capabilities/node-descriptions.js';
-import { buildSnapshot } from './snapshots.js';
+import { buildBaseline, buildSnapshot } from './snapshots.js';
 
 const NODE: NodeDescription = {
   name: 'a',
@@ -131,4 +131,29 @@ it('counts a node as failing before its grace period ends, but not for a risk', 
   const broken = [{ target: 'a', severity: 'high', message: '', risk: 'latent' }] as const;
 
   expect([...listFailingTargets([{ invariant: 'x', known: true, broken, pending: ['b'] }])]).toEqual(['b']);
+});
+
+it('continues the rotation after Medic restarts', async () => {
+  const { rig } = createRig();
+  rig.nowMs = Date.parse(buildSnapshot().at) + 100_000;
+  rig.stored = buildBaseline(buildSnapshot());
+
+  await rig.pass(195);
+  expect(rig.taken).toBe(0);
+  await rig.pass(10);
+  expect(rig.taken).toBe(1);
+});
+
+it('remembers a recovery, so that the errors of an earlier incident are left out of the next one', async () => {
+  const { rig, keeper } = createRig();
+  await rig.pass(5);
+  await rig.pass(5, { failing: ['a'] });
+  rig.edit('first', { at: '2026-02-02T00:00:00.000Z' });
+  await rig.pass(10);
+  await rig.pass(5, { failing: ['a'] });
+
+  expect(keeper.getHealthHistory('a')).toMatchObject({
+    lastHealthyAtMs: 15_000,
+    recovery: { at: '2026-02-02T00:00:00.000Z' },
+  });
 });

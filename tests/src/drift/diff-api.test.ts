@@ -1,0 +1,67 @@
+import { expect, it } from '@jest/globals';
+import { buildDiffCall, buildFactCall, DIFF_API } from '../../../src/domain/drift/comparison.js';
+import type { Violation } from '../../../src/domain/monitor/violation.js';
+import { parseDiffPath, withDiffApi } from '../../../src/drift/diff-api.js';
+import { withDrift } from '../../../src/drift/with-drift.js';
+import { openFolder } from '../../../src/evidence/folder.js';
+import { evaluateQueryPolicy } from '../../../src/policy/evaluate.js';
+import type { Subject } from '../../../src/subject/protocol.js';
+import { TIKV } from '../../../subjects/tikv/lab.js';
+
+const NODE = { role: 'store', host: 'a', sudo: false, runner: { kind: 'unknown' }, isUp: true, addresses: [] } as const;
+const plain = {
+  ...TIKV,
+  initialQueries: () => [],
+  describeNodes: () => ['kv-1', 'kv-2'].map((name) => ({ ...NODE, name })),
+} as Subject<unknown>;
+const subject = withDiffApi(plain);
+
+it('allows only reading a node or one of its facts', () => {
+  const self = { paths: [], endpoints: [], programs: [], pids: [] };
+  const calls = [
+    buildDiffCall('kv-1'),
+    buildFactCall('kv-1', { kind: 'file', name: '/etc/a b?.conf' }),
+    { ...buildDiffCall('kv-1'), method: 'POST' },
+    { ...buildDiffCall('kv-1'), path: '/snapshots' },
+  ] as const;
+
+  const verdicts = calls.map((call) => evaluateQueryPolicy(call, { ...subject, self, endpoints: {}, hosts: [] }).kind);
+
+  expect(verdicts.map((kind) => kind === 'read')).toEqual([true, true, false, false]);
+});
+
+it('reads back the node and the fact of a call, and rejects a malformed path', () => {
+  const fact = { kind: 'iptables', name: '-t filter -A INPUT -m comment --comment "a&b=%" -j DROP' } as const;
+
+  expect(parseDiffPath(buildFactCall('[::1]:80', fact).path)).toEqual({ node: '[::1]:80', fact });
+  expect(parseDiffPath('/nodes/%zz')).toBeNull();
+});
+
+it('first compares the node whose failure is not explained by another', () => {
+  const build = (target: string, rest: Partial<Violation> = {}) => ({ target, severity: 'high', ...rest }) as Violation;
+  const violations = [build('cluster'), build('kv-1', { causedBy: 'other', severity: 'critical' }), build('kv-2')];
+
+  expect(subject.initialQueries?.(violations, {})).toEqual([buildDiffCall('kv-2')]);
+  expect(subject.initialQueries?.([build('cluster')], {})).toEqual([]);
+});
+
+it('is not offered for a subject without host access', () => {
+  const observer = {
+    observe: async () => ({}),
+    http: async () => ({ status: null, body: '', node: null }),
+    close: async () => {},
+  };
+  const open = withDrift(
+    { subject: plain, observer, hosts: new Map(), endpoints: () => ({}) },
+    {
+      objects: openFolder('/unused'),
+      secrets: [],
+      watch: { sampleMs: 1 },
+      limit: (task) => task(),
+      now: () => 0,
+      warn: () => {},
+    },
+  );
+
+  expect([subject.tools, open.subject.tools]).toEqual([[DIFF_API], undefined]);
+});
