@@ -1,7 +1,8 @@
 import type { TextEdit } from '../../domain/changes/change.js';
 import type { Comparison, Difference, Hunk } from '../../domain/drift/comparison.js';
 import { type Clue, findStrongest, POINTS, type Signal, sumPoints } from './clues.js';
-import { containsTerm, listDistinctiveTerms, listNamedLines, listWords, measureMention } from './mentions.js';
+import { RESOURCE_LIMIT } from './error-classes.js';
+import { containsTerm, isRaised, listDistinctiveTerms, listNamedLines, listWords, measureMention } from './mentions.js';
 
 /** One independent edit within a hunk: a changed line, an added setting, or the whole hunk if it cannot be split. */
 export interface LineChange {
@@ -19,7 +20,7 @@ const isSectionHeader = (line: string): boolean => /^\s*\[.*\]\s*$/.test(line);
 const getKey = (line: string): string => /^\s*([\w.-]+)/.exec(line)?.[1] ?? '';
 const listEffective = (lines: readonly string[]): readonly string[] => lines.filter((line) => !isInert(line));
 
-/** Lists the edits of a file that could have an effect, most suspicious first. Comments and blank lines have none. */
+/** Lists the edits of a file that could have an effect, most suspicious first. Comments and raised limits do no harm. */
 export function rankLineChanges(
   file: Difference,
   comparison: Comparison,
@@ -28,6 +29,10 @@ export function rankLineChanges(
   return (file.hunks ?? [])
     .flatMap(splitHunk)
     .filter(({ healthy, current }) => listEffective(healthy).join('\n') !== listEffective(current).join('\n'))
+    .filter(
+      ({ healthy: [before = ''], current }) =>
+        !(current.length === 1 && RESOURCE_LIMIT.test(before) && isRaised(before, current[0] ?? '')),
+    )
     .map((change) => ({ ...change, signals: listLineSignals(change, { file, comparison, clues }) }))
     .toSorted((a, b) => sumPoints(b.signals) - sumPoints(a.signals));
 }

@@ -53,3 +53,15 @@ export function measureMention(message: string, terms: readonly string[], words:
   const shared = words.filter((word) => used.has(word)).length;
   return shared >= 2 || (shared === 1 && words.length === 1) ? 1 : 0;
 }
+
+const UNITS = ' KMGT';
+
+/** Checks whether a limit such as `1024:4096`, `2G` or `infinity` was raised. A higher limit cannot cause a shortage. */
+export function isRaised(before: string, after: string): boolean {
+  const toNumber = (text: string) => {
+    if (/\b(infinity|unlimited)$/.test(text.split(':')[0] ?? '')) return Number.POSITIVE_INFINITY;
+    const [, digits, unit = ' '] = /(?:^|[= "])(\d+(?:\.\d+)?) ?([KMGT])?/i.exec(text) ?? [];
+    return Number(digits) * 1024 ** UNITS.indexOf(unit.toUpperCase());
+  };
+  return toNumber(after) > toNumber(before);
+}

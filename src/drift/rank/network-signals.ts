@@ -29,13 +29,22 @@ function measureReach(difference: Difference, comparison: Comparison): number {
     matchesPorts(name, [...ports, ...members.map(({ port }) => Number(port))]),
   ];
   if (matches.includes(false)) return 0;
-  return matches.includes(true) ? POINTS.named : POINTS.related;
+  if (matches.includes(true)) return isDenial(difference) ? POINTS.named : POINTS.related;
+  // An entry that names no address or port may well be about other traffic, such as that of another interface or user.
+  return /(^| )(-[io]|[io]if(name)?|-m|--(mark|uid-owner)|fwmark|meta) /.test(name) ? POINTS.weak : POINTS.related;
 }
+
+/** Checks whether the change certainly stops the traffic that it covers. A new route may only send it another way. */
+const isDenial = ({ kind, name, current }: Difference): boolean =>
+  current === null ||
+  (kind !== 'route' && kind !== 'routing-rule') ||
+  /\b(blackhole|unreachable|prohibit)\b/.test(name);
 
 /** Checks whether adding or removing the entry can stop traffic. A firewall can block only by a new denial or a lost permit. */
 function canBlock({ kind, name, current }: Difference): boolean {
   if (kind === 'address') return current === null;
   if (kind !== 'iptables' && kind !== 'nftables') return true;
+  if (/ (-A|-P) FORWARD | forward /.test(name)) return false;
   if (/(?:-p|protocol|l4proto) (udp|icmp)|\b(udp|icmp) (d|s|type)/.test(name)) return false;
   return current === null ? /\b(accept|return)\b/i.test(name) : /\b(drop|reject|[sd]nat|redirect|tcpmss)\b/i.test(name);
 }

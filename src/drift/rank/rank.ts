@@ -2,7 +2,8 @@ import type { Comparison, Difference } from '../../domain/drift/comparison.js';
 import { msBetween } from '../../domain/ids.js';
 import { type LineChange, rankLineChanges } from './changed-lines.js';
 import { type Clue, findStrongest, listClues, POINTS, type Signal, sumPoints } from './clues.js';
-import { containsTerm, listDistinctiveTerms, listWords, measureMention } from './mentions.js';
+import { RESOURCE_LIMIT } from './error-classes.js';
+import { containsTerm, isRaised, listDistinctiveTerms, listWords, measureMention } from './mentions.js';
 import { listNetworkSignals } from './network-signals.js';
 import { listPathSignals } from './path-signals.js';
 
@@ -90,7 +91,8 @@ function listHolderSignals(
   return [...listClassSignals(difference, clues), { points, reason: 'the node needs it, and something else holds it' }];
 }
 
-function listSettingSignals({ kind, name }: Difference, clues: readonly Clue[]): readonly Signal[] {
+function listSettingSignals({ kind, name, healthy, current }: Difference, clues: readonly Clue[]): readonly Signal[] {
+  if ((kind === 'limit' || RESOURCE_LIMIT.test(name)) && isRaised(healthy ?? '', current ?? '')) return [];
   const shortName = name.split('.').at(-1) ?? name;
   const terms = listDistinctiveTerms(`${name} ${shortName}`);
   // Limits apply to the process whatever it does. Most kernel parameters and service settings do not concern it.
@@ -115,7 +117,7 @@ function listFileSignals(
 ): readonly Signal[] {
   if (file.current === null) return listPathSignals({ ...file, kind: 'entry' }, comparison, clues);
   const [top] = lines;
-  if (!top) return [{ points: 0, reason: 'only comments or blank lines changed' }];
+  if (!top) return [{ points: 0, reason: 'only comments, blank lines or raised limits changed' }];
   const { process, startedAt, dependencies } = comparison;
   const isStartFile = dependencies.startFiles.includes(file.name);
   const isPending = process === 'running' && startedAt && file.changedAt && msBetween(startedAt, file.changedAt) > 0;

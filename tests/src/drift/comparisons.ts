@@ -42,6 +42,8 @@ export const DECOYS: readonly Difference[] = [
   added('iptables', '-t filter -A INPUT -s 192.0.2.77/32 -j DROP'),
   added('iptables', '-t filter -A INPUT -s 10.0.1.0/24 -p tcp --dport 23 -j DROP'),
   added('iptables', '-t filter -A INPUT -s 10.0.1.5/32 -j ACCEPT'),
+  added('iptables', '-t filter -A FORWARD -j DROP'),
+  added('iptables', '-t filter -A INPUT -i eth1 -j DROP'),
   added('route', '198.51.100.0/24 via 10.0.1.5 dev eth0'),
 ];
 

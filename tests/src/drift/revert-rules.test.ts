@@ -104,6 +104,15 @@ describe('changing nothing', () => {
     expect(diagnose({ ...killed, isCrashLooping: true })).toMatchObject({ cause: 'unit-changed' });
   });
 
+  it('does not blame a raised limit that a leak still exhausts', () => {
+    const differences = [
+      differs('unit', 'LimitNOFILE', ['1024', '65536']),
+      differs('limit', 'nofile', ['1024:4096', 'unlimited:unlimited']),
+      edited(DROP_IN, ['LimitNOFILE=1024'], ['LimitNOFILE=64K']),
+    ];
+    expect(diagnose({ errors: [fatal('Too many open files')], differences })).toBeNull();
+  });
+
   it('does not blame a file that the running process has not read yet', () => {
     const errors = [{ ...fatal('cache-capacity exceeded'), isFatal: false }];
     expect(diagnose({ ...RUNNING, errors, differences: [edited(CONFIG, [], ['cache-capacity = 1'])] })).toBeNull();
