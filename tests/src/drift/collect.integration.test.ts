@@ -151,7 +151,8 @@ it('treats hostile names and contents as text', async () => {
 
 it('finishes despite a FIFO, a huge file and a large directory, and follows no link to a secret', async () => {
   execFileSync('mkfifo', [at('conf/pipe.conf')]);
-  execFileSync('truncate', ['--size=200G', at('conf/huge.conf')]);
+  fs.writeFileSync(at('conf/huge.conf'), '');
+  fs.truncateSync(at('conf/huge.conf'), 200 * 2 ** 30);
   fs.writeFileSync(join(root, 'credentials'), 'battery-staple');
   fs.symlinkSync(join(root, 'credentials'), at('conf/link.conf'));
   const includes = ['pipe', 'huge', 'link'].map((name) => `include ${at(`conf/${name}.conf`)}\n`);
