@@ -1,4 +1,5 @@
 import { discoverDataGuard } from '../src/changes/data-dirs.js';
+import { onlyRestoresHealthyValues } from '../src/changes/healthy-state.js';
 import { prepareChanges } from '../src/changes/prepare.js';
 import {
   getStrictestDecision,
@@ -72,14 +73,25 @@ async function prepareAndEvaluate(
 ): Promise<PolicyEvaluation> {
   const signal = getCancellationSignal();
   const planId = `${getCurrentRunId()} ${input.proposal.id}`;
-  const changes = await (deps.prepareChanges ?? prepareChanges)(input.drafts, { ...deps, open, planId, signal });
+  const changes = await (deps.prepareChanges ?? prepareChanges)(input.drafts, {
+    ...deps,
+    open,
+    planId,
+    applied: input.applied,
+    signal,
+  });
   if ('code' in changes) return refuseProposal(input, changes);
   const guard = await discoverDataGuard(open, input.drafts, signal);
   const commandClassifiers = [...open.subject.commandClassifiers, ...(guard ? [guard] : [])];
   const context = { ...open, subject: { ...open.subject, commandClassifiers } };
-  return decideOnFreshState(context, { now: deps.now, signal }, (facts) =>
+  const evaluation = await decideOnFreshState(context, { now: deps.now, signal }, (facts) =>
     evaluateProposal(deps, context, input, { facts, changes }),
   );
+  const { upstream = [], proposal } = evaluation;
+  // Restoring a healthy value adds no capacity, so it cannot mask another cause.
+  const isExempt =
+    upstream.length > 0 && proposal.probe && (await onlyRestoresHealthyValues(open.observer, proposal.steps, signal));
+  return isExempt ? { ...evaluation, upstream: [] } : evaluation;
 }
 
 async function evaluateProposal(

@@ -3,6 +3,7 @@ import type { Probe } from '../src/domain/diagnosis/probe.js';
 import type { PeerCheck, ProbeRun } from '../src/domain/diagnosis/probe-check.js';
 import { showsFault } from '../src/domain/diagnosis/probe-verdict.js';
 import { type Call, describeCall, serializeCall } from '../src/domain/diagnosis/query.js';
+import { setPeerCheck } from '../src/domain/drift/comparison.js';
 import { type EvidenceId, getTicketSubject, instant, type Target, type TicketId } from '../src/domain/ids.js';
 import type { SubjectNode } from '../src/subject/capabilities/nodes.js';
 import type { ProbeActivities } from '../workflows/activity-contract.js';
@@ -18,10 +19,10 @@ export type ProbeRunner = (ticket: TicketId, id: EvidenceId, probe: Probe) => Pr
  * Creates a runner that makes the probe's call like any other query, under the read-only policy. The condition is tested
  * on the redacted output, so that a probe cannot be used to guess a secret.
  */
-export function createProbeRunner(deps: QueryDeps): ProbeRunner {
+export function createProbeRunner(deps: QueryDeps, { isPeerCheck = false } = {}): ProbeRunner {
   const { look } = createQueryActivities(deps);
   return async (ticket, id, { call, faultWhen }) => {
-    const evidence = await look({ ticket, id, call });
+    const evidence = await look({ ticket, id, call: setPeerCheck(call, isPeerCheck) });
     const body = await deps.evidence.get(evidence.sha256);
     return { evidence, showsFault: showsFault(faultWhen, { evidence, body }) };
   };
@@ -30,11 +31,12 @@ export function createProbeRunner(deps: QueryDeps): ProbeRunner {
 /** Creates the activity that runs a proposal's probe on its target and on a healthy peer. */
 export function createProbeActivities(deps: QueryDeps): ProbeActivities {
   const runProbe = createProbeRunner(deps);
+  const runOnPeer = createProbeRunner(deps, { isPeerCheck: true });
   return {
     async checkProbe({ ticket, probe, target, ids: [ownId, peerId] }) {
       const own = await runProbe(ticket, ownId, probe);
       if (own.showsFault !== 'yes') return { own, peer: notCompared('the probe does not show the fault') };
-      const run = (peerProbe: Probe) => runProbe(ticket, peerId, peerProbe);
+      const run = (peerProbe: Probe) => runOnPeer(ticket, peerId, peerProbe);
       if (probe.peerCall)
         return { own, peer: compare('the peer in the proposal', await run({ ...probe, call: probe.peerCall })) };
       const peer = await findPeerProbe(deps, { ticket, probe, target });

@@ -1,12 +1,12 @@
 import { describeProbeSample, type ProbeRun } from '../src/domain/diagnosis/probe-check.js';
 import { getActionSubject, instant } from '../src/domain/ids.js';
 import type { Verdict } from '../src/domain/monitor/reading.js';
-import type { Violation } from '../src/domain/monitor/violation.js';
+import { fingerprint, type Violation } from '../src/domain/monitor/violation.js';
 import { isInTicketScope, isPossibleSideEffect, type TicketScope } from '../src/domain/ticket/ticket-scope.js';
 import type { CheckVerdict } from '../src/subject/health-check.js';
 import type { QueryActivities } from '../workflows/activity-contract.js';
 import { getCancellationSignal } from './cancellation.js';
-import { listIncompleteChecks, listViolations } from './health.js';
+import { listFailingFingerprints, listIncompleteChecks, listViolations } from './health.js';
 import type { ProbeRunner } from './probe.js';
 import { getSubjectContext, type SubjectContext, type SubjectContexts } from './subject-context.js';
 
@@ -27,7 +27,7 @@ export function createSampleActivities({
   runProbe,
 }: SampleDeps): Pick<QueryActivities, 'sample'> {
   return {
-    async sample({ ticket, subject, cause, since, concern = ALL_TARGETS, probe }) {
+    async sample({ ticket, subject, cause, since, concern = ALL_TARGETS, probe, failingBeforePlan = [] }) {
       const context = getSubjectContext(subjectContexts, getActionSubject({ ticket, subject }));
       const at = instant(now());
       const verified = { ...cause, since, targets: concern.targets };
@@ -49,6 +49,7 @@ export function createSampleActivities({
         healthy,
         ...(clients ? { clients } : {}),
         ...(isLate ? { late: true } : {}),
+        ...(hasAnyRecovered(context, state, failingBeforePlan) && { hasImproved: true as const }),
         ...(probed && { probed: probed.evidence }),
         broken: broken.map((v) => v.fingerprint),
         causeGone: gone.verdict,
@@ -61,6 +62,15 @@ export function createSampleActivities({
       };
     },
   };
+}
+
+/** Checks whether one of the earlier violations is gone. A check without a complete result does not count as passing. */
+function hasAnyRecovered({ subject }: SubjectContext, state: unknown, before: readonly string[]): boolean {
+  if (before.length === 0) return false;
+  const failing = listFailingFingerprints(subject, state);
+  const incomplete = listIncompleteChecks(subject, state).map(({ invariant }) => invariant);
+  const isIncomplete = (one: string) => incomplete.some((name) => one.startsWith(fingerprint(subject.name, name, '')));
+  return before.some((one) => !failing.includes(one) && !isIncomplete(one));
 }
 
 const ALL_TARGETS: TicketScope = { targets: [], before: [] };

@@ -10,6 +10,7 @@ import type {
   StepPolicyDecision,
 } from '../src/domain/approval/proposal.js';
 import type { BudgetNotice } from '../src/domain/budget/budget-notice.js';
+import type { PreparedChange } from '../src/domain/changes/prepared.js';
 import type { Cause } from '../src/domain/diagnosis/cause.js';
 import type { Evidence } from '../src/domain/diagnosis/evidence.js';
 import type { Expectation } from '../src/domain/diagnosis/expectation.js';
@@ -129,6 +130,8 @@ export interface QueryActivities {
       readonly concern?: TicketScope;
       /** The repair's probe, and the evidence ID for its result. */
       readonly probe?: Probe & { readonly id: EvidenceId };
+      /** Fingerprints of the violations just before the repair that has the probe. */
+      readonly failingBeforePlan?: readonly string[];
     },
   ): Promise<VerificationSample & { readonly probed?: Evidence }>;
   /**
@@ -242,6 +245,8 @@ export interface PolicyEvaluationInput extends ActionScope {
    * Reason why an operator must approve this time, even if policy pre-approves the action. Omitted if there is none.
    */
   readonly askFirst?: string;
+  /** The plan's typed changes that have already run, if `drafts` is only the rest of it. */
+  readonly applied?: readonly PreparedChange[];
 }
 
 export interface PolicyEvaluation {

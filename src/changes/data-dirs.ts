@@ -9,7 +9,7 @@ import { listPlacements, type Placement } from './placement.js';
 
 /** Finds the data directories of the nodes on one host, whether or not their processes are running. */
 export async function findDataDirs(
-  { observer }: Pick<OpenSubject, 'observer'>,
+  { observer }: { readonly observer: Pick<OpenSubject['observer'], 'http'> },
   placements: readonly Placement[],
   signal?: AbortSignal,
 ): Promise<Pick<ChangeSite, 'dataDirs' | 'hasUnknownData'>> {

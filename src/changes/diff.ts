@@ -14,6 +14,7 @@ export function buildDiff(input: HostChangeInput, inspection: Inspection): reado
   return [
     ...(isRedirected ? [`the path leads to ${site.realPath}`] : []),
     ...listChangedLines(input, inspection),
+    ...(site.addsCode ? ['this adds text that will be executed, so it needs two approvers'] : []),
     ...(site.confirmSeconds
       ? [`the host rolls this back after ${site.confirmSeconds} s unless Medic can log in again`]
       : []),

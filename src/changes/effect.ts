@@ -24,6 +24,9 @@ export async function checkHostEffect(
   // A rollback may be what lets Medic log in again, so it is checked over any connection.
   const { effect, problem } = await readEffect(isRollback ? { ...host, unshared: undefined } : host, input, signal);
   if (effect === 'unknown') return { verdict: 'unknown', reason: `the host cannot be asked: ${problem}` };
+  // A change that is neither complete nor absent must not be taken for one that never ran.
+  if (!isRollback && effect !== 'applied' && effect !== 'absent')
+    return { verdict: 'unknown', reason: describeEffect(effect, input) };
   return {
     verdict: effect === (isRollback ? 'absent' : 'applied') ? 'yes' : 'no',
     reason: describeEffect(effect, input),

@@ -1,6 +1,7 @@
 import type { ChangedUnit } from '../domain/changes/prepared.js';
 import { explainMissingExitCode, runAndCollect } from '../host/collect.js';
 import type { Host } from '../host/host.js';
+import type { ProgramKind } from '../policy/changes/executed-text.js';
 import { buildInspectCall, buildStatusCall, type HostChangeInput } from './commands.js';
 
 /** What a host reports about a change before it is made. A field is missing if the report ended before it. */
@@ -8,6 +9,7 @@ export interface Inspection {
   readonly journal?: string;
   readonly realPath?: string;
   readonly realTo?: string;
+  readonly program?: ProgramKind;
   /** The data directories and the targets of links in them, with symbolic links resolved. */
   readonly dataDirs: readonly string[];
   /** The unit's primary name, if the change used an alias. */
@@ -26,6 +28,7 @@ const INSPECT_TIMEOUT_MS = 20_000;
 const STATUS_TIMEOUT_MS = 8_000;
 const MAX_OUTPUT_BYTES = 64 * 1024;
 const MAX_PROBLEM_LENGTH = 600;
+const PROGRAM_KINDS = ['script', 'executable'] as const;
 const STATUSES = ['running', 'failing', 'stopped'] as const;
 
 /** Reads the state that a change would replace. It changes nothing on the host. */
@@ -40,6 +43,7 @@ export async function inspectChange(
     journal: first('journal'),
     realPath: first('path'),
     realTo: first('to'),
+    program: PROGRAM_KINDS.find((kind) => kind === first('program')),
     dataDirs: all('data'),
     unit: first('unit'),
     status: STATUSES.find((status) => status === first('status')),

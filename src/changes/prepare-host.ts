@@ -1,15 +1,19 @@
 import { basename } from 'node:path/posix';
 import type { Step } from '../domain/approval/proposal.js';
 import { type ChangedUnit, type ChangeSite, type HostChange, isPathChange } from '../domain/changes/prepared.js';
+import type { Difference } from '../domain/drift/comparison.js';
 import type { Target } from '../domain/ids.js';
 import type { Host } from '../host/host.js';
-import { canCutOffHost } from '../policy/changes/disruption.js';
+import { canCutOffHost, mayDisturbTraffic } from '../policy/changes/disruption.js';
+import { addsExecutedText, listAddedLines } from '../policy/changes/executed-text.js';
 import { checkHostChange } from '../policy/changes/guard.js';
 import { type Refusal, reject } from '../policy/changes/refusal.js';
+import { isWithin } from '../policy/classifiers/paths.js';
 import type { SelfScope } from '../policy/classifiers/self.js';
 import type { HostChangeInput } from './commands.js';
 import { dependsOn, predictStatus } from './dependencies.js';
 import { buildDiff, getWantedState } from './diff.js';
+import { listHealthyLines, restoresHealthyValue } from './healthy-state.js';
 import { type Inspection, inspectChange } from './inspect.js';
 import { buildHostStep } from './step.js';
 
@@ -27,6 +31,10 @@ export interface HostChangeRequest {
   readonly folder: string;
   /** The plan's earlier changes on the same host. */
   readonly earlier: readonly HostChangeInput[];
+  /** The plan's changes on the same host that have already run, if only the rest of the plan is being prepared. */
+  readonly applied?: readonly HostChangeInput[];
+  /** Returns how the target differs from its healthy state. If omitted, no value is known to be healthy. */
+  readonly getDifferences?: () => Promise<readonly Difference[]>;
   readonly self: SelfScope;
   /** @default 30 */
   readonly confirmSeconds?: number;
@@ -60,7 +68,35 @@ export async function prepareHostChange(request: HostChangeRequest, signal?: Abo
 
   const input = { change, site, before: follows(site) || follows(draft) ? null : (inspection.state ?? '') };
   const problem = inspection.problem ?? findProblem(input);
-  return problem === null ? buildHostStep(input, target, buildDiff(input, inspection)) : reject(problem);
+  if (problem !== null) return reject(problem);
+  const marked = { ...input, site: { ...site, ...(await compareWithHealthy(input, inspection, request)) } };
+  return buildHostStep(marked, target, buildDiff(marked, inspection));
+}
+
+/** Compares a change with the node's healthy state, if the decision on it depends on that. */
+async function compareWithHealthy(
+  { change, site, before }: HostChangeInput,
+  { program }: Inspection,
+  { earlier, applied = [], getDifferences = async () => [] }: HostChangeRequest,
+): Promise<Pick<ChangeSite, 'addsCode' | 'restoresHealthy'>> {
+  if (mayDisturbTraffic(change, before))
+    return restoresHealthyValue(change, site, await getDifferences()) ? { restoresHealthy: true } : {};
+  // The host cannot report on a file that an earlier step has yet to put in place.
+  const isPlacedEarlier = earlier.some((other) => other.change.kind === 'move' && other.site.realTo === site.realPath);
+  const file = { ...site, program: program ?? (isPlacedEarlier ? ('executable' as const) : undefined) };
+  if (!addsExecutedText(change, file)) return {};
+  const differences = await getDifferences();
+  if (change.kind === 'move' || change.kind === 'set-symlink') {
+    const isWritten = [...applied, ...earlier].some(
+      (other) =>
+        listAddedLines(other.change).length > 0 &&
+        isWithin(other.site.realPath ?? '', (change.kind === 'move' ? site.realPath : site.realTo) ?? '/') &&
+        !restoresHealthyValue(other.change, other.site, differences),
+    );
+    return !isWritten && restoresHealthyValue(change, site, differences) ? {} : { addsCode: true };
+  }
+  const healthy = listHealthyLines(change, site, differences);
+  return addsExecutedText(change, file, (line) => healthy.includes(line)) ? { addsCode: true } : {};
 }
 
 function findProblem(input: HostChangeInput): string | null {
@@ -88,12 +124,14 @@ function findUnit({ change, target, host, units }: HostChangeRequest, named?: st
 }
 
 function completeSite(draft: ChangeSite, inspection: Inspection, request: HostChangeRequest): ChangeSite {
-  const { change, earlier, confirmSeconds = CONFIRM_SECONDS } = request;
+  const { change, earlier, applied = [], confirmSeconds = CONFIRM_SECONDS } = request;
   const { journal, realPath, realTo } = inspection;
   const named = draft.unit?.member === null && inspection.unit ? findUnit(request, inspection.unit) : draft.unit;
   const status = predictStatus({ ...draft, unit: named }, earlier) ?? inspection.status;
   const isRestart = change.kind === 'control-unit' && change.operation === 'restart' && status === 'running';
-  const activates = earlier.filter((other) => isPathChange(other.change)).map(({ site }) => basename(site.folder));
+  const activates = [...applied, ...earlier]
+    .filter((other) => isPathChange(other.change))
+    .map(({ site }) => basename(site.folder));
   const site: ChangeSite = {
     ...draft,
     dataDirs: [...new Set([...draft.dataDirs, ...inspection.dataDirs])].sort(),

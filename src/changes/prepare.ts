@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import type { Step, StepDraft } from '../domain/approval/proposal.js';
 import { toCanonicalJson } from '../domain/canonical.js';
 import { describeChange } from '../domain/changes/describe.js';
-import { type ChangeSite, isServiceChange } from '../domain/changes/prepared.js';
+import { type ChangeSite, isServiceChange, type PreparedChange } from '../domain/changes/prepared.js';
 import { maskSecrets } from '../domain/text/clean.js';
 import { MASK } from '../domain/text/redact.js';
 import { isSubjectToDataGuard } from '../policy/changes/path-guard.js';
@@ -10,6 +10,7 @@ import { type Refusal, reject } from '../policy/changes/refusal.js';
 import type { SelfScope } from '../policy/classifiers/self.js';
 import type { OpenSubject } from '../subject/type.js';
 import { findDataDirs } from './data-dirs.js';
+import { readDifferences } from './healthy-state.js';
 import { listPlacements } from './placement.js';
 import { prepareHostChange } from './prepare-host.js';
 import { ChangeSchema } from './schema.js';
@@ -25,6 +26,8 @@ export interface PrepareOptions {
   readonly planId: string;
   /** The journal directory for hosts that have none of their own. */
   readonly journalDir: string;
+  /** The plan's changes that have already run, if the drafts are only the rest of it. */
+  readonly applied?: readonly PreparedChange[];
   readonly self: SelfScope;
   readonly secrets: readonly string[];
   readonly signal?: AbortSignal;
@@ -42,6 +45,7 @@ export async function prepareChanges(
   if (!drafts.some(({ kind }) => kind === 'change')) return steps;
   const state = await options.open.observer.observe('vitals', options.signal);
   const dataByHost = new Map<string, DataDirs>();
+  const comparisons = cacheResponses(options.open.observer);
   for (const [index, draft] of drafts.entries()) {
     if (draft.kind !== 'change') continue;
     const parsed = ChangeSchema.safeParse(draft.change);
@@ -49,7 +53,11 @@ export async function prepareChanges(
       const issues = parsed.error.issues.map(({ path, message }) => `${path.join('.')}: ${message}`);
       return reject(`step ${index + 1} is not a valid change: ${issues.join('; ')}`);
     }
-    const built = await prepareChange(draft, { index, earlier: [...steps.values()], state, dataByHost }, options);
+    const built = await prepareChange(
+      draft,
+      { index, earlier: [...steps.values()], state, dataByHost, comparisons },
+      options,
+    );
     const result = 'code' in built ? built : (checkStep(built, options.secrets) ?? built);
     if ('code' in result)
       return {
@@ -61,7 +69,22 @@ export async function prepareChanges(
   return steps;
 }
 
+type Responder = Pick<OpenSubject['observer'], 'http'>;
+
+/** Sends each query once, so that a node is compared at most once for a whole plan. */
+function cacheResponses(observer: Responder): Responder {
+  const responses = new Map<string, ReturnType<Responder['http']>>();
+  return {
+    http(call, signal) {
+      const response = responses.get(call.path) ?? observer.http(call, signal);
+      responses.set(call.path, response);
+      return response;
+    },
+  };
+}
+
 interface PlanProgress {
+  readonly comparisons: Responder;
   readonly index: number;
   readonly earlier: readonly Step[];
   readonly state: unknown;
@@ -71,8 +94,8 @@ interface PlanProgress {
 
 async function prepareChange(
   { change, target }: ChangeDraft,
-  { index, earlier, state, dataByHost }: PlanProgress,
-  { open, planId, journalDir, self, signal }: PrepareOptions,
+  { index, earlier, state, dataByHost, comparisons }: PlanProgress,
+  { open, planId, journalDir, applied = [], self, signal }: PrepareOptions,
 ): Promise<Step | Refusal> {
   if (isServiceChange(change)) return prepareServiceChange(change, { ...open, state, target }, signal);
   const placements = listPlacements(open, state);
@@ -83,8 +106,10 @@ async function prepareChange(
   }
   const here = placements.filter((placement) => placement.host === host);
   if (isSubjectToDataGuard(change) && !dataByHost.has(host.name))
-    dataByHost.set(host.name, await findDataDirs(open, here, signal));
+    dataByHost.set(host.name, await findDataDirs({ observer: comparisons }, here, signal));
   const id = createHash('sha256').update(`${planId} ${index}`).digest('hex').slice(0, 12);
+  const listOnHost = (changes: readonly (PreparedChange | undefined)[]) =>
+    changes.flatMap((one) => (one && getHostInput(one)) ?? []).filter(({ site }) => site.host === host.name);
   return prepareHostChange(
     {
       change,
@@ -94,9 +119,9 @@ async function prepareChange(
       units: new Map(here.flatMap(({ node, unit }) => (unit === undefined ? [] : [[node, unit]]))),
       data: (isSubjectToDataGuard(change) && dataByHost.get(host.name)) || { dataDirs: [], hasUnknownData: false },
       folder: `${host.journalDir ?? journalDir}/changes/${id}`,
-      earlier: earlier
-        .flatMap((step) => (step.change && getHostInput(step.change)) ?? [])
-        .filter(({ site }) => site.host === host.name),
+      earlier: listOnHost(earlier.map((step) => step.change)),
+      applied: listOnHost(applied),
+      getDifferences: () => readDifferences(comparisons, target, signal),
     },
     signal,
   );

@@ -1,5 +1,11 @@
 import type { Call } from '../domain/diagnosis/query.js';
-import { buildDiffCall, type Comparison, DIFF_API, MAX_COMPARISON_EXCERPT_BYTES } from '../domain/drift/comparison.js';
+import {
+  buildDiffCall,
+  type Comparison,
+  DIFF_API,
+  MAX_COMPARISON_EXCERPT_BYTES,
+  PEER_CHECK_SUFFIX,
+} from '../domain/drift/comparison.js';
 import type { Target } from '../domain/ids.js';
 import { sortBySeverity } from '../domain/monitor/violation.js';
 import { type HttpClassifier, READ } from '../policy/classifier.js';
@@ -16,11 +22,17 @@ export interface WithDiffApi {
 const NODE_PATH = /^\/nodes\/[^/?]+$/;
 
 /** Parses the path of a call to the `diff` API. Returns `null` if it is malformed. */
-export function parseDiffPath(path: string): { readonly node: Target; readonly fact?: FactId } | null {
-  const [, node, key] = /^\/nodes\/([^/?]+)(?:\?fact=(.+))?$/s.exec(path) ?? [];
+export function parseDiffPath(
+  path: string,
+): { readonly node: Target; readonly fact?: FactId; readonly isPeerCheck?: true } | null {
+  const isPeerCheck = path.endsWith(PEER_CHECK_SUFFIX);
+  const [, node, key] =
+    /^\/nodes\/([^/?]+)(?:\?fact=(.+))?$/s.exec(isPeerCheck ? path.slice(0, -PEER_CHECK_SUFFIX.length) : path) ?? [];
   try {
     const fact = key === undefined ? undefined : parseFactKey(decodeURIComponent(key));
-    return node === undefined ? null : { node: decodeURIComponent(node), ...(fact && { fact }) };
+    return node === undefined
+      ? null
+      : { node: decodeURIComponent(node), ...(fact && { fact }), ...(isPeerCheck && { isPeerCheck }) };
   } catch {
     return null;
   }

@@ -70,7 +70,7 @@ export function withDrift(open: OpenSubject, deps: DriftDeps): OpenSubject {
     if (!target) return toFailure(`${NOT_AVAILABLE}no host that Medic can access runs ${request.node}`);
     if (request.fact) keeper.holdBaseline(request.node);
     const result = await (request.fact
-      ? comparer.checkFact(target, request.fact, signal)
+      ? comparer.checkFact(target, { ...request, fact: request.fact }, signal)
       : comparer.compare(target, signal));
     if ('failure' in result) return toFailure(result.failure);
     return {

@@ -48,7 +48,7 @@ export interface ApprovalRequest {
   /** The autonomy level in effect for the subject. */
   readonly autonomy: Autonomy;
   readonly ruling: PolicyDecisionKind;
-  readonly steps: readonly Pick<Step, 'action' | 'inverse'>[];
+  readonly steps: readonly Pick<Step, 'action' | 'inverse' | 'change'>[];
 }
 
 /** Determines who must approve a request. No one can approve on an observe-only subject. */
@@ -63,7 +63,8 @@ export function getApprovalRequirement(authority: Authority, matter: ApprovalReq
 /** Returns the reason that two approvers are required, or `null` if one is enough. */
 export function getTwoApproverReason({ steps, ruling }: ApprovalRequest): string | null {
   const final = steps.findIndex(isIrreversible);
-  if (final >= 0) return `step ${final + 1} cannot be rolled back`;
+  if (final >= 0)
+    return `step ${final + 1} ${steps[final]?.change?.site?.addsCode ? 'adds text that will be executed' : 'cannot be rolled back'}`;
   return ruling === 'unproven' ? 'the plan cannot be verified as safe' : null;
 }
 
@@ -102,4 +103,6 @@ function isCoveredByGrants(grants: readonly Grant[], { subject, steps, ruling }:
   return ruling !== 'unproven' || (approvableNames.has('unproven') && !steps.some(isIrreversible));
 }
 
-const isIrreversible = ({ inverse }: Pick<Step, 'inverse'>): boolean => inverse.kind === 'irreversible';
+/** Restoring a file does not undo what its text did when it was executed. */
+const isIrreversible = ({ inverse, change }: Pick<Step, 'inverse' | 'change'>): boolean =>
+  inverse.kind === 'irreversible' || change?.site?.addsCode === true;

@@ -50,13 +50,14 @@ async function check(probe: Probe) {
   return { ...result, objections: listProbeObjections(probe, result) };
 }
 
-const sample = (probe: Probe) =>
+const sample = (probe: Probe, failingBeforePlan?: readonly string[]) =>
   runInActivityContext('run', () =>
     createSampleActivities({ ...deps, runProbe: createProbeRunner(deps) }).sample({
       ticket,
       cause: { class: 'limit-too-low', target: 'db-1' },
       since: instant(Date.now()),
       probe: { ...probe, id: evidenceId(3) },
+      failingBeforePlan,
     }),
   );
 
@@ -104,6 +105,20 @@ describe('a probe in a verification sample', () => {
     expect(await sample(probe)).toMatchObject({ healthy: 'yes', causeGone: 'no' });
     write('db-1/conf', 'limit=9');
     expect(await sample(probe)).toMatchObject({ healthy: 'yes', causeGone: 'yes', probed: { id: 'e3' } });
+  });
+
+  it.each([
+    [{ broken: [], unknown: [] }, true],
+    [{ broken: [{ target: 'db-1' }], unknown: [] }, undefined],
+    [{ broken: [], unknown: [{ target: 'db-1' }] }, undefined],
+  ])('reports whether a check that failed before now passes: %j', async (result, expected) => {
+    const context = deps.subjectContexts.get('house');
+    const status = result.broken.length > 0 ? 'broken' : result.unknown.length > 0 ? 'unknown' : 'holds';
+    const checks = [{ name: 'up', use: 'files', check: () => ({ invariant: 'up', status, ...result }) }];
+    deps = { ...deps, subjectContexts: new Map([['house', { ...context, subject: { ...context.subject, checks } }]]) };
+    expect((await sample(shell('test -e DIR/x', { result: 'succeeds' }), ['house:up:db-1'])).hasImproved).toBe(
+      expected,
+    );
   });
 
   it('reports unknown if the query is refused', async () => {

@@ -73,7 +73,7 @@ export function createChangeRunner(context, { home, target = 'db-1', self }: Run
   const inActivity = <T>(work: () => Promise<T>): Promise<T> =>
     new MockActivityEnvironment({ workflowExecution: { workflowId: 'ticket', runId: 'run-1' } }).run(work);
 
-  const judgeDrafts = (drafts): Promise<PolicyEvaluation> =>
+  const judgeDrafts = (drafts, { probe, applied } = {}): Promise<PolicyEvaluation> =>
     inActivity(() =>
       createPolicyActivities(deps).judge({
         ticket,
@@ -87,8 +87,10 @@ export function createChangeRunner(context, { home, target = 'db-1', self }: Run
           evidence: [],
           effect: '',
           risk: '',
+          probe,
         },
         drafts,
+        applied,
       }),
     );
   const judge = (...changes: Change[]) =>

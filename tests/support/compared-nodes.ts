@@ -1,5 +1,5 @@
 import pLimit from 'p-limit';
-import { buildDiffCall, buildFactCall, type Comparison } from '../../src/domain/drift/comparison.js';
+import { buildDiffCall, buildFactCall, type Comparison, setPeerCheck } from '../../src/domain/drift/comparison.js';
 import { redact } from '../../src/domain/text/redact.js';
 import type { FactId } from '../../src/drift/snapshot/snapshot.js';
 import { listNodesWithSnapshots } from '../../src/drift/snapshot/store.js';
@@ -27,7 +27,7 @@ export interface ComparedNodes {
   /** Returns the comparison as it is after the redaction of evidence. */
   compare(node: string, options: { readonly isUp: boolean }): Promise<Comparison>;
   /** Returns `same` or `differs`, or `null` if there is no response. */
-  checkFact(node: string, fact: FactId): Promise<string | null>;
+  checkFact(node: string, fact: FactId, options?: { readonly isPeerCheck: boolean }): Promise<string | null>;
   close(): Promise<void>;
 }
 
@@ -70,8 +70,8 @@ export function openComparedNodes({ dir, hosts, nodes, http }: ComparedNodesOpti
       if (failure) throw new Error(failure);
       return JSON.parse(redact(body, { known: [] }).text);
     },
-    async checkFact(node, fact) {
-      const { status, body } = await open.observer.http(buildFactCall(node, fact));
+    async checkFact(node, fact, { isPeerCheck } = { isPeerCheck: false }) {
+      const { status, body } = await open.observer.http(setPeerCheck(buildFactCall(node, fact), isPeerCheck));
       return status === null ? null : body;
     },
     close: () => open.observer.close(),

@@ -1,4 +1,4 @@
-import { uuid4 } from '@temporalio/workflow';
+import { patched, uuid4 } from '@temporalio/workflow';
 import { type AmendmentResult, describeAmendment } from '../../src/domain/approval/amendment.js';
 import { resetIdleTurns } from '../../src/domain/diagnosis/progress.js';
 import type { PastProposal } from '../../src/domain/diagnosis/reasoner-input.js';
@@ -21,8 +21,10 @@ export function amendPending(run: TicketRun, { asked, signed }: PendingAmendment
   const own = describeAmendment(asked);
   const proposal = { ...old, id: proposalId(uuid4()), number, at: run.now(), ...own, by, signed, steps: [] };
   const past: PastProposal = { number, title: own.title, by, cause: old.cause, ruling: null, end: null, note: '' };
+  const changes = steps.filter((step) => step.kind === 'change');
+  const isTyped = old.probe && changes.length === steps.length && patched('amended-changes-roll-back');
   run.updateState({
-    proposals: [...proposals, { ...past, ...(old.probe && { probe: old.probe }) }],
+    proposals: [...proposals, { ...past, ...(old.probe && { probe: old.probe }), ...(isTyped && { changes }) }],
     progress: resetIdleTurns(run.ticket.progress),
     pending: {
       proposal,

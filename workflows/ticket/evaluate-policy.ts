@@ -8,6 +8,7 @@ import { explainRepeatedRepair } from '../../src/domain/diagnosis/memory.js';
 import { proposalId } from '../../src/domain/ids.js';
 import { buildRationaleSections } from '../../src/domain/render/card.js';
 import { escapeMarkdown } from '../../src/domain/text/markdown.js';
+import { listAppliedChanges } from '../../src/domain/ticket/rest-of-plan.js';
 import type { PendingProposal } from '../../src/domain/ticket/ticket.js';
 import type { PolicyEvaluation } from '../activity-contract.js';
 import { selectPolicyActivities } from '../activity-options.js';
@@ -44,6 +45,7 @@ export async function evaluateProposal(run: TicketRun, inbox: Inbox): Promise<vo
       changes: listChanges(pending, evaluation),
     },
     brokenBefore: run.ticket.firstActAt ? run.ticket.brokenBefore : evaluation.broken,
+    ...(pending.proposal.probe && !pending.ran && { failingBeforePlan: evaluation.broken }),
   });
   updateProposalRecord(run, { ruling: evaluation.ruling.kind });
   if (first) run.recordEvent({ type: 'proposed', proposal: evaluation.proposal });
@@ -126,6 +128,7 @@ function requestPolicyEvaluation(
     cause: proposal.cause,
     actions: drafts.map((draft) => (draft.kind === 'action' ? draft.action : null)),
   });
+  const applied = listAppliedChanges(state, proposal.number);
   return selectPolicyActivities(drafts).judge.executeWithOptions(
     { summary: `policy decision on #${proposal.number}: ${escapeMarkdown(proposal.title)}` },
     [
@@ -138,6 +141,7 @@ function requestPolicyEvaluation(
         drafts,
         why,
         ...(approvalReason !== null && { askFirst: approvalReason }),
+        ...(applied.length > 0 && { applied }),
       },
     ],
   );
@@ -179,8 +183,8 @@ export function listUpstreamObjections(
   drafts: readonly StepDraft[],
 ): readonly string[] {
   if (ruling.kind === 'forbidden') return [];
-  // Typed changes add no capacity, their probe has shown their own cause, and they are rolled back if they do not help.
-  if (proposal.probe && drafts.every(({ kind }) => kind === 'change')) return [];
+  const isTyped = proposal.probe && drafts.every(({ kind }) => kind === 'change');
+  if (isTyped && upstream.length > 0 && !patched('upstream-check-with-probe')) return [];
   const { board, evidence } = run.ticket;
   return listUnrefutedUpstream({ upstream, cause: proposal.cause, board, evidence });
 }

@@ -7,7 +7,7 @@ import { escapeMarkdown, formatInlineCode } from '../../src/domain/text/markdown
 import type { StepAuthorization } from '../../src/domain/ticket/ticket.js';
 import type { TimelineEventData } from '../../src/domain/ticket/timeline.js';
 import type { ActionOutcome, StepReconciliation, StepRef } from '../activity-contract.js';
-import { createActionActivities, queryActivities } from '../activity-options.js';
+import { catchActivityFailure, createActionActivities, queryActivities } from '../activity-options.js';
 import type { TicketRun } from './run.js';
 
 interface UnusedStep {
@@ -20,6 +20,8 @@ export type StepResult =
   | { readonly kind: 'applied' }
   | ({ readonly kind: 'not-run'; readonly reason: string } & UnusedStep)
   | ({ readonly kind: 'changed'; readonly reason: string; readonly changes: readonly string[] } & UnusedStep)
+  /** A typed change that may be wholly or partly in effect. */
+  | { readonly kind: 'uncertain'; readonly reason: string }
   | { readonly kind: 'shut'; readonly reason: string };
 
 /** A step to run, with the authorization that policy or an approver gave for its plan. */
@@ -34,7 +36,30 @@ export interface StepContext {
 /** Runs the step once. If the outcome is unknown, checks what happened instead of retrying. */
 export async function executeStepOnce(run: TicketRun, at: StepContext, lease: Lease): Promise<StepResult> {
   const outcome = await executeStep(run, at, lease);
-  return outcome ? handleOutcome(run, at, outcome) : reconcileStep(run, at);
+  if (!outcome) return reconcileStep(run, at);
+  const result = handleOutcome(run, at, outcome);
+  return result.kind === 'not-run' && at.step.change?.site && mustKnowEffect(at)
+    ? checkFailedChange(run, at, result.reason)
+    : result;
+}
+
+/** Checks whether a step is a typed change that a rollback has to cover if any of it is in effect. */
+const mustKnowEffect = ({ step, undoes }: StepContext): boolean =>
+  step.change !== undefined && !undoes && step.inverse.kind === 'restore' && patched('uncertain-change-is-escalated');
+
+/** Checks that a failed change left nothing behind. It may have timed out, or failed to restore the prior state. */
+async function checkFailedChange(run: TicketRun, { ref, step }: StepContext, failure: string): Promise<StepResult> {
+  const settled = await CancellationScope.nonCancellable(() =>
+    catchActivityFailure(
+      queryActivities.settle.executeWithOptions({ summary: `check the outcome of: ${escapeMarkdown(step.describe)}` }, [
+        { ...ref, plan: step },
+      ]),
+    ),
+  );
+  if (typeof settled === 'string') return { kind: 'uncertain', reason: `${failure}; ${settled}` };
+  if (settled.done === 'no') return { kind: 'not-run', reason: failure };
+  run.recordEvent({ type: 'settled', journal: settled.journal, done: settled.done === 'yes', reason: settled.reason });
+  return { kind: 'uncertain', reason: `${failure}; ${settled.reason}` };
 }
 
 /** Runs the step's activity. Returns `null` if it is unknown whether or how the step ran. */
@@ -118,6 +143,8 @@ async function reconcileStep(run: TicketRun, at: StepContext): Promise<StepResul
   const done = settled.done === 'yes';
   run.recordEvent({ type: 'settled', journal: settled.journal, done, reason: settled.reason });
   if (done) return { kind: 'applied' };
+  if (settled.done === 'unknown' && settled.entry !== 'none' && mustKnowEffect(at))
+    return { kind: 'uncertain', reason: settled.reason };
   const neverBegan = settled.entry === 'none' && patched('what-never-began-is-no-act');
   return { kind: 'not-run', reason: settled.reason, ...(neverBegan && { unused: ref }) };
 }

@@ -1,7 +1,7 @@
 import { CancellationScope, patched, uuid4 } from '@temporalio/workflow';
 import { proposalId } from '../../src/domain/ids.js';
 import { getRemainingPlan, prependStepsRun } from '../../src/domain/ticket/rest-of-plan.js';
-import { recordAppliedStep } from '../../src/domain/ticket/undo.js';
+import { formatManualRollback, recordAppliedStep } from '../../src/domain/ticket/undo.js';
 import type { StepRef } from '../activity-contract.js';
 import { bookkeepingActivities } from '../activity-options.js';
 import { checkActionLimit } from './action-limit.js';
@@ -34,14 +34,26 @@ export async function remediate(run: TicketRun): Promise<void> {
       return stopPlan(run, index, buildStoppedResult(run.wish, index + 1, pending.proposal.steps.length));
     const number = index + 1;
     const end = await runStep(run, pending, { step, number, earlier: pending.proposal.steps.slice(0, index) });
-    if (end.kind !== 'applied') return stopPlan(run, index, end);
+    if (end.kind !== 'applied' && end.kind !== 'uncertain') return stopPlan(run, index, end);
     run.updateState(recordAppliedStep(run.ticket, { permit: pending, step, number, at: run.now() }));
+    if (end.kind === 'uncertain')
+      return escalateUncertainStep(run, `step ${number} (${step.describe}) may be partly in effect: ${end.reason}`);
   }
   await releaseTicketLease(run);
   dropProposal(run, { end: 'ran', note: '' });
   if (pending.proposal.steps.every(({ isCheck }) => isCheck))
     return run.transition('answered', 'the plan only ran read-only checks');
   run.transition('acted', `${pending.proposal.steps.length} of ${pending.proposal.steps.length} steps ran`);
+}
+
+/** Hands the ticket to a person. The step counts as applied, so a later rollback covers it. */
+async function escalateUncertainStep(run: TicketRun, reason: string): Promise<void> {
+  await releaseTicketLease(run);
+  dropProposal(run, { end: 'not-run', note: reason });
+  return escalate(
+    run,
+    `${reason}; nothing was rolled back; roll back manually: ${formatManualRollback(run.ticket.applied)}`,
+  );
 }
 
 const buildStoppedResult = (
@@ -57,7 +69,11 @@ const buildStoppedResult = (
  * Stops the plan after `done` steps. If the facts changed, the remaining steps are re-evaluated. Otherwise the plan
  * ends.
  */
-async function stopPlan(run: TicketRun, done: number, end: Exclude<StepResult, { kind: 'applied' }>): Promise<void> {
+async function stopPlan(
+  run: TicketRun,
+  done: number,
+  end: Exclude<StepResult, { kind: 'applied' | 'uncertain' }>,
+): Promise<void> {
   await releaseTicketLease(run, 'unused' in end ? end.unused : undefined);
   const pending = run.ticket.pending && getRemainingPlan(run.ticket.pending, { done, id: proposalId(uuid4()) });
   run.updateState({ pending });

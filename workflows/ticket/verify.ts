@@ -57,14 +57,21 @@ type SampleInput = Parameters<QueryActivities['sample']>[0];
 
 function takeSample(run: TicketRun, number: number, probe: SampleInput['probe']) {
   const cause = getCauseBeingVerified(run);
-  const { id, lastActAt, openedAt, brokenBefore } = run.ticket;
+  const { id, lastActAt, openedAt, brokenBefore, failingBeforePlan } = run.ticket;
   const concern = {
     targets: [...new Set([...listTicketTargets(run.ticket), cause.target])],
     before: brokenBefore,
     ...getCheckScope(run.ticket),
   };
   return queryActivities.sample.executeWithOptions({ summary: `verification sample ${number}` }, [
-    { ticket: id, ...run.place, cause, since: lastActAt ?? openedAt, concern, ...(probe && { probe }) },
+    {
+      ticket: id,
+      ...run.place,
+      cause,
+      since: lastActAt ?? openedAt,
+      concern,
+      ...(probe && { probe, failingBeforePlan }),
+    },
   ]);
 }
 
@@ -104,7 +111,7 @@ async function applyVerificationResult(
     case 'unknown':
       return escalate(run, `the repair could not be verified: ${reason}`);
     case 'unhealthy':
-      return handleFailedVerification(run, reason, listNewViolations(run.ticket.brokenBefore, samples));
+      return handleFailedVerification(run, reason, samples);
   }
 }
 
@@ -120,10 +127,16 @@ function confirm(run: TicketRun, reason: string): void {
   if (confirmed) run.recordEvent({ type: 'confirmed', hypothesis: confirmed.id, cause, evidence: confirmed.for });
 }
 
-function handleFailedVerification(run: TicketRun, reason: string, worse: readonly string[]): void {
+function handleFailedVerification(run: TicketRun, reason: string, samples: readonly VerificationSample[]): void {
+  const worse = listNewViolations(run.ticket.brokenBefore, samples);
   if (worse.length > 0)
     return run.transition('worse', `health checks that started failing after the repair: ${worse.join(', ')}`);
-  if (getLastRepair(run)?.changes) return run.transition('ineffective', `the repair did not help: ${reason}`);
-  run.recordObjection('proposal', `the repair did not help: ${reason}`);
+  const last = samples.at(-1);
+  const hasHelped = last?.causeGone === 'yes' && last.hasImproved;
+  const message = hasHelped
+    ? `the repair removed its cause and stays in place, but some health checks still fail: ${reason}`
+    : `the repair did not help: ${reason}`;
+  if (getLastRepair(run)?.changes && !hasHelped) return run.transition('ineffective', message);
+  run.recordObjection('proposal', message);
   run.transition('notBetter', reason);
 }

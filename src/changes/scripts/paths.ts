@@ -28,6 +28,10 @@ locate() {
   resolve "$path" "$follow"; real=$found; name=./#{real##*/}; report path "$real"
   real_to=; [ -z "$to" ] || { resolve_to; real_to=$found; report to "$real_to"; }
   if [ "$action" = inspect ]; then
+    if [ -f "$real" ] && [ -n "$follow" ]; then
+      if [ "$(head -c 2 "$real" 2> /dev/null | tr -d '\000')" = '#!' ]; then report program script
+      elif [ -n "$(find "$real" -maxdepth 0 -perm /111)" ]; then report program executable; fi
+    fi
     for one in "#{data[@]}"; do
       resolve "$one" yes; report data "$found"; data+=("$found")
       while IFS= read -r -d '' link; do resolve "$link" yes; report data "$found"; done < <(

@@ -42,6 +42,10 @@ export interface ChangeSite {
   readonly followsMove?: true;
   /** For a restart, the earlier file changes that it puts into effect. Its rollback reverts them and restarts again. */
   readonly activates?: readonly string[];
+  /** Set if the change adds text that will be executed and is not known to be healthy. It then needs two approvers. */
+  readonly addsCode?: true;
+  /** Set if a change that could disturb the host's traffic only restores a healthy value. */
+  readonly restoresHealthy?: true;
 }
 
 /** The unit, container or lab process that a change acts on. */

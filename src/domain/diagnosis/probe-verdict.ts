@@ -22,6 +22,20 @@ const NOT_RUN_OUTPUT =
 const UNREADABLE_OUTPUT =
   /permission denied|operation not permitted|connection refused|(?:could not|couldn't|failed to) connect|timed out/i;
 
+/** Any error of `curl` except HTTP 404. In a pipeline, only this message shows it. */
+const CURL_FAILURE = /^curl: \(\d+\) (?!.*\berror: 404\b)/m;
+const MISSING_FILE = /no such file or directory/i;
+
+/** Most programs answer "no" with exit code 1, and use higher codes for errors. These are the exceptions. */
+const NEGATIVE_EXITS: readonly { readonly command: RegExp; readonly codes: readonly number[] }[] = [
+  { command: /\bsystemctl\b/, codes: [3, 4] },
+  { command: /\bgetent\b/, codes: [2] },
+  { command: /\bmountpoint\b/, codes: [32] },
+  { command: /\bcurl\b/, codes: [22] },
+  // With its messages turned off, a missing file shows only in the exit code.
+  { command: /\b(?:ls|grep)\b.*2> ?\/dev\/null|\bgrep(?: -\w+)* -[a-zA-Z]*s/, codes: [2] },
+];
+
 /**
  * Checks whether a response shows the fault. The result is `unknown` if the query did not run, or if it failed in a way
  * that says nothing about the condition. A broken probe therefore never counts as a repaired fault.
@@ -53,14 +67,18 @@ const isSuccess = ({ evidence: { call, exit } }: ProbeResponse): boolean =>
   call?.kind === 'shell' ? exit === 0 : exit !== null && exit >= 200 && exit < 300;
 
 /** Checks whether a failed query means "no", as `test`, `grep` and HTTP 404 do, and not "cannot tell". */
-const isNegativeAnswer = ({ evidence: { call, exit }, body }: ProbeResponse): boolean =>
-  call?.kind === 'shell' ? !UNREADABLE_OUTPUT.test(body) : exit === 404;
+function isNegativeAnswer({ evidence: { call, exit }, body }: ProbeResponse): boolean {
+  if (call?.kind !== 'shell') return exit === 404;
+  if (UNREADABLE_OUTPUT.test(body) || CURL_FAILURE.test(body)) return false;
+  if (exit === 1 || MISSING_FILE.test(body)) return true;
+  return NEGATIVE_EXITS.some(({ command, codes }) => command.test(call.command) && codes.includes(exit ?? 0));
+}
 
 /** Checks whether the absence of a text from this response means anything. */
 function isCompleteText(response: ProbeResponse): boolean {
   const { evidence, body } = response;
   if (evidence.call?.kind === 'shell' && evidence.bytes >= MAX_QUERY_OUTPUT_BYTES) return false;
-  if (isSuccess(response)) return true;
+  if (isSuccess(response)) return evidence.call?.kind !== 'shell' || !CURL_FAILURE.test(body);
   // `grep` exits with 1 if nothing matches. Any other silent failure, such as that of `curl -s`, read nothing.
   const isSilentFailure = body.trim() === '' && evidence.exit !== 1;
   return !isSilentFailure && isNegativeAnswer(response);

@@ -1,5 +1,5 @@
 import type { NetworkTable, TextEdit } from '../changes/change.js';
-import type { HttpCall } from '../diagnosis/query.js';
+import type { Call, HttpCall } from '../diagnosis/query.js';
 import type { Instant, Target } from '../ids.js';
 
 /**
@@ -150,3 +150,12 @@ export const buildFactCall = (node: Target, difference: Pick<Difference, 'kind' 
   ...buildDiffCall(node),
   path: `${buildDiffCall(node).path}?fact=${encodeURIComponent(getDifferenceKey(difference))}`,
 });
+
+/** Ends the path of a fact query that reads a node as a healthy peer. */
+export const PEER_CHECK_SUFFIX = '&as=peer';
+
+/** Sets or removes the mark of a peer check on a fact query. Any other query is returned as it is. */
+export function setPeerCheck(call: Call, isPeerCheck: boolean): Call {
+  if (call.kind !== 'http' || call.api !== DIFF_API || !call.path.includes('?fact=')) return call;
+  return { ...call, path: call.path.replaceAll(PEER_CHECK_SUFFIX, '') + (isPeerCheck ? PEER_CHECK_SUFFIX : '') };
+}

@@ -1,6 +1,7 @@
 import type { ApprovalFacts } from '../approval/proposal.js';
+import type { PreparedChange } from '../changes/prepared.js';
 import type { ProposalId } from '../ids.js';
-import type { PendingProposal } from './ticket.js';
+import type { PendingProposal, Ticket } from './ticket.js';
 
 /** Prefixes the facts of step `number` for inclusion in the whole plan's approval facts. */
 export const prefixStepFacts = (number: number, approvalFacts: ApprovalFacts): ApprovalFacts =>
@@ -34,6 +35,15 @@ export function getRemainingPlan(
     steps: steps?.slice(done),
     ran: ran + done,
   };
+}
+
+/** Lists the typed changes of plan `number` that have run and are still in effect. */
+export function listAppliedChanges(
+  { applied, permits = [] }: Pick<Ticket, 'applied' | 'permits'>,
+  number: number,
+): readonly PreparedChange[] {
+  const ids = permits.filter(({ proposal }) => proposal.number === number).map(({ proposal }) => proposal.id);
+  return applied.flatMap(({ ran, change }) => (change && ran && ids.includes(ran.proposal) ? [change] : []));
 }
 
 /** Returns text such as `1 of 3 steps ran`, or an empty string if none did. */

@@ -74,6 +74,8 @@ export interface Ticket {
    * made things worse.
    */
   readonly brokenBefore: readonly string[];
+  /** Fingerprints of the violations just before the latest plan that has a probe. */
+  readonly failingBeforePlan?: readonly string[];
   /** Steps that are in effect, in execution order, for rollback. */
   readonly applied: readonly AppliedStep[];
   /**

@@ -23,6 +23,8 @@ export interface VerificationSample {
    * sample counts neither for nor against the repair.
    */
   readonly late?: true;
+  /** True if a health check that failed before a repair with a probe now passes. */
+  readonly hasImproved?: true;
 }
 
 export interface VerificationRule {

@@ -27,6 +27,12 @@ export interface NodeInCluster {
   readonly isHealthy: (node: NodeDescription) => boolean;
 }
 
+export interface FactRequest {
+  readonly fact: FactId;
+  /** True if the node is only read as the healthy counterpart of the node under repair. */
+  readonly isPeerCheck?: boolean;
+}
+
 export type FactResult = { readonly answer: 'same' | 'differs' } | { readonly failure: string };
 
 /** The kinds of fact that can be read without inspecting the node's process and files. */
@@ -37,7 +43,6 @@ const MAX_PEER_ADDRESSES = 200;
 /** How long a peer's snapshot that was taken for a comparison is reused. */
 const PEER_CACHE_MS = 10 * 60_000;
 const MAX_CACHED_PEERS = 12;
-const MAX_REPORTED_FACTS = 2_000;
 /** A process that has restarted this often, and has run for less than `STABLE_RUN_MS`, is in a crash loop. */
 const REPEATED_RESTARTS = 2;
 const STABLE_RUN_MS = 60_000;
@@ -48,8 +53,6 @@ const RUNNING_ERRORS_MS = 15 * 60_000;
 export class NodeComparer {
   readonly #deps: ComparerDeps;
   readonly #freshPeers = new Map<Target, { readonly atMs: number; readonly baseline: Baseline }>();
-  /** The differences that comparisons have reported, as node and key. */
-  #reported: readonly string[] = [];
 
   constructor(deps: ComparerDeps) {
     this.#deps = deps;
@@ -63,7 +66,7 @@ export class NodeComparer {
     const { baseline, peers, isFailing } = context;
     const { state, startedAtMs } = snapshot.process;
     const others = nodes.filter(({ name }) => name !== node.name).flatMap(({ addresses }) => addresses);
-    const comparison = limitComparison({
+    return limitComparison({
       node: node.name,
       host: node.host,
       at: snapshot.at,
@@ -84,19 +87,20 @@ export class NodeComparer {
       differences: listDifferences(context),
       notChecked,
     });
-    const keys = comparison.differences.map((difference) => `${node.name} ${getDifferenceKey(difference)}`);
-    this.#reported = [...this.#reported, ...keys].slice(-MAX_REPORTED_FACTS);
-    return comparison;
   }
 
   /** Reads a node again, and checks whether one fact has its healthy value. */
-  async checkFact(target: NodeInCluster, fact: FactId, signal?: AbortSignal): Promise<FactResult> {
+  async checkFact(
+    target: NodeInCluster,
+    { fact, isPeerCheck }: FactRequest,
+    signal?: AbortSignal,
+  ): Promise<FactResult> {
     const { collection, context } = await this.#read(target, { fact, signal });
     const { current, baseline, isHealthy } = context;
     const verdict = compareFact(fact, context);
     const key = getDifferenceKey(fact);
-    // A healthy node that was never found to differ defines what is healthy, even for a path that it does not use.
-    const isReference = isHealthy && !this.#reported.includes(`${target.node.name} ${key}`);
+    // A healthy peer defines what is healthy, even for a path that it does not use.
+    const isReference = isHealthy && isPeerCheck;
     const entry = PATH_KINDS.includes(fact.kind) ? getFact(current, { kind: 'entry', name: fact.name }) : undefined;
     if (verdict === 'same') return { answer: 'same' };
     if (typeof verdict !== 'string') {

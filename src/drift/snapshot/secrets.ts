@@ -2,12 +2,15 @@ import { createHash } from 'node:crypto';
 import { MASK, redact } from '../../domain/text/redact.js';
 
 const SECRET_NAME = String.raw`[\w.-]{0,60}(?:pass(?:word|wd|phrase)?|secret|(?<!cluster)[_-]token|(?:master|primary)auth|auth-pass|[_-]key)`;
-const HARMLESS_VALUE = String.raw`["']?(?:\/|\$|https?:|\[redacted\]|(?:yes|no|on|off|true|false|\d{1,3})?["',;]*\s*$)`;
+/** A key or a token is often given as the path of its file. A password that starts with a slash is still a password. */
+const KEY_FILE = String.raw`(?<=(?:key|secret|token)[\s=:,"']{1,20})\/[\w.-]+\/`;
+const VARIABLE = String.raw`\$\{\w+\}["',;\]]*\s*$`;
+const HARMLESS_VALUE = String.raw`["']?(?:${KEY_FILE}|${VARIABLE}|https?:|\[redacted\]|(?:yes|no|on|off|true|false|\d{1,3})?["',;]*\s*$)`;
 
 /** Secrets in configuration syntax that general redaction does not recognise, such as `NAME VALUE`. */
 const SECRET_VALUES = [
   new RegExp(
-    String.raw`((?:^[\s#;]{0,40}|--|\b(?:export|sentinel) |Environment=["']?| (?=\w{1,60}=))(?!\w{0,30}(?:proxy_|by)pass)${SECRET_NAME}["']?(?:\s{0,8}[=:]\s{0,8}|\s{1,8}))(?![\s=:]|${HARMLESS_VALUE}).+`,
+    String.raw`((?:^[\s#;]{0,40}|--|\b(?:export|sentinel) |Environment=["']?| (?=\w{1,60}=))(?!\w{0,30}(?:proxy_|by)pass)${SECRET_NAME}(?:["']?(?:\s{0,8}[=:]\s{0,8}|\s{1,8})|["'],\s{0,8}))(?![\s=:]|${HARMLESS_VALUE}).+`,
     'i',
   ),
   /^([\s#]{0,40}user \S{1,100} (?:\S{1,100} ){0,20}?)[>#]\S.*/,

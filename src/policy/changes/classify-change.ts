@@ -5,7 +5,7 @@ import type { Phase } from '../../domain/ticket/phases.js';
 import type { Influence } from '../classifier.js';
 import { type ClassificationRules, classify } from '../classify.js';
 import type { QuorumState } from '../quorum-state.js';
-import { listDisruptedMembers } from './disruption.js';
+import { getEffectiveOperation, listDisruptedMembers } from './disruption.js';
 import { checkHostChange } from './guard.js';
 import { type Refusal, reject } from './refusal.js';
 
@@ -52,7 +52,11 @@ export function classifyChange(
     };
   }
   const neighbours = facts.neighbours.filter((node) => !quorum.members.find(({ id }) => id === node)?.isDown);
-  const takesAway = listDisruptedMembers(prepared, { target, neighbours });
+  const unimpaired = quorum.members
+    .filter(({ id, impaired }) => neighbours.includes(id) && impaired === null)
+    .filter(({ id, alive }) => alive === 'yes' || (alive === 'unknown' && id !== target))
+    .map(({ id }) => id);
+  const takesAway = listDisruptedMembers(prepared, { target, neighbours, unimpaired });
   return {
     refusal:
       checkHostChange(change, site, { self: rules.self, confinedTo: facts.confinedTo }) ??
@@ -66,7 +70,9 @@ function checkStart(
   { change, site, isRollback }: PreparedChange,
   { quorum, phase }: Pick<ChangeContext, 'quorum' | 'phase'>,
 ): Refusal | null {
-  if (change.kind !== 'control-unit' || !change.operation.endsWith('start') || isRollback) return null;
-  const reason = quorum.members.find(({ id }) => id === site?.unit?.member)?.unsafeStart;
-  return reason === undefined || (site?.followsMove && phase !== 'remediating') ? null : reject(reason);
+  if (change.kind !== 'control-unit' || !site) return null;
+  const operation = getEffectiveOperation(change, site);
+  if (operation !== 'restart' && operation !== (isRollback ? 'stop' : 'start')) return null;
+  const reason = quorum.members.find(({ id }) => id === site.unit?.member)?.unsafeStart;
+  return reason === undefined || (site.followsMove && !isRollback && phase !== 'remediating') ? null : reject(reason);
 }

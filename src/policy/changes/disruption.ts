@@ -16,14 +16,18 @@ export const getEffectiveOperation = ({ operation }: UnitChange, { unit }: Chang
 export const isAcceptRule = (entry: string): boolean =>
   /(?:-j ACCEPT|\baccept)(?: comment "[^"]*")?$/.test(entry.trim());
 
-/**
- * Lists the members that a change on a host, or its rollback, may take out of service.
- *
- * @param neighbours - The members on the host that are not known to be down.
- */
+interface HostMembers {
+  readonly target: Target;
+  /** The members on the host that are not known to be down. */
+  readonly neighbours: readonly Target[];
+  /** Those of them that are in service. */
+  readonly unimpaired: readonly Target[];
+}
+
+/** Lists the members that a change on a host, or its rollback, may take out of service. */
 export function listDisruptedMembers(
-  { change, site, isRollback }: PreparedChange,
-  { target, neighbours }: { readonly target: Target; readonly neighbours: readonly Target[] },
+  { change, site, before, isRollback }: PreparedChange,
+  { target, neighbours, unimpaired }: HostMembers,
 ): readonly Target[] {
   if (change.kind === 'control-unit') {
     const member = site?.unit?.member;
@@ -33,9 +37,19 @@ export function listDisruptedMembers(
     const isUp = isRollback ? neighbours.includes(member) : site.unit?.status === 'running';
     return stops && isUp ? [member] : [];
   }
-  if (!blocksTraffic(change, isRollback === true)) return [];
+  if (!blocksTraffic(change, isRollback === true))
+    return !isRollback && !site?.restoresHealthy && mayDisturbTraffic(change, before) ? unimpaired : [];
   // A rollback returns to the state in which the ticket found the host, where only the target was affected.
   return isRollback ? neighbours.filter((member) => member === target) : neighbours;
+}
+
+/** Checks whether a change can cut off a working member as well as repair a broken one. */
+export function mayDisturbTraffic(change: Change, before: string | null): boolean {
+  if (change.kind === 'set-sysctl') return change.name.startsWith('net.');
+  if (change.kind === 'set-interface')
+    return change.setting === 'mtu' && !(Number(change.value) >= Number.parseInt(before ?? '', 10));
+  if (change.kind !== 'network' || (change.table !== 'route' && change.table !== 'routing-rule')) return false;
+  return change.operation === 'add' || getEntryRole(change) === 'either';
 }
 
 function blocksTraffic(change: Change, isRollback: boolean): boolean {

@@ -106,6 +106,15 @@ it('finds nothing after a restart of a real Redis, and then finds a runtime sett
   expect(readStored()).not.toContain(PASSWORD);
 });
 
+it('takes a path without a healthy value for healthy only in a peer check', async () => {
+  const fact = { kind: 'mode', name: at('unrelated') } as const;
+  fs.writeFileSync(fact.name, '');
+  await nodes.compare('cache', { isUp: true });
+
+  expect(await nodes.checkFact('cache', fact)).toBeNull();
+  expect(await nodes.checkFact('cache', fact, { isPeerCheck: true })).toBe('same');
+});
+
 it('finds the line that stops Redis from starting, and only the new error', async () => {
   fs.appendFileSync(at('conf/redis.conf'), 'maxmemroy 1gb\n');
   await killRedis();

@@ -35,10 +35,10 @@ describe('a node of the local lab', () => {
       expect([...dependencies.startFiles, ...dependencies.paths].filter((path) => !path.startsWith(test.dir))).toEqual(
         [],
       );
-      expect([await nodes.checkFact('tikv-1', fact), await nodes.checkFact('tikv-2', fact)]).toEqual([
-        'differs',
-        'same',
-      ]);
+      expect([
+        await nodes.checkFact('tikv-1', fact),
+        await nodes.checkFact('tikv-2', fact, { isPeerCheck: true }),
+      ]).toEqual(['differs', 'same']);
       expect(await nodes.checkFact('tikv-1', { kind: 'sysctl', name: 'vm.swappiness' })).toBeNull();
     } finally {
       await Promise.all([nodes.close(), observer.close()]);

@@ -136,3 +136,32 @@ it.each([
 ])('arms the rollback timer for an edit of %s: %s', (path, expected) => {
   expect(canCutOffHost({ kind: 'edit-file', path, edits: [] }, SITE)).toBe(expected);
 });
+
+it('refuses a rollback that would start a node unsafely', () => {
+  const stop = control('stop', 'running', { followsMove: true });
+  const decide = (down: typeof DOWN) =>
+    evaluate(buildRollbackStep(stop, stop.inverse), cluster([down]), { phase: 'undoing' }).ruling.kind;
+  expect([decide(DOWN), decide({ ...DOWN, unsafeStart: 'it would be empty' })]).toEqual([
+    'needs-approval',
+    'forbidden',
+  ]);
+});
+
+describe.each<HostChange>([
+  { kind: 'network', table: 'route', operation: 'delete', entry: '10.0.2.0/24 via 10.0.1.1 dev eth0' },
+  { kind: 'network', table: 'route', operation: 'add', entry: 'default via 10.0.1.9' },
+  { kind: 'network', table: 'routing-rule', operation: 'add', entry: '100: from all lookup 7' },
+  { kind: 'set-interface', device: 'eth0', setting: 'mtu', value: '68' },
+  { kind: 'set-sysctl', name: 'net.core.somaxconn', value: '0' },
+])('the network change %j', (change) => {
+  it('is refused on a working member while a peer is down', () => {
+    expect(evaluate(toStep(change)).ruling.kind).toBe('needs-approval');
+    expect(evaluate(toStep(change), PEER_DOWN).ruling.code).toBe('MEDIC_POLICY_QUORUM');
+  });
+
+  it('is allowed if it restores the healthy value, or if the target is already cut off', () => {
+    const cutOff = cluster([member('tikv-2', 'unknown', 'silent')], { gap: 'PD is unreadable' });
+    expect(evaluate(toStep(change, { restoresHealthy: true }), PEER_DOWN).ruling.kind).toBe('needs-approval');
+    expect(evaluate(toStep(change), cutOff).ruling.kind).toBe('needs-approval');
+  });
+});

@@ -6,6 +6,7 @@ import type { ReasonerInput } from '../../../src/domain/diagnosis/reasoner-input
 import { evidenceId } from '../../../src/domain/ids.js';
 import type { Verdict } from '../../../src/domain/monitor/reading.js';
 import type { ProbeActivities } from '../../../workflows/activity-contract.js';
+import { MESSAGES } from '../../../workflows/contract.js';
 import { withTemporal } from '../../support/temporal.js';
 import {
   type AllActivities,
@@ -39,9 +40,12 @@ const buildDraft = (...paths: string[]): ProposalDraft => ({
 });
 
 /** Builds a ticket whose reasoner proposes the drafts in order, and then escalates. */
-function createScenario(drafts: readonly ProposalDraft[], { before, gone }: { before: Verdict; gone: Verdict }) {
+function createScenario(
+  drafts: readonly ProposalDraft[],
+  { before, gone, ruling }: { before: Verdict; gone: Verdict; ruling?: 'needs-approval' },
+) {
   const calls = createActivityCalls();
-  const mocks = createMockActivities(calls);
+  const mocks = createMockActivities(calls, ruling && { ruling });
   const ran: string[] = [];
   const inputs: ReasonerInput[] = [];
   const activities: AllActivities & ProbeActivities = {
@@ -97,6 +101,67 @@ describe('a proposal with a cause in its own words and a probe', () => {
     });
     expect(ran).toEqual([]);
     expect(inputs[1]?.refusals).toEqual([expect.stringContaining('see e2')]);
+  });
+
+  it.each([
+    ['kept', { hasImproved: true }, ['set /a']],
+    ['rolled back', {}, ['set /a', 'restore /a']],
+  ] as const)('is %s if the probe flips and checks still fail, with %j', async (_, progress, expected) => {
+    const { activities, ran } = createScenario([buildDraft('/a')], { before: 'yes', gone: 'yes' });
+    const sample = async () => ({ ...goodSample(), healthy: 'no' as const, ...progress });
+    const options = { activities: { ...activities, sample }, input: ticketInput(FAST_VERIFICATION) };
+    await withTicket(temporal, options, async (ticket) => {
+      await waitForPhase(ticket, 'escalated');
+      await closeManually(ticket);
+    });
+    expect(ran).toEqual(expected.map((one) => `lab$ ${one}`));
+  });
+
+  it('is escalated with the rollback of a failed step that may be partly in effect', async () => {
+    const scenario = createScenario([buildDraft('/a')], { before: 'yes', gone: 'yes' });
+    const change = {
+      change: { kind: 'set-mode', path: '/a', mode: '0644' },
+      before: '',
+      diff: [],
+      site: { host: 'lab' },
+    };
+    const activities = {
+      ...scenario.activities,
+      async judge(input) {
+        const judged = await scenario.activities.judge(input);
+        const steps = judged.proposal.steps.map((step) => ({ ...step, change }));
+        return { ...judged, proposal: { ...judged.proposal, steps } };
+      },
+      act: async () => ({ outcome: 'failed', exit: null, journal: 'j', reason: 'timed out', tail: '' }),
+      settle: async () => ({ journal: 'j', entry: 'finished', exit: null, done: 'unknown', reason: 'interrupted' }),
+    };
+    await withTicket(temporal, { activities }, async (ticket) => {
+      await waitForPhase(ticket, 'escalated');
+      expect(JSON.stringify(await queryTimeline(ticket))).toMatch(
+        /may be partly in effect.*manually: lab\$ restore \/a/,
+      );
+      await closeManually(ticket);
+    });
+  });
+
+  it('is rolled back after an amendment if it does not help', async () => {
+    const { activities, ran } = createScenario([buildDraft('/a')], {
+      before: 'yes',
+      gone: 'no',
+      ruling: 'needs-approval',
+    });
+    await withTicket(temporal, { activities, input: ticketInput(FAST_VERIFICATION) }, async (ticket) => {
+      const readRequest = async () => {
+        const { pending } = await waitForPhase(ticket, 'awaiting-approval');
+        return { proposal: pending.proposal.id, basisHash: pending.basisHash, by: 'ana', note: 'the other file' };
+      };
+      const amendment = { ...(await readRequest()), steps: buildDraft('/b').steps };
+      await ticket.executeUpdate(MESSAGES.amend, { args: [amendment] });
+      await ticket.executeUpdate(MESSAGES.decide, { args: [{ ...(await readRequest()), answer: 'approve' }] });
+      await waitForPhase(ticket, 'escalated');
+      await closeManually(ticket);
+    });
+    expect(ran).toEqual(['lab$ set /b', 'lab$ restore /b']);
   });
 
   it('is rolled back alone if the probe does not flip, and the reasoner is told', async () => {

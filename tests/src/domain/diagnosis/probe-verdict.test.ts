@@ -47,3 +47,18 @@ describe('the verdict of a probe', () => {
     expect([judge(CONTAINS, 503, 'no leader', HTTP), judge(CONTAINS, 200, 'ok', HTTP)]).toEqual(['unknown', 'no']);
   });
 });
+
+it.each([
+  ['curl -s http://a/', 7, '', 'unknown'],
+  ['curl -s http://a/', 28, '', 'unknown'],
+  ['curl -fsS http://a/', 22, 'curl: (22) The requested URL returned error: 503', 'unknown'],
+  ['curl -fsS http://a/', 22, 'curl: (22) The requested URL returned error: 404', 'no'],
+  ['curl -sS http://a/ | grep bad', 1, 'curl: (52) Empty reply from server', 'unknown'],
+  ['grep bad /x', 2, 'grep: /x: Input/output error', 'unknown'],
+  ['grep bad /x', 2, 'grep: /x: No such file or directory', 'no'],
+  ['systemctl is-active other', 3, 'inactive', 'no'],
+  ['test -e /x', 1, '', 'no'],
+])('judges `%s` with exit code %i and the output "%s" as %s', (command, exit, body, expected) => {
+  const verdicts = [SUCCEEDS, CONTAINS].map((condition) => judge(condition, exit, body, { ...SHELL, command }));
+  expect(verdicts).toEqual([expected, expected]);
+});

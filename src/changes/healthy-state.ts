@@ -1,0 +1,93 @@
+import type { Step } from '../domain/approval/proposal.js';
+import type { Change } from '../domain/changes/change.js';
+import { type ChangeSite, isPathChange } from '../domain/changes/prepared.js';
+import { buildDiffCall, type Difference, type FactKind } from '../domain/drift/comparison.js';
+import type { Target } from '../domain/ids.js';
+import { parseComparisonBody } from '../drift/compare/serialize.js';
+import { listAddedLines } from '../policy/changes/executed-text.js';
+import type { OpenSubject } from '../subject/type.js';
+
+type Observer = OpenSubject['observer'];
+type Paths = Pick<ChangeSite, 'realPath' | 'realTo'>;
+
+/** Returns how a node differs from its healthy state. The list is empty if the node cannot be compared. */
+export async function readDifferences(
+  observer: Pick<Observer, 'http'>,
+  node: Target,
+  signal?: AbortSignal,
+): Promise<readonly Difference[]> {
+  const { status, body } = await observer.http(buildDiffCall(node), signal);
+  return (status === 200 && parseComparisonBody(body)?.differences) || [];
+}
+
+const listAtPath = (change: Change, { realPath }: Paths, differences: readonly Difference[]) =>
+  differences.filter(({ name }) => isPathChange(change) && (name === change.path || name === realPath));
+
+/** Lists the known lines of the healthy version of the file that a change writes. */
+export const listHealthyLines = (change: Change, site: Paths, differences: readonly Difference[]): readonly string[] =>
+  listAtPath(change, site, differences)
+    .flatMap(({ hunks = [] }) => hunks)
+    .flatMap(({ healthy, revert }) => [...healthy, ...(revert?.new.split('\n') ?? [])]);
+
+/** Checks whether a change only returns something that differs to its healthy value. */
+export function restoresHealthyValue(change: Change, site: Paths, differences: readonly Difference[]): boolean {
+  const has = (kind: FactKind, name: string, value: string | null) =>
+    differences.some((one) => one.kind === kind && one.name === name && one.healthy === value);
+  const own = listAtPath(change, site, differences);
+  switch (change.kind) {
+    case 'edit-file':
+    case 'create-file': {
+      const healthy = listHealthyLines(change, site, differences);
+      return own.some(({ kind }) => kind === 'file') && listAddedLines(change).every((line) => healthy.includes(line));
+    }
+    case 'move':
+      return change.to === undefined
+        ? own.length > 0
+        : differences.some(({ name, movedTo }) => name === change.to && movedTo === change.path);
+    case 'set-symlink':
+      return own.some(({ healthy }) => healthy === `symlink to ${change.to}`);
+    case 'set-owner':
+      return has('owner', change.path, change.owner);
+    case 'set-mode':
+      return own.some(({ kind, healthy }) => kind === 'mode' && Number(healthy) === Number(change.mode));
+    case 'create-directory':
+    case 'set-attribute':
+    case 'mount':
+      return own.length > 0;
+    case 'network':
+      return has(change.table, change.entry.trim(), change.operation === 'add' ? 'present' : null);
+    case 'set-interface':
+      return has('interface', `${change.device} ${change.setting}`, change.value);
+    case 'set-sysctl':
+      return has('sysctl', change.name, change.value);
+    case 'set-process-limit':
+      return has('limit', change.resource, change.value);
+    case 'set-service-setting':
+      return has('setting', change.name, change.value);
+    case 'control-unit':
+    case 'admin-call':
+      return false;
+  }
+}
+
+/** Checks whether a plan only restores healthy values, and restarts a node only to apply its restored files. */
+export async function onlyRestoresHealthyValues(
+  observer: Pick<Observer, 'http'>,
+  steps: readonly Step[],
+  signal?: AbortSignal,
+): Promise<boolean> {
+  const byNode = new Map<Target, readonly Difference[]>();
+  for (const { change: prepared, target } of steps) {
+    if (!prepared) return false;
+    const { change, site } = prepared;
+    if (change.kind === 'control-unit') {
+      const isRunningMember = site?.unit?.member && site.unit.status === 'running';
+      if (isRunningMember && !site.activates) return false;
+      continue;
+    }
+    const differences = byNode.get(target) ?? (await readDifferences(observer, target, signal));
+    byNode.set(target, differences);
+    if (!restoresHealthyValue(change, site ?? {}, differences)) return false;
+  }
+  return true;
+}

@@ -1,0 +1,62 @@
+import type { Change } from '../../domain/changes/change.js';
+import type { ChangeSite } from '../../domain/changes/prepared.js';
+
+/** Places whose files the system runs, sources or takes commands from. */
+const EXECUTED_PATHS = [
+  /^\/etc\/(ana)?cron|^\/var\/spool\/(cron|at)|^\/etc\/(rc[.\d]|init|profile|bash|zsh|csh|environment|ld\.so)/,
+  /^\/etc\/(default|sysconfig|apt|dnf|yum|update-motd\.d|network\/if-[^/]+|NetworkManager\/dispatcher\.d)(\/|$)/,
+  /\/(udev|modprobe\.d|tmpfiles\.d|logrotate\.(d|conf)|profile\.d|s?bin|libexec|scripts|[\w-]+-generators)(\/|$)/,
+  /\/\.(bash\w+|z\w+|profile)$|\.(sh|bash|py|pl|rb|[cm]?js|lua|php|env)$/,
+];
+const UNIT_PATH = /\/systemd\/(system|user|transient|generator)|\.(service|socket)(\.d\/[^/]+)?$/;
+
+/** A comment, a section or a one-word setting. Any other line of a unit may be part of a command. */
+const PLAIN_UNIT_LINE = /^\s*(?:[#;][^\\]*|\[\w+\]|(?!Exec|Environment|Standard)[A-Z]\w*\s*=\s*[\w.:%@/-]*)\s*$/;
+
+/** Configuration files are often deployed with an executable mode that has no meaning. */
+const CONFIGURATION_PATH = /\.(toml|ya?ml|json|conf|cnf|ini)$/;
+const EXECUTABLE = 0o111;
+
+/** What the host reports about an existing file: it starts with `#!`, or only has an executable mode. */
+export type ProgramKind = 'script' | 'executable';
+
+/** Lists the lines that a change adds to a file, without blank ones. */
+export function listAddedLines(change: Change): readonly string[] {
+  const split = (text: string) => text.split('\n').filter((line) => line.trim() !== '');
+  if (change.kind === 'create-file') return split(change.content);
+  if (change.kind !== 'edit-file') return [];
+  return change.edits.flatMap((edit) => {
+    const kept = split(edit.old);
+    return split(edit.new).filter((line) => !kept.includes(line) || kept.splice(kept.indexOf(line), 1).length === 0);
+  });
+}
+
+const isExecutedPath = (path: string): boolean => EXECUTED_PATHS.some((pattern) => pattern.test(path));
+
+/**
+ * Checks whether a change puts text where it will be executed. Such text can do anything that a shell command can.
+ *
+ * @param isHealthyLine - Tells whether a line is in the file's healthy version. Such lines do not count.
+ */
+export function addsExecutedText(
+  change: Change,
+  { realPath, realTo, program }: Pick<ChangeSite, 'realPath' | 'realTo'> & { readonly program?: ProgramKind },
+  isHealthyLine: (line: string) => boolean = () => false,
+): boolean {
+  if (!('path' in change)) return false;
+  const paths = [change.path, realPath ?? change.path];
+  if (change.kind === 'move' || change.kind === 'set-symlink') {
+    const places = change.kind === 'move' ? [change.to, realTo].filter((path) => path !== undefined) : paths;
+    return places.some((path) => isExecutedPath(path) || UNIT_PATH.test(path));
+  }
+  const lines = listAddedLines(change).filter((line) => !isHealthyLine(line));
+  const kind = change.kind === 'create-file' ? getProgramKind(change) : program;
+  if (kind === 'script' || paths.some(isExecutedPath)) return lines.length > 0;
+  if (paths.some((path) => UNIT_PATH.test(path))) return lines.some((line) => !PLAIN_UNIT_LINE.test(line));
+  return kind === 'executable' && lines.length > 0 && !paths.every((path) => CONFIGURATION_PATH.test(path));
+}
+
+function getProgramKind({ content, mode }: Extract<Change, { kind: 'create-file' }>): ProgramKind | undefined {
+  if (content.startsWith('#!')) return 'script';
+  return Number.parseInt(mode, 8) & EXECUTABLE ? 'executable' : undefined;
+}
