@@ -108,17 +108,16 @@ describe('a probe in a verification sample', () => {
   });
 
   it.each([
-    [{ broken: [], unknown: [] }, true],
-    [{ broken: [{ target: 'db-1' }], unknown: [] }, undefined],
-    [{ broken: [], unknown: [{ target: 'db-1' }] }, undefined],
+    [{ broken: [] }, true],
+    [{ broken: [{ target: 'db-1' }] }, undefined],
+    [{ broken: [], unjudged: ['db-1'] }, undefined],
   ])('reports whether a check that failed before now passes: %j', async (result, expected) => {
     const context = deps.subjectContexts.get('house');
-    const status = result.broken.length > 0 ? 'broken' : result.unknown.length > 0 ? 'unknown' : 'holds';
-    const checks = [{ name: 'up', use: 'files', check: () => ({ invariant: 'up', status, ...result }) }];
+    const checks = [{ name: 'up', use: 'files', check: () => ({ invariant: 'up', known: true, ...result }) }];
     deps = { ...deps, subjectContexts: new Map([['house', { ...context, subject: { ...context.subject, checks } }]]) };
-    expect((await sample(shell('test -e DIR/x', { result: 'succeeds' }), ['house:up:db-1'])).hasImproved).toBe(
-      expected,
-    );
+    expect(
+      (await sample(shell('test -e DIR/x', { result: 'succeeds' }), [`${context.subject.name}:up:db-1`])).hasImproved,
+    ).toBe(expected);
   });
 
   it('reports unknown if the query is refused', async () => {
