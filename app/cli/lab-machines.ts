@@ -7,7 +7,8 @@ import { machinesDir } from './lab-dir.js';
 import type { Screen } from './screen.js';
 
 /** Lab machine options from the command line. */
-export interface MachinesCliOptions extends Pick<MachinesOptions, 'stores' | 'shape' | 'profile'> {
+export interface MachinesCliOptions
+  extends Pick<MachinesOptions, 'stores' | 'shape' | 'profile' | 'requestsPerSecond'> {
   readonly home: string;
   readonly pdServer?: string;
   readonly tikvServer?: string;
@@ -30,7 +31,7 @@ export async function loadMachinesType(type: LabSubjectType): Promise<MachinesTy
  */
 export async function startMachines(
   type: LabSubjectType,
-  { home, stores, shape, profile, pdServer, tikvServer }: MachinesCliOptions,
+  { home, pdServer, tikvServer, stores, shape, profile, requestsPerSecond }: MachinesCliOptions,
   { leash, onProgress }: Pick<MachinesOptions, 'leash' | 'onProgress'>,
 ): Promise<LaunchedMachines & { readonly missing: readonly string[] }> {
   const programs = { 'pd-server': pdServer, 'tikv-server': tikvServer };
@@ -41,6 +42,7 @@ export async function startMachines(
     shape,
     profile,
     programs,
+    requestsPerSecond,
     leash,
     onProgress,
   });

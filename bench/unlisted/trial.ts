@@ -43,7 +43,9 @@ export interface TrialResult {
 }
 
 const TIKV = getLabType('tikv');
-const POLL_MS = 1_000;
+/** A light load, so that several clusters fit on a small machine. */
+const REQUESTS_PER_SECOND = 4;
+const POLL_MS = 1_500;
 const BASELINE_WAIT_MS = 240_000;
 const TICKET_WAIT_MS = 120_000;
 const TRIAL_LIMIT_MS = 480_000;
@@ -51,7 +53,11 @@ const TRIAL_LIMIT_MS = 480_000;
 /** Runs one fault on a new cluster with a new Medic. One approver accepts every plan that needs only one. */
 export async function runTrial(fault: UnlistedFault, options: TrialOptions): Promise<TrialResult> {
   const shape = { pds: fault.node.startsWith('pd') ? 3 : 1, stores: 3 };
-  const running = await startMachineDemo(TIKV, { ...options, profile: 'real', stores: 3, shape }, () => undefined);
+  const running = await startMachineDemo(
+    TIKV,
+    { ...options, profile: 'real', stores: 3, shape, requestsPerSecond: REQUESTS_PER_SECOND },
+    () => undefined,
+  );
   try {
     const { client, home } = running;
     await waitForHealthyBaseline({
