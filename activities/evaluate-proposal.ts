@@ -41,6 +41,8 @@ export interface PolicyActivityDeps extends PolicyDecisionDeps {
   readonly journalDir: string;
   /** Builds the steps of typed changes. A what-if run supplies the recorded ones, because it has no hosts. */
   readonly prepareChanges?: typeof prepareChanges;
+  /** Compares a plan with the nodes' healthy state. A what-if run supplies the recorded answer. */
+  readonly onlyRestoresHealthyValues?: typeof onlyRestoresHealthyValues;
 }
 
 /**
@@ -89,8 +91,8 @@ async function prepareAndEvaluate(
   );
   const { upstream = [], proposal } = evaluation;
   // Restoring a healthy value adds no capacity, so it cannot mask another cause.
-  const isExempt =
-    upstream.length > 0 && proposal.probe && (await onlyRestoresHealthyValues(open.observer, proposal.steps, signal));
+  const onlyRestores = deps.onlyRestoresHealthyValues ?? onlyRestoresHealthyValues;
+  const isExempt = upstream.length > 0 && proposal.probe && (await onlyRestores(open.observer, proposal.steps, signal));
   return isExempt ? { ...evaluation, upstream: [] } : evaluation;
 }
 

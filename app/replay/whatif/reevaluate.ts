@@ -116,6 +116,7 @@ function runPolicyActivity({ input, at, recorded }: ReevaluateRequest, deps: Ree
     secrets: [],
     journalDir: '',
     prepareChanges: async () => new Map(recorded?.proposal.steps.entries()),
+    onlyRestoresHealthyValues: async () => recorded?.upstream?.length === 0,
     onPolicyDecision: () => {},
   });
   return runInActivityContext('rejudge', () => judge(input));
