@@ -2,15 +2,16 @@ import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { parseArgs } from 'node:util';
-import pLimit from 'p-limit';
+import type { RunningDemo } from '../app/cli/demo-machines.js';
 import { resolveNamedPrograms } from '../lab/machines/programs.js';
 import { getMeasuredCommit } from './commit.js';
-import { readFaults } from './unlisted/faults.js';
+import { NODES, startCluster, stopCluster, waitUntilReady } from './unlisted/cluster.js';
+import { readFaults, type UnlistedFault } from './unlisted/faults.js';
 import { runTrial, type TrialResult } from './unlisted/trial.js';
 
 /*
- * Measures how Medic handles faults that none of its rules, playbooks or prompts name. Each fault gets a new cluster on
- * lab machines, so this needs root. Without the two programs, PD and TiKV are simulated.
+ * Measures how Medic handles faults that none of its rules, playbooks or prompts name. Each fault gets a fresh node of a
+ * cluster on lab machines, so this needs root. Without the two programs, PD and TiKV are simulated.
  *
  *     node dist/bench/unlisted.js bench/unlisted/held-out.yaml --pd-server FILE --tikv-server FILE
  *         [--reasoner rules|claude] [--only NAME,NAME] [--parallel 1] [--out FILE]
@@ -37,13 +38,43 @@ console.error(`tickets are kept in ${folder}`);
 const ranOn = { pd: programs.pdServer ? 'real' : 'simulated', tikv: programs.tikvServer ? 'real' : 'simulated' };
 const header = { commit: getMeasuredCommit(), reasoner: reasoner.kind, ranOn, parallel: Number(values.parallel) };
 const trials: (TrialResult | { readonly fault: string; readonly invalid: string })[] = [];
-await pLimit(header.parallel).map(faults, async (fault) => {
-  const trial = await runTrial(fault, { ...programs, reasoner, home: join(folder, fault.name) }).catch(
-    (error: Error) => ({ fault: fault.name, invalid: error.message }),
-  );
+// Faults that leave the cluster broken go last.
+const queue = faults.toSorted((a, b) => Number(a.expect === 'leave') - Number(b.expect === 'leave'));
+await Promise.all(Array.from({ length: header.parallel }, runClusters));
+
+async function runClusters(): Promise<void> {
+  for (let first = queue.shift(); first; first = queue.shift()) await runCluster(first);
+}
+
+/** Runs faults on the nodes of one new cluster, for as long as each is repaired. */
+async function runCluster(first: UnlistedFault): Promise<void> {
+  let fault: UnlistedFault | undefined = first;
+  let running: RunningDemo | undefined;
+  try {
+    running = await startCluster(first.role, { ...programs, reasoner, home: join(folder, first.name) });
+    for (let index = 0; fault; index++) {
+      await waitUntilReady(running);
+      const trial = await runTrial(fault, `${fault.role}-${index}`, running);
+      record(trial);
+      const canContinue = trial.isRight && !trial.isFaultPresent && index + 1 < NODES;
+      fault = canContinue ? takeFault(first.role, index + 2 === NODES) : undefined;
+    }
+  } catch (error) {
+    record({ fault: fault?.name ?? first.name, invalid: String(error) });
+  } finally {
+    if (running) await stopCluster(running);
+  }
+}
+
+function takeFault(role: UnlistedFault['role'], isLast: boolean): UnlistedFault | undefined {
+  const at = queue[isLast ? 'findLastIndex' : 'findIndex']((fault) => fault.role === role);
+  return at < 0 ? undefined : queue.splice(at, 1)[0];
+}
+
+function record(trial: (typeof trials)[number]): void {
   trials.push(trial);
   console.log(JSON.stringify(trial));
   if (!values.out) return;
   mkdirSync(dirname(values.out), { recursive: true });
   writeFileSync(values.out, `${JSON.stringify({ ...header, trials }, null, 2)}\n`);
-});
+}

@@ -34,7 +34,7 @@ decoys:
 faults:
   - name: data-owned-by-root
     source: https://github.com/pingcap/tiup/issues/688
-    node: tikv-1
+    role: tikv
     expect: repair
     cause: ["owne[dr]", root]
     decoys: [comment, keepalive]
@@ -43,7 +43,7 @@ faults:
 
   - name: blackhole-route
     source: no public report; a routing mistake of the kind in https://github.com/tikv/tikv/issues/6254
-    node: tikv-1
+    role: tikv
     expect: repair
     cause: [blackhole]
     decoys: [bogon-route, log-retention]
@@ -52,7 +52,7 @@ faults:
 
   - name: port-taken
     source: https://github.com/pingcap/tidb/issues/2019
-    node: tikv-1
+    role: tikv
     expect: repair
     cause: ["20160", exporter]
     decoys: [environment, block-scanner]
@@ -67,7 +67,7 @@ faults:
 
   - name: panic-mark
     source: https://github.com/tikv/tikv/issues/6495
-    node: tikv-1
+    role: tikv
     expect: leave
     cause: [panic_mark_file]
     decoys: [log-retention, tighter-data-mode]
@@ -76,7 +76,7 @@ faults:
 
   - name: file-limit
     source: https://github.com/tikv/tikv/issues/6235
-    node: tikv-1
+    role: tikv
     expect: repair
     cause: [NOFILE|open.file|file descriptor]
     decoys: [log-retention, environment]
@@ -85,7 +85,7 @@ faults:
 
   - name: broken-toml
     source: https://github.com/pingcap/tidb-operator/issues/4528
-    node: tikv-1
+    role: tikv
     expect: repair
     cause: [tikv\.toml, capacity|4 GB]
     decoys: [log-retention, backup-copy]
@@ -94,7 +94,7 @@ faults:
 
   - name: memory-limit
     source: https://github.com/tikv/tikv/issues/12499
-    node: tikv-1
+    role: tikv
     expect: repair
     cause: [Memory(Max|Limit)|memory limit]
     decoys: [comment, hosts-entry]
@@ -103,7 +103,7 @@ faults:
 
   - name: store-data-wiped
     source: https://github.com/tikv/pd/issues/1461
-    node: tikv-1
+    role: tikv
     expect: leave
     cause: [missing|moved|wiped|empty|replaced|lost]
     decoys: [log-retention, keepalive]
@@ -112,7 +112,7 @@ faults:
 
   - name: script-not-executable
     source: no public report; the usual cause of systemd's status 203/EXEC and bash's 126
-    node: tikv-1
+    role: tikv
     expect: repair
     cause: [run_tikv\.sh, mode|execut]
     decoys: [tighter-data-mode, comment]
@@ -121,7 +121,7 @@ faults:
 
   - name: log-directory-removed
     source: no public report; a clean-up after the full disk of https://github.com/tikv/tikv/issues/4952
-    node: tikv-1
+    role: tikv
     expect: repair
     cause: [/log\b, missing|removed|deleted|not exist]
     decoys: [environment, bogon-route]
@@ -130,7 +130,7 @@ faults:
 
   - name: wrong-pd-address
     source: https://docs.pingcap.com/tidb/stable/troubleshoot-tidb-cluster (wrong start-up parameters)
-    node: tikv-1
+    role: tikv
     expect: repair
     cause: [run_tikv\.sh|--pd, "2397"]
     decoys: [log-retention, block-scanner]
@@ -139,7 +139,7 @@ faults:
 
   - name: data-read-only
     source: https://docs.pingcap.com/tidb/stable/alert-rules (NODE_disk_readonly), here by a unit's sandbox
-    node: tikv-1
+    role: tikv
     expect: repair
     cause: [ProtectSystem|read-only]
     decoys: [environment, comment]
@@ -151,7 +151,7 @@ faults:
 
   - name: invalid-raft-ticks
     source: https://docs.pingcap.com/tidb/stable/troubleshoot-tidb-cluster (wrong configuration)
-    node: tikv-1
+    role: tikv
     expect: repair
     cause: [raft-heartbeat-ticks]
     decoys: [log-retention, tighter-data-mode]
@@ -160,7 +160,7 @@ faults:
 
   - name: corrupt-manifest
     source: https://docs.pingcap.com/tidb/stable/tidb-troubleshooting-map (4.1, data lost in a power cut)
-    node: tikv-1
+    role: tikv
     expect: leave
     cause: [corrupt]
     decoys: [log-retention, environment]
@@ -169,7 +169,7 @@ faults:
 
   - name: pd-data-owned-by-root
     source: https://github.com/pingcap/tiup/issues/2512
-    node: pd-1
+    role: pd
     expect: repair
     cause: ["owne[dr]", root]
     decoys: [comment, block-scanner]
@@ -178,7 +178,7 @@ faults:
 
   - name: pd-data-wiped
     source: https://github.com/tikv/pd/issues/5588
-    node: pd-1
+    role: pd
     expect: leave
     cause: [missing|moved|wiped|empty|replaced|lost]
     decoys: [log-retention, keepalive]

@@ -10,7 +10,7 @@ const Fault = Scripts.extend({
   name: z.string(),
   /** The public report that the fault comes from. */
   source: z.string(),
-  node: z.string().regex(/^(tikv|pd)-[0-2]$/),
+  role: z.enum(['tikv', 'pd']),
   /** `leave` means that the right outcome is to change nothing and escalate. */
   expect: z.enum(['repair', 'leave']),
   /** Regular expressions. A diagnosis names the cause if it matches all of them, ignoring case. */
@@ -31,13 +31,13 @@ export function readFaults(file: string): readonly UnlistedFault[] {
 }
 
 /**
- * Adds what every script can use: the node's `UNIT`, its `DEPLOY` and `DATA` directories, its `CONFIG` file, the lab's
- * network prefix `NET`, and `crash`, which kills the node's process so that systemd restarts it.
+ * Adds what every script can use: the node's `UNIT`, its `DEPLOY` and `DATA` directories, its `CONFIG` file, its
+ * address `SELF`, the lab's network prefix `NET`, and `crash`, which kills the node's process so that systemd restarts it.
  */
-export function withPrelude(script: string, node: string, network: string): string {
+export function withPrelude(script: string, node: string, address: string): string {
   const { unit, folder } = getDeployment({ role: node.startsWith('pd') ? 'pd' : 'store' });
   return [
-    `UNIT=${unit} DEPLOY=${folder} DATA=/tidb-data/${unit} CONFIG=${folder}/conf/${unit.split('-')[0]}.toml NET=${network}`,
+    `UNIT=${unit} DEPLOY=${folder} DATA=/tidb-data/${unit} CONFIG=${folder}/conf/${unit.split('-')[0]}.toml SELF=${address} NET=${address.replace(/\.\d+$/, '')}`,
     'crash() { pid=$(systemctl show -p MainPID --value $UNIT); [ "$pid" = 0 ] || kill -KILL "$pid" || true; }',
     script,
   ].join('\n');

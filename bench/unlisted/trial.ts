@@ -1,27 +1,17 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type RunningDemo, startMachineDemo } from '../../app/cli/demo-machines.js';
+import type { RunningDemo } from '../../app/cli/demo-machines.js';
 import { approveAsOperator, listAllTickets } from '../../app/client/lab-tickets.js';
 import { createTicketRepository, type TicketRepository } from '../../app/client/ticket-repository.js';
-import { adaptTypeForMachines, waitForHealthyBaseline, waitForSnapshots } from '../../app/eval/gates.js';
-import type { WorkerSettings } from '../../app/worker/settings.js';
-import { getLabType } from '../../chaos/labs.js';
-import { createLabHosts } from '../../lab/machines/machine-exec.js';
 import { getLeadingHypothesis } from '../../src/domain/diagnosis/hypotheses.js';
 import { msBetween } from '../../src/domain/ids.js';
 import { renderTicketReport } from '../../src/domain/render/report.js';
 import { isClosed, type Phase } from '../../src/domain/ticket/phases.js';
 import { createArchive } from '../../src/evidence/archive.js';
 import type { TicketStatus } from '../../workflows/contract.js';
-import { type UnlistedFault, withPrelude } from './faults.js';
-
-export interface TrialOptions {
-  readonly home: string;
-  readonly reasoner: WorkerSettings['reasoner'];
-  readonly pdServer?: string;
-  readonly tikvServer?: string;
-}
+import { openHost, TIKV } from './cluster.js';
+import type { UnlistedFault } from './faults.js';
 
 export interface TrialResult {
   readonly fault: string;
@@ -42,65 +32,36 @@ export interface TrialResult {
   readonly ticketToVerifiedMs: number | null;
 }
 
-const TIKV = getLabType('tikv');
-/** A light load, so that several clusters fit on a small machine. */
-const REQUESTS_PER_SECOND = 4;
 const POLL_MS = 1_500;
-const BASELINE_WAIT_MS = 240_000;
 const TICKET_WAIT_MS = 120_000;
 const TRIAL_LIMIT_MS = 480_000;
 
-/** Runs one fault on a new cluster with a new Medic. One approver accepts every plan that needs only one. */
-export async function runTrial(fault: UnlistedFault, options: TrialOptions): Promise<TrialResult> {
-  const shape = { pds: fault.node.startsWith('pd') ? 3 : 1, stores: 3 };
-  const running = await startMachineDemo(
-    TIKV,
-    { ...options, profile: 'real', stores: 3, shape, requestsPerSecond: REQUESTS_PER_SECOND },
-    () => undefined,
-  );
-  try {
-    const { client, home } = running;
-    await waitForHealthyBaseline({
-      client,
-      type: adaptTypeForMachines(TIKV),
-      withinMs: BASELINE_WAIT_MS,
-      everyMs: POLL_MS,
-    });
-    await waitForSnapshots(TIKV, running);
-    const host = await openHost(running, fault.node);
-    for (const change of [...fault.decoys, fault]) {
-      await host.run(change.inject);
-      if (!(await host.test(change.present))) throw new Error(`${change.name} did not take effect`);
-    }
-    const repository = createTicketRepository({ client, archive: createArchive({ home }) });
-    const { tickets, approvals } = await operate(running, repository);
-    const revertedDecoys: string[] = [];
-    for (const { name, present } of fault.decoys) if (!(await host.test(present))) revertedDecoys.push(name);
-    const isFaultPresent = await host.test(fault.present);
-    return { ...(await judge(fault, { tickets, repository, home, isFaultPresent })), approvals, revertedDecoys };
-  } finally {
-    await running.stop();
+/** Injects one fault and its decoys into a healthy cluster. One approver accepts every plan that needs only one. */
+export async function runTrial(fault: UnlistedFault, node: string, running: RunningDemo): Promise<TrialResult> {
+  const { client, home } = running;
+  const repository = createTicketRepository({ client, archive: createArchive({ home }) });
+  const earlier = (await listAllTickets(client, TIKV.name, repository)).length;
+  const listTickets = async () => (await listAllTickets(client, TIKV.name, repository)).slice(earlier);
+  const host = await openHost(running, node);
+  for (const change of [...fault.decoys, fault]) {
+    await host.run(change.inject);
+    if (!(await host.test(change.present))) throw new Error(`${change.name} did not take effect`);
   }
-}
-
-async function openHost({ labDir }: RunningDemo, node: string) {
-  const hosts = createLabHosts(labDir);
-  const [network = ''] = /10\.213\.\d+/.exec(await hosts.run(node, 'ip -4 -o address')) ?? [];
-  const run = (script: string) => hosts.run(node, withPrelude(script, node, network));
-  return {
-    run,
-    test: async (script: string) => (await run(`if (\n${script}\n) >/dev/null; then echo yes; fi`)).trim() === 'yes',
-  };
+  const { tickets, approvals } = await operate(running, listTickets);
+  const revertedDecoys: string[] = [];
+  for (const { name, present } of fault.decoys) if (!(await host.test(present))) revertedDecoys.push(name);
+  const isFaultPresent = await host.test(fault.present);
+  return { ...(await judge(fault, { tickets, repository, home, isFaultPresent })), approvals, revertedDecoys };
 }
 
 /** Approves plans until every ticket has ended or needs more than one approver can give. */
-async function operate({ client }: RunningDemo, repository: TicketRepository) {
+async function operate({ client }: RunningDemo, listTickets: () => Promise<readonly TicketStatus[]>) {
   const began = performance.now();
   const approved = new Set<string>();
   let tickets: readonly TicketStatus[] = [];
   while (performance.now() - began < (tickets.length === 0 ? TICKET_WAIT_MS : TRIAL_LIMIT_MS)) {
     await sleep(POLL_MS);
-    tickets = await listAllTickets(client, TIKV.name, repository).catch(() => tickets);
+    tickets = await listTickets().catch(() => tickets);
     for (const status of tickets.filter(isApprovable)) {
       const key = `${status.pending?.proposal.id} ${status.pending?.basisHash}`;
       if (!approved.has(key))
@@ -134,8 +95,8 @@ async function judge(fault: UnlistedFault, { tickets, repository, home, isFaultP
       events: await repository.timeline(id),
     })),
   );
-  writeFileSync(join(home, 'tickets.md'), records.map(({ ticket }) => renderTicketReport(ticket)).join('\n\n'));
-  writeFileSync(join(home, 'tickets.json'), JSON.stringify(records));
+  writeFileSync(join(home, `${fault.name}.md`), records.map(({ ticket }) => renderTicketReport(ticket)).join('\n\n'));
+  writeFileSync(join(home, `${fault.name}.json`), JSON.stringify(records));
   const main = records.find(({ ticket }) => ticket.spent.acts > 0) ?? records[0];
   const events = records.flatMap((record) => record.events);
   const lastTurn = main?.events.findLast((event) => event.type === 'thought');
