@@ -94,13 +94,15 @@ describe('the quorum view', () => {
     ],
     ['missing its process status', withStore(healthy(), 'tikv-2', { witness: NO_RESPONSE }), 'unknown', null],
   ] as const)('shows the state of a store that is %s', (_, state, alive, impaired) => {
-    expect(member(state, 'tikv-2')).toEqual({ id: 'tikv-2', aka: ['store-3'], alive, impaired });
+    const isDown = /exited|paused/.test(impaired ?? '') || undefined;
+    expect(member(state, 'tikv-2')).toEqual({ id: 'tikv-2', aka: ['store-3'], alive, impaired, isDown });
   });
 
   it('shows a PD member as alive only when its etcd has a quorum and its process is running', () => {
     expect(member(withPd(healthy(), 'pd-1', { witness: NO_RESPONSE }), 'pd-1')).toMatchObject({ alive: 'unknown' });
     const dead = withPd(healthy(), 'pd-1', { reach: REFUSED, quorum: NO_RESPONSE, witness: buildKilledStatus() });
     expect(member(dead, 'pd-1')).toEqual({
+      isDown: true,
       id: 'pd-1',
       alive: 'no',
       impaired: 'pd-1 exited with code 137, not on request',
