@@ -165,12 +165,15 @@ async function evaluateCommand(command: string, target: string, action: string |
 }
 
 /** Returns the live lab's cluster state in the form that the policy engine uses. */
-const waitForCompleteState = (): Promise<TikvState> =>
-  until(
-    'a picture that PD answered',
+function waitForCompleteState(): Promise<TikvState> {
+  let placement: TikvState['placement'] | undefined;
+  return until(
+    'a cluster state with the region placement',
     async () => {
       const clusterState = (await observer?.observe('placement')) as TikvState;
-      return clusterState.placement.known ? clusterState : undefined;
+      placement = clusterState.placement;
+      return placement.known ? clusterState : undefined;
     },
-    { deadlineMs: 30_000 },
+    { deadlineMs: 30_000, seen: () => placement },
   );
+}
