@@ -2,22 +2,22 @@ import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import ts from 'typescript';
 import { listFilesRecursively } from './stamp.mjs';
 
-const INDENT = /^(?: {4})+/gm;
+const INDENT = /^[ \t]+/gm;
 
 /**
- * Replaces the compiler's four-space indentation with tabs, which makes the package about 6% smaller. No line moves, so
+ * Removes the indentation of the compiled files, which makes the package about 10% smaller. No line moves, so
  * stack traces keep their line numbers. Text inside template literals is left as it is.
  */
-export function indentWithTabs(dist) {
-  for (const file of listFilesRecursively(dist, (name) => /\.(js|d\.ts)$/.test(name) && !name.endsWith('-bundle.js'))) {
+export function removeIndentation(dist) {
+  for (const file of listFilesRecursively(dist, (name) => /\.(js|d\.ts)$/.test(name))) {
     const code = readFileSync(file, 'utf8');
     if (code.search(INDENT) < 0) continue;
     const literals = code.includes('`') ? listTemplateRanges(file, code) : [];
     const isText = (at) => literals.some(({ start, end }) => at > start && at < end);
-    const indented = code.replace(INDENT, (spaces, at) => (isText(at) ? spaces : '\t'.repeat(spaces.length / 4)));
-    if (indented === code) continue;
+    const compact = code.replace(INDENT, (spaces, at) => (isText(at) ? spaces : ''));
+    if (compact === code) continue;
     // A running Medic may load the file at any moment.
-    writeFileSync(`${file}.${process.pid}`, indented);
+    writeFileSync(`${file}.${process.pid}`, compact);
     renameSync(`${file}.${process.pid}`, file);
   }
 }
