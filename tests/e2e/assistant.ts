@@ -35,6 +35,7 @@ export function defineAssistantTests(medic: TestMedic): void {
       return exitCode === 0 && /^answer {4}Medic found nothing wrong with tikv-2\n/.test(stdout) ? stdout : undefined;
     };
     const stdout = await until('an answer about a store that is well', runAskCommand, WAIT_OPTIONS);
-    expect(stdout).toMatch(/^queries {3}e\d+ lab\$ labctl inspect tikv-2 -> tikv-2 running/m);
+    expect(stdout).toMatch(/^queries {3}e\d+ diff GET \/nodes\/tikv-2 -> tikv-2: 0 differences/m);
+    expect(stdout).toMatch(/^ {10}e\d+ lab\$ labctl inspect tikv-2 -> tikv-2 running/m);
   }, 240_000);
 }
