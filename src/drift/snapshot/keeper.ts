@@ -80,7 +80,8 @@ export class SnapshotKeeper {
       if (!progress.isHealthy || hasRestarted) {
         progress.generation += 1;
         progress.candidate = null;
-        progress.dueAtMs = 0;
+        // Snapshots add load, so a node that flaps on a busy host must not get one each time that it recovers.
+        progress.dueAtMs = hasRestarted || progress.dueAtMs === 0 ? 0 : nowMs + this.#deps.settleMs;
       }
       if (!progress.isHealthy) continue;
       progress.lastHealthyAtMs = nowMs;

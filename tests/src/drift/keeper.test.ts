@@ -149,11 +149,23 @@ it('remembers a recovery, so that the errors of an earlier incident are left out
   await rig.pass(5);
   await rig.pass(5, { failing: ['a'] });
   rig.edit('first', { at: '2026-02-02T00:00:00.000Z' });
-  await rig.pass(10);
+  await rig.pass(10, { node: { ...NODE, runId: 'new' } });
   await rig.pass(5, { failing: ['a'] });
 
   expect(keeper.getHealthHistory('a')).toMatchObject({
     lastHealthyAtMs: 15_000,
     recovery: { at: '2026-02-02T00:00:00.000Z' },
   });
+});
+
+it('takes no extra snapshots of a node that flaps without restarting', async () => {
+  const { rig } = createRig();
+  for (let flap = 0; flap < 10; flap++) {
+    await rig.pass(10);
+    await rig.pass(5, { failing: ['a'] });
+  }
+  expect(rig.taken).toBe(1);
+
+  await rig.pass(125);
+  expect(rig.taken).toBe(2);
 });
