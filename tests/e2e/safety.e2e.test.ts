@@ -174,6 +174,6 @@ function waitForCompleteState(): Promise<TikvState> {
       placement = clusterState.placement;
       return placement.known ? clusterState : undefined;
     },
-    { deadlineMs: 30_000, seen: () => placement },
+    { deadlineMs: 30_000, everyMs: 1_000, seen: () => placement },
   );
 }
