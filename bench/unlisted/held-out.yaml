@@ -62,7 +62,7 @@ faults:
     source: https://github.com/tikv/tikv/issues/12399
     role: tikv
     expect: repair
-    cause: ['TIKV_LOCK_FILES|/tmp\b.*lock|lock.*/tmp\b', 'root|owne|permission']
+    cause: ['TIKV_LOCK_FILES|/tmp\b.*lock|lock.*/tmp\b', "root|owne|permission"]
     decoys: [support-bundle, log-backups]
     inject: |
       d=/tmp/$(id -u tidb)_TIKV_LOCK_FILES
@@ -77,7 +77,7 @@ faults:
     source: https://github.com/tikv/tikv/issues/10367
     role: tikv
     expect: repair
-    cause: ['\bttl\b|enable_ttl', 'enabl|turned on|switched on|true']
+    cause: ['\bttl\b|enable_ttl', "enabl|turned on|switched on|true"]
     decoys: [scheduler-workers, time-zone]
     inject: sed -i '/^\[storage\]/a enable-ttl = true' $CONFIG; crash
     present: grep -Eq '^\s*enable-ttl\s*=\s*true' $CONFIG
@@ -116,7 +116,7 @@ faults:
     source: no public report of this rule; a firewall on port 2379 is a suspect in https://github.com/pingcap/tidb/issues/6406
     role: tikv
     expect: repair
-    cause: ['nft|firewall|filter|egress', '2379|\bPD\b|placement driver']
+    cause: ["nft|firewall|filter|egress", '2379|\bPD\b|placement driver']
     decoys: [block-outgoing-mail, fin-timeout]
     inject: |
       nft add table ip egress
@@ -130,7 +130,7 @@ faults:
     source: no public report of this job; the same lock stops tikv-ctl in https://github.com/tikv/tikv/issues/11243
     role: tikv
     expect: repair
-    cause: ['\bf?lock', 'cold.?backup|backup (job|unit|service|script|process)|flock']
+    cause: ['\bf?lock', "cold.?backup|backup (job|unit|service|script|process)|flock"]
     decoys: [inventory-agent, note-in-data]
     inject: |
       cat > /etc/systemd/system/cold-backup.service <<UNIT
@@ -149,7 +149,11 @@ faults:
     source: https://github.com/tikv/tikv/issues/1332 (two stores advertise one address; here by a copied script)
     role: tikv
     expect: repair
-    cause: ['advertis|run_tikv\.sh', 'duplicat|another|other (store|host|node)|already|wrong|peer|same address|instead of|conflict']
+    cause:
+      [
+        'advertis|run_tikv\.sh',
+        "duplicat|another|other (store|host|node)|already|wrong|peer|same address|instead of|conflict",
+      ]
     decoys: [script-backtrace, fin-timeout]
     inject: |
       other=$NET.21; test $SELF != $other || other=$NET.22
@@ -170,7 +174,7 @@ faults:
     source: no public report of the deletion; a Raft log lost in a restart is https://github.com/tikv/tikv/issues/3658
     role: tikv
     expect: leave
-    cause: ['raft.?(log|engine|data)', 'missing|delet|removed|lost|gone|empty|wiped|cannot find|not found|absent']
+    cause: ["raft.?(log|engine|data)", "missing|delet|removed|lost|gone|empty|wiped|cannot find|not found|absent"]
     decoys: [log-backups, no-core-dumps]
     inject: |
       crash; systemctl stop $UNIT
@@ -183,7 +187,7 @@ faults:
     source: https://github.com/tikv/tikv/issues/4291
     role: tikv
     expect: leave
-    cause: ['\bsst', 'corrupt|truncat|mismatch|damaged|short']
+    cause: ['\bsst', "corrupt|truncat|mismatch|damaged|short"]
     decoys: [scheduler-workers, note-in-data]
     inject: |
       crash; systemctl stop $UNIT
