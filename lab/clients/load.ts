@@ -29,6 +29,8 @@ const VALUE = Buffer.alloc(128, 'x');
 export function startLoad({ client, readRoutes, tally, perSecond }: LoadOptions): () => void {
   const startedAt = performance.now();
   const getDueTime = (number: number) => startedAt + ((number - (number % BATCH_SIZE)) * 1000) / perSecond;
+  // Even at a low rate, a whole batch is in flight at once.
+  const maxInFlight = Math.max(BATCH_SIZE, (perSecond * REQUEST_TIMEOUT_MS) / 1000);
   const lastServedBy = new Map<string, string>();
   let routes: readonly Route[] = [];
   let readAt = Number.NEGATIVE_INFINITY;
@@ -66,7 +68,7 @@ export function startLoad({ client, readRoutes, tally, perSecond }: LoadOptions)
     // Attribute a failure to the store that last served the region. The other stores only report that they are not its
     // leader.
     const guilty = () => lastServedBy.get(route.id) ?? targetStore;
-    if (inFlight >= (perSecond * REQUEST_TIMEOUT_MS) / 1000) return end(guilty(), 'queue');
+    if (inFlight >= maxInFlight) return end(guilty(), 'queue');
     inFlight += 1;
     const answer = await follow(
       route,
