@@ -13,7 +13,10 @@ const { code } = await bundleWorkflowCode({
   logger: new DefaultLogger('WARN'),
   webpackConfigHook: shrink,
 });
-/** The comments that webpack adds to every import and export. Removing them moves no line, so the source map still fits. */
+/**
+ * Matches the comments that webpack adds to every import and export. Removing them changes no line numbers, so the
+ * source map stays valid.
+ */
 const WEBPACK_COMMENTS = /\/\* (?:harmony (?:export|import|reexport)|binding|reexport safe) \*\/ ?/g;
 writeFileSync(join(root, 'dist', 'workflow-bundle.js'), code.replace(WEBPACK_COMMENTS, ''));
 

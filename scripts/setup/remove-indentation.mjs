@@ -16,7 +16,7 @@ export function removeIndentation(dist) {
     const isText = (at) => literals.some(({ start, end }) => at > start && at < end);
     const compact = code.replace(INDENT, (spaces, at) => (isText(at) ? spaces : ''));
     if (compact === code) continue;
-    // A running Medic may load the file at any moment.
+    // Replace the file atomically, because a running Medic may load it at any moment.
     writeFileSync(`${file}.${process.pid}`, compact);
     renameSync(`${file}.${process.pid}`, file);
   }

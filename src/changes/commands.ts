@@ -36,11 +36,15 @@ export const buildInspectCall = (input: HostChangeInput, isDeferred: boolean): S
 /** Builds the command that saves the prior state and makes the change. */
 export function buildApplyCall(input: HostChangeInput): ShellCall {
   const call = buildCall(input, 'apply');
-  // The login user creates the parent, so that it can hold the folders of changes with and without sudo.
+  // Create the parent directory as the login user, without sudo. Later changes can then create their own folders in it,
+  // whether or not they run with sudo.
   return { ...call, command: `mkdir -p -m 700 ${quote(dirname(input.site.folder))} && ${call.command}` };
 }
 
-/** Builds the command that reports whether the change is in effect. If a rollback timer is running, it cancels it. */
+/**
+ * Builds the command that reports whether the change is in effect. The command also cancels the change's rollback
+ * timer, if that is running.
+ */
 export const buildStatusCall = (input: HostChangeInput): ShellCall => buildCall(input, 'status');
 
 /** Builds the rollback, which runs the copy of the script that the change left on the host. */
@@ -73,7 +77,10 @@ function buildCall(input: HostChangeInput, action: string, extra: ScriptPart['va
 
 const needsSudo = ({ sudo }: ChangeSite, { manager }: ChangedUnit): boolean => sudo && manager !== 'systemd-user';
 
-/** A node's own unit is controlled with one `sudo` for each command, so that a narrow sudoers rule is enough. */
+/**
+ * Checks whether the change's whole script runs under `sudo`. A script that controls a node's own unit does not. It
+ * calls `sudo` for each command instead, so that a sudoers rule for only those commands is enough.
+ */
 function runsAsRoot({ change, site }: HostChangeInput): boolean {
   if (change.kind !== 'control-unit' || !site.unit) return site.sudo && site.unit?.manager !== 'systemd-user';
   return needsSudo(site, site.unit) && site.unit.member === null;

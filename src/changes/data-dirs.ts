@@ -24,15 +24,17 @@ export async function findDataDirs(
 }
 
 /**
- * Builds the data guard for a plan's free-form commands, from the data directories that Medic has discovered. Returns
- * `null` without querying anything if no command deletes or overwrites a file.
+ * Builds the classifier that stops a plan's free-form commands from deleting or overwriting the data directories that
+ * Medic has discovered. Returns `null`, without querying anything, if no command deletes or overwrites a file.
  */
 export async function discoverDataGuard(
   open: Pick<OpenSubject, 'subject' | 'observer' | 'hosts'>,
   drafts: readonly StepDraft[],
   signal?: AbortSignal,
 ): Promise<CommandClassifier | null> {
-  // A wrapper may name another host, and the target's host is the likeliest one for an address or an alias.
+  // A wrapper such as `ssh` may run the command on another host, so that host's data is protected too. The wrapper may
+  // use an address or alias that Medic does not know. It then most likely means the target's host, so the target is
+  // also included.
   const names = drafts.flatMap((draft) => {
     if (draft.kind !== 'call' || draft.call.kind !== 'shell') return [];
     const destructive = parseCommand(draft.call.command).commands.filter((argv) => findDataDestruction(argv, ['/']));

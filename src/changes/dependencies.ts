@@ -5,7 +5,7 @@ import type { HostChangeInput } from './commands.js';
 
 type Placed = Pick<HostChangeInput, 'change' | 'site'>;
 
-/** Kinds that create, remove or replace what is at a path. */
+/** The kinds of change that create, remove or replace the file or directory at a path. */
 const STRUCTURAL_KINDS: readonly Change['kind'][] = ['create-file', 'create-directory', 'move', 'set-symlink', 'mount'];
 
 /** Checks whether an earlier step on the same host produces the state that a later step starts from. */

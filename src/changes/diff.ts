@@ -21,7 +21,10 @@ export function buildDiff(input: HostChangeInput, inspection: Inspection): reado
   ];
 }
 
-/** Returns the state that a change produces, as the host would report it. Returns `null` if that is not one value. */
+/**
+ * Returns the state that a change produces, as the host would report it. Returns `null` for a kind of change that does
+ * not simply set a value, such as a file edit.
+ */
 export function getWantedState({ change }: Pick<HostChangeInput, 'change'>): string | null {
   switch (change.kind) {
     case 'set-symlink':

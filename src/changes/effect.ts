@@ -21,10 +21,11 @@ export async function checkHostEffect(
   { input, isRollback }: { readonly input: HostChangeInput; readonly isRollback: boolean },
   signal?: AbortSignal,
 ): Promise<CheckVerdict> {
-  // A rollback may be what lets Medic log in again, so it is checked over any connection.
+  // The change may have blocked new logins, and its rollback may be the only way to restore them. A rollback is
+  // therefore checked over the shared connection, without requiring a new login.
   const { effect, problem } = await readEffect(isRollback ? { ...host, unshared: undefined } : host, input, signal);
   if (effect === 'unknown') return { verdict: 'unknown', reason: `the host cannot be asked: ${problem}` };
-  // A change that is neither complete nor absent must not be taken for one that never ran.
+  // Report `unknown` for a change that is neither complete nor absent, because `no` would mean that it never ran.
   if (!isRollback && effect !== 'applied' && effect !== 'absent')
     return { verdict: 'unknown', reason: describeEffect(effect, input) };
   return {
@@ -33,13 +34,14 @@ export async function checkHostEffect(
   };
 }
 
-/** Time after the timer's deadline for the host to roll back and accept logins again. */
+/** Extra time, after the rollback timer expires, for the host to roll the change back and accept logins again. */
 const ROLLBACK_GRACE_MS = 15_000;
 const RETRY_MS = 1_000;
 
 /**
- * Cancels a change's rollback timer over a new connection. If the host cannot be reached, it keeps trying until the
- * timer has run. The verdict is `yes` if the change stays, and `unknown` if the host never responded.
+ * Cancels a change's rollback timer over a new connection. If the host cannot be reached, this function retries until
+ * the timer has expired and the host has had time to roll back. The verdict is `yes` if the change stays in effect, and
+ * `unknown` if the host never responded.
  */
 export async function confirmChange(host: Host, input: HostChangeInput, signal?: AbortSignal): Promise<CheckVerdict> {
   const deadline = performance.now() + (input.site.confirmSeconds ?? 0) * 1_000 + ROLLBACK_GRACE_MS;
@@ -56,8 +58,8 @@ export async function confirmChange(host: Host, input: HostChangeInput, signal?:
 }
 
 /**
- * Compares a setting with the value that a step, or its rollback, starts from or produces. Returns `null` for any other
- * kind of change.
+ * Checks that a service setting has the value that is expected before (`start`) or after (`end`) a step or its
+ * rollback. Returns `null` if the change is not to a service setting.
  */
 export async function checkSetting(
   { change, before, isRollback }: PreparedChange,

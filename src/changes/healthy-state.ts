@@ -23,13 +23,16 @@ export async function readDifferences(
 const listAtPath = (change: Change, { realPath }: Paths, differences: readonly Difference[]) =>
   differences.filter(({ name }) => isPathChange(change) && (name === change.path || name === realPath));
 
-/** Lists the known lines of the healthy version of the file that a change writes. */
+/** For the file that a change writes, lists the lines that are known to be in the file's healthy version. */
 export const listHealthyLines = (change: Change, site: Paths, differences: readonly Difference[]): readonly string[] =>
   listAtPath(change, site, differences)
     .flatMap(({ hunks = [] }) => hunks)
     .flatMap(({ healthy, revert }) => [...healthy, ...(revert?.new.split('\n') ?? [])]);
 
-/** Checks whether a change only returns something that differs to its healthy value. */
+/**
+ * Checks whether a change does nothing but restore a healthy value, by reverting one of the node's `differences` from
+ * its healthy state.
+ */
 export function restoresHealthyValue(change: Change, site: Paths, differences: readonly Difference[]): boolean {
   const has = (kind: FactKind, name: string, value: string | null) =>
     differences.some((one) => one.kind === kind && one.name === name && one.healthy === value);

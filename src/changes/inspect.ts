@@ -4,7 +4,10 @@ import type { Host } from '../host/host.js';
 import type { ProgramKind } from '../policy/changes/executed-text.js';
 import { buildInspectCall, buildStatusCall, type HostChangeInput } from './commands.js';
 
-/** What a host reports about a change before it is made. A field is missing if the report ended before it. */
+/**
+ * What a host reports about a change before it is made. If the host's report ends early, the fields that it did not
+ * reach are missing.
+ */
 export interface Inspection {
   readonly journal?: string;
   readonly realPath?: string;
@@ -61,7 +64,10 @@ export async function inspectChange(
 export type Effect = (typeof EFFECTS)[number] | 'unknown';
 const EFFECTS = ['applied', 'absent', 'partial', 'pending', 'stuck'] as const;
 
-/** Asks the host whether a change is in effect. A change with a rollback timer is confirmed, over a new connection. */
+/**
+ * Asks the host whether a change is in effect. If the change has a rollback timer, the request uses a new connection
+ * and also cancels the timer, because a successful login shows that the host is still reachable.
+ */
 export async function readEffect(
   host: Host,
   input: HostChangeInput,

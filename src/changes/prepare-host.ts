@@ -17,7 +17,10 @@ import { listHealthyLines, restoresHealthyValue } from './healthy-state.js';
 import { type Inspection, inspectChange } from './inspect.js';
 import { buildHostStep } from './step.js';
 
-/** Time that Medic has to log in again after a change that could cut off the host. */
+/**
+ * Time within which Medic must log in again after a change that could make the host unreachable. Otherwise, the host
+ * rolls the change back.
+ */
 const CONFIRM_SECONDS = 30;
 
 export interface HostChangeRequest {
@@ -27,7 +30,7 @@ export interface HostChangeRequest {
   /** The nodes on the host, with the names of their units, containers or lab processes. */
   readonly units: ReadonlyMap<Target, string>;
   readonly data: Pick<ChangeSite, 'dataDirs' | 'hasUnknownData'>;
-  /** The folder on the host for this step's prior state. */
+  /** The folder on the host in which this step saves the prior state, for its rollback. */
   readonly folder: string;
   /** The plan's earlier changes on the same host. */
   readonly earlier: readonly HostChangeInput[];
@@ -63,7 +66,8 @@ export async function prepareHostChange(request: HostChangeRequest, signal?: Abo
   const site = completeSite(draft, inspection, request);
   const refusal = checkHostChange(change, site, limits);
   if (refusal) return refusal;
-  // A link or an alias may reveal that the step depends on an earlier one after all.
+  // Now that the host has resolved symbolic links and unit aliases, the step may turn out to depend on an earlier step.
+  // In that case, inspect again without reading the state that the earlier step will produce.
   if (follows(site) && !follows(draft)) inspection = await inspect(true);
 
   const input = { change, site, before: follows(site) || follows(draft) ? null : (inspection.state ?? '') };
@@ -73,7 +77,10 @@ export async function prepareHostChange(request: HostChangeRequest, signal?: Abo
   return buildHostStep(marked, target, buildDiff(marked, inspection));
 }
 
-/** Compares a change with the node's healthy state, if the decision on it depends on that. */
+/**
+ * Compares a change with the node's healthy state. This is done only where it affects the policy decision: for a change
+ * that could disturb the host's traffic, or that adds text that will be executed.
+ */
 async function compareWithHealthy(
   { change, site, before }: HostChangeInput,
   { program }: Inspection,
@@ -81,7 +88,8 @@ async function compareWithHealthy(
 ): Promise<Pick<ChangeSite, 'addsCode' | 'restoresHealthy'>> {
   if (mayDisturbTraffic(change, before))
     return restoresHealthyValue(change, site, await getDifferences()) ? { restoresHealthy: true } : {};
-  // The host cannot report on a file that an earlier step has yet to put in place.
+  // If an earlier step moves this file into place, the host cannot yet report what kind of file it is. Assume that it
+  // is executable.
   const isPlacedEarlier = earlier.some((other) => other.change.kind === 'move' && other.site.realTo === site.realPath);
   const file = { ...site, program: program ?? (isPlacedEarlier ? ('executable' as const) : undefined) };
   if (!addsExecutedText(change, file)) return {};
@@ -109,7 +117,10 @@ function findProblem(input: HostChangeInput): string | null {
 const withSuffix = (name: string): string =>
   /\.(service|socket|timer|path|target|mount|automount|swap|slice|scope|device)$/.test(name) ? name : `${name}.service`;
 
-/** Finds the unit that a change acts on, and the node that it runs. Without a name, it is the target's own unit. */
+/**
+ * Finds the unit that a change acts on, and the node that runs in that unit. If the change names no unit, the target's
+ * own unit is used.
+ */
 function findUnit({ change, target, host, units }: HostChangeRequest, named?: string): ChangedUnit | undefined {
   if (change.kind !== 'control-unit' && change.kind !== 'set-process-limit') return undefined;
   const manager = host.control?.manager ?? 'systemd';

@@ -22,11 +22,11 @@ const MAX_COMMAND_BYTES = 32 * 1024;
 
 export interface PrepareOptions {
   readonly open: Pick<OpenSubject, 'subject' | 'observer' | 'hosts'>;
-  /** Identifies the plan. Its steps' folders on the hosts are named after it. */
+  /** The plan's ID. The folders that the plan's steps create on the hosts are named after this ID. */
   readonly planId: string;
   /** The journal directory for hosts that have none of their own. */
   readonly journalDir: string;
-  /** The plan's changes that have already run, if the drafts are only the rest of it. */
+  /** The plan's changes that have already run. Set if only the remaining steps of the plan are being prepared. */
   readonly applied?: readonly PreparedChange[];
   readonly self: SelfScope;
   readonly secrets: readonly string[];
@@ -127,7 +127,10 @@ async function prepareChange(
   );
 }
 
-/** Refuses a step that could not pass through the workflow's history or reach the host unaltered. */
+/**
+ * Refuses a step that contains a secret or redacted text, because the step could not be stored unaltered in workflow
+ * history. Also refuses a step whose command is too large to send to the host.
+ */
 function checkStep(step: Step, secrets: readonly string[]): Refusal | null {
   const text = toCanonicalJson(step);
   if (text.includes(MASK) || toCanonicalJson(maskSecrets(step, { known: secrets })) !== text)

@@ -6,7 +6,10 @@ import { getEffectiveOperation } from '../policy/changes/disruption.js';
 import { buildApplyCall, buildUndoCall, type HostChangeInput } from './commands.js';
 
 const TIMEOUT_MS = 30_000;
-/** Timeout for a change that waits for a process to stop or visits many files. systemd allows a stop 90 s. */
+/**
+ * Timeout for a change that waits for a process to stop, or that processes many files. It exceeds the 90 s that systemd
+ * gives a process to stop.
+ */
 const SLOW_TIMEOUT_MS = 120_000;
 const SLOW_KINDS: readonly HostChange['kind'][] = ['control-unit', 'move', 'set-owner', 'mount'];
 
@@ -67,7 +70,8 @@ function describeUnitUndo(change: Extract<HostChange, { kind: 'control-unit' }>,
   if (operation === 'restart')
     return activates.length > 0 ? `roll back the earlier file changes, then restart ${unit?.name} again` : null;
   if (operation !== 'start') return `${OPPOSITES[operation]} ${unit?.name}`;
-  // Stopping a node that had crashed would mark it as stopped on purpose, and Medic would no longer report it.
+  // If the node had crashed before it was started, the rollback does not stop it. A stop would mark the node as stopped
+  // on purpose, and Medic would no longer report it.
   const wasOff = unit?.status === 'stopped' || (unit?.status === 'failing' && unit.member === null);
   return wasOff ? `stop ${unit.name}` : null;
 }

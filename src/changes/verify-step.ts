@@ -11,8 +11,8 @@ import { buildHostStep, getHostInput } from './step.js';
 type Open = Pick<OpenSubject, 'subject' | 'observer' | 'hosts'>;
 
 /**
- * Gathers what policy needs to judge a typed change. It derives the step again from the change, so that no other command
- * can run under the change's name.
+ * Gathers the facts that policy needs to evaluate a typed change. It builds the step again from the change and compares
+ * the two, so that an arbitrary command cannot be passed off as a typed change.
  */
 export function getChangeFacts(open: Open, state: unknown, step: Step, prepared: PreparedChange): ChangeFacts {
   const { change, site } = prepared;

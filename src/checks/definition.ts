@@ -32,13 +32,16 @@ export interface CheckSupport {
    * in Medic's package.
    */
   readonly files?: readonly string[];
-  /** The names of shipped files whose checks are off unless a team enables them. */
+  /** The names of built-in check files whose checks are disabled unless a team enables them. */
   readonly disabledFiles?: readonly string[];
 }
 
-/** A kind of source that a subject type adds. Its value in a file is a host and a port. */
+/**
+ * An additional kind of data source that a subject type provides. In a check file, a source of this kind is given as a
+ * host and a port.
+ */
 export interface SourceProtocol {
-  /** The key that selects this kind in a source. */
+  /** The YAML key that selects this kind in a source's definition. */
   readonly name: string;
   readonly description: string;
   readonly format: SourceEntry['format'];
@@ -69,7 +72,10 @@ export interface RequestVariant
   readonly template: string;
   /** The default time between reads, in samples. If omitted, it depends on the kind. */
   readonly everySamples?: number;
-  /** The default limit on reads a second, over all nodes. In a large cluster, each node is then read less often. */
+  /**
+   * The default maximum number of reads per second, across all nodes. In a large cluster, each node is read less often
+   * to stay within this limit.
+   */
   readonly readsPerSecond?: number;
   /** Set if a team's Prometheus usually scrapes these metrics, so that Medic can read them from there. */
   readonly isScraped?: true;
@@ -117,7 +123,10 @@ export interface Check {
   readonly params: Readonly<Record<string, ParameterValue>>;
   readonly when: Expression;
   readonly show: readonly ShownExpression[];
-  /** The calls of functions over time or over nodes in `when` and `show`, each once, with inner calls first. */
+  /**
+   * The calls in `when` and `show` to functions that work over time or across nodes, such as `rate()` or `peers()`.
+   * Each call is listed once, and inner calls come before the calls that contain them.
+   */
   readonly terms: readonly Term[];
   readonly enabled: boolean;
   /** Location of the check's definition as `file:line`, or `shipped` for a built-in check. */

@@ -117,7 +117,10 @@ function getOrAdd<K, V>(map: Map<K, V>, key: K, create: () => V): V {
 
 const createTargetHistory = (): TargetHistory => ({ terms: new Map(), trueSinceMs: null, hasPassed: false });
 
-/** Prometheus may scrape less often than Medic asks it, and a window must still keep the previous scrape. */
+/**
+ * The scrape interval to assume for metrics that come from Prometheus. Prometheus may scrape less often than Medic
+ * queries it, and a time window must keep its samples long enough to include the previous scrape.
+ */
 const MAX_SCRAPE_INTERVAL_MS = 120_000;
 
 const OVER_NODES: readonly Term['kind'][] = ['nodes', 'peers', 'peerMedian', 'peerDifferences'];
@@ -182,8 +185,9 @@ class CheckRound implements TermContext {
     const value = (observed === false ? this.findReasonToDoubt(node) : undefined) ?? observed;
     const isKnown = typeof value === 'boolean';
     const verdict = isKnown ? this.advanceCondition(history, value, node) : 'unknown';
-    // A shipped check must see its condition for the whole of `for`. The condition is often true just before and just
-    // after an outage that has a ticket of its own.
+    // For a built-in check, a failed read restarts the `for` timer, so the condition must be observed for the whole
+    // duration. The condition is often true just before and just after an outage, and counting the time in between
+    // would open a second ticket for that outage.
     const isInterrupted = value instanceof Unknown && value.kind === 'failed' && isShipped(this.check);
     if (isInterrupted && history.isPending) history.trueSinceMs = null;
     if (isKnown) history.isPending = verdict === 'pending';
@@ -198,13 +202,17 @@ class CheckRound implements TermContext {
     };
   }
 
-  /** Returns why a false condition does not prove that the check passes: data that could make it true was not observed. */
+  /**
+   * A condition may be false only because some data is missing: a node could not be read, or a time window is not yet
+   * full. Returns that reason as an `Unknown`, or `undefined` if the check really passes.
+   */
   private findReasonToDoubt(node: SubjectNode | null): Unknown | undefined {
     const { when } = this.check;
     const getState = (term: Term) => this.getState(term, term.isPerNode ? node : null);
     let isPartial = false;
     for (const term of when.terms) {
-      // The terms inside `nodes()` belong to each node, and have no state for the cluster.
+      // A call inside `nodes()`, such as `rate()`, keeps its state for each node. It has no state for the cluster as a
+      // whole.
       if (term.isPerNode && node === null) continue;
       const state = getState(term);
       if (state.unread) return state.unread;
@@ -235,8 +243,9 @@ class CheckRound implements TermContext {
   }
 
   /**
-   * Checks that every source of a shipped check was read again after the condition became true. These checks combine the
-   * cluster state, which is always fresh, with metrics that a large cluster reads only every few minutes.
+   * For a built-in check, verifies that every source was read again after the condition became true. Built-in checks
+   * combine the cluster state, which is always fresh, with metrics that are read only every few minutes in a large
+   * cluster. Without a new reading, outdated metrics could make the check fail.
    */
   private isConfirmed(node: SubjectNode | null, sinceMs: number): boolean {
     if (!isShipped(this.check)) return true;

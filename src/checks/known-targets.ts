@@ -6,16 +6,17 @@ import type { Evaluation } from './evaluator.js';
 import { type PassedTargets, recordPasses } from './passed-targets.js';
 
 /**
- * Remembers on which targets each check has ever had a result. This distinguishes lost data from a coverage gap. It survives
- * restarts, so that a source that is down after a restart does not clear an open ticket. For a latent risk, it also
- * remembers where the check has passed.
+ * Remembers the targets on which each check has ever had a result. This distinguishes data that has gone missing from a
+ * coverage gap, where the data was never available. The record survives restarts, so that a source that is down after a
+ * restart does not clear an open ticket. For a check that detects a latent risk, the record also lists the targets on
+ * which the check has passed.
  *
- * Nobody asked for a shipped check, so its lost data matters only where it could hide a failure. For such a check, only
- * the targets on which the last result was a failure are remembered.
+ * Built-in checks run without the team having asked for them, so their missing data matters only where it could hide a
+ * failure. For a built-in check, only the targets on which the last result was a failure are remembered.
  */
 export interface KnownTargets {
   has(check: Check, evaluation: Evaluation): boolean;
-  /** Checks whether the check of a latent risk has ever passed on the target. */
+  /** For a check that detects a latent risk, returns whether the check has ever passed on the target. */
   hasPassed(check: Check, evaluation: Evaluation): boolean;
   add(check: Check, evaluations: readonly Evaluation[]): void;
   /** Stores the additions, if there are any. */
@@ -35,7 +36,8 @@ const getPassesKey = (check: Check): string => `${getKey(check)} passed`;
 
 export async function loadKnownTargets(checks: readonly Check[], store: SubjectStateStore): Promise<KnownTargets> {
   const stored = Stored.safeParse(await store.read()).data ?? {};
-  // The role is stored with each target, because a node may rightly lack a value after a failover.
+  // Each target is stored with its role, and counts as unseen once that role changes. After a failover, it may be
+  // normal for the node to lack a value that it had in its old role.
   const roles = new Map(checks.map((check) => [check, new Map(Object.entries(stored[getKey(check)] ?? {}))]));
   const loadPasses = (check: Check): PassedTargets =>
     new Map(Object.entries(stored[getPassesKey(check)] ?? {}).map(([target, value]) => [target, value === 'true']));

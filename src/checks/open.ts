@@ -21,11 +21,17 @@ export interface ChecksDeps extends Omit<SamplerDeps, 'open'> {
   /** The IDs of the checks that a playbook repairs. */
   readonly repairable: ReadonlySet<string>;
   readonly warn: (why: string) => void;
-  /** Set if a person is waiting for the result. Every source is then awaited, and `for` is ignored. */
+  /**
+   * Set if a person is waiting for the result. The evaluation then waits for every source to be read, and ignores each
+   * check's `for` duration.
+   */
   readonly isOnDemand?: true;
 }
 
-/** Attaches YAML checks to a subject, so that each cluster state includes their results. Without any, the subject is unchanged. */
+/**
+ * Attaches YAML checks to a subject, so that each cluster state includes their results. If there are no YAML checks,
+ * the subject is returned unchanged.
+ */
 export async function openChecks(open: OpenSubject, set: CheckSet, deps: ChecksDeps): Promise<OpenSubject> {
   const checks = listEnabledChecks(set);
   if (checks.length + set.tunings.length + set.mistakes.length === 0) return open;
@@ -49,7 +55,10 @@ export async function openChecks(open: OpenSubject, set: CheckSet, deps: ChecksD
 /** The longest time that a check query waits for its sources. A query on a host has the same timeout. */
 const QUERY_WAIT_MS = 10_000;
 const MAX_REMEMBERED_VERIFICATIONS = 100;
-/** In a larger cluster, a ticket about a check of the whole cluster does not read every node ahead of its turn. */
+/**
+ * While a cluster-wide check is failing, a ticket's samples read every node immediately instead of waiting for the next
+ * scheduled poll. This is done only in clusters with at most this many nodes.
+ */
 const MAX_NODES_READ_AT_ONCE = 50;
 
 /** Reads the sources and evaluates the checks alongside the subject's own observer. */
@@ -159,14 +168,20 @@ class CheckMonitor {
     return (source, node) => (sources.has(source) && isVerified(node) ? fromMs : 0);
   }
 
-  /** Lists the sources of the team's own checks, and of the shipped checks that have a part in the incident. */
+  /**
+   * Lists the sources that a verification needs fresh readings of. They are the sources of all the team's own checks,
+   * and of each built-in check that is the cause being verified or whose condition is currently true.
+   */
   private listVerifiedSources(cause: CauseUnderVerification): ReadonlySet<string> {
     const failing = new Set(this.listTrueConditions().map(({ check }) => check));
     const checks = this.checks.filter((check) => !isShipped(check) || check.id === cause.class || failing.has(check));
     return new Set(checks.flatMap(listSourceUses).map(({ source }) => source));
   }
 
-  /** Checks whether a source of this node may be read ahead of its turn for the sake of a check of the whole cluster. */
+  /**
+   * Checks whether a cluster-wide check may have a source read on this node before its next scheduled poll. This is
+   * allowed in a small cluster, and always for a cluster-wide source (`null`).
+   */
   private canReadAll(node: Target | null): boolean {
     return node === null || this.sampler.getRound().nodes.length <= MAX_NODES_READ_AT_ONCE;
   }

@@ -41,19 +41,28 @@ export interface RecordedCheck {
   readonly risk?: Risk;
   /** The IDs of the checks that fail as a result of this one. */
   readonly explains?: readonly string[];
-  /** The time of the data on which a cluster check passed. Set only if the check explains others. */
+  /**
+   * For a cluster-wide check that passed, the time at which its data was read. Set only if the check has an `explains`
+   * list.
+   */
   readonly passedAt?: Instant;
-  /** Targets that have a latent risk, and on which Medic has never seen the check pass. They open no ticket. */
+  /**
+   * For a check that detects a latent risk, the failing targets on which Medic has never seen the check pass. These
+   * existing risks open no ticket.
+   */
   readonly preexisting?: readonly RecordedFailure[];
   readonly failing?: readonly RecordedFailure[];
   /** Targets on which the check's condition has been true for less than the `for` duration. */
   readonly pending?: readonly RecordedFailure[];
   readonly unknown?: readonly RecordedUnknown[];
-  /** Set if a shipped check has no data for some targets. Those on which it last failed are in `unknown` instead. */
+  /**
+   * The targets for which a built-in check has no data, if there are any. A target on which the check was failing when
+   * its data went missing is listed in `unknown` instead.
+   */
   readonly uncovered?: RecordedGap;
 }
 
-/** The targets for which a shipped check has no data. They open no ticket, and keep none open. */
+/** The targets for which a built-in check has no data. The missing data neither opens a ticket nor keeps one open. */
 export interface RecordedGap {
   /** If omitted, the gap covers all of the check's targets. */
   readonly targets?: readonly Target[];

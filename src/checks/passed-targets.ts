@@ -8,8 +8,9 @@ export type PassedTargets = ReadonlyMap<Target, boolean>;
 const MAX_TARGETS = 2_000;
 
 /**
- * Adds one sample to the record of where a check has passed. A node that joins later counts as having passed if all
- * earlier nodes have, because a risk on that node is then new to the cluster.
+ * Adds one sample to the record of the targets on which a check has passed. A node that joins later counts as having
+ * passed if the check has passed on all earlier nodes. A risk on that node is then new to the cluster, so it opens a
+ * ticket instead of being treated as a risk that already existed.
  *
  * @returns `before` itself if nothing changed.
  */

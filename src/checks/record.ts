@@ -60,7 +60,10 @@ export const recordDefinition = (
   ...(repairable.has(id) && { hasRepair: true }),
 });
 
-/** Most checks pass in most samples, and their results are then just their definitions. */
+/**
+ * Caches the recorded form of each check's definition. Most checks pass in most samples, and the recorded result of a
+ * passing check is just its definition.
+ */
 const definitions = new WeakMap<Check, RecordedCheck>();
 
 /** Returns a check's results in the form that the cluster state stores. */
@@ -104,7 +107,10 @@ function recordGap(gaps: readonly Evaluation[], targetCount: number, context: Re
   };
 }
 
-/** A longer condition is left out of a cause. The query of the check still returns it. */
+/**
+ * Maximum length of a condition that is quoted in the description of a cause. A longer one is left out, but still
+ * appears in the response when the check is queried.
+ */
 const MAX_CONDITION_LENGTH = 120;
 
 /** Describes a check's condition with the values of its parameters. Returns `null` if that is too long to read. */
@@ -142,7 +148,8 @@ function recordUnknown(check: Check, evaluation: Evaluation, context: RecordCont
   return {
     target,
     reason: describeEvaluation(evaluation, context.redactor),
-    // A shipped check gets here only if it last failed on the target, so its own ticket already covers the target.
+    // A built-in check reaches this point only if its last result on the target was a failure. The ticket for that
+    // failure already covers the target, so the missing data counts as explained.
     kind: kind === 'missing' && isShipped(check) && !context.isVerifying ? 'explained' : kind,
     ...(unknown?.source !== undefined && { source: unknown.source }),
     ...(!context.wasEverKnown(check, evaluation) && { neverKnown: true }),

@@ -8,7 +8,10 @@ import type { Source } from './definition.js';
 /** Masks secrets in what sources return, including the sources' own credentials. */
 export interface Redactor {
   redact(text: string): string;
-  /** Also masks the whole value if it is text and the field's name says that it is a secret. */
+  /**
+   * Masks secrets like `redact`. If the field's name suggests a secret and its value is a string, the whole value is
+   * masked.
+   */
   redactField(name: string, value: string): string;
   /** Reads the credentials again, at most once a minute. */
   refresh(): Promise<void>;

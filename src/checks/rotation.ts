@@ -2,17 +2,27 @@ import { type Check, coversNode, isShipped } from './definition.js';
 import type { Round } from './evaluator.js';
 import type { RecordedCheck } from './outcome.js';
 
-/** The number of nodes, over all subjects of a process, on which a shipped check is evaluated in every sample. */
+/**
+ * A built-in check is evaluated in every sample if it covers at most this many nodes, counted across all subjects that
+ * the process monitors. With twice as many nodes, it is evaluated in every second sample, and so on.
+ */
 const NODES_PER_SAMPLE = 30;
-/** With 5 s samples, this keeps two evaluations within a window of one minute. */
+/**
+ * The usual maximum number of samples between two evaluations of a check. With 5 s samples, evaluations are 50 s apart,
+ * so two consecutive ones fit in a one-minute time window.
+ */
 const MAX_TURNS = 10;
-/** A check whose sources are all read more rarely may wait longer, up to this many samples. */
+/**
+ * The maximum number of samples between two evaluations of a check whose sources are all polled rarely. It replaces
+ * `MAX_TURNS` for such a check.
+ */
 const MAX_SLOW_TURNS = 20;
 const RECOUNT_SAMPLES = 5;
 
 /**
- * Evaluates the shipped checks of large clusters in rotation. The metrics of a node in such a cluster are read only every
- * few minutes, so most evaluations would repeat the previous result.
+ * Reduces the cost of built-in checks in a large cluster, by evaluating only some of them in each sample, in rotation.
+ * In such a cluster, a node's metrics are read only every few minutes, so most evaluations would repeat the previous
+ * result.
  */
 export interface Rotation {
   /** Starts a sample. A change in the number of nodes makes every check due. */

@@ -72,7 +72,10 @@ const isConsequence = (id: string, { target, violations = [] }: Investigation): 
       one.invariant === id && one.target === target && violations.some((cause) => cause.fingerprint === one.causedBy),
   );
 
-/** Checks whether a check can be the cause of a ticket. A risk or a cluster check causes only its own ticket. */
+/**
+ * Checks whether a failing check can be the cause of a ticket. A check that detects a risk, or that covers the whole
+ * cluster, can be the cause only of a ticket that has a violation of that same check.
+ */
 function canBeCause({ id, severity, risk, scope }: RecordedCheck, investigation: Investigation): boolean {
   const { violations = [] } = investigation;
   if (severity === 'info' || isConsequence(id, investigation)) return false;
@@ -127,7 +130,10 @@ function getFreshResult({ check, failure }: FailingCheck, { getResponse }: Facts
   return { id: response.evidence.id, isFailing: isFailingResponse(response.body) };
 }
 
-/** Checks whether one of the subject's own candidates explains the problem, or still might. */
+/**
+ * Checks whether a candidate cause from the subject's own diagnosis rules explains the problem, or has yet to be
+ * decided. Such a cause takes precedence over a failing YAML check.
+ */
 function takesPrecedence({ status, tooEarly, returnsWithinMs, decidedBy }: Assessment): boolean {
   const isUndecided = tooEarly === true || returnsWithinMs !== undefined || decidedBy !== undefined;
   return status === 'supported' || (status === 'open' && isUndecided);

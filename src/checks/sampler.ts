@@ -21,18 +21,24 @@ export interface SamplerDeps extends ReadDeps {
 export type FreshnessRule = (source: string, node: Target | null) => number;
 
 export interface ReadOptions {
-  /** The longest time to wait for the reads. A source that took longer last time is not awaited. @default 0 */
+  /**
+   * The longest time to wait for the reads. A source whose previous read took longer than this is not waited for.
+   * @default 0
+   */
   readonly waitMs?: number;
   readonly freshness?: FreshnessRule;
   /** If omitted, all nodes are read. */
   readonly nodes?: readonly SubjectNode[];
 }
 
-/** Turns a subject's cluster states and the readings of its sources into rounds of evaluation. */
+/**
+ * Combines a subject's cluster state with the latest readings of its sources, to form the input for one evaluation of
+ * the checks (a `Round`).
+ */
 export interface Sampler {
   /** Sets the cluster state that the nodes are taken from. */
   setState(state: unknown): void;
-  /** Starts the reads that are due or too old. */
+  /** Starts reading each source whose next poll is due, or whose latest reading is too old. */
   read(options?: ReadOptions): Promise<void>;
   /** Returns the latest readings. Those that are too old for `freshness` count as not read yet. */
   getRound(freshness?: FreshnessRule): Round;
@@ -68,7 +74,7 @@ export function createSampler({ sources }: CheckSet, plan: readonly PlannedSourc
       if (latest) await waitForReads(poller.poll(nodes ?? latest.nodes, freshness), waitMs);
     },
     getRound(freshness) {
-      // Thousands of expressions ask for the same few readings.
+      // Cache the readings, because thousands of expressions ask for the same few.
       const readings = new Map<SubjectNode | null, Map<string, SourceReading>>();
       const getCachedReading: Round['getReading'] = (name, reader) => {
         const node = sources.get(name)?.scope === 'cluster' ? null : reader;

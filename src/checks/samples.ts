@@ -102,7 +102,7 @@ function toQueryResult(body: unknown): unknown {
   return series.length === 0 ? undefined : new Metric(series);
 }
 
-/** Converts what a source returned to the form of a test, with secrets masked. */
+/** Converts a source's result to the format in which a test file gives a response, with secrets masked. */
 export function toSample(result: SourceResult, redactor: Redactor): unknown {
   if (result.kind !== 'response') return { $error: redactor.redact(result.reason) };
   const { value, text, status, problem, latencyMs } = result;

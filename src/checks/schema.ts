@@ -57,7 +57,10 @@ const Parameter = z.union([Scalar, z.boolean(), z.array(Scalar).max(100)], {
   error: 'must be a number, text, a boolean or a list of at most 100 items',
 });
 
-/** Unlike other durations, `for` may be zero, which removes the delay of a shipped check. */
+/**
+ * Unlike other durations, `for` may be zero. A team can use zero to make a built-in check fail as soon as its condition
+ * is true.
+ */
 const Delay = z.preprocess(
   (value) => (value === 0 || value === '0s' ? '1ms' : value),
   Duration.transform((ms) => (ms === 1 ? 0 : ms)),

@@ -106,8 +106,9 @@ const UNREAD_KINDS: readonly Unknown['kind'][] = ['failed', 'waiting'];
 const TOTALS: readonly Term['kind'][] = ['increase', 'delta', 'changes'];
 
 /**
- * Returns the factor by which a term's value could be higher if Medic had observed its whole time span. It is above 1 for a
- * while after Medic starts and after a repair restarts the window.
+ * Returns the factor by which a term's value could be higher if Medic had samples for the term's whole time window. For
+ * example, it is 2 for a total over a window that is only half full. The factor is above 1 for a while after Medic
+ * starts, and after a repair restarts the window.
  */
 export function getProjectionFactor({ kind, windowMs }: Term, state: TermState): number {
   const { firstAtMs, sampledAtMs, startsAtMs, trueSinceMs } = state;
@@ -117,7 +118,7 @@ export function getProjectionFactor({ kind, windowMs }: Term, state: TermState):
   return Math.max(1, windowMs / (sampledAtMs - Math.max(firstAtMs, startsAtMs)));
 }
 
-/** Returns the value that a term would have if what Medic observed had gone on for the term's whole time span. */
+/** Extrapolates a term's value from the samples that Medic has so far to the term's whole time window. */
 export function getProjectedValue(term: Term, state: TermState): unknown {
   const factor = getProjectionFactor(term, state);
   if (factor === 1) return state.getValue();
@@ -160,7 +161,8 @@ function updateDifferences(term: Term, comparison: NonNullable<Term['comparison'
     if (unknown) state.getValue = toGetter(unknown);
     else groups.set(key, (groups.get(key) ?? new Map<TermState, unknown>()).set(state, value));
   }
-  // Passing with too few peers would only mean that the others have not been read yet.
+  // While some nodes have no value yet, a group that is too small to compare is reported as unknown. It would otherwise
+  // pass only because its other nodes have not been read.
   const isIncomplete = [...groups.values()].reduce((count, { size }) => count + size, 0) < context.nodes.length;
   const tooFew = new Unknown('waiting', 'too few peers have a value');
   for (const group of groups.values()) {

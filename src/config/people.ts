@@ -71,7 +71,10 @@ export function checkPeople({ people }: Pick<ParsedAuthority, 'people'>, context
   }
 }
 
-/** Rejects anonymous approval of irreversible or unproven plans, which need two distinct, identified approvers. */
+/**
+ * Rejects settings that allow anonymous approval of plans that are irreversible or cannot be shown to be safe
+ * (`unproven`). Those plans need two distinct, identified approvers.
+ */
 function checkAnonymousApprovals(words: readonly string[], context: z.RefinementCtx): void {
   for (const [index, word] of words.entries())
     if (word === 'irreversible' || word === 'unproven')

@@ -98,7 +98,10 @@ const Probe = z
       z.strictObject({ result: z.enum(['contains', 'lacks']), text: z.string().min(1).max(MAX_PROBE_TEXT_LENGTH) }),
       z.strictObject({ result: z.enum(['succeeds', 'fails']) }),
     ]),
-    /** The values that the probed fact must have in the node's comparison. `null` means that it does not exist. */
+    /**
+     * For a query to the `diff` API, the healthy and current values that `medic diff` must report for the queried fact.
+     * `null` means that the file, setting or other item does not exist.
+     */
     difference: z.strictObject({ healthy: FactValue, current: FactValue }).optional(),
   })
   .describe('a probe')
@@ -112,7 +115,7 @@ export const PlaybookSchema = z
     name: ShortName,
     title: Text,
     subjects: z.array(ShortName).min(1),
-    /** With a probe, the roles of the nodes that the playbook is for. If omitted, it is for every node. */
+    /** For a playbook that has a `probe`, the node roles that it applies to. If omitted, it applies to every node. */
     roles: z.array(Text).min(1).optional(),
     cures: z
       .array(
@@ -121,7 +124,7 @@ export const PlaybookSchema = z
         }),
       )
       .min(1),
-    /** With a probe, a sentence that states the cause. */
+    /** For a playbook that has a `probe`, a sentence that states the cause. */
     claim: Text.optional(),
     refutedBy: Text,
     effect: Text,

@@ -87,7 +87,8 @@ export function createArchive({ home }: { readonly home: string }): Archive {
   async function keepEarlier(before: ArchiveRecord): Promise<void> {
     const { id } = before.ticket;
     const earlier = getEarlierRunName(before);
-    // Links take no space, and leave the old record readable until the new one is completely written.
+    // Link the old files into `earlier/` instead of copying or moving them. A link takes no space, and the old record
+    // stays readable under its current name until the new one is completely written.
     await objects.link(`${getObjectName(id)}.md`, `${earlier}.md`);
     await objects.link(getRecordName(id), `${earlier}.json`);
   }

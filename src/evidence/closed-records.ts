@@ -1,8 +1,9 @@
 import type { ObjectStore } from './object-store.js';
 
 /**
- * Archived tickets that are known to be closed. Each ID maps to the file name of the ticket's latest earlier run when
- * the entry was cached. Only a new run can reopen a ticket, so the entry is valid while that name is unchanged.
+ * A cache of the archived tickets that are known to be closed. Each ticket ID maps to the name of the ticket's newest
+ * file in `earlier/` at the time of caching. A ticket can be reopened only by a new workflow run, which adds a file to
+ * `earlier/`. An entry is therefore valid for as long as that name is still the newest.
  */
 export type ClosedRecords = ReadonlyMap<string, string>;
 

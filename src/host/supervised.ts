@@ -137,8 +137,8 @@ const toPartialOutcome = ({ leftover, ...end }: FramedEnd): Partial<CommandOutco
 });
 
 /**
- * Builds the script inside braces, so that bash reads all of it before running any, and the command cannot consume the
- * rest.
+ * Builds the script and wraps it in braces, so that bash reads the whole script from standard input before running any
+ * of it. Otherwise, a command that reads standard input could consume the rest of the script.
  */
 const buildScript = ({ command, timeoutMs, killAfterMs }: Request, mark: string): string =>
   `{ ${buildSupervisorScript({ command, timeoutMs, killAfterMs, ceiling: RESOURCE_LIMITS })}

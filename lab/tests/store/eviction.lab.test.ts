@@ -3,7 +3,7 @@ import { waitForEviction } from '../../store/eviction.js';
 import { createLog } from '../../store/log.js';
 
 interface Case {
-  /** Returns the leader count after `told` notifications to PD. */
+  /** Returns the store's leader count, given the number of times that it has notified PD so far (`told`). */
   readonly leaders: (told: number) => number;
   readonly listens?: (told: number) => boolean;
   readonly timeoutMs?: number;

@@ -35,7 +35,10 @@ export type KillEvent =
 /** Time at which each event was first seen. Events that were not seen are omitted. */
 export type KillTimes = Partial<Record<KillEvent, number>>;
 
-/** Extracts the event times. Each is the first row that shows the event after the event that it depends on. */
+/**
+ * Returns the time of each event, which is that of the first row that shows it. For an event that must follow another
+ * one, such as the kill or the restart, earlier rows are ignored.
+ */
 export function extractKillTimes(rows: readonly KillRow[], healedAtS: number): KillTimes {
   const dead = rows.filter(({ s }) => s >= 0 && s < healedAtS);
   const back = rows.filter(({ s }) => s >= healedAtS);

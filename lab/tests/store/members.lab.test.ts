@@ -114,7 +114,8 @@ describe('a region whose members change', () => {
     stores.cutOff.add(2);
     await stores.changePeers(REGION, [{ kind: 'remove', peer: peerOn(3, 13) }]);
     await stores.waitForMembers(REGION, ['1:Voter', '2:Voter']);
-    // The other voter is partitioned and has not seen the change. On its own it would need peer 13 to get elected.
+    // Store 2 is partitioned and does not know that peer 13 was removed. If the leader failed now, store 2 would still
+    // need the vote of peer 13 to win an election.
     await until('store 3 asks', () => stores.peer(3, REGION)?.isMember === false || undefined);
     const questionsBefore = stores.questions;
     await until('ten more questions', () => stores.questions >= questionsBefore + 10 || undefined);

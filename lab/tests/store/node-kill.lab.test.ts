@@ -11,8 +11,8 @@ const TARGET = 'tikv-0';
 /** The fast profile runs five times as fast as the recording. */
 const SCALE = 5;
 /**
- * The store is killed at most this long after a heartbeat, so that PD is still waiting out the silence while the other
- * stores hold elections, as in the recording.
+ * The store is killed at most this long after its last heartbeat. PD then still considers the store up while the other
+ * stores elect new leaders, as it did in the recording.
  */
 const MAX_AGE_MS = 400;
 
@@ -88,7 +88,8 @@ describe('a killed simulated store, compared with the recording of a real one,',
         .slice(at + 1)
         .flatMap((later) => group.flatMap((a) => later.map((b): [KillEvent, KillEvent] => [a, b]))),
     );
-    // The order of two events in the same row is unknown.
+    // Two events with the same time were seen in the same sample. Their order is unknown, so they do not count as
+    // swapped.
     const swapped = pairs.filter(([a, b]) => times[a]! > times[b]!);
     expect({ swapped, times }).toEqual({ swapped: [], times });
   });

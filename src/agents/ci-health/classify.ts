@@ -21,8 +21,8 @@ export type TestClassification =
     };
 
 /**
- * Probability threshold. A failure streak at least this likely, given the test's flake rate, is attributed to
- * flakiness.
+ * A streak of failures is attributed to flakiness if the test's past flake rate would produce such a streak with at
+ * least this probability.
  */
 const FLAKE_PROBABILITY_THRESHOLD = 0.05;
 

@@ -74,7 +74,8 @@ export function recommendNextStep({ tests, course }: FailureGroup, commits: read
   if (good === since)
     return `check what changed outside the code (image, service, time): ${what} broke without a commit`;
   const [candidate, ...others] = listCommitsBetween(commits, good, since) ?? [];
-  // Without a git log, it is unknown which other commits were pushed at the same time.
+  // A single commit can be blamed only if the git log shows that it is the only one between the last pass and the first
+  // failure. Otherwise, recommend a bisect.
   if (!candidate || others.length > 0)
     return `find the commit that broke ${what}: git bisect start ${shortHash(since)} ${shortHash(good)}`;
   return `${candidate.by ? `ask ${candidate.by} to fix` : 'fix'} or revert ${shortHash(since)}, which broke ${what}`;

@@ -181,7 +181,9 @@ function buildFinding(one: TriagedPackage): Finding {
   };
 }
 
-/** Builds the plan with one step per distinct fix, in the order of the packages that the steps fix. */
+/**
+ * Builds the plan, with one step for each distinct fix. The steps are in the same order as the packages that they fix.
+ */
 function buildPlan(cases: readonly TriagedPackage[]): string[] {
   const steps = new Map<string, string[]>();
   for (const { name, packageFix } of cases) {

@@ -3,7 +3,7 @@ import { bash, type ScriptPart } from './frame.js';
 
 type Of<Kind extends Change['kind']> = Extract<Change, { readonly kind: Kind }>;
 
-/** Formats a mode with four digits, as `stat` reports it here. */
+/** Pads an octal mode to four digits, which is the format in which the scripts report a file's mode. */
 export const padMode = (mode: string): string => mode.padStart(4, '0');
 
 /* A new file is completed in Medic's private folder, moved next to its destination, and then renamed into place. */
@@ -81,8 +81,9 @@ undo() { rmdir "$name"; }
 });
 
 /*
- * A move with a destination must be a rename, which is atomic. Setting something aside may copy it to the file system of
- * Medic's folder, because that is how a full volume gains space.
+ * A move with a destination must stay on one file system, so that it is an atomic rename. A move without a destination
+ * sets the file aside in Medic's folder. That move may copy the file to another file system, because doing so frees
+ * space on a full volume.
  */
 export const MOVE_PART: ScriptPart = {
   variables: {},

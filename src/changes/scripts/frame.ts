@@ -36,9 +36,10 @@ locate() { :; }; check() { :; }; save() { :; }
 `;
 
 /*
- * `apply` stores the script as `$dir/run`, so that the timer and an operator can roll the change back without Medic.
- * The timer and the confirmation both try to create the link `$dir/decision`, so exactly one of them wins. The timer is a
- * systemd unit where possible, because a login's processes may be killed when it ends.
+ * `apply` stores the script as `$dir/run`, so that the rollback timer or an operator can roll the change back without
+ * Medic. The timer races with Medic's confirmation that the host is still reachable. Both try to create the link
+ * `$dir/decision`, and only the one that succeeds takes effect. The timer is a systemd unit where possible, because the
+ * processes of a login session may be killed when the session ends.
  */
 const FRAME = bash`
 arm() {

@@ -19,7 +19,8 @@ check() {
 apply() { mount --target "$path"; }
 undo() { umount "$real"; }
 `,
-  // A second mount keeps the file system, so that the rollback also restores one that exists only in memory.
+  // Before it is unmounted, the file system is bind-mounted under /run/medic-mounts to keep it alive. The rollback can
+  // then restore even a file system that exists only in memory, such as a tmpfs.
   unmount: bash`
 check() { must_be_mounted; }
 apply() {

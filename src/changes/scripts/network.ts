@@ -17,8 +17,9 @@ restore_device() {
 `;
 
 /*
- * Each table defines `list`, which prints its entries, and `add` and `delete`, which take an entry. `add` also takes the
- * position, where the order matters. Pathname expansion is off, so an unquoted entry is only split into words.
+ * Each table defines three bash functions: `list` prints its entries, and `add` and `delete` take an entry. In a table
+ * whose order matters, `add` also takes the entry's position. Pathname expansion is off, so an unquoted entry is only
+ * split into words.
  */
 const TABLES: Readonly<Record<NetworkTable, string>> = {
   route: bash`
@@ -124,7 +125,8 @@ export function buildEntryPart({ table, operation, entry }: Of<'network'>): Scri
       entry: entry.trim().replace(/\bcounter packets \d+ bytes \d+/, 'counter'),
       family: /[\da-f]*:[\da-f]*:| pref (low|medium|high)/.test(entry) ? '-6' : '-4',
       exact: isFirewall ? 'yes' : '',
-      // A rule that accepts traffic has no effect behind one that drops it.
+      // Insert a rule that accepts traffic at the top of the chain, because it would have no effect after a rule that
+      // drops the same traffic.
       first: isFirewall && isAcceptRule(entry) ? '1' : '',
     },
     functions: `${TABLES[table]}\n${ENTRY_FUNCTIONS}`,

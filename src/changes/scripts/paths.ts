@@ -1,12 +1,16 @@
 import type { ChangeSite, PathChange } from '../../domain/changes/prepared.js';
 import { bash, type ScriptPart } from './frame.js';
 
-/** Kinds that act on a directory entry itself. The others act on what a symbolic link points at. */
+/**
+ * The kinds of change that act on a directory entry itself, even if it is a symbolic link. All other kinds follow the
+ * link.
+ */
 const ENTRY_KINDS: readonly PathChange['kind'][] = ['create-file', 'create-directory', 'move', 'set-symlink'];
 
 /**
- * Builds the part that every change to a path shares. It refuses to go on unless the path still leads where it did when
- * policy judged it. It then enters the parent directory, so that replacing a directory on the way has no effect.
+ * Builds the part of the script that is common to all changes to a path. The script stops unless the path still
+ * resolves to the same location as when policy evaluated the change. It then changes into the parent directory, so that
+ * the change cannot be redirected by replacing one of the directories in the path.
  */
 export const buildPathPart = (change: PathChange, site: ChangeSite): ScriptPart => ({
   variables: {

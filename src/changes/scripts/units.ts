@@ -103,7 +103,10 @@ export const buildManagerPart = ({ name, manager, member }: ChangedUnit, sudo: b
   functions: MANAGERS[manager],
 });
 
-/* A start has no effect on a running unit, so it may run in any state except after a stop that the approver did not see. */
+/*
+ * Starting a unit that is already running has no effect, so a start is allowed in any state, with one exception. It is
+ * refused if the unit was stopped on purpose after the approval, because the approver did not know about that stop.
+ */
 const START = bash`
 state() { now=$(status) && if [ "$judged" = stopped ] && [ "$now" = failing ]; then echo running; else echo "$now"; fi; }
 check() {

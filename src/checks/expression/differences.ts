@@ -3,9 +3,15 @@ import { isMapping } from './value.js';
 
 /** The share of the nodes that must agree on a setting before the others count as different. */
 const MIN_AGREEMENT = 2 / 3;
-/** If more nodes than this have another value, they are a deliberate group or part of a rollout. */
+/**
+ * If more than this many nodes differ from the majority, the difference is assumed to be deliberate or part of a
+ * rollout, and is not reported.
+ */
 const MAX_DIFFERENT_NODES = 3;
-/** Sizes that are derived from a host's memory differ slightly between identical hosts. */
+/**
+ * Sizes within this fraction of the majority's value count as equal. Sizes that are derived from a host's memory differ
+ * slightly even between identical hosts.
+ */
 const SIZE_TOLERANCE = 0.05;
 const MAX_DEPTH = 10;
 const SIZE = /^\d{1,20}(?:\.\d{1,20})?[KMGTPE]i?B$/;
@@ -40,7 +46,7 @@ export function findDifferences(settings: readonly unknown[], isIgnored: (path: 
 
 function findOutliers(texts: readonly string[]): { readonly usual: string; readonly outliers: readonly number[] } {
   const isSize = texts.every((text) => SIZE.test(text));
-  // A value that most nodes share is in the middle of any ordering.
+  // If more than half of the nodes share a value, that value is the middle element of the sorted list.
   const sorted = isSize ? [...texts].sort((a, b) => parseBytes(a) - parseBytes(b)) : [...texts].sort();
   const usual = sorted[Math.floor(sorted.length / 2)] ?? '';
   const isUsual = (text: string) =>

@@ -1,6 +1,6 @@
 import { type Series, toSeries, Unknown } from './value.js';
 
-/** Adds up the series of a `_bucket` metric by their upper bound. */
+/** Sums the series of a `_bucket` metric, grouped by the upper bound of their bucket. */
 export function sumBuckets(metric: unknown): readonly Series[] {
   const counts = new Map<string, number>();
   for (const { labels, value } of toSeries(metric)) {

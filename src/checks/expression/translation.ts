@@ -12,7 +12,10 @@ export interface Vocabulary {
   readonly params: Readonly<Record<string, ParameterValue>>;
   /** The fields of `node`. */
   readonly nodeFields: readonly string[];
-  /** The calls that a check's expressions have compiled so far, by their text. A repeated call shares one history. */
+  /**
+   * The calls such as `rate()` that have been compiled so far for one check, keyed by their text. Identical calls in
+   * the check's expressions share one history of samples.
+   */
   readonly terms?: Map<string, Term>;
 }
 
@@ -39,7 +42,10 @@ export class ExpressionError extends Error {
 export interface Translation {
   readonly vocabulary: Vocabulary;
   readonly operations: Operation[];
-  /** Evaluates the pieces of code that consist only of literals and operations, which is faster than the library's dispatch. */
+  /**
+   * Functions that directly evaluate the pieces of CEL code that consist only of literals and Medic's operations, keyed
+   * by that code. Calling them is faster than going through the CEL library.
+   */
   readonly shortcuts: Map<string, (scope: Scope) => unknown>;
   readonly uses: SourceUse[];
   readonly terms: Term[];

@@ -32,7 +32,8 @@ export class Unknown extends Error {
     /** The name of the source that could not be read, if that is why the verdict is unknown. */
     readonly source?: string,
   ) {
-    // A dead node makes every check unknown in every sample, and capturing a stack trace is most of that cost.
+    // Skip the stack trace. A dead node makes every check throw this error in every sample, and capturing a stack trace
+    // is most of the cost of creating an error.
     const { stackTraceLimit } = Error;
     Error.stackTraceLimit = 0;
     super(message);

@@ -5,7 +5,10 @@ import { estimateQuantile, sumBuckets } from './histogram.js';
 import type { Term } from './scope.js';
 import { Metric, type Series, toSeries, Unknown } from './value.js';
 
-/** The history of one series. Counters and changes are stored as running totals, so that thinning the points loses no event. */
+/**
+ * The history of one series. Counters and changes are stored as running totals, so that no increment or change is lost
+ * when points are dropped to save memory.
+ */
 interface Track {
   readonly timesMs: number[];
   readonly values: number[];
@@ -66,7 +69,8 @@ export function advanceWindow(
   const series: Series[] = [];
   for (const { key, labels, value: latest } of observed) {
     const track = history.tracks.get(key);
-    // Such a sample is not recorded, so the track has only older values.
+    // A NaN or infinite sample is not recorded, so the history has only older values. Report NaN rather than an
+    // outdated result.
     const value = isNotFinite(latest) ? Number.NaN : track ? summarize(term, track) : null;
     if (value !== null) series.push({ key, labels, value });
   }
@@ -141,7 +145,8 @@ function addTrack(
   if (budget.seriesLeft <= 0)
     throw new Unknown('invalid', `the checks already keep the history of ${MAX_HISTORY_SERIES} series`);
   budget.seriesLeft -= 1;
-  // Many exporters create a counter's series at its first event, so a series that appears later has counted from zero.
+  // Many exporters create a counter's series only when its first event occurs. A series that appears after the first
+  // sample is therefore treated as having started at zero.
   const track =
     isCounter(term) && sampledAtMs !== null
       ? { timesMs: [sampledAtMs], values: [0], last: 0 }

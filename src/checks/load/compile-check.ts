@@ -22,7 +22,7 @@ export const getSourceTraits = ({ scope, everyMs, variants }: Source): SourceTra
   hasMetrics: variants.some((variant) => getFormat(variant) === 'prometheus'),
 });
 
-/** Subjects share the compiled expressions of shipped checks, which take 3 ms and 30 KiB for each check. */
+/** A cache of compiled built-in checks, shared by all subjects. Compiling one check takes 3 ms and 30 KiB of memory. */
 const shippedChecks = new Map<string, Check>();
 
 /** Validates a check and compiles its expressions. Throws `InvalidEntry`. */
@@ -35,7 +35,7 @@ export function compileCheck(entry: Entry, settings: CheckSettings, context: Che
   const key = JSON.stringify([entry.file, settings, context.disabledFiles, sourceRoles]);
   const check = shippedChecks.get(key) ?? buildCheck(entry, settings, context);
   shippedChecks.set(key, check);
-  // Each subject gets its own object, because other modules use it as the key of their state.
+  // Return a copy for each subject, because other modules use the check object as a map key for per-subject state.
   return { ...check };
 }
 
@@ -43,7 +43,8 @@ function buildCheck(entry: Entry, settings: CheckSettings, context: CheckContext
   const isOffByDefault = entry.origin === 'shipped' && context.disabledFiles?.includes(basename(entry.file));
   const { id, params = {}, severity = 'medium', enabled = !isOffByDefault } = settings;
   const vocabulary = {
-    // A team may read a source less often than the window of a shipped check. The window then uses the last two readings.
+    // For a built-in check, time windows are not validated against polling intervals, because a team may set an
+    // interval that is longer than the check's window. The window then uses the last two readings.
     sources: entry.origin === 'shipped' ? withoutIntervals(context.traits) : context.traits,
     params,
     nodeFields: ['name', 'role', ...context.placeholders],
@@ -118,7 +119,10 @@ const buildDefaultShow = (when: string, vocabulary: Vocabulary): readonly Expres
     .filter(({ uses }) => uses.length > 0)
     .slice(0, MAX_DEFAULT_SHOWN);
 
-/** Returns the check's own roles, or else the roles that have every source of its condition. */
+/**
+ * Returns the node roles that the check specifies. If it specifies none, returns the roles for which all the sources in
+ * its condition are available.
+ */
 function resolveRoles(
   entry: Entry,
   { roles, when }: { readonly roles: readonly string[] | undefined; readonly when: Expression },

@@ -38,7 +38,8 @@ export function compileCheckSet(allEntries: Entries, fullContext: LoadContext): 
   }
   const known = [...definitions.keys(), ...context.codedChecks.map(({ name }) => name)];
   const named = new Set([...known, ...parsed.filter((one) => one.settings.when).map((one) => one.settings.id)]);
-  // A shipped check may explain one that was left out because a team replaced its source.
+  // If a team replaced a built-in source, the built-in checks that use it were left out. The `explains` lists of other
+  // built-in checks may still name them, so those lists are not validated in that case.
   for (const definition of definitions.values())
     if (entries === allEntries || definition.entry.origin !== 'shipped')
       collectMistakes(mistakes, () => validateExplains(definition, named));
@@ -111,7 +112,8 @@ function define(
 ): Definition {
   const { id } = settings;
   const origin = context.codedChecks.some(({ name }) => name === id) ? 'built in' : definitions.get(id)?.check.origin;
-  // A team's own check replaces a shipped one, so that a release that ships more checks breaks no configuration.
+  // A team's own check replaces a built-in check with the same ID. A new built-in check in a later release therefore
+  // cannot break an existing configuration.
   const replacesShipped = origin === 'shipped' && entry.origin !== 'shipped';
   if (origin !== undefined && !replacesShipped)
     rejectEntry(

@@ -3,8 +3,9 @@ import type { Entry, LoadContext } from './entry.js';
 import type { Entries } from './files.js';
 
 /**
- * Lets a team's own source replace a ready-made or shipped source with the same name, so that a release that ships more
- * sources breaks no configuration. The shipped checks that use the replaced source are left out.
+ * Lets a team's own source replace a built-in source with the same name, whether that is defined in code or in YAML. A
+ * new built-in source in a later release therefore cannot break an existing configuration. The built-in checks that use
+ * the replaced source are left out.
  */
 export function dropReplacedSources(entries: Entries, context: LoadContext): readonly [Entries, LoadContext] {
   const isDefinition = ({ origin, yaml: { value } }: Entry) =>

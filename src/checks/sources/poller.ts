@@ -10,7 +10,10 @@ export interface PollerOptions {
   readonly plan: readonly PlannedSource[];
   readonly read: (request: ReadRequest) => Promise<SourceResult>;
   readonly sampleMs: number;
-  /** The number of subjects that this process monitors. They share the limits on reads. @default 1 */
+  /**
+   * The number of subjects that this process monitors. With many subjects, each one gets a smaller share of the limits
+   * on bandwidth and reads per second. @default 1
+   */
   readonly watched?: number;
   readonly now: () => number;
 }
@@ -65,11 +68,21 @@ const DEFAULT_SAMPLES: Partial<Record<RequestVariant['kind'], number>> = { comma
  */
 const BYTES_PER_SECOND = 256 * 1024;
 const MAX_DEFAULT_INTERVAL_MS = 300_000;
-/** Up to this many subjects each get the whole of the limits. More subjects share this multiple of them. */
+/**
+ * If a process monitors at most this many subjects, the limits on bandwidth and reads per second apply to each subject
+ * in full. With more subjects, the limits are multiplied by this number and then divided evenly among the subjects. For
+ * example, each of 8 subjects gets half of the normal limits.
+ */
 const FULL_SHARES = 4;
-/** Limits the retries of one source, for a large cluster in which no node can be read. */
+/**
+ * The retry rate for one source, across all nodes. It prevents a flood of retries in a large cluster in which no node
+ * can be read.
+ */
 const RETRIES_PER_SECOND = 2;
-/** Maximum number of samples before a failed source is retried, unless it has many nodes. */
+/**
+ * Maximum number of samples before a failed read is retried. For a source with many nodes, the delay is extended to
+ * stay within `RETRIES_PER_SECOND`.
+ */
 const RETRY_SAMPLES = 6;
 
 export function createPoller(options: PollerOptions): Poller {

@@ -80,7 +80,7 @@ function parseSeries(text: string, at: number): Series | null {
   return labelSet && { key: labelSet.key, labels: labelSet.labels, value: parseValue(match[2] ?? '') };
 }
 
-/** The same labels recur in many metrics, on every node and in every scrape. */
+/** A cache of parsed label sets. The same labels recur in many metrics, on every node and in every scrape. */
 const labelSets = new Map<string, LabelSet>();
 const MAX_CACHED_LABEL_SETS = 20_000;
 const MAX_CACHED_LENGTH = 500;

@@ -95,7 +95,10 @@ function toResult(
 
 const quoteStart = (body: string): string => (body.trim() === '' ? '' : `: ${toOneLine(body, 300)}`);
 
-/** Returns the classification rules. A request names its API, so it does not need the endpoints of every node. */
+/**
+ * Returns the rules for classifying a source's command or request as read-only. Only a shell command needs the
+ * endpoints of every node, because an HTTP request already names the API that it calls.
+ */
 const getRules = ({ open, self }: ReadDeps, kind: 'shell' | 'http'): ClassificationRules => ({
   commandClassifiers: open.subject.commandClassifiers,
   httpClassifiers: open.subject.httpClassifiers,

@@ -18,9 +18,12 @@ interface VectorItem {
   readonly value: readonly [number, string];
 }
 
-/** Every exporter has this metric, and gives it no labels. Its labels in Prometheus are therefore those of the target. */
+/**
+ * A metric that every exporter provides, without labels. Any labels that it has in Prometheus were therefore added by
+ * Prometheus to identify the scrape target.
+ */
 const ANCHOR = 'process_start_time_seconds';
-/** The name that the query gives to the time of the last scrape. */
+/** The metric name under which Medic's PromQL query returns the time of the last scrape. */
 const SCRAPED_AT = 'medic_scraped_at';
 const MAX_SCRAPE_AGE_SECONDS = 120;
 const MAX_RESPONSE_BYTES = 16 * 1024 ** 2;
@@ -60,7 +63,8 @@ function buildQuery(instance: string, fields: ReadonlySet<string>): string {
   const names = [...fields].filter((name) => /^[a-zA-Z_:][\w:]*$/.test(name)).join('|');
   const target = `instance=${JSON.stringify(instance)}`;
   const scrapedAt = `label_replace(timestamp(${ANCHOR}{${target}}), "__name__", "${SCRAPED_AT}", "", "")`;
-  // `or` ignores names when it drops duplicates, so the time needs a label that no other series has.
+  // PromQL's `or` drops a series on its right if one on its left has the same labels, even with a different metric
+  // name. The series with the scrape time therefore gets an extra label that no other series has.
   return `{__name__=~"${names}",${target}} or label_replace(${scrapedAt}, "${SCRAPED_AT}", "1", "", "")`;
 }
 

@@ -9,7 +9,10 @@ import type { ProposalDraft } from './proposal.js';
 export interface ProposalEvidence {
   readonly board: readonly Hypothesis[];
   readonly evidence: readonly Evidence[];
-  /** The cause classes that the subject can verify. If empty, the list is unknown and only `other` is refused. */
+  /**
+   * The cause classes that the subject can verify. An empty list means that they are not known. Every class is then
+   * accepted except the catch-all class `other`.
+   */
   readonly causes: readonly string[];
 }
 
@@ -34,7 +37,10 @@ export function listMissingJustification(draft: ProposalDraft, proposalEvidence:
   ];
 }
 
-/** Requires a way to verify that the cause is gone: the subject's own check for a known class, or else a probe. */
+/**
+ * Requires a way to verify that the cause is gone. For a cause class that the subject knows, the subject's own check is
+ * used. Any other class needs a probe, which is a query that shows whether the cause exists.
+ */
 function checkVerifiable({ cause, probe }: ProposalDraft, causes: readonly string[]): string[] {
   if (cause.class === 'other') return ['a fix for the cause `other` cannot be verified, so no action is allowed'];
   if (causes.length === 0 || causes.includes(cause.class)) return [];
@@ -63,8 +69,8 @@ function checkCitations(draft: ProposalDraft, evidence: readonly Evidence[]): st
 }
 
 /**
- * Requires the proposal to name a query, other than the cluster state, that the hypothesis cites and that could have
- * refuted it.
+ * Requires the proposal to name a query whose result could have refuted its hypothesis. The hypothesis must cite that
+ * query as evidence, and a snapshot of the cluster state does not count.
  */
 function checkRefutationTest(
   draft: ProposalDraft,

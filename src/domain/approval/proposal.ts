@@ -12,13 +12,16 @@ export interface ProposalDraft {
   /** The cause that the plan repairs. It must match an existing hypothesis or one in the same reasoner result. */
   readonly cause: { readonly class: string; readonly target: Target };
   readonly evidence: readonly EvidenceId[];
-  /** Required unless there is a probe, which is itself a test that can refute the cause. */
+  /** Required unless the draft has a `probe`, because a probe is itself a query that could refute the cause. */
   readonly test?: RefutationTest;
   /** Required unless there is a probe. */
   readonly alternative?: AlternativeCause;
   readonly effect: string;
   readonly risk: string;
-  /** Shows whether the cause exists. It is required if the subject has no check of its own for the cause. */
+  /**
+   * A read-only query that shows whether the cause exists. It is required if the subject has no check of its own for
+   * the cause.
+   */
   readonly probe?: Probe;
   /** The name of the playbook that the probe and the steps come from, if any. */
   readonly playbook?: string;

@@ -38,13 +38,25 @@ export interface ChangeSite {
   readonly unit?: ChangedUnit;
   /** If set, the host rolls the change back after this time unless Medic confirms it over a new connection. */
   readonly confirmSeconds?: number;
-  /** Set for a unit if an earlier step moves or mounts something, which may restore the node's data. */
+  /**
+   * Set on a change to a unit if an earlier step of the plan moves or mounts something. That step may restore the
+   * node's data, so the check that the node is safe to start is deferred until the plan runs.
+   */
   readonly followsMove?: true;
-  /** For a restart, the earlier file changes that it puts into effect. Its rollback reverts them and restarts again. */
+  /**
+   * For a restart, the earlier file changes that the restart puts into effect. Rolling back the restart reverts those
+   * changes and restarts the unit again.
+   */
   readonly activates?: readonly string[];
-  /** Set if the change adds text that will be executed and is not known to be healthy. It then needs two approvers. */
+  /**
+   * Set if the change adds text that will be executed, such as a line in a script, and that text is not known from the
+   * node's healthy state. The change then needs two approvers.
+   */
   readonly addsCode?: true;
-  /** Set if a change that could disturb the host's traffic only restores a healthy value. */
+  /**
+   * Set if the change is of a kind that could disturb the host's network traffic, but only restores the value that the
+   * host had when it was healthy.
+   */
   readonly restoresHealthy?: true;
 }
 

@@ -1,8 +1,9 @@
 import type { Target } from '../ids.js';
 
 /**
- * A failure class and its target. `class` comes from the subject's list, or is in the reasoner's own words. The repair
- * of an unlisted class is verified by a probe. The class `other` means that the cause is unknown.
+ * A failure class and its target. `class` is either from the subject's list of causes or a name that the reasoner made
+ * up. For a made-up class, the repair is verified with a probe, which is a query that shows whether the cause exists.
+ * The class `other` means that the cause is unknown.
  */
 export interface Cause {
   readonly class: string;

@@ -98,8 +98,8 @@ function validateExpected(
   const reasons = [
     ...(own ? [] : [`not expected: the cluster state shows no ${expectation}${target ? ` of ${target}` : ''}`]),
     ...(critical.length > 0 ? [`not expected, because the violation is critical: ${joinMessages(critical)}`] : []),
-    // Report the violations that the expected condition does not explain only if that condition was found in the
-    // cluster state.
+    // Add an objection that lists the unexplained violations only if the cited condition, such as a planned stop, was
+    // really found in the cluster state.
     ...(own && beyond.length > 0 ? [`${expectation} does not explain: ${joinMessages(beyond)}`] : []),
   ];
   return own && reasons.length === 0 ? accept(`${expectation}: ${own.reason}`) : refuse(reasons);

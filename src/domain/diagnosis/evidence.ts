@@ -17,7 +17,10 @@ export interface Evidence {
   readonly durationMs: number;
   /** A redacted one-line summary for the reasoner and for display, at most 200 characters. */
   readonly line: string;
-  /** The start and end of the redacted output, at most 1 KiB in total, or 6 KiB for a node's comparison. */
+  /**
+   * The start and end of the redacted output. Together they are at most 1 KiB, or 6 KiB for the result of comparing a
+   * node with its healthy state (`medic diff`).
+   */
   readonly head: string;
   readonly tail: string;
   /** Size and hash of the whole redacted body in the evidence store. */

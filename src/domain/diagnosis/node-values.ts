@@ -3,7 +3,10 @@ import { type Call, decodeQueryValues, encodeQueryValues } from './query.js';
 /** The values that identify a node in a command or path, by parameter name. `node` is its name. */
 export type NodeValues = Readonly<Record<string, string>>;
 
-/** If two parameters have the same value, the earlier one names it. Other parameters are too short to recognise. */
+/**
+ * The parameters that identify a node in a text. If two of them have the same value, the value is attributed to the one
+ * listed first. Other parameters are left out, because their values are too short to recognise reliably.
+ */
 const IDENTIFYING_PARAMETERS = ['node', 'address', 'unit', 'host', 'hostname', 'port'] as const;
 
 /** Returns the values by which a node can be recognised in a text. */
@@ -13,8 +16,9 @@ export function getNodeValues({ name, parameters }: { name: string; parameters: 
 }
 
 /**
- * Replaces each of one node's values in a text with the same parameter's value in `to`. Only whole words match, so
- * `db-1` is not found in `db-10`, and the longest value wins. A value that `to` lacks is kept.
+ * Rewrites a text about one node so that it refers to another. Each value in `from`, such as the address, is replaced
+ * with the value of the same parameter in `to`. Only whole words match, so `db-1` is not found in `db-10`, and the
+ * longest match wins. A value is left unchanged if `to` lacks its parameter.
  */
 export function swapNodeValues(text: string, from: NodeValues, to: NodeValues): string {
   const entries = Object.entries(from).filter(([key]) => to[key] !== undefined);

@@ -7,8 +7,8 @@ export interface Objection {
 }
 
 /**
- * Maximum number of stored objections. Older ones are dropped, because so many objections would share an underlying
- * problem that the newest ones still show.
+ * Maximum number of stored objections. Older ones are dropped. That many objections most likely have one underlying
+ * problem, and the newest ones are enough to show it.
  */
 const MAX_OBJECTIONS = 20;
 

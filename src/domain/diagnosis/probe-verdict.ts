@@ -14,25 +14,34 @@ export const MAX_QUERY_OUTPUT_BYTES = 256 * 1024;
 /** The exit codes with which `timeout` and a shell report that a command did not run to its end. */
 const NOT_RUN_EXIT_CODES: readonly number[] = [124, 126, 127];
 
-/** A pipeline has the exit code of its last command, so only the output shows that an earlier one did not run. */
+/**
+ * Matches output that shows that a command could not be run. A pipeline returns the exit code of its last command, so
+ * for earlier commands the output is the only sign.
+ */
 const NOT_RUN_OUTPUT =
   /^(?:\S*sh: .*\bnot found|sudo: .*(?:password|not found|not allowed).*|\S+ is not in the sudoers file.*)$/m;
 
-/** Errors that mean that a command could not read what it was asked about. */
+/** Matches error messages that mean that a command could not read the file or resource that it was meant to check. */
 const UNREADABLE_OUTPUT =
   /permission denied|operation not permitted|connection refused|(?:could not|couldn't|failed to) connect|timed out/i;
 
-/** Any error of `curl` except HTTP 404. In a pipeline, only this message shows it. */
+/**
+ * Matches any `curl` error message except the one for HTTP 404. In a pipeline, the exit code of `curl` is lost, so this
+ * message is the only sign of the failure.
+ */
 const CURL_FAILURE = /^curl: \(\d+\) (?!.*\berror: 404\b)/m;
 const MISSING_FILE = /no such file or directory/i;
 
-/** Most programs answer "no" with exit code 1, and use higher codes for errors. These are the exceptions. */
+/**
+ * Most programs exit with 1 for a negative result, such as no match, and use higher codes for errors. These programs
+ * use other codes for a negative result.
+ */
 const NEGATIVE_EXITS: readonly { readonly command: RegExp; readonly codes: readonly number[] }[] = [
   { command: /\bsystemctl\b/, codes: [3, 4] },
   { command: /\bgetent\b/, codes: [2] },
   { command: /\bmountpoint\b/, codes: [32] },
   { command: /\bcurl\b/, codes: [22] },
-  // With its messages turned off, a missing file shows only in the exit code.
+  // If the error messages of `ls` or `grep` are suppressed, exit code 2 is the only sign of a missing file.
   { command: /\b(?:ls|grep)\b.*2> ?\/dev\/null|\bgrep(?: -\w+)* -[a-zA-Z]*s/, codes: [2] },
 ];
 
@@ -66,7 +75,10 @@ function hasRun({ evidence: { call, exit, failure }, body }: ProbeResponse): boo
 const isSuccess = ({ evidence: { call, exit } }: ProbeResponse): boolean =>
   call?.kind === 'shell' ? exit === 0 : exit !== null && exit >= 200 && exit < 300;
 
-/** Checks whether a failed query means "no", as `test`, `grep` and HTTP 404 do, and not "cannot tell". */
+/**
+ * Checks whether a failed query is a definite negative result, such as a false `test`, a `grep` without a match or HTTP
+ * 404, rather than an error that leaves the result unknown.
+ */
 function isNegativeAnswer({ evidence: { call, exit }, body }: ProbeResponse): boolean {
   if (call?.kind !== 'shell') return exit === 404;
   if (UNREADABLE_OUTPUT.test(body) || CURL_FAILURE.test(body)) return false;
@@ -74,12 +86,16 @@ function isNegativeAnswer({ evidence: { call, exit }, body }: ProbeResponse): bo
   return NEGATIVE_EXITS.some(({ command, codes }) => command.test(call.command) && codes.includes(exit ?? 0));
 }
 
-/** Checks whether the absence of a text from this response means anything. */
+/**
+ * Checks whether the response is complete, meaning that it was not truncated or cut short by an error. Only then can
+ * Medic conclude anything from a text that the response does not contain.
+ */
 function isCompleteText(response: ProbeResponse): boolean {
   const { evidence, body } = response;
   if (evidence.call?.kind === 'shell' && evidence.bytes >= MAX_QUERY_OUTPUT_BYTES) return false;
   if (isSuccess(response)) return evidence.call?.kind !== 'shell' || !CURL_FAILURE.test(body);
-  // `grep` exits with 1 if nothing matches. Any other silent failure, such as that of `curl -s`, read nothing.
+  // With no output, exit code 1 is what `grep` returns if nothing matches. Any other failure without output, such as
+  // that of `curl -s`, means that the command could not read anything.
   const isSilentFailure = body.trim() === '' && evidence.exit !== 1;
   return !isSilentFailure && isNegativeAnswer(response);
 }

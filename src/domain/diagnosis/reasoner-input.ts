@@ -61,7 +61,7 @@ export interface OtherTicket {
   readonly ticket: TicketId;
   /** The target that the ticket's violations name, or `null` if none of them names one yet. */
   readonly target: Target | null;
-  /** What the ticket is about and how far it has come. Omitted if that could not be read. */
+  /** The ticket's symptom and progress. Omitted if the ticket's status could not be read. */
   readonly summary?: { readonly symptom: string; readonly phase: string; readonly cause: string | null };
 }
 

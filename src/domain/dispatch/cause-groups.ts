@@ -2,7 +2,10 @@ import type { Violation } from '../monitor/violation.js';
 
 /** The active violations that have one cause. */
 export interface CauseGroup {
-  /** The violation that explains the others. Omitted while the cause has not failed for long enough to be reported. */
+  /**
+   * The violation that explains the others. Omitted if the check that is the cause has not yet failed for long enough
+   * to be reported as a violation.
+   */
   readonly cause?: Violation;
   /** The cause, if it is reported, followed by its consequences. */
   readonly members: readonly [Violation, ...Violation[]];
@@ -18,7 +21,10 @@ export function listCauseGroups(active: readonly Violation[]): readonly CauseGro
   });
 }
 
-/** Checks whether a violation shares a ticket only with its cause, its consequences and the same check on other nodes. */
+/**
+ * Checks whether a violation needs its own ticket, as a risk or a failed cluster-wide YAML check does. It may share
+ * that ticket only with its cause, its consequences, and violations of the same check on other nodes.
+ */
 export const needsOwnTicket = ({ risk, separate }: Pick<Violation, 'risk' | 'separate'>): boolean =>
   risk !== undefined || separate === true;
 
@@ -30,5 +36,8 @@ const isOnlyAbout = (violations: readonly Violation[], isTopic: (violation: Viol
 export const isAboutRisk = (violations: readonly Violation[]): boolean =>
   isOnlyAbout(violations, ({ risk }) => risk !== undefined);
 
-/** Checks whether a ticket has only violations that need their own ticket, and their consequences. */
+/**
+ * Checks whether each of a ticket's violations either needs its own ticket (see `needsOwnTicket`) or is a consequence
+ * of one that does. Unrelated violations cannot join such a ticket.
+ */
 export const isExclusive = (violations: readonly Violation[]): boolean => isOnlyAbout(violations, needsOwnTicket);

@@ -16,7 +16,10 @@ export interface OpenTicket {
    * still added to this record and open no new ticket, until all of them have cleared once.
    */
   readonly quiet?: true;
-  /** The ticket that this one was asked to merge into. A ticket that is being repaired or was taken over declines. */
+  /**
+   * The ticket into which the dispatcher has asked this ticket to merge. This ticket declines the request if it is
+   * running a repair or a person has taken it over.
+   */
   readonly mergeInto?: TicketId;
 }
 
@@ -103,7 +106,10 @@ const hasViolation = ({ active }: OpenTicket, { fingerprint }: Violation): boole
 const isPartOf = ({ quiet, active }: OpenTicket, { members }: CauseGroup): boolean =>
   !quiet && active.length > 0 && active.every((one) => members.some((v) => v.fingerprint === one.fingerprint));
 
-/** Lists the tickets that have only consequences of a violation on another open ticket. Each is listed only once. */
+/**
+ * Lists the tickets that should merge into another open ticket, because all their violations are consequences of a
+ * violation on that ticket. A merge that has already been requested is not listed again.
+ */
 export const listMerges = (
   tickets: readonly OpenTicket[],
   { active }: Report,
@@ -151,7 +157,9 @@ class DispatchBuilder {
   private readonly attached = new Map<TicketId, Violation[]>();
   private readonly opened: { target: Target | null; violations: Violation[] }[] = [];
   private readonly adopted = new Set<TicketId>();
-  /** The violations that go wherever the violation with this fingerprint is assigned. */
+  /**
+   * Maps a violation's fingerprint to the other violations that must be assigned to the same ticket as that violation.
+   */
   private readonly followers = new Map<string, readonly Violation[]>();
 
   constructor(
@@ -226,8 +234,10 @@ class DispatchBuilder {
   }
 
   /**
-   * Finds the ticket that has the group's cause. For a new cause, it finds a ticket that has only consequences, unless
-   * the cause's own node has a ticket. A risk that was closed as intended does not hide its consequences.
+   * Finds the ticket for a group of violations with one cause. The first choice is the ticket that already has the
+   * cause. For a newly reported cause, the second choice is an open ticket for the same node. The last choice is an
+   * open ticket that has only the cause's consequences. If the cause is a risk whose ticket was closed because the risk
+   * is intended, that ticket is not used, so the consequences are still reported.
    */
   private findGroupTicket(group: CauseGroup, added: readonly Violation[]): OpenTicket | undefined {
     const { cause } = group;
@@ -243,7 +253,7 @@ class DispatchBuilder {
 
   /**
    * Lists the tickets that the violations may join. A closed (`quiet`) ticket accepts only violations that are no worse
-   * than the ones it already has. An exclusive ticket, such as one about a risk, accepts none.
+   * than the ones it already has. A ticket that is reserved for one check, such as a ticket about a risk, accepts none.
    */
   private listCandidateTickets(violations: readonly Violation[]): readonly OpenTicket[] {
     const hides = ({ quiet, active }: OpenTicket) =>

@@ -154,8 +154,9 @@ export const findRecurredTicket = (
   )?.ticket ?? null;
 
 /**
- * Returns the key under which a new ticket counts towards flapping. It is the target, except for a check that needs its own
- * ticket: several such checks on one target are unrelated, so each is counted by itself.
+ * Returns the key under which new tickets are counted to detect flapping. The key is normally the ticket's target. For
+ * a violation that needs its own ticket, such as a risk, the key is the violation's fingerprint. Several such
+ * violations on one target are unrelated, so they are counted separately.
  */
 export function getFlappingKey(target: Target | null, [first]: readonly Violation[]): Target | null {
   return first && needsOwnTicket(first) ? first.fingerprint : target;
@@ -183,7 +184,8 @@ export interface TicketClosure {
 /**
  * Removes a closed ticket from the dispatcher. A violation still active after a verified repair is a new fault, and the
  * next report opens a ticket for it. Any other outcome was a deliberate decision, so the ticket is kept as `quiet` and
- * suppresses new tickets until its violations clear. The violations of a duplicate are released for its other ticket.
+ * suppresses new tickets until its violations clear. A ticket that was closed as a duplicate is not kept, so that its
+ * violations can move to the ticket that it duplicates.
  */
 export function closeTicket(
   dispatcher: DispatcherState,

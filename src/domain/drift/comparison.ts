@@ -50,7 +50,10 @@ export interface Difference {
   readonly basis: 'snapshot' | 'peers';
   /** When the fact changed, if the host records that. */
   readonly changedAt?: Instant;
-  /** True if the node was seen healthy with the current value, and has no need to restart for the value to apply. */
+  /**
+   * True if the node has been seen healthy with the current value already in effect, rather than waiting for a restart
+   * to apply it.
+   */
   readonly wasHealthyWith?: true;
   /** For `owner`, the number of entries below the path that differ in the same way. They are not listed separately. */
   readonly descendants?: number;
@@ -58,7 +61,7 @@ export interface Difference {
   readonly hunks?: readonly Hunk[];
   /** For a missing `entry` or `file`, its healthy owner and mode. */
   readonly permissions?: { readonly owner: string; readonly mode: string };
-  /** For a missing `entry` or `file`, the path that has its inode now. */
+  /** For a missing `entry` or `file`, the path that it was moved to, which is found by its inode. */
   readonly movedTo?: string;
 }
 
@@ -128,7 +131,10 @@ export interface Comparison {
 /** The API under which a comparison is queried, so that it is recorded and replayed like any other evidence. */
 export const DIFF_API = 'diff';
 
-/** A comparison gets a longer excerpt than other evidence, so that a model can decide without reading more. */
+/**
+ * Maximum size of the excerpt of a comparison. It is larger than for other evidence, so that a model can decide without
+ * fetching the full text.
+ */
 export const MAX_COMPARISON_EXCERPT_BYTES = 6 * 1024;
 
 /** Builds the query whose response is a node's {@link Comparison} as JSON. */
@@ -151,10 +157,13 @@ export const buildFactCall = (node: Target, difference: Pick<Difference, 'kind' 
   path: `${buildDiffCall(node).path}?fact=${encodeURIComponent(getDifferenceKey(difference))}`,
 });
 
-/** Ends the path of a fact query that reads a node as a healthy peer. */
+/**
+ * Appended to the path of a query about one fact (see `buildFactCall`) if the node is being read as a healthy peer, for
+ * comparison with the failing node.
+ */
 export const PEER_CHECK_SUFFIX = '&as=peer';
 
-/** Sets or removes the mark of a peer check on a fact query. Any other query is returned as it is. */
+/** Adds `PEER_CHECK_SUFFIX` to a query about one fact, or removes it. Any other query is returned unchanged. */
 export function setPeerCheck(call: Call, isPeerCheck: boolean): Call {
   if (call.kind !== 'http' || call.api !== DIFF_API || !call.path.includes('?fact=')) return call;
   return { ...call, path: call.path.replaceAll(PEER_CHECK_SUFFIX, '') + (isPeerCheck ? PEER_CHECK_SUFFIX : '') };

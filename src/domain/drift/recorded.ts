@@ -24,7 +24,10 @@ export function getComparison(responses: Responses, node: Target): RecordedCompa
   }
 }
 
-/** Quotes the error that best explains why a process ended. The process's own words come before its manager's. */
+/**
+ * Quotes the error that best explains why a process ended. An error from the process itself is preferred over one from
+ * its service manager, such as systemd.
+ */
 export function describeFatalError({ errors }: Comparison): string | null {
   const fatal = errors.filter(({ isFatal }) => isFatal);
   const error = fatal.findLast(({ source }) => source !== 'exit status' && source !== 'journal') ?? fatal.at(-1);

@@ -79,17 +79,22 @@ export interface SampleContext {
 }
 
 /**
- * The most samples, from its first failing one, that a violation waits for a check that could explain it. With 5 s
- * samples, this covers a source that is read once a minute.
+ * Maximum number of samples for which a violation is held back while Medic waits for the result of a check that could
+ * explain it. The count starts at the violation's first failing sample. With 5 s samples this is 90 s, which is long
+ * enough for a source that is read once a minute.
  */
 const MAX_SAMPLES_FOR_CAUSE = 18;
-/** A cause may become visible this many samples after its consequence. */
+/**
+ * A cause may become visible up to this many samples later than its consequence. A check that passed on earlier data
+ * therefore does not yet rule out that cause.
+ */
 const CAUSE_LAG_SAMPLES = 2;
 
 /**
- * Links the active violations of a sample to their causes. A violation of medium severity is reported as only suspected
- * while its cause is in the grace period, or while a check that could explain it has no data from after it began. The ticket
- * then opens once, with the cause.
+ * Links the active violations of a sample to their causes. A violation of medium severity is held back, by reporting it
+ * in `suspect` instead of `active`, in two cases. Either its cause is still in the grace period, or a check that could
+ * explain it has not been read since the violation began. As a result, one ticket opens for both the cause and the
+ * consequence.
  */
 export function groupByCause(findings: WatchFindings, sample: SampleContext): WatchFindings {
   const { subject, at, sampleMs, definitions, checks } = sample;

@@ -5,8 +5,9 @@ import type { Instant, Target } from '../ids.js';
 export type Severity = 'critical' | 'high' | 'medium' | 'info';
 
 /**
- * A condition that is not a failure yet. With a `latent` risk, the next failure loses data or is not repaired. A
- * `deadline` risk becomes a failure with time.
+ * A condition that is not a failure yet. A `latent` risk means that the next failure would lose data or would not be
+ * repaired. A `deadline` risk turns into a failure if nothing is done in time, like a certificate that is about to
+ * expire.
  */
 export type Risk = 'latent' | 'deadline';
 
@@ -43,7 +44,10 @@ export interface CheckResult {
   readonly pending?: readonly Target[];
   /** Targets for which the check is waiting for its first data. */
   readonly waiting?: readonly Target[];
-  /** The time of the data on which a check of the whole cluster passed, if that data may be older than the sample. */
+  /**
+   * For a cluster-wide check that passed, the time at which its data was read. Set if that data may be older than the
+   * sample.
+   */
   readonly passedAt?: Instant;
   /**
    * Set if the only reason the check is unknown is that a response was late while this machine was itself overloaded.
@@ -79,9 +83,15 @@ export interface CheckFailure {
   readonly message: string;
   /** What a person should do about the failure. */
   readonly advice?: string;
-  /** Set if the failure is a risk. A risk gets its own ticket, so that closing it as intended hides nothing else. */
+  /**
+   * Set if the failure is a risk. A risk gets its own ticket, so that a person who accepts the risk and closes the
+   * ticket does not also suppress other violations.
+   */
   readonly risk?: Risk;
-  /** Set if a YAML check fails for the whole cluster. Such failures have a target in common, but need not be related. */
+  /**
+   * Set if the failure is that of a cluster-wide YAML check, which gets its own ticket. All such failures have the
+   * target `cluster`, but they may be unrelated.
+   */
   readonly separate?: true;
   /** Other nodes that are part of the same event. All their violations join the ticket of this failure. */
   readonly involves?: readonly Target[];

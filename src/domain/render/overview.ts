@@ -106,7 +106,10 @@ function formatCauseLines({ board, trail, phase }: Ticket, now?: Instant): reado
   ];
 }
 
-/** Lists what a person can do, for the worst symptoms and for the leading cause. A plan replaces the advice. */
+/**
+ * Lists what a person can do about the worst symptoms and the leading cause. The list is empty if the ticket is closed
+ * or has a pending plan, which is shown instead.
+ */
 function listAdvice({ board, violations, phase, pending }: Ticket): readonly string[] {
   if (isClosed(phase) || pending) return [];
   const [worst, ...others] = sortBySeverity(violations).map(({ advice }) => advice);

@@ -29,7 +29,7 @@ export function describeJustification({
   ];
 }
 
-/** Describes a step's rollback or why it has none, such as `none, restorative: it takes nothing away`. */
+/** Describes a step's rollback or why it has none, such as `none, the call leaves nothing to roll back`. */
 export const describeRollback = ({ inverse }: Step): string =>
   inverse.kind === 'restore' ? inverse.describe : `${inverse.kind}, ${inverse.why}`;
 

@@ -12,7 +12,7 @@ export interface TicketScope {
   readonly targets: readonly Target[];
   /** The names of the checks that the ticket has violations of. Omitted by workflows of version 0.1. */
   readonly checks?: readonly string[];
-  /** Set if no other check is in the ticket's scope, as for a ticket about a risk. */
+  /** Set if only the checks in `checks` are in the ticket's scope, as for a ticket about a risk. */
   readonly onlyChecks?: true;
   /** Fingerprints of the violations that existed before the ticket's first action. */
   readonly before: readonly string[];

@@ -56,8 +56,8 @@ export const listPlansInEffect = ({ applied, permits = [] }: Pick<Ticket, 'appli
     .map(({ proposal }) => proposal.number);
 
 /**
- * Counts the applied steps that a rollback leaves in effect. A plan that did not help is rolled back alone. Any other
- * rollback covers every step.
+ * Counts the applied steps that a rollback leaves in effect. If the reason for the rollback is that the latest plan did
+ * not help, only that plan's steps are rolled back. A rollback for any other reason covers every step.
  */
 export function countKeptSteps({
   trail,

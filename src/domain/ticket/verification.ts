@@ -23,7 +23,10 @@ export interface VerificationSample {
    * sample counts neither for nor against the repair.
    */
   readonly late?: true;
-  /** True if a health check that failed before a repair with a probe now passes. */
+  /**
+   * True if a health check that was failing before the repair now passes. Set only for a repair that is verified with a
+   * probe.
+   */
   readonly hasImproved?: true;
 }
 
